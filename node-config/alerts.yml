@@ -1,4 +1,4 @@
-# Prometheus alerting rules for Interlock nodes. docs/monitoring.md says how to load them, and what to do for each.
+# Prometheus alerting rules for Interlock nodes. docs/guides/monitoring.md says how to load them, and what to do for each.
 #
 # critical: somebody has to act now. warning: on the next working day.
 # `runbook` is a page of the manual. Each rule has its cases in alerts-test.yml.
@@ -15,7 +15,7 @@ groups:
           description: >-
             Prometheus has not reached the node for five minutes. Look-ups and writes probably fail. Read the end of its
             log: it says why the node stopped or does not start.
-          runbook: docs/troubleshooting.md#the-node-does-not-start
+          runbook: docs/guides/troubleshooting.md#the-node-does-not-start
 
       - alert: InterlockNotSigning
         # A wrong clock has an alert of its own.
@@ -27,7 +27,7 @@ groups:
           description: >-
             This member can raise and withdraw no flags: its writes fail with NOT_SIGNING. `interlock status` shows the
             reason in the line `signing`.
-          runbook: docs/troubleshooting.md#the-node-does-not-sign
+          runbook: docs/guides/troubleshooting.md#the-node-does-not-sign
 
       - alert: InterlockClockWrong
         expr: interlock_clock_wrong == 1
@@ -38,7 +38,7 @@ groups:
           description: >-
             The clocks of the other members disagree with this machine's, so the node signs nothing. Correct the clock:
             look at `chronyc tracking` or `timedatectl`. The node needs no restart.
-          runbook: docs/troubleshooting.md#the-clock-is-wrong
+          runbook: docs/guides/troubleshooting.md#the-clock-is-wrong
 
       - alert: InterlockClockDrifts
         expr: abs(interlock_clock_offset_seconds) > 0.2 unless interlock_clock_wrong == 1
@@ -49,7 +49,7 @@ groups:
           description: >-
             Nothing fails yet. The node stops signing if the difference goes on growing. `interlock peers` shows how each
             member's clock compares, `chronyc tracking` whether this machine is synchronised.
-          runbook: docs/troubleshooting.md#the-clock-is-wrong
+          runbook: docs/guides/troubleshooting.md#the-clock-is-wrong
 
       - alert: InterlockDiskFull
         expr: interlock_disk_full == 1
@@ -85,7 +85,7 @@ groups:
           description: >-
             `data/` has less than the node had written: it was damaged, replaced by an older copy, or its disk is not
             mounted. What this member's people decided since then may be lost. `interlock status` shows how much is missing.
-          runbook: docs/troubleshooting.md#the-store-has-lost-commits
+          runbook: docs/guides/troubleshooting.md#the-store-has-lost-commits
 
       - alert: InterlockProgramOutdated
         expr: interlock_program_outdated == 1
@@ -96,7 +96,7 @@ groups:
           description: >-
             The consortium has new rules that this program does not know. The node accepts no records made under them, so it
             misses new flags and locks. Upgrade the program.
-          runbook: docs/troubleshooting.md#the-program-is-too-old-for-the-charter
+          runbook: docs/guides/troubleshooting.md#the-program-is-too-old-for-the-charter
 
       - alert: InterlockNoPeerConnected
         expr: max by (job, instance) (interlock_peer_reached + interlock_peer_heard) == 0
@@ -107,7 +107,7 @@ groups:
           description: >-
             The node decides by what it knew ten minutes ago. Check this machine's network and firewall first.
             `interlock peers` shows why each connection fails.
-          runbook: docs/troubleshooting.md#a-peer-is-not-connected
+          runbook: docs/guides/troubleshooting.md#a-peer-is-not-connected
 
       - alert: InterlockPeerNotConnected
         # In one direction or both. Members that have left the consortium have no series. Where all are missing, one alert
@@ -122,7 +122,7 @@ groups:
           description: >-
             Flags of {{ $labels.peer }} arrive late or not at all. `interlock peers` shows why under LAST ERROR. If only this
             member is concerned, its own operators have to act: ask them.
-          runbook: docs/troubleshooting.md#a-peer-is-not-connected
+          runbook: docs/guides/troubleshooting.md#a-peer-is-not-connected
 
       - alert: InterlockRecordsMissing
         expr: interlock_peer_behind_records > 0
@@ -133,7 +133,7 @@ groups:
           description: >-
             The node decides without them, and does not get them although it asks. `interlock peers` shows which members have
             more than this node, and whether one of them withholds records.
-          runbook: docs/troubleshooting.md#a-peer-withholds-records
+          runbook: docs/guides/troubleshooting.md#a-peer-withholds-records
 
       - alert: InterlockWritesRefused
         expr: rate(interlock_writer_refused_writes_total[5m]) > 0
@@ -144,7 +144,7 @@ groups:
           description: >-
             For ten minutes the platform's flags have been refused with OVERLOADED. Look-ups go on. Find out what sends so
             much, or what slows the disk down.
-          runbook: docs/troubleshooting.md#the-node-is-overloaded
+          runbook: docs/guides/troubleshooting.md#the-node-is-overloaded
 
       - alert: InterlockDecisionsLate
         # Some timers are always just due on a busy node.
@@ -156,7 +156,7 @@ groups:
           description: >-
             {{ $value }} changes of measures are overdue, because the node is overloaded: borrowers stay locked for too long,
             or are locked too late.
-          runbook: docs/troubleshooting.md#the-node-is-overloaded
+          runbook: docs/guides/troubleshooting.md#the-node-is-overloaded
 
       - alert: InterlockLookupLogFails
         expr: interlock_lookup_log_waiting > 50000 or rate(interlock_lookup_log_missing_total[5m]) > 0
@@ -167,7 +167,7 @@ groups:
           description: >-
             Look-ups are soon refused, or answered without a trace, as `[lookups]` says in node.toml. Check the disk and the
             permissions of the directory that it names; the node's log has the error.
-          runbook: docs/review.md#the-log-of-look-ups
+          runbook: docs/guides/review.md#the-log-of-look-ups
 
       - alert: InterlockBrakeHolds
         expr: interlock_brake_waiting > 0
@@ -178,7 +178,7 @@ groups:
           description: >-
             Unusually many customers were to be frozen or locked at once: a fraud ring, or somebody's mistake. Look at them
             with `interlock review list`, then answer with `interlock review brake let-through` or `keep-back`.
-          runbook: docs/customers.md#the-brake
+          runbook: docs/guides/customers.md#the-brake
 
       - alert: InterlockReviewWaits
         expr: time() - interlock_review_oldest_timestamp_seconds > 86400
@@ -188,7 +188,7 @@ groups:
           description: >-
             Measures that need a confirmation do not apply until somebody gives it. `interlock review list` shows them, the
             oldest first.
-          runbook: docs/review.md#the-review-queue
+          runbook: docs/guides/review.md#the-review-queue
 
       - alert: InterlockDisputeDeadline
         expr: interlock_dispute_deadline_timestamp_seconds - time() < 3 * 86400
@@ -198,7 +198,7 @@ groups:
           description: >-
             A borrower objects to a flag of this member. Without an answer, the flag lapses at every member.
             `interlock dispute list --own` shows it, `interlock dispute resolve` answers it.
-          runbook: docs/review.md#disputes
+          runbook: docs/guides/review.md#disputes
 
       - alert: InterlockQuotaNearlyUsed
         expr: interlock_quota_used_flags / interlock_quota_flags >= 0.8
@@ -208,7 +208,7 @@ groups:
           description: >-
             Flags above the quota do not count until other members accept them. Check whether a program repeats itself. If
             the flags are right, ask the other members to allow more of them. `interlock status` shows the quota.
-          runbook: docs/governance.md#common-changes
+          runbook: docs/guides/governance.md#common-changes
 
       - alert: InterlockRecordsHeld
         # Stays for a day, so that somebody sees it.
@@ -219,7 +219,7 @@ groups:
           description: >-
             Its further flags do not count until other members accept them. `interlock breaker list` shows them. Ask the
             member whether they are right.
-          runbook: docs/governance.md#held-records
+          runbook: docs/guides/governance.md#held-records
 
       - alert: InterlockFeedForked
         # Stays for a day, so that somebody sees it.
@@ -230,7 +230,7 @@ groups:
           description: >-
             Two nodes use one key, or somebody has stolen it. `interlock forks` shows whose it is. Tell that member: it has to
             replace its feed.
-          runbook: docs/governance.md#forked-feeds
+          runbook: docs/guides/governance.md#forked-feeds
 
       - alert: InterlockLateFlags
         expr: interlock_late_alarms > 0
@@ -241,7 +241,7 @@ groups:
           description: >-
             The flags were signed later than they say, or kept back. They count all the same. `interlock status` names the
             feed: ask its member.
-          runbook: docs/troubleshooting.md#late-flags
+          runbook: docs/guides/troubleshooting.md#late-flags
 
       - alert: InterlockCertificateEnds
         expr: interlock_api_certificate_end_timestamp_seconds - time() < 14 * 86400
@@ -252,7 +252,7 @@ groups:
           description: >-
             After that, the platform's backend cannot connect. Replace the files that `certificate` and `key` name in
             node.toml. The node needs no restart.
-          runbook: docs/api.md#who-may-call
+          runbook: docs/reference/api.md#who-may-call
 
       - alert: InterlockNoBackup
         # The node forgets the time when it restarts; Prometheus remembers it. A day late, and for a day.
@@ -264,4 +264,4 @@ groups:
           description: >-
             The other members have copies of all records, but not of what this member's own people decided. Check the job
             that runs `interlock backup`.
-          runbook: docs/backup.md#backup-and-restore
+          runbook: docs/guides/backup.md#backup-and-restore

@@ -1,4 +1,4 @@
-//! The examples of docs/json.md do what the page says.
+//! The examples of docs/guides/json.md do what the page says.
 
 use std::fs::File;
 use std::path::Path;
@@ -8,7 +8,7 @@ use crate::eventually;
 use crate::node::Killed;
 use crate::tokens::{create, guarded};
 
-const PAGE: &str = "../../docs/json.md";
+const PAGE: &str = "../../docs/guides/json.md";
 
 /// A command of the page, and what it shows of the output.
 struct Example {

@@ -237,7 +237,7 @@ async fn a_kept_sandbox_goes_on_as_it_was() {
 
 /// The manual's commands with what they print there, in their order.
 fn examples() -> Vec<(String, Vec<String>)> {
-    let page = include_str!("../../docs/sandbox.md");
+    let page = include_str!("../../docs/guides/sandbox.md");
     let mut examples: Vec<(String, Vec<String>)> = Vec::new();
     for block in page.split("\n```").skip(1).step_by(2) {
         for line in block.lines().skip(1) {

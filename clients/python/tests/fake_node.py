@@ -130,7 +130,7 @@ class Decisions:
             self._changed.notify_all()
 
     def watch(self, request: platform_pb2.WatchDecisionsRequest, context: Any) -> Iterator[Message]:
-        """WatchDecisions, as docs/api.md describes it."""
+        """WatchDecisions, as docs/reference/api.md describes it."""
         assert request.customers
         generation = self._generation
         if request.cursor:

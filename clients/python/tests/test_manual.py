@@ -1,4 +1,4 @@
-"""The examples of docs/python.md, as they stand there."""
+"""The examples of docs/guides/python.md, as they stand there."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from poll import until
 
 from interlock_client import Dialect, Flag, Measure, Reason, Severity, device, id_number, schema
 
-PAGE = (REPOSITORY / "docs" / "python.md").read_text()
+PAGE = (REPOSITORY / "docs" / "guides" / "python.md").read_text()
 
 
 def blocks(language: str) -> list[str]:
@@ -36,7 +36,7 @@ def test_the_examples_run(
     names: dict[str, Any] = {}
 
     def run(block: str) -> str:
-        exec(compile(block, "docs/python.md", "exec"), names)
+        exec(compile(block, "docs/guides/python.md", "exec"), names)
         return capsys.readouterr().out
 
     assert run(look_up) == ""

@@ -20,20 +20,20 @@ macro_rules! sections {
 }
 
 sections! {
-    NOT_SIGNING = "troubleshooting.md", "The node does not sign";
-    LOST_COMMITS = "troubleshooting.md", "The store has lost commits";
-    NOT_CONNECTED = "troubleshooting.md", "A peer is not connected";
+    NOT_SIGNING = "guides/troubleshooting.md", "The node does not sign";
+    LOST_COMMITS = "guides/troubleshooting.md", "The store has lost commits";
+    NOT_CONNECTED = "guides/troubleshooting.md", "A peer is not connected";
     CONFIGURATION = "running.md", "Configuration";
     MOVE_A_NODE = "running.md", "Move a node";
     UPGRADE = "running.md", "Upgrade";
-    NEW_PEPPER = "governance.md", "A new pepper";
-    CHARTER_FORK = "governance.md", "Two versions compete";
-    COMMON_CHANGES = "governance.md", "Common changes";
-    WHO_MAY_CALL = "api.md", "Who may call";
-    SIGNER = "signer.md", "Set it up";
+    NEW_PEPPER = "guides/governance.md", "A new pepper";
+    CHARTER_FORK = "guides/governance.md", "Two versions compete";
+    COMMON_CHANGES = "guides/governance.md", "Common changes";
+    WHO_MAY_CALL = "reference/api.md", "Who may call";
+    SIGNER = "guides/signer.md", "Set it up";
     INSTALL = "running.md", "Install";
-    RECORD_LOANS = "activity.md", "Record loans";
-    CUSTOMERS = "customers.md", "A platform's own customers";
+    RECORD_LOANS = "guides/activity.md", "Record loans";
+    CUSTOMERS = "guides/customers.md", "A platform's own customers";
 }
 
 impl Section {
@@ -56,7 +56,7 @@ fn directory() -> PathBuf {
         Some(program.parent()?.parent()?.join("share/doc/interlock/docs"))
     };
     let installed = [beside(), Some(PathBuf::from("/usr/share/doc/interlock/docs"))];
-    let is_manual = |directory: &PathBuf| directory.join("troubleshooting.md").exists();
+    let is_manual = |directory: &PathBuf| directory.join("guides/troubleshooting.md").exists();
     let found = installed.into_iter().flatten().find(is_manual);
     found.unwrap_or_else(|| Path::new("docs").to_owned())
 }

@@ -14,7 +14,7 @@ use crate::figures::{Figure, Figures};
 use crate::round::{self, Round};
 
 /// Five nodes under load, with faults at random moments. What callers saw is held against what every
-/// node knows in the end: docs/reliability.md.
+/// node knows in the end: docs/internals/reliability.md.
 ///
 /// Prints a table of what was counted. A run that finds something wrong stops there, keeps the nodes'
 /// data and logs and the history of all calls, and says how to run it again.

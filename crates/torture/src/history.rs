@@ -166,7 +166,7 @@ pub fn case_ref(call: usize, index: usize) -> String {
     format!("call-{call}-{index}")
 }
 
-/// What the nodes of other members have in its place, as docs/format.md says.
+/// What the nodes of other members have in its place, as docs/reference/formats.md says.
 pub fn case_digest(member: &str, subject: &v1::Subject, case: &str) -> String {
     let Some(By::Tag(tag)) = &subject.by else { return String::new() };
     let mut hash = Sha256::new();

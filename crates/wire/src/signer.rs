@@ -1,5 +1,5 @@
 //! The protocol between a node and an external signer: one line for a request, one for its
-//! response. `docs/format.md` specifies it for authors of signers.
+//! response. `docs/reference/formats.md` specifies it for authors of signers.
 
 use std::fmt;
 use std::io::{self, BufRead, Read as _};

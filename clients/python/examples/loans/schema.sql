@@ -1,4 +1,4 @@
--- The tables of the loan service, for PostgreSQL and MariaDB. The client adds its own two (docs/python.md).
+-- The tables of the loan service, for PostgreSQL and MariaDB. The client adds its own two (docs/guides/python.md).
 CREATE TABLE IF NOT EXISTS accounts (
     reference  VARCHAR(64) NOT NULL PRIMARY KEY,
     id_number  VARCHAR(32) NOT NULL,

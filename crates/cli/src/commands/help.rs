@@ -87,7 +87,7 @@ mod tests {
         }
     }
 
-    /// docs/commands.md: every command with the first line of its help.
+    /// docs/reference/commands.md: every command with the first line of its help.
     fn list_of_commands() -> String {
         let mut list = "# Commands\n\n`interlock COMMAND --help` has the options and an example, `man interlock-COMMAND` the same. This list is\nmade from the program's help.\n\n| command | what it does |\n| --- | --- |\n".to_owned();
         let mut left = vec![(String::new(), Cli::command())];
@@ -109,7 +109,7 @@ mod tests {
 
     #[test]
     fn every_command_is_in_the_manual() {
-        const PAGE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/commands.md");
+        const PAGE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/reference/commands.md");
         let list = list_of_commands();
         if std::env::var_os("INTERLOCK_WRITE_DOCS").is_some() {
             std::fs::write(PAGE, &list).expect("it can be written");
@@ -117,7 +117,7 @@ mod tests {
         let page = std::fs::read_to_string(PAGE).expect("it is there");
         assert!(
             page == list,
-            "write docs/commands.md anew: INTERLOCK_WRITE_DOCS=1 scripts/cargo test -p interlock-cli manual"
+            "write docs/reference/commands.md anew: INTERLOCK_WRITE_DOCS=1 scripts/cargo test -p interlock-cli manual"
         );
     }
 

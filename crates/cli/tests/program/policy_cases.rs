@@ -84,7 +84,7 @@ fn what_cannot_be_tested_is_no_failed_case() {
 
 #[test]
 fn the_manual_shows_what_happens() {
-    let page = include_str!("../../../../docs/policy.md");
+    let page = include_str!("../../../../docs/guides/policy.md");
     let mut blocks =
         page.split("```").skip(1).step_by(2).map(|block| block.trim_start_matches("sh"));
     let mut block = |begin: &str| {

@@ -1,6 +1,6 @@
 //! The file of a feed's key: 64 hexadecimal digits, or the same encrypted with a passphrase.
 //!
-//! The encrypted form is text of nine lines, in this order and spelling (`docs/format.md`): a
+//! The encrypted form is text of nine lines, in this order and spelling (`docs/reference/formats.md`): a
 //! title with the format's version, the cost and salt of Argon2id (RFC 9106), the nonce of
 //! XChaCha20-Poly1305, the public key, the sealed seed, and a checksum. The lines before the sealed
 //! seed are its associated data, so that nobody changes them unnoticed. The checksum is no secret:

@@ -2,7 +2,7 @@
 //! with policy files and the engine's own rules, and what they are known to do.
 //!
 //! Everything here comes from fixed seeds: a row is the same every time, whatever the number of
-//! threads. What each case models, and where its numbers come from, is in `docs/simulation.md`.
+//! threads. What each case models, and where its numbers come from, is in `docs/guides/simulation.md`.
 #![allow(clippy::float_arithmetic)]
 
 mod arithmetic;

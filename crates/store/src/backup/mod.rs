@@ -1,6 +1,6 @@
 //! Backups: writing a ledger as one sequential file, and restoring it.
 //!
-//! `docs/format.md` has the format. Header, signature and leaf hashes of every record are in clear,
+//! `docs/reference/formats.md` has the format. Header, signature and leaf hashes of every record are in clear,
 //! so that the feeds can be checked; each statement's content is encrypted under a key of its own
 //! that is in no backup ([`ContentKeys`](crate::ContentKeys)).
 

@@ -36,7 +36,7 @@ fn rows(document: &str, cells: usize) -> Vec<Vec<String>> {
 
 #[test]
 fn every_attack_names_tests_that_exist() {
-    let (attacks, covered) = (rows("docs/security.md", 3), rows("tests/threats.md", 2));
+    let (attacks, covered) = (rows("docs/internals/security.md", 3), rows("tests/threats.md", 2));
     let first = |rows: &[Vec<String>]| rows.iter().map(|row| row[0].clone()).collect::<Vec<_>>();
     assert_eq!(first(&attacks), first(&covered), "expected the same attacks in the same order");
     let sources = sources(&root().join("crates")) + &sources(&root().join("tests"));

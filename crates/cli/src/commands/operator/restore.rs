@@ -17,7 +17,7 @@ use crate::times::LocalTime;
 ///
 /// DIR must not be there, or be empty; it is there only once all of it is. Statements that were
 /// erased since, and those without a content key, come back erased. The node rebuilds the rest when
-/// it is next started, before it serves anybody. Read in docs/backup.md what to do before a
+/// it is next started, before it serves anybody. Read in docs/guides/backup.md what to do before a
 /// restored node may write.
 #[derive(Debug, Args)]
 #[command(

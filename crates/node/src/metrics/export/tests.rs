@@ -101,7 +101,7 @@ fn exported(text: &str) -> BTreeMap<String, String> {
 
 #[test]
 fn the_table_and_the_endpoint_agree() {
-    let document = include_str!("../../../../../docs/monitoring.md");
+    let document = include_str!("../../../../../docs/guides/monitoring.md");
     let rows = document.lines().filter(|line| line.starts_with("| `interlock_"));
     let documented: BTreeMap<String, String> = rows
         .map(|row| {
@@ -180,7 +180,7 @@ fn alerts_and_dashboard_use_metrics_that_a_node_has() {
 
 #[test]
 fn every_alert_is_in_the_manual_and_has_its_cases() {
-    let manual = include_str!("../../../../../docs/monitoring.md");
+    let manual = include_str!("../../../../../docs/guides/monitoring.md");
     let rows = manual.lines().filter_map(|line| line.strip_prefix("| `Interlock"));
     let listed: Vec<String> =
         rows.filter_map(|row| Some(format!("Interlock{}", row.split_once('`')?.0))).collect();

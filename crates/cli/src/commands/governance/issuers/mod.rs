@@ -22,7 +22,7 @@ use seen::Seen;
 /// 30 days before the other did, and how often chance would have brought that about. It is advice, and
 /// changes nothing: if a quorum finds that two members are not independent, it gives both the same
 /// `group` in the next version of the charter, and they are one witness from then on. What it means, how
-/// often it errs and what it cannot tell is in docs/independence.md.
+/// often it errs and what it cannot tell is in docs/guides/independence.md.
 ///
 /// With --events it looks at a file instead of asking a node: CSV, gzipped or not, with a header: time,
 /// issuer, op (add, del or repay) and subject, and where known batch, how many the issuer changed at once.

@@ -29,7 +29,7 @@ pub(crate) struct Journal {
     /// From when on, such as 2h (ago), 2026-12-24 or "2026-12-24 18:30".
     #[arg(long, value_name = "TIME", default_value = "1h", value_parser = times::since)]
     since: Moment,
-    /// Only entries of this kind, such as `decision-effective`; may be repeated. docs/monitoring.md lists them.
+    /// Only entries of this kind, such as `decision-effective`; may be repeated. docs/guides/monitoring.md lists them.
     #[arg(long = "kind", value_name = "KIND", value_parser = kind)]
     kinds: Vec<String>,
     /// Accepted statements too.
@@ -132,12 +132,12 @@ mod tests {
 
     #[test]
     fn the_manual_has_every_kind() {
-        const MANUAL: &str = include_str!("../../../../../../docs/monitoring.md");
+        const MANUAL: &str = include_str!("../../../../../../docs/guides/monitoring.md");
         // Of accepted statements it has some.
         for name in JournalEvent::names().filter(|name| !name.ends_with("_ACCEPTED")) {
             assert!(
                 MANUAL.contains(&format!("`{name}`")),
-                "docs/monitoring.md does not have {name}"
+                "docs/guides/monitoring.md does not have {name}"
             );
         }
     }

@@ -38,7 +38,7 @@ const ENOUGH_SEEDS: u64 = 100;
 ///
 /// Each seed is a trial: a consortium of the engine's own replicas, an hour of its members' business,
 /// and a list of faults: partitions, crashes, slow disks, bad wires, wrong clocks, old backups, hostile
-/// members. At its end all must know and have decided the same, and much more (docs/simulation.md). A trial that fails
+/// members. At its end all must know and have decided the same, and much more (docs/guides/simulation.md). A trial that fails
 /// is played again with fewer and fewer faults, and the shortest list that still fails is shown, with the command
 /// that repeats it. Exit code 1 then, and where enough seeds never met something that they are meant to meet.
 #[derive(Debug, Args)]

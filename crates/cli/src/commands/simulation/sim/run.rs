@@ -22,7 +22,7 @@ use crate::output::Output;
 /// one row a run (rows.csv, rows.parquet), locks at the end of each day (daily.csv), every lag
 /// (lags.csv), what happened in the first run (events.jsonl) and what it was made of (manifest.json). Where
 /// people ask for loans, lent.csv takes the place of daily.csv and lags.csv. The same seed gives the same
-/// bytes, whatever --jobs says. docs/simulation.md explains scenarios and columns.
+/// bytes, whatever --jobs says. docs/guides/simulation.md explains scenarios and columns.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:

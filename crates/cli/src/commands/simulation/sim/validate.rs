@@ -27,7 +27,7 @@ const MAX_JOBS: u16 = 1_024;
 ///
 /// Each case is played through policy files and the engine's own rules, and each figure compared with
 /// what is known of it: exit code 0 if all are as expected, 1 if one is not. What could not be looked at
-/// is named and does not count. docs/simulation.md says where the figures come from.
+/// is named and does not count. docs/guides/simulation.md says where the figures come from.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:

@@ -274,7 +274,7 @@ class NodeTest {
   @ParameterizedTest
   @EnumSource
   void theExamplesOfTheManualWork(Database database, @TempDir Path directory) throws Exception {
-    Path page = Consortium.root().resolve("docs/java.md");
+    Path page = Consortium.root().resolve("docs/guides/java.md");
     String output =
         Page.run(
             page, directory, consortium.target(database == Database.POSTGRES ? 1 : 3), database);

@@ -4,7 +4,6 @@
 //! One test reads the file and nothing else. The other makes the file anew, so that a reader sees
 //! where the crafted signatures come from; with `INTERLOCK_BLESS=1` it writes what it made.
 
-#[path = "signatures/craft.rs"]
 mod craft;
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -3,7 +3,6 @@
 //!
 //! With `INTERLOCK_BLESS=1` the expected values are written instead of compared.
 
-#[path = "vectors/compute.rs"]
 mod compute;
 
 use std::fmt::Write as _;

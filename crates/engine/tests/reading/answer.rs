@@ -8,11 +8,11 @@ use interlock_engine::policy::{Policy, Schedule};
 use interlock_engine::timeline::{Setting, View, timeline};
 use interlock_record as record;
 
-use crate::cases::Case;
-use crate::evidence::Evidence;
-use crate::instant::{Span, Time};
-use crate::policy;
-use crate::reading::{Subject, Timeline};
+use crate::reading::cases::Case;
+use crate::reading::evidence::Evidence;
+use crate::reading::instant::{Span, Time};
+use crate::reading::policy;
+use crate::reading::rules::{Subject, Timeline};
 
 /// The answer on each subject.
 #[derive(Debug, PartialEq, Eq)]

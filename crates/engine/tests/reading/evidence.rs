@@ -5,8 +5,8 @@ use std::ops::Deref;
 
 use serde::Deserialize;
 
-use crate::instant::Time;
-use crate::policy::Measure;
+use crate::reading::instant::Time;
+use crate::reading::policy::Measure;
 
 /// What a member said, when, and where that stands among all statements.
 #[derive(Debug)]

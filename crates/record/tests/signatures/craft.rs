@@ -35,7 +35,7 @@ const HEAD: &str = "\
 # spelling of A and R that is a point: those with the equation 8 S B = 8 R + 8 h A (as batches are
 # checked), and those with S B = R + h A.
 # The kinds are those of Chalkias, Garillot and Nikolaenko, \"Taming the many EdDSAs\" (SSR 2020).
-# The file is checked by `cargo test -p interlock-record --test signatures`, where it is also made.
+# The file is checked by `cargo test --test record signatures`, where it is also made.
 ";
 
 /// The secret scalars that the crafted signatures are made with.

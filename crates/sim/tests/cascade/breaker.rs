@@ -1,6 +1,6 @@
 //! The breaker, seen from a whole scenario.
 
-use crate::{row, shipped, value};
+use crate::cascade::{row, shipped, value};
 
 #[test]
 fn flags_are_held_above_the_quota_only() {

@@ -9,7 +9,7 @@ use interlock_engine::timeline::{Setting, View, timeline};
 use interlock_record::{Measure, MemberId, Statement, StatementId, Time};
 use interlock_sim::cascade::{Change, Play, Scenario, tag};
 
-use crate::shipped;
+use crate::cascade::shipped;
 
 /// A play as an evidence file.
 fn file(scenario: &Scenario, play: &Play) -> String {

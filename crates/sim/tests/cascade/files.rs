@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use interlock_sim::cascade::{Play, Scenario, Shipped};
 
-use crate::settings;
+use crate::cascade::settings;
 
 const GOOD: &str = r#"version = 1
 name = "small"

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 
 use interlock_sim::cascade::Scenario;
 
-use crate::{row, runs, value};
+use crate::cascade::{row, runs, value};
 
 /// One flag on one borrower; platform i, counted from 0, locks as soon as `threshold(i)` others have.
 fn mesh(count: u64, follows: &str, threshold: impl Fn(u64) -> u64) -> Scenario {

@@ -3,7 +3,7 @@
 use interlock_sim::cascade::output::{Row, read_rows, write_header, write_lent, write_rows};
 use interlock_sim::cascade::{Play, Scenario, Topic};
 
-use crate::{row, runs, settings, shipped, value};
+use crate::cascade::{row, runs, settings, shipped, value};
 
 const SCENARIO: &str = r#"version = 1
 name = "evening"

@@ -7,12 +7,12 @@ use interlock_sim::cascade::output::{
 use interlock_sim::cascade::Topic;
 use parquet::file::reader::{FileReader as _, SerializedFileReader};
 
-use crate::{runs, shipped};
+use crate::cascade::{runs, shipped};
 
 /// Everything that is written about some runs.
 fn bytes(name: &str, sets: &[&str], jobs: usize, reps: u32) -> Vec<Vec<u8>> {
     let scenario = shipped(name, sets);
-    let settings = crate::settings(sets);
+    let settings = crate::cascade::settings(sets);
     let runs = runs(&scenario, 9, reps, jobs);
     let rows: Vec<Row> = runs.iter().map(|run| Row::of(&scenario, &settings, run)).collect();
     let keys: Vec<&str> = settings.iter().map(|setting| setting.key.as_str()).collect();
@@ -56,7 +56,7 @@ fn another_seed_is_another_run() {
 fn rows_are_read_as_they_were_written() {
     let sets = ["policy.issuer_cap=50", "borrowers.lenders=[{count=1,weight=1}]"];
     let scenario = shipped("collective-lock", &sets);
-    let settings = crate::settings(&sets);
+    let settings = crate::cascade::settings(&sets);
     let rows: Vec<Row> =
         runs(&scenario, 1, 3, 1).iter().map(|run| Row::of(&scenario, &settings, run)).collect();
     let mut csv = Vec::new();

@@ -2,7 +2,7 @@
 
 use interlock_sim::cascade::{SHIPPED, columns};
 
-use crate::{row, runs, shipped, value};
+use crate::cascade::{row, runs, shipped, value};
 
 #[test]
 fn every_scenario_reads_and_names_only_columns_that_there_are() {
@@ -69,7 +69,7 @@ fn what_was_forgotten_is_graded_and_only_people_close() {
     assert!(value(&row, "gravest_close") > 0.0);
     assert_eq!(value(&row, "persons_locked_wrongful"), 0.0);
     let without = shipped("overdue-forgotten", &["review.confirms_false_ppm=1000000"]);
-    assert!(value(&crate::row(&without), "persons_locked_wrongful") >= 10.0);
+    assert!(value(&crate::cascade::row(&without), "persons_locked_wrongful") >= 10.0);
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use interlock_sim::cascade::Scenario;
 
-use crate::{row, value};
+use crate::cascade::{row, value};
 
 const POLICY: &str = r#"version = 1
 [reason.OTHER]

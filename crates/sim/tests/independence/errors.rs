@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use interlock_sim::independence::{Finding, Report, Verdict};
 
-use crate::world::{Copier, DAY, MINUTE, Traits, World, independent};
+use crate::independence::world::{Copier, DAY, MINUTE, Traits, World, independent};
 
 /// The seeds of the tests.
 const SHORT: Range<u64> = 0..12;

@@ -14,8 +14,8 @@ use interlock_trials::consortium::{Consortium, POLICY, Shape, feed, member};
 use interlock_trials::network::{Faults, Network};
 use interlock_trials::random_statements::subject;
 
-use crate::publishing::{answers, done};
-use crate::world::{Lone, at, drafts, flag, secs};
+use crate::network::publishing::{answers, done};
+use crate::network::world::{Lone, at, drafts, flag, secs};
 
 const DAY_MS: i64 = 86_400_000;
 

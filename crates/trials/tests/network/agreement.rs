@@ -10,7 +10,7 @@ use interlock_trials::network::{Faults, Network};
 use interlock_trials::random_statements::{Topics, statement};
 use proptest::prelude::*;
 
-use crate::world::{Lone, at};
+use crate::network::world::{Lone, at};
 
 /// Members talk for a while, and everything goes wrong meanwhile.
 pub(crate) fn talk(seed: u64, shape: &Shape<'_>, faults: Faults, rounds: u64) -> Network {

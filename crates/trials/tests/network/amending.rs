@@ -13,7 +13,7 @@ use interlock_trials::checks::{agree, journal};
 use interlock_trials::consortium::{Consortium, Shape, feed, feed_key, member};
 use interlock_trials::network::{Faults, Network};
 
-use crate::world::{Lone, RawSigner, at, flag, frontier, pulls, secs};
+use crate::network::world::{Lone, RawSigner, at, flag, frontier, pulls, secs};
 
 fn network() -> Network {
     Network::new(Consortium::new(&Shape::default()), Faults::NONE, 1)

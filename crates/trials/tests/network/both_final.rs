@@ -11,7 +11,7 @@ use interlock_trials::checks::{journal, journal_is_true};
 use interlock_trials::consortium::{Consortium, Shape, feed, member};
 use interlock_trials::network::{Faults, Network};
 
-use crate::world::{Lone, RawSigner, at, flag, secs};
+use crate::network::world::{Lone, RawSigner, at, flag, secs};
 
 fn see(signer: &mut RawSigner, ms: i64, record: &VerifiedRecord) -> VerifiedRecord {
     let header = record.header();

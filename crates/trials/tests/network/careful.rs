@@ -12,7 +12,7 @@ use interlock_trials::dice::Dice;
 use interlock_trials::network::{Faults, Memory, Network};
 use proptest::prelude::*;
 
-use crate::world::{Lone, RawSigner, at, drafts, flag, frontier, knows_nothing, secs};
+use crate::network::world::{Lone, RawSigner, at, drafts, flag, frontier, knows_nothing, secs};
 
 fn careful(last_signed: Option<SignedHead>) -> Start {
     Start::Careful { last_signed }

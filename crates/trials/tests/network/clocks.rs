@@ -11,7 +11,7 @@ use interlock_trials::network::{Faults, Network};
 use interlock_trials::random_statements::subject;
 use proptest::prelude::*;
 
-use crate::world::{flag_of, secs};
+use crate::network::world::{flag_of, secs};
 
 /// In µs.
 const HOUR: i64 = 3_600_000_000;

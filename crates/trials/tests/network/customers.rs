@@ -16,9 +16,9 @@ use interlock_trials::consortium::{Consortium, POLICY, Shape, feed};
 use interlock_trials::random_statements::subject;
 use proptest::prelude::*;
 
-use crate::people::{person, reviewed};
-use crate::simulating::set;
-use crate::world::{Lone, RawSigner, at, flag, id, withdraw};
+use crate::network::people::{person, reviewed};
+use crate::network::simulating::set;
+use crate::network::world::{Lone, RawSigner, at, flag, id, withdraw};
 
 /// How many people there are, and how many customers.
 const SUBJECTS: u8 = 6;

@@ -11,7 +11,7 @@ use interlock_trials::consortium::{Consortium, POLICY, Shape, member};
 use interlock_trials::network::{Faults, Network};
 use interlock_trials::random_statements::subject;
 
-use crate::world::{flag, secs, withdraw};
+use crate::network::world::{flag, secs, withdraw};
 
 /// Nothing ages, disputes have 20 s and rest for 10.
 fn network(faults: Faults) -> Network {

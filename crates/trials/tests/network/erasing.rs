@@ -12,8 +12,8 @@ use interlock_trials::checks::{agree, count, journal, journal_is_true, verdicts}
 use interlock_trials::consortium::{Consortium, POLICY, Shape, feed, feed_key, member};
 use interlock_trials::network::{Faults, Network};
 
-use crate::people::person;
-use crate::world::{Lone, RawSigner, at, flag, id, secs};
+use crate::network::people::person;
+use crate::network::world::{Lone, RawSigner, at, flag, id, secs};
 
 /// A charter that keeps things for ten seconds at least.
 fn short() -> Consortium {
@@ -143,7 +143,7 @@ fn a_dispute_can_be_erased_and_a_withdrawal_cannot() {
         let known = subject_evidence(network.ledger(member(number)), charters, SubjectTag([1; 32]));
         assert!(known.expect("memory").evidence.disputes.is_empty(), "at m{number}");
     }
-    let withdrawal = crate::world::withdraw(target);
+    let withdrawal = crate::network::world::withdraw(target);
     let ticket = network.publish(member(0), vec![withdrawal], None);
     let withdrawal =
         network.answer(ticket).expect("answered").as_ref().expect("done").statements[0];

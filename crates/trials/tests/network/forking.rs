@@ -15,7 +15,7 @@ use interlock_trials::dice::Dice;
 use interlock_trials::network::{Faults, Network};
 use proptest::prelude::*;
 
-use crate::world::{RawSigner, at, flag, secs};
+use crate::network::world::{RawSigner, at, flag, secs};
 use known::Known;
 
 /// A consortium of which the first members are honest and the others sign from signers only.

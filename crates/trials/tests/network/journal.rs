@@ -9,7 +9,7 @@ use interlock_trials::consortium::{Consortium, Shape, feed, member};
 use interlock_trials::random_statements::subject;
 use proptest::prelude::*;
 
-use crate::world::{Lone, RawSigner, at, drafts, flag, flag_of, id, withdraw};
+use crate::network::world::{Lone, RawSigner, at, drafts, flag, flag_of, id, withdraw};
 
 /// The notice delay of the made-up policy, µs.
 const NOTICE: i64 = 2_000_000;

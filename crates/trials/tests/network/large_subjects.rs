@@ -18,7 +18,7 @@ use interlock_trials::dice::Dice;
 use interlock_trials::random_statements::{Topics, statement, subject};
 use proptest::prelude::*;
 
-use crate::world::{Lone, RawSigner, at, drafts, flag, flag_of, id, withdraw};
+use crate::network::world::{Lone, RawSigner, at, drafts, flag, flag_of, id, withdraw};
 
 /// What the engine decides on a subject from all statements, from the beginning of time.
 fn in_full(

@@ -13,7 +13,7 @@ use interlock_trials::consortium::{Consortium, Shape, feed, member};
 use interlock_trials::dice::Dice;
 use interlock_trials::random_statements::subject;
 
-use crate::world::{Lone, RawSigner, at, flag, flag_of, id, pulls, withdraw};
+use crate::network::world::{Lone, RawSigner, at, flag, flag_of, id, pulls, withdraw};
 
 fn shape() -> Shape<'static> {
     Shape { members: 5, feeds: 2, quota: Some((2, "10s")), ..Shape::default() }

@@ -8,7 +8,7 @@ use interlock_record::{Time, VerifiedRecord};
 use interlock_trials::checks::journal;
 use interlock_trials::consortium::{Consortium, Shape, feed, member};
 
-use crate::world::{Lone, RawSigner, at, flag, frontier};
+use crate::network::world::{Lone, RawSigner, at, flag, frontier};
 
 const HOUR: i64 = 3_600_000;
 

@@ -10,7 +10,7 @@ use interlock_trials::dice::Dice;
 use interlock_trials::network::{Faults, Network};
 use proptest::prelude::*;
 
-use crate::world::{Lone, RawSigner, at, flag, frontier, pulls, secs};
+use crate::network::world::{Lone, RawSigner, at, flag, frontier, pulls, secs};
 
 fn claim(feed: interlock_record::FeedId, sequence: u64) -> HeadClaim {
     HeadClaim { feed, sequence, id: RecordId([0xaa; 32]) }

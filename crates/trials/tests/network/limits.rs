@@ -4,7 +4,7 @@ use interlock_engine::replica::subject_evidence;
 use interlock_record::{Dispute, FeedId, Statement, SubjectTag};
 use interlock_trials::consortium::{Consortium, POLICY, Shape, feed};
 
-use crate::world::{Lone, RawSigner, at, flag, id};
+use crate::network::world::{Lone, RawSigner, at, flag, id};
 
 const DAY_MS: i64 = 86_400_000;
 

@@ -11,8 +11,8 @@ use interlock_trials::checks::records;
 use interlock_trials::consortium::{Consortium, Shape, feed};
 use interlock_trials::random_statements::subject;
 
-use crate::publishing::{answers, done};
-use crate::world::{Lone, RawSigner, at, drafts, flag, flag_of, withdraw};
+use crate::network::publishing::{answers, done};
+use crate::network::world::{Lone, RawSigner, at, drafts, flag, flag_of, withdraw};
 
 fn lone(quota: Option<(u64, &str)>) -> Lone {
     Lone::new(Consortium::new(&Shape { members: 2, quota, ..Shape::default() }), feed(0, 1))

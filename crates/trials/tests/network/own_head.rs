@@ -15,7 +15,7 @@ use interlock_trials::checks::{agree, journal};
 use interlock_trials::consortium::{Consortium, Shape, feed, member};
 use interlock_trials::network::{Faults, Memory, Network};
 
-use crate::world::{Lone, RawSigner, at, drafts, flag, frontier, knows_nothing, secs};
+use crate::network::world::{Lone, RawSigner, at, drafts, flag, frontier, knows_nothing, secs};
 
 /// Every frame takes so long, to the millisecond.
 const DELAY_MS: u32 = 100;

@@ -11,7 +11,7 @@ use interlock_trials::checks::{count, journal, journal_is_true};
 use interlock_trials::consortium::{Consortium, POLICY, Shape, feed};
 use interlock_trials::random_statements::subject;
 
-use crate::world::{Lone, RawSigner, at, drafts, flag, id, secs, withdraw};
+use crate::network::world::{Lone, RawSigner, at, drafts, flag, id, secs, withdraw};
 
 /// Flags do not age, and a lock waits for a person.
 pub(crate) fn reviewed() -> String {

@@ -17,8 +17,8 @@ use interlock_trials::consortium::{Consortium, POLICY, Shape, feed, member};
 use interlock_trials::network::{Faults, Network};
 use proptest::prelude::*;
 
-use crate::agreement::talk;
-use crate::world::{Lone, RawSigner, at, flag, id, secs, withdraw};
+use crate::network::agreement::talk;
+use crate::network::world::{Lone, RawSigner, at, flag, id, secs, withdraw};
 
 /// At most so much of a bundle is not charters, for ten flags.
 const MOST_FOR_TEN_FLAGS: usize = 64 * 1024;

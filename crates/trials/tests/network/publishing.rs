@@ -12,7 +12,7 @@ use interlock_record::{
 use interlock_trials::checks::{count, records};
 use interlock_trials::consortium::{Consortium, Shape, feed};
 
-use crate::world::{Lone, RawSigner, at, drafts, flag, flag_of, flag_on, id, withdraw};
+use crate::network::world::{Lone, RawSigner, at, drafts, flag, flag_of, flag_on, id, withdraw};
 
 fn lone() -> Lone {
     let shape = Shape { members: 4, group: 2, ..Shape::default() };

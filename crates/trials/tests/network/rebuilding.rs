@@ -13,8 +13,8 @@ use interlock_trials::dice::Dice;
 use interlock_trials::network::Faults;
 use proptest::prelude::*;
 
-use crate::agreement::talk;
-use crate::world::Lone;
+use crate::network::agreement::talk;
+use crate::network::world::Lone;
 
 fn rows(ledger: &MemoryLedger, column: Column) -> Vec<Row> {
     ledger.all(column).expect("memory does not fail")

@@ -9,7 +9,7 @@ use interlock_record::{
 use interlock_trials::checks::{Verdicts, journal, journal_is_true, verdicts};
 use interlock_trials::consortium::{Consortium, Shape, feed};
 
-use crate::world::{Lone, RawSigner, at, flag, flag_of, id, withdraw};
+use crate::network::world::{Lone, RawSigner, at, flag, flag_of, id, withdraw};
 
 /// So many that a step reaches few of them.
 const FLAGGED: usize = 1_500;

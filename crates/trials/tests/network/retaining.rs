@@ -18,7 +18,7 @@ use interlock_trials::network::{Faults, Network};
 use interlock_trials::random_statements::{Topics, statement};
 use proptest::prelude::*;
 
-use crate::world::{Lone, RawSigner, at, drafts, flag, flag_of, id, secs, withdraw};
+use crate::network::world::{Lone, RawSigner, at, drafts, flag, flag_of, id, secs, withdraw};
 
 /// What ended five seconds ago is not kept, if it was kept for five seconds at least.
 fn shape(policy: &str) -> Shape<'_> {

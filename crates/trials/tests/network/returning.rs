@@ -6,7 +6,7 @@ use interlock_record::{MemberId, Seen, SeenHead, Statement, VerifiedRecord};
 use interlock_trials::checks::{journal, journal_is_true};
 use interlock_trials::consortium::{Consortium, Shape, feed, member};
 
-use crate::world::{Lone, RawSigner, at, flag, id};
+use crate::network::world::{Lone, RawSigner, at, flag, id};
 
 fn line(lone: &Lone) -> Vec<VerifiedRecord> {
     let record = |sequence| {

@@ -12,9 +12,9 @@ use interlock_record::{MemberId, Statement, SubjectTag, Time, VerifiedRecord};
 use interlock_trials::checks::journal_is_true;
 use interlock_trials::consortium::{Consortium, Shape, feed, member};
 
-use crate::people::reviewed;
-use crate::rebuilding::restored;
-use crate::world::{Lone, RawSigner, at, flag_of};
+use crate::network::people::reviewed;
+use crate::network::rebuilding::restored;
+use crate::network::world::{Lone, RawSigner, at, flag_of};
 
 /// More than two steps' worth, and not a whole number of them.
 const CROWD: usize = 2 * MAX_REVISITS_A_STEP + 77;

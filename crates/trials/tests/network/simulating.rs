@@ -13,8 +13,8 @@ use interlock_trials::checks::{count, journal, journal_is_true};
 use interlock_trials::consortium::{Consortium, POLICY, Shape, feed};
 use interlock_trials::random_statements::subject;
 
-use crate::people::journal_lines;
-use crate::world::{Lone, RawSigner, at, drafts, flag, flag_of, withdraw};
+use crate::network::people::journal_lines;
+use crate::network::world::{Lone, RawSigner, at, drafts, flag, flag_of, withdraw};
 
 pub(crate) fn set(lone: &mut Lone, settings: LocalSettings) {
     lone.reopen();

@@ -11,7 +11,7 @@ use interlock_trials::consortium::{Consortium, Shape, feed, member};
 use interlock_trials::network::{Faults, Network};
 use proptest::prelude::*;
 
-use crate::world::{RawSigner, at, flag, secs};
+use crate::network::world::{RawSigner, at, flag, secs};
 
 /// The last member signs twice; its own node plays no part.
 const LIAR: u32 = 4;

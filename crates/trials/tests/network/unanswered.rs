@@ -15,8 +15,8 @@ use interlock_record::{
 use interlock_trials::checks::records;
 use interlock_trials::consortium::{Consortium, Shape, feed, member};
 
-use crate::activities;
-use crate::world::{Lone, RawSigner, at, drafts, flag_on};
+use crate::network::activities;
+use crate::network::world::{Lone, RawSigner, at, drafts, flag_on};
 
 /// Signs each number once and the last header again, as a careful signer does.
 #[derive(Debug)]

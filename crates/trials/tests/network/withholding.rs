@@ -13,7 +13,7 @@ use interlock_trials::dice::Dice;
 use interlock_trials::network::{Faults, Network, Omission};
 use proptest::prelude::*;
 
-use crate::world::{RawSigner, at, flag, secs};
+use crate::network::world::{RawSigner, at, flag, secs};
 
 const MEMBERS: u32 = 5;
 const LIAR: u32 = 1;

@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use super::random::Random;
 use super::{CURES, MEASURES, REASONS};
-use crate::instant::Time;
+use crate::reading::instant::Time;
 
 /// Members and one that is none.
 const OUTSIDER: &str = "nobody";

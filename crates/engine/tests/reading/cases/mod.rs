@@ -6,7 +6,7 @@ mod random;
 
 use std::fmt;
 
-use crate::instant::{Span, Time};
+use crate::reading::instant::{Span, Time};
 use random::Random;
 
 const MEMBERS: [&str; 5] = ["acme", "bolt", "coin", "dusk", "east"];

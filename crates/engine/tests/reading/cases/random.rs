@@ -1,6 +1,6 @@
 //! Random choices that a seed decides.
 
-use crate::instant::{Span, Time};
+use crate::reading::instant::{Span, Time};
 
 /// The `SplitMix64` generator.
 pub(super) struct Random(u64);

@@ -5,7 +5,7 @@ use interlock_engine::replica::MAX_HEADS_NAMED;
 use interlock_record::{RecordId, Seen, SeenHead, Statement, VerifiedRecord};
 use interlock_trials::consortium::{Consortium, Shape, feed};
 
-use crate::world::{Lone, RawSigner, at, flag};
+use crate::network::world::{Lone, RawSigner, at, flag};
 
 fn names(sequence: u64, id: RecordId) -> Statement {
     Statement::Seen(Seen { heads: vec![SeenHead { feed: feed(0, 1), sequence, id }] })

@@ -8,8 +8,8 @@ use tokio::process::Child;
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
-use crate::fake::{FakeNode, Shared};
-use crate::{ProgramExit, command, run};
+use crate::program::fake::{FakeNode, Shared};
+use crate::program::{ProgramExit, command, run};
 
 /// Runs the program while the fake node serves.
 pub(crate) async fn ask(node: &FakeNode, words: &[&str]) -> ProgramExit {

@@ -3,8 +3,8 @@
 use std::fs;
 use std::path::Path;
 
-use crate::terminal::{terminal, typing};
-use crate::{ProgramExit, command};
+use crate::program::terminal::{terminal, typing};
+use crate::program::{ProgramExit, command};
 
 const FOUND: [&str; 7] =
     ["init", "--consortium", "north", "--member", "acme", "--address", "127.0.0.31:7111"];

@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use super::Subject;
-use crate::evidence::{Activity, Outcome, Statement};
-use crate::instant::Time;
-use crate::policy::{Entry, Measure};
+use crate::reading::evidence::{Activity, Outcome, Statement};
+use crate::reading::instant::Time;
+use crate::reading::policy::{Entry, Measure};
 
 impl<'a> Subject<'a> {
     pub(super) fn activities(&self) -> impl Iterator<Item = &'a Statement<Activity>> + use<'a> {

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::Subject;
-use crate::instant::Time;
-use crate::policy::Measure;
+use crate::reading::instant::Time;
+use crate::reading::policy::Measure;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Transition {

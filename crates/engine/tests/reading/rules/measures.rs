@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use super::Subject;
-use crate::evidence::{Flag, Receipt, Statement};
-use crate::instant::Time;
-use crate::policy::{Measure, Rule};
+use crate::reading::evidence::{Flag, Receipt, Statement};
+use crate::reading::instant::Time;
+use crate::reading::policy::{Measure, Rule};
 
 impl Subject<'_> {
     /// What the flags give at `t`, where they gave `current` just before.

@@ -1,8 +1,8 @@
 //! Objections to a flag, which bind its identity: issuer, subject and reason.
 
 use super::Subject;
-use crate::evidence::{Dispute, Flag, Outcome, Resolve, Statement};
-use crate::instant::Time;
+use crate::reading::evidence::{Dispute, Flag, Outcome, Resolve, Statement};
+use crate::reading::instant::Time;
 
 /// From a dispute to the answer that closes it.
 pub(super) struct Objection<'a> {

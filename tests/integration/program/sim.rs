@@ -4,7 +4,7 @@ use std::fs;
 
 use tempfile::TempDir;
 
-use crate::{ProgramExit, run, with_content};
+use crate::program::{ProgramExit, run, with_content};
 
 const POLICY: &str = "version = 1
 [reason.FRAUD_SUSPECTED]

@@ -4,8 +4,8 @@ use std::fs;
 
 use tokio::task::spawn_blocking;
 
-use crate::fake::{FakeNode, Shared};
-use crate::{ProgramExit, run, with_content};
+use crate::program::fake::{FakeNode, Shared};
+use crate::program::{ProgramExit, run, with_content};
 
 async fn replay(nodes: &[(&str, &FakeNode)], csv: &str, more: &[&str]) -> ProgramExit {
     let dir = tempfile::tempdir().expect("a directory of our own");

@@ -7,9 +7,9 @@ use interlock_wire::v1;
 use prost_types::Timestamp;
 use serde_json::Value;
 
-use crate::fake::{FakeNode, Shared};
-use crate::online::ask;
-use crate::run;
+use crate::program::fake::{FakeNode, Shared};
+use crate::program::online::ask;
+use crate::program::run;
 
 /// Asserts that everything in the stored document is in what was printed.
 fn assert_keeps(stored: &str, printed: &str) {
@@ -166,5 +166,8 @@ fn results_of_simulations_keep_their_columns() {
     let words = ["sim", "run", "herding", "--set", "borrowers.count=50", "--out"];
     run(&[&words[..], &[&out.display().to_string()]].concat()).ended(0);
     let rows = fs::read_to_string(out.join("rows.csv")).expect("written");
-    assert_eq!(rows.lines().next(), include_str!("../formats/rows-header.csv").lines().next());
+    assert_eq!(
+        rows.lines().next(),
+        include_str!("../../../crates/cli/tests/formats/rows-header.csv").lines().next()
+    );
 }

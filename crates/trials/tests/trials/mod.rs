@@ -3,7 +3,3 @@
 
 mod same;
 mod seeds;
-
-/// As in the program: a trial is mostly small allocations.
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

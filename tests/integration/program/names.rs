@@ -1,8 +1,8 @@
 //! Commands under their older names do the very same: scripts written against those go on working.
 
-use crate::fake::{FakeNode, Shared};
-use crate::online::ask;
-use crate::{ProgramExit, run};
+use crate::program::fake::{FakeNode, Shared};
+use crate::program::online::ask;
+use crate::program::{ProgramExit, run};
 
 /// Each older name beside the present one.
 const NAMES: [(&str, &str); 7] = [

@@ -7,7 +7,7 @@ mod cases;
 mod evidence;
 mod instant;
 mod policy;
-mod reading;
+mod rules;
 
 use std::env;
 

@@ -7,7 +7,7 @@ use std::process::Stdio;
 
 use tempfile::TempDir;
 
-use crate::{command, run};
+use crate::program::{command, run};
 
 const POLICY: &str = r#"version = 1
 [reason.OVERDUE]
@@ -47,7 +47,7 @@ impl Case {
         self.path(name).display().to_string()
     }
 
-    fn eval(&self, more: &[&str]) -> crate::ProgramExit {
+    fn eval(&self, more: &[&str]) -> crate::program::ProgramExit {
         let (policy, evidence) = (self.text("p@1.toml"), self.text("e.jsonl"));
         let words = ["policy", "eval", "--policy", &policy, "--evidence", &evidence];
         run(&[&words, more].concat())
@@ -121,7 +121,7 @@ fn a_reader_that_has_enough_is_no_failure() {
     let mut stdout = child.stdout.take().expect("it is piped");
     stdout.read_exact(&mut [0; 100]).expect("it prints");
     drop(stdout);
-    let ended: crate::ProgramExit = child.wait_with_output().expect("it ends").into();
+    let ended: crate::program::ProgramExit = child.wait_with_output().expect("it ends").into();
     ended.ended(0);
 }
 

@@ -8,9 +8,9 @@ mod timeline;
 
 pub(crate) use timeline::Timeline;
 
-use crate::evidence::{Evidence, Flag, Statement};
-use crate::instant::Time;
-use crate::policy::Policy;
+use crate::reading::evidence::{Evidence, Flag, Statement};
+use crate::reading::instant::Time;
+use crate::reading::policy::Policy;
 
 /// One subject, and all that a decision on it rests on.
 #[derive(Clone, Copy)]

@@ -3,10 +3,10 @@
 use std::fs;
 use std::path::Path;
 
-use crate::run;
+use crate::program::run;
 
 /// A sweep of few borrowers.
-fn sweep(out: &Path, more: &[&str]) -> crate::ProgramExit {
+fn sweep(out: &Path, more: &[&str]) -> crate::program::ProgramExit {
     let out = out.display().to_string();
     let words = ["sim", "sweep", "herding", "--set", "borrowers.count=60"];
     let axes = ["--set", "policy.peer_receipts=ignore,count", "--set", "platforms.count=5:9:4"];

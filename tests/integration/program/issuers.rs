@@ -7,7 +7,7 @@ use interlock_record::Time;
 use interlock_trials::dice::Dice;
 use tempfile::TempDir;
 
-use crate::{ProgramExit, run};
+use crate::program::{ProgramExit, run};
 
 const HOUR_MICROS: i64 = 3_600_000_000;
 

@@ -1,6 +1,6 @@
 //! How often the report on independence errs, measured on made-up members.
 //!
-//! `cargo test --release -p interlock-sim --test independence -- --ignored --nocapture` measures it
+//! `scripts/cargo test --test sim independence -- --ignored --nocapture` measures it
 //! at length and prints tables; `docs/guides/independence.md` has what they come to.
 
 // Small numbers made up for a test: none comes near the bounds of its type.

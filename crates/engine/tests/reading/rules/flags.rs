@@ -1,9 +1,9 @@
 //! When a flag is live, how many points it has, and which measures it supports.
 
 use super::Subject;
-use crate::evidence::{Cure, Flag, Outcome, Statement};
-use crate::instant::Time;
-use crate::policy::Measure;
+use crate::reading::evidence::{Cure, Flag, Outcome, Statement};
+use crate::reading::instant::Time;
+use crate::reading::policy::Measure;
 
 impl<'a> Subject<'a> {
     pub(super) fn is_live(&self, flag: &Statement<Flag>, t: Time) -> bool {

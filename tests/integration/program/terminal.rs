@@ -7,9 +7,9 @@ use std::process::{Command, Stdio};
 use interlock_wire::v1;
 use tokio::task::spawn_blocking;
 
-use crate::fake::{FakeNode, Shared};
-use crate::online::ask;
-use crate::{ProgramExit, command};
+use crate::program::fake::{FakeNode, Shared};
+use crate::program::online::ask;
+use crate::program::{ProgramExit, command};
 
 /// The program at a terminal of 80 columns in Shanghai. What it writes to either stream comes from the
 /// terminal's stdout.
@@ -200,10 +200,10 @@ async fn a_journal_without_entries_says_so_to_people_and_wrong_questions_are_ref
 #[tokio::test]
 async fn a_command_that_acts_on_a_day_says_which_instant_that_is() {
     let node = FakeNode::start(&Shared::default(), "acme").await;
-    let words = [&crate::online::RAISE[..], &["--expires-at", "2026-12-31"]].concat();
+    let words = [&crate::program::online::RAISE[..], &["--expires-at", "2026-12-31"]].concat();
     let raised = at_terminal(&node, &words, "").await;
     assert!(raised.stdout.contains("--expires-at is 2027-01-01T00:00:00+08\n"), "{raised:?}");
-    let words = [&crate::online::RAISE[..], &["--expires-at", "31.12.2026"]].concat();
+    let words = [&crate::program::online::RAISE[..], &["--expires-at", "31.12.2026"]].concat();
     ask(&node, &words).await.failed(2, "such as 2026-12-24, \"2026-12-24 18:30\"");
 }
 
@@ -231,7 +231,7 @@ async fn a_node_may_be_named_before_the_command_and_empty_variables_name_none() 
 fn the_log_of_a_node_has_colours_unless_they_are_refused() {
     let dir = tempfile::tempdir().expect("a directory of our own");
     let config = dir.path().join("node.toml");
-    let text = include_str!("../../../../node-config/node.toml");
+    let text = include_str!("../../../node-config/node.toml");
     // The node warns of this before it finds that there is no charter.
     fs::write(&config, format!("allow_core_dumps = true\n{text}")).expect("ours");
     let words = ["node", "run", "--config", config.to_str().expect("text")];

@@ -4,7 +4,7 @@ use std::fs;
 
 use serde_json::Value;
 
-use crate::run;
+use crate::program::run;
 
 const CONFIG: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../node-config");
 const SAMPLES: [&str; 2] = ["policy.toml", "policy-reviewed.toml"];
@@ -84,7 +84,7 @@ fn what_cannot_be_tested_is_no_failed_case() {
 
 #[test]
 fn the_manual_shows_what_happens() {
-    let page = include_str!("../../../../docs/guides/policy.md");
+    let page = include_str!("../../../docs/guides/policy.md");
     let mut blocks =
         page.split("```").skip(1).step_by(2).map(|block| block.trim_start_matches("sh"));
     let mut block = |begin: &str| {

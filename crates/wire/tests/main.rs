@@ -1,0 +1,4 @@
+//! The integration tests of this crate. They share one binary, so that it is linked once.
+
+mod compatibility;
+mod status_size;

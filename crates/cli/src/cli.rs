@@ -28,7 +28,7 @@ use crate::screen;
     arg_required_else_help = true
 )]
 pub(crate) struct Cli {
-    /// How results are written: as text, or as JSON with one document a line.
+    /// Output format: text, or JSON with one document per line.
     #[arg(
         short = 'o',
         long = "output",
@@ -38,7 +38,7 @@ pub(crate) struct Cli {
         default_value = "human"
     )]
     format: Format,
-    /// The node to ask, for commands that have this option themselves.
+    /// The node to connect to, for commands that accept --node.
     #[arg(long = NODE_OPTION, value_name = "ADDR")]
     node: Option<NodeAddress>,
     #[command(subcommand)]

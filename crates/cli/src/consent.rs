@@ -12,7 +12,7 @@ use crate::exit::{Exit, Failure};
 /// What every command has that cannot be undone.
 #[derive(Debug, Clone, Copy, Args)]
 pub(crate) struct Consent {
-    /// Do it without a question. Only at a terminal there is one.
+    /// Skip the confirmation prompt, which appears only on a terminal.
     #[arg(long)]
     yes: bool,
 }

@@ -37,28 +37,28 @@ pub(crate) enum Exit {
 /// The exit codes, for the end of `interlock --help`.
 pub(crate) const HELP: &str = "\
 Exit codes:
-  0  done; where a question was asked, the answer is not \"no\"
-  1  the answer is \"no\":
+  0  success
+  1  the command ran, but its check did not pass:
      lookup --at-least found a subject at or above the measure,
-     policy check --deny-warnings had a warning,
-     policy test found a case that fails,
+     policy check --deny-warnings found a warning,
+     policy test found a failing case,
      replay found nodes that decided differently,
-     audit --verify found an entry that is not what was written,
+     audit --verify found an altered entry,
      audit replay found a difference,
      store check found a damaged file,
-     doctor found something wrong with the node,
-     charter apply left a version that does not hold,
-     decision verify found that the file proves nothing,
-     sim validate found a figure that is not as expected,
-     sim chaos found a trial that failed,
-     sim play found a node that decided otherwise than in virtual time
-  2  the command line is not understood; nothing was done
-  3  a file, or a value in it, is not what it should be; nothing was sent
-  4  the node is not reachable, or did not answer in time
-  5  the node refused; nothing changed there
-  6  interrupted, or the answer to its question was not yes
-  7  what was waited for did not happen within the limit
-  8  anything else, such as a file that cannot be written";
+     doctor found a problem with the node,
+     charter apply submitted a version that was not adopted,
+     decision verify found the proof invalid,
+     sim validate found an unexpected result,
+     sim chaos found a failing trial,
+     sim play found a decision that differs from the simulation
+  2  invalid command line; nothing was done
+  3  invalid input file or value; nothing was sent
+  4  the node is unreachable, or did not respond in time
+  5  the node rejected the request; nothing was changed
+  6  interrupted, or a confirmation prompt was declined
+  7  timed out while waiting for a condition
+  8  any other error, such as a file that cannot be written";
 
 impl From<Exit> for ExitCode {
     fn from(exit: Exit) -> Self {

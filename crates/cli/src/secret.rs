@@ -28,10 +28,10 @@ pub(crate) type Secret = Zeroizing<[u8; 32]>;
 /// Where the passphrase of an encrypted key is. Without either it is asked for at the terminal.
 #[derive(Debug, Args)]
 pub(crate) struct PassphraseArgs {
-    /// A file with the key's passphrase, which only its owner may read.
+    /// A file containing the key's passphrase; must be readable only by its owner.
     #[arg(long, value_name = "FILE", conflicts_with = "passphrase_env")]
     passphrase_file: Option<PathBuf>,
-    /// The environment variable that has the key's passphrase.
+    /// The environment variable containing the key's passphrase.
     #[arg(long, value_name = "NAME")]
     passphrase_env: Option<String>,
 }

@@ -60,16 +60,16 @@ const MAX_ANSWER_BYTES: usize = 64 * 1024 * 1024;
 pub(crate) const NODE_OPTION: &str = "node";
 
 /// What the option's help says.
-const NODE_HELP: &str = "The node: http://HOST:PORT or unix:PATH. Default: what INTERLOCK_NODE says, else the service of this machine \
-     (unix:/run/interlock/interlock.sock), else http://127.0.0.1:7200";
+const NODE_HELP: &str = "The node: http://HOST:PORT or unix:PATH. Default: INTERLOCK_NODE if set, then the local service \
+     (unix:/run/interlock/interlock.sock), then http://127.0.0.1:7200";
 
 /// Which part of a long list.
 #[derive(Debug, Clone, Args)]
 pub(crate) struct PageArgs {
-    /// At most so many.
+    /// Maximum number of results.
     #[arg(long, value_name = "1..1000", default_value_t = 100, value_parser = clap::value_parser!(u32).range(1..=1000))]
     pub(crate) limit: u32,
-    /// Go on after this page.
+    /// Continue from this page token.
     #[arg(long, value_name = "PAGE", default_value = "")]
     pub(crate) page: String,
 }
@@ -80,7 +80,7 @@ pub(crate) struct NodeArgs {
     /// Where it is, if the command says it.
     #[arg(long = NODE_OPTION, value_name = "ADDR", help_heading = "Node", help = NODE_HELP)]
     address: Option<NodeAddress>,
-    /// How long one call may take.
+    /// Timeout for each call.
     #[arg(long, value_name = "DURATION", default_value = "10s", help_heading = "Node")]
     pub(crate) timeout: Span,
 }

@@ -5,10 +5,10 @@ use clap::Args;
 /// Who does it and why: both go into the node's audit log.
 #[derive(Debug, Clone, Args)]
 pub(crate) struct PersonArgs {
-    /// Who does it.
+    /// The person taking this action.
     #[arg(long, value_name = "NAME", env = "INTERLOCK_BY", help_heading = "Audit")]
     pub by: String,
-    /// Why. Never an identifier of a borrower: it is kept for good.
+    /// The reason. Never include a borrower's identifier: the text is stored permanently.
     #[arg(long, value_name = "TEXT", help_heading = "Audit")]
     pub why: String,
 }
@@ -16,10 +16,10 @@ pub(crate) struct PersonArgs {
 /// The same where it may be left out.
 #[derive(Debug, Clone, Args)]
 pub(crate) struct OptionalPersonArgs {
-    /// Who does it, for the node's audit log.
+    /// The person taking this action, for the node's audit log.
     #[arg(long, value_name = "NAME", requires = "why", help_heading = "Audit")]
     by: Option<String>,
-    /// Why. Never an identifier of a borrower: it is kept for good.
+    /// The reason. Never include a borrower's identifier: the text is stored permanently.
     #[arg(long, value_name = "TEXT", requires = "by", help_heading = "Audit")]
     why: Option<String>,
 }

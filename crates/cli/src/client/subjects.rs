@@ -23,8 +23,9 @@ const STDIN: &str = "-";
 /// Which borrowers it is about.
 #[derive(Debug, Clone, Args)]
 pub(crate) struct SubjectArgs {
-    /// A resident identity number, 18 digits or the old 15; - reads them from stdin, which keeps them out
-    /// of the shell's history and the list of processes: one a line, or a table (CSV or XLSX).
+    /// A resident identity number (18 digits, or the old 15); - reads stdin, either one number per
+    /// line or a table (CSV or XLSX), which keeps them out of the shell history and the process
+    /// list.
     #[arg(long, value_name = "NUMBER", allow_hyphen_values = true, help_heading = "Subject")]
     id_number: Vec<String>,
     /// A telephone number, default region CN; - reads stdin.
@@ -36,8 +37,8 @@ pub(crate) struct SubjectArgs {
     /// A device identifier; - reads stdin.
     #[arg(long, value_name = "ID", allow_hyphen_values = true, help_heading = "Subject")]
     device: Vec<String>,
-    /// A passport: the country that issued it and the number, as in "USA 910239248"; - reads stdin. This and the two permits
-    /// take a consortium whose charter has rules = 2.
+    /// A passport's issuing country and number, such as "USA 910239248"; - reads stdin. Passports
+    /// and both kinds of permit require a charter with rules = 2.
     #[arg(
         long,
         value_name = "COUNTRY NUMBER",

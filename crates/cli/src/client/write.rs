@@ -20,8 +20,8 @@ const MAX_KEY_BYTES: usize = 128;
 pub(crate) struct WriteArgs {
     #[command(flatten)]
     node: NodeArgs,
-    /// A name for this write: with the same one it is written once, however often it is tried.
-    /// Default: a random one.
+    /// A unique key for this write: retries with the same key write only once. Default: a random
+    /// key.
     #[arg(long, value_name = "KEY", value_parser = key)]
     idempotency_key: Option<String>,
 }

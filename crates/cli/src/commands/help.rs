@@ -20,14 +20,14 @@ const GROUPS: [(&str, AddCommands); 6] = [
     ("Reviewers: examine and correct decisions", ReviewerCommand::augment_subcommands),
     ("Operators: run a node", OperatorCommand::augment_subcommands),
     ("Consortium: agree on members and rules", GovernanceCommand::augment_subcommands),
-    ("Simulation: try policies and events", SimulationCommand::augment_subcommands),
+    ("Simulation: test policies and replay events", SimulationCommand::augment_subcommands),
     ("Shell: set up this program", ProgramCommand::augment_subcommands),
 ];
 
 /// What a newcomer needs next.
 pub(super) const AFTER_COMMANDS: &str = "
-Each platform runs a node, and most commands talk to it. Name one with --node or
-in the environment variable INTERLOCK_NODE, else it is the one of this machine.
+Each platform runs a node, and most commands talk to it. Select it with --node
+or the INTERLOCK_NODE environment variable; the default is the local node.
 `interlock COMMAND --help` shows examples.
 ";
 

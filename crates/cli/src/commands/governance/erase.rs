@@ -12,17 +12,18 @@ use crate::term::{term, wire};
 
 /// Ask all members to erase a flag, dispute, cure or receipt.
 ///
-/// It is then as if it had never been. Its issuer may ask once the charter's `min_keep` is over; before that, and for others' statements, a
-/// quorum of groups has to ask. The content is destroyed at every node once that is final.
+/// An erased statement is treated as if it had never existed. Its issuer can request erasure once
+/// the charter's `min_keep` has passed. Earlier erasure, or erasure of another member's statement,
+/// requires a quorum of groups. Every node destroys the content once the erasure is final.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock erase 5d41...c592 --ground LAW")]
 pub(crate) struct Erase {
-    /// The statement, 64 hexadecimal digits.
+    /// The statement id, 64 hexadecimal digits.
     #[arg(value_name = "STATEMENT")]
     statement: StatementId,
-    /// On what ground.
+    /// The grounds for erasure.
     #[arg(long, ignore_case = true, value_parser = term::<EraseGround>())]
     ground: EraseGround,
     #[command(flatten)]

@@ -15,7 +15,7 @@ use crate::output::Output;
 /// Commands of the consortium's governance, in the order of `interlock --help`.
 #[derive(Debug, Subcommand)]
 pub(crate) enum GovernanceCommand {
-    /// Write, change, sign and apply the consortium's charter.
+    /// Create, change, sign and apply the consortium's charter.
     #[command(subcommand)]
     Charter(charter::CharterCommand),
     Issuers(issuers::Issuers),

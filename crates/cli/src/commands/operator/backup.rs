@@ -25,17 +25,17 @@ const UNFINISHED: &str = ".part";
 /// Who may read a backup: its owner.
 const MODE: u32 = 0o600;
 
-/// Back up a running node into one file.
+/// Back up a running node to one file.
 ///
-/// The content keys are not in it. Without the node's directory of content keys a restore brings
-/// every statement back as if it had been erased: keep that directory safe by itself, and never
-/// together with backups. FILE is never overwritten, and is there only once it is complete.
+/// The backup does not include the content keys. Without the node's content key directory, every
+/// statement is restored as erased: keep that directory safe, and never store it with the backups.
+/// FILE is never overwritten, and appears only when it is complete.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock backup --out /backup/acme-2026-01-31.interlock")]
 pub(crate) struct Backup {
-    /// The file.
+    /// Output file.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
     #[command(flatten)]

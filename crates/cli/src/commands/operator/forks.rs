@@ -15,10 +15,10 @@ use crate::secret::write_public;
 use crate::table::Table;
 use crate::term;
 
-/// List feeds that forked: their member signed two different histories.
+/// List forked feeds, whose member signed two different histories.
 ///
-/// A proof is the two signed headers, as a protobuf message interlock.record.v1.Fork in hexadecimal
-/// digits: whoever has the feed's public key can check it, and trusts nobody for it.
+/// A proof consists of the two signed headers, as a hex-encoded interlock.record.v1.Fork protobuf
+/// message. Anyone with the feed's public key can verify it independently.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -28,7 +28,7 @@ pub(crate) struct Forks {
     /// Only this feed: MEMBER/FEED.
     #[arg(value_name = "FEED", value_parser = term::feed)]
     feed: Option<FeedId>,
-    /// Write the proof of the feed's lowest forked place into this file; nothing is overwritten.
+    /// Write the proof of the feed's earliest fork to this file, which must not exist.
     #[arg(long, value_name = "FILE", requires = "feed")]
     proof_out: Option<PathBuf>,
     #[command(flatten)]

@@ -20,7 +20,7 @@ pub(crate) enum KeyCommand {
     Decrypt(Decrypt),
 }
 
-/// Show a key file's public key, and how it is protected. Needs no passphrase.
+/// Show a key file's public key and how the file is protected. Needs no passphrase.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -34,7 +34,7 @@ pub(crate) struct Show {
 /// A key that is written anew.
 #[derive(Debug, Args)]
 struct Rewriting {
-    /// The key file as it is.
+    /// The existing key file.
     #[arg(value_name = "FILE")]
     file: PathBuf,
     #[command(flatten)]
@@ -44,9 +44,9 @@ struct Rewriting {
     out: PathBuf,
 }
 
-/// Write a key anew under a passphrase; also to give it another one. The old file stays.
+/// Write an encrypted copy of a key, or a copy with a new passphrase. Keeps the old file.
 ///
-/// The new passphrase is asked for at the terminal unless a file has it.
+/// Prompts for the new passphrase unless it is given in a file.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -55,12 +55,12 @@ Example:
 pub(crate) struct Encrypt {
     #[command(flatten)]
     files: Rewriting,
-    /// A file with the new passphrase, which only its owner may read.
+    /// A file containing the new passphrase; must be readable only by its owner.
     #[arg(long, value_name = "FILE")]
     new_passphrase_file: Option<PathBuf>,
 }
 
-/// Write an encrypted key anew without its passphrase. The old file stays.
+/// Write a decrypted copy of an encrypted key. Keeps the old file.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:

@@ -17,15 +17,19 @@ const FEED: &str = "feed";
 /// The name of a governance key's files in their directory.
 const GOVERNANCE: &str = "governance";
 
-/// Make a node's key, a governance key, or a consortium's pepper.
+/// Generate a feed key, a governance key, or a consortium's pepper.
 ///
-/// --out DIR writes feed.key (the seed, 64 hexadecimal digits, for its owner's eyes only) and
-/// feed.pub, and prints the public key for the charter. --governance DIR writes governance.key and
-/// governance.pub, with which a member signs charter versions; make it on a machine that is no node,
-/// and a second one in another directory as the recovery key. --pepper FILE writes 32 random bytes in the
-/// same way, to be handed to every member over a safe way, and prints what the charter shows of it.
-/// With --passphrase-file or --ask-passphrase the feed key is encrypted; the node then needs the
-/// passphrase at every start. Nothing is ever overwritten: a lost feed key cannot be made again.
+/// --out DIR writes feed.key (the secret seed, 64 hexadecimal digits, readable only by its owner)
+/// and feed.pub, and prints the public key for the charter. With --passphrase-file or
+/// --ask-passphrase the feed key is encrypted; the node then needs the passphrase at every start.
+///
+/// --governance DIR writes governance.key and governance.pub, for signing charter versions. Run it
+/// on a machine that is not a node, and again with another directory for the recovery key.
+///
+/// --pepper FILE writes 32 random bytes in the same format and prints their hash for the charter.
+/// Send the file to every member over a secure channel.
+///
+/// Existing files are never overwritten: a lost feed key cannot be regenerated.
 #[derive(Debug, Args)]
 #[command(
     group(ArgGroup::new("what").args(["out", "governance", "pepper"]).required(true)),
@@ -37,19 +41,20 @@ Example:
   interlock keygen --pepper pepper.1"
 )]
 pub(crate) struct Keygen {
-    /// The directory for a new feed key; it is made if it is not there.
+    /// Directory for a new feed key; created if missing.
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
-    /// The directory for a new governance key; it is made if it is not there.
+    /// Directory for a new governance key; created if missing.
     #[arg(long, value_name = "DIR")]
     governance: Option<PathBuf>,
-    /// The file for a new pepper.
+    /// Output file for a new pepper.
     #[arg(long, value_name = "FILE")]
     pepper: Option<PathBuf>,
-    /// Encrypt the feed key with the passphrase in this file, which only its owner may read.
+    /// Encrypt the feed key with the passphrase in this file, which must be readable only by its
+    /// owner.
     #[arg(long, value_name = "FILE", requires = "out", conflicts_with = "ask_passphrase")]
     passphrase_file: Option<PathBuf>,
-    /// Encrypt the feed key with a passphrase that is asked for at the terminal.
+    /// Prompt for a passphrase and encrypt the feed key with it.
     #[arg(long, requires = "out")]
     ask_passphrase: bool,
 }

@@ -42,13 +42,13 @@ pub(crate) enum OperatorCommand {
     Journal(journal::Journal),
     Doctor(doctor::Doctor),
     SupportBundle(support_bundle::SupportBundle),
-    /// Give others access to the node's API.
+    /// Manage access tokens for the node's API.
     #[command(subcommand)]
     Token(token::TokenCommand),
     Forks(forks::Forks),
     Backup(backup::Backup),
     Restore(restore::Restore),
-    /// Check or repair a node's store, or acknowledge that it has lost something.
+    /// Check or repair a node's store, or acknowledge data loss.
     #[command(subcommand)]
     Store(store::StoreCommand),
 }

@@ -35,16 +35,18 @@ Example:
   interlock node run --config node.toml --check
   interlock node run --config node.toml --force-sign \"both other members are gone for good\"")]
 pub(crate) struct Run {
-    /// The node's configuration.
+    /// The node's configuration file.
     #[arg(long, value_name = "FILE")]
     config: PathBuf,
-    /// Sign at once, without asking the other members for the head of this node's own feed. Give up
-    /// the records that it is known to have signed and its store lacks: if any member has one, this
-    /// forks the feed for good. The reason, and what is given up, are logged and journaled.
+    /// Start signing immediately, without asking other members for the head of this node's feed.
+    /// This abandons records that the node signed but that are missing from its store: if any
+    /// member has one, the feed forks permanently. The reason and the abandoned records are logged
+    /// and journaled.
     #[arg(long, value_name = "REASON", value_parser = reason)]
     force_sign: Option<String>,
-    /// Read the configuration and the files that it names, say what is wrong, and end. Where none of the node's keys
-    /// are, only what is there is checked: so a configuration under version control can be checked anywhere.
+    /// Validate the configuration and the files it refers to, report problems, and exit. If none of
+    /// the node's keys are present, only existing files are checked, so a configuration under
+    /// version control can be validated on any machine.
     #[arg(long, conflicts_with = "force_sign")]
     check: bool,
     #[command(flatten)]

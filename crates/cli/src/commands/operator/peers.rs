@@ -7,7 +7,7 @@ use crate::exit::Exit;
 use crate::output::Output;
 use crate::view::PeersView;
 
-/// Show which peers a node reaches, who is ahead of it, and what it refused.
+/// Show which peers are reachable, which are ahead, and what the node rejected.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:

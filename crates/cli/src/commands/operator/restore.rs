@@ -13,12 +13,12 @@ use crate::exit::{Exit, Failure};
 use crate::output::Output;
 use crate::times::LocalTime;
 
-/// Make a node's data directory from a backup.
+/// Restore a node's data directory from a backup.
 ///
-/// DIR must not be there, or be empty; it is there only once all of it is. Statements that were
-/// erased since, and those without a content key, come back erased. The node rebuilds the rest when
-/// it is next started, before it serves anybody. Read in docs/guides/backup.md what to do before a
-/// restored node may write.
+/// DIR must be missing or empty; the data appears only when the restore is complete. Statements
+/// erased since the backup, and those without a content key, are restored as erased. The node
+/// rebuilds its remaining state at the next start, before serving requests. See
+/// docs/guides/backup.md for the steps to take before a restored node may write.
 #[derive(Debug, Args)]
 #[command(
     group(ArgGroup::new("keys").args(["content_keys", "without_contents"])),
@@ -27,16 +27,16 @@ Example:
   interlock restore --from /backup/acme-2026-01-31.interlock --data /var/lib/interlock/data"
 )]
 pub(crate) struct Restore {
-    /// The backup.
+    /// The backup file.
     #[arg(long, value_name = "FILE")]
     from: PathBuf,
-    /// The data directory to be made.
+    /// The data directory to create.
     #[arg(long, value_name = "DIR")]
     data: PathBuf,
-    /// The content keys of the node that the backup is of. Default: content-keys beside DIR.
+    /// The content keys of the node that was backed up. Default: content-keys next to DIR.
     #[arg(long, value_name = "DIR")]
     content_keys: Option<PathBuf>,
-    /// The content keys are lost: bring every statement back erased.
+    /// Restore every statement as erased. Use this if the content keys are lost.
     #[arg(long)]
     without_contents: bool,
 }

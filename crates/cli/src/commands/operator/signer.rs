@@ -17,12 +17,12 @@ use crate::exit::{Exit, Failure};
 use crate::output::Output;
 use crate::secret::{PassphraseArgs, read_seed};
 
-/// Keep a node's key in a process of its own, which signs for the node.
+/// Run a separate process that holds a node's key and signs for it.
 ///
-/// Signs nothing but headers of its feed's records and transport keys for its feed, and never two
-/// different records of one number: what it signed last is in --state, on disk before the signature
-/// leaves. It locks --key and --state: a second signer, or a node with the same key file, does not
-/// start. The node reaches it over a socket or as a command: see `signer` in its configuration.
+/// Signs only record headers and transport keys for its feed, and never two different records with
+/// the same sequence number: it saves each to --state before returning the signature. It locks
+/// --key and --state, so a second signer, or a node with the same key file, cannot start. The node
+/// connects over a socket or runs it as a subprocess: see `signer` in the node's configuration.
 #[derive(Debug, Args)]
 #[command(
     group(ArgGroup::new("way").args(["socket", "stdio"]).required(true)),
@@ -32,7 +32,7 @@ Example:
   interlock signer --key feed.key --feed acme/1 --consortium 5f2e... --stdio"
 )]
 pub(crate) struct Signer {
-    /// The file of the feed's key.
+    /// The feed's key file.
     #[arg(long, value_name = "FILE")]
     key: PathBuf,
     #[command(flatten)]
@@ -43,16 +43,18 @@ pub(crate) struct Signer {
     /// The consortium's id: the hash of its first charter.
     #[arg(long, value_name = "HASH")]
     consortium: ConsortiumId,
-    /// Listen at this Unix socket, which its owner only may use.
+    /// Listen on this Unix socket, accessible only to its owner.
     #[arg(long, value_name = "PATH")]
     socket: Option<PathBuf>,
-    /// Answer on standard output what is asked on standard input.
+    /// Read requests from stdin and write responses to stdout.
     #[arg(long)]
     stdio: bool,
-    /// The file that remembers what was signed last (default: the key's name with .signed after it).
+    /// The state file that tracks the last signed record. Default: the key's file name plus
+    /// .signed.
     #[arg(long, value_name = "FILE")]
     state: Option<PathBuf>,
-    /// Let the record of this number, signed last and surely known to nobody, be replaced once.
+    /// Allow the last signed record, with this sequence number, to be replaced once. Use only if
+    /// you are certain that no member has it.
     #[arg(long, value_name = "NUMBER")]
     sign_again: Option<u64>,
 }

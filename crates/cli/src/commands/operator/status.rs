@@ -7,9 +7,10 @@ use crate::exit::Exit;
 use crate::output::Output;
 use crate::view::StatusView;
 
-/// Show how a node is doing.
+/// Show a node's status.
 ///
-/// It shows what the node knows, whether it signs, and how many borrowers are at which measure.
+/// Shows what the node has stored, whether it is signing, and the number of borrowers at each
+/// measure.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:

@@ -26,11 +26,11 @@ pub(crate) enum TokenCommand {
 /// What the holder of a token may do.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum Role {
-    /// Look borrowers up, and have decisions explained.
+    /// Look up borrowers and explain decisions.
     Lookup,
     /// Follow decisions.
     Watch,
-    /// Raise, list and take back flags; cures and receipts.
+    /// Raise, list and withdraw flags; report cures and receipts.
     Flag,
     /// Open and resolve disputes.
     Dispute,
@@ -59,9 +59,10 @@ impl From<Role> for v1::Role {
     }
 }
 
-/// Make a token with which a program may call the API. It is shown once.
+/// Create an API token. It is shown only once.
 ///
-/// Only the node's own system user can make tokens, at the node's Unix socket, and `api.tokens` must be set.
+/// Only the node's system user can create tokens, over the node's Unix socket, and `api.tokens`
+/// must be set.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -69,26 +70,27 @@ Example:
       --node unix:/run/interlock/interlock.sock
   INTERLOCK_TOKEN=ilk_... interlock lookup --node http://127.0.0.1:7200 --device dev-7")]
 pub(crate) struct Create {
-    /// Whose it is; the audit log has this name.
+    /// The token's name, as shown in the audit log.
     #[arg(long, value_name = "NAME")]
     name: String,
-    /// What its holder may do; several with commas.
+    /// Roles to grant, separated by commas.
     #[arg(long, value_name = "ROLE", value_delimiter = ',', required = true)]
     role: Vec<Role>,
-    /// When it ends, such as 90d (from now) or 2027-06-30 (at its end). Default: when it is revoked.
+    /// Expiry time, such as 90d (from now) or 2027-06-30 (end of day). Default: valid until
+    /// revoked.
     #[arg(long, value_name = "TIME", value_parser = times::until)]
     expires: Option<Moment>,
-    /// How many calls its holders may make a second. Default: any number.
+    /// Maximum calls per second. Default: unlimited.
     #[arg(long, value_name = "CALLS", value_parser = clap::value_parser!(u32).range(1..))]
     rate: Option<u32>,
-    /// How many streams they may have open. Default: any number.
+    /// Maximum open streams. Default: unlimited.
     #[arg(long, value_name = "STREAMS", value_parser = clap::value_parser!(u32).range(1..))]
     streams: Option<u32>,
     #[command(flatten)]
     node: NodeArgs,
 }
 
-/// List the tokens, without what their holders send.
+/// List tokens, without their secrets.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -98,13 +100,13 @@ pub(crate) struct List {
     node: NodeArgs,
 }
 
-/// End a token at once, with the streams that it has open.
+/// Revoke a token immediately and close its open streams.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock token revoke loans --node unix:/run/interlock/interlock.sock")]
 pub(crate) struct Revoke {
-    /// Whose it is.
+    /// The token's name.
     #[arg(value_name = "NAME")]
     name: String,
     #[command(flatten)]

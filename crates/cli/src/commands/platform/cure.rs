@@ -9,9 +9,9 @@ use crate::exit::Exit;
 use crate::output::Output;
 use crate::term::{term, wire};
 
-/// Report that a borrower repaid, or improved in another way.
+/// Report a borrower's repayment or other improvement.
 ///
-/// The consortium's policy says by how much that lowers the points of flags.
+/// The consortium's policy determines how much this reduces the flags' points.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -19,10 +19,10 @@ Example:
 pub(crate) struct Cure {
     #[command(flatten)]
     subject: SubjectArgs,
-    /// What got better.
+    /// The kind of improvement.
     #[arg(long, ignore_case = true, value_parser = term::<CureKind>())]
     kind: CureKind,
-    /// This member's case number, as in its flags. Default: the cure is about all its cases.
+    /// The case number used in this member's flags. Default: the cure applies to all its cases.
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     case_ref: String,
     #[command(flatten)]

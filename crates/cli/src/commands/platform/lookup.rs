@@ -16,11 +16,11 @@ use crate::view::{FreshnessView, SubjectView, or_dash, short};
 
 /// Look up which measure to apply to borrowers now.
 ///
-/// The column APPLY has the measure that this member should apply. With --at-least MEASURE the exit
-/// code is 1 if APPLY is that measure or a graver one for at least one of the borrowers, else 0.
+/// The APPLY column shows the measure that this member should apply. With --at-least MEASURE, the
+/// exit code is 1 if APPLY is at least that severe for any borrower, and 0 otherwise.
 ///
-/// A malformed identifier is named on stderr, and the exit code is 5: the others are looked up all the
-/// same.
+/// A malformed identifier is reported on stderr and the exit code is 5; the others are still looked
+/// up.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -29,10 +29,11 @@ Example:
 pub(crate) struct Lookup {
     #[command(flatten)]
     subjects: SubjectArgs,
-    /// Everything given belongs to one person, such as an applicant: one answer, the gravest.
+    /// Treat all identifiers as one person, such as an applicant, and return only the most severe
+    /// result.
     #[arg(long)]
     person: bool,
-    /// End with exit code 1 if this measure or a graver one is to be applied to any of them.
+    /// Exit with code 1 if the measure to apply to any borrower is at least this severe.
     #[arg(long, value_name = "MEASURE", ignore_case = true, value_parser = term::<Measure>())]
     at_least: Option<Measure>,
     #[command(flatten)]

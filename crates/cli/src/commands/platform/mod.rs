@@ -35,7 +35,7 @@ pub(crate) enum PlatformCommand {
     #[command(subcommand)]
     Dispute(dispute::DisputeCommand),
     Receipt(receipt::Receipt),
-    /// Name this platform's own customers, so that decisions come with its references.
+    /// Register this platform's customers, so that decisions include its references.
     #[command(subcommand)]
     Customers(customers::CustomersCommand),
     Watch(watch::Watch),

@@ -9,7 +9,7 @@ use crate::exit::Exit;
 use crate::output::Output;
 use crate::term::{term, wire};
 
-/// Report which measure this member really applied to a borrower, and why.
+/// Report which measure this member actually applied to a borrower, and why.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -17,10 +17,11 @@ Example:
 pub(crate) struct Receipt {
     #[command(flatten)]
     subject: SubjectArgs,
-    /// What was done.
+    /// The measure that was applied.
     #[arg(long, ignore_case = true, value_parser = term::<Measure>())]
     measure: Measure,
-    /// A flag on whose ground it was done; may be repeated. Then it counts while one is live.
+    /// A flag that caused the measure; may be repeated. The receipt then counts only while one of
+    /// them is live.
     #[arg(long, value_name = "FLAG")]
     caused_by: Vec<StatementId>,
     #[command(flatten)]

@@ -16,28 +16,28 @@ use crate::term::{term, wire};
 use crate::times::LocalTime;
 use crate::view::{CustomerDecisionView, EventView, SubjectView, or_dash, short};
 
-/// Print decisions as they change, until it is stopped.
+/// Print decisions as they change, until interrupted.
 ///
-/// It begins with the present state of all borrowers, unless --tail or --cursor is given. Messages come
-/// at least once and in order. When the node goes away the watch waits for it and goes on after the
-/// last cursor. Every JSON line but those of the state has a `cursor`: keep it, and a
-/// watch with --cursor goes on after that line.
+/// Starts with the current state of all borrowers, unless --tail or --cursor is given. Messages are
+/// delivered in order, at least once. If the node becomes unavailable, the command reconnects and
+/// resumes from the last cursor. Every JSON line after the initial state has a `cursor`: save it
+/// and pass it to --cursor to resume after that line.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock watch --tail --at-least LOCK
   interlock watch -o json --cursor \"$(cat cursor)\" | while read -r line; do ...; done")]
 pub(crate) struct Watch {
-    /// Go on after this cursor (exclusive).
+    /// Resume after this cursor (exclusive).
     #[arg(long, conflicts_with_all = ["state", "tail"])]
     cursor: Option<String>,
-    /// First the decision of every subject that has one, then what happens (the default).
+    /// Print all current decisions first, then changes (the default).
     #[arg(long, conflicts_with = "tail")]
     state: bool,
-    /// Only what happens from now on.
+    /// Only changes from now on.
     #[arg(long)]
     tail: bool,
-    /// Only changes from or to this measure or a graver one.
+    /// Only changes from or to a measure at least this severe.
     #[arg(long, value_name = "MEASURE", ignore_case = true, value_parser = term::<Measure>())]
     at_least: Option<Measure>,
     /// Only this platform's customers, by its own references: see `interlock customers`.
@@ -45,7 +45,7 @@ pub(crate) struct Watch {
     customers: bool,
     #[command(flatten)]
     subjects: SubjectArgs,
-    /// End with exit code 0 after so many events.
+    /// Exit with code 0 after this many events.
     #[arg(long, value_name = "COUNT", value_parser = clap::value_parser!(u64).range(1..))]
     limit: Option<u64>,
     #[command(flatten)]

@@ -8,7 +8,7 @@ use crate::cli::Cli;
 use crate::exit::Exit;
 use crate::output::Output;
 
-/// Print a script with which your shell completes commands and options.
+/// Print a shell completion script.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:

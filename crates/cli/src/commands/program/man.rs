@@ -17,15 +17,15 @@ const SECTION: &str = "1";
 /// How long an example's line may be: `man` sets text in by seven columns.
 const EXAMPLE_WIDTH: usize = 72;
 
-/// Write a manual page for each command into a directory.
+/// Write a man page for each command to a directory.
 ///
-/// Pages that are there are replaced.
+/// Existing pages are overwritten.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock man ~/.local/share/man/man1 && man interlock")]
 pub(crate) struct Man {
-    /// The directory; it is made if need be.
+    /// Output directory; created if missing.
     #[arg(value_name = "DIR")]
     directory: PathBuf,
 }

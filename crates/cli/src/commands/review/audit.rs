@@ -21,10 +21,11 @@ use crate::view::{AuditView, or_dash, short};
 /// How many entries are asked for at once.
 const CHUNK: u32 = 1_000;
 
-/// Show or verify the log of what people did at this node.
+/// Show or verify this node's audit log of manual actions.
 ///
-/// Each entry has who did what, when and why. With --verify, the chain of hashes is computed anew from
-/// the entries' bytes; the first entry that is not what was written is named, and the exit code is 1.
+/// Each entry records who did what, when and why. With --verify, the hash chain is recomputed from
+/// the entries' bytes. If an entry was altered, the command reports the first such entry and exits
+/// with code 1.
 #[derive(Debug, Args)]
 #[command(
     args_conflicts_with_subcommands = true,
@@ -36,13 +37,13 @@ Example:
 pub(crate) struct Audit {
     #[command(subcommand)]
     command: Option<AuditCommand>,
-    /// From this entry on.
+    /// Start at this entry.
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u64).range(1..))]
     from: u64,
-    /// At most so many.
+    /// Maximum number of results.
     #[arg(long, value_name = "1..1000", default_value_t = 100, value_parser = clap::value_parser!(u32).range(1..=1000))]
     limit: u32,
-    /// Verify the whole chain instead.
+    /// Verify the whole hash chain instead of listing entries.
     #[arg(long, conflicts_with_all = ["from", "limit"])]
     verify: bool,
     #[command(flatten)]

@@ -13,17 +13,17 @@ use crate::view::timestamp;
 
 /// Limit the measure for a borrower until a date, at this member only.
 ///
-/// Nothing graver than --greatest is applied until then, whatever is decided.
+/// Until then, no measure more severe than --greatest is applied, regardless of the decision.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock exempt --id-number 11010519491231002X --greatest REVIEW --until 2027-05-31 \\
       --by li.na --why 'case C-2041: identity theft reported to the police'")]
 pub(crate) struct Exempt {
-    /// The greatest measure that is applied.
+    /// The most severe measure that may be applied.
     #[arg(long, value_name = "MEASURE", ignore_case = true, value_parser = term::<Measure>())]
     greatest: Measure,
-    /// Until when: 30d (from now), 2027-06-30 (to its end), "2027-06-30 18:30" or an exact time.
+    /// End time: 30d (from now), 2027-06-30 (end of day), "2027-06-30 18:30" or an exact time.
     #[arg(long, value_name = "TIME", value_parser = times::until)]
     until: Moment,
     #[command(flatten)]

@@ -24,9 +24,9 @@ use crate::view::{
 
 /// Explain a decision: points, rules and changes.
 ///
-/// It shows each flag's points, each rule's sums and what is missing to meet it, every change of the
-/// measure, past and planned, and what people did about it. With --borrower it writes a text with what
-/// the borrower may be told.
+/// Shows each flag's points, each rule's totals and unmet conditions, all past and planned changes
+/// of the measure, and any manual actions. With --borrower it prints a notice containing what the
+/// borrower may be told.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -37,13 +37,15 @@ Example:
 pub(crate) struct Explain {
     #[command(flatten)]
     subject: SubjectArgs,
-    /// At which instant, such as 2h (ago), 2026-12-24 (as it begins) or "2026-12-24 18:30". Default: now.
+    /// Explain the decision as of this time, such as 2h (ago), 2026-12-24 (start of day) or
+    /// "2026-12-24 18:30". Default: now.
     #[arg(long, value_name = "TIME", value_parser = times::since)]
     at: Option<Moment>,
-    /// What the borrower may be told, instead of the arithmetic.
+    /// Print a notice for the borrower instead of the calculation.
     #[arg(long)]
     borrower: bool,
-    /// Write for people, in this language. Default: on a terminal that of LANG; programs get English in a fixed form.
+    /// Write a plain-language explanation in this language. Default: from LANG on a terminal; piped
+    /// output is English in a stable format.
     #[arg(long, value_name = "LANG", value_enum)]
     lang: Option<Language>,
     #[command(flatten)]

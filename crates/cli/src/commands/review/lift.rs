@@ -7,13 +7,13 @@ use crate::client::{ActArgs, ActFields, review};
 use crate::exit::Exit;
 use crate::output::Output;
 
-/// End an exemption, override, confirmation or refusal before its time.
+/// Lift an exemption, override, confirmation or refusal early.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock lift exemption --id-number 11010519491231002X --by li.na --why 'case C-2041 is closed'")]
 pub(crate) struct Lift {
-    /// What to lift; of confirmations, all of the borrower's.
+    /// What to lift. For confirmations, all of the borrower's are lifted.
     kind: Kind,
     #[command(flatten)]
     act: ActArgs,

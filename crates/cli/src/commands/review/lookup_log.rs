@@ -15,10 +15,10 @@ use crate::term::name;
 use crate::times::{self, LocalTime, Moment};
 use crate::view::{or_dash, short, time};
 
-/// Export the log of look-ups: who was looked up, when, by whom and what for.
+/// Export the look-up log: who was looked up, when, by whom and why.
 ///
-/// The node keeps this log only if its configuration says so. Look-ups come in the order in which they were
-/// written, one a line.
+/// The node keeps this log only if configured to. Look-ups are printed in the order they were
+/// logged, one per line.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -27,10 +27,11 @@ Example:
 
 JSON: {\"at\",\"caller\",\"purpose\",\"consent\",\"subject\",\"apply\"}")]
 pub(crate) struct LookupLog {
-    /// From this time on, such as 2h (ago), 2026-12-24 or "2026-12-24 18:30". Default: the first that is kept.
+    /// Start time, such as 2h (ago), 2026-12-24 or "2026-12-24 18:30". Default: the oldest retained
+    /// entry.
     #[arg(long, value_name = "TIME", value_parser = times::since)]
     from: Option<Moment>,
-    /// Before this time; a day is included. Default: now.
+    /// End time (exclusive); a date includes that whole day. Default: now.
     #[arg(long, value_name = "TIME", value_parser = times::before)]
     to: Option<Moment>,
     #[command(flatten)]

@@ -19,7 +19,7 @@ use crate::output::Output;
 #[derive(Debug, Subcommand)]
 pub(crate) enum ReviewerCommand {
     Explain(explain::Explain),
-    /// List, confirm or refuse measures that wait for a person.
+    /// List, confirm or refuse measures that are awaiting approval.
     #[command(subcommand)]
     Review(queue::ReviewCommand),
     Exempt(exempt::Exempt),
@@ -27,7 +27,7 @@ pub(crate) enum ReviewerCommand {
     Lift(lift::Lift),
     Audit(audit::Audit),
     LookupLog(lookup_log::LookupLog),
-    /// Export a file that proves a decision, or verify such a file.
+    /// Export or verify the proof of a decision.
     #[command(subcommand)]
     Decision(decision::DecisionCommand),
 }

@@ -13,18 +13,18 @@ use crate::view::timestamp;
 
 /// Set the measure for a borrower until a date, at this member only.
 ///
-/// It is applied until then, whatever is decided. At most LOCK: CLOSE can only be confirmed
-/// (`interlock review confirm`).
+/// Until then, this measure is applied regardless of the decision. The maximum is LOCK: CLOSE can
+/// only be confirmed (`interlock review confirm`).
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock override --device dev-7 --measure NONE --until 30d \\
       --by li.na --why 'case C-2041: wrong person, flags are being withdrawn'")]
 pub(crate) struct Override {
-    /// The measure.
+    /// The measure to apply.
     #[arg(long, value_name = "MEASURE", ignore_case = true, value_parser = term::<Measure>())]
     measure: Measure,
-    /// Until when: 30d (from now), 2027-06-30 (to its end), "2027-06-30 18:30" or an exact time.
+    /// End time: 30d (from now), 2027-06-30 (end of day), "2027-06-30 18:30" or an exact time.
     #[arg(long, value_name = "TIME", value_parser = times::until)]
     until: Moment,
     #[command(flatten)]

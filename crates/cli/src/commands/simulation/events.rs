@@ -21,35 +21,37 @@ pub(crate) enum EventsCommand {
     Delinquency(Delinquency),
 }
 
-/// Make up a population of borrowers, and what lenders come to say about them.
+/// Generate synthetic borrowers and the events that lenders report about them.
 ///
-/// Of a thousand borrowers, about 800 are steady (one in ten of them forgets an instalment), 120
-/// strained (overdue at one lender after another), 50 stack loans within days, 20 are fraud that two
-/// to four lenders find out, and 10 are one lender's mistake, withdrawn after days.
+/// Out of 1,000 borrowers, about 800 are reliable (one in ten of them misses an instalment), 120
+/// are in financial difficulty (overdue at one lender after another), 50 stack loans within days,
+/// 20 commit fraud that two to four lenders detect, and 10 are flagged in error by one lender,
+/// which withdraws the flag days later.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock events generate --borrowers 2000 --lender lender-1 --lender lender-2 >events.csv")]
 pub(crate) struct Generate {
-    /// The same seed gives the same events.
+    /// Random seed; the same seed gives the same events.
     #[arg(long, default_value_t = 1)]
     seed: u64,
-    /// How many borrowers.
+    /// Number of borrowers.
     #[arg(long, default_value_t = 1_000)]
     borrowers: u32,
     /// A lender; may be repeated.
     #[arg(long = "lender", value_name = "ID", required = true)]
     lenders: Vec<MemberId>,
-    /// When it begins, such as 180d (ago) or 2026-01-01; it goes on for about half a year.
+    /// Start time, such as 180d (ago) or 2026-01-01; the events span about six months.
     #[arg(long, value_name = "TIME", default_value = "2026-01-01T00:00:00Z", value_parser = times::since)]
     start: Moment,
 }
 
-/// Make flags and cures of a table of card accounts with monthly states.
+/// Generate flags and cures from a table of card accounts with monthly payment status.
 ///
-/// The table is CSV (gzipped or not) or XLSX: borrower, limit, one column a month (-2 no use, -1 paid in full,
-/// 0 revolving, 1 to 8 months overdue) and one that says whether the account defaulted afterwards.
-/// Months overdue become flags, payment becomes a cure. Who lends to whom comes from the seed.
+/// The table is CSV (optionally gzipped) or XLSX. Its columns are borrower, limit, one per month
+/// (-2 unused, -1 paid in full, 0 revolving, 1 to 8 months overdue), and whether the account later
+/// defaulted. Overdue months become flags and payments become cures. The seed determines which
+/// lenders each borrower has.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -58,7 +60,7 @@ pub(crate) struct Delinquency {
     /// The table; - reads stdin.
     #[arg(value_name = "FILE")]
     table: PathBuf,
-    /// The same seed assigns the same lenders.
+    /// Random seed; the same seed assigns the same lenders.
     #[arg(long, default_value_t = 1)]
     seed: u64,
     /// A lender; may be repeated.

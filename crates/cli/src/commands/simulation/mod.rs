@@ -15,10 +15,10 @@ use crate::output::Output;
 /// Commands that simulate, in the order of `interlock --help`.
 #[derive(Debug, Subcommand)]
 pub(crate) enum SimulationCommand {
-    /// Check a policy, evaluate it on a file of evidence, or print a sample.
+    /// Check a policy, evaluate it on an evidence file, or print a sample.
     #[command(subcommand)]
     Policy(policy::PolicyCommand),
-    /// Generate a file of events for `interlock replay`.
+    /// Generate an event file for `interlock replay`.
     #[command(subcommand, alias = "scenario")]
     Events(events::EventsCommand),
     Replay(replay::Replay),

@@ -15,15 +15,15 @@ const PAGE: u32 = 1_000;
 
 /// Accept the flags of a held record: they count once enough groups have accepted them.
 ///
-/// Look first whether the burst of flags is real: `interlock breaker list` shows which records are held,
-/// and whose they are. A member cannot accept the records of its own group; it withdraws its mistakes with
-/// `interlock flag recall`.
+/// First check that the burst of flags is legitimate: `interlock breaker list` shows the held
+/// records and their issuers. A member cannot accept records from its own group; it withdraws its
+/// mistakes with `interlock flag recall`.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock breaker accept acme/1 4711")]
 pub(crate) struct Accept {
-    /// Whose feed, and which: MEMBER/FEED.
+    /// The record's feed: MEMBER/FEED.
     #[arg(value_name = "FEED", value_parser = term::feed)]
     feed: FeedId,
     /// The record's sequence number.

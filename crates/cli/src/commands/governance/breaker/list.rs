@@ -14,20 +14,20 @@ use crate::table::Table;
 
 /// List held records: their feed exceeded its quota, so their flags do not count.
 ///
-/// A record stays in the list when it is accepted (`interlock breaker accept`); its flags count once as
-/// many groups as the column GROUPS NEEDED says have accepted it.
+/// A record stays in the list after it is accepted (`interlock breaker accept`). Its flags count
+/// once the number of groups shown under GROUPS NEEDED have accepted it.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock breaker list --member acme -o json | jq '.records[].sequence'")]
 pub(crate) struct List {
-    /// Only this member's.
+    /// Only this member's records.
     #[arg(long, value_name = "MEMBER")]
     member: Option<MemberId>,
-    /// At most so many, the latest of each feed first.
+    /// Maximum number of records, newest first within each feed.
     #[arg(long, value_name = "COUNT", default_value_t = 100, value_parser = clap::value_parser!(u32).range(1..=1_000))]
     limit: u32,
-    /// Go on after a page: what the one before ended with.
+    /// Continue from the page token printed at the end of the previous page.
     #[arg(long, value_name = "TOKEN")]
     page: Option<String>,
     #[command(flatten)]

@@ -22,19 +22,19 @@ use crate::exit::{Exit, Failure};
 use crate::file::read_text;
 use crate::output::{Output, quoted};
 
-/// Give a node a signed charter version; it passes it on to every member.
+/// Submit a signed charter version to a node, which forwards it to every member.
 ///
-/// One node is enough. Says of which groups a signature is missing. Ends with 1 where the version does
-/// not hold then: the node refuses it, or it has a rival.
+/// One node is enough. Reports the groups whose signatures are missing. Exits with code 1 if the
+/// version is not adopted, because the node rejects it or a conflicting version exists.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock charter apply v2.toml --signature acme.sig --signature bolt.sig --signature cato.sig")]
 pub(crate) struct Apply {
-    /// The version's document.
+    /// The charter version to apply.
     #[arg(value_name = "FILE")]
     file: PathBuf,
-    /// A signature, as `charter sign` writes it; may be repeated.
+    /// A signature written by `charter sign`; may be repeated.
     #[arg(long = "signature", value_name = "FILE")]
     signatures: Vec<PathBuf>,
     #[command(flatten)]

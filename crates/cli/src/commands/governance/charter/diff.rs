@@ -15,19 +15,19 @@ use crate::output::{Output, printable};
 use crate::screen;
 use crate::times::LocalTime;
 
-/// Show what changes from one version to another, the policy too, one key a line.
+/// Show the changes between two versions, including the policy, one key per line.
 ///
-/// Members are told apart by id and feeds by number, so that order does not matter. Of a chain it is
-/// the newest version.
+/// Members are matched by id and feeds by number, so order does not matter. For a chain, the newest
+/// version is used.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock charter diff charter.toml v2.toml")]
 pub(crate) struct Diff {
-    /// The version before.
+    /// The old version.
     #[arg(value_name = "OLD")]
     old: PathBuf,
-    /// The version after.
+    /// The new version.
     #[arg(value_name = "NEW")]
     new: PathBuf,
 }

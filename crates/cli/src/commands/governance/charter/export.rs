@@ -11,16 +11,16 @@ use crate::client::NodeArgs;
 use crate::exit::Exit;
 use crate::output::{Output, counted};
 
-/// Write every charter version that a node knows, with its signatures, into one file.
+/// Export all of a node's charter versions, with their signatures, to one file.
 ///
-/// A node's configuration may name it as its charter: that is how a member that joins later starts.
-/// The file needs no trust but in the hash of version 1, the consortium's id.
+/// A member that joins later uses this file as the charter in its node's configuration. The whole
+/// file can be verified from the hash of version 1, which is the consortium's id.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock charter export --out chain.json")]
 pub(crate) struct Export {
-    /// Where to write it; nothing is overwritten.
+    /// Output file; must not exist.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
     #[command(flatten)]

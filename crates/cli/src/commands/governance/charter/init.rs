@@ -19,12 +19,12 @@ use crate::secret::{Secret, read_secret, write_public};
 const FIRST_VERSION: u32 = 1;
 const FIRST_EPOCH: u32 = 1;
 
-/// Write a consortium's first charter: its members, their quotas and the policy.
+/// Create a consortium's first charter: its members, their quotas and the policy.
 ///
-/// The charter's hash is the consortium's id: every member gets this very file, byte for byte.
-/// Members of one group (affiliated companies) are one witness; without a group a member is alone.
-/// Only members with a governance key can sign later versions: where too few have one, this charter
-/// stays as it is for ever.
+/// The charter's hash is the consortium's id, so every member needs an identical copy. Members of
+/// one group (affiliated companies) count as one witness; a member without a group forms its own.
+/// Only members with a governance key can sign later versions: if too few have one, the charter can
+/// never be changed.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -35,26 +35,27 @@ pub(crate) struct Init {
     /// The consortium's name.
     #[arg(long)]
     name: String,
-    /// The policy by which all decide.
+    /// The policy that all members use.
     #[arg(long, value_name = "FILE")]
     policy: PathBuf,
-    /// The consortium's pepper, of which the charter shows a hash.
+    /// The consortium's pepper; the charter contains only its hash.
     #[arg(long, value_name = "FILE")]
     pepper: PathBuf,
-    /// A member: ID=HOST:PORT=PUBLICKEY and, each after a comma, what else there is of group=GROUP,
-    /// name=NAME, contact=TEXT, quota=FLAGS/WINDOW, governance=KEY, recovery=KEY; may be repeated.
+    /// A member: ID=HOST:PORT=PUBLICKEY, followed by any of these, separated by commas:
+    /// group=GROUP, name=NAME, contact=TEXT, quota=FLAGS/WINDOW, governance=KEY, recovery=KEY; may
+    /// be repeated.
     #[arg(long = "member", value_name = "MEMBER", required = true)]
     members: Vec<MemberLine>,
-    /// How many groups sign a new version. Default: two thirds, rounded up.
+    /// How many groups must sign a new version. Default: two thirds, rounded up.
     #[arg(long, value_name = "GROUPS")]
     quorum: Option<u32>,
     /// How many groups must accept a held record before its flags count.
     #[arg(long, value_name = "GROUPS")]
     release_k: Option<u32>,
-    /// How far ahead of a node's clock a record may be.
+    /// How far a record's timestamp may be ahead of a node's clock.
     #[arg(long, value_name = "DURATION")]
     max_clock_skew: Option<Span>,
-    /// Where to write it; nothing is overwritten.
+    /// Output file; must not exist.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
 }

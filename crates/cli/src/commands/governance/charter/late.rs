@@ -11,7 +11,8 @@ use crate::times::LocalTime;
 /// Whether a version may be signed or applied although its time has come.
 #[derive(Debug, Clone, Copy, Args)]
 pub(super) struct Late {
-    /// Do it although `effective_from` has passed: nodes then decide anew what they decided since.
+    /// Proceed even though `effective_from` has passed: nodes then recompute all decisions made
+    /// since.
     #[arg(long)]
     late: bool,
 }

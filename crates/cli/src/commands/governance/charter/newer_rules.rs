@@ -20,8 +20,8 @@ const SMALL_LETTERS_FROM: u32 = 2;
 /// Whether members may be left behind.
 #[derive(Debug, Clone, Copy, Args)]
 pub(super) struct Outdated {
-    /// Raise the rules although members cannot follow, or nobody knows whether they can: until their
-    /// programs are upgraded, they accept no record that is made under this version.
+    /// Raise the rules version even if some members do not support it, or their support is unknown.
+    /// Until they upgrade, they reject all records created under this version.
     #[arg(long)]
     allow_outdated: bool,
 }

@@ -29,11 +29,12 @@ use crate::output::Output;
 use crate::secret::{read_secret, write_public};
 use crate::times::{self, LocalTime, Moment};
 
-/// Write the next version of a charter, for the members to look at and sign.
+/// Draft the next charter version for the members to review and sign.
 ///
-/// It begins with the newest version, that of the node or of --from, and changes what is asked for;
-/// without any change it is a text to be edited by hand. Once somebody has signed it, not a byte of it
-/// may change. Where the end of a feed is not given, it is the head that the node knows.
+/// Starts from the newest version, taken from the node or --from, and applies the requested
+/// changes. With no changes, it writes a draft for manual editing. The file must not change once
+/// anyone has signed it. A retired feed ends at the head known to the node, unless you specify its
+/// last record.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -42,11 +43,12 @@ Example:
   interlock charter propose --from chain.json --allow acme/1=20000:+1h:+25h --out v4.toml
   interlock charter propose --rules 2 --effective-from +24h --out v5.toml")]
 pub(crate) struct Propose {
-    /// The charter or chain to begin with. Default: what the node knows.
+    /// The charter or chain to start from. Default: the node's.
     #[arg(long, value_name = "FILE")]
     from: Option<PathBuf>,
-    /// From which record time policy and limits hold: a time to come such as +24h, 2026-12-24 or
-    /// "2026-12-24 18:30". Leave time for signing, and for the version to reach everybody.
+    /// The record time at which the policy and limits take effect: a future time such as +24h,
+    /// 2026-12-24 or "2026-12-24 18:30". Allow time for signing, and for the version to reach every
+    /// member.
     #[arg(long, value_name = "TIME", default_value = "+1h", value_parser = times::from_then)]
     effective_from: Moment,
     #[command(flatten)]
@@ -55,10 +57,10 @@ pub(crate) struct Propose {
     common: CommonChanges,
     #[command(flatten)]
     outdated: Outdated,
-    /// Take the place of every rival: the version that ends a charter fork.
+    /// Resolve a charter fork: this version supersedes all conflicting versions.
     #[arg(long)]
     resolves: bool,
-    /// Where to write it; nothing is overwritten.
+    /// Output file; must not exist.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
     #[command(flatten)]
@@ -69,68 +71,71 @@ pub(crate) struct Propose {
 #[derive(Debug, Args)]
 #[command(next_help_heading = "Members and feeds (may be repeated)")]
 struct MemberChanges {
-    /// Add a member: as in `charter init`.
+    /// Add a member, in the format of `charter init`.
     #[arg(long, value_name = "MEMBER")]
     add_member: Vec<MemberLine>,
-    /// Add the member whose request this is, from `interlock join`. Compare the fingerprint with it.
+    /// Add a member from its `interlock join` request. Verify the fingerprint with that member.
     #[arg(long, value_name = "FILE")]
     join: Vec<PathBuf>,
-    /// Add a feed: MEMBER/FEED=KEY, and ,quota=FLAGS/WINDOW.
+    /// Add a feed: MEMBER/FEED=KEY, optionally followed by ,quota=FLAGS/WINDOW.
     #[arg(long, value_name = "FEED")]
     add_feed: Vec<NewFeed>,
-    /// End a feed: MEMBER/FEED, and =SEQUENCE:RECORD-ID of the last record that counts (=0: none).
+    /// Retire a feed: MEMBER/FEED, optionally followed by =SEQUENCE:RECORD-ID of the last valid
+    /// record (=0 for none).
     #[arg(long, value_name = "FEED")]
     retire: Vec<Retirement>,
-    /// Suspend a member: its feeds end, it comes back with --reinstate and --add-feed.
+    /// Suspend a member and retire its feeds. Undo with --reinstate and --add-feed.
     #[arg(long, value_name = "MEMBER")]
     suspend: Vec<MemberId>,
-    /// Remove a member for good: its feeds end.
+    /// Remove a member permanently and retire its feeds.
     #[arg(long, value_name = "MEMBER")]
     remove: Vec<MemberId>,
-    /// Let a suspended member take part again.
+    /// Reinstate a suspended member.
     #[arg(long, value_name = "MEMBER")]
     reinstate: Vec<MemberId>,
-    /// Let a trustee sign for a member that is gone: GONE/FEED=TRUSTEE:KEY.
+    /// Let a trustee sign for a former member: GONE/FEED=TRUSTEE:KEY.
     #[arg(long, value_name = "FEED")]
     trustee: Vec<Trusteeship>,
-    /// Another quota: MEMBER/FEED=FLAGS/WINDOW, or =none.
+    /// Change a quota: MEMBER/FEED=FLAGS/WINDOW, or =none.
     #[arg(long, value_name = "QUOTA")]
     quota: Vec<FeedQuota>,
-    /// Flags beside the quota, once: MEMBER/FEED=FLAGS:FROM:UNTIL, each a time or +DURATION.
+    /// Grant a one-time allowance on top of the quota: MEMBER/FEED=FLAGS:FROM:UNTIL, where FROM and
+    /// UNTIL are times or +DURATION.
     #[arg(long, value_name = "ALLOWANCE")]
     allow: Vec<FeedAllowance>,
-    /// Another group: MEMBER=GROUP.
+    /// Change a member's group: MEMBER=GROUP.
     #[arg(long, value_name = "GROUP", value_parser = of_text)]
     group: Vec<Of<String>>,
-    /// Another address: MEMBER=HOST:PORT.
+    /// Change a member's address: MEMBER=HOST:PORT.
     #[arg(long = "address", value_name = "ADDRESS", value_parser = of_text)]
     member_address: Vec<Of<String>>,
-    /// Another governance key: MEMBER=KEY.
+    /// Replace a governance key: MEMBER=KEY.
     #[arg(long, value_name = "KEY", value_parser = of_key)]
     governance_key: Vec<Of<PublicKey>>,
-    /// Another recovery key: MEMBER=KEY.
+    /// Replace a recovery key: MEMBER=KEY.
     #[arg(long, value_name = "KEY", value_parser = of_key)]
     recovery_key: Vec<Of<PublicKey>>,
 }
 
 /// Changes of what holds for all.
 #[derive(Debug, Args)]
-#[command(next_help_heading = "What holds for all")]
+#[command(next_help_heading = "Consortium-wide settings")]
 struct CommonChanges {
-    /// Newer rules, by which statements are read. Every member's program must know them: see `peers`.
+    /// Raise the version of the rules for interpreting statements. Every member's node must support
+    /// it: see `peers`.
     #[arg(long, value_name = "VERSION")]
     rules: Option<u32>,
-    /// Another policy.
+    /// Replace the policy.
     #[arg(long, value_name = "FILE")]
     policy: Option<PathBuf>,
-    /// Another limit: `max_clock_skew`, `min_keep`, `retention` (durations), `statements_a_day`,
+    /// Change a limit: `max_clock_skew`, `min_keep`, `retention` (durations), `statements_a_day`,
     /// `disputes_a_day` (counts); may be repeated.
     #[arg(long, value_name = "KEY=VALUE")]
     limit: Vec<LimitChange>,
-    /// A new pepper, of the next epoch.
+    /// A new pepper for the next epoch.
     #[arg(long, value_name = "FILE")]
     pepper: Option<PathBuf>,
-    /// How many groups sign a new version.
+    /// How many groups must sign a new version.
     #[arg(long, value_name = "GROUPS")]
     quorum: Option<u32>,
     /// How many groups must accept a held record before its flags count.

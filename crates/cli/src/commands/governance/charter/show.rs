@@ -17,17 +17,17 @@ use crate::table::Table;
 use crate::times::LocalTime;
 use crate::view::{or_dash, short};
 
-/// Show what a charter says: its members, their feeds, keys and quotas, the limits, who signed it.
+/// Show a charter's members, feeds, keys, quotas, limits and signers.
 ///
-/// Of a chain, or of a node where no file is given, every version is checked from the first to the
-/// last, and the newest that holds is shown.
+/// For a chain, read from a file or from the node, every version is verified in order and the
+/// newest valid one is shown.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock charter show charter.toml
   interlock charter show --node unix:/run/interlock.sock")]
 pub(crate) struct Show {
-    /// A version's document, or a chain; - reads stdin. Default: what the node knows.
+    /// A charter version or chain; - reads stdin. Default: the node's chain.
     #[arg(value_name = "FILE")]
     file: Option<PathBuf>,
     #[command(flatten)]

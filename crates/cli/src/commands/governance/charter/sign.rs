@@ -17,31 +17,31 @@ use crate::output::{Output, quoted};
 use crate::secret::{read_secret, write_public};
 use crate::times::LocalTime;
 
-/// Sign a charter version with a member's governance key. Needs no node and no network.
+/// Sign a charter version with a member's governance key. Works offline, without a node.
 ///
-/// Read the version first, with `charter show` and `charter diff`: what is signed is the file's very
-/// bytes. The signature is one line of JSON, to be handed to whoever applies the version.
+/// Review the version first with `charter show` and `charter diff`: the signature covers the file's
+/// exact bytes. The output is one line of JSON; send it to whoever applies the version.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock charter sign v2.toml --member acme --key /media/safe/acme/governance.key --out acme.sig")]
 pub(crate) struct Sign {
-    /// The version's document.
+    /// The charter version to apply.
     #[arg(value_name = "FILE")]
     file: PathBuf,
-    /// Who signs.
+    /// The signing member.
     #[arg(long, value_name = "MEMBER")]
     member: MemberId,
     /// The member's governance key.
     #[arg(long, value_name = "FILE")]
     key: PathBuf,
-    /// The key is the member's recovery key: it stands in, of the version before, for a governance
-    /// key that this version replaces.
+    /// Sign with the member's recovery key from the previous version, in place of a governance key
+    /// that this version replaces.
     #[arg(long)]
     recovery: bool,
     #[command(flatten)]
     late: Late,
-    /// Where to write the signature; nothing is overwritten.
+    /// Output file for the signature; must not exist.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
 }

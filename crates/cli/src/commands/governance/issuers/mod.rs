@@ -18,14 +18,15 @@ use seen::Seen;
 
 /// List members, or find members that copy each other's flags.
 ///
-/// --independence looks at every ordered pair of members: how often the one flagged a subject within
-/// 30 days before the other did, and how often chance would have brought that about. It is advice, and
-/// changes nothing: if a quorum finds that two members are not independent, it gives both the same
-/// `group` in the next version of the charter, and they are one witness from then on. What it means, how
-/// often it errs and what it cannot tell is in docs/guides/independence.md.
+/// For every ordered pair of members, --independence compares how often one flagged a subject
+/// within 30 days before the other with how often that would happen by chance. The result is
+/// advisory and changes nothing. If a quorum agrees that two members are not independent, it puts
+/// them in the same `group` in the next charter version, and they then count as one witness. See
+/// docs/guides/independence.md for interpretation, error rates and limitations.
 ///
-/// With --events it looks at a file instead of asking a node: CSV, gzipped or not, with a header: time,
-/// issuer, op (add, del or repay) and subject, and where known batch, how many the issuer changed at once.
+/// With --events it reads a CSV file, optionally gzipped, instead of querying a node. The header
+/// names the columns: time, issuer, op (add, del or repay), subject and, optionally, batch (how
+/// many entries the issuer changed at once).
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -33,20 +34,21 @@ Example:
   interlock issuers --independence
   interlock issuers --independence --events events.csv.gz --witnesses 2,3 --group acme,bolt")]
 pub(crate) struct Issuers {
-    /// Look for members whose flags follow another's too faithfully to be independent.
+    /// Find members whose flags follow another member's too closely to be independent.
     #[arg(long)]
     independence: bool,
-    /// Show every pair, not only those of which there is something to say.
+    /// Show every pair, including those with no finding.
     #[arg(long, requires = "independence")]
     all: bool,
-    /// Look at these events; - reads stdin. No node is asked.
+    /// Analyse this event file instead of querying a node; - reads stdin.
     #[arg(long, value_name = "FILE.csv[.gz]", requires = "independence")]
     events: Option<PathBuf>,
-    /// Tell how many subjects of the file are locked where a lock takes so many witnesses, and how many
-    /// where members that are not independent count as one.
+    /// Count the subjects in the file that are locked if a lock requires this many witnesses, with
+    /// and without treating dependent members as one.
     #[arg(long, value_name = "N,N,...", value_delimiter = ',', requires = "events", value_parser = clap::value_parser!(u64).range(1..=100))]
     witnesses: Vec<u64>,
-    /// Members to count as one there; may be repeated. Default: those that were found.
+    /// Members to treat as one for --witnesses; may be repeated. Default: those found to be
+    /// dependent.
     #[arg(long = "group", value_name = "ID,ID,...", requires = "witnesses")]
     groups: Vec<String>,
     #[command(flatten)]

@@ -27,21 +27,21 @@ use crate::language::Language;
 use crate::output::{Output, quoted};
 use crate::service;
 
-/// Say what is wrong with a node, why it matters, and what to do.
+/// Diagnose a node: what is wrong, why it matters, and how to fix it.
 ///
-/// The command looks at the configuration, keys, clock, disk, connections, versions, certificates and
-/// tokens. The exit code is 1 if something is wrong. It changes nothing, and works whether the node runs or not; run it as the node's
-/// user.
+/// Checks the configuration, keys, clock, disk, connections, versions, certificates and tokens.
+/// Exits with code 1 if it finds a problem. It changes nothing and works whether or not the node is
+/// running. Run it as the node's user.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   sudo -u interlock interlock doctor
   interlock doctor --config acme/node.toml --lang zh")]
 pub(crate) struct Doctor {
-    /// The node's configuration.
+    /// The node's configuration file.
     #[arg(long, value_name = "FILE", default_value = service::CONFIG)]
     config: PathBuf,
-    /// The language of the findings. Default: that of LANG.
+    /// Language of the findings. Default: from LANG.
     #[arg(long, value_name = "LANG", value_enum)]
     lang: Option<Language>,
 }

@@ -14,11 +14,11 @@ use crate::times::{self, LocalTime, Moment};
 use crate::view::timestamp;
 use line::Line;
 
-/// Show what happened at a node: decisions, disputes, what people did.
+/// Show a node's journal: decisions, disputes and manual actions.
 ///
-/// Accepted statements of other members and of this one are left out unless --all or --kind asks for
-/// them. With --follow the command goes on until it is stopped, also when the node restarts. A line that ends
-/// with … has more to say: --details shows it.
+/// Accepted statements, from any member, are omitted unless --all or --kind selects them. With
+/// --follow the command runs until interrupted, even across node restarts. Lines ending in … are
+/// truncated; --details shows them in full.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -26,19 +26,19 @@ Example:
   interlock journal --kind decision-effective --kind backup-made --since 30d -o json
   interlock journal --follow")]
 pub(crate) struct Journal {
-    /// From when on, such as 2h (ago), 2026-12-24 or "2026-12-24 18:30".
+    /// Start time, such as 2h (ago), 2026-12-24 or "2026-12-24 18:30".
     #[arg(long, value_name = "TIME", default_value = "1h", value_parser = times::since)]
     since: Moment,
     /// Only entries of this kind, such as `decision-effective`; may be repeated. docs/guides/monitoring.md lists them.
     #[arg(long = "kind", value_name = "KIND", value_parser = kind)]
     kinds: Vec<String>,
-    /// Accepted statements too.
+    /// Include accepted statements.
     #[arg(long, conflicts_with = "kinds")]
     all: bool,
-    /// All that there is about each entry, with whole ids.
+    /// Show all details of each entry, with full ids.
     #[arg(long)]
     details: bool,
-    /// Go on with what happens from now on.
+    /// Keep printing new entries as they are written.
     #[arg(long, short)]
     follow: bool,
     #[command(flatten)]

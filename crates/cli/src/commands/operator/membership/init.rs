@@ -21,20 +21,20 @@ use crate::file::read_text;
 use crate::output::Output;
 use crate::secret::{new_secret, write_secret};
 
-/// Make a node's directory, with keys and a commented configuration.
+/// Create a node's directory, with keys and a commented configuration.
 ///
-/// With --consortium it founds one, whose only member is this one until others join. At a terminal
-/// the command asks for what is missing.
+/// With --consortium it also creates a consortium, with this member as the only one until others
+/// join. On a terminal it prompts for missing values.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock init --consortium north --member acme --address 10.0.0.1:7100
   sudo interlock init --service --consortium north --member acme --address 10.0.0.1:7100")]
 pub(crate) struct Init {
-    /// Found a consortium of this name.
+    /// Create a new consortium with this name.
     #[arg(long, value_name = "NAME", value_parser = values::text)]
     consortium: Option<String>,
-    /// The consortium's policy. Default: what `interlock policy show automatic` prints.
+    /// The consortium's policy. Default: the output of `interlock policy show automatic`.
     #[arg(long, value_name = "FILE", requires = "consortium")]
     policy: Option<PathBuf>,
     #[command(flatten)]

@@ -30,22 +30,22 @@ const ASK_NODE_EVERY: Duration = Duration::from_millis(500);
 /// How long a node takes to connect after its start, at most: after that, what keeps it is told.
 const CONNECTS_WITHIN: Duration = Duration::from_secs(15);
 
-/// Join a consortium: the command says what comes next until the node is level.
+/// Join a consortium, step by step, until the node has caught up.
 ///
-/// The first time it needs the file of any member, `charter.json` or that of `charter export`. It makes
-/// the node's directory, and a request that the members put into the charter. Run it again after that: it
-/// fetches the charter and the pepper from them, and then watches the node catch up. At a terminal the
-/// command asks for what is missing.
+/// The first run needs the charter from any member: `charter.json` or the output of
+/// `charter export`. It creates the node's directory and a join request, which the members add to
+/// the charter. Then run it again: it fetches the charter and the pepper from them and shows the
+/// node's progress as it catches up. On a terminal it prompts for missing values.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock join charter.json --member bolt --address 10.0.0.2:7100
   interlock join --dir bolt --wait 1h")]
 pub(crate) struct Join {
-    /// The consortium's charter, from any member. Only the first time.
+    /// The consortium's charter, from any member. Needed only on the first run.
     #[arg(value_name = "CHARTER")]
     charter: Option<PathBuf>,
-    /// Keep asking for so long, until the next step can be taken.
+    /// Wait up to this long for the next step to become possible.
     #[arg(long, value_name = "DURATION")]
     wait: Option<Span>,
     #[command(flatten)]

@@ -24,10 +24,11 @@ const API_ADDRESS: &str = "127.0.0.1:7200";
 /// Who the new member is, and where its files go.
 #[derive(Debug, Args)]
 pub(super) struct MemberArgs {
-    /// The member's id: 1 to 32 letters, digits, dots, underscores or hyphens. It never changes.
+    /// The member's id: 1 to 32 letters, digits, dots, underscores or hyphens. It cannot be changed
+    /// later.
     #[arg(long, value_name = "ID")]
     member: Option<MemberId>,
-    /// Where the other members reach this node.
+    /// The address at which other members reach this node.
     #[arg(long, value_name = "HOST:PORT", value_parser = values::address)]
     address: Option<String>,
     /// Affiliated companies form one group, which counts as one witness. Default: a group of its own.
@@ -36,21 +37,22 @@ pub(super) struct MemberArgs {
     /// The company's name.
     #[arg(long, value_parser = values::text)]
     name: Option<String>,
-    /// Whom the other members can ask.
+    /// Contact details for other members.
     #[arg(long, value_name = "TEXT", value_parser = values::text)]
     contact: Option<String>,
-    /// How many flags it may raise in a window before the others have to accept them.
+    /// How many flags the member may raise per window; further flags are held until other members
+    /// accept them.
     #[arg(long, value_name = "FLAGS/WINDOW", default_value = "500/1h")]
     quota: QuotaLine,
-    /// The public half of a governance key made elsewhere (`interlock keygen --governance`). Default: one is
-    /// made in the directory `governance`.
+    /// A public governance key generated elsewhere (`interlock keygen --governance`). Default:
+    /// generate a key in the directory `governance`.
     #[arg(long, value_name = "FILE")]
     governance_key: Option<PathBuf>,
-    /// The node's new directory. Default: named like the member.
+    /// The directory to create for the node. Default: the member's id.
     #[arg(long, value_name = "DIR", conflicts_with = "service")]
     pub(super) dir: Option<PathBuf>,
-    /// Use the directories of the service that the packages install: /etc/interlock and /var/lib/interlock.
-    /// What root makes there belongs to the service's user.
+    /// Use the packaged service's directories, /etc/interlock and /var/lib/interlock. When run as
+    /// root, new files are owned by the service user.
     #[arg(long)]
     service: bool,
 }

@@ -12,18 +12,18 @@ use crate::exit::Exit;
 use crate::output::Output;
 use crate::view::LossView;
 
-/// End the alarm of a running node whose store has lost commits.
+/// Clear the alarm on a running node whose store has lost commits.
 ///
-/// The node's own records come back from the other members, and it signs nothing before. What only
-/// this node had is lost for good: the list of customers, people's acts with their audit entries, the
-/// case numbers and notices of this member's flags, simulated flags, and journal entries. Import the
-/// customers again (`interlock customers import`), and make sure that somebody does these acts again.
+/// The node recovers its own records from other members before it signs again. Data held only by
+/// this node is lost permanently: the customer list, manual actions and their audit entries, the
+/// case numbers and notices of this member's flags, simulated flags, and journal entries. Import
+/// the customers again (`interlock customers import`), and have the manual actions repeated.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock store acknowledge --reason \"disk replaced, exemptions of today entered again\"")]
 pub(crate) struct Acknowledge {
-    /// Why the node may go on. The journal keeps it.
+    /// Why it is safe to continue. Recorded in the journal.
     #[arg(long, value_name = "TEXT")]
     reason: String,
     #[command(flatten)]

@@ -11,15 +11,15 @@ use crate::exit::{Exit, Failure};
 use crate::output::{Output, counted};
 use crate::view::LossView;
 
-/// Read the whole store of a stopped node, and say whether a file is damaged.
+/// Check a stopped node's entire store for damaged files.
 ///
-/// It changes nothing.
+/// The check is read-only.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock store check --config /etc/interlock/node.toml")]
 pub(crate) struct Check {
-    /// The node's configuration.
+    /// The node's configuration file.
     #[arg(long, value_name = "FILE")]
     config: PathBuf,
 }

@@ -10,18 +10,17 @@ use crate::exit::{Exit, Failure};
 use crate::output::Output;
 use crate::view::LossView;
 
-/// Repair damaged files of a stopped node's store.
+/// Repair damaged files in a stopped node's store.
 ///
-/// All files are saved in a directory inside the store first. If the store cannot be opened
-/// afterwards, they are put back. Commits that cannot be read are lost, and so are those after them:
-/// the node shows that until `interlock store acknowledge`. Run this as the user that the node runs
-/// as.
+/// All files are first saved to a directory inside the store, and are restored if the repaired
+/// store cannot be opened. Unreadable commits and all later ones are lost; the node reports this
+/// until you run `interlock store acknowledge`. Run this command as the node's user.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   sudo -u interlock interlock store repair --config /etc/interlock/node.toml")]
 pub(crate) struct Repair {
-    /// The node's configuration.
+    /// The node's configuration file.
     #[arg(long, value_name = "FILE")]
     config: PathBuf,
 }

@@ -34,29 +34,30 @@ use crate::view::{PeersView, StatusView, short, time, timestamp};
 /// How long the metrics may take.
 const METRICS_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// Collect in one file what somebody needs who helps with a node.
+/// Collect a node's diagnostics in one file for support.
 ///
-/// The file has findings, status, peers, journal, metrics and log. Run it as root: the service's own user may not read
-/// its log. What is missing is named.
+/// The bundle contains findings, status, peers, journal, metrics and log, and lists anything that
+/// could not be collected. Run it as root: the service user is not allowed to read the log.
 ///
-/// No key, no token, no identifier and no whole tag of a borrower is in the file. Names of members and
-/// addresses are. Look through it before you send it: it is a .tar.gz of text files.
+/// The bundle contains no keys, tokens, borrower identifiers or full tags. It does contain member
+/// names and addresses. Review it before sending: it is a .tar.gz of text files.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   sudo interlock support-bundle
   sudo interlock support-bundle --config acme/node.toml --since 7d")]
 pub(crate) struct SupportBundle {
-    /// The node's configuration.
+    /// The node's configuration file.
     #[arg(long, value_name = "FILE", default_value = service::CONFIG)]
     config: PathBuf,
-    /// How far back journal and log go.
+    /// How much journal and log history to include.
     #[arg(long, value_name = "DURATION", default_value = "1d")]
     since: Span,
-    /// The service of systemd that runs the node. Default: it is found.
+    /// The systemd unit that runs the node. Default: detected automatically.
     #[arg(long, value_name = "UNIT")]
     unit: Option<String>,
-    /// The file; nothing is overwritten. Default: interlock-support-TIME.tar.gz in this directory.
+    /// Output file; must not exist. Default: interlock-support-TIME.tar.gz in the current
+    /// directory.
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
 }

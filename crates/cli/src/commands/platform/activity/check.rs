@@ -13,11 +13,12 @@ use crate::output::Output;
 use crate::term::{name, term, wire};
 use crate::view::{FreshnessView, SeenView};
 
-/// Record an application, and see at once which measure to apply to it.
+/// Record an application and immediately get the measure to apply.
 ///
-/// Everything given belongs to one applicant. The application is recorded under the identity document, and counts with
-/// those at other lenders: the answer says how many have been asked, and what that comes to without any delay. With the same
-/// case number it is one application, however often it is tried again.
+/// All identifiers must belong to one applicant. The application is recorded under the identity
+/// document and counted with those at other lenders. The response shows how many lenders the person
+/// has applied to, and the resulting measure without any delay. Retries with the same case number
+/// count as one application.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -26,16 +27,16 @@ Example:
 pub(crate) struct Check {
     #[command(flatten)]
     applicant: SubjectArgs,
-    /// What kind of identifier the tag was made from; only with --tag.
+    /// The type of identifier behind the tag; only with --tag.
     #[arg(long, value_name = "TYPE", ignore_case = true, value_parser = term::<IdType>())]
     id_type: Option<IdType>,
-    /// This platform's number of the application. Other members get a digest of it.
+    /// This platform's application number. Other members receive only a digest.
     #[arg(long, value_name = "NUMBER")]
     case_ref: String,
-    /// The same at all lenders that one tap on a marketplace has reached: they count as one.
+    /// An id shared by all applications from one marketplace request, so that they count as one.
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     journey: String,
-    /// End with exit code 1 if this measure or a graver one is to be applied.
+    /// Exit with code 1 if the measure to apply is at least this severe.
     #[arg(long, value_name = "MEASURE", ignore_case = true, value_parser = term::<Measure>())]
     at_least: Option<Measure>,
     #[command(flatten)]

@@ -12,7 +12,7 @@ use crate::exit::Exit;
 use crate::output::Output;
 use crate::term::{term, wire};
 
-/// End a loan that was repaid, or take back what was recorded by mistake.
+/// Close a repaid loan, or withdraw an application or loan recorded by mistake.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -20,13 +20,13 @@ Example:
 pub(crate) struct Close {
     #[command(flatten)]
     subject: SubjectArgs,
-    /// This platform's number of it.
+    /// This platform's application or loan number.
     #[arg(long, value_name = "NUMBER")]
     case_ref: String,
-    /// Only an application, or only a loan. Default: both.
+    /// Close only the application, or only the loan. Default: both.
     #[arg(long, value_name = "KIND", ignore_case = true, value_parser = term::<ActivityKind>())]
     kind: Option<ActivityKind>,
-    /// Why.
+    /// The reason for closing.
     #[arg(long, value_name = "CAUSE", ignore_case = true, default_value = "REPAID",
         value_parser = term::<WithdrawCause>())]
     cause: WithdrawCause,

@@ -14,10 +14,10 @@ use crate::term::{term, wire};
 use crate::times::LocalTime;
 use crate::view::time;
 
-/// Object to applications and loans that a borrower says are not his.
+/// Dispute applications and loans that a borrower says are not theirs.
 ///
-/// All that are counted are objected to at once. Each lender looks into its own, and what none of them answers for ends. Which
-/// lenders these are is not told.
+/// Disputes all counted applications and loans at once. Each lender investigates its own, and any
+/// that go unanswered lapse. The lenders are not named.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:

@@ -28,26 +28,26 @@ const NO_DAY: &str = "expected the day of the loan or application (observed_at, 
 
 /// Record a whole loan book, or a list of applications.
 ///
-/// The file is a table (CSV or XLSX): each line has this platform's number of a loan, an identifier of the borrower, when it was
-/// granted, and when it was repaid, if it was. What is recorded already is left as it is, so the same book can
-/// be imported again; a loan that has a day of repayment is ended.
+/// The file is a table (CSV or XLSX). Each row has this platform's loan number, a borrower
+/// identifier, the date granted and, if applicable, the date repaid. Existing entries are left
+/// unchanged, so the same book can be imported again. Loans with a repayment date are closed.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock activity import loans.csv
   interlock activity import loans.csv --undo")]
 pub(crate) struct Import {
-    /// The file, gzipped or not; - reads stdin.
+    /// The file, optionally gzipped; - reads stdin.
     #[arg(value_name = "FILE")]
     file: PathBuf,
-    /// What lines are that do not say it.
+    /// The kind for rows that do not specify one.
     #[arg(long, value_name = "KIND", ignore_case = true, default_value = "GRANTED",
         value_parser = term::<ActivityKind>())]
     kind: ActivityKind,
-    /// The offset of times that have none, such as +08:00.
+    /// UTC offset for times that have none, such as +08:00.
     #[arg(long, value_name = "OFFSET", default_value = "+08:00", allow_hyphen_values = true)]
     utc_offset: UtcOffset,
-    /// Take back what an import of this file has recorded, as a mistake.
+    /// Undo an import of this file: withdraw what it recorded as a mistake.
     #[arg(long)]
     undo: bool,
     #[command(flatten)]

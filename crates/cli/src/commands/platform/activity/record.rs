@@ -11,9 +11,9 @@ use crate::term::{term, wire};
 use crate::times::{self, Moment};
 use crate::view::timestamp;
 
-/// Record that a borrower applied or got a loan.
+/// Record that a borrower applied for or received a loan.
 ///
-/// An application that waits for a decision is better checked: `interlock activity check` records it too.
+/// For an application that needs a decision, use `interlock activity check`, which also records it.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -21,16 +21,17 @@ Example:
 pub(crate) struct Record {
     #[command(flatten)]
     subject: SubjectArgs,
-    /// What kind of identifier the tag was made from; only with --tag.
+    /// The type of identifier behind the tag; only with --tag.
     #[arg(long, value_name = "TYPE", ignore_case = true, value_parser = term::<IdType>())]
     id_type: Option<IdType>,
-    /// What happened: an application or a loan.
+    /// Whether this is an application or a loan.
     #[arg(long, value_name = "KIND", ignore_case = true, value_parser = term::<ActivityKind>())]
     kind: ActivityKind,
-    /// This platform's number of it, by which it is closed. Other members get a digest.
+    /// This platform's application or loan number, used to close it later. Other members receive
+    /// only a digest.
     #[arg(long, value_name = "NUMBER")]
     case_ref: String,
-    /// The same at all lenders that one tap on a marketplace has reached: they count as one.
+    /// An id shared by all applications from one marketplace request, so that they count as one.
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     journey: String,
     /// When it happened, such as 2h (ago), 2026-12-24 or "2026-12-24 18:30". Default: now.

@@ -22,25 +22,28 @@ const AT_ONCE: usize = 1_000;
 /// How many refused customers are named.
 const MAX_NAMED: usize = 20;
 
-/// Tell the node who this platform's customers are.
+/// Import this platform's customer list.
 ///
-/// The file is a table (CSV or XLSX): each line has the platform's own reference of a customer, at least one identity
-/// number, phone, bank card, device, passport or permit, and optionally his group. The node makes tags of the identifiers and forgets them. A
-/// customer who is known already gets what is new in place of what was known.
+/// The file is a table (CSV or XLSX). Each row has this platform's customer reference, at least one
+/// identity number, phone, bank card, device, passport or permit, and optionally the customer's
+/// group. The node converts the identifiers to tags and discards them. Existing customers' entries
+/// are replaced.
 ///
-/// Then `interlock watch --customers` and the client libraries name customers by these references.
+/// `interlock watch --customers` and the client libraries then identify customers by these
+/// references.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock customers import customers.csv --remove-others")]
 pub(crate) struct Import {
-    /// The file, gzipped or not; - reads stdin.
+    /// The file, optionally gzipped; - reads stdin.
     #[arg(value_name = "FILE")]
     file: PathBuf,
-    /// Remove all customers who are not in the file: it has every customer.
+    /// Treat the file as complete: remove all customers who are not in it.
     #[arg(long)]
     remove_others: bool,
-    /// How many that may be; more are taken for a mistake, and nothing is done. Default: a tenth of those known, and ten.
+    /// Abort without changes if more than this many customers would be removed. Default: a tenth of
+    /// the known customers, plus ten.
     #[arg(long, value_name = "COUNT", requires = "remove_others")]
     remove_at_most: Option<usize>,
     #[command(flatten)]

@@ -16,13 +16,13 @@ use crate::table::Table;
 /// How many customers are asked for at once.
 const PAGE: u32 = 10_000;
 
-/// List the customers that the node knows, by reference.
+/// List registered customers by reference.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock customers list C-2041 C-2042")]
 pub(crate) struct List {
-    /// Only these.
+    /// Only customers with these references.
     #[arg(value_name = "REFERENCE")]
     references: Vec<String>,
     #[command(flatten)]

@@ -10,15 +10,15 @@ use crate::client::NodeArgs;
 use crate::exit::Exit;
 use crate::output::{Output, counted};
 
-/// Tell the node that these are customers no longer.
+/// Remove customers from the node's customer list.
 ///
-/// Decisions on them go on; only their references are forgotten.
+/// Only their references are removed; the node still makes decisions about them.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock customers remove C-2041")]
 pub(crate) struct Remove {
-    /// The platform's own references.
+    /// This platform's customer references.
     #[arg(value_name = "REFERENCE", required = true)]
     references: Vec<String>,
     #[command(flatten)]

@@ -18,23 +18,23 @@ use crate::exit::Exit;
 use crate::language::Language;
 use crate::output::Output;
 
-/// Show how five lenders lock one borrower together, and open the lock.
+/// Show how five lenders jointly lock a borrower, then lift the lock.
 ///
-/// It takes half a minute. Five real nodes run in this process, on this machine only. Then half a year of made-up borrowers goes
-/// through them as fast as it can. Nothing is left behind.
+/// Takes half a minute. Five real nodes run in this process, on this machine only. They then
+/// process six months of synthetic borrower events at full speed. No files are left behind.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock demo
   interlock demo --lang zh --borrowers 0")]
 pub(crate) struct Demo {
-    /// The language of the story. Default: that of LANG.
+    /// Language of the demo. Default: from LANG.
     #[arg(long, value_name = "LANG", value_enum)]
     lang: Option<Language>,
-    /// How many made-up borrowers there are at the end; 0 leaves them out.
+    /// Number of synthetic borrowers in the last part; 0 skips it.
     #[arg(long, value_name = "COUNT", default_value_t = 2_000)]
     borrowers: u32,
-    /// Other borrowers.
+    /// Random seed for the synthetic borrowers.
     #[arg(long, value_name = "SEED", default_value_t = 1)]
     seed: u64,
 }

@@ -26,23 +26,23 @@ use report::Report;
 
 /// Start a sandbox: your own node, simulated lenders, identifiers with fixed outcomes.
 ///
-/// It prints the address of the API, a token, the identifiers, and lines to try. Nothing in it is about real
-/// people, and the simulated lenders are real nodes in this process. Ctrl-C ends it.
+/// Prints the API address, a token, the test identifiers and commands to try. All data is
+/// synthetic; the simulated lenders are real nodes in this process. Stop it with Ctrl-C.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock dev
-  interlock dev --dir sandbox                   # goes on where it ended, with the same token
-  interlock dev --listen 127.0.0.1:0 -o json    # for tests: any free port, and facts as JSON
+  interlock dev --dir sandbox                   # keeps its data and token across restarts
+  interlock dev --listen 127.0.0.1:0 -o json    # for tests: any free port, with JSON output
 
 JSON: {\"address\",\"token\",\"socket\",
   \"identifiers\":[{\"device\",\"id_number\",\"phone\",\"passport\",\"outcome\"}]}")]
 pub(crate) struct Dev {
-    /// Where the API listens on loopback; port 0 is any free one. Default: as at the last start with --dir,
-    /// else 127.0.0.1:7200, where commands look for a node.
+    /// Loopback address for the API; port 0 picks a free port. Default: the address last used with
+    /// --dir, otherwise 127.0.0.1:7200, where commands look for a node.
     #[arg(long, value_name = "ADDR")]
     listen: Option<SocketAddr>,
-    /// Where the sandbox lives and stays. Default: a directory that is removed at the end.
+    /// Keep the sandbox's data in this directory. Default: a temporary directory, removed on exit.
     #[arg(long, value_name = "DIR")]
     dir: Option<PathBuf>,
 }

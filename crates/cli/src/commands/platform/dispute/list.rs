@@ -20,7 +20,7 @@ use crate::view::{DisputeView, or_dash, short, time};
 Example:
   interlock dispute list --own")]
 pub(crate) struct List {
-    /// Only those that this member must answer.
+    /// Only disputes that this member must answer.
     #[arg(long)]
     own: bool,
     #[command(flatten)]

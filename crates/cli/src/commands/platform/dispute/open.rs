@@ -8,14 +8,14 @@ use crate::client::{OptionalPersonArgs, WriteArgs, platform};
 use crate::exit::Exit;
 use crate::output::Output;
 
-/// Object to another member's flag on a borrower's behalf. It holds at every member at once; the
-/// issuer has until the policy's deadline to answer, else the flag lapses.
+/// Dispute another member's flag on a borrower's behalf. The dispute takes effect at every member
+/// immediately. The flag lapses unless its issuer answers by the policy's deadline.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock dispute open 5d41...c592")]
 pub(crate) struct Open {
-    /// The flag, 64 hexadecimal digits; `interlock explain` shows them.
+    /// The flag id, 64 hexadecimal digits, as shown by `interlock explain`.
     #[arg(value_name = "FLAG")]
     flag: StatementId,
     #[command(flatten)]

@@ -12,17 +12,18 @@ use crate::term::{term, wire};
 
 /// Answer a dispute of this member's flag, application or loan.
 ///
-/// UPHELD: the borrower is right. The flag ends for good. REJECTED: the flag is right, and counts again. CORRECTED: only one of
-/// several cases was wrong. Withdraw its flag first; then the flags of the other cases count again. It takes a charter with rules = 2.
+/// UPHELD: the borrower is right, and the flag ends permanently. REJECTED: the flag is correct and
+/// counts again. CORRECTED: only one of several cases was wrong. Withdraw its flag first; the flags
+/// of the other cases then count again. CORRECTED requires a charter with rules = 2.
 ///
-/// An application or a loan ends with UPHELD and CORRECTED, and stays with REJECTED.
+/// An application or loan is ended by UPHELD or CORRECTED, and kept by REJECTED.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock dispute resolve 5d41...c592 --outcome UPHELD")]
 pub(crate) struct Resolve {
-    /// The disputed flag, or another on the same borrower for the same reason; or the application or loan. `interlock dispute
-    /// list` shows the ids.
+    /// The id of the disputed flag, application or loan, as shown by `interlock dispute list`.
+    /// Another flag on the same borrower for the same reason also works.
     #[arg(value_name = "FLAG")]
     flag: StatementId,
     /// Who was right: the borrower (UPHELD), this member (REJECTED), or both (CORRECTED).

@@ -13,18 +13,18 @@ use crate::exit::{Exit, Failure};
 use crate::output::Output;
 use crate::view::FlagView;
 
-/// Find this member's flags by their ids, their case number or their borrower.
+/// Find this member's flags by id, case number or borrower.
 ///
-/// Flags of all feeds of the member are found, also those that count no more.
+/// Searches all of the member's feeds, and includes flags that no longer count.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock flag get --case-ref C-2041")]
 pub(crate) struct Get {
-    /// The flags, 64 hexadecimal digits each.
+    /// Flag ids, 64 hexadecimal digits each.
     #[arg(value_name = "FLAG", conflicts_with = "case_ref")]
     statements: Vec<StatementId>,
-    /// The case number that they were raised with.
+    /// The case number the flags were raised with.
     #[arg(long, value_name = "TEXT")]
     case_ref: Option<String>,
     #[command(flatten)]

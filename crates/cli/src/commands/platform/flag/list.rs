@@ -12,7 +12,7 @@ use crate::output::Output;
 use crate::table::Table;
 use crate::view::{FlagView, or_dash, short};
 
-/// List this member's flags, the latest first.
+/// List this member's flags, newest first.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -20,17 +20,17 @@ Example:
 pub(crate) struct List {
     #[command(flatten)]
     subject: SubjectArgs,
-    /// Only those that are still live.
+    /// Only live flags.
     #[arg(long)]
     live: bool,
-    /// Also flags of the member's other feeds, and of feeds that have ended. They count until the member
-    /// withdraws them in its new feed.
+    /// Include flags from this member's other feeds, including retired ones. They count until the
+    /// member withdraws them in its new feed.
     #[arg(long)]
     all_feeds: bool,
-    /// At most so many.
+    /// Maximum number of results.
     #[arg(long, value_name = "1..1000", default_value_t = 100, value_parser = clap::value_parser!(u32).range(1..=1000))]
     limit: u32,
-    /// Go on after a page: what the one before ended with.
+    /// Continue from the page token printed at the end of the previous page.
     #[arg(long, value_name = "TOKEN")]
     page: Option<String>,
     #[command(flatten)]

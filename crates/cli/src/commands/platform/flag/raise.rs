@@ -11,7 +11,7 @@ use crate::term::{term, wire};
 use crate::times::{self, Moment};
 use crate::view::timestamp;
 
-/// Raise a flag against one or many borrowers: all are accepted, or none.
+/// Raise a flag against one or more borrowers: either all are accepted or none.
 ///
 /// Prints the id of each flag, in the order of the subjects: identity numbers, phones, bank cards,
 /// devices, passports, travel permits, residence permits, tags. A later flag on the same borrower for the same reason replaces the earlier one.
@@ -23,47 +23,50 @@ Example:
 pub(crate) struct Raise {
     #[command(flatten)]
     subjects: SubjectArgs,
-    /// What kind of identifier a --tag was made from; required with one.
+    /// The type of identifier behind the tag; required with --tag.
     #[arg(long, value_name = "TYPE", ignore_case = true, value_parser = term::<IdType>(), help_heading = "Subject")]
     id_type: Option<IdType>,
-    /// Why.
+    /// The reason for closing.
     #[arg(long, ignore_case = true, value_parser = term::<Reason>())]
     reason: Reason,
-    /// How grave it is.
+    /// The flag's severity.
     #[arg(long, ignore_case = true, value_parser = term::<Severity>())]
     severity: Severity,
-    /// How sure this member is, in percent.
+    /// How certain this member is, in percent.
     #[arg(long, value_name = "1..100", value_parser = clap::value_parser!(u32).range(1..=100))]
     confidence: u32,
-    /// What this member did itself.
+    /// The measure that this member applied itself.
     #[arg(long, value_name = "MEASURE", ignore_case = true, value_parser = term::<Measure>())]
     applied_measure: Measure,
-    /// When the ground was observed, such as 2h (ago), 2026-12-24 or "2026-12-24 18:30". Default: now.
+    /// When the behaviour was observed, such as 2h (ago), 2026-12-24 or "2026-12-24 18:30".
+    /// Default: now.
     #[arg(long, value_name = "TIME", value_parser = times::since)]
     observed_at: Option<Moment>,
-    /// When the flag ends by itself, such as 90d (from now) or 2027-06-30 (at its end). Default: by the policy.
+    /// When the flag expires, such as 90d (from now) or 2027-06-30 (end of day). Default: set by
+    /// the policy.
     #[arg(long, value_name = "TIME", value_parser = times::until)]
     expires_at: Option<Moment>,
     /// SHA-256 of the evidence that this member keeps, 64 hexadecimal digits.
     #[arg(long, value_name = "HEX")]
     evidence_digest: Option<Digest>,
-    /// The version of this member's rule that raised it.
+    /// The version of this member's rule that raised the flag.
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     rule_version: String,
-    /// This member's case number. Never put an identifier of the borrower here.
+    /// This member's case number. Never use a borrower's identifier here.
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     case_ref: String,
-    /// The platform's own reference of the notice that the borrower got about it; it stays at this node.
+    /// This platform's reference for the notice sent to the borrower. It never leaves this node.
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     notice_ref: String,
-    /// A flag that this one was derived from; may be repeated. Such a flag is no witness.
+    /// A flag that this one was derived from; may be repeated. A derived flag does not count as a
+    /// witness.
     #[arg(long, value_name = "FLAG")]
     derived_from: Vec<StatementId>,
-    /// It is new, although its ground was observed before the case was repaid.
+    /// Treat the flag as new, even though it was observed before the case was repaid.
     #[arg(long)]
     again: bool,
-    /// What becomes of flags for which the quota has no room: the breaker holds them until other members accept
-    /// them, or they are not written.
+    /// How to handle flags that exceed the quota: let the circuit breaker hold them until other
+    /// members accept them, or do not write them.
     #[arg(long, value_name = "hold|refuse", default_value = "hold")]
     over_quota: OverQuota,
     #[command(flatten)]

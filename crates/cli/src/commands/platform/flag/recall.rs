@@ -18,7 +18,7 @@ use crate::term::{name, term, wire};
 use crate::times::{self, Moment};
 use crate::view::{PublishView, timestamp};
 
-/// Withdraw every earlier flag of this member that all given selectors name, in one statement.
+/// Withdraw all of this member's earlier flags that match every given filter, in one statement.
 #[derive(Debug, Args)]
 #[command(
     group(ArgGroup::new("selector").args(["from", "to", "rule_version", "reason"]).multiple(true).required(true)),
@@ -30,7 +30,7 @@ pub(crate) struct Recall {
     /// Flags at or after this time, such as 7d (ago), 2026-12-24 or "2026-12-24 18:30".
     #[arg(long, value_name = "TIME", value_parser = times::since)]
     from: Option<Moment>,
-    /// Flags before this time; a day is included.
+    /// Flags before this time; a date includes that whole day.
     #[arg(long, value_name = "TIME", value_parser = times::before)]
     to: Option<Moment>,
     /// Flags with this rule version.
@@ -39,13 +39,14 @@ pub(crate) struct Recall {
     /// Flags with this reason.
     #[arg(long, ignore_case = true, value_parser = term::<Reason>())]
     reason: Option<Reason>,
-    /// Why.
+    /// The reason for closing.
     #[arg(long, ignore_case = true, value_parser = term::<WithdrawCause>())]
     cause: WithdrawCause,
-    /// Only say what it would come to: how many flags, and how many borrowers change from which measure to which.
+    /// Only show the effect: how many flags would be recalled, and how many borrowers would move
+    /// between measures.
     #[arg(long)]
     dry_run: bool,
-    /// Afterwards raise again what had stood until a recalled flag took its place.
+    /// Afterwards, raise again the flags that the recalled flags had replaced.
     #[arg(long, conflicts_with = "dry_run")]
     restore: bool,
     #[command(flatten)]

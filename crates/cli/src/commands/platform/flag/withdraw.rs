@@ -10,9 +10,9 @@ use crate::exit::{Exit, Failure};
 use crate::output::Output;
 use crate::term::{name, term, wire};
 
-/// Withdraw a flag or a cure of this member: it counts for nothing from here on.
+/// Withdraw one of this member's flags or cures, so that it no longer counts.
 ///
-/// Named by its id, or by its reason and the borrower, the case number or both.
+/// Identify it by id, or by its reason together with the borrower, the case number or both.
 #[derive(Debug, Args)]
 #[command(
     group(ArgGroup::new("which").args(["statement", "reason"]).required(true)),
@@ -22,18 +22,18 @@ Example:
   interlock flag withdraw --id-number 11010519491231002X --reason OVERDUE --cause REPAID"
 )]
 pub(crate) struct Withdraw {
-    /// The flag or cure, 64 hexadecimal digits.
+    /// The id of the flag or cure, 64 hexadecimal digits.
     #[arg(value_name = "STATEMENT")]
     statement: Option<StatementId>,
     #[command(flatten)]
     subject: SubjectArgs,
-    /// For which reason the flag was raised.
+    /// The reason the flag was raised for.
     #[arg(long, ignore_case = true, value_parser = term::<Reason>())]
     reason: Option<Reason>,
-    /// With which case number it was raised.
+    /// The case number the flag was raised with.
     #[arg(long, value_name = "TEXT", requires = "reason")]
     case_ref: Option<String>,
-    /// Why.
+    /// The reason for closing.
     #[arg(long, ignore_case = true, value_parser = term::<WithdrawCause>())]
     cause: WithdrawCause,
     #[command(flatten)]

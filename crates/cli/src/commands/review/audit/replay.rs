@@ -17,16 +17,16 @@ use crate::exit::{Exit, Failure};
 use crate::file::read_text;
 use crate::output::{Output, counted};
 
-/// Decide on every borrower anew from the whole log, every record verified again, and compare with
-/// what the node keeps: exit code 1 where anything differs. Of a stopped node with --data and
-/// --charter, else of a running one, which needs memory for as much as its log; give --timeout.
+/// Verify every record in the log, recompute all decisions, and compare them with the node's. Exits
+/// with code 1 on any difference. For a stopped node, pass --data and --charter. A running node
+/// needs enough memory to hold its log; set --timeout accordingly.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock audit replay --data /var/lib/interlock --charter charter.toml
   interlock audit replay --node unix:/run/interlock.sock --timeout 30m")]
 pub(crate) struct AuditReplay {
-    /// The data directory of a node that is stopped.
+    /// The data directory of a stopped node.
     #[arg(long, value_name = "DIR", requires = "charter")]
     data: Option<PathBuf>,
     /// The consortium's first charter, or the chain that begins with it.

@@ -16,8 +16,8 @@ use crate::exit::{Exit, Failure};
 use crate::output::Output;
 use crate::view::short;
 
-/// Write the file that proves a decision to somebody who has no node: the records' headers and
-/// signatures, the statements concerned, who has seen them, the charters, what was known.
+/// Export a proof of a decision that can be verified without a node. It contains record headers and
+/// signatures, the relevant statements, who has seen them, the charters, and what the node knew.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -26,16 +26,16 @@ Example:
 pub(crate) struct Export {
     #[command(flatten)]
     subject: SubjectArgs,
-    /// As it was taken when this journal entry was written (`interlock watch` shows the number).
-    /// Default: as it is now.
+    /// Export the decision as of this journal entry (`interlock watch` shows the number). Default:
+    /// the current decision.
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
     event: Option<u64>,
-    /// Write it although it names the lenders at which the person has applied or has loans: nobody else learns that
-    /// from a node.
+    /// Export even if the proof names the lenders where the person has applied or has loans, which
+    /// the API does not otherwise reveal.
     #[arg(long)]
     names_lenders: bool,
-    /// Where to write it; - is stdout. It is not written over a file that is there. Default:
-    /// decision-TAG.proof, or decision-TAG-N.proof, with the first digits of the subject's tag.
+    /// Output file, which must not exist; - writes to stdout. Default: decision-TAG.proof or
+    /// decision-TAG-N.proof, where TAG is the start of the subject's tag.
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
     #[command(flatten)]

@@ -15,16 +15,16 @@ use crate::exit::{Exit, Failure};
 use crate::file::{open_maybe_zipped, read_text};
 use crate::output::Output;
 
-/// Check a file that proves a decision, with no node: exit code 0 where it does, 1 where it does not,
-/// 3 where it is no such file. Name the consortium with --charter or --consortium: anybody can make
-/// one up, and prove decisions of it.
+/// Verify the proof of a decision without a node. Exits with code 0 if it is valid, 1 if it is
+/// invalid, and 3 if the file is not a proof. Specify the consortium with --charter or
+/// --consortium: anyone can create a consortium and produce valid proofs for it.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock decision verify lock.proof --charter charter.toml
   interlock decision verify lock.proof --consortium 6b1d...e0 -o json")]
 pub(crate) struct Verify {
-    /// The file; - reads stdin.
+    /// The proof file; - reads stdin.
     #[arg(value_name = "FILE")]
     file: PathBuf,
     /// The consortium's first charter, or the chain that begins with it.

@@ -16,8 +16,9 @@ use crate::view::timestamp;
 /// How much of the queue is asked for at once.
 const PAGE: u32 = 100;
 
-/// Confirm a measure that waits: it applies once it is in force, for as long as at least that much
-/// is announced. A milder measure that waits too may be confirmed instead of the announced one.
+/// Confirm a measure that is awaiting approval. It applies once it is in force, for as long as the
+/// announced measure is at least as severe. You can confirm a less severe pending measure instead
+/// of the announced one.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -27,7 +28,8 @@ pub(crate) struct Confirm {
     answer: Answer,
 }
 
-/// Refuse a measure that waits: it is not applied until another is announced.
+/// Refuse a measure that is awaiting approval. The refusal lasts until another measure is
+/// announced.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -39,10 +41,11 @@ pub(crate) struct Refuse {
 
 #[derive(Debug, Args)]
 struct Answer {
-    /// The measure.
+    /// The measure to apply.
     #[arg(long, value_name = "MEASURE", ignore_case = true, value_parser = term::<Measure>())]
     measure: Measure,
-    /// Since when it is announced, as `review list` says: another proposal is then not answered.
+    /// When the measure was announced, as shown by `review list`. Guards against answering a
+    /// different proposal.
     #[arg(long, value_name = "TIME", value_parser = times::since)]
     since: Option<Moment>,
     #[command(flatten)]

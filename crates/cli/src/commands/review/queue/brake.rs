@@ -11,17 +11,18 @@ use crate::consent::Consent;
 use crate::exit::{Exit, Failure};
 use crate::output::{Output, people};
 
-/// Answer the brake, for all measures that wait because of it.
+/// Apply or refuse all measures held by the brake.
 ///
-/// The brake makes measures wait once many customers have come to FREEZE or more within a short time. If that is right, let
-/// them through; further ones then pass for as long as the brake's window. If it is a mistake, keep them back: they are not
-/// applied until another measure is announced.
+/// The brake holds measures when many customers reach FREEZE or above within a short time. If the
+/// measures are correct, let them through; further ones then pass for the length of the brake's
+/// window. If they are a mistake, keep them back: they are not applied until another measure is
+/// announced.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock review brake let-through --by li --why 'the fraud ring of case 2041'")]
 pub(crate) struct Brake {
-    /// What becomes of the measures.
+    /// What to do with the held measures.
     #[arg(value_enum)]
     answer: Answer,
     #[command(flatten)]
@@ -34,9 +35,9 @@ pub(crate) struct Brake {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum Answer {
-    /// They are applied.
+    /// Apply them.
     LetThrough,
-    /// They are refused.
+    /// Refuse them.
     KeepBack,
 }
 

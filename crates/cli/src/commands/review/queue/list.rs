@@ -13,16 +13,16 @@ use crate::table::Table;
 use crate::times::LocalTime;
 use crate::view::{QueueView, or_dash, time};
 
-/// List measures that are announced and wait for a person, the oldest first.
+/// List announced measures that are awaiting approval, oldest first.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock review list --limit 20")]
 pub(crate) struct List {
-    /// At most so many.
+    /// Maximum number of results.
     #[arg(long, value_name = "1..100", default_value_t = 50, value_parser = clap::value_parser!(u32).range(1..=100))]
     limit: u32,
-    /// Go on after this page.
+    /// Continue from this page token.
     #[arg(long, value_name = "PAGE", default_value = "")]
     page: String,
     #[command(flatten)]

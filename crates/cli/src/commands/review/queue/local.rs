@@ -11,7 +11,7 @@ use crate::exit::Exit;
 use crate::output::Output;
 use crate::view::LocalView;
 
-/// List what people have put at this node: exemptions, overrides, confirmations, refusals.
+/// List this node's manual actions: exemptions, overrides, confirmations and refusals.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:

@@ -16,10 +16,10 @@ use crate::exit::Exit;
 use crate::output::{Output, counted};
 use crate::table::Table;
 
-/// Read policy files and say what they come to and what looks wrong in them.
+/// Validate and summarise policy files, and warn about likely mistakes.
 ///
-/// A mistake is refused with file, line and what was expected. A warning is about something that is
-/// allowed and most likely not meant, such as a measure that no flag can reach.
+/// Errors are reported with the file, the line and what was expected. Warnings cover settings that
+/// are valid but probably unintended, such as a measure that no flag can trigger.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -28,7 +28,7 @@ pub(crate) struct Check {
     /// Policy files; - reads stdin.
     #[arg(value_name = "FILE", required = true)]
     files: Vec<PathBuf>,
-    /// End with exit code 1 if there is a warning.
+    /// Exit with code 1 if there is a warning.
     #[arg(long)]
     deny_warnings: bool,
 }

@@ -20,31 +20,34 @@ use crate::times::{self, Moment};
 
 /// Evaluate policies on an evidence file: which measure is announced when, and why.
 ///
-/// Without --as it is the consortium's decision, the same at every member; with it, that member's
-/// own: its flags that do not propagate count too, and it is not its own peer.
+/// Shows the consortium's decision, which is the same at every member. With --as it shows that
+/// member's own decision: its non-propagating flags also count, and it does not count as its own
+/// peer.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock policy eval --policy v1.toml --policy v2.toml@2026-07-01T00:00:00Z \\
       --evidence case.jsonl --at 2026-08-01T00:00:00Z -o json
 
-JSON: one line a subject, in byte order:
+JSON: one line per subject, in byte order:
   {\"subject\",\"transitions\":[{\"at\",\"from\",\"to\",\"because\":[ids]}],
   \"announced\",\"effective\",\"until\"}")]
 pub(crate) struct Eval {
-    /// A policy file; each but the first with the time from which it holds, in rising order.
+    /// A policy file. Each one after the first needs the time at which it takes effect, in
+    /// ascending order.
     #[arg(long = "policy", value_name = "FILE[@TIME]", required = true)]
     policies: Vec<String>,
-    /// The evidence, one JSON object a line; - reads stdin.
+    /// The evidence, one JSON object per line; - reads stdin.
     #[arg(long, value_name = "FILE.jsonl")]
     evidence: PathBuf,
-    /// The members; anybody else's lines mean nothing. Default: every issuer in the evidence.
+    /// The members; evidence from other issuers is ignored. Default: every issuer in the evidence.
     #[arg(long, value_name = "ID,ID,...", value_delimiter = ',')]
     members: Option<Vec<MemberId>>,
-    /// Give this member's own decision instead of the consortium's.
+    /// Show this member's own decision instead of the consortium's.
     #[arg(long = "as", value_name = "MEMBER")]
     view: Option<MemberId>,
-    /// The instant at which `announced`, `effective` and `until` are told, such as 2026-12-24 (as it begins). Default: now.
+    /// The time at which to report `announced`, `effective` and `until`, such as 2026-12-24 (start
+    /// of day). Default: now.
     #[arg(long, value_name = "TIME", value_parser = times::since)]
     at: Option<Moment>,
 }

@@ -14,7 +14,7 @@ Example:
   interlock policy show
   interlock policy show reviewed > policy.toml")]
 pub(crate) struct Show {
-    /// Which one; without it, all are listed.
+    /// The sample to print. Default: list all samples.
     #[arg(value_name = "NAME")]
     sample: Option<Sample>,
 }

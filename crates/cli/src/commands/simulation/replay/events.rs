@@ -14,19 +14,19 @@ use crate::term::term;
 /// What a flag says where its line does not.
 #[derive(Debug, Args)]
 pub(crate) struct SaidArgs {
-    /// What flags say.
+    /// The flags' reason.
     #[arg(long, ignore_case = true, default_value = "FRAUD_SUSPECTED", value_parser = term::<Reason>())]
     reason: Reason,
-    /// How grave they are.
+    /// The flags' severity.
     #[arg(long, ignore_case = true, default_value = "HIGH", value_parser = term::<Severity>())]
     severity: Severity,
-    /// How sure the issuers are, in percent.
+    /// How certain the issuers are, in percent.
     #[arg(long, value_name = "1..100", default_value_t = 100, value_parser = clap::value_parser!(u8).range(1..=100))]
     confidence: u8,
-    /// What the issuers did themselves.
+    /// The measure that the issuers applied themselves.
     #[arg(long, value_name = "MEASURE", ignore_case = true, default_value = "LOCK", value_parser = term::<Measure>())]
     applied_measure: Measure,
-    /// How far times without an offset are ahead of UTC, such as +08:00 for Beijing.
+    /// UTC offset for times that have none, such as +08:00 for Beijing.
     #[arg(long, value_name = "OFFSET", allow_hyphen_values = true, default_value = "+00:00")]
     pub(crate) utc_offset: UtcOffset,
 }

@@ -31,50 +31,51 @@ use report::Report;
 use settle::Settling;
 use speed::{Pace, Speed};
 
-/// Play a file of events through running nodes and compare their decisions.
+/// Replay an event file through running nodes and compare their decisions.
 ///
-/// The file is CSV (gzipped or not) or XLSX, with a header: time, issuer, op and subject, in any order and
-/// in English or Chinese; other columns are ignored, but for reason, severity, confidence and measure,
-/// which say what one flag says where it differs from the options. `add` raises a flag, `del`
-/// withdraws the flags that the issuer has on that subject, from an earlier file too, `repay` is a
-/// cure. Each issuer's events go through its own node in their order, a batch when the one before it is
-/// acknowledged; all issuers go at once. Nothing is sent unless the whole file is in order.
+/// The file is CSV (optionally gzipped) or XLSX. Its header names the columns time, issuer, op and
+/// subject, in any order, in English or Chinese. Optional reason, severity, confidence and measure
+/// columns override the options for individual flags; other columns are ignored. `add` raises a
+/// flag, `del` withdraws the issuer's flags on that subject, including those from an earlier file,
+/// and `repay` reports a cure. Issuers run concurrently. Each sends its events to its own node in
+/// order, one acknowledged batch at a time. Nothing is sent unless the whole file is valid.
 ///
-/// The events happen now: the file's times only say in which order, and with --speed N how fast.
+/// Events are treated as current: their timestamps set only the order and, with --speed N, the
+/// pace.
 ///
-/// Ends when all nodes know the same records and everything announced is in force: exit code 0 if
-/// all nodes decided alike, 1 if not, 7 if it takes longer than --settle-limit.
+/// Finishes when all nodes have the same records and every announced measure is in force. Exits
+/// with code 0 if all nodes agree, 1 if they do not, and 7 if --settle-limit is exceeded.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock replay events.csv.gz --map acme=http://127.0.0.1:7101 --map bolt=http://127.0.0.1:7102
   interlock replay events.csv.gz --map nodes.toml --speed 86400")]
 pub(crate) struct Replay {
-    /// The events; - reads stdin.
+    /// The event file; - reads stdin.
     #[arg(value_name = "FILE")]
     file: PathBuf,
-    /// The node of an issuer, or a TOML file of lines like `acme = "unix:acme.sock"`; may be
-    /// repeated. Issuers with one node are one member, and their flags replace each other.
+    /// An issuer's node, or a TOML file with lines like `acme = "unix:acme.sock"`; may be repeated.
+    /// Issuers that share a node are one member, and their flags replace each other.
     #[arg(long = "map", value_name = "ISSUER=ADDR|FILE", required = true)]
     map: Vec<String>,
-    /// As fast as the nodes take it (max), or so many times as fast as it happened.
+    /// Playback speed: a multiple of real time, or max for as fast as the nodes allow.
     #[arg(long, value_name = "max|N", default_value = "max")]
     speed: Speed,
-    /// What kind of identifier the subjects are. Default: DEVICE, if they look like nothing else.
+    /// The subjects' identifier type. Default: DEVICE, unless they look like another type.
     #[arg(long, value_name = "TYPE", ignore_case = true, value_parser = term::<IdType>())]
     id_type: Option<IdType>,
     #[command(flatten)]
     said: events::SaidArgs,
-    /// Why flags are withdrawn.
+    /// The cause given for withdrawals.
     #[arg(long, value_name = "CAUSE", ignore_case = true, default_value = "ERROR", value_parser = term::<WithdrawCause>())]
     cause: WithdrawCause,
-    /// When a flag's ground is said to have been observed: when it is sent, or at its event's time.
+    /// The observation time to put in each flag: the time of sending, or the event's time.
     #[arg(long, value_enum, default_value = "now")]
     observed_at: ObservedAt,
-    /// How long the nodes may take to come to rest after the last event.
+    /// How long to wait for the nodes to converge after the last event.
     #[arg(long, value_name = "DURATION", default_value = "120s")]
     settle_limit: Span,
-    /// How long one call may take.
+    /// Timeout for each call.
     #[arg(long, value_name = "DURATION", default_value = "30s")]
     timeout: Span,
 }

@@ -30,9 +30,9 @@ const OUTAGE_RETRY: Duration = Duration::from_millis(500);
 /// When a flag's ground is said to have been observed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
 pub(super) enum ObservedAt {
-    /// When the flag is sent: the whole file happens now.
+    /// The time of sending: all events are treated as current.
     Now,
-    /// At the event's own time, which may be years ago and so much decayed.
+    /// The event's own time; flags from years ago will have decayed accordingly.
     Event,
 }
 

@@ -34,13 +34,14 @@ pub(super) fn commit() -> String {
 /// In so many trials of the usual shape everything worth meeting is met.
 const ENOUGH_SEEDS: u64 = 100;
 
-/// Try the protocol: many nodes in virtual time, everything that may go wrong, and what must hold.
+/// Test the protocol's invariants on many nodes in virtual time, with injected faults.
 ///
-/// Each seed is a trial: a consortium of the engine's own replicas, an hour of its members' business,
-/// and a list of faults: partitions, crashes, slow disks, bad wires, wrong clocks, old backups, hostile
-/// members. At its end all must know and have decided the same, and much more (docs/guides/simulation.md). A trial that fails
-/// is played again with fewer and fewer faults, and the shortest list that still fails is shown, with the command
-/// that repeats it. Exit code 1 then, and where enough seeds never met something that they are meant to meet.
+/// Each seed is one trial: a consortium of real engine replicas, an hour of member traffic, and a
+/// list of faults (partitions, crashes, slow disks, unreliable links, wrong clocks, stale backups,
+/// malicious members). At the end, all nodes must have the same records and decisions, among other
+/// invariants (docs/guides/simulation.md). A failing trial is shrunk to the shortest list of faults
+/// that still fails, and printed with the command to reproduce it. Exits with code 1 if a trial
+/// fails, or if a large enough run never reaches a situation it is meant to cover.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -48,22 +49,22 @@ Example:
   interlock sim chaos --seed 17
   interlock sim chaos --seed 17 --trace seed-17.txt")]
 pub(crate) struct Chaos {
-    /// How many seeds.
+    /// Number of seeds.
     #[arg(long, default_value_t = 100, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
     seeds: u64,
     /// The first seed.
     #[arg(long, default_value_t = 1, value_name = "SEED")]
     from: u64,
-    /// Only this seed, and tell what goes wrong in it.
+    /// Run only this seed, and report what goes wrong in it.
     #[arg(long, value_name = "SEED", conflicts_with_all = ["seeds", "from", "out", "jobs"])]
     seed: Option<u64>,
-    /// How many threads; what comes of a seed is the same for any number. Default: one a core.
+    /// Number of threads; does not affect results. Default: one per core.
     #[arg(long, value_name = "N")]
     jobs: Option<NonZeroUsize>,
-    /// Write a row for each seed into this directory, or go on where it was stopped.
+    /// Write one row per seed to this directory, or resume an interrupted run in it.
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
-    /// Write every step of the one seed into this file.
+    /// Write every step of the --seed run to this file.
     #[arg(long, value_name = "FILE", requires = "seed")]
     trace: Option<PathBuf>,
     #[command(flatten)]
@@ -73,16 +74,16 @@ pub(crate) struct Chaos {
 /// What kind of consortium is tried.
 #[derive(Debug, Clone, Args)]
 struct ShapeArgs {
-    /// How many members there are.
+    /// Number of members.
     #[arg(long, default_value_t = TrialShape::USUAL.members, value_name = "N", value_parser = clap::value_parser!(u32).range(4..=1_000))]
     members: u32,
-    /// How much time passes, the quiet minutes at the end included.
+    /// Simulated duration, including the quiet minutes at the end.
     #[arg(long, default_value_t = TrialShape::USUAL.lasts, value_name = "DURATION")]
     lasts: Span,
-    /// How many faults there are.
+    /// Number of faults.
     #[arg(long, default_value_t = TrialShape::USUAL.faults, value_name = "N", value_parser = clap::value_parser!(u32).range(0..=10_000))]
     faults: u32,
-    /// How many statements each member makes in an hour.
+    /// Statements per member per hour.
     #[arg(long, default_value_t = TrialShape::USUAL.statements, value_name = "N", value_parser = clap::value_parser!(u32).range(0..=100_000))]
     statements: u32,
 }

@@ -12,7 +12,7 @@ use crate::exit::{Exit, Failure};
 use crate::output::Output;
 use crate::table::Table;
 
-/// List the scenarios that the program carries with it, or say what one models and what to look at.
+/// List the built-in scenarios, or describe what one models and which results matter.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -20,9 +20,9 @@ Example:
   interlock sim list herding
   interlock sim list herding --write my-herding")]
 pub(crate) struct List {
-    /// Only this one, with its description.
+    /// Show only this scenario, with its description.
     name: Option<String>,
-    /// Write its files into a new directory, to be changed.
+    /// Copy the scenario's files to a new directory for editing.
     #[arg(long, value_name = "DIR", requires = "name")]
     write: Option<PathBuf>,
 }

@@ -15,24 +15,27 @@ use crate::{
     output::Output,
 };
 
-/// Draw what results show, as SVG beside them: locks over time and lags of a run, or the money lent where
-/// people ask for loans; phase diagram and frontier of a sweep.
+/// Plot results as SVG files in their directory. For a run: locks over time and lags, or the amount
+/// lent in scenarios with loan applications. For a sweep: the phase diagram and frontier.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock sim run herding --reps 20 --out herding && interlock sim plot herding
   interlock sim plot sweep --column persons_locked_elsewhere")]
 pub(crate) struct Plot {
-    /// A directory that `sim run --out` or `sim sweep --out` wrote.
+    /// A directory written by `sim run --out` or `sim sweep --out`.
     #[arg(value_name = "DIR")]
     directory: PathBuf,
-    /// What the phase diagram shows. Default: `wrongful_share_mean`, or `honest_asked` where people ask for loans.
+    /// The column to show in the phase diagram. Default: `wrongful_share_mean`, or `honest_asked`
+    /// in scenarios with loan applications.
     #[arg(long, value_name = "COLUMN", value_parser = column_name)]
     column: Option<String>,
-    /// What is good, for the frontier. Default: `contained`, or `ring_prevented` where people ask for loans.
+    /// The frontier's benefit column. Default: `contained`, or `ring_prevented` in scenarios with
+    /// loan applications.
     #[arg(long, value_name = "COLUMN", value_parser = column_name)]
     contained: Option<String>,
-    /// What is bad, for the frontier. Default: `wrongful_lock_days`, or `honest_asked` where people ask for loans.
+    /// The frontier's cost column. Default: `wrongful_lock_days`, or `honest_asked` in scenarios
+    /// with loan applications.
     #[arg(long, value_name = "COLUMN", value_parser = column_name)]
     wrongful: Option<String>,
 }

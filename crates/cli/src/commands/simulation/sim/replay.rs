@@ -22,13 +22,13 @@ use crate::term::term;
 /// The most issuers that a lock can be made to ask for here.
 const MAX_K: u64 = 1_000;
 
-/// Play a log of events of several issuers through the engine, in virtual time and without any node.
+/// Replay several issuers' events through the engine in virtual time, without a node.
 ///
-/// The file is CSV, gzipped or not, as `interlock replay` takes it: time, issuer, op (add, del or repay)
-/// and subject, and where one flag says something else than the options, reason, severity, confidence and
-/// measure. Subjects are names. Each issuer is a member; the decision is the consortium's. What is told is
-/// how many subjects were ever at the measure or above it, how many of them came below it when a
-/// flag was taken back, and how many are there at the last event.
+/// The file is CSV, optionally gzipped, in the `interlock replay` format: time, issuer, op (add,
+/// del or repay) and subject. Optional reason, severity, confidence and measure columns override
+/// the options for individual flags. Subjects are plain names. Each issuer is a member, and the
+/// decision is the consortium's. Reports how many subjects ever reached at least the measure, how
+/// many of them dropped below it when a flag was withdrawn, and how many remain at the last event.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -39,21 +39,22 @@ JSON: {\"flags\",\"echoes\",\"withdrawals\",\"cures\",\"issuers\":{},\"subjects\
   \"measure\",\"outcomes\":[{\"k\",\"ever\",\"opened_by_withdrawal\",\"at_end\"}]};
   k is null without --k")]
 pub(crate) struct Replay {
-    /// The events; - reads stdin.
+    /// The event file; - reads stdin.
     #[arg(value_name = "EVENTS")]
     file: PathBuf,
-    /// A policy file; each but the first with the time from which it holds, in rising order.
+    /// A policy file. Each one after the first needs the time at which it takes effect, in
+    /// ascending order.
     #[arg(long = "policy", value_name = "FILE[@TIME]", required = true)]
     policies: Vec<String>,
-    /// Ask for so many distinct issuers, and nothing else, in place of the policy's rules for the
-    /// measure; each number is tried.
+    /// Replace the policy's rules for the measure with one that only requires this many distinct
+    /// issuers; each number is tried.
     #[arg(long, value_name = "N,N,...", value_delimiter = ',', value_parser = clap::value_parser!(u64).range(1..=MAX_K))]
     k: Vec<u64>,
-    /// What the first flags after the second has flagged the same subject is derived from it, and no
-    /// witness; may be repeated.
+    /// Treat the first issuer's flags as derived, and so not as witnesses, if the second issuer
+    /// flagged the subject earlier; may be repeated.
     #[arg(long = "derived", value_name = "COPIER=SOURCE", value_parser = copying)]
     derived: Vec<Copying>,
-    /// The measure that is looked at.
+    /// The measure to report on.
     #[arg(long, ignore_case = true, default_value = "LOCK", value_parser = term::<Measure>())]
     measure: Measure,
     #[command(flatten)]

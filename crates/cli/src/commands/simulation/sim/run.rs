@@ -16,13 +16,13 @@ use super::summary::Report;
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
 
-/// Run a scenario: who is locked, rightly and wrongly, for how long, and what it contains.
+/// Run a scenario: who is locked, rightly or wrongly, for how long, and how much risk is contained.
 ///
-/// Decisions come from the engine with the scenario's policy files. With --out a directory is written:
-/// one row a run (rows.csv, rows.parquet), locks at the end of each day (daily.csv), every lag
-/// (lags.csv), what happened in the first run (events.jsonl) and what it was made of (manifest.json). Where
-/// people ask for loans, lent.csv takes the place of daily.csv and lags.csv. The same seed gives the same
-/// bytes, whatever --jobs says. docs/guides/simulation.md explains scenarios and columns.
+/// The engine makes the decisions, using the scenario's policy files. --out writes a directory with
+/// one row per run (rows.csv, rows.parquet), locks at the end of each day (daily.csv), every lag
+/// (lags.csv), the first run's events (events.jsonl) and the inputs (manifest.json). In scenarios
+/// with loan applications, lent.csv replaces daily.csv and lags.csv. The same seed gives identical
+/// output, regardless of --jobs. See docs/reference/scenarios.md for scenarios and columns.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -33,11 +33,11 @@ Example:
 pub(crate) struct SimRun {
     #[command(flatten)]
     args: RunArgs,
-    /// A value in place of the scenario's, or of the policy file's where it begins with policy.; may be
-    /// repeated. Entries of lists are named by number or by their name.
+    /// Override a scenario setting, or a policy setting if the key starts with "policy."; may be
+    /// repeated. List entries are selected by index or name.
     #[arg(long = "set", value_name = "KEY=VALUE")]
     settings: Vec<Setting>,
-    /// Write the results into this directory, which has none yet.
+    /// Output directory; must not already contain results.
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
 }

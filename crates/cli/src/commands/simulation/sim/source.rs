@@ -17,16 +17,17 @@ const SCENARIO_FILE: &str = "scenario.toml";
 /// The options of all commands that run scenarios.
 #[derive(Debug, Args)]
 pub(super) struct RunArgs {
-    /// A shipped scenario's name (`interlock sim list`), a scenario file, or a directory with one.
+    /// The name of a built-in scenario (`interlock sim list`), a scenario file, or a directory
+    /// containing one.
     #[arg(value_name = "SCENARIO")]
     pub scenario: String,
-    /// The seed of the first run; the others have seeds made of it.
+    /// The seed of the first run; the other seeds are derived from it.
     #[arg(long, default_value_t = 1)]
     pub seed: u64,
-    /// How many runs.
+    /// Number of runs.
     #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..=1_000_000))]
     pub reps: u32,
-    /// How many threads; the results are the same for any number. Default: as many as there are cores.
+    /// Number of threads; does not affect results. Default: one per core.
     #[arg(long, value_name = "N")]
     jobs: Option<NonZeroUsize>,
 }

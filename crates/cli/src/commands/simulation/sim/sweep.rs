@@ -24,10 +24,11 @@ use crate::table::Table;
 
 /// Run a scenario at every point of a grid of settings.
 ///
-/// Each --set gives a key and its values: a list (1,2,3), or a range FROM:TO:STEP, both ends included.
-/// All points have the same borrowers and the same luck, run by run. Rows are written as they come, so
-/// that a sweep that was stopped goes on where it was when it is started again with the same words.
-/// --frontier says which points are best: no other contains more at no more cost.
+/// Each --set gives a key and its values: a list (1,2,3) or an inclusive range FROM:TO:STEP.
+/// Corresponding runs at all points use the same borrowers and random draws. Rows are written
+/// incrementally, so an interrupted sweep resumes when restarted with the same arguments.
+/// --frontier shows the Pareto-optimal points: those where no other point contains more risk at the
+/// same or lower cost.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -40,18 +41,18 @@ pub(crate) struct Sweep {
     /// A key and its values; may be repeated.
     #[arg(long = "set", value_name = "KEY=VALUES", required = true)]
     settings: Vec<Setting>,
-    /// Where the results are written, or go on to be.
+    /// Output directory; an interrupted sweep in it is resumed.
     #[arg(long, value_name = "DIR")]
     out: PathBuf,
-    /// Say which points are best.
+    /// Show the Pareto-optimal points.
     #[arg(long)]
     frontier: bool,
-    /// What is good: the column whose mean is to be great. Default: `contained`, or `ring_prevented` where people
-    /// ask for loans.
+    /// The benefit column, whose mean is maximised. Default: `contained`, or `ring_prevented` in
+    /// scenarios with loan applications.
     #[arg(long, value_name = "COLUMN", value_parser = column_name)]
     contained: Option<String>,
-    /// What is bad: the column whose mean is to be small. Default: `wrongful_lock_days`, or `honest_asked` where
-    /// people ask for loans.
+    /// The cost column, whose mean is minimised. Default: `wrongful_lock_days`, or `honest_asked`
+    /// in scenarios with loan applications.
     #[arg(long, value_name = "COLUMN", value_parser = column_name)]
     wrongful: Option<String>,
 }

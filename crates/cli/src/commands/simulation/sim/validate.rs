@@ -23,31 +23,31 @@ use crate::table::Table;
 /// The most threads.
 const MAX_JOBS: u16 = 1_024;
 
-/// Hold the engine against published models and a log of real lists, with fixed seeds.
+/// Validate the engine against published models and a log of real lists, with fixed seeds.
 ///
-/// Each case is played through policy files and the engine's own rules, and each figure compared with
-/// what is known of it: exit code 0 if all are as expected, 1 if one is not. What could not be looked at
-/// is named and does not count. docs/guides/simulation.md says where the figures come from.
+/// Runs each case through the engine with its policy files and compares each result with its known
+/// value. Exits with code 0 if all match, and 1 otherwise. Skipped checks are listed and do not
+/// affect the exit code. See docs/guides/simulation.md for the sources.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock sim validate --log blocklist_events.csv.gz
   interlock sim validate --case watts --case herding --quick -o json
 
-JSON: one line a figure:
+JSON: one line per figure:
   {\"case\",\"what\",\"expected\",\"relation\",\"tolerance\",\"found\",\"runs\",\"pass\"}
-  found and pass are null where it could not be looked at")]
+  found and pass are null if the check was skipped")]
 pub(crate) struct Validate {
     /// Only this case; may be repeated.
     #[arg(long = "case", value_name = "NAME", value_parser = PossibleValuesParser::new(Case::ALL.map(Case::name)))]
     cases: Vec<String>,
-    /// Fewer runs, and tolerances that are as much wider: seconds instead of minutes.
+    /// Use fewer runs and correspondingly wider tolerances; takes seconds instead of minutes.
     #[arg(long)]
     quick: bool,
-    /// In how many threads; the figures are the same for any number. Default: one a core.
+    /// Number of threads; does not affect results. Default: one per core.
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=i64::from(MAX_JOBS)))]
     jobs: Option<u16>,
-    /// The log of real lists, for the case real-log.
+    /// The change log of real lists, for the real-log case.
     #[arg(long, value_name = "FILE.csv[.gz]", env = "INTERLOCK_REAL_LOG")]
     log: Option<PathBuf>,
 }

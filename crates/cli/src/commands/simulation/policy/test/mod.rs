@@ -18,10 +18,10 @@ use crate::output::Output;
 use outcome::outcome;
 use report::Report;
 
-/// Test policies with cases: what happened to a borrower, and which measures are right at which times.
+/// Test policies against cases: a borrower's history and the measures expected at given times.
 ///
-/// Each case has a name, evidence as `policy eval` reads it, and what is expected. A case may take several
-/// lines, and lines that begin with # are comments. The program ends with exit code 1 if a case fails.
+/// Each case has a name, evidence in the `policy eval` format, and expectations. A case may span
+/// several lines; lines starting with # are comments. Exits with code 1 if a case fails.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -38,25 +38,26 @@ A case:
                \"at_least\": \"REVIEW\", \"at_most\": \"REDUCE_LIMIT\"}]}
 
 An expectation has \"at\", and \"at_least\", \"at_most\" or both, or \"exactly\".
-It may have
-  \"effective\": true  the measure in force is meant, not the announced one
-  \"as\": \"acme\"       that member's own decision is meant, not the consortium's
-  \"subject\": \"s2\"    whom it is about, where there are several (default: p)
-Evidence that comes again and again is written once, with
+Optional keys:
+  \"effective\": true  check the measure in force, not the announced one
+  \"as\": \"acme\"       check that member's own decision, not the consortium's
+  \"subject\": \"s2\"    which subject, if there are several (default: p)
+Write recurring evidence once, with
   \"repeat\": {\"every\": \"30d\", \"times\": 12}
 
-JSON: one line a case:
+JSON: one line per case:
   {\"file\",\"line\",\"case\",\"why\",\"passed\",\"expect\":[{\"at\",\"subject\",\"as\",
   \"effective\",\"at_least\",\"at_most\",\"passed\",\"measure\",\"since\",
   \"because\":[ids],\"explanation\":[texts]}]}")]
 pub(crate) struct Test {
-    /// Files of cases; - reads stdin.
+    /// Test case files; - reads stdin.
     #[arg(value_name = "FILE", required = true)]
     files: Vec<PathBuf>,
-    /// A policy file; each but the first with the time from which it holds, in rising order.
+    /// A policy file. Each one after the first needs the time at which it takes effect, in
+    /// ascending order.
     #[arg(long = "policy", value_name = "FILE[@TIME]", required = true)]
     policies: Vec<String>,
-    /// The members; anybody else's evidence means nothing. Default: in each case every issuer.
+    /// The members; evidence from other issuers is ignored. Default: every issuer in each case.
     #[arg(long, value_name = "ID,ID,...", value_delimiter = ',')]
     members: Option<Vec<MemberId>>,
 }

@@ -27,13 +27,13 @@ use stage::{Published, Stage};
 /// The most nodes on one machine.
 const MAX_NODES: u32 = 64;
 
-/// Play a scenario through real nodes, and hold every decision against the run in virtual time.
+/// Run a scenario on real nodes and compare every decision with the simulation.
 ///
-/// A node is started for each platform, on this machine, with a clock that stands still until it is
-/// stepped on: a year passes as fast as the nodes take what is said. Everything goes through their own
-/// API, sockets and disks. At the end each node's journal is compared with what the same scenario
-/// decides in virtual time: what was announced, when and on which ground, what came into force, and what
-/// each member applied. Ends with 1 if anything differs.
+/// Starts one local node per platform, with a clock that the command advances, so a year passes as
+/// fast as the nodes can process it. Everything goes through their real APIs, sockets and disks.
+/// Each node's journal is then compared with the same scenario in virtual time: what was announced,
+/// when and why, what came into force, and what each member applied. Exits with code 1 on any
+/// difference.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -44,19 +44,20 @@ JSON: {\"scenario\",\"seed\",\"nodes\",\"borrowers\",\"statements\",\"answers\",
   \"idle\",\"announced\",\"in_force\",\"applied\",
   \"differences\":[{\"node\",\"borrower\",\"what\",\"virtual\",\"node_says\"}]}")]
 pub(crate) struct SimPlay {
-    /// A shipped scenario's name (`interlock sim list`), a scenario file, or a directory with one.
+    /// The name of a built-in scenario (`interlock sim list`), a scenario file, or a directory
+    /// containing one.
     #[arg(value_name = "SCENARIO")]
     scenario: String,
-    /// How many platforms, each with its node. Default: as many as the scenario has.
+    /// Number of platforms, each with its own node. Default: as in the scenario.
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=i64::from(MAX_NODES)))]
     nodes: Option<u32>,
-    /// The seed of the run.
+    /// Random seed.
     #[arg(long, default_value_t = 1)]
     seed: u64,
-    /// A value in place of the scenario's, as for `sim run`; may be repeated.
+    /// Override a scenario setting, as in `sim run`; may be repeated.
     #[arg(long = "set", value_name = "KEY=VALUE")]
     settings: Vec<Setting>,
-    /// Where the nodes live, a new directory. Default: one that is removed at the end.
+    /// A new directory for the nodes' data. Default: a temporary directory, removed on exit.
     #[arg(long, value_name = "DIR")]
     dir: Option<PathBuf>,
 }

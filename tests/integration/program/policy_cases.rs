@@ -109,3 +109,40 @@ fn the_manual_shows_what_happens() {
     let failed = block("$ interlock policy test");
     assert!(failed.contains(&format!("1 of {count} cases FAILED")), "there are {count}");
 }
+
+/// Each table of a policy with its required keys. `?` marks the place for an unknown key.
+const TABLES: [&str; 9] = [
+    "?",
+    "id_type.PHONE = { ceiling = 'LOCK', ? }",
+    "reason.OTHER = { points = { POINTS }, max_life = '1d', ceiling = 'LOCK', ? }",
+    "reason.OTHER.points = { POINTS, ? }",
+    "[reason.OTHER]\npoints = { POINTS }\nmax_life = '1d'\nceiling = 'LOCK'\n\
+     decay = [{ after = '1h', percent = 1, ? }]",
+    "measure.LOCK = { ? }",
+    "measure.LOCK.rule = [{ points = 1, ? }]",
+    "activity = [{ kind = 'APPLIED', within = '1d', lenders = 2, measure = 'REVIEW', ? }]",
+    "cure.REPAID = { reasons = [], scope = 'own', percent = 0, ? }",
+];
+
+#[test]
+fn the_reference_lists_every_policy_key() {
+    let page = include_str!("../../../docs/reference/policy.md");
+    let section = page.split("\n## ").find(|it| it.starts_with("Keys\n")).expect("a Keys section");
+    let code_spans = section.split('`').skip(1).step_by(2);
+    let documented: Vec<&str> = code_spans.flat_map(|span| span.split(['.', '[', ']'])).collect();
+    let dir = tempfile::tempdir().expect("a temporary directory");
+    let path = dir.path().join("policy.toml").display().to_string();
+    for table in TABLES {
+        let table = table
+            .replace("POINTS", "LOW = 1, MEDIUM = 1, HIGH = 1, CRITICAL = 1")
+            .replace('?', "unknown = 1");
+        fs::write(&path, format!("version = 2\n{table}\n")).expect("the directory is writable");
+        let checked = run(&["policy", "check", &path]);
+        let Some((_, keys)) = checked.stderr.split_once("unknown key, expected one of ") else {
+            panic!("{table}: {checked:?}")
+        };
+        for key in keys.trim_end().split(", ") {
+            assert!(documented.contains(&key), "docs/reference/policy.md does not list {key}");
+        }
+    }
+}

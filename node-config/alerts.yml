@@ -167,7 +167,7 @@ groups:
           description: >-
             Look-ups are soon refused, or answered without a trace, as `[lookups]` says in node.toml. Check the disk and the
             permissions of the directory that it names; the node's log has the error.
-          runbook: docs/guides/review.md#the-log-of-look-ups
+          runbook: docs/guides/review.md#the-look-up-log
 
       - alert: InterlockBrakeHolds
         expr: interlock_brake_waiting > 0

@@ -33,7 +33,7 @@ sections! {
     SIGNER = "guides/signer.md", "Set it up";
     INSTALL = "running.md", "Install";
     RECORD_LOANS = "guides/activity.md", "Record loans";
-    CUSTOMERS = "guides/customers.md", "A platform's own customers";
+    CUSTOMERS = "guides/customers.md", "Register your customers";
 }
 
 impl Section {

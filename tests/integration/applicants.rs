@@ -61,6 +61,8 @@ async fn an_applicant_gets_one_answer_for_all_identifiers() {
         (Measure::None, Measure::Review, Measure::None)
     );
     assert!(device.problem.contains("placeholder") && id.problem.is_empty(), "{found:?}");
+    let placeholder = v1::DiagnosticCode::IdentifierPlaceholder.with("id_type", "DEVICE");
+    assert_eq!((&device.problem_diagnostic, &id.problem_diagnostic), (&Some(placeholder), &None));
 
     // Who goes on from the first answer misses nothing.
     let request = v1::WatchDecisionsRequest { cursor: before.cursor, ..Default::default() };

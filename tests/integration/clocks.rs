@@ -153,6 +153,9 @@ async fn a_node_with_a_wrong_clock_says_so_and_goes_by_the_time_of_the_others() 
         let side = if offset > 0 { "ahead of" } else { "behind" };
         let problem = format!("{side} those of more than half of the other groups: correct it");
         assert!(not_signing.contains(&problem), "{not_signing}");
+        for diagnostic in [clock.problem_diagnostic, node.status().await.not_signing_diagnostic] {
+            assert_eq!(diagnostic.expect("a code").code(), v1::DiagnosticCode::ClockSkewed);
+        }
         let refused =
             node.platform().await.raise_flags(raising(flag(tag(2), Severity::High))).await;
         assert_eq!(refused.expect_err("it does not sign").code(), Code::Unavailable);

@@ -76,6 +76,9 @@ async fn a_member_that_cannot_listen_at_its_new_address_says_so_and_stays_reacha
         if why.contains(&new) && why.contains("in use") { Ok(()) } else { Err(why) }
     })
     .await;
+    let diagnostic = dune.status().await.not_listening_diagnostic.expect("a code");
+    assert_eq!(diagnostic.code().name(), "CANNOT_LISTEN");
+    assert_eq!(diagnostic.arg("address"), Some(new.as_str()));
     consortium.nodes[0].terminate().await;
     consortium.nodes[0].start();
     consortium.nodes[0].answers().await;

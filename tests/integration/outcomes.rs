@@ -40,6 +40,7 @@ async fn an_answer_says_what_was_announced_and_from_when_it_is_in_force() {
     let outcome = raise(acme, raising(idle)).await.outcomes.remove(0);
     assert_eq!((outcome.after(), outcome.supports()), (Measure::None, Measure::None));
     assert!(outcome.why.contains("applied_measure is NONE"), "{outcome:?}");
+    assert_eq!(outcome.why_diagnostic, Some(v1::DiagnosticCode::NoAppliedMeasure.into()));
 
     // A withdrawal opens at once.
     let statement = answer.statements[0].clone();
@@ -72,6 +73,9 @@ async fn a_malformed_flag_costs_itself_where_that_is_wanted() {
     let fine = StatementEffect::InEffect;
     assert_eq!(effects(&answer), [fine, StatementEffect::Refused, fine]);
     assert!(answer.outcomes[1].why.contains("flags[1].confidence"), "{answer:?}");
+    let invalid = answer.outcomes[1].why_diagnostic.as_ref().expect("a code");
+    assert_eq!(invalid.code(), v1::DiagnosticCode::InvalidField);
+    assert_eq!(invalid.arg("field"), Some("flags[1].confidence"));
     let lengths: Vec<usize> = answer.statements.iter().map(Vec::len).collect();
     assert_eq!(lengths, [32, 0, 32]);
     let mut all_wrong = v1::RaiseFlagsRequest { partial: true, ..request };

@@ -89,6 +89,7 @@
             <include>interlock/v1/customers.proto</include>
             <include>interlock/v1/decision.proto</include>
             <include>interlock/v1/review.proto</include>
+            <include>interlock/v1/diagnostic.proto</include>
             <include>interlock/v1/terms.proto</include>
           </includes>
           <binaryMavenPlugins>

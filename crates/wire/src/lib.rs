@@ -1,6 +1,7 @@
 //! The protocols between processes: the generated gRPC types with their conversion to and from the
 //! types of the engine, and the protocol of external signers.
 
+mod diagnostic;
 mod generated;
 mod peer_frames;
 mod refusal;
@@ -9,10 +10,13 @@ mod time;
 
 pub mod signer;
 
+pub use diagnostic::{Diagnose, sentence_and_code};
 pub use generated::{DESCRIPTORS, peer, v1};
 pub use peer_frames::{
     BadFrame, charter_claim, charter_signature, frame_times, frontier_heads, signed_header,
 };
-pub use refusal::{DOMAIN, MAX_STATUS_BYTES, Violations, refusal, refusal_for_now, retry_delay};
+pub use refusal::{
+    DOMAIN, MAX_STATUS_BYTES, Violations, first_violation, refusal, refusal_for_now, retry_delay,
+};
 pub use terms::Unspecified;
 pub use time::{BadTimestamp, time, timestamp};

@@ -9,12 +9,18 @@ use std::time::Duration;
 use tonic::{Code, Status};
 use tonic_types::{ErrorDetails, FieldViolation, StatusExt as _};
 
+use crate::Diagnose;
+use crate::v1::{Diagnostic, DiagnosticCode};
+
 /// The domain of every reason.
 pub const DOMAIN: &str = "interlock";
 
 /// After how many milliseconds gRPC libraries may retry
 /// (<https://github.com/grpc/proposal/blob/master/A6-client-retries.md#pushback>).
 const PUSHBACK: &str = "grpc-retry-pushback-ms";
+
+/// The key in `ErrorInfo.metadata` for the first violation's code. The other keys are its arguments.
+const CODE_KEY: &str = "code";
 
 /// The longest time that a library should hold a call back.
 const MAX_PUSHBACK: Duration = Duration::from_secs(30);
@@ -30,22 +36,23 @@ const MAX_MESSAGE_BYTES: usize = 1_536;
 const MAX_FIELD_BYTES: usize = 256;
 /// The longest description of what is wrong with a field, percent-encoded.
 const MAX_DESCRIPTION_BYTES: usize = 640;
-/// What protobuf and the stable reason add to a status that names fields, in bytes.
+/// What protobuf, the stable reason and its metadata add to a status that names fields, in bytes.
 const STATUS_OVERHEAD: usize = 256;
 /// What protobuf adds to each field that is named, in bytes.
 const VIOLATION_OVERHEAD: usize = 12;
 
 /// A status with a stable reason.
 pub fn refusal(code: Code, reason: &str, message: impl Display) -> Status {
-    status(code, reason, message, ErrorDetails::new())
+    status(code, message, ErrorDetails::with_error_info(reason, DOMAIN, HashMap::new()))
 }
 
 /// A status with a stable reason that tells the caller to send the same request again after `delay`.
 /// gRPC libraries that retry by themselves read the trailer `grpc-retry-pushback-ms` instead of the details. They would
 /// hold the call back for that long, so that a longer delay forbids them to retry.
 pub fn refusal_for_now(reason: &str, message: impl Display, delay: Duration) -> Status {
-    let details = ErrorDetails::with_retry_info(Some(delay));
-    let mut status = status(Code::ResourceExhausted, reason, message, details);
+    let mut details = ErrorDetails::with_retry_info(Some(delay));
+    details.set_error_info(reason, DOMAIN, HashMap::new());
+    let mut status = status(Code::ResourceExhausted, message, details);
     let delay_ms = i32::try_from(delay.as_millis()).unwrap_or(i32::MAX);
     let delay_ms = if delay > MAX_PUSHBACK { -1 } else { delay_ms };
     status.metadata_mut().insert(PUSHBACK, delay_ms.into());
@@ -57,9 +64,21 @@ pub fn retry_delay(status: &Status) -> Option<Duration> {
     status.get_details_retry_info()?.retry_delay
 }
 
+/// The diagnostic for the message of a status from [`Violations`]: the first invalid field. `None`
+/// for other statuses, and if the code is missing or unknown.
+pub fn first_violation(status: &Status) -> Option<Diagnostic> {
+    let details = status.get_error_details();
+    let violation = details.bad_request()?.field_violations.first()?;
+    let mut args = details.error_info()?.metadata.clone();
+    let code = DiagnosticCode::from_name(&args.remove(CODE_KEY)?)?;
+    let mut diagnostic =
+        code.with("field", &violation.field).with("description", &violation.description);
+    diagnostic.args.extend(args);
+    Some(diagnostic)
+}
+
 /// Every status is made here.
-fn status(code: Code, reason: &str, message: impl Display, mut details: ErrorDetails) -> Status {
-    details.set_error_info(reason, DOMAIN, HashMap::new());
+fn status(code: Code, message: impl Display, details: ErrorDetails) -> Status {
     let message = shortened(message.to_string(), MAX_MESSAGE_BYTES);
     Status::with_error_details(code, message, details)
 }
@@ -72,6 +91,8 @@ pub struct Violations {
     bytes: usize,
     /// How many there are in all.
     count: usize,
+    /// The code of the first one, if it has a specific code.
+    diagnostic: Option<Diagnostic>,
 }
 
 impl Violations {
@@ -85,6 +106,15 @@ impl Violations {
             self.bytes += violation_bytes(&violation);
             self.first.push(violation);
         }
+    }
+
+    /// Like [`Self::add`], for a problem with a specific code. Its arguments must be short: they
+    /// count towards [`MAX_STATUS_BYTES`] and are not truncated.
+    pub fn add_coded(&mut self, field: impl Into<String>, problem: &impl Diagnose) {
+        if self.count == 0 {
+            self.diagnostic = Some(problem.diagnostic());
+        }
+        self.add(field, problem);
     }
 
     /// The value, or a note that `field` is wrong.
@@ -127,8 +157,13 @@ impl Violations {
             message += &rest(named);
         }
         self.first.truncate(named);
-        let details = ErrorDetails::with_bad_request(self.first);
-        status(Code::InvalidArgument, "BAD_REQUEST", message, details)
+        let diagnostic = self.diagnostic.unwrap_or_else(|| DiagnosticCode::InvalidField.into());
+        let mut metadata =
+            HashMap::from([(CODE_KEY.to_owned(), diagnostic.code().name().to_owned())]);
+        metadata.extend(diagnostic.args);
+        let mut details = ErrorDetails::with_bad_request(self.first);
+        details.set_error_info("BAD_REQUEST", DOMAIN, metadata);
+        status(Code::InvalidArgument, message, details)
     }
 }
 

@@ -1,4 +1,5 @@
 //! The integration tests of this crate. They share one binary, so that it is linked once.
 
 mod compatibility;
+mod diagnostics;
 mod status_size;

@@ -4,6 +4,7 @@
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use interlock_record::{IdType, IdentifierError};
 use interlock_wire::v1::stepping_client::SteppingClient;
 use interlock_wire::v1::stepping_server::{Stepping, SteppingServer};
 use interlock_wire::v1::{StepRequest, StepResponse};
@@ -107,6 +108,19 @@ fn any_number_of_wrong_fields_is_told() {
     }
     let texts = proptest::collection::vec((text(), text()), 0..60);
     runner().run(&texts, |texts| check(&texts, &call)).expect("it is told");
+}
+
+#[test]
+fn a_code_and_its_arguments_fit_in_a_full_status() {
+    let call = Call::new();
+    let problem =
+        IdentifierError::Character { id_type: IdType::ResidencePermit, position: usize::MAX };
+    for length in 1..64 {
+        let mut violations = Violations::default();
+        (0..100).for_each(|_| violations.add_coded("f".repeat(length), &problem));
+        let (_, taken) = call.refused_with(*violations.finish::<()>(None).expect_err("invalid"));
+        assert!(taken <= MAX_STATUS_BYTES, "{taken} bytes");
+    }
 }
 
 #[test]

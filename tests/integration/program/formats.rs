@@ -97,6 +97,7 @@ fn explanation() -> v1::ExplainResponse {
             apply_until: Some(at(70)),
             simulated: false,
             problem: String::new(),
+            problem_diagnostic: None,
             customers: Vec::new(),
         }),
         flags: vec![

@@ -22,6 +22,7 @@ mod index;
 mod interface;
 mod journal;
 mod loss;
+mod not_signing;
 mod preview;
 mod publish;
 mod recalls;
@@ -32,9 +33,9 @@ mod work;
 
 pub use accept::{CharterReader, MAX_BRANCH_RECORDS, MAX_DEFERRED_A_FEED, signed_charters};
 pub use clock::{
-    CLOCK_MARGIN, ClockEvidence, ClockSample, ClockState, ClockStatus, FrameTimes, JUMP_DOUBTED,
-    LastFrame, LastFrames, MAX_ROUND_TRIP, MAX_SET_BACK, MIN_GROUPS_AGAINST, SET_BACK_DOUBTED,
-    UNCERTAIN_PATIENCE,
+    CLOCK_MARGIN, ClockEvidence, ClockProblem, ClockSample, ClockState, ClockStatus, FrameTimes,
+    JUMP_DOUBTED, LastFrame, LastFrames, MAX_ROUND_TRIP, MAX_SET_BACK, MIN_GROUPS_AGAINST,
+    SET_BACK_DOUBTED, UNCERTAIN_PATIENCE,
 };
 pub use decide::{MAX_REVISITS_A_STEP, MAX_TIMERS_A_STEP, own_may_differ, scope_row};
 pub use ending::{ending, ending_of};
@@ -66,6 +67,7 @@ pub use journal::{
     DecidedMeasure, DisputeEnd, EntryFilter, JournalEntry, JournalEvent, JournalPage, LocalEvent,
     LogPlace, read_journal,
 };
+pub use not_signing::NotSigning;
 pub use preview::{RecallPreview, preview_recall};
 pub use publish::{
     MAX_SIMULATED_FLAGS, OwnActivity, Start, activities_of_case, case_number, is_case, notice_ref,

@@ -10,11 +10,11 @@ use interlock_record::{
 use crate::charter::{Charters, UnreadableCharter};
 use crate::ledger::rows::CountersRow;
 use crate::ledger::{Column, Ledger, LedgerFault, timer_key, timer_of_key};
-use crate::replica::Replica;
 use crate::replica::accept::Feeds;
 use crate::replica::clock::{ClockSample, ClockStatus};
 use crate::replica::gossip::{PeerView, Withholding, WithholdingSign};
 use crate::replica::interface::{BrakeState, MissingHead, QuotaUse, SignedHead};
+use crate::replica::{NotSigning, Replica};
 
 impl Replica {
     /// The known charter versions.
@@ -133,7 +133,7 @@ impl Replica {
     }
 
     /// Why the replica refuses to sign when this node's clock shows `clock`; none: it signs.
-    pub fn not_signing(&self, clock: Time) -> Option<String> {
+    pub fn not_signing(&self, clock: Time) -> Option<NotSigning> {
         self.publisher.not_signing(&self.feeds, self.time(clock))
     }
 

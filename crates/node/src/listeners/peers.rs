@@ -15,6 +15,7 @@ use tonic::transport::Server;
 
 use crate::open_files::OpenFiles;
 use crate::peers::admission::MAX_CONNECTIONS_A_MEMBER;
+use crate::peers::link_error::NotListening;
 use crate::peers::{Links, PeerContext, PeerService, PepperService};
 use crate::peppers::Peppers;
 use crate::shutdown::{Shutdown, ShutdownTrigger};
@@ -198,19 +199,16 @@ impl<N: Network> PeerListeners<N> {
     /// Tells operators whether members that know the newest charter can reach this node.
     fn report(&self, address: &str, failed: Option<&io::Error>) {
         let links = &self.context.links;
-        let why = failed.map_or_else(String::new, |error| {
-            format!(
-                "the charter says that this node is at {address}, and it cannot listen there: {error}. Set `listen` in its configuration if that address leads to it, and restart it"
-            )
-        });
+        let why = failed
+            .map(|error| NotListening { address: address.to_owned(), error: error.to_string() });
         let before = links.not_listening();
         if why == before {
             return;
         }
-        if why.is_empty() {
-            tracing::info!(address, "listens where the charter says that this node is");
-        } else {
+        if let Some(why) = &why {
             tracing::error!("{why}");
+        } else {
+            tracing::info!(address, "listens where the charter says that this node is");
         }
         links.set_not_listening(why);
     }

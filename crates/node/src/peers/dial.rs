@@ -17,6 +17,7 @@ use tokio_stream::wrappers::ReceiverStream;
 use tonic::transport::Channel;
 use tonic::{Code, Status, Streaming};
 
+use super::link_error::LinkError;
 use super::timeouts::HELLO_TIMEOUT;
 use super::{MAX_MESSAGE_BYTES, MAX_WAITING_FRAMES, PeerContext};
 use crate::transport::Dialled;
@@ -51,7 +52,7 @@ pub async fn dial_members(context: PeerContext) {
         for member in outdated {
             tasks.remove(&member);
             let _ = context.writer.submit(Input::DialLost(member)).await;
-            context.links.closed(member, "the charter has ended its feeds".into());
+            context.links.closed(member, LinkError::Left);
         }
         for member in wanted {
             tasks.entry(member).or_insert_with(|| {
@@ -94,7 +95,7 @@ async fn keep_dialing(context: PeerContext, member: MemberId) {
             back_off = BACK_OFF;
             let _ = context.writer.submit(Input::DialLost(member)).await;
         }
-        tracing::debug!(peer = %member, why, "no stream to a peer");
+        tracing::debug!(peer = %member, why = why.to_string(), "no stream to a peer");
         context.links.closed(member, why);
         tries = tries.wrapping_add(1);
         tokio::select! {
@@ -122,16 +123,16 @@ fn with_jitter(wait: Duration, me: MemberId, peer: MemberId, tries: u32) -> Dura
 /// Why there is no stream any more, or why none could be opened.
 struct StreamEnd {
     was_open: bool,
-    why: String,
+    why: LinkError,
 }
 
 /// Dials a peer and lets the replica push to it, until the stream ends.
 async fn push_until_closed(context: &PeerContext, member: MemberId) -> StreamEnd {
-    let not_opened = |why: String| StreamEnd { was_open: false, why };
-    let closed = |why: String| StreamEnd { was_open: true, why };
+    let not_opened = |why: LinkError| StreamEnd { was_open: false, why };
+    let closed = |why: LinkError| StreamEnd { was_open: true, why };
     let (Dialled { channel, peer, connection: _open }, address) = match context.dial(member).await {
         Ok(dialled) => dialled,
-        Err(error) => return not_opened(format!("{}: {error}", error.code())),
+        Err(error) => return not_opened(error.into()),
     };
     let clock = context.clock.clone();
     let stamp = move |frame| clock.stamp(member, frame);
@@ -146,7 +147,7 @@ async fn push_until_closed(context: &PeerContext, member: MemberId) -> StreamEnd
     context.links.opened(member, address.clone(), frames);
     for input in [Input::Dialled(member), charter_named(member, &hello)] {
         if context.writer.submit(input).await.is_err() {
-            return not_opened("the node is shutting down".into());
+            return not_opened(LinkError::ShuttingDown);
         }
     }
     tracing::info!(peer = %member, address, "reached a peer");
@@ -157,12 +158,12 @@ async fn push_until_closed(context: &PeerContext, member: MemberId) -> StreamEnd
     loop {
         let reply = tokio::select! {
             reply = replies.message() => reply,
-            () = &mut has_moved => return closed("the peer answers at its new address".into()),
+            () = &mut has_moved => return closed(LinkError::Moved),
             () = charters.changed() => {
                 if context.roster.key(peer.feed()).is_some() {
                     continue;
                 }
-                return closed("FEED_ENDED: the charter has ended the peer's feed".into());
+                return closed(LinkError::FeedRetired);
             }
         };
         match reply {
@@ -183,7 +184,7 @@ async fn push_until_closed(context: &PeerContext, member: MemberId) -> StreamEnd
                     Some(reply_frame::Kind::Refused(_)) | None => {}
                 }
             }
-            Ok(None) => return closed("the peer closed the stream".into()),
+            Ok(None) => return closed(LinkError::Closed),
             Err(status) => return closed(describe(&status)),
         }
     }
@@ -213,7 +214,7 @@ async fn open_stream(
     channel: Channel,
     hello: peer::Hello,
     stamp: impl Fn(peer::PushFrame) -> peer::PushFrame + Send + 'static,
-) -> Result<(mpsc::Sender<peer::PushFrame>, Streaming<peer::ReplyFrame>, peer::Hello), String> {
+) -> Result<(mpsc::Sender<peer::PushFrame>, Streaming<peer::ReplyFrame>, peer::Hello), LinkError> {
     let (frames, outgoing) = mpsc::channel(MAX_WAITING_FRAMES);
     let _ = frames.try_send(peer::PushFrame { kind: Some(push_frame::Kind::Hello(hello)) });
     let mut client = GossipClient::new(channel).max_decoding_message_size(MAX_MESSAGE_BYTES);
@@ -228,19 +229,19 @@ async fn open_stream(
             replies,
             Some(peer::ReplyFrame { kind: Some(reply_frame::Kind::Hello(hello)) }),
         ))) => Ok((frames, replies, hello)),
-        Ok(Ok(_)) => Err("the peer answered without a hello".into()),
+        Ok(Ok(_)) => Err(LinkError::NoHello),
         Ok(Err(status)) => Err(describe(&status)),
-        Err(_) => Err("the peer did not answer the hello in time".into()),
+        Err(_) => Err(LinkError::Timeout),
     }
 }
 
 /// An error of gRPC with its stable reason, if it has one.
-fn describe(status: &Status) -> String {
+fn describe(status: &Status) -> LinkError {
     use tonic_types::StatusExt as _;
-    match status.get_error_details().error_info() {
-        Some(info) => format!("{}: {}", info.reason, status.message()),
-        None => format!("{}: {}", code_name(status.code()), status.message()),
-    }
+    let reason = status
+        .get_details_error_info()
+        .map_or_else(|| code_name(status.code()).to_owned(), |info| info.reason);
+    LinkError::Failed { reason, error: status.message().to_owned() }
 }
 
 /// How the operator's API writes a code of gRPC.

@@ -8,6 +8,7 @@ pub mod admission;
 pub mod budget;
 mod clocks;
 mod dial;
+pub(crate) mod link_error;
 mod offer_charters;
 mod pull;
 mod push;

@@ -13,6 +13,7 @@ use tokio::sync::{Notify, mpsc, watch};
 
 use super::admission::Admission;
 use super::budget::{Cost, refusal_cost};
+use super::link_error::{LinkError, NotListening};
 use super::pull::PullTask;
 use crate::writer::WriterHandle;
 
@@ -35,12 +36,12 @@ struct LinkState {
     /// The replies on streams that peers opened.
     replies: BTreeMap<MemberId, mpsc::Sender<peer::ReplyFrame>>,
     /// Why a peer is not connected.
-    errors: BTreeMap<MemberId, String>,
+    errors: BTreeMap<MemberId, LinkError>,
     /// The newest version of the charter's rules that each peer's program knew when it last said hello.
     newest_rules: BTreeMap<MemberId, u32>,
     refusals: BTreeMap<&'static str, u64>,
     /// Why this node does not listen where the charter says it is.
-    not_listening: String,
+    not_listening: Option<NotListening>,
 }
 
 #[derive(Debug)]
@@ -71,7 +72,7 @@ impl Links {
     }
 
     /// The stream to a peer has ended, or could not be opened.
-    pub(super) fn closed(&self, peer: MemberId, error: String) {
+    pub(super) fn closed(&self, peer: MemberId, error: LinkError) {
         let mut state = self.state();
         state.push.remove(&peer);
         state.errors.insert(peer, error);
@@ -95,7 +96,7 @@ impl Links {
     }
 
     /// Why there is no stream to a peer.
-    pub fn error(&self, peer: MemberId) -> Option<String> {
+    pub(crate) fn error(&self, peer: MemberId) -> Option<LinkError> {
         self.state().errors.get(&peer).cloned()
     }
 
@@ -126,13 +127,13 @@ impl Links {
         }
     }
 
-    /// Why this node does not listen where the charter says it is; empty: it does.
-    pub fn not_listening(&self) -> String {
+    /// Why this node does not listen where the charter says it is; none: it does.
+    pub(crate) fn not_listening(&self) -> Option<NotListening> {
         self.state().not_listening.clone()
     }
 
     /// Sets [`Self::not_listening`].
-    pub(crate) fn set_not_listening(&self, why: String) {
+    pub(crate) fn set_not_listening(&self, why: Option<NotListening>) {
         self.state().not_listening = why;
     }
 

@@ -9,9 +9,10 @@ use interlock_engine::ledger::{
 use interlock_engine::replica::{CustomerDraft, CustomersChange, CustomersChanged};
 use interlock_record::{SubjectTag, Time, hex, unhex};
 use interlock_wire::v1::customers_server::Customers;
-use interlock_wire::{Violations, v1};
+use interlock_wire::{Violations, sentence_and_code, v1};
 use tonic::{Request as Call, Response};
 
+use super::diagnostics::InvalidItem;
 use super::requests::{own_reference, page_limit};
 use super::subjects::{NamedSubject, TagEpochs, Tagger, wipe_identifiers};
 use super::{Reply, Services, not_queued, read_store, requests};
@@ -51,8 +52,8 @@ impl Customers for Services {
             match of_customer.finish(draft) {
                 Ok(draft) => drafts.push(draft),
                 Err(status) if request.partial => {
-                    let why = status.message().to_owned();
-                    refused.push(v1::RefusedCustomer { index, why });
+                    let (why, why_diagnostic) = sentence_and_code(Some(&InvalidItem(status)));
+                    refused.push(v1::RefusedCustomer { index, why, why_diagnostic });
                 }
                 Err(status) => {
                     let all = request.customers.iter_mut();
@@ -164,7 +165,7 @@ fn customer_draft(
                 tags.extend(other_tags);
             }
             Err((below, message)) => {
-                violations.add(format!("{field}.identifiers[{index}]{below}"), message);
+                violations.add_coded(format!("{field}.identifiers[{index}]{below}"), &message);
             }
         }
     }

@@ -6,6 +6,7 @@ mod access;
 mod activities;
 mod backup;
 mod customers;
+mod diagnostics;
 mod governance;
 mod journal_stream;
 mod logged_lookups;

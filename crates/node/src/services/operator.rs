@@ -11,7 +11,7 @@ use interlock_engine::local::BrakeSettings;
 use interlock_engine::replica::{Input, MissingHead, PeerView, Withholding};
 use interlock_record::{FeedHead, FeedId, RecordId, Span, Time};
 use interlock_wire::v1::operator_server::Operator;
-use interlock_wire::{Violations, refusal, timestamp, v1};
+use interlock_wire::{Violations, refusal, sentence_and_code, timestamp, v1};
 use tokio_stream::Stream;
 use tonic::{Code, Request, Response, Status};
 
@@ -29,6 +29,9 @@ impl Operator for Services {
     async fn get_status(&self, _: Request<v1::GetStatusRequest>) -> Reply<v1::GetStatusResponse> {
         let report = self.writer.report().await.map_err(|_| shutting_down())?;
         let charters = self.charters.now();
+        let (not_signing, not_signing_diagnostic) = sentence_and_code(report.not_signing.as_ref());
+        let (not_listening, not_listening_diagnostic) =
+            sentence_and_code(self.links.not_listening().as_ref());
         Ok(Response::new(v1::GetStatusResponse {
             member: self.me.to_string(),
             feed: self.feed.number.0,
@@ -44,7 +47,8 @@ impl Operator for Services {
             equivocations: report.counters.equivocations,
             frontier: report.heads.iter().map(head).collect(),
             frontier_digest: self.writer.freshness().frontier.0.to_vec(),
-            not_signing: report.not_signing.clone().unwrap_or_default(),
+            not_signing,
+            not_signing_diagnostic,
             cursor: Cursor::new(&self.store, report.counters.journal).to_string(),
             late_records: report.counters.late_records,
             late_bursts: report.counters.late_bursts,
@@ -57,7 +61,8 @@ impl Operator for Services {
             missing_pepper: self.peppers.missing(&charters).unwrap_or_default(),
             loss: report.loss.as_ref().map(loss),
             disk: Some(self.disk_space()),
-            not_listening: self.links.not_listening(),
+            not_listening,
+            not_listening_diagnostic,
             missing_head: report.missing_head.map(|missing| missing_head(self.feed, missing)),
             missing_head_shown_by: report
                 .missing_head
@@ -209,6 +214,8 @@ impl Services {
         let charters = self.charters.now();
         let view = |peer: &PeerView| {
             let member = charters.newest().members.get(&peer.member);
+            let (last_error, last_error_diagnostic) =
+                sentence_and_code(self.links.error(peer.member).as_ref());
             let mut line = v1::Peer {
                 member: peer.member.to_string(),
                 address: member.map(|member| member.address.clone()).unwrap_or_default(),
@@ -216,7 +223,8 @@ impl Services {
                 heard: peer.heard,
                 heard_at: peer.heard_at.map(timestamp),
                 behind_records: peer.behind,
-                last_error: self.links.error(peer.member).unwrap_or_default(),
+                last_error,
+                last_error_diagnostic,
                 refused_frames: peer.refused,
                 has_left: peer.has_left,
                 reached_at: self.links.address(peer.member).unwrap_or_default(),

@@ -3,11 +3,12 @@
 use interlock_engine::charter::Charters;
 use interlock_engine::ledger::rows::{DecisionRow, ScopeRow, measure};
 use interlock_engine::ledger::{Column, Ledger as _, LedgerFault};
-use interlock_engine::replica::{NoEffect, Published, StatementOutcome, subject_of};
+use interlock_engine::replica::{Published, StatementOutcome, subject_of};
 use interlock_record::{Flag, Measure, Span, Statement, SubjectTag, Time};
-use interlock_wire::{timestamp, v1};
+use interlock_wire::{sentence_and_code, timestamp, v1};
 use tonic::Status;
 
+use super::diagnostics::NotCounted;
 use super::{Services, decode_row, read_store, responses};
 
 /// The most statements whose subjects are looked at on the task itself.
@@ -54,7 +55,7 @@ impl Services {
             };
             let mut told = outcome_of(*outcome, changed, statement, published, &charters);
             if row.is_none() && matches!(statement, Statement::Cure(_)) && told.why.is_empty() {
-                "no flag on this borrower is known here".clone_into(&mut told.why);
+                explain(&mut told, NotCounted::NoFlagToCure);
             }
             told
         });
@@ -130,32 +131,26 @@ fn outcome_of(
     charters: &Charters,
 ) -> v1::StatementOutcome {
     let (effect, why) = match outcome {
-        StatementOutcome::InEffect => (v1::StatementEffect::InEffect, String::new()),
+        StatementOutcome::InEffect => (v1::StatementEffect::InEffect, None),
         StatementOutcome::Held => {
-            let groups = match charters.newest().release_k {
-                1 => "another group accepts".to_owned(),
-                groups => format!("{groups} other groups accept"),
-            };
-            let why = format!(
-                "over the quota: the breaker holds it until {groups} record {} (interlock breaker accept)",
-                published.sequence
-            );
-            (v1::StatementEffect::Held, why)
+            let (groups, sequence) = (charters.newest().release_k, published.sequence);
+            (v1::StatementEffect::Held, Some(NotCounted::Held { groups, sequence }))
         }
         StatementOutcome::OverDailyLimit => {
-            let why = "this node has made more statements today (UTC) than the charter allows";
-            (v1::StatementEffect::Inert, why.to_owned())
+            (v1::StatementEffect::Inert, Some(NotCounted::OverDailyLimit))
         }
         StatementOutcome::NoEffect { why, .. } => {
-            (v1::StatementEffect::NoEffect, reason_of(why).to_owned())
+            (v1::StatementEffect::NoEffect, Some(NotCounted::NoEffect(why)))
         }
         StatementOutcome::OverQuota { .. } => {
-            (v1::StatementEffect::Refused, "the quota has no room for it".to_owned())
+            (v1::StatementEffect::Refused, Some(NotCounted::OverQuota))
         }
     };
+    let (why, why_diagnostic) = sentence_and_code(why.as_ref());
     let mut told = v1::StatementOutcome {
         effect: effect.into(),
         why,
+        why_diagnostic,
         before: responses::measure_number(before),
         after: responses::measure_number(after),
         in_force_at: in_force_at.map(timestamp),
@@ -173,14 +168,17 @@ fn outcome_of(
         told.supports = responses::measure_number(supports);
         if is_over && told.why.is_empty() {
             told.effect = v1::StatementEffect::Inert.into();
-            "it is over already: it has expired, or was observed too long ago"
-                .clone_into(&mut told.why);
+            explain(&mut told, NotCounted::Expired);
         }
         if supports == Measure::None && told.why.is_empty() {
-            in_vain(flag, charters, published.time).clone_into(&mut told.why);
+            explain(&mut told, in_vain(flag, charters, published.time));
         }
     }
     told
+}
+
+fn explain(outcome: &mut v1::StatementOutcome, why: NotCounted) {
+    (outcome.why, outcome.why_diagnostic) = sentence_and_code(Some(&why));
 }
 
 /// Whether a flag has expired, or outlived the policy's `max_life`, when it is raised.
@@ -195,27 +193,10 @@ fn supported(flag: &Flag, charters: &Charters, at: Time) -> Measure {
 }
 
 /// Why a flag that counts supports nothing.
-fn in_vain(flag: &Flag, charters: &Charters, at: Time) -> &'static str {
+fn in_vain(flag: &Flag, charters: &Charters, at: Time) -> NotCounted {
     if flag.applied_measure == Measure::None && charters.policies().at(at).skin_in_game {
-        "it supports no measure: applied_measure is NONE, and no flag supports more than its member did itself"
+        NotCounted::NoAppliedMeasure
     } else {
-        "it supports no measure: the policy gives flags like this one no weight"
-    }
-}
-
-fn reason_of(why: NoEffect) -> &'static str {
-    match why {
-        NoEffect::Repeated => "a later one of this request is about the same",
-        NoEffect::Expired => "it is over already, and would end the flag that stands",
-        NoEffect::Repaid => {
-            "its case was repaid after its ground was observed: say that it is new if it is"
-        }
-        NoEffect::Upheld => "an objection was upheld after its ground was observed",
-        NoEffect::Recorded => "it was recorded before, with the same case number",
-        NoEffect::Replaced => "a later flag has replaced it: withdraw that one",
-        NoEffect::TakenBack => "it was taken back before",
-        NoEffect::Older => {
-            "the flag that stands was observed later, and is as grave: say that it is new if it is"
-        }
+        NotCounted::NoWeight
     }
 }

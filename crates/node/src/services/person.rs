@@ -5,6 +5,7 @@ use interlock_wire::Violations;
 use tonic::transport::server::UdsConnectInfo;
 use tonic::{Request, Status};
 
+use super::diagnostics::InvalidPerson;
 use crate::access::caller_name;
 
 /// The user id of the caller on this machine, if the call came through the Unix socket.
@@ -27,7 +28,9 @@ pub(super) fn required(
         (Some(name), by) => (format!("{name}: {by}"), " (the token's name stands before `by`)"),
     };
     let person = Person::new(&by, why, uid);
-    person.map_err(|(field, error)| violations.add(field, format!("{error}{note}"))).ok()
+    person
+        .map_err(|(field, error)| violations.add_coded(field, &InvalidPerson { error, note }))
+        .ok()
 }
 
 /// Who asks and why, if the request names them.

@@ -16,7 +16,7 @@ use interlock_engine::local::Person;
 use interlock_engine::replica::{Drafted, Published, Repeated, Request, StatementOutcome, Terms};
 use interlock_record::{Statement, SubjectTag};
 use interlock_wire::v1::platform_server::Platform;
-use interlock_wire::{Violations, refusal, time, timestamp, v1};
+use interlock_wire::{Violations, refusal, sentence_and_code, time, timestamp, v1};
 use prost::Message;
 use tokio_stream::Stream;
 use tonic::{Code, Request as Call, Response, Status, Streaming};
@@ -24,6 +24,7 @@ use tonic::{Code, Request as Call, Response, Status, Streaming};
 use self::notice::Language;
 use self::own_flags::OwnFlags;
 use self::stream_lookup::LookupAnswers;
+use super::diagnostics::InvalidItem;
 use super::place_token::place;
 use super::requests::{FlagRules, FlagStatements};
 use super::{Reply, Services, not_queued, person, read_store, requests, responses, shutting_down};
@@ -248,11 +249,12 @@ impl Platform for Services {
 /// Adds the outcomes of statements that were malformed, with their places in the request, and why.
 pub(super) fn with_malformed(
     mut answer: v1::PublishResponse,
-    malformed: Vec<(usize, String)>,
+    malformed: Vec<(usize, InvalidItem)>,
 ) -> v1::PublishResponse {
-    for (index, why) in malformed {
+    for (index, item) in malformed {
+        let (why, why_diagnostic) = sentence_and_code(Some(&item));
         let effect = v1::StatementEffect::Refused.into();
-        let refused = v1::StatementOutcome { effect, why, ..Default::default() };
+        let refused = v1::StatementOutcome { effect, why, why_diagnostic, ..Default::default() };
         answer.outcomes.insert(index, refused);
         answer.statements.insert(index, Vec::new());
     }

@@ -7,7 +7,7 @@ use interlock_engine::proof::{Difference, ExportError, Wanted, export, recompute
 use interlock_engine::replica::subject_evidence;
 use interlock_record::SubjectTag;
 use interlock_wire::v1::proof_server::Proof;
-use interlock_wire::{Violations, refusal, v1};
+use interlock_wire::{Violations, refusal, sentence_and_code, v1};
 use tokio_stream::Stream;
 use tonic::{Code, Request as Call, Response, Status};
 
@@ -64,7 +64,8 @@ impl Proof for Services {
 
 fn difference(difference: &Difference) -> v1::Difference {
     let subject = difference.subject().map_or_else(Vec::new, |subject| subject.0.to_vec());
-    v1::Difference { subject, detail: difference.to_string() }
+    let (detail, detail_diagnostic) = sentence_and_code(Some(difference));
+    v1::Difference { subject, detail, detail_diagnostic }
 }
 
 impl Services {

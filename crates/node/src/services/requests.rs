@@ -13,6 +13,7 @@ use prost_types::Timestamp;
 use sha2::{Digest as _, Sha256};
 use tonic::Status;
 
+use super::diagnostics::{ContainsIdentifier, InvalidItem};
 use super::subjects::{Tagger, wipe_identifiers};
 
 /// The most flags of one request.
@@ -32,10 +33,7 @@ pub(super) type Validated<T> = Result<T, Box<Status>>;
 /// Checks a text of the platform's own, which is stored, or signed and sent to every member.
 pub(super) fn free_text(field: String, text: &str, violations: &mut Violations) {
     if let Some(id_type) = find_identifier(text) {
-        violations.add(
-            field,
-            format!("expected no identifier of a borrower, but a part of it is a valid {id_type}"),
-        );
+        violations.add_coded(field, &ContainsIdentifier(id_type));
     }
 }
 
@@ -55,9 +53,7 @@ pub(super) fn own_reference(field: String, text: &str, violations: &mut Violatio
 
 fn no_id_number(field: String, text: &str, violations: &mut Violations) {
     if has_id_number(text) {
-        let expected =
-            "expected no identifier of a borrower, but a part of it is a valid ID_NUMBER";
-        violations.add(field, expected);
+        violations.add_coded(field, &ContainsIdentifier(IdType::IdNumber));
     }
 }
 
@@ -155,7 +151,7 @@ pub(super) struct FlagStatements {
     /// With their places in the request.
     pub statements: Vec<(usize, Statement)>,
     /// The places of those that are malformed, and what is wrong; none where one makes the whole request wrong.
-    pub malformed: Vec<(usize, String)>,
+    pub malformed: Vec<(usize, InvalidItem)>,
 }
 
 /// What this node asks of flags.
@@ -195,7 +191,7 @@ pub(super) fn flags(
         match of_flag.finish(flag) {
             Ok(flag) => statements.push((index, flag)),
             Err(status) => {
-                malformed.push((index, status.message().to_owned()));
+                malformed.push((index, InvalidItem(status.clone())));
                 first.get_or_insert(status);
             }
         }
@@ -230,7 +226,9 @@ fn flag(
         }
         // The identifier is wrong, which is a violation already.
         (None, given) if given == v1::IdType::Unspecified || given == given_as => None,
-        (_, given) => violations.check(at("id_type"), tagger.id_type(given)),
+        (_, given) => {
+            tagger.id_type(given).map_err(|error| violations.add_coded(at("id_type"), &error)).ok()
+        }
     };
     let reason = violations.check(at("reason"), draft.reason().try_into());
     let severity = violations.check(at("severity"), draft.severity().try_into());

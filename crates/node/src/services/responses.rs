@@ -18,9 +18,10 @@ use interlock_engine::timeline::{
     ActivityAccount, ActivityCounts, FlagAccount, MeasureAccount, OpenDispute, Standing,
 };
 use interlock_record::{Measure, Span, Statement, SubjectTag, Time};
-use interlock_wire::{refusal, refusal_for_now, timestamp, v1};
+use interlock_wire::{refusal, refusal_for_now, sentence_and_code, timestamp, v1};
 use tonic::{Code, Status};
 
+use super::diagnostics::SubjectError;
 use crate::writer::Freshness;
 
 pub(super) fn freshness(fresh: &Freshness, now: Time) -> v1::Freshness {
@@ -50,11 +51,8 @@ pub(super) fn clock_status(clock: &ClockStatus) -> v1::ClockStatus {
             v1::ClockState::Wrong
         }
     };
-    v1::ClockStatus {
-        state: state.into(),
-        ahead_micros: clock.ahead,
-        problem: clock.problem().unwrap_or_default(),
-    }
+    let (problem, problem_diagnostic) = sentence_and_code(clock.problem().as_ref());
+    v1::ClockStatus { state: state.into(), ahead_micros: clock.ahead, problem, problem_diagnostic }
 }
 
 pub(super) fn measure_number(measure: Measure) -> i32 {
@@ -148,6 +146,7 @@ fn decision_by(
         applied_because: because(applied.because).into(),
         apply_until: ground.until(at).filter(|_| !simulated).map(timestamp),
         problem: String::new(),
+        problem_diagnostic: None,
         customers: Vec::new(),
     }
 }
@@ -186,12 +185,13 @@ pub(super) fn activity_counts(counts: &ActivityCounts) -> v1::ActivityCounts {
 pub(super) fn nobody(
     view: &OwnView,
     tag: Option<SubjectTag>,
-    problem: String,
+    problem: Option<&SubjectError>,
     at: Time,
 ) -> v1::SubjectDecision {
     let nothing = subject_decision(view, tag.unwrap_or(SubjectTag([0; 32])), None, None, at);
     let subject = tag.map(|tag| tag.0.to_vec()).unwrap_or_default();
-    v1::SubjectDecision { subject, problem, ..nothing }
+    let (problem, problem_diagnostic) = sentence_and_code(problem);
+    v1::SubjectDecision { subject, problem, problem_diagnostic, ..nothing }
 }
 
 /// What holds for somebody with these identifiers.

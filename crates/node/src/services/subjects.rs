@@ -7,6 +7,7 @@ use interlock_wire::Violations;
 use interlock_wire::v1::{self, subject::By};
 use zeroize::Zeroize as _;
 
+use super::diagnostics::SubjectError;
 use super::requests::Validated;
 use crate::peppers::Peppers;
 
@@ -47,11 +48,11 @@ pub(super) enum TagEpochs {
 
 impl Tagger<'_> {
     /// The kind of identifier that a request names, if the consortium's rules know it.
-    pub(super) fn id_type(&self, given: v1::IdType) -> Result<IdType, String> {
-        let id_type = IdType::try_from(given).map_err(|error| error.to_string())?;
+    pub(super) fn id_type(&self, given: v1::IdType) -> Result<IdType, SubjectError> {
+        let id_type = IdType::try_from(given)?;
         let rules = self.rules;
         if rules < id_type.since_rules() {
-            return Err(IdentifierError::Rules { id_type, rules }.to_string());
+            return Err(IdentifierError::Rules { id_type, rules }.into());
         }
         Ok(id_type)
     }
@@ -65,13 +66,14 @@ impl Tagger<'_> {
         &self,
         subject: Option<&mut v1::Subject>,
         epochs: TagEpochs,
-    ) -> Result<NamedSubject, (&'static str, String)> {
+    ) -> Result<NamedSubject, (&'static str, SubjectError)> {
         let Some(by) = subject.and_then(|subject| subject.by.as_mut()) else {
-            return Err(("", "expected identifier or tag, got neither".to_owned()));
+            return Err(("", SubjectError::Missing));
         };
         let raw = match by {
             By::Tag(bytes) => {
-                let tag = SubjectTag::from_slice(bytes).ok_or_else(|| (".tag", bad_tag(bytes)))?;
+                let tag = SubjectTag::from_slice(bytes)
+                    .ok_or((".tag", SubjectError::Tag { length: bytes.len() }))?;
                 return Ok(NamedSubject {
                     tag,
                     id_type: None,
@@ -86,9 +88,9 @@ impl Tagger<'_> {
         raw.value.zeroize();
         let id_type = id_type.map_err(|error| (".identifier.id_type", error))?;
         let id = id.unwrap_or(Err(IdentifierError::Impossible { id_type }));
-        let id = id.map_err(|error| (".identifier.value", error.to_string()))?;
+        let id = id.map_err(|error| (".identifier.value", error.into()))?;
         let pepper = self.peppers.of(self.epoch);
-        let pepper = pepper.ok_or_else(|| ("", "there is no pepper to make a tag".to_owned()))?;
+        let pepper = pepper.ok_or(("", SubjectError::NoPepper))?;
         let tag = tag(pepper, &id);
         *by = By::Tag(tag.0.to_vec());
         let is_nobody = self.placeholders.contains(&id);
@@ -116,8 +118,8 @@ impl Tagger<'_> {
         violations: &mut Violations,
     ) -> Option<SubjectTag> {
         let named = self.named(subject, TagEpochs::Current);
-        let named =
-            named.map_err(|(below, message)| violations.add(format!("{field}{below}"), message));
+        let named = named
+            .map_err(|(below, message)| violations.add_coded(format!("{field}{below}"), &message));
         named.ok().map(|named| named.tag)
     }
 
@@ -133,11 +135,11 @@ impl Tagger<'_> {
                 return Some((tag, id_type));
             }
             Ok(NamedSubject { placeholder: Some(error), .. }) => {
-                (".identifier.value", error.to_string())
+                (".identifier.value", error.into())
             }
             Err(wrong) => wrong,
         };
-        violations.add(format!("{field}{below}"), message);
+        violations.add_coded(format!("{field}{below}"), &message);
         None
     }
 
@@ -161,14 +163,6 @@ impl Tagger<'_> {
             .collect();
         violations.finish(tags.into_iter().collect())
     }
-}
-
-/// What is wrong with a tag of another length.
-fn bad_tag(bytes: &[u8]) -> String {
-    let got = bytes.len();
-    // So many bytes are 64 hexadecimal digits taken for base64.
-    let hint = if got == 48 { ": JSON has bytes in base64, not in hexadecimal digits" } else { "" };
-    format!("expected a tag of 32 bytes, got {got}{hint}")
 }
 
 /// Wipes the identifiers of a request that is refused without a look at its subjects.

@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use interlock_engine::charter::UnreadableCharter;
 use interlock_engine::ledger::rows::{CountersRow, LossRow};
 use interlock_engine::replica::{
-    BrakeState, ClockSample, ClockStatus, MissingHead, PeerView, QuotaUse, Replica, Withholding,
+    BrakeState, ClockSample, ClockStatus, MissingHead, NotSigning, PeerView, QuotaUse, Replica,
+    Withholding,
 };
 use interlock_record::{Digest, FeedHead, FeedId, MemberId, Time};
 
@@ -26,7 +27,7 @@ pub struct Report {
     /// How many subjects have each announced measure, by the measure's number.
     pub subjects: Vec<u64>,
     /// Why the node does not sign, if it does not.
-    pub not_signing: Option<String>,
+    pub not_signing: Option<NotSigning>,
     /// Whether too few other members have said yet what they know, since the start.
     pub awaits_answers: bool,
     /// The latest record that its key has signed and its store lacks.

@@ -219,7 +219,8 @@ fn a_feed_that_has_ended_counts_up_to_its_last_head_and_a_new_one_takes_over() {
     // The old key's holder is told why it cannot sign.
     network.heal();
     network.run(secs(20));
-    let why = network.replica(member(3)).not_signing(network.now()).expect("it must not");
+    let why =
+        network.replica(member(3)).not_signing(network.now()).expect("it must not").to_string();
     assert!(why.contains("ended feed"), "{why}");
 }
 

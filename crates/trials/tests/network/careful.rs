@@ -34,7 +34,7 @@ fn opened(members: u32, group: u32, start: Start) -> Lone {
 }
 
 fn why(lone: &Lone) -> String {
-    lone.replica.not_signing(at(0)).unwrap_or_default()
+    lone.replica.not_signing(at(0)).map(|why| why.to_string()).unwrap_or_default()
 }
 
 #[test]
@@ -108,7 +108,8 @@ fn the_record_that_was_signed_last_is_waited_for() {
     assert!(why(&lone).contains(restored), "{}", why(&lone));
     lone.take(at(5), &[&records[1]]);
     // However long it takes: nobody but the operator makes it sign before.
-    let much_later = lone.replica.not_signing(at(1_000_000_000)).unwrap_or_default();
+    let much_later =
+        lone.replica.not_signing(at(1_000_000_000)).map(|why| why.to_string()).unwrap_or_default();
     assert!(much_later.contains("its store ends at record 2"), "{much_later}");
     lone.take(at(5), &[&records[2]]);
     assert_eq!(lone.replica.not_signing(at(1_000_000_000)), None);
@@ -128,7 +129,8 @@ fn another_record_in_the_place_of_the_last_signed_one_silences_for_good() {
     lone.reopen_unasked(careful(Some(SignedHead { sequence: 1, id: RecordId([7; 32]) })));
     lone.step(at(5), (1..4).map(|n| knows_nothing(member(n))).collect());
     lone.take(at(5), &[&record]);
-    let said = lone.replica.not_signing(at(1_000_000_000)).unwrap_or_default();
+    let said =
+        lone.replica.not_signing(at(1_000_000_000)).map(|why| why.to_string()).unwrap_or_default();
     assert!(said.contains("another record stands in that place"), "{said}");
     lone.reopen_unasked(careful(Some(SignedHead { sequence: 1, id: RecordId([7; 32]) })));
     assert!(why(&lone).contains("another record stands in that place"), "{}", why(&lone));

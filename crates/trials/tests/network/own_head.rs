@@ -83,7 +83,7 @@ fn lone() -> Lone {
 }
 
 fn why(lone: &Lone, ms: i64) -> String {
-    lone.replica.not_signing(at(ms)).unwrap_or_default()
+    lone.replica.not_signing(at(ms)).map(|why| why.to_string()).unwrap_or_default()
 }
 
 const fn signed_head(record: &VerifiedRecord) -> SignedHead {

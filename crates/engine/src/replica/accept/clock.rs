@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use interlock_record::{Span, Time};
 
+use crate::replica::NotSigning;
 use crate::replica::accept::Feeds;
 use crate::replica::clock::{
     CLOCK_MARGIN, CheckMode, ClockCheck, ClockEvidence, ClockSample, ClockSet, MAX_SET_BACK,
@@ -53,16 +54,13 @@ impl Feeds {
     /// Why not to sign at `now` because of the clock: it is wrong, or it was ahead when this node
     /// signed last. The next record must be later than the last, and would have to wait at every
     /// other member.
-    pub(crate) fn clock_problem(&self, now: Time) -> Option<String> {
+    pub(crate) fn clock_problem(&self, now: Time) -> Option<NotSigning> {
         let last = || {
             let last = self.heads.get(self.own)?.time?;
-            (last > now.plus(self.charters.limits_at(now).max_clock_skew)).then(|| {
-                format!(
-                    "this node's clock says {now}, but its last record is of {last}, when the clock was ahead: it signs again from then on"
-                )
-            })
+            (last > now.plus(self.charters.limits_at(now).max_clock_skew))
+                .then_some(NotSigning::LastRecordInFuture { now, until: last })
         };
-        self.clock.not_signing().or_else(last)
+        self.clock.not_signing().map(NotSigning::Clock).or_else(last)
     }
 
     /// What is known of this node's clock, which shows `clock`.

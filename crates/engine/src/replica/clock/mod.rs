@@ -11,7 +11,9 @@ mod compare;
 mod verdict;
 
 pub use compare::{ClockSample, FrameTimes, LastFrame, LastFrames, MAX_ROUND_TRIP};
-pub use verdict::{CLOCK_MARGIN, ClockEvidence, ClockState, ClockStatus, MIN_GROUPS_AGAINST};
+pub use verdict::{
+    CLOCK_MARGIN, ClockEvidence, ClockProblem, ClockState, ClockStatus, MIN_GROUPS_AGAINST,
+};
 
 use std::collections::BTreeMap;
 
@@ -147,7 +149,7 @@ impl ClockCheck {
     }
 
     /// Why not to sign because of the clock, if so.
-    pub(crate) fn not_signing(&self) -> Option<String> {
+    pub(crate) fn not_signing(&self) -> Option<ClockProblem> {
         let ClockStatus { state, .. } = self.status;
         let others_may_speak = state == ClockState::Uncertain
             && self.other_groups >= MIN_GROUPS_AGAINST

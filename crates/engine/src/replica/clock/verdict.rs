@@ -58,25 +58,46 @@ impl ClockStatus {
         Time::from_micros(clock.micros().saturating_sub(self.correction)).unwrap_or(clock)
     }
 
-    /// What speaks against the clock, for people; none while it is good.
-    pub fn problem(&self) -> Option<String> {
-        let offset = Offset(self.ahead.unwrap_or(self.correction));
+    /// What speaks against the clock; none while it is good.
+    pub fn problem(&self) -> Option<ClockProblem> {
+        let ahead = self.ahead.unwrap_or(self.correction);
         match self.state {
             ClockState::Good => None,
-            ClockState::Uncertain => Some(format!(
-                "this node's clock is {offset} the only ones that it could be compared with, too few to say which is wrong"
-            )),
-            ClockState::Apart => Some(format!(
-                "this node's clock is {offset} those of more than half of the other groups: correct it"
-            )),
-            ClockState::BehindRecords => Some(format!(
-                "this node's clock is at least {offset} records of more than half of the other groups: correct it"
-            )),
-            ClockState::Unconfirmed => Some(format!(
-                "this node's clock is {offset} the time by which it went before, and no other member's clock confirms it yet"
-            )),
+            ClockState::Uncertain => Some(ClockProblem::Uncertain(ahead)),
+            ClockState::Apart => Some(ClockProblem::Apart(ahead)),
+            ClockState::BehindRecords => Some(ClockProblem::BehindRecords(ahead)),
+            ClockState::Unconfirmed => Some(ClockProblem::Unconfirmed(ahead)),
         }
     }
+}
+
+/// Why the clock is unreliable, and how far it is ahead in µs (negative: behind).
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+pub enum ClockProblem {
+    /// See [`ClockState::Uncertain`].
+    #[error(
+        "this node's clock is {} the only ones that it could be compared with, too few to say which is wrong",
+        Offset(*.0)
+    )]
+    Uncertain(i64),
+    /// See [`ClockState::Apart`].
+    #[error(
+        "this node's clock is {} those of more than half of the other groups: correct it",
+        Offset(*.0)
+    )]
+    Apart(i64),
+    /// See [`ClockState::BehindRecords`].
+    #[error(
+        "this node's clock is at least {} records of more than half of the other groups: correct it",
+        Offset(*.0)
+    )]
+    BehindRecords(i64),
+    /// See [`ClockState::Unconfirmed`].
+    #[error(
+        "this node's clock is {} the time by which it went before, and no other member's clock confirms it yet",
+        Offset(*.0)
+    )]
+    Unconfirmed(i64),
 }
 
 /// An offset in words: `3600.000 s ahead of`.

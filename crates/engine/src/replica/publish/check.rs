@@ -45,7 +45,7 @@ impl Publisher {
             PriorRequest::KeyReused => return Ok(Err(PublishRefused::KeyReused)),
         }
         if let Some(why) = self.not_signing(feeds, work.now) {
-            return Ok(Err(PublishRefused::NotSigning(why)));
+            return Ok(Err(PublishRefused::NotSigning(why.to_string())));
         }
         // Nothing to write is an answer too, which a repeated request gets again.
         if drafts.is_empty() && request.is_none() {

@@ -6,9 +6,10 @@ use std::sync::Arc;
 use interlock_record::{SALT_BYTES, Signer, Time};
 
 use crate::ledger::LedgerFault;
+use crate::replica::NotSigning;
 use crate::replica::accept::Feeds;
 use crate::replica::gossip::UnprovenClaim;
-use crate::replica::interface::{Drafted, Effect, Request, SignedHead};
+use crate::replica::interface::{Drafted, Effect, Request};
 use crate::replica::publish::activity_cases::keep_known_cases;
 use crate::replica::publish::attestation::Attestation;
 use crate::replica::publish::cases::{seal_cases, seal_notices};
@@ -78,38 +79,24 @@ impl Publisher {
     /// Only the signed header of a record proves that it exists. A claim without one is ignored after
     /// [`OWN_FEED_PATIENCE`](crate::replica::OWN_FEED_PATIENCE), and so are further claims by the
     /// same peer: otherwise a lying peer could stop this node from signing.
-    pub(crate) fn not_signing(&self, feeds: &Feeds, now: Time) -> Option<String> {
+    pub(crate) fn not_signing(&self, feeds: &Feeds, now: Time) -> Option<NotSigning> {
         let named = feeds.charters.feed(feeds.own);
         if named.is_none_or(|feed| feed.last.is_some()) {
-            return Some(format!(
-                "charter version {} has ended feed {}: it needs a new one",
-                feeds.charters.newest().version,
-                feeds.own
-            ));
+            let charter_version = feeds.charters.newest().version;
+            return Some(NotSigning::FeedRetired { feed: feeds.own, charter_version });
         }
         if let Some(from) = feeds.forks.void_from(feeds.own) {
-            return Some(format!(
-                "feed {} has two records {from} and neither is final: what it says means nothing, it needs a new feed",
-                feeds.own
-            ));
+            return Some(NotSigning::FeedForked { feed: feeds.own, sequence: from });
         }
-        if let Some(SignedHead { sequence, id }) = self.key_use.other() {
-            return Some(format!(
-                "another process signs with this node's key: it has signed record {sequence} of this \
-                 node's feed ({id:.12}) since this process signed its last one. Stop one of the two, \
-                 then restart the other"
-            ));
+        if let Some(head) = self.key_use.other() {
+            return Some(NotSigning::KeyInUse(head));
         }
         let own = feeds.heads.sequence(feeds.own);
         let awaited = self.gate.awaited().map(|awaited| awaited.problem(own));
         let claimed = || {
             let UnprovenClaim { peer, sequence, lapses_at } =
                 feeds.gossip.claimed_own_head(own, now)?;
-            Some(format!(
-                "others know record {sequence} of this node's feed, it has only {own}: catching up \
-                 ({peer} says so without a signature, which counts until {lapses_at} unless more \
-                 records arrive)"
-            ))
+            Some(NotSigning::OwnRecordsClaimed { peer, sequence, stored: own, until: lapses_at })
         };
         awaited
             .or_else(claimed)

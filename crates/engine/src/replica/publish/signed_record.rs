@@ -5,6 +5,7 @@ use interlock_record::{MemberId, RecordId, VerifiedHeader};
 
 use crate::ledger::rows::ShownHeadRow;
 use crate::ledger::{Ledger, LedgerFault, MetaKey, row};
+use crate::replica::NotSigning;
 use crate::replica::accept::Feeds;
 use crate::replica::forks::Lineage;
 use crate::replica::heads::on_line;
@@ -61,24 +62,10 @@ impl Awaited {
     }
 
     /// Why not to sign on top of record `own`.
-    pub(super) fn problem(&self, own: u64) -> String {
-        let SignedHead { sequence, id } = self.head;
-        let known = self.shown_by.map_or_else(
-            || "the file last-signed names it".to_owned(),
-            |member| format!("{member} has shown it with this node's signature"),
-        );
+    pub(super) const fn problem(&self, own: u64) -> NotSigning {
         match self.place {
-            Place::Replaced => format!(
-                "this node signed record {sequence} of its feed as {id:.12}, but another record \
-                 stands in that place: its key is in use elsewhere, or its store is another's; it \
-                 does not sign until its operator has looked into that"
-            ),
-            Place::Missing | Place::Explained => format!(
-                "this node has signed record {sequence} of its feed, but its store ends at record \
-                 {own}, as after the loss of a store or the restore of an old backup: it signs again \
-                 once it has got the records between from the other members (record {sequence} is \
-                 {id:.12}: {known})"
-            ),
+            Place::Replaced => NotSigning::OwnRecordReplaced(self.head),
+            Place::Missing | Place::Explained => NotSigning::OwnRecordsMissing(self.missing(own)),
         }
     }
 }

@@ -13,13 +13,11 @@ use interlock_record::{FeedId, MemberId};
 
 use crate::charter::Charter;
 use crate::ledger::{Ledger, LedgerFault};
+use crate::replica::NotSigning;
 use crate::replica::accept::Feeds;
 use crate::replica::interface::{MissingHead, SignedHead};
 use crate::replica::journal::JournalEvent;
 use crate::replica::publish::signed_record::{Awaited, shown_by};
-
-/// The most groups that the message to the operator names.
-const MAX_NAMED: usize = 5;
 
 /// What a replica waits for before it signs.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -188,7 +186,7 @@ impl SigningGate {
     }
 
     /// Which groups have not answered, while there are too few answers.
-    pub(crate) fn missing_answers(&self) -> Option<String> {
+    pub(crate) fn missing_answers(&self) -> Option<NotSigning> {
         let missing = |(group, answer): (&String, &Answer)| {
             (*answer == Answer::Awaited).then(|| group.clone())
         };
@@ -197,16 +195,6 @@ impl SigningGate {
         if given >= self.needed || mutated(Mutant::OthersNotAsked) {
             return None;
         }
-        let mut named = missing[..missing.len().min(MAX_NAMED)].join(", ");
-        if missing.len() > MAX_NAMED {
-            named.push_str(" ...");
-        }
-        let answered = match self.needed {
-            1 => "no group has answered".to_owned(),
-            needed => format!("{given} of the {needed} groups needed have answered"),
-        };
-        Some(format!(
-            "after its start this node asks the others for the head of its own feed: {answered}, not yet: {named}"
-        ))
+        Some(NotSigning::AwaitingPeers { answered: given, needed: self.needed, groups: missing })
     }
 }

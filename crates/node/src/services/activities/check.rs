@@ -32,12 +32,14 @@ impl Application {
         let mut violations = Violations::default();
         let mut applicant = request.applicant.take().unwrap_or_default();
         let identifiers = identifiers(tagger, &mut applicant, &mut violations);
-        let somebody = |it: &&LookupSubject| it.problem.is_empty();
+        let somebody = |it: &&LookupSubject| it.problem.is_none();
         let documents = identifiers.iter().flatten().filter(somebody);
         let document = documents.clone().find(|it| it.id_type.is_some_and(IdType::is_document));
         let named = document.or_else(|| documents.clone().next());
-        if let (None, Some([first, ..])) = (named, identifiers.as_deref()) {
-            let problem = format!("expected somebody's: {}", first.problem);
+        if let (None, Some([LookupSubject { problem: Some(problem), .. }, ..])) =
+            (named, identifiers.as_deref())
+        {
+            let problem = format!("expected somebody's: {problem}");
             violations.add("applicant.identifiers", problem);
         }
         let id_type = named.and_then(|named| match named.id_type {
@@ -84,7 +86,7 @@ fn identifiers(
     let read = applicant.identifiers.iter_mut().enumerate().map(|(index, subject)| {
         LookupSubject::read(tagger, subject)
             .map_err(|(below, problem)| {
-                violations.add(format!("applicant.identifiers[{index}]{below}"), problem);
+                violations.add_coded(format!("applicant.identifiers[{index}]{below}"), &problem);
             })
             .ok()
     });

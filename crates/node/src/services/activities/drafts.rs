@@ -4,6 +4,7 @@ use interlock_engine::replica::{OBSERVED_WHEN_SIGNED, activity_kept};
 use interlock_record::{Activity, ActivityKind, IdType, Statement, StatementError, Time};
 use interlock_wire::{Violations, v1};
 
+use super::super::diagnostics::InvalidItem;
 use super::super::requests::{Validated, idempotency_key, optional_time, own_text};
 use super::super::subjects::{Tagger, wipe_identifiers};
 
@@ -11,7 +12,7 @@ use super::super::subjects::{Tagger, wipe_identifiers};
 pub(super) const MAX_ACTIVITIES: usize = 1_000;
 
 /// Statements with their places in the request, and the places of malformed ones with what is wrong.
-type Drafted = (Vec<(usize, Statement)>, Vec<(usize, String)>);
+type Drafted = (Vec<(usize, Statement)>, Vec<(usize, InvalidItem)>);
 
 /// The statements of a request.
 pub(super) fn statements(
@@ -37,7 +38,7 @@ pub(super) fn statements(
         match of_draft.finish(read) {
             Ok(activity) => statements.push((index, activity)),
             Err(status) => {
-                malformed.push((index, status.message().to_owned()));
+                malformed.push((index, InvalidItem(status.clone())));
                 first.get_or_insert(status);
             }
         }

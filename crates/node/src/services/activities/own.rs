@@ -45,8 +45,9 @@ impl OwnCase {
     ) -> Option<Self> {
         let at = |name: &str| format!("activities[{index}]{name}");
         let named = tagger.named(case.subject.as_mut(), TagEpochs::All);
-        let named = named
-            .map_err(|(below, message)| violations.add(at(&format!(".subject{below}")), message));
+        let named = named.map_err(|(below, message)| {
+            violations.add_coded(at(&format!(".subject{below}")), &message);
+        });
         let kind = optional_kind(&at(".kind"), case.kind, violations);
         if case.case_ref.is_empty() {
             violations.add(at(".case_ref"), "required, but not given");

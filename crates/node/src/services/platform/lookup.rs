@@ -11,6 +11,7 @@ use interlock_record::{IdType, SubjectTag, Time};
 use interlock_wire::{Violations, v1};
 use tonic::Status;
 
+use super::super::diagnostics::SubjectError;
 use super::super::requests::Validated;
 use super::super::subjects::{MAX_SUBJECTS, NamedSubject, TagEpochs, Tagger, wipe_identifiers};
 use super::super::{Cursor, Services, decode_row, read_store, responses};
@@ -40,7 +41,7 @@ pub(in crate::services) struct LookupSubject {
     /// What kind of identifier it was, unless it was a tag.
     pub id_type: Option<IdType>,
     /// Why it is nobody.
-    pub problem: String,
+    pub problem: Option<SubjectError>,
 }
 
 impl LookupSubject {
@@ -51,13 +52,13 @@ impl LookupSubject {
     pub(in crate::services) fn read(
         tagger: &Tagger<'_>,
         subject: &mut v1::Subject,
-    ) -> Result<Self, (&'static str, String)> {
+    ) -> Result<Self, (&'static str, SubjectError)> {
         let NamedSubject { tag, id_type, other_tags, placeholder } =
             tagger.named(Some(subject), TagEpochs::All)?;
         Ok(Self {
             tags: std::iter::once(tag).chain(other_tags).collect(),
             id_type,
-            problem: placeholder.map(|error| error.to_string()).unwrap_or_default(),
+            problem: placeholder.map(SubjectError::from),
         })
     }
 
@@ -72,8 +73,8 @@ impl LookupSubject {
         let gravest = decisions
             .reduce(|gravest, next| if next.apply > gravest.apply { next } else { gravest });
         match gravest {
-            Some(decision) if self.problem.is_empty() => decision,
-            _ => responses::nobody(view, self.tags.first().copied(), self.problem, at),
+            Some(decision) if self.problem.is_none() => decision,
+            _ => responses::nobody(view, self.tags.first().copied(), self.problem.as_ref(), at),
         }
     }
 }
@@ -118,9 +119,13 @@ impl LookupQuery {
             match LookupSubject::read(tagger, subject) {
                 Ok(subject) => asked.push(subject),
                 Err((_, problem)) if partial => {
-                    asked.push(LookupSubject { tags: Vec::new(), id_type: None, problem });
+                    asked.push(LookupSubject {
+                        tags: Vec::new(),
+                        id_type: None,
+                        problem: Some(problem),
+                    });
                 }
-                Err((below, problem)) => violations.add(format!("{field}{below}"), problem),
+                Err((below, problem)) => violations.add_coded(format!("{field}{below}"), &problem),
             }
         }
         violations.finish(Some(Self { subjects: asked, applicants }))

@@ -111,6 +111,7 @@ mod tests {
                 state: state.into(),
                 ahead_micros: ahead,
                 problem: problem.to_owned(),
+                ..Default::default()
             };
             let mut findings = Vec::new();
             let is_wrong = check_compared(&clock, &users, &mut findings);

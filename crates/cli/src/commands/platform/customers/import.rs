@@ -124,7 +124,7 @@ async fn add(node: &Node, file: &str, found: CustomerFile) -> anyhow::Result<Imp
         imported.changed += answer.changed;
         imported.unchanged += answer.unchanged;
         imported.groups_without_limit.extend(answer.groups_without_limit);
-        for v1::RefusedCustomer { index, why } in answer.refused {
+        for v1::RefusedCustomer { index, why, .. } in answer.refused {
             let index = usize::try_from(index).unwrap_or(usize::MAX);
             let customer = batch.get(index);
             let why = refused_cell(&why, |column| match column {

@@ -1,0 +1,78 @@
+//! Connection failures, as the operator API reports them.
+
+use interlock_wire::Diagnose;
+use interlock_wire::v1::{Diagnostic, DiagnosticCode as Code};
+
+use crate::transport::DialError;
+
+/// Why there is no stream to a peer.
+#[derive(Debug, Clone, thiserror::Error)]
+pub(crate) enum LinkError {
+    #[error("{reason}: {error}")]
+    Unreachable { reason: &'static str, error: String },
+    #[error("{reason}: {error}")]
+    Failed { reason: String, error: String },
+    #[error("the charter has ended its feeds")]
+    Left,
+    #[error("FEED_ENDED: the charter has ended the peer's feed")]
+    FeedRetired,
+    #[error("the peer answers at its new address")]
+    Moved,
+    #[error("the peer closed the stream")]
+    Closed,
+    #[error("the peer answered without a hello")]
+    NoHello,
+    #[error("the peer did not answer the hello in time")]
+    Timeout,
+    #[error("the node is shutting down")]
+    ShuttingDown,
+}
+
+impl From<DialError> for LinkError {
+    fn from(cause: DialError) -> Self {
+        let (reason, error) = (cause.code(), cause.to_string());
+        match cause {
+            DialError::BadAddress(_) | DialError::Unreachable { .. } => {
+                Self::Unreachable { reason, error }
+            }
+            _ => Self::Failed { reason: reason.to_owned(), error },
+        }
+    }
+}
+
+impl Diagnose for LinkError {
+    fn diagnostic(&self) -> Diagnostic {
+        match self {
+            Self::Unreachable { reason, error } => {
+                Code::PeerUnreachable.with("reason", reason).with("error", error)
+            }
+            Self::Failed { reason, error } => {
+                Code::PeerError.with("reason", reason).with("error", error)
+            }
+            Self::Left => Code::PeerLeft.into(),
+            Self::FeedRetired => Code::PeerFeedRetired.into(),
+            Self::Moved => Code::PeerMoved.into(),
+            Self::Closed => Code::PeerClosed.into(),
+            Self::NoHello => Code::PeerNoHello.into(),
+            Self::Timeout => Code::PeerTimeout.into(),
+            Self::ShuttingDown => Code::ShuttingDown.into(),
+        }
+    }
+}
+
+/// The node cannot listen on its address in the charter.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error(
+    "the charter says that this node is at {address}, and it cannot listen there: {error}. Set \
+     `listen` in its configuration if that address leads to it, and restart it"
+)]
+pub(crate) struct NotListening {
+    pub address: String,
+    pub error: String,
+}
+
+impl Diagnose for NotListening {
+    fn diagnostic(&self) -> Diagnostic {
+        Code::CannotListen.with("address", &self.address).with("error", &self.error)
+    }
+}

@@ -1,0 +1,154 @@
+//! Problems with statements and request fields, each with its sentence and its code.
+
+use interlock_engine::local::BadPerson;
+use interlock_engine::replica::NoEffect;
+use interlock_record::{IdType, IdentifierError};
+use interlock_wire::v1::{Diagnostic, DiagnosticCode as Code};
+use interlock_wire::{Diagnose, Unspecified, first_violation};
+use tonic::Status;
+
+/// Why a valid statement does not count.
+#[derive(Debug, Clone, Copy, thiserror::Error)]
+pub(super) enum NotCounted {
+    #[error(
+        "over the quota: the breaker holds it until {} record {sequence} (interlock breaker accept)",
+        groups_accept(*.groups)
+    )]
+    Held { groups: u32, sequence: u64 },
+    #[error("the quota has no room for it")]
+    OverQuota,
+    #[error("this node has made more statements today (UTC) than the charter allows")]
+    OverDailyLimit,
+    #[error("{}", reason_of(*.0))]
+    NoEffect(NoEffect),
+    #[error("it is over already: it has expired, or was observed too long ago")]
+    Expired,
+    #[error(
+        "it supports no measure: applied_measure is NONE, and no flag supports more than its \
+         member did itself"
+    )]
+    NoAppliedMeasure,
+    #[error("it supports no measure: the policy gives flags like this one no weight")]
+    NoWeight,
+    #[error("no flag on this borrower is known here")]
+    NoFlagToCure,
+}
+
+impl Diagnose for NotCounted {
+    fn diagnostic(&self) -> Diagnostic {
+        match self {
+            Self::Held { groups, sequence } => {
+                Code::OverQuotaHeld.with("groups", groups).with("sequence", sequence)
+            }
+            Self::OverQuota => Code::OverQuotaRefused.into(),
+            Self::OverDailyLimit => Code::OverDailyLimit.into(),
+            Self::NoEffect(NoEffect::Repeated) => Code::DuplicateInRequest.into(),
+            Self::NoEffect(NoEffect::Expired) => Code::WouldEndLiveFlag.into(),
+            Self::NoEffect(NoEffect::Repaid) => Code::CaseRepaid.into(),
+            Self::NoEffect(NoEffect::Upheld) => Code::DisputeUpheld.into(),
+            Self::NoEffect(NoEffect::Recorded) => Code::AlreadyRecorded.into(),
+            Self::NoEffect(NoEffect::Replaced) => Code::FlagReplaced.into(),
+            Self::NoEffect(NoEffect::TakenBack) => Code::AlreadyWithdrawn.into(),
+            Self::NoEffect(NoEffect::Older) => Code::NewerFlagExists.into(),
+            Self::Expired => Code::FlagExpired.into(),
+            Self::NoAppliedMeasure => Code::NoAppliedMeasure.into(),
+            Self::NoWeight => Code::NoWeight.into(),
+            Self::NoFlagToCure => Code::NoFlagToCure.into(),
+        }
+    }
+}
+
+fn groups_accept(groups: u32) -> String {
+    match groups {
+        1 => "another group accepts".to_owned(),
+        _ => format!("{groups} other groups accept"),
+    }
+}
+
+fn reason_of(why: NoEffect) -> &'static str {
+    match why {
+        NoEffect::Repeated => "a later one of this request is about the same",
+        NoEffect::Expired => "it is over already, and would end the flag that stands",
+        NoEffect::Repaid => {
+            "its case was repaid after its ground was observed: say that it is new if it is"
+        }
+        NoEffect::Upheld => "an objection was upheld after its ground was observed",
+        NoEffect::Recorded => "it was recorded before, with the same case number",
+        NoEffect::Replaced => "a later flag has replaced it: withdraw that one",
+        NoEffect::TakenBack => "it was taken back before",
+        NoEffect::Older => {
+            "the flag that stands was observed later, and is as grave: say that it is new if it is"
+        }
+    }
+}
+
+/// Why a subject in a request identifies no borrower.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum SubjectError {
+    #[error("expected identifier or tag, got neither")]
+    Missing,
+    #[error("expected a tag of 32 bytes, got {length}{}", encoding_hint(*.length))]
+    Tag { length: usize },
+    #[error(transparent)]
+    IdType(#[from] Unspecified),
+    #[error(transparent)]
+    Identifier(#[from] IdentifierError),
+    #[error("there is no pepper to make a tag")]
+    NoPepper,
+}
+
+impl Diagnose for SubjectError {
+    fn diagnostic(&self) -> Diagnostic {
+        match self {
+            Self::Missing => Code::SubjectMissing.into(),
+            Self::Tag { length } => Code::TagLength.with("length", length),
+            Self::IdType(_) => Code::IdTypeMissing.into(),
+            Self::Identifier(error) => error.diagnostic(),
+            Self::NoPepper => Code::PepperMissing.into(),
+        }
+    }
+}
+
+/// Decoding 64 hexadecimal digits as base64 yields 48 bytes.
+const fn encoding_hint(length: usize) -> &'static str {
+    if length == 48 { ": JSON has bytes in base64, not in hexadecimal digits" } else { "" }
+}
+
+/// Free text contains a borrower's identifier of this type.
+#[derive(Debug, thiserror::Error)]
+#[error("expected no identifier of a borrower, but a part of it is a valid {0}")]
+pub(super) struct ContainsIdentifier(pub IdType);
+
+impl Diagnose for ContainsIdentifier {
+    fn diagnostic(&self) -> Diagnostic {
+        Code::ContainsIdentifier.with("id_type", self.0)
+    }
+}
+
+/// An invalid `by` or `why` of a manual action.
+#[derive(Debug, thiserror::Error)]
+#[error("{error}{note}")]
+pub(super) struct InvalidPerson {
+    pub error: BadPerson,
+    pub note: &'static str,
+}
+
+impl Diagnose for InvalidPerson {
+    fn diagnostic(&self) -> Diagnostic {
+        match self.error {
+            BadPerson::Identifier(id_type) => ContainsIdentifier(id_type).diagnostic(),
+            BadPerson::Length { .. } | BadPerson::Control => Code::InvalidField.into(),
+        }
+    }
+}
+
+/// An invalid item of a partial write: the error that the item would cause on its own.
+#[derive(Debug, thiserror::Error)]
+#[error("{}", .0.message())]
+pub(super) struct InvalidItem(pub Box<Status>);
+
+impl Diagnose for InvalidItem {
+    fn diagnostic(&self) -> Diagnostic {
+        first_violation(&self.0).unwrap_or_else(|| Code::InvalidField.into())
+    }
+}

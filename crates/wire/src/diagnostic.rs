@@ -1,0 +1,151 @@
+//! Codes and arguments for the English sentences in responses. `diagnostic.proto` documents them.
+
+use std::collections::BTreeMap;
+use std::fmt::Display;
+
+use interlock_engine::proof::Difference;
+use interlock_engine::replica::{ClockProblem, MissingHead, NotSigning, SignedHead};
+use interlock_record::IdentifierError;
+
+use crate::v1::{Diagnostic, DiagnosticCode as Code};
+
+const CODE_PREFIX: &str = "DIAGNOSTIC_CODE_";
+
+/// A value that the API reports both as a sentence, its [`Display`] form, and as a code.
+pub trait Diagnose: Display {
+    /// The code and its arguments, which must not contain a borrower's identifier.
+    fn diagnostic(&self) -> Diagnostic;
+}
+
+/// The values of a sentence field and of its `_diagnostic` field. Both are empty for `None`.
+pub fn sentence_and_code(value: Option<&impl Diagnose>) -> (String, Option<Diagnostic>) {
+    value.map_or_else(Default::default, |value| (value.to_string(), Some(value.diagnostic())))
+}
+
+impl Code {
+    /// The name without its protobuf prefix, such as `FEED_FORKED`.
+    pub fn name(self) -> &'static str {
+        self.as_str_name().trim_start_matches(CODE_PREFIX)
+    }
+
+    /// The inverse of [`Self::name`].
+    pub fn from_name(name: &str) -> Option<Self> {
+        Self::from_str_name(&format!("{CODE_PREFIX}{name}"))
+    }
+
+    /// A diagnostic with this code and a first argument.
+    pub fn with(self, name: &str, value: impl Display) -> Diagnostic {
+        Diagnostic::from(self).with(name, value)
+    }
+}
+
+impl From<Code> for Diagnostic {
+    fn from(code: Code) -> Self {
+        Self { code: code.into(), args: BTreeMap::new() }
+    }
+}
+
+impl Diagnostic {
+    /// Adds an argument.
+    #[must_use]
+    pub fn with(mut self, name: &str, value: impl Display) -> Self {
+        self.args.insert(name.to_owned(), value.to_string());
+        self
+    }
+
+    /// The value of an argument.
+    pub fn arg(&self, name: &str) -> Option<&str> {
+        self.args.get(name).map(String::as_str)
+    }
+}
+
+impl Diagnose for ClockProblem {
+    fn diagnostic(&self) -> Diagnostic {
+        let (code, ahead) = match self {
+            Self::Uncertain(ahead) => (Code::ClockUncertain, ahead),
+            Self::Apart(ahead) => (Code::ClockSkewed, ahead),
+            Self::BehindRecords(ahead) => (Code::ClockBehindRecords, ahead),
+            Self::Unconfirmed(ahead) => (Code::ClockUnconfirmed, ahead),
+        };
+        code.with("ahead_micros", ahead)
+    }
+}
+
+impl Diagnose for NotSigning {
+    fn diagnostic(&self) -> Diagnostic {
+        let record = |code: Code, head: &SignedHead| {
+            code.with("sequence", head.sequence).with("record", head.id)
+        };
+        match self {
+            Self::FeedRetired { feed, charter_version } => {
+                Code::FeedRetired.with("feed", feed).with("charter_version", charter_version)
+            }
+            Self::FeedForked { feed, sequence } => {
+                Code::FeedForked.with("feed", feed).with("sequence", sequence)
+            }
+            Self::KeyInUse(head) => record(Code::KeyInUse, head),
+            Self::OwnRecordReplaced(head) => record(Code::OwnRecordReplaced, head),
+            Self::OwnRecordsMissing(MissingHead { head, shown_by, ledger_ends }) => {
+                let missing = record(Code::OwnRecordsMissing, head).with("stored", ledger_ends);
+                match shown_by {
+                    Some(peer) => missing.with("peer", peer),
+                    None => missing,
+                }
+            }
+            Self::OwnRecordsClaimed { peer, sequence, stored, until } => Code::OwnRecordsClaimed
+                .with("peer", peer)
+                .with("sequence", sequence)
+                .with("stored", stored)
+                .with("until", until),
+            Self::AwaitingPeers { answered, needed, groups } => Code::AwaitingPeers
+                .with("answered", answered)
+                .with("needed", needed)
+                .with("groups", groups.join(",")),
+            Self::Clock(problem) => problem.diagnostic(),
+            Self::LastRecordInFuture { now, until } => {
+                Code::LastRecordInFuture.with("now", now).with("until", until)
+            }
+        }
+    }
+}
+
+impl Diagnose for IdentifierError {
+    fn diagnostic(&self) -> Diagnostic {
+        let (diagnostic, id_type) = match self {
+            Self::Length { id_type, length } => {
+                (Code::IdentifierLength.with("length", length), id_type)
+            }
+            Self::Character { id_type, position } => {
+                (Code::IdentifierCharacter.with("position", position), id_type)
+            }
+            Self::CheckDigit { id_type } => (Code::IdentifierCheckDigit.into(), id_type),
+            Self::Date { id_type } => (Code::IdentifierDate.into(), id_type),
+            Self::Impossible { id_type } => (Code::IdentifierImpossible.into(), id_type),
+            Self::Country { id_type } => (Code::IdentifierCountry.into(), id_type),
+            Self::Placeholder { id_type } => (Code::IdentifierPlaceholder.into(), id_type),
+            Self::Rules { id_type, rules } => {
+                let required = id_type.since_rules();
+                (Code::IdentifierRules.with("rules", rules).with("required", required), id_type)
+            }
+        };
+        diagnostic.with("id_type", id_type)
+    }
+}
+
+impl Diagnose for Difference {
+    fn diagnostic(&self) -> Diagnostic {
+        match self {
+            Self::Record { arrival, why } => {
+                Code::RecordInvalid.with("arrival", arrival).with("error", why)
+            }
+            Self::Head { feed, kept, recomputed } => Code::HeadDiffers
+                .with("feed", feed)
+                .with("stored", kept)
+                .with("recomputed", recomputed),
+            Self::Evidence { .. } => Code::EvidenceDiffers.into(),
+            Self::Decision { kept, recomputed, .. } => {
+                Code::DecisionDiffers.with("stored", kept).with("recomputed", recomputed)
+            }
+        }
+    }
+}

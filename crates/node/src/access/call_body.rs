@@ -32,7 +32,7 @@ pub(crate) struct CallBody<R> {
 impl<R> CallBody<R> {
     pub(crate) fn new(
         (body, headers): (Body, &HeaderMap),
-        AdmittedCall { token, stream, mut call, .. }: AdmittedCall,
+        AdmittedCall { caller, stream, mut call }: AdmittedCall,
         clock: Clock,
         running: R,
     ) -> Self {
@@ -40,7 +40,7 @@ impl<R> CallBody<R> {
         if let Some(status) = Status::from_header_map(headers) {
             call.code = status.code();
         }
-        let ends = token.zip(stream).map(|(token, stream)| {
+        let ends = caller.token().cloned().zip(stream).map(|(token, stream)| {
             let ended: TokenEnd = Box::pin(ended(token, clock));
             (ended, stream)
         });

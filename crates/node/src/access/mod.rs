@@ -2,6 +2,7 @@
 //! right role. Without `api.tokens` in the configuration, whoever reaches the API.
 
 mod call_body;
+mod caller;
 mod counts;
 mod methods;
 mod rate;
@@ -19,6 +20,7 @@ use interlock_wire::{refusal, refusal_for_now};
 use tonic::{Code, Status};
 
 pub(crate) use call_body::CallBody;
+pub(crate) use caller::Caller;
 pub(crate) use counts::{CallCounts, CountedCall};
 pub(crate) use methods::Callers;
 use methods::{is_stream, method};
@@ -27,39 +29,8 @@ pub(crate) use tokens::{OpenStream, Token, TokenError, TokenStore};
 /// How long a caller waits who has too many streams open.
 const STREAM_RETRY: Duration = Duration::from_secs(5);
 
-tokio::task_local! {
-    /// Whose call this task answers; none: that of somebody who may do everything.
-    static CALLER: Option<Arc<Token>>;
-}
-
-/// Answers a call for the holder of a token.
-pub(crate) async fn on_behalf_of<T>(
-    token: Option<Arc<Token>>,
-    answer: impl Future<Output = T>,
-) -> T {
-    CALLER.scope(token, answer).await
-}
-
-/// The token with which the current call came.
-pub(crate) fn current_token() -> Option<Arc<Token>> {
-    CALLER.try_with(Clone::clone).ok().flatten()
-}
-
-/// Its name.
-pub(crate) fn caller_name() -> Option<String> {
-    current_token().map(|token| token.shown.name.clone())
-}
-
-/// Whether the caller may know what is decided on borrowers.
-pub(crate) fn may_look_up() -> bool {
-    let may = |token: &Option<Arc<Token>>| {
-        token.as_ref().is_none_or(|token| token.has_any(&[Role::Lookup, Role::Review]))
-    };
-    CALLER.try_with(may).unwrap_or(true)
-}
-
 /// Who may call this node's API. Cheap to clone.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone)]
 pub(crate) struct Access {
     /// None: everybody may do everything.
     tokens: Option<Arc<TokenStore>>,
@@ -69,12 +40,9 @@ pub(crate) struct Access {
 /// A call that is let in.
 #[derive(Debug)]
 pub(crate) struct AdmittedCall {
-    /// The caller's token, unless he may do everything.
-    pub token: Option<Arc<Token>>,
+    pub caller: Caller,
     /// The stream that the call opens.
     pub stream: Option<OpenStream>,
-    /// Whether anybody may make it. Such a call does not keep its connection from making room for others.
-    pub is_guest: bool,
     /// Counts how it ends.
     pub call: CountedCall,
 }
@@ -111,13 +79,11 @@ impl Access {
         (at_socket, now): (bool, Time),
     ) -> Result<AdmittedCall, Status> {
         let method = method(path);
-        let callers = method.map_or(Callers::Anybody, |(_, callers)| callers);
         let mut call = self.counts.begin(method.map(|(path, _)| path), now);
-        match self.caller((path, callers), headers, (at_socket, now), &mut call) {
-            Ok((token, stream)) => {
-                let is_guest = self.tokens.is_some() && !at_socket && callers == Callers::Anybody;
-                Ok(AdmittedCall { token, stream, is_guest, call })
-            }
+        // A method without an access rule never reaches the router.
+        let method = method.ok_or_else(|| Status::unimplemented(""));
+        match method.and_then(|method| self.caller(method, headers, (at_socket, now), &mut call)) {
+            Ok((caller, stream)) => Ok(AdmittedCall { caller, stream, call }),
             Err(status) => {
                 call.code = status.code();
                 Err(status)
@@ -125,20 +91,20 @@ impl Access {
         }
     }
 
-    /// The token of a call that may be answered, and the stream that it opens.
+    /// The caller of a call that may be answered, and the stream that it opens.
     fn caller(
         &self,
         (path, callers): (&str, Callers),
         headers: &HeaderMap,
         (at_socket, now): (bool, Time),
         call: &mut CountedCall,
-    ) -> Result<(Option<Arc<Token>>, Option<OpenStream>), Status> {
-        let Some(tokens) = &self.tokens else { return Ok((None, None)) };
+    ) -> Result<(Caller, Option<OpenStream>), Status> {
+        let Some(tokens) = &self.tokens else { return Ok((Caller::Anonymous, None)) };
         let roles = match callers {
-            // Also for an unknown method: the router says that there is none.
-            Callers::Anybody => return Ok((None, None)),
+            Callers::Anybody if at_socket => return Ok((Caller::Owner, None)),
+            Callers::Anybody => return Ok((Caller::Guest, None)),
             Callers::Owner if at_socket && !headers.contains_key(AUTHORIZATION) => {
-                return Ok((None, None));
+                return Ok((Caller::Owner, None));
             }
             Callers::Owner => {
                 let why = "only the node's own system user may call it, at the Unix socket and without a token: see --node and INTERLOCK_TOKEN";
@@ -148,7 +114,7 @@ impl Access {
         };
         let Some(given) = headers.get(AUTHORIZATION) else {
             if at_socket {
-                return Ok((None, None));
+                return Ok((Caller::Owner, None));
             }
             let why = "expected a token: send the header `authorization: Bearer TOKEN`";
             return Err(refusal(Code::Unauthenticated, "NO_TOKEN", why));
@@ -178,7 +144,7 @@ impl Access {
                 format!("the token {:?} has as many streams open as it may", token.shown.name);
             refusal_for_now("TOO_MANY_STREAMS", why, STREAM_RETRY)
         })?;
-        Ok((Some(token), stream))
+        Ok((Caller::Token(token), stream))
     }
 }
 
@@ -210,3 +176,6 @@ fn lacks_role(path: &str, roles: &[Role], token: &Token) -> Status {
     let why = format!("the token {name:?} may not call {method}: it needs the role {needed}");
     refusal(Code::PermissionDenied, "MISSING_ROLE", why)
 }
+
+#[cfg(test)]
+mod tests;

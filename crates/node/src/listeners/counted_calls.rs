@@ -12,7 +12,7 @@ use tonic::service::Routes;
 use tower::Service;
 
 use super::connections::Connection;
-use crate::access::{Access, CallBody, on_behalf_of};
+use crate::access::{Access, CallBody, Caller};
 use crate::clock::Clock;
 
 /// Lets calls of one listener in.
@@ -73,9 +73,11 @@ impl Service<Request<Body>> for CountedCalls {
             Ok(admitted) => admitted,
             Err(status) => return Box::pin(std::future::ready(Ok(status.into_http()))),
         };
-        let running = (!admitted.is_guest).then(|| self.connection.begin_call());
+        // A guest's call does not protect its connection from eviction.
+        let is_guest = matches!(admitted.caller, Caller::Guest);
+        let running = (!is_guest).then(|| self.connection.begin_call());
         let clock = gate.clock.clone();
-        let answer = on_behalf_of(admitted.token.clone(), routes.call(request));
+        let answer = admitted.caller.clone().scope(routes.call(request));
         Box::pin(async move {
             // The call runs until the last byte of its answer has left, or the client has gone.
             let (head, body) = answer.await?.into_parts();

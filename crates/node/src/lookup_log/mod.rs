@@ -23,7 +23,7 @@ pub(crate) use config::RequiredField;
 pub(crate) use files::LogLine;
 pub(crate) use read::{LogQuery, LogReader};
 
-use crate::access::caller_name;
+use crate::access::Caller;
 use crate::clock::Clock;
 use crate::threads::spawn_thread;
 use files::LogFiles;
@@ -120,12 +120,13 @@ impl LookupLog {
         self.0.as_ref().map_or(&[], |log| &log.require)
     }
 
-    /// Finds room for a look-up by the caller whom the current task answers.
+    /// Finds room for a look-up by `caller`.
     ///
     /// # Errors
     /// When there is none, and the log must be complete.
     pub(crate) fn begin(
         &self,
+        caller: &Caller,
         (purpose, consent): (String, String),
         subjects: impl Iterator<Item = Option<SubjectTag>>,
     ) -> Result<PendingLookup, Status> {
@@ -141,7 +142,7 @@ impl LookupLog {
             let why = "the log of look-ups cannot be written fast enough, and nobody is looked up without it";
             return Err(refusal_for_now("LOOKUP_LOG_FULL", why, RETRY_AFTER));
         };
-        let caller = caller_name().unwrap_or_default();
+        let caller = caller.name().unwrap_or_default().to_owned();
         let at = Time::MIN;
         let lookup = AnsweredLookup { caller, purpose, consent, at, answers, _room: room };
         Ok(PendingLookup(Some((log.clone(), lookup))))

@@ -182,7 +182,7 @@ async fn a_full_disk_refuses_or_counts() {
         let now = Time::from_micros(noon().micros()).expect("a time");
         std::fs::create_dir(path(&log, DAY)).expect("it is ours");
         let subjects = || (0..1_000).map(|_| Some(tag(1)));
-        let begin = || log_of_lookups.begin(Default::default(), subjects());
+        let begin = || log_of_lookups.begin(&Caller::Owner, Default::default(), subjects());
         for _ in 0..MAX_WAITING / 1_000 {
             begin().expect("there is room").answered(now, std::iter::repeat(lock));
         }

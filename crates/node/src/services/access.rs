@@ -8,7 +8,7 @@ use interlock_wire::{Violations, refusal, time, v1};
 use tonic::{Code, Request, Response, Status};
 
 use super::{Reply, shutting_down};
-use crate::access::{Access, TokenError, TokenStore};
+use crate::access::{Access, Caller, TokenError, TokenStore};
 use crate::clock::Clock;
 use crate::threads::run_blocking;
 
@@ -49,6 +49,7 @@ impl AccessApi for Tokens {
         &self,
         call: Request<v1::CreateTokenRequest>,
     ) -> Reply<v1::CreateTokenResponse> {
+        Caller::require()?;
         let request = call.into_inner();
         let mut violations = Violations::default();
         let begins = |name: &str| name.starts_with(|first: char| first.is_ascii_alphanumeric());
@@ -92,6 +93,7 @@ impl AccessApi for Tokens {
         &self,
         _: Request<v1::ListTokensRequest>,
     ) -> Reply<v1::ListTokensResponse> {
+        Caller::require()?;
         Ok(Response::new(v1::ListTokensResponse { tokens: self.store()?.list() }))
     }
 
@@ -99,6 +101,7 @@ impl AccessApi for Tokens {
         &self,
         call: Request<v1::RevokeTokenRequest>,
     ) -> Reply<v1::RevokeTokenResponse> {
+        Caller::require()?;
         let name = call.into_inner().name;
         let (store, revoked) = (self.store()?, name.clone());
         let token = run_blocking(move || store.revoke(&revoked)).await;

@@ -86,7 +86,7 @@ impl Activities for Services {
         &self,
         call: Call<v1::DisputeActivityRequest>,
     ) -> Reply<v1::DisputeActivityResponse> {
-        let uid = person::uid(&call);
+        let origin = person::origin(&call)?;
         let mut request = call.into_inner();
         let tagger = self.tagger(&request.subject)?;
         let mut violations = Violations::default();
@@ -95,7 +95,7 @@ impl Activities for Services {
         let kind = optional_kind("kind", request.kind, &mut violations);
         let ((subject, _), kind) = violations.finish(subject.zip(kind)).map_err(|e| *e)?;
         need_rules(tagger.rules)?;
-        let person = person::optional(&request.by, &request.why, uid).map_err(|e| *e)?;
+        let person = person::optional(&request.by, &request.why, &origin).map_err(|e| *e)?;
         let (this, at) = (self.clone(), self.now());
         let counted = read_store(move || this.undisputed(subject, kind, at)).await?;
         let disputes = counted.into_iter().map(|flag| Statement::Dispute(Dispute { flag }));

@@ -13,6 +13,7 @@ use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Code, Request, Response, Status};
 
 use super::Services;
+use crate::access::Caller;
 
 /// The size of the pieces of the file that are sent, in bytes.
 const PIECE_BYTES: usize = 128 * 1_024;
@@ -32,6 +33,7 @@ impl Backup for Services {
         &self,
         _: Request<v1::MakeBackupRequest>,
     ) -> Result<Response<Self::MakeBackupStream>, Status> {
+        Caller::require()?;
         let (sender, pieces) = mpsc::channel(MAX_WAITING);
         let (this, runtime) = (self.clone(), Handle::current());
         tokio::task::spawn_blocking(move || this.make_backup_now(&sender, &runtime));

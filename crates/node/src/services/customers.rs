@@ -16,6 +16,7 @@ use super::diagnostics::InvalidItem;
 use super::requests::{own_reference, page_limit};
 use super::subjects::{NamedSubject, TagEpochs, Tagger, wipe_identifiers};
 use super::{Reply, Services, not_queued, read_store, requests};
+use crate::access::Caller;
 
 /// The most customers of one request.
 const MAX_CUSTOMERS: usize = 1_000;
@@ -32,6 +33,7 @@ impl Customers for Services {
         &self,
         call: Call<v1::AddCustomersRequest>,
     ) -> Reply<v1::AddCustomersResponse> {
+        Caller::require()?;
         let mut request = call.into_inner();
         let mut violations = Violations::default();
         let count = request.customers.len();
@@ -86,6 +88,7 @@ impl Customers for Services {
         &self,
         call: Call<v1::RemoveCustomersRequest>,
     ) -> Reply<v1::RemoveCustomersResponse> {
+        Caller::require()?;
         let references = call.into_inner().references;
         let mut violations = Violations::default();
         let count = references.len();

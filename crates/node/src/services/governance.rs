@@ -16,6 +16,7 @@ use tokio_stream::Stream;
 use tonic::{Code, Request as Call, Response, Status};
 
 use super::{Reply, Services, decode_row, not_queued, read_store, requests};
+use crate::access::Caller;
 
 /// How many held records a listing has by default, and at most.
 const HELD_LISTED: requests::PageSize = (100, 1_000);
@@ -26,6 +27,7 @@ impl Governance for Services {
         &self,
         call: Call<v1::ApplyCharterRequest>,
     ) -> Reply<v1::ApplyCharterResponse> {
+        Caller::require()?;
         let charter = signed(call.into_inner())?;
         let applied = self.writer.apply_charter(charter).await.map_err(not_queued)?;
         let version = applied.map_err(|error| refused(&error))?;

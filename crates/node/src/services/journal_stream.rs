@@ -17,6 +17,7 @@ use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Code, Status};
 
 use super::{STREAMS, Services, read_store_in, shutting_down, turn};
+use crate::access::Caller;
 
 /// How many messages are queued for a client that follows the journal.
 pub(super) const MAX_WAITING: usize = 64;
@@ -50,15 +51,21 @@ impl RecentPages {
 pub(super) type MessageSender<T> = mpsc::Sender<Result<T, Status>>;
 
 /// The messages that a task sends, of which at most `max_waiting` are queued. The status that the
-/// task returns, if any, ends the stream.
+/// task returns, if any, ends the stream. The task runs on behalf of the current caller; without
+/// one, it never starts.
 pub(super) fn stream<M: Send + 'static, F: Future<Output = Option<Status>> + Send + 'static>(
     max_waiting: usize,
     task: impl FnOnce(MessageSender<M>) -> F,
 ) -> ReceiverStream<Result<M, Status>> {
     let (sender, messages) = mpsc::channel(max_waiting);
     let task = task(sender.clone());
+    let caller = Caller::require();
     tokio::spawn(async move {
-        if let Some(status) = task.await {
+        let error = match caller {
+            Ok(caller) => caller.scope(task).await,
+            Err(refused) => Some(refused),
+        };
+        if let Some(status) = error {
             let _ = sender.send(Err(status)).await;
         }
     });

@@ -11,6 +11,7 @@ use tonic::{Code, Status};
 
 use super::journal_stream::{MAX_WAITING, MessageSender, stream};
 use super::{Services, read_for_stream, requests, responses};
+use crate::access::Caller;
 use crate::lookup_log::{LogLine, LogQuery, LogReader, PendingLookup, RequiredField};
 
 /// The longest text that says what a look-up is for, in bytes.
@@ -46,7 +47,7 @@ impl Services {
             );
             violations.finish(Some(())).map_err(|e| *e)?;
         }
-        self.lookup_log.begin(texts, subjects)
+        self.lookup_log.begin(&Caller::require()?, texts, subjects)
     }
 
     /// The same for an explanation or a notice, which shows the decision too.
@@ -54,7 +55,7 @@ impl Services {
     /// # Errors
     /// When there is no room and the log must be complete.
     pub(super) fn log_explanation(&self, subject: SubjectTag) -> Result<PendingLookup, Status> {
-        self.lookup_log.begin(Default::default(), once(Some(subject)))
+        self.lookup_log.begin(&Caller::require()?, Default::default(), once(Some(subject)))
     }
 
     fn check(

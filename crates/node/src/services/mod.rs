@@ -35,7 +35,7 @@ use jiff::tz::TimeZone;
 use tokio::sync::{Semaphore, SemaphorePermit};
 use tonic::{Code, Response, Status};
 
-use crate::access::Access;
+use crate::access::{Access, Caller};
 use crate::charter_watch::CharterWatch;
 use crate::clock::Clock;
 use crate::disk_space::DiskWatch;
@@ -191,10 +191,11 @@ static CALLS: Semaphore = Semaphore::const_new(32);
 /// The same for streams, of which there may be hundreds that all wait for the next journal entry.
 static STREAMS: Semaphore = Semaphore::const_new(4);
 
-/// Runs work that reads the store for a call, off the tasks that serve others.
+/// Runs work that reads the store for a call, off the tasks that serve others. Requires a caller.
 async fn read_store<T: Send + 'static>(
     work: impl FnOnce() -> Result<T, LedgerFault> + Send + 'static,
 ) -> Result<T, Status> {
+    Caller::require()?;
     read_store_in(turn(&CALLS).await, work).await
 }
 

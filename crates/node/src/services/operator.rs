@@ -16,6 +16,7 @@ use tokio_stream::Stream;
 use tonic::{Code, Request, Response, Status};
 
 use super::{Cursor, Reply, Services, requests, responses, shutting_down};
+use crate::access::Caller;
 use crate::disk_space::DiskSpace;
 use crate::peers::admission::AccountView;
 use crate::withholding::lag_seconds;
@@ -27,6 +28,7 @@ const MAX_REASON_BYTES: usize = 512;
 #[tonic::async_trait]
 impl Operator for Services {
     async fn get_status(&self, _: Request<v1::GetStatusRequest>) -> Reply<v1::GetStatusResponse> {
+        Caller::require()?;
         let report = self.writer.report().await.map_err(|_| shutting_down())?;
         let charters = self.charters.now();
         let (not_signing, not_signing_diagnostic) = sentence_and_code(report.not_signing.as_ref());
@@ -84,6 +86,7 @@ impl Operator for Services {
     }
 
     async fn list_peers(&self, _: Request<v1::ListPeersRequest>) -> Reply<v1::ListPeersResponse> {
+        Caller::require()?;
         let report = self.writer.report().await.map_err(|_| shutting_down())?;
         Ok(Response::new(v1::ListPeersResponse {
             peers: self.peers(&report, self.now()),
@@ -96,6 +99,7 @@ impl Operator for Services {
         &self,
         call: Request<v1::AcknowledgeLossRequest>,
     ) -> Reply<v1::AcknowledgeLossResponse> {
+        Caller::require()?;
         let reason = call.into_inner().reason.trim().to_owned();
         let mut violations = Violations::default();
         if reason.is_empty() || reason.len() > MAX_REASON_BYTES {

@@ -28,7 +28,7 @@ use super::diagnostics::InvalidItem;
 use super::place_token::place;
 use super::requests::{FlagRules, FlagStatements};
 use super::{Reply, Services, not_queued, person, read_store, requests, responses, shutting_down};
-use crate::access::may_look_up;
+use crate::access::Caller;
 use crate::writer::PublishRequest;
 
 pub(super) use lookup::{LookupSubject, MAX_IDENTIFIERS, check_identifier_count};
@@ -63,19 +63,19 @@ impl Platform for Services {
     }
 
     async fn withdraw(&self, call: Call<v1::WithdrawRequest>) -> Reply<v1::PublishResponse> {
-        let uid = person::uid(&call);
+        let origin = person::origin(&call)?;
         let mut request = call.into_inner();
         let statement = requests::withdraw(&request).map_err(|e| *e)?;
-        let person = person::optional(&request.by, &request.why, uid).map_err(|e| *e)?;
+        let person = person::optional(&request.by, &request.why, &origin).map_err(|e| *e)?;
         let key = std::mem::take(&mut request.idempotency_key);
         self.publish("Withdraw", key, &request, vec![statement], person).await
     }
 
     async fn recall(&self, call: Call<v1::RecallRequest>) -> Reply<v1::PublishResponse> {
-        let uid = person::uid(&call);
+        let origin = person::origin(&call)?;
         let mut request = call.into_inner();
         let statement = requests::recall(&request).map_err(|e| *e)?;
-        let person = person::optional(&request.by, &request.why, uid).map_err(|e| *e)?;
+        let person = person::optional(&request.by, &request.why, &origin).map_err(|e| *e)?;
         let key = std::mem::take(&mut request.idempotency_key);
         self.publish("Recall", key, &request, vec![statement], person).await
     }
@@ -89,14 +89,14 @@ impl Platform for Services {
     ) -> Reply<Self::PreviewRecallStream> {
         let statement = requests::recall(call.get_ref()).map_err(|e| *e)?;
         let Statement::Recall(recall) = statement else { unreachable!("that is what it reads") };
-        Ok(Response::new(Box::pin(preview_recall::preview(self, recall))))
+        Ok(Response::new(Box::pin(preview_recall::preview(self, &Caller::require()?, recall))))
     }
 
     async fn open_dispute(&self, call: Call<v1::OpenDisputeRequest>) -> Reply<v1::PublishResponse> {
-        let uid = person::uid(&call);
+        let origin = person::origin(&call)?;
         let mut request = call.into_inner();
         let statement = requests::dispute(&request).map_err(|e| *e)?;
-        let person = person::optional(&request.by, &request.why, uid).map_err(|e| *e)?;
+        let person = person::optional(&request.by, &request.why, &origin).map_err(|e| *e)?;
         let key = std::mem::take(&mut request.idempotency_key);
         self.publish("OpenDispute", key, &request, vec![statement], person).await
     }
@@ -105,10 +105,10 @@ impl Platform for Services {
         &self,
         call: Call<v1::ResolveDisputeRequest>,
     ) -> Reply<v1::PublishResponse> {
-        let uid = person::uid(&call);
+        let origin = person::origin(&call)?;
         let mut request = call.into_inner();
         let statement = requests::resolve(&request).map_err(|e| *e)?;
-        let person = person::optional(&request.by, &request.why, uid).map_err(|e| *e)?;
+        let person = person::optional(&request.by, &request.why, &origin).map_err(|e| *e)?;
         let key = std::mem::take(&mut request.idempotency_key);
         self.publish("ResolveDispute", key, &request, vec![statement], person).await
     }
@@ -168,7 +168,7 @@ impl Platform for Services {
         &self,
         call: Call<Streaming<v1::StreamLookupRequest>>,
     ) -> Reply<Self::StreamLookupStream> {
-        Ok(Response::new(Box::pin(LookupAnswers::new(self, call.into_inner()))))
+        Ok(Response::new(Box::pin(LookupAnswers::new(self, Caller::require()?, call.into_inner()))))
     }
 
     async fn get_notice(&self, call: Call<v1::GetNoticeRequest>) -> Reply<v1::GetNoticeResponse> {
@@ -319,7 +319,7 @@ impl Services {
         let published = self.write(request, &statements, person).await?;
         let statements = statements.into_iter().map(|(_, statement, _)| statement).collect();
         let mut outcomes = self.outcomes(statements, &published).await?;
-        let measures_hidden = !may_look_up();
+        let measures_hidden = !Caller::require()?.may_look_up();
         if measures_hidden {
             for outcome in &mut outcomes {
                 (outcome.before, outcome.after, outcome.in_force_at) = Default::default();
@@ -354,6 +354,7 @@ impl Services {
         statements: &[(usize, Statement, WriteTerms)],
         person: Option<Person>,
     ) -> Result<Published, Status> {
+        Caller::require()?;
         self.disk.check()?;
         let drafted = |(index, statement, terms): &(usize, Statement, WriteTerms)| {
             let place = u32::try_from(*index).unwrap_or(u32::MAX);

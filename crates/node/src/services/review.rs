@@ -42,9 +42,9 @@ impl Review for Services {
     }
 
     async fn confirm(&self, call: Call<v1::ConfirmRequest>) -> Reply<v1::ActResponse> {
-        let uid = person::uid(&call);
+        let origin = person::origin(&call)?;
         let request = call.into_inner();
-        let who = (request.by.as_str(), request.why.as_str(), uid);
+        let who = (request.by.as_str(), request.why.as_str(), &origin);
         let act = |violations: &mut Violations| {
             let seen = seen(request.measure, request.since.as_ref(), violations);
             seen.map(|(measure, seen_since)| Act::Confirm { measure, seen_since })
@@ -54,9 +54,9 @@ impl Review for Services {
     }
 
     async fn refuse(&self, call: Call<v1::RefuseRequest>) -> Reply<v1::ActResponse> {
-        let uid = person::uid(&call);
+        let origin = person::origin(&call)?;
         let request = call.into_inner();
-        let who = (request.by.as_str(), request.why.as_str(), uid);
+        let who = (request.by.as_str(), request.why.as_str(), &origin);
         let act = |violations: &mut Violations| {
             let seen = seen(request.measure, request.since.as_ref(), violations);
             seen.map(|(measure, seen_since)| Act::Refuse { measure, seen_since })
@@ -66,9 +66,9 @@ impl Review for Services {
     }
 
     async fn exempt(&self, call: Call<v1::ExemptRequest>) -> Reply<v1::ActResponse> {
-        let uid = person::uid(&call);
+        let origin = person::origin(&call)?;
         let request = call.into_inner();
-        let who = (request.by.as_str(), request.why.as_str(), uid);
+        let who = (request.by.as_str(), request.why.as_str(), &origin);
         let act = |violations: &mut Violations| {
             let greatest = requests::measure("greatest".into(), request.greatest, violations);
             let until = required_time("until", request.until.as_ref(), violations);
@@ -79,9 +79,9 @@ impl Review for Services {
     }
 
     async fn r#override(&self, call: Call<v1::OverrideRequest>) -> Reply<v1::ActResponse> {
-        let uid = person::uid(&call);
+        let origin = person::origin(&call)?;
         let request = call.into_inner();
-        let who = (request.by.as_str(), request.why.as_str(), uid);
+        let who = (request.by.as_str(), request.why.as_str(), &origin);
         let act = |violations: &mut Violations| {
             let measure = requests::measure("measure".into(), request.measure, violations);
             let until = required_time("until", request.until.as_ref(), violations);
@@ -92,9 +92,9 @@ impl Review for Services {
     }
 
     async fn lift(&self, call: Call<v1::LiftRequest>) -> Reply<v1::ActResponse> {
-        let uid = person::uid(&call);
+        let origin = person::origin(&call)?;
         let request = call.into_inner();
-        let who = (request.by.as_str(), request.why.as_str(), uid);
+        let who = (request.by.as_str(), request.why.as_str(), &origin);
         let act = |violations: &mut Violations| {
             let kind = match request.kind() {
                 v1::ActKind::Exemption => Ok(ActKind::Exemption),
@@ -151,11 +151,11 @@ impl Review for Services {
         &self,
         call: Call<v1::AnswerBrakeRequest>,
     ) -> Reply<v1::AnswerBrakeResponse> {
-        let uid = person::uid(&call);
+        let origin = person::origin(&call)?;
         let mut request = call.into_inner();
         let mut violations = Violations::default();
         requests::idempotency_key(&request.idempotency_key, &mut violations);
-        let person = person::required(&request.by, &request.why, uid, &mut violations);
+        let person = person::required(&request.by, &request.why, &origin, &mut violations);
         let person = violations.finish(person).map_err(|e| *e)?;
         let key = std::mem::take(&mut request.idempotency_key);
         let answer = BrakeAnswerRequest {
@@ -208,12 +208,12 @@ fn required_time(field: &str, at: Option<&Timestamp>, violations: &mut Violation
     }
 }
 
-/// An act with every field checked. `who` is the person's name, the reason and the user id.
+/// An act with every field checked. `who` is the person's name, the reason and the call's origin.
 fn act_request(
     method: &str,
     request: &impl Message,
     subject: &[u8],
-    (by, why, uid): (&str, &str, Option<u32>),
+    (by, why, origin): (&str, &str, &person::Origin),
     key: &str,
     act: impl FnOnce(&mut Violations) -> Option<Act>,
 ) -> Validated<ActRequest> {
@@ -221,7 +221,7 @@ fn act_request(
     requests::idempotency_key(key, &mut violations);
     let subject = tag(subject, &mut violations);
     let act = act(&mut violations);
-    let person = person::required(by, why, uid, &mut violations);
+    let person = person::required(by, why, origin, &mut violations);
     let request = requests::idempotency(method, key.to_owned(), request);
     let act_request =
         (|| Some(ActRequest { subject: subject?, act: act?, person: person?, request }))();

@@ -9,6 +9,7 @@ use tokio::sync::Mutex;
 use tonic::{Request, Response, Status};
 
 use super::shutting_down;
+use crate::access::Caller;
 use crate::clock::SteppedClock;
 use crate::writer::{WriterGone, WriterHandle};
 
@@ -27,6 +28,7 @@ impl Stepping for Stepper {
         &self,
         call: Request<v1::StepRequest>,
     ) -> Result<Response<v1::StepResponse>, Status> {
+        Caller::require()?;
         let clock = self.clock.lock().await;
         let request = call.get_ref();
         let mut violations = Violations::default();

@@ -12,13 +12,15 @@ use interlock_store::{ContentKeys, Store};
 use interlock_trials::consortium::{Consortium, Shape, feed};
 use interlock_wire::v1::operator_server::Operator as _;
 use interlock_wire::v1::platform_server::Platform as _;
+use interlock_wire::v1::review_server::Review as _;
 use interlock_wire::v1::{self, subject::By};
 use tokio::sync::{mpsc, watch};
+use tokio_stream::StreamExt as _;
 use tonic::{Code, Request, Response, Status};
 use tonic_types::StatusExt as _;
 
 use super::Services;
-use crate::access::Access;
+use crate::access::{Access, Caller};
 use crate::charter_watch::CharterWatch;
 use crate::clock::Clock;
 use crate::custody::last_commit::LastCommitFile;
@@ -59,7 +61,7 @@ impl StoppedNode {
         let services = Services {
             me: feed.member,
             feed,
-            access: Access::default(),
+            access: Access::open(None).expect("no file to read"),
             charters: CharterWatch::new(charter_receiver),
             peppers: Arc::new(Peppers::new(BTreeMap::new())),
             placeholders: Arc::default(),
@@ -104,14 +106,18 @@ impl StoppedNode {
     }
 }
 
+fn empty<T: Default>() -> Request<T> {
+    Request::new(T::default())
+}
+
 fn subject(number: usize) -> v1::Subject {
     let mut tag = [0; 32];
     tag[..8].copy_from_slice(&number.to_be_bytes());
     v1::Subject { by: Some(By::Tag(SubjectTag(tag).0.to_vec())) }
 }
 
-/// Raises a flag, always the same one for a number.
-async fn raise(services: Services, number: usize) -> Result<Response<v1::PublishResponse>, Status> {
+/// A request to raise a flag, always the same one for a number.
+fn flag_request(number: usize) -> Request<v1::RaiseFlagsRequest> {
     let flag = v1::FlagDraft {
         subject: Some(subject(number)),
         id_type: v1::IdType::Device.into(),
@@ -123,7 +129,11 @@ async fn raise(services: Services, number: usize) -> Result<Response<v1::Publish
     let idempotency_key = format!("flag {number}");
     let request =
         v1::RaiseFlagsRequest { flags: vec![flag], idempotency_key, ..Default::default() };
-    services.raise_flags(Request::new(request)).await
+    Request::new(request)
+}
+
+async fn raise(services: Services, number: usize) -> Result<Response<v1::PublishResponse>, Status> {
+    Caller::Anonymous.scope(services.raise_flags(flag_request(number))).await
 }
 
 /// An answer that must not wait for the writer.
@@ -153,23 +163,24 @@ async fn a_busy_node_answers_and_refuses_what_it_cannot_write_in_time() {
     assert_eq!(details.error_info().map(|info| info.reason.as_str()), Some("OVERLOADED"));
     let delay = details.retry_info().and_then(|info| info.retry_delay).expect("it is told when");
     assert!(delay > Duration::ZERO);
-    let status = unhindered(services.get_status(Request::new(v1::GetStatusRequest {})))
+    let status = unhindered(Caller::Anonymous.scope(services.get_status(empty())))
         .await
         .expect("it answers");
     assert_eq!((status.records, status.not_signing.as_str()), (0, ""));
-    let peers = unhindered(services.list_peers(Request::new(v1::ListPeersRequest {})))
+    let peers = unhindered(Caller::Anonymous.scope(services.list_peers(empty())))
         .await
         .expect("it answers");
     assert_eq!(peers.peers.len(), 3);
     let request = v1::LookupRequest { subjects: vec![subject(0)], ..Default::default() };
-    let found = unhindered(services.lookup(Request::new(request))).await.expect("it answers");
+    let lookup = Caller::Anonymous.scope(services.lookup(Request::new(request)));
+    let found = unhindered(lookup).await.expect("it answers");
     assert_eq!(found.decisions.len(), 1);
 
     node.write();
     for write in queued {
         write.await.expect("it does not panic").expect("what was queued is written");
     }
-    let status = unhindered(services.get_status(Request::new(v1::GetStatusRequest {})))
+    let status = unhindered(Caller::Anonymous.scope(services.get_status(empty())))
         .await
         .expect("it answers");
     assert!(status.records > 0, "what was acknowledged is in it");
@@ -178,4 +189,32 @@ async fn a_busy_node_answers_and_refuses_what_it_cannot_write_in_time() {
         let raised = unhindered(raise(services.clone(), MAX_QUEUED)).await.expect("there is room");
         assert_eq!(raised.repeated_request, repeated);
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_request_without_a_caller_is_refused() {
+    let directory = tempfile::tempdir().expect("a directory");
+    let store = Store::open(&directory.path().join("data"), [1; 8]).expect("it opens");
+    let node = StoppedNode::new(store, directory.path());
+    let all_refused = |services: Services| async move {
+        let lookup = v1::LookupRequest { subjects: vec![subject(0)], ..Default::default() };
+        let explain = v1::ExplainRequest { subject: Some(subject(0)), ..Default::default() };
+        let mut journal = unhindered(services.watch_journal(empty())).await.expect("a stream");
+        for error in [
+            unhindered(services.lookup(Request::new(lookup))).await.err(),
+            unhindered(services.explain(Request::new(explain))).await.err(),
+            unhindered(services.raise_flags(flag_request(0))).await.err(),
+            unhindered(services.exempt(empty())).await.err(),
+            unhindered(services.list_audit(empty())).await.err(),
+            unhindered(services.get_status(empty())).await.err(),
+            journal.next().await.and_then(Result::err),
+        ] {
+            assert_eq!(error.map(|status| status.code()), Some(Code::PermissionDenied));
+        }
+        assert_eq!(services.writer.queued(), 0);
+    };
+    all_refused(node.services.clone()).await;
+    Caller::Guest.scope(all_refused(node.services.clone())).await;
+    let spawned = async { tokio::spawn(all_refused(node.services.clone())).await };
+    Caller::Owner.scope(spawned).await.expect("a spawned task does not inherit the caller");
 }

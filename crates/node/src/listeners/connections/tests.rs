@@ -42,7 +42,7 @@ fn listener(
 
 impl TestListener {
     fn with_room_for(most: usize) -> Self {
-        Self::guarded_by(Access::default(), most)
+        Self::guarded_by(Access::open(None).expect("no file to read"), most)
     }
 
     fn guarded_by(access: Access, most: usize) -> Self {
@@ -233,7 +233,7 @@ async fn a_listener_without_open_files_pauses() {
         count.fetch_add(1, Ordering::Relaxed);
         Some(Err(io::Error::from_raw_os_error(24)))
     }));
-    let _running = listener(Access::default(), 8, incoming);
+    let _running = listener(Access::open(None).expect("no file to read"), 8, incoming);
     sleep(Duration::from_secs(10)).await;
     let asked = asked.load(Ordering::Relaxed);
     assert!((90..=101).contains(&asked), "{asked} times in ten seconds");

@@ -12,16 +12,17 @@ use tonic::Status;
 
 use super::super::journal_stream::{MAX_WAITING, MessageSender, stream};
 use super::super::{Services, read_for_stream, responses};
-use crate::access::may_look_up;
+use crate::access::Caller;
 
 type Message = v1::PreviewRecallResponse;
 
 /// The messages for a client.
 pub(super) fn preview(
     services: &Services,
+    caller: &Caller,
     recall: Recall,
 ) -> impl Stream<Item = Result<Message, Status>> + Send + use<> {
-    let (services, shows_measures) = (services.clone(), may_look_up());
+    let (services, shows_measures) = (services.clone(), caller.may_look_up());
     stream(MAX_WAITING, async move |sender| {
         send(&services, (recall, shows_measures), &sender).await.err()
     })

@@ -12,7 +12,7 @@ use tonic::{Status, Streaming};
 use tonic_types::StatusExt as _;
 
 use super::super::{Services, shutting_down};
-use crate::access::{Token, current_token, on_behalf_of, take_call};
+use crate::access::{Caller, take_call};
 
 /// How many questions of one stream may wait for the disk, or for their answers to be sent. The node reads no further
 /// question until there is room; HTTP/2 then stops the client.
@@ -24,7 +24,7 @@ type Answering = Pin<Box<dyn Future<Output = v1::StreamLookupResponse> + Send>>;
 pub(super) struct LookupAnswers {
     services: Arc<Services>,
     /// Whose rate each question counts towards.
-    token: Option<Arc<Token>>,
+    caller: Caller,
     /// None: the client has no more questions.
     questions: Option<Streaming<v1::StreamLookupRequest>>,
     in_flight: JoinSet<v1::StreamLookupResponse>,
@@ -32,11 +32,15 @@ pub(super) struct LookupAnswers {
 }
 
 impl LookupAnswers {
-    /// Answers questions for whom the current task serves.
-    pub(super) fn new(services: &Services, questions: Streaming<v1::StreamLookupRequest>) -> Self {
+    /// Answers questions on behalf of `caller`.
+    pub(super) fn new(
+        services: &Services,
+        caller: Caller,
+        questions: Streaming<v1::StreamLookupRequest>,
+    ) -> Self {
         Self {
             services: Arc::new(services.clone()),
-            token: current_token(),
+            caller,
             questions: Some(questions),
             in_flight: JoinSet::new(),
             shutdown: Box::pin(services.shutdown.begun()),
@@ -44,9 +48,9 @@ impl LookupAnswers {
     }
 
     fn answer(&self, v1::StreamLookupRequest { id, lookup }: v1::StreamLookupRequest) -> Answering {
-        let (services, token) = (self.services.clone(), self.token.clone());
-        Box::pin(on_behalf_of(token.clone(), async move {
-            let answer = match token.as_deref().map_or(Ok(()), take_call) {
+        let (services, caller) = (self.services.clone(), self.caller.clone());
+        Box::pin(caller.clone().scope(async move {
+            let answer = match caller.token().map_or(Ok(()), |token| take_call(token)) {
                 Ok(()) => services.answer_lookup(lookup.unwrap_or_default()).await,
                 Err(refused) => Err(refused),
             };

@@ -1,0 +1,70 @@
+//! The identity behind the current API call.
+
+use std::sync::Arc;
+
+use interlock_wire::refusal;
+use interlock_wire::v1::Role;
+use tonic::{Code, Status};
+
+use super::Token;
+
+tokio::task_local! {
+    static CALLER: Caller;
+}
+
+/// Who made a call, as established by [`Access::admit`](super::Access::admit).
+#[derive(Debug, Clone)]
+pub(crate) enum Caller {
+    /// Any client of an open API, one without `api.tokens`. Has every role.
+    Anonymous,
+    /// The node's system user on the Unix socket. Has every role.
+    Owner,
+    /// The holder of a token. Has the token's roles.
+    Token(Arc<Token>),
+    /// An unauthenticated client of a public method, such as the health check. Has no role.
+    Guest,
+}
+
+impl Caller {
+    /// Runs `future` on behalf of this caller. Spawned tasks and response streams do not inherit the
+    /// caller: they need a scope of their own.
+    pub(crate) fn scope<F: Future>(self, future: F) -> impl Future<Output = F::Output> {
+        CALLER.scope(self, future)
+    }
+
+    /// The caller of the current task.
+    ///
+    /// # Errors
+    /// `PERMISSION_DENIED` outside [`Self::scope`], and for a guest.
+    pub(crate) fn require() -> Result<Self, Status> {
+        match CALLER.try_with(Clone::clone) {
+            Ok(caller @ (Self::Anonymous | Self::Owner | Self::Token(_))) => Ok(caller),
+            Ok(Self::Guest) | Err(_) => {
+                let why = "the request has no authorised caller";
+                Err(refusal(Code::PermissionDenied, "NO_CALLER", why))
+            }
+        }
+    }
+
+    /// The token that the caller presented.
+    pub(crate) const fn token(&self) -> Option<&Arc<Token>> {
+        match self {
+            Self::Token(token) => Some(token),
+            Self::Anonymous | Self::Owner | Self::Guest => None,
+        }
+    }
+
+    /// The token's name, for the audit log and the look-up log.
+    pub(crate) fn name(&self) -> Option<&str> {
+        self.token().map(|token| token.shown.name.as_str())
+    }
+
+    /// Whether the caller may see decisions on borrowers.
+    pub(crate) fn may_look_up(&self) -> bool {
+        match self {
+            Self::Anonymous | Self::Owner => true,
+            Self::Token(token) => token.has_any(&[Role::Lookup, Role::Review]),
+            Self::Guest => false,
+        }
+    }
+}

@@ -1,0 +1,32 @@
+//! The caller that a request without a token gets.
+
+use super::*;
+
+const LOOKUP: &str = "/interlock.v1.Platform/Lookup";
+const HEALTH: &str = "/grpc.health.v1.Health/Check";
+const TCP: (bool, Time) = (false, Time::MIN);
+const SOCKET: (bool, Time) = (true, Time::MIN);
+
+fn admit(access: &Access, path: &str, listener: (bool, Time)) -> Result<Caller, Code> {
+    let admitted = access.admit(path, &HeaderMap::new(), listener);
+    admitted.map(|call| call.caller).map_err(|status| status.code())
+}
+
+#[test]
+fn only_an_open_api_has_anonymous_callers() {
+    let open = Access::open(None).expect("no file to read");
+    assert!(matches!(admit(&open, LOOKUP, TCP), Ok(Caller::Anonymous)));
+
+    let directory = tempfile::tempdir().expect("a temporary directory");
+    let access = Access::open(Some(&directory.path().join("tokens.toml"))).expect("no tokens yet");
+    assert!(matches!(admit(&access, LOOKUP, TCP), Err(Code::Unauthenticated)));
+    assert!(matches!(admit(&access, LOOKUP, SOCKET), Ok(Caller::Owner)));
+    assert!(matches!(admit(&access, HEALTH, TCP), Ok(Caller::Guest)));
+}
+
+#[test]
+fn a_method_without_an_access_rule_is_refused() {
+    let access = Access::open(None).expect("no file to read");
+    let admitted = admit(&access, "/interlock.v1.Platform/Unlisted", TCP);
+    assert!(matches!(admitted, Err(Code::Unimplemented)));
+}

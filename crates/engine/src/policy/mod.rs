@@ -3,6 +3,7 @@
 
 mod read;
 mod schedule;
+pub mod warnings;
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -4,6 +4,7 @@ use std::fmt;
 use std::path::PathBuf;
 
 use clap::Args;
+use interlock_engine::policy::warnings::{reach, warnings};
 use interlock_engine::policy::{
     ActivityRule, Confirm, CurePolicy, CureScope, Policy, ReasonPolicy,
 };
@@ -11,7 +12,6 @@ use interlock_record::{ActivityKind, CureKind, IdType, Measure, Reason, Severity
 use serde::Serialize;
 
 use super::eval::read_policy;
-use super::warnings::{reach, warnings};
 use crate::exit::Exit;
 use crate::output::{Output, counted};
 use crate::table::Table;

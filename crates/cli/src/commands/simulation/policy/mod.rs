@@ -4,7 +4,6 @@ mod check;
 mod eval;
 pub(in crate::commands) mod show;
 mod test;
-mod warnings;
 
 use clap::Subcommand;
 

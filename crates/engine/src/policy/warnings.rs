@@ -1,10 +1,9 @@
 //! What is allowed in a policy and yet most likely not meant.
 
-use interlock_engine::limits::MAX_MEMBERS;
-use interlock_engine::policy::{ActivityRule, Confirm, PeerReceipts, Policy, ReasonPolicy, Rule};
 use interlock_record::{ActivityKind, IdType, Measure, Span};
 
-use crate::output::counted;
+use super::{ActivityRule, Confirm, PeerReceipts, Policy, ReasonPolicy, Rule};
+use crate::limits::MAX_MEMBERS;
 
 /// A charter's least notice delay at the default clock skew: `max_clock_skew` + 1 s.
 const LEAST_NOTICE_DELAY: Span = Span::from_millis(1_500);
@@ -12,7 +11,7 @@ const LEAST_NOTICE_DELAY: Span = Span::from_millis(1_500);
 const NEEDS_CORROBORATION: Measure = Measure::Lock;
 
 /// Everything about the policy that a person should look at again.
-pub(super) fn warnings(policy: &Policy) -> Vec<String> {
+pub fn warnings(policy: &Policy) -> Vec<String> {
     let mut found = Vec::new();
     whole(policy, &mut found);
     for (reason, weights) in &policy.reasons {
@@ -178,8 +177,8 @@ fn of_activity(policy: &Policy, rule: &ActivityRule) -> Vec<String> {
         as_grave.min_by_key(|other| other.lenders).filter(|other| other.lenders <= lenders)
     {
         found.push(format!(
-            "adds nothing: it asks for {} with {kind}, and a rule of {} for {}",
-            counted(lenders, "lender"),
+            "adds nothing: it asks for {lenders} lender{} with {kind}, and a rule of {} for {}",
+            if lenders == 1 { "" } else { "s" },
             easier.measure,
             easier.lenders
         ));
@@ -207,8 +206,11 @@ fn harder_to_reach(policy: &Policy, measure: Measure, rule: &Rule) -> Option<(Me
     milder.find_map(|milder| Some((milder, policy.rules_of(milder).iter().find(harder)?.points)))
 }
 
-/// How many groups of issuers it takes at least to meet a rule, or why nothing can meet it.
-pub(super) fn reach(policy: &Policy, measure: Measure, rule: &Rule) -> Result<u64, String> {
+/// How many groups of issuers it takes at least to meet a rule.
+///
+/// # Errors
+/// When nothing can meet the rule.
+pub fn reach(policy: &Policy, measure: Measure, rule: &Rule) -> Result<u64, String> {
     let group = most_of_one_group(policy, measure);
     if rule.peer_permille > 0 && policy.peer_receipts == PeerReceipts::Ignore {
         return Err("it asks for peers, but peer_receipts is \"ignore\"".to_owned());

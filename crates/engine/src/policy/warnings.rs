@@ -1,6 +1,10 @@
 //! What is allowed in a policy and yet most likely not meant.
 
+mod kinds;
+
 use interlock_record::{ActivityKind, IdType, Measure, Span};
+
+pub use kinds::{ActivityWarning, MeasureWarning, ReasonWarning, Unreachable, Warning};
 
 use super::{ActivityRule, Confirm, PeerReceipts, Policy, ReasonPolicy, Rule};
 use crate::limits::MAX_MEMBERS;
@@ -11,65 +15,60 @@ const LEAST_NOTICE_DELAY: Span = Span::from_millis(1_500);
 const NEEDS_CORROBORATION: Measure = Measure::Lock;
 
 /// Everything about the policy that a person should look at again.
-pub fn warnings(policy: &Policy) -> Vec<String> {
+pub fn warnings(policy: &Policy) -> Vec<Warning> {
     let mut found = Vec::new();
     whole(policy, &mut found);
     for (reason, weights) in &policy.reasons {
         for warning in of_reason(policy, weights) {
-            found.push(format!("reason.{reason}: {warning}"));
+            found.push(Warning::Reason(*reason, warning));
         }
     }
     for measure in Measure::ALL.iter().copied() {
         for warning in of_measure(policy, measure) {
-            found.push(format!("measure.{measure}: {warning}"));
+            found.push(Warning::Measure(measure, warning));
         }
     }
     for (number, rule) in (1u32..).zip(&policy.activities) {
         for warning in of_activity(policy, rule) {
-            found.push(format!("activity: rule {number} {warning}"));
+            found.push(Warning::Activity(number, warning));
         }
     }
     for (kind, cure) in &policy.cures {
         let named = cure.reasons.iter().any(|reason| policy.reasons.contains_key(reason));
         if !named {
-            found.push(format!(
-                "cure.{kind}: none of its reasons has points here, so it does nothing"
-            ));
+            found.push(Warning::CureWithoutReasons(*kind));
         } else if cure.percent == 100 {
-            found.push(format!("cure.{kind}: percent = 100 leaves all points, so it does nothing"));
+            found.push(Warning::CureKeepsAllPoints(*kind));
         }
     }
     found
 }
 
-fn whole(policy: &Policy, found: &mut Vec<String>) {
+fn whole(policy: &Policy, found: &mut Vec<Warning>) {
     if policy.notice_delay < LEAST_NOTICE_DELAY {
-        found.push(format!(
-            "notice_delay: {} is less than a charter accepts ({LEAST_NOTICE_DELAY} at the default clock skew)",
-            policy.notice_delay
-        ));
+        found.push(Warning::ShortNoticeDelay(policy.notice_delay));
     }
     if policy.issuer_cap == 0 {
-        found.push("issuer_cap: 0 takes all points away, so no flag ever counts".to_owned());
+        found.push(Warning::ZeroIssuerCap);
     }
     if policy.witness_points > policy.issuer_cap {
-        found.push(format!(
-            "witness_points: {} is above issuer_cap ({}), so no group is ever a witness",
-            policy.witness_points, policy.issuer_cap
-        ));
+        found.push(Warning::WitnessPointsAboveCap {
+            witness_points: policy.witness_points,
+            issuer_cap: policy.issuer_cap,
+        });
     }
     if policy.reasons.is_empty() {
-        found.push("reason: none is named, so no flag has points".to_owned());
+        found.push(Warning::NoReasons);
     }
     if Measure::ALL.iter().all(|measure| policy.rules_of(*measure).is_empty()) {
-        found.push("measure: there is no rule, so no measure is ever entered".to_owned());
+        found.push(Warning::NoRules);
     }
     if policy.peer_receipts == PeerReceipts::Ignore && !policy.peers.is_empty() {
-        found.push("peers: they are named, but peer_receipts is \"ignore\"".to_owned());
+        found.push(Warning::PeersIgnored);
     }
 }
 
-fn of_reason(policy: &Policy, reason: &ReasonPolicy) -> Vec<String> {
+fn of_reason(policy: &Policy, reason: &ReasonPolicy) -> Vec<ReasonWarning> {
     let mut found = Vec::new();
     let has_points = reason.points.iter().any(|points| *points > 0);
     if !has_points && reason.ceiling == Measure::None {
@@ -77,16 +76,16 @@ fn of_reason(policy: &Policy, reason: &ReasonPolicy) -> Vec<String> {
         return found;
     }
     if !has_points {
-        found.push("all its points are 0".to_owned());
+        found.push(ReasonWarning::NoPoints);
     }
     if !reason.points.is_sorted() {
-        found.push("its points fall with rising severity".to_owned());
+        found.push(ReasonWarning::PointsDecrease);
     }
     if reason.max_life == Span::ZERO {
-        found.push("max_life is 0, so a flag is never live".to_owned());
+        found.push(ReasonWarning::ZeroMaxLife);
     }
     if reason.ceiling == Measure::None {
-        found.push("its ceiling is NONE, so a flag supports nothing".to_owned());
+        found.push(ReasonWarning::CeilingNone);
     }
     let ruled_up_to = Measure::ALL
         .iter()
@@ -94,43 +93,35 @@ fn of_reason(policy: &Policy, reason: &ReasonPolicy) -> Vec<String> {
         .filter(|measure| *measure <= reason.ceiling && !policy.rules_of(*measure).is_empty())
         .max();
     if ruled_up_to.is_some_and(|measure| measure <= reason.disputed_ceiling) {
-        found.push(format!(
-            "disputed_ceiling {} is not below what its flags can bring about, so a dispute changes nothing",
-            reason.disputed_ceiling
-        ));
+        found.push(ReasonWarning::DisputeHasNoEffect(reason.disputed_ceiling));
     }
     if let Some(step) = reason.decay.iter().find(|step| step.after >= reason.max_life) {
-        found.push(format!("decay: a flag does not live to the step after {}", step.after));
+        found.push(ReasonWarning::DecayAfterExpiry(step.after));
     }
     found
 }
 
-fn of_measure(policy: &Policy, measure: Measure) -> Vec<String> {
+fn of_measure(policy: &Policy, measure: Measure) -> Vec<MeasureWarning> {
     let mut found = Vec::new();
     let Some(written) = policy.measures.get(&measure) else { return found };
     if written.rules.is_empty() && !waits_with_graver(policy, measure) {
-        found.push("it has no rule, so it is never entered".to_owned());
+        found.push(MeasureWarning::NoRules);
     }
     if measure == Measure::Freeze
         && written.confirm == Confirm::Manual
         && waits_with_graver(policy, Measure::ZeroLimit)
         && policy.confirm_of(Measure::ZeroLimit) == Confirm::Auto
     {
-        found.push(
-            "while it waits for a person, ZERO_LIMIT applies, which is the same to a borrower: does [measure.ZERO_LIMIT] lack confirm = \"manual\"?"
-                .to_owned(),
-        );
+        found.push(MeasureWarning::ZeroLimitBypassesApproval);
     }
     if measure == Measure::Close && written.confirm == Confirm::Auto && !written.rules.is_empty() {
-        found.push(
-            "confirm = \"manual\" is not written, yet CLOSE always waits for a person".to_owned(),
-        );
+        found.push(MeasureWarning::CloseIsAlwaysManual);
     }
     for (number, rule) in (1u32..).zip(&written.rules) {
         match reach(policy, measure, rule) {
-            Err(why) => found.push(format!("rule {number} is never met: {why}")),
+            Err(why) => found.push(MeasureWarning::Unreachable { rule: number, why }),
             Ok(1) if measure >= NEEDS_CORROBORATION && rule.peer_permille == 0 => {
-                found.push(format!("rule {number} is met by the flags of one group alone"));
+                found.push(MeasureWarning::SingleGroup { rule: number });
             }
             Ok(_) => {}
         }
@@ -141,34 +132,34 @@ fn of_measure(policy: &Policy, measure: Measure) -> Vec<String> {
                 && other.peer_permille <= rule.peer_permille
         };
         if written.rules.iter().any(easier) {
-            found.push(format!("rule {number} adds nothing: another rule asks for less"));
+            found.push(MeasureWarning::Redundant { rule: number });
         }
         if let Some((milder, points)) = harder_to_reach(policy, measure, rule) {
-            found.push(format!(
-                "rule {number} asks for {} points, and a rule of {milder}, which is milder, for {points}: is a digit missing?",
-                rule.points
-            ));
+            found.push(MeasureWarning::EasierThanMilder {
+                rule: number,
+                points: rule.points,
+                milder,
+                milder_points: points,
+            });
         }
     }
     found
 }
 
-fn of_activity(policy: &Policy, rule: &ActivityRule) -> Vec<String> {
+fn of_activity(policy: &Policy, rule: &ActivityRule) -> Vec<ActivityWarning> {
     let mut found = Vec::new();
     let ActivityRule { kind, within, lenders, measure } = *rule;
     if within == Span::ZERO {
-        found.push("is never met: within is 0".to_owned());
+        found.push(ActivityWarning::ZeroWindow);
     }
     if lenders > MAX_MEMBERS as u64 {
-        found.push(format!(
-            "is never met: it takes {lenders} lenders, more than there can be members"
-        ));
+        found.push(ActivityWarning::TooManyLenders(lenders));
     }
     if IdType::ALL.iter().all(|id_type| ceiling_of(policy, *id_type) < measure) {
-        found.push(format!("is never met: no id_type has a ceiling of {measure} or more"));
+        found.push(ActivityWarning::AboveCeilings(measure));
     }
     if kind == ActivityKind::Applied && lenders == 2 {
-        found.push("is met by everybody who compares two offers".to_owned());
+        found.push(ActivityWarning::TwoApplications);
     }
     let as_grave = policy.activities.iter().filter(|other| {
         *other != rule && other.kind == kind && other.measure >= measure && other.within >= within
@@ -176,12 +167,7 @@ fn of_activity(policy: &Policy, rule: &ActivityRule) -> Vec<String> {
     if let Some(easier) =
         as_grave.min_by_key(|other| other.lenders).filter(|other| other.lenders <= lenders)
     {
-        found.push(format!(
-            "adds nothing: it asks for {lenders} lender{} with {kind}, and a rule of {} for {}",
-            if lenders == 1 { "" } else { "s" },
-            easier.measure,
-            easier.lenders
-        ));
+        found.push(ActivityWarning::Redundant { rule: *rule, easier: *easier });
     }
     found
 }
@@ -210,23 +196,23 @@ fn harder_to_reach(policy: &Policy, measure: Measure, rule: &Rule) -> Option<(Me
 ///
 /// # Errors
 /// When nothing can meet the rule.
-pub fn reach(policy: &Policy, measure: Measure, rule: &Rule) -> Result<u64, String> {
+pub fn reach(policy: &Policy, measure: Measure, rule: &Rule) -> Result<u64, Unreachable> {
     let group = most_of_one_group(policy, measure);
     if rule.peer_permille > 0 && policy.peer_receipts == PeerReceipts::Ignore {
-        return Err("it asks for peers, but peer_receipts is \"ignore\"".to_owned());
+        return Err(Unreachable::PeersIgnored);
     }
     if (rule.points > 0 || rule.issuers > 0) && group == 0 {
-        return Err("no flag with points supports this measure (look at the ceilings)".to_owned());
+        return Err(Unreachable::NoSupportingFlags);
     }
     if rule.issuers > 0 && group < policy.witness_points {
-        return Err(format!(
-            "a group brings at most {group} points, fewer than witness_points ({})",
-            policy.witness_points
-        ));
+        return Err(Unreachable::NoWitnesses {
+            group_points: group,
+            witness_points: policy.witness_points,
+        });
     }
     let groups = if rule.points == 0 { 0 } else { rule.points.div_ceil(group) }.max(rule.issuers);
     if groups > MAX_MEMBERS as u64 {
-        return Err(format!("it takes {groups} groups, more than there can be members"));
+        return Err(Unreachable::TooManyGroups(groups));
     }
     Ok(groups)
 }

@@ -14,7 +14,8 @@ const SOUND: &str = "
 ";
 
 fn found(text: &str) -> String {
-    warnings(&Policy::from_toml("p.toml", text).expect(text)).join("\n")
+    let policy = Policy::from_toml("p.toml", text).expect(text);
+    warnings(&policy).iter().map(ToString::to_string).collect::<Vec<_>>().join("\n")
 }
 
 #[test]

@@ -151,7 +151,7 @@ impl Summary {
                 .map(|(id_type, ceiling)| IdTypeRow { id_type: *id_type, ceiling: *ceiling })
                 .collect(),
             cures: policy.cures.iter().map(|(cure, row)| CureRow::of(*cure, row)).collect(),
-            warnings: warnings(policy),
+            warnings: warnings(policy).iter().map(ToString::to_string).collect(),
         }
     }
 

@@ -87,9 +87,26 @@ mod tests {
         }
     }
 
+    #[test]
+    fn help_avoids_nonstandard_phrases() {
+        const AVOIDED: &str = "grave,graver,gravest,is level,for good,for ever,is away,shut out,\
+            open a lock,open the lock,people's acts,mend,anew,bring about,objection,end with exit";
+        let mut left = vec![Cli::command()];
+        while let Some(mut command) = left.pop() {
+            left.extend(command.get_subcommands().cloned());
+            let help = command.render_long_help().to_string().to_lowercase();
+            let words = help.split(|c: char| !c.is_alphanumeric() && c != '\'');
+            let help = words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ");
+            for phrase in AVOIDED.split(',') {
+                let is_used = format!(" {help} ").contains(&format!(" {phrase} "));
+                assert!(!is_used, "the help of {} says {phrase:?}", command.get_name());
+            }
+        }
+    }
+
     /// docs/reference/commands.md: every command with the first line of its help.
     fn list_of_commands() -> String {
-        let mut list = "# Commands\n\n`interlock COMMAND --help` has the options and an example, `man interlock-COMMAND` the same. This list is\nmade from the program's help.\n\n| command | what it does |\n| --- | --- |\n".to_owned();
+        let mut list = "# Commands\n\n`interlock COMMAND --help` and `man interlock-COMMAND` show the options and an example. This page is\ngenerated from the program's help.\n\n| command | what it does |\n| --- | --- |\n".to_owned();
         let mut left = vec![(String::new(), Cli::command())];
         while let Some((path, command)) = left.pop() {
             let visible = command.get_subcommands().filter(|it| !it.is_hide_set());

@@ -252,7 +252,7 @@ groups:
           description: >-
             After that, the platform's backend cannot connect. Replace the files that `certificate` and `key` name in
             node.toml. The node needs no restart.
-          runbook: docs/reference/api.md#who-may-call
+          runbook: docs/reference/api.md#tls
 
       - alert: InterlockNoBackup
         # The node forgets the time when it restarts; Prometheus remembers it. A day late, and for a day.

@@ -226,7 +226,7 @@ async fn publish(
     Ok(response.into_inner())
 }
 
-/// What an error says of the write, by docs/reference/api.md.
+/// What an error says of the write, by docs/integrating.md.
 fn refused(status: &Status) -> Attempt {
     let reason = status.get_details_error_info().map(|info| info.reason).unwrap_or_default();
     match (status.code(), reason.as_str()) {

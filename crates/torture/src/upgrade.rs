@@ -1,4 +1,4 @@
-//! Members upgrade one by one while callers go on, as docs/running.md says.
+//! Members upgrade one by one while callers go on, as docs/guides/upgrade.md says.
 
 use std::path::Path;
 

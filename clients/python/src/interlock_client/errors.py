@@ -38,7 +38,7 @@ class FieldError:
 class InterlockError(Exception):
     """The node refused a call, or did not answer it.
 
-    `reason` is the stable name from the table of errors in docs/reference/api.md; it is empty where the node gave none.
+    `reason` is the stable name from docs/reference/errors.md; it is empty where the node gave none.
     `retry_after` is the time in seconds after which the node wants to see the request again.
     """
 

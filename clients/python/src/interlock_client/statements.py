@@ -107,7 +107,7 @@ class Statements(Calls, Generic[Result]):
         accept: tuple[type[Outcome], ...] = IN_EFFECT,
         deadline: float | None = None,
     ) -> Result:
-        """Objects to another member's flag on a borrower's behalf."""
+        """Disputes a flag on a borrower's behalf."""
         request = platform_pb2.OpenDisputeRequest(flag=flag, idempotency_key=new_key(idempotency_key), by=by, why=why)
         return self._publish(methods.OPEN_DISPUTE, request, accept, deadline)
 

@@ -140,7 +140,7 @@ mod tests {
 
     #[test]
     fn every_setting_of_the_node_is_in_the_manual() {
-        const MANUAL: &str = include_str!("../../../../docs/running.md");
+        const MANUAL: &str = include_str!("../../../../docs/reference/configuration.md");
         let wrong = tempfile::NamedTempFile::new().expect("a file of our own");
         for table in
             ["", "api", "local", "lookups", "brake", "metrics", "passphrase", "signer", "clock"]
@@ -161,7 +161,10 @@ mod tests {
                     format!("`[{table}.{name}]`"),
                 ];
                 let is_named = texts.iter().any(|text| MANUAL.contains(text.as_str()));
-                assert!(is_named, "docs/running.md does not have {name} of [{table}]");
+                assert!(
+                    is_named,
+                    "docs/reference/configuration.md does not have {name} of [{table}]"
+                );
             }
         }
     }

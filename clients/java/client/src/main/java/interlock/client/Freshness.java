@@ -27,7 +27,7 @@ public final class Freshness {
 
   /**
    * Whether the node can rely on its clock. If not, grant no new credit on a mild answer:
-   * docs/reference/api.md, "Freshness".
+   * docs/integrating.md, "Freshness".
    */
   public ClockState clock() {
     switch (message.getClock().getState()) {

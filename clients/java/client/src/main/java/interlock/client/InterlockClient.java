@@ -221,7 +221,7 @@ public final class InterlockClient implements AutoCloseable {
         PlatformGrpc.getRaiseCureMethod(), options, key -> request.setIdempotencyKey(key).build());
   }
 
-  /** Objects to another member's flag on a borrower's behalf. */
+  /** Disputes a flag on a borrower's behalf. */
   public Written openDispute(String flag, WriteOptions options) {
     return Futures.join(objection(flag, options));
   }

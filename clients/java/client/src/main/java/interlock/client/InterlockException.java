@@ -42,7 +42,7 @@ public class InterlockException extends RuntimeException {
   }
 
   /**
-   * The reason as docs/reference/api.md lists it under "Errors", such as {@code MISSING_ROLE}. Where no node
+   * The reason as docs/reference/errors.md lists it, such as {@code MISSING_ROLE}. Where no node
    * has given one, it is the name of the gRPC code, such as {@code DEADLINE_EXCEEDED}.
    */
   public final String reason() {

@@ -38,7 +38,7 @@ public abstract class Outcome {
     }
   }
 
-  /** The effect as docs/reference/api.md names it, such as {@code HELD}. */
+  /** The effect as docs/integrating.md names it, such as {@code HELD}. */
   public final String name() {
     return name;
   }

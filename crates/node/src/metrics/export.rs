@@ -177,8 +177,8 @@ impl Scrape {
         self.budgets(&mut builder);
         self.withholding(&mut builder);
         let registry = &mut builder.registry;
-        registry.register("writer_step_seconds", "Duration of a step", meters.step.clone());
-        let help = "Duration of a commit with its fsync";
+        registry.register("writer_step_seconds", "Time to process a batch", meters.step.clone());
+        let help = "Time to commit a batch, including fsync";
         registry.register("writer_commit_seconds", help, meters.commit.clone());
         let mut text = String::new();
         prometheus_text::encode(&mut text, &builder.registry)?;
@@ -188,83 +188,89 @@ impl Scrape {
     fn node(&self, to: &mut MetricsBuilder) {
         let counters = self.report.counters;
         to.counter("records", "Records accepted", counters.arrivals);
-        to.counter("statements", "Statements in the records accepted", counters.statements);
+        to.counter("statements", "Statements in accepted records", counters.statements);
         to.counter("journal_entries", "Entries in the journal", counters.journal);
         to.counter("held_records", "Records that the breaker has held", counters.held);
         let quota = self.report.quota;
         if let Some(QuotaUse { flags, used, .. }) = quota {
-            to.gauge("quota_flags", "Flags that the quota allows in its window", flags);
-            to.gauge("quota_used_flags", "Flags of this window, held ones too", used);
+            let help = "Flags allowed per quota window; absent without a quota";
+            to.gauge("quota_flags", help, flags);
+            let help = "Flags raised in the quota window, including held flags";
+            to.gauge("quota_used_flags", help, used);
         }
-        to.counter("equivocations", "Equivocations known", counters.equivocations);
-        to.counter("late_records", "Records much later than their time", counters.late_records);
+        let help = "Known feed positions with two conflicting records";
+        to.counter("equivocations", help, counters.equivocations);
+        to.counter("late_records", "Records that arrived late", counters.late_records);
         to.counter("late_bursts", "Bursts of late flags", counters.late_bursts);
         let alarms = whole(self.report.late_feeds.len());
-        to.gauge("late_alarms", "Feeds whose late flags raise an alarm", alarms);
+        to.gauge("late_alarms", "Feeds with an active alarm for late flags", alarms);
         let not_signing = u64::from(self.report.not_signing.is_some());
-        to.gauge("not_signing", "Whether the node does not sign", not_signing);
+        to.gauge("not_signing", "1 while the node cannot sign", not_signing);
         let clock = self.report.clock;
         let wrong = u64::from(clock.state.is_wrong());
-        to.gauge("clock_wrong", "Whether the node's clock is known to be wrong", wrong);
+        to.gauge("clock_wrong", "1 while the node's clock is known to be wrong", wrong);
         let ahead = clock.ahead.map(|ahead| (Labels::new(), seconds(ahead)));
-        let help = "How far the node's clock is ahead of the others";
+        let help = "How far the clock is ahead of the other groups' median; absent if unknown";
         to.seconds("clock_offset", help, ahead.into_iter());
         let subjects = (0u32..).zip(&self.report.subjects).filter_map(|(number, subjects)| {
             Some((vec![("measure", Measure::from_number(number)?.to_string())], *subjects))
         });
         to.gauges("subjects", "Subjects at each announced measure", subjects);
         let customers = self.report.customers.values().sum();
-        to.gauge("customers", "Customers that the platform has named", customers);
-        let help = "People for whom a measure waits because of the brake";
+        to.gauge("customers", "Registered customers", customers);
+        let help = "People whose measure the brake is holding for approval";
         to.gauge("brake_waiting", help, self.report.brake.waiting);
-        to.gauge("writer_waiting_commands", "Commands that wait", whole(self.queued));
-        let help = "How long a write that comes now would wait";
+        let help = "Commands in the writer's queue, at most 8,192";
+        to.gauge("writer_waiting_commands", help, whole(self.queued));
+        let help = "Expected wait for a new write; writes are rejected above 5 seconds";
         let wait = (Labels::new(), self.expected_wait.as_secs_f64());
         to.seconds("writer_wait", help, std::iter::once(wait));
-        let help = "Writes refused because too many wait";
+        let help = "Writes rejected because the node was overloaded";
         to.counter("writer_refused_writes", help, self.refused_writes);
         let LookupLogState { waiting, missing } = self.lookup_log;
-        to.gauge("lookup_log_waiting", "Look-ups that wait to be logged", waiting);
-        to.counter("lookup_log_missing", "Look-ups answered that are not in the log", missing);
-        to.gauge("timers_due", "Timers that are due and have not fired", whole(self.timers_due));
+        to.gauge("lookup_log_waiting", "Look-ups waiting to be logged, at most 200,000", waiting);
+        to.counter("lookup_log_missing", "Answered look-ups that could not be logged", missing);
+        to.gauge("timers_due", "Overdue timers, counted up to 10,000", whole(self.timers_due));
         to.gauge("store_bytes", "Size of the store on disk", self.store_bytes);
         let lost = u64::from(self.report.loss.is_some());
-        to.gauge("store_lost_commits", "Whether the store has lost commits", lost);
-        to.gauge("disk_free_bytes", "Room on the disk that holds the store", self.disk.free);
-        to.gauge("disk_bytes", "Size of the disk that holds the store", self.disk.total);
+        to.gauge("store_lost_commits", "1 while a loss of commits is unacknowledged", lost);
+        to.gauge("disk_free_bytes", "Free space on the store's disk", self.disk.free);
+        to.gauge("disk_bytes", "Size of the store's disk", self.disk.total);
         let is_full = u64::from(self.disk.state == DiskState::Full);
-        to.gauge("disk_full", "Whether the node takes no records for want of room", is_full);
+        to.gauge("disk_full", "1 while the disk is too full to accept records", is_full);
         let outdated = u64::from(self.report.unreadable_charter.is_some());
-        to.gauge("program_outdated", "Whether the program cannot read the charter", outdated);
+        to.gauge("program_outdated", "1 while the charter needs a newer program", outdated);
         let missing = self.report.missing_statements;
         to.gauge("missing_statements", "Statements whose content is being fetched", missing);
         let refusals = self.refusals.iter();
         let refusals =
             refusals.map(|(reason, count)| (vec![("reason", (*reason).to_owned())], *count));
-        to.counters("refusals", "Connections, calls and frames refused", refusals);
+        to.counters("refusals", "Rejected connections, calls and messages", refusals);
         let calls = self.calls.iter().map(|((method, token, code), count)| {
             let labels = [("method", *method), ("token", token), ("code", *code)];
             (labels.map(|(name, value)| (name, value.to_owned())).to_vec(), *count)
         });
-        to.counters("api_calls", "Calls of the API that have ended", calls);
+        let help = "Completed API calls, by token name (empty if none) and gRPC code";
+        to.counters("api_calls", help, calls);
     }
 
     /// What somebody has to do by hand.
     fn people(&self, to: &mut MetricsBuilder) {
         let ReviewBacklog { waiting, oldest, disputes, deadline } = self.backlog;
-        to.gauge("review_waiting", "People whose measure waits for a person", whole(waiting));
-        to.moment("review_oldest_timestamp_seconds", "Since when the first of them waits", oldest);
-        let help = "Open disputes that this member must answer";
+        let help = "People whose measure awaits approval, including braked ones, up to 10,000";
+        to.gauge("review_waiting", help, whole(waiting));
+        let help = "When the oldest pending approval was queued; absent if none";
+        to.moment("review_oldest_timestamp_seconds", help, oldest);
+        let help = "Open disputes that this member must answer, counted up to 10,000";
         to.gauge("disputes_to_answer", help, whole(disputes));
         to.moment(
             "dispute_deadline_timestamp_seconds",
-            "When the first of their flags lapses",
+            "Earliest deadline for answering a dispute; absent if none",
             deadline,
         );
-        let help = "When the certificate of the API's address ends";
+        let help = "Earliest expiry in the API's certificate chain; absent without TLS";
         to.moment("api_certificate_end_timestamp_seconds", help, self.certificate_ends);
-        let help =
-            "When the last backup was made; 0: none for a week before the start, and none since";
+        let help = "Time of the last backup; 0 if none since a week before the node started";
         to.moment("last_backup_timestamp_seconds", help, self.last_backup.or(Time::from_micros(0)));
     }
 
@@ -272,19 +278,19 @@ impl Scrape {
         let peers = || expected_peers(&self.report);
         let clocks = self.report.clocks.iter();
         let offsets = clocks.map(|(member, sample)| (peer(*member), seconds(-sample.ahead)));
-        let help = "How far its clock is ahead of this node's";
+        let help = "How far the peer's clock is ahead of this node's";
         to.seconds("peer_clock_offset", help, offsets);
         let reached = peers().map(|view| (peer(view.member), u64::from(view.dialled)));
-        to.gauges("peer_reached", "Whether this node reaches it", reached);
+        to.gauges("peer_reached", "1 while this node is connected to the peer", reached);
         let heard = peers().map(|view| (peer(view.member), u64::from(view.heard)));
-        to.gauges("peer_heard", "Whether it reaches this node", heard);
+        to.gauges("peer_heard", "1 while the peer is connected to this node", heard);
         let behind = peers().map(|view| (peer(view.member), view.behind));
-        to.gauges("peer_behind_records", "Records that it has and this node has not", behind);
+        to.gauges("peer_behind_records", "Records that the peer has and this node lacks", behind);
         let waits = |member| self.waiting.iter().find(|(of, _)| *of == member);
         let waiting = peers().map(|view| {
             (peer(view.member), waits(view.member).map_or(0, |(_, frames)| whole(*frames)))
         });
-        to.gauges("peer_waiting_frames", "Frames that wait to be pushed to it", waiting);
+        to.gauges("peer_waiting_frames", "Messages queued for the peer, at most 1,024", waiting);
     }
 
     fn budgets(&self, to: &mut MetricsBuilder) {
@@ -293,37 +299,41 @@ impl Scrape {
             let refused = account.refused.iter();
             refused.map(|(reason, count)| (peer_and(*member, "reason", reason), *count))
         });
-        to.counters("peer_refusals", "What it sent and was refused", refusals);
+        to.counters("peer_refusals", "Rejected messages from the peer", refusals);
         let pauses = accounts().map(|(member, account)| (peer(*member), account.pauses));
-        to.counters("peer_pauses", "How often it was not read for a while", pauses);
+        to.counters("peer_pauses", "Times the peer was paused", pauses);
         let shut_outs = accounts().map(|(member, account)| (peer(*member), account.shut_outs));
-        to.counters("peer_shut_outs", "How often it was shut out", shut_outs);
+        to.counters("peer_shut_outs", "Times the peer was banned", shut_outs);
         let standing = accounts().flat_map(|(member, account)| {
             ["OPEN", "PAUSED", "SHUT"].map(|standing| {
                 let is = u64::from(account.standing == standing);
                 (peer_and(*member, "standing", standing), is)
             })
         });
-        to.gauges("peer_standing", "How its budget stands", standing);
+        let help = "1 for the peer's state: OPEN, PAUSED or SHUT (banned)";
+        to.gauges("peer_standing", help, standing);
     }
 
     fn withholding(&self, to: &mut MetricsBuilder) {
         let views = || self.report.withholding.iter();
         let lag = views().map(|view| (peer(view.member), view.lag_records));
-        to.gauges("peer_lag_records", "Records that it has not told of", lag);
+        to.gauges("peer_lag_records", "Local records that the peer has not reported", lag);
         let lag = views().map(|view| (peer(view.member), lag_seconds(view, self.at)));
-        to.gauges("peer_lag_seconds", "How long it could have told of them", lag);
+        let help = "How long the oldest record has gone unreported by the peer";
+        to.gauges("peer_lag_seconds", help, lag);
         let undelivered = views().map(|view| (peer(view.member), view.undelivered));
-        to.counters("peer_undelivered_pulls", "Pulls that brought nothing", undelivered);
+        let help = "Pulls that returned none of the records the peer advertised";
+        to.counters("peer_undelivered_pulls", help, undelivered);
         let hidden = views().map(|view| (peer(view.member), whole(view.hidden.len())));
-        to.gauges("peer_hidden_feeds", "Feeds of which it has never told", hidden);
+        let help = "Feeds that two other members report and the peer never has";
+        to.gauges("peer_hidden_feeds", help, hidden);
         let signs = views().flat_map(|view| {
             WithholdingSign::ALL.map(|sign| {
                 let is = u64::from(view.signs.contains(&sign));
                 (peer_and(view.member, "sign", sign.name()), is)
             })
         });
-        to.gauges("peer_withholds", "Whether it seems to withhold", signs);
+        to.gauges("peer_withholds", "1 for each sign that the peer withholds records", signs);
     }
 }
 

@@ -1,6 +1,7 @@
 //! The endpoint and its documentation agree, and nothing in it can name a subject.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Write as _;
 
 use interlock_engine::ledger::rows::CountersRow;
 use interlock_engine::replica::{
@@ -88,28 +89,48 @@ fn full() -> String {
     scrape.text(&meters).expect("text")
 }
 
-/// Each metric's kind.
-fn exported(text: &str) -> BTreeMap<String, String> {
-    let types = text.lines().filter_map(|line| line.strip_prefix("# TYPE "));
-    types
-        .map(|line| {
-            let (name, kind) = line.split_once(' ').expect("a name and a kind");
-            (name.to_owned(), kind.to_owned())
-        })
-        .collect()
+const PAGE_HEADER: &str = "\
+# Metrics
+
+This page is generated from the node's metrics registry. Do not edit it by hand.
+
+The node serves these metrics at `/metrics` on the `[metrics] listen` address; see
+[Monitoring](../guides/monitoring.md#alerts). No label identifies a borrower. Record and journal
+counters persist across restarts, while counters of rejections, pauses and pulls start from zero.
+
+| Metric | Type | Labels | Description |
+| --- | --- | --- | --- |
+";
+
+/// Renders the reference page from a scrape.
+fn reference_page(scrape: &str) -> String {
+    let metadata = |prefix: &str| -> BTreeMap<&str, &str> {
+        scrape.lines().filter_map(|line| line.strip_prefix(prefix)?.split_once(' ')).collect()
+    };
+    let help = metadata("# HELP ");
+    let mut page = PAGE_HEADER.to_owned();
+    for (name, kind) in metadata("# TYPE ") {
+        let sample = scrape.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix('{'));
+        let pairs = sample.into_iter().flat_map(|sample| sample.split(','));
+        let labels: Vec<_> =
+            pairs.filter_map(|pair| Some(format!("`{}`", pair.split_once('=')?.0))).collect();
+        writeln!(page, "| `{name}` | {kind} | {} | {} |", labels.join(", "), help[name])
+            .expect("writing to a string cannot fail");
+    }
+    page
 }
 
 #[test]
-fn the_table_and_the_endpoint_agree() {
-    let document = include_str!("../../../../../docs/guides/monitoring.md");
-    let rows = document.lines().filter(|line| line.starts_with("| `interlock_"));
-    let documented: BTreeMap<String, String> = rows
-        .map(|row| {
-            let cells: Vec<&str> = row.split('|').map(str::trim).collect();
-            (cells[1].trim_matches('`').to_owned(), cells[2].to_owned())
-        })
-        .collect();
-    assert_eq!(exported(&full()), documented);
+fn every_metric_is_in_the_manual() {
+    const PAGE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/reference/metrics.md");
+    let generated = reference_page(&full());
+    if std::env::var_os("INTERLOCK_WRITE_DOCS").is_some() {
+        std::fs::write(PAGE, &generated).expect("the page is writable");
+    }
+    assert!(
+        std::fs::read_to_string(PAGE).expect("the page exists") == generated,
+        "regenerate docs/reference/metrics.md: INTERLOCK_WRITE_DOCS=1 scripts/cargo test manual"
+    );
 }
 
 #[test]

@@ -5,6 +5,7 @@ mod fake;
 mod formats;
 mod founding;
 mod issuers;
+mod manual;
 mod names;
 mod offline;
 mod online;

@@ -1,0 +1,149 @@
+//! Checks that references to the manual resolve, and that it lists the API's errors.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
+
+/// Directories that hold build output or installed dependencies.
+const GENERATED: [&str; 4] = ["target", "build", "node_modules", "venv"];
+
+fn root() -> &'static Path {
+    Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../.."))
+}
+
+/// The text files under a directory with their contents, except hidden and generated ones.
+fn text_files(directory: &Path) -> Vec<(PathBuf, String)> {
+    let mut files = Vec::new();
+    for entry in fs::read_dir(directory).expect("the directory is readable") {
+        let entry = entry.expect("the directory is readable");
+        let name = entry.file_name().to_string_lossy().into_owned();
+        if name.starts_with('.') || GENERATED.contains(&name.as_str()) {
+            continue;
+        }
+        let (path, kind) = (entry.path(), entry.file_type().expect("the entry exists"));
+        if kind.is_dir() {
+            files.extend(text_files(&path));
+        } else if kind.is_file() {
+            let bytes = fs::read(&path).expect("the file is readable");
+            files.extend(String::from_utf8(bytes).ok().map(|text| (path, text)));
+        }
+    }
+    files
+}
+
+/// The anchors of a page's headings, as GitHub derives them.
+fn anchors(page: &str) -> Vec<String> {
+    let (mut anchors, mut heading) = (Vec::new(), String::new());
+    for event in Parser::new(page) {
+        match event {
+            Event::Start(Tag::Heading { .. }) => heading.clear(),
+            Event::Text(text) | Event::Code(text) => heading.push_str(&text),
+            Event::End(TagEnd::Heading(_)) => {
+                heading.retain(|c| c.is_alphanumeric() || " -_".contains(c));
+                anchors.push(heading.to_lowercase().replace(' ', "-"));
+            }
+            _ => {}
+        }
+    }
+    anchors
+}
+
+/// Whether a relative link in `page` leads to an existing file and heading.
+fn resolves(page: &Path, link: &str) -> bool {
+    let (file, anchor) = link.split_once('#').unwrap_or((link, ""));
+    let target = if file.is_empty() { page.to_owned() } else { page.with_file_name(file) };
+    if anchor.is_empty() {
+        return target.exists();
+    }
+    fs::read_to_string(target).is_ok_and(|text| anchors(&text).iter().any(|it| it == anchor))
+}
+
+#[test]
+fn relative_links_resolve() {
+    let mut links = Vec::new();
+    for (path, text) in text_files(root()) {
+        if path.extension().is_none_or(|extension| extension != "md") {
+            continue;
+        }
+        for event in Parser::new_ext(&text, Options::ENABLE_TABLES) {
+            if let Event::Start(Tag::Link { dest_url, .. } | Tag::Image { dest_url, .. }) = event {
+                links.push((path.clone(), dest_url.into_string()));
+            }
+        }
+    }
+    assert!(links.len() > 100, "too few links found: {links:?}");
+    links.retain(|(page, link)| !link.contains("://") && !resolves(page, link));
+    assert!(links.is_empty(), "broken links: {links:#?}");
+}
+
+#[test]
+fn pages_named_in_the_source_exist() {
+    let mut named = Vec::new();
+    for (path, text) in text_files(root()) {
+        let lines = text.lines().filter(|line| line.contains("docs/"));
+        let is_separator = |c: char| !c.is_ascii_alphanumeric() && !"/.-_#".contains(c);
+        let words = lines.flat_map(|line| line.split(is_separator));
+        // A URL is split at its colon, which leaves a word that starts with two slashes.
+        for word in words.filter(|word| !word.starts_with("//")) {
+            if let Some((_, page)) = word.split_once("docs/") {
+                named.push((path.clone(), page.trim_end_matches('.').to_owned()));
+            }
+        }
+    }
+    assert!(named.len() > 50, "too few paths found: {named:?}");
+    let index = root().join("docs/README.md");
+    named.retain(|(_, page)| !resolves(&index, page));
+    assert!(named.is_empty(), "missing pages: {named:#?}");
+}
+
+fn is_reason(text: &str) -> bool {
+    !text.is_empty() && text.chars().all(|c| c.is_ascii_uppercase() || c == '_')
+}
+
+/// The gRPC codes and reasons that a source file pairs, as in `Code::NotFound, "UNKNOWN_TOKEN"`.
+/// Codes are returned in upper case without underscores.
+fn errors_in(source: &str) -> Vec<(String, String)> {
+    let source: String = source.split_whitespace().collect();
+    let source = source.replace("refusal_for_now(", "Code::ResourceExhausted,");
+    let pairs = source.split("Code::").skip(1).filter_map(|rest| {
+        let (code, rest) = rest.split_once(',')?;
+        let (reason, _) = rest.strip_prefix('"')?.split_once('"')?;
+        let code = code.to_uppercase();
+        (is_reason(&code) && is_reason(reason)).then(|| (code, reason.to_owned()))
+    });
+    pairs.collect()
+}
+
+#[test]
+fn api_errors_match_the_source() {
+    let read = |page: &str| fs::read_to_string(root().join(page)).expect("the page exists");
+    let mut documented = BTreeSet::new();
+    for section in read("docs/reference/errors.md").split("\n## ").skip(1) {
+        let (code, body) = section.split_once('\n').expect("a section has a body");
+        let items = body.lines().filter_map(|line| line.strip_prefix("- ")?.split_once(':'));
+        let reasons = items.flat_map(|(names, _)| names.split('`')).filter(|it| is_reason(it));
+        documented.extend(reasons.map(|reason| (code.replace('_', ""), reason.to_owned())));
+    }
+
+    let sources = ["node", "wire", "engine"]
+        .map(|name| text_files(&root().join("crates").join(name).join("src")))
+        .concat();
+    for (_, reason) in &documented {
+        let literal = format!("\"{reason}\"");
+        assert!(sources.iter().any(|(_, text)| text.contains(&literal)), "{reason} is obsolete");
+    }
+
+    let (node, json_guide) = (root().join("crates/node/src"), read("docs/guides/json.md"));
+    let mut checked = 0;
+    for (path, text) in sources.iter().filter(|(path, _)| !path.starts_with(node.join("peers"))) {
+        let is_http = path.starts_with(node.join("listeners/json"));
+        for error in errors_in(text) {
+            let in_json_guide = is_http && json_guide.contains(&format!("| `{}` |", error.1));
+            assert!(in_json_guide || documented.contains(&error), "{error:?} is undocumented");
+            checked += 1;
+        }
+    }
+    assert!(checked > 50, "only {checked} errors found in the source");
+}

@@ -21,7 +21,6 @@ use prost::Message;
 use tokio_stream::Stream;
 use tonic::{Code, Request as Call, Response, Status, Streaming};
 
-use self::notice::Language;
 use self::own_flags::OwnFlags;
 use self::stream_lookup::LookupAnswers;
 use super::diagnostics::InvalidItem;
@@ -176,7 +175,7 @@ impl Platform for Services {
         let mut violations = Violations::default();
         let tagger = self.tagger(&request.subject)?;
         let subject = tagger.anybody("subject", request.subject.as_mut(), &mut violations);
-        let language = violations.check("language", Language::of(&request.language));
+        let language = violations.check("language", notice::language(&request.language));
         let at = match &request.at {
             None => Some(self.now()),
             Some(at) => violations.check("at", time(at)),

@@ -1,0 +1,41 @@
+//! The languages, and the catalogue of all translated text: letters to borrowers, explanations for
+//! staff, `interlock doctor` and `interlock demo`. Logs, help and input synonyms are not in it.
+//!
+//! [`msg!`] names a message and its arguments; [`Message::text`] renders it in a [`Language`]. The
+//! crate reads no environment and has no current language.
+//!
+//! ```
+//! use interlock_i18n::{Language, msg};
+//!
+//! let week = msg!(days, count = 7_u32);
+//! assert_eq!(week.text(Language::English), "7 days");
+//! assert_eq!(week.text(Language::Chinese), "7 天");
+//! ```
+//!
+//! # Adding a message
+//!
+//! Add it to every [Fluent](https://projectfluent.org) file in `catalogue/`. The build fails if the
+//! languages differ in keys, variables or variants, or if a caller's arguments do not match. The
+//! way a message uses a variable determines its [type](argument).
+
+pub mod argument;
+mod language;
+mod message;
+
+pub use language::{Language, UnknownLanguage};
+pub use message::Message;
+
+/// One generated struct per message, for [`msg!`].
+#[doc(hidden)]
+#[allow(non_camel_case_types, reason = "a key is spelled the same in code and in the catalogue")]
+pub mod keys {
+    use crate::Message;
+
+    include!(concat!(env!("OUT_DIR"), "/keys.rs"));
+}
+
+#[cfg(test)]
+#[path = "../build/check.rs"]
+mod check;
+#[cfg(test)]
+mod tests;

@@ -12,8 +12,8 @@ fn the_demo_tells_how_a_lock_comes_and_goes() {
     };
     let suspicion = at("lender-1 suspects fraud", "REVIEW at all 5, decided within ");
     let lock = at("lender-2 reports a loan 180 days overdue", "LOCK   at all 5, in force within ");
-    let end = at("lender-2 finds its mistake and takes it back", "REVIEW at all 5, opened after ");
+    let end = at("lender-2 withdraws its report as a mistake", "REVIEW at all 5, lifted after ");
     assert!(suspicion < lock && lock < end, "{told}");
-    assert!(told.contains("125 from two lenders make a lock"), "{told}");
-    assert!(told.trim_end().ends_with("all five lenders decided alike every time"), "{told}");
+    assert!(told.contains("125 from two lenders trigger a lock"), "{told}");
+    assert!(told.trim_end().ends_with("all five lenders agreed on every decision"), "{told}");
 }

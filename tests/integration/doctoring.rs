@@ -196,7 +196,7 @@ async fn the_commands_for_a_token_that_has_ended_work_when_pasted() {
     let ended = eventually("the token ends", async || {
         let (code, findings) = doctor(acme);
         let ended = findings.iter().find(|finding| {
-            finding["what"].as_str().is_some_and(|what| what.contains("loans ended"))
+            finding["what"].as_str().is_some_and(|what| what.contains("loans expired"))
         });
         ended.map(|ended| (code, ended.clone())).ok_or_else(|| format!("{findings:?}"))
     });

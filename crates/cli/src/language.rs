@@ -1,39 +1,28 @@
-//! In which language the program speaks to people.
+//! Chooses the output language from `--lang` or the environment.
 
-use clap::ValueEnum;
+use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
+use interlock_i18n::Language;
 
 use crate::screen;
 
-/// A language of texts for people.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-pub(crate) enum Language {
-    /// Chinese.
-    Zh,
-    /// English.
-    En,
+/// Parses `--lang`.
+pub(crate) fn parser() -> impl TypedValueParser<Value = Language> {
+    let value =
+        |language: Language| PossibleValue::new(language.code()).help(format!("{language:?}"));
+    PossibleValuesParser::new(Language::ALL.map(value)).try_map(|code| code.parse::<Language>())
 }
 
-impl Language {
-    /// As the API names it.
-    pub(crate) const fn name(self) -> &'static str {
-        match self {
-            Self::Zh => "zh",
-            Self::En => "en",
-        }
-    }
+/// The locale's language if it has a catalogue, otherwise English.
+pub(crate) fn of_environment() -> Language {
+    // The first variable that is set takes precedence, as in POSIX.
+    let names = ["LC_ALL", "LC_MESSAGES", "LANG"];
+    let mut set = names.iter().filter_map(|name| std::env::var(name).ok());
+    let locale = set.find(|locale| !locale.is_empty()).unwrap_or_default();
+    let found = Language::ALL.into_iter().find(|language| locale.starts_with(language.code()));
+    found.unwrap_or(Language::English)
+}
 
-    /// The language of the environment: Chinese where it asks for that, else English.
-    pub(crate) fn of_environment() -> Self {
-        // The first that is set counts, as for every program.
-        let names = ["LC_ALL", "LC_MESSAGES", "LANG"];
-        let mut set = names.iter().filter_map(|name| std::env::var(name).ok());
-        let locale = set.find(|locale| !locale.is_empty()).unwrap_or_default();
-        if locale.starts_with("zh") { Self::Zh } else { Self::En }
-    }
-
-    /// That of the environment for whoever reads at a terminal. Programs get English wherever they run: some were
-    /// written when there was nothing else.
-    pub(crate) fn of_reader() -> Self {
-        if screen::is_for_people() { Self::of_environment() } else { Self::En }
-    }
+/// The locale's language on a terminal. Piped output is always English, because scripts rely on it.
+pub(crate) fn of_reader() -> Language {
+    if screen::is_for_people() { of_environment() } else { Language::English }
 }

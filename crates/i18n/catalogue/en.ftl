@@ -112,6 +112,15 @@ notice_contact =
 # $days is the policy's deadline for answering a dispute.
 notice_how_to_dispute = How to object: tell { $lender } what is wrong, with whatever shows it. Your objection goes to whoever reported it and is known to every member at once; while it is open the report may count for less, and without an answer within { $days } days it counts for nothing any more. You may also ask whoever reported it to correct it.
 
+## Shared terms: measures, reasons and severities
+##
+## The names that staff see. English keeps the API names, which commands take as arguments. A value
+## that only a newer node knows is shown as it is.
+
+measure = { $measure }
+reason = { $reason }
+severity = { $severity }
+
 ## Shared terms: quantities and lists
 
 lenders =
@@ -130,3 +139,242 @@ hours =
        *[other] { $count } hours
     }
 separator_semicolon = { "; " }
+
+## Doctor: report layout
+##
+## The output of `interlock doctor`. A finding says what was found; its _why entry gives the impact
+## and its _fix entry the remedy. Keep commands on their own lines, so that they can be pasted.
+
+# Scripts may match the states, labels and summaries.
+doctor_state_good = ok
+doctor_state_warning = LOOK
+doctor_state_wrong = WRONG
+doctor_label_detail = said:{ " " }
+doctor_label_why = why:{ " " }
+doctor_label_fix = do:{ " " }
+doctor_summary_healthy = all is well
+doctor_summary = { $wrong } wrong, { $warnings } to look at
+# A reference to the manual: $see in the entries below.
+doctor_see = see "{ $heading }" in { $file }
+
+## Doctor: configuration and keys
+
+doctor_config_invalid = { $config } is invalid
+doctor_config_invalid_why = the node cannot start with this configuration
+doctor_config_invalid_fix = correct the file. For the available settings, { $see }
+doctor_other_user = the current user cannot read the node's files
+doctor_other_user_why = the node cannot be checked
+doctor_config_missing = configuration file { $config } not found
+doctor_config_missing_why = there is no node to check
+doctor_config_missing_fix = pass the node's node.toml with --config, or create a node: interlock init
+doctor_secret_mode = others may read { $files }
+doctor_secret_mode_why = the node will not start, and anyone who has read a key can use it
+doctor_config_valid = { $config }: settings, charter and keys are consistent
+doctor_charter_missing = the charter file is missing
+doctor_charter_missing_fix =
+    any member can export it from its own node; then copy it to { $file }:
+    interlock charter export --out charter.json
+doctor_charter_mismatch = the charter does not match this node
+doctor_charter_mismatch_fix = correct `member` or `feed` in { $config }, or copy the consortium's charter to { $charter }
+doctor_feed_key_missing = the feed key is missing
+doctor_feed_key_missing_fix =
+    restore it from a backup. If there is none, generate a new key and ask a member with a running node to propose the new feed:
+    { $keygen }
+    { $propose }
+    { $see }
+doctor_feed_key_unusable = the feed key cannot be used
+doctor_feed_key_unusable_fix = restore the right key, or correct `feed_key`, `feed` or `[passphrase]` in { $config }
+doctor_signer_unreachable = the signer cannot be reached
+doctor_signer_unreachable_fix = start the signer, or correct `[signer]` in { $config }: { $see }
+doctor_pepper_missing = the consortium's pepper is missing
+doctor_pepper_unusable = the consortium's pepper cannot be used
+doctor_certificate_unusable = the API certificate cannot be used
+doctor_tokens_unreadable = the API tokens cannot be read
+doctor_tokens_unreadable_fix = restore the file set as `api.tokens` in { $config }, or move it aside and create new tokens
+doctor_setting_invalid = a setting is invalid
+doctor_setting_invalid_fix = correct { $config }, or the file named above
+doctor_cannot_start_why = the node cannot start until this is fixed
+doctor_join_unfinished_fix =
+    { $command }
+    resumes joining the consortium and shows the next step
+doctor_charter_members_fix = { $fix }. The charter lists { $members }
+doctor_pepper_fix = restore it from a backup, or ask another member for the file (mode 600)
+doctor_key_exposed_why = anyone who has read a key can use it
+doctor_governance_key = the governance key is on this machine: { $files }
+doctor_governance_key_why = anyone who compromises the node could sign charters for this member
+doctor_governance_key_fix =
+    copy it to a machine that does not run a node, then delete it here:
+    scp -p { $files } OTHER-MACHINE:
+    shred -u { $files }
+
+## Doctor: file ownership
+
+doctor_file_access_why = the node will fail at startup or later. It may have been run as another user
+doctor_file_owner = the node runs as { $user } and cannot access files owned by { $owners }: { $files }
+doctor_file_mode = the node's user { $user } cannot read or write its own files: { $files }
+doctor_directory_denied = the node's user { $user } cannot create files in { $directories }
+doctor_shared_directory = the node's user { $user } cannot create files in a shared directory: { $directories }
+doctor_shared_directory_fix = set a dedicated directory for the node in { $config }
+
+## Doctor: certificate and token expiry
+
+doctor_certificate_fix =
+    openssl x509 -in { $file } -noout -issuer
+    shows who can renew it. The node reloads the file automatically; if you run your own CA, { $see }
+doctor_certificate_expired = { $file } expired at { $time }
+doctor_certificate_expired_why = backends on other machines cannot connect
+doctor_certificate_expiring = { $file } expires at { $time }
+doctor_certificate_expiring_why = backends on other machines will be unable to connect
+doctor_token_expired = the token { $name } expired at { $time }
+doctor_token_expired_why = callers that still use it are rejected. If there are none, run only the first command
+doctor_token_expiring = the token { $name } expires at { $time }
+doctor_token_expiring_why = its callers will be rejected: give them a new token
+
+## Doctor: disk and limits
+
+doctor_disk_space = { $free } of { $total } free for { $directory }
+doctor_disk_space_why = with a full disk, the node accepts no new flags and no records from other members
+doctor_disk_space_fix =
+    { $command } | sort -h | tail
+    shows what uses the most space: delete or move it
+doctor_disk_speed = a write takes { $ms } ms to reach the disk
+doctor_disk_speed_why = every flag waits for a disk write
+doctor_disk_speed_fix = use a local SSD, not a network disk
+doctor_disk_write = cannot write to { $directory }
+doctor_disk_write_why = the node stores its state there
+doctor_open_files = a node started from this shell can open { $limit } files
+doctor_open_files_why = connections and the database share this limit
+
+## Doctor: the clock
+
+doctor_clock_why = a node with a wrong clock stops signing and uses the other members' time for decisions
+doctor_clock_fix =
+    chronyc tracking
+    shows the synchronisation status. { $step } corrects the clock; without chrony: { $start }
+doctor_clock_behind = this machine's clock is { $seconds } s behind the other members' clocks
+doctor_clock_ahead = this machine's clock is { $seconds } s ahead of the other members' clocks
+doctor_clock_not_compared = the clock cannot be compared yet: no other member is connected
+doctor_clock_suspect = this machine's clock may be wrong
+doctor_clock_drift_why = the node will stop signing if the offset grows
+doctor_clock_synchronised = the clock is synchronised
+doctor_clock_not_synchronised = the clock is not synchronised
+
+## Doctor: listen addresses
+
+doctor_peer_address_why = the node cannot start: other members connect to this address
+doctor_api_address_why = the node cannot start: it serves the API on this address
+doctor_metrics_address_why = the node cannot start: Prometheus scrapes this address
+doctor_address_not_local = { $address } is not an address of this machine
+doctor_address_not_local_fix =
+    if that address is forwarded to this machine, add this to { $config }, above [api]:
+    listen = "0.0.0.0:{ $port }"
+doctor_port_privileged = only root can listen on port { $port }
+doctor_port_privileged_fix = use a port above 1023 for `{ $setting }` in { $config }
+doctor_listen_failed = the node cannot listen on { $address }
+doctor_listen_failed_fix = correct `{ $setting }` in { $config }
+doctor_address_in_use = another program is listening on { $address }
+doctor_address_in_use_fix =
+    { $command }
+    shows which one: stop it, or change `{ $setting }` in { $config }
+doctor_address_in_use_by = process { $process } ({ $name }) is listening on { $address }
+doctor_address_in_use_by_fix = stop it (kill { $process }), or change `{ $setting }` in { $config }
+
+## Doctor: the node's status
+
+doctor_not_running = the node is not running
+doctor_not_running_why = borrowers cannot be looked up, and no flags arrive
+doctor_not_running_fix =
+    fix the errors above, then run:
+    { $command }
+doctor_service_log_fix =
+    { $fix }
+    the log shows why it stopped: { $command }
+doctor_running = { $member }'s node is running version { $version }
+doctor_not_listening = the node is not listening on its address in the charter
+doctor_not_listening_why = the other members cannot reach this node
+doctor_charter_fork = two charter versions conflict
+doctor_charter_fork_why = neither takes effect until the members sign a version that references both
+doctor_charter_fork_fix =
+    { $command }
+    { $see }
+doctor_signing = the node can sign
+doctor_not_signing = the node is not signing
+doctor_not_signing_why = this member cannot raise or withdraw flags
+doctor_not_signing_fix =
+    { $command }
+    shows which members it is waiting for. For the meaning of each reason, { $see }
+doctor_lost_commits = the store has lost committed data
+doctor_lost_commits_why = decisions may be missing on this node
+doctor_lost_commits_fix =
+    if a disk is not mounted, stop the node and mount it. Otherwise re-enter the manual actions, then run:
+    { $command }
+    { $see }
+doctor_charter_unreadable = this release cannot read charter version { $version }
+doctor_charter_unreadable_why = the node receives no new records
+doctor_next_pepper_missing = the pepper for epoch { $epoch } is missing
+doctor_next_pepper_missing_why = identifiers cannot be looked up once it takes effect
+doctor_catching_up =
+    { $count ->
+        [one] the node is still fetching the content of { $count } statement
+       *[other] the node is still fetching the content of { $count } statements
+    }
+doctor_catching_up_why = lender counts are too low until it has caught up
+doctor_catching_up_fix = wait: the node catches up automatically
+doctor_last_backup = the last backup was made at { $time }
+doctor_no_backup = no backup was made in the last two days
+doctor_no_backup_why = the journal, the audit log and manual actions exist only on this disk
+
+## Doctor: peers
+
+doctor_no_peers = there are no other members yet
+doctor_peers_connected =
+    { $count ->
+        [one] connected in both directions with { $count } other member
+       *[other] connected in both directions with { $count } other members
+    }
+doctor_peers_newer = other members run a newer release
+doctor_peers_newer_why = once the charter adopts the newer rules, this node will receive no new records
+doctor_unreachable = no other member can reach this node
+doctor_unreachable_why = their flags arrive late, because this node has to fetch them
+doctor_unreachable_fix =
+    open TCP port { $port } in the firewall, and check the address in the charter:
+    interlock charter show
+doctor_peer_unreachable = cannot reach { $member } at { $address }
+doctor_peer_unreachable_why = its records arrive late, or through other members
+doctor_peer_unreachable_fix =
+    { $command }
+    tests the connection. If it fails, ask { $member } whether its node is running
+
+## Demo
+##
+## The output of `interlock demo`, in order. docs/demo.svg and docs/demo.zh.svg show it.
+
+demo_introduction =
+    Five lenders, each with its own node. One person has applied to all of them for a loan.
+    REVIEW means: ask for proof. LOCK means: no credit at all.
+# One row of the story. $event and $measure are padded to form columns.
+demo_step = { $seconds } s  { $event }{ $measure }at all 5, { $timing }
+demo_suspicion = lender-1 suspects fraud
+demo_suspicion_timing = decided within { $ms } ms
+demo_overdue = lender-2 reports a loan 180 days overdue
+demo_overdue_timing = in force within { $ms } ms of each other
+demo_points = because the suspicion has { $fraud } risk points and the overdue loan { $overdue }: { $sum } from two lenders trigger a lock
+demo_withdrawal = lender-2 withdraws its report as a mistake
+demo_withdrawal_timing = lifted after { $ms } ms
+demo_replay =
+    { $borrowers ->
+        [one] Replaying six months of { $borrowers } synthetic borrower at full speed:
+       *[other] Replaying six months of { $borrowers } synthetic borrowers at full speed:
+    }
+demo_replay_agreed = { $reports } in { $seconds } s, { $rate } per second; { $locks }; all five lenders agreed on every decision
+demo_replay_disagreed = { $reports }, and the lenders did NOT agree on every decision
+demo_reports =
+    { $count ->
+        [one] { $count } report
+       *[other] { $count } reports
+    }
+demo_locks =
+    { $count ->
+        [one] { $count } lock
+       *[other] { $count } locks
+    }

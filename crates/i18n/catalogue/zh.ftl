@@ -112,9 +112,267 @@ notice_contact =
 # $days is the policy's deadline for answering a dispute.
 notice_how_to_dispute = 如何提出异议：请向{ $lender }说明哪里有误，并提供相关证明。您的异议会转达给提供该信息的机构，并同时告知所有成员；异议处理期间该信息的影响可能降低；如 { $days } 天内没有答复，该信息将失效。您也可以直接要求提供该信息的机构更正。
 
+## Shared terms: measures, reasons and severities
+##
+## The names that staff see. English keeps the API names, which commands take as arguments. A value
+## that only a newer node knows is shown as it is.
+
+# REVIEW is not 审核, which suggests the approval queue. FREEZE is not 冻结, which is a court order.
+measure =
+    { $measure ->
+        [NONE] 无
+        [OBSERVE] 观察
+        [REVIEW] 补充证明
+        [REDUCE_LIMIT] 降额
+        [ZERO_LIMIT] 额度清零
+        [FREEZE] 暂停提款
+        [LOCK] 锁定
+        [CLOSE] 关闭
+       *[other] { $measure }
+    }
+# FRAUD_SUSPECTED accuses nobody: the person may be a victim of identity theft.
+reason =
+    { $reason ->
+        [OVERDUE] 还款逾期
+        [MULTI_PLATFORM_BORROWING] 多头借贷
+        [ABNORMAL_OPERATION] 账户操作异常
+        [FRAUD_SUSPECTED] 可疑申请，需核实
+        [IDENTITY_STALE] 身份信息过期
+        [INCOME_INSUFFICIENT] 收入不足
+        [POLICY_CHANGE] 规则调整
+        [SYSTEM_FAULT] 系统故障
+        [OTHER] 其他原因
+       *[other] { $reason }
+    }
+severity =
+    { $severity ->
+        [LOW] 低
+        [MEDIUM] 中
+        [HIGH] 高
+        [CRITICAL] 极高
+       *[other] { $severity }
+    }
+
 ## Shared terms: quantities and lists
 
 lenders = { $count } 家机构
 days = { $count } 天
 hours = { $count } 小时
 separator_semicolon = ；
+
+## Doctor: report layout
+##
+## The output of `interlock doctor`. A finding says what was found; its _why entry gives the impact
+## and its _fix entry the remedy. Keep commands on their own lines, so that they can be pasted.
+
+# Scripts may match the states, labels and summaries.
+doctor_state_good = 正常
+doctor_state_warning = 留意
+doctor_state_wrong = 错误
+doctor_label_detail = 原文：
+doctor_label_why = 影响：
+doctor_label_fix = 处理：
+doctor_summary_healthy = 一切正常
+doctor_summary = { $wrong } 项错误，{ $warnings } 项需要留意
+# A reference to the manual: $see in the entries below.
+doctor_see = 参见 { $file } 的“{ $heading }”一节
+
+## Doctor: configuration and keys
+
+doctor_config_invalid = 配置文件 { $config } 有误
+doctor_config_invalid_why = 节点无法以此配置启动
+doctor_config_invalid_fix = 请更正。各项配置{ $see }
+doctor_other_user = 当前用户无权查看节点的文件
+doctor_other_user_why = 因此无法检查节点
+doctor_config_missing = 没有配置文件 { $config }
+doctor_config_missing_why = 因此没有可检查的节点
+doctor_config_missing_fix = 用 --config 指定节点的 node.toml，或新建节点：interlock init
+doctor_secret_mode = 其他用户可以读取 { $files }
+doctor_secret_mode_why = 节点不会启动；读过密钥的人都可以使用它
+doctor_config_valid = { $config }：配置、章程和密钥相符
+doctor_charter_missing = 缺少章程文件
+doctor_charter_missing_fix =
+    任何机构都可以用自己的节点导出，然后放到 { $file }：
+    interlock charter export --out charter.json
+doctor_charter_mismatch = 章程与本节点不符
+doctor_charter_mismatch_fix = 更正 { $config } 中的 member 或 feed，或将联盟的章程文件放到 { $charter }
+doctor_feed_key_missing = 缺少签名密钥
+doctor_feed_key_missing_fix =
+    请恢复备份。没有备份时，请生成新密钥，并由节点正常运行的机构提议启用新的签名序列：
+    { $keygen }
+    { $propose }
+    { $see }
+doctor_feed_key_unusable = 签名密钥无法使用
+doctor_feed_key_unusable_fix = 换回正确的密钥，或更正 { $config } 中的 feed_key、feed 或 [passphrase]
+doctor_signer_unreachable = 无法连接签名程序
+doctor_signer_unreachable_fix = 启动签名程序，或更正 { $config } 中的 [signer]：{ $see }
+doctor_pepper_missing = 缺少联盟密钥（pepper）
+doctor_pepper_unusable = 联盟密钥（pepper）无法使用
+doctor_certificate_unusable = API 证书无法使用
+doctor_tokens_unreadable = 无法读取 API 令牌文件
+doctor_tokens_unreadable_fix = 恢复 { $config } 中 api.tokens 所指文件的备份，或将其移走并重新创建令牌
+doctor_setting_invalid = 有一项配置不正确
+doctor_setting_invalid_fix = 更正 { $config } 或上述文件
+doctor_cannot_start_why = 节点无法这样启动
+doctor_join_unfinished_fix =
+    { $command }
+    可继续加入联盟，并会提示下一步
+doctor_charter_members_fix = { $fix }。章程中的机构：{ $members }
+doctor_pepper_fix = 请恢复备份，或向其他机构索取该文件（权限 600）
+doctor_key_exposed_why = 读过密钥的人都可以使用它
+doctor_governance_key = 治理密钥在本机上：{ $files }
+doctor_governance_key_why = 攻入节点的人可以用它代表本机构签署章程
+doctor_governance_key_fix =
+    复制到不运行节点的机器上，然后在本机删除：
+    scp -p { $files } 其他机器:
+    shred -u { $files }
+
+## Doctor: file ownership
+
+doctor_file_access_why = 节点启动后会立即退出，或无法继续运行；可能有人曾以其他用户身份运行节点
+doctor_file_owner = 节点以用户 { $user } 运行，无法使用属于 { $owners } 的文件：{ $files }
+doctor_file_mode = 节点的用户 { $user } 对自己的文件没有读写权限：{ $files }
+doctor_directory_denied = 节点的用户 { $user } 无法在以下目录中创建文件：{ $directories }
+doctor_shared_directory = 节点的用户 { $user } 无法在以下公用目录中创建文件：{ $directories }
+doctor_shared_directory_fix = 在 { $config } 中改用节点专用的目录
+
+## Doctor: certificate and token expiry
+
+doctor_certificate_fix =
+    openssl x509 -in { $file } -noout -issuer
+    可查看签发机构，请重新签发；节点会自动读取新文件。自建的签发机构请{ $see }
+doctor_certificate_expired = 证书 { $file } 已于 { $time } 失效
+doctor_certificate_expired_why = 其他机器上的后端无法连接
+doctor_certificate_expiring = 证书 { $file } 将于 { $time } 失效
+doctor_certificate_expiring_why = 届时其他机器上的后端将无法连接
+doctor_token_expired = 令牌 { $name } 已于 { $time } 失效
+doctor_token_expired_why = 仍在使用它的调用方会被拒绝；如已无人使用，只需执行第一条命令
+doctor_token_expiring = 令牌 { $name } 将于 { $time } 失效
+doctor_token_expiring_why = 届时使用它的调用方会被拒绝：请换发新令牌
+
+## Doctor: disk and limits
+
+doctor_disk_space = { $directory } 所在磁盘剩余 { $free }，共 { $total }
+doctor_disk_space_why = 磁盘写满后，节点不再接受新的标记和其他机构的记录
+doctor_disk_space_fix =
+    { $command } | sort -h | tail
+    可查看占用空间最多的目录：请删除或移走
+doctor_disk_speed = 写入落盘需要 { $ms } 毫秒
+doctor_disk_speed_why = 每个标记都要等待落盘
+doctor_disk_speed_fix = 使用本地固态硬盘，不要用网络磁盘
+doctor_disk_write = 无法写入 { $directory }
+doctor_disk_write_why = 节点在此保存状态
+doctor_open_files = 在此启动的节点最多可打开 { $limit } 个文件
+doctor_open_files_why = 连接和数据库共用这些文件
+
+## Doctor: the clock
+
+doctor_clock_why = 时钟有误的节点不签署记录，并按其他机构的时间作出决定
+doctor_clock_fix =
+    chronyc tracking
+    可查看时钟同步状态。{ $step } 可立即校准；没有 chrony 时：{ $start }
+doctor_clock_behind = 本机时钟比其他机构慢 { $seconds } 秒
+doctor_clock_ahead = 本机时钟比其他机构快 { $seconds } 秒
+doctor_clock_not_compared = 尚无其他机构连接，无法比对时钟
+doctor_clock_suspect = 本机时钟可能有误
+doctor_clock_drift_why = 如果偏差继续增大，节点将停止签署记录
+doctor_clock_synchronised = 时钟已同步
+doctor_clock_not_synchronised = 时钟未同步
+
+## Doctor: listen addresses
+
+doctor_peer_address_why = 节点无法启动：其他机构通过该地址连接本节点
+doctor_api_address_why = 节点无法启动：平台通过该地址调用本节点
+doctor_metrics_address_why = 节点无法启动：Prometheus 通过该地址读取指标
+doctor_address_not_local = { $address } 不是本机的地址
+doctor_address_not_local_fix =
+    如果该地址会转发到本机，请在 { $config } 的 [api] 之前加入：
+    listen = "0.0.0.0:{ $port }"
+doctor_port_privileged = 只有 root 可以监听端口 { $port }
+doctor_port_privileged_fix = 在 { $config } 中为 { $setting } 选用 1023 以上的端口
+doctor_listen_failed = 节点无法监听 { $address }
+doctor_listen_failed_fix = 更正 { $config } 中的 { $setting }
+doctor_address_in_use = { $address } 已被其他程序占用
+doctor_address_in_use_fix =
+    { $command }
+    可查看是哪个程序：请结束它，或修改 { $config } 中的 { $setting }
+doctor_address_in_use_by = { $address } 已被进程 { $process }（{ $name }）占用
+doctor_address_in_use_by_fix = 结束该进程（kill { $process }），或修改 { $config } 中的 { $setting }
+
+## Doctor: the node's status
+
+doctor_not_running = 节点没有运行
+doctor_not_running_why = 无法查询借款人，也收不到标记
+doctor_not_running_fix =
+    先处理以上错误，然后执行：
+    { $command }
+doctor_service_log_fix =
+    { $fix }
+    日志中有退出原因：{ $command }
+doctor_running = { $member } 的节点正在运行，程序版本 { $version }
+doctor_not_listening = 节点没有监听章程所列的地址
+doctor_not_listening_why = 其他机构无法连接本节点
+doctor_charter_fork = 章程有两个相互冲突的新版本
+doctor_charter_fork_why = 在各机构签署同时引用两者的新版本之前，两者都不生效
+doctor_charter_fork_fix =
+    { $command }
+    { $see }
+doctor_signing = 可以签署记录
+doctor_not_signing = 节点目前不能签署记录
+doctor_not_signing_why = 本机构无法添加或撤回标记
+doctor_not_signing_fix =
+    { $command }
+    可查看正在等待哪些机构。各种原因的含义{ $see }
+doctor_lost_commits = 存储丢失了已落盘的数据
+doctor_lost_commits_why = 本节点可能缺少部分决定
+doctor_lost_commits_fix =
+    如果有磁盘未挂载，请停止节点并挂载；否则请重新录入人工操作，然后执行：
+    { $command }
+    { $see }
+doctor_charter_unreadable = 程序无法读取章程第 { $version } 版
+doctor_charter_unreadable_why = 节点收不到新记录
+doctor_next_pepper_missing = 缺少第 { $epoch } 期密钥（pepper）
+doctor_next_pepper_missing_why = 新密钥生效后，将无法查询证件号码
+doctor_catching_up = 节点仍在获取 { $count } 条内容
+doctor_catching_up_why = 在此之前，统计到的放款机构数偏低
+doctor_catching_up_fix = 请等待，节点会自动完成
+doctor_last_backup = 上次备份时间：{ $time }
+doctor_no_backup = 最近两天没有备份
+doctor_no_backup_why = 日志、审计记录和人工决定只保存在这块磁盘上
+
+## Doctor: peers
+
+doctor_no_peers = 联盟中尚无其他机构
+doctor_peers_connected = 与其他 { $count } 家机构双向连接正常
+doctor_peers_newer = 其他机构的程序版本较新
+doctor_peers_newer_why = 章程启用新规则后，本节点将收不到新记录
+doctor_unreachable = 没有任何机构能连接到本节点
+doctor_unreachable_why = 本节点只能主动索取，其他机构的标记会延迟到达
+doctor_unreachable_fix =
+    在防火墙中开放 TCP 端口 { $port }，并检查章程中的地址是否正确：
+    interlock charter show
+doctor_peer_unreachable = 无法连接 { $member }（{ $address }）
+doctor_peer_unreachable_why = 其记录会延迟到达，或经由其他机构转来
+doctor_peer_unreachable_fix =
+    { $command }
+    可检查网络是否连通；如不通，请询问 { $member } 的节点是否在运行
+
+## Demo
+##
+## The output of `interlock demo`, in order. docs/demo.svg and docs/demo.zh.svg show it.
+
+demo_introduction = 五家放款机构，各有自己的节点。同一个人向它们都申请了贷款。
+# One row of the story. $event and $measure are padded to form columns.
+demo_step = { $seconds } 秒 { $event }{ $measure } 五家一致，{ $timing }
+demo_suspicion = lender-1 报告可疑申请，需核实
+demo_suspicion_timing = { $ms } 毫秒内作出决定
+demo_overdue = lender-2 报告一笔贷款逾期 180 天
+demo_overdue_timing = 生效时间相差不超过 { $ms } 毫秒
+demo_points = 原因：可疑申请 { $fraud } 风险分，逾期贷款 { $overdue } 分；两家机构合计 { $sum } 分，即锁定
+demo_withdrawal = lender-2 发现报错了，撤回报告
+demo_withdrawal_timing = { $ms } 毫秒后解除锁定
+demo_replay = 接下来以最快速度回放 { $borrowers } 名虚构借款人半年的情况：
+demo_replay_agreed = { $seconds } 秒内处理 { $reports }，每秒 { $rate } 条；共{ $locks }；五家机构每次的决定都一致
+demo_replay_disagreed = 处理 { $reports }，但各机构的决定不一致
+demo_reports = { $count } 条报告
+demo_locks = 锁定 { $count } 次

@@ -6,6 +6,7 @@ mod staff;
 use std::fmt;
 
 use clap::Args;
+use interlock_i18n::Language;
 use interlock_wire::v1;
 use jiff::tz::TimeZone;
 
@@ -14,7 +15,7 @@ use staff::ForStaff;
 
 use crate::client::{NodeArgs, SubjectArgs, platform};
 use crate::exit::Exit;
-use crate::language::Language;
+use crate::language;
 use crate::output::Output;
 use crate::screen;
 use crate::times::{self, Moment};
@@ -46,7 +47,7 @@ pub(crate) struct Explain {
     borrower: bool,
     /// Write a plain-language explanation in this language. Default: from LANG on a terminal; piped
     /// output is English in a stable format.
-    #[arg(long, value_name = "LANG", value_enum)]
+    #[arg(long, value_name = "LANG", value_parser = language::parser())]
     lang: Option<Language>,
     #[command(flatten)]
     node: NodeArgs,
@@ -54,7 +55,7 @@ pub(crate) struct Explain {
 
 impl Explain {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let language = self.lang.unwrap_or_else(Language::of_reader);
+        let language = self.lang.unwrap_or_else(language::of_reader);
         let is_for_people = self.lang.is_some() || screen::is_for_people();
         let subject = self.subject.one()?.subject;
         let mut request = v1::ExplainRequest {
@@ -65,7 +66,7 @@ impl Explain {
         let node = self.node.connect().await?;
         if self.borrower {
             let v1::ExplainRequest { subject, at, .. } = request;
-            let language = language.name().to_owned();
+            let language = language.code().to_owned();
             let request = v1::GetNoticeRequest { subject, language, at };
             let notice = node.call(&request, |channel, request| async move {
                 platform(channel).get_notice(request).await

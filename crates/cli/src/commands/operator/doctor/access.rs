@@ -5,9 +5,10 @@ use std::fs::Metadata;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
+use interlock_i18n::{Message, msg};
 use interlock_node::config::FileUse;
 
-use super::finding::{Finding, Text};
+use super::finding::Finding;
 use super::site::{Site, paths};
 use super::users::{Account, ROOT};
 use crate::file::directory_of;
@@ -110,31 +111,22 @@ impl Denied {
         let Site { users, .. } = site;
         let user = &users.node;
         let name = &user.name;
-        let mut report = |what: Text, fix: Text| {
-            let why = Text::new(
-                "the node ends at its start, or cannot go on. Somebody has perhaps run it as another user",
-                "节点启动后会立即退出，或无法继续运行；可能有人曾以其他用户身份运行节点",
-            );
+        let mut report = |what: Message, fix: Message| {
+            let why = msg!(doctor_file_access_why);
             findings.push(Finding::wrong("FILE_OWNER", what, why, fix));
         };
         if !self.others.is_empty() {
             let list = paths(&without_inner(self.others));
             let owners = self.owners.into_iter().map(|owner| Account::of(owner).name);
             let owners = owners.collect::<Vec<_>>().join(", ");
-            let what = Text::new(
-                format!("the node runs as {name} and cannot use what belongs to {owners}: {list}"),
-                format!("节点以用户 {name} 运行，无法使用属于 {owners} 的文件：{list}"),
-            );
+            let what = msg!(doctor_file_owner, user = name, owners, files = list);
             let chown = users.as_root(&format!("chown -R {} {list}", user.as_owner()));
-            report(what, Text::same(chown));
+            report(what, Message::verbatim(chown));
         }
         if !self.own.is_empty() {
             let list = paths(&without_inner(self.own));
-            let what = Text::new(
-                format!("{name}, the node's user, may not read or write its own {list}"),
-                format!("节点的用户 {name} 对自己的文件没有读写权限：{list}"),
-            );
-            report(what, Text::same(users.as_node(&format!("chmod -R u+rwX {list}"))));
+            let what = msg!(doctor_file_mode, user = name, files = list);
+            report(what, Message::verbatim(users.as_node(&format!("chmod -R u+rwX {list}"))));
         }
         if site.is_service() {
             // systemd makes them at each start.
@@ -145,24 +137,15 @@ impl Denied {
             self.missing.into_iter().partition(|directory| is_for_node_only(site, directory));
         if !own.is_empty() {
             let list = paths(&own);
-            let what = Text::new(
-                format!("{name}, the node's user, can make no files in {list}"),
-                format!("节点的用户 {name} 无法在以下目录中创建文件：{list}"),
-            );
+            let what = msg!(doctor_directory_denied, user = name, directories = list);
             let install = format!("install -d -m 700 -o {name} {list}");
-            report(what, Text::same(users.as_root(&install)));
+            report(what, Message::verbatim(users.as_root(&install)));
         }
         if !shared.is_empty() {
             let list = paths(&shared);
-            let what = Text::new(
-                format!("{name}, the node's user, can make no files in {list}, which others use"),
-                format!("节点的用户 {name} 无法在以下公用目录中创建文件：{list}"),
-            );
+            let what = msg!(doctor_shared_directory, user = name, directories = list);
             let config = quoted(site.path);
-            let fix = Text::new(
-                format!("name a directory of the node's own in {config}"),
-                format!("在 {config} 中改用节点专用的目录"),
-            );
+            let fix = msg!(doctor_shared_directory_fix, config);
             report(what, fix);
         }
     }

@@ -1,31 +1,24 @@
 //! The machine's clock: by the clocks of the other members, or by its own synchronisation.
 
+use interlock_i18n::{Message, msg};
 use interlock_wire::v1;
 
-use super::finding::{Finding, Text};
+use super::finding::Finding;
 use super::users::Users;
 
 /// From this offset on a clock is worth a look, µs: the alert `InterlockClockDrifts` has the same limit.
 const DRIFTS_FROM: u64 = 200_000;
 const MICROS_PER_MILLI: u64 = 1_000;
 
-fn why() -> Text {
-    Text::new(
-        "a node whose clock is wrong signs nothing, and decides by the time of the others",
-        "时钟有误的节点不签署记录，并按其他机构的时间作出决定",
-    )
+fn why() -> Message {
+    msg!(doctor_clock_why)
 }
 
 /// Shows how the clock is kept, and sets it.
-fn fix(users: &Users) -> Text {
+fn fix(users: &Users) -> Message {
     let step = users.as_root("chronyc makestep");
     let start = users.as_root("timedatectl set-ntp true");
-    Text::new(
-        format!(
-            "chronyc tracking\nshows how the clock is kept. {step} sets it; without chrony: {start}"
-        ),
-        format!("chronyc tracking\n可查看时钟同步状态。{step} 可立即校准；没有 chrony 时：{start}"),
-    )
+    msg!(doctor_clock_fix, step, start)
 }
 
 /// What a running node says of its clock. Returns whether it is wrong: then the node does not sign for that reason.
@@ -39,37 +32,23 @@ pub(super) fn check_compared(
         let ms = ahead.unsigned_abs() / MICROS_PER_MILLI;
         let seconds = format!("{}.{:03}", ms / 1_000, ms % 1_000);
         if ahead < 0 {
-            Text::new(
-                format!("this machine's clock is {seconds} s behind those of the other members"),
-                format!("本机时钟比其他机构慢 {seconds} 秒"),
-            )
+            msg!(doctor_clock_behind, seconds)
         } else {
-            Text::new(
-                format!("this machine's clock is {seconds} s ahead of those of the other members"),
-                format!("本机时钟比其他机构快 {seconds} 秒"),
-            )
+            msg!(doctor_clock_ahead, seconds)
         }
     });
     let drifts = clock.ahead_micros.is_some_and(|ahead| ahead.unsigned_abs() >= DRIFTS_FROM);
     if !is_wrong && !drifts && clock.problem.is_empty() {
-        let alone = || {
-            Text::new(
-                "the clock cannot be compared yet: no other member is connected",
-                "尚无其他机构连接，无法比对时钟",
-            )
-        };
+        let alone = || msg!(doctor_clock_not_compared);
         findings.push(Finding::good("CLOCK", offset.unwrap_or_else(alone)));
         return false;
     }
-    let differs = || Text::new("this machine's clock may be wrong", "本机时钟可能有误");
+    let differs = || msg!(doctor_clock_suspect);
     let what = offset.unwrap_or_else(differs);
     let finding = if is_wrong {
         Finding::wrong("CLOCK", what, why(), fix(users))
     } else {
-        let why = Text::new(
-            "the node stops signing if the difference grows",
-            "如果偏差继续增大，节点将停止签署记录",
-        );
+        let why = msg!(doctor_clock_drift_why);
         Finding::warning("CLOCK", what, why, fix(users))
     };
     findings.push(finding.saying(&clock.problem));
@@ -81,11 +60,10 @@ pub(super) fn check_synchronised(users: &Users, findings: &mut Vec<Finding>) {
     let words = ["show", "--property", "NTPSynchronized", "--value"];
     let Ok(answer) = std::process::Command::new("timedatectl").args(words).output() else { return };
     match answer.stdout.trim_ascii() {
-        b"yes" => findings
-            .push(Finding::good("CLOCK", Text::new("the clock is synchronised", "时钟已同步"))),
+        b"yes" => findings.push(Finding::good("CLOCK", msg!(doctor_clock_synchronised))),
         b"no" => findings.push(Finding::wrong(
             "CLOCK",
-            Text::new("the clock is not synchronised", "时钟未同步"),
+            msg!(doctor_clock_not_synchronised),
             why(),
             fix(users),
         )),
@@ -96,7 +74,7 @@ pub(super) fn check_synchronised(users: &Users, findings: &mut Vec<Finding>) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::language::Language;
+    use interlock_i18n::Language;
     use interlock_node::Config;
 
     #[test]
@@ -116,7 +94,7 @@ mod tests {
             let mut findings = Vec::new();
             let is_wrong = check_compared(&clock, &users, &mut findings);
             assert_eq!(findings.len(), 1, "{clock:?}");
-            (is_wrong, findings[0].text(Language::En), findings[0].text(Language::Zh))
+            (is_wrong, findings[0].text(Language::English), findings[0].text(Language::Chinese))
         };
         let (is_wrong, text, _) = found(v1::ClockState::Good, Some(3_000), "");
         assert!(!is_wrong && text.starts_with("ok "), "{text}");

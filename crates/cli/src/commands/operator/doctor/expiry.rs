@@ -3,11 +3,12 @@
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
+use interlock_i18n::{Message, msg};
 use interlock_node::certificate_end;
 use interlock_record::{Span, Time};
 use interlock_wire::v1;
 
-use super::finding::{Finding, Text};
+use super::finding::{Finding, see};
 use super::site::{Site, word};
 use crate::client::{Node, access};
 use crate::clock::now;
@@ -29,26 +30,19 @@ pub(super) fn check_certificate(site: &Site<'_>, findings: &mut Vec<Finding>) {
         return;
     }
     let name = quoted(file);
-    let fix = Text::new(
-        format!(
-            "openssl x509 -in {name} -noout -issuer\nshows who issues a new one. The node reads the new file by itself; for an authority of your own, "
-        ),
-        format!("openssl x509 -in {name} -noout -issuer\n可查看签发机构，请重新签发；节点会自动读取新文件。自建的签发机构请"),
-    )
-    .and(&Text::section(manual::WHO_MAY_CALL));
-    let why = |en, zh| Text::new(en, zh);
+    let fix = msg!(doctor_certificate_fix, file = name, see = see(manual::WHO_MAY_CALL));
     findings.push(if end.0 <= now {
         Finding::wrong(
             "API_CERTIFICATE",
-            Text::new(format!("{name} ended at {end}"), format!("证书 {name} 已于 {end} 失效")),
-            why("backends on other machines cannot connect", "其他机器上的后端无法连接"),
+            msg!(doctor_certificate_expired, file = name, time = end),
+            msg!(doctor_certificate_expired_why),
             fix,
         )
     } else {
         Finding::warning(
             "API_CERTIFICATE",
-            Text::new(format!("{name} ends at {end}"), format!("证书 {name} 将于 {end} 失效")),
-            why("backends on other machines cannot connect then", "届时其他机器上的后端将无法连接"),
+            msg!(doctor_certificate_expiring, file = name, time = end),
+            msg!(doctor_certificate_expiring_why),
             fix,
         )
     });
@@ -69,29 +63,17 @@ pub(super) async fn check_tokens(node: &Node, site: &Site<'_>, findings: &mut Ve
         if end.0 <= now {
             findings.push(Finding::warning(
                 "TOKEN",
-                Text::new(
-                    format!("the token {name} ended at {end}"),
-                    format!("令牌 {name} 已于 {end} 失效"),
-                ),
-                Text::new(
-                    "whoever still uses it is refused. If nobody does, the first command is enough",
-                    "仍在使用它的调用方会被拒绝；如已无人使用，只需执行第一条命令",
-                ),
-                Text::same(format!("{revoke}\n{}", site.ask(&create(token, name)))),
+                msg!(doctor_token_expired, name, time = end),
+                msg!(doctor_token_expired_why),
+                Message::verbatim(format!("{revoke}\n{}", site.ask(&create(token, name)))),
             ));
         } else if ends_soon(token, end.0) {
             let next = free_name(name, &names);
             findings.push(Finding::warning(
                 "TOKEN",
-                Text::new(
-                    format!("the token {name} ends at {end}"),
-                    format!("令牌 {name} 将于 {end} 失效"),
-                ),
-                Text::new(
-                    "its callers are refused then: give them a new one",
-                    "届时使用它的调用方会被拒绝：请换发新令牌",
-                ),
-                Text::same(site.ask(&create(token, &next))),
+                msg!(doctor_token_expiring, name, time = end),
+                msg!(doctor_token_expiring_why),
+                Message::verbatim(site.ask(&create(token, &next))),
             ));
         }
     }

@@ -6,11 +6,12 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use interlock_i18n::{Message, msg};
 use interlock_node::disk_space::{DiskSpace, DiskState};
 use interlock_node::open_files::{ENOUGH_OPEN_FILES, most_open_files};
 
 use super::files::has_wrong_owner;
-use super::finding::{Finding, Text};
+use super::finding::Finding;
 use super::site::Site;
 use super::users::ROOT;
 use crate::output::quoted;
@@ -59,23 +60,14 @@ fn mount_point(directory: &Path) -> PathBuf {
 fn check_room(site: &Site<'_>, directory: &Path, findings: &mut Vec<Finding>) -> bool {
     let Ok(space) = DiskSpace::read(directory, DiskState::Enough) else { return false };
     let (free, total, name) = (size(space.free), size(space.total), quoted(directory));
-    let what = Text::new(
-        format!("{free} of {total} are free for {name}"),
-        format!("{name} 所在磁盘剩余 {free}，共 {total}"),
-    );
+    let what = msg!(doctor_disk_space, free, total, directory = name);
     if space.state == DiskState::Enough {
         findings.push(Finding::good("DISK_ROOM", what));
         return false;
     }
-    let why = Text::new(
-        "a node whose disk is full takes no new flags and no records of others",
-        "磁盘写满后，节点不再接受新的标记和其他机构的记录",
-    );
+    let why = msg!(doctor_disk_space_why);
     let show = site.users.as_root(&format!("du -xhd 3 {}", quoted(&mount_point(directory))));
-    let fix = Text::new(
-        format!("{show} | sort -h | tail\nshows what takes the room: delete or move it"),
-        format!("{show} | sort -h | tail\n可查看占用空间最多的目录：请删除或移走"),
-    );
+    let fix = msg!(doctor_disk_space_fix, command = show);
     let is_full = space.state == DiskState::Full;
     let finding = if is_full { Finding::wrong } else { Finding::warning };
     findings.push(finding("DISK_ROOM", what, why, fix));
@@ -112,19 +104,16 @@ fn check_speed(site: &Site<'_>, directory: &Path, is_full: bool, findings: &mut 
             return;
         }
     };
-    let ms = time.as_secs_f64() * 1_000.0;
-    let what = Text::new(
-        format!("a write is on disk after {ms:.1} ms"),
-        format!("写入落盘需要 {ms:.1} 毫秒"),
-    );
+    let ms = format!("{:.1}", time.as_secs_f64() * 1_000.0);
+    let what = msg!(doctor_disk_speed, ms);
     findings.push(if time <= SLOW_SYNC {
         Finding::good("DISK_SPEED", what)
     } else {
         Finding::warning(
             "DISK_SPEED",
             what,
-            Text::new("every flag waits for that", "每个标记都要等待落盘"),
-            Text::new("use a local SSD, not a network disk", "使用本地固态硬盘，不要用网络磁盘"),
+            msg!(doctor_disk_speed_why),
+            msg!(doctor_disk_speed_fix),
         )
     });
 }
@@ -135,17 +124,17 @@ fn not_written(site: &Site<'_>, directory: &Path, error: &std::io::Error) -> Fin
     let mount = quoted(&mount_point(directory));
     let fix = match error.kind() {
         ErrorKind::StorageFull | ErrorKind::QuotaExceeded => {
-            Text::same(format!("df -h {name}; df -i {name}; quota"))
+            Message::verbatim(format!("df -h {name}; df -i {name}; quota"))
         }
         ErrorKind::ReadOnlyFilesystem => {
-            Text::same(site.users.as_root(&format!("mount -o remount,rw {mount}")))
+            Message::verbatim(site.users.as_root(&format!("mount -o remount,rw {mount}")))
         }
-        _ => Text::same(site.users.as_root("dmesg --level err,warn | tail")),
+        _ => Message::verbatim(site.users.as_root("dmesg --level err,warn | tail")),
     };
     Finding::wrong(
         "DISK_WRITE",
-        Text::new(format!("nothing can be written to {name}"), format!("无法写入 {name}")),
-        Text::new("the node keeps its state there", "节点在此保存状态"),
+        msg!(doctor_disk_write, directory = name),
+        msg!(doctor_disk_write_why),
         fix,
     )
     .saying(error)
@@ -157,10 +146,7 @@ pub(super) fn check_open_files(site: &Site<'_>, findings: &mut Vec<Finding>) {
         return;
     }
     let most = most_open_files();
-    let what = Text::new(
-        format!("a node that is started here may open {most} files"),
-        format!("在此启动的节点最多可打开 {most} 个文件"),
-    );
+    let what = msg!(doctor_open_files, limit = most);
     findings.push(if most >= ENOUGH_OPEN_FILES {
         Finding::good("OPEN_FILES", what)
     } else {
@@ -169,12 +155,7 @@ pub(super) fn check_open_files(site: &Site<'_>, findings: &mut Vec<Finding>) {
         } else {
             "sudo prlimit --pid $$ --nofile=65536"
         };
-        Finding::warning(
-            "OPEN_FILES",
-            what,
-            Text::new("connections and the database share them", "连接和数据库共用这些文件"),
-            Text::same(fix),
-        )
+        Finding::warning("OPEN_FILES", what, msg!(doctor_open_files_why), Message::verbatim(fix))
     });
 }
 

@@ -15,6 +15,7 @@ mod users;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use interlock_i18n::{Language, msg};
 use interlock_node::Config;
 use serde::Serialize;
 
@@ -23,7 +24,7 @@ use self::site::Site;
 use self::users::Users;
 use super::membership::node_of;
 use crate::exit::{Exit, Failure, say};
-use crate::language::Language;
+use crate::language;
 use crate::output::{Output, quoted};
 use crate::service;
 
@@ -42,7 +43,7 @@ pub(crate) struct Doctor {
     #[arg(long, value_name = "FILE", default_value = service::CONFIG)]
     config: PathBuf,
     /// Language of the findings. Default: from LANG.
-    #[arg(long, value_name = "LANG", value_enum)]
+    #[arg(long, value_name = "LANG", value_parser = language::parser())]
     lang: Option<Language>,
 }
 
@@ -54,7 +55,7 @@ struct Summary {
 
 impl Doctor {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let language = self.lang.unwrap_or_else(Language::of_environment);
+        let language = self.lang.unwrap_or_else(language::of_environment);
         let findings = examine(&self.config).await?;
         for finding in &findings {
             if output.is_json() {
@@ -134,7 +135,7 @@ pub(super) fn check_files(path: &Path, output: &mut Output) -> anyhow::Result<Ex
         return Ok(Exit::Done);
     }
     for finding in &findings {
-        say(&format!("interlock: {}", finding.line(Language::En)));
+        say(&format!("interlock: {}", finding.line(Language::English)));
     }
     say(&format!("interlock: what to do: interlock doctor --config {}", quoted(path)));
     Ok(Exit::BadInput)
@@ -143,11 +144,10 @@ pub(super) fn check_files(path: &Path, output: &mut Output) -> anyhow::Result<Ex
 impl Summary {
     fn text(&self, language: Language) -> String {
         let Self { wrong, warnings } = self;
-        match (language, wrong + warnings) {
-            (Language::En, 0) => "all is well".to_owned(),
-            (Language::Zh, 0) => "一切正常".to_owned(),
-            (Language::En, _) => format!("{wrong} wrong, {warnings} to look at"),
-            (Language::Zh, _) => format!("{wrong} 项错误，{warnings} 项需要留意"),
-        }
+        let summary = match wrong + warnings {
+            0 => msg!(doctor_summary_healthy),
+            _ => msg!(doctor_summary, wrong, warnings),
+        };
+        summary.text(language)
     }
 }

@@ -5,7 +5,9 @@ use std::io::{self, ErrorKind};
 use std::net::{TcpListener, ToSocketAddrs as _};
 use std::path::Path;
 
-use super::finding::{Finding, Text};
+use interlock_i18n::{Message, msg};
+
+use super::finding::Finding;
 use super::site::Site;
 use crate::output::quoted;
 
@@ -54,27 +56,9 @@ fn listen(address: &str) -> io::Result<()> {
 
 fn finding(site: &Site<'_>, purpose: Purpose, address: &str, error: &io::Error) -> Finding {
     let (setting, why) = match purpose {
-        Purpose::Members => (
-            "listen",
-            Text::new(
-                "the node does not start: the other members reach it there",
-                "节点无法启动：其他机构通过该地址连接本节点",
-            ),
-        ),
-        Purpose::Api => (
-            "api.listen",
-            Text::new(
-                "the node does not start: the platform calls it there",
-                "节点无法启动：平台通过该地址调用本节点",
-            ),
-        ),
-        Purpose::Metrics => (
-            "metrics.listen",
-            Text::new(
-                "the node does not start: Prometheus reads its metrics there",
-                "节点无法启动：Prometheus 通过该地址读取指标",
-            ),
-        ),
+        Purpose::Members => ("listen", msg!(doctor_peer_address_why)),
+        Purpose::Api => ("api.listen", msg!(doctor_api_address_why)),
+        Purpose::Metrics => ("metrics.listen", msg!(doctor_metrics_address_why)),
     };
     let config = quoted(site.path);
     let port = address.rsplit_once(':').map_or(address, |(_, port)| port);
@@ -82,71 +66,33 @@ fn finding(site: &Site<'_>, purpose: Purpose, address: &str, error: &io::Error) 
     let (what, fix) = match error.kind() {
         ErrorKind::AddrInUse => in_use(site, (setting, address, port)),
         ErrorKind::AddrNotAvailable => (
-            Text::new(
-                format!("{address} is not an address of this machine"),
-                format!("{address} 不是本机的地址"),
-            ),
-            Text::new(
-                format!(
-                    "if that address leads here, add this to {config}, above [api]:\nlisten = \"0.0.0.0:{port}\""
-                ),
-                format!(
-                    "如果该地址会转发到本机，请在 {config} 的 [api] 之前加入：\nlisten = \"0.0.0.0:{port}\""
-                ),
-            ),
+            msg!(doctor_address_not_local, address),
+            msg!(doctor_address_not_local_fix, config, port),
         ),
-        ErrorKind::PermissionDenied => (
-            Text::new(
-                format!("only root may listen at port {port}"),
-                format!("只有 root 可以监听端口 {port}"),
-            ),
-            Text::new(
-                format!("take a port above 1023 for `{setting}` in {config}"),
-                format!("在 {config} 中为 {setting} 选用 1023 以上的端口"),
-            ),
-        ),
+        ErrorKind::PermissionDenied => {
+            (msg!(doctor_port_privileged, port), msg!(doctor_port_privileged_fix, setting, config))
+        }
         _ => {
             said = error.to_string();
-            (
-                Text::new(
-                    format!("the node cannot listen at {address}"),
-                    format!("节点无法监听 {address}"),
-                ),
-                Text::new(
-                    format!("correct `{setting}` in {config}"),
-                    format!("更正 {config} 中的 {setting}"),
-                ),
-            )
+            (msg!(doctor_listen_failed, address), msg!(doctor_listen_failed_fix, setting, config))
         }
     };
     Finding::wrong("ADDRESS", what, why, fix).saying(&said)
 }
 
-fn in_use(site: &Site<'_>, (setting, address, port): (&str, &str, &str)) -> (Text, Text) {
+fn in_use(site: &Site<'_>, (setting, address, port): (&str, &str, &str)) -> (Message, Message) {
     let config = quoted(site.path);
     let process = port.parse().ok().and_then(listener_at);
     let Some((process, name)) = process else {
         let show = site.users.as_root(&format!("ss -ltnp 'sport = :{port}'"));
         return (
-            Text::new(
-                format!("another program listens at {address}"),
-                format!("{address} 已被其他程序占用"),
-            ),
-            Text::new(
-                format!("{show}\nshows which: end it, or change `{setting}` in {config}"),
-                format!("{show}\n可查看是哪个程序：请结束它，或修改 {config} 中的 {setting}"),
-            ),
+            msg!(doctor_address_in_use, address),
+            msg!(doctor_address_in_use_fix, command = show, setting, config),
         );
     };
     (
-        Text::new(
-            format!("process {process} ({name}) listens at {address}"),
-            format!("{address} 已被进程 {process}（{name}）占用"),
-        ),
-        Text::new(
-            format!("end it (kill {process}), or change `{setting}` in {config}"),
-            format!("结束该进程（kill {process}），或修改 {config} 中的 {setting}"),
-        ),
+        msg!(doctor_address_in_use_by, process, name, address),
+        msg!(doctor_address_in_use_by_fix, process, setting, config),
     )
 }
 

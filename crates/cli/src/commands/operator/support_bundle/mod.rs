@@ -13,6 +13,7 @@ use anyhow::{Context as _, anyhow};
 use clap::Args;
 use flate2::Compression;
 use flate2::write::GzEncoder;
+use interlock_i18n::Language;
 use interlock_node::Config;
 use interlock_record::{Span, Time};
 use interlock_wire::v1;
@@ -25,7 +26,6 @@ use crate::client::{Node, operator};
 use crate::clock::now;
 use crate::exit::{Exit, say};
 use crate::file::read_text;
-use crate::language::Language;
 use crate::output::{Output, counted, printable};
 use crate::secret::create_private_file;
 use crate::service;
@@ -144,7 +144,8 @@ fn file_name(now: Time) -> PathBuf {
 
 async fn findings(config: &Path) -> anyhow::Result<String> {
     let findings = examine(config).await?;
-    let lines: Vec<String> = findings.iter().map(|finding| finding.text(Language::En)).collect();
+    let lines: Vec<String> =
+        findings.iter().map(|finding| finding.text(Language::English)).collect();
     Ok(lines.join("\n") + "\n")
 }
 

@@ -8,6 +8,7 @@ use std::pin::pin;
 
 use anyhow::Context as _;
 use clap::Args;
+use interlock_i18n::Language;
 use interlock_node::{hardening, open_files};
 
 use self::consortium::Consortium;
@@ -15,7 +16,7 @@ use self::story::Story;
 use super::dev::stop_signal;
 use crate::commands::operator::node::log_to_stderr;
 use crate::exit::Exit;
-use crate::language::Language;
+use crate::language;
 use crate::output::Output;
 
 /// Show how five lenders jointly lock a borrower, then lift the lock.
@@ -29,7 +30,7 @@ Example:
   interlock demo --lang zh --borrowers 0")]
 pub(crate) struct Demo {
     /// Language of the demo. Default: from LANG.
-    #[arg(long, value_name = "LANG", value_enum)]
+    #[arg(long, value_name = "LANG", value_parser = language::parser())]
     lang: Option<Language>,
     /// Number of synthetic borrowers in the last part; 0 skips it.
     #[arg(long, value_name = "COUNT", default_value_t = 2_000)]
@@ -67,7 +68,7 @@ impl Demo {
     }
 
     async fn tell(&self, members: &consortium::Members, output: &mut Output) -> anyhow::Result<()> {
-        let language = self.lang.unwrap_or_else(Language::of_environment);
+        let language = self.lang.unwrap_or_else(language::of_environment);
         let mut story = Story::begin(members, language, output).await?;
         story.tell().await?;
         if self.borrowers > 0 {

@@ -3,12 +3,12 @@
 use std::fmt::Write as _;
 
 use anyhow::Context as _;
+use interlock_i18n::{Language, msg};
 use serde::Deserialize;
 
 use super::consortium::{LENDERS, Members};
 use crate::founding::interlock;
-use crate::language::Language;
-use crate::output::{Output, counted};
+use crate::output::Output;
 
 /// What `interlock replay -o json` says.
 #[derive(Debug, Deserialize)]
@@ -31,13 +31,7 @@ pub(super) async fn play(
     language: Language,
     output: &mut Output,
 ) -> anyhow::Result<()> {
-    let text = match language {
-        Language::En => {
-            format!("\nNow half a year of {borrowers} made-up borrowers, as fast as the nodes can:")
-        }
-        Language::Zh => format!("\n接下来以最快速度回放 {borrowers} 名虚构借款人半年的情况："),
-    };
-    output.line(text)?;
+    output.line(format!("\n{}", msg!(demo_replay, borrowers).text(language)))?;
     output.flush()?;
     let path = |name: &str| members.path(name).display().to_string();
     let (events, map) = (path("events.csv"), path("nodes.toml"));
@@ -55,18 +49,13 @@ pub(super) async fn play(
     let replayed = interlock(&words).await?;
     let Replayed { events, sending_ms, locks, alike } =
         serde_json::from_str(&replayed).context("cannot read what the replay says")?;
-    let (seconds, locks) = (sending_ms.div_ceil(1_000).max(1), locks.count);
-    let (a_second, told) = (events / seconds, counted(events, "report"));
-    let text = match (language, alike) {
-        (Language::En, true) => format!(
-            "{told} in {seconds} s, {a_second} a second; {}; all five lenders decided alike every time",
-            counted(locks, "lock")
-        ),
-        (Language::En, false) => format!("{told}, and the lenders did NOT decide alike"),
-        (Language::Zh, true) => format!(
-            "{seconds} 秒内处理 {events} 条报告，每秒 {a_second} 条；共锁定 {locks} 次；五家机构每次的决定都一致"
-        ),
-        (Language::Zh, false) => format!("处理 {events} 条报告，但各机构的决定不一致"),
+    let seconds = sending_ms.div_ceil(1_000).max(1);
+    let reports = msg!(demo_reports, count = events);
+    let result = if alike {
+        let locks = msg!(demo_locks, count = locks.count);
+        msg!(demo_replay_agreed, reports, seconds, rate = events / seconds, locks)
+    } else {
+        msg!(demo_replay_disagreed, reports)
     };
-    Ok(output.line(text)?)
+    Ok(output.line(result.text(language))?)
 }

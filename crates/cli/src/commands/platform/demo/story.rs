@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use anyhow::{Context as _, bail};
+use interlock_i18n::{Language, Message, msg};
 use interlock_record::{Measure, Time};
 use interlock_wire::v1::platform_client::PlatformClient;
 use interlock_wire::v1::watch_decisions_response::Kind;
@@ -10,10 +11,11 @@ use interlock_wire::v1::{self, DecisionChange, subject::By};
 use prost_types::Timestamp;
 use tokio::time::{Instant, timeout};
 use tonic::Streaming;
+use unicode_width::UnicodeWidthStr as _;
 
 use super::consortium::{LENDERS, Members};
-use crate::language::Language;
 use crate::output::Output;
+use crate::table::padded;
 use crate::term::wire;
 use crate::view::time;
 
@@ -21,6 +23,8 @@ use crate::view::time;
 const PERSON: &str = "999999199001010016";
 /// How long a decision may take to come into force.
 const LIMIT: Duration = Duration::from_secs(30);
+/// Width of the column that says what happened.
+const EVENT_WIDTH: usize = 46;
 
 /// The story, as it goes on.
 pub(super) struct Story<'a> {
@@ -63,40 +67,26 @@ impl<'a> Story<'a> {
     }
 
     pub(super) async fn tell(&mut self) -> anyhow::Result<()> {
-        self.line(match self.language {
-            Language::En => "Five lenders, each with a node of its own. Somebody has asked all of them for a loan.
-REVIEW means: ask for proof. LOCK means: no credit at all.
-",
-            Language::Zh => "五家放款机构，各有自己的节点。同一个人向它们都申请了贷款。\n",
-        })?;
+        self.line(&format!("{}\n", msg!(demo_introduction).text(self.language)))?;
         let (_, at) = self.raise(0, v1::Reason::FraudSuspected, v1::Severity::High, 90).await?;
         let began = self.since.elapsed();
         let decided = self.all_decide(DecisionChange::Announced, Measure::Review).await?;
-        let ms = self.latest_after(&decided, at);
-        let (text, how) = match self.language {
-            Language::En => ("lender-1 suspects fraud", format!("decided within {ms}")),
-            Language::Zh => ("lender-1 报告可疑申请，需核实", format!("{ms}内作出决定")),
-        };
-        self.event(began, text, Measure::Review, &how)?;
+        let ms = latest_after(&decided, at);
+        self.event(
+            began,
+            &msg!(demo_suspicion),
+            Measure::Review,
+            &msg!(demo_suspicion_timing, ms),
+        )?;
         self.all_decide(DecisionChange::Effective, Measure::Review).await?;
 
         let (flag, _) = self.raise(1, v1::Reason::Overdue, v1::Severity::Critical, 100).await?;
         let began = self.since.elapsed();
         let in_force = self.all_decide(DecisionChange::Effective, Measure::Lock).await?;
         let spread = in_force.iter().max().zip(in_force.iter().min());
-        let apart = spread.map_or_else(String::new, |(last, first)| {
-            self.milliseconds(last.since(*first).micros())
-        });
-        let (text, how) = match self.language {
-            Language::En => (
-                "lender-2 reports a loan 180 days overdue",
-                format!("in force within {apart} of each other"),
-            ),
-            Language::Zh => {
-                ("lender-2 报告一笔贷款逾期 180 天", format!("生效时间相差不超过 {apart}"))
-            }
-        };
-        self.event(began, text, Measure::Lock, &how)?;
+        let ms = spread
+            .map_or_else(String::new, |(last, first)| milliseconds(last.since(*first).micros()));
+        self.event(began, &msg!(demo_overdue), Measure::Lock, &msg!(demo_overdue_timing, ms))?;
         self.reasons().await?;
 
         let request = v1::WithdrawRequest {
@@ -108,14 +98,9 @@ REVIEW means: ask for proof. LOCK means: no credit at all.
         let at = instant(client.withdraw(request).await?.into_inner().time)?;
         let began = self.since.elapsed();
         let opened = self.all_decide(DecisionChange::Effective, Measure::Review).await?;
-        let ms = self.latest_after(&opened, at);
-        let (text, how) = match self.language {
-            Language::En => {
-                ("lender-2 finds its mistake and takes it back", format!("opened after {ms}"))
-            }
-            Language::Zh => ("lender-2 发现报错了，撤回报告", format!("{ms}后解除锁定")),
-        };
-        self.event(began, text, Measure::Review, &how)
+        let ms = latest_after(&opened, at);
+        let timing = msg!(demo_withdrawal_timing, ms);
+        self.event(began, &msg!(demo_withdrawal), Measure::Review, &timing)
     }
 
     /// Has a lender report the borrower; returns the report, and when it was made.
@@ -175,51 +160,27 @@ REVIEW means: ask for proof. LOCK means: no credit at all.
             flag.map_or(0, |flag| flag.points)
         };
         let (fraud, overdue) = (points(v1::Reason::FraudSuspected), points(v1::Reason::Overdue));
-        let sum = fraud + overdue;
-        self.line(&match self.language {
-            Language::En => format!(
-                "        because the suspicion has {fraud} risk points and the overdue loan {overdue}: {sum} from two lenders make a lock"
-            ),
-            Language::Zh => format!(
-                "        原因：可疑申请 {fraud} 风险分，逾期贷款 {overdue} 分；两家机构合计 {sum} 分，即锁定"
-            ),
-        })
+        let why = msg!(demo_points, fraud, overdue, sum = fraud + overdue);
+        self.line(&format!("        {}", why.text(self.language)))
     }
 
     fn event(
         &mut self,
         at: Duration,
-        what: &str,
+        event: &Message,
         measure: Measure,
-        how: &str,
+        timing: &Message,
     ) -> anyhow::Result<()> {
-        let at = at.as_secs_f64();
-        let pad = " ".repeat(46_usize.saturating_sub(width(what)));
-        self.line(&match self.language {
-            Language::En => {
-                let measure = measure.to_string();
-                format!("{at:>4.1} s  {what}{pad}{measure:<7}at all 5, {how}")
-            }
-            Language::Zh => {
-                let measure = measure.chinese();
-                let gap = " ".repeat(10_usize.saturating_sub(width(measure)));
-                format!("{at:>4.1} 秒 {what}{pad}{measure}{gap}五家一致，{how}")
-            }
-        })
-    }
-
-    /// How long after `at` the last of these was.
-    fn latest_after(&self, times: &[Time], at: Time) -> String {
-        let latest = times.iter().max().copied().unwrap_or(at);
-        self.milliseconds(latest.since(at).micros())
-    }
-
-    fn milliseconds(&self, micros: i64) -> String {
-        let unit = match self.language {
-            Language::En => "ms",
-            Language::Zh => "毫秒",
-        };
-        format!("{}.{} {unit}", micros / 1_000, micros % 1_000 / 100)
+        let name = |measure: Measure| msg!(measure, measure).text(self.language);
+        let widest = name(Measure::Review).width().max(name(Measure::Lock).width());
+        let step = msg!(
+            demo_step,
+            seconds = format!("{:>4.1}", at.as_secs_f64()),
+            event = padded(&event.text(self.language), EVENT_WIDTH),
+            measure = padded(&name(measure), widest + 1),
+            timing = *timing,
+        );
+        self.line(&step.text(self.language))
     }
 
     fn line(&mut self, text: &str) -> anyhow::Result<()> {
@@ -228,9 +189,14 @@ REVIEW means: ask for proof. LOCK means: no credit at all.
     }
 }
 
-/// Columns on a terminal, where Chinese characters take two.
-fn width(text: &str) -> usize {
-    text.chars().map(|c| if c.is_ascii() { 1 } else { 2 }).sum()
+/// Milliseconds from `at` to the latest of `times`.
+fn latest_after(times: &[Time], at: Time) -> String {
+    let latest = times.iter().max().copied().unwrap_or(at);
+    milliseconds(latest.since(at).micros())
+}
+
+fn milliseconds(micros: i64) -> String {
+    format!("{}.{}", micros / 1_000, micros % 1_000 / 100)
 }
 
 fn instant(at: Option<Timestamp>) -> anyhow::Result<Time> {

@@ -7,12 +7,12 @@ mod words;
 use std::collections::BTreeSet;
 use std::fmt;
 
+use interlock_i18n::Language;
 use interlock_record::Measure;
 use jiff::tz::TimeZone;
 use unicode_width::UnicodeWidthStr as _;
 
 use self::words::{Act, Next, Words, minute};
-use crate::language::Language;
 use crate::output::printable;
 use crate::screen;
 use crate::table::wrapped;

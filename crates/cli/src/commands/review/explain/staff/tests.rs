@@ -6,7 +6,7 @@ use interlock_wire::v1;
 use super::super::tests::response;
 use super::*;
 
-const LANGUAGES: [Language; 2] = [Language::Zh, Language::En];
+const LANGUAGES: [Language; 2] = [Language::Chinese, Language::English];
 
 fn told(response: v1::ExplainResponse, language: Language) -> String {
     let zone = TimeZone::get("Asia/Shanghai").expect("a time zone");
@@ -109,8 +109,8 @@ LOCK here: no credit at all
 #[test]
 fn columns_are_aligned() {
     for (language, titles, title, cell) in [
-        (Language::Zh, "风险分  计算", "计算", "基础分"),
-        (Language::En, "POINTS  HOW", "HOW", "base"),
+        (Language::Chinese, "风险分  计算", "计算", "基础分"),
+        (Language::English, "POINTS  HOW", "HOW", "base"),
     ] {
         let text = told(response(), language);
         let table: Vec<&str> = text.lines().skip_while(|line| !line.contains(titles)).collect();
@@ -146,8 +146,8 @@ fn tables_fit_80_columns() {
 #[test]
 fn a_person_of_whom_nothing_is_known_is_explained_too() {
     for (language, expected) in [
-        (Language::Zh, ["本机构执行：无\n", "没有关于此人的标记", "联盟从未对此人作出决定"]),
-        (Language::En, ["NONE here: no restriction\n", "no flags about", "has never decided"]),
+        (Language::Chinese, ["本机构执行：无\n", "没有关于此人的标记", "联盟从未对此人作出决定"]),
+        (Language::English, ["NONE here: no restriction\n", "no flags about", "has never decided"]),
     ] {
         let text = told(v1::ExplainResponse::default(), language);
         assert!(text.starts_with(expected[0]), "{text}");
@@ -161,9 +161,9 @@ fn a_suspicion_is_not_called_proof() {
         v1::PrincipalReason { reason: v1::Reason::FraudSuspected.into(), ..Default::default() };
     let borrower = v1::BorrowerPart { reasons: vec![reason], ..Default::default() };
     let response = v1::ExplainResponse { borrower: Some(borrower), ..response() };
-    let text = told(response.clone(), Language::En);
+    let text = told(response.clone(), Language::English);
     assert!(text.contains("a suspicious application to verify, not proof"), "{text}");
-    assert!(told(response, Language::Zh).contains("可疑申请，需核实"));
+    assert!(told(response, Language::Chinese).contains("可疑申请，需核实"));
 }
 
 #[test]
@@ -186,12 +186,12 @@ fn every_name_has_its_words() {
         assert_eq!(all.len(), 9 + 11 + 7 + 4, "{all:?}");
         for (name, words) in all {
             let is_chinese = !words.contains(|c: char| c.is_ascii_alphabetic());
-            assert_eq!(is_chinese, language == Language::Zh, "{words}");
+            assert_eq!(is_chinese, language == Language::Chinese, "{words}");
             assert!(!words.contains(name), "{words}");
         }
     }
     for measure in Measure::ALL {
-        let text = words::of(Language::En).applies(measure.name(), None, None);
+        let text = words::of(Language::English).applies(measure.name(), None, None);
         assert!(text.contains("here: "), "{text}");
     }
 }

@@ -5,10 +5,10 @@ mod english;
 
 use std::fmt;
 
+use interlock_i18n::Language;
 use interlock_record::Span;
 use jiff::tz::TimeZone;
 
-use crate::language::Language;
 use crate::times::LocalTime;
 use crate::view::{ActivityView, Hint, SeenView};
 
@@ -116,8 +116,8 @@ pub(super) struct Titles {
 /// Those of a language.
 pub(super) const fn of(language: Language) -> &'static dyn Words {
     match language {
-        Language::Zh => &chinese::Chinese,
-        Language::En => &english::English,
+        Language::Chinese => &chinese::Chinese,
+        Language::English => &english::English,
     }
 }
 

@@ -14,7 +14,7 @@ use crate::commands::{
     self, GovernanceCommand, OperatorCommand, PlatformCommand, ProgramCommand, ReviewerCommand,
     SimulationCommand,
 };
-use crate::exit::{self, Exit, Failure};
+use crate::exit::{self, Exit, Failure, say};
 use crate::output::{Format, Output};
 use crate::screen;
 
@@ -82,6 +82,11 @@ impl Cli {
     /// # Errors
     /// Whatever kept it from being done; [`exit::report`] knows how the program ends then.
     pub(crate) fn run(self) -> anyhow::Result<Exit> {
+        if self.format == Format::Human
+            && let Err(why) = screen::write_for_people()
+        {
+            say(&format!("interlock: {why}: times are shown in UTC"));
+        }
         let mut output = Output::new(self.format);
         if let Some(address) = self.node {
             ask_by_default(address);

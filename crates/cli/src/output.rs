@@ -28,9 +28,6 @@ pub(crate) struct Output {
 impl Output {
     /// Stdout, in this format.
     pub(crate) fn new(format: Format) -> Self {
-        if format == Format::Human {
-            screen::write_for_people();
-        }
         Self { format, stdout: BufWriter::new(io::stdout()) }
     }
 

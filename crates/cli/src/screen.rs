@@ -8,21 +8,28 @@ use std::sync::OnceLock;
 use jiff::tz::TimeZone;
 use rustix::termios::tcgetwinsize;
 
-use crate::exit::say;
-use crate::times::zone;
-
 /// The time zone of whoever reads; unset: nobody reads at a terminal.
 static ZONE: OnceLock<TimeZone> = OnceLock::new();
 
 /// From now on text is laid out for people, if stdout is a terminal.
-pub(crate) fn write_for_people() {
-    if io::stdout().is_terminal() {
-        let zone = zone().unwrap_or_else(|why| {
-            say(&format!("interlock: {why}: times are shown in UTC"));
-            TimeZone::UTC
-        });
-        let _ = ZONE.set(zone);
+///
+/// # Errors
+/// When `TZ` names no time zone. Times are then shown in UTC.
+pub(crate) fn write_for_people() -> Result<(), String> {
+    if !io::stdout().is_terminal() {
+        return Ok(());
     }
+    let zone = zone();
+    let _ = ZONE.set(zone.clone().unwrap_or(TimeZone::UTC));
+    zone.map(drop)
+}
+
+/// The time zone of `TZ`, else that of the machine; one without any has UTC.
+pub(crate) fn zone() -> Result<TimeZone, String> {
+    TimeZone::try_system().or_else(|_| match env::var_os("TZ") {
+        Some(name) if !name.is_empty() => Err(format!("TZ: {} is no time zone", name.display())),
+        _ => Ok(TimeZone::UTC),
+    })
 }
 
 /// Whether somebody reads the text at a terminal.

@@ -1,7 +1,6 @@
 //! Times as people type them, and as a terminal shows them: to the second, in the time zone of whoever
 //! reads them. JSON, files and pipes have them as the protocol does.
 
-use std::env;
 use std::fmt;
 
 use interlock_record::{Span, Time};
@@ -12,7 +11,7 @@ use serde::Serialize;
 
 use crate::clock::now;
 use crate::exit::{Failure, say};
-use crate::screen;
+use crate::screen::{self, zone};
 
 /// What a duration and a day mean for an option.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -109,14 +108,6 @@ pub(crate) fn from_then(text: &str) -> Result<Moment, String> {
 /// The end of something to come, such as `--until`: 2h is in two hours, a day is included.
 pub(crate) fn until(text: &str) -> Result<Moment, String> {
     read(text, Reading { duration: Direction::Ahead, day: Edge::End }, zone)
-}
-
-/// The time zone of `TZ`, else that of the machine; one without any has UTC.
-pub(crate) fn zone() -> Result<TimeZone, String> {
-    TimeZone::try_system().or_else(|_| match env::var_os("TZ") {
-        Some(name) if !name.is_empty() => Err(format!("TZ: {} is no time zone", name.display())),
-        _ => Ok(TimeZone::UTC),
-    })
 }
 
 fn read(

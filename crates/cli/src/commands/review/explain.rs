@@ -90,7 +90,7 @@ impl Explain {
         }
         let account = Account::from(response);
         if is_for_people && !output.is_json() {
-            let zone = times::zone().unwrap_or(TimeZone::UTC);
+            let zone = screen::zone().unwrap_or(TimeZone::UTC);
             output.line(ForStaff::new(&account, language, zone))?;
         } else {
             output.result(&account)?;

@@ -3,13 +3,14 @@
 use std::future::Future;
 
 use clap::Args;
+use interlock_client::view::ActView;
 use interlock_wire::v1::{self, subject::By};
 use tonic::{Request, Response, Status};
 
 use super::{Channel, Node, NodeArgs, PersonArgs, SubjectArgs, platform, random_key};
 use crate::exit::Exit;
 use crate::output::Output;
-use crate::view::ActView;
+use crate::view::Render;
 
 /// What every act has.
 #[derive(Debug, Clone, Args)]
@@ -59,7 +60,7 @@ impl ActArgs {
             idempotency_key: random_key()?,
         };
         let response = node.call(&request(fields), rpc).await?;
-        output.result(&ActView::from(response))?;
+        output.result(&ActView::from(response).shown())?;
         Ok(Exit::Done)
     }
 }

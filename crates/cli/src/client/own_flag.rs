@@ -1,11 +1,12 @@
 //! What a statement is about, for people who are asked whether it may end.
 
+use interlock_client::view::FlagView;
 use interlock_record::StatementId;
 use interlock_wire::v1;
 
 use super::{Node, platform};
 use crate::exit::Failure;
-use crate::view::{FlagView, or_dash, short};
+use crate::view::{short, time_or_dash};
 
 /// A sentence about the statement: a node tells only of its own member's flags.
 ///
@@ -23,7 +24,7 @@ pub(crate) async fn own_flag(node: &Node, statement: StatementId) -> Result<Stri
         return Ok("It is no flag of this member.".to_owned());
     };
     let FlagView { reason, subject, case_ref, .. } = &flag;
-    let (subject, at) = (short(subject), or_dash(flag.time.as_ref()));
+    let (subject, at) = (short(subject), time_or_dash(flag.time));
     Ok(format!(
         "It is a flag of this member: {reason} on {subject}, raised at {at}, case {case_ref:?}."
     ))

@@ -3,6 +3,7 @@
 use std::future::Future;
 
 use clap::Args;
+use interlock_client::view::PublishView;
 use interlock_record::{StatementId, hex};
 use interlock_wire::v1;
 use tonic::{Code, Request, Response, Status};
@@ -10,7 +11,7 @@ use tonic::{Code, Request, Response, Status};
 use super::{Channel, Node, NodeArgs, is_transient, refusal};
 use crate::exit::{Exit, Failure, say};
 use crate::output::Output;
-use crate::view::PublishView;
+use crate::view::{Render, warnings};
 
 /// The longest key, in bytes.
 const MAX_KEY_BYTES: usize = 128;
@@ -136,8 +137,8 @@ impl WriteArgs {
             }
         })?;
         let view = PublishView::from(response);
-        output.result(&view)?;
-        for warning in view.warnings() {
+        output.result(&view.shown())?;
+        for warning in warnings(&view) {
             say(&warning);
         }
         Ok(view)

@@ -1,167 +1,16 @@
-//! The arithmetic behind a decision: what each flag weighs, what the rules take, how the measure
-//! changed. `explain` has it from a node and `decision verify` from a file; both show it with this.
+//! The arithmetic of `explain` and `decision verify` as text.
 
 use std::fmt;
 
-use interlock_engine::policy::Rule;
-use interlock_engine::timeline;
-use interlock_record::{IdType, Measure, Reason, Severity, hex};
-use interlock_wire::v1;
-use serde::Serialize;
+use interlock_client::view::{Amounts, FlagView, MeasureView, RuleView, TransitionView};
+use interlock_record::Time;
 
-use super::{TransitionView, or_dash, time};
+use super::{Render, time_or_dash};
 use crate::table::Table;
-use crate::term;
-use crate::times::LocalTime;
 
-/// One flag and what it weighs.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-pub(crate) struct FlagView {
-    pub statement: String,
-    pub issuer: String,
-    pub subject: String,
-    pub id_type: String,
-    pub reason: String,
-    pub severity: String,
-    pub confidence: u32,
-    pub applied_measure: String,
-    pub time: Option<LocalTime>,
-    pub observed_at: Option<LocalTime>,
-    pub expires_at: Option<LocalTime>,
-    pub standing: &'static str,
-    pub base: u64,
-    pub trust: u32,
-    pub decay: u32,
-    pub cured: u32,
-    pub points: u64,
-    pub supports: String,
-    pub case_ref: String,
-    pub disputed_since: Option<LocalTime>,
-    pub dispute_deadline: Option<LocalTime>,
-}
-
-/// What comes together for one measure.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-pub(crate) struct MeasureView {
-    pub measure: String,
-    #[serde(flatten)]
-    pub sums: Amounts,
-    /// Whether one of its rules is met.
-    pub entered: bool,
-    pub rules: Vec<RuleView>,
-}
-
-/// Whether one rule is met.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
-pub(crate) struct RuleView {
-    #[serde(flatten)]
-    pub needs: Amounts,
-    pub exit_points: u64,
-    pub entered: bool,
-    pub kept: bool,
-    /// What it takes beyond what there is, to be entered.
-    pub missing: Amounts,
-}
-
-/// What a rule asks for, and what there is of it.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
-pub(crate) struct Amounts {
-    pub points: u64,
-    pub issuers: u64,
-    pub peer_permille: u64,
-}
-
-impl Amounts {
-    /// What is left of it when `sums` are taken off.
-    const fn beyond(self, sums: Self) -> Self {
-        Self {
-            points: self.points.saturating_sub(sums.points),
-            issuers: self.issuers.saturating_sub(sums.issuers),
-            peer_permille: self.peer_permille.saturating_sub(sums.peer_permille),
-        }
-    }
-}
-
-impl From<v1::FlagAccount> for FlagView {
-    fn from(flag: v1::FlagAccount) -> Self {
-        let standing = flag.standing().as_str_name();
-        Self {
-            standing: standing.strip_prefix("STANDING_").unwrap_or(standing),
-            statement: hex(&flag.statement),
-            issuer: flag.issuer,
-            subject: hex(&flag.subject),
-            id_type: term::name::<IdType>(flag.id_type),
-            reason: term::name::<Reason>(flag.reason),
-            severity: term::name::<Severity>(flag.severity),
-            confidence: flag.confidence,
-            applied_measure: term::name::<Measure>(flag.applied_measure),
-            time: time(flag.time),
-            observed_at: time(flag.observed_at),
-            expires_at: time(flag.expires_at),
-            base: flag.base,
-            trust: flag.trust,
-            decay: flag.decay,
-            cured: flag.cured,
-            points: flag.points,
-            supports: term::name::<Measure>(flag.supports),
-            case_ref: flag.case_ref,
-            disputed_since: time(flag.disputed_since),
-            dispute_deadline: time(flag.dispute_deadline),
-        }
-    }
-}
-
-impl From<v1::MeasureAccount> for MeasureView {
-    fn from(account: v1::MeasureAccount) -> Self {
-        let v1::MeasureAccount { points, issuers, peer_permille, .. } = account;
-        let sums = Amounts { points, issuers, peer_permille };
-        let rule = |rule: &v1::RuleAccount| {
-            let v1::RuleAccount { points, issuers, peer_permille, .. } = *rule;
-            let needs = Amounts { points, issuers, peer_permille };
-            RuleView {
-                needs,
-                exit_points: rule.exit_points,
-                entered: rule.entered,
-                kept: rule.kept,
-                missing: needs.beyond(sums),
-            }
-        };
-        Self {
-            measure: term::name::<Measure>(account.measure),
-            sums,
-            entered: account.rules.iter().any(|rule| rule.entered),
-            rules: account.rules.iter().map(rule).collect(),
-        }
-    }
-}
-
-impl From<&timeline::MeasureAccount> for MeasureView {
-    fn from(account: &timeline::MeasureAccount) -> Self {
-        let timeline::MeasureAccount { points, issuers, peer_permille, .. } = *account;
-        let sums = Amounts { points, issuers, peer_permille };
-        let rule = |account: &timeline::RuleAccount| {
-            let Rule { points, issuers, peer_permille, .. } = account.rule;
-            let needs = Amounts { points, issuers, peer_permille };
-            RuleView {
-                needs,
-                exit_points: account.exit_points,
-                entered: account.entered,
-                kept: account.kept,
-                missing: needs.beyond(sums),
-            }
-        };
-        Self {
-            measure: account.measure.to_string(),
-            sums,
-            entered: account.rules.iter().any(|rule| rule.entered),
-            rules: account.rules.iter().map(rule).collect(),
-        }
-    }
-}
-
-impl fmt::Display for RuleView {
+impl Render for RuleView {
     /// What is missing, or that nothing is.
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.entered {
             return f.write_str("met");
         }
@@ -185,7 +34,7 @@ pub(crate) struct Arithmetic<'a> {
     pub measures: &'a [MeasureView],
     pub transitions: &'a [TransitionView],
     /// What changes after this instant is only planned.
-    pub now: Option<LocalTime>,
+    pub now: Option<Time>,
 }
 
 impl Arithmetic<'_> {
@@ -203,7 +52,7 @@ impl Arithmetic<'_> {
                 flag.issuer.clone(),
                 flag.reason.clone(),
                 flag.severity.clone(),
-                or_dash(flag.observed_at.as_ref()),
+                time_or_dash(flag.observed_at),
                 flag.standing.to_owned(),
                 flag.base.to_string(),
                 flag.confidence.to_string(),
@@ -252,7 +101,7 @@ impl Arithmetic<'_> {
                     rule.needs.issuers.to_string(),
                     sums.peer_permille.to_string(),
                     rule.needs.peer_permille.to_string(),
-                    rule.to_string(),
+                    rule.shown().to_string(),
                 ]);
             }
         }
@@ -275,7 +124,7 @@ impl Arithmetic<'_> {
                 count => because.push(format!("{count} applications or loans")),
             }
             table.row([
-                or_dash(at.as_ref()),
+                time_or_dash(at),
                 from.clone(),
                 to.clone(),
                 planned.to_owned(),

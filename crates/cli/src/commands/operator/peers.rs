@@ -1,11 +1,12 @@
 //! `interlock peers`.
 
 use clap::Args;
+use interlock_client::view::PeersView;
 
 use crate::client::NodeArgs;
 use crate::exit::Exit;
 use crate::output::Output;
-use crate::view::PeersView;
+use crate::view::Render;
 
 /// Show which peers are reachable, which are ahead, and what the node rejected.
 #[derive(Debug, Args)]
@@ -21,7 +22,7 @@ impl Peers {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let node = self.node.connect().await?;
         let response = node.peers().await?;
-        output.result(&PeersView::from(response))?;
+        output.result(&PeersView::from(response).shown())?;
         Ok(Exit::Done)
     }
 }

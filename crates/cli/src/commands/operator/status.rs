@@ -1,11 +1,12 @@
 //! `interlock status`.
 
 use clap::Args;
+use interlock_client::view::StatusView;
 
 use crate::client::NodeArgs;
 use crate::exit::Exit;
 use crate::output::Output;
-use crate::view::StatusView;
+use crate::view::Render;
 
 /// Show a node's status.
 ///
@@ -24,7 +25,7 @@ impl Status {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let node = self.node.connect().await?;
         let response = node.status().await?;
-        output.result(&StatusView::from(response))?;
+        output.result(&StatusView::from(response).shown())?;
         Ok(Exit::Done)
     }
 }

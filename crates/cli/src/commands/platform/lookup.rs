@@ -3,6 +3,7 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_client::view::{FreshnessView, SubjectView};
 use interlock_record::Measure;
 use interlock_wire::v1;
 use serde::Serialize;
@@ -12,7 +13,7 @@ use crate::exit::{Exit, say};
 use crate::output::Output;
 use crate::table::Table;
 use crate::term::{name, term, wire};
-use crate::view::{FreshnessView, SubjectView, or_dash, short};
+use crate::view::{Render, short, time_or_dash};
 
 /// Look up which measure to apply to borrowers now.
 ///
@@ -134,8 +135,8 @@ impl fmt::Display for Answer {
                 consortium.announced.clone(),
                 consortium.effective.clone(),
                 own.effective.clone(),
-                or_dash(consortium.since.as_ref()),
-                or_dash(consortium.until.as_ref()),
+                time_or_dash(consortium.since),
+                time_or_dash(consortium.until),
             ]);
         }
         writeln!(f, "{table}")?;
@@ -144,6 +145,6 @@ impl fmt::Display for Answer {
             let at_least = if *complete { "" } else { "at least " };
             writeln!(f, "apply {at_least}{apply}{}", by.unwrap_or_default())?;
         }
-        write!(f, "{}", self.freshness)
+        write!(f, "{}", self.freshness.shown())
     }
 }

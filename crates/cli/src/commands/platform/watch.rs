@@ -3,6 +3,7 @@
 use std::io;
 
 use clap::Args;
+use interlock_client::view::{CustomerDecisionView, EventView, SubjectView};
 use interlock_record::Measure;
 use interlock_wire::v1::watch_decisions_response::Kind;
 use interlock_wire::v1::{WatchDecisionsRequest, WatchDecisionsResponse};
@@ -14,7 +15,7 @@ use crate::output::{Output, counted};
 use crate::screen;
 use crate::term::{term, wire};
 use crate::times::LocalTime;
-use crate::view::{CustomerDecisionView, EventView, SubjectView, or_dash, short};
+use crate::view::{short, time_or_dash};
 
 /// Print decisions as they change, until interrupted.
 ///
@@ -142,7 +143,7 @@ impl Line {
 
 fn state_line(view: &SubjectView, colour: Colour) -> String {
     let SubjectView { subject, apply, consortium, .. } = view;
-    let since = or_dash(consortium.since.as_ref());
+    let since = time_or_dash(consortium.since);
     let apply = painted(apply, colour);
     let announced = &consortium.announced;
     let customers = customers(&view.customers, colour);
@@ -155,7 +156,7 @@ fn state_line(view: &SubjectView, colour: Colour) -> String {
 
 fn event_line(view: &EventView, colour: Colour) -> String {
     let EventView { change, scope, subject, from, to, because, .. } = view;
-    let at = or_dash(view.at.as_ref());
+    let at = time_or_dash(view.at);
     let own = if *scope == "OWN" { " (own)" } else { "" };
     let ground = view.applied_because.as_ref().map(|because| format!(" ({because})"));
     let ground = ground.unwrap_or_default();

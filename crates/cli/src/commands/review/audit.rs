@@ -5,6 +5,7 @@ mod replay;
 use std::fmt;
 
 use clap::{Args, Subcommand};
+use interlock_client::view::AuditView;
 use interlock_engine::local::{AuditBroken, AuditChain, AuditHead};
 use interlock_record::{Digest, hex};
 use interlock_wire::v1;
@@ -16,7 +17,7 @@ use crate::output::{Output, tallied};
 use crate::screen;
 use crate::table::Table;
 use crate::times::localised;
-use crate::view::{AuditView, or_dash, short};
+use crate::view::{or_dash, short, time_or_dash};
 
 /// How many entries are asked for at once.
 const CHUNK: u32 = 1_000;
@@ -155,7 +156,7 @@ impl fmt::Display for Log {
         for entry in &self.entries {
             table.row([
                 entry.number.to_string(),
-                or_dash(entry.at.as_ref()),
+                time_or_dash(entry.at),
                 entry.by.clone(),
                 or_dash(entry.uid.as_ref()),
                 entry.act.clone(),

@@ -1,16 +1,15 @@
 //! `interlock explain`: the arithmetic behind a borrower's decision, or what the borrower may be told.
 
-mod borrower;
 mod staff;
 
 use std::fmt;
 
 use clap::Args;
+use interlock_client::view::{Account, DecisionView, EndingView, Notice};
 use interlock_i18n::Language;
 use interlock_wire::v1;
 use jiff::tz::TimeZone;
 
-use borrower::Notice;
 use staff::ForStaff;
 
 use crate::client::{NodeArgs, SubjectArgs, platform};
@@ -19,9 +18,7 @@ use crate::language;
 use crate::output::Output;
 use crate::screen;
 use crate::times::{self, Moment};
-use crate::view::{
-    Account, ActivityTable, Arithmetic, DecisionView, EndingView, or_dash, timestamp,
-};
+use crate::view::{ActivityTable, Arithmetic, Render, time_or_dash, timestamp};
 
 /// Explain a decision: points, rules and changes.
 ///
@@ -71,7 +68,7 @@ impl Explain {
             let notice = node.call(&request, |channel, request| async move {
                 platform(channel).get_notice(request).await
             });
-            output.result(&Notice::from(notice.await?))?;
+            output.result(&Notice::from(notice.await?).shown())?;
             return Ok(Exit::Done);
         }
         let explain = async |request: &v1::ExplainRequest| {
@@ -93,18 +90,18 @@ impl Explain {
             let zone = screen::zone().unwrap_or(TimeZone::UTC);
             output.line(ForStaff::new(&account, language, zone))?;
         } else {
-            output.result(&account)?;
+            output.result(&account.shown())?;
         }
         Ok(Exit::Done)
     }
 }
 
 /// The fixed form, for programs. People get the text for staff.
-impl fmt::Display for Account {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+impl Render for Account {
+    fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let decision = &self.decision;
         writeln!(f, "subject  {}", decision.subject)?;
-        writeln!(f, "at       {}", or_dash(self.at.as_ref()))?;
+        writeln!(f, "at       {}", time_or_dash(self.at))?;
         let until = decision.apply_until.map(|until| format!(", until {until}"));
         let until = until.unwrap_or_default();
         writeln!(f, "apply    {} ({}){until}", decision.apply, decision.because)?;
@@ -119,7 +116,7 @@ impl fmt::Display for Account {
             writeln!(f, "ended: {measure}, {since}until {at}: {because}{flag}")?;
         }
         for act in &self.local {
-            writeln!(f, "local: {act}")?;
+            writeln!(f, "local: {}", act.shown())?;
         }
         if self.flags.is_empty() {
             writeln!(f, "\nno flag is known")?;
@@ -134,7 +131,7 @@ impl fmt::Display for Account {
         for hint in &self.hints {
             writeln!(f, "\nhint: {hint}")?;
         }
-        write!(f, "\n{}", self.freshness)
+        write!(f, "\n{}", self.freshness.shown())
     }
 }
 

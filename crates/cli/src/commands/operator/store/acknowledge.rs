@@ -3,6 +3,7 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_client::view::LossView;
 use interlock_wire::v1;
 use serde::Serialize;
 
@@ -10,7 +11,7 @@ use crate::client::{NodeArgs, operator};
 use crate::consent::Consent;
 use crate::exit::Exit;
 use crate::output::Output;
-use crate::view::LossView;
+use crate::view::Render;
 
 /// Clear the alarm on a running node whose store has lost commits.
 ///
@@ -65,14 +66,15 @@ impl Acknowledge {
 
 fn preview(loss: &LossView) -> String {
     format!(
-        "The store has lost {loss}.\nOnly this node had, of that time:\n{ONLY_HERE}\nNobody will be reminded of it any more."
+        "The store has lost {}.\nOnly this node had, of that time:\n{ONLY_HERE}\nNobody will be reminded of it any more.",
+        loss.shown()
     )
 }
 
 impl fmt::Display for Acknowledged {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if let Some(loss) = &self.loss {
-            writeln!(f, "lost    {loss}")?;
+            writeln!(f, "lost    {}", loss.shown())?;
         }
         write!(
             f,

@@ -4,12 +4,13 @@ use std::fmt;
 use std::path::PathBuf;
 
 use clap::Args;
+use interlock_client::view::LossView;
 use interlock_node::StoreError;
 use serde::Serialize;
 
 use crate::exit::{Exit, Failure};
 use crate::output::{Output, counted};
-use crate::view::LossView;
+use crate::view::Render;
 
 /// Check a stopped node's entire store for damaged files.
 ///
@@ -66,7 +67,7 @@ impl fmt::Display for Whole {
         write!(f, "rows     {}, of them {}", self.rows, counted(self.records, "record"))?;
         match &self.loss {
             None => Ok(()),
-            Some(loss) => write!(f, "\nLOST     {loss}"),
+            Some(loss) => write!(f, "\nLOST     {}", loss.shown()),
         }
     }
 }

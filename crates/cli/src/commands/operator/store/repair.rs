@@ -4,11 +4,12 @@ use std::fmt;
 use std::path::PathBuf;
 
 use clap::Args;
+use interlock_client::view::LossView;
 use serde::Serialize;
 
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
-use crate::view::LossView;
+use crate::view::Render;
 
 /// Repair damaged files in a stopped node's store.
 ///
@@ -74,7 +75,7 @@ impl fmt::Display for Done {
         writeln!(f, "saved     the files as they were: {}", saved.display())?;
         match &self.loss {
             None => write!(f, "lost      nothing, as far as known"),
-            Some(loss) => write!(f, "LOST      {loss}"),
+            Some(loss) => write!(f, "LOST      {}", loss.shown()),
         }
     }
 }

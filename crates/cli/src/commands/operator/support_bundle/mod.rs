@@ -13,6 +13,7 @@ use anyhow::{Context as _, anyhow};
 use clap::Args;
 use flate2::Compression;
 use flate2::write::GzEncoder;
+use interlock_client::view::{PeersView, StatusView};
 use interlock_i18n::Language;
 use interlock_node::Config;
 use interlock_record::{Span, Time};
@@ -29,7 +30,7 @@ use crate::file::read_text;
 use crate::output::{Output, counted, printable};
 use crate::secret::create_private_file;
 use crate::service;
-use crate::view::{PeersView, StatusView, short, time, timestamp};
+use crate::view::{short, time, timestamp};
 
 /// How long the metrics may take.
 const METRICS_TIMEOUT: Duration = Duration::from_secs(10);

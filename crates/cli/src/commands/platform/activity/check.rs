@@ -3,6 +3,7 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_client::view::{FreshnessView, SeenView};
 use interlock_record::{IdType, Measure, hex};
 use interlock_wire::v1;
 use serde::Serialize;
@@ -11,7 +12,7 @@ use crate::client::{NodeArgs, PurposeArgs, SubjectArgs, activities};
 use crate::exit::Exit;
 use crate::output::Output;
 use crate::term::{name, term, wire};
-use crate::view::{FreshnessView, SeenView};
+use crate::view::Render;
 
 /// Record an application and immediately get the measure to apply.
 ///
@@ -99,10 +100,10 @@ impl fmt::Display for Answer {
         let by = self.decided_by.as_ref().map(|by| format!(", by {by}")).unwrap_or_default();
         writeln!(f, "apply {}{by}", self.apply)?;
         let again = if self.known { "; this application was recorded before" } else { "" };
-        writeln!(f, "{}{again}", self.seen)?;
+        writeln!(f, "{}{again}", self.seen.shown())?;
         if !self.complete {
             writeln!(f, "not everything could be looked up: the measure may be too mild")?;
         }
-        write!(f, "\n{}", self.freshness)
+        write!(f, "\n{}", self.freshness.shown())
     }
 }

@@ -3,6 +3,7 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_client::view::DisputeView;
 use interlock_wire::v1;
 use serde::Serialize;
 
@@ -11,7 +12,7 @@ use crate::exit::Exit;
 use crate::output::Output;
 use crate::table::Table;
 use crate::times::LocalTime;
-use crate::view::{DisputeView, or_dash, short, time};
+use crate::view::{or_dash, short, time, time_or_dash};
 
 /// List open disputes: who must answer, and how much time is left. Those that this member must
 /// answer come first.
@@ -79,8 +80,8 @@ impl fmt::Display for Clocks {
                 own.to_owned(),
                 dispute.issuer.clone(),
                 left(dispute.left_seconds),
-                or_dash(dispute.deadline.as_ref()),
-                or_dash(dispute.since.as_ref()),
+                time_or_dash(dispute.deadline),
+                time_or_dash(dispute.since),
                 dispute.reason.clone(),
                 or_dash(Some(&dispute.case_ref).filter(|case| !case.is_empty())),
                 short(&dispute.subject),

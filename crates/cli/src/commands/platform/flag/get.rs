@@ -3,6 +3,7 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_client::view::FlagView;
 use interlock_record::StatementId;
 use interlock_wire::v1;
 use serde::Serialize;
@@ -11,7 +12,6 @@ use super::list::table;
 use crate::client::{Node, NodeArgs, SubjectArgs, platform};
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
-use crate::view::FlagView;
 
 /// Find this member's flags by id, case number or borrower.
 ///

@@ -3,6 +3,7 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_client::view::FlagView;
 use interlock_wire::v1;
 use serde::Serialize;
 
@@ -10,7 +11,7 @@ use crate::client::{NodeArgs, SubjectArgs, platform};
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
 use crate::table::Table;
-use crate::view::{FlagView, or_dash, short};
+use crate::view::{short, time_or_dash};
 
 /// List this member's flags, newest first.
 #[derive(Debug, Args)]
@@ -86,7 +87,7 @@ pub(super) fn table(flags: &[FlagView]) -> Table {
             short(&flag.subject),
             flag.reason.clone(),
             flag.severity.clone(),
-            or_dash(flag.time.as_ref()),
+            time_or_dash(flag.time),
             flag.standing.to_owned(),
             flag.points.to_string(),
             flag.supports.clone(),

@@ -4,6 +4,7 @@ use std::fmt;
 
 use anyhow::Context as _;
 use clap::{ArgGroup, Args};
+use interlock_client::view::PublishView;
 use interlock_record::{Measure, Reason, WithdrawCause};
 use interlock_wire::v1;
 use serde::Serialize;
@@ -16,7 +17,7 @@ use crate::output::{Output, counted};
 use crate::table::Table;
 use crate::term::{name, term, wire};
 use crate::times::{self, Moment};
-use crate::view::{PublishView, timestamp};
+use crate::view::timestamp;
 
 /// Withdraw all of this member's earlier flags that match every given filter, in one statement.
 #[derive(Debug, Args)]

@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use interlock_client::view::{FlagView, MeasureView, TransitionView};
 use interlock_engine::proof::{BundleStatement, CANNOT_SHOW, Verdict};
 use interlock_engine::replica::Ineligible;
 use interlock_engine::timeline::{FlagAccount, Standing};
@@ -12,7 +13,7 @@ use serde::{Serialize, Serializer};
 use crate::output::{counted, printable};
 use crate::table::Table;
 use crate::times::LocalTime;
-use crate::view::{Arithmetic, FlagView, MeasureView, TransitionView, or_dash, short};
+use crate::view::{Arithmetic, or_dash, short};
 
 #[derive(Debug, Serialize)]
 pub(super) struct VerdictView {
@@ -112,7 +113,7 @@ impl VerdictView {
         let decided = &verdict.decided;
         let transitions =
             decided.transitions.iter().map(|(at, from, to, because)| TransitionView {
-                at: Some(LocalTime(*at)),
+                at: Some(*at),
                 from: from.to_string(),
                 to: to.to_string(),
                 because: because.iter().map(ToString::to_string).collect(),
@@ -224,9 +225,9 @@ fn weighed(said: &BundleStatement, flag: &Flag, account: &FlagAccount) -> Weighe
         severity: flag.severity.to_string(),
         confidence: percent(factors.confidence),
         applied_measure: flag.applied_measure.to_string(),
-        time: Some(LocalTime(said.position.time)),
-        observed_at: Some(LocalTime(flag.observed_at)),
-        expires_at: flag.expires_at.map(LocalTime),
+        time: Some(said.position.time),
+        observed_at: Some(flag.observed_at),
+        expires_at: flag.expires_at,
         standing: standing(account.standing),
         base: factors.base,
         trust: percent(factors.trust),
@@ -284,7 +285,7 @@ impl fmt::Display for VerdictView {
             flags: numbered.filter_map(|(n, said)| Some((n, &said.flag.as_ref()?.0))).collect(),
             measures: &self.measures,
             transitions: &self.transitions,
-            now: Some(self.at),
+            now: Some(self.at.0),
         };
         write!(f, "{arithmetic}")?;
         self.write_in_force(f)?;

@@ -3,6 +3,7 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_client::view::QueueView;
 use interlock_wire::v1;
 use serde::Serialize;
 
@@ -11,7 +12,7 @@ use crate::exit::Exit;
 use crate::output::Output;
 use crate::table::Table;
 use crate::times::LocalTime;
-use crate::view::{QueueView, or_dash, time};
+use crate::view::{time, time_or_dash};
 
 /// List announced measures that are awaiting approval, oldest first.
 #[derive(Debug, Args)]
@@ -80,7 +81,7 @@ impl fmt::Display for Queue {
                 item.subject.clone(),
                 if item.customers.is_empty() { "-".to_owned() } else { item.customers.join(", ") },
                 item.measure.clone(),
-                or_dash(item.since.as_ref()),
+                time_or_dash(item.since),
                 item.apply.clone(),
                 item.flag_count.to_string(),
                 because.join(", "),

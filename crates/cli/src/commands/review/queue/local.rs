@@ -3,13 +3,14 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_client::view::LocalView;
 use interlock_wire::v1;
 use serde::Serialize;
 
 use crate::client::{NodeArgs, PageArgs, review};
 use crate::exit::Exit;
 use crate::output::Output;
-use crate::view::LocalView;
+use crate::view::Render;
 
 /// List this node's manual actions: exemptions, overrides, confirmations and refusals.
 #[derive(Debug, Args)]
@@ -54,7 +55,7 @@ impl fmt::Display for Acts {
             let gap = if place == 0 { "" } else { "\n" };
             write!(f, "{gap}{subject}")?;
             for act in acts {
-                write!(f, "\n  {act}")?;
+                write!(f, "\n  {}", act.shown())?;
             }
         }
         if self.next_page.is_empty() {

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use interlock_client::view::DecisionView;
 use interlock_record::{IdType, Measure, hex};
 use interlock_wire::v1::{Decision, LookupRequest, LookupResponse, Subject, SubjectDecision};
 use tokio::task::JoinSet;
@@ -13,7 +14,7 @@ use super::observer::{Observer, status};
 use crate::client::{MAX_SUBJECTS, Node, identifier, platform};
 use crate::exit::{Exit, Failure};
 use crate::term::from_wire;
-use crate::view::short;
+use crate::view::{short, time_or_dash};
 
 /// The wait between two looks at nodes that have not settled.
 const POLL: Duration = Duration::from_millis(100);
@@ -216,8 +217,8 @@ fn differences(answers: &[(String, Vec<SubjectDecision>)]) -> Vec<String> {
 }
 
 fn told(decision: &SubjectDecision) -> String {
-    let held = crate::view::DecisionView::from(decision.consortium.clone().unwrap_or_default());
-    let since = crate::view::or_dash(held.since.as_ref());
+    let held = DecisionView::from(decision.consortium.clone().unwrap_or_default());
+    let since = time_or_dash(held.since);
     format!("{} ({} in force, since {since})", held.announced, held.effective)
 }
 

@@ -7,8 +7,11 @@ mod words;
 use std::collections::BTreeSet;
 use std::fmt;
 
+use interlock_client::view::{
+    Account, ActivityView, DecisionView, EndingView, LocalActView, PrincipalReasonView,
+};
 use interlock_i18n::Language;
-use interlock_record::Measure;
+use interlock_record::{Measure, Time};
 use jiff::tz::TimeZone;
 use unicode_width::UnicodeWidthStr as _;
 
@@ -17,9 +20,7 @@ use crate::output::printable;
 use crate::screen;
 use crate::table::wrapped;
 use crate::times::{LocalTime, zone_name};
-use crate::view::{
-    Account, ActivityView, DecisionView, EndingView, LocalActView, PrincipalReasonView,
-};
+use crate::view::Render;
 
 /// An account as text, with times in the reader's time zone.
 #[derive(Debug)]
@@ -50,11 +51,11 @@ impl fmt::Display for ForStaff<'_> {
 }
 
 impl ForStaff<'_> {
-    fn at(&self, at: LocalTime) -> String {
+    fn at(&self, at: Time) -> String {
         minute(at, &self.zone)
     }
 
-    fn at_or_dash(&self, at: Option<LocalTime>) -> String {
+    fn at_or_dash(&self, at: Option<Time>) -> String {
         at.map_or_else(|| "-".to_owned(), |at| self.at(at))
     }
 
@@ -86,7 +87,7 @@ impl ForStaff<'_> {
     fn other_time(&self) -> Option<String> {
         let Account { at, freshness, .. } = self.account;
         let (at, as_of) = ((*at)?, freshness.as_of?);
-        let apart = at.0.micros().abs_diff(as_of.0.micros());
+        let apart = at.micros().abs_diff(as_of.micros());
         (apart > 60_000_000).then(|| self.at(at))
     }
 
@@ -100,7 +101,7 @@ impl ForStaff<'_> {
     }
 
     /// What becomes of the measure that applies.
-    fn next(&self, at: LocalTime) -> Next<'_> {
+    fn next(&self, at: Time) -> Next<'_> {
         let Account { decision, transitions, local, .. } = self.account;
         let change = transitions.iter().find(|change| change.at == Some(at));
         match change.filter(|change| change.from == decision.apply) {
@@ -180,11 +181,11 @@ impl ForStaff<'_> {
 
     fn write_freshness(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Account { at, freshness, .. } = self.account;
-        let zone = at.map(|at| zone_name(&self.zone, at));
+        let zone = at.map(|at| zone_name(&self.zone, LocalTime(at)));
         write!(f, "\n{}", self.words.as_of(&self.at_or_dash(freshness.as_of), zone))?;
         match &freshness.clock {
             Some(clock) if clock.problem.is_some() => {
-                write!(f, "\n{}", self.words.wrong_clock(&clock.to_string()))
+                write!(f, "\n{}", self.words.wrong_clock(&clock.shown().to_string()))
             }
             _ => Ok(()),
         }

@@ -2,11 +2,13 @@
 
 use std::fmt;
 
-use super::ForStaff;
-use crate::table::Table;
-use crate::view::{
+use interlock_client::view::{
     Account, ActivityView, Amounts, FlagView, MeasureView, RuleView, SeenView, TransitionView,
 };
+
+use super::ForStaff;
+use crate::table::Table;
+use crate::times::LocalTime;
 
 impl ForStaff<'_> {
     pub(super) fn write_flags(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -28,7 +30,7 @@ impl ForStaff<'_> {
                 words.reason(&flag.reason).to_owned(),
                 words.severity(&flag.severity).to_owned(),
                 match flag.observed_at {
-                    Some(at) => at.formatted("%Y-%m-%d", &self.zone),
+                    Some(at) => LocalTime(at).formatted("%Y-%m-%d", &self.zone),
                     None => "-".to_owned(),
                 },
             ];

@@ -3,11 +3,11 @@
 use std::iter;
 use std::str::FromStr;
 
+use interlock_client::view::{ActivityView, Hint, SeenView};
 use interlock_record::{Measure, Reason, Severity, Span};
 use jiff::tz::TimeZone;
 
 use super::{Act, Next, Titles, Words, minute, number_and_unit};
-use crate::view::{ActivityView, Hint, SeenView};
 
 #[derive(Debug)]
 pub(super) struct Chinese;

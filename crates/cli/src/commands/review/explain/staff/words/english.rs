@@ -2,12 +2,12 @@
 
 use std::iter;
 
+use interlock_client::view::{ActivityView, Hint, SeenView};
 use interlock_record::Span;
 use jiff::tz::TimeZone;
 
 use super::{Act, Next, Titles, Words, minute, number_and_unit};
 use crate::output::{counted, listed};
-use crate::view::{ActivityView, Hint, SeenView};
 
 #[derive(Debug)]
 pub(super) struct English;

@@ -5,12 +5,12 @@ mod english;
 
 use std::fmt;
 
+use interlock_client::view::{ActivityView, Hint, SeenView};
 use interlock_i18n::Language;
-use interlock_record::Span;
+use interlock_record::{Span, Time};
 use jiff::tz::TimeZone;
 
 use crate::times::LocalTime;
-use crate::view::{ActivityView, Hint, SeenView};
 
 /// The words of one language. Names of measures, reasons and so on are those that views have; one that only a newer
 /// node knows stays as it is.
@@ -122,8 +122,8 @@ pub(super) const fn of(language: Language) -> &'static dyn Words {
 }
 
 /// To the minute; nobody needs more here.
-pub(super) fn minute(at: LocalTime, zone: &TimeZone) -> String {
-    at.formatted("%Y-%m-%d %H:%M", zone)
+pub(super) fn minute(at: Time, zone: &TimeZone) -> String {
+    LocalTime(at).formatted("%Y-%m-%d %H:%M", zone)
 }
 
 /// A length of time as a number and the protocol's unit, the largest that divides it.

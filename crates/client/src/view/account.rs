@@ -1,5 +1,6 @@
 //! What a node answers who asks it to explain a decision.
 
+use interlock_record::Time;
 use interlock_wire::v1;
 use serde::Serialize;
 
@@ -7,15 +8,19 @@ use super::{
     ActivityView, BorrowerView, FlagView, FreshnessView, Hint, LocalActView, MeasureView, SeenView,
     SubjectView, TransitionView, time,
 };
-use crate::times::LocalTime;
 
 /// One subject's decision, the arithmetic behind it, and what people did about it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-pub(crate) struct Account {
-    pub at: Option<LocalTime>,
+pub struct Account {
+    /// The instant that is explained.
+    pub at: Option<Time>,
+    /// The resulting decision.
     pub decision: SubjectView,
+    /// The flags on the subject.
     pub flags: Vec<FlagView>,
+    /// The sums and rules of each measure.
     pub measures: Vec<MeasureView>,
+    /// Past and planned changes of the announced measure.
     pub transitions: Vec<TransitionView>,
     /// The policy's rules about applications and loans.
     pub activities: Vec<ActivityView>,
@@ -25,7 +30,9 @@ pub(crate) struct Account {
     pub local: Vec<LocalActView>,
     /// What the borrower may be told.
     pub borrower: BorrowerView,
+    /// What a reviewer should be aware of.
     pub hints: Vec<Hint>,
+    /// How current the answer is.
     pub freshness: FreshnessView,
 }
 

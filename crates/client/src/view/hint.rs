@@ -3,62 +3,94 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
+use interlock_record::Time;
 use serde::{Serialize, Serializer};
 
 use super::{Account, SubjectView, UnreadableCharterView};
-use crate::times::LocalTime;
 
 /// One such thing. Measures and reasons have their names of the API.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Hint {
+pub enum Hint {
     /// The notice delay runs.
     NotYetInForce {
+        /// The measure that has been decided.
         announced: String,
+        /// The measure in force, which follows after the notice delay.
         effective: String,
-        until: Option<LocalTime>,
+        /// When the measure in force changes.
+        until: Option<Time>,
     },
     /// This member decides otherwise than the consortium.
     OwnDecision {
+        /// The measure that has been decided.
         announced: String,
+        /// The measure in force, which follows after the notice delay.
         effective: String,
     },
+    /// A measure awaits approval.
     Waits {
+        /// The measure concerned.
         measure: String,
+        /// The measure to enforce at this member.
         apply: String,
     },
+    /// A reviewer has refused a measure.
     Refused {
+        /// The measure concerned.
         measure: String,
+        /// The measure to enforce at this member.
         apply: String,
     },
+    /// An exemption caps the measure.
     Exempted {
+        /// The measure to enforce at this member.
         apply: String,
     },
+    /// An override sets the measure.
     Overridden {
+        /// The measure to enforce at this member.
         apply: String,
     },
+    /// The node is in simulated mode.
     Simulated,
+    /// Another measure would apply without simulation.
     WouldApply {
+        /// The measure concerned.
         measure: String,
     },
+    /// A flag is disputed.
     Disputed {
+        /// The flag's position in the account, from 1.
         flag: u32,
+        /// The member that reported it.
         issuer: String,
-        deadline: LocalTime,
+        /// When the issuer must have answered.
+        deadline: Time,
     },
     /// Several cases of one reason.
     CountOnce {
+        /// The member that reported it.
         issuer: String,
+        /// The reported reason.
         reason: String,
+        /// The number of flags.
         flags: usize,
     },
+    /// The breaker holds flags.
     Held {
+        /// The number of flags.
         flags: usize,
     },
+    /// Some members have not been heard from recently.
     Unheard {
+        /// Their ids.
         members: Vec<String>,
     },
+    /// The node must be upgraded to read the charter.
     UnreadableCharter(UnreadableCharterView),
+    /// The node is still fetching statements.
     MissingStatements {
+        /// How many there are.
         count: u64,
     },
 }
@@ -174,7 +206,11 @@ impl fmt::Display for Hint {
                 "this node may be behind: it has not heard lately of {}",
                 members.join(", ")
             ),
-            Self::UnreadableCharter(charter) => write!(f, "this node is behind {charter}"),
+            Self::UnreadableCharter(charter) => {
+                let issued_at =
+                    charter.issued_at.map_or_else(|| "-".to_owned(), |at| at.to_string());
+                write!(f, "this node is behind {}", charter.describe(&issued_at))
+            }
             Self::MissingStatements { count } => write!(
                 f,
                 "this node still fetches {count} statements: lenders may be missing in its counts"

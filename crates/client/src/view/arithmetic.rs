@@ -1,0 +1,187 @@
+//! The arithmetic behind a decision: what each flag weighs, what the rules take, how the measure
+//! changed. `explain` has it from a node and `decision verify` from a file; both show it with this.
+
+use interlock_engine::policy::Rule;
+use interlock_engine::timeline;
+use interlock_record::{IdType, Measure, Reason, Severity, Time, hex};
+use interlock_wire::v1;
+use serde::Serialize;
+
+use super::time;
+use crate::term;
+
+/// One flag and what it weighs.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct FlagView {
+    /// The flag's id.
+    pub statement: String,
+    /// The member that reported it.
+    pub issuer: String,
+    /// The subject's tag.
+    pub subject: String,
+    /// The type of identifier behind the tag.
+    pub id_type: String,
+    /// The reported reason.
+    pub reason: String,
+    /// The reported severity.
+    pub severity: String,
+    /// The issuer's certainty, in percent.
+    pub confidence: u32,
+    /// The measure that the issuer applied itself.
+    pub applied_measure: String,
+    /// The time of its record.
+    pub time: Option<Time>,
+    /// When the issuer observed it.
+    pub observed_at: Option<Time>,
+    /// When it expires.
+    pub expires_at: Option<Time>,
+    /// Whether it counts, or why not.
+    pub standing: &'static str,
+    /// The policy's points for this reason and severity.
+    pub base: u64,
+    /// The issuer's weight, in percent.
+    pub trust: u32,
+    /// The share left after ageing, in percent.
+    pub decay: u32,
+    /// The share left after cures, in percent.
+    pub cured: u32,
+    /// Risk points.
+    pub points: u64,
+    /// The most severe measure that it supports.
+    pub supports: String,
+    /// The issuer's case number, or its digest.
+    pub case_ref: String,
+    /// When the open dispute began.
+    pub disputed_since: Option<Time>,
+    /// When the issuer must have answered the dispute.
+    pub dispute_deadline: Option<Time>,
+}
+
+/// What comes together for one measure.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct MeasureView {
+    /// The measure concerned.
+    pub measure: String,
+    /// The totals of the flags that support it.
+    #[serde(flatten)]
+    pub sums: Amounts,
+    /// Whether one of its rules is met.
+    pub entered: bool,
+    /// The rules that trigger it.
+    pub rules: Vec<RuleView>,
+}
+
+/// Whether one rule is met.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+pub struct RuleView {
+    /// The rule's thresholds.
+    #[serde(flatten)]
+    pub needs: Amounts,
+    /// The points needed to keep the measure.
+    pub exit_points: u64,
+    /// Whether the thresholds are met.
+    pub entered: bool,
+    /// Whether there is enough to keep the measure.
+    pub kept: bool,
+    /// What it takes beyond what there is, to be entered.
+    pub missing: Amounts,
+}
+
+/// What a rule asks for, and what there is of it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+pub struct Amounts {
+    /// Risk points.
+    pub points: u64,
+    /// Independent issuers.
+    pub issuers: u64,
+    /// The share of peers that apply the measure, in thousandths.
+    pub peer_permille: u64,
+}
+
+impl Amounts {
+    /// What is left of it when `sums` are taken off.
+    const fn beyond(self, sums: Self) -> Self {
+        Self {
+            points: self.points.saturating_sub(sums.points),
+            issuers: self.issuers.saturating_sub(sums.issuers),
+            peer_permille: self.peer_permille.saturating_sub(sums.peer_permille),
+        }
+    }
+}
+
+impl From<v1::FlagAccount> for FlagView {
+    fn from(flag: v1::FlagAccount) -> Self {
+        let standing = flag.standing().as_str_name();
+        Self {
+            standing: standing.strip_prefix("STANDING_").unwrap_or(standing),
+            statement: hex(&flag.statement),
+            issuer: flag.issuer,
+            subject: hex(&flag.subject),
+            id_type: term::name::<IdType>(flag.id_type),
+            reason: term::name::<Reason>(flag.reason),
+            severity: term::name::<Severity>(flag.severity),
+            confidence: flag.confidence,
+            applied_measure: term::name::<Measure>(flag.applied_measure),
+            time: time(flag.time),
+            observed_at: time(flag.observed_at),
+            expires_at: time(flag.expires_at),
+            base: flag.base,
+            trust: flag.trust,
+            decay: flag.decay,
+            cured: flag.cured,
+            points: flag.points,
+            supports: term::name::<Measure>(flag.supports),
+            case_ref: flag.case_ref,
+            disputed_since: time(flag.disputed_since),
+            dispute_deadline: time(flag.dispute_deadline),
+        }
+    }
+}
+
+impl From<v1::MeasureAccount> for MeasureView {
+    fn from(account: v1::MeasureAccount) -> Self {
+        let v1::MeasureAccount { points, issuers, peer_permille, .. } = account;
+        let sums = Amounts { points, issuers, peer_permille };
+        let rule = |rule: &v1::RuleAccount| {
+            let v1::RuleAccount { points, issuers, peer_permille, .. } = *rule;
+            let needs = Amounts { points, issuers, peer_permille };
+            RuleView {
+                needs,
+                exit_points: rule.exit_points,
+                entered: rule.entered,
+                kept: rule.kept,
+                missing: needs.beyond(sums),
+            }
+        };
+        Self {
+            measure: term::name::<Measure>(account.measure),
+            sums,
+            entered: account.rules.iter().any(|rule| rule.entered),
+            rules: account.rules.iter().map(rule).collect(),
+        }
+    }
+}
+
+impl From<&timeline::MeasureAccount> for MeasureView {
+    fn from(account: &timeline::MeasureAccount) -> Self {
+        let timeline::MeasureAccount { points, issuers, peer_permille, .. } = *account;
+        let sums = Amounts { points, issuers, peer_permille };
+        let rule = |account: &timeline::RuleAccount| {
+            let Rule { points, issuers, peer_permille, .. } = account.rule;
+            let needs = Amounts { points, issuers, peer_permille };
+            RuleView {
+                needs,
+                exit_points: account.exit_points,
+                entered: account.entered,
+                kept: account.kept,
+                missing: needs.beyond(sums),
+            }
+        };
+        Self {
+            measure: account.measure.to_string(),
+            sums,
+            entered: account.rules.iter().any(|rule| rule.entered),
+            rules: account.rules.iter().map(rule).collect(),
+        }
+    }
+}

@@ -1,0 +1,308 @@
+//! Decisions, events and answers to writes.
+
+use interlock_record::{Measure, Time, hex};
+use interlock_wire::v1;
+use serde::Serialize;
+
+use super::clock::ClockView;
+use super::{ids, time};
+use crate::term;
+
+/// A measure, announced and in force.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct DecisionView {
+    /// The measure that has been decided.
+    pub announced: String,
+    /// The measure in force, which follows after the notice delay.
+    pub effective: String,
+    /// When it began.
+    pub since: Option<Time>,
+    /// When it ends, unless new evidence arrives.
+    pub until: Option<Time>,
+    /// When the measure in force changes next.
+    pub effective_until: Option<Time>,
+    /// The ids of the statements that caused it.
+    pub because: Vec<String>,
+}
+
+/// What holds for one subject.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct SubjectView {
+    /// The subject's tag.
+    pub subject: String,
+    /// The measure to enforce at this member.
+    pub apply: String,
+    /// Why it is that.
+    pub because: String,
+    /// When the measure to enforce changes next.
+    pub apply_until: Option<Time>,
+    /// What would be applied if nothing were simulated, where that is something else.
+    pub would_apply: Option<String>,
+    /// Whether the node only simulates it.
+    pub simulated: bool,
+    /// The consortium's decision.
+    pub consortium: DecisionView,
+    /// This member's own decision.
+    pub own: DecisionView,
+    /// Why nobody was looked up.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub problem: String,
+    /// The customers whose identifier it is, where they were asked for.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub customers: Vec<CustomerDecisionView>,
+}
+
+/// A customer of this platform, and what to enforce for him.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct CustomerDecisionView {
+    /// The member's reference for the customer.
+    pub reference: String,
+    /// The customer's group.
+    pub group: String,
+    /// The measure to enforce at this member.
+    pub apply: String,
+    /// Whether the customer has been removed.
+    pub removed: bool,
+}
+
+impl From<v1::CustomerDecision> for CustomerDecisionView {
+    fn from(customer: v1::CustomerDecision) -> Self {
+        Self {
+            apply: measure(customer.apply),
+            reference: customer.reference,
+            group: customer.group,
+            removed: customer.removed,
+        }
+    }
+}
+
+/// How fresh an answer is.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct FreshnessView {
+    /// The node's time when it answered.
+    pub as_of: Option<Time>,
+    /// A digest of the feed heads that the node knew.
+    pub frontier_digest: String,
+    /// Members not heard from recently.
+    pub members_unheard: Vec<String>,
+    /// What the node says of its clock; none: an older version does not.
+    pub clock: Option<ClockView>,
+    /// A charter version that the node's program cannot read.
+    pub unreadable_charter: Option<UnreadableCharterView>,
+    /// Statements whose content the node lacks and fetches from other members.
+    pub missing_statements: u64,
+}
+
+/// A charter version that the node's program cannot read.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct UnreadableCharterView {
+    /// The charter version.
+    pub version: u32,
+    /// The version of its rules.
+    pub rules: u32,
+    /// When it was issued.
+    pub issued_at: Option<Time>,
+}
+
+/// A change of an announced measure.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct TransitionView {
+    /// When it happened, or is planned to.
+    pub at: Option<Time>,
+    /// The previous measure.
+    pub from: String,
+    /// The new measure.
+    pub to: String,
+    /// The ids of the statements that caused it.
+    pub because: Vec<String>,
+    /// How many applications and loans brought it about.
+    pub activities: u32,
+}
+
+/// A journal entry about a decision.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct EventView {
+    /// The entry's number.
+    pub number: u64,
+    /// When the node recorded it.
+    pub recorded_at: Option<Time>,
+    /// What changed.
+    pub change: &'static str,
+    /// Whose decision changed.
+    pub scope: &'static str,
+    /// The subject's tag.
+    pub subject: String,
+    /// The previous measure.
+    pub from: String,
+    /// The new measure.
+    pub to: String,
+    /// When it happened.
+    pub at: Option<Time>,
+    /// The ids of the statements that caused it.
+    pub because: Vec<String>,
+    /// A digest of the feed heads that the node knew.
+    pub frontier_digest: String,
+    /// How many records the node had received.
+    pub arrivals: u64,
+    /// The entry that this one corrects.
+    pub corrects: Option<u64>,
+    /// Why the measure is applied; only for APPLIED.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub applied_because: Option<String>,
+    /// Whether the node only simulates it.
+    pub simulated: bool,
+    /// Why the measure before ended, where it did.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub ended: Option<EndingView>,
+    /// The customers whose identifier it is, where they were asked for.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub customers: Vec<CustomerDecisionView>,
+}
+
+/// The end of a measure.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct EndingView {
+    /// The measure concerned.
+    pub measure: String,
+    /// Why it ended.
+    pub because: String,
+    /// The flag that this is about.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub flag: Option<String>,
+    /// Since when the measure had been in force.
+    pub since: Option<Time>,
+    /// When it ended.
+    pub at: Option<Time>,
+}
+
+pub(super) fn measure(number: i32) -> String {
+    term::name::<Measure>(number)
+}
+
+/// A ground's name without what all of them begin with.
+pub(super) fn because(because: v1::AppliedBecause) -> String {
+    let name = because.as_str_name();
+    name.strip_prefix("APPLIED_BECAUSE_").unwrap_or(name).to_owned()
+}
+
+impl From<v1::Decision> for DecisionView {
+    fn from(decision: v1::Decision) -> Self {
+        Self {
+            announced: measure(decision.announced),
+            effective: measure(decision.effective),
+            since: time(decision.since),
+            until: time(decision.until),
+            effective_until: time(decision.effective_until),
+            because: ids(&decision.because),
+        }
+    }
+}
+
+impl From<v1::SubjectDecision> for SubjectView {
+    fn from(decision: v1::SubjectDecision) -> Self {
+        Self {
+            subject: hex(&decision.subject),
+            because: because(decision.applied_because()),
+            apply_until: time(decision.apply_until),
+            would_apply: (decision.simulated || decision.would_apply != decision.apply)
+                .then(|| measure(decision.would_apply)),
+            simulated: decision.simulated,
+            apply: measure(decision.apply),
+            consortium: decision.consortium.unwrap_or_default().into(),
+            own: decision.own.unwrap_or_default().into(),
+            problem: decision.problem,
+            customers: decision.customers.into_iter().map(Into::into).collect(),
+        }
+    }
+}
+
+impl From<v1::Freshness> for FreshnessView {
+    fn from(freshness: v1::Freshness) -> Self {
+        Self {
+            as_of: time(freshness.as_of),
+            frontier_digest: hex(&freshness.frontier_digest),
+            clock: freshness.clock.map(Into::into),
+            members_unheard: freshness.members_unheard,
+            unreadable_charter: freshness.unreadable_charter.map(Into::into),
+            missing_statements: freshness.missing_statements,
+        }
+    }
+}
+
+impl From<v1::UnreadableCharter> for UnreadableCharterView {
+    fn from(charter: v1::UnreadableCharter) -> Self {
+        let v1::UnreadableCharter { version, rules, issued_at } = charter;
+        Self { version, rules, issued_at: time(issued_at) }
+    }
+}
+
+impl From<v1::Transition> for TransitionView {
+    fn from(transition: v1::Transition) -> Self {
+        Self {
+            at: time(transition.at),
+            from: measure(transition.from),
+            to: measure(transition.to),
+            because: ids(&transition.because),
+            activities: transition.activities,
+        }
+    }
+}
+
+impl From<v1::DecisionEvent> for EventView {
+    fn from(event: v1::DecisionEvent) -> Self {
+        Self {
+            number: event.number,
+            recorded_at: time(event.recorded_at),
+            change: match event.change() {
+                v1::DecisionChange::Unspecified => "UNKNOWN",
+                v1::DecisionChange::Announced => "ANNOUNCED",
+                v1::DecisionChange::Effective => "EFFECTIVE",
+                v1::DecisionChange::Revised => "REVISED",
+                v1::DecisionChange::Applied => "APPLIED",
+                v1::DecisionChange::Simulated => "SIMULATED",
+            },
+            scope: match event.scope() {
+                v1::Scope::Unspecified => "UNKNOWN",
+                v1::Scope::Consortium => "CONSORTIUM",
+                v1::Scope::Own => "OWN",
+                v1::Scope::Local => "LOCAL",
+            },
+            subject: hex(&event.subject),
+            from: measure(event.from),
+            to: measure(event.to),
+            at: time(event.at),
+            because: ids(&event.because),
+            frontier_digest: hex(&event.frontier_digest),
+            arrivals: event.arrivals,
+            corrects: (event.corrects != 0).then_some(event.corrects),
+            applied_because: (event.change() == v1::DecisionChange::Applied)
+                .then(|| because(event.applied_because())),
+            simulated: event.simulated,
+            ended: event.ended.map(Into::into),
+            customers: event.customers.into_iter().map(Into::into).collect(),
+        }
+    }
+}
+
+impl From<v1::Ending> for EndingView {
+    fn from(ending: v1::Ending) -> Self {
+        let because = ending.because().as_str_name();
+        Self {
+            measure: measure(ending.measure),
+            because: because.strip_prefix("ENDED_BECAUSE_").unwrap_or(because).to_owned(),
+            flag: (!ending.flag.is_empty()).then(|| hex(&ending.flag)),
+            since: time(ending.since),
+            at: time(ending.at),
+        }
+    }
+}
+
+impl UnreadableCharterView {
+    /// Describes the problem in English, with `issued_at` as the caller has formatted it.
+    pub fn describe(&self, issued_at: &str) -> String {
+        let Self { version, rules, .. } = self;
+        format!(
+            "since {issued_at}: charter version {version} has rules {rules}, which the node's program does not know. It accepts no record made under that version until it is upgraded"
+        )
+    }
+}

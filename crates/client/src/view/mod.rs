@@ -1,0 +1,69 @@
+//! Typed views of the API's responses. Each serialises to the JSON that `interlock -o json` prints.
+//! Ids, tags and digests are lower-case hexadecimal; times are in UTC.
+
+mod account;
+mod activity;
+mod arithmetic;
+mod clock;
+mod decision;
+mod hint;
+mod operator;
+mod peers;
+mod publish;
+mod review;
+mod storage;
+
+use interlock_record::{Time, hex};
+use prost_types::Timestamp;
+
+pub use account::Account;
+pub use activity::{ActivityView, SeenView};
+pub use arithmetic::{Amounts, FlagView, MeasureView, RuleView};
+pub use clock::ClockView;
+pub use decision::{
+    CustomerDecisionView, DecisionView, EndingView, EventView, FreshnessView, SubjectView,
+    TransitionView, UnreadableCharterView,
+};
+pub use hint::Hint;
+pub use operator::{BrakeView, CustomersView, HeadView, MissingHeadView, StatusView, SubjectsAt};
+pub use peers::{PeerView, PeersView, RefusalView};
+pub use publish::{OutcomeView, PublishView, QuotaView};
+pub use review::{
+    ActView, AuditView, BorrowerView, DisputeView, LocalActView, LocalView, Notice,
+    PrincipalReasonView, QueueView, ReporterView,
+};
+pub use storage::{DiskView, LossView};
+
+/// The time in a message, if it is set and in range.
+pub fn time(at: Option<Timestamp>) -> Option<Time> {
+    interlock_wire::time(&at?).ok()
+}
+
+/// Small hexadecimal digits of each id.
+fn ids(ids: &[Vec<u8>]) -> Vec<String> {
+    ids.iter().map(|id| hex(id)).collect()
+}
+
+/// What was said, if anything was.
+fn some(text: String) -> Option<String> {
+    (!text.is_empty()).then_some(text)
+}
+
+#[cfg(test)]
+mod tests {
+    use interlock_wire::timestamp;
+
+    use super::*;
+
+    #[test]
+    fn times_survive_the_wire() {
+        for text in
+            ["1969-12-31T23:59:59.999999Z", "2026-01-01T00:00:00.5Z", "0001-01-01T00:00:00Z"]
+        {
+            let at: Time = text.parse().expect(text);
+            assert_eq!(time(Some(timestamp(at))), Some(at), "{text}");
+        }
+        assert_eq!(time(Some(Timestamp { seconds: i64::MAX, nanos: 0 })), None);
+        assert_eq!(time(None), None);
+    }
+}

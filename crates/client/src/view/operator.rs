@@ -1,0 +1,207 @@
+//! The node itself: how it is.
+
+use interlock_record::{Measure, Time, hex};
+use interlock_wire::v1;
+use serde::Serialize;
+
+use super::clock::ClockView;
+use super::{DiskView, LossView, QuotaView, UnreadableCharterView, ids, some, time};
+
+/// How the node is.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct StatusView {
+    /// The member's id.
+    pub member: String,
+    /// The feed's number.
+    pub feed: u32,
+    /// The consortium's name.
+    pub consortium_name: String,
+    /// The consortium's id.
+    pub consortium: String,
+    /// The charter version in force.
+    pub charter_version: u32,
+    /// The version of the node's program.
+    pub version: String,
+    /// When the node started.
+    pub started_at: Option<Time>,
+    /// The number of records.
+    pub records: u64,
+    /// The number of journal entries.
+    pub journal: u64,
+    /// The number of subjects at each measure.
+    pub subjects: Vec<SubjectsAt>,
+    /// Records held by the breaker.
+    pub held_records: u64,
+    /// Known forks of feeds.
+    pub equivocations: u64,
+    /// The head of each feed.
+    pub frontier: Vec<HeadView>,
+    /// A digest of the feed heads that the node knew.
+    pub frontier_digest: String,
+    /// Why the node does not sign; none: it does.
+    pub not_signing: Option<String>,
+    /// The latest record that its key has signed and its store lacks: it waits for that one.
+    pub missing_head: Option<MissingHeadView>,
+    /// The cursor at the end of the journal.
+    pub cursor: String,
+    /// Records that arrived late.
+    pub late_records: u64,
+    /// Bursts of late records.
+    pub late_bursts: u64,
+    /// Feeds whose late flags raise an alarm.
+    pub late_feeds: Vec<String>,
+    /// Charter versions that keep each other from holding; empty unless the charter forked.
+    pub charter_rivals: Vec<String>,
+    /// The epoch of the newest version's pepper, where that is not on the node.
+    pub missing_pepper: Option<u32>,
+    /// Whether its time is stepped from outside.
+    pub stepped_clock: bool,
+    /// Whether whoever reaches the API may call all of it.
+    pub api_is_open: bool,
+    /// What it says of its clock; none: an older version does not.
+    pub clock: Option<ClockView>,
+    /// Commits that the store has lost, until somebody acknowledges it.
+    pub loss: Option<LossView>,
+    /// The room on the disk that holds the store.
+    pub disk: Option<DiskView>,
+    /// Why the node does not listen where the charter says it is; none: it does.
+    pub not_listening: Option<String>,
+    /// How much of its quota the node's feed has used; none: it has no quota.
+    pub quota: Option<QuotaView>,
+    /// This platform's customers; none: it has named none.
+    pub customers: Option<CustomersView>,
+    /// The brake; none: it is off.
+    pub brake: Option<BrakeView>,
+    /// The newest version of the charter's rules that the program knows.
+    pub newest_rules: u32,
+    /// A charter version that the program cannot read; none: it reads all.
+    pub unreadable_charter: Option<UnreadableCharterView>,
+    /// Statements whose content the node lacks and fetches from other members.
+    pub missing_statements: u64,
+}
+
+/// The customers that a node knows.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct CustomersView {
+    /// How many there are.
+    pub count: u64,
+    /// How many have no tag of the newest pepper's epoch.
+    pub without_newest_tag: u64,
+    /// From when that pepper holds; none: it does already.
+    pub newest_from: Option<Time>,
+}
+
+/// The brake.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct BrakeView {
+    /// The threshold, in customers.
+    pub customers: u64,
+    /// The time window.
+    pub within_seconds: u64,
+    /// When it engaged, if it is engaged.
+    pub engaged_at: Option<Time>,
+    /// How many subjects await an answer.
+    pub waiting: u64,
+}
+
+/// A record of the node's own feed that its store lacks.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct MissingHeadView {
+    /// The record's sequence number.
+    pub sequence: u64,
+    /// The record's id.
+    pub head: String,
+    /// The member that has shown it with the node's signature.
+    pub shown_by: Option<String>,
+}
+
+/// How many subjects are at a measure.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct SubjectsAt {
+    /// The measure concerned.
+    pub measure: String,
+    /// The number of subjects.
+    pub subjects: u64,
+}
+
+/// The head of one feed.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct HeadView {
+    /// The member's id.
+    pub member: String,
+    /// The feed's number.
+    pub feed: u32,
+    /// The record's sequence number.
+    pub sequence: u64,
+    /// The record's id.
+    pub head: String,
+    /// The time of its record.
+    pub time: Option<Time>,
+}
+
+impl From<v1::GetStatusResponse> for StatusView {
+    fn from(status: v1::GetStatusResponse) -> Self {
+        let subjects = (0u32..).zip(&status.subjects).map(|(number, subjects)| SubjectsAt {
+            measure: Measure::from_number(number)
+                .map_or_else(|| format!("UNKNOWN_{number}"), |measure| measure.to_string()),
+            subjects: *subjects,
+        });
+        let head = |head: &v1::FeedHead| HeadView {
+            member: head.member.clone(),
+            feed: head.feed,
+            sequence: head.sequence,
+            head: hex(&head.head),
+            time: time(head.time),
+        };
+        Self {
+            subjects: subjects.collect(),
+            frontier: status.frontier.iter().map(head).collect(),
+            member: status.member,
+            feed: status.feed,
+            consortium_name: status.consortium_name,
+            consortium: hex(&status.consortium),
+            charter_version: status.charter_version,
+            version: status.version,
+            started_at: time(status.started_at),
+            records: status.records,
+            journal: status.journal,
+            held_records: status.held_records,
+            equivocations: status.equivocations,
+            frontier_digest: hex(&status.frontier_digest),
+            not_signing: some(status.not_signing),
+            missing_head: status.missing_head.map(|missing| MissingHeadView {
+                sequence: missing.sequence,
+                head: hex(&missing.head),
+                shown_by: some(status.missing_head_shown_by),
+            }),
+            cursor: status.cursor,
+            late_records: status.late_records,
+            late_bursts: status.late_bursts,
+            late_feeds: status.late_feeds,
+            charter_rivals: ids(&status.charter_rivals),
+            missing_pepper: Some(status.missing_pepper).filter(|epoch| *epoch > 0),
+            stepped_clock: status.stepped_clock,
+            api_is_open: status.api_is_open,
+            loss: status.loss.map(LossView::from),
+            disk: status.disk.map(DiskView::from),
+            not_listening: some(status.not_listening),
+            quota: status.quota.map(Into::into),
+            customers: status.customers.map(|customers| CustomersView {
+                count: customers.count,
+                without_newest_tag: customers.without_newest_tag,
+                newest_from: time(customers.newest_from),
+            }),
+            brake: status.brake.map(|brake| BrakeView {
+                customers: brake.customers,
+                within_seconds: brake.within_micros / 1_000_000,
+                engaged_at: time(brake.engaged_at),
+                waiting: brake.waiting,
+            }),
+            clock: status.clock.map(Into::into),
+            // An older program does not say it, and knows the first rules only.
+            newest_rules: status.newest_rules.max(1),
+            unreadable_charter: status.unreadable_charter.map(Into::into),
+            missing_statements: status.missing_statements,
+        }
+    }
+}

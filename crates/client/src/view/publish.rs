@@ -1,0 +1,107 @@
+//! Answers to writes: the statements, and what became of each.
+
+use interlock_record::{Span, Time, hex};
+use interlock_wire::v1;
+use serde::Serialize;
+
+use super::decision::measure;
+use super::{ids, time};
+
+/// An accepted write.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct PublishView {
+    /// The id of each statement, in request order.
+    pub statements: Vec<String>,
+    /// The time of its record.
+    pub time: Option<Time>,
+    /// The record's sequence number.
+    pub sequence: u64,
+    /// Whether an earlier call with this idempotency key did the work.
+    pub repeated_request: bool,
+    /// Whether it was only simulated: kept at this node, never signed or sent.
+    pub simulated: bool,
+    /// What became of each statement.
+    pub outcomes: Vec<OutcomeView>,
+    /// How much of the quota is used, where the breaker holds a statement.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub quota: Option<QuotaView>,
+}
+
+/// What became of a statement.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct OutcomeView {
+    /// What the statement did.
+    pub effect: String,
+    /// The node's explanation, if one is needed.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub why: String,
+    /// The statement that stands instead.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub stands: Option<String>,
+    /// The announced measure on its subject, before and after.
+    pub before: String,
+    /// The announced measure afterwards.
+    pub after: String,
+    /// When that measure comes into force.
+    pub in_force_at: Option<Time>,
+    /// The greatest measure that a flag supports.
+    pub supports: String,
+    /// When the quota has room for it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub room_at: Option<Time>,
+}
+
+/// How much of its quota a feed has used.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+pub struct QuotaView {
+    /// Flags allowed per window.
+    pub flags: u64,
+    /// The time window.
+    pub window: Span,
+    /// Flags raised in the current window.
+    pub used: u64,
+}
+
+impl From<v1::StatementOutcome> for OutcomeView {
+    fn from(outcome: v1::StatementOutcome) -> Self {
+        let effect = outcome.effect().as_str_name();
+        Self {
+            effect: effect.strip_prefix("STATEMENT_EFFECT_").unwrap_or(effect).to_owned(),
+            stands: (!outcome.stands.is_empty()).then(|| hex(&outcome.stands)),
+            before: measure(outcome.before),
+            after: measure(outcome.after),
+            in_force_at: time(outcome.in_force_at),
+            supports: measure(outcome.supports),
+            room_at: time(outcome.room_at),
+            why: outcome.why,
+        }
+    }
+}
+
+impl From<v1::QuotaUse> for QuotaView {
+    fn from(quota: v1::QuotaUse) -> Self {
+        let window = i64::try_from(quota.window_micros).ok().and_then(Span::from_micros);
+        Self { flags: quota.flags, window: window.unwrap_or(Span::MAX), used: quota.used }
+    }
+}
+
+impl PublishView {
+    /// How many statements had that effect.
+    pub fn count(&self, effect: &str) -> usize {
+        self.outcomes.iter().filter(|outcome| outcome.effect == effect).count()
+    }
+}
+
+impl From<v1::PublishResponse> for PublishView {
+    fn from(response: v1::PublishResponse) -> Self {
+        Self {
+            statements: ids(&response.statements),
+            time: time(response.time),
+            sequence: response.sequence,
+            repeated_request: response.repeated_request,
+            simulated: response.simulated,
+            outcomes: response.outcomes.into_iter().map(Into::into).collect(),
+            quota: response.quota.map(Into::into),
+        }
+    }
+}

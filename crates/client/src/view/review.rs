@@ -1,0 +1,288 @@
+//! People's part: the queue, their acts, disputes, the audit log, what a borrower may be told.
+
+use interlock_record::{Measure, Reason, Time, hex};
+use interlock_wire::v1;
+use serde::Serialize;
+
+use super::{EndingView, FlagView, SubjectView, decision::because, time};
+use crate::term;
+
+/// A measure that waits for a person.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct QueueView {
+    /// The subject's tag.
+    pub subject: String,
+    /// The measure concerned.
+    pub measure: String,
+    /// When it began.
+    pub since: Option<Time>,
+    /// The measure in force, which follows after the notice delay.
+    pub effective: String,
+    /// The measure to enforce at this member.
+    pub apply: String,
+    /// The flags on the subject.
+    pub flags: Vec<FlagView>,
+    /// The total number of flags.
+    pub flag_count: u32,
+    /// The platform's references of the customers whose identifier it is.
+    pub customers: Vec<String>,
+    /// Whether it waits because of the brake.
+    pub braked: bool,
+}
+
+/// An act that was done.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct ActView {
+    /// The number of its audit log entry.
+    pub audit: u64,
+    /// The resulting decision.
+    pub decision: SubjectView,
+    /// Whether an earlier call with this idempotency key did the work.
+    pub repeated_request: bool,
+}
+
+/// What people did about one subject.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct LocalView {
+    /// The subject's tag.
+    pub subject: String,
+    /// The manual actions on the subject.
+    pub acts: Vec<LocalActView>,
+}
+
+/// An act that is kept.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct LocalActView {
+    /// Its kind.
+    pub kind: String,
+    /// The measure concerned.
+    pub measure: String,
+    /// When it happened.
+    pub at: Option<Time>,
+    /// When it ends, unless new evidence arrives.
+    pub until: Option<Time>,
+    /// Who did it.
+    pub by: String,
+    /// The reason they gave.
+    pub why: String,
+    /// The number of its audit log entry.
+    pub audit: u64,
+}
+
+/// An open dispute.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct DisputeView {
+    /// The subject's tag.
+    pub subject: String,
+    /// The member that reported it.
+    pub issuer: String,
+    /// The reported reason.
+    pub reason: String,
+    /// When it began.
+    pub since: Option<Time>,
+    /// When the issuer must have answered.
+    pub deadline: Option<Time>,
+    /// The time left until the deadline.
+    pub left_seconds: i64,
+    /// The id of the disputed statement.
+    pub flag: String,
+    /// Whether this member must answer.
+    pub own: bool,
+    /// The issuer's case number, or its digest.
+    pub case_ref: String,
+}
+
+/// One entry of the audit log.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct AuditView {
+    /// The entry's number.
+    pub number: u64,
+    /// When it happened.
+    pub at: Option<Time>,
+    /// Who did it.
+    pub by: String,
+    /// The caller's user id, for calls over the Unix socket.
+    pub uid: Option<u32>,
+    /// The name of the action.
+    pub act: String,
+    /// The subject's tag.
+    pub subject: Option<String>,
+    /// The action's arguments.
+    pub detail: String,
+    /// The reason they gave.
+    pub why: String,
+    /// The entry's hash in the chain.
+    pub hash: String,
+}
+
+/// What a borrower may be told.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct BorrowerView {
+    /// The measure concerned.
+    pub measure: String,
+    /// The principal reasons.
+    pub reasons: Vec<PrincipalReasonView>,
+    /// When it began.
+    pub since: Option<Time>,
+    /// When it ends, unless new evidence arrives.
+    pub until: Option<Time>,
+    /// The member's name.
+    pub member_name: String,
+    /// How to contact the member.
+    pub contact: String,
+    /// Why this measure applies.
+    pub because: String,
+    /// Days within which a dispute is answered.
+    pub answer_days: u32,
+    /// The end of the last measure that was graver than this one.
+    pub ended: Option<EndingView>,
+}
+
+/// A reason that weighs in a decision.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct PrincipalReasonView {
+    /// The reported reason.
+    pub reason: String,
+    /// Risk points.
+    pub points: u64,
+    /// When it began.
+    pub since: Option<Time>,
+    /// Who has reported it; only in a notice.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub reporters: Vec<ReporterView>,
+}
+
+/// A member that has reported something.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct ReporterView {
+    /// The member's name.
+    pub name: String,
+    /// How to contact the member.
+    pub contact: String,
+}
+
+impl From<v1::QueueItem> for QueueView {
+    fn from(item: v1::QueueItem) -> Self {
+        Self {
+            subject: hex(&item.subject),
+            measure: term::name::<Measure>(item.measure),
+            since: time(item.since),
+            effective: term::name::<Measure>(item.effective),
+            apply: term::name::<Measure>(item.apply),
+            flags: item.flags.into_iter().map(Into::into).collect(),
+            flag_count: item.flag_count,
+            customers: item.customers.into_iter().map(|customer| customer.reference).collect(),
+            braked: item.braked,
+        }
+    }
+}
+
+impl From<v1::ActResponse> for ActView {
+    fn from(response: v1::ActResponse) -> Self {
+        Self {
+            audit: response.audit,
+            decision: response.decision.unwrap_or_default().into(),
+            repeated_request: response.repeated_request,
+        }
+    }
+}
+
+impl From<v1::LocalPart> for LocalView {
+    fn from(part: v1::LocalPart) -> Self {
+        Self { subject: hex(&part.subject), acts: part.acts.into_iter().map(Into::into).collect() }
+    }
+}
+
+impl From<v1::LocalAct> for LocalActView {
+    fn from(act: v1::LocalAct) -> Self {
+        let kind = act.kind().as_str_name();
+        Self {
+            kind: kind.strip_prefix("ACT_KIND_").unwrap_or(kind).to_owned(),
+            measure: term::name::<Measure>(act.measure),
+            at: time(act.at),
+            until: time(act.until),
+            by: act.by,
+            why: act.why,
+            audit: act.audit,
+        }
+    }
+}
+
+impl From<v1::OpenDispute> for DisputeView {
+    fn from(dispute: v1::OpenDispute) -> Self {
+        Self {
+            subject: hex(&dispute.subject),
+            issuer: dispute.issuer,
+            reason: match dispute.reason {
+                // An application or a loan has none.
+                0 => "-".to_owned(),
+                reason => term::name::<Reason>(reason),
+            },
+            since: time(dispute.since),
+            deadline: time(dispute.deadline),
+            left_seconds: dispute.left_seconds,
+            flag: hex(&dispute.flag),
+            own: dispute.own,
+            case_ref: dispute.case_ref,
+        }
+    }
+}
+
+impl From<v1::AuditEntry> for AuditView {
+    fn from(entry: v1::AuditEntry) -> Self {
+        Self {
+            number: entry.number,
+            at: time(entry.at),
+            by: entry.by,
+            uid: entry.uid,
+            act: entry.act,
+            subject: (!entry.subject.is_empty()).then(|| hex(&entry.subject)),
+            detail: entry.detail,
+            why: entry.why,
+            hash: hex(&entry.hash),
+        }
+    }
+}
+
+impl From<v1::BorrowerPart> for BorrowerView {
+    fn from(part: v1::BorrowerPart) -> Self {
+        let because = because(part.because());
+        let reporter = |it: v1::Reporter| ReporterView { name: it.name, contact: it.contact };
+        let reason = |reason: v1::PrincipalReason| PrincipalReasonView {
+            reason: term::name::<Reason>(reason.reason),
+            points: reason.points,
+            since: time(reason.since),
+            reporters: reason.reporters.into_iter().map(reporter).collect(),
+        };
+        Self {
+            measure: term::name::<Measure>(part.measure),
+            reasons: part.reasons.into_iter().map(reason).collect(),
+            since: time(part.since),
+            until: time(part.until),
+            member_name: part.member_name,
+            contact: part.contact,
+            because,
+            answer_days: part.answer_days,
+            ended: part.ended.map(Into::into),
+        }
+    }
+}
+
+/// A text for a borrower.
+#[derive(Debug, Serialize)]
+pub struct Notice {
+    /// The facts behind the text.
+    #[serde(flatten)]
+    pub view: BorrowerView,
+    /// The text, in the requested language.
+    pub text: String,
+    /// The time zone of the times in the text.
+    pub time_zone: String,
+}
+
+impl From<v1::GetNoticeResponse> for Notice {
+    fn from(notice: v1::GetNoticeResponse) -> Self {
+        let v1::GetNoticeResponse { text, borrower, time_zone } = notice;
+        Self { view: borrower.unwrap_or_default().into(), text, time_zone }
+    }
+}

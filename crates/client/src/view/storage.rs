@@ -1,0 +1,61 @@
+//! The node's store: what it has lost, and the room on its disk.
+
+use interlock_engine::ledger::rows::LossRow;
+use interlock_record::Time;
+use interlock_wire::v1;
+use serde::Serialize;
+
+use super::time;
+
+/// Commits that a store has lost.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct LossView {
+    /// When the loss was detected.
+    pub found_at: Option<Time>,
+    /// When the last of them was made, if that is known.
+    pub committed_at: Option<Time>,
+    /// The number of journal entries.
+    pub entries: u64,
+    /// The number of records.
+    pub records: u64,
+}
+
+impl From<v1::Loss> for LossView {
+    fn from(loss: v1::Loss) -> Self {
+        Self {
+            found_at: time(loss.found_at),
+            committed_at: time(loss.committed_at),
+            entries: loss.entries,
+            records: loss.records,
+        }
+    }
+}
+
+impl From<&LossRow> for LossView {
+    fn from(loss: &LossRow) -> Self {
+        Self {
+            found_at: Time::from_micros(loss.found_at),
+            committed_at: loss.committed_at.and_then(Time::from_micros),
+            entries: loss.entries,
+            records: loss.records,
+        }
+    }
+}
+
+/// The room on the disk that holds a store.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct DiskView {
+    /// Free space.
+    pub free_bytes: u64,
+    /// The size of the disk.
+    pub total_bytes: u64,
+    /// `ENOUGH`, `LOW` or `FULL`.
+    pub state: String,
+}
+
+impl From<v1::DiskSpace> for DiskView {
+    fn from(disk: v1::DiskSpace) -> Self {
+        let v1::DiskSpace { free_bytes, total_bytes, state } = disk;
+        Self { free_bytes, total_bytes, state }
+    }
+}

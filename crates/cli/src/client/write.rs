@@ -3,7 +3,7 @@
 use std::future::Future;
 
 use clap::Args;
-use interlock_client::view::PublishView;
+use interlock_client::view::{PublishView, StatementEffect};
 use interlock_record::{StatementId, hex};
 use interlock_wire::v1;
 use tonic::{Code, Request, Response, Status};
@@ -106,7 +106,7 @@ impl WriteArgs {
         F: Future<Output = Result<Response<v1::PublishResponse>, Status>>,
     {
         let view = self.written(output, request, key, rpc).await?;
-        Ok(if view.count("REFUSED") > 0 { Exit::Refused } else { Exit::Done })
+        Ok(if view.count(StatementEffect::Refused) > 0 { Exit::Refused } else { Exit::Done })
     }
 
     /// As [`Self::publish_as`], and gives what was written.

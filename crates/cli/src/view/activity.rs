@@ -32,8 +32,8 @@ impl fmt::Display for ActivityTable<'_> {
         let mut table = Table::new(&titles).right(&["LENDERS", "OF"]).indented(2);
         for rule in self.rules {
             table.row([
-                rule.measure.clone(),
-                rule.kind.clone(),
+                rule.measure.to_string(),
+                rule.kind.to_string(),
                 rule.within.to_string(),
                 rule.counted.to_string(),
                 rule.lenders.to_string(),

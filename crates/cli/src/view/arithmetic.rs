@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use interlock_client::view::{Amounts, FlagView, MeasureView, RuleView, TransitionView};
+use interlock_client::view::{Amounts, FlagView, MeasureView, RuleView, Standing, TransitionView};
 use interlock_record::Time;
 
 use super::{Render, time_or_dash};
@@ -35,6 +35,8 @@ pub(crate) struct Arithmetic<'a> {
     pub transitions: &'a [TransitionView],
     /// What changes after this instant is only planned.
     pub now: Option<Time>,
+    /// The two commands spell standings differently.
+    pub standing_name: fn(Standing) -> &'static str,
 }
 
 impl Arithmetic<'_> {
@@ -50,17 +52,17 @@ impl Arithmetic<'_> {
             table.row([
                 number.to_string(),
                 flag.issuer.clone(),
-                flag.reason.clone(),
-                flag.severity.clone(),
+                flag.reason.to_string(),
+                flag.severity.to_string(),
                 time_or_dash(flag.observed_at),
-                flag.standing.to_owned(),
+                (self.standing_name)(flag.standing).to_owned(),
                 flag.base.to_string(),
                 flag.confidence.to_string(),
                 flag.trust.to_string(),
                 flag.decay.to_string(),
                 flag.cured.to_string(),
                 flag.points.to_string(),
-                flag.supports.clone(),
+                flag.supports.to_string(),
                 flag.case_ref.clone(),
             ]);
         }
@@ -93,7 +95,7 @@ impl Arithmetic<'_> {
         for MeasureView { measure, sums, rules, .. } in self.measures {
             for rule in rules {
                 table.row([
-                    measure.clone(),
+                    measure.to_string(),
                     sums.points.to_string(),
                     rule.needs.points.to_string(),
                     rule.exit_points.to_string(),
@@ -124,9 +126,9 @@ impl Arithmetic<'_> {
                 count => because.push(format!("{count} applications or loans")),
             }
             table.row([
-                time_or_dash(at),
-                from.clone(),
-                to.clone(),
+                time_or_dash(*at),
+                from.to_string(),
+                to.to_string(),
                 planned.to_owned(),
                 because.join(", "),
             ]);

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use interlock_client::view::{PeerView, PeersView};
+use interlock_client::view::{PeerView, PeersView, Withholding};
 
 use super::clock::signed_seconds;
 use super::{Render, or_dash, time_or_dash};
@@ -64,7 +64,7 @@ impl Render for PeersView {
 fn budget(peer: &PeerView) -> String {
     match peer.standing_until.map(LocalTime) {
         Some(until) => format!("{} until {until}", peer.standing),
-        None => peer.standing.clone(),
+        None => peer.standing.to_string(),
     }
 }
 
@@ -93,7 +93,7 @@ fn remarks(peer: &PeerView, charter_rules: Option<u32>) -> Vec<String> {
             "paused {} and shut out {}, last for {}",
             tallied(peer.pauses, "time"),
             tallied(peer.shut_outs, "time"),
-            peer.overdrawn.as_deref().unwrap_or("-")
+            or_dash(peer.overdrawn.as_ref())
         ));
     }
     if !peer.refused.is_empty() {
@@ -109,7 +109,7 @@ fn remarks(peer: &PeerView, charter_rules: Option<u32>) -> Vec<String> {
         };
         remarks.push(format!(
             "seems to withhold ({}): lags {} and {} s (of {}), {} undelivered{hidden}",
-            peer.withholds.join(", "),
+            peer.withholds.iter().map(Withholding::name).collect::<Vec<_>>().join(", "),
             tallied(peer.lag_records, "record"),
             peer.lag_seconds,
             peer.lag_feed.as_deref().unwrap_or("-"),

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use interlock_client::view::{OutcomeView, PublishView, QuotaView};
+use interlock_client::view::{OutcomeView, PublishView, QuotaView, StatementEffect};
 
 use super::Render;
 use crate::output::counted;
@@ -20,8 +20,9 @@ impl Render for PublishView {
         for statement in self.statements.iter().filter(|statement| !statement.is_empty()) {
             writeln!(f, "{statement}")?;
         }
-        let is_written =
-            |outcome: &&OutcomeView| !matches!(outcome.effect.as_str(), "NO_EFFECT" | "REFUSED");
+        let is_written = |outcome: &&OutcomeView| {
+            !matches!(outcome.effect, StatementEffect::NoEffect | StatementEffect::Refused)
+        };
         let written = match self.outcomes.len() {
             0 => self.statements.len(),
             _ => self.outcomes.iter().filter(is_written).count(),
@@ -34,7 +35,7 @@ impl Render for PublishView {
         } else {
             write!(f, "{statements} in record {}", self.sequence)?;
         }
-        let counting = self.count("IN_EFFECT");
+        let counting = self.count(StatementEffect::InEffect);
         match self.time.map(LocalTime).filter(|_| written > 0) {
             Some(time) if counting == written || self.outcomes.is_empty() => {
                 write!(f, ", in effect from {time}")?;

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use interlock_client::view::{DiskView, LossView};
+use interlock_client::view::{DiskState, DiskView, LossView};
 
 use super::Render;
 use crate::output::counted;
@@ -24,9 +24,9 @@ impl Render for DiskView {
         const MIB: u64 = 1024 * 1024;
         let (free, total) = (self.free_bytes / MIB, self.total_bytes / MIB);
         write!(f, "{free} of {total} MiB free")?;
-        match self.state.as_str() {
-            "LOW" => write!(f, ", NEARLY FULL: make room"),
-            "FULL" => {
+        match self.state {
+            DiskState::Low => write!(f, ", NEARLY FULL: make room"),
+            DiskState::Full => {
                 write!(f, ", FULL: the node takes no flags and no records until there is room")
             }
             _ => Ok(()),

@@ -5,20 +5,19 @@ use interlock_wire::v1;
 use prost_types::Duration;
 use serde::Serialize;
 
-use super::time;
-use crate::term;
+use super::{Term, time};
 
 /// How it stands with one of the policy's rules.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct ActivityView {
     /// Its kind.
-    pub kind: String,
+    pub kind: Term<ActivityKind>,
     /// The time window.
     pub within: Span,
     /// How many lenders it takes.
     pub lenders: u32,
     /// The measure concerned.
-    pub measure: String,
+    pub measure: Term<Measure>,
     /// How many lenders were counted.
     pub counted: u32,
     /// Until when it stays met; none: it is not.
@@ -45,10 +44,10 @@ impl From<v1::ActivityAccount> for ActivityView {
     fn from(account: v1::ActivityAccount) -> Self {
         let (kind, measure) = (account.kind, account.measure);
         Self {
-            kind: term::name::<ActivityKind>(kind),
+            kind: Term::from_wire(kind),
             within: span(account.within),
             lenders: account.lenders,
-            measure: term::name::<Measure>(measure),
+            measure: Term::from_wire(measure),
             counted: account.counted,
             until: time(account.until),
         }

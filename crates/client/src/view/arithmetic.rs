@@ -7,8 +7,7 @@ use interlock_record::{IdType, Measure, Reason, Severity, Time, hex};
 use interlock_wire::v1;
 use serde::Serialize;
 
-use super::time;
-use crate::term;
+use super::{Standing, Term, time};
 
 /// One flag and what it weighs.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -20,15 +19,15 @@ pub struct FlagView {
     /// The subject's tag.
     pub subject: String,
     /// The type of identifier behind the tag.
-    pub id_type: String,
+    pub id_type: Term<IdType>,
     /// The reported reason.
-    pub reason: String,
+    pub reason: Term<Reason>,
     /// The reported severity.
-    pub severity: String,
+    pub severity: Term<Severity>,
     /// The issuer's certainty, in percent.
     pub confidence: u32,
     /// The measure that the issuer applied itself.
-    pub applied_measure: String,
+    pub applied_measure: Term<Measure>,
     /// The time of its record.
     pub time: Option<Time>,
     /// When the issuer observed it.
@@ -36,7 +35,7 @@ pub struct FlagView {
     /// When it expires.
     pub expires_at: Option<Time>,
     /// Whether it counts, or why not.
-    pub standing: &'static str,
+    pub standing: Standing,
     /// The policy's points for this reason and severity.
     pub base: u64,
     /// The issuer's weight, in percent.
@@ -48,7 +47,7 @@ pub struct FlagView {
     /// Risk points.
     pub points: u64,
     /// The most severe measure that it supports.
-    pub supports: String,
+    pub supports: Term<Measure>,
     /// The issuer's case number, or its digest.
     pub case_ref: String,
     /// When the open dispute began.
@@ -61,7 +60,7 @@ pub struct FlagView {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct MeasureView {
     /// The measure concerned.
-    pub measure: String,
+    pub measure: Term<Measure>,
     /// The totals of the flags that support it.
     #[serde(flatten)]
     pub sums: Amounts,
@@ -111,17 +110,16 @@ impl Amounts {
 
 impl From<v1::FlagAccount> for FlagView {
     fn from(flag: v1::FlagAccount) -> Self {
-        let standing = flag.standing().as_str_name();
         Self {
-            standing: standing.strip_prefix("STANDING_").unwrap_or(standing),
+            standing: flag.standing().into(),
             statement: hex(&flag.statement),
             issuer: flag.issuer,
             subject: hex(&flag.subject),
-            id_type: term::name::<IdType>(flag.id_type),
-            reason: term::name::<Reason>(flag.reason),
-            severity: term::name::<Severity>(flag.severity),
+            id_type: Term::from_wire(flag.id_type),
+            reason: Term::from_wire(flag.reason),
+            severity: Term::from_wire(flag.severity),
             confidence: flag.confidence,
-            applied_measure: term::name::<Measure>(flag.applied_measure),
+            applied_measure: Term::from_wire(flag.applied_measure),
             time: time(flag.time),
             observed_at: time(flag.observed_at),
             expires_at: time(flag.expires_at),
@@ -130,7 +128,7 @@ impl From<v1::FlagAccount> for FlagView {
             decay: flag.decay,
             cured: flag.cured,
             points: flag.points,
-            supports: term::name::<Measure>(flag.supports),
+            supports: Term::from_wire(flag.supports),
             case_ref: flag.case_ref,
             disputed_since: time(flag.disputed_since),
             dispute_deadline: time(flag.dispute_deadline),
@@ -154,7 +152,7 @@ impl From<v1::MeasureAccount> for MeasureView {
             }
         };
         Self {
-            measure: term::name::<Measure>(account.measure),
+            measure: Term::from_wire(account.measure),
             sums,
             entered: account.rules.iter().any(|rule| rule.entered),
             rules: account.rules.iter().map(rule).collect(),
@@ -178,7 +176,7 @@ impl From<&timeline::MeasureAccount> for MeasureView {
             }
         };
         Self {
-            measure: account.measure.to_string(),
+            measure: account.measure.into(),
             sums,
             entered: account.rules.iter().any(|rule| rule.entered),
             rules: account.rules.iter().map(rule).collect(),

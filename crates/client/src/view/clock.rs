@@ -3,13 +3,13 @@
 use interlock_wire::v1;
 use serde::Serialize;
 
-use super::some;
+use super::{ClockState, some};
 
 /// What a node says of its clock.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct ClockView {
-    /// Whether the node can rely on it: `GOOD`, `UNCERTAIN` or `WRONG`.
-    pub state: String,
+    /// Whether the node can rely on it.
+    pub state: ClockState,
     /// How far it is ahead of the others, µs; negative: behind; none: not known.
     pub ahead_micros: Option<i64>,
     /// What speaks against it.
@@ -18,9 +18,8 @@ pub struct ClockView {
 
 impl From<v1::ClockStatus> for ClockView {
     fn from(clock: v1::ClockStatus) -> Self {
-        let name = clock.state().as_str_name();
         Self {
-            state: name.strip_prefix("CLOCK_STATE_").unwrap_or(name).to_owned(),
+            state: clock.state().into(),
             ahead_micros: clock.ahead_micros,
             problem: some(clock.problem),
         }

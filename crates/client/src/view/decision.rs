@@ -5,16 +5,15 @@ use interlock_wire::v1;
 use serde::Serialize;
 
 use super::clock::ClockView;
-use super::{ids, time};
-use crate::term;
+use super::{AppliedBecause, DecisionChange, EndedBecause, Scope, Term, ids, time};
 
 /// A measure, announced and in force.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct DecisionView {
     /// The measure that has been decided.
-    pub announced: String,
+    pub announced: Term<Measure>,
     /// The measure in force, which follows after the notice delay.
-    pub effective: String,
+    pub effective: Term<Measure>,
     /// When it began.
     pub since: Option<Time>,
     /// When it ends, unless new evidence arrives.
@@ -31,13 +30,13 @@ pub struct SubjectView {
     /// The subject's tag.
     pub subject: String,
     /// The measure to enforce at this member.
-    pub apply: String,
+    pub apply: Term<Measure>,
     /// Why it is that.
-    pub because: String,
+    pub because: AppliedBecause,
     /// When the measure to enforce changes next.
     pub apply_until: Option<Time>,
     /// What would be applied if nothing were simulated, where that is something else.
-    pub would_apply: Option<String>,
+    pub would_apply: Option<Term<Measure>>,
     /// Whether the node only simulates it.
     pub simulated: bool,
     /// The consortium's decision.
@@ -60,7 +59,7 @@ pub struct CustomerDecisionView {
     /// The customer's group.
     pub group: String,
     /// The measure to enforce at this member.
-    pub apply: String,
+    pub apply: Term<Measure>,
     /// Whether the customer has been removed.
     pub removed: bool,
 }
@@ -68,7 +67,7 @@ pub struct CustomerDecisionView {
 impl From<v1::CustomerDecision> for CustomerDecisionView {
     fn from(customer: v1::CustomerDecision) -> Self {
         Self {
-            apply: measure(customer.apply),
+            apply: Term::from_wire(customer.apply),
             reference: customer.reference,
             group: customer.group,
             removed: customer.removed,
@@ -110,9 +109,9 @@ pub struct TransitionView {
     /// When it happened, or is planned to.
     pub at: Option<Time>,
     /// The previous measure.
-    pub from: String,
+    pub from: Term<Measure>,
     /// The new measure.
-    pub to: String,
+    pub to: Term<Measure>,
     /// The ids of the statements that caused it.
     pub because: Vec<String>,
     /// How many applications and loans brought it about.
@@ -127,15 +126,15 @@ pub struct EventView {
     /// When the node recorded it.
     pub recorded_at: Option<Time>,
     /// What changed.
-    pub change: &'static str,
+    pub change: DecisionChange,
     /// Whose decision changed.
-    pub scope: &'static str,
+    pub scope: Scope,
     /// The subject's tag.
     pub subject: String,
     /// The previous measure.
-    pub from: String,
+    pub from: Term<Measure>,
     /// The new measure.
-    pub to: String,
+    pub to: Term<Measure>,
     /// When it happened.
     pub at: Option<Time>,
     /// The ids of the statements that caused it.
@@ -148,7 +147,7 @@ pub struct EventView {
     pub corrects: Option<u64>,
     /// Why the measure is applied; only for APPLIED.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub applied_because: Option<String>,
+    pub applied_because: Option<AppliedBecause>,
     /// Whether the node only simulates it.
     pub simulated: bool,
     /// Why the measure before ended, where it did.
@@ -163,9 +162,9 @@ pub struct EventView {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct EndingView {
     /// The measure concerned.
-    pub measure: String,
+    pub measure: Term<Measure>,
     /// Why it ended.
-    pub because: String,
+    pub because: EndedBecause,
     /// The flag that this is about.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub flag: Option<String>,
@@ -175,21 +174,11 @@ pub struct EndingView {
     pub at: Option<Time>,
 }
 
-pub(super) fn measure(number: i32) -> String {
-    term::name::<Measure>(number)
-}
-
-/// A ground's name without what all of them begin with.
-pub(super) fn because(because: v1::AppliedBecause) -> String {
-    let name = because.as_str_name();
-    name.strip_prefix("APPLIED_BECAUSE_").unwrap_or(name).to_owned()
-}
-
 impl From<v1::Decision> for DecisionView {
     fn from(decision: v1::Decision) -> Self {
         Self {
-            announced: measure(decision.announced),
-            effective: measure(decision.effective),
+            announced: Term::from_wire(decision.announced),
+            effective: Term::from_wire(decision.effective),
             since: time(decision.since),
             until: time(decision.until),
             effective_until: time(decision.effective_until),
@@ -202,12 +191,12 @@ impl From<v1::SubjectDecision> for SubjectView {
     fn from(decision: v1::SubjectDecision) -> Self {
         Self {
             subject: hex(&decision.subject),
-            because: because(decision.applied_because()),
+            because: decision.applied_because().into(),
             apply_until: time(decision.apply_until),
             would_apply: (decision.simulated || decision.would_apply != decision.apply)
-                .then(|| measure(decision.would_apply)),
+                .then(|| Term::from_wire(decision.would_apply)),
             simulated: decision.simulated,
-            apply: measure(decision.apply),
+            apply: Term::from_wire(decision.apply),
             consortium: decision.consortium.unwrap_or_default().into(),
             own: decision.own.unwrap_or_default().into(),
             problem: decision.problem,
@@ -240,8 +229,8 @@ impl From<v1::Transition> for TransitionView {
     fn from(transition: v1::Transition) -> Self {
         Self {
             at: time(transition.at),
-            from: measure(transition.from),
-            to: measure(transition.to),
+            from: Term::from_wire(transition.from),
+            to: Term::from_wire(transition.to),
             because: ids(&transition.because),
             activities: transition.activities,
         }
@@ -253,30 +242,18 @@ impl From<v1::DecisionEvent> for EventView {
         Self {
             number: event.number,
             recorded_at: time(event.recorded_at),
-            change: match event.change() {
-                v1::DecisionChange::Unspecified => "UNKNOWN",
-                v1::DecisionChange::Announced => "ANNOUNCED",
-                v1::DecisionChange::Effective => "EFFECTIVE",
-                v1::DecisionChange::Revised => "REVISED",
-                v1::DecisionChange::Applied => "APPLIED",
-                v1::DecisionChange::Simulated => "SIMULATED",
-            },
-            scope: match event.scope() {
-                v1::Scope::Unspecified => "UNKNOWN",
-                v1::Scope::Consortium => "CONSORTIUM",
-                v1::Scope::Own => "OWN",
-                v1::Scope::Local => "LOCAL",
-            },
+            change: event.change().into(),
+            scope: event.scope().into(),
             subject: hex(&event.subject),
-            from: measure(event.from),
-            to: measure(event.to),
+            from: Term::from_wire(event.from),
+            to: Term::from_wire(event.to),
             at: time(event.at),
             because: ids(&event.because),
             frontier_digest: hex(&event.frontier_digest),
             arrivals: event.arrivals,
             corrects: (event.corrects != 0).then_some(event.corrects),
             applied_because: (event.change() == v1::DecisionChange::Applied)
-                .then(|| because(event.applied_because())),
+                .then(|| event.applied_because().into()),
             simulated: event.simulated,
             ended: event.ended.map(Into::into),
             customers: event.customers.into_iter().map(Into::into).collect(),
@@ -286,10 +263,9 @@ impl From<v1::DecisionEvent> for EventView {
 
 impl From<v1::Ending> for EndingView {
     fn from(ending: v1::Ending) -> Self {
-        let because = ending.because().as_str_name();
         Self {
-            measure: measure(ending.measure),
-            because: because.strip_prefix("ENDED_BECAUSE_").unwrap_or(because).to_owned(),
+            measure: Term::from_wire(ending.measure),
+            because: ending.because().into(),
             flag: (!ending.flag.is_empty()).then(|| hex(&ending.flag)),
             since: time(ending.since),
             at: time(ending.at),

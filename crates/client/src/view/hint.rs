@@ -3,60 +3,60 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use interlock_record::Time;
+use interlock_record::{Measure, Reason, Time};
 use serde::{Serialize, Serializer};
 
-use super::{Account, SubjectView, UnreadableCharterView};
+use super::{Account, AppliedBecause, Standing, SubjectView, Term, UnreadableCharterView};
 
-/// One such thing. Measures and reasons have their names of the API.
+/// One such thing.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Hint {
     /// The notice delay runs.
     NotYetInForce {
         /// The measure that has been decided.
-        announced: String,
+        announced: Term<Measure>,
         /// The measure in force, which follows after the notice delay.
-        effective: String,
+        effective: Term<Measure>,
         /// When the measure in force changes.
         until: Option<Time>,
     },
     /// This member decides otherwise than the consortium.
     OwnDecision {
         /// The measure that has been decided.
-        announced: String,
+        announced: Term<Measure>,
         /// The measure in force, which follows after the notice delay.
-        effective: String,
+        effective: Term<Measure>,
     },
     /// A measure awaits approval.
     Waits {
         /// The measure concerned.
-        measure: String,
+        measure: Term<Measure>,
         /// The measure to enforce at this member.
-        apply: String,
+        apply: Term<Measure>,
     },
     /// A reviewer has refused a measure.
     Refused {
         /// The measure concerned.
-        measure: String,
+        measure: Term<Measure>,
         /// The measure to enforce at this member.
-        apply: String,
+        apply: Term<Measure>,
     },
     /// An exemption caps the measure.
     Exempted {
         /// The measure to enforce at this member.
-        apply: String,
+        apply: Term<Measure>,
     },
     /// An override sets the measure.
     Overridden {
         /// The measure to enforce at this member.
-        apply: String,
+        apply: Term<Measure>,
     },
     /// The node is in simulated mode.
     Simulated,
     /// Another measure would apply without simulation.
     WouldApply {
         /// The measure concerned.
-        measure: String,
+        measure: Term<Measure>,
     },
     /// A flag is disputed.
     Disputed {
@@ -72,7 +72,7 @@ pub enum Hint {
         /// The member that reported it.
         issuer: String,
         /// The reported reason.
-        reason: String,
+        reason: Term<Reason>,
         /// The number of flags.
         flags: usize,
     },
@@ -103,27 +103,27 @@ impl Hint {
             &account.decision;
         if consortium.announced != consortium.effective {
             hints.push(Self::NotYetInForce {
-                announced: consortium.announced.clone(),
-                effective: consortium.effective.clone(),
+                announced: consortium.announced,
+                effective: consortium.effective,
                 until: consortium.effective_until,
             });
         }
         if (&own.announced, &own.effective) != (&consortium.announced, &consortium.effective) {
-            let (announced, effective) = (own.announced.clone(), own.effective.clone());
+            let (announced, effective) = (own.announced, own.effective);
             hints.push(Self::OwnDecision { announced, effective });
         }
-        let (measure, apply) = (own.effective.clone(), apply.clone());
-        match because.as_str() {
-            "WAITS" => hints.push(Self::Waits { measure, apply }),
-            "REFUSED" => hints.push(Self::Refused { measure, apply }),
-            "EXEMPTED" => hints.push(Self::Exempted { apply }),
-            "OVERRIDDEN" => hints.push(Self::Overridden { apply }),
+        let (measure, apply) = (own.effective, *apply);
+        match because {
+            AppliedBecause::Waits => hints.push(Self::Waits { measure, apply }),
+            AppliedBecause::Refused => hints.push(Self::Refused { measure, apply }),
+            AppliedBecause::Exempted => hints.push(Self::Exempted { apply }),
+            AppliedBecause::Overridden => hints.push(Self::Overridden { apply }),
             _ => {}
         }
         if *simulated {
             hints.push(Self::Simulated);
         }
-        hints.extend(would_apply.clone().map(|measure| Self::WouldApply { measure }));
+        hints.extend(would_apply.map(|measure| Self::WouldApply { measure }));
         hints.extend(Self::about_flags(account));
         let freshness = &account.freshness;
         if !freshness.members_unheard.is_empty() {
@@ -144,15 +144,17 @@ impl Hint {
                 hints.push(Self::Disputed { flag: number, issuer, deadline });
             }
         }
-        let mut cases: BTreeMap<(&str, &str), usize> = BTreeMap::new();
+        // Ordered by the name of the reason.
+        let mut cases = BTreeMap::new();
         for flag in account.flags.iter().filter(|flag| flag.points > 0) {
-            *cases.entry((&flag.issuer, &flag.reason)).or_default() += 1;
+            cases.entry((&flag.issuer, flag.reason.name())).or_insert((flag.reason, 0)).1 += 1;
         }
-        for ((issuer, reason), flags) in cases.into_iter().filter(|(_, flags)| *flags > 1) {
-            let (issuer, reason) = (issuer.to_owned(), reason.to_owned());
-            hints.push(Self::CountOnce { issuer, reason, flags });
+        for ((issuer, _), (reason, flags)) in cases {
+            if flags > 1 {
+                hints.push(Self::CountOnce { issuer: issuer.to_owned(), reason, flags });
+            }
         }
-        let held = account.flags.iter().filter(|flag| flag.standing == "HELD").count();
+        let held = account.flags.iter().filter(|flag| flag.standing == Standing::Held).count();
         if held > 0 {
             hints.push(Self::Held { flags: held });
         }

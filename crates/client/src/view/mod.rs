@@ -6,6 +6,7 @@ mod activity;
 mod arithmetic;
 mod clock;
 mod decision;
+mod enums;
 mod hint;
 mod operator;
 mod peers;
@@ -16,6 +17,7 @@ mod storage;
 use interlock_record::{Time, hex};
 use prost_types::Timestamp;
 
+pub use crate::term::Term;
 pub use account::Account;
 pub use activity::{ActivityView, SeenView};
 pub use arithmetic::{Amounts, FlagView, MeasureView, RuleView};
@@ -23,6 +25,10 @@ pub use clock::ClockView;
 pub use decision::{
     CustomerDecisionView, DecisionView, EndingView, EventView, FreshnessView, SubjectView,
     TransitionView, UnreadableCharterView,
+};
+pub use enums::{
+    ActKind, AppliedBecause, ClockState, DecisionChange, DiskState, EndedBecause, PeerBudget,
+    PeerStanding, Scope, Standing, StatementEffect, Withholding,
 };
 pub use hint::Hint;
 pub use operator::{BrakeView, CustomersView, HeadView, MissingHeadView, StatusView, SubjectsAt};

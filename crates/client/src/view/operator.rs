@@ -5,7 +5,7 @@ use interlock_wire::v1;
 use serde::Serialize;
 
 use super::clock::ClockView;
-use super::{DiskView, LossView, QuotaView, UnreadableCharterView, ids, some, time};
+use super::{DiskView, LossView, QuotaView, Term, UnreadableCharterView, ids, some, time};
 
 /// How the node is.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -119,7 +119,7 @@ pub struct MissingHeadView {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct SubjectsAt {
     /// The measure concerned.
-    pub measure: String,
+    pub measure: Term<Measure>,
     /// The number of subjects.
     pub subjects: u64,
 }
@@ -141,9 +141,8 @@ pub struct HeadView {
 
 impl From<v1::GetStatusResponse> for StatusView {
     fn from(status: v1::GetStatusResponse) -> Self {
-        let subjects = (0u32..).zip(&status.subjects).map(|(number, subjects)| SubjectsAt {
-            measure: Measure::from_number(number)
-                .map_or_else(|| format!("UNKNOWN_{number}"), |measure| measure.to_string()),
+        let subjects = (0..).zip(&status.subjects).map(|(number, subjects)| SubjectsAt {
+            measure: Term::from_wire(number),
             subjects: *subjects,
         });
         let head = |head: &v1::FeedHead| HeadView {

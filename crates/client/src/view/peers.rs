@@ -4,7 +4,7 @@ use interlock_record::Time;
 use interlock_wire::v1;
 use serde::Serialize;
 
-use super::{some, time};
+use super::{PeerBudget, PeerStanding, Withholding, some, time};
 
 /// Whom the node hears.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -37,11 +37,11 @@ pub struct PeerView {
     /// Frames refused since the node started.
     pub refused_frames: u64,
     /// `OPEN`, `PAUSED` or `SHUT`.
-    pub standing: String,
+    pub standing: PeerStanding,
     /// When the pause or ban ends.
     pub standing_until: Option<Time>,
     /// The budget that it last exceeded.
-    pub overdrawn: Option<String>,
+    pub overdrawn: Option<PeerBudget>,
     /// How often it was paused.
     pub pauses: u64,
     /// How often it was banned.
@@ -61,7 +61,7 @@ pub struct PeerView {
     /// Feeds that others report and it does not.
     pub hidden_feeds: Vec<String>,
     /// Signs that it withholds records.
-    pub withholds: Vec<String>,
+    pub withholds: Vec<Withholding>,
     /// Whether all its feeds have ended.
     pub has_left: bool,
     /// Where the node reaches it, if that is not `address`.
@@ -101,9 +101,9 @@ impl From<v1::Peer> for PeerView {
             behind_records: peer.behind_records,
             last_error: some(peer.last_error),
             refused_frames: peer.refused_frames,
-            standing: peer.standing,
+            standing: peer.standing.into(),
             standing_until: time(peer.standing_until),
-            overdrawn: some(peer.overdrawn),
+            overdrawn: some(peer.overdrawn).map(Into::into),
             pauses: peer.pauses,
             shut_outs: peer.shut_outs,
             refused: peer.refused.into_iter().map(Into::into).collect(),
@@ -113,7 +113,7 @@ impl From<v1::Peer> for PeerView {
             lag_feed: some(peer.lag_feed),
             undelivered_pulls: peer.undelivered_pulls,
             hidden_feeds: peer.hidden_feeds,
-            withholds: peer.withholds,
+            withholds: peer.withholds.into_iter().map(Into::into).collect(),
             has_left: peer.has_left,
             reached_at: some(peer.reached_at),
             newest_rules: Some(peer.newest_rules).filter(|rules| *rules > 0),

@@ -1,11 +1,10 @@
 //! Answers to writes: the statements, and what became of each.
 
-use interlock_record::{Span, Time, hex};
+use interlock_record::{Measure, Span, Time, hex};
 use interlock_wire::v1;
 use serde::Serialize;
 
-use super::decision::measure;
-use super::{ids, time};
+use super::{StatementEffect, Term, ids, time};
 
 /// An accepted write.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -31,7 +30,7 @@ pub struct PublishView {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct OutcomeView {
     /// What the statement did.
-    pub effect: String,
+    pub effect: StatementEffect,
     /// The node's explanation, if one is needed.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub why: String,
@@ -39,13 +38,13 @@ pub struct OutcomeView {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub stands: Option<String>,
     /// The announced measure on its subject, before and after.
-    pub before: String,
+    pub before: Term<Measure>,
     /// The announced measure afterwards.
-    pub after: String,
+    pub after: Term<Measure>,
     /// When that measure comes into force.
     pub in_force_at: Option<Time>,
     /// The greatest measure that a flag supports.
-    pub supports: String,
+    pub supports: Term<Measure>,
     /// When the quota has room for it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub room_at: Option<Time>,
@@ -64,14 +63,13 @@ pub struct QuotaView {
 
 impl From<v1::StatementOutcome> for OutcomeView {
     fn from(outcome: v1::StatementOutcome) -> Self {
-        let effect = outcome.effect().as_str_name();
         Self {
-            effect: effect.strip_prefix("STATEMENT_EFFECT_").unwrap_or(effect).to_owned(),
+            effect: outcome.effect().into(),
             stands: (!outcome.stands.is_empty()).then(|| hex(&outcome.stands)),
-            before: measure(outcome.before),
-            after: measure(outcome.after),
+            before: Term::from_wire(outcome.before),
+            after: Term::from_wire(outcome.after),
             in_force_at: time(outcome.in_force_at),
-            supports: measure(outcome.supports),
+            supports: Term::from_wire(outcome.supports),
             room_at: time(outcome.room_at),
             why: outcome.why,
         }
@@ -87,7 +85,7 @@ impl From<v1::QuotaUse> for QuotaView {
 
 impl PublishView {
     /// How many statements had that effect.
-    pub fn count(&self, effect: &str) -> usize {
+    pub fn count(&self, effect: StatementEffect) -> usize {
         self.outcomes.iter().filter(|outcome| outcome.effect == effect).count()
     }
 }

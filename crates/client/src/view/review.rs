@@ -2,10 +2,9 @@
 
 use interlock_record::{Measure, Reason, Time, hex};
 use interlock_wire::v1;
-use serde::Serialize;
+use serde::{Serialize, Serializer};
 
-use super::{EndingView, FlagView, SubjectView, decision::because, time};
-use crate::term;
+use super::{ActKind, AppliedBecause, EndingView, FlagView, SubjectView, Term, time};
 
 /// A measure that waits for a person.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -13,13 +12,13 @@ pub struct QueueView {
     /// The subject's tag.
     pub subject: String,
     /// The measure concerned.
-    pub measure: String,
+    pub measure: Term<Measure>,
     /// When it began.
     pub since: Option<Time>,
     /// The measure in force, which follows after the notice delay.
-    pub effective: String,
+    pub effective: Term<Measure>,
     /// The measure to enforce at this member.
-    pub apply: String,
+    pub apply: Term<Measure>,
     /// The flags on the subject.
     pub flags: Vec<FlagView>,
     /// The total number of flags.
@@ -54,9 +53,9 @@ pub struct LocalView {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct LocalActView {
     /// Its kind.
-    pub kind: String,
+    pub kind: ActKind,
     /// The measure concerned.
-    pub measure: String,
+    pub measure: Term<Measure>,
     /// When it happened.
     pub at: Option<Time>,
     /// When it ends, unless new evidence arrives.
@@ -76,8 +75,9 @@ pub struct DisputeView {
     pub subject: String,
     /// The member that reported it.
     pub issuer: String,
-    /// The reported reason.
-    pub reason: String,
+    /// The reported reason. An application or loan has none, which is `-` in JSON.
+    #[serde(serialize_with = "reason_or_dash")]
+    pub reason: Option<Term<Reason>>,
     /// When it began.
     pub since: Option<Time>,
     /// When the issuer must have answered.
@@ -119,7 +119,7 @@ pub struct AuditView {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct BorrowerView {
     /// The measure concerned.
-    pub measure: String,
+    pub measure: Term<Measure>,
     /// The principal reasons.
     pub reasons: Vec<PrincipalReasonView>,
     /// When it began.
@@ -131,7 +131,7 @@ pub struct BorrowerView {
     /// How to contact the member.
     pub contact: String,
     /// Why this measure applies.
-    pub because: String,
+    pub because: AppliedBecause,
     /// Days within which a dispute is answered.
     pub answer_days: u32,
     /// The end of the last measure that was graver than this one.
@@ -142,7 +142,7 @@ pub struct BorrowerView {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct PrincipalReasonView {
     /// The reported reason.
-    pub reason: String,
+    pub reason: Term<Reason>,
     /// Risk points.
     pub points: u64,
     /// When it began.
@@ -165,10 +165,10 @@ impl From<v1::QueueItem> for QueueView {
     fn from(item: v1::QueueItem) -> Self {
         Self {
             subject: hex(&item.subject),
-            measure: term::name::<Measure>(item.measure),
+            measure: Term::from_wire(item.measure),
             since: time(item.since),
-            effective: term::name::<Measure>(item.effective),
-            apply: term::name::<Measure>(item.apply),
+            effective: Term::from_wire(item.effective),
+            apply: Term::from_wire(item.apply),
             flags: item.flags.into_iter().map(Into::into).collect(),
             flag_count: item.flag_count,
             customers: item.customers.into_iter().map(|customer| customer.reference).collect(),
@@ -195,10 +195,9 @@ impl From<v1::LocalPart> for LocalView {
 
 impl From<v1::LocalAct> for LocalActView {
     fn from(act: v1::LocalAct) -> Self {
-        let kind = act.kind().as_str_name();
         Self {
-            kind: kind.strip_prefix("ACT_KIND_").unwrap_or(kind).to_owned(),
-            measure: term::name::<Measure>(act.measure),
+            kind: act.kind().into(),
+            measure: Term::from_wire(act.measure),
             at: time(act.at),
             until: time(act.until),
             by: act.by,
@@ -213,11 +212,7 @@ impl From<v1::OpenDispute> for DisputeView {
         Self {
             subject: hex(&dispute.subject),
             issuer: dispute.issuer,
-            reason: match dispute.reason {
-                // An application or a loan has none.
-                0 => "-".to_owned(),
-                reason => term::name::<Reason>(reason),
-            },
+            reason: (dispute.reason != 0).then(|| Term::from_wire(dispute.reason)),
             since: time(dispute.since),
             deadline: time(dispute.deadline),
             left_seconds: dispute.left_seconds,
@@ -246,16 +241,16 @@ impl From<v1::AuditEntry> for AuditView {
 
 impl From<v1::BorrowerPart> for BorrowerView {
     fn from(part: v1::BorrowerPart) -> Self {
-        let because = because(part.because());
+        let because = part.because().into();
         let reporter = |it: v1::Reporter| ReporterView { name: it.name, contact: it.contact };
         let reason = |reason: v1::PrincipalReason| PrincipalReasonView {
-            reason: term::name::<Reason>(reason.reason),
+            reason: Term::from_wire(reason.reason),
             points: reason.points,
             since: time(reason.since),
             reporters: reason.reporters.into_iter().map(reporter).collect(),
         };
         Self {
-            measure: term::name::<Measure>(part.measure),
+            measure: Term::from_wire(part.measure),
             reasons: part.reasons.into_iter().map(reason).collect(),
             since: time(part.since),
             until: time(part.until),
@@ -285,4 +280,9 @@ impl From<v1::GetNoticeResponse> for Notice {
         let v1::GetNoticeResponse { text, borrower, time_zone } = notice;
         Self { view: borrower.unwrap_or_default().into(), text, time_zone }
     }
+}
+
+#[expect(clippy::ref_option, clippy::trivially_copy_pass_by_ref, reason = "serde's signature")]
+fn reason_or_dash<S: Serializer>(reason: &Option<Term<Reason>>, to: S) -> Result<S::Ok, S::Error> {
+    to.serialize_str(&reason.map_or("-".into(), Term::name))
 }

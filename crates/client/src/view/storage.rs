@@ -5,7 +5,7 @@ use interlock_record::Time;
 use interlock_wire::v1;
 use serde::Serialize;
 
-use super::time;
+use super::{DiskState, time};
 
 /// Commits that a store has lost.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -50,12 +50,12 @@ pub struct DiskView {
     /// The size of the disk.
     pub total_bytes: u64,
     /// `ENOUGH`, `LOW` or `FULL`.
-    pub state: String,
+    pub state: DiskState,
 }
 
 impl From<v1::DiskSpace> for DiskView {
     fn from(disk: v1::DiskSpace) -> Self {
         let v1::DiskSpace { free_bytes, total_bytes, state } = disk;
-        Self { free_bytes, total_bytes, state }
+        Self { free_bytes, total_bytes, state: state.into() }
     }
 }

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use clap::Args;
-use interlock_client::view::{FreshnessView, SubjectView};
+use interlock_client::view::{FreshnessView, SubjectView, Term};
 use interlock_record::Measure;
 use interlock_wire::v1;
 use serde::Serialize;
@@ -12,7 +12,7 @@ use crate::client::{NodeArgs, PurposeArgs, SubjectArgs, platform};
 use crate::exit::{Exit, say};
 use crate::output::Output;
 use crate::table::Table;
-use crate::term::{name, term, wire};
+use crate::term::{term, wire};
 use crate::view::{Render, short, time_or_dash};
 
 /// Look up which measure to apply to borrowers now.
@@ -57,7 +57,7 @@ struct Answer {
 /// What holds for a person.
 #[derive(Debug, Serialize)]
 struct PersonView {
-    apply: String,
+    apply: Term<Measure>,
     /// The argument that brings it.
     decided_by: Option<String>,
     /// Whether all arguments could be read: what is unread may bring a graver measure.
@@ -94,7 +94,7 @@ impl Lookup {
             Some(applicant) => {
                 let decided_by = applicant.decided_by.and_then(|index| usize::try_from(index).ok());
                 let decided_by = decided_by.and_then(|index| labels.get(index).cloned());
-                let apply = name::<Measure>(applicant.apply);
+                let apply = Term::<Measure>::from_wire(applicant.apply);
                 let complete = applicant.complete;
                 (Some(PersonView { apply, decided_by, complete }), applicant.identifiers)
             }
@@ -131,10 +131,10 @@ impl fmt::Display for Answer {
             table.row([
                 argument.clone(),
                 short(subject),
-                apply.clone(),
-                consortium.announced.clone(),
-                consortium.effective.clone(),
-                own.effective.clone(),
+                apply.to_string(),
+                consortium.announced.to_string(),
+                consortium.effective.to_string(),
+                own.effective.to_string(),
                 time_or_dash(consortium.since),
                 time_or_dash(consortium.until),
             ]);

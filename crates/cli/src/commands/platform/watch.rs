@@ -3,7 +3,7 @@
 use std::io;
 
 use clap::Args;
-use interlock_client::view::{CustomerDecisionView, EventView, SubjectView};
+use interlock_client::view::{CustomerDecisionView, EventView, Scope, SubjectView, Term};
 use interlock_record::Measure;
 use interlock_wire::v1::watch_decisions_response::Kind;
 use interlock_wire::v1::{WatchDecisionsRequest, WatchDecisionsResponse};
@@ -144,7 +144,7 @@ impl Line {
 fn state_line(view: &SubjectView, colour: Colour) -> String {
     let SubjectView { subject, apply, consortium, .. } = view;
     let since = time_or_dash(consortium.since);
-    let apply = painted(apply, colour);
+    let apply = painted(*apply, colour);
     let announced = &consortium.announced;
     let customers = customers(&view.customers, colour);
     format!(
@@ -157,7 +157,7 @@ fn state_line(view: &SubjectView, colour: Colour) -> String {
 fn event_line(view: &EventView, colour: Colour) -> String {
     let EventView { change, scope, subject, from, to, because, .. } = view;
     let at = time_or_dash(view.at);
-    let own = if *scope == "OWN" { " (own)" } else { "" };
+    let own = if *scope == Scope::Own { " (own)" } else { "" };
     let ground = view.applied_because.as_ref().map(|because| format!(" ({because})"));
     let ground = ground.unwrap_or_default();
     let simulated = if view.simulated { ", simulated" } else { "" };
@@ -171,7 +171,7 @@ fn event_line(view: &EventView, colour: Colour) -> String {
         format!(", ended by {}{}", ended.because, flag.unwrap_or_default())
     });
     let ended = ended.unwrap_or_default();
-    let (subject, to) = (short(subject), painted(to, colour));
+    let (subject, to) = (short(subject), painted(*to, colour));
     format!(
         "{at:<width$}  {change:<9}  {subject}  {from} -> {to}{own}{ground}{because}{ended}{corrects}{simulated}{}",
         customers(&view.customers, colour),
@@ -183,18 +183,18 @@ fn event_line(view: &EventView, colour: Colour) -> String {
 fn customers(customers: &[CustomerDecisionView], colour: Colour) -> String {
     let customer = |it: &CustomerDecisionView| {
         let removed = if it.removed { " (no customer any more)" } else { "" };
-        format!("; customer {}: {}{removed}", it.reference, painted(&it.apply, colour))
+        format!("; customer {}: {}{removed}", it.reference, painted(it.apply, colour))
     };
     customers.iter().map(customer).collect()
 }
 
 /// The measure's name: green for none, yellow below a lock's neighbourhood, red from there on.
-fn painted(measure: &str, colour: Colour) -> String {
-    let code = match (colour, measure.parse::<Measure>()) {
-        (Colour::Never, _) | (_, Err(_)) => return measure.to_owned(),
-        (Colour::Always, Ok(Measure::None)) => 32,
-        (Colour::Always, Ok(measure)) if measure >= Measure::Freeze => 31,
-        (Colour::Always, Ok(_)) => 33,
+fn painted(measure: Term<Measure>, colour: Colour) -> String {
+    let code = match (colour, measure.known()) {
+        (Colour::Never, _) | (_, None) => return measure.to_string(),
+        (Colour::Always, Some(Measure::None)) => 32,
+        (Colour::Always, Some(measure)) if measure >= Measure::Freeze => 31,
+        (Colour::Always, Some(_)) => 33,
     };
     format!("\u{1b}[{code}m{measure}\u{1b}[0m")
 }

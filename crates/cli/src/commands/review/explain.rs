@@ -5,7 +5,7 @@ mod staff;
 use std::fmt;
 
 use clap::Args;
-use interlock_client::view::{Account, DecisionView, EndingView, Notice};
+use interlock_client::view::{Account, DecisionView, EndingView, Notice, Standing};
 use interlock_i18n::Language;
 use interlock_wire::v1;
 use jiff::tz::TimeZone;
@@ -126,6 +126,7 @@ impl Render for Account {
             measures: &self.measures,
             transitions: &self.transitions,
             now: self.freshness.as_of.max(self.at),
+            standing_name: Standing::name,
         };
         write!(f, "{arithmetic}{}", ActivityTable { seen: &self.seen, rules: &self.activities })?;
         for hint in &self.hints {

@@ -3,6 +3,7 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_client::view::Term;
 use interlock_record::{Measure, hex};
 use interlock_wire::{timestamp, v1};
 use serde::Serialize;
@@ -11,7 +12,6 @@ use crate::client::{NodeArgs, SubjectArgs, review, tag_of};
 use crate::exit::{Exit, Failure, say};
 use crate::output::{Output, printable};
 use crate::screen;
-use crate::term::name;
 use crate::times::{self, LocalTime, Moment};
 use crate::view::{or_dash, short, time};
 
@@ -48,7 +48,7 @@ struct Row {
     purpose: String,
     consent: String,
     subject: String,
-    apply: String,
+    apply: Term<Measure>,
 }
 
 impl LookupLog {
@@ -90,7 +90,7 @@ impl From<v1::LoggedLookup> for Row {
             purpose: lookup.purpose,
             consent: lookup.consent,
             subject: hex(&lookup.subject),
-            apply: name::<Measure>(lookup.apply),
+            apply: Term::<Measure>::from_wire(lookup.apply),
         }
     }
 }

@@ -1,5 +1,6 @@
 //! One journal entry as text: what people look for first stands first.
 
+use interlock_client::view::Scope;
 use interlock_wire::v1;
 use serde::Serialize;
 use serde_json::{Map, Value};
@@ -160,7 +161,7 @@ fn phrase(key: &str, value: &Value) -> Option<String> {
     Some(match (key, several) {
         ("because", Some(flags)) => counted(flags, "flag"),
         ("rivals", Some(rivals)) => counted(rivals, "rival"),
-        ("scope", _) if text != "OWN" => return None,
+        ("scope", _) if text != Scope::Own.name() => return None,
         ("scope", _) => "own".to_owned(),
         ("corrects", _) if number == 0 => return None,
         ("corrects", _) => format!("corrects entry {number}"),

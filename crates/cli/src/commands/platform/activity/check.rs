@@ -3,7 +3,7 @@
 use std::fmt;
 
 use clap::Args;
-use interlock_client::view::{FreshnessView, SeenView};
+use interlock_client::view::{FreshnessView, SeenView, Term};
 use interlock_record::{IdType, Measure, hex};
 use interlock_wire::v1;
 use serde::Serialize;
@@ -11,7 +11,7 @@ use serde::Serialize;
 use crate::client::{NodeArgs, PurposeArgs, SubjectArgs, activities};
 use crate::exit::Exit;
 use crate::output::Output;
-use crate::term::{name, term, wire};
+use crate::term::{term, wire};
 use crate::view::Render;
 
 /// Record an application and immediately get the measure to apply.
@@ -48,7 +48,7 @@ pub(crate) struct Check {
 
 #[derive(Debug, Serialize)]
 struct Answer {
-    apply: String,
+    apply: Term<Measure>,
     /// The argument that brings it.
     decided_by: Option<String>,
     seen: SeenView,
@@ -83,7 +83,7 @@ impl Check {
         let is_grave = self.at_least.is_some_and(|least| answer.apply >= wire(least));
         let decided_by = answer.decided_by.and_then(|index| usize::try_from(index).ok());
         output.result(&Answer {
-            apply: name::<Measure>(answer.apply),
+            apply: Term::<Measure>::from_wire(answer.apply),
             decided_by: decided_by.and_then(|index| labels.get(index).cloned()),
             seen: answer.counts.unwrap_or_default().into(),
             complete: answer.complete,

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use anyhow::Context as _;
+use interlock_client::view::Term;
 use interlock_record::{IdType, Measure};
 use interlock_wire::v1::platform_client::PlatformClient;
 use interlock_wire::v1::{self, RawIdentifier, Subject, subject::By};
@@ -13,7 +14,6 @@ use tonic::{Code, Response, Status};
 use super::home::{Home, OWN_MEMBER};
 use super::identifiers::{Cause, Identifiers};
 use super::nodes::connect;
-use crate::term::name;
 
 /// How long the sandbox may take until it is ready.
 const START_LIMIT: Duration = Duration::from_secs(30);
@@ -98,7 +98,7 @@ impl Lenders {
             let found = client.lookup(request.clone()).await?.into_inner().decisions;
             let mut both = found.iter().zip(&named);
             let late = both.find(|(decision, (outcome, _))| {
-                !outcome.starts_with(&name::<Measure>(decision.apply))
+                !outcome.starts_with(&*Term::<Measure>::from_wire(decision.apply).name())
             });
             let Some((_, (outcome, _))) = late else { return Ok(()) };
             anyhow::ensure!(

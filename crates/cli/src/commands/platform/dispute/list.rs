@@ -82,7 +82,7 @@ impl fmt::Display for Clocks {
                 left(dispute.left_seconds),
                 time_or_dash(dispute.deadline),
                 time_or_dash(dispute.since),
-                dispute.reason.clone(),
+                or_dash(dispute.reason.as_ref()),
                 or_dash(Some(&dispute.case_ref).filter(|case| !case.is_empty())),
                 short(&dispute.subject),
                 dispute.flag.clone(),

@@ -85,12 +85,12 @@ pub(super) fn table(flags: &[FlagView]) -> Table {
         table.row([
             flag.statement.clone(),
             short(&flag.subject),
-            flag.reason.clone(),
-            flag.severity.clone(),
+            flag.reason.to_string(),
+            flag.severity.to_string(),
             time_or_dash(flag.time),
-            flag.standing.to_owned(),
+            flag.standing.to_string(),
             flag.points.to_string(),
-            flag.supports.clone(),
+            flag.supports.to_string(),
             flag.case_ref.clone(),
         ]);
     }

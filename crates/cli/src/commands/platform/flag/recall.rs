@@ -4,7 +4,7 @@ use std::fmt;
 
 use anyhow::Context as _;
 use clap::{ArgGroup, Args};
-use interlock_client::view::PublishView;
+use interlock_client::view::{PublishView, StatementEffect, Term};
 use interlock_record::{Measure, Reason, WithdrawCause};
 use interlock_wire::v1;
 use serde::Serialize;
@@ -15,7 +15,7 @@ use crate::consent::Consent;
 use crate::exit::{Exit, Failure, say};
 use crate::output::{Output, counted};
 use crate::table::Table;
-use crate::term::{name, term, wire};
+use crate::term::{term, wire};
 use crate::times::{self, Moment};
 use crate::view::timestamp;
 
@@ -131,9 +131,11 @@ struct RestoreCounts {
 
 impl RestoreCounts {
     fn add(&mut self, written: &PublishView) {
-        self.refused += written.count("REFUSED");
-        self.settled += written.count("NO_EFFECT") + written.count("INERT");
-        self.raised += written.count("IN_EFFECT") + written.count("HELD");
+        self.refused += written.count(StatementEffect::Refused);
+        self.settled +=
+            written.count(StatementEffect::NoEffect) + written.count(StatementEffect::Inert);
+        self.raised +=
+            written.count(StatementEffect::InEffect) + written.count(StatementEffect::Held);
     }
 }
 
@@ -190,16 +192,16 @@ struct SummaryView {
 
 #[derive(Debug, Serialize)]
 struct ChangeView {
-    from: String,
-    to: String,
+    from: Term<Measure>,
+    to: Term<Measure>,
     subjects: u64,
 }
 
 impl From<v1::RecallSummary> for SummaryView {
     fn from(summary: v1::RecallSummary) -> Self {
         let change = |change: v1::MeasureChange| ChangeView {
-            from: name::<Measure>(change.from),
-            to: name::<Measure>(change.to),
+            from: Term::<Measure>::from_wire(change.from),
+            to: Term::<Measure>::from_wire(change.to),
             subjects: change.subjects,
         };
         Self {
@@ -222,7 +224,7 @@ impl fmt::Display for SummaryView {
         )?;
         let mut table = Table::new(&["NOW", "THEN", "BORROWERS"]).right(&["BORROWERS"]).indented(2);
         for ChangeView { from, to, subjects } in changes {
-            table.row([from.clone(), to.clone(), subjects.to_string()]);
+            table.row([from.to_string(), to.to_string(), subjects.to_string()]);
         }
         write!(f, "{table}")?;
         if *replaced > 0 {

@@ -1,6 +1,7 @@
 //! `interlock flag withdraw`.
 
 use clap::{ArgGroup, Args};
+use interlock_client::view::Term;
 use interlock_record::{Reason, StatementId, WithdrawCause, hex};
 use interlock_wire::v1;
 
@@ -8,7 +9,7 @@ use super::get::found;
 use crate::client::{OptionalPersonArgs, SubjectArgs, WriteArgs, platform};
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
-use crate::term::{name, term, wire};
+use crate::term::{term, wire};
 
 /// Withdraw one of this member's flags or cures, so that it no longer counts.
 ///
@@ -102,7 +103,7 @@ impl Withdraw {
             }
             several => {
                 let listed = several.iter().map(|flag| {
-                    let severity = name::<interlock_record::Severity>(flag.severity);
+                    let severity = Term::<interlock_record::Severity>::from_wire(flag.severity);
                     format!("{} ({severity}, case {:?})", hex(&flag.statement), flag.case_ref)
                 });
                 let listed: Vec<String> = listed.collect();

@@ -2,10 +2,10 @@
 
 use std::fmt;
 
-use interlock_client::view::{FlagView, MeasureView, TransitionView};
+use interlock_client::view::{FlagView, MeasureView, Standing, TransitionView};
 use interlock_engine::proof::{BundleStatement, CANNOT_SHOW, Verdict};
 use interlock_engine::replica::Ineligible;
-use interlock_engine::timeline::{FlagAccount, Standing};
+use interlock_engine::timeline::FlagAccount;
 use interlock_record::{FeedId, Flag, Measure, Statement};
 use serde::ser::SerializeStruct as _;
 use serde::{Serialize, Serializer};
@@ -81,7 +81,7 @@ impl Serialize for WeighedFlag {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let Self(flag) = self;
         let mut weight = serializer.serialize_struct("WeighedFlag", 8)?;
-        weight.serialize_field("standing", flag.standing)?;
+        weight.serialize_field("standing", standing(flag.standing))?;
         weight.serialize_field("base", &flag.base)?;
         weight.serialize_field("confidence", &flag.confidence)?;
         weight.serialize_field("trust", &flag.trust)?;
@@ -114,8 +114,8 @@ impl VerdictView {
         let transitions =
             decided.transitions.iter().map(|(at, from, to, because)| TransitionView {
                 at: Some(*at),
-                from: from.to_string(),
-                to: to.to_string(),
+                from: (*from).into(),
+                to: (*to).into(),
                 because: because.iter().map(ToString::to_string).collect(),
                 // They are named among the others.
                 activities: 0,
@@ -220,21 +220,21 @@ fn weighed(said: &BundleStatement, flag: &Flag, account: &FlagAccount) -> Weighe
         statement: said.id.to_string(),
         issuer: said.position.member.to_string(),
         subject: flag.subject.to_string(),
-        id_type: flag.id_type.to_string(),
-        reason: flag.reason.to_string(),
-        severity: flag.severity.to_string(),
+        id_type: flag.id_type.into(),
+        reason: flag.reason.into(),
+        severity: flag.severity.into(),
         confidence: percent(factors.confidence),
-        applied_measure: flag.applied_measure.to_string(),
+        applied_measure: flag.applied_measure.into(),
         time: Some(said.position.time),
         observed_at: Some(flag.observed_at),
         expires_at: flag.expires_at,
-        standing: standing(account.standing),
+        standing: account.standing.into(),
         base: factors.base,
         trust: percent(factors.trust),
         decay: percent(factors.decay),
         cured: percent(factors.cured),
         points: account.points,
-        supports: account.supports.to_string(),
+        supports: account.supports.into(),
         case_ref: flag.case_ref.clone().unwrap_or_default(),
         disputed_since: None,
         dispute_deadline: None,
@@ -244,6 +244,7 @@ fn weighed(said: &BundleStatement, flag: &Flag, account: &FlagAccount) -> Weighe
 /// The names of standings in this format. They are not those of the API, and stay as they are.
 const fn standing(standing: Standing) -> &'static str {
     match standing {
+        Standing::Unspecified => "Unspecified",
         Standing::Counts => "Counts",
         Standing::NotYet => "NotYet",
         Standing::Expired => "Expired",
@@ -286,6 +287,7 @@ impl fmt::Display for VerdictView {
             measures: &self.measures,
             transitions: &self.transitions,
             now: Some(self.at.0),
+            standing_name: standing,
         };
         write!(f, "{arithmetic}")?;
         self.write_in_force(f)?;

@@ -80,9 +80,9 @@ impl fmt::Display for Queue {
             table.row([
                 item.subject.clone(),
                 if item.customers.is_empty() { "-".to_owned() } else { item.customers.join(", ") },
-                item.measure.clone(),
+                item.measure.to_string(),
                 time_or_dash(item.since),
-                item.apply.clone(),
+                item.apply.to_string(),
                 item.flag_count.to_string(),
                 because.join(", "),
             ]);

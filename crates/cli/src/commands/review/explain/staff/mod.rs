@@ -62,10 +62,10 @@ impl ForStaff<'_> {
     /// Which measure, since when, until when, and why.
     fn write_answer(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Account { decision, borrower, .. } = self.account;
-        let how = self.words.because(&decision.because, &decision.own.effective);
-        let applies = self.words.applies(&decision.apply, self.other_time(), how);
+        let how = self.words.because(decision.because.name(), &decision.own.effective.name());
+        let applies = self.words.applies(&decision.apply.name(), self.other_time(), how);
         write_line(f, "", &applies)?;
-        if decision.apply_until.is_some() || decision.apply != Measure::None.name() {
+        if decision.apply_until.is_some() || decision.apply != Measure::None {
             let since = borrower.since.map(|since| self.at(since));
             let until = decision.apply_until.map(|until| (self.at(until), self.next(until)));
             write_line(f, "  ", &self.words.period(since, until))?;
@@ -78,7 +78,11 @@ impl ForStaff<'_> {
         write_line(f, "  ", &self.consortium())?;
         if let Some(EndingView { measure, because, since, at: Some(at), .. }) = &borrower.ended {
             let since = since.map(|since| self.at(since));
-            write_line(f, "  ", &self.words.earlier(measure, since, &self.at(*at), because))?;
+            write_line(
+                f,
+                "  ",
+                &self.words.earlier(&measure.name(), since, &self.at(*at), because.name()),
+            )?;
         }
         Ok(())
     }
@@ -96,17 +100,18 @@ impl ForStaff<'_> {
         let DecisionView { announced, effective, since, effective_until, .. } =
             &self.account.decision.consortium;
         let until = effective_until.map(|until| self.at(until));
-        let in_force = (announced != effective).then_some((effective.as_str(), until));
-        self.words.consortium(announced, since.map(|since| self.at(since)), in_force)
+        let (announced, effective) = (announced.name(), effective.name());
+        let in_force = (announced != effective).then_some((&*effective, until));
+        self.words.consortium(&announced, since.map(|since| self.at(since)), in_force)
     }
 
     /// What becomes of the measure that applies.
-    fn next(&self, at: Time) -> Next<'_> {
+    fn next(&self, at: Time) -> Next {
         let Account { decision, transitions, local, .. } = self.account;
         let change = transitions.iter().find(|change| change.at == Some(at));
         match change.filter(|change| change.from == decision.apply) {
-            Some(change) if change.to == Measure::None.name() => Next::Lifted,
-            Some(change) => Next::To(&change.to),
+            Some(change) if change.to == Measure::None => Next::Lifted,
+            Some(change) => Next::To(change.to),
             None if local.iter().any(|act| act.until == Some(at)) => Next::RunsOut,
             None => Next::Changes,
         }
@@ -115,24 +120,24 @@ impl ForStaff<'_> {
     /// A reason for what applies, and who has reported it.
     fn reason(&self, reason: &PrincipalReasonView) -> String {
         let flags = self.account.flags.iter().filter(|flag| {
-            let supports = flag.supports.parse().unwrap_or(Measure::None);
+            let supports = flag.supports.known().unwrap_or(Measure::None);
             flag.reason == reason.reason && flag.points > 0 && supports >= self.applied()
         });
         // There are none where only this member's own decision counts its flags.
         let issuers: BTreeSet<&str> = flags.map(|flag| flag.issuer.as_str()).collect();
         let issuers: Vec<&str> = issuers.into_iter().collect();
-        self.words.reported(&reason.reason, &issuers)
+        self.words.reported(&reason.reason.name(), &issuers)
     }
 
     fn applied(&self) -> Measure {
-        self.account.decision.apply.parse().unwrap_or(Measure::None)
+        self.account.decision.apply.known().unwrap_or(Measure::None)
     }
 
     /// Applications and loans that alone bring about what applies.
     fn borrowing(&self) -> impl Iterator<Item = String> {
         let applied = self.applied();
         let brings_about = move |rule: &&ActivityView| {
-            let measure = rule.measure.parse().unwrap_or(Measure::None);
+            let measure = rule.measure.known().unwrap_or(Measure::None);
             rule.until.is_some() && measure >= applied
         };
         let rules = self.account.activities.iter().filter(brings_about);
@@ -143,7 +148,7 @@ impl ForStaff<'_> {
     fn write_notes(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Account { borrower, hints, .. } = self.account;
         let reasons = borrower.reasons.iter().filter(|_| self.applied() > Measure::None);
-        let cautions = reasons.filter_map(|reason| self.words.caution(&reason.reason));
+        let cautions = reasons.filter_map(|reason| self.words.caution(&reason.reason.name()));
         let hints = hints.iter().filter_map(|hint| self.words.hint(hint, &self.zone));
         for note in cautions.map(str::to_owned).chain(hints) {
             write_line(f, "  ", &self.words.note(&note))?;
@@ -159,7 +164,14 @@ impl ForStaff<'_> {
         writeln!(f, "\n{}", self.words.titles().local)?;
         for LocalActView { kind, measure, at, until, by, why, audit } in &self.account.local {
             let until = until.map(|until| self.at(until));
-            let act = self.words.act(&Act { kind, measure, until, by, why, audit: *audit });
+            let act = self.words.act(&Act {
+                kind: kind.name(),
+                measure: &measure.name(),
+                until,
+                by,
+                why,
+                audit: *audit,
+            });
             write_line(f, "  ", &format!("{}  {act}", self.at_or_dash(*at)))?;
         }
         Ok(())

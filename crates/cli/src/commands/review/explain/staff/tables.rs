@@ -27,8 +27,8 @@ impl ForStaff<'_> {
             let mut cells = vec![
                 number.to_string(),
                 flag.issuer.clone(),
-                words.reason(&flag.reason).to_owned(),
-                words.severity(&flag.severity).to_owned(),
+                words.reason(&flag.reason.name()).to_owned(),
+                words.severity(&flag.severity.name()).to_owned(),
                 match flag.observed_at {
                     Some(at) => LocalTime(at).formatted("%Y-%m-%d", &self.zone),
                     None => "-".to_owned(),
@@ -38,7 +38,7 @@ impl ForStaff<'_> {
             table.row(cells);
             points.row([
                 number.to_string(),
-                words.measure(&flag.supports).to_owned(),
+                words.measure(&flag.supports.name()).to_owned(),
                 flag.points.to_string(),
                 // The last column: its × is two columns wide on some terminals.
                 self.product(flag),
@@ -52,7 +52,7 @@ impl ForStaff<'_> {
     fn product(&self, flag: &FlagView) -> String {
         let FlagView { base, confidence, trust, decay, cured, .. } = flag;
         let product = || self.words.product(*base, [*confidence, *trust, *decay, *cured]);
-        self.words.uncounted(flag.standing).unwrap_or_else(product)
+        self.words.uncounted(flag.standing.name()).unwrap_or_else(product)
     }
 
     pub(super) fn write_rules(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -72,7 +72,7 @@ impl ForStaff<'_> {
             for rule in rules {
                 let needs = &rule.needs;
                 let mut cells = vec![
-                    self.words.measure(measure).to_owned(),
+                    self.words.measure(&measure.name()).to_owned(),
                     of(sums.points, needs.points, |points| points.to_string()),
                     of(sums.issuers, needs.issuers, |issuers| issuers.to_string()),
                 ];
@@ -104,8 +104,8 @@ impl ForStaff<'_> {
             &self.account.activities
         {
             table.row([
-                self.words.measure(measure).to_owned(),
-                self.words.activity(kind).to_owned(),
+                self.words.measure(&measure.name()).to_owned(),
+                self.words.activity(&kind.name()).to_owned(),
                 self.words.span(*within),
                 counted.to_string(),
                 lenders.to_string(),
@@ -129,8 +129,8 @@ impl ForStaff<'_> {
         for TransitionView { at, from, to, because, activities } in &account.transitions {
             table.row([
                 self.at_or_dash(*at),
-                self.words.measure(from).to_owned(),
-                self.words.measure(to).to_owned(),
+                self.words.measure(&from.name()).to_owned(),
+                self.words.measure(&to.name()).to_owned(),
                 if *at > now { titles.planned } else { "" }.to_owned(),
                 self.words.grounds(because.iter().map(name).collect(), *activities),
             ]);

@@ -70,14 +70,14 @@ impl Words for Chinese {
         })
     }
 
-    fn period(&self, since: Option<String>, until: Option<(String, Next<'_>)>) -> String {
+    fn period(&self, since: Option<String>, until: Option<(String, Next)>) -> String {
         let since = since.map(|since| format!("自 {since} 起；")).unwrap_or_default();
         let Some((until, next)) = until else {
             return format!("时间：{since}没有自动变化的日期");
         };
         let next = match next {
             Next::Lifted => "解除".to_owned(),
-            Next::To(measure) => format!("转为{}", self.measure(measure)),
+            Next::To(measure) => format!("转为{}", self.measure(&measure.name())),
             Next::RunsOut => "到期".to_owned(),
             Next::Changes => "将有变化".to_owned(),
         };
@@ -94,7 +94,7 @@ impl Words for Chinese {
 
     fn borrowing(&self, rule: &ActivityView) -> String {
         let (within, counted) = (self.span(rule.within), rule.counted);
-        match rule.kind.as_str() {
+        match &*rule.kind.name() {
             "GRANTED" => format!("{within}内 {counted} 家机构的贷款尚未结清"),
             _ => format!("{within}内向 {counted} 家机构申请贷款"),
         }
@@ -151,21 +151,22 @@ impl Words for Chinese {
             | Hint::Exempted { .. }
             | Hint::Overridden { .. } => return None,
             Hint::OwnDecision { announced, effective } => {
-                let (announced, effective) = (self.measure(announced), self.measure(effective));
+                let (announced, effective) = (announced.name(), effective.name());
+                let (announced, effective) = (self.measure(&announced), self.measure(&effective));
                 format!(
                     "本机构自己得出的决定是{announced}（目前生效：{effective}）：本机构不对外共享的标记也计入，同业中不含本机构"
                 )
             }
             Hint::Simulated => "本节点处于试运行，不执行任何措施".to_owned(),
             Hint::WouldApply { measure } => {
-                format!("如果不是试运行，将执行{}", self.measure(measure))
+                format!("如果不是试运行，将执行{}", self.measure(&measure.name()))
             }
             Hint::Disputed { flag, issuer, deadline } => {
                 let deadline = minute(*deadline, zone);
                 format!("标记 {flag} 有异议：{issuer} 须在 {deadline} 前答复，否则该标记失效")
             }
             Hint::CountOnce { issuer, reason, flags } => {
-                let reason = self.reason(reason);
+                let reason = self.reason(&reason.name()).to_owned();
                 format!("{issuer} 有 {flags} 个“{reason}”标记：只计风险分最高的一个")
             }
             Hint::Held { flags } => {

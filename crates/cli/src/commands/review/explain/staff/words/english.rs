@@ -80,7 +80,7 @@ impl Words for English {
         })
     }
 
-    fn period(&self, since: Option<String>, until: Option<(String, Next<'_>)>) -> String {
+    fn period(&self, since: Option<String>, until: Option<(String, Next)>) -> String {
         let since = since.map(|since| format!("since {since}, ")).unwrap_or_default();
         let Some((until, next)) = until else { return format!("{since}no end date") };
         let next = match next {
@@ -101,7 +101,7 @@ impl Words for English {
 
     fn borrowing(&self, rule: &ActivityView) -> String {
         let (within, lenders) = (self.span(rule.within), counted(rule.counted, "lender"));
-        match rule.kind.as_str() {
+        match &*rule.kind.name() {
             "GRANTED" => format!("open loans from {lenders} within {within}"),
             _ => format!("applications to {lenders} within {within}"),
         }

@@ -5,9 +5,9 @@ mod english;
 
 use std::fmt;
 
-use interlock_client::view::{ActivityView, Hint, SeenView};
+use interlock_client::view::{ActivityView, Hint, SeenView, Term};
 use interlock_i18n::Language;
-use interlock_record::{Span, Time};
+use interlock_record::{Measure, Span, Time};
 use jiff::tz::TimeZone;
 
 use crate::times::LocalTime;
@@ -26,7 +26,7 @@ pub(super) trait Words: fmt::Debug + Sync {
     /// Who or what has changed what applies, where `decided` is this member's own decision; none: nobody has.
     fn because(&self, because: &str, decided: &str) -> Option<String>;
     /// Since when a measure applies, and until when.
-    fn period(&self, since: Option<String>, until: Option<(String, Next<'_>)>) -> String;
+    fn period(&self, since: Option<String>, until: Option<(String, Next)>) -> String;
     /// A reason, and who has reported it.
     fn reported(&self, reason: &str, issuers: &[&str]) -> String;
     /// Applications or loans that were counted.
@@ -69,11 +69,11 @@ pub(super) trait Words: fmt::Debug + Sync {
 
 /// What becomes of a measure.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Next<'a> {
+pub(super) enum Next {
     /// Nothing applies then.
     Lifted,
     /// Another measure follows.
-    To(&'a str),
+    To(Term<Measure>),
     /// What a person has set for a time ends.
     RunsOut,
     /// It is not known what follows.

@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use interlock_client::Client;
 use interlock_engine::charter::{Charter, Charters, SignedCharter, file, missing_groups};
 use interlock_record::{ConsortiumId, Digest};
 
@@ -30,6 +31,15 @@ pub(crate) enum CharterFile {
 }
 
 impl Chain {
+    /// Fetches and verifies every charter version that a node knows.
+    ///
+    /// # Errors
+    /// When the node is unavailable, or its charters do not verify.
+    pub(crate) async fn fetch(node: &Client) -> anyhow::Result<Self> {
+        let name = format!("the charters of the node at {}", node.address());
+        Self::verify(&name, node.charters().await?)
+    }
+
     /// Checks the versions; `name` is where they come from, for errors.
     ///
     /// # Errors

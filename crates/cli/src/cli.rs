@@ -6,10 +6,11 @@ use std::future::Future;
 use anyhow::Context as _;
 use clap::error::ErrorKind;
 use clap::{ArgMatches, CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
+use interlock_client::NodeAddress;
 use tokio::runtime;
 use tokio::signal::unix::{SignalKind, signal};
 
-use crate::client::{NODE_OPTION, NodeAddress, ask_by_default};
+use crate::client::{NODE_OPTION, ask_by_default};
 use crate::commands::{
     self, GovernanceCommand, OperatorCommand, PlatformCommand, ProgramCommand, ReviewerCommand,
     SimulationCommand,

@@ -36,7 +36,7 @@ fn main() -> ExitCode {
     // dumps is no reason not to work.
     let _ = interlock_node::hardening::forbid_core_dumps();
     let exit = match Cli::read(std::env::args_os()) {
-        Ok(cli) => cli.run().unwrap_or_else(|error| exit::report(&error)),
+        Ok(cli) => cli.run().unwrap_or_else(|error| exit::report(&client::with_advice(error))),
         Err(error) => exit::report_usage(&error),
     };
     exit.into()

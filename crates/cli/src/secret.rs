@@ -13,8 +13,7 @@ use interlock_node::custody::passphrase::{PassphraseConfig, PassphraseSource};
 use interlock_record::{hex, unhex};
 use zeroize::{Zeroize as _, Zeroizing};
 
-use crate::client::fill_random;
-use crate::exit::Failure;
+use crate::exit::{Exit, Failure};
 use crate::file::{directory_of, read_text};
 
 /// Who may read a secret: its owner.
@@ -164,6 +163,16 @@ pub(crate) fn read_secret(path: &Path) -> anyhow::Result<Secret> {
         Failure::bad_input(format!("{name}:1: expected 64 hexadecimal digits in one line"))
     })?;
     Ok(Zeroizing::new(secret))
+}
+
+/// Fills `bytes` from the system's randomness.
+///
+/// # Errors
+/// [`Failure`] when the system has none.
+pub(crate) fn fill_random(bytes: &mut [u8]) -> Result<(), Failure> {
+    getrandom::fill(bytes).map_err(|error| {
+        Failure::new(Exit::Failed, format!("the system gives no randomness: {error}"))
+    })
 }
 
 #[cfg(test)]

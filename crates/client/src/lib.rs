@@ -1,4 +1,46 @@
-//! The Rust client for a node's API.
+//! The Rust client for a node's API, used by the `interlock` program and by lenders' backends.
+//!
+//! ```no_run
+//! use interlock_client::{Client, IdType, Measure, Options, identifier};
+//!
+//! # async fn example() -> Result<(), interlock_client::Error> {
+//! let client = Client::connect(&"http://127.0.0.1:7200".parse()?, Options::default()).await?;
+//! let account = client.explain(identifier(IdType::Device, "dev-locked"), None).await?;
+//! let may_draw_down = account.decision.apply < Measure::Freeze;
+//! # Ok(())
+//! # }
+//! ```
+//!
+//! - [`Client`]'s named methods take the API's requests ([`v1`]) and return typed [`view`]s.
+//! - [`Client::call`], [`Client::pages`] and [`Client::stream`] return the API's own messages.
+//! - [`Client::follow`] reads a stream across restarts of the node.
+//!
+//! The crate prints nothing and has no global state. Address, token, certificates, language and
+//! time zone are arguments. It needs a Tokio runtime, and its futures are `Send`.
+
+mod address;
+mod client;
+mod error;
+mod follow;
+mod methods;
+mod paging;
+mod rpc;
+mod token;
 
 pub mod term;
 pub mod view;
+
+pub use address::NodeAddress;
+pub use client::{Client, Messages, Options};
+pub use error::{Error, Refusal};
+pub use follow::{Followed, Follower, Start, Watch, decisions_from};
+pub use interlock_record::{ActivityKind, IdType, Measure, Reason, Severity, Time};
+pub use interlock_wire::{timestamp, v1};
+pub use methods::{
+    KnownRules, MAX_SUBJECTS, RecallPreview, Restore, RestoreCounts, identifier, random_key,
+};
+pub use paging::{Paged, Pages};
+pub use rpc::Rpc;
+
+#[cfg(test)]
+mod tests;

@@ -1,13 +1,10 @@
 //! Acts at the node: the subject made a tag, the act done once, and what holds afterwards shown.
 
-use std::future::Future;
-
 use clap::Args;
 use interlock_client::view::ActView;
-use interlock_wire::v1::{self, subject::By};
-use tonic::{Request, Response, Status};
+use interlock_client::{Client, Error, random_key};
 
-use super::{Channel, Node, NodeArgs, PersonArgs, SubjectArgs, platform, random_key};
+use super::{NodeArgs, PersonArgs, SubjectArgs};
 use crate::exit::Exit;
 use crate::output::Output;
 use crate::view::Render;
@@ -41,46 +38,21 @@ impl ActArgs {
     ///
     /// # Errors
     /// [`crate::exit::Failure`] when the node refuses or cannot be reached.
-    pub(crate) async fn act<Q, F>(
+    pub(crate) async fn act<Q>(
         self,
         output: &mut Output,
         request: impl FnOnce(ActFields) -> Q,
-        rpc: impl Fn(Channel, Request<Q>) -> F,
-    ) -> anyhow::Result<Exit>
-    where
-        Q: Clone,
-        F: Future<Output = Result<Response<v1::ActResponse>, Status>>,
-    {
+        send: impl AsyncFnOnce(&Client, Q) -> Result<ActView, Error>,
+    ) -> anyhow::Result<Exit> {
         let named = self.subject.one()?;
         let node = self.node.connect().await?;
         let fields = ActFields {
-            subject: tag_of(&node, named.subject).await?,
+            subject: node.tag_of(named.subject).await?,
             by: self.person.by,
             why: self.person.why,
             idempotency_key: random_key()?,
         };
-        let response = node.call(&request(fields), rpc).await?;
-        output.result(&ActView::from(response).shown())?;
+        output.result(&send(&node, request(fields)).await?.shown())?;
         Ok(Exit::Done)
     }
-}
-
-/// The subject's tag: the node makes one of an identifier. If it logs look-ups, this is one.
-///
-/// # Errors
-/// When the node refuses or cannot be reached.
-pub(crate) async fn tag_of(node: &Node, subject: v1::Subject) -> anyhow::Result<Vec<u8>> {
-    if let Some(By::Tag(tag)) = subject.by {
-        return Ok(tag);
-    }
-    let request = v1::LookupRequest {
-        subjects: vec![subject],
-        purpose: "a person's act at this node".to_owned(),
-        consent: "none: an act of the platform's own".to_owned(),
-        ..Default::default()
-    };
-    let looked_up = node
-        .call(&request, |channel, request| async move { platform(channel).lookup(request).await })
-        .await?;
-    Ok(looked_up.decisions.into_iter().next().unwrap_or_default().subject)
 }

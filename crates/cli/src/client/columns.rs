@@ -1,10 +1,9 @@
 //! How people call the columns of identifiers in their tables.
 
+use interlock_client::identifier;
 use interlock_record::{IdType, IdentifierError, normalise};
 use interlock_tables::{Column, RoundedNumbers, Row, plain_number};
 use interlock_wire::v1;
-
-use super::identifier;
 
 const ID_NUMBER_TITLES: &[&str] = &[
     "id",

@@ -1,10 +1,10 @@
 //! What a statement is about, for people who are asked whether it may end.
 
+use interlock_client::Client;
 use interlock_client::view::FlagView;
 use interlock_record::StatementId;
 use interlock_wire::v1;
 
-use super::{Node, platform};
 use crate::exit::Failure;
 use crate::view::{short, time_or_dash};
 
@@ -12,15 +12,12 @@ use crate::view::{short, time_or_dash};
 ///
 /// # Errors
 /// [`Failure`] when the node refuses or cannot be reached.
-pub(crate) async fn own_flag(node: &Node, statement: StatementId) -> Result<String, Failure> {
+pub(crate) async fn own_flag(node: &Client, statement: StatementId) -> Result<String, Failure> {
     let request = v1::GetFlagsRequest {
         statements: vec![statement.as_bytes().to_vec()],
         ..Default::default()
     };
-    let found = node.call(&request, |channel, request| async move {
-        platform(channel).get_flags(request).await
-    });
-    let Some(flag) = found.await?.flags.into_iter().next().map(FlagView::from) else {
+    let Some(flag) = node.find_flags(request).await?.into_iter().next() else {
         return Ok("It is no flag of this member.".to_owned());
     };
     let FlagView { reason, subject, case_ref, .. } = &flag;

@@ -1,99 +1,104 @@
-//! What a node answered instead of what was asked, in one line.
+//! The client's errors as exit codes and messages, with advice for the command line.
 
-use std::error::Error;
+use interlock_client::Error;
+use interlock_client::view::ErrorReason;
 
-use tonic::{Code, Status};
-use tonic_types::StatusExt as _;
-
-use super::NodeAddress;
+use super::connect::{CA_VARIABLE, TOKEN_VARIABLE, ca_file};
 use crate::exit::{Exit, Failure};
+use crate::manual;
 use crate::times::localised;
 
-/// Whether the call did not get through, so that it may be made again.
-pub(crate) fn is_transient(status: &Status) -> bool {
-    status.code() == Code::Unavailable || never_arrived(status)
+impl From<Error> for Failure {
+    fn from(error: Error) -> Self {
+        let exit = if error.is_unavailable() { Exit::Unreachable } else { Exit::Refused };
+        match &error {
+            Error::InvalidAddress(_) => Self::usage(error.to_string()),
+            Error::InvalidToken | Error::InsecureToken(_) => {
+                Self::usage(format!("{TOKEN_VARIABLE}: {error}"))
+            }
+            Error::NoCertificates => {
+                let file = ca_file().unwrap_or_default();
+                Self::usage(format!("{CA_VARIABLE}: {error} in {}", file.display()))
+            }
+            Error::Tls(cause) => Self::usage(format!("{CA_VARIABLE}: {cause}")),
+            Error::Random(_) | Error::InvalidResponse(_) => {
+                Self::new(Exit::Failed, error.to_string())
+            }
+            Error::Connect { cause, .. } => {
+                Self::new(exit, format!("{error}: {}", connect_advice(cause)))
+            }
+            Error::Disconnected { cause, .. } => {
+                Self::new(exit, format!("{error}: {}", disconnect_advice(cause)))
+            }
+            Error::TimedOut { .. } | Error::IncompletePreview(_) => {
+                Self::new(exit, error.to_string())
+            }
+            Error::Unavailable { .. } | Error::Refused { .. } => {
+                let mut text = localised(&error.to_string());
+                if error.reason() == Some(&ErrorReason::NoToken) {
+                    text = format!(
+                        "{text}: the environment variable {TOKEN_VARIABLE} has it for this program"
+                    );
+                }
+                Self::new(exit, text)
+            }
+            // Only commands that take --idempotency-key mention the key; see `write_failure`.
+            Error::Unconfirmed { cause, .. } => Self::from(*cause.clone()),
+        }
+    }
 }
 
-/// Whether the status was made on this side: one from a node has no source.
-fn never_arrived(status: &Status) -> bool {
-    status.source().is_some()
+/// The failure of a command that takes `--idempotency-key`.
+pub(crate) fn write_failure(error: Error) -> Failure {
+    let Error::Unconfirmed { key, cause } = error else { return error.into() };
+    let cause = Failure::from(*cause);
+    let message = format!("{cause}; it may be written: try again with --idempotency-key {key}");
+    Failure::new(Exit::Unreachable, message)
 }
 
-/// The failure that a status is.
-pub(crate) fn refusal(address: &NodeAddress, status: &Status) -> Failure {
-    if never_arrived(status) {
-        let cause = status.source().map_or_else(|| status.message().to_owned(), root_cause);
-        let advice = if cause.contains("frame with invalid size") {
-            "something else answers there. Where the node has a certificate, its address begins with https://"
-        } else {
-            "is it running?"
-        };
-        let message = format!("lost the node at {address} ({cause}): {advice}");
-        return Failure::new(Exit::Unreachable, message);
-    }
-    let mut text = explain(status);
-    if status.get_details_error_info().is_some_and(|info| info.reason == "NO_TOKEN") {
-        text.push_str(": the environment variable INTERLOCK_TOKEN has it for this program");
-    }
-    match status.code() {
-        Code::Unavailable | Code::DeadlineExceeded => Failure::new(
-            Exit::Unreachable,
-            format!("the node at {address} is not available: {text}"),
-        ),
-        _ => Failure::new(Exit::Refused, format!("the node at {address} refused: {text}")),
+/// Replaces a client error in the chain by its [`Failure`], keeping the context around it.
+pub(crate) fn with_advice(error: anyhow::Error) -> anyhow::Error {
+    let Some(cause) = error.root_cause().downcast_ref::<Error>() else { return error };
+    let failure = anyhow::Error::from(Failure::from(cause.clone()));
+    error.chain().rev().skip(1).fold(failure, |inner, context| inner.context(context.to_string()))
+}
+
+fn connect_advice(cause: &str) -> String {
+    if cause.contains("CaUsedAsEndEntity") {
+        format!("the node's certificate is that of an authority: see {}", manual::WHO_MAY_CALL)
+    } else if cause.contains("not valid for name") {
+        "use a name or address that the node's certificate has".to_owned()
+    } else if cause.contains("certificate") {
+        format!("{CA_VARIABLE} names a file with the certificates to trust")
+    } else {
+        "start it, or name another with --node".to_owned()
     }
 }
 
-/// The status with its field violations and its stable reason.
-pub(crate) fn explain(status: &Status) -> String {
-    let details = status.get_error_details();
-    let message = match status.message().trim() {
-        "" => status.code().description(),
-        message => message,
-    };
-    let violations = details.bad_request().map_or(&[][..], |bad| &bad.field_violations);
-    let violations = violations.iter().map(|bad| format!("{}: {}", bad.field, bad.description));
-    let mut parts = vec![message.to_owned()];
-    // A node's message begins with the first violation, for those who look no further.
-    parts.extend(violations.filter(|violation| !message.starts_with(violation)));
-    let reason = details.error_info().map(|info| format!(" [{}]", info.reason));
-    localised(&parts.join("; ")) + &reason.unwrap_or_default()
-}
-
-/// What lies at the bottom of an error.
-pub(super) fn root_cause(error: &(dyn Error + 'static)) -> String {
-    let mut cause = error;
-    while let Some(deeper) = cause.source() {
-        cause = deeper;
+fn disconnect_advice(cause: &str) -> &'static str {
+    if cause.contains("frame with invalid size") {
+        "something else answers there. Where the node has a certificate, its address begins with https://"
+    } else {
+        "is it running?"
     }
-    cause.to_string()
 }
 
 #[cfg(test)]
 mod tests {
-    use std::collections::HashMap;
-
-    use tonic_types::ErrorDetails;
-
     use super::*;
 
     #[test]
-    fn violations_and_reason_are_in_the_line() {
-        let mut details = ErrorDetails::new();
-        details.add_bad_request_violation("flags[0].confidence", "expected 1 to 100, got 0");
-        details.set_error_info("BAD_FIELD", "interlock", HashMap::new());
-        let status =
-            Status::with_error_details(Code::InvalidArgument, "the request is wrong", details);
+    fn advice_is_added_under_context_and_only_writes_name_their_key() {
+        let address = "unix:a.sock".parse().expect("an address");
+        let cause = Box::new(Error::Disconnected { address, cause: "reset".to_owned() });
+        let error = Error::Unconfirmed { key: "k".to_owned(), cause };
+        let lost = "lost the node at unix:a.sock (reset): is it running?";
+        let advised = with_advice(anyhow::Error::from(error.clone()).context("b").context("a"));
+        assert_eq!(format!("{advised:#}"), format!("a: b: {lost}"));
+        assert!(advised.root_cause().is::<Failure>());
         assert_eq!(
-            explain(&status),
-            "the request is wrong; flags[0].confidence: expected 1 to 100, got 0 [BAD_FIELD]"
+            write_failure(error).to_string(),
+            format!("{lost}; it may be written: try again with --idempotency-key k")
         );
-        assert!(!is_transient(&status));
-    }
-
-    #[test]
-    fn a_status_without_words_is_explained_by_its_code() {
-        let status = Status::new(Code::PermissionDenied, "");
-        assert!(!explain(&status).is_empty());
     }
 }

@@ -4,6 +4,7 @@
 use std::path::Path;
 
 use clap::Args;
+use interlock_client::{MAX_SUBJECTS, identifier};
 use interlock_engine::text::FileError;
 use interlock_record::{IdType, SubjectTag};
 use interlock_sim::events::FLAG_COLUMNS;
@@ -13,10 +14,7 @@ use interlock_wire::v1::{self, subject::By};
 use super::columns::identifier_column;
 use crate::exit::Failure;
 use crate::file::read_bytes;
-use crate::term::wire;
 
-/// The most subjects that one call takes.
-pub(crate) const MAX_SUBJECTS: usize = 1_000;
 /// Where a value is this, the values are read from stdin, one a line.
 const STDIN: &str = "-";
 
@@ -151,12 +149,6 @@ fn some(named: Vec<Named>) -> anyhow::Result<Vec<Named>> {
 }
 
 const EXPECTED: &str = "expected a subject: --id-number, --phone, --bank-card, --device, --passport, --travel-permit, --residence-permit or --tag";
-
-/// A subject by raw identifier.
-pub(crate) fn identifier(id_type: IdType, value: String) -> v1::Subject {
-    let identifier = v1::RawIdentifier { id_type: wire(id_type), value };
-    v1::Subject { by: Some(By::Identifier(identifier)) }
-}
 
 /// The values, with those of stdin in place of `-`.
 fn expand(

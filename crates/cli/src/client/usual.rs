@@ -5,7 +5,9 @@ use std::path::Path;
 use std::sync::OnceLock;
 use std::time::Duration;
 
-use super::{Node, NodeAddress};
+use interlock_client::{Client, Error, NodeAddress};
+
+use super::connect::options;
 use crate::exit::{Exit, Failure};
 use crate::service;
 
@@ -42,18 +44,19 @@ pub(crate) fn is_found_unnamed(address: &str) -> bool {
 ///
 /// # Errors
 /// [`Failure`] when none answers.
-pub(super) async fn connect(timeout: Duration) -> Result<Node, Failure> {
+pub(super) async fn connect(timeout: Duration) -> Result<Client, Failure> {
     first_of([&format!("unix:{}", service::SOCKET), LOOPBACK], timeout).await
 }
 
 /// Reaches the first that answers: the service's socket may be there for others only.
-async fn first_of(addresses: [&str; 2], timeout: Duration) -> Result<Node, Failure> {
+async fn first_of(addresses: [&str; 2], timeout: Duration) -> Result<Client, Failure> {
     let mut causes = Vec::new();
     for address in addresses {
-        let address: NodeAddress = address.parse().map_err(Failure::usage)?;
-        match Node::reach(&address, timeout).await? {
+        let address: NodeAddress = address.parse()?;
+        match Client::connect(&address, options(&address, timeout)?).await {
             Ok(node) => return Ok(node),
-            Err(cause) => causes.push(format!("{address} ({cause})")),
+            Err(Error::Connect { cause, .. }) => causes.push(format!("{address} ({cause})")),
+            Err(error) => return Err(error.into()),
         }
     }
     let tried = causes.join(" or ");
@@ -82,6 +85,6 @@ mod tests {
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.expect("a port");
         let there = format!("http://{}", listener.local_addr().expect("bound"));
         let found = first_of([&socket, &there], limit).await.expect("it listens");
-        assert_eq!(found.address.to_string(), there);
+        assert_eq!(found.address().to_string(), there);
     }
 }

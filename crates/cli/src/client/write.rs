@@ -1,14 +1,11 @@
 //! Writes: every one has a name of its own, so that trying again cannot write twice.
 
-use std::future::Future;
-
 use clap::Args;
 use interlock_client::view::{PublishView, StatementEffect};
-use interlock_record::{StatementId, hex};
-use interlock_wire::v1;
-use tonic::{Code, Request, Response, Status};
+use interlock_client::{Client, Error, random_key};
+use interlock_record::StatementId;
 
-use super::{Channel, Node, NodeArgs, is_transient, refusal};
+use super::{NodeArgs, write_failure};
 use crate::exit::{Exit, Failure, say};
 use crate::output::Output;
 use crate::view::{Render, warnings};
@@ -34,32 +31,12 @@ fn key(text: &str) -> Result<String, String> {
     Ok(text.to_owned())
 }
 
-/// A key that nobody else has.
-///
-/// # Errors
-/// [`Failure`] when the system has no randomness.
-pub(crate) fn random_key() -> Result<String, Failure> {
-    let mut bytes = [0; 16];
-    fill_random(&mut bytes)?;
-    Ok(hex(&bytes))
-}
-
-/// Fills `bytes` from the system's randomness.
-///
-/// # Errors
-/// [`Failure`] when the system has none.
-pub(crate) fn fill_random(bytes: &mut [u8]) -> Result<(), Failure> {
-    getrandom::fill(bytes).map_err(|error| {
-        Failure::new(Exit::Failed, format!("the system gives no randomness: {error}"))
-    })
-}
-
 impl WriteArgs {
     /// Reaches the node, to ask it something before the write.
     ///
     /// # Errors
     /// [`Failure`] when nobody answers there.
-    pub(crate) async fn connect(&self) -> Result<Node, Failure> {
+    pub(crate) async fn connect(&self) -> Result<Client, Failure> {
         self.node.connect().await
     }
 
@@ -68,18 +45,13 @@ impl WriteArgs {
     /// # Errors
     /// [`Failure`] when the node refuses or cannot be reached; where it is not known whether it was
     /// written, the error says with which key to try again.
-    pub(crate) async fn publish<Q, F>(
+    pub(crate) async fn publish<Q>(
         &self,
         output: &mut Output,
         request: impl FnOnce(String) -> Q,
-        rpc: impl Fn(Channel, Request<Q>) -> F,
-    ) -> anyhow::Result<Exit>
-    where
-        Q: Clone,
-        F: Future<Output = Result<Response<v1::PublishResponse>, Status>>,
-    {
-        let key = self.key()?;
-        self.publish_as(output, request(key.clone()), &key, rpc).await
+        send: impl AsyncFnOnce(&Client, Q) -> Result<PublishView, Error>,
+    ) -> anyhow::Result<Exit> {
+        self.publish_as(output, request(self.key()?), send).await
     }
 
     /// The name of the write.
@@ -87,62 +59,36 @@ impl WriteArgs {
     /// # Errors
     /// [`Failure`] when there is none and the system has no randomness.
     pub(crate) fn key(&self) -> Result<String, Failure> {
-        self.idempotency_key.clone().map_or_else(random_key, Ok)
+        Ok(self.idempotency_key.clone().map_or_else(random_key, Ok)?)
     }
 
     /// As [`Self::publish`], for a request that has its key.
     ///
     /// # Errors
     /// As there.
-    pub(crate) async fn publish_as<Q, F>(
+    pub(crate) async fn publish_as<Q>(
         &self,
         output: &mut Output,
         request: Q,
-        key: &str,
-        rpc: impl Fn(Channel, Request<Q>) -> F,
-    ) -> anyhow::Result<Exit>
-    where
-        Q: Clone,
-        F: Future<Output = Result<Response<v1::PublishResponse>, Status>>,
-    {
-        let view = self.written(output, request, key, rpc).await?;
+
+        send: impl AsyncFnOnce(&Client, Q) -> Result<PublishView, Error>,
+    ) -> anyhow::Result<Exit> {
+        let view = send(&self.connect().await?, request).await.map_err(write_failure)?;
+        show_written(output, &view)?;
         Ok(if view.count(StatementEffect::Refused) > 0 { Exit::Refused } else { Exit::Done })
     }
+}
 
-    /// As [`Self::publish_as`], and gives what was written.
-    ///
-    /// # Errors
-    /// As there.
-    pub(crate) async fn written<Q, F>(
-        &self,
-        output: &mut Output,
-        request: Q,
-        key: &str,
-        rpc: impl Fn(Channel, Request<Q>) -> F,
-    ) -> anyhow::Result<PublishView>
-    where
-        Q: Clone,
-        F: Future<Output = Result<Response<v1::PublishResponse>, Status>>,
-    {
-        let node = self.node.connect().await?;
-        let response = node.try_call(&request, rpc).await.map_err(|status| {
-            let failure = refusal(&node.address, &status);
-            let unknown = is_transient(&status) || status.code() == Code::DeadlineExceeded;
-            if unknown {
-                let again =
-                    format!("{failure}; it may be written: try again with --idempotency-key {key}");
-                Failure::new(Exit::Unreachable, again)
-            } else {
-                failure
-            }
-        })?;
-        let view = PublishView::from(response);
-        output.result(&view.shown())?;
-        for warning in warnings(&view) {
-            say(&warning);
-        }
-        Ok(view)
+/// Prints the result of a write, with its warnings on stderr.
+///
+/// # Errors
+/// When stdout cannot be written.
+pub(crate) fn show_written(output: &mut Output, view: &PublishView) -> anyhow::Result<()> {
+    output.result(&view.shown())?;
+    for warning in warnings(view) {
+        say(&warning);
     }
+    Ok(())
 }
 
 /// The bytes of each id.

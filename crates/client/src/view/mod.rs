@@ -1,4 +1,4 @@
-//! Typed views of the API's responses. Each serialises to the JSON that `interlock -o json` prints.
+//! Typed views of the API's responses. `interlock -o json` serialises these, so their JSON is stable.
 //! Ids, tags and digests are lower-case hexadecimal; times are in UTC.
 
 mod account;
@@ -8,11 +8,15 @@ mod clock;
 mod decision;
 mod enums;
 mod hint;
+mod lookup;
 mod operator;
+mod pages;
 mod peers;
 mod publish;
+mod recall;
 mod review;
 mod storage;
+mod watch;
 
 use interlock_record::{Time, hex};
 use prost_types::Timestamp;
@@ -27,18 +31,25 @@ pub use decision::{
     TransitionView, UnreadableCharterView,
 };
 pub use enums::{
-    ActKind, AppliedBecause, ClockState, DecisionChange, DiskState, EndedBecause, PeerBudget,
-    PeerStanding, Scope, Standing, StatementEffect, Withholding,
+    ActKind, AppliedBecause, ClockState, DecisionChange, DiskState, EndedBecause, ErrorReason,
+    PeerBudget, PeerStanding, Scope, Standing, StatementEffect, Withholding,
 };
 pub use hint::Hint;
+pub use lookup::{ApplicantView, ApplicationView, LookupView};
 pub use operator::{BrakeView, CustomersView, HeadView, MissingHeadView, StatusView, SubjectsAt};
+pub use pages::{
+    AuditPage, CustomerPage, CustomerView, DisputePage, FlagPage, HeldPage, HeldView, LocalPage,
+    QueuePage,
+};
 pub use peers::{PeerView, PeersView, RefusalView};
 pub use publish::{OutcomeView, PublishView, QuotaView};
+pub use recall::{ChangeView, RecallView};
 pub use review::{
-    ActView, AuditView, BorrowerView, DisputeView, LocalActView, LocalView, Notice,
+    ActView, AuditVerdict, AuditView, BorrowerView, DisputeView, LocalActView, LocalView, Notice,
     PrincipalReasonView, QueueView, ReporterView,
 };
 pub use storage::{DiskView, LossView};
+pub use watch::{Update, is_statement_entry};
 
 /// The time in a message, if it is set and in range.
 pub fn time(at: Option<Timestamp>) -> Option<Time> {

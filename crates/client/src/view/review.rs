@@ -286,3 +286,17 @@ impl From<v1::GetNoticeResponse> for Notice {
 fn reason_or_dash<S: Serializer>(reason: &Option<Term<Reason>>, to: S) -> Result<S::Ok, S::Error> {
     to.serialize_str(&reason.map_or("-".into(), Term::name))
 }
+
+/// The result of verifying the audit log.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct AuditVerdict {
+    /// Whether the hash chain is intact.
+    pub verified: bool,
+    /// The number of entries.
+    pub entries: u64,
+    /// The hash of the log's last entry.
+    pub head_hash: String,
+    /// Where the chain breaks.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub broken: Option<String>,
+}

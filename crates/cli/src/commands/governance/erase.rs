@@ -1,10 +1,11 @@
 //! `interlock erase`.
 
 use clap::Args;
+use interlock_client::Client;
 use interlock_record::{EraseGround, StatementId};
 use interlock_wire::v1;
 
-use crate::client::{WriteArgs, governance, own_flag};
+use crate::client::{WriteArgs, own_flag};
 use crate::consent::Consent;
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
@@ -42,11 +43,7 @@ impl Erase {
             ground: wire(self.ground),
             idempotency_key,
         };
-        self.write
-            .publish(output, request, |channel, request| async move {
-                governance(channel).erase(request).await
-            })
-            .await
+        self.write.publish(output, request, Client::erase).await
     }
 
     /// What will be gone.

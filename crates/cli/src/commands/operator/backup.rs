@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
 use clap::Args;
+use interlock_client::Error;
 use interlock_record::hex;
 use interlock_wire::v1::make_backup_response::Kind;
 use interlock_wire::v1::{self, BackupSummary};
@@ -15,7 +16,7 @@ use rustix::fs::{CWD, RenameFlags, renameat_with};
 use serde::Serialize;
 use sha2::{Digest as _, Sha256};
 
-use crate::client::{NodeArgs, backup, duration, refusal};
+use crate::client::NodeArgs;
 use crate::exit::{Exit, Failure};
 use crate::file::directory_of;
 use crate::output::Output;
@@ -84,17 +85,16 @@ impl Backup {
     /// Takes the file from the node; what the node says of it.
     async fn fetch(&self, file: &mut Unfinished) -> anyhow::Result<BackupSummary> {
         let node = self.node.connect().await?;
-        let limit = duration(self.node.timeout);
-        let lost = |status| refusal(&node.address, &status);
-        let mut client = backup(node.channel.clone());
-        let asked = client.make_backup(v1::MakeBackupRequest {});
-        let late = || Failure::new(Exit::Unreachable, format!("no answer within {limit:?}"));
-        let asked = tokio::time::timeout(limit, asked).await.map_err(|_| late())?;
-        let mut pieces = asked.map_err(lost)?.into_inner();
+        let failure = |error| match error {
+            Error::TimedOut { timeout, .. } => {
+                Failure::new(Exit::Unreachable, format!("no answer within {timeout:?}"))
+            }
+            error => error.into(),
+        };
+        let mut pieces = node.stream(&v1::MakeBackupRequest {}).await.map_err(failure)?;
         let (mut hash, mut bytes) = (Sha256::new(), 0);
         loop {
-            let next = tokio::time::timeout(limit, pieces.message()).await.map_err(|_| late())?;
-            match next.map_err(lost)?.and_then(|message| message.kind) {
+            match pieces.next().await.map_err(failure)?.and_then(|message| message.kind) {
                 Some(Kind::Piece(piece)) => {
                     hash.update(&piece);
                     bytes += piece.len() as u64;

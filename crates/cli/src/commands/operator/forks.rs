@@ -8,7 +8,7 @@ use interlock_record::{FeedId, hex};
 use interlock_wire::v1;
 use serde::Serialize;
 
-use crate::client::{NodeArgs, governance};
+use crate::client::NodeArgs;
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
 use crate::secret::write_public;
@@ -53,11 +53,7 @@ struct ForkRow {
 impl Forks {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let node = self.node.connect().await?;
-        let listed = node
-            .call(&v1::ListForksRequest {}, |channel, request| async move {
-                governance(channel).list_forks(request).await
-            })
-            .await?;
+        let listed = node.call(&v1::ListForksRequest {}).await?;
         let row = |fork: v1::Fork| ForkRow {
             feed: format!("{}/{}", fork.member, fork.feed),
             sequence: fork.sequence,

@@ -1,7 +1,6 @@
 //! `interlock peers`.
 
 use clap::Args;
-use interlock_client::view::PeersView;
 
 use crate::client::NodeArgs;
 use crate::exit::Exit;
@@ -21,8 +20,7 @@ pub(crate) struct Peers {
 impl Peers {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let node = self.node.connect().await?;
-        let response = node.peers().await?;
-        output.result(&PeersView::from(response).shown())?;
+        output.result(&node.peers().await?.shown())?;
         Ok(Exit::Done)
     }
 }

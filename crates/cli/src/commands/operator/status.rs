@@ -1,7 +1,6 @@
 //! `interlock status`.
 
 use clap::Args;
-use interlock_client::view::StatusView;
 
 use crate::client::NodeArgs;
 use crate::exit::Exit;
@@ -24,8 +23,7 @@ pub(crate) struct Status {
 impl Status {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let node = self.node.connect().await?;
-        let response = node.status().await?;
-        output.result(&StatusView::from(response).shown())?;
+        output.result(&node.status().await?.shown())?;
         Ok(Exit::Done)
     }
 }

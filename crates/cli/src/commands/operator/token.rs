@@ -3,10 +3,11 @@
 use std::fmt;
 
 use clap::{Args, Subcommand, ValueEnum};
+use interlock_client::Client;
 use interlock_wire::v1;
 use serde::Serialize;
 
-use crate::client::{Node, NodeArgs, access};
+use crate::client::NodeArgs;
 use crate::consent::Consent;
 use crate::exit::{Exit, Failure, say};
 use crate::output::Output;
@@ -136,10 +137,7 @@ impl Create {
             streams: self.streams.unwrap_or_default(),
         };
         let node = self.node.connect().await?;
-        // Not tried again: a second token of that name would be refused, and the first one is lost.
-        let made = access(node.channel.clone()).create_token(request).await;
-        let made = made.map_err(|status| crate::client::refusal(&node.address, &status))?;
-        let v1::CreateTokenResponse { token, text } = made.into_inner();
+        let v1::CreateTokenResponse { token, text } = node.call(&request).await?;
         let token = token.ok_or_else(|| Failure::new(Exit::Failed, "the node gave no token"))?;
         output.result(&NewToken { text, token: token.into() })?;
         let ends = expires_at.map(|at| format!("; it ends at {}", LocalTime(at)));
@@ -157,10 +155,8 @@ impl List {
     }
 }
 
-async fn tokens(node: &Node) -> Result<Vec<TokenView>, Failure> {
-    let listed = node.call(&v1::ListTokensRequest {}, |channel, request| async move {
-        access(channel).list_tokens(request).await
-    });
+async fn tokens(node: &Client) -> Result<Vec<TokenView>, Failure> {
+    let listed = node.call(&v1::ListTokensRequest {});
     Ok(listed.await?.tokens.into_iter().map(Into::into).collect())
 }
 
@@ -173,11 +169,7 @@ impl Revoke {
             let preview = Tokens { tokens };
             self.consent.ask(format!("{preview}\nWhoever has this token is shut out.")).await?;
         }
-        let revoked = node
-            .call(&v1::RevokeTokenRequest { name: self.name }, |channel, request| async move {
-                access(channel).revoke_token(request).await
-            })
-            .await?;
+        let revoked = node.call(&v1::RevokeTokenRequest { name: self.name }).await?;
         output.result(&Revoked { revoked: revoked.token.unwrap_or_default().into() })?;
         Ok(Exit::Done)
     }

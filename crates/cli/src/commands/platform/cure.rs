@@ -1,10 +1,11 @@
 //! `interlock cure`.
 
 use clap::Args;
+use interlock_client::Client;
 use interlock_record::CureKind;
 use interlock_wire::v1;
 
-use crate::client::{SubjectArgs, WriteArgs, platform};
+use crate::client::{SubjectArgs, WriteArgs};
 use crate::exit::Exit;
 use crate::output::Output;
 use crate::term::{term, wire};
@@ -38,10 +39,6 @@ impl Cure {
             idempotency_key,
             case_ref: self.case_ref,
         };
-        self.write
-            .publish(output, request, |channel, request| async move {
-                platform(channel).raise_cure(request).await
-            })
-            .await
+        self.write.publish(output, request, Client::raise_cure).await
     }
 }

@@ -3,16 +3,16 @@
 use std::fmt;
 
 use clap::Args;
-use interlock_client::view::{FreshnessView, SubjectView, Term};
+use interlock_client::view::{ApplicantView, FreshnessView, SubjectView, Term};
 use interlock_record::Measure;
 use interlock_wire::v1;
 use serde::Serialize;
 
-use crate::client::{NodeArgs, PurposeArgs, SubjectArgs, platform};
+use crate::client::{NodeArgs, PurposeArgs, SubjectArgs};
 use crate::exit::{Exit, say};
 use crate::output::Output;
 use crate::table::Table;
-use crate::term::{term, wire};
+use crate::term::term;
 use crate::view::{Render, short, time_or_dash};
 
 /// Look up which measure to apply to borrowers now.
@@ -85,24 +85,16 @@ impl Lookup {
         let PurposeArgs { purpose, consent } = self.why;
         let request = v1::LookupRequest { subjects, applicants, partial: true, purpose, consent };
         let node = self.node.connect().await?;
-        let response =
-            node.call(&request, |channel, request| async move {
-                platform(channel).lookup(request).await
-            })
-            .await?;
+        let response = node.lookup(request).await?;
         let (person, decisions) = match response.applicants.into_iter().next() {
-            Some(applicant) => {
-                let decided_by = applicant.decided_by.and_then(|index| usize::try_from(index).ok());
+            Some(ApplicantView { apply, decided_by, identifiers, complete }) => {
                 let decided_by = decided_by.and_then(|index| labels.get(index).cloned());
-                let apply = Term::<Measure>::from_wire(applicant.apply);
-                let complete = applicant.complete;
-                (Some(PersonView { apply, decided_by, complete }), applicant.identifiers)
+                (Some(PersonView { apply, decided_by, complete }), identifiers)
             }
             None => (None, response.decisions),
         };
-        let found = self
-            .at_least
-            .is_some_and(|at_least| decisions.iter().any(|it| it.apply >= wire(at_least)));
+        let found =
+            self.at_least.is_some_and(|at_least| decisions.iter().any(|it| it.apply >= at_least));
         let mut is_complete = true;
         for (argument, decision) in labels.iter().zip(&decisions) {
             if !decision.problem.is_empty() {
@@ -111,8 +103,8 @@ impl Lookup {
             }
         }
         let understood = labels.into_iter().zip(decisions).filter(|(_, it)| !it.subject.is_empty());
-        let rows = understood.map(|(argument, it)| Row { argument, decision: it.into() }).collect();
-        let freshness = response.freshness.unwrap_or_default().into();
+        let rows = understood.map(|(argument, decision)| Row { argument, decision }).collect();
+        let freshness = response.freshness;
         output.result(&Answer { person, decisions: rows, freshness, cursor: response.cursor })?;
         Ok(match (found, is_complete) {
             (_, false) => Exit::Refused,

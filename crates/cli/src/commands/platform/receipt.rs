@@ -1,10 +1,11 @@
 //! `interlock receipt`.
 
 use clap::Args;
+use interlock_client::Client;
 use interlock_record::{Measure, StatementId};
 use interlock_wire::v1;
 
-use crate::client::{SubjectArgs, WriteArgs, id_bytes, platform};
+use crate::client::{SubjectArgs, WriteArgs, id_bytes};
 use crate::exit::Exit;
 use crate::output::Output;
 use crate::term::{term, wire};
@@ -37,10 +38,6 @@ impl Receipt {
             caused_by: id_bytes(&self.caused_by),
             idempotency_key,
         };
-        self.write
-            .publish(output, request, |channel, request| async move {
-                platform(channel).report_receipt(request).await
-            })
-            .await
+        self.write.publish(output, request, Client::report_receipt).await
     }
 }

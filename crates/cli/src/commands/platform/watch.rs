@@ -3,13 +3,13 @@
 use std::io;
 
 use clap::Args;
-use interlock_client::view::{CustomerDecisionView, EventView, Scope, SubjectView, Term};
+use interlock_client::view::{CustomerDecisionView, EventView, Scope, SubjectView, Term, Update};
+use interlock_client::{Start, decisions_from};
 use interlock_record::Measure;
-use interlock_wire::v1::watch_decisions_response::Kind;
 use interlock_wire::v1::{WatchDecisionsRequest, WatchDecisionsResponse};
 use serde::Serialize;
 
-use crate::client::{Follower, NodeArgs, Start, SubjectArgs, decisions_from};
+use crate::client::{NodeArgs, SubjectArgs, next_message};
 use crate::exit::Exit;
 use crate::output::{Output, counted};
 use crate::screen;
@@ -60,15 +60,7 @@ struct Line {
     #[serde(skip_serializing_if = "Option::is_none")]
     cursor: Option<String>,
     #[serde(flatten)]
-    message: Message,
-}
-
-#[derive(Debug, Serialize)]
-#[serde(untagged)]
-enum Message {
-    State(SubjectView),
-    CaughtUp { subjects: u64 },
-    Event(EventView),
+    message: Update,
 }
 
 /// Whether lines may have colours.
@@ -93,15 +85,15 @@ impl Watch {
             customers: self.customers,
             ..Default::default()
         };
-        let mut follower = Follower::open(node, decisions_from(start, request)).await?;
+        let mut follower = node.follow(decisions_from(start, request)).await?;
         let colour =
             if screen::has_colours(&io::stdout()) { Colour::Always } else { Colour::Never };
         let mut events = 0;
         // The node repeats "caught up" to move the cursor on; people need it once.
         let mut told_caught_up = false;
         loop {
-            let Some(line) = Line::of(follower.next().await?) else { continue };
-            let is_event = matches!(line.message, Message::Event(_));
+            let Some(line) = Line::of(next_message(&mut follower).await?) else { continue };
+            let is_event = matches!(line.message, Update::Event(_));
             if output.is_json() {
                 output.json(&line)?;
             } else if let Some(text) = line.text(colour, &mut told_caught_up) {
@@ -119,10 +111,11 @@ impl Watch {
 impl Line {
     /// The line of a message; none for a kind that a newer node may send.
     fn of(response: WatchDecisionsResponse) -> Option<Self> {
-        let (kind, message) = match response.kind? {
-            Kind::State(decision) => ("state", Message::State(decision.into())),
-            Kind::CaughtUp(end) => ("caught_up", Message::CaughtUp { subjects: end.subjects }),
-            Kind::Event(event) => ("event", Message::Event(event.into())),
+        let message = Update::from(response.kind?);
+        let kind = match message {
+            Update::State(_) => "state",
+            Update::CaughtUp { .. } => "caught_up",
+            Update::Event(_) => "event",
         };
         let cursor = (!response.cursor.is_empty()).then_some(response.cursor);
         Some(Self { kind, cursor, message })
@@ -130,9 +123,9 @@ impl Line {
 
     fn text(&self, colour: Colour, told_caught_up: &mut bool) -> Option<String> {
         match &self.message {
-            Message::State(view) => Some(state_line(view, colour)),
-            Message::Event(view) => Some(event_line(view, colour)),
-            Message::CaughtUp { subjects } => {
+            Update::State(view) => Some(state_line(view, colour)),
+            Update::Event(view) => Some(event_line(view, colour)),
+            Update::CaughtUp { subjects } => {
                 let first = !std::mem::replace(told_caught_up, true);
                 first
                     .then(|| format!("-- caught up ({}), following", counted(*subjects, "subject")))
@@ -202,6 +195,7 @@ fn painted(measure: Term<Measure>, colour: Colour) -> String {
 #[cfg(test)]
 mod tests {
     use interlock_wire::v1;
+    use interlock_wire::v1::watch_decisions_response::Kind;
 
     use super::*;
 

@@ -5,22 +5,16 @@ mod replay;
 use std::fmt;
 
 use clap::{Args, Subcommand};
-use interlock_client::view::AuditView;
-use interlock_engine::local::{AuditBroken, AuditChain, AuditHead};
-use interlock_record::{Digest, hex};
+use interlock_client::view::{AuditPage, AuditVerdict};
 use interlock_wire::v1;
-use serde::Serialize;
 
-use crate::client::{Node, NodeArgs, review};
-use crate::exit::{Exit, Failure};
+use crate::client::NodeArgs;
+use crate::exit::Exit;
 use crate::output::{Output, tallied};
 use crate::screen;
 use crate::table::Table;
 use crate::times::localised;
-use crate::view::{or_dash, short, time_or_dash};
-
-/// How many entries are asked for at once.
-const CHUNK: u32 = 1_000;
+use crate::view::{Render, or_dash, short, time_or_dash};
 
 /// Show or verify this node's audit log of manual actions.
 ///
@@ -57,22 +51,6 @@ enum AuditCommand {
     Replay(replay::AuditReplay),
 }
 
-#[derive(Debug, Serialize)]
-struct Log {
-    entries: Vec<AuditView>,
-    head_number: u64,
-    head_hash: String,
-}
-
-#[derive(Debug, Serialize)]
-struct Verdict {
-    verified: bool,
-    entries: u64,
-    head_hash: String,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    broken: Option<String>,
-}
-
 impl Audit {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         if let Some(AuditCommand::Replay(replay)) = self.command {
@@ -80,62 +58,14 @@ impl Audit {
         }
         let node = self.node.connect().await?;
         if self.verify {
-            let verdict = verify(&node).await?;
-            output.result(&verdict)?;
+            let verdict = node.verify_audit().await?;
+            output.result(&verdict.shown())?;
             return Ok(if verdict.verified { Exit::Done } else { Exit::No });
         }
-        let response = list(&node, self.from, self.limit).await?;
-        output.result(&Log {
-            entries: response.entries.into_iter().map(Into::into).collect(),
-            head_number: response.head_number,
-            head_hash: hex(&response.head_hash),
-        })?;
+        let request = v1::ListAuditRequest { from: self.from, limit: self.limit };
+        output.result(&node.list_audit(request).await?.shown())?;
         Ok(Exit::Done)
     }
-}
-
-async fn list(node: &Node, from: u64, limit: u32) -> Result<v1::ListAuditResponse, Failure> {
-    let request = v1::ListAuditRequest { from, limit };
-    node.call(&request, |channel, request| async move { review(channel).list_audit(request).await })
-        .await
-}
-
-/// Follows the log up to the head that it had at first; it may grow meanwhile.
-async fn verify(node: &Node) -> Result<Verdict, Failure> {
-    let mut chain = AuditChain::default();
-    let first = list(node, 1, CHUNK).await?;
-    let head = AuditHead {
-        number: first.head_number,
-        hash: Digest::from_slice(&first.head_hash).unwrap_or(AuditHead::EMPTY.hash),
-    };
-    let mut entries = first.entries;
-    let broken = loop {
-        if let Err(broken) = follow(&mut chain, &entries, head) {
-            break Some(broken);
-        }
-        if chain.number() >= head.number || entries.is_empty() {
-            break chain.finish(head).err();
-        }
-        entries = list(node, chain.number() + 1, CHUNK).await?.entries;
-    };
-    Ok(Verdict {
-        verified: broken.is_none(),
-        entries: chain.number(),
-        head_hash: hex(&head.hash.0),
-        broken: broken.map(|broken| broken.to_string()),
-    })
-}
-
-fn follow(
-    chain: &mut AuditChain,
-    entries: &[v1::AuditEntry],
-    head: AuditHead,
-) -> Result<(), AuditBroken> {
-    // Behind the head there may be what was written since it was asked for.
-    for entry in entries.iter().filter(|entry| entry.number <= head.number) {
-        chain.next(entry.number, &entry.hash, &entry.entry)?;
-    }
-    Ok(())
 }
 
 /// At a terminal an id is as short as in the column of subjects: nothing cuts it elsewhere.
@@ -149,8 +79,8 @@ fn with_short_ids(text: &str) -> String {
     }
 }
 
-impl fmt::Display for Log {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+impl Render for AuditPage {
+    fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let titles = ["#", "AT", "BY", "UID", "ACT", "SUBJECT", "WHAT", "WHY"];
         let mut table = Table::new(&titles).right(&["#", "UID"]).prose(&["WHY"]).spare(&["UID"]);
         for entry in &self.entries {
@@ -177,8 +107,8 @@ impl fmt::Display for Log {
     }
 }
 
-impl fmt::Display for Verdict {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+impl Render for AuditVerdict {
+    fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.broken {
             None => {
                 let entries = tallied(self.entries, "entry");

@@ -1,10 +1,11 @@
 //! `interlock exempt`.
 
 use clap::Args;
+use interlock_client::Client;
 use interlock_record::Measure;
 use interlock_wire::v1;
 
-use crate::client::{ActArgs, ActFields, review};
+use crate::client::{ActArgs, ActFields};
 use crate::exit::Exit;
 use crate::output::Output;
 use crate::term::{term, wire};
@@ -37,7 +38,6 @@ impl Exempt {
             let ActFields { subject, by, why, idempotency_key } = fields;
             v1::ExemptRequest { subject, greatest, until, by, why, idempotency_key }
         };
-        let rpc = |channel, request| async move { review(channel).exempt(request).await };
-        self.act.act(output, request, rpc).await
+        self.act.act(output, request, Client::exempt).await
     }
 }

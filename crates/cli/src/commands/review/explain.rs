@@ -5,20 +5,19 @@ mod staff;
 use std::fmt;
 
 use clap::Args;
-use interlock_client::view::{Account, DecisionView, EndingView, Notice, Standing};
+use interlock_client::view::{Account, DecisionView, EndingView, Standing};
 use interlock_i18n::Language;
-use interlock_wire::v1;
 use jiff::tz::TimeZone;
 
 use staff::ForStaff;
 
-use crate::client::{NodeArgs, SubjectArgs, platform};
+use crate::client::{NodeArgs, SubjectArgs};
 use crate::exit::Exit;
 use crate::language;
 use crate::output::Output;
 use crate::screen;
 use crate::times::{self, Moment};
-use crate::view::{ActivityTable, Arithmetic, Render, time_or_dash, timestamp};
+use crate::view::{ActivityTable, Arithmetic, Render, time_or_dash};
 
 /// Explain a decision: points, rules and changes.
 ///
@@ -55,37 +54,13 @@ impl Explain {
         let language = self.lang.unwrap_or_else(language::of_reader);
         let is_for_people = self.lang.is_some() || screen::is_for_people();
         let subject = self.subject.one()?.subject;
-        let mut request = v1::ExplainRequest {
-            subject: Some(subject),
-            at: self.at.map(|at| timestamp(at.time())),
-            ..Default::default()
-        };
+        let at = self.at.map(Moment::time);
         let node = self.node.connect().await?;
         if self.borrower {
-            let v1::ExplainRequest { subject, at, .. } = request;
-            let language = language.code().to_owned();
-            let request = v1::GetNoticeRequest { subject, language, at };
-            let notice = node.call(&request, |channel, request| async move {
-                platform(channel).get_notice(request).await
-            });
-            output.result(&Notice::from(notice.await?).shown())?;
+            output.result(&node.notice(subject, language.code(), at).await?.shown())?;
             return Ok(Exit::Done);
         }
-        let explain = async |request: &v1::ExplainRequest| {
-            node.call(request, |channel, request| async move {
-                platform(channel).explain(request).await
-            })
-            .await
-        };
-        let mut response = explain(&request).await?;
-        while !response.next_page_token.is_empty() {
-            request.at = response.at;
-            request.page_token = std::mem::take(&mut response.next_page_token);
-            let page = explain(&request).await?;
-            response.flags.extend(page.flags);
-            response.next_page_token = page.next_page_token;
-        }
-        let account = Account::from(response);
+        let account = node.explain(subject, at).await?;
         if is_for_people && !output.is_json() {
             let zone = screen::zone().unwrap_or(TimeZone::UTC);
             output.line(ForStaff::new(&account, language, zone))?;

@@ -1,9 +1,10 @@
 //! `interlock lift`.
 
 use clap::{Args, ValueEnum};
+use interlock_client::Client;
 use interlock_wire::v1;
 
-use crate::client::{ActArgs, ActFields, review};
+use crate::client::{ActArgs, ActFields};
 use crate::exit::Exit;
 use crate::output::Output;
 
@@ -39,7 +40,6 @@ impl Lift {
             let ActFields { subject, by, why, idempotency_key } = fields;
             v1::LiftRequest { subject, kind: kind.into(), by, why, idempotency_key }
         };
-        let rpc = |channel, request| async move { review(channel).lift(request).await };
-        self.act.act(output, request, rpc).await
+        self.act.act(output, request, Client::lift).await
     }
 }

@@ -8,7 +8,7 @@ use interlock_record::{Measure, hex};
 use interlock_wire::{timestamp, v1};
 use serde::Serialize;
 
-use crate::client::{NodeArgs, SubjectArgs, review, tag_of};
+use crate::client::{NodeArgs, SubjectArgs};
 use crate::exit::{Exit, Failure, say};
 use crate::output::{Output, printable};
 use crate::screen;
@@ -61,15 +61,14 @@ impl LookupLog {
         let from = self.from.map(|from| from.come("--from")).transpose()?.map(timestamp);
         let node = self.node.connect().await?;
         let subject = match subject {
-            Some(named) => tag_of(&node, named.subject).await?,
+            Some(named) => node.tag_of(named.subject).await?,
             None => Vec::new(),
         };
         let to = self.to.map(|to| timestamp(to.time()));
         let request = v1::ListLookupsRequest { from, to, subject };
-        let open = |channel, request| async move { review(channel).list_lookups(request).await };
-        let mut parts = node.call(&request, open).await?;
+        let mut parts = node.stream(&request).await?;
         let mut is_empty = true;
-        while let Some(part) = node.message(&mut parts).await? {
+        while let Some(part) = parts.next().await? {
             is_empty &= part.lookups.is_empty();
             for lookup in part.lookups {
                 output.result(&Row::from(lookup))?;

@@ -1,10 +1,11 @@
 //! `interlock override`.
 
 use clap::Args;
+use interlock_client::Client;
 use interlock_record::Measure;
 use interlock_wire::v1;
 
-use crate::client::{ActArgs, ActFields, review};
+use crate::client::{ActArgs, ActFields};
 use crate::exit::Exit;
 use crate::output::Output;
 use crate::term::{term, wire};
@@ -38,7 +39,6 @@ impl Override {
             let ActFields { subject, by, why, idempotency_key } = fields;
             v1::OverrideRequest { subject, measure, until, by, why, idempotency_key }
         };
-        let rpc = |channel, request| async move { review(channel).r#override(request).await };
-        self.act.act(output, request, rpc).await
+        self.act.act(output, request, Client::override_measure).await
     }
 }

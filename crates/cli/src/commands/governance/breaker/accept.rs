@@ -1,10 +1,11 @@
 //! `interlock breaker accept`.
 
 use clap::Args;
+use interlock_client::Client;
 use interlock_record::FeedId;
 use interlock_wire::v1;
 
-use crate::client::{WriteArgs, governance};
+use crate::client::WriteArgs;
 use crate::consent::Consent;
 use crate::exit::{Exit, Failure};
 use crate::output::{Output, counted};
@@ -46,23 +47,16 @@ impl Accept {
             sequence: self.sequence,
             idempotency_key,
         };
-        self.write
-            .publish(output, request, |channel, request| async move {
-                governance(channel).release(request).await
-            })
-            .await
+        self.write.publish(output, request, Client::release).await
     }
 
     /// What the record holds, and how many groups have accepted it.
     async fn preview(&self) -> Result<String, Failure> {
         let node = self.write.connect().await?;
         let member = self.feed.member.to_string();
-        let mut request = v1::ListHeldRequest { member, limit: PAGE, ..Default::default() };
-        loop {
-            let held = node.call(&request, |channel, request| async move {
-                governance(channel).list_held(request).await
-            });
-            let held = held.await?;
+        let mut pages =
+            node.pages(v1::ListHeldRequest { member, limit: PAGE, ..Default::default() });
+        while let Some(held) = pages.next().await? {
             let is_it = |record: &&v1::HeldRecord| {
                 (record.feed, record.sequence) == (self.feed.number.0, self.sequence)
             };
@@ -76,13 +70,7 @@ impl Accept {
                     record.released_by.len()
                 ));
             }
-            if !held.more {
-                return Ok(format!(
-                    "The breaker holds no record {} of {}.",
-                    self.sequence, self.feed
-                ));
-            }
-            request.page_token = held.next_page_token;
         }
+        Ok(format!("The breaker holds no record {} of {}.", self.sequence, self.feed))
     }
 }

@@ -3,14 +3,15 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_client::view::HeldPage;
 use interlock_record::MemberId;
 use interlock_wire::v1;
-use serde::Serialize;
 
-use crate::client::{NodeArgs, governance};
+use crate::client::NodeArgs;
 use crate::exit::Exit;
 use crate::output::Output;
 use crate::table::Table;
+use crate::view::Render;
 
 /// List held records: their feed exceeded its quota, so their flags do not count.
 ///
@@ -34,26 +35,6 @@ pub(crate) struct List {
     node: NodeArgs,
 }
 
-#[derive(Debug, Serialize)]
-struct HeldRecords {
-    records: Vec<HeldRow>,
-    /// Whether there are more.
-    more: bool,
-    /// Where the next page begins.
-    #[serde(skip_serializing_if = "String::is_empty")]
-    next_page: String,
-}
-
-#[derive(Debug, Serialize)]
-struct HeldRow {
-    feed: String,
-    sequence: u64,
-    flags: u32,
-    released_by: Vec<String>,
-    /// How many groups must accept it.
-    needed: u32,
-}
-
 impl List {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let member = self.member.map(|member| member.to_string()).unwrap_or_default();
@@ -63,30 +44,13 @@ impl List {
             page_token: self.page.unwrap_or_default(),
         };
         let node = self.node.connect().await?;
-        let held = node
-            .call(&request, |channel, request| async move {
-                governance(channel).list_held(request).await
-            })
-            .await?;
-        let row = |record: v1::HeldRecord| HeldRow {
-            feed: format!("{}/{}", record.member, record.feed),
-            sequence: record.sequence,
-            flags: record.flags,
-            released_by: record.released_by,
-            needed: record.needed,
-        };
-        let records = held.records.into_iter().map(row).collect();
-        output.result(&HeldRecords {
-            records,
-            more: held.more,
-            next_page: held.next_page_token,
-        })?;
+        output.result(&node.list_held(request).await?.shown())?;
         Ok(Exit::Done)
     }
 }
 
-impl fmt::Display for HeldRecords {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+impl Render for HeldPage {
+    fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.records.is_empty() {
             return write!(f, "the breaker holds nothing");
         }

@@ -4,6 +4,7 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use interlock_client::{Client, Error};
 use interlock_engine::charter::file::SignatureEntry;
 use interlock_engine::charter::{Charter, CharterSignature, missing_groups};
 use interlock_record::MemberId;
@@ -16,11 +17,12 @@ use super::late::Late;
 use super::newer_rules::{NewerRules, Outdated};
 use super::signers::Signers;
 use crate::chain::Chain;
-use crate::client::{Node, NodeArgs, explain, governance, refusal};
+use crate::client::NodeArgs;
 use crate::consent::Consent;
 use crate::exit::{Exit, Failure};
 use crate::file::read_text;
 use crate::output::{Output, quoted};
+use crate::times::localised;
 
 /// Submit a signed charter version to a node, which forwards it to every member.
 ///
@@ -84,12 +86,12 @@ impl Apply {
             .map(|file| signature(file))
             .collect::<anyhow::Result<Vec<_>>>()?;
         let node = self.node.connect().await?;
-        let chain = node.charters().await?;
+        let chain = Chain::fetch(&node).await?;
         let previous = previous(&chain, &charter)?;
         let idle = idle(previous, &charter, &signatures);
         let signed = Signers::of(previous, &charter, &signatures);
         let consortium = Some(chain.charters.consortium());
-        let ask = async || node.known_rules().await;
+        let ask = async || Ok(node.known_rules().await?);
         let newer_rules = NewerRules::of(previous, &charter, consortium, ask).await;
         if chain.version(charter.id()).is_none() {
             newer_rules.as_ref().map_or(Ok(()), |newer| newer.check(self.outdated))?;
@@ -102,7 +104,7 @@ impl Apply {
             self.consent.ask(preview(previous, &charter, &signed)?).await?;
         }
         let outcome = send(&node, &charter, &signatures).await?;
-        let after = node.charters().await?;
+        let after = Chain::fetch(&node).await?;
         let newest = after.charters.newest().version;
         let holds = after.charters.chain().iter().any(|held| held.id() == id);
         let is_new = |member: &MemberId| !previous.members.contains_key(member);
@@ -133,7 +135,7 @@ fn preview(previous: &Charter, next: &Charter, signed: &[Signers; 2]) -> anyhow:
 
 /// Gives it to the node; what the node has against it.
 async fn send(
-    node: &Node,
+    node: &Client,
     charter: &Charter,
     signatures: &[CharterSignature],
 ) -> anyhow::Result<Result<u32, String>> {
@@ -147,19 +149,14 @@ async fn send(
         document: charter.text.clone().into_bytes(),
         signatures: signatures.iter().map(wire).collect(),
     };
-    let applied = node
-        .try_call(&request, |channel, request| async move {
-            governance(channel).apply_charter(request).await
-        })
-        .await;
-    match applied {
+    match node.call(&request).await {
         Ok(response) => Ok(Ok(response.version)),
-        Err(status)
-            if matches!(status.code(), Code::FailedPrecondition | Code::InvalidArgument) =>
+        Err(Error::Refused { refusal, .. })
+            if matches!(refusal.code, Code::FailedPrecondition | Code::InvalidArgument) =>
         {
-            Ok(Err(explain(&status)))
+            Ok(Err(localised(&refusal.to_string())))
         }
-        Err(status) => Err(refusal(&node.address, &status).into()),
+        Err(error) => Err(error.into()),
     }
 }
 

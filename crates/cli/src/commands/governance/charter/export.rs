@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use clap::Args;
 use serde::Serialize;
 
-use crate::chain::write_charters;
+use crate::chain::{Chain, write_charters};
 use crate::client::NodeArgs;
 use crate::exit::Exit;
 use crate::output::{Output, counted};
@@ -37,7 +37,7 @@ struct Exported {
 
 impl Export {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let chain = self.node.connect().await?.charters().await?;
+        let chain = Chain::fetch(&self.node.connect().await?).await?;
         write_charters(&self.out, &chain.signed)?;
         output.result(&Exported {
             file: self.out,

@@ -10,11 +10,10 @@ use interlock_record::{Digest, Pepper, Span};
 use serde::Serialize;
 
 use super::member::MemberLine;
-use crate::client::fill_random;
 use crate::exit::{Exit, Failure};
 use crate::file::read_text;
 use crate::output::Output;
-use crate::secret::{Secret, read_secret, write_public};
+use crate::secret::{Secret, fill_random, read_secret, write_public};
 
 const FIRST_VERSION: u32 = 1;
 const FIRST_EPOCH: u32 = 1;

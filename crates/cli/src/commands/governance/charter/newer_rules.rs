@@ -5,11 +5,11 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use clap::Args;
+use interlock_client::KnownRules;
 use interlock_engine::charter::Charter;
 use interlock_record::{ConsortiumId, MemberId};
 use serde::Serialize;
 
-use crate::client::KnownRules;
 use crate::exit::Failure;
 use crate::times::LocalTime;
 use crate::view::or_dash;

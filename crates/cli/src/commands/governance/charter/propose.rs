@@ -7,6 +7,7 @@ use clap::Args;
 use interlock_engine::charter::{Charter, Status};
 use interlock_engine::policy::Policy;
 use interlock_record::{FeedId, FeedNumber, MemberId, Pepper, PublicKey, RecordId};
+use interlock_wire::v1;
 use toml_edit::{Array, Item, value};
 
 use super::changes::{
@@ -19,7 +20,7 @@ use super::member::MemberLine;
 use super::newer_rules::{NewerRules, Outdated};
 use super::proposed::Proposed;
 use super::signers::needed;
-use crate::chain::CharterFile;
+use crate::chain::{Chain, CharterFile};
 use crate::client::NodeArgs;
 use crate::clock::now;
 use crate::commands::operator::JoinRequest;
@@ -147,7 +148,7 @@ impl Propose {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let known = match &self.from {
             Some(file) => CharterFile::read(file)?,
-            None => CharterFile::Chain(self.node.connect().await?.charters().await?),
+            None => CharterFile::Chain(Chain::fetch(&self.node.connect().await?).await?),
         };
         let previous = known.newest().clone();
         let mut next = NextDocument::after(&previous)?;
@@ -182,7 +183,7 @@ impl Propose {
         charter.may_follow(&previous).map_err(|error| {
             Failure::bad_input(format!("the version would be refused: {error}"))
         })?;
-        let ask = async || self.node.connect().await?.known_rules().await;
+        let ask = async || Ok(self.node.connect().await?.known_rules().await?);
         let newer_rules = NewerRules::of(&previous, &charter, known.consortium(), ask).await;
         newer_rules.as_ref().map_or(Ok(()), |newer| newer.check(self.outdated))?;
         write_public(&self.out, &text)?;
@@ -225,7 +226,7 @@ impl Propose {
         if open.is_empty() {
             return Ok(ends);
         }
-        let heads = self.node.connect().await?.heads().await?;
+        let heads = self.node.connect().await?.call(&v1::GetStatusRequest {}).await?.frontier;
         for feed in open {
             let head = heads.iter().find(|head| {
                 head.member == feed.member.as_str() && FeedNumber(head.feed) == feed.number

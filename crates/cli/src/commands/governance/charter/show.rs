@@ -104,7 +104,7 @@ impl Show {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let file = match &self.file {
             Some(file) => CharterFile::read(file)?,
-            None => CharterFile::Chain(self.node.connect().await?.charters().await?),
+            None => CharterFile::Chain(Chain::fetch(&self.node.connect().await?).await?),
         };
         let mut view = CharterView::of(file.newest());
         if let CharterFile::Chain(chain) = &file {

@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use interlock_client::Client;
 use interlock_sim::events::{Events, Op, Purpose, Reading};
 use interlock_sim::independence::Observed;
 use interlock_sim::plain::SAID;
 use interlock_tables::UtcOffset;
 use interlock_wire::v1;
 
-use crate::client::{Node, operator};
 use crate::commands::simulation::replay::events;
 use crate::exit::{Exit, Failure};
 
@@ -51,15 +51,11 @@ impl Seen {
     ///
     /// # Errors
     /// When the node refuses or is gone, or knows more flags than are looked at.
-    pub(super) async fn of_node(node: &Node) -> Result<(Self, Vec<v1::Issuer>), Failure> {
+    pub(super) async fn of_node(node: &Client) -> Result<(Self, Vec<v1::Issuer>), Failure> {
         let request = v1::ListFlagTimesRequest {};
-        let mut stream = node
-            .call(&request, |channel, request| async move {
-                operator(channel).list_flag_times(request).await
-            })
-            .await?;
+        let mut stream = node.stream(&request).await?;
         let (mut seen, mut issuers, mut flags) = (Self::default(), Vec::new(), 0);
-        while let Some(message) = node.message(&mut stream).await? {
+        while let Some(message) = stream.next().await? {
             issuers.extend(message.issuers);
             flags += message.flags.len() as u64;
             if flags > MAX_FLAGS {

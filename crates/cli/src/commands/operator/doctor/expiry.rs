@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
+use interlock_client::Client;
 use interlock_i18n::{Message, msg};
 use interlock_node::certificate_end;
 use interlock_record::{Span, Time};
@@ -10,7 +11,6 @@ use interlock_wire::v1;
 
 use super::finding::{Finding, see};
 use super::site::{Site, word};
-use crate::client::{Node, access};
 use crate::clock::now;
 use crate::manual;
 use crate::output::quoted;
@@ -49,11 +49,8 @@ pub(super) fn check_certificate(site: &Site<'_>, findings: &mut Vec<Finding>) {
 }
 
 /// Only the node's own user may list them: for others this is left out.
-pub(super) async fn check_tokens(node: &Node, site: &Site<'_>, findings: &mut Vec<Finding>) {
-    let answer = node.try_call(&v1::ListTokensRequest {}, |channel, request| async move {
-        access(channel).list_tokens(request).await
-    });
-    let Ok(answer) = answer.await else { return };
+pub(super) async fn check_tokens(node: &Client, site: &Site<'_>, findings: &mut Vec<Finding>) {
+    let Ok(answer) = node.call(&v1::ListTokensRequest {}).await else { return };
     let names: BTreeSet<&str> = answer.tokens.iter().map(|token| token.name.as_str()).collect();
     let now = now();
     for token in &answer.tokens {

@@ -17,6 +17,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use interlock_i18n::{Language, msg};
 use interlock_node::Config;
+use interlock_wire::v1;
 use serde::Serialize;
 
 use self::finding::{Finding, State};
@@ -97,9 +98,9 @@ pub(super) async fn examine(path: &Path) -> anyhow::Result<Vec<Finding>> {
         running::not_running(&site, &mut findings);
         return Ok(findings);
     };
-    let status = node.status().await?;
+    let status = node.call(&v1::GetStatusRequest {}).await?;
     running::check(&site, &status, &mut findings);
-    peers::check(&site, &status, &node.peers().await?.peers, &mut findings);
+    peers::check(&site, &status, &node.call(&v1::ListPeersRequest {}).await?.peers, &mut findings);
     expiry::check_tokens(&node, &site, &mut findings).await;
     if !status.stepped_clock {
         running::check_backup(&node, &site, &mut findings).await;

@@ -1,5 +1,6 @@
 //! The node itself: whether it runs and signs, and what it says is wrong.
 
+use interlock_client::Client;
 use interlock_i18n::{Message, msg};
 use interlock_record::Span;
 use interlock_wire::v1;
@@ -7,7 +8,6 @@ use interlock_wire::v1;
 use super::clock;
 use super::finding::{Finding, State, see};
 use super::site::Site;
-use crate::client::{Node, operator};
 use crate::clock::now;
 use crate::manual;
 use crate::times::LocalTime;
@@ -130,7 +130,7 @@ fn check_records(site: &Site<'_>, status: &v1::GetStatusResponse, findings: &mut
 }
 
 /// Looks in the journal for a backup of the last days, unless the node is younger.
-pub(super) async fn check_backup(node: &Node, site: &Site<'_>, findings: &mut Vec<Finding>) {
+pub(super) async fn check_backup(node: &Client, site: &Site<'_>, findings: &mut Vec<Finding>) {
     let since = now().minus(BACKUP_WITHIN);
     let search = async {
         let any = v1::WatchJournalRequest { until_now: true, ..Default::default() };
@@ -158,15 +158,14 @@ pub(super) async fn check_backup(node: &Node, site: &Site<'_>, findings: &mut Ve
 }
 
 /// When the first or the last entry was written that was asked for.
-async fn entry(node: &Node, request: v1::WatchJournalRequest, is_last: bool) -> Option<LocalTime> {
-    let mut entries =
-        node.call(&request, |channel, request| async move {
-            operator(channel).watch_journal(request).await
-        })
-        .await
-        .ok()?;
+async fn entry(
+    node: &Client,
+    request: v1::WatchJournalRequest,
+    is_last: bool,
+) -> Option<LocalTime> {
+    let mut entries = node.stream(&request).await.ok()?;
     let mut found = None;
-    while let Ok(Some(entry)) = node.message(&mut entries).await {
+    while let Ok(Some(entry)) = entries.next().await {
         found = time(entry.recorded_at);
         if !is_last {
             break;

@@ -3,10 +3,12 @@
 mod line;
 
 use clap::Args;
+use interlock_client::Client;
+use interlock_client::view::is_statement_entry;
 use interlock_engine::replica::JournalEvent;
 use interlock_wire::v1;
 
-use crate::client::{Follower, Node, NodeArgs, operator};
+use crate::client::{NodeArgs, next_message};
 use crate::exit::{Exit, say};
 use crate::output::Output;
 use crate::screen;
@@ -70,9 +72,9 @@ impl Journal {
         };
         let node = self.node.connect().await?;
         if self.follow {
-            let mut follower = Follower::open(node, request).await?;
+            let mut follower = node.follow(request).await?;
             loop {
-                self.show(follower.next().await?, output)?;
+                self.show(next_message(&mut follower).await?, output)?;
                 output.flush()?;
             }
         }
@@ -92,17 +94,13 @@ impl Journal {
     /// Shows the entries that there are; says how many.
     async fn show_all(
         &self,
-        node: &Node,
+        node: &Client,
         request: v1::WatchJournalRequest,
         output: &mut Output,
     ) -> anyhow::Result<u64> {
-        let mut entries = node
-            .call(&request, |channel, request| async move {
-                operator(channel).watch_journal(request).await
-            })
-            .await?;
+        let mut entries = node.stream(&request).await?;
         let mut shown = 0;
-        while let Some(entry) = node.message(&mut entries).await? {
+        while let Some(entry) = entries.next().await? {
             shown += u64::from(self.show(entry, output)?);
         }
         Ok(shown)
@@ -110,8 +108,7 @@ impl Journal {
 
     /// Shows an entry, unless nobody asked for it.
     fn show(&self, entry: v1::WatchJournalResponse, output: &mut Output) -> anyhow::Result<bool> {
-        let is_statement = entry.kind.ends_with("_ACCEPTED") || entry.kind == "STATEMENT_INERT";
-        if is_statement && !self.all && self.kinds.is_empty() {
+        if is_statement_entry(&entry) && !self.all && self.kinds.is_empty() {
             return Ok(false);
         }
         let line = Line::from(entry);

@@ -3,11 +3,13 @@
 use std::fmt;
 use std::time::Duration;
 
+use interlock_client::{Client, NodeAddress};
 use interlock_node::Config;
+use interlock_wire::v1;
 use serde::Serialize;
 
 use super::files::NodeFiles;
-use crate::client::{Node, NodeAddress};
+use crate::client::connect;
 use crate::output::{counted, printable};
 
 /// How long the node may take to answer.
@@ -45,14 +47,14 @@ struct NotReached {
 /// The node of this configuration; none: it does not run.
 pub(in crate::commands::operator) async fn node_of(
     config: &Config,
-) -> anyhow::Result<Option<Node>> {
+) -> anyhow::Result<Option<Client>> {
     let address = match (&config.api.socket, &config.api.listen) {
         (Some(socket), _) => format!("unix:{}", socket.display()),
         (None, Some(listen)) => format!("http://{listen}"),
         (None, None) => return Ok(None),
     };
-    let address: NodeAddress = address.parse().map_err(anyhow::Error::msg)?;
-    Ok(Node::connect(&address, TIMEOUT).await.ok())
+    let address: NodeAddress = address.parse()?;
+    Ok(connect(&address, TIMEOUT).await.ok())
 }
 
 /// Asks the node of this configuration, which the charter has at `address`; none: it does not run.
@@ -62,8 +64,8 @@ pub(super) async fn level(
     address: &str,
 ) -> anyhow::Result<Option<Level>> {
     let Some(node) = node_of(config).await? else { return Ok(None) };
-    let status = node.status().await?;
-    let peers = node.peers().await?.peers;
+    let status = node.call(&v1::GetStatusRequest {}).await?;
+    let peers = node.call(&v1::ListPeersRequest {}).await?.peers;
     let members = || peers.iter().filter(|peer| !peer.has_left);
     let not_reached = members().filter(|peer| !peer.dialled).map(|peer| NotReached {
         member: peer.member.clone(),

@@ -7,7 +7,7 @@ use interlock_client::view::LossView;
 use interlock_wire::v1;
 use serde::Serialize;
 
-use crate::client::{NodeArgs, operator};
+use crate::client::NodeArgs;
 use crate::consent::Consent;
 use crate::exit::Exit;
 use crate::output::Output;
@@ -49,16 +49,12 @@ impl Acknowledge {
         let node = self.node.connect().await?;
         if self.consent.is_asked() {
             // Where nothing is lost, the node says so.
-            if let Some(loss) = node.status().await?.loss.map(LossView::from) {
+            if let Some(loss) = node.status().await?.loss {
                 self.consent.ask(preview(&loss)).await?;
             }
         }
         let request = v1::AcknowledgeLossRequest { reason: self.reason };
-        let response = node
-            .call(&request, |channel, request| async move {
-                operator(channel).acknowledge_loss(request).await
-            })
-            .await?;
+        let response = node.call(&request).await?;
         output.result(&Acknowledged { loss: response.loss.map(LossView::from) })?;
         Ok(Exit::Done)
     }

@@ -13,7 +13,7 @@ use anyhow::{Context as _, anyhow};
 use clap::Args;
 use flate2::Compression;
 use flate2::write::GzEncoder;
-use interlock_client::view::{PeersView, StatusView};
+use interlock_client::Client;
 use interlock_i18n::Language;
 use interlock_node::Config;
 use interlock_record::{Span, Time};
@@ -23,7 +23,7 @@ use serde_json::Value;
 
 use super::doctor::examine;
 use super::membership::node_of;
-use crate::client::{Node, operator};
+use crate::client::with_advice;
 use crate::clock::now;
 use crate::exit::{Exit, say};
 use crate::file::read_text;
@@ -82,7 +82,7 @@ impl Parts {
     fn add(&mut self, name: &'static str, text: anyhow::Result<String>) {
         // What is missing says something too.
         let text = text.unwrap_or_else(|error| {
-            let why = format!("{error:#}");
+            let why = format!("{:#}", with_advice(error));
             let text = format!("not available: {why}\n");
             self.missing.insert(name, why);
             text
@@ -171,14 +171,14 @@ fn system() -> String {
     text
 }
 
-async fn status(node: &Node) -> anyhow::Result<String> {
+async fn status(node: &Client) -> anyhow::Result<String> {
     let status = node.status().await?;
-    Ok(serde_json::to_string_pretty(&StatusView::from(status))?)
+    Ok(serde_json::to_string_pretty(&status)?)
 }
 
-async fn peers(node: &Node) -> anyhow::Result<String> {
+async fn peers(node: &Client) -> anyhow::Result<String> {
     let peers = node.peers().await?;
-    Ok(serde_json::to_string_pretty(&PeersView::from(peers))?)
+    Ok(serde_json::to_string_pretty(&peers)?)
 }
 
 /// How long an id is, or a tag: only its first digits are shown.
@@ -219,16 +219,12 @@ const SHOWN: [&str; 31] = [
     "until",
 ];
 
-async fn journal(node: &Node, since: Span) -> anyhow::Result<String> {
+async fn journal(node: &Client, since: Span) -> anyhow::Result<String> {
     let since = Some(timestamp(now().minus(since)));
     let request = v1::WatchJournalRequest { since, until_now: true, ..Default::default() };
-    let mut entries =
-        node.call(&request, |channel, request| async move {
-            operator(channel).watch_journal(request).await
-        })
-        .await?;
+    let mut entries = node.stream(&request).await?;
     let mut text = String::new();
-    while let Some(entry) = node.message(&mut entries).await? {
+    while let Some(entry) = entries.next().await? {
         // In UTC, wherever the file is made: like this it can be compared with other nodes' files.
         let at = time(entry.recorded_at).map(|at| at.0.to_string()).unwrap_or_default();
         let _ = write!(text, "{} {at} {}", entry.number, entry.kind);

@@ -3,12 +3,12 @@
 use std::fmt;
 
 use clap::Args;
-use interlock_client::view::{FreshnessView, SeenView, Term};
-use interlock_record::{IdType, Measure, hex};
+use interlock_client::view::{ApplicantView, ApplicationView, FreshnessView, SeenView, Term};
+use interlock_record::{IdType, Measure};
 use interlock_wire::v1;
 use serde::Serialize;
 
-use crate::client::{NodeArgs, PurposeArgs, SubjectArgs, activities};
+use crate::client::{NodeArgs, PurposeArgs, SubjectArgs};
 use crate::exit::Exit;
 use crate::output::Output;
 use crate::term::{term, wire};
@@ -76,21 +76,12 @@ impl Check {
             ..Default::default()
         };
         let node = self.node.connect().await?;
-        let answer = node.call(&request, |channel, request| async move {
-            activities(channel).check_application(request).await
-        });
-        let answer = answer.await?;
-        let is_grave = self.at_least.is_some_and(|least| answer.apply >= wire(least));
-        let decided_by = answer.decided_by.and_then(|index| usize::try_from(index).ok());
-        output.result(&Answer {
-            apply: Term::<Measure>::from_wire(answer.apply),
-            decided_by: decided_by.and_then(|index| labels.get(index).cloned()),
-            seen: answer.counts.unwrap_or_default().into(),
-            complete: answer.complete,
-            activity: hex(&answer.activity),
-            known: answer.known,
-            freshness: answer.freshness.unwrap_or_default().into(),
-        })?;
+        let ApplicationView { applicant, seen, activity, known, freshness } =
+            node.check_application(request).await?;
+        let ApplicantView { apply, decided_by, complete, .. } = applicant;
+        let is_grave = self.at_least.is_some_and(|least| apply >= least);
+        let decided_by = decided_by.and_then(|index| labels.get(index).cloned());
+        output.result(&Answer { apply, decided_by, seen, complete, activity, known, freshness })?;
         Ok(if is_grave { Exit::No } else { Exit::Done })
     }
 }

@@ -3,11 +3,12 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_client::random_key;
 use interlock_record::{ActivityKind, WithdrawCause};
 use interlock_wire::v1;
 use serde::Serialize;
 
-use crate::client::{NodeArgs, SubjectArgs, activities, random_key};
+use crate::client::{NodeArgs, SubjectArgs};
 use crate::exit::Exit;
 use crate::output::Output;
 use crate::term::{term, wire};
@@ -52,10 +53,7 @@ impl Close {
             idempotency_key: random_key()?,
         };
         let node = self.node.connect().await?;
-        let closed = node.call(&request, |channel, request| async move {
-            activities(channel).close_activity(request).await
-        });
-        let closed = closed.await?.closed;
+        let closed = node.close_activity(request).await?.closed;
         output.result(&Closed { closed })?;
         Ok(if closed == 0 { Exit::No } else { Exit::Done })
     }

@@ -3,11 +3,12 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_client::random_key;
 use interlock_record::ActivityKind;
 use interlock_wire::v1;
 use serde::Serialize;
 
-use crate::client::{NodeArgs, OptionalPersonArgs, SubjectArgs, activities, random_key};
+use crate::client::{NodeArgs, OptionalPersonArgs, SubjectArgs};
 use crate::exit::Exit;
 use crate::output::Output;
 use crate::term::{term, wire};
@@ -51,10 +52,9 @@ impl Dispute {
             why,
         };
         let node = self.node.connect().await?;
-        let answer = node.call(&request, |channel, request| async move {
-            activities(channel).dispute_activity(request).await
-        });
-        let v1::DisputeActivityResponse { disputed, deadline } = answer.await?;
+
+        let v1::DisputeActivityResponse { disputed, deadline } =
+            node.dispute_activity(request).await?;
         output.result(&Disputed { disputed, deadline: time(deadline) })?;
         Ok(if disputed == 0 { Exit::No } else { Exit::Done })
     }

@@ -4,15 +4,16 @@ use std::fmt;
 use std::path::PathBuf;
 
 use clap::Args;
+use interlock_client::{Client, Error};
 use interlock_engine::replica::activity_kept;
 use interlock_record::{ActivityKind, WithdrawCause};
 use interlock_tables::UtcOffset;
 use interlock_wire::v1;
 use serde::Serialize;
-use tonic::{Code, Status};
+use tonic::Code;
 
 use super::file::{ActivityFile, ActivityLine, Reading, read};
-use crate::client::{Node, NodeArgs, activities, refusal, refused_cell};
+use crate::client::{NodeArgs, refused_cell};
 use crate::clock::now;
 use crate::exit::{Exit, say};
 use crate::file::read_bytes;
@@ -117,7 +118,7 @@ impl Import {
 }
 
 async fn record(
-    node: &Node,
+    node: &Client,
     batch: &[ActivityLine],
     imported: &mut Imported,
     refused: &mut Vec<(u64, String)>,
@@ -127,10 +128,8 @@ async fn record(
         let drafts = batch.iter().map(|line| line.draft.clone()).collect();
         let request =
             v1::RecordActivityRequest { activities: drafts, partial: true, ..Default::default() };
-        let answer = node.try_call(&request, |channel, request| async move {
-            activities(channel).record_activity(request).await
-        });
-        let Some(answer) = accepted(node, answer.await, batch, &mut batches, refused)? else {
+        let answer = node.call(&request);
+        let Some(answer) = accepted(answer.await, batch, &mut batches, refused)? else {
             continue;
         };
         for (line, outcome) in batch.iter().zip(answer.outcomes) {
@@ -147,7 +146,7 @@ async fn record(
 }
 
 async fn close(
-    node: &Node,
+    node: &Client,
     batch: &[ActivityLine],
     cause: WithdrawCause,
     refused: &mut Vec<(u64, String)>,
@@ -165,10 +164,8 @@ async fn close(
             cause: wire(cause),
             ..Default::default()
         };
-        let answer = node.try_call(&request, |channel, request| async move {
-            activities(channel).close_activity(request).await
-        });
-        let answer = accepted(node, answer.await, batch, &mut batches, refused)?;
+        let answer = node.call(&request);
+        let answer = accepted(answer.await, batch, &mut batches, refused)?;
         closed += answer.map_or(0, |answer| u64::from(answer.closed));
     }
     Ok(closed)
@@ -176,25 +173,22 @@ async fn close(
 
 /// The answer to a batch. One that is refused for a wrong line is divided until the line is alone.
 fn accepted<'a, A>(
-    node: &Node,
-    answer: Result<A, Status>,
+    answer: Result<A, Error>,
     batch: &'a [ActivityLine],
     batches: &mut Vec<&'a [ActivityLine]>,
     refused: &mut Vec<(u64, String)>,
 ) -> anyhow::Result<Option<A>> {
     match answer {
         Ok(answer) => return Ok(Some(answer)),
-        Err(status) if status.code() != Code::InvalidArgument => {
-            return Err(refusal(&node.address, &status).into());
-        }
-        Err(status) => {
+        Err(Error::Refused { refusal, .. }) if refusal.code == Code::InvalidArgument => {
             if let [line] = batch {
-                refused.push((line.line, line.refused(status.message())));
+                refused.push((line.line, line.refused(&refusal.message)));
             } else {
                 let (first, second) = batch.split_at(batch.len() / 2);
                 batches.extend([second, first]);
             }
         }
+        Err(error) => return Err(error.into()),
     }
     Ok(None)
 }

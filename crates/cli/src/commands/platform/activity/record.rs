@@ -1,10 +1,11 @@
 //! `interlock activity record`.
 
 use clap::Args;
+use interlock_client::Client;
 use interlock_record::{ActivityKind, IdType};
 use interlock_wire::v1;
 
-use crate::client::{SubjectArgs, WriteArgs, activities};
+use crate::client::{SubjectArgs, WriteArgs};
 use crate::exit::Exit;
 use crate::output::Output;
 use crate::term::{term, wire};
@@ -56,10 +57,6 @@ impl Record {
             idempotency_key,
             partial: false,
         };
-        self.write
-            .publish(output, request, |channel, request| async move {
-                activities(channel).record_activity(request).await
-            })
-            .await
+        self.write.publish(output, request, Client::record_activity).await
     }
 }

@@ -136,8 +136,9 @@ impl CustomerFile {
 
 #[cfg(test)]
 mod tests {
+    use interlock_client::identifier;
+
     use super::*;
-    use crate::client::identifier;
 
     fn read(text: &str) -> Result<CustomerFile, String> {
         super::read("customers.csv", text.as_bytes().to_vec()).map_err(|error| error.to_string())

@@ -5,13 +5,13 @@ use std::fmt;
 use std::path::PathBuf;
 
 use clap::Args;
+use interlock_client::Client;
 use interlock_record::has_id_number;
 use interlock_wire::v1;
 use serde::Serialize;
 
 use super::file::{CustomerFile, read};
-use super::list::all_references;
-use crate::client::{Node, NodeArgs, customers, refused_cell};
+use crate::client::{NodeArgs, refused_cell};
 use crate::exit::{Exit, Failure, say};
 use crate::file::read_bytes;
 use crate::manual;
@@ -89,8 +89,8 @@ impl Import {
     }
 
     /// The references of customers who are not in the file.
-    async fn others(&self, node: &Node, found: &CustomerFile) -> anyhow::Result<Vec<String>> {
-        let known = all_references(node).await?;
+    async fn others(&self, node: &Client, found: &CustomerFile) -> anyhow::Result<Vec<String>> {
+        let known = node.customer_references().await?;
         let refused = found.refused.iter().filter_map(|(_, reference, _)| reference.as_ref());
         let named: BTreeSet<&String> = found.customers.keys().chain(refused).collect();
         let others = known.iter().filter(|reference| !named.contains(reference));
@@ -109,17 +109,13 @@ impl Import {
     }
 }
 
-async fn add(node: &Node, file: &str, found: CustomerFile) -> anyhow::Result<Imported> {
+async fn add(node: &Client, file: &str, found: CustomerFile) -> anyhow::Result<Imported> {
     let CustomerFile { customers: found, mut refused, unread: columns_unread } = found;
     let mut imported = Imported { columns_unread, ..Imported::default() };
     let (lines, found): (Vec<u64>, Vec<v1::Customer>) = found.into_values().unzip();
     for (lines, batch) in lines.chunks(AT_ONCE).zip(found.chunks(AT_ONCE)) {
         let request = v1::AddCustomersRequest { customers: batch.to_vec(), partial: true };
-        let answer = node
-            .call(&request, |channel, request| async move {
-                customers(channel).add_customers(request).await
-            })
-            .await?;
+        let answer = node.call(&request).await?;
         imported.added += answer.added;
         imported.changed += answer.changed;
         imported.unchanged += answer.unchanged;
@@ -149,15 +145,11 @@ async fn add(node: &Node, file: &str, found: CustomerFile) -> anyhow::Result<Imp
 }
 
 /// Removes customers, and says how many there were.
-pub(super) async fn remove(node: &Node, references: &[String]) -> anyhow::Result<u32> {
+pub(super) async fn remove(node: &Client, references: &[String]) -> anyhow::Result<u32> {
     let mut removed = 0;
     for batch in references.chunks(AT_ONCE) {
         let request = v1::RemoveCustomersRequest { references: batch.to_vec() };
-        let answer = node
-            .call(&request, |channel, request| async move {
-                customers(channel).remove_customers(request).await
-            })
-            .await?;
+        let answer = node.call(&request).await?;
         removed += answer.removed;
     }
     Ok(removed)

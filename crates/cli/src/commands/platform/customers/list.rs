@@ -1,20 +1,16 @@
 //! `interlock customers list`.
 
-use std::collections::BTreeSet;
 use std::fmt;
 
 use clap::Args;
-use interlock_record::hex;
+use interlock_client::view::{CustomerPage, CustomerView};
 use interlock_wire::v1;
-use serde::Serialize;
 
-use crate::client::{Node, NodeArgs, PageArgs, customers};
+use crate::client::{NodeArgs, PageArgs};
 use crate::exit::Exit;
 use crate::output::Output;
 use crate::table::Table;
-
-/// How many customers are asked for at once.
-const PAGE: u32 = 10_000;
+use crate::view::Render;
 
 /// List registered customers by reference.
 #[derive(Debug, Args)]
@@ -31,19 +27,6 @@ pub(crate) struct List {
     node: NodeArgs,
 }
 
-#[derive(Debug, Serialize)]
-struct Listed {
-    customers: Vec<CustomerView>,
-    next_page: String,
-}
-
-#[derive(Debug, Serialize)]
-struct CustomerView {
-    reference: String,
-    group: String,
-    tags: Vec<String>,
-}
-
 impl List {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let request = v1::ListCustomersRequest {
@@ -52,46 +35,13 @@ impl List {
             references: self.references,
         };
         let node = self.node.connect().await?;
-        let listed = call(&node, &request).await?;
-        let view = |customer: v1::KnownCustomer| CustomerView {
-            reference: customer.reference,
-            group: customer.group,
-            tags: customer.tags.iter().map(|tag| hex(tag)).collect(),
-        };
-        output.result(&Listed {
-            customers: listed.customers.into_iter().map(view).collect(),
-            next_page: listed.next_page_token,
-        })?;
+        output.result(&node.list_customers(request).await?.shown())?;
         Ok(Exit::Done)
     }
 }
 
-async fn call(
-    node: &Node,
-    request: &v1::ListCustomersRequest,
-) -> anyhow::Result<v1::ListCustomersResponse> {
-    let listed = node.call(request, |channel, request| async move {
-        customers(channel).list_customers(request).await
-    });
-    Ok(listed.await?)
-}
-
-/// The references of all customers that the node knows.
-pub(super) async fn all_references(node: &Node) -> anyhow::Result<BTreeSet<String>> {
-    let mut references = BTreeSet::new();
-    let mut request = v1::ListCustomersRequest { page_size: PAGE, ..Default::default() };
-    loop {
-        let listed = call(node, &request).await?;
-        references.extend(listed.customers.into_iter().map(|customer| customer.reference));
-        if listed.next_page_token.is_empty() {
-            return Ok(references);
-        }
-        request.page_token = listed.next_page_token;
-    }
-}
-
-impl fmt::Display for Listed {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+impl Render for CustomerPage {
+    fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.customers.is_empty() {
             return write!(f, "no customers");
         }

@@ -2,14 +2,13 @@
 
 use std::time::Duration;
 
-use interlock_wire::v1::activities_client::ActivitiesClient;
+use interlock_client::{identifier, random_key};
 use interlock_wire::v1::{self, ActivityKind};
 use tokio::time::sleep;
 
 use super::flags::warn;
 use super::identifiers::Cause;
-use super::lenders::{Lenders, subject};
-use crate::client::random_key;
+use super::lenders::Lenders;
 use crate::clock::now;
 
 /// How often somebody applies again.
@@ -28,10 +27,7 @@ impl Lenders {
             }
             let idempotency_key = random_key()?;
             let request = v1::RecordActivityRequest { activities, idempotency_key, partial: false };
-            let recorded = self.write(lender, async |channel| {
-                ActivitiesClient::new(channel).record_activity(request.clone()).await
-            });
-            recorded.await?;
+            self.write(lender, &request).await?;
         }
         Ok(())
     }
@@ -55,7 +51,7 @@ impl Lenders {
         let drafts = seen.flat_map(|(kind, row)| {
             let case_ref = if kind == ActivityKind::Granted { "loan" } else { &today };
             row.each().map(move |(id_type, text)| v1::ActivityDraft {
-                subject: Some(subject(id_type, text)),
+                subject: Some(identifier(id_type, text)),
                 kind: kind.into(),
                 case_ref: case_ref.to_owned(),
                 ..Default::default()

@@ -3,15 +3,13 @@
 
 use std::time::Duration;
 
-use interlock_wire::v1::governance_client::GovernanceClient;
-use interlock_wire::v1::platform_client::PlatformClient;
+use interlock_client::{identifier, random_key};
 use interlock_wire::v1::{self, Measure, WithdrawCause};
 use tokio::time::sleep;
 
 use super::home::OWN_MEMBER;
 use super::identifiers::{ALTERNATING, Cause, Identifiers, StandingFlag};
-use super::lenders::{Lenders, subject};
-use crate::client::random_key;
+use super::lenders::Lenders;
 
 /// How long a lock that comes and goes is in force.
 const LOCKED: Duration = Duration::from_secs(10);
@@ -47,10 +45,7 @@ impl Lenders {
         idempotency_key: String,
     ) -> anyhow::Result<Vec<Vec<u8>>> {
         let request = v1::RaiseFlagsRequest { flags, idempotency_key, ..Default::default() };
-        let raised = self.write(lender, async |channel| {
-            PlatformClient::new(channel).raise_flags(request.clone()).await
-        });
-        Ok(raised.await?.statements)
+        Ok(self.write(lender, &request).await?.statements)
     }
 
     /// Raises the flags that come and go, whose ids it gives.
@@ -75,7 +70,7 @@ impl Lenders {
     }
 
     async fn withdraw(&self, statements: &[Vec<u8>]) -> anyhow::Result<()> {
-        let mut client = PlatformClient::new(self.nodes[ALTERNATING.lender].clone());
+        let client = &self.nodes[ALTERNATING.lender];
         for statement in statements {
             let request = v1::WithdrawRequest {
                 statement: statement.clone(),
@@ -97,9 +92,9 @@ impl Lenders {
     }
 
     async fn accept_all_held(&self, lender: usize) -> anyhow::Result<()> {
-        let mut client = GovernanceClient::new(self.nodes[lender].clone());
+        let client = &self.nodes[lender];
         let request = v1::ListHeldRequest { member: OWN_MEMBER.to_owned(), ..Default::default() };
-        for held in client.list_held(request).await?.into_inner().records {
+        for held in client.call(&request).await?.records {
             let v1::HeldRecord { member, feed, sequence, released_by, .. } = held;
             if released_by.iter().any(|by| by == self.names[lender]) {
                 continue;
@@ -123,7 +118,7 @@ fn drafts(row: &Identifiers, lender: usize, flags: &[StandingFlag]) -> Vec<v1::F
     let on = |flag: &StandingFlag| {
         let (reason, severity) = (flag.reason.into(), flag.severity.into());
         row.each().map(move |(id_type, text)| v1::FlagDraft {
-            subject: Some(subject(id_type, text)),
+            subject: Some(identifier(id_type, text)),
             reason,
             severity,
             confidence: 100,

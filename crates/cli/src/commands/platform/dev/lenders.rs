@@ -3,13 +3,9 @@
 use std::time::Duration;
 
 use anyhow::Context as _;
-use interlock_client::view::Term;
-use interlock_record::{IdType, Measure};
-use interlock_wire::v1::platform_client::PlatformClient;
-use interlock_wire::v1::{self, RawIdentifier, Subject, subject::By};
+use interlock_client::{Client, Rpc, identifier};
+use interlock_wire::v1::{self, Subject};
 use tokio::time::{Instant, sleep};
-use tonic::transport::Channel;
-use tonic::{Code, Response, Status};
 
 use super::home::{Home, OWN_MEMBER};
 use super::identifiers::{Cause, Identifiers};
@@ -25,7 +21,7 @@ const POLL: Duration = Duration::from_millis(10);
 pub(super) struct Lenders {
     pub names: Vec<&'static str>,
     /// The ways to their nodes.
-    pub nodes: Vec<Channel>,
+    pub nodes: Vec<Client>,
     /// The identifiers with fixed outcomes, some of whom they flag.
     pub identifiers: Vec<Identifiers>,
 }
@@ -39,7 +35,7 @@ impl Lenders {
         let give_up = Instant::now() + START_LIMIT;
         let reached = async |member: &str| loop {
             match connect(home, member).await {
-                Ok(channel) => return Ok(channel),
+                Ok(node) => return Ok(node),
                 Err(error) if Instant::now() > give_up => {
                     return Err(error.context(format!("cannot reach the node of {member}")));
                 }
@@ -59,20 +55,20 @@ impl Lenders {
     ///
     /// # Errors
     /// When the node refuses it, or does not sign in time.
-    pub(super) async fn write<T>(
+    pub(super) async fn write<Q: Rpc>(
         &self,
         lender: usize,
-        call: impl AsyncFn(Channel) -> Result<Response<T>, Status>,
-    ) -> anyhow::Result<T> {
+        request: &Q,
+    ) -> anyhow::Result<Q::Response> {
         let give_up = Instant::now() + START_LIMIT;
         loop {
-            match call(self.nodes[lender].clone()).await {
-                Ok(answer) => return Ok(answer.into_inner()),
-                Err(status) if status.code() == Code::Unavailable && Instant::now() < give_up => {
+            match self.nodes[lender].call(request).await {
+                Ok(answer) => return Ok(answer),
+                Err(error) if error.is_unavailable() && Instant::now() < give_up => {
                     sleep(POLL).await;
                 }
-                Err(status) => {
-                    return Err(status)
+                Err(error) => {
+                    return Err(error)
                         .with_context(|| format!("{} cannot write", self.names[lender]));
                 }
             }
@@ -85,21 +81,22 @@ impl Lenders {
     /// When it does not in time.
     pub(super) async fn wait_for_measures(&self, home: &Home) -> anyhow::Result<()> {
         let give_up = Instant::now() + START_LIMIT;
-        let mut client = PlatformClient::new(connect(home, OWN_MEMBER).await?);
+        let client = connect(home, OWN_MEMBER).await?;
         let brought = self.identifiers.iter().filter(|row| {
             matches!(row.cause, Cause::Flags(_) | Cause::Alternating(_) | Cause::Activities(..))
         });
         let named: Vec<(&str, Subject)> = brought
-            .flat_map(|row| row.each().map(|(id_type, text)| (row.outcome, subject(id_type, text))))
+            .flat_map(|row| {
+                row.each().map(|(id_type, text)| (row.outcome, identifier(id_type, text)))
+            })
             .collect();
         let subjects = named.iter().map(|(_, subject)| subject.clone()).collect();
         let request = v1::LookupRequest { subjects, ..Default::default() };
         loop {
-            let found = client.lookup(request.clone()).await?.into_inner().decisions;
+            let found = client.lookup(request.clone()).await?.decisions;
             let mut both = found.iter().zip(&named);
-            let late = both.find(|(decision, (outcome, _))| {
-                !outcome.starts_with(&*Term::<Measure>::from_wire(decision.apply).name())
-            });
+            let late =
+                both.find(|(decision, (outcome, _))| !outcome.starts_with(&*decision.apply.name()));
             let Some((_, (outcome, _))) = late else { return Ok(()) };
             anyhow::ensure!(
                 Instant::now() < give_up,
@@ -118,9 +115,4 @@ impl Lenders {
             self.apply_daily(),
         );
     }
-}
-
-pub(super) fn subject(id_type: IdType, text: &str) -> Subject {
-    let id_type = v1::IdType::from(id_type).into();
-    Subject { by: Some(By::Identifier(RawIdentifier { id_type, value: text.to_owned() })) }
 }

@@ -1,12 +1,12 @@
 //! The sandbox's nodes, and the ways to them.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
+use interlock_client::{Client, Options};
 use interlock_node::{Config, Materials, Sandbox};
 use interlock_record::{Pepper, SubjectTag, normalise, tag};
 use interlock_wire::v1;
-use interlock_wire::v1::access_client::AccessClient;
-use tonic::transport::{Channel, Endpoint};
 
 use super::home::{Home, OWN_MEMBER};
 use super::identifiers::{Cause, IDENTIFIERS, Identifiers};
@@ -16,6 +16,8 @@ use crate::secret::read_secret;
 
 /// The name of the token that the sandbox shows.
 const TOKEN_NAME: &str = "sandbox";
+/// How long a call may take while all nodes start at once.
+const CALL_LIMIT: Duration = Duration::from_secs(60);
 
 /// Starts a node for each member of the sandbox.
 ///
@@ -59,8 +61,9 @@ fn faults(pepper: &Pepper) -> Sandbox {
 }
 
 /// The way to a member's node, at its socket. A token of this process's environment is for others.
-pub(super) async fn connect(home: &Home, member: &str) -> anyhow::Result<Channel> {
-    Ok(Endpoint::from_shared(home.address(member))?.connect().await?)
+pub(super) async fn connect(home: &Home, member: &str) -> anyhow::Result<Client> {
+    let options = Options { timeout: CALL_LIMIT, ..Options::default() };
+    Ok(Client::connect(&home.address(member).parse()?, options).await?)
 }
 
 /// The text of the token that may do everything: the one of earlier starts, if there were any.
@@ -71,9 +74,9 @@ pub(super) async fn token(home: &Home) -> anyhow::Result<String> {
     if let Some(kept) = home.token()? {
         return Ok(kept);
     }
-    let mut access = AccessClient::new(connect(home, OWN_MEMBER).await?);
+    let node = connect(home, OWN_MEMBER).await?;
     // One that was made just before the sandbox was killed, and was not kept.
-    let _ = access.revoke_token(v1::RevokeTokenRequest { name: TOKEN_NAME.to_owned() }).await;
+    let _ = node.call(&v1::RevokeTokenRequest { name: TOKEN_NAME.to_owned() }).await;
     let roles = [
         v1::Role::Lookup,
         v1::Role::Watch,
@@ -89,7 +92,7 @@ pub(super) async fn token(home: &Home) -> anyhow::Result<String> {
         roles: roles.map(i32::from).to_vec(),
         ..Default::default()
     };
-    let text = access.create_token(request).await?.into_inner().text;
+    let text = node.call(&request).await?.text;
     home.keep_token(&text)?;
     Ok(text)
 }

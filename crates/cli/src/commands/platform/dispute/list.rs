@@ -3,16 +3,14 @@
 use std::fmt;
 
 use clap::Args;
-use interlock_client::view::DisputeView;
+use interlock_client::view::DisputePage;
 use interlock_wire::v1;
-use serde::Serialize;
 
-use crate::client::{NodeArgs, PageArgs, review};
+use crate::client::{NodeArgs, PageArgs};
 use crate::exit::Exit;
 use crate::output::Output;
 use crate::table::Table;
-use crate::times::LocalTime;
-use crate::view::{or_dash, short, time, time_or_dash};
+use crate::view::{Render, or_dash, short, time_or_dash};
 
 /// List open disputes: who must answer, and how much time is left. Those that this member must
 /// answer come first.
@@ -30,28 +28,12 @@ pub(crate) struct List {
     node: NodeArgs,
 }
 
-#[derive(Debug, Serialize)]
-struct Clocks {
-    disputes: Vec<DisputeView>,
-    next_page: String,
-    as_of: Option<LocalTime>,
-}
-
 impl List {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let PageArgs { limit, page } = self.part;
         let request = v1::ListDisputesRequest { own_only: self.own, limit, page };
         let node = self.node.connect().await?;
-        let response = node
-            .call(&request, |channel, request| async move {
-                review(channel).list_disputes(request).await
-            })
-            .await?;
-        output.result(&Clocks {
-            disputes: response.disputes.into_iter().map(Into::into).collect(),
-            next_page: response.next_page,
-            as_of: time(response.as_of),
-        })?;
+        output.result(&node.list_disputes(request).await?.shown())?;
         Ok(Exit::Done)
     }
 }
@@ -66,8 +48,8 @@ fn left(seconds: i64) -> String {
     }
 }
 
-impl fmt::Display for Clocks {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+impl Render for DisputePage {
+    fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.disputes.is_empty() {
             return write!(f, "no dispute is open");
         }

@@ -1,10 +1,11 @@
 //! `interlock dispute open`.
 
 use clap::Args;
+use interlock_client::Client;
 use interlock_record::StatementId;
 use interlock_wire::v1;
 
-use crate::client::{OptionalPersonArgs, WriteArgs, platform};
+use crate::client::{OptionalPersonArgs, WriteArgs};
 use crate::exit::Exit;
 use crate::output::Output;
 
@@ -33,10 +34,6 @@ impl Open {
             by,
             why,
         };
-        self.write
-            .publish(output, request, |channel, request| async move {
-                platform(channel).open_dispute(request).await
-            })
-            .await
+        self.write.publish(output, request, Client::open_dispute).await
     }
 }

@@ -1,10 +1,11 @@
 //! `interlock dispute resolve`.
 
 use clap::Args;
+use interlock_client::Client;
 use interlock_record::{Outcome, StatementId};
 use interlock_wire::v1;
 
-use crate::client::{OptionalPersonArgs, WriteArgs, own_flag, platform};
+use crate::client::{OptionalPersonArgs, WriteArgs, own_flag};
 use crate::consent::Consent;
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
@@ -51,11 +52,7 @@ impl Resolve {
             by,
             why,
         };
-        self.write
-            .publish(output, request, |channel, request| async move {
-                platform(channel).resolve_dispute(request).await
-            })
-            .await
+        self.write.publish(output, request, Client::resolve_dispute).await
     }
 
     /// What becomes of the flag.

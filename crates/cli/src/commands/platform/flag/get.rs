@@ -9,7 +9,7 @@ use interlock_wire::v1;
 use serde::Serialize;
 
 use super::list::table;
-use crate::client::{Node, NodeArgs, SubjectArgs, platform};
+use crate::client::{NodeArgs, SubjectArgs};
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
 
@@ -56,28 +56,9 @@ impl Get {
             ..Default::default()
         };
         let node = self.node.connect().await?;
-        let flags = found(&node, request).await?.into_iter().map(FlagView::from).collect();
+        let flags = node.find_flags(request).await?;
         output.result(&FoundFlags { flags })?;
         Ok(Exit::Done)
-    }
-}
-
-/// The flags of all pages.
-pub(super) async fn found(
-    node: &Node,
-    mut request: v1::GetFlagsRequest,
-) -> Result<Vec<v1::FlagAccount>, Failure> {
-    let mut flags = Vec::new();
-    loop {
-        let page = node.call(&request, |channel, request| async move {
-            platform(channel).get_flags(request).await
-        });
-        let page = page.await?;
-        flags.extend(page.flags);
-        request.page_token = page.next_page_token;
-        if request.page_token.is_empty() {
-            return Ok(flags);
-        }
     }
 }
 

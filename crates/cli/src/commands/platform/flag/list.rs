@@ -3,15 +3,14 @@
 use std::fmt;
 
 use clap::Args;
-use interlock_client::view::FlagView;
+use interlock_client::view::{FlagPage, FlagView};
 use interlock_wire::v1;
-use serde::Serialize;
 
-use crate::client::{NodeArgs, SubjectArgs, platform};
+use crate::client::{NodeArgs, SubjectArgs};
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
 use crate::table::Table;
-use crate::view::{short, time_or_dash};
+use crate::view::{Render, short, time_or_dash};
 
 /// List this member's flags, newest first.
 #[derive(Debug, Args)]
@@ -38,17 +37,6 @@ pub(crate) struct List {
     node: NodeArgs,
 }
 
-#[derive(Debug, Serialize)]
-struct FlagList {
-    flags: Vec<FlagView>,
-    more: bool,
-    /// Where the next page begins.
-    #[serde(skip_serializing_if = "String::is_empty")]
-    next_page: String,
-    /// Whether the node's feed has ended.
-    feed_ended: bool,
-}
-
 impl List {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let mut subjects = self.subject.any()?;
@@ -63,15 +51,7 @@ impl List {
             page_token: self.page.unwrap_or_default(),
         };
         let node = self.node.connect().await?;
-        let response = node
-            .call(&request, |channel, request| async move {
-                platform(channel).list_flags(request).await
-            })
-            .await?;
-        let v1::ListFlagsResponse { flags, more, feed_ended, next_page_token: next_page } =
-            response;
-        let flags = flags.into_iter().map(Into::into).collect();
-        output.result(&FlagList { flags, more, next_page, feed_ended })?;
+        output.result(&node.list_flags(request).await?.shown())?;
         Ok(Exit::Done)
     }
 }
@@ -97,8 +77,8 @@ pub(super) fn table(flags: &[FlagView]) -> Table {
     table
 }
 
-impl fmt::Display for FlagList {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+impl Render for FlagPage {
+    fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let table = table(&self.flags);
         match (table.is_empty(), self.more) {
             (true, _) if self.feed_ended => {

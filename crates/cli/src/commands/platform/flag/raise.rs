@@ -1,10 +1,11 @@
 //! `interlock flag raise`.
 
 use clap::Args;
+use interlock_client::Client;
 use interlock_record::{Digest, IdType, Measure, Reason, Severity, StatementId};
 use interlock_wire::v1;
 
-use crate::client::{Named, SubjectArgs, WriteArgs, id_bytes, platform};
+use crate::client::{Named, SubjectArgs, WriteArgs, id_bytes};
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
 use crate::term::{term, wire};
@@ -102,11 +103,7 @@ impl Raise {
             over_quota: over_quota.into(),
             partial: false,
         };
-        self.write
-            .publish(output, request, |channel, request| async move {
-                platform(channel).raise_flags(request).await
-            })
-            .await
+        self.write.publish(output, request, Client::raise_flags).await
     }
 
     fn draft(&self, named: Named) -> v1::FlagDraft {

@@ -4,20 +4,19 @@ use std::fmt;
 
 use anyhow::Context as _;
 use clap::{ArgGroup, Args};
-use interlock_client::view::{PublishView, StatementEffect, Term};
-use interlock_record::{Measure, Reason, WithdrawCause};
+use interlock_client::view::{ChangeView, RecallView};
+use interlock_client::{Client, RestoreCounts};
+use interlock_record::{Reason, WithdrawCause};
 use interlock_wire::v1;
-use serde::Serialize;
-use tonic::{Request, Response, Status, Streaming};
 
-use crate::client::{Channel, MAX_SUBJECTS, OptionalPersonArgs, WriteArgs, platform};
+use crate::client::{OptionalPersonArgs, WriteArgs, show_written, write_failure};
 use crate::consent::Consent;
-use crate::exit::{Exit, Failure, say};
+use crate::exit::{Exit, say};
 use crate::output::{Output, counted};
 use crate::table::Table;
 use crate::term::{term, wire};
 use crate::times::{self, Moment};
-use crate::view::timestamp;
+use crate::view::{Render, timestamp};
 
 /// Withdraw all of this member's earlier flags that match every given filter, in one statement.
 #[derive(Debug, Args)]
@@ -75,72 +74,37 @@ impl Recall {
         let request = request(key.clone());
         if !self.dry_run && !self.restore && !self.consent.is_asked() {
             // A preview of very many flags takes its time, and a recall may be urgent.
-            return self.write.publish_as(output, request, &key, recall).await;
+            return self.write.publish_as(output, request, Client::recall).await;
         }
-        let (summary, replaced) = preview(&self.write, &request).await?;
+        let node = self.write.connect().await?;
+        let preview = node.preview_recall(&request).await?;
+        let summary = &preview.summary;
         let (flags, borrowers) =
             (counted(summary.flags, "flag"), counted(summary.subjects, "borrower"));
-        let summary = SummaryView::from(summary);
+        let summary = summary.shown();
         if self.dry_run {
             output.result(&summary)?;
             return Ok(Exit::Done);
         }
         self.consent.ask(summary).await?;
-        let exit = self.write.publish_as(output, request, &key, recall).await?;
+        let exit = self.write.publish_as(output, request, Client::recall).await?;
         if !self.restore {
             return Ok(exit);
         }
         say(&format!("{flags} on {borrowers} taken back"));
-        let mut restored = RestoreCounts::default();
-        for (number, flags) in replaced.chunks(MAX_SUBJECTS).enumerate() {
-            let key = format!("{key}-{number}");
-            let idempotency_key = key.clone();
-            let flags = flags.to_vec();
-            let again = v1::RaiseFlagsRequest {
-                flags,
-                idempotency_key,
-                // Held flags would count for nothing, and could not be restored later.
-                over_quota: v1::OverQuota::Refuse.into(),
-                ..Default::default()
-            };
-            let raise =
-                |channel, request| async move { platform(channel).raise_flags(request).await };
-            let written = self.write.written(output, again, &key, raise).await;
-            let later = "what had stood before is not raised again: repeat the command to do it";
-            restored.add(&written.context(later)?);
+        let mut restore = node.restore(&preview, &key);
+        let later = "what had stood before is not raised again: repeat the command to do it";
+        while let Some(written) = restore.next().await.map_err(write_failure).context(later)? {
+            show_written(output, &written).context(later)?;
         }
-        say(&restored.to_string());
+        let restored = restore.counts();
+        say(&restored.shown().to_string());
         Ok(if restored.refused > 0 { Exit::Refused } else { exit })
     }
 }
 
-async fn recall(
-    channel: Channel,
-    request: Request<v1::RecallRequest>,
-) -> Result<Response<v1::PublishResponse>, Status> {
-    platform(channel).recall(request).await
-}
-
-/// What became of the flags that had stood before.
-#[derive(Debug, Default)]
-struct RestoreCounts {
-    raised: usize,
-    settled: usize,
-    refused: usize,
-}
-
-impl RestoreCounts {
-    fn add(&mut self, written: &PublishView) {
-        self.refused += written.count(StatementEffect::Refused);
-        self.settled +=
-            written.count(StatementEffect::NoEffect) + written.count(StatementEffect::Inert);
-        self.raised +=
-            written.count(StatementEffect::InEffect) + written.count(StatementEffect::Held);
-    }
-}
-
-impl fmt::Display for RestoreCounts {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+impl Render for RestoreCounts {
+    fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} that had stood before raised again", counted(self.raised, "flag"))?;
         if self.settled > 0 {
             write!(f, "; {} would count no more", self.settled)?;
@@ -156,65 +120,8 @@ impl fmt::Display for RestoreCounts {
     }
 }
 
-/// What the recall would come to, and the flags that had stood before those that it takes back.
-async fn preview(
-    write: &WriteArgs,
-    request: &v1::RecallRequest,
-) -> anyhow::Result<(v1::RecallSummary, Vec<v1::FlagDraft>)> {
-    let node = write.connect().await?;
-    let mut stream: Streaming<v1::PreviewRecallResponse> =
-        node.call(request, |channel, request| async move {
-            platform(channel).preview_recall(request).await
-        })
-        .await?;
-    let mut replaced = Vec::new();
-    let broken = |status: Status| {
-        Failure::new(Exit::Unreachable, format!("the preview broke off: {status}"))
-    };
-    while let Some(part) = stream.message().await.map_err(broken)? {
-        replaced.extend(part.replaced);
-        if let Some(summary) = part.summary {
-            return Ok((summary, replaced));
-        }
-    }
-    Err(Failure::new(Exit::Unreachable, "the preview broke off").into())
-}
-
-/// What a recall would come to.
-#[derive(Debug, Serialize)]
-struct SummaryView {
-    flags: u64,
-    subjects: u64,
-    changes: Vec<ChangeView>,
-    /// Flags that had stood before: --restore raises them again.
-    replaced: u64,
-}
-
-#[derive(Debug, Serialize)]
-struct ChangeView {
-    from: Term<Measure>,
-    to: Term<Measure>,
-    subjects: u64,
-}
-
-impl From<v1::RecallSummary> for SummaryView {
-    fn from(summary: v1::RecallSummary) -> Self {
-        let change = |change: v1::MeasureChange| ChangeView {
-            from: Term::<Measure>::from_wire(change.from),
-            to: Term::<Measure>::from_wire(change.to),
-            subjects: change.subjects,
-        };
-        Self {
-            flags: summary.flags,
-            subjects: summary.subjects,
-            changes: summary.changes.into_iter().map(change).collect(),
-            replaced: summary.replaced,
-        }
-    }
-}
-
-impl fmt::Display for SummaryView {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+impl Render for RecallView {
+    fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { flags, subjects, changes, replaced } = self;
         writeln!(
             f,

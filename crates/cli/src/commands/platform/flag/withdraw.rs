@@ -1,12 +1,12 @@
 //! `interlock flag withdraw`.
 
 use clap::{ArgGroup, Args};
-use interlock_client::view::Term;
-use interlock_record::{Reason, StatementId, WithdrawCause, hex};
+use interlock_client::Client;
+use interlock_client::view::FlagView;
+use interlock_record::{Reason, StatementId, WithdrawCause};
 use interlock_wire::v1;
 
-use super::get::found;
-use crate::client::{OptionalPersonArgs, SubjectArgs, WriteArgs, platform};
+use crate::client::{OptionalPersonArgs, SubjectArgs, WriteArgs};
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
 use crate::term::{term, wire};
@@ -64,9 +64,7 @@ impl Withdraw {
                 by: by.clone(),
                 why: why.clone(),
             };
-            let withdraw =
-                |channel, request| async move { platform(channel).withdraw(request).await };
-            exit = self.write.publish_as(output, request, &key, withdraw).await?;
+            exit = self.write.publish_as(output, request, Client::withdraw).await?;
         }
         Ok(exit)
     }
@@ -85,8 +83,8 @@ impl Withdraw {
         };
         let node = self.write.connect().await?;
         let for_reason = async |request: &v1::GetFlagsRequest| {
-            let mut flags = found(&node, request.clone()).await?;
-            flags.retain(|flag| flag.reason == wire(reason));
+            let mut flags = node.find_flags(request.clone()).await?;
+            flags.retain(|flag| flag.reason == reason);
             Ok::<_, Failure>(flags)
         };
         let mut flags = for_reason(&request).await?;
@@ -99,12 +97,12 @@ impl Withdraw {
         let message = match &flags[..] {
             [] => format!("this member has raised no such flag for {reason}"),
             [first, rest @ ..] if rest.iter().all(|flag| flag.case_ref == first.case_ref) => {
-                return Ok(flags.into_iter().map(|flag| flag.statement).collect());
+                let id = |flag: &FlagView| Ok(flag.statement.parse::<StatementId>()?.0.to_vec());
+                return flags.iter().map(id).collect();
             }
             several => {
                 let listed = several.iter().map(|flag| {
-                    let severity = Term::<interlock_record::Severity>::from_wire(flag.severity);
-                    format!("{} ({severity}, case {:?})", hex(&flag.statement), flag.case_ref)
+                    format!("{} ({}, case {:?})", flag.statement, flag.severity, flag.case_ref)
                 });
                 let listed: Vec<String> = listed.collect();
                 format!(

@@ -12,7 +12,7 @@ use interlock_record::hex;
 use interlock_wire::v1;
 use serde::Serialize;
 
-use crate::client::{NodeArgs, proof};
+use crate::client::NodeArgs;
 use crate::exit::{Exit, Failure};
 use crate::file::read_text;
 use crate::output::{Output, counted};
@@ -62,8 +62,7 @@ impl AuditReplay {
             ReplayView::from(replayed)
         } else {
             let node = self.node.connect().await?;
-            let replay = |channel, request| async move { proof(channel).replay_log(request).await };
-            ReplayView::from(node.call(&v1::ReplayLogRequest {}, replay).await?)
+            ReplayView::from(node.call(&v1::ReplayLogRequest {}).await?)
         };
         output.result(&view)?;
         Ok(if view.differ == 0 { Exit::Done } else { Exit::No })

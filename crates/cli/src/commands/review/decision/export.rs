@@ -7,11 +7,11 @@ use std::path::PathBuf;
 
 use anyhow::Context as _;
 use clap::Args;
-use interlock_engine::proof::{MAX_BUNDLE_BYTES, verify};
+use interlock_engine::proof::verify;
 use interlock_wire::v1;
 use serde::Serialize;
 
-use crate::client::{Node, NodeArgs, SubjectArgs, proof, refusal};
+use crate::client::{NodeArgs, SubjectArgs};
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
 use crate::view::short;
@@ -60,7 +60,7 @@ impl Export {
             names_lenders: self.names_lenders,
         };
         let node = self.node.connect().await?;
-        let bytes = fetch(&node, &request).await?;
+        let bytes = node.export_decision(request).await?;
         let verdict = verify(&bytes, None)
             .map_err(|error| Failure::new(Exit::Failed, format!("the node's file: {error}")))?;
         let tag = verdict.subject.to_string();
@@ -84,22 +84,6 @@ impl Export {
             effective: verdict.decided.effective_now.to_string(),
         })?;
         Ok(Exit::Done)
-    }
-}
-
-async fn fetch(node: &Node, request: &v1::ExportDecisionRequest) -> Result<Vec<u8>, Failure> {
-    let open = |channel, request| async move { proof(channel).export_decision(request).await };
-    let mut chunks = node.call(request, open).await?;
-    let mut bytes = Vec::new();
-    loop {
-        let message = chunks.message().await;
-        let Some(message) = message.map_err(|status| refusal(&node.address, &status))? else {
-            return Ok(bytes);
-        };
-        bytes.extend(message.chunk);
-        if bytes.len() > MAX_BUNDLE_BYTES {
-            return Err(Failure::new(Exit::Failed, "the node's file is larger than any bundle"));
-        }
     }
 }
 

@@ -1,20 +1,16 @@
 //! `interlock review confirm` and `interlock review refuse`.
 
 use clap::Args;
+use interlock_client::Client;
 use interlock_record::Measure;
 use interlock_wire::v1;
-use prost_types::Timestamp;
-use tonic::{Request, Status};
 
-use crate::client::{ActArgs, ActFields, Channel, review};
+use crate::client::{ActArgs, ActFields};
 use crate::exit::Exit;
 use crate::output::Output;
 use crate::term::{term, wire};
 use crate::times::{self, Moment};
 use crate::view::timestamp;
-
-/// How much of the queue is asked for at once.
-const PAGE: u32 = 100;
 
 /// Confirm a measure that is awaiting approval. It applies once it is in force, for as long as the
 /// announced measure is at least as severe. You can confirm a less severe pending measure instead
@@ -52,28 +48,6 @@ struct Answer {
     act: ActArgs,
 }
 
-/// Since when the subject's measure is announced, where it was told to the second, as a terminal shows it: the
-/// node compares all digits.
-async fn announced_since(
-    channel: &Channel,
-    subject: &[u8],
-    seen: Option<Timestamp>,
-) -> Result<Option<Timestamp>, Status> {
-    let Some(Timestamp { seconds, nanos: 0 }) = seen else { return Ok(seen) };
-    let mut page = String::new();
-    loop {
-        let request = v1::ListQueueRequest { limit: PAGE, page };
-        let queue = review(channel.clone()).list_queue(request).await?.into_inner();
-        if let Some(item) = queue.items.into_iter().find(|item| item.subject == subject) {
-            return Ok(item.since.filter(|since| since.seconds == seconds).or(seen));
-        }
-        page = queue.next_page;
-        if page.is_empty() {
-            return Ok(seen);
-        }
-    }
-}
-
 impl Confirm {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let Answer { measure, since, act } = self.answer;
@@ -82,12 +56,7 @@ impl Confirm {
             let ActFields { subject, by, why, idempotency_key } = fields;
             v1::ConfirmRequest { subject, measure, since, by, why, idempotency_key }
         };
-        let rpc = |channel: Channel, mut request: Request<v1::ConfirmRequest>| async move {
-            let asked = request.get_mut();
-            asked.since = announced_since(&channel, &asked.subject, asked.since).await?;
-            review(channel).confirm(request).await
-        };
-        act.act(output, request, rpc).await
+        act.act(output, request, Client::confirm).await
     }
 }
 
@@ -99,11 +68,6 @@ impl Refuse {
             let ActFields { subject, by, why, idempotency_key } = fields;
             v1::RefuseRequest { subject, measure, since, by, why, idempotency_key }
         };
-        let rpc = |channel: Channel, mut request: Request<v1::RefuseRequest>| async move {
-            let asked = request.get_mut();
-            asked.since = announced_since(&channel, &asked.subject, asked.since).await?;
-            review(channel).refuse(request).await
-        };
-        act.act(output, request, rpc).await
+        act.act(output, request, Client::refuse).await
     }
 }

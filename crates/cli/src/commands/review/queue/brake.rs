@@ -3,10 +3,11 @@
 use std::fmt;
 
 use clap::{Args, ValueEnum};
+use interlock_client::{Client, random_key};
 use interlock_wire::v1;
 use serde::Serialize;
 
-use crate::client::{Node, NodeArgs, PersonArgs, random_key, review};
+use crate::client::{NodeArgs, PersonArgs};
 use crate::consent::Consent;
 use crate::exit::{Exit, Failure};
 use crate::output::{Output, people};
@@ -59,18 +60,14 @@ impl Brake {
             why: self.person.why,
             idempotency_key: random_key()?,
         };
-        let v1::AnswerBrakeResponse { audit, subjects, .. } = node
-            .call(&request, |channel, request| async move {
-                review(channel).answer_brake(request).await
-            })
-            .await?;
+        let v1::AnswerBrakeResponse { audit, subjects, .. } = node.answer_brake(request).await?;
         output.result(&Answered { audit, subjects })?;
         Ok(Exit::Done)
     }
 }
 
 /// How many people it is about.
-async fn preview(node: &Node, answer: Answer) -> Result<String, Failure> {
+async fn preview(node: &Client, answer: Answer) -> Result<String, Failure> {
     let waiting = node.status().await?.brake.map_or(0, |brake| brake.waiting);
     let people = people(waiting);
     Ok(match answer {

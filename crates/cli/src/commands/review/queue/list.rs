@@ -3,16 +3,14 @@
 use std::fmt;
 
 use clap::Args;
-use interlock_client::view::QueueView;
+use interlock_client::view::QueuePage;
 use interlock_wire::v1;
-use serde::Serialize;
 
-use crate::client::{NodeArgs, review};
+use crate::client::NodeArgs;
 use crate::exit::Exit;
 use crate::output::Output;
 use crate::table::Table;
-use crate::times::LocalTime;
-use crate::view::{time, time_or_dash};
+use crate::view::{Render, time_or_dash};
 
 /// List announced measures that are awaiting approval, oldest first.
 #[derive(Debug, Args)]
@@ -30,33 +28,17 @@ pub(crate) struct List {
     node: NodeArgs,
 }
 
-#[derive(Debug, Serialize)]
-struct Queue {
-    items: Vec<QueueView>,
-    next_page: String,
-    as_of: Option<LocalTime>,
-}
-
 impl List {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let request = v1::ListQueueRequest { limit: self.limit, page: self.page };
         let node = self.node.connect().await?;
-        let response =
-            node.call(&request, |channel, request| async move {
-                review(channel).list_queue(request).await
-            })
-            .await?;
-        output.result(&Queue {
-            items: response.items.into_iter().map(Into::into).collect(),
-            next_page: response.next_page,
-            as_of: time(response.as_of),
-        })?;
+        output.result(&node.list_queue(request).await?.shown())?;
         Ok(Exit::Done)
     }
 }
 
-impl fmt::Display for Queue {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+impl Render for QueuePage {
+    fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.items.is_empty() {
             return write!(f, "nothing waits for a person");
         }

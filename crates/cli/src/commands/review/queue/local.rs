@@ -3,11 +3,10 @@
 use std::fmt;
 
 use clap::Args;
-use interlock_client::view::LocalView;
+use interlock_client::view::{LocalPage, LocalView};
 use interlock_wire::v1;
-use serde::Serialize;
 
-use crate::client::{NodeArgs, PageArgs, review};
+use crate::client::{NodeArgs, PageArgs};
 use crate::exit::Exit;
 use crate::output::Output;
 use crate::view::Render;
@@ -24,30 +23,18 @@ pub(crate) struct Local {
     node: NodeArgs,
 }
 
-#[derive(Debug, Serialize)]
-struct Acts {
-    subjects: Vec<LocalView>,
-    next_page: String,
-}
-
 impl Local {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let PageArgs { limit, page } = self.part;
         let request = v1::ListLocalRequest { subject: Vec::new(), limit, page };
         let node = self.node.connect().await?;
-        let response =
-            node.call(&request, |channel, request| async move {
-                review(channel).list_local(request).await
-            })
-            .await?;
-        let subjects = response.subjects.into_iter().map(Into::into).collect();
-        output.result(&Acts { subjects, next_page: response.next_page })?;
+        output.result(&node.list_local(request).await?.shown())?;
         Ok(Exit::Done)
     }
 }
 
-impl fmt::Display for Acts {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+impl Render for LocalPage {
+    fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.subjects.is_empty() {
             write!(f, "nobody has put anything")?;
         }

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use interlock_client::NodeAddress;
 use interlock_engine::text::parse_toml;
 
-use crate::client::NodeAddress;
 use crate::exit::Failure;
 use crate::file::read_text;
 

@@ -16,12 +16,13 @@ use std::time::Duration;
 
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
+use interlock_client::{Client, NodeAddress, random_key};
 use interlock_record::{IdType, Span, Time, WithdrawCause};
 use interlock_sim::events::{Events, Purpose, Reading};
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 
-use crate::client::{Node, NodeAddress, duration, random_key};
+use crate::client::{connect, duration};
 use crate::exit::{Exit, Failure};
 use crate::output::{Output, counted};
 use crate::term::term;
@@ -130,9 +131,7 @@ impl Replay {
         let mut starts = JoinSet::new();
         for address in addresses {
             let (address, timeout) = (address.clone(), duration(self.timeout));
-            starts.spawn(
-                async move { Observer::start(Node::connect(&address, timeout).await?).await },
-            );
+            starts.spawn(async move { Observer::start(connect(&address, timeout).await?).await });
         }
         let observers: Result<Vec<_>, Failure> = starts.join_all().await.into_iter().collect();
         let mut observers = observers?;
@@ -142,7 +141,8 @@ impl Replay {
         {
             let message = format!(
                 "expected nodes of one consortium: those at {} and {} are of two",
-                pair[0].node.address, pair[1].node.address
+                pair[0].node.address(),
+                pair[1].node.address()
             );
             return Err(Failure::bad_input(message).into());
         }
@@ -157,8 +157,8 @@ impl Replay {
         observers: &[Observer],
         count: u64,
     ) -> anyhow::Result<Sent> {
-        let nodes: BTreeMap<&NodeAddress, &Node> =
-            observers.iter().map(|observer| (&observer.node.address, &observer.node)).collect();
+        let nodes: BTreeMap<&NodeAddress, &Client> =
+            observers.iter().map(|observer| (observer.node.address(), &observer.node)).collect();
         let first = events.values().filter_map(|events| events.first()).map(|event| event.at).min();
         let settings = Arc::new(RunSettings {
             file: self.file.display().to_string(),

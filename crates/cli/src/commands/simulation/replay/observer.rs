@@ -4,13 +4,14 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use interlock_client::{Client, Follower, Start, decisions_from};
 use interlock_record::Measure;
 use interlock_wire::v1::watch_decisions_response::Kind;
 use interlock_wire::v1::{self, DecisionEvent, WatchDecisionsRequest, WatchDecisionsResponse};
 use tokio::task::JoinHandle;
 use tokio::time::Instant;
 
-use crate::client::{Follower, Node, Start, decisions_from, operator};
+use crate::client::next_message;
 use crate::exit::{Exit, Failure};
 use crate::term::wire;
 use crate::view;
@@ -28,7 +29,7 @@ pub(super) type Locks = BTreeMap<LockKey, i64>;
 /// A node that is watched.
 #[derive(Debug)]
 pub(super) struct Observer {
-    pub node: Node,
+    pub node: Client,
     /// Which member's node it is.
     pub member: String,
     /// The consortium's id.
@@ -51,14 +52,13 @@ impl Observer {
     ///
     /// # Errors
     /// [`Failure`] when the node refuses, is gone, or does not tell its state in time.
-    pub(super) async fn start(node: Node) -> Result<Self, Failure> {
-        let status = status(&node).await?;
+    pub(super) async fn start(node: Client) -> Result<Self, Failure> {
+        let status = node.call(&v1::GetStatusRequest {}).await?;
         let request = WatchDecisionsRequest { at_least: wire(LOCKED), ..Default::default() };
-        let mut follower =
-            Follower::open(node.clone(), decisions_from(Start::State, request)).await?;
-        let address = node.address.clone();
+        let mut follower = node.follow(decisions_from(Start::State, request)).await?;
+        let address = node.address().clone();
         let caught_up = async {
-            while !matches!(follower.next().await?.kind, Some(Kind::CaughtUp(_))) {}
+            while !matches!(next_message(&mut follower).await?.kind, Some(Kind::CaughtUp(_))) {}
             Ok::<(), Failure>(())
         };
         tokio::time::timeout(STATE_LIMIT, caught_up).await.map_err(|_| {
@@ -99,20 +99,9 @@ impl Drop for Observer {
     }
 }
 
-/// How the node is.
-///
-/// # Errors
-/// [`Failure`] when it refuses or is gone.
-pub(super) async fn status(node: &Node) -> Result<v1::GetStatusResponse, Failure> {
-    node.call(&v1::GetStatusRequest {}, |channel, request| async move {
-        operator(channel).get_status(request).await
-    })
-    .await
-}
-
 async fn observe(mut follower: Follower<WatchDecisionsRequest>, seen: Arc<Mutex<Seen>>) {
     loop {
-        match follower.next().await {
+        match next_message(&mut follower).await {
             Ok(message) => lock(&seen).take(message, Instant::now()),
             Err(failure) => {
                 lock(&seen).refused = Some(failure.to_string());

@@ -1,20 +1,19 @@
 //! One issuer's events, in their order, through its node.
 
 use std::collections::BTreeMap;
-use std::future::Future;
 use std::sync::Arc;
 use std::time::Duration;
 
 use indicatif::ProgressBar;
+use interlock_client::{Client, Error, Rpc, identifier};
 use interlock_record::{CureKind, IdType, Reason, Time, WithdrawCause};
 use interlock_sim::events::{Event, Op};
 use interlock_wire::v1::{self, StatementEffect};
 use tokio::task::JoinSet;
 use tokio::time::Instant;
-use tonic::{Code, Request, Response, Status};
+use tonic::{Code, Status};
 
 use super::speed::Pace;
-use crate::client::{Channel, Node, identifier, is_transient, platform, refusal};
 use crate::term::wire;
 use crate::view::timestamp;
 
@@ -81,7 +80,7 @@ impl Sent {
 #[derive(Debug)]
 pub(super) struct Player {
     settings: Arc<RunSettings>,
-    node: Node,
+    node: Client,
     /// Whether every flag of the node's member is this issuer's.
     is_alone: bool,
     /// The flags that the issuer has raised on each subject, by reason.
@@ -90,7 +89,7 @@ pub(super) struct Player {
 }
 
 impl Player {
-    pub(super) fn new(settings: Arc<RunSettings>, node: Node, is_alone: bool) -> Self {
+    pub(super) fn new(settings: Arc<RunSettings>, node: Client, is_alone: bool) -> Self {
         Self { settings, node, is_alone, flags: BTreeMap::new(), sent: Sent::default() }
     }
 
@@ -109,10 +108,9 @@ impl Player {
                 Op::Del => self.withdraw(batch).await,
                 Op::Repay => self.cure(batch).await,
             };
-            done.map_err(|status| {
-                let refusal = anyhow::Error::from(refusal(&self.node.address, &status));
+            done.map_err(|error| {
                 let file = &self.settings.file;
-                refusal.context(format!(
+                anyhow::Error::from(error).context(format!(
                     "{file}:{line}: not taken, nor what comes with it and after it"
                 ))
             })?;
@@ -122,16 +120,13 @@ impl Player {
         Ok(self.sent)
     }
 
-    async fn raise(&mut self, batch: &[Event]) -> Result<(), Status> {
+    async fn raise(&mut self, batch: &[Event]) -> Result<(), Error> {
         let flags: Vec<v1::FlagDraft> = batch.iter().map(|event| self.draft(event)).collect();
         let idempotency_key = self.key(batch[0].line, "");
         let request = v1::RaiseFlagsRequest { flags, idempotency_key, ..Default::default() };
-        let response = send(&self.node, &request, |channel, request| async move {
-            platform(channel).raise_flags(request).await
-        })
-        .await?;
+        let response = send(&self.node, &request).await?;
         if response.statements.len() != batch.len() {
-            return Err(Status::internal("it acknowledged another number of flags than were sent"));
+            return Err(self.internal("it acknowledged another number of flags than were sent"));
         }
         for outcome in &response.outcomes {
             match outcome.effect() {
@@ -148,7 +143,7 @@ impl Player {
         Ok(())
     }
 
-    async fn withdraw(&mut self, batch: &[Event]) -> Result<(), Status> {
+    async fn withdraw(&mut self, batch: &[Event]) -> Result<(), Error> {
         let mut requests = Vec::new();
         for event in batch {
             let flags = match self.flags.remove(&event.subject) {
@@ -167,26 +162,21 @@ impl Player {
             }
         }
         self.sent.withdrawals += requests.len() as u64;
-        self.send_all(requests, |channel, request| async move {
-            platform(channel).withdraw(request).await
-        })
-        .await
+        self.send_all(requests).await
     }
 
     /// The live flags that the node's member has on the event's subject, from before this run.
-    async fn earlier_flags(&self, event: &Event) -> Result<Vec<Vec<u8>>, Status> {
+    async fn earlier_flags(&self, event: &Event) -> Result<Vec<Vec<u8>>, Error> {
         let request = v1::ListFlagsRequest {
             subject: Some(identifier(self.settings.id_type, event.subject.clone())),
             live_only: true,
             ..Default::default()
         };
-        let listed = send(&self.node, &request, |channel, request| async move {
-            platform(channel).list_flags(request).await
-        });
+        let listed = send(&self.node, &request);
         Ok(listed.await?.flags.into_iter().map(|flag| flag.statement).collect())
     }
 
-    async fn cure(&mut self, batch: &[Event]) -> Result<(), Status> {
+    async fn cure(&mut self, batch: &[Event]) -> Result<(), Error> {
         let request = |event: &Event| v1::RaiseCureRequest {
             subject: Some(identifier(self.settings.id_type, event.subject.clone())),
             kind: wire(CureKind::Repaid),
@@ -195,28 +185,24 @@ impl Player {
         };
         let requests: Vec<v1::RaiseCureRequest> = batch.iter().map(request).collect();
         self.sent.cures += requests.len() as u64;
-        self.send_all(requests, |channel, request| async move {
-            platform(channel).raise_cure(request).await
-        })
-        .await
+        self.send_all(requests).await
     }
 
     /// Sends statements that do not depend on each other's order, all at once.
-    async fn send_all<Q, F, R>(&self, requests: Vec<Q>, rpc: R) -> Result<(), Status>
-    where
-        Q: Clone + Send + Sync + 'static,
-        R: Fn(Channel, Request<Q>) -> F + Copy + Send + Sync + 'static,
-        F: Future<Output = Result<Response<v1::PublishResponse>, Status>> + Send + 'static,
-    {
+    async fn send_all(&self, requests: Vec<impl Rpc + 'static>) -> Result<(), Error> {
         let mut calls = JoinSet::new();
         for request in requests {
             let node = self.node.clone();
-            calls.spawn(async move { send(&node, &request, rpc).await });
+            calls.spawn(async move { send(&node, &request).await });
         }
         while let Some(done) = calls.join_next().await {
-            done.map_err(|error| Status::internal(error.to_string()))??;
+            done.map_err(|error| self.internal(&error.to_string()))??;
         }
         Ok(())
+    }
+
+    fn internal(&self, message: &str) -> Error {
+        Error::from_status(self.node.address(), &Status::internal(message))
     }
 
     fn draft(&self, event: &Event) -> v1::FlagDraft {
@@ -248,19 +234,11 @@ fn batch_len(events: &[Event], due: Time) -> usize {
 }
 
 /// Makes a call; waits for a node that is away or busy, up to [`OUTAGE_LIMIT`].
-async fn send<Q, A, F>(
-    node: &Node,
-    request: &Q,
-    rpc: impl Fn(Channel, Request<Q>) -> F,
-) -> Result<A, Status>
-where
-    Q: Clone,
-    F: Future<Output = Result<Response<A>, Status>>,
-{
+async fn send<Q: Rpc>(node: &Client, request: &Q) -> Result<Q::Response, Error> {
     let give_up = Instant::now() + OUTAGE_LIMIT;
     loop {
-        match node.try_call(request, &rpc).await {
-            Err(status) if waits(&status) && Instant::now() < give_up => {
+        match node.call(request).await {
+            Err(error) if waits(&error) && Instant::now() < give_up => {
                 tokio::time::sleep(OUTAGE_RETRY).await;
             }
             done => return done,
@@ -268,9 +246,8 @@ where
     }
 }
 
-fn waits(status: &Status) -> bool {
-    is_transient(status)
-        || matches!(status.code(), Code::DeadlineExceeded | Code::ResourceExhausted)
+fn waits(error: &Error) -> bool {
+    error.is_unavailable() || error.code() == Some(Code::ResourceExhausted)
 }
 
 #[cfg(test)]

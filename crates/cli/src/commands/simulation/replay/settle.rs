@@ -5,13 +5,13 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use interlock_client::view::DecisionView;
+use interlock_client::{Client, MAX_SUBJECTS, identifier};
 use interlock_record::{IdType, Measure, hex};
 use interlock_wire::v1::{Decision, LookupRequest, LookupResponse, Subject, SubjectDecision};
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 
-use super::observer::{Observer, status};
-use crate::client::{MAX_SUBJECTS, Node, identifier, platform};
+use super::observer::Observer;
 use crate::exit::{Exit, Failure};
 use crate::term::from_wire;
 use crate::view::{short, time_or_dash};
@@ -74,7 +74,7 @@ impl Settling<'_> {
         loop {
             let mut digests = Vec::new();
             for observer in self.observers {
-                digests.push(status(&observer.node).await?.frontier_digest);
+                digests.push(observer.node.status().await?.frontier_digest);
             }
             if digests.windows(2).all(|pair| pair[0] == pair[1]) {
                 return Ok(());
@@ -168,15 +168,13 @@ impl Settling<'_> {
     }
 }
 
-async fn lookup(node: &Node, request: LookupRequest) -> Result<LookupResponse, Failure> {
+async fn lookup(node: &Client, request: LookupRequest) -> Result<LookupResponse, Failure> {
     let expected = request.subjects.len();
-    let response: LookupResponse = node
-        .call(&request, |channel, request| async move { platform(channel).lookup(request).await })
-        .await?;
+    let response: LookupResponse = node.call(&request).await?;
     if response.decisions.len() != expected {
         let message = format!(
             "the node at {} answered for {} subjects of {expected}",
-            node.address,
+            node.address(),
             response.decisions.len()
         );
         return Err(Failure::new(Exit::Failed, message));

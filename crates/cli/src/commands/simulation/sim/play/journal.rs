@@ -2,11 +2,12 @@
 
 use std::collections::BTreeMap;
 
+use interlock_client::{Client, Start, decisions_from};
 use interlock_record::{Measure, Time};
 use interlock_wire::v1::watch_decisions_response::Kind;
 use interlock_wire::v1::{DecisionChange, DecisionEvent, Scope, WatchDecisionsRequest};
 
-use crate::client::{Follower, Node, Start, decisions_from};
+use crate::client::next_message;
 use crate::exit::{Exit, Failure};
 use crate::term::from_wire;
 use crate::view::time;
@@ -39,24 +40,24 @@ pub(super) type Journal = BTreeMap<Vec<u8>, Account>;
 ///
 /// # Errors
 /// [`Failure`] when the node refuses or is gone.
-pub(super) async fn begin(node: &Node) -> Result<String, Failure> {
+pub(super) async fn begin(node: &Client) -> Result<String, Failure> {
     let request = decisions_from(Start::Tail, WatchDecisionsRequest::default());
-    let mut follower = Follower::open(node.clone(), request).await?;
-    Ok(follower.next().await?.cursor)
+    let mut follower = node.follow(request).await?;
+    Ok(next_message(&mut follower).await?.cursor)
 }
 
 /// Reads a node's journal from a cursor on to its end.
 ///
 /// # Errors
 /// [`Failure`] when the node refuses or is gone, or tells what is not understood.
-pub(super) async fn read(node: Node, cursor: String) -> Result<Journal, Failure> {
+pub(super) async fn read(node: Client, cursor: String) -> Result<Journal, Failure> {
     let request = decisions_from(Start::After(cursor), WatchDecisionsRequest::default());
-    let mut follower = Follower::open(node, request).await?;
+    let mut follower = node.follow(request).await?;
     let mut journal = Journal::new();
     let mut pauses = 0;
     // The first word says where it begins; the next pause, that there is no more.
     while pauses < 2 {
-        match follower.next().await?.kind {
+        match next_message(&mut follower).await?.kind {
             Some(Kind::Event(event)) => {
                 let account = journal.entry(event.subject.clone()).or_default();
                 account.take(&event).ok_or_else(|| {

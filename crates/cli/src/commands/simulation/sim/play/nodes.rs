@@ -5,14 +5,14 @@ use std::process::Stdio;
 use std::time::Duration;
 
 use anyhow::Context as _;
-use interlock_wire::v1::{GetStatusRequest, ListPeersRequest};
+use interlock_client::{Client, Error, NodeAddress};
 use tokio::process::Child;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 
 use super::founding::Member;
 use super::journal::{Journal, begin, read};
-use crate::client::{Node, NodeAddress, operator};
+use crate::client::connect;
 use crate::exit::{Exit, Failure};
 use crate::founding::program;
 
@@ -31,7 +31,7 @@ pub(super) struct Nodes(Vec<Running>);
 struct Running {
     member: Member,
     process: Child,
-    node: Node,
+    node: Client,
     /// Where its journal stood before the play.
     cursor: String,
 }
@@ -69,12 +69,12 @@ impl Nodes {
     }
 
     /// The way to the node of a platform.
-    pub(super) fn of(&self, platform: u32) -> &Node {
+    pub(super) fn of(&self, platform: u32) -> &Client {
         &self.0[platform as usize].node
     }
 
     /// The ways to all nodes.
-    pub(super) fn all(&self) -> impl Iterator<Item = &Node> {
+    pub(super) fn all(&self) -> impl Iterator<Item = &Client> {
         self.0.iter().map(|running| &running.node)
     }
 
@@ -101,18 +101,15 @@ impl Nodes {
 }
 
 /// Reaches a node that reaches all others and signs; else says what it waits for.
-async fn ready(member: &Member, others: usize) -> Result<Node, String> {
+async fn ready(member: &Member, others: usize) -> Result<Client, String> {
     let socket = member.home.join("interlock.sock");
-    let address: NodeAddress = format!("unix:{}", socket.display()).parse()?;
-    let node = Node::connect(&address, CALL_LIMIT).await.map_err(|error| error.to_string())?;
-    let mut client = operator(node.channel.clone());
-    let status = client.get_status(GetStatusRequest {}).await.map_err(|error| error.to_string())?;
-    let why = status.into_inner().not_signing;
-    if !why.is_empty() {
+    let text = |error: Error| error.to_string();
+    let address: NodeAddress = format!("unix:{}", socket.display()).parse().map_err(text)?;
+    let node = connect(&address, CALL_LIMIT).await.map_err(|error| error.to_string())?;
+    if let Some(why) = node.status().await.map_err(text)?.not_signing {
         return Err(why);
     }
-    let peers = client.list_peers(ListPeersRequest {}).await.map_err(|error| error.to_string())?;
-    let peers = peers.into_inner().peers;
+    let peers = node.peers().await.map_err(text)?.peers;
     let reached = peers.iter().filter(|peer| peer.dialled && peer.heard).count();
     if reached < others {
         return Err(format!("it reaches {reached} of {others} others"));

@@ -9,9 +9,9 @@ use interlock_record::{MemberId, PublicKey, SigningKey};
 use interlock_sim::cascade::Scenario;
 use toml_edit::value;
 
-use crate::client::fill_random;
 use crate::commands::governance::charter::NextDocument;
 use crate::exit::Failure;
+use crate::secret::fill_random;
 
 /// The members' governance keys.
 #[derive(Debug, Default)]

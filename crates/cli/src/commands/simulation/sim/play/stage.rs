@@ -2,16 +2,16 @@
 
 use std::collections::BTreeMap;
 
+use interlock_client::view::ErrorReason;
+use interlock_client::{Client, Error};
 use interlock_record::{Statement, StatementId, SubjectTag, Time, hex};
 use interlock_sim::cascade::{Answer, Line, Scenario, tag};
 use interlock_wire::v1::subject::By;
 use interlock_wire::v1::{self, KnownRecord, PublishResponse, StepRequest};
 use tokio::task::JoinSet;
 use tonic::Status;
-use tonic_types::StatusExt as _;
 
 use super::nodes::Nodes;
-use crate::client::{Node, governance, platform, refusal, review, stepping};
 use crate::exit::{Exit, Failure};
 use crate::term::wire;
 use crate::times::LocalTime;
@@ -21,9 +21,9 @@ use crate::view::{time, timestamp};
 const FEED: u32 = 1;
 /// The stable reason for which a node does not say what would mean nothing: a second objection, an answer to
 /// none.
-const NO_SUCH_DISPUTE: &str = "NO_SUCH_DISPUTE";
+const NO_SUCH_DISPUTE: ErrorReason = ErrorReason::NoSuchDispute;
 /// Those for which it takes no answer: what was to be answered does not wait there.
-const NOTHING_WAITS: [&str; 2] = ["NOT_PROPOSED", "ANOTHER_PROPOSAL"];
+const NOTHING_WAITS: [ErrorReason; 2] = [ErrorReason::NotProposed, ErrorReason::AnotherProposal];
 
 /// What was said, by the ids of the plan.
 #[derive(Debug, Default)]
@@ -83,10 +83,7 @@ impl<'a> Stage<'a> {
         let mut steps = JoinSet::new();
         for node in self.nodes.all() {
             let (node, request) = (node.clone(), request.clone());
-            steps.spawn(async move {
-                let step = |channel, request| async move { stepping(channel).step(request).await };
-                node.call(&request, step).await
-            });
+            steps.spawn(async move { node.call(&request).await });
         }
         while let Some(stepped) = steps.join_next().await {
             stepped.map_err(|error| Failure::new(Exit::Failed, error.to_string()))??;
@@ -102,11 +99,11 @@ impl<'a> Stage<'a> {
         self.step(answer.at).await?;
         let node = self.nodes.of(answer.platform);
         match answered(node, answer).await {
-            Err(status) if NOTHING_WAITS.contains(&&*reason(&status)) => {
+            Err(error) if error.reason().is_some_and(|it| NOTHING_WAITS.contains(it)) => {
                 self.said.unasked.push(*answer);
                 Ok(())
             }
-            Err(status) => Err(refusal(&node.address, &status)),
+            Err(error) => Err(error.into()),
             Ok(()) => Ok(()),
         }
     }
@@ -120,11 +117,11 @@ impl<'a> Stage<'a> {
         let node = self.nodes.of(line.platform);
         let published = match publish(node, line, &self.said).await {
             Ok(published) => published,
-            Err(status) if reason(&status) == NO_SUCH_DISPUTE => {
+            Err(error) if error.reason() == Some(&NO_SUCH_DISPUTE) => {
                 self.said.idle += 1;
                 return Ok(());
             }
-            Err(status) => return Err(refusal(&node.address, &status)),
+            Err(error) => return Err(error.into()),
         };
         let member = self.scenario.member(line.platform).to_string();
         let at = time(published.time);
@@ -144,7 +141,7 @@ impl<'a> Stage<'a> {
 }
 
 /// Has a person at a platform answer a measure that waits.
-async fn answered(node: &Node, answer: &Answer) -> Result<(), Status> {
+async fn answered(node: &Client, answer: &Answer) -> Result<(), Error> {
     let Answer { at, platform, borrower, measure, since, confirms } = *answer;
     let subject = tag(borrower).0.to_vec();
     let (measure, since) = (wire(measure), Some(timestamp(since)));
@@ -152,31 +149,17 @@ async fn answered(node: &Node, answer: &Answer) -> Result<(), Status> {
     let idempotency_key = format!("{platform}/{borrower}/{at}");
     if confirms {
         let request = v1::ConfirmRequest { subject, measure, since, by, why, idempotency_key };
-        let rpc = |channel, request| async move { review(channel).confirm(request).await };
-        node.try_call(&request, rpc).await.map(drop)
+        node.call(&request).await.map(drop)
     } else {
         let request = v1::RefuseRequest { subject, measure, since, by, why, idempotency_key };
-        let rpc = |channel, request| async move { review(channel).refuse(request).await };
-        node.try_call(&request, rpc).await.map(drop)
+        node.call(&request).await.map(drop)
     }
-}
-
-fn reason(status: &Status) -> String {
-    status.get_error_details().error_info().map(|info| info.reason.clone()).unwrap_or_default()
 }
 
 /// Has a node publish a statement, through the call that a platform's backend uses.
-async fn publish(node: &Node, line: &Line, said: &Published) -> Result<PublishResponse, Status> {
+async fn publish(node: &Client, line: &Line, said: &Published) -> Result<PublishResponse, Error> {
     // Whoever tries again says the same thing.
     let idempotency_key = hex(&line.id.0);
-    macro_rules! call {
-        ($client:ident, $method:ident, $request:expr) => {
-            node.try_call(&$request, |channel, request| async move {
-                $client(channel).$method(request).await
-            })
-            .await
-        };
-    }
     match &line.statement {
         Statement::Flag(flag) => {
             let draft = v1::FlagDraft {
@@ -195,7 +178,7 @@ async fn publish(node: &Node, line: &Line, said: &Published) -> Result<PublishRe
             };
             let request =
                 v1::RaiseFlagsRequest { flags: vec![draft], idempotency_key, ..Default::default() };
-            call!(platform, raise_flags, request)
+            node.call(&request).await
         }
         Statement::Withdraw(withdraw) => {
             let request = v1::WithdrawRequest {
@@ -204,7 +187,7 @@ async fn publish(node: &Node, line: &Line, said: &Published) -> Result<PublishRe
                 idempotency_key,
                 ..v1::WithdrawRequest::default()
             };
-            call!(platform, withdraw, request)
+            node.call(&request).await
         }
         Statement::Recall(recall) => {
             let request = v1::RecallRequest {
@@ -213,7 +196,7 @@ async fn publish(node: &Node, line: &Line, said: &Published) -> Result<PublishRe
                 idempotency_key,
                 ..v1::RecallRequest::default()
             };
-            call!(platform, recall, request)
+            node.call(&request).await
         }
         Statement::Dispute(dispute) => {
             let flag = said.id(&dispute.flag);
@@ -222,7 +205,7 @@ async fn publish(node: &Node, line: &Line, said: &Published) -> Result<PublishRe
                 idempotency_key,
                 ..v1::OpenDisputeRequest::default()
             };
-            call!(platform, open_dispute, request)
+            node.call(&request).await
         }
         Statement::Resolve(resolve) => {
             let request = v1::ResolveDisputeRequest {
@@ -231,7 +214,7 @@ async fn publish(node: &Node, line: &Line, said: &Published) -> Result<PublishRe
                 idempotency_key,
                 ..v1::ResolveDisputeRequest::default()
             };
-            call!(platform, resolve_dispute, request)
+            node.call(&request).await
         }
         Statement::Cure(cure) => {
             let subject = Some(subject(cure.subject));
@@ -241,7 +224,7 @@ async fn publish(node: &Node, line: &Line, said: &Published) -> Result<PublishRe
                 idempotency_key,
                 case_ref: cure.case_ref.clone().unwrap_or_default(),
             };
-            call!(platform, raise_cure, request)
+            node.call(&request).await
         }
         Statement::Receipt(receipt) => {
             let request = v1::ReportReceiptRequest {
@@ -250,7 +233,7 @@ async fn publish(node: &Node, line: &Line, said: &Published) -> Result<PublishRe
                 caused_by: said.all(&receipt.caused_by),
                 idempotency_key,
             };
-            call!(platform, report_receipt, request)
+            node.call(&request).await
         }
         Statement::Release(release) => {
             let held = line.releases.and_then(|id| said.ids.get(&id));
@@ -260,10 +243,11 @@ async fn publish(node: &Node, line: &Line, said: &Published) -> Result<PublishRe
                 sequence: held.map_or(0, |held| held.sequence),
                 idempotency_key,
             };
-            call!(governance, release, request)
+            node.call(&request).await
         }
         Statement::Seen(_) | Statement::Erase(_) | Statement::Activity(_) => {
-            Err(Status::internal(format!("a play has no {}", line.statement.kind())))
+            let status = Status::internal(format!("a play has no {}", line.statement.kind()));
+            Err(Error::from_status(node.address(), &status))
         }
     }
 }

@@ -6,58 +6,40 @@ use std::str::FromStr;
 
 use tonic::transport::{Certificate, ClientTlsConfig, Endpoint};
 
-use crate::exit::Failure;
+use crate::Error;
 
-/// The variable that names a file of certificates, in PEM, which a node's certificate may come from.
-const TRUSTED: &str = "INTERLOCK_CA";
-
-/// How a certificate in such a file begins.
+/// How a certificate in a PEM file begins.
 const BEGIN: &[u8] = b"-----BEGIN CERTIFICATE-----";
 
 /// `http://HOST:PORT`, `https://HOST:PORT` or `unix:PATH`.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct NodeAddress(String);
+pub struct NodeAddress(String);
 
 impl NodeAddress {
-    /// What connects to it.
-    ///
-    /// # Errors
-    /// [`Failure`] when it is no address after all.
-    pub(super) fn endpoint(&self) -> Result<Endpoint, Failure> {
-        let wrong = |_| Failure::usage(expected(&self.0));
-        let endpoint = Endpoint::from_shared(self.0.clone()).map_err(wrong)?;
-        if !self.0.starts_with("https://") {
+    /// Whether the connection uses TLS.
+    pub fn is_tls(&self) -> bool {
+        self.0.starts_with("https://")
+    }
+
+    /// The endpoint, trusting `ca_pem` or else the system's certificate authorities.
+    pub(crate) fn endpoint(&self, ca_pem: Option<&[u8]>) -> Result<Endpoint, Error> {
+        let invalid = |_| Error::InvalidAddress(self.0.clone());
+        let endpoint = Endpoint::from_shared(self.0.clone()).map_err(invalid)?;
+        if !self.is_tls() {
             return Ok(endpoint);
         }
-        let mut tls = ClientTlsConfig::new();
-        match std::env::var_os(TRUSTED).filter(|file| !file.is_empty()) {
-            None => tls = tls.with_native_roots(),
-            Some(file) => {
-                let unreadable = |error| {
-                    let file = std::path::Path::new(&file).display();
-                    Failure::usage(format!("{TRUSTED}: cannot read {file}: {error}"))
-                };
-                let pem = std::fs::read(&file).map_err(unreadable)?;
-                if !pem.windows(BEGIN.len()).any(|part| part == BEGIN) {
-                    let file = std::path::Path::new(&file).display();
-                    let message =
-                        format!("{TRUSTED}: expected certificates in PEM, got none in {file}");
-                    return Err(Failure::usage(message));
-                }
-                tls = tls.ca_certificate(Certificate::from_pem(pem));
+        let tls = match ca_pem {
+            None => ClientTlsConfig::new().with_native_roots(),
+            Some(pem) if pem.windows(BEGIN.len()).any(|part| part == BEGIN) => {
+                ClientTlsConfig::new().ca_certificate(Certificate::from_pem(pem))
             }
-        }
-        endpoint.tls_config(tls).map_err(|error| Failure::usage(format!("{TRUSTED}: {error}")))
+            Some(_) => return Err(Error::NoCertificates),
+        };
+        endpoint.tls_config(tls).map_err(|error| Error::Tls(error.to_string()))
     }
-}
 
-fn expected(text: &str) -> String {
-    format!("expected http://HOST:PORT, https://HOST:PORT or unix:PATH, got {text:?}")
-}
-
-impl NodeAddress {
     /// Whether others could read along on the way there.
-    pub(super) fn is_exposed(&self) -> bool {
+    pub(crate) fn is_exposed(&self) -> bool {
         let Some(authority) = self.0.strip_prefix("http://") else { return false };
         let host = authority.rsplit_once(':').map_or(authority, |(host, _)| host);
         let host = host.trim_start_matches('[').trim_end_matches(']');
@@ -66,9 +48,9 @@ impl NodeAddress {
 }
 
 impl FromStr for NodeAddress {
-    type Err = String;
+    type Err = Error;
 
-    fn from_str(text: &str) -> Result<Self, String> {
+    fn from_str(text: &str) -> Result<Self, Error> {
         let right = if let Some(path) = text.strip_prefix("unix:") {
             !path.trim_start_matches('/').is_empty()
         } else if let Some(authority) =
@@ -83,7 +65,7 @@ impl FromStr for NodeAddress {
         if right && Endpoint::from_shared(text.to_owned()).is_ok() {
             Ok(Self(text.to_owned()))
         } else {
-            Err(expected(text))
+            Err(Error::InvalidAddress(text.to_owned()))
         }
     }
 }
@@ -125,7 +107,7 @@ mod tests {
             "unix:/run/a.sock",
         ] {
             let address: NodeAddress = text.parse().expect(text);
-            assert!(address.endpoint().is_ok(), "{text}");
+            assert!(address.endpoint(None).is_ok(), "{text}");
         }
         for text in [
             "",

@@ -1,0 +1,58 @@
+//! Connects with the token and certificates from the environment, and reports reconnections.
+
+use std::env;
+use std::path::PathBuf;
+use std::time::Duration;
+
+use interlock_client::{Client, Error, Followed, Follower, NodeAddress, Options, Watch};
+
+use crate::exit::{Failure, say};
+
+/// Holds the token: other users of this machine could read an argument.
+pub(super) const TOKEN_VARIABLE: &str = "INTERLOCK_TOKEN";
+/// Names a PEM file of trusted certificates.
+pub(super) const CA_VARIABLE: &str = "INTERLOCK_CA";
+
+/// Connects to the node at `address`; calls may take `timeout`.
+///
+/// # Errors
+/// [`Failure`] when the environment is invalid or no node answers.
+pub(crate) async fn connect(address: &NodeAddress, timeout: Duration) -> Result<Client, Failure> {
+    Ok(Client::connect(address, options(address, timeout)?).await?)
+}
+
+/// The next message of a followed stream. Outages are reported on stderr.
+///
+/// # Errors
+/// [`Failure`] when the node refuses to continue.
+pub(crate) async fn next_message<W: Watch>(
+    follower: &mut Follower<W>,
+) -> Result<W::Message, Failure> {
+    loop {
+        let next = follower.next().await?;
+        let address = follower.address();
+        say(&match next {
+            Followed::Message(message) => return Ok(message),
+            Followed::Disconnected => {
+                format!("interlock: lost the node at {address}, trying until it is back")
+            }
+            Followed::Reconnected => format!("interlock: the node at {address} is back"),
+        });
+    }
+}
+
+pub(super) fn options(address: &NodeAddress, timeout: Duration) -> Result<Options, Failure> {
+    let read = |file: PathBuf| {
+        std::fs::read(&file).map_err(|error| {
+            Failure::usage(format!("{CA_VARIABLE}: cannot read {}: {error}", file.display()))
+        })
+    };
+    let ca_pem = ca_file().filter(|_| address.is_tls()).map(read).transpose()?;
+    let token = env::var_os(TOKEN_VARIABLE).filter(|token| !token.is_empty());
+    let token = token.map(|token| token.into_string().map_err(|_| Error::InvalidToken));
+    Ok(Options { token: token.transpose()?, ca_pem, timeout })
+}
+
+pub(super) fn ca_file() -> Option<PathBuf> {
+    env::var_os(CA_VARIABLE).filter(|file| !file.is_empty()).map(PathBuf::from)
+}

@@ -1,0 +1,25 @@
+//! The client's named methods, by topic.
+
+mod operator;
+mod platform;
+mod recall;
+mod review;
+mod write;
+
+use interlock_record::IdType;
+use interlock_wire::v1::{self, subject::By};
+
+pub use operator::KnownRules;
+pub use recall::{RecallPreview, Restore, RestoreCounts};
+pub use write::random_key;
+
+use crate::term::wire;
+
+/// The most subjects that one call takes.
+pub const MAX_SUBJECTS: usize = 1_000;
+
+/// A subject by raw identifier.
+pub fn identifier(id_type: IdType, value: impl Into<String>) -> v1::Subject {
+    let identifier = v1::RawIdentifier { id_type: wire(id_type), value: value.into() };
+    v1::Subject { by: Some(By::Identifier(identifier)) }
+}

@@ -1,0 +1,97 @@
+//! The state of the node and of the consortium.
+
+use std::collections::BTreeMap;
+
+use interlock_engine::charter::SignedCharter;
+use interlock_wire::{charter_signature, v1};
+use tonic::Status;
+
+use crate::view::{HeldPage, PeersView, StatusView};
+use crate::{Client, Error};
+
+/// The newest charter rules that members' programs know, as a node has heard.
+#[derive(Debug, Clone, Default)]
+pub struct KnownRules {
+    /// The node's consortium.
+    pub consortium: Vec<u8>,
+    /// By member, the node's own too. A member that is missing has not been heard since its start.
+    pub newest: BTreeMap<String, u32>,
+}
+
+impl Client {
+    /// The node's status.
+    ///
+    /// # Errors
+    /// When the node refuses or is unavailable.
+    pub async fn status(&self) -> Result<StatusView, Error> {
+        self.call(&v1::GetStatusRequest {}).await.map(Into::into)
+    }
+
+    /// The node's connections to the other members.
+    ///
+    /// # Errors
+    /// When the node refuses or is unavailable.
+    pub async fn peers(&self) -> Result<PeersView, Error> {
+        self.call(&v1::ListPeersRequest {}).await.map(Into::into)
+    }
+
+    /// Lists one page of the records that the breaker holds.
+    ///
+    /// # Errors
+    /// When the node refuses or is unavailable.
+    pub async fn list_held(&self, request: v1::ListHeldRequest) -> Result<HeldPage, Error> {
+        self.call(&request).await.map(Into::into)
+    }
+
+    /// The newest charter rules that each member's program knows.
+    ///
+    /// # Errors
+    /// When the node refuses or cannot be reached.
+    pub async fn known_rules(&self) -> Result<KnownRules, Error> {
+        let status = self.call(&v1::GetStatusRequest {}).await?;
+        let peers = self.call(&v1::ListPeersRequest {}).await?;
+        let peers = peers.peers.into_iter().filter(|peer| peer.newest_rules > 0);
+        let mut newest: BTreeMap<String, u32> =
+            peers.map(|peer| (peer.member, peer.newest_rules)).collect();
+        // An older program does not say it, and knows the first rules only.
+        newest.insert(status.member, status.newest_rules.max(1));
+        Ok(KnownRules { consortium: status.consortium, newest })
+    }
+
+    /// Every charter version that the node knows. The signatures are not verified.
+    ///
+    /// # Errors
+    /// When the node refuses or is unavailable.
+    pub async fn charters(&self) -> Result<Vec<SignedCharter>, Error> {
+        let stalled = |error| match error {
+            Error::TimedOut { .. } => {
+                self.error(&Status::deadline_exceeded("it stopped in the middle of its charters"))
+            }
+            error => error,
+        };
+        let invalid = |what| {
+            let address = self.address();
+            Error::InvalidResponse(format!("the node at {address} sent what is no charter: {what}"))
+        };
+        let mut stream = self.stream(&v1::ListChartersRequest::default()).await?;
+        let mut signed = Vec::new();
+        while let Some(charter) = stream.next().await.map_err(stalled)? {
+            signed.push(from_wire(charter).map_err(invalid)?);
+        }
+        Ok(signed)
+    }
+}
+
+fn from_wire(charter: v1::SignedCharter) -> Result<SignedCharter, String> {
+    let document =
+        String::from_utf8(charter.document).map_err(|_| "expected text in UTF-8".to_owned())?;
+    let signatures = charter
+        .signatures
+        .iter()
+        .map(|signed| {
+            charter_signature(&signed.member, &signed.role, &signed.key, &signed.signature)
+                .map_err(|error| error.to_string())
+        })
+        .collect::<Result<_, _>>()?;
+    Ok(SignedCharter { document, signatures })
+}

@@ -1,0 +1,149 @@
+//! The review queue, disputes and the audit log.
+
+use interlock_engine::local::{AuditBroken, AuditChain, AuditHead};
+use interlock_record::{Digest, hex};
+use interlock_wire::v1;
+use interlock_wire::v1::subject::By;
+use prost_types::Timestamp;
+
+use super::write::ensure_key;
+use crate::view::{ActView, AuditPage, AuditVerdict, DisputePage, LocalPage, QueuePage};
+use crate::{Client, Error};
+
+/// The page size when searching the review queue.
+const QUEUE_PAGE: u32 = 100;
+/// How many entries are asked for at once.
+const CHUNK: u32 = 1_000;
+
+impl Client {
+    /// Lists one page of the measures that await approval.
+    ///
+    /// # Errors
+    /// When the node refuses or is unavailable.
+    pub async fn list_queue(&self, request: v1::ListQueueRequest) -> Result<QueuePage, Error> {
+        self.call(&request).await.map(Into::into)
+    }
+
+    /// Lists one page of the manual actions in force.
+    ///
+    /// # Errors
+    /// When the node refuses or is unavailable.
+    pub async fn list_local(&self, request: v1::ListLocalRequest) -> Result<LocalPage, Error> {
+        self.call(&request).await.map(Into::into)
+    }
+
+    /// Lists one page of the open disputes.
+    ///
+    /// # Errors
+    /// When the node refuses or is unavailable.
+    pub async fn list_disputes(
+        &self,
+        request: v1::ListDisputesRequest,
+    ) -> Result<DisputePage, Error> {
+        self.call(&request).await.map(Into::into)
+    }
+
+    /// Lists one page of the audit log.
+    ///
+    /// # Errors
+    /// When the node refuses or is unavailable.
+    pub async fn list_audit(&self, request: v1::ListAuditRequest) -> Result<AuditPage, Error> {
+        self.call(&request).await.map(Into::into)
+    }
+
+    /// Approves a measure in the review queue. `since` may be truncated to the second.
+    ///
+    /// # Errors
+    /// When the node refuses or is unavailable; [`Error::Unconfirmed`] if the outcome is unknown.
+    pub async fn confirm(&self, mut request: v1::ConfirmRequest) -> Result<ActView, Error> {
+        request.since = self.exact_since(&request.subject, request.since).await?;
+        let key = ensure_key(&mut request.idempotency_key)?;
+        self.write(&request, key).await
+    }
+
+    /// Refuses a measure in the review queue. `since` may be truncated to the second.
+    ///
+    /// # Errors
+    /// When the node refuses or is unavailable; [`Error::Unconfirmed`] if the outcome is unknown.
+    pub async fn refuse(&self, mut request: v1::RefuseRequest) -> Result<ActView, Error> {
+        request.since = self.exact_since(&request.subject, request.since).await?;
+        let key = ensure_key(&mut request.idempotency_key)?;
+        self.write(&request, key).await
+    }
+
+    /// The subject's tag, which manual actions take. For an identifier, this counts as a look-up.
+    ///
+    /// # Errors
+    /// When the node refuses or is unavailable.
+    pub async fn tag_of(&self, subject: v1::Subject) -> Result<Vec<u8>, Error> {
+        if let Some(By::Tag(tag)) = subject.by {
+            return Ok(tag);
+        }
+        let request = v1::LookupRequest {
+            subjects: vec![subject],
+            purpose: "a person's act at this node".to_owned(),
+            consent: "none: an act of the platform's own".to_owned(),
+            ..Default::default()
+        };
+        let looked_up = self.call(&request).await?;
+        Ok(looked_up.decisions.into_iter().next().unwrap_or_default().subject)
+    }
+
+    /// Verifies the audit log's hash chain up to its current head.
+    ///
+    /// # Errors
+    /// When the node refuses or is unavailable.
+    pub async fn verify_audit(&self) -> Result<AuditVerdict, Error> {
+        let mut chain = AuditChain::default();
+        let page = |from| v1::ListAuditRequest { from, limit: CHUNK };
+        let first = self.call(&page(1)).await?;
+        let head = AuditHead {
+            number: first.head_number,
+            hash: Digest::from_slice(&first.head_hash).unwrap_or(AuditHead::EMPTY.hash),
+        };
+        let mut entries = first.entries;
+        let broken = loop {
+            if let Err(broken) = follow(&mut chain, &entries, head) {
+                break Some(broken);
+            }
+            if chain.number() >= head.number || entries.is_empty() {
+                break chain.finish(head).err();
+            }
+            entries = self.call(&page(chain.number() + 1)).await?.entries;
+        };
+        Ok(AuditVerdict {
+            verified: broken.is_none(),
+            entries: chain.number(),
+            head_hash: hex(&head.hash.0),
+            broken: broken.map(|broken| broken.to_string()),
+        })
+    }
+
+    /// Restores the microseconds of a time that was shown to the second: the node compares them too.
+    async fn exact_since(
+        &self,
+        subject: &[u8],
+        seen: Option<Timestamp>,
+    ) -> Result<Option<Timestamp>, Error> {
+        let Some(Timestamp { seconds, nanos: 0 }) = seen else { return Ok(seen) };
+        let mut pages = self.pages(v1::ListQueueRequest { limit: QUEUE_PAGE, page: String::new() });
+        while let Some(page) = pages.next().await? {
+            if let Some(item) = page.items.into_iter().find(|item| item.subject == subject) {
+                return Ok(item.since.filter(|since| since.seconds == seconds).or(seen));
+            }
+        }
+        Ok(seen)
+    }
+}
+
+fn follow(
+    chain: &mut AuditChain,
+    entries: &[v1::AuditEntry],
+    head: AuditHead,
+) -> Result<(), AuditBroken> {
+    // Behind the head there may be what was written since it was asked for.
+    for entry in entries.iter().filter(|entry| entry.number <= head.number) {
+        chain.next(entry.number, &entry.hash, &entry.entry)?;
+    }
+    Ok(())
+}

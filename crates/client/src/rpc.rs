@@ -1,0 +1,112 @@
+//! Maps each request type to its gRPC method.
+
+use interlock_wire::v1;
+use interlock_wire::v1::access_client::AccessClient;
+use interlock_wire::v1::activities_client::ActivitiesClient;
+use interlock_wire::v1::backup_client::BackupClient;
+use interlock_wire::v1::customers_client::CustomersClient;
+use interlock_wire::v1::governance_client::GovernanceClient;
+use interlock_wire::v1::operator_client::OperatorClient;
+use interlock_wire::v1::platform_client::PlatformClient;
+use interlock_wire::v1::proof_client::ProofClient;
+use interlock_wire::v1::review_client::ReviewClient;
+use interlock_wire::v1::stepping_client::SteppingClient;
+use tonic::{Response, Status, Streaming};
+
+use crate::token::Channel;
+
+/// The largest answer, in bytes. A subject's whole history comes as one.
+const MAX_ANSWER_BYTES: usize = 64 * 1024 * 1024;
+
+/// A request that [`Client::call`](crate::Client::call) can send.
+pub trait Rpc: Clone + Send + Sync {
+    /// The method's response.
+    type Response: Send;
+
+    /// Whether the client repeats the call after a transient failure.
+    const RETRIED: bool = true;
+
+    #[doc(hidden)]
+    fn send(self, channel: Channel) -> impl Future<Output = Result<Self::Response, Status>> + Send;
+}
+
+macro_rules! rpcs {
+    ($($client:ident.$method:ident($request:ident) -> $response:ty $(, retried = $retried:literal)?;)+) => {$(
+        impl Rpc for v1::$request {
+            type Response = $response;
+            $(const RETRIED: bool = $retried;)?
+
+            async fn send(self, channel: Channel) -> Result<$response, Status> {
+                let mut client = $client::new(channel).max_decoding_message_size(MAX_ANSWER_BYTES);
+                client.$method(self).await.map(Response::into_inner)
+            }
+        }
+    )+};
+}
+
+rpcs! {
+    // A second token of the same name would be refused, and the first one lost.
+    AccessClient.create_token(CreateTokenRequest) -> v1::CreateTokenResponse, retried = false;
+    AccessClient.list_tokens(ListTokensRequest) -> v1::ListTokensResponse;
+    AccessClient.revoke_token(RevokeTokenRequest) -> v1::RevokeTokenResponse;
+    ActivitiesClient.check_application(CheckApplicationRequest) -> v1::CheckApplicationResponse;
+    ActivitiesClient.record_activity(RecordActivityRequest) -> v1::PublishResponse;
+    ActivitiesClient.close_activity(CloseActivityRequest) -> v1::CloseActivityResponse;
+    ActivitiesClient.dispute_activity(DisputeActivityRequest) -> v1::DisputeActivityResponse;
+    // Each attempt makes the node read its whole store.
+    BackupClient.make_backup(MakeBackupRequest) -> Streaming<v1::MakeBackupResponse>, retried = false;
+    CustomersClient.add_customers(AddCustomersRequest) -> v1::AddCustomersResponse;
+    CustomersClient.remove_customers(RemoveCustomersRequest) -> v1::RemoveCustomersResponse;
+    CustomersClient.list_customers(ListCustomersRequest) -> v1::ListCustomersResponse;
+    GovernanceClient.apply_charter(ApplyCharterRequest) -> v1::ApplyCharterResponse;
+    GovernanceClient.list_charters(ListChartersRequest) -> Streaming<v1::SignedCharter>;
+    GovernanceClient.release(ReleaseRequest) -> v1::PublishResponse;
+    GovernanceClient.list_held(ListHeldRequest) -> v1::ListHeldResponse;
+    GovernanceClient.erase(EraseRequest) -> v1::PublishResponse;
+    GovernanceClient.list_forks(ListForksRequest) -> v1::ListForksResponse;
+    OperatorClient.get_status(GetStatusRequest) -> v1::GetStatusResponse;
+    OperatorClient.list_peers(ListPeersRequest) -> v1::ListPeersResponse;
+    OperatorClient.watch_journal(WatchJournalRequest) -> Streaming<v1::WatchJournalResponse>;
+    OperatorClient.list_flag_times(ListFlagTimesRequest) -> Streaming<v1::ListFlagTimesResponse>;
+    OperatorClient.acknowledge_loss(AcknowledgeLossRequest) -> v1::AcknowledgeLossResponse;
+    PlatformClient.raise_flags(RaiseFlagsRequest) -> v1::PublishResponse;
+    PlatformClient.withdraw(WithdrawRequest) -> v1::PublishResponse;
+    PlatformClient.recall(RecallRequest) -> v1::PublishResponse;
+    PlatformClient.open_dispute(OpenDisputeRequest) -> v1::PublishResponse;
+    PlatformClient.resolve_dispute(ResolveDisputeRequest) -> v1::PublishResponse;
+    PlatformClient.raise_cure(RaiseCureRequest) -> v1::PublishResponse;
+    PlatformClient.report_receipt(ReportReceiptRequest) -> v1::PublishResponse;
+    PlatformClient.lookup(LookupRequest) -> v1::LookupResponse;
+    PlatformClient.explain(ExplainRequest) -> v1::ExplainResponse;
+    PlatformClient.get_notice(GetNoticeRequest) -> v1::GetNoticeResponse;
+    PlatformClient.list_flags(ListFlagsRequest) -> v1::ListFlagsResponse;
+    PlatformClient.get_flags(GetFlagsRequest) -> v1::GetFlagsResponse;
+    PlatformClient.watch_decisions(WatchDecisionsRequest) -> Streaming<v1::WatchDecisionsResponse>;
+    ProofClient.export_decision(ExportDecisionRequest) -> Streaming<v1::ExportDecisionResponse>;
+    ProofClient.replay_log(ReplayLogRequest) -> v1::ReplayLogResponse;
+    ReviewClient.list_queue(ListQueueRequest) -> v1::ListQueueResponse;
+    ReviewClient.confirm(ConfirmRequest) -> v1::ActResponse;
+    ReviewClient.refuse(RefuseRequest) -> v1::ActResponse;
+    ReviewClient.exempt(ExemptRequest) -> v1::ActResponse;
+    ReviewClient.r#override(OverrideRequest) -> v1::ActResponse;
+    ReviewClient.lift(LiftRequest) -> v1::ActResponse;
+    ReviewClient.list_local(ListLocalRequest) -> v1::ListLocalResponse;
+    ReviewClient.list_disputes(ListDisputesRequest) -> v1::ListDisputesResponse;
+    ReviewClient.list_audit(ListAuditRequest) -> v1::ListAuditResponse;
+    ReviewClient.answer_brake(AnswerBrakeRequest) -> v1::AnswerBrakeResponse;
+    ReviewClient.list_lookups(ListLookupsRequest) -> Streaming<v1::ListLookupsResponse>;
+    SteppingClient.step(StepRequest) -> v1::StepResponse;
+}
+
+/// `PreviewRecall` shares its request type with `Recall`.
+#[derive(Debug, Clone)]
+pub(crate) struct PreviewRecall(pub(crate) v1::RecallRequest);
+
+impl Rpc for PreviewRecall {
+    type Response = Streaming<v1::PreviewRecallResponse>;
+
+    async fn send(self, channel: Channel) -> Result<Self::Response, Status> {
+        let mut client = PlatformClient::new(channel).max_decoding_message_size(MAX_ANSWER_BYTES);
+        client.preview_recall(self.0).await.map(Response::into_inner)
+    }
+}

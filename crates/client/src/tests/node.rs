@@ -1,0 +1,135 @@
+//! A gRPC server in memory that answers from a script and records the calls.
+
+use std::collections::VecDeque;
+use std::convert::Infallible;
+use std::sync::{Arc, Mutex};
+use std::{future, io};
+
+use hyper_util::rt::TokioIo;
+use prost::Message;
+use prost::bytes::{Buf as _, BufMut as _};
+use tokio::time::Instant;
+use tokio_stream::StreamExt as _;
+use tonic::body::Body;
+use tonic::codec::{Codec, DecodeBuf, Decoder, EncodeBuf, Encoder};
+use tonic::codegen::http;
+use tonic::server::Grpc;
+use tonic::transport::{Endpoint, Server};
+use tonic::{Request, Response, Status};
+use tower::service_fn;
+
+use crate::Client;
+
+/// The answer to one call.
+pub(super) enum Reply {
+    Message(Vec<u8>),
+    Error(Status),
+    Silence,
+}
+
+pub(super) fn reply(message: &impl Message) -> Reply {
+    Reply::Message(message.encode_to_vec())
+}
+
+#[derive(Clone)]
+pub(super) struct Call {
+    pub path: String,
+    pub authorization: Option<String>,
+    /// On Tokio's paused clock.
+    pub at: Instant,
+    body: Vec<u8>,
+}
+
+impl Call {
+    pub(super) fn request<Q: Message + Default>(&self) -> Q {
+        Q::decode(&self.body[..]).expect("a request of this type")
+    }
+}
+
+#[derive(Clone)]
+pub(super) struct Node {
+    script: Arc<Mutex<VecDeque<Reply>>>,
+    calls: Arc<Mutex<Vec<Call>>>,
+}
+
+impl Node {
+    /// Starts a server that accepts one connection.
+    pub(super) fn start(script: impl IntoIterator<Item = Reply>) -> (Self, Client) {
+        let script = Arc::new(Mutex::new(script.into_iter().collect()));
+        let node = Self { script, calls: Arc::default() };
+        let (near, far) = tokio::io::duplex(1 << 20);
+        let served = node.clone();
+        let service = service_fn(move |request: http::Request<Body>| {
+            let (node, path) = (served.clone(), request.uri().path().to_owned());
+            let method = service_fn(move |request| node.clone().answer(path.clone(), request));
+            async move { Ok::<_, Infallible>(Grpc::new(Raw).unary(method, request).await) }
+        });
+        let incoming = tokio_stream::once(io::Result::Ok(far)).chain(tokio_stream::pending());
+        tokio::spawn(Server::builder().serve_with_incoming(service, incoming));
+        let mut near = Some(TokioIo::new(near));
+        let connector =
+            service_fn(move |_| future::ready(near.take().ok_or("a second connection")));
+        let channel =
+            Endpoint::from_static("http://localhost").connect_with_connector_lazy(connector);
+        (node, Client::over(channel, "unix:test".parse().expect("an address")))
+    }
+
+    pub(super) fn calls(&self) -> Vec<Call> {
+        self.calls.lock().expect("not poisoned").clone()
+    }
+
+    async fn answer(
+        self,
+        path: String,
+        request: Request<Vec<u8>>,
+    ) -> Result<Response<Vec<u8>>, Status> {
+        let header = request.metadata().get("authorization");
+        let authorization = header.map(|value| value.to_str().expect("ASCII").to_owned());
+        let call = Call { path, authorization, at: Instant::now(), body: request.into_inner() };
+        self.calls.lock().expect("not poisoned").push(call);
+        let reply = self.script.lock().expect("not poisoned").pop_front();
+        match reply {
+            Some(Reply::Message(message)) => Ok(Response::new(message)),
+            Some(Reply::Error(status)) => Err(status),
+            Some(Reply::Silence) => future::pending().await,
+            None => Err(Status::unimplemented("the script has ended")),
+        }
+    }
+}
+
+/// Passes encoded messages through.
+struct Raw;
+
+impl Codec for Raw {
+    type Encode = Vec<u8>;
+    type Decode = Vec<u8>;
+    type Encoder = Self;
+    type Decoder = Self;
+
+    fn encoder(&mut self) -> Self {
+        Self
+    }
+
+    fn decoder(&mut self) -> Self {
+        Self
+    }
+}
+
+impl Encoder for Raw {
+    type Item = Vec<u8>;
+    type Error = Status;
+
+    fn encode(&mut self, item: Vec<u8>, to: &mut EncodeBuf<'_>) -> Result<(), Status> {
+        to.put_slice(&item);
+        Ok(())
+    }
+}
+
+impl Decoder for Raw {
+    type Item = Vec<u8>;
+    type Error = Status;
+
+    fn decode(&mut self, from: &mut DecodeBuf<'_>) -> Result<Option<Vec<u8>>, Status> {
+        Ok(Some(from.copy_to_bytes(from.remaining()).to_vec()))
+    }
+}

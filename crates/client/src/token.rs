@@ -1,0 +1,38 @@
+//! The token with which a client calls a node's API.
+
+use tonic::metadata::AsciiMetadataValue;
+use tonic::service::Interceptor;
+use tonic::service::interceptor::InterceptedService;
+use tonic::{Request, Status};
+
+use crate::{Error, NodeAddress};
+
+/// A connection whose calls have the token.
+pub(crate) type Channel = InterceptedService<tonic::transport::Channel, Bearer>;
+
+/// Adds the token to each call.
+#[derive(Debug, Clone)]
+pub struct Bearer(Option<AsciiMetadataValue>);
+
+impl Bearer {
+    /// Checks that the token is well-formed and safe to send to `address`.
+    pub(crate) fn new(address: &NodeAddress, token: Option<&str>) -> Result<Self, Error> {
+        let Some(token) = token else { return Ok(Self(None)) };
+        if address.is_exposed() {
+            return Err(Error::InsecureToken(address.clone()));
+        }
+        let mut header: AsciiMetadataValue =
+            format!("Bearer {}", token.trim()).parse().map_err(|_| Error::InvalidToken)?;
+        header.set_sensitive(true);
+        Ok(Self(Some(header)))
+    }
+}
+
+impl Interceptor for Bearer {
+    fn call(&mut self, mut request: Request<()>) -> Result<Request<()>, Status> {
+        if let Some(header) = &self.0 {
+            request.metadata_mut().insert("authorization", header.clone());
+        }
+        Ok(request)
+    }
+}

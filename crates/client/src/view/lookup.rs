@@ -1,0 +1,87 @@
+//! Answers to look-ups and application checks.
+
+use interlock_record::{Measure, hex};
+use interlock_wire::v1;
+use serde::Serialize;
+
+use super::{FreshnessView, SeenView, SubjectView, Term};
+
+/// The answer to a look-up.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct LookupView {
+    /// One decision per subject, in request order.
+    pub decisions: Vec<SubjectView>,
+    /// One decision per applicant, in request order.
+    pub applicants: Vec<ApplicantView>,
+    /// How current the answer is.
+    pub freshness: FreshnessView,
+    /// The cursor from which to follow later changes.
+    pub cursor: String,
+}
+
+/// The decision for one person with several identifiers.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct ApplicantView {
+    /// The measure to enforce.
+    pub apply: Term<Measure>,
+    /// The index of the identifier that determines it.
+    pub decided_by: Option<usize>,
+    /// One decision per identifier, in request order.
+    pub identifiers: Vec<SubjectView>,
+    /// Whether every identifier was looked up. If not, `apply` may be too mild.
+    pub complete: bool,
+}
+
+/// The answer to an application check.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct ApplicationView {
+    /// The decision for the applicant.
+    pub applicant: ApplicantView,
+    /// The applicant's recent applications and open loans.
+    pub seen: SeenView,
+    /// The id of the recorded application.
+    pub activity: String,
+    /// Whether it had been recorded before.
+    pub known: bool,
+    /// How current the answer is.
+    pub freshness: FreshnessView,
+}
+
+impl From<v1::LookupResponse> for LookupView {
+    fn from(answer: v1::LookupResponse) -> Self {
+        Self {
+            decisions: answer.decisions.into_iter().map(Into::into).collect(),
+            applicants: answer.applicants.into_iter().map(Into::into).collect(),
+            freshness: answer.freshness.unwrap_or_default().into(),
+            cursor: answer.cursor,
+        }
+    }
+}
+
+impl From<v1::ApplicantDecision> for ApplicantView {
+    fn from(answer: v1::ApplicantDecision) -> Self {
+        Self {
+            apply: Term::from_wire(answer.apply),
+            decided_by: answer.decided_by.map(|index| index as usize),
+            identifiers: answer.identifiers.into_iter().map(Into::into).collect(),
+            complete: answer.complete,
+        }
+    }
+}
+
+impl From<v1::CheckApplicationResponse> for ApplicationView {
+    fn from(answer: v1::CheckApplicationResponse) -> Self {
+        Self {
+            applicant: ApplicantView {
+                apply: Term::from_wire(answer.apply),
+                decided_by: answer.decided_by.map(|index| index as usize),
+                identifiers: answer.identifiers.into_iter().map(Into::into).collect(),
+                complete: answer.complete,
+            },
+            seen: answer.counts.unwrap_or_default().into(),
+            activity: hex(&answer.activity),
+            known: answer.known,
+            freshness: answer.freshness.unwrap_or_default().into(),
+        }
+    }
+}

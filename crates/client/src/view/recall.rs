@@ -1,0 +1,47 @@
+//! The effect of a recall.
+
+use interlock_record::Measure;
+use interlock_wire::v1;
+use serde::Serialize;
+
+use super::Term;
+
+/// What a recall would withdraw.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct RecallView {
+    /// The number of flags.
+    pub flags: u64,
+    /// The number of subjects.
+    pub subjects: u64,
+    /// How announced measures would change.
+    pub changes: Vec<ChangeView>,
+    /// Earlier flags that the recalled ones had replaced.
+    pub replaced: u64,
+}
+
+/// The subjects that would move from one measure to another.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct ChangeView {
+    /// The measure now.
+    pub from: Term<Measure>,
+    /// The measure after the recall.
+    pub to: Term<Measure>,
+    /// The number of subjects.
+    pub subjects: u64,
+}
+
+impl From<v1::RecallSummary> for RecallView {
+    fn from(summary: v1::RecallSummary) -> Self {
+        let change = |change: v1::MeasureChange| ChangeView {
+            from: Term::<Measure>::from_wire(change.from),
+            to: Term::<Measure>::from_wire(change.to),
+            subjects: change.subjects,
+        };
+        Self {
+            flags: summary.flags,
+            subjects: summary.subjects,
+            changes: summary.changes.into_iter().map(change).collect(),
+            replaced: summary.replaced,
+        }
+    }
+}

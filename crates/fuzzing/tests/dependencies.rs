@@ -1,6 +1,7 @@
 //! What this program is built of, as `Cargo.lock` has it: the floors of what parses what strangers
 //! send, and what must not be there. `deny.toml` says the same for `cargo deny`.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
@@ -64,6 +65,26 @@ fn what_must_be_absent_is_absent_and_the_rest_comes_from_one_place() {
             Some(source) => assert_eq!(source, SOURCE, "{name}"),
             None => assert!(name.starts_with("interlock-"), "{name} is ours, or has a source"),
         }
+    }
+}
+
+#[test]
+fn the_client_needs_neither_a_store_nor_a_terminal() {
+    let lock = file("Cargo.lock");
+    let packages = lock["package"].as_array().expect("a list");
+    let mut reached = BTreeSet::new();
+    let mut pending = vec!["interlock-client"];
+    while let Some(name) = pending.pop() {
+        if reached.insert(name) {
+            let versions = packages.iter().filter(|package| package["name"].as_str() == Some(name));
+            let entries = versions.filter_map(|package| package.get("dependencies")?.as_array());
+            // An entry is a name, followed by a version if several are locked.
+            pending.extend(entries.flatten().filter_map(|entry| entry.as_str()?.split(' ').next()));
+        }
+    }
+    assert!(reached.contains("h2"), "indirect dependencies are followed");
+    for name in ["interlock-node", "interlock-store", "rocksdb", "clap", "indicatif"] {
+        assert!(!reached.contains(name), "the client must not depend on {name}");
     }
 }
 

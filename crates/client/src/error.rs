@@ -8,7 +8,7 @@ use tonic::{Code, Status};
 use tonic_types::StatusExt as _;
 
 use crate::NodeAddress;
-use crate::view::ErrorReason;
+use crate::view::{DiagnosticView, ErrorReason};
 
 /// Why a call failed.
 #[derive(Debug, Clone, thiserror::Error)]
@@ -98,6 +98,8 @@ pub struct Refusal {
     pub message: String,
     /// The path of each invalid field, and what is wrong with it.
     pub violations: Vec<(String, String)>,
+    /// The code and arguments of the first violation.
+    pub diagnostic: Option<DiagnosticView>,
     /// How long the node asks the caller to wait before retrying.
     pub retry_after: Option<Duration>,
 }
@@ -166,6 +168,7 @@ impl From<&Status> for Refusal {
             violations: violations
                 .map(|bad| (bad.field.clone(), bad.description.clone()))
                 .collect(),
+            diagnostic: DiagnosticView::from_wire(interlock_wire::first_violation(status)),
             retry_after: interlock_wire::retry_delay(status),
         }
     }

@@ -1,16 +1,45 @@
 //! What a node says of a line of a file, in the words of the file.
 
-/// How messages begin about a text that names a borrower: it is not repeated.
-const NAMES_BORROWER: &str = "expected no identifier";
+use interlock_client::view::DiagnosticView;
+use interlock_wire::v1::DiagnosticCode;
+
+/// An invalid field of a request.
+struct Violation<'a> {
+    field: &'a str,
+    what: &'a str,
+    /// Whether the field's value identifies a borrower, and so must not be printed.
+    is_sensitive: bool,
+}
+
+impl<'a> Violation<'a> {
+    fn from_code(diagnostic: &'a DiagnosticView) -> Option<Self> {
+        Some(Self {
+            field: diagnostic.arg("field")?,
+            what: diagnostic.arg("description")?,
+            is_sensitive: diagnostic.code == DiagnosticCode::ContainsIdentifier,
+        })
+    }
+
+    /// The fallback for older nodes, which send no code.
+    fn from_sentence(why: &'a str) -> Option<Self> {
+        let (field, what) = why.split_once(": ").filter(|(field, _)| !field.contains(' '))?;
+        Some(Self { field, what, is_sensitive: what.starts_with("expected no identifier") })
+    }
+}
 
 /// The node's reason with the column and what stands there, in place of the API's field: people do not know that one.
 /// `cell` gives the value of a column, unless it is an identifier.
-pub(crate) fn refused_cell(why: &str, cell: impl Fn(&str) -> Option<String>) -> String {
-    let Some((field, what)) = why.split_once(": ").filter(|(field, _)| !field.contains(' ')) else {
+pub(crate) fn refused_cell(
+    why: &str,
+    diagnostic: Option<&DiagnosticView>,
+    cell: impl Fn(&str) -> Option<String>,
+) -> String {
+    let violation = diagnostic.map_or_else(|| Violation::from_sentence(why), Violation::from_code);
+    let Some(Violation { field, what, is_sensitive }) = violation else {
         return why.to_owned();
     };
     let Some((_, below)) = field.split_once("].") else { return what.to_owned() };
-    match cell(below).filter(|_| !what.starts_with(NAMES_BORROWER)) {
+    match cell(below).filter(|_| !is_sensitive) {
         Some(value) => format!("{below}: {what}, got {value:?}"),
         // Of an identifier the reason says which kind it is.
         None if below.contains(['.', '[']) => what.to_owned(),
@@ -21,6 +50,19 @@ pub(crate) fn refused_cell(why: &str, cell: impl Fn(&str) -> Option<String>) -> 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_code_decides_whatever_the_sentence_says() {
+        for (code, expected) in [
+            (DiagnosticCode::InvalidField, "group: invalid, got \"value\""),
+            (DiagnosticCode::ContainsIdentifier, "group: invalid"),
+        ] {
+            let sent = code.with("field", "customers[3].group").with("description", "invalid");
+            let diagnostic = DiagnosticView::from_wire(Some(sent));
+            let cell = |_: &str| Some("value".to_owned());
+            assert_eq!(refused_cell("reworded", diagnostic.as_ref(), cell), expected);
+        }
+    }
 
     #[test]
     fn column_and_value_are_named_but_no_identifier() {
@@ -39,7 +81,7 @@ mod tests {
             ),
             ("over the quota: try later", "over the quota: try later"),
         ] {
-            assert_eq!(refused_cell(why, cell), expected);
+            assert_eq!(refused_cell(why, None, cell), expected);
         }
     }
 }

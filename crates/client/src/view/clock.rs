@@ -3,7 +3,7 @@
 use interlock_wire::v1;
 use serde::Serialize;
 
-use super::{ClockState, some};
+use super::{ClockState, DiagnosticView, some};
 
 /// What a node says of its clock.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -14,6 +14,9 @@ pub struct ClockView {
     pub ahead_micros: Option<i64>,
     /// What speaks against it.
     pub problem: Option<String>,
+    /// The code and arguments of `problem`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub problem_diagnostic: Option<DiagnosticView>,
 }
 
 impl From<v1::ClockStatus> for ClockView {
@@ -22,6 +25,7 @@ impl From<v1::ClockStatus> for ClockView {
             state: clock.state().into(),
             ahead_micros: clock.ahead_micros,
             problem: some(clock.problem),
+            problem_diagnostic: DiagnosticView::from_wire(clock.problem_diagnostic),
         }
     }
 }

@@ -5,7 +5,7 @@ use interlock_wire::v1;
 use serde::Serialize;
 
 use super::clock::ClockView;
-use super::{AppliedBecause, DecisionChange, EndedBecause, Scope, Term, ids, time};
+use super::{AppliedBecause, DecisionChange, DiagnosticView, EndedBecause, Scope, Term, ids, time};
 
 /// A measure, announced and in force.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -46,6 +46,9 @@ pub struct SubjectView {
     /// Why nobody was looked up.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub problem: String,
+    /// The code and arguments of `problem`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub problem_diagnostic: Option<DiagnosticView>,
     /// The customers whose identifier it is, where they were asked for.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub customers: Vec<CustomerDecisionView>,
@@ -200,6 +203,7 @@ impl From<v1::SubjectDecision> for SubjectView {
             consortium: decision.consortium.unwrap_or_default().into(),
             own: decision.own.unwrap_or_default().into(),
             problem: decision.problem,
+            problem_diagnostic: DiagnosticView::from_wire(decision.problem_diagnostic),
             customers: decision.customers.into_iter().map(Into::into).collect(),
         }
     }

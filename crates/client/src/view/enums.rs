@@ -254,6 +254,7 @@ string_enum! {
         NotNoted = "NOT_NOTED",
         NotProposed = "NOT_PROPOSED",
         NotSigning = "NOT_SIGNING",
+        NoCaller = "NO_CALLER",
         NoLookupLog = "NO_LOOKUP_LOG",
         NoLoss = "NO_LOSS",
         NoPepper = "NO_PEPPER",

@@ -6,6 +6,7 @@ mod activity;
 mod arithmetic;
 mod clock;
 mod decision;
+mod diagnostic;
 mod enums;
 mod hint;
 mod lookup;
@@ -30,6 +31,7 @@ pub use decision::{
     CustomerDecisionView, DecisionView, EndingView, EventView, FreshnessView, SubjectView,
     TransitionView, UnreadableCharterView,
 };
+pub use diagnostic::DiagnosticView;
 pub use enums::{
     ActKind, AppliedBecause, ClockState, DecisionChange, DiskState, EndedBecause, ErrorReason,
     PeerBudget, PeerStanding, Scope, Standing, StatementEffect, Withholding,

@@ -5,7 +5,9 @@ use interlock_wire::v1;
 use serde::Serialize;
 
 use super::clock::ClockView;
-use super::{DiskView, LossView, QuotaView, Term, UnreadableCharterView, ids, some, time};
+use super::{
+    DiagnosticView, DiskView, LossView, QuotaView, Term, UnreadableCharterView, ids, some, time,
+};
 
 /// How the node is.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -40,6 +42,9 @@ pub struct StatusView {
     pub frontier_digest: String,
     /// Why the node does not sign; none: it does.
     pub not_signing: Option<String>,
+    /// The code and arguments of `not_signing`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub not_signing_diagnostic: Option<DiagnosticView>,
     /// The latest record that its key has signed and its store lacks: it waits for that one.
     pub missing_head: Option<MissingHeadView>,
     /// The cursor at the end of the journal.
@@ -66,6 +71,9 @@ pub struct StatusView {
     pub disk: Option<DiskView>,
     /// Why the node does not listen where the charter says it is; none: it does.
     pub not_listening: Option<String>,
+    /// The code and arguments of `not_listening`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub not_listening_diagnostic: Option<DiagnosticView>,
     /// How much of its quota the node's feed has used; none: it has no quota.
     pub quota: Option<QuotaView>,
     /// This platform's customers; none: it has named none.
@@ -168,6 +176,7 @@ impl From<v1::GetStatusResponse> for StatusView {
             equivocations: status.equivocations,
             frontier_digest: hex(&status.frontier_digest),
             not_signing: some(status.not_signing),
+            not_signing_diagnostic: DiagnosticView::from_wire(status.not_signing_diagnostic),
             missing_head: status.missing_head.map(|missing| MissingHeadView {
                 sequence: missing.sequence,
                 head: hex(&missing.head),
@@ -184,6 +193,7 @@ impl From<v1::GetStatusResponse> for StatusView {
             loss: status.loss.map(LossView::from),
             disk: status.disk.map(DiskView::from),
             not_listening: some(status.not_listening),
+            not_listening_diagnostic: DiagnosticView::from_wire(status.not_listening_diagnostic),
             quota: status.quota.map(Into::into),
             customers: status.customers.map(|customers| CustomersView {
                 count: customers.count,

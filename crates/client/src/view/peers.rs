@@ -4,7 +4,7 @@ use interlock_record::Time;
 use interlock_wire::v1;
 use serde::Serialize;
 
-use super::{PeerBudget, PeerStanding, Withholding, some, time};
+use super::{DiagnosticView, PeerBudget, PeerStanding, Withholding, some, time};
 
 /// Whom the node hears.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -34,6 +34,9 @@ pub struct PeerView {
     pub behind_records: u64,
     /// The last connection error.
     pub last_error: Option<String>,
+    /// The code and arguments of `last_error`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub last_error_diagnostic: Option<DiagnosticView>,
     /// Frames refused since the node started.
     pub refused_frames: u64,
     /// `OPEN`, `PAUSED` or `SHUT`.
@@ -100,6 +103,7 @@ impl From<v1::Peer> for PeerView {
             heard_at: time(peer.heard_at),
             behind_records: peer.behind_records,
             last_error: some(peer.last_error),
+            last_error_diagnostic: DiagnosticView::from_wire(peer.last_error_diagnostic),
             refused_frames: peer.refused_frames,
             standing: peer.standing.into(),
             standing_until: time(peer.standing_until),

@@ -4,7 +4,7 @@ use interlock_record::{Measure, Span, Time, hex};
 use interlock_wire::v1;
 use serde::Serialize;
 
-use super::{StatementEffect, Term, ids, time};
+use super::{DiagnosticView, StatementEffect, Term, ids, time};
 
 /// An accepted write.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -34,6 +34,9 @@ pub struct OutcomeView {
     /// The node's explanation, if one is needed.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub why: String,
+    /// The code and arguments of `why`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub why_diagnostic: Option<DiagnosticView>,
     /// The statement that stands instead.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub stands: Option<String>,
@@ -72,6 +75,7 @@ impl From<v1::StatementOutcome> for OutcomeView {
             supports: Term::from_wire(outcome.supports),
             room_at: time(outcome.room_at),
             why: outcome.why,
+            why_diagnostic: DiagnosticView::from_wire(outcome.why_diagnostic),
         }
     }
 }

@@ -4,6 +4,7 @@ use std::fmt;
 use std::path::PathBuf;
 
 use clap::Args;
+use interlock_client::view::DiagnosticView;
 use interlock_client::{Client, Error};
 use interlock_engine::replica::activity_kept;
 use interlock_record::{ActivityKind, WithdrawCause};
@@ -136,7 +137,8 @@ async fn record(
             match outcome.effect() {
                 v1::StatementEffect::NoEffect => imported.known += 1,
                 v1::StatementEffect::Refused => {
-                    refused.push((line.line, line.refused(&outcome.why)));
+                    let diagnostic = DiagnosticView::from_wire(outcome.why_diagnostic);
+                    refused.push((line.line, line.refused(&outcome.why, diagnostic.as_ref())));
                 }
                 _ => imported.recorded += 1,
             }
@@ -182,7 +184,8 @@ fn accepted<'a, A>(
         Ok(answer) => return Ok(Some(answer)),
         Err(Error::Refused { refusal, .. }) if refusal.code == Code::InvalidArgument => {
             if let [line] = batch {
-                refused.push((line.line, line.refused(&refusal.message)));
+                let why = line.refused(&refusal.message, refusal.diagnostic.as_ref());
+                refused.push((line.line, why));
             } else {
                 let (first, second) = batch.split_at(batch.len() / 2);
                 batches.extend([second, first]);
@@ -195,8 +198,8 @@ fn accepted<'a, A>(
 
 impl ActivityLine {
     /// Why the node refused it, with the column.
-    fn refused(&self, why: &str) -> String {
-        refused_cell(why, |column| match column {
+    fn refused(&self, why: &str, diagnostic: Option<&DiagnosticView>) -> String {
+        refused_cell(why, diagnostic, |column| match column {
             "case_ref" => Some(self.draft.case_ref.clone()),
             "observed_at" => self.observed_at.map(|at| at.to_string()),
             _ => None,

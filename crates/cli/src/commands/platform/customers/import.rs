@@ -6,6 +6,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use interlock_client::Client;
+use interlock_client::view::DiagnosticView;
 use interlock_record::has_id_number;
 use interlock_wire::v1;
 use serde::Serialize;
@@ -120,10 +121,11 @@ async fn add(node: &Client, file: &str, found: CustomerFile) -> anyhow::Result<I
         imported.changed += answer.changed;
         imported.unchanged += answer.unchanged;
         imported.groups_without_limit.extend(answer.groups_without_limit);
-        for v1::RefusedCustomer { index, why, .. } in answer.refused {
+        for v1::RefusedCustomer { index, why, why_diagnostic } in answer.refused {
             let index = usize::try_from(index).unwrap_or(usize::MAX);
             let customer = batch.get(index);
-            let why = refused_cell(&why, |column| match column {
+            let diagnostic = DiagnosticView::from_wire(why_diagnostic);
+            let why = refused_cell(&why, diagnostic.as_ref(), |column| match column {
                 "group" => customer.map(|customer| customer.group.clone()),
                 _ => None,
             });

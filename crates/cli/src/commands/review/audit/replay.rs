@@ -5,11 +5,12 @@ use std::path::PathBuf;
 
 use anyhow::Context as _;
 use clap::Args;
+use interlock_client::view::DiagnosticView;
 use interlock_engine::charter::file as charter_file;
 use interlock_engine::proof::{Difference, Recomputed};
 use interlock_node::audit;
 use interlock_record::hex;
-use interlock_wire::v1;
+use interlock_wire::{Diagnose as _, v1};
 use serde::Serialize;
 
 use crate::client::NodeArgs;
@@ -48,6 +49,8 @@ struct ReplayView {
 struct DifferenceView {
     subject: Option<String>,
     detail: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    detail_diagnostic: Option<DiagnosticView>,
 }
 
 impl AuditReplay {
@@ -74,6 +77,7 @@ impl From<Recomputed> for ReplayView {
         let view = |difference: &Difference| DifferenceView {
             subject: difference.subject().map(|subject| subject.to_string()),
             detail: difference.to_string(),
+            detail_diagnostic: DiagnosticView::from_wire(Some(difference.diagnostic())),
         };
         Self {
             records: again.records,
@@ -89,6 +93,7 @@ impl From<v1::ReplayLogResponse> for ReplayView {
         let view = |difference: v1::Difference| DifferenceView {
             subject: (!difference.subject.is_empty()).then(|| hex(&difference.subject)),
             detail: difference.detail,
+            detail_diagnostic: DiagnosticView::from_wire(difference.detail_diagnostic),
         };
         Self {
             records: again.records,

@@ -4,12 +4,10 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
+use interlock_client::{Client, Options};
 use interlock_node::{Config, Materials};
-use interlock_wire::v1;
-use interlock_wire::v1::operator_client::OperatorClient;
 use tempfile::TempDir;
 use tokio::time::{Instant, sleep};
-use tonic::transport::{Channel, Endpoint};
 
 use crate::commands::simulation::policy::show::Sample;
 use crate::founding::nodes::Nodes;
@@ -32,7 +30,7 @@ pub(super) struct Consortium {
 pub(super) struct Members {
     directory: TempDir,
     /// In the order of [`LENDERS`].
-    pub channels: Vec<Channel>,
+    pub clients: Vec<Client>,
 }
 
 impl Consortium {
@@ -66,29 +64,29 @@ impl Consortium {
         };
         let materials = LENDERS.into_iter().map(materials).collect::<anyhow::Result<Vec<_>>>()?;
         let nodes = Nodes::start(materials);
-        let mut members = Members { directory, channels: Vec::new() };
+        let mut members = Members { directory, clients: Vec::new() };
         let give_up = Instant::now() + START_LIMIT;
         for member in LENDERS {
-            let channel = loop {
-                match Endpoint::from_shared(members.address(member))?.connect().await {
-                    Ok(channel) if is_connected(&channel).await => break channel,
+            let address = members.address(member).parse()?;
+            let client = loop {
+                let options = Options { timeout: START_LIMIT, ..Options::default() };
+                match Client::connect(&address, options).await {
+                    Ok(client) if is_connected(&client).await => break client,
                     _ => ensure!(Instant::now() < give_up, "the node of {member} does not answer"),
                 }
                 sleep(POLL).await;
             };
-            members.channels.push(channel);
+            members.clients.push(client);
         }
         Ok(Self { nodes, members })
     }
 }
 
 /// Whether a node signs, and has connections with all others.
-async fn is_connected(channel: &Channel) -> bool {
-    let mut operator = OperatorClient::new(channel.clone());
-    let Ok(status) = operator.get_status(v1::GetStatusRequest {}).await else { return false };
-    let Ok(peers) = operator.list_peers(v1::ListPeersRequest {}).await else { return false };
-    status.into_inner().not_signing.is_empty()
-        && peers.into_inner().peers.iter().all(|peer| peer.dialled && peer.heard)
+async fn is_connected(client: &Client) -> bool {
+    let Ok(status) = client.status().await else { return false };
+    let Ok(peers) = client.peers().await else { return false };
+    status.not_signing.is_none() && peers.peers.iter().all(|peer| peer.dialled && peer.heard)
 }
 
 impl Members {

@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use anyhow::{Context as _, bail};
+use interlock_client::identifier;
 use interlock_i18n::{Language, Message, msg};
-use interlock_record::{Measure, Time};
-use interlock_wire::v1::platform_client::PlatformClient;
+use interlock_record::{IdType, Measure, Reason, StatementId, Time};
 use interlock_wire::v1::watch_decisions_response::Kind;
-use interlock_wire::v1::{self, DecisionChange, subject::By};
+use interlock_wire::v1::{self, DecisionChange};
 use prost_types::Timestamp;
 use tokio::time::{Instant, timeout};
 use tonic::Streaming;
@@ -23,6 +23,8 @@ use crate::view::time;
 const PERSON: &str = "999999199001010016";
 /// How long a decision may take to come into force.
 const LIMIT: Duration = Duration::from_secs(30);
+/// The error for an answer without a time.
+const NO_TIME: &str = "the node does not say when";
 /// Width of the column that says what happened.
 const EVENT_WIDTH: usize = 46;
 
@@ -37,10 +39,7 @@ pub(super) struct Story<'a> {
 }
 
 fn person() -> v1::Subject {
-    let id_type = v1::IdType::IdNumber.into();
-    v1::Subject {
-        by: Some(By::Identifier(v1::RawIdentifier { id_type, value: PERSON.to_owned() })),
-    }
+    identifier(IdType::IdNumber, PERSON)
 }
 
 impl<'a> Story<'a> {
@@ -51,14 +50,13 @@ impl<'a> Story<'a> {
         output: &'a mut Output,
     ) -> anyhow::Result<Self> {
         let mut watches = Vec::new();
-        for channel in &members.channels {
+        for client in &members.clients {
             let request = v1::WatchDecisionsRequest {
                 subjects: vec![person()],
                 start: v1::WatchStart::Tail.into(),
                 ..Default::default()
             };
-            let mut watch =
-                PlatformClient::new(channel.clone()).watch_decisions(request).await?.into_inner();
+            let mut watch = client.call(&request).await?;
             // The first message says that it watches.
             watch.message().await?;
             watches.push(watch);
@@ -94,8 +92,8 @@ impl<'a> Story<'a> {
             cause: v1::WithdrawCause::Error.into(),
             ..Default::default()
         };
-        let mut client = PlatformClient::new(self.members.channels[1].clone());
-        let at = instant(client.withdraw(request).await?.into_inner().time)?;
+        let client = &self.members.clients[1];
+        let at = client.withdraw(request).await?.time.context(NO_TIME)?;
         let began = self.since.elapsed();
         let opened = self.all_decide(DecisionChange::Effective, Measure::Review).await?;
         let ms = latest_after(&opened, at);
@@ -120,10 +118,10 @@ impl<'a> Story<'a> {
             ..Default::default()
         };
         let request = v1::RaiseFlagsRequest { flags: vec![flag], ..Default::default() };
-        let mut client = PlatformClient::new(self.members.channels[lender].clone());
-        let answer = client.raise_flags(request).await?.into_inner();
+        let client = &self.members.clients[lender];
+        let answer = client.raise_flags(request).await?;
         let flag = answer.statements.into_iter().next().context("no flag was raised")?;
-        Ok((flag, instant(answer.time)?))
+        Ok((flag.parse::<StatementId>()?.0.to_vec(), answer.time.context(NO_TIME)?))
     }
 
     /// Waits until every node has written this down; returns when each did.
@@ -152,14 +150,13 @@ impl<'a> Story<'a> {
 
     /// Says why the borrower is locked, as lender-5 would read it.
     async fn reasons(&mut self) -> anyhow::Result<()> {
-        let request = v1::ExplainRequest { subject: Some(person()), ..Default::default() };
-        let mut client = PlatformClient::new(self.members.channels[4].clone());
-        let account = client.explain(request).await?.into_inner();
-        let points = |reason: v1::Reason| {
-            let flag = account.flags.iter().find(|flag| flag.reason() == reason);
+        let client = &self.members.clients[4];
+        let account = client.explain(person(), None).await?;
+        let points = |reason: Reason| {
+            let flag = account.flags.iter().find(|flag| flag.reason == reason);
             flag.map_or(0, |flag| flag.points)
         };
-        let (fraud, overdue) = (points(v1::Reason::FraudSuspected), points(v1::Reason::Overdue));
+        let (fraud, overdue) = (points(Reason::FraudSuspected), points(Reason::Overdue));
         let why = msg!(demo_points, fraud, overdue, sum = fraud + overdue);
         self.line(&format!("        {}", why.text(self.language)))
     }
@@ -200,5 +197,5 @@ fn milliseconds(micros: i64) -> String {
 }
 
 fn instant(at: Option<Timestamp>) -> anyhow::Result<Time> {
-    Ok(time(at).context("the node does not say when")?.0)
+    Ok(time(at).context(NO_TIME)?.0)
 }

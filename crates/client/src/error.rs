@@ -63,7 +63,7 @@ pub enum Error {
         /// Its answer.
         refusal: Box<Refusal>,
     },
-    /// The node rejected the request. Nothing changed.
+    /// The node rejected the request. Unless the code is `Internal`, nothing changed.
     #[error("the node at {address} refused: {refusal}")]
     Refused {
         /// The node's address.

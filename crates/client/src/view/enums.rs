@@ -235,6 +235,7 @@ string_enum! {
         BadStatement = "BAD_STATEMENT",
         BadToken = "BAD_TOKEN",
         CannotSeal = "CANNOT_SEAL",
+        CannotWrite = "CANNOT_WRITE",
         CursorInFuture = "CURSOR_IN_FUTURE",
         CursorOfOtherStore = "CURSOR_OF_OTHER_STORE",
         DiskFull = "DISK_FULL",
@@ -327,5 +328,17 @@ mod tests {
     #[test]
     fn a_dispute_without_a_reason_has_a_dash() {
         assert_eq!(json!(DisputeView::from(v1::OpenDispute::default()))["reason"], "-");
+    }
+
+    #[test]
+    fn every_documented_error_reason_has_a_variant() {
+        let manual = include_str!("../../../../docs/reference/errors.md");
+        let items = manual.lines().filter_map(|line| line.strip_prefix("- `")?.split(':').next());
+        let names: Vec<&str> =
+            items.flat_map(|item| item.split_terminator('`').step_by(2)).collect();
+        assert!(names.contains(&"BAD_TOKEN"));
+        for name in names {
+            assert!(!matches!(name.to_owned().into(), ErrorReason::Other(_)), "{name}");
+        }
     }
 }

@@ -33,7 +33,7 @@ pub(crate) enum NodeCommand {
 Example:
   interlock node run --config /etc/interlock/node.toml
   interlock node run --config node.toml --check
-  interlock node run --config node.toml --force-sign \"both other members are gone for good\"")]
+  interlock node run --config node.toml --force-sign \"both other members have shut down\"")]
 pub(crate) struct Run {
     /// The node's configuration file.
     #[arg(long, value_name = "FILE")]

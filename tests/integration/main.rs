@@ -26,6 +26,7 @@ mod encrypting;
 mod enduring;
 mod equivocating;
 mod erasing;
+mod explaining;
 mod flooding;
 mod golden;
 mod governed;

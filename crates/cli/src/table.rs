@@ -26,7 +26,7 @@ pub(crate) enum Align {
 
 #[derive(Debug, Clone)]
 struct Column {
-    title: &'static str,
+    title: String,
     align: Align,
     /// Whether its cells may be shortened: nobody copies them.
     is_prose: bool,
@@ -54,15 +54,21 @@ struct Layout {
 
 impl Table {
     /// A table with these column titles, each column aligned left.
-    pub(crate) fn new(titles: &[&'static str]) -> Self {
-        let column = |title: &&'static str| Column { title, align: Align::Left, is_prose: false };
+    pub(crate) fn new(titles: &[&str]) -> Self {
+        let column = |title: &&str| Column {
+            title: (*title).to_owned(),
+            align: Align::Left,
+            is_prose: false,
+        };
         let columns = titles.iter().map(column).collect();
         Self { indent: 0, columns, rows: Vec::new(), spare: Vec::new() }
     }
 
     /// The same table with these columns aligned right.
     pub(crate) fn right(mut self, titles: &[&str]) -> Self {
-        for column in self.columns.iter_mut().filter(|column| titles.contains(&column.title)) {
+        for column in
+            self.columns.iter_mut().filter(|column| titles.contains(&column.title.as_str()))
+        {
             column.align = Align::Right;
         }
         self
@@ -70,7 +76,9 @@ impl Table {
 
     /// The same table, where these columns are shortened if the terminal is too narrow.
     pub(crate) fn prose(mut self, titles: &[&str]) -> Self {
-        for column in self.columns.iter_mut().filter(|column| titles.contains(&column.title)) {
+        for column in
+            self.columns.iter_mut().filter(|column| titles.contains(&column.title.as_str()))
+        {
             column.is_prose = true;
         }
         self
@@ -177,7 +185,7 @@ impl Table {
 
     /// The table without these columns.
     fn without(&self, titles: &[&str]) -> Self {
-        let stays = |column: &Column| !titles.contains(&column.title);
+        let stays = |column: &Column| !titles.contains(&column.title.as_str());
         let row = |row: &Vec<String>| {
             let cells = row.iter().zip(&self.columns).filter(|(_, column)| stays(column));
             cells.map(|(cell, _)| cell.clone()).collect()
@@ -212,7 +220,7 @@ impl Table {
 
     fn write_all(&self, f: &mut fmt::Formatter<'_>, room: usize) -> fmt::Result {
         let layout = self.layout(room);
-        self.write_row(f, &layout, |index| self.columns[index].title)?;
+        self.write_row(f, &layout, |index| &self.columns[index].title)?;
         for row in &self.rows {
             f.write_str("\n")?;
             self.write_row(f, &layout, |index| row.get(index).map_or("", String::as_str))?;

@@ -203,26 +203,6 @@ impl LocalTime {
     }
 }
 
-/// The time zone's name, or its offset from UTC at an instant where it has none.
-pub(crate) fn zone_name(zone: &TimeZone, at: LocalTime) -> String {
-    let offset = || {
-        let at = Timestamp::from_microsecond(at.0.micros()).unwrap_or_default();
-        at.to_zoned(zone.clone()).strftime("UTC%:z").to_string()
-    };
-    zone.iana_name().map_or_else(offset, str::to_owned)
-}
-
-impl LocalTime {
-    /// In a format of `strftime`, in a time zone that is named elsewhere.
-    pub(crate) fn formatted(self, format: &str, zone: &TimeZone) -> String {
-        // The years 1 and 9999 may have other numbers elsewhere.
-        let Ok(at) = Timestamp::from_microsecond(self.0.micros()) else {
-            return self.0.to_string();
-        };
-        at.to_zoned(zone.clone()).strftime(format).to_string()
-    }
-}
-
 impl fmt::Display for LocalTime {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match screen::time_zone() {

@@ -14,6 +14,7 @@
 //! - [`Client`]'s named methods take the API's requests ([`v1`]) and return typed [`view`]s.
 //! - [`Client::call`], [`Client::pages`] and [`Client::stream`] return the API's own messages.
 //! - [`Client::follow`] reads a stream across restarts of the node.
+//! - [`explanation::Explanation`] describes a decision for staff, in a language and time zone.
 //!
 //! The crate prints nothing and has no global state. Address, token, certificates, language and
 //! time zone are arguments. It needs a Tokio runtime, and its futures are `Send`.
@@ -27,6 +28,7 @@ mod paging;
 mod rpc;
 mod token;
 
+pub mod explanation;
 pub mod term;
 pub mod view;
 
@@ -34,6 +36,7 @@ pub use address::NodeAddress;
 pub use client::{Client, Messages, Options};
 pub use error::{Error, Refusal};
 pub use follow::{Followed, Follower, Start, Watch, decisions_from};
+pub use interlock_i18n::Language;
 pub use interlock_record::{ActivityKind, IdType, Measure, Reason, Severity, Time};
 pub use interlock_wire::{timestamp, v1};
 pub use methods::{

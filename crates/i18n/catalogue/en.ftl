@@ -138,7 +138,280 @@ hours =
         [one] { $count } hour
        *[other] { $count } hours
     }
+minutes =
+    { $count ->
+        [one] { $count } minute
+       *[other] { $count } minutes
+    }
+seconds =
+    { $count ->
+        [one] { $count } second
+       *[other] { $count } seconds
+    }
+separator_comma = { ", " }
+separator_items = { ", " }
+separator_reasons = { ", " }
 separator_semicolon = { "; " }
+
+## Explanations for staff: summary
+##
+## The text of `interlock explain` on a terminal, in order. "Here" means this member, as opposed to
+## the consortium. Times are in the reader's time zone.
+
+# $time is known if the reader asked about another time. $meaning and $how are the next entries.
+explain_headline =
+    { KNOWN($time) ->
+        [yes]
+            { KNOWN($how) ->
+                [yes] { $measure } here at { $time }{ $meaning } ({ $how })
+               *[no] { $measure } here at { $time }{ $meaning }
+            }
+       *[no]
+            { KNOWN($how) ->
+                [yes] { $measure } here{ $meaning } ({ $how })
+               *[no] { $measure } here{ $meaning }
+            }
+    }
+# Empty in a language whose names for the measures explain themselves.
+explain_meaning =
+    { $measure ->
+        [NONE] : no restriction
+        [OBSERVE] : monitor closely, no restriction
+        [REVIEW] : ask for more proof
+        [REDUCE_LIMIT] : a lower credit limit
+        [ZERO_LIMIT] : a credit limit of zero
+        [FREEZE] : no new drawdown
+        [LOCK] : no credit at all
+        [CLOSE] : close the account
+       *[other] { "" }
+    }
+explain_how =
+    { $because ->
+        [CONFIRMED] approved manually
+        [WAITS] { $decided } awaits approval
+        [REFUSED] { $decided } was not approved
+        [EXEMPTED] eased here only
+        [OVERRIDDEN] set by hand, here only
+        [SIMULATED] simulated mode, nothing is enforced
+        [GROUP] the maximum for this customer group
+       *[other] { $because }
+    }
+explain_period_open =
+    { KNOWN($since) ->
+        [yes] since { $since }, no end date
+       *[no] no end date
+    }
+explain_period_lifted =
+    { KNOWN($since) ->
+        [yes] since { $since }, until { $until }, then no restriction
+       *[no] until { $until }, then no restriction
+    }
+explain_period_followed =
+    { KNOWN($since) ->
+        [yes] since { $since }, until { $until }, then { $next }
+       *[no] until { $until }, then { $next }
+    }
+# A manual action expires.
+explain_period_expires =
+    { KNOWN($since) ->
+        [yes] since { $since }, until { $until }
+       *[no] until { $until }
+    }
+# The next measure is not known.
+explain_period_changes =
+    { KNOWN($since) ->
+        [yes] since { $since }, until { $until }, when it changes
+       *[no] until { $until }, when it changes
+    }
+# Each reason is one of the next three entries.
+explain_reasons =
+    { KNOWN($others) ->
+        [yes] because of { $others } and { $last }
+       *[no] because of { $last }
+    }
+explain_reason_reported =
+    { KNOWN($lenders) ->
+        [yes] { $reason } ({ $lenders })
+       *[no] { $reason }
+    }
+explain_reason_applications = applications to { $lenders } within { $period }
+explain_reason_loans = open loans from { $lenders } within { $period }
+explain_consortium =
+    { KNOWN($since) ->
+        [yes] consortium: { $measure } since { $since }
+       *[no] consortium: { $measure }
+    }
+explain_consortium_pending =
+    { KNOWN($until) ->
+        [yes] consortium: { $measure }, not yet in force; { $effective } until { $until }
+       *[no] consortium: { $measure }, not yet in force; { $effective }
+    }
+explain_earlier =
+    { KNOWN($since) ->
+        [yes] earlier: { $measure } from { $since } to { $until }; it ended because { $cause }
+       *[no] earlier: { $measure } to { $until }; it ended because { $cause }
+    }
+explain_end_cause =
+    { $cause ->
+        [RAN_OUT] its flags expired or decayed
+        [REPLACED] a flag was updated
+        [CURED] the missing information was verified
+        [REPAID] the debt was paid
+        [DISPUTED] a dispute is open
+        [UNANSWERED] a dispute was not answered in time
+        [RECALLED] its flags were recalled in bulk
+        [MISTAKE] a flag was withdrawn as a mistake
+        [UPHELD] a dispute was upheld
+       *[WITHDRAWN] a flag was withdrawn
+    }
+
+## Explanations for staff: notes
+
+explain_note = note: { $note }
+# Empty, and then not shown, in a language whose name for the reason already says this.
+explain_note_suspicion = FRAUD_SUSPECTED is a suspicious application to verify, not proof
+# $effective is known if it differs from $measure.
+explain_note_own_decision =
+    { KNOWN($effective) ->
+        [yes] our own decision is { $measure } ({ $effective } is in force): it also counts our flags that are not shared, and does not count us as a peer
+       *[no] our own decision is { $measure }: it also counts our flags that are not shared, and does not count us as a peer
+    }
+explain_note_simulated = this node is in simulated mode: it enforces nothing
+explain_note_would_apply = without simulation, { $measure } would apply
+explain_note_disputed = flag { $flag } is disputed: { $issuer } must answer before { $deadline }, or the flag lapses
+explain_note_count_once = { $issuer } has { $count } flags for { $reason }: only the one with the most points counts
+explain_note_held =
+    { $count ->
+        [one] { $count } flag is over the quota and is held until enough lenders accept it
+       *[other] { $count } flags are over the quota and are held until enough lenders accept them
+    }
+explain_note_stale = this answer may be out of date: no recent contact with { $members }
+explain_note_upgrade = this node cannot read charter version { $version }: it receives no new records until it is upgraded
+explain_note_catching_up =
+    { $count ->
+        [one] this node is still fetching { $count } record: lender counts may be too low
+       *[other] this node is still fetching { $count } records: lender counts may be too low
+    }
+
+## Explanations for staff: flags and their points
+##
+## Keep column titles and cells short: each table must fit 80 columns.
+
+explain_flags = flags about this person
+explain_no_flags = no flags about this person
+column_flag = FLAG
+column_lender = LENDER
+column_reason = REASON
+column_severity = SEVERITY
+column_observed = OBSERVED
+column_case = CASE
+explain_points = risk points of each flag (more points, more risk)
+column_up_to = UP TO
+column_points = POINTS
+column_calculation = CALCULATION
+explain_calculation =
+    { KNOWN($factors) ->
+        [yes] base { $base } × { $factors }
+       *[no] base { $base }
+    }
+# The reporter's certainty. "Confidence" would be misread as trust in the borrower.
+explain_factor_confidence = certainty { $percent }%
+explain_factor_trust = trust { $percent }%
+explain_factor_decay = decay { $percent }%
+explain_factor_cured = cured { $percent }%
+explain_not_counted =
+    { $standing ->
+        [NOT_YET] not counted: not yet in effect
+        [EXPIRED] not counted: expired
+        [TAKEN_BACK] not counted: withdrawn
+        [REPLACED] not counted: replaced by a newer flag
+        [SETTLED] not counted: its dispute is settled
+        [ECHO] not counted: it repeats another flag
+        [HELD] not counted: held, over the quota
+        [REASON_UNNAMED] not counted: this reason is not in the policy
+        [NOT_PROPAGATED] not counted: this reason is not shared
+       *[other] not counted: { $standing }
+    }
+
+## Explanations for staff: rules, applications and loans
+
+explain_rules = thresholds of each measure (current/required)
+column_measure = MEASURE
+column_witnesses = LENDERS
+column_peers = PEERS
+column_exit_points = KEPT AT
+column_missing = STILL MISSING
+# The cells under column_missing.
+explain_rule_met = nothing
+explain_rule_unmet = { $missing }
+# Not enough to trigger the measure, but enough to keep it.
+explain_rule_kept = { $missing } (kept if active)
+explain_missing_points =
+    { $count ->
+        [one] { $count } point
+       *[other] { $count } points
+    }
+explain_missing_witnesses =
+    { $count ->
+        [one] { $count } lender
+       *[other] { $count } lenders
+    }
+explain_missing_peers = { $share } of peers
+explain_activities =
+    { $loans ->
+        [one] borrowing: applied to { $lenders } within { $period }, { $loans } open loan
+       *[other] borrowing: applied to { $lenders } within { $period }, { $loans } open loans
+    }
+column_activity = COUNTED
+column_within = WITHIN
+column_lenders = LENDERS
+column_needed = NEEDED
+column_until = UNTIL
+explain_activity_kind =
+    { $kind ->
+        [APPLIED] applications
+        [GRANTED] loans
+       *[other] { $kind }
+    }
+
+## Explanations for staff: history, ids and footer
+
+explain_changes = changes to the consortium's decision
+explain_no_changes = the consortium has never decided on a measure for this person
+column_time = AT
+column_from = FROM
+column_to = TO
+column_evidence = BECAUSE OF
+explain_planned = planned
+explain_flag = flag { $number }
+explain_activity_count =
+    { $count ->
+        [one] { $count } application or loan
+       *[other] { $count } applications or loans
+    }
+explain_actions = manual actions here
+# $action is the next entry; $by is who acted, and $why the reason they gave.
+explain_action =
+    { KNOWN($until) ->
+        [yes] { $action } until { $until }; { $by }: { $why } (entry { $entry } of the audit log)
+       *[no] { $action }; { $by }: { $why } (entry { $entry } of the audit log)
+    }
+explain_action_kind =
+    { $kind ->
+        [EXEMPTION] eased here: { $measure } at most
+        [OVERRIDE] set by hand: { $measure }
+        [CONFIRMATION] approved: { $measure }
+        [REFUSAL] not approved: { $measure }
+       *[other] { $kind }: { $measure }
+    }
+explain_ids = ids (for other commands, such as interlock dispute open)
+explain_borrower = borrower
+explain_as_of =
+    { KNOWN($zone) ->
+        [yes] as of { $time } ({ $zone } time)
+       *[no] as of { $time }
+    }
+explain_clock_warning = this node's clock is wrong ({ $state }: { $problem }): a measure may be missing, or may have ended
 
 ## Doctor: report layout
 ##

@@ -158,7 +158,240 @@ severity =
 lenders = { $count } 家机构
 days = { $count } 天
 hours = { $count } 小时
+minutes = { $count } 分钟
+seconds = { $count } 秒
+separator_comma = ，
+separator_items = 、
+separator_reasons = ；
 separator_semicolon = ；
+
+## Explanations for staff: summary
+##
+## The text of `interlock explain` on a terminal, in order. "Here" means this member, as opposed to
+## the consortium. Times are in the reader's time zone.
+
+# $time is known if the reader asked about another time. $meaning and $how are the next entries.
+explain_headline =
+    { KNOWN($time) ->
+        [yes]
+            { KNOWN($how) ->
+                [yes] { $time } 时，本机构执行：{ $measure }{ $meaning }（{ $how }）
+               *[no] { $time } 时，本机构执行：{ $measure }{ $meaning }
+            }
+       *[no]
+            { KNOWN($how) ->
+                [yes] 本机构执行：{ $measure }{ $meaning }（{ $how }）
+               *[no] 本机构执行：{ $measure }{ $meaning }
+            }
+    }
+# Empty in a language whose names for the measures explain themselves.
+explain_meaning =
+    { $measure ->
+       *[other] { "" }
+    }
+explain_how =
+    { $because ->
+        [CONFIRMED] 已人工确认
+        [WAITS] { $decided }待人工确认
+        [REFUSED] { $decided }未获人工确认
+        [EXEMPTED] 本机构放宽，不影响其他机构
+        [OVERRIDDEN] 人工调整，不影响其他机构
+        [SIMULATED] 试运行，不执行任何措施
+        [GROUP] 客户分组的上限
+       *[other] { $because }
+    }
+explain_period_open =
+    { KNOWN($since) ->
+        [yes] 时间：自 { $since } 起；没有自动变化的日期
+       *[no] 时间：没有自动变化的日期
+    }
+explain_period_lifted =
+    { KNOWN($since) ->
+        [yes] 时间：自 { $since } 起；如无新情况，{ $until } 解除
+       *[no] 时间：如无新情况，{ $until } 解除
+    }
+explain_period_followed =
+    { KNOWN($since) ->
+        [yes] 时间：自 { $since } 起；如无新情况，{ $until } 转为{ $next }
+       *[no] 时间：如无新情况，{ $until } 转为{ $next }
+    }
+# A manual action expires.
+explain_period_expires =
+    { KNOWN($since) ->
+        [yes] 时间：自 { $since } 起；如无新情况，{ $until } 到期
+       *[no] 时间：如无新情况，{ $until } 到期
+    }
+# The next measure is not known.
+explain_period_changes =
+    { KNOWN($since) ->
+        [yes] 时间：自 { $since } 起；如无新情况，{ $until } 将有变化
+       *[no] 时间：如无新情况，{ $until } 将有变化
+    }
+# Each reason is one of the next three entries.
+explain_reasons =
+    { KNOWN($others) ->
+        [yes] 原因：{ $others }；{ $last }
+       *[no] 原因：{ $last }
+    }
+explain_reason_reported =
+    { KNOWN($lenders) ->
+        [yes] { $reason }（{ $lenders }）
+       *[no] { $reason }
+    }
+explain_reason_applications = { $period }内向 { $lenders }申请贷款
+explain_reason_loans = { $period }内 { $lenders }的贷款尚未结清
+explain_consortium =
+    { KNOWN($since) ->
+        [yes] 联盟决定：{ $measure }，自 { $since } 起
+       *[no] 联盟决定：{ $measure }
+    }
+explain_consortium_pending =
+    { KNOWN($until) ->
+        [yes] 联盟决定：{ $measure }，尚未生效；目前生效：{ $effective }，{ $until } 变化
+       *[no] 联盟决定：{ $measure }，尚未生效；目前生效：{ $effective }
+    }
+explain_earlier =
+    { KNOWN($since) ->
+        [yes] 此前：{ $measure }，{ $since } 至 { $until }；结束原因：{ $cause }
+       *[no] 此前：{ $measure }，至 { $until }；结束原因：{ $cause }
+    }
+explain_end_cause =
+    { $cause ->
+        [RAN_OUT] 标记已过期或衰减
+        [REPLACED] 标记已更新
+        [CURED] 信息已核实
+        [REPAID] 欠款已还清
+        [DISPUTED] 异议处理中
+        [UNANSWERED] 异议逾期未答复
+        [RECALLED] 标记已批量撤回
+        [MISTAKE] 标记有误，已撤回
+        [UPHELD] 异议成立
+       *[WITHDRAWN] 标记已撤回
+    }
+
+## Explanations for staff: notes
+
+explain_note = 注意：{ $note }
+# Empty, and then not shown, in a language whose name for the reason already says this.
+explain_note_suspicion = { "" }
+# $effective is known if it differs from $measure.
+explain_note_own_decision =
+    { KNOWN($effective) ->
+        [yes] 本机构自己得出的决定是{ $measure }（目前生效：{ $effective }）：本机构不对外共享的标记也计入，同业中不含本机构
+       *[no] 本机构自己得出的决定是{ $measure }（目前生效：{ $measure }）：本机构不对外共享的标记也计入，同业中不含本机构
+    }
+explain_note_simulated = 本节点处于试运行，不执行任何措施
+explain_note_would_apply = 如果不是试运行，将执行{ $measure }
+explain_note_disputed = 标记 { $flag } 有异议：{ $issuer } 须在 { $deadline } 前答复，否则该标记失效
+explain_note_count_once = { $issuer } 有 { $count } 个“{ $reason }”标记：只计风险分最高的一个
+explain_note_held = { $count } 个标记超出配额，被暂扣；足够多的机构接受后才计分
+explain_note_stale = 本节点的数据可能不是最新：近期没有收到 { $members } 的消息
+explain_note_upgrade = 本节点的程序无法读取章程第 { $version } 版，升级之前收不到新记录
+explain_note_catching_up = 本节点仍在获取 { $count } 条内容，统计到的机构数可能偏低
+
+## Explanations for staff: flags and their points
+##
+## Keep column titles and cells short: each table must fit 80 columns.
+
+explain_flags = 关于此人的标记
+explain_no_flags = 没有关于此人的标记
+column_flag = 标记
+column_lender = 机构
+column_reason = 原因
+column_severity = 程度
+column_observed = 发生日期
+column_case = 案件编号
+explain_points = 各项标记的风险分（越高风险越大）
+column_up_to = 措施上限
+column_points = 风险分
+column_calculation = 计算
+explain_calculation =
+    { KNOWN($factors) ->
+        [yes] 基础分 { $base } × { $factors }
+       *[no] 基础分 { $base }
+    }
+# The reporter's certainty. "Confidence" would be misread as trust in the borrower.
+explain_factor_confidence = 机构把握 { $percent }%
+explain_factor_trust = 机构权重 { $percent }%
+explain_factor_decay = 衰减后 { $percent }%
+explain_factor_cured = 好转后 { $percent }%
+explain_not_counted =
+    { $standing ->
+        [NOT_YET] 不计分：尚未到时间
+        [EXPIRED] 不计分：已过期
+        [TAKEN_BACK] 不计分：已撤回
+        [REPLACED] 不计分：已被新标记取代
+        [SETTLED] 不计分：异议已有结论
+        [ECHO] 不计分：转引其他标记
+        [HELD] 不计分：超出配额，暂扣
+        [REASON_UNNAMED] 不计分：策略中没有此原因
+        [NOT_PROPAGATED] 不计分：此原因不对外共享
+       *[other] 不计分：{ $standing }
+    }
+
+## Explanations for staff: rules, applications and loans
+
+explain_rules = 各级措施的条件（现有/需要）
+column_measure = 措施
+column_witnesses = 独立机构
+column_peers = 同业已执行
+column_exit_points = 保持分
+column_missing = 结果
+# The cells under column_missing.
+explain_rule_met = 已达到
+explain_rule_unmet = 还差 { $missing }
+# Not enough to trigger the measure, but enough to keep it.
+explain_rule_kept = 还差 { $missing }（如已采取，则保持）
+explain_missing_points = { $count } 分
+explain_missing_witnesses = { $count } 家独立机构
+explain_missing_peers = { $share } 的同业
+explain_activities = 近期申请：{ $period }内向 { $lenders }申请，在贷 { $loans } 笔
+column_activity = 统计
+column_within = 期间
+column_lenders = 机构数
+column_needed = 触发数
+column_until = 有效至
+explain_activity_kind =
+    { $kind ->
+        [APPLIED] 申请
+        [GRANTED] 放款
+       *[other] { $kind }
+    }
+
+## Explanations for staff: history, ids and footer
+
+explain_changes = 联盟决定的变化
+explain_no_changes = 联盟从未对此人作出决定
+column_time = 时间
+column_from = 原措施
+column_to = 新措施
+column_evidence = 依据
+explain_planned = 预计
+explain_flag = 标记 { $number }
+explain_activity_count = { $count } 次申请或放款
+explain_actions = 本机构的人工处理
+# $action is the next entry; $by is who acted, and $why the reason they gave.
+explain_action =
+    { KNOWN($until) ->
+        [yes] { $action }，至 { $until } 止；{ $by }：{ $why }（审计日志第 { $entry } 条）
+       *[no] { $action }；{ $by }：{ $why }（审计日志第 { $entry } 条）
+    }
+explain_action_kind =
+    { $kind ->
+        [EXEMPTION] 本机构放宽：最高{ $measure }
+        [OVERRIDE] 人工调整：{ $measure }
+        [CONFIRMATION] 确认{ $measure }
+        [REFUSAL] 不同意{ $measure }
+       *[other] { $kind }：{ $measure }
+    }
+explain_ids = 编号（供其他命令使用，例如 interlock dispute open）
+explain_borrower = 借款人
+explain_as_of =
+    { KNOWN($zone) ->
+        [yes] 数据截至 { $time }（{ $zone } 时间）
+       *[no] 数据截至 { $time }
+    }
+explain_clock_warning = 本节点时钟有误（{ $state }: { $problem }）：可能缺少某项措施，或某项措施已经结束
 
 ## Doctor: report layout
 ##

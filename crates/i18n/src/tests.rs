@@ -1,5 +1,9 @@
 //! Rendering, the build-time checks, and the workspace's use of the catalogue.
 
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::{Path, PathBuf};
+
 use crate::{Language, Message, UnknownLanguage, check, msg};
 
 fn catalogues(english: &str, chinese: &str) -> [(String, String); 2] {
@@ -68,4 +72,57 @@ fn the_build_rejects_inconsistent_catalogues() {
         let error = check::signatures(&catalogues(english, chinese)).expect_err(expected);
         assert!(error.contains(expected), "{expected}: {error}");
     }
+}
+
+/// The workspace's Rust files, without tests and comment lines.
+fn sources() -> Vec<(PathBuf, String)> {
+    let crates = Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the crates directory");
+    let (mut pending, mut sources) = (vec![crates.to_owned()], Vec::new());
+    while let Some(path) = pending.pop() {
+        if path.file_stem().is_some_and(|stem| stem == "tests") {
+            continue;
+        }
+        if path.is_dir() {
+            let entries = fs::read_dir(path).expect("a readable directory");
+            pending.extend(entries.map(|entry| entry.expect("a readable entry").path()));
+        } else if path.extension().is_some_and(|extension| extension == "rs") {
+            let text = fs::read_to_string(&path).expect("a readable file");
+            let lines = text.lines().map(str::trim).take_while(|line| *line != "mod tests {");
+            sources.push((path, lines.filter(|line| !line.starts_with("//")).collect()));
+        }
+    }
+    sources
+}
+
+#[test]
+fn every_key_is_used() {
+    let sources = sources();
+    let calls = sources.iter().flat_map(|(_, code)| code.split("msg!(").skip(1));
+    let used: BTreeSet<&str> = calls.filter_map(|call| call.split([',', ')']).next()).collect();
+    let files =
+        catalogues(include_str!("../catalogue/en.ftl"), include_str!("../catalogue/zh.ftl"));
+    let keys = check::signatures(&files).expect("the build script accepted them").into_keys();
+    let unused: Vec<&str> = keys.filter(|key| !used.contains(key)).collect();
+    assert!(unused.is_empty(), "remove from the catalogue: {unused:?}");
+}
+
+#[test]
+fn only_input_synonyms_are_chinese_outside_the_catalogue() {
+    let synonyms = [
+        "activity/file.rs",
+        "activity/import.rs",
+        "client/columns.rs",
+        "client/subjects.rs",
+        "customers/file.rs",
+        "sim/src/delinquency.rs",
+        "sim/src/events/read.rs",
+        "tables/src",
+    ];
+    let mut found = sources();
+    found.retain(|(_, code)| code.contains(|c| ('\u{4e00}'..='\u{9fff}').contains(&c)));
+    found.retain(|(path, _)| {
+        !path.ancestors().any(|path| synonyms.iter().any(|it| path.ends_with(it)))
+    });
+    let paths: Vec<_> = found.iter().map(|(path, _)| path).collect();
+    assert!(paths.is_empty(), "move the text to the catalogue: {paths:?}");
 }

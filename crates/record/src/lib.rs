@@ -12,7 +12,6 @@ pub mod characters;
 pub mod limits;
 pub mod time;
 
-mod chinese;
 pub mod ids;
 pub mod terms;
 

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use interlock_engine::proof::MAX_BUNDLE_BYTES;
+use interlock_i18n::Language;
 use interlock_record::Time;
 use interlock_wire::{timestamp, v1};
 
@@ -59,10 +60,10 @@ impl Client {
     pub async fn notice(
         &self,
         subject: v1::Subject,
-        language: &str,
+        language: Language,
         at: Option<Time>,
     ) -> Result<Notice, Error> {
-        let language = language.to_owned();
+        let language = language.code().to_owned();
         let request =
             v1::GetNoticeRequest { subject: Some(subject), language, at: at.map(timestamp) };
         self.call(&request).await.map(Into::into)

@@ -5,6 +5,7 @@ mod staff;
 use std::fmt;
 
 use clap::Args;
+use interlock_client::explanation::Explanation;
 use interlock_client::view::{Account, DecisionView, EndingView, Standing};
 use interlock_i18n::Language;
 use jiff::tz::TimeZone;
@@ -57,13 +58,13 @@ impl Explain {
         let at = self.at.map(Moment::time);
         let node = self.node.connect().await?;
         if self.borrower {
-            output.result(&node.notice(subject, language.code(), at).await?.shown())?;
+            output.result(&node.notice(subject, language, at).await?.shown())?;
             return Ok(Exit::Done);
         }
         let account = node.explain(subject, at).await?;
         if is_for_people && !output.is_json() {
             let zone = screen::zone().unwrap_or(TimeZone::UTC);
-            output.line(ForStaff::new(&account, language, zone))?;
+            output.line(ForStaff(Explanation::new(&account, language, &zone)))?;
         } else {
             output.result(&account.shown())?;
         }

@@ -1,6 +1,8 @@
 //! An explanation as a risk officer reads it.
 
-use interlock_record::Measure;
+use interlock_client::explanation::TimeZone;
+use interlock_client::view::Account;
+use interlock_i18n::{Language, msg};
 use interlock_wire::v1;
 
 use super::super::tests::response;
@@ -10,13 +12,7 @@ const LANGUAGES: [Language; 2] = [Language::Chinese, Language::English];
 
 fn told(response: v1::ExplainResponse, language: Language) -> String {
     let zone = TimeZone::get("Asia/Shanghai").expect("a time zone");
-    ForStaff::new(&Account::from(response), language, zone).to_string()
-}
-
-/// A wire enum's names as views have them.
-fn names(prefix: &str, name: impl Fn(i32) -> Option<&'static str>) -> Vec<String> {
-    let names = (0..).map_while(name);
-    names.map(|name| name.strip_prefix(prefix).expect("its prefix").to_owned()).collect()
+    ForStaff(Explanation::new(&Account::from(response), language, &zone)).to_string()
 }
 
 #[test]
@@ -40,7 +36,7 @@ fn the_answer_comes_first_and_the_ids_come_last() {
         "  62/100      2/3       50  38 points, 1 lender",
         "planned  flag 2",
         "eased here: FREEZE at most until 1970-01-01 08:01; li: case 7 (entry 3 of the audit log)",
-        "  note: this answer may be out of date: no recent word from cord",
+        "  note: this answer may be out of date: no recent contact with cord",
         "as of 1970-01-01 08:01 (Asia/Shanghai time)",
     ];
     for (language, expected) in LANGUAGES.into_iter().zip([chinese, english]) {
@@ -110,7 +106,7 @@ LOCK here: no credit at all
 fn columns_are_aligned() {
     for (language, titles, title, cell) in [
         (Language::Chinese, "风险分  计算", "计算", "基础分"),
-        (Language::English, "POINTS  HOW", "HOW", "base"),
+        (Language::English, "POINTS  CALCULATION", "CALCULATION", "base"),
     ] {
         let text = told(response(), language);
         let table: Vec<&str> = text.lines().skip_while(|line| !line.contains(titles)).collect();
@@ -136,9 +132,9 @@ fn tables_fit_80_columns() {
     }
     for language in LANGUAGES {
         let text = told(response.clone(), language);
-        let titles = words::of(language).titles();
-        let tables = text.lines().skip_while(|line| *line != titles.flags);
-        let tables: Vec<&str> = tables.take_while(|line| *line != titles.local).collect();
+        let [first, end] = [msg!(explain_flags), msg!(explain_actions)].map(|it| it.text(language));
+        let tables = text.lines().skip_while(|line| *line != first);
+        let tables: Vec<&str> = tables.take_while(|line| *line != end).collect();
         assert!(tables.len() > 10 && tables.iter().all(|line| line.width() <= 80), "{text}");
     }
 }
@@ -164,34 +160,4 @@ fn a_suspicion_is_not_called_proof() {
     let text = told(response.clone(), Language::English);
     assert!(text.contains("a suspicious application to verify, not proof"), "{text}");
     assert!(told(response, Language::Chinese).contains("可疑申请，需核实"));
-}
-
-#[test]
-fn every_name_has_its_words() {
-    let standings = names("STANDING_", |it| Some(v1::Standing::try_from(it).ok()?.as_str_name()));
-    let endings =
-        names("ENDED_BECAUSE_", |it| Some(v1::EndedBecause::try_from(it).ok()?.as_str_name()));
-    let grounds =
-        names("APPLIED_BECAUSE_", |it| Some(v1::AppliedBecause::try_from(it).ok()?.as_str_name()));
-    let acts = names("ACT_KIND_", |it| Some(v1::ActKind::try_from(it).ok()?.as_str_name()));
-    for language in LANGUAGES {
-        let words = words::of(language);
-        let act = |kind| Act { kind, measure: "LOCK", until: None, by: "", why: "", audit: 1 };
-        let standings = standings.iter().skip(1).map(|it| (it, words.uncounted(it)));
-        let endings = endings.iter().map(|it| (it, Some(words.earlier("LOCK", None, "1", it))));
-        let grounds = grounds.iter().map(|it| (it, words.because(it, "LOCK")));
-        let acts = acts.iter().skip(1).map(|it| (it, Some(words.act(&act(it)))));
-        let all = standings.chain(endings).chain(grounds).chain(acts);
-        let all: Vec<_> = all.filter_map(|(name, words)| Some((name, words?))).collect();
-        assert_eq!(all.len(), 9 + 11 + 7 + 4, "{all:?}");
-        for (name, words) in all {
-            let is_chinese = !words.contains(|c: char| c.is_ascii_alphabetic());
-            assert_eq!(is_chinese, language == Language::Chinese, "{words}");
-            assert!(!words.contains(name), "{words}");
-        }
-    }
-    for measure in Measure::ALL {
-        let text = words::of(Language::English).applies(measure.name(), None, None);
-        assert!(text.contains("here: "), "{text}");
-    }
 }

@@ -1,0 +1,232 @@
+//! The details of an explanation: flags, points, rules, changes, manual actions and ids.
+
+use std::iter;
+
+use interlock_i18n::{Message, msg};
+
+use super::ColumnKind::{self, Number, Prose, Text};
+use super::{ABSENT, Body, Column, Section, Topic, Writer, duration, name};
+use crate::view::{
+    Account, Amounts, FlagView, LocalActView, RuleView, SeenView, Standing, TransitionView,
+};
+
+/// A column's title and kind, and its cell in one row.
+type Cell = (Message, ColumnKind, Message);
+
+impl Writer<'_> {
+    pub(super) fn sections(&self) -> Vec<Section> {
+        let sections = [
+            (Topic::Flags, Some(self.flags())),
+            (Topic::Points, self.points()),
+            (Topic::Rules, self.rules()),
+            (Topic::Activities, self.activities()),
+            (Topic::Changes, Some(self.changes())),
+            (Topic::Actions, self.actions()),
+            (Topic::Ids, Some(self.ids())),
+        ];
+        let sections = sections.into_iter().filter_map(|(topic, content)| {
+            content.map(|(title, body)| Section { topic, title: title.text(self.language), body })
+        });
+        sections.collect()
+    }
+
+    /// `None` if there are no rows. All rows must have the same columns.
+    fn table(&self, rows: impl Iterator<Item = Vec<Cell>>) -> Option<Body> {
+        let column =
+            |(title, kind, _): &Cell| Column { title: title.text(self.language), kind: *kind };
+        let text = |(_, _, cell): &Cell| cell.text(self.language);
+        let mut rows = rows.peekable();
+        let columns = rows.peek()?.iter().map(column).collect();
+        Some(Body::Table {
+            columns,
+            rows: rows.map(|row| row.iter().map(text).collect()).collect(),
+        })
+    }
+
+    fn flags(&self) -> (Message, Body) {
+        let flags = &self.account.flags;
+        let has_cases = flags.iter().any(|flag| !case(flag).is_empty());
+        let rows = (1u32..).zip(flags).map(|(number, flag)| {
+            let observed = flag.observed_at.map(|at| self.local(at, "%Y-%m-%d"));
+            let mut row = vec![
+                (msg!(column_flag), Number, plain(&number)),
+                (msg!(column_lender), Text, plain(&flag.issuer)),
+                (msg!(column_reason), Text, msg!(reason, reason = flag.reason)),
+                (msg!(column_severity), Text, msg!(severity, severity = flag.severity)),
+                (msg!(column_observed), Text, plain(observed.as_deref().unwrap_or(ABSENT))),
+            ];
+            row.extend(has_cases.then(|| (msg!(column_case), Text, plain(case(flag)))));
+            row
+        });
+        match self.table(rows) {
+            Some(table) => (msg!(explain_flags), table),
+            None => (msg!(explain_no_flags), Body::Empty),
+        }
+    }
+
+    fn points(&self) -> Option<(Message, Body)> {
+        let rows = (1u32..).zip(&self.account.flags).map(|(number, flag)| {
+            vec![
+                (msg!(column_flag), Number, plain(&number)),
+                (msg!(column_up_to), Text, name(flag.supports)),
+                (msg!(column_points), Number, plain(&flag.points)),
+                // Keep this column last: the width of × differs between terminals.
+                (msg!(column_calculation), Text, calculation(flag)),
+            ]
+        });
+        Some((msg!(explain_points), self.table(rows)?))
+    }
+
+    fn rules(&self) -> Option<(Message, Body)> {
+        let Account { measures, flags, .. } = self.account;
+        if flags.is_empty() {
+            return None;
+        }
+        let rules = measures.iter().flat_map(|measure| iter::repeat(measure).zip(&measure.rules));
+        let has_peers = rules.clone().any(|(_, rule)| rule.needs.peer_permille > 0);
+        let rows = rules.map(|(measure, rule)| {
+            let (sums, needs) = (&measure.sums, &rule.needs);
+            let whole = |number: u64| number.to_string();
+            let mut row = vec![
+                (msg!(column_measure), Text, name(measure.measure)),
+                (msg!(column_points), Number, progress(sums.points, needs.points, whole)),
+                (msg!(column_witnesses), Number, progress(sums.issuers, needs.issuers, whole)),
+            ];
+            if has_peers {
+                let peers = progress(sums.peer_permille, needs.peer_permille, percent);
+                row.push((msg!(column_peers), Number, peers));
+            }
+            row.push((msg!(column_exit_points), Number, plain(&rule.exit_points)));
+            row.push((msg!(column_missing), Text, shortfall(rule)));
+            row
+        });
+        Some((msg!(explain_rules), self.table(rows)?))
+    }
+
+    fn activities(&self) -> Option<(Message, Body)> {
+        let SeenView { lenders, within, loans } = self.account.seen;
+        if lenders == 0 && loans == 0 {
+            return None;
+        }
+        let rows = self.account.activities.iter().map(|rule| {
+            vec![
+                (msg!(column_measure), Text, name(rule.measure)),
+                (msg!(column_activity), Text, msg!(explain_activity_kind, kind = rule.kind)),
+                (msg!(column_within), Text, duration(rule.within)),
+                (msg!(column_lenders), Number, plain(&rule.counted)),
+                (msg!(column_needed), Number, plain(&rule.lenders)),
+                (msg!(column_until), Text, plain(&self.minute_or_dash(rule.until))),
+            ]
+        });
+        let lenders = msg!(lenders, count = lenders);
+        let title = msg!(explain_activities, lenders, period = duration(within), loans);
+        Some((title, self.table(rows).unwrap_or(Body::Empty)))
+    }
+
+    fn changes(&self) -> (Message, Body) {
+        let Account { at, freshness, transitions, .. } = self.account;
+        let now = freshness.as_of.max(*at);
+        let rows = transitions.iter().map(|change| {
+            vec![
+                (msg!(column_time), Text, plain(&self.minute_or_dash(change.at))),
+                (msg!(column_from), Text, name(change.from)),
+                (msg!(column_to), Text, name(change.to)),
+                (plain(""), Text, if change.at > now { msg!(explain_planned) } else { plain("") }),
+                (msg!(column_evidence), Prose, self.evidence(change)),
+            ]
+        });
+        match self.table(rows) {
+            Some(table) => (msg!(explain_changes), table),
+            None => (msg!(explain_no_changes), Body::Empty),
+        }
+    }
+
+    /// The flags, applications and loans that a change is based on.
+    fn evidence(&self, change: &TransitionView) -> Message {
+        let flags = change.because.iter().map(|id| {
+            let index = self.account.flags.iter().position(|flag| flag.statement == *id);
+            index.map_or_else(|| plain(id), |index| msg!(explain_flag, number = index + 1))
+        });
+        let count = change.activities;
+        items(flags.chain((count > 0).then(|| msg!(explain_activity_count, count))))
+    }
+
+    fn actions(&self) -> Option<(Message, Body)> {
+        let event = |LocalActView { kind, measure, at, until, by, why, audit }: &LocalActView| {
+            let action = msg!(explain_action_kind, kind, measure = name(*measure));
+            let until = until.map(|until| self.minute(until));
+            let text = msg!(explain_action, action, until, by, why, entry = audit);
+            (self.minute_or_dash(*at), text.text(self.language))
+        };
+        let events: Vec<_> = self.account.local.iter().map(event).collect();
+        (!events.is_empty()).then(|| (msg!(explain_actions), Body::Events(events)))
+    }
+
+    fn ids(&self) -> (Message, Body) {
+        let Account { decision, flags, .. } = self.account;
+        let flags =
+            (1u32..).zip(flags).map(|(number, it)| (msg!(explain_flag, number), &it.statement));
+        let ids = iter::once((msg!(explain_borrower), &decision.subject)).chain(flags);
+        let ids = ids.map(|(label, id)| (label.text(self.language), id.clone()));
+        (msg!(explain_ids), Body::Ids(ids.collect()))
+    }
+}
+
+fn plain(value: &(impl ToString + ?Sized)) -> Message {
+    Message::verbatim(value.to_string())
+}
+
+fn items(items: impl Iterator<Item = Message>) -> Message {
+    Message::list(items, msg!(separator_items)).unwrap_or_else(|| plain(""))
+}
+
+/// The case number of this member's own flag. Other members' flags carry only a digest.
+fn case(flag: &FlagView) -> &str {
+    if flag.case_ref.starts_with("sha256:") { "" } else { &flag.case_ref }
+}
+
+/// The base points and the factors that change them, or why the flag does not count.
+fn calculation(flag: &FlagView) -> Message {
+    let FlagView { standing, base, confidence, trust, decay, cured, .. } = *flag;
+    if standing != Standing::Counts {
+        return msg!(explain_not_counted, standing);
+    }
+    let factors = [
+        (confidence != 100).then(|| msg!(explain_factor_confidence, percent = confidence)),
+        (trust != 100).then(|| msg!(explain_factor_trust, percent = trust)),
+        (decay != 100).then(|| msg!(explain_factor_decay, percent = decay)),
+        (cured != 100).then(|| msg!(explain_factor_cured, percent = cured)),
+    ];
+    let factors = Message::list(factors.into_iter().flatten(), plain(" × "));
+    msg!(explain_calculation, base, factors)
+}
+
+/// What is missing to meet a rule.
+fn shortfall(rule: &RuleView) -> Message {
+    if rule.entered {
+        return msg!(explain_rule_met);
+    }
+    let Amounts { points, issuers, peer_permille } = rule.missing;
+    let missing = [
+        (points > 0).then(|| msg!(explain_missing_points, count = points)),
+        (issuers > 0).then(|| msg!(explain_missing_witnesses, count = issuers)),
+        (peer_permille > 0).then(|| msg!(explain_missing_peers, share = percent(peer_permille))),
+    ];
+    let missing = items(missing.into_iter().flatten());
+    if rule.kept { msg!(explain_rule_kept, missing) } else { msg!(explain_rule_unmet, missing) }
+}
+
+/// "current/required", or a dash if nothing is required.
+fn progress(current: u64, required: u64, format: fn(u64) -> String) -> Message {
+    if required == 0 {
+        return plain(ABSENT);
+    }
+    Message::verbatim(format!("{}/{}", format(current), format(required)))
+}
+
+fn percent(permille: u64) -> String {
+    match permille % 10 {
+        0 => format!("{}%", permille / 10),
+        tenth => format!("{}.{tenth}%", permille / 10),
+    }
+}

@@ -1,0 +1,164 @@
+//! The sentences of an explanation: what applies, for how long, why, and with which caveats.
+
+use std::collections::BTreeSet;
+
+use interlock_i18n::{Message, msg};
+use interlock_record::{ActivityKind, Measure, Reason, Time};
+
+use super::{Writer, duration, name};
+use crate::view::{Account, ActivityView, AppliedBecause, DecisionView, EndingView, Hint, Term};
+
+/// The headline names the explained instant if it is further than this from the present.
+const PRESENT_MICROS: u64 = 60_000_000;
+
+impl Writer<'_> {
+    pub(super) fn headline(&self) -> Message {
+        let Account { at, decision, freshness, .. } = self.account;
+        let times = at.zip(freshness.as_of);
+        let times = times.filter(|(at, now)| at.micros().abs_diff(now.micros()) > PRESENT_MICROS);
+        let how = match decision.because {
+            AppliedBecause::Decided | AppliedBecause::Unspecified => None,
+            because => Some(msg!(explain_how, because, decided = name(decision.own.effective))),
+        };
+        msg!(
+            explain_headline,
+            measure = name(decision.apply),
+            meaning = msg!(explain_meaning, measure = decision.apply),
+            time = times.map(|(at, _)| self.minute(at)),
+            how,
+        )
+    }
+
+    pub(super) fn summary(&self) -> Vec<Message> {
+        let lines = [self.period(), self.reasons(), Some(self.consortium()), self.earlier()];
+        lines.into_iter().flatten().collect()
+    }
+
+    fn period(&self) -> Option<Message> {
+        let Account { decision, borrower, transitions, local, .. } = self.account;
+        let since = borrower.since.map(|since| self.minute(since));
+        let Some(end) = decision.apply_until else {
+            return (decision.apply != Measure::None).then(|| msg!(explain_period_open, since));
+        };
+        let until = self.minute(end);
+        let change = transitions.iter().find(|change| change.at == Some(end));
+        Some(match change.filter(|change| change.from == decision.apply) {
+            Some(change) if change.to == Measure::None => msg!(explain_period_lifted, since, until),
+            Some(change) => msg!(explain_period_followed, since, until, next = name(change.to)),
+            None if local.iter().any(|action| action.until == Some(end)) => {
+                msg!(explain_period_expires, since, until)
+            }
+            None => msg!(explain_period_changes, since, until),
+        })
+    }
+
+    fn reasons(&self) -> Option<Message> {
+        let Account { decision, borrower, activities, .. } = self.account;
+        if decision.apply == Measure::None {
+            return None;
+        }
+        let reported = borrower.reasons.iter().map(|principal| self.reported(principal.reason));
+        // Only rules that would trigger the measure on their own.
+        let met = activities.iter().filter(|it| it.until.is_some() && it.measure >= decision.apply);
+        let mut reasons: Vec<Message> = reported.chain(met.map(borrowing)).collect();
+        let last = reasons.pop()?;
+        Some(msg!(explain_reasons, others = Message::list(reasons, msg!(separator_reasons)), last))
+    }
+
+    /// A reason and its reporters. There are none if only this member's own decision counts it.
+    fn reported(&self, reason: Term<Reason>) -> Message {
+        let Account { decision, flags, .. } = self.account;
+        let flags = flags.iter().filter(|flag| {
+            flag.reason == reason && flag.points > 0 && flag.supports >= decision.apply
+        });
+        let issuers: BTreeSet<&str> = flags.map(|flag| flag.issuer.as_str()).collect();
+        let lenders =
+            Message::list(issuers.into_iter().map(Message::verbatim), msg!(separator_comma));
+        msg!(explain_reason_reported, reason = msg!(reason, reason), lenders)
+    }
+
+    fn consortium(&self) -> Message {
+        let DecisionView { announced, effective, since, effective_until, .. } =
+            self.account.decision.consortium;
+        let measure = name(announced);
+        if announced == effective {
+            return msg!(explain_consortium, measure, since = since.map(|at| self.minute(at)));
+        }
+        let until = effective_until.map(|until| self.minute(until));
+        msg!(explain_consortium_pending, measure, effective = name(effective), until)
+    }
+
+    fn earlier(&self) -> Option<Message> {
+        let EndingView { measure, because, since, at, .. } =
+            *self.account.borrower.ended.as_ref()?;
+        let (since, until) = (since.map(|since| self.minute(since)), self.minute(at?));
+        let cause = msg!(explain_end_cause, cause = because);
+        Some(msg!(explain_earlier, measure = name(measure), since, until, cause))
+    }
+
+    pub(super) fn notes(&self) -> Vec<Message> {
+        let Account { decision, borrower, hints, .. } = self.account;
+        let is_suspected = decision.apply != Measure::None
+            && borrower.reasons.iter().any(|principal| principal.reason == Reason::FraudSuspected);
+        let caution = is_suspected.then(|| msg!(explain_note_suspicion));
+        let caution = caution.filter(|caution| !caution.text(self.language).is_empty());
+        let hints = hints.iter().filter_map(|hint| self.hint(hint));
+        caution.into_iter().chain(hints).map(|note| msg!(explain_note, note)).collect()
+    }
+
+    /// `None` if the headline or the summary already says it.
+    fn hint(&self, hint: &Hint) -> Option<Message> {
+        Some(match hint {
+            Hint::NotYetInForce { .. }
+            | Hint::Waits { .. }
+            | Hint::Refused { .. }
+            | Hint::Exempted { .. }
+            | Hint::Overridden { .. } => return None,
+            Hint::OwnDecision { announced, effective } => {
+                let effective = (announced != effective).then(|| name(*effective));
+                msg!(explain_note_own_decision, measure = name(*announced), effective)
+            }
+            Hint::Simulated => msg!(explain_note_simulated),
+            Hint::WouldApply { measure } => {
+                msg!(explain_note_would_apply, measure = name(*measure))
+            }
+            Hint::Disputed { flag, issuer, deadline } => {
+                msg!(explain_note_disputed, flag, issuer, deadline = self.minute(*deadline))
+            }
+            Hint::CountOnce { issuer, reason, flags } => {
+                msg!(explain_note_count_once, issuer, count = flags, reason = msg!(reason, reason))
+            }
+            Hint::Held { flags } => msg!(explain_note_held, count = *flags),
+            Hint::Unheard { members } => {
+                let members = members.iter().map(Message::verbatim);
+                msg!(explain_note_stale, members = Message::list(members, msg!(separator_items))?)
+            }
+            Hint::UnreadableCharter(charter) => {
+                msg!(explain_note_upgrade, version = charter.version)
+            }
+            Hint::MissingStatements { count } => msg!(explain_note_catching_up, count = *count),
+        })
+    }
+
+    pub(super) fn as_of(&self) -> Message {
+        let zone_name = |at: Time| {
+            self.zone.iana_name().map_or_else(|| self.local(at, "UTC%:z"), str::to_owned)
+        };
+        let time = self.minute_or_dash(self.account.freshness.as_of);
+        msg!(explain_as_of, time, zone = self.account.at.map(zone_name))
+    }
+
+    pub(super) fn clock_warning(&self) -> Option<Message> {
+        let clock = self.account.freshness.clock.as_ref()?;
+        Some(msg!(explain_clock_warning, state = clock.state, problem = clock.problem.as_ref()?))
+    }
+}
+
+fn borrowing(rule: &ActivityView) -> Message {
+    let (period, lenders) = (duration(rule.within), msg!(lenders, count = rule.counted));
+    if rule.kind == ActivityKind::Granted {
+        msg!(explain_reason_loans, period, lenders)
+    } else {
+        msg!(explain_reason_applications, period, lenders)
+    }
+}

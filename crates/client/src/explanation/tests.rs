@@ -1,0 +1,63 @@
+//! The catalogue's coverage of the API's enums, and durations.
+
+use interlock_record::{Reason, Severity};
+
+use super::*;
+use crate::view::{ActKind, AppliedBecause, EndedBecause, Standing};
+
+#[test]
+fn every_api_name_has_its_wording() {
+    let lock = name(Measure::Lock.into());
+    // The skipped values are UNSPECIFIED and the ordinary case, which needs no remark.
+    let standings =
+        Standing::ALL[2..].iter().map(|it| (it.name(), msg!(explain_not_counted, standing = it)));
+    let endings =
+        EndedBecause::ALL.iter().map(|it| (it.name(), msg!(explain_end_cause, cause = it)));
+    let grounds = AppliedBecause::ALL[2..]
+        .iter()
+        .map(|it| (it.name(), msg!(explain_how, because = it, decided = lock)));
+    let actions = ActKind::ALL[1..]
+        .iter()
+        .map(|it| (it.name(), msg!(explain_action_kind, kind = it, measure = lock)));
+    let all: Vec<_> = standings.chain(endings).chain(grounds).chain(actions).collect();
+    assert_eq!(all.len(), 9 + 11 + 7 + 4, "{all:?}");
+    for (name, message) in all {
+        for language in Language::ALL {
+            let text = message.text(language);
+            let is_chinese = !text.contains(|c: char| c.is_ascii_alphabetic());
+            assert_eq!(is_chinese, language == Language::Chinese, "{text}");
+            assert!(!text.contains(name), "{text}");
+        }
+    }
+    for measure in Measure::ALL {
+        let mut account = Account::from(interlock_wire::v1::ExplainResponse::default());
+        account.decision.apply = Term::Known(*measure);
+        let text = Explanation::new(&account, Language::English, &TimeZone::UTC).headline;
+        assert!(text.contains("here: "), "{text}");
+    }
+}
+
+#[test]
+fn terms_of_a_newer_node_are_shown_untranslated() {
+    for message in [
+        name(Term::Unknown(99)),
+        msg!(reason, reason = Term::<Reason>::Unknown(99)),
+        msg!(severity, severity = Term::<Severity>::Unknown(99)),
+    ] {
+        assert_eq!(Language::ALL.map(|language| message.text(language)), ["UNKNOWN_99"; 2]);
+    }
+}
+
+#[test]
+fn durations_use_the_largest_whole_unit() {
+    for (span, expected) in [
+        ("48h", ["2 天", "2 days"]),
+        ("36h", ["36 小时", "36 hours"]),
+        ("60s", ["1 分钟", "1 minute"]),
+        ("0s", ["0 秒", "0 seconds"]),
+        ("1500ms", ["1500ms", "1500ms"]),
+    ] {
+        let message = duration(span.parse().expect(span));
+        assert_eq!(Language::ALL.map(|language| message.text(language)), expected);
+    }
+}

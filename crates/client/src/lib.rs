@@ -28,6 +28,7 @@ mod paging;
 mod rpc;
 mod token;
 
+pub mod diagnostic;
 pub mod explanation;
 pub mod term;
 pub mod view;

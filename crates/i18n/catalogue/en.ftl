@@ -1,6 +1,6 @@
 ### All translated text, in Fluent syntax (https://projectfluent.org). Every language has the same
 ### entries in the same order: letters to borrowers, shared terms, explanations for staff, node
-### diagnostics, the demo.
+### diagnostics, doctor, the demo.
 ###
 ### To review or change the wording:
 ### - Edit the text after "=" or after a [VARIANT]. Lines that start with "#" are comments.
@@ -413,6 +413,37 @@ explain_as_of =
     }
 explain_clock_warning = this node's clock is wrong ({ $state }: { $problem }): a measure may be missing, or may have ended
 
+## Node diagnostics
+##
+## What a node reports about its clock, signing and connections, named after the codes in
+## proto/interlock/v1/diagnostic.proto. $error is an untranslated message from the system.
+
+# $offset in the entries below.
+node_clock_ahead = { $seconds } s ahead of
+node_clock_behind = { $seconds } s behind
+node_clock_uncertain = this node's clock is { $offset } its peers' clocks, but too few are connected to tell which is wrong
+node_clock_skewed = this node's clock is { $offset } most other groups' clocks: correct it
+node_clock_behind_records = this node's clock is at least { $offset } most other groups' records: correct it
+node_clock_unconfirmed = this node's clock jumped to { $offset } its previous time, and no peer has confirmed the new time
+node_feed_retired = charter version { $charter_version } has retired feed { $feed }: the node needs a new feed
+node_feed_forked = feed { $feed } forked at record { $sequence } and neither branch is final: the node needs a new feed
+node_key_in_use = another process signed record { $sequence } with this node's key: stop one of the two, then restart the other
+node_own_record_replaced = the stored record { $sequence } is not the one this node signed: its key is in use elsewhere, or the store belongs to another node
+node_own_records_missing = this node signed record { $sequence }, but its store ends at record { $stored }: signing resumes once it has fetched the rest from its peers
+node_own_records_claimed = { $peer } claims without proof that this node's feed reaches record { $sequence }, but its store ends at record { $stored }; the claim lapses at { $until } unless more records arrive
+node_awaiting_peers = the node is confirming the head of its feed after startup: { $answered } of { $needed } groups have answered; waiting for { $groups }
+node_last_record_in_future = the time is { $now }, but the node's last record is dated { $until }: signing resumes then
+node_cannot_listen = the node cannot listen on { $address }, its address in the charter ({ $error }): if that address is forwarded to it, set `listen` and restart it
+node_peer_unreachable = the peer's address is invalid or accepts no connections ({ $reason })
+node_peer_error = the handshake or the stream failed ({ $reason })
+node_peer_left = the charter has retired all of the peer's feeds
+node_peer_feed_retired = the charter has retired the feed that the peer uses
+node_peer_moved = the peer has moved to its new address
+node_peer_closed = the peer closed the stream
+node_peer_no_hello = the peer answered without a handshake
+node_peer_timeout = the handshake timed out
+node_shutting_down = the node is shutting down
+
 ## Doctor: report layout
 ##
 ## The output of `interlock doctor`. A finding says what was found; its _why entry gives the impact
@@ -423,6 +454,7 @@ doctor_state_good = ok
 doctor_state_warning = LOOK
 doctor_state_wrong = WRONG
 doctor_label_detail = said:{ " " }
+doctor_label_translation = meaning:{ " " }
 doctor_label_why = why:{ " " }
 doctor_label_fix = do:{ " " }
 doctor_summary_healthy = all is well

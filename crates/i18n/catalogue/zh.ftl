@@ -1,6 +1,6 @@
 ### All translated text, in Fluent syntax (https://projectfluent.org). Every language has the same
 ### entries in the same order: letters to borrowers, shared terms, explanations for staff, node
-### diagnostics, the demo.
+### diagnostics, doctor, the demo.
 ###
 ### To review or change the wording:
 ### - Edit the text after "=" or after a [VARIANT]. Lines that start with "#" are comments.
@@ -393,6 +393,37 @@ explain_as_of =
     }
 explain_clock_warning = 本节点时钟有误（{ $state }: { $problem }）：可能缺少某项措施，或某项措施已经结束
 
+## Node diagnostics
+##
+## What a node reports about its clock, signing and connections, named after the codes in
+## proto/interlock/v1/diagnostic.proto. $error is an untranslated message from the system.
+
+# $offset in the entries below.
+node_clock_ahead = 快 { $seconds } 秒
+node_clock_behind = 慢 { $seconds } 秒
+node_clock_uncertain = 本节点时钟比已连接的机构{ $offset }，但可比对的机构太少，无法判断哪一方有误
+node_clock_skewed = 本节点时钟比过半数的其他独立机构{ $offset }，请校准
+node_clock_behind_records = 本节点时钟比过半数其他独立机构的记录时间至少{ $offset }，请校准
+node_clock_unconfirmed = 本节点时钟发生跳变，比此前{ $offset }，尚未得到其他机构的确认
+node_feed_retired = 章程第 { $charter_version } 版已停用签名序列 { $feed }，需要启用新的签名序列
+node_feed_forked = 签名序列 { $feed } 在第 { $sequence } 条记录处分叉，两个分支均未最终确认，需要启用新的签名序列
+node_key_in_use = 另一个进程用本节点的密钥签署了第 { $sequence } 条记录：请停止其中一个，再重启另一个
+node_own_record_replaced = 存储中的第 { $sequence } 条记录与本节点签署的不同：密钥正在别处使用，或存储属于其他节点
+node_own_records_missing = 本节点签署过第 { $sequence } 条记录，但存储只到第 { $stored } 条：从其他机构取回缺少的记录后恢复签署
+node_own_records_claimed = { $peer } 声称本节点的签名序列已到第 { $sequence } 条（未提供证明），但存储只到第 { $stored } 条；如无新记录到达，等待至 { $until } 为止
+node_awaiting_peers = 节点启动后正在核对自己的最新记录：需要 { $needed } 家独立机构答复，已有 { $answered } 家；尚未答复：{ $groups }
+node_last_record_in_future = 当前时间为 { $now }，但本节点最后一条记录的时间为 { $until }，届时恢复签署
+node_cannot_listen = 节点无法监听章程所列的地址 { $address }（{ $error }）：如果该地址会转发到本机，请配置 listen 并重启节点
+node_peer_unreachable = 对方地址无效或无法连通（{ $reason }）
+node_peer_error = 握手或数据传输失败（{ $reason }）
+node_peer_left = 章程已停用对方的全部签名序列
+node_peer_feed_retired = 章程已停用对方所用的签名序列
+node_peer_moved = 对方已迁至新地址
+node_peer_closed = 对方关闭了连接
+node_peer_no_hello = 对方的应答中没有握手消息
+node_peer_timeout = 握手超时
+node_shutting_down = 节点正在关闭
+
 ## Doctor: report layout
 ##
 ## The output of `interlock doctor`. A finding says what was found; its _why entry gives the impact
@@ -403,6 +434,7 @@ doctor_state_good = 正常
 doctor_state_warning = 留意
 doctor_state_wrong = 错误
 doctor_label_detail = 原文：
+doctor_label_translation = 说明：
 doctor_label_why = 影响：
 doctor_label_fix = 处理：
 doctor_summary_healthy = 一切正常

@@ -6,6 +6,7 @@ use interlock_i18n::{Message, msg};
 use interlock_record::{ActivityKind, Measure, Reason, Time};
 
 use super::{Writer, duration, name};
+use crate::diagnostic;
 use crate::view::{Account, ActivityView, AppliedBecause, DecisionView, EndingView, Hint, Term};
 
 /// The headline names the explained instant if it is further than this from the present.
@@ -150,7 +151,9 @@ impl Writer<'_> {
 
     pub(super) fn clock_warning(&self) -> Option<Message> {
         let clock = self.account.freshness.clock.as_ref()?;
-        Some(msg!(explain_clock_warning, state = clock.state, problem = clock.problem.as_ref()?))
+        let translated = clock.problem_diagnostic.as_ref().and_then(diagnostic::message);
+        let problem = translated.or_else(|| clock.problem.as_ref().map(Message::verbatim))?;
+        Some(msg!(explain_clock_warning, state = clock.state, problem))
     }
 }
 

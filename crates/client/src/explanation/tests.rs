@@ -1,6 +1,7 @@
-//! The catalogue's coverage of the API's enums, and durations.
+//! The catalogue's coverage of the API's enums, durations, and the clock warning.
 
 use interlock_record::{Reason, Severity};
+use interlock_wire::v1;
 
 use super::*;
 use crate::view::{ActKind, AppliedBecause, EndedBecause, Standing};
@@ -30,7 +31,7 @@ fn every_api_name_has_its_wording() {
         }
     }
     for measure in Measure::ALL {
-        let mut account = Account::from(interlock_wire::v1::ExplainResponse::default());
+        let mut account = Account::from(v1::ExplainResponse::default());
         account.decision.apply = Term::Known(*measure);
         let text = Explanation::new(&account, Language::English, &TimeZone::UTC).headline;
         assert!(text.contains("here: "), "{text}");
@@ -59,5 +60,20 @@ fn durations_use_the_largest_whole_unit() {
     ] {
         let message = duration(span.parse().expect(span));
         assert_eq!(Language::ALL.map(|language| message.text(language)), expected);
+    }
+}
+
+#[test]
+fn a_clock_problem_is_translated_if_it_has_a_code() {
+    let skewed = v1::DiagnosticCode::ClockSkewed.with("ahead_micros", 90_000_000);
+    for (problem_diagnostic, expected) in [(Some(skewed), "快 90.000 秒"), (None, "the sentence")]
+    {
+        let problem = "the sentence".to_owned();
+        let clock = v1::ClockStatus { problem, problem_diagnostic, ..Default::default() };
+        let mut account = Account::from(v1::ExplainResponse::default());
+        account.freshness.clock = Some(clock.into());
+        let explanation = Explanation::new(&account, Language::Chinese, &TimeZone::UTC);
+        let warning = explanation.clock_warning.expect(expected);
+        assert!(warning.contains(expected), "{warning}");
     }
 }

@@ -51,7 +51,7 @@ pub(super) fn check_compared(
         let why = msg!(doctor_clock_drift_why);
         Finding::warning("CLOCK", what, why, fix(users))
     };
-    findings.push(finding.saying(&clock.problem));
+    findings.push(finding.reported(&clock.problem, clock.problem_diagnostic.as_ref()));
     is_wrong
 }
 

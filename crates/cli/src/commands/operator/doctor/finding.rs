@@ -2,7 +2,10 @@
 
 use std::fmt::Write as _;
 
+use interlock_client::diagnostic;
+use interlock_client::view::DiagnosticView;
 use interlock_i18n::{Language, Message, msg};
+use interlock_wire::v1;
 use serde::Serialize;
 use unicode_width::UnicodeWidthStr as _;
 
@@ -38,6 +41,8 @@ pub(in crate::commands::operator) struct Finding {
     what: Message,
     /// What the node, the system or a library says of it.
     detail: Option<String>,
+    /// The catalogue's version of `detail`, if the node sent a known code.
+    translation: Option<Message>,
     why: Option<Message>,
     /// Commands, each on a line of its own, or what to do in words.
     fix: Option<Message>,
@@ -56,7 +61,15 @@ pub(super) struct FindingView {
 
 impl Finding {
     pub(super) const fn good(check: &'static str, what: Message) -> Self {
-        Self { check, state: State::Good, what, detail: None, why: None, fix: None }
+        Self {
+            check,
+            state: State::Good,
+            what,
+            detail: None,
+            translation: None,
+            why: None,
+            fix: None,
+        }
     }
 
     pub(super) const fn warning(
@@ -65,7 +78,15 @@ impl Finding {
         why: Message,
         fix: Message,
     ) -> Self {
-        Self { check, state: State::Warning, what, detail: None, why: Some(why), fix: Some(fix) }
+        Self {
+            check,
+            state: State::Warning,
+            what,
+            detail: None,
+            translation: None,
+            why: Some(why),
+            fix: Some(fix),
+        }
     }
 
     pub(super) const fn wrong(
@@ -74,12 +95,26 @@ impl Finding {
         why: Message,
         fix: Message,
     ) -> Self {
-        Self { check, state: State::Wrong, what, detail: None, why: Some(why), fix: Some(fix) }
+        Self {
+            check,
+            state: State::Wrong,
+            what,
+            detail: None,
+            translation: None,
+            why: Some(why),
+            fix: Some(fix),
+        }
     }
 
     /// With the words of the node, the system or a library, which are English; empty: it says nothing.
     pub(super) fn saying(self, detail: &impl ToString) -> Self {
         Self { detail: Some(detail.to_string()).filter(|detail| !detail.is_empty()), ..self }
+    }
+
+    /// Adds a sentence from the node, and its translation if there is one.
+    pub(super) fn reported(self, sentence: &str, code: Option<&v1::Diagnostic>) -> Self {
+        let code = DiagnosticView::from_wire(code.cloned());
+        Self { translation: code.as_ref().and_then(diagnostic::message), ..self.saying(&sentence) }
     }
 
     pub(super) fn view(&self, language: Language) -> FindingView {
@@ -101,9 +136,16 @@ impl Finding {
             State::Warning => msg!(doctor_state_warning),
             State::Wrong => msg!(doctor_state_wrong),
         };
-        let labels = [msg!(doctor_label_detail), msg!(doctor_label_why), msg!(doctor_label_fix)];
+        // The node's English sentence is always shown, because the manual lists it.
+        let translation = self.translation.as_ref().filter(|_| language != Language::English);
+        let parts = [
+            (msg!(doctor_label_detail), detail),
+            (msg!(doctor_label_translation), translation.map(|message| message.text(language))),
+            (msg!(doctor_label_why), why),
+            (msg!(doctor_label_fix), fix),
+        ];
         let mut text = padded(&state.text(language), STATE_WIDTH) + &printable(&what);
-        for (label, value) in labels.into_iter().zip([detail, why, fix]) {
+        for (label, value) in parts {
             let Some(value) = value else { continue };
             // What follows the first line stands under it, without the label.
             let mut label = label.text(language);

@@ -56,8 +56,8 @@ fn not_connected(peer: &v1::Peer) -> Finding {
     let host_and_port = address.rsplit_once(':').map(|(host, port)| {
         format!("nc -vz {} {}", word(host.trim_matches(['[', ']'])), word(port))
     });
-    let code = peer.last_error.split(':').next().unwrap_or_default();
-    let is_silent = ["UNREACHABLE", "BAD_ADDRESS"].contains(&code);
+    let code = peer.last_error_diagnostic.as_ref().map(v1::Diagnostic::code);
+    let is_silent = code == Some(v1::DiagnosticCode::PeerUnreachable);
     let fix = match host_and_port.filter(|_| is_silent) {
         Some(test) => msg!(doctor_peer_unreachable_fix, command = test, member),
         None => see(manual::NOT_CONNECTED),
@@ -68,28 +68,42 @@ fn not_connected(peer: &v1::Peer) -> Finding {
         msg!(doctor_peer_unreachable_why),
         fix,
     )
-    .saying(&peer.last_error)
+    .reported(&peer.last_error, peer.last_error_diagnostic.as_ref())
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use interlock_i18n::Language;
+    use interlock_wire::v1::DiagnosticCode as Code;
+
+    fn report(error: &str, diagnostic: Option<v1::Diagnostic>, language: Language) -> String {
+        let peer = v1::Peer {
+            member: "bolt".to_owned(),
+            address: "[::1]:7100".to_owned(),
+            last_error: error.to_owned(),
+            last_error_diagnostic: diagnostic,
+            ..Default::default()
+        };
+        not_connected(&peer).text(language)
+    }
+
+    #[test]
+    fn only_a_known_code_is_translated() {
+        let text = report("closed", Some(Code::PeerClosed.into()), Language::Chinese);
+        assert!(text.contains("原文：closed\n       说明：对方关闭了连接\n"), "{text}");
+        for diagnostic in [None, Some(v1::Diagnostic { code: 9_999, ..Default::default() })] {
+            let text = report("closed", diagnostic, Language::Chinese);
+            assert!(text.contains("原文：closed\n       影响："), "{text}");
+        }
+    }
 
     #[test]
     fn a_silent_address_is_tried_and_a_refusal_is_looked_up() {
-        let fix = |error: &str| {
-            let peer = v1::Peer {
-                member: "bolt".to_owned(),
-                address: "[::1]:7100".to_owned(),
-                last_error: error.to_owned(),
-                ..Default::default()
-            };
-            not_connected(&peer).text(Language::English)
-        };
-        let text = fix("UNREACHABLE: cannot connect to [::1]:7100: Connection refused");
+        let fix = |code: Code, error| report(error, Some(code.into()), Language::English);
+        let text = fix(Code::PeerUnreachable, "cannot connect to [::1]:7100: Connection refused");
         assert!(text.contains("do: nc -vz ::1 7100\n"), "{text}");
-        let text = fix("STRANGER: the charter does not have acme");
+        let text = fix(Code::PeerError, "STRANGER: the charter does not have acme");
         assert!(text.contains("do: see \"A peer is not connected\""), "{text}");
     }
 }

@@ -54,7 +54,9 @@ pub(super) fn check(site: &Site<'_>, status: &v1::GetStatusResponse, findings: &
             msg!(doctor_not_listening_why),
             see(manual::MOVE_A_NODE),
         );
-        findings.push(finding.saying(&status.not_listening));
+        findings.push(
+            finding.reported(&status.not_listening, status.not_listening_diagnostic.as_ref()),
+        );
     }
     if !status.charter_rivals.is_empty() {
         findings.push(Finding::wrong(
@@ -81,7 +83,9 @@ fn check_signing(
         return;
     }
     // One clock is one fault.
-    let says_clock = status.clock.as_ref().is_some_and(|clock| clock.problem == status.not_signing);
+    let clock = status.clock.as_ref().and_then(|clock| clock.problem_diagnostic.as_ref());
+    let causes = clock.zip(status.not_signing_diagnostic.as_ref());
+    let says_clock = causes.is_some_and(|(clock, signing)| clock.code == signing.code);
     if is_clock_wrong && says_clock {
         return;
     }
@@ -89,7 +93,7 @@ fn check_signing(
     let fix = msg!(doctor_not_signing_fix, command = show, see = see(manual::NOT_SIGNING));
     let finding =
         Finding::wrong("SIGNING", msg!(doctor_not_signing), msg!(doctor_not_signing_why), fix);
-    findings.push(finding.saying(&status.not_signing));
+    findings.push(finding.reported(&status.not_signing, status.not_signing_diagnostic.as_ref()));
 }
 
 fn check_records(site: &Site<'_>, status: &v1::GetStatusResponse, findings: &mut Vec<Finding>) {

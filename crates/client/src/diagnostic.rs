@@ -1,0 +1,131 @@
+//! Translates a node's diagnostics about its clock, signing and connections.
+
+use interlock_i18n::{Message, msg};
+use interlock_wire::v1::DiagnosticCode as Code;
+
+use crate::view::DiagnosticView;
+
+/// The catalogue's message for a diagnostic. Times stay in UTC.
+///
+/// `None` if the code has no entry or an argument is missing: show the node's sentence instead.
+pub fn message(diagnostic: &DiagnosticView) -> Option<Message> {
+    clock(diagnostic).or_else(|| signing(diagnostic)).or_else(|| connection(diagnostic))
+}
+
+fn clock(diagnostic: &DiagnosticView) -> Option<Message> {
+    let ahead: i64 = diagnostic.arg("ahead_micros")?.parse().ok()?;
+    let ms = ahead.unsigned_abs() / 1_000;
+    let seconds = format!("{}.{:03}", ms / 1_000, ms % 1_000);
+    let offset =
+        if ahead < 0 { msg!(node_clock_behind, seconds) } else { msg!(node_clock_ahead, seconds) };
+    Some(match diagnostic.code {
+        Code::ClockUncertain => msg!(node_clock_uncertain, offset),
+        Code::ClockSkewed => msg!(node_clock_skewed, offset),
+        Code::ClockBehindRecords => msg!(node_clock_behind_records, offset),
+        Code::ClockUnconfirmed => msg!(node_clock_unconfirmed, offset),
+        _ => return None,
+    })
+}
+
+fn signing(diagnostic: &DiagnosticView) -> Option<Message> {
+    let arg = |name| diagnostic.arg(name);
+    Some(match diagnostic.code {
+        Code::FeedRetired => {
+            msg!(node_feed_retired, charter_version = arg("charter_version")?, feed = arg("feed")?)
+        }
+        Code::FeedForked => {
+            msg!(node_feed_forked, feed = arg("feed")?, sequence = arg("sequence")?)
+        }
+        Code::KeyInUse => msg!(node_key_in_use, sequence = arg("sequence")?),
+        Code::OwnRecordReplaced => msg!(node_own_record_replaced, sequence = arg("sequence")?),
+        Code::OwnRecordsMissing => {
+            msg!(node_own_records_missing, sequence = arg("sequence")?, stored = arg("stored")?)
+        }
+        Code::OwnRecordsClaimed => msg!(
+            node_own_records_claimed,
+            peer = arg("peer")?,
+            sequence = arg("sequence")?,
+            stored = arg("stored")?,
+            until = arg("until")?
+        ),
+        Code::AwaitingPeers => msg!(
+            node_awaiting_peers,
+            answered = arg("answered")?,
+            needed = arg("needed")?,
+            groups = arg("groups")?
+        ),
+        Code::LastRecordInFuture => {
+            msg!(node_last_record_in_future, now = arg("now")?, until = arg("until")?)
+        }
+        _ => return None,
+    })
+}
+
+fn connection(diagnostic: &DiagnosticView) -> Option<Message> {
+    let arg = |name| diagnostic.arg(name);
+    Some(match diagnostic.code {
+        Code::CannotListen => {
+            msg!(node_cannot_listen, address = arg("address")?, error = arg("error")?)
+        }
+        Code::PeerUnreachable => msg!(node_peer_unreachable, reason = arg("reason")?),
+        Code::PeerError => msg!(node_peer_error, reason = arg("reason")?),
+        Code::PeerLeft => msg!(node_peer_left),
+        Code::PeerFeedRetired => msg!(node_peer_feed_retired),
+        Code::PeerMoved => msg!(node_peer_moved),
+        Code::PeerClosed => msg!(node_peer_closed),
+        Code::PeerNoHello => msg!(node_peer_no_hello),
+        Code::PeerTimeout => msg!(node_peer_timeout),
+        Code::ShuttingDown => msg!(node_shutting_down),
+        _ => return None,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use interlock_engine::replica::{ClockProblem, NotSigning};
+    use interlock_i18n::Language;
+    use interlock_wire::Diagnose as _;
+    use interlock_wire::v1::Diagnostic;
+
+    use super::*;
+
+    fn translate(diagnostic: Diagnostic) -> Option<Message> {
+        message(&DiagnosticView::from_wire(Some(diagnostic))?)
+    }
+
+    #[test]
+    fn arguments_from_the_node_are_filled_in() {
+        let groups = vec!["bolt".to_owned()];
+        for (cause, language, expected) in [
+            (
+                NotSigning::Clock(ClockProblem::Apart(-1_500_000)),
+                Language::English,
+                "is 1.500 s behind",
+            ),
+            (
+                NotSigning::Clock(ClockProblem::Uncertain(2_000_000)),
+                Language::Chinese,
+                "快 2.000 秒",
+            ),
+            (
+                NotSigning::AwaitingPeers { answered: 1, needed: 2, groups },
+                Language::English,
+                "1 of 2 groups have answered; waiting for bolt",
+            ),
+        ] {
+            let text = translate(cause.diagnostic()).expect(expected).text(language);
+            assert!(text.contains(expected), "{text}");
+        }
+    }
+
+    #[test]
+    fn unknown_codes_and_bad_arguments_have_no_message() {
+        for diagnostic in [
+            Diagnostic { code: 9_999, ..Default::default() },
+            Code::FeedForked.with("feed", "acme/1"),
+            Code::ClockSkewed.with("ahead_micros", "soon"),
+        ] {
+            assert_eq!(translate(diagnostic.clone()), None, "{diagnostic:?}");
+        }
+    }
+}

@@ -652,7 +652,7 @@ doctor_peer_unreachable_fix =
 
 ## Demo
 ##
-## The output of `interlock demo`, in order. docs/demo.svg and docs/demo.zh.svg show it.
+## The output of `interlock demo`, in order. After a change, run `scripts/demo --pictures`.
 
 demo_introduction =
     Five lenders, each with its own node. One person has applied to all of them for a loan.

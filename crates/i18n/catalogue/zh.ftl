@@ -624,7 +624,7 @@ doctor_peer_unreachable_fix =
 
 ## Demo
 ##
-## The output of `interlock demo`, in order. docs/demo.svg and docs/demo.zh.svg show it.
+## The output of `interlock demo`, in order. After a change, run `scripts/demo --pictures`.
 
 demo_introduction = 五家放款机构，各有自己的节点。同一个人向它们都申请了贷款。
 # One row of the story. $event and $measure are padded to form columns.

@@ -9,6 +9,7 @@ use crate::consortium::{Consortium, run};
 use crate::disputing::dispute;
 use crate::eventually;
 use crate::flooding::metric;
+use crate::process::reserve_address;
 use crate::reviewing::REVIEWED;
 
 fn seconds(at: Time) -> i64 {
@@ -18,7 +19,7 @@ fn seconds(at: Time) -> i64 {
 #[tokio::test(flavor = "multi_thread")]
 async fn metrics_tell_of_the_review_queue_disputes_and_backups() {
     let consortium = Consortium::found_with(&["acme", "bolt"], REVIEWED);
-    let metrics = consortium.free_address();
+    let metrics = reserve_address();
     let config = format!("[metrics]\nlisten = \"{metrics}\"\n[api]");
     consortium.nodes[0].edit("node.toml", "[api]", &config);
     let mut consortium = consortium.run(2).await;

@@ -14,6 +14,7 @@ use crate::calls::{flag, raising};
 use crate::consortium::{Consortium, run};
 use crate::needles::{base64, contains, files, forms};
 use crate::node::{Node, program};
+use crate::process::reserve_address;
 use crate::proxy::Proxy;
 
 /// An identifier that nobody has, as it is given and as it is normalised.
@@ -94,10 +95,7 @@ async fn wired() -> (Consortium, Vec<Proxy>) {
     let mut consortium = Consortium::found(&["acme", "bolt"]);
     let mut proxies = Vec::new();
     for node in &mut consortium.nodes {
-        let host = node.address.rsplit_once(':').expect("host and port").0.to_owned();
-        let listener = std::net::TcpListener::bind((host.as_str(), 0)).expect("loopback");
-        let behind = listener.local_addr().expect("it is bound").to_string();
-        drop(listener);
+        let behind = reserve_address();
         let listen = format!("data = \"data\"\nlisten = \"{behind}\"\n");
         node.edit("node.toml", "data = \"data\"\n", &listen);
         proxies.push(Proxy::between(&node.address, behind).await);

@@ -1,10 +1,8 @@
 //! A consortium of nodes on this machine, made with the program itself as its members would.
 
 use std::collections::BTreeSet;
-use std::net::TcpListener;
 use std::path::Path;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU32, Ordering};
 
 use interlock_engine::charter::{Charter, Charters};
 use interlock_node::CharterWatch;
@@ -13,6 +11,7 @@ use tempfile::TempDir;
 
 use crate::eventually;
 use crate::node::{Node, program};
+use crate::process::reserve_address;
 
 /// One HIGH flag makes a REVIEW, two of different members a LOCK; a MEDIUM one is only observed.
 pub(crate) const POLICY: &str = r#"version = 1
@@ -78,12 +77,11 @@ impl Consortium {
         let path = |name: &str| dir.path().join(name).display().to_string();
         std::fs::write(path("policy.toml"), policy).expect("it is ours");
         run(&["keygen", "--pepper", &path("pepper.key")]);
-        let host = own_host();
         let mut nodes = Vec::new();
         let mut words = vec!["charter".to_owned(), "init".to_owned()];
         for member in members {
             let key = run(&["keygen", "--out", &path(member)]);
-            let address = format!("{host}:{}", free_port(&host));
+            let address = reserve_address();
             words.extend([
                 "--member".to_owned(),
                 format!("{member}={address}={}{}", key.trim(), more(dir.path(), member)),
@@ -187,12 +185,6 @@ impl Consortium {
         .await;
     }
 
-    /// A loopback address at which nothing listens, on this consortium's own host.
-    pub(crate) fn free_address(&self) -> String {
-        let host = self.nodes[0].address.rsplit_once(':').expect("host and port").0;
-        format!("{host}:{}", free_port(host))
-    }
-
     /// A file of the consortium's own.
     pub(crate) fn path(&self, name: &str) -> std::path::PathBuf {
         self.dir.path().join(name)
@@ -204,17 +196,4 @@ pub(crate) fn run(words: &[&str]) -> String {
     let ended = program().args(words).output().expect("the program starts");
     assert!(ended.status.success(), "{words:?}: {ended:?}");
     String::from_utf8(ended.stdout).expect("text")
-}
-
-/// A loopback address that no other test uses, so that a port found free on it stays free.
-pub(crate) fn own_host() -> String {
-    static COUNT: AtomicU32 = AtomicU32::new(0);
-    let count = COUNT.fetch_add(1, Ordering::Relaxed);
-    let [_, a, b, c] = (std::process::id().wrapping_mul(64).wrapping_add(count)).to_be_bytes();
-    format!("127.{}.{b}.{}", a | 1, c.clamp(1, 254))
-}
-
-pub(crate) fn free_port(host: &str) -> u16 {
-    let listener = TcpListener::bind((host, 0)).expect("loopback has free ports");
-    listener.local_addr().expect("it is bound").port()
 }

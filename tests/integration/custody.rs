@@ -9,13 +9,15 @@ use std::sync::atomic::AtomicU32;
 use std::sync::atomic::Ordering::Relaxed;
 
 use interlock_wire::v1::{Measure, Severity};
+use rustix::process::Signal;
 use tonic::{Code, Status};
 
 use crate::calls::{flag, raising, tag};
 use crate::consortium::{Consortium, run};
 use crate::eventually;
 use crate::hostile::reason;
-use crate::node::{FORCED, Killed, Node, program, send_signal};
+use crate::node::{FORCED, Node, program};
+use crate::process::Process;
 
 async fn refused(node: &Node) -> Status {
     let raised = node.platform().await.raise_flags(raising(flag(tag(9), Severity::High))).await;
@@ -119,17 +121,13 @@ pub(crate) fn hand_over(node: &Node, way: &str) {
     node.edit("node.toml", "[api]", &format!("[signer]\n{way}\n[api]"));
 }
 
-pub(crate) async fn start_signer(consortium: &Consortium, node: &Node) -> Killed {
+pub(crate) async fn start_signer(consortium: &Consortium, node: &Node) -> Process {
     let socket = node.path("signer.sock");
-    let log = std::fs::File::create(node.path("signer.log")).expect("it is ours");
     let mut command = program();
     command.args(signer(consortium, node)).arg("--socket").arg(&socket);
-    let started = Killed(command.stderr(log).spawn().expect("the program starts"));
-    eventually("the signer listens", async || {
-        let reached = std::os::unix::net::UnixStream::connect(&socket);
-        reached.map(drop).map_err(|error| error.to_string())
-    })
-    .await;
+    let started = Process::spawn(&mut command, node.path("signer.log"));
+    let connect = || std::os::unix::net::UnixStream::connect(&socket).ok();
+    started.wait_for("the signer listens", connect).await;
     started
 }
 
@@ -147,7 +145,7 @@ async fn a_node_whose_signer_dies_refuses_clearly_and_signs_again_when_it_is_bac
     let acme = &consortium.nodes[0];
     acme.raise(flag(tag(1), Severity::High)).await;
     consortium.agreed().await;
-    send_signal(signer.0.id(), "HUP");
+    signer.signal(Signal::HUP);
     acme.raise(flag(tag(4), Severity::High)).await;
 
     drop(signer);

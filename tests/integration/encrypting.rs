@@ -3,14 +3,16 @@
 use std::path::Path;
 use std::process::Output;
 
+use interlock_torture::ports::HOST;
 use interlock_wire::v1::LookupRequest;
 use interlock_wire::v1::platform_client::PlatformClient;
 use rcgen::{BasicConstraints, CertificateParams, DnType, IsCa, Issuer, KeyPair, date_time_ymd};
 use tonic::transport::{Certificate, ClientTlsConfig, Endpoint, Identity};
 
-use crate::consortium::{Consortium, free_port, own_host};
+use crate::consortium::Consortium;
 use crate::flooding::metric;
 use crate::node::{Node, program};
+use crate::process::reserve_address;
 use crate::tokens::{create, with_token};
 
 /// An authority, whose certificate is in a file.
@@ -61,9 +63,9 @@ fn look_up(address: &str, trusted: Option<&Path>, token: &str) -> Output {
 #[tokio::test]
 async fn backends_elsewhere_reach_the_api_over_tls() {
     let mut consortium = Consortium::found(&["acme"]);
-    let host = own_host();
-    let listen = format!("{host}:{}", free_port(&host));
-    let metrics = consortium.free_address();
+    let host = HOST.to_string();
+    let listen = reserve_address();
+    let metrics = reserve_address();
     let acme = &mut consortium.nodes[0];
     let (first, second) = (acme.path("first.crt"), acme.path("second.crt"));
     install(acme, Authority::new(&first).certify(&host));
@@ -104,8 +106,8 @@ async fn backends_elsewhere_reach_the_api_over_tls() {
 #[tokio::test]
 async fn clients_may_need_a_certificate() {
     let mut consortium = Consortium::found(&["acme"]);
-    let host = own_host();
-    let listen = format!("{host}:{}", free_port(&host));
+    let host = HOST.to_string();
+    let listen = reserve_address();
     let acme = &mut consortium.nodes[0];
     let authority = Authority::new(&acme.path("ca.crt"));
     install(acme, authority.certify(&host));

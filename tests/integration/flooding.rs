@@ -13,11 +13,12 @@ use crate::consortium::{Consortium, run};
 use crate::eventually;
 use crate::hostile::{Stream, feed, harm, reason, record, records};
 use crate::node::Node;
+use crate::process::reserve_address;
 
 /// One member with metrics, an honest one beside it, and one that is ours to misuse.
 pub(crate) async fn besieged() -> (Consortium, String) {
     let mut consortium = Consortium::found(&["acme", "bolt", "mallory"]);
-    let metrics = consortium.free_address();
+    let metrics = reserve_address();
     let config = consortium.nodes[0].path("node.toml");
     let mut text = std::fs::read_to_string(&config).expect("it was written");
     text.push_str("[metrics]\nlisten = \"");

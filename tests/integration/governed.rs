@@ -7,9 +7,10 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use interlock_record::{FeedId, Time};
 use serde_json::Value;
 
-use crate::consortium::{Consortium, free_port, own_host, run};
+use crate::consortium::{Consortium, run};
 use crate::eventually;
 use crate::node::{Node, program};
+use crate::process::reserve_address;
 
 /// Finality in a moment, so that tests need not wait for it.
 pub(crate) const SEEN_SOON: &str = "seen_every = \"200ms\"\n";
@@ -128,8 +129,7 @@ impl Consortium {
     pub(crate) fn enrol(&self, name: &str) -> (Node, String) {
         let home = self.path(&fresh(name));
         let key = run(&["keygen", "--out", word(&home)]).trim().to_owned();
-        let host = own_host();
-        let address = format!("{host}:{}", free_port(&host));
+        let address = reserve_address();
         let node = Node::new(name, home, address);
         std::fs::copy(self.path("pepper.key"), node.path("pepper.key")).expect("both are ours");
         (node, key)

@@ -9,9 +9,9 @@ use std::process::{Output, Stdio};
 
 use serde_json::Value;
 
-use crate::consortium::{free_port, own_host};
 use crate::eventually;
-use crate::node::{Killed, program};
+use crate::node::program;
+use crate::process::{Process, reserve_address};
 
 /// Runs the program in a directory.
 fn interlock(at: &Path, words: &[&str]) -> Output {
@@ -26,11 +26,13 @@ fn done(at: &Path, words: &[&str]) -> String {
     text(output.stdout)
 }
 
-fn run_node(at: &Path, member: &str) -> Killed {
+async fn run_node(at: &Path, member: &str) -> Process {
     let config = format!("{member}/node.toml");
     let mut command = program();
     let command = command.current_dir(at).args(["node", "run", "--config", &config]);
-    Killed(command.stderr(Stdio::null()).spawn().expect("the program starts"))
+    let process = Process::spawn(command, at.join(format!("{member}.log")));
+    process.node_ready().await;
+    process
 }
 
 /// Lets a signer keep the key of a member's node.
@@ -50,14 +52,13 @@ fn give_key_to_signer(at: &Path, member: &str, consortium: &str) {
 async fn who_founds_a_consortium_and_who_joins_it_copy_no_key_and_no_pepper() {
     let directory = tempfile::tempdir().expect("a directory of our own");
     let at = directory.path();
-    let host = own_host();
-    let [acme, bolt] = [(); 2].map(|()| format!("{host}:{}", free_port(&host)));
+    let [acme, bolt] = [(); 2].map(|()| reserve_address());
     let founding = ["init", "--consortium", "north", "--member", "acme", "--address", &acme];
     let founded = done(at, &founding);
     assert!(founded.contains("interlock node run --config acme/node.toml"), "{founded}");
     let consortium = founded.split_whitespace().nth(3).expect("founded the consortium ID");
     assert_eq!(interlock(at, &founding).status.code(), Some(3), "nothing is overwritten");
-    let _acme = run_node(at, "acme");
+    let _acme = run_node(at, "acme").await;
     let node = ["--node", "unix:acme/interlock.sock"];
     eventually("acme's node signs", async || {
         let status = interlock(at, &[&["status"][..], &node].concat());
@@ -120,7 +121,7 @@ async fn who_founds_a_consortium_and_who_joins_it_copy_no_key_and_no_pepper() {
     let mut says = String::new();
     errors.read_line(&mut says).expect("text");
     assert!(says.contains("interlock node run --config bolt/node.toml"), "{says}");
-    let _bolt = run_node(at, "bolt");
+    let _bolt = run_node(at, "bolt").await;
     let level = waiting.wait_with_output().expect("it ends");
     let text = String::from_utf8_lossy(&level.stdout);
     assert!(level.status.success(), "{text}");
@@ -145,15 +146,14 @@ fn findings(at: &Path, config: &str) -> (Option<i32>, Vec<String>) {
 async fn the_doctor_says_what_is_wrong_and_how_to_mend_it() {
     let directory = tempfile::tempdir().expect("a directory of our own");
     let at = directory.path();
-    let host = own_host();
-    let address = format!("{host}:{}", free_port(&host));
+    let address = reserve_address();
     done(at, &["init", "--consortium", "north", "--member", "acme", "--address", &address]);
     let config = "acme/node.toml";
     let (code, found) = findings(at, config);
     assert_eq!(code, Some(1));
     assert!(found.contains(&"RUNNING".to_owned()), "{found:?}");
 
-    let _acme = run_node(at, "acme");
+    let _acme = run_node(at, "acme").await;
     std::fs::rename(at.join("acme/governance"), at.join("safe")).expect("it is ours");
     eventually("the doctor finds nothing", async || match findings(at, config) {
         (Some(0), found) if found.iter().all(|it| it.starts_with("DISK")) => Ok(()),

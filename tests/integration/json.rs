@@ -1,17 +1,19 @@
 //! Clients without gRPC call the API in JSON over HTTP: here with curl, as people do.
 
 use std::collections::BTreeMap;
-use std::process::{Child, Command, Stdio};
+use std::process::Command;
 
+use interlock_torture::ports::HOST;
 use interlock_wire::v1::{self, Severity};
 use serde_json::{Value, json};
 
 use crate::calls::{flag, tag};
-use crate::consortium::{Consortium, POLICY, free_port, own_host};
+use crate::consortium::{Consortium, POLICY};
 use crate::encrypting::{Authority, install};
 use crate::eventually;
 use crate::needles::base64;
-use crate::node::{Killed, Node};
+use crate::node::Node;
+use crate::process::{Process, reserve_address};
 use crate::tokens::{create, guarded};
 
 const LOOKUP: &str = "/interlock.v1.Platform/Lookup";
@@ -258,13 +260,12 @@ async fn a_page_of_another_site_cannot_call_a_node_that_is_open() {
 }
 
 /// A curl that goes on, whose output is in a file.
-fn follow(node: &Node, path: &str, body: &str) -> Killed {
+fn follow(node: &Node, path: &str, body: &str) -> Process {
     let output = std::fs::File::create(node.path("lines")).expect("its home is ours");
     let mut command = Command::new("curl");
     command.args(["--silent", "--no-buffer", "-H", JSON, "-d", body, "--unix-socket"]);
     command.arg(node.path("interlock.sock")).arg(format!("http://localhost{path}"));
-    let started: Child = command.stdout(output).stderr(Stdio::null()).spawn().expect("it is there");
-    Killed(started)
+    Process::spawn(command.stdout(output), node.path("curl.log"))
 }
 
 #[tokio::test]
@@ -307,8 +308,8 @@ async fn a_stream_is_a_line_for_each_answer_and_says_why_it_ends() {
 #[tokio::test]
 async fn json_over_tls_speaks_both_versions_of_http() {
     let mut consortium = Consortium::found(&["acme"]);
-    let host = own_host();
-    let listen = format!("{host}:{}", free_port(&host));
+    let host = HOST.to_string();
+    let listen = reserve_address();
     let acme = &mut consortium.nodes[0];
     let authority = acme.path("ca.crt");
     install(acme, Authority::new(&authority).certify(&host));

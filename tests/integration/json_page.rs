@@ -2,10 +2,10 @@
 
 use std::fs::File;
 use std::path::Path;
-use std::process::{Command, Stdio};
+use std::process::Command;
 
 use crate::eventually;
-use crate::node::Killed;
+use crate::process::Process;
 use crate::tokens::{create, guarded};
 
 const PAGE: &str = "../../docs/guides/json.md";
@@ -66,8 +66,7 @@ async fn every_example_does_what_it_shows() {
         let file = File::create(&written).expect("its home is ours");
         let mut shell = Command::new("sh");
         shell.args(["-c", &format!("exec {command}")]).env("TOKEN", &token);
-        let _curl =
-            Killed(shell.stdout(file).stderr(Stdio::null()).spawn().expect("there is a shell"));
+        let _curl = Process::spawn(shell.stdout(file), acme.path("curl.log"));
         // One of them does not end.
         eventually(&command, async || {
             let text = std::fs::read_to_string(&written).expect("it is there");

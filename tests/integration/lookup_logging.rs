@@ -11,16 +11,16 @@ use tonic::transport::{Channel, Endpoint};
 use tonic_types::StatusExt as _;
 
 use crate::calls::{flag, subject, tag};
-use crate::consortium::{Consortium, free_port, own_host, run};
+use crate::consortium::{Consortium, run};
 use crate::hostile::reason;
 use crate::node::Node;
+use crate::process::reserve_address;
 use crate::tokens::{create, with_token};
 
 /// A node that logs look-ups, and its address for holders of tokens.
 async fn logging(settings: &str) -> (Consortium, String) {
     let mut consortium = Consortium::found(&["acme"]);
-    let host = own_host();
-    let listen = format!("{host}:{}", free_port(&host));
+    let listen = reserve_address();
     let acme = &mut consortium.nodes[0];
     let socket = "socket = \"interlock.sock\"\n";
     let more = format!(

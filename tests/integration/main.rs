@@ -49,6 +49,7 @@ mod paging;
 mod path_authority;
 mod peppers;
 mod playing;
+mod process;
 mod program;
 mod proving;
 mod proxy;

@@ -10,6 +10,7 @@ use crate::consortium::Consortium;
 use crate::eventually;
 use crate::governed::{SEEN_SOON, alike, all_at};
 use crate::node::Node;
+use crate::process::reserve_address;
 
 const FOUR: [&str; 4] = ["acme", "bolt", "cato", "dune"];
 
@@ -27,7 +28,7 @@ async fn reaches(node: &Node, member: &str, address: &str) {
 #[tokio::test]
 async fn a_member_that_the_charter_moves_is_there_without_a_restart() {
     let consortium = Consortium::start_governed(&FOUR, 4).await;
-    let new = consortium.free_address();
+    let new = reserve_address();
     let [acme, bolt, cato, dune] = &consortium.nodes[..] else { unreachable!("four") };
     let moved = format!("dune={new}");
     consortium.amend(acme, &["--address", &moved], &["acme", "bolt", "cato"]);
@@ -44,7 +45,7 @@ async fn a_member_that_the_charter_moves_is_there_without_a_restart() {
 #[tokio::test]
 async fn a_member_that_moved_before_the_charter_did_tells_the_others() {
     let mut consortium = Consortium::start_governed(&FOUR, 4).await;
-    let new = consortium.free_address();
+    let new = reserve_address();
     let dune = &mut consortium.nodes[3];
     dune.terminate().await;
     dune.configure("dune", &format!("listen = \"{new}\"\n{SEEN_SOON}"));
@@ -64,7 +65,7 @@ async fn a_member_that_moved_before_the_charter_did_tells_the_others() {
 #[tokio::test]
 async fn a_member_that_cannot_listen_at_its_new_address_says_so_and_stays_reachable() {
     let mut consortium = Consortium::start_governed(&FOUR, 4).await;
-    let new = consortium.free_address();
+    let new = reserve_address();
     let taken = TcpListener::bind(&new).expect("it is free");
     let old = consortium.nodes[3].address.clone();
     let [acme, bolt, cato, dune] = &consortium.nodes[..] else { unreachable!("four") };

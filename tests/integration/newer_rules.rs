@@ -13,6 +13,7 @@ use crate::flooding::metric;
 use crate::governed::{said, say, word};
 use crate::hostile::reason;
 use crate::node::Node;
+use crate::process::reserve_address;
 
 const THREE: [&str; 3] = ["acme", "bolt", "cato"];
 
@@ -83,7 +84,7 @@ fn version_of_the_future(consortium: &Consortium) -> ApplyCharterRequest {
 #[tokio::test]
 async fn a_node_that_cannot_read_the_charter_says_so_everywhere_and_goes_on() {
     let consortium = Consortium::found_governed(&THREE, |_| String::new());
-    let metrics = consortium.free_address();
+    let metrics = reserve_address();
     let lines = format!("[metrics]\nlisten = \"{metrics}\"\n[api]");
     consortium.nodes[0].edit("node.toml", "[api]", &lines);
     let consortium = consortium.run(3).await;

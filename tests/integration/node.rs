@@ -1,9 +1,8 @@
 //! One node: its home directory, its process, and the clients of its API.
 
-use std::fs::File;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, ExitStatus, Stdio};
+use std::process::{Command, ExitStatus, Stdio};
 
 use interlock_wire::v1;
 use interlock_wire::v1::activities_client::ActivitiesClient;
@@ -11,13 +10,20 @@ use interlock_wire::v1::governance_client::GovernanceClient;
 use interlock_wire::v1::operator_client::OperatorClient;
 use interlock_wire::v1::platform_client::PlatformClient;
 use interlock_wire::v1::review_client::ReviewClient;
+use rustix::process::Signal;
 use tonic::transport::{Channel, Endpoint};
 
 use crate::eventually;
+use crate::process::Process;
 
 /// The program under test.
 pub(crate) fn program() -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_interlock"));
+    program_at(Path::new(env!("CARGO_BIN_EXE_interlock")))
+}
+
+/// Any version of the program.
+pub(crate) fn program_at(path: &Path) -> Command {
+    let mut command = Command::new(path);
     command.env_remove("INTERLOCK_NODE").env_remove("RUST_LOG").stdin(Stdio::null());
     command
 }
@@ -31,7 +37,7 @@ pub(crate) struct Node {
     pub(crate) home: PathBuf,
     /// Where other members reach it.
     pub(crate) address: String,
-    process: Option<Child>,
+    process: Option<Process>,
     /// Whether it signs without asking others first: where those do not run, and the point of the
     /// test is something else.
     pub(crate) forced: bool,
@@ -84,7 +90,10 @@ impl Node {
     }
 
     fn command(&self) -> Command {
-        let mut command = program();
+        self.command_of(program())
+    }
+
+    fn command_of(&self, mut command: Command) -> Command {
         command.args(["node", "run", "--config"]).arg(self.path("node.toml"));
         if self.forced {
             command.args(["--force-sign", FORCED]);
@@ -97,6 +106,11 @@ impl Node {
         self.start_as(self.command());
     }
 
+    /// As [`Node::start`], with another version of the program.
+    pub(crate) fn start_program(&mut self, path: &Path) {
+        self.start_as(self.command_of(program_at(path)));
+    }
+
     /// As [`Node::start`], with a new disk of so many bytes at `directory`, which only its own
     /// process sees.
     pub(crate) fn start_on_disk(&mut self, directory: &str, bytes: usize) {
@@ -106,7 +120,7 @@ impl Node {
             "mount -t tmpfs -o size={bytes},mode=700 tmpfs \"$1\" && exec \"$2\" node run --config \"$3\""
         ));
         command.arg("sh").arg(self.path(directory)).arg(program().get_program());
-        command.arg(self.path("node.toml"));
+        command.arg(self.path("node.toml")).env_remove("RUST_LOG");
         self.start_as(command);
     }
 
@@ -136,20 +150,21 @@ impl Node {
 
     fn start_as(&mut self, mut command: Command) {
         assert!(self.process.is_none(), "{} runs already", self.name);
-        let log = File::options().create(true).append(true).open(self.path("node.log"));
-        let log = log.expect("its home is ours");
-        let started = command.stdout(Stdio::null()).stderr(log).spawn();
-        self.process = Some(started.expect("the program starts"));
+        self.process = Some(Process::spawn(command.stdout(Stdio::null()), self.path("node.log")));
+    }
+
+    fn process(&self) -> &Process {
+        self.process.as_ref().expect("the node was started")
     }
 
     /// Its process's number.
     pub(crate) fn process_id(&self) -> u32 {
-        self.process.as_ref().expect("it runs").id()
+        self.process().id()
     }
 
     /// Sends its process a signal, such as `HUP`.
-    pub(crate) fn signal(&self, name: &str) {
-        send_signal(self.process_id(), name);
+    pub(crate) fn signal(&self, signal: Signal) {
+        self.process().signal(signal);
     }
 
     /// Its API's address, as the program takes it.
@@ -159,27 +174,21 @@ impl Node {
 
     /// Runs it when it ought to refuse: how it ended.
     pub(crate) async fn refused(&self) -> ProgramExit {
-        let log = self.path("refused.log");
-        let stderr = File::create(&log).expect("its home is ours");
-        let started = self.command().stdout(Stdio::null()).stderr(stderr).spawn();
-        let mut process = Killed(started.expect("the program starts"));
-        let status = eventually("the node refuses to start", async || process.ended()).await;
-        let stderr = std::fs::read_to_string(&log).expect("text");
-        ProgramExit { code: status.code(), stderr }
+        let process =
+            Process::spawn(self.command().stdout(Stdio::null()), self.path("refused.log"));
+        ProgramExit { code: process.exited().await.code(), stderr: process.log() }
     }
 
     /// Ends it as a power cut would.
     pub(crate) fn kill(&mut self) {
-        let mut process = self.process.take().expect("it runs");
-        process.kill().expect("it is ours");
-        process.wait().expect("it is ours");
+        drop(self.process.take().expect("it runs"));
     }
 
     /// Asks it to end, and waits until it has.
     pub(crate) async fn terminate(&mut self) -> ExitStatus {
-        let mut process = Killed(self.process.take().expect("it runs"));
-        send_signal(process.0.id(), "TERM");
-        eventually("the node ends", async || process.ended()).await
+        let process = self.process.take().expect("it runs");
+        process.signal(Signal::TERM);
+        process.exited().await
     }
 
     pub(crate) async fn channel(&self) -> Result<Channel, tonic::transport::Error> {
@@ -224,13 +233,9 @@ impl Node {
         format!("{} does not answer; its log:\n{log}", self.name)
     }
 
-    /// Waits until its API answers.
+    /// Waits until all its listeners are open.
     pub(crate) async fn answers(&self) {
-        eventually(&format!("{} answers", self.name), async || match self.channel().await {
-            Ok(_) => Ok(()),
-            Err(_) => Err(self.log()),
-        })
-        .await;
+        self.process().node_ready().await;
     }
 
     /// Waits until it signs.
@@ -269,36 +274,11 @@ impl Node {
     }
 }
 
-/// Sends a process a signal, such as `HUP`.
-pub(crate) fn send_signal(process: u32, name: &str) {
-    let words = [format!("-{name}"), process.to_string()];
-    let sent = Command::new("kill").args(words).status().expect("kill is there");
-    assert!(sent.success());
-}
-
 impl Drop for Node {
     fn drop(&mut self) {
-        if let Some(process) = self.process.take() {
-            drop(Killed(process));
-        }
+        self.process = None;
         if std::thread::panicking() && Path::new(&self.path("node.log")).exists() {
             eprintln!("--- the log of {}:\n{}", self.name, self.log());
         }
-    }
-}
-
-/// A process that does not outlive this.
-pub(crate) struct Killed(pub(crate) Child);
-
-impl Killed {
-    fn ended(&mut self) -> Result<ExitStatus, String> {
-        self.0.try_wait().expect("it is ours").ok_or_else(|| "it still runs".to_owned())
-    }
-}
-
-impl Drop for Killed {
-    fn drop(&mut self) {
-        let _ = self.0.kill();
-        let _ = self.0.wait();
     }
 }

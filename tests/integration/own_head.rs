@@ -12,7 +12,8 @@ use crate::calls::{flag, raising, tag};
 use crate::consortium::Consortium;
 use crate::eventually;
 use crate::hostile::{feed, harm, reason, record};
-use crate::node::{FORCED, Killed, Node, program};
+use crate::node::{FORCED, Node, program};
+use crate::process::Process;
 
 /// Three records that a node signed before it lost everything.
 fn signed_before(consortium: &Consortium, node: &Node) -> Vec<VerifiedRecord> {
@@ -171,14 +172,11 @@ async fn a_second_process_with_the_key_does_not_start_and_names_the_first() {
     let mut first = program();
     first.args(["signer", "--feed", feed, "--consortium", &id, "--key"]).arg(acme.path("held.key"));
     first.arg("--socket").arg(acme.path("signer.sock"));
-    let first = Killed(first.spawn().expect("the program starts"));
-    eventually("the signer listens", async || {
-        let reached = std::os::unix::net::UnixStream::connect(acme.path("signer.sock"));
-        reached.map(drop).map_err(|error| error.to_string())
-    })
-    .await;
+    let first = Process::spawn(&mut first, acme.path("signer.log"));
+    let connect = || std::os::unix::net::UnixStream::connect(acme.path("signer.sock")).ok();
+    first.wait_for("the signer listens", connect).await;
     let ended = second_signer(&consortium, acme, "held.key");
     let stderr = String::from_utf8_lossy(&ended.stderr);
-    let by_signer = in_use("held.key", first.0.id(), "signer");
+    let by_signer = in_use("held.key", first.id(), "signer");
     assert!(ended.status.code() == Some(8) && stderr.contains(&by_signer), "{stderr}");
 }

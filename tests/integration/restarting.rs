@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use interlock_wire::v1::{self, DecisionChange::*, Measure, Severity};
+use rustix::process::Signal;
 
 use crate::calls::{flag, raising, tag};
 use crate::consortium::Consortium;
@@ -152,7 +153,7 @@ async fn a_node_goes_on_after_a_hangup() {
     let consortium = Consortium::start(&["acme", "bolt"], 1).await;
     let acme = &consortium.nodes[0];
     let before = acme.status().await;
-    acme.signal("HUP");
+    acme.signal(Signal::HUP);
     eventually("its log says so", async || {
         let log = acme.log();
         if log.contains("SIGHUP") { Ok(()) } else { Err(log) }

@@ -2,13 +2,14 @@
 
 use std::fs::File;
 use std::path::Path;
-use std::process::{Child, Command, Stdio};
+use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
 use interlock_record::SubjectTag;
 use interlock_wire::v1::activities_client::ActivitiesClient;
 use interlock_wire::v1::platform_client::PlatformClient;
 use interlock_wire::v1::{self, Measure, Severity, StatementEffect, subject::By};
+use rustix::process::Signal;
 use serde_json::Value;
 use tempfile::TempDir;
 use tonic::Code;
@@ -17,12 +18,13 @@ use tonic::transport::{Channel, Endpoint};
 use crate::calls::flag;
 use crate::eventually;
 use crate::hostile::reason;
-use crate::node::{program, send_signal};
+use crate::node::program;
+use crate::process::{Process, reserve_address};
 use crate::tokens::with_token;
 
 /// A sandbox that runs.
 struct Sandbox {
-    process: Child,
+    process: Process,
     /// What it has printed.
     printed: String,
     output: TempDir,
@@ -32,25 +34,18 @@ impl Sandbox {
     /// Starts it at a free port, and waits until it says that it is ready.
     async fn start(words: &[&str]) -> Self {
         let output = tempfile::tempdir().expect("a directory of our own");
-        let file = |name: &str| File::create(output.path().join(name)).expect("it is ours");
+        let stdout = output.path().join("stdout");
         let mut command = program();
         command.arg("dev").args(words).env("TMPDIR", output.path());
-        let process = command.stdout(file("stdout")).stderr(file("stderr")).spawn();
-        let process = process.expect("the program starts");
-        let mut sandbox = Self { process, printed: String::new(), output };
+        command.stdout(File::create(&stdout).expect("it is ours"));
+        let process = Process::spawn(&mut command, output.path().join("stderr"));
         let is_json = words.contains(&"json");
-        sandbox.printed = eventually("the sandbox is ready", async || {
-            let printed = sandbox.read("stdout");
-            let is_whole =
-                if is_json { printed.ends_with('\n') } else { printed.contains("Ctrl-C") };
-            if is_whole { Ok(printed) } else { Err(printed + &sandbox.read("stderr")) }
-        })
-        .await;
-        sandbox
-    }
-
-    fn read(&self, name: &str) -> String {
-        std::fs::read_to_string(self.output.path().join(name)).expect("text")
+        let is_whole = |printed: &String| {
+            if is_json { printed.ends_with('\n') } else { printed.contains("Ctrl-C") }
+        };
+        let printed = || std::fs::read_to_string(&stdout).ok().filter(is_whole);
+        let printed = process.wait_for("the sandbox is ready", printed).await;
+        Self { process, printed, output }
     }
 
     fn facts(&self) -> Value {
@@ -58,22 +53,11 @@ impl Sandbox {
     }
 
     /// Ends it as Ctrl-C does, and checks that it ends well.
-    async fn end(mut self) -> TempDir {
-        send_signal(self.process.id(), "INT");
-        let ended = eventually("the sandbox ends", async || {
-            self.process.try_wait().expect("it is ours").ok_or("it still runs".to_owned())
-        })
-        .await;
-        assert_eq!((ended.code(), self.read("stderr").as_str()), (Some(0), ""));
-        let other = tempfile::tempdir().expect("a directory of our own");
-        std::mem::replace(&mut self.output, other)
-    }
-}
-
-impl Drop for Sandbox {
-    fn drop(&mut self) {
-        let _ = self.process.kill();
-        let _ = self.process.wait();
+    async fn end(self) -> TempDir {
+        self.process.signal(Signal::INT);
+        let ended = self.process.exited().await;
+        assert_eq!((ended.code(), self.process.log().as_str()), (Some(0), ""));
+        self.output
     }
 }
 
@@ -133,7 +117,7 @@ fn row(facts: &Value, device: &str) -> Vec<v1::Subject> {
 
 #[tokio::test]
 async fn each_identifier_brings_its_outcome() {
-    let sandbox = Sandbox::start(&["--listen", "127.0.0.1:0", "-o", "json"]).await;
+    let sandbox = Sandbox::start(&["--listen", &reserve_address(), "-o", "json"]).await;
     let facts = sandbox.facts();
     let mut api = Api::of(&facts).await;
     for (device, measure) in [
@@ -180,7 +164,7 @@ async fn each_identifier_brings_its_outcome() {
 
 #[tokio::test]
 async fn lenders_accept_what_the_breaker_holds() {
-    let sandbox = Sandbox::start(&["--listen", "127.0.0.1:0", "-o", "json"]).await;
+    let sandbox = Sandbox::start(&["--listen", &reserve_address(), "-o", "json"]).await;
     let mut api = Api::of(&sandbox.facts()).await;
     let tags: Vec<SubjectTag> = (0..600u16)
         .map(|number| {
@@ -208,7 +192,8 @@ async fn lenders_accept_what_the_breaker_holds() {
 async fn a_kept_sandbox_goes_on_as_it_was() {
     let parent = tempfile::tempdir().expect("a directory of our own");
     let home = parent.path().join("sandbox").display().to_string();
-    let first = Sandbox::start(&["--dir", &home, "--listen", "127.0.0.1:0", "-o", "json"]).await;
+    let first =
+        Sandbox::start(&["--dir", &home, "--listen", &reserve_address(), "-o", "json"]).await;
     let facts = first.facts();
     let listen = facts["address"].as_str().expect("text").trim_start_matches("http://").to_owned();
     let refused = program().args(["dev", "--listen", &listen]).output().expect("it ends");

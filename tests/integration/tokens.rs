@@ -9,10 +9,11 @@ use tonic::transport::{Channel, Endpoint};
 use tonic::{Code, Request, Status};
 
 use crate::calls::{flag, raising, tag};
-use crate::consortium::{Consortium, free_port, own_host, run};
+use crate::consortium::{Consortium, run};
 use crate::governed::said;
 use crate::hostile::reason;
 use crate::node::{Node, program};
+use crate::process::reserve_address;
 
 /// What the holder of each role may call.
 const MAY: [(&str, &[&str]); 7] = [
@@ -98,8 +99,7 @@ const OWN: [&str; 3] = ["Access/CreateToken", "Access/ListTokens", "Access/Revok
 /// A node whose API needs tokens, and where it listens.
 pub(crate) async fn guarded() -> (Consortium, String) {
     let mut consortium = Consortium::found(&["acme"]);
-    let host = own_host();
-    let listen = format!("{host}:{}", free_port(&host));
+    let listen = reserve_address();
     let acme = &mut consortium.nodes[0];
     let api = format!("listen = \"{listen}\"\ntokens = \"tokens.toml\"\nsocket =");
     acme.edit("node.toml", "socket =", &api);

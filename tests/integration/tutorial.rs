@@ -2,7 +2,7 @@
 
 use std::process::{Command, Stdio};
 
-use crate::consortium::own_host;
+use interlock_torture::ports;
 
 const TUTORIAL: &str = include_str!("../../docs/tutorial.md");
 /// What runs the commands of a page.
@@ -12,7 +12,10 @@ const RUNNER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/tutorial"
 fn every_line_of_the_tutorial_works() {
     let directory = tempfile::tempdir().expect("a directory of our own");
     let page = directory.path().join("tutorial.md");
-    std::fs::write(&page, TUTORIAL.replace("127.0.0.1", &own_host())).expect("it is ours");
+    // The page has fixed ports, so it gets its own host, which a reserved port number makes unique.
+    let [high, low] = ports::reserve().expect("a port is available").port().to_be_bytes();
+    let host = format!("127.1.{high}.{low}");
+    std::fs::write(&page, TUTORIAL.replace("127.0.0.1", &host)).expect("it is ours");
     let program = std::path::Path::new(env!("CARGO_BIN_EXE_interlock"));
     let path = std::env::var("PATH").expect("there is one");
     let folder = program.parent().expect("it is in one").display();

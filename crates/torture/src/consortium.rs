@@ -1,6 +1,5 @@
 //! A consortium on this machine, made with the program itself as its members would.
 
-use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::Duration;
@@ -12,6 +11,7 @@ use crate::clock::{ClockLibrary, WrongClock};
 use crate::disk::mount::Mount;
 use crate::faults::Fault;
 use crate::node::Node;
+use crate::ports;
 
 /// The policy that a consortium begins with.
 pub const POLICY: &str = include_str!("../../../node-config/policy.toml");
@@ -80,7 +80,7 @@ impl Consortium {
         let names: Vec<String> = (1..=members).map(|number| format!("lender-{number}")).collect();
         for name in &names {
             let key = workspace.run(&["keygen", "--out", &workspace.path(name)])?;
-            let address = free_address()?;
+            let address = ports::reserve()?;
             words.extend(["--member".to_owned(), format!("{name}={address}={}", key.trim())]);
         }
         words.extend(
@@ -131,7 +131,7 @@ impl Consortium {
     /// # Errors
     /// When that takes too long.
     pub async fn connected(&self) -> anyhow::Result<()> {
-        settled("every node reaches every other, and signs", async || {
+        self.until_settled("every node reaches every other, and signs", async || {
             for node in &self.nodes {
                 let (status, peers) = (node.status().await?, node.peers().await?);
                 ensure!(status.not_signing.is_empty(), "{}: {}", node.name, status.not_signing);
@@ -149,7 +149,7 @@ impl Consortium {
     /// # Errors
     /// When that takes too long.
     pub async fn agreed(&self) -> anyhow::Result<Vec<u8>> {
-        settled("all nodes know the same records", async || {
+        self.until_settled("all nodes know the same records", async || {
             let mut known = Vec::new();
             for node in &self.nodes {
                 let status = node.status().await?;
@@ -160,6 +160,23 @@ impl Consortium {
             Ok(known.swap_remove(0).0)
         })
         .await
+    }
+
+    /// As [`settled`], but fails with a node's log as soon as that node has exited.
+    async fn until_settled<T>(
+        &self,
+        what: &str,
+        mut check: impl AsyncFnMut() -> anyhow::Result<T>,
+    ) -> anyhow::Result<T> {
+        settled(what, async || {
+            for node in &self.nodes {
+                if node.has_ended()? {
+                    return Ok(Err(anyhow::anyhow!("{} exited:\n{}", node.name, node.log_end())));
+                }
+            }
+            check().await.map(Ok)
+        })
+        .await?
     }
 }
 
@@ -189,14 +206,6 @@ fn configuration(member: &str) -> String {
          pepper = \"pepper.key\"\ndata = \"disk/data\"\nlast_signed = \"disk/last-signed\"\n\
          content_keys = \"disk/content-keys\"\n[api]\nsocket = \"interlock.sock\"\n"
     )
-}
-
-/// A loopback address at which nothing listens, on a host that no other process of ours uses.
-fn free_address() -> anyhow::Result<String> {
-    let [_, a, b, c] = std::process::id().to_be_bytes();
-    let host = format!("127.{}.{b}.{}", a | 128, c.clamp(1, 254));
-    let port = TcpListener::bind((host.as_str(), 0))?.local_addr()?.port();
-    Ok(format!("{host}:{port}"))
 }
 
 /// A directory as a path that stays right wherever a process stands.

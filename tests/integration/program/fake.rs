@@ -157,7 +157,8 @@ pub(crate) struct FakeNode {
 impl FakeNode {
     /// A node of `member`, at any port.
     pub(crate) async fn start(shared: &Shared, member: &str) -> Self {
-        Self::start_at(shared, member, ([127, 0, 0, 1], 0).into()).await
+        let address = interlock_torture::ports::reserve().expect("a port is available");
+        Self::start_at(shared, member, address).await
     }
 
     /// A node of `member` at this port.

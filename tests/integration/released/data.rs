@@ -15,10 +15,10 @@ use tempfile::TempDir;
 use super::versioned_node::{VersionedNode, run};
 use super::{differences, released_program};
 use crate::calls::instant;
-use crate::consortium::{free_port, own_host};
 use crate::eventually;
 use crate::governed::word;
 use crate::node::{Node, program};
+use crate::process::reserve_address;
 
 /// Where the data and the expected answers are.
 const FIXTURE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/released/6e89e7c");
@@ -70,8 +70,7 @@ impl Released {
 
     /// A node on the home directory of this name, which listens at a free address.
     fn node(&self, name: &str) -> VersionedNode {
-        let host = own_host();
-        let address = format!("{host}:{}", free_port(&host));
+        let address = reserve_address();
         let node = Node::new(name, self.path(name), address);
         let own = format!("\nlisten = \"{}\"\n[clock]\nstands_at = \"{NOW}\"\n[api]", node.address);
         node.edit("node.toml", "\n[api]", &own);

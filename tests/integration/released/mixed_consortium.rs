@@ -8,10 +8,11 @@ use tempfile::TempDir;
 
 use super::versioned_node::{VersionedNode, run};
 use super::{RELEASED, differences, released_program};
-use crate::consortium::{POLICY, free_port, own_host};
+use crate::consortium::POLICY;
 use crate::eventually;
 use crate::governed::word;
 use crate::node::Node;
+use crate::process::reserve_address;
 
 /// Which node runs the released program to the end. The others may answer more than it does, not less.
 const REFERENCE: usize = 1;
@@ -31,7 +32,6 @@ impl MixedConsortium {
             (path("policy.toml"), path("pepper.key"), path("charter.toml"));
         std::fs::write(&policy, POLICY).expect("it is ours");
         run(released, &["keygen", "--pepper", word(&pepper)]);
-        let host = own_host();
         let mut nodes = Vec::new();
         let mut init: Vec<String> =
             ["charter", "init", "--name", "mixed", "--max-clock-skew", "50ms"]
@@ -45,7 +45,7 @@ impl MixedConsortium {
             run(released, &["keygen", "--out", word(&home)]);
             run(released, &["keygen", "--governance", word(&governance)]);
             let public = |file: PathBuf| std::fs::read_to_string(file).expect("it was written");
-            let address = format!("{host}:{}", free_port(&host));
+            let address = reserve_address();
             let line = format!(
                 "{member}={address}={},governance={}",
                 public(home.join("feed.pub")).trim(),

@@ -6,8 +6,8 @@ use interlock_engine::charter::NEWEST_CHARTER_RULES;
 
 use super::differences;
 use super::mixed_consortium::{MixedConsortium, raise, released_program_or_notice, subject};
-use crate::consortium::free_port;
 use crate::node::program;
+use crate::process::reserve_address;
 
 #[tokio::test]
 async fn members_of_both_versions_that_the_charter_moves_stay_in_touch() {
@@ -15,10 +15,7 @@ async fn members_of_both_versions_that_the_charter_moves_stay_in_touch() {
     let today = PathBuf::from(program().get_program());
     let consortium = MixedConsortium::start(&released, &today).await;
     let [acme, bolt, _, dune] = &consortium.nodes;
-    let moved = [acme, dune].map(|node| {
-        let host = node.node.address.rsplit_once(':').expect("host and port").0;
-        format!("{}={host}:{}", node.node.name, free_port(host))
-    });
+    let moved = [acme, dune].map(|node| format!("{}={}", node.node.name, reserve_address()));
     // The released program goes on listening where it was until it is started again.
     let change = ["--address", &moved[0], "--address", &moved[1]];
     consortium.change_charter(dune, bolt, &change).await;

@@ -1,25 +1,22 @@
 //! A member's node that one of several versions of the program runs.
 
 use std::ffi::OsStr;
-use std::fs::File;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
 
 use serde_json::Value;
 
 use crate::eventually;
-use crate::node::{Killed, Node};
+use crate::node::{Node, program_at};
 
 /// A node, and the program that runs it and asks it.
 pub(super) struct VersionedNode {
     pub(super) node: Node,
     pub(super) program: PathBuf,
-    process: Option<Killed>,
 }
 
 /// Runs a version of the program to its good end; the JSON that it printed, of several lines an array.
 pub(super) fn run(program: &Path, words: &[impl AsRef<OsStr>]) -> Value {
-    let ended = command(program).args(["-o", "json"]).args(words).output();
+    let ended = program_at(program).args(["-o", "json"]).args(words).output();
     let ended = ended.expect("the program starts");
     let words: Vec<&OsStr> = words.iter().map(AsRef::as_ref).collect();
     assert!(ended.status.success(), "{} {words:?}: {ended:?}", program.display());
@@ -29,37 +26,18 @@ pub(super) fn run(program: &Path, words: &[impl AsRef<OsStr>]) -> Value {
     if documents.len() == 1 { documents.remove(0) } else { Value::Array(documents) }
 }
 
-fn command(program: &Path) -> Command {
-    let mut command = Command::new(program);
-    command.env_remove("INTERLOCK_NODE").env_remove("RUST_LOG").stdin(Stdio::null());
-    command
-}
-
 impl VersionedNode {
     pub(super) fn new(node: Node, program: &Path) -> Self {
-        Self { node, program: program.to_owned(), process: None }
+        Self { node, program: program.to_owned() }
     }
 
     pub(super) fn start(&mut self) {
-        let log = File::options().create(true).append(true).open(self.node.path("node.log"));
-        let log = log.expect("its home is ours");
-        let mut command = command(&self.program);
-        command.args(["node", "run", "--config"]).arg(self.node.path("node.toml"));
-        let started = command.stdout(Stdio::null()).stderr(log).spawn();
-        self.process = Some(Killed(started.expect("the program starts")));
+        self.node.start_program(&self.program);
     }
 
     /// Stops it as an operator does, and starts another version on its directory.
     pub(super) async fn upgrade(&mut self, program: &Path) {
-        let mut process = self.process.take().expect("it runs");
-        let id = process.0.id().to_string();
-        let sent = Command::new("kill").args(["-TERM", &id]).status().expect("kill is there");
-        assert!(sent.success());
-        let status = eventually("the node ends", async || {
-            let status = process.0.try_wait().expect("it is ours");
-            status.ok_or_else(|| "it still runs".to_owned())
-        })
-        .await;
+        let status = self.node.terminate().await;
         assert!(status.success(), "{status}: {}", self.node.log());
         program.clone_into(&mut self.program);
         self.start();

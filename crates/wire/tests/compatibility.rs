@@ -6,7 +6,10 @@ use std::collections::BTreeMap;
 use prost::Message as _;
 use prost_types::{DescriptorProto, EnumDescriptorProto, FileDescriptorSet};
 
-const RELEASED: &[u8] = include_bytes!("../../../tests/released/6e89e7c/api.binpb");
+const RELEASED: [&[u8]; 2] = [
+    include_bytes!("../../../tests/released/6e89e7c/api.binpb"),
+    include_bytes!("../../../tests/released/c1959f6/api.binpb"),
+];
 
 /// What a program may rely on, by name: methods with their types, fields by number with their name and type, values of
 /// vocabularies.
@@ -49,12 +52,14 @@ fn of_enum(within: &str, kind: &EnumDescriptorProto, promises: &mut BTreeMap<Str
 
 #[test]
 fn nothing_of_the_released_api_is_gone_or_changed() {
-    let (released, today) = (promises(RELEASED), promises(interlock_wire::DESCRIPTORS));
-    assert!(released.len() > 300, "{}", released.len());
-    let broken: Vec<String> = released
-        .iter()
-        .filter(|(name, promise)| today.get(*name) != Some(promise))
-        .map(|(name, promise)| format!("{name}: {promise}, now {:?}", today.get(name)))
-        .collect();
-    assert!(broken.is_empty(), "programs may rely on this:\n{}", broken.join("\n"));
+    let today = promises(interlock_wire::DESCRIPTORS);
+    for released in RELEASED.map(promises) {
+        assert!(released.len() > 300, "{}", released.len());
+        let broken: Vec<String> = released
+            .iter()
+            .filter(|(name, promise)| today.get(*name) != Some(promise))
+            .map(|(name, promise)| format!("{name}: {promise}, now {:?}", today.get(name)))
+            .collect();
+        assert!(broken.is_empty(), "programs may rely on this:\n{}", broken.join("\n"));
+    }
 }

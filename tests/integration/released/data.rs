@@ -12,19 +12,16 @@ use ruzstd::decoding::StreamingDecoder;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
+use super::differences;
+use super::releases::{RELEASE_6E89E7C, RELEASE_C1959F6, Release, test_each_release};
 use super::versioned_node::{VersionedNode, run};
-use super::{differences, released_program};
 use crate::calls::instant;
 use crate::eventually;
 use crate::governed::word;
 use crate::node::{Node, program};
 use crate::process::reserve_address;
 
-/// Where the data and the expected answers are.
-const FIXTURE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/released/6e89e7c");
 const MEMBERS: [&str; 3] = ["acme", "bolt", "coil"];
-/// What the nodes' clocks show: after the last record. So no answer depends on when the test runs.
-const NOW: &str = "2026-12-18T16:00:00Z";
 /// What every node is asked, as commands.
 const QUERIES: [&str; 13] = [
     "status",
@@ -43,38 +40,54 @@ const QUERIES: [&str; 13] = [
 ];
 /// The whole journal, for which there is no command.
 const JOURNAL: &str = "journal";
-/// A backend of coil's that kept this cursor goes on after it.
-const WATCH: &str = "watch --cursor 8e68339c8eb89bdd.900 --limit 50";
-/// Looks up an identifier that was flagged, to see that it still gets the same tag; and more subjects.
-const LOOKUP: &str = "check --id-number 11010519491231002X";
+/// Looks up an identifier that was flagged, and more subjects.
+const LOOKUP: &str = "check --id-number";
 
 /// Answers by query.
 type Answers = BTreeMap<String, Value>;
 
 /// The fixture, unpacked into a directory of its own.
-struct Released(TempDir);
+struct Released<'a> {
+    release: &'a Release,
+    dir: TempDir,
+}
 
-impl Released {
-    fn unpack() -> Self {
+impl<'a> Released<'a> {
+    fn unpack(release: &'a Release) -> Self {
         let dir = tempfile::tempdir().expect("a directory of our own");
-        let packed =
-            File::open(format!("{FIXTURE}/data.tar.zst")).expect("it is in the repository");
+        let packed = File::open(release.file("data.tar.zst")).expect("it is in the repository");
         let unpacked = StreamingDecoder::new(packed).expect("zstd");
         tar::Archive::new(unpacked).unpack(dir.path()).expect("a tar archive");
-        Self(dir)
+        Self { release, dir }
     }
 
     fn path(&self, name: &str) -> PathBuf {
-        self.0.path().join(name)
+        self.dir.path().join(name)
+    }
+
+    /// Replaces coil's store with its backup.
+    fn restore_coil(&self) {
+        let (data, backup) = (self.path("coil/data"), self.path("coil.backup"));
+        std::fs::remove_dir_all(&data).expect("it is ours");
+        let restore = ["restore", "--from", word(&backup), "--data", word(&data)];
+        let report = run(&program_under_test(self.release), &restore);
+        assert_eq!(report["without_content_key"], 0, "{report}");
     }
 
     /// A node on the home directory of this name, which listens at a free address.
     fn node(&self, name: &str) -> VersionedNode {
         let address = reserve_address();
         let node = Node::new(name, self.path(name), address);
-        let own = format!("\nlisten = \"{}\"\n[clock]\nstands_at = \"{NOW}\"\n[api]", node.address);
-        node.edit("node.toml", "\n[api]", &own);
-        VersionedNode::new(node, &program_under_test())
+        let text = std::fs::read_to_string(node.path("node.toml")).expect("the fixture has it");
+        let mut config: toml_edit::DocumentMut = text.parse().expect("TOML");
+        config["listen"] = node.address.as_str().into();
+        config["clock"]["stands_at"] = self.release.now.into();
+        config["api"]["socket"] = "interlock.sock".into();
+        if config["api"].get("listen").is_some() {
+            config["api"]["listen"] = reserve_address().into();
+        }
+        std::fs::write(node.path("node.toml"), config.to_string()).expect("it is writable");
+        VersionedNode::new(node, &program_under_test(self.release))
     }
 }
 
@@ -84,9 +97,9 @@ fn records_answers() -> bool {
 }
 
 /// Today's program, or the released one where its answers are written down.
-fn program_under_test() -> PathBuf {
+fn program_under_test(release: &Release) -> PathBuf {
     if records_answers() {
-        released_program().expect("INTERLOCK_RELEASED names the program whose answers are written")
+        release.program().expect("INTERLOCK_RELEASED names the program whose answers are written")
     } else {
         PathBuf::from(program().get_program())
     }
@@ -102,16 +115,19 @@ async fn journal(node: &Node) -> Vec<Value> {
 }
 
 /// The queries for a member's node: about everything that it keeps, and every subject that it knows.
-async fn queries(node: &Node) -> Vec<String> {
+async fn queries(release: &Release, node: &Node) -> Vec<String> {
     let journal = journal(node).await;
     let subjects: BTreeSet<&str> =
         journal.iter().filter_map(|entry| entry["detail"]["subject"].as_str()).collect();
     let tags: Vec<String> = subjects.iter().map(|subject| format!("--tag {subject}")).collect();
     let mut queries: Vec<String> = QUERIES.map(str::to_owned).into();
-    queries.extend([JOURNAL.to_owned(), format!("{LOOKUP} {}", tags.join(" "))]);
+    queries
+        .extend([JOURNAL.to_owned(), format!("{LOOKUP} {} {}", release.id_number, tags.join(" "))]);
+    let own = release.queries.iter().filter(|(member, _)| *member == node.name);
+    queries.extend(own.map(|(_, query)| (*query).to_owned()));
     // All have the same records: it is enough that one node explains the decisions.
     if node.name == "coil" {
-        queries.push(WATCH.to_owned());
+        queries.push(release.watch.to_owned());
         queries.extend(tags.iter().map(|tag| format!("explain {tag}")));
     }
     queries
@@ -130,13 +146,14 @@ async fn ask(node: &VersionedNode, queries: impl IntoIterator<Item = String>) ->
 }
 
 /// The answers of the released program.
-fn expected(name: &str) -> Answers {
-    let file = File::open(format!("{FIXTURE}/{name}.json.gz")).expect("it is in the repository");
+fn expected(release: &Release, name: &str) -> Answers {
+    let file =
+        File::open(release.file(&format!("{name}.json.gz"))).expect("it is in the repository");
     serde_json::from_reader(GzDecoder::new(file)).expect("JSON")
 }
 
-fn record(name: &str, answers: &Answers) -> std::io::Result<()> {
-    let file = File::create(format!("{FIXTURE}/{name}.json.gz"))?;
+fn record(release: &Release, name: &str, answers: &Answers) -> std::io::Result<()> {
+    let file = File::create(release.file(&format!("{name}.json.gz")))?;
     let mut packed = GzEncoder::new(file, Compression::best());
     serde_json::to_writer(&mut packed, answers)?;
     packed.finish().map(|_| ())
@@ -152,22 +169,23 @@ fn compare(expected: &Answers, answers: &Answers, may_differ: &dyn Fn(&str) -> b
 }
 
 /// Compares the answers with those of the released program, or writes them down where that is what runs.
-fn compare_or_record(name: &str, answers: &Answers) {
+fn compare_or_record(release: &Release, name: &str, answers: &Answers) {
     if records_answers() {
-        record(name, answers).expect("the answers can be written");
+        record(release, name, answers).expect("the answers can be written");
     } else {
-        compare(&expected(name), answers, &of_the_program);
+        compare(&expected(release, name), answers, &of_the_program);
     }
 }
 
-/// What may differ between two programs on the same data: the program's version, and sentences for people.
+/// What may differ between two programs on the same data: its version, free disk space, and sentences for people.
 fn of_the_program(path: &str) -> bool {
-    ["/status/version", "/status/not_signing"].contains(&path) || path.ends_with("/hints")
+    ["/status/version", "/status/not_signing", "/status/disk"].contains(&path)
+        || path.ends_with("/hints")
 }
 
 /// The charter names addresses at which other programs may listen by now. Gives it these nodes' own, as the
 /// members of a consortium that moves would.
-fn move_to_own_addresses(released: &Released, nodes: &[VersionedNode]) {
+fn move_to_own_addresses(released: &Released<'_>, nodes: &[VersionedNode]) {
     let version = released.path("next.toml");
     let addresses = nodes.iter().flat_map(|node| {
         ["--address".to_owned(), format!("{}={}", node.node.name, node.node.address)]
@@ -176,10 +194,10 @@ fn move_to_own_addresses(released: &Released, nodes: &[VersionedNode]) {
         ["charter", "propose", "--effective-from", "2099-01-01T00:00:00Z", "--out", word(&version)];
     nodes[0].run(&propose.map(str::to_owned).into_iter().chain(addresses).collect::<Vec<_>>());
     let signatures = ["acme", "bolt"].map(|member| {
-        let key = released.path("governance").join(member).join("governance.key");
+        let key = released.path(released.release.governance).join(member).join("governance.key");
         let out = released.path(&format!("{member}.sig"));
         let sign = ["--member", member, "--key", word(&key), "--out", word(&out)];
-        run(&program_under_test(), &[&["charter", "sign", word(&version)], &sign[..]].concat());
+        run(&nodes[0].program, &[&["charter", "sign", word(&version)], &sign[..]].concat());
         out
     });
     // They do not reach each other yet: each is given the version.
@@ -190,16 +208,20 @@ fn move_to_own_addresses(released: &Released, nodes: &[VersionedNode]) {
     }
 }
 
-#[tokio::test]
-async fn nodes_open_released_data_and_form_the_same_consortium() {
-    let released = Released::unpack();
+test_each_release!(
+    nodes_open_released_data_and_form_the_same_consortium,
+    a_released_proof_verifies
+);
+
+async fn nodes_open_released_data_and_form_the_same_consortium(release: &Release) {
+    let released = Released::unpack(release);
     let mut nodes = MEMBERS.map(|member| released.node(member));
     nodes.iter_mut().for_each(VersionedNode::start);
     let mut decisions = Vec::new();
     for node in &nodes {
         node.node.answers().await;
-        let answers = ask(node, queries(&node.node).await).await;
-        compare_or_record(&node.node.name, &answers);
+        let answers = ask(node, queries(release, &node.node).await).await;
+        compare_or_record(release, &node.node.name, &answers);
         decisions.extend(answers.into_iter().find(|(query, _)| query.starts_with(LOOKUP)));
     }
 
@@ -229,22 +251,19 @@ async fn nodes_open_released_data_and_form_the_same_consortium() {
 
 #[tokio::test]
 async fn a_released_backup_restores_everything_that_the_node_had() {
+    let release = &RELEASE_6E89E7C;
     if records_answers() {
         return; // It has no answers of its own.
     }
-    let released = Released::unpack();
-    let (data, backup) = (released.path("coil/data"), released.path("coil.backup"));
-    std::fs::remove_dir_all(&data).expect("it is ours");
-    let restore = ["restore", "--from", word(&backup), "--data", word(&data)];
-    let report = run(&program_under_test(), &restore);
-    assert_eq!(report["without_content_key"], 0, "{report}");
+    let released = Released::unpack(release);
+    released.restore_coil();
     let mut node = released.node("coil");
     node.start();
     node.node.answers().await;
 
-    let mut expected = expected("coil");
+    let mut expected = expected(release, "coil");
     // Cursors end with their store.
-    expected.remove(WATCH);
+    expected.remove(release.watch);
     let mut answers = ask(&node, expected.keys().cloned()).await;
     // The last entry says that the backup was made. The restored journal goes on in its place.
     let [kept, restored] = [&mut expected, &mut answers]
@@ -256,11 +275,59 @@ async fn a_released_backup_restores_everything_that_the_node_had() {
     });
 }
 
+/// Backups leave out applications and loans, so this node needs its peers to be complete again.
 #[tokio::test]
-async fn a_released_proof_verifies() {
-    let released = Released::unpack();
+async fn a_released_backup_is_completed_with_activity_from_peers() {
+    if records_answers() {
+        return; // It has no answers of its own.
+    }
+    let released = Released::unpack(&RELEASE_C1959F6);
+    released.restore_coil();
+    let mut nodes = MEMBERS.map(|member| released.node(member));
+    for node in &mut nodes {
+        node.start();
+        node.node.answers().await;
+    }
+    move_to_own_addresses(&released, &nodes);
+    let coil = &nodes[2];
+    coil.connected().await;
+    eventually("coil has fetched the missing content", async || {
+        let missing = coil.node.status().await.missing_statements;
+        if missing == 0 { Ok(()) } else { Err(missing.to_string()) }
+    })
+    .await;
+
+    let mut expected = expected(released.release, "coil");
+    // The new store and the new charter version change these.
+    for query in [released.release.watch, JOURNAL, "status", "charter show"] {
+        expected.remove(query);
+    }
+    let answers = ask(coil, expected.keys().cloned()).await;
+    compare(&expected, &answers, &|path| {
+        of_the_program(path) || path.ends_with("/freshness") || path.ends_with("/cursor")
+    });
+}
+
+async fn a_released_proof_verifies(release: &Release) {
+    let released = Released::unpack(release);
     let (proof, charter) = (released.path("coil.proof"), released.path("charter.toml"));
     let verify = ["decision", "verify", word(&proof), "--charter", word(&charter)];
-    let verdict = run(&program_under_test(), &verify);
-    compare_or_record("proof", &Answers::from([("decision verify".to_owned(), verdict)]));
+    let verdict = run(&program_under_test(release), &verify);
+    compare_or_record(release, "proof", &Answers::from([("decision verify".to_owned(), verdict)]));
+}
+
+#[tokio::test]
+async fn a_released_token_keeps_its_roles() {
+    let released = Released::unpack(&RELEASE_C1959F6);
+    let mut coil = released.node("coil");
+    coil.start();
+    coil.node.answers().await;
+    let token = std::fs::read_to_string(released.path("coil.token")).expect("the fixture has it");
+    let exit_code = |words: &[&str]| {
+        let mut command = program();
+        command.args(words).args(["--node", &coil.node.api()]).env("INTERLOCK_TOKEN", token.trim());
+        command.output().expect("the program starts").status.code()
+    };
+    assert_eq!(exit_code(&["lookup", "--id-number", RELEASE_C1959F6.id_number]), Some(0));
+    assert_eq!(exit_code(&["audit"]), Some(5));
 }

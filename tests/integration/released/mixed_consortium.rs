@@ -1,13 +1,12 @@
 //! A consortium in which some members run the released program and others today's.
 
-use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
 use serde_json::Value;
 use tempfile::TempDir;
 
+use super::differences;
 use super::versioned_node::{VersionedNode, run};
-use super::{RELEASED, differences, released_program};
 use crate::consortium::POLICY;
 use crate::eventually;
 use crate::governed::word;
@@ -213,18 +212,4 @@ pub(super) fn raise_with_severity(
     let rule = ["--rule-version", rule_version];
     let raised = node.run(&[&["flag", "raise"], &flag[..], &more, &rule].concat());
     raised["statements"][0].as_str().expect("an id").to_owned()
-}
-
-/// The released program. Without it a test is left out, and says so.
-pub(super) fn released_program_or_notice() -> Option<PathBuf> {
-    let released = released_program();
-    if released.is_none() {
-        // Not with `eprintln!`, of which nobody sees anything where the test passes.
-        let _ = writeln!(
-            std::io::stderr(),
-            "LEFT OUT, since {RELEASED} is not set: a consortium of the released program and today's. Set it to \
-             the path of the released program; tests/released/README.md says how to build that."
-        );
-    }
-    released
 }

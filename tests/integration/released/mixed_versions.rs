@@ -5,13 +5,18 @@ use std::path::PathBuf;
 use interlock_engine::charter::NEWEST_CHARTER_RULES;
 
 use super::differences;
-use super::mixed_consortium::{MixedConsortium, raise, released_program_or_notice, subject};
+use super::mixed_consortium::{MixedConsortium, raise, subject};
+use super::releases::{Release, test_each_release};
 use crate::node::program;
 use crate::process::reserve_address;
 
-#[tokio::test]
-async fn members_of_both_versions_that_the_charter_moves_stay_in_touch() {
-    let Some(released) = released_program_or_notice() else { return };
+test_each_release!(
+    members_of_both_versions_that_the_charter_moves_stay_in_touch,
+    members_of_both_versions_decide_alike_and_one_upgrades_in_place
+);
+
+async fn members_of_both_versions_that_the_charter_moves_stay_in_touch(release: &Release) {
+    let Some(released) = release.program() else { return };
     let today = PathBuf::from(program().get_program());
     let consortium = MixedConsortium::start(&released, &today).await;
     let [acme, bolt, _, dune] = &consortium.nodes;
@@ -26,13 +31,12 @@ async fn members_of_both_versions_that_the_charter_moves_stay_in_touch() {
     consortium.decides(&[(&one, "LOCK"), (&other, "LOCK")]).await;
 }
 
-#[tokio::test]
-async fn members_of_both_versions_decide_alike_and_one_upgrades_in_place() {
-    let Some(released) = released_program_or_notice() else { return };
+async fn members_of_both_versions_decide_alike_and_one_upgrades_in_place(release: &Release) {
+    let Some(released) = release.program() else { return };
     let today = PathBuf::from(program().get_program());
     let mut consortium = MixedConsortium::start(&released, &today).await;
     let [acme, bolt, coil, dune] = &consortium.nodes;
-    assert_eq!(dune.newest_rules_of("acme"), 1);
+    assert_eq!(dune.newest_rules_of("acme"), release.newest_rules);
     assert_eq!(dune.newest_rules_of("coil"), NEWEST_CHARTER_RULES);
     let (of_released, of_today) = tokio::join!(
         consortium.flag_and_correct(acme, coil, 0x10),

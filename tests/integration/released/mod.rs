@@ -1,4 +1,4 @@
-//! Compatibility with the released program: today's program opens its data, and members that run either
+//! Compatibility with each released program: today's program opens its data, and members that run either
 //! version decide alike.
 //!
 //! `tests/released/README.md` says what the data holds and how the expected answers were written.
@@ -6,23 +6,12 @@
 mod data;
 mod mixed_consortium;
 mod mixed_versions;
+mod releases;
 mod switching;
 mod upgrading_under_load;
 mod versioned_node;
 
-use std::path::PathBuf;
-
 use serde_json::Value;
-
-/// Names the released program: the path of its executable.
-const RELEASED: &str = "INTERLOCK_RELEASED";
-
-/// The released program, where the environment names it.
-fn released_program() -> Option<PathBuf> {
-    let path = PathBuf::from(std::env::var_os(RELEASED).filter(|path| !path.is_empty())?);
-    assert!(path.is_file(), "{RELEASED}: there is no file {}", path.display());
-    Some(path)
-}
 
 /// Where `actual` lacks or changes something of `expected`. New keys are no difference, nor is what
 /// `may_differ` names, given its path.

@@ -8,9 +8,8 @@ use interlock_engine::charter::NEWEST_CHARTER_RULES;
 use serde_json::Value;
 
 use super::differences;
-use super::mixed_consortium::{
-    MixedConsortium, raise, raise_with_severity, released_program_or_notice, subject,
-};
+use super::mixed_consortium::{MixedConsortium, raise, raise_with_severity, subject};
+use super::releases::RELEASE_6E89E7C;
 use super::versioned_node::VersionedNode;
 use crate::consortium::POLICY;
 use crate::eventually;
@@ -26,7 +25,7 @@ fn programs_or_notice() -> Option<[PathBuf; 2]> {
         );
         return None;
     }
-    Some([released_program_or_notice()?, PathBuf::from(program().get_program())])
+    Some([RELEASE_6E89E7C.program()?, PathBuf::from(program().get_program())])
 }
 
 /// Proposes the newest rules in `next.toml`, from a few seconds on, with these words too; the members that the

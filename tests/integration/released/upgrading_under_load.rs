@@ -6,12 +6,13 @@ use std::path::PathBuf;
 use interlock_torture::figures::Figure;
 use interlock_torture::round::{Round, run};
 
-use super::mixed_consortium::released_program_or_notice;
+use super::releases::{Release, test_each_release};
 use crate::node::program;
 
-#[tokio::test(flavor = "multi_thread")]
-async fn members_upgrade_one_by_one_and_nothing_is_lost() {
-    let Some(released) = released_program_or_notice() else { return };
+test_each_release!(members_upgrade_one_by_one_and_nothing_is_lost);
+
+async fn members_upgrade_one_by_one_and_nothing_is_lost(release: &Release) {
+    let Some(released) = release.program() else { return };
     let dir = tempfile::tempdir().expect("a directory of our own");
     let round = Round {
         seed: 1,

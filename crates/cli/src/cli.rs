@@ -24,6 +24,7 @@ use crate::screen;
 #[command(
     name = "interlock",
     version,
+    long_version = crate::version::LONG,
     help_template = commands::template(),
     after_help = exit::HELP,
     arg_required_else_help = true

@@ -21,6 +21,7 @@ mod service;
 mod table;
 mod term;
 mod times;
+mod version;
 mod view;
 
 use std::process::ExitCode;

@@ -166,3 +166,19 @@ fn what_a_file_leaves_open_is_told() {
     assert!(told[0].contains("7 flags do not say everything: taken as reason FRAUD_SUSPECTED"));
     assert!(told[1].contains("9 times have no offset from UTC: taken as +00:00"));
 }
+
+#[test]
+fn the_commit_is_embedded_and_needs_no_git_at_run_time() {
+    let without_git = |words: &[&str]| {
+        let output = super::command(words).env("PATH", "").output().expect("the program starts");
+        super::ProgramExit::from(output).ended(0).to_owned()
+    };
+    let (version, commit) = (env!("CARGO_PKG_VERSION"), env!("INTERLOCK_COMMIT"));
+    assert_eq!(without_git(&["--version"]), format!("interlock {version} ({commit})\n"));
+    assert_eq!(without_git(&["-V"]), format!("interlock {version}\n"));
+    let dir = tempfile::tempdir().expect("a temporary directory");
+    let rows = dir.path().join("trials.csv").display().to_string();
+    without_git(&["sim", "chaos", "--seeds", "1", "--members", "5", "--out", &rows]);
+    let rows = std::fs::read_to_string(rows).expect("the trial was recorded");
+    assert!(rows.contains(&format!(",{commit},")), "{rows}");
+}

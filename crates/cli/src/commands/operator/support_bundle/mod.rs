@@ -162,7 +162,7 @@ fn configuration(path: &Path) -> anyhow::Result<String> {
 }
 
 fn system() -> String {
-    let mut text = format!("interlock {}\n", env!("CARGO_PKG_VERSION"));
+    let mut text = format!("interlock {}\n", crate::version::LONG);
     for file in ["/proc/version", "/proc/loadavg", "/etc/os-release", "/proc/meminfo"] {
         let found = std::fs::read_to_string(file).unwrap_or_default();
         let _ =

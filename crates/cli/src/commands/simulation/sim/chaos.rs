@@ -3,7 +3,6 @@
 use std::fmt::Write as _;
 use std::num::NonZeroUsize;
 use std::path::PathBuf;
-use std::process::Command;
 
 use clap::Args;
 use interlock_record::Span;
@@ -17,19 +16,7 @@ use super::trials::Rows;
 use crate::exit::Exit;
 use crate::output::{Output, counted};
 use crate::table::Table;
-
-/// The commit that the program was built from: as the build said, or as the checkout says in which that
-/// was, else the version.
-pub(super) fn commit() -> String {
-    if let Some(commit) = option_env!("INTERLOCK_COMMIT") {
-        return commit.to_owned();
-    }
-    let mut git = Command::new("git");
-    git.args(["-C", env!("CARGO_MANIFEST_DIR"), "describe", "--always", "--dirty"]);
-    let said = git.output().ok().filter(|output| output.status.success());
-    let said = said.and_then(|output| String::from_utf8(output.stdout).ok());
-    said.map_or_else(|| env!("CARGO_PKG_VERSION").to_owned(), |commit| commit.trim().to_owned())
-}
+use crate::version::COMMIT;
 
 /// In so many trials of the usual shape everything worth meeting is met.
 const ENOUGH_SEEDS: u64 = 100;
@@ -181,7 +168,7 @@ impl Chaos {
     fn tell(&self, trial: &Trial, wrong: String, output: &mut Output) -> anyhow::Result<Exit> {
         let (plan, wrong) = trial.shrink(&trial.plan()).unwrap_or_else(|| (Plan::default(), wrong));
         let failed = Failed {
-            commit: commit(),
+            commit: COMMIT.to_owned(),
             seed: trial.seed,
             wrong,
             repeat: self.shape.repeats(trial.seed),

@@ -8,9 +8,9 @@ use anyhow::Context as _;
 use interlock_trials::trial::{Outcome, State, Tally, Trial, TrialShape};
 use serde::{Deserialize, Serialize};
 
-use super::chaos::commit;
 use super::directory::{MANIFEST, ROWS};
 use crate::exit::Failure;
+use crate::version::COMMIT;
 
 /// The columns before those of the states.
 const COLUMNS: [&str; 6] = ["seed", "commit", "digest", "steps", "acknowledged", "deliveries"];
@@ -29,7 +29,6 @@ struct Make {
 #[derive(Debug)]
 pub(super) struct Rows {
     file: File,
-    commit: String,
     /// How many there are.
     pub done: u64,
     /// What was met in them.
@@ -64,7 +63,7 @@ impl Rows {
         fs::write(&path, header).with_context(|| format!("cannot write {}", path.display()))?;
         fs::write(&manifest, serde_json::to_string_pretty(&make)? + "\n")?;
         let file = OpenOptions::new().append(true).open(&path)?;
-        Ok(Self { file, commit: commit(), done: 0, tally: Tally::default() })
+        Ok(Self { file, done: 0, tally: Tally::default() })
     }
 
     fn go_on(path: &Path, rows: &str) -> anyhow::Result<Self> {
@@ -82,7 +81,7 @@ impl Rows {
         }
         let file = OpenOptions::new().append(true).open(path)?;
         file.set_len(whole as u64)?;
-        Ok(Self { file, commit: commit(), done, tally })
+        Ok(Self { file, done, tally })
     }
 
     /// Adds a trial.
@@ -95,7 +94,7 @@ impl Rows {
         let row = format!(
             "{},{},{:032x},{},{}\n",
             trial.seed,
-            self.commit,
+            COMMIT,
             trace.digest(),
             trace.steps(),
             counts.join(",")

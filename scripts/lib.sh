@@ -2,7 +2,9 @@
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 # Dependencies take minutes to build: one directory outside the checkout serves every clone.
 export CARGO_TARGET_DIR=${CARGO_TARGET_DIR:-${XDG_CACHE_HOME:-$HOME/.cache}/interlock/target}
-INTERLOCK=$CARGO_TARGET_DIR/release/interlock
+# The program that scripts run: the development build, unless the environment names another.
+export INTERLOCK=${INTERLOCK:-$CARGO_TARGET_DIR/debug/interlock}
+profile=dev built=$CARGO_TARGET_DIR/debug
 
 say() { printf '%s\n' "$*" >&2; }
 die() { say "$(basename "$0"): $*"; exit 1; }
@@ -41,14 +43,14 @@ install_missing() {
     fi
 }
 
-# Installs cargo-deny beside what is built, where it is missing: about two minutes on two cores, once.
+# Installs cargo-deny beside what is built, where it is missing: about a minute on two cores, once.
 need_deny() {
     local tools=$CARGO_TARGET_DIR/tools version=0.20.2
     export PATH=$PATH:$tools/bin
     cargo deny --version >/dev/null 2>&1 && return
     say "installing cargo-deny $version"
-    CARGO_TARGET_DIR=$tools/build cargo install cargo-deny --locked --quiet --version "$version" \
-        --root "$tools" >&2 || return
+    CARGO_TARGET_DIR=$tools/build CARGO_PROFILE_DEV_DEBUG=false cargo install cargo-deny --debug --locked --quiet \
+        --version "$version" --root "$tools" >&2 || return
     rm -rf "$tools/build"
 }
 
@@ -73,11 +75,17 @@ need_promtool() {
     command -v promtool >/dev/null
 }
 
+# Selects the fully optimised build, for packages and measurements.
+use_release() {
+    profile=release built=$CARGO_TARGET_DIR/release
+    INTERLOCK=$built/interlock
+}
+
 # Starts to compile RocksDB in the background where it is missing, and has cargo use it: by the wrapper, only the crate
 # that contains the library waits for it. Leaves other platforms to cargo, and a library that the environment names alone.
 use_rocksdb() {
     [ -z "${ROCKSDB_LIB_DIR:-}" ] && [ "$(uname -sm)" = 'Linux x86_64' ] || return 0
-    say "getting the sources: cargo downloads what is missing"
+    export INTERLOCK_PROFILE=$profile
     # Its first words are where the library will be. Ctrl-C ends it too.
     read -r ROCKSDB_LIB_DIR < <(trap - INT && exec "$ROOT/scripts/rocksdb") || exit 1
     export ROCKSDB_LIB_DIR ROCKSDB_STATIC=1 CARGO_BUILD_RUSTC_WRAPPER=$ROOT/scripts/rustc
@@ -88,21 +96,31 @@ use_rocksdb() {
 # Removes our own crates from what was built for another checkout or with another RocksDB. Cargo takes packages
 # at the same place below two checkouts for the same ones, and would run the tests of the other checkout.
 own_target() {
-    local built_for="$ROOT ${ROCKSDB_LIB_DIR:-}" marker=$CARGO_TARGET_DIR/checkout
-    if [ -d "$CARGO_TARGET_DIR/release" ] && [ "$(cat "$marker" 2>/dev/null)" != "$built_for" ]; then
+    local built_for="$ROOT ${ROCKSDB_LIB_DIR:-}" marker=$CARGO_TARGET_DIR/checkout-$profile
+    if [ -d "$built" ] && [ "$(cat "$marker" 2>/dev/null)" != "$built_for" ]; then
         say "built last for another checkout: our own crates are built again"
-        (cd "$ROOT" && cargo clean --release --locked --quiet -p librocksdb-sys \
+        (cd "$ROOT" && cargo clean --profile $profile --locked --quiet -p librocksdb-sys \
             $(sed -n 's/^name = "\(interlock-.*\)"/-p \1/p' crates/*/Cargo.toml)) >&2
     fi
     mkdir -p "$CARGO_TARGET_DIR"
     printf '%s\n' "$built_for" >"$marker"
 }
 
-# build PACKAGE...: builds these and what they need.
-build() {
+# run_cargo ARGUMENT...: runs cargo with the RocksDB of the selected profile. The subshell keeps that choice from
+# leaking into a later build of the other profile.
+run_cargo() (
     need_tools
     use_rocksdb
     own_target
-    say "building (about nine minutes the first time on two cores)"
-    (cd "$ROOT" && cargo build --release --locked --no-default-features "${@/#/--package=}") >&2 || die "the build failed"
+    cargo "$@"
+)
+
+# build [PACKAGE]...: builds the program, and the binaries of these packages, into $built.
+build() {
+    local targets=(--package=interlock-cli "${@/#/--package=}")
+    # With an example, cargo resolves features as it does for tests, so scripts/test reuses all of this build.
+    [ $profile = release ] || targets=(--workspace --examples --bin=interlock "${@/#/--bin=}")
+    say "building (the first build takes several minutes)"
+    (cd "$ROOT" && run_cargo build --profile $profile --locked "${targets[@]}") >&2 || die "the build failed"
+    INTERLOCK=$built/interlock
 }

@@ -48,7 +48,7 @@ fn the_corpus_is_small_and_holds_every_seed() {
     for seed in seeds() {
         let path = corpus().join(seed.target).join(&seed.name);
         let kept = fs::read(&path).unwrap_or_default();
-        let again = "cargo run --release -p interlock-fuzzing --example seeds";
+        let again = "scripts/cargo run --example seeds";
         assert!(kept == seed.bytes, "{} is not the seed any more: {again}", path.display());
     }
 }

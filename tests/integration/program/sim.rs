@@ -177,8 +177,9 @@ fn the_commit_is_embedded_and_needs_no_git_at_run_time() {
     assert_eq!(without_git(&["--version"]), format!("interlock {version} ({commit})\n"));
     assert_eq!(without_git(&["-V"]), format!("interlock {version}\n"));
     let dir = tempfile::tempdir().expect("a temporary directory");
-    let rows = dir.path().join("trials.csv").display().to_string();
-    without_git(&["sim", "chaos", "--seeds", "1", "--members", "5", "--out", &rows]);
-    let rows = std::fs::read_to_string(rows).expect("the trial was recorded");
+    let out = dir.path().display().to_string();
+    without_git(&["sim", "chaos", "--seeds", "1", "--members", "5", "--out", &out]);
+    let rows =
+        std::fs::read_to_string(dir.path().join("rows.csv")).expect("the trial was recorded");
     assert!(rows.contains(&format!(",{commit},")), "{rows}");
 }

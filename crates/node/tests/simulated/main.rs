@@ -169,8 +169,8 @@ fn seeds(seeds: Range<u64>) {
     for seed in seeds {
         if let Err(wrong) = run(seed) {
             panic!(
-                "seed {seed}: {wrong}\nto see it again: SEED={seed} cargo test --release \
-                 --workspace --test simulated -- --nocapture asked_for"
+                "seed {seed}: {wrong}\nto see it again: SEED={seed} scripts/cargo test \
+                 --test simulated -- --nocapture asked_for"
             );
         }
     }

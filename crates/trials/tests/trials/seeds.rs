@@ -30,6 +30,11 @@ fn small_consortia_come_through_whatever_happens() {
     );
 }
 
+#[test]
+fn ten_hours_of_twenty_members_end_well() {
+    play(TrialShape::USUAL, 10);
+}
+
 /// More of them: `interlock sim chaos --seeds 10000`.
 fn hours_of_twenty_members_end_well_and_meet_everything(seeds: u64) {
     let tally = play(TrialShape::USUAL, seeds);
@@ -38,6 +43,7 @@ fn hours_of_twenty_members_end_well_and_meet_everything(seeds: u64) {
 }
 
 #[test]
+#[ignore = "takes minutes: scripts/test ci"]
 fn a_hundred_hours_of_twenty_members_end_well_and_meet_everything() {
     hours_of_twenty_members_end_well_and_meet_everything(100);
 }

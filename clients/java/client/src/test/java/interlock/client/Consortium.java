@@ -29,8 +29,6 @@ public final class Consortium implements AutoCloseable {
     String program = System.getenv("INTERLOCK");
     assumeTrue(program != null, "INTERLOCK is not set: run clients/java/test");
     Path directory = Files.createTempDirectory("interlock-java");
-    Path release = Files.createDirectories(directory.resolve("target/release"));
-    Files.createSymbolicLink(release.resolve("interlock"), Path.of(program).toAbsolutePath());
     Consortium consortium = new Consortium(directory, program);
     Process devnet =
         consortium.start(
@@ -68,7 +66,6 @@ public final class Consortium implements AutoCloseable {
 
   private Process start(List<String> command, String log) throws IOException {
     ProcessBuilder builder = new ProcessBuilder(command);
-    builder.environment().put("CARGO_TARGET_DIR", directory.resolve("target").toString());
     builder.redirectErrorStream(true);
     builder.redirectOutput(ProcessBuilder.Redirect.appendTo(directory.resolve(log).toFile()));
     return builder.start();

@@ -177,13 +177,27 @@ fn seeds(seeds: Range<u64>) {
 }
 
 #[test]
-fn seeds_0_to_24() {
-    seeds(0..25);
+fn seeds_0_to_4() {
+    seeds(0..5);
 }
 
 #[test]
-fn seeds_25_to_49() {
-    seeds(25..50);
+fn seeds_5_to_9() {
+    seeds(5..10);
+}
+
+mod ci {
+    #[test]
+    #[ignore = "takes minutes: scripts/test ci"]
+    fn seeds_10_to_29() {
+        super::seeds(10..30);
+    }
+
+    #[test]
+    #[ignore = "takes minutes: scripts/test ci"]
+    fn seeds_30_to_49() {
+        super::seeds(30..50);
+    }
 }
 
 /// `SEED=7` or `SEED=1000..2000`, with the nodes' logs as `RUST_LOG` says.

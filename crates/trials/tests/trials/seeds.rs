@@ -42,10 +42,12 @@ fn hours_of_twenty_members_end_well_and_meet_everything(seeds: u64) {
     assert!(never.is_empty(), "{never:?}\n{tally}");
 }
 
-#[test]
-#[ignore = "takes minutes: scripts/test ci"]
-fn a_hundred_hours_of_twenty_members_end_well_and_meet_everything() {
-    hours_of_twenty_members_end_well_and_meet_everything(100);
+mod ci {
+    #[test]
+    #[ignore = "takes minutes: scripts/test ci"]
+    fn a_hundred_hours_of_twenty_members_end_well_and_meet_everything() {
+        super::hours_of_twenty_members_end_well_and_meet_everything(100);
+    }
 }
 
 #[test]

@@ -2,7 +2,8 @@
 
 use interlock_record::{FeedId, MemberId, Time};
 
-use super::{ClockProblem, MissingHead, SignedHead};
+use crate::replica::clock::ClockProblem;
+use crate::replica::interface::{MissingHead, SignedHead};
 
 /// The maximum number of groups that a message lists.
 const MAX_NAMED: usize = 5;

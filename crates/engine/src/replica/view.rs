@@ -10,11 +10,12 @@ use interlock_record::{
 use crate::charter::{Charters, UnreadableCharter};
 use crate::ledger::rows::CountersRow;
 use crate::ledger::{Column, Ledger, LedgerFault, timer_key, timer_of_key};
+use crate::replica::Replica;
 use crate::replica::accept::Feeds;
 use crate::replica::clock::{ClockSample, ClockStatus};
 use crate::replica::gossip::{PeerView, Withholding, WithholdingSign};
 use crate::replica::interface::{BrakeState, MissingHead, QuotaUse, SignedHead};
-use crate::replica::{NotSigning, Replica};
+use crate::replica::not_signing::NotSigning;
 
 impl Replica {
     /// The known charter versions.

@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 
 use interlock_record::{Span, Time};
 
-use crate::replica::NotSigning;
 use crate::replica::accept::Feeds;
 use crate::replica::clock::{
     CLOCK_MARGIN, CheckMode, ClockCheck, ClockEvidence, ClockSample, ClockSet, MAX_SET_BACK,
     StepTime,
 };
+use crate::replica::not_signing::NotSigning;
 
 impl Feeds {
     /// Begins a step when this node's clock shows `clock`: by which time the step goes. Checks the

@@ -6,10 +6,10 @@ use std::sync::Arc;
 use interlock_record::{SALT_BYTES, Signer, Time};
 
 use crate::ledger::LedgerFault;
-use crate::replica::NotSigning;
 use crate::replica::accept::Feeds;
 use crate::replica::gossip::UnprovenClaim;
 use crate::replica::interface::{Drafted, Effect, Request};
+use crate::replica::not_signing::NotSigning;
 use crate::replica::publish::activity_cases::keep_known_cases;
 use crate::replica::publish::attestation::Attestation;
 use crate::replica::publish::cases::{seal_cases, seal_notices};

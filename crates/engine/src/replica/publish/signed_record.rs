@@ -5,11 +5,11 @@ use interlock_record::{MemberId, RecordId, VerifiedHeader};
 
 use crate::ledger::rows::ShownHeadRow;
 use crate::ledger::{Ledger, LedgerFault, MetaKey, row};
-use crate::replica::NotSigning;
 use crate::replica::accept::Feeds;
 use crate::replica::forks::Lineage;
 use crate::replica::heads::on_line;
 use crate::replica::interface::{MissingHead, SignedHead};
+use crate::replica::not_signing::NotSigning;
 use crate::replica::publish::Publisher;
 use crate::replica::work::Work;
 

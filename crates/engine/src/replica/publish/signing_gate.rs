@@ -13,10 +13,10 @@ use interlock_record::{FeedId, MemberId};
 
 use crate::charter::Charter;
 use crate::ledger::{Ledger, LedgerFault};
-use crate::replica::NotSigning;
 use crate::replica::accept::Feeds;
 use crate::replica::interface::{MissingHead, SignedHead};
 use crate::replica::journal::JournalEvent;
+use crate::replica::not_signing::NotSigning;
 use crate::replica::publish::signed_record::{Awaited, shown_by};
 
 /// What a replica waits for before it signs.

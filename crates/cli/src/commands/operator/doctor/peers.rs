@@ -56,8 +56,11 @@ fn not_connected(peer: &v1::Peer) -> Finding {
     let host_and_port = address.rsplit_once(':').map(|(host, port)| {
         format!("nc -vz {} {}", word(host.trim_matches(['[', ']'])), word(port))
     });
-    let code = peer.last_error_diagnostic.as_ref().map(v1::Diagnostic::code);
-    let is_silent = code == Some(v1::DiagnosticCode::PeerUnreachable);
+    let is_silent = match &peer.last_error_diagnostic {
+        Some(cause) => cause.code() == v1::DiagnosticCode::PeerUnreachable,
+        // Released nodes send no diagnostic.
+        None => matches!(peer.last_error.split(':').next(), Some("UNREACHABLE" | "BAD_ADDRESS")),
+    };
     let fix = match host_and_port.filter(|_| is_silent) {
         Some(test) => msg!(doctor_peer_unreachable_fix, command = test, member),
         None => see(manual::NOT_CONNECTED),
@@ -103,6 +106,8 @@ mod tests {
         let fix = |code: Code, error| report(error, Some(code.into()), Language::English);
         let text = fix(Code::PeerUnreachable, "cannot connect to [::1]:7100: Connection refused");
         assert!(text.contains("do: nc -vz ::1 7100\n"), "{text}");
+        let released = report("UNREACHABLE: cannot connect", None, Language::English);
+        assert!(released.contains("do: nc -vz ::1 7100\n"), "{released}");
         let text = fix(Code::PeerError, "STRANGER: the charter does not have acme");
         assert!(text.contains("do: see \"A peer is not connected\""), "{text}");
     }

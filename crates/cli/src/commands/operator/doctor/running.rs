@@ -83,9 +83,13 @@ fn check_signing(
         return;
     }
     // One clock is one fault.
-    let clock = status.clock.as_ref().and_then(|clock| clock.problem_diagnostic.as_ref());
-    let causes = clock.zip(status.not_signing_diagnostic.as_ref());
-    let says_clock = causes.is_some_and(|(clock, signing)| clock.code == signing.code);
+    let says_clock = status.clock.as_ref().is_some_and(|clock| {
+        match (&clock.problem_diagnostic, &status.not_signing_diagnostic) {
+            (Some(clock), Some(signing)) => clock.code == signing.code,
+            // Released nodes send no diagnostics.
+            _ => clock.problem == status.not_signing,
+        }
+    });
     if is_clock_wrong && says_clock {
         return;
     }

@@ -21,7 +21,7 @@ notice_applies =
     }
 notice_measure =
     { $measure ->
-        [OBSERVE] your account is watched more closely; nothing is restricted
+        [OBSERVE] your account is monitored more closely; nothing is restricted
         [REVIEW] we ask you for more proof before we decide on credit
         [REDUCE_LIMIT] your credit limit is reduced
         [ZERO_LIMIT] your credit limit is set to zero
@@ -31,28 +31,28 @@ notice_measure =
        *[NONE] no restriction
     }
 # Only if an earlier measure has ended. $cause is notice_end_cause.
-notice_ended = What applied before ended on { $date }: { $cause }.
+notice_ended = The previous measure ended on { $date }: { $cause }.
 notice_end_cause =
     { $cause ->
-        [RAN_OUT] what it rested on is too long ago
-        [REPLACED] what was reported has changed
-        [CURED] what was missing has been verified
+        [RAN_OUT] the reports behind it are too old to count
+        [REPLACED] the report was updated
+        [CURED] the missing information was verified
         [REPAID] the debt was paid
-        [DISPUTED] an objection was made and is being looked into
-        [UNANSWERED] an objection was not answered in time
-        [RECALLED] it rested on a mistake
-        [MISTAKE] it rested on a mistake
-        [UPHELD] an objection was upheld
-       *[WITHDRAWN] it was taken back
+        [DISPUTED] a dispute is being investigated
+        [UNANSWERED] a dispute was not answered in time
+        [RECALLED] it was based on a mistake
+        [MISTAKE] it was based on a mistake
+        [UPHELD] a dispute was upheld
+       *[WITHDRAWN] the report was withdrawn
     }
-notice_reasons = The principal reasons, the weightiest first, and who has reported them:
+notice_reasons = The principal reasons, most important first, and who reported them:
 # One of up to four numbered items. $reason is notice_reason; $reporters is a list of notice_contact.
 notice_reason_item =
     { KNOWN($since) ->
         [yes]
             { KNOWN($reporters) ->
-                [yes] { $reason }, observed from { $since } on; reported by { $reporters }
-               *[no] { $reason }, observed from { $since } on
+                [yes] { $reason }, first observed on { $since }; reported by { $reporters }
+               *[no] { $reason }, first observed on { $since }
             }
        *[no]
             { KNOWN($reporters) ->
@@ -65,29 +65,29 @@ notice_reason =
     { $reason ->
         [OVERDUE] a payment is late
         [MULTI_PLATFORM_BORROWING] borrowing on many platforms within a short time
-        [ABNORMAL_OPERATION] an account was operated in an abnormal way
+        [ABNORMAL_OPERATION] unusual activity on an account
         [FRAUD_SUSPECTED] fraud is suspected in an application made in your name, which has to be verified
         [IDENTITY_STALE] identity documents are out of date
-        [INCOME_INSUFFICIENT] income does not carry the limit any longer
+        [INCOME_INSUFFICIENT] income no longer supports the credit limit
         [POLICY_CHANGE] a platform changed its own rules
         [SYSTEM_FAULT] a platform's own system was at fault
-       *[OTHER] another ground
+       *[OTHER] another reason
     }
 # Counted applications and loans. $lenders says how many lenders, never which; see the shared terms.
 notice_applications =
     { KNOWN($until) ->
-        [yes] Credit was applied for at { $lenders } within { $period }. This counts until { $until }. If you did not apply, tell us: we object to it at all of them at once.
-       *[no] Credit was applied for at { $lenders } within { $period }. If you did not apply, tell us: we object to it at all of them at once.
+        [yes] Credit was applied for at { $lenders } within { $period }. This counts until { $until }. If you did not apply, tell us: we will dispute it with all of them at once.
+       *[no] Credit was applied for at { $lenders } within { $period }. If you did not apply, tell us: we will dispute it with all of them at once.
     }
 notice_loans =
     { KNOWN($until) ->
-        [yes] Within { $period }, { $lenders } gave you loans that are not repaid. This counts until { $until }. If one is not yours, tell us: we object to it at all of them at once.
-       *[no] Within { $period }, { $lenders } gave you loans that are not repaid. If one is not yours, tell us: we object to it at all of them at once.
+        [yes] Within { $period }, { $lenders } gave you loans that are not repaid. This counts until { $until }. If one is not yours, tell us: we will dispute it with all of them at once.
+       *[no] Within { $period }, { $lenders } gave you loans that are not repaid. If one is not yours, tell us: we will dispute it with all of them at once.
     }
 notice_next_change =
     { KNOWN($date) ->
-        [yes] It changes on { $date }, if nothing more comes.
-       *[no] No day is known on which it changes by itself.
+        [yes] It changes on { $date }, unless new reports arrive.
+       *[no] No automatic change is scheduled.
     }
 # Discloses whether the decision was automated.
 notice_decided_by =
@@ -97,12 +97,12 @@ notice_decided_by =
         [EXEMPTED] A person looked at it and limited what applies.
         [REFUSED] A person looked at it and limited what applies.
         [GROUP] It was decided by a program, which limits what applies to you.
-        [WAITS] It was decided by a program. A graver measure waits for a person.
-        [SIMULATED] The program is being tried out, and nothing is applied.
+        [WAITS] It was decided by a program. A more severe measure awaits approval by a person.
+        [SIMULATED] The program is being tested, and nothing is applied.
        *[DECIDED] It was decided by a program. You may ask for a person to look at it.
     }
 # $contact is notice_contact.
-notice_questions = Whom to ask: { $contact }
+notice_questions = Contact: { $contact }
 # A member's name and contact details, from the charter.
 notice_contact =
     { KNOWN($contact) ->
@@ -110,7 +110,7 @@ notice_contact =
        *[no] { $name }
     }
 # $days is the policy's deadline for answering a dispute.
-notice_how_to_dispute = How to object: tell { $lender } what is wrong, with whatever shows it. Your objection goes to whoever reported it and is known to every member at once; while it is open the report may count for less, and without an answer within { $days } days it counts for nothing any more. You may also ask whoever reported it to correct it.
+notice_how_to_dispute = How to dispute: tell { $lender } what is wrong, and include any evidence. Your dispute goes to the lender that made the report, and every member learns of it at once. While it is open, the report may count for less. Without an answer within { $days } days, the report no longer counts. You may also ask that lender to correct it.
 
 ## Shared terms: measures, reasons and severities
 ##

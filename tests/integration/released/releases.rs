@@ -47,7 +47,6 @@ pub(super) const RELEASE_C1959F6: Release = Release {
         ("coil", "lookup-log --id-number 999999199001010091"),
         ("coil", "explain --id-number 999999199001010067"),
         ("coil", "explain --id-number 999999199001010075"),
-        ("coil", "explain --id-number 999999199001010016 --borrower --lang en"),
         ("coil", "explain --id-number 999999199001010016 --borrower --lang zh"),
     ],
 };

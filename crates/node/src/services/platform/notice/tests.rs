@@ -46,14 +46,14 @@ fn a_borrower_is_told_everything_in_english() {
     let text = told(&part(), Language::English, "UTC");
     for expected in [
         "What applies to you at Acme since 1970-01-03: you cannot draw on your credit.",
-        "What applied before ended on 1970-01-03: it rested on a mistake.",
-        "  1. a payment is late, observed from 1970-01-02 on; reported by Bolt, risk@bolt.example",
+        "The previous measure ended on 1970-01-03: it was based on a mistake.",
+        "  1. a payment is late, first observed on 1970-01-02; reported by Bolt, risk@bolt.example",
         "  2. fraud is suspected",
         "It changes on 1970-01-03,",
         "You may ask for a person to look at it.",
-        "Whom to ask: Acme, risk@acme.example",
+        "Contact: Acme, risk@acme.example",
         "within 20 days",
-        "ask whoever reported it to correct it",
+        "ask that lender to correct it",
     ] {
         assert!(text.contains(expected), "{expected:?} is missing from:\n{text}");
     }

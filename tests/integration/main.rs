@@ -82,6 +82,8 @@ use std::time::Duration;
 const DEADLINE: Duration = Duration::from_secs(30);
 /// How often a condition is looked at.
 const POLL: Duration = Duration::from_millis(10);
+/// Long waits poll less often, which leaves the cores to the tests that run beside them.
+const MAX_POLL: Duration = Duration::from_millis(200);
 
 /// Waits until `check` is well. What it said last is in the panic when it never is.
 async fn eventually<T>(what: &str, mut check: impl AsyncFnMut() -> Result<T, String>) -> T {
@@ -92,7 +94,7 @@ async fn eventually<T>(what: &str, mut check: impl AsyncFnMut() -> Result<T, Str
             Err(saw) if start.elapsed() > DEADLINE => {
                 panic!("{what}: not within {DEADLINE:?}, at last {saw}")
             }
-            Err(_) => tokio::time::sleep(POLL).await,
+            Err(_) => tokio::time::sleep((start.elapsed() / 2).clamp(POLL, MAX_POLL)).await,
         }
     }
 }

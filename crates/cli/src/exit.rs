@@ -55,7 +55,7 @@ Exit codes:
   2  invalid command line; nothing was done
   3  invalid input file or value; nothing was sent
   4  the node is unreachable, or did not respond in time
-  5  the node rejected the request; nothing was changed
+  5  the node rejected the request, or some of its rows or flags
   6  interrupted, or a confirmation prompt was declined
   7  timed out while waiting for a condition
   8  any other error, such as a file that cannot be written";

@@ -86,20 +86,20 @@ notice_loans =
     }
 notice_next_change =
     { KNOWN($date) ->
-        [yes] It changes on { $date }, unless new reports arrive.
+        [yes] This measure changes on { $date }, unless new reports arrive.
        *[no] No automatic change is scheduled.
     }
 # Discloses whether the decision was automated.
 notice_decided_by =
     { $because ->
-        [CONFIRMED] It was decided by a program and confirmed by a person.
+        [CONFIRMED] This measure was decided by a program and confirmed by a person.
         [OVERRIDDEN] A person decided it.
         [EXEMPTED] A person looked at it and limited what applies.
         [REFUSED] A person looked at it and limited what applies.
-        [GROUP] It was decided by a program, which limits what applies to you.
-        [WAITS] It was decided by a program. A more severe measure awaits approval by a person.
+        [GROUP] This measure was decided by a program, which limits what applies to you.
+        [WAITS] This measure was decided by a program. A more severe measure awaits approval by a person.
         [SIMULATED] The program is being tested, and nothing is applied.
-       *[DECIDED] It was decided by a program. You may ask for a person to look at it.
+       *[DECIDED] This measure was decided by a program. You may ask for a person to look at it.
     }
 # $contact is notice_contact.
 notice_questions = Contact: { $contact }
@@ -220,8 +220,8 @@ explain_period_expires =
 # The next measure is not known.
 explain_period_changes =
     { KNOWN($since) ->
-        [yes] since { $since }, until { $until }, when it changes
-       *[no] until { $until }, when it changes
+        [yes] since { $since }, until { $until }
+       *[no] until { $until }
     }
 # Each reason is one of the next three entries.
 explain_reasons =

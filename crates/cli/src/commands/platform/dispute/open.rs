@@ -9,7 +9,7 @@ use crate::client::{OptionalPersonArgs, WriteArgs};
 use crate::exit::Exit;
 use crate::output::Output;
 
-/// Dispute another member's flag on a borrower's behalf. The dispute takes effect at every member
+/// Dispute a flag on a borrower's behalf. The dispute takes effect at every member
 /// immediately. The flag lapses unless its issuer answers by the policy's deadline.
 #[derive(Debug, Args)]
 #[command(after_help = "\

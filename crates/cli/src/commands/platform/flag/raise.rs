@@ -12,7 +12,7 @@ use crate::term::{term, wire};
 use crate::times::{self, Moment};
 use crate::view::timestamp;
 
-/// Raise a flag against one or more borrowers: either all are accepted or none.
+/// Raise a flag against one or more borrowers.
 ///
 /// Prints the id of each flag, in the order of the subjects: identity numbers, phones, bank cards,
 /// devices, passports, travel permits, residence permits, tags. A later flag on the same borrower for the same reason replaces the earlier one.

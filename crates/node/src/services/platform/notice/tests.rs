@@ -49,7 +49,7 @@ fn a_borrower_is_told_everything_in_english() {
         "The previous measure ended on 1970-01-03: it was based on a mistake.",
         "  1. a payment is late, first observed on 1970-01-02; reported by Bolt, risk@bolt.example",
         "  2. fraud is suspected",
-        "It changes on 1970-01-03,",
+        "This measure changes on 1970-01-03,",
         "You may ask for a person to look at it.",
         "Contact: Acme, risk@acme.example",
         "within 20 days",

@@ -4,7 +4,7 @@ ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 export CARGO_TARGET_DIR=${CARGO_TARGET_DIR:-${XDG_CACHE_HOME:-$HOME/.cache}/interlock/target}
 # The program that scripts run: the development build, unless the environment names another.
 export INTERLOCK=${INTERLOCK:-$CARGO_TARGET_DIR/debug/interlock}
-profile=dev built=$CARGO_TARGET_DIR/debug
+profile=dev BUILD_DIR=$CARGO_TARGET_DIR/debug
 
 say() { printf '%s\n' "$*" >&2; }
 die() { say "$(basename "$0"): $*"; exit 1; }
@@ -77,8 +77,8 @@ need_promtool() {
 
 # Selects the fully optimised build, for packages and measurements.
 use_release() {
-    profile=release built=$CARGO_TARGET_DIR/release
-    INTERLOCK=$built/interlock
+    profile=release BUILD_DIR=$CARGO_TARGET_DIR/release
+    INTERLOCK=$BUILD_DIR/interlock
 }
 
 # Starts to compile RocksDB in the background where it is missing, and has cargo use it: by the wrapper, only the crate
@@ -97,7 +97,7 @@ use_rocksdb() {
 # at the same place below two checkouts for the same ones, and would run the tests of the other checkout.
 own_target() {
     local built_for="$ROOT ${ROCKSDB_LIB_DIR:-}" marker=$CARGO_TARGET_DIR/checkout-$profile
-    if [ -d "$built" ] && [ "$(cat "$marker" 2>/dev/null)" != "$built_for" ]; then
+    if [ -d "$BUILD_DIR" ] && [ "$(cat "$marker" 2>/dev/null)" != "$built_for" ]; then
         say "built last for another checkout: our own crates are built again"
         (cd "$ROOT" && cargo clean --profile $profile --locked --quiet -p librocksdb-sys \
             $(sed -n 's/^name = "\(interlock-.*\)"/-p \1/p' crates/*/Cargo.toml)) >&2
@@ -115,12 +115,12 @@ run_cargo() (
     cargo "$@"
 )
 
-# build [PACKAGE]...: builds the program, and the binaries of these packages, into $built.
+# build [PACKAGE]...: builds the program, and the binaries of these packages, into $BUILD_DIR.
 build() {
     local targets=(--package=interlock-cli "${@/#/--package=}")
     # With an example, cargo resolves features as it does for tests, so scripts/test reuses all of this build.
     [ $profile = release ] || targets=(--workspace --examples --bin=interlock "${@/#/--bin=}")
     say "building (the first build takes several minutes)"
     (cd "$ROOT" && run_cargo build --profile $profile --locked "${targets[@]}") >&2 || die "the build failed"
-    INTERLOCK=$built/interlock
+    INTERLOCK=$BUILD_DIR/interlock
 }

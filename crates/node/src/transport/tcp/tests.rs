@@ -81,8 +81,10 @@ async fn an_address_that_stays_silent_is_passed_by() {
 
 #[tokio::test]
 async fn an_error_names_every_address_that_failed() {
-    let port = TcpListener::bind(v4(0)).await.expect("a free port").local_addr();
-    let port = port.expect("it had one").port();
+    // Bound but not listening, so that no other test gets the port.
+    let reserved = tokio::net::TcpSocket::new_v4().expect("a socket");
+    reserved.bind(v4(0)).expect("a free port");
+    let port = reserved.local_addr().expect("it has one").port();
     let one = connect_to_first(vec![v4(port)]).await.expect_err("nobody listens");
     assert_eq!(one.kind(), io::ErrorKind::ConnectionRefused);
     let both = connect_to_first(vec![v4(port), v6(port)]).await.expect_err("nobody listens");

@@ -102,7 +102,8 @@ async fn files_of_another_user_are_named_with_the_command_that_gives_them_back()
     let (_, findings) = doctor(acme);
     assert_eq!(checks(&findings), ["RUNNING"], "{findings:?}");
     let mended = std::fs::metadata(&file).expect("it is there");
-    assert_eq!(mended.uid() == NOBODY, is_root);
+    let owner = if is_root { NOBODY } else { rustix::process::geteuid().as_raw() };
+    assert_eq!(mended.uid(), owner);
     assert_eq!(mended.permissions().mode() & 0o600, 0o600);
 }
 

@@ -14,6 +14,7 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
         "interlock/v1/access.proto",
         "interlock/v1/customers.proto",
         "interlock/v1/activity.proto",
+        "interlock/v1/loans.proto",
         "interlock/peer/v1/peer.proto",
     ];
     let root = "../../proto";

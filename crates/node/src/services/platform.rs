@@ -360,7 +360,7 @@ impl Services {
             let salt = self.salts.salt(request.as_ref(), place)?;
             let WriteTerms { terms, notice } = terms;
             let (statement, notice) = (statement.clone(), notice.clone());
-            Ok(Drafted { salt, statement, terms: *terms, notice })
+            Ok(Drafted { terms: *terms, notice, ..Drafted::new(salt, statement) })
         };
         let drafts = statements.iter().map(drafted).collect::<std::io::Result<_>>();
         let drafts = drafts.map_err(|error| {

@@ -6,6 +6,7 @@ use interlock_record::{
 };
 
 use crate::ledger::rows::RequestRow;
+use crate::local::IdentifierTags;
 use crate::replica::interface::outcome::StatementOutcome;
 
 /// The most flags that a node raises on one subject in a day (UTC, record time).
@@ -28,12 +29,14 @@ pub struct Drafted {
     pub terms: Terms,
     /// The platform's reference of the notice that the borrower got about a flag. It is not signed.
     pub notice: Option<String>,
+    /// The identifiers of the borrower that the statement is about; empty if the caller named none.
+    pub borrower: Vec<IdentifierTags>,
 }
 
 impl Drafted {
     /// A statement that is to be published on the usual terms.
     pub fn new(salt: [u8; SALT_BYTES], statement: Statement) -> Self {
-        Self { salt, statement, terms: Terms::default(), notice: None }
+        Self { salt, statement, terms: Terms::default(), notice: None, borrower: Vec::new() }
     }
 }
 

@@ -1,0 +1,38 @@
+//! An identifier as the engine sees it: its type, and its tag under each pepper.
+
+use interlock_record::{IdType, SubjectTag};
+
+/// Identifier types in the order in which all members prefer them as the subject of a statement.
+pub const ID_PREFERENCE: [IdType; 7] = [
+    IdType::IdNumber,
+    IdType::ResidencePermit,
+    IdType::TravelPermit,
+    IdType::Passport,
+    IdType::Phone,
+    IdType::BankCard,
+    IdType::Device,
+];
+
+/// All tags of one identifier.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct IdentifierTags {
+    /// The identifier's type; `None` for a tag that was given without one.
+    pub id_type: Option<IdType>,
+    /// The tag under the pepper in force.
+    pub current: SubjectTag,
+    /// Every tag, `current` included, from the oldest epoch to the newest.
+    pub all: Vec<SubjectTag>,
+}
+
+impl IdentifierTags {
+    /// An identifier of which only one tag is known.
+    pub fn of_tag(tag: SubjectTag, id_type: Option<IdType>) -> Self {
+        Self { id_type, current: tag, all: vec![tag] }
+    }
+
+    /// The position of the type in [`ID_PREFERENCE`]; an unknown type comes last.
+    pub fn rank(&self) -> usize {
+        let known = ID_PREFERENCE.iter().position(|id_type| Some(*id_type) == self.id_type);
+        known.unwrap_or(ID_PREFERENCE.len())
+    }
+}

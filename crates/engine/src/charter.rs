@@ -33,7 +33,7 @@ pub const MAX_CHARTER_BYTES: usize = 1024 * 1024;
 pub const CHARTER_FORMAT: u64 = 1;
 /// The newest version of the rules that this program knows: the highest `rules` of a charter that it
 /// can read, and those of a new consortium.
-pub const NEWEST_CHARTER_RULES: u32 = 2;
+pub const NEWEST_CHARTER_RULES: u32 = 3;
 /// How far ahead of this node's clock a record may be, unless the charter says otherwise.
 pub const DEFAULT_MAX_CLOCK_SKEW: Span = Span::from_millis(500);
 /// A policy's notice delay is at least the clock skew and this.

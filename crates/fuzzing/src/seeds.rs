@@ -110,7 +110,7 @@ fn statements() -> impl Iterator<Item = (&'static str, Vec<u8>)> {
         ("flag-full", Statement::Flag(full)),
         ("withdraw", Statement::Withdraw(Withdraw { statement: id, cause: WithdrawCause::Error })),
         ("recall", Statement::Recall(recall)),
-        ("dispute", Statement::Dispute(Dispute { flag: id })),
+        ("dispute", Statement::Dispute(Dispute { flag: id, ground: None })),
         ("resolve", Statement::Resolve(Resolve { flag: id, outcome: Outcome::Upheld })),
         (
             "resolve-corrected",

@@ -141,6 +141,7 @@ reason =
         [INCOME_INSUFFICIENT] 收入不足
         [POLICY_CHANGE] 规则调整
         [SYSTEM_FAULT] 系统故障
+        [IDENTITY_THEFT_VICTIM] 身份被冒用，已申请保护
         [OTHER] 其他原因
        *[other] { $reason }
     }

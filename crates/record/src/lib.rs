@@ -61,8 +61,8 @@ pub use statement::{
 };
 pub use subject::{Pepper, tag};
 pub use terms::{
-    ActivityKind, CureKind, EraseGround, IdType, Measure, Outcome, Reason, Severity, UnknownTerm,
-    WithdrawCause,
+    ActivityKind, CureKind, DisputeGround, EraseGround, IdType, Measure, Outcome, Reason, Severity,
+    UnknownTerm, WithdrawCause,
 };
 pub use time::{BadSpan, BadTime, Span, Time};
 pub use verified::{VerifiedRecord, verify, verify_header};

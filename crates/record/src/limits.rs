@@ -29,4 +29,4 @@ pub const HEADER_VERSION: u32 = 1;
 /// The only scheme of subject tags so far (see [`crate::subject`]).
 pub const TAG_SCHEME: u32 = 1;
 /// The newest version of the consortium's rules whose statements this crate understands.
-pub const NEWEST_RULES: u32 = 2;
+pub const NEWEST_RULES: u32 = 3;

@@ -11,8 +11,8 @@ mod error;
 pub use error::{Inert, StatementError};
 
 use crate::{
-    ActivityKind, CureKind, Digest, EraseGround, FeedId, IdType, Measure, Outcome, Reason,
-    RecordId, Severity, StatementId, SubjectTag, Time, WithdrawCause, limits,
+    ActivityKind, CureKind, Digest, DisputeGround, EraseGround, FeedId, IdType, Measure, Outcome,
+    Reason, RecordId, Severity, StatementId, SubjectTag, Time, WithdrawCause, limits,
 };
 
 /// A statement of a member.
@@ -97,11 +97,14 @@ pub struct Recall {
     pub cause: WithdrawCause,
 }
 
-/// A borrower objects to a flag, and with it to every flag of the same identity; or to an activity.
+/// A borrower disputes a flag or an activity. The dispute covers the flag's case under policy
+/// version 3, and its whole identity under older versions.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct Dispute {
     /// The flag or activity.
     pub flag: StatementId,
+    /// What the borrower says is wrong; from rules 3 on.
+    pub ground: Option<DisputeGround>,
 }
 
 /// The issuer of the flag or activity answers the objection.
@@ -248,9 +251,11 @@ impl Statement {
     }
 
     /// The oldest rules of a charter under which the statement means anything.
-    pub const fn since_rules(&self) -> u32 {
+    pub fn since_rules(&self) -> u32 {
         match self {
-            Self::Flag(flag) => flag.id_type.since_rules(),
+            Self::Flag(flag) => flag.id_type.since_rules().max(flag.reason.since_rules()),
+            Self::Recall(Recall { reason: Some(reason), .. }) => reason.since_rules(),
+            Self::Dispute(Dispute { ground: Some(_), .. }) => DisputeGround::SINCE_RULES,
             Self::Activity(_) => Activity::SINCE_RULES,
             Self::Cure(Cure { case_ref: Some(_), .. })
             | Self::Resolve(Resolve { outcome: Outcome::Corrected, .. }) => 2,

@@ -120,6 +120,18 @@ vocabulary! {
         SystemFault = 8 "SYSTEM_FAULT",
         /// Anything else.
         Other = 9 "OTHER",
+        /// The borrower is a victim of identity theft and asks for protection. It accuses nobody.
+        IdentityTheftVictim = 10 "IDENTITY_THEFT_VICTIM",
+    }
+}
+
+impl Reason {
+    /// The first version of the consortium's rules, and of policies, that knows it.
+    pub const fn since_rules(self) -> u32 {
+        match self {
+            Self::IdentityTheftVictim => 3,
+            _ => 1,
+        }
     }
 }
 
@@ -205,9 +217,28 @@ vocabulary! {
 }
 
 vocabulary! {
+    /// What the borrower says is wrong. It tells the issuer what to check and affects no decision.
+    DisputeGround {
+        /// The loan or application is somebody else's.
+        NotMine = 1 "NOT_MINE",
+        /// The debt was paid.
+        Repaid = 2 "REPAID",
+        /// A detail is wrong, such as the days overdue.
+        WrongDetails = 3 "WRONG_DETAILS",
+        /// Anything else.
+        Other = 4 "OTHER",
+    }
+}
+
+impl DisputeGround {
+    /// The first version of the consortium's rules under which a dispute can state one.
+    pub const SINCE_RULES: u32 = 3;
+}
+
+vocabulary! {
     /// How an issuer answered a dispute.
     Outcome {
-        /// The borrower was right: every flag of the identity ends.
+        /// The borrower was right: every flag in the dispute's scope ends.
         Upheld = 1 "UPHELD",
         /// The flag stands; further disputes of it rest for a while.
         Rejected = 2 "REJECTED",
@@ -253,7 +284,7 @@ mod tests {
             assert_eq!(Measure::from_number(u32::from(measure.number())), Some(*measure));
         }
         assert_eq!(Reason::from_number(0), None);
-        assert_eq!(Reason::from_number(10), None);
+        assert_eq!(Reason::from_number(11), None);
         let error = "lock".parse::<Measure>().expect_err("spelt in capitals only");
         assert!(error.to_string().contains("REDUCE_LIMIT, ZERO_LIMIT"), "{error}");
     }

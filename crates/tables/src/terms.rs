@@ -35,6 +35,7 @@ impl ChineseTerms for Reason {
         ("收入不足", Self::IncomeInsufficient),
         ("规则调整", Self::PolicyChange),
         ("系统故障", Self::SystemFault),
+        ("身份被冒用，已申请保护", Self::IdentityTheftVictim),
         ("其他原因", Self::Other),
         ("逾期", Self::Overdue),
         ("多平台借款", Self::MultiPlatformBorrowing),

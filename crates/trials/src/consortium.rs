@@ -79,7 +79,8 @@ impl Consortium {
     pub fn new(shape: &Shape<'_>) -> Self {
         let pepper = Pepper::from_bytes([7; 32]).check();
         let mut keys = BTreeMap::new();
-        let rules = if shape.policy.contains("version = 2") { 2 } else { 1 };
+        let has_version = |version: &u32| shape.policy.contains(&format!("version = {version}"));
+        let rules = [3, 2].into_iter().find(has_version).unwrap_or(1);
         let mut text = format!(
             "format = 1\nname = \"made up\"\nversion = 1\nrules = {rules}\nnonce = \"{}\"\n\
              pepper_epoch = 1\npepper_check = \"{pepper}\"\n",

@@ -2,8 +2,8 @@
 //! them about each other, drawn from dice.
 
 use interlock_record::{
-    Cure, CureKind, Dispute, FeedId, Flag, IdType, Measure, Outcome, Reason, Recall, Receipt,
-    Release, Resolve, Severity, Span, Statement, StatementId, SubjectTag, Time, Withdraw,
+    Cure, CureKind, Dispute, DisputeGround, FeedId, Flag, IdType, Measure, Outcome, Reason, Recall,
+    Receipt, Release, Resolve, Severity, Span, Statement, StatementId, SubjectTag, Time, Withdraw,
     WithdrawCause,
 };
 
@@ -18,6 +18,8 @@ pub struct Topics<'a> {
     pub statements: &'a [StatementId],
     /// Feeds whose records could be held.
     pub feeds: &'a [FeedId],
+    /// The charter's rules: from 3 on, statements have cases, grounds and victim markers.
+    pub rules: u32,
 }
 
 /// The subject of a number.
@@ -51,7 +53,11 @@ pub fn statement(dice: &mut Dice, topics: &Topics<'_>, now: Time) -> Statement {
     };
     match dice.below(10) {
         0..=3 => Statement::Withdraw(Withdraw { statement: about, cause: WithdrawCause::Error }),
-        4..=6 => Statement::Dispute(Dispute { flag: about }),
+        4..=6 => {
+            let has_ground = topics.rules >= DisputeGround::SINCE_RULES && dice.permille(500);
+            let ground = if has_ground { pick(dice, DisputeGround::ALL).copied() } else { None };
+            Statement::Dispute(Dispute { flag: about, ground })
+        }
         7 | 8 => {
             let outcome = if dice.permille(500) { Outcome::Upheld } else { Outcome::Rejected };
             Statement::Resolve(Resolve { flag: about, outcome })
@@ -76,7 +82,7 @@ fn fresh(dice: &mut Dice, topics: &Topics<'_>, now: Time) -> Statement {
         1 | 2 => Statement::Cure(Cure {
             subject: any_subject(dice, topics),
             kind: CureKind::Repaid,
-            case_ref: None,
+            case_ref: any_case(dice, topics),
         }),
         3 => Statement::Receipt(Receipt {
             subject: any_subject(dice, topics),
@@ -99,8 +105,11 @@ fn any_flag(dice: &mut Dice, topics: &Topics<'_>, now: Time) -> Flag {
     let severities = [(Severity::Medium, 1), (Severity::High, 2), (Severity::Critical, 2)];
     let age = Span::from_millis(u32::try_from(dice.below(4_000)).unwrap_or(0));
     let life = Span::from_millis(u32::try_from(500 + dice.below(9_000)).unwrap_or(0));
+    let victim = Reason::IdentityTheftVictim;
+    let is_victim = topics.rules >= victim.since_rules() && dice.permille(50);
     Flag {
-        reason: dice.weighted(&reasons),
+        reason: if is_victim { victim } else { dice.weighted(&reasons) },
+        case_ref: any_case(dice, topics),
         severity: dice.weighted(&severities),
         applied_measure: dice.weighted(&[(Measure::Lock, 5), (Measure::Freeze, 1)]),
         observed_at: now.minus(age),
@@ -108,6 +117,10 @@ fn any_flag(dice: &mut Dice, topics: &Topics<'_>, now: Time) -> Flag {
         derived_from: if dice.permille(50) { vec![StatementId([1; 32])] } else { Vec::new() },
         ..hard_flag(any_subject(dice, topics), now)
     }
+}
+
+fn any_case(dice: &mut Dice, topics: &Topics<'_>) -> Option<String> {
+    (topics.rules >= 3 && dice.permille(700)).then(|| format!("L-{}", dice.below(2)))
 }
 
 fn any_subject(dice: &mut Dice, topics: &Topics<'_>) -> SubjectTag {

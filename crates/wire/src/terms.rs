@@ -29,6 +29,7 @@ terms!(
     IdType,
     WithdrawCause,
     CureKind,
+    DisputeGround,
     Outcome,
     EraseGround,
     ActivityKind
@@ -62,6 +63,7 @@ mod tests {
             IdType,
             WithdrawCause,
             CureKind,
+            DisputeGround,
             Outcome,
             EraseGround,
             ActivityKind

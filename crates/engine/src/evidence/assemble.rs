@@ -107,9 +107,7 @@ fn add(
         }
         Statement::Dispute(dispute) => match places.get(&dispute.flag) {
             Some(Target::Flag(index)) => {
-                let flag = &evidence.flags[*index];
-                let (issuer, reason) = (flag.position.member, flag.reason);
-                evidence.disputes.push(Dispute { position, issuer, reason });
+                evidence.disputes.push(Dispute { position, flag: *index, ground: dispute.ground });
             }
             Some(Target::Activity(index)) => evidence.activities[*index].disputes.push(position),
             None => {}
@@ -118,8 +116,7 @@ fn add(
             Some(Target::Flag(index)) => {
                 let flag = &evidence.flags[*index];
                 if flag.position.member == position.member {
-                    let resolve =
-                        Resolve { position, reason: flag.reason, outcome: resolve.outcome };
+                    let resolve = Resolve { position, flag: *index, outcome: resolve.outcome };
                     evidence.resolves.push(resolve);
                 }
             }

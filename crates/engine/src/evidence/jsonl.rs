@@ -310,14 +310,14 @@ impl<'a> Assembly<'a> {
         subjects: &mut BTreeMap<String, SubjectEvidence>,
     ) {
         match &self.file.lines[index].kind {
-            Kind::Dispute { flag, .. } => {
+            Kind::Dispute { flag, ground, .. } => {
                 if let Some(activity) = self.activity_named(flag, places, subjects) {
                     activity.disputes.push(position);
                     return;
                 }
-                let Some((line, flag)) = self.file.flag(flag) else { return };
-                let issuer = self.file.lines[line].issuer;
-                let dispute = Dispute { position, issuer, reason: flag.reason };
+                let Some(place) = places.get(flag.as_str()) else { return };
+                let Some((_, flag)) = self.file.flag(flag) else { return };
+                let dispute = Dispute { position, flag: *place, ground: *ground };
                 subjects.entry(flag.subject.clone()).or_default().evidence.disputes.push(dispute);
             }
             Kind::Resolve { flag, outcome } => {
@@ -327,9 +327,10 @@ impl<'a> Assembly<'a> {
                     }
                     return;
                 }
+                let Some(place) = places.get(flag.as_str()) else { return };
                 let Some((line, flag)) = self.file.flag(flag) else { return };
                 if self.file.lines[line].issuer == position.member {
-                    let resolve = Resolve { position, reason: flag.reason, outcome: *outcome };
+                    let resolve = Resolve { position, flag: *place, outcome: *outcome };
                     let subject = subjects.entry(flag.subject.clone()).or_default();
                     subject.evidence.resolves.push(resolve);
                 }

@@ -6,8 +6,8 @@ pub mod jsonl;
 
 pub use assemble::assemble;
 use interlock_record::{
-    ActivityKind, CureKind, IdType, Measure, MemberId, Outcome, Position, Reason, Recall, Severity,
-    Time,
+    ActivityKind, CureKind, DisputeGround, IdType, Measure, MemberId, Outcome, Position, Reason,
+    Recall, Severity, Time,
 };
 
 /// Everything known about one subject. Every list is in the order of statements.
@@ -103,24 +103,24 @@ pub struct Cure {
     pub withdrawn_at: Option<Time>,
 }
 
-/// A dispute of the flags of one issuer and reason. The disputing member is its position's member.
+/// A dispute of a flag. The disputing member is its position's member.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Dispute {
     /// Where it stands among statements.
     pub position: Position,
-    /// The issuer of the disputed flag.
-    pub issuer: MemberId,
-    /// The reason of the disputed flag.
-    pub reason: Reason,
+    /// The flag that it names, as an index into [`Evidence::flags`].
+    pub flag: usize,
+    /// What the borrower says is wrong.
+    pub ground: Option<DisputeGround>,
 }
 
-/// An issuer's answer to a dispute of its flags of one reason. The issuer is its position's member.
+/// An issuer's answer to a dispute of its flag. The issuer is its position's member.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Resolve {
     /// Where it stands among statements.
     pub position: Position,
-    /// The reason of the disputed flag.
-    pub reason: Reason,
+    /// The flag that it names, as an index into [`Evidence::flags`].
+    pub flag: usize,
     /// Who was right.
     pub outcome: Outcome,
 }

@@ -20,7 +20,8 @@ use crate::text::{FileError, Table};
 /// What a flag weighs, and which weight makes which measure. All numbers are whole.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Policy {
-    /// The version of its rules: 2 tells several cases of one lender apart, and counts activities.
+    /// The version of its rules: 2 tells several cases of one lender apart, and counts activities;
+    /// 3 limits a dispute to one case.
     pub version: u64,
     /// How long an announced measure waits before it is effective.
     pub notice_delay: Span,
@@ -50,6 +51,8 @@ pub struct Policy {
     pub id_type_ceilings: BTreeMap<IdType, Measure>,
     /// What each reason weighs; a reason that is not here has no points.
     pub reasons: BTreeMap<Reason, ReasonPolicy>,
+    /// The days overdue from which each severity applies, `LOW` first; strictly increasing.
+    pub overdue_days: [u32; 4],
     /// What it takes to enter each measure.
     pub measures: BTreeMap<Measure, MeasurePolicy>,
     /// What each kind of cure does.
@@ -169,6 +172,27 @@ impl Policy {
     /// Whether a member may dispute the flags of its own group: most borrowers object to the lender that reported them.
     pub const fn own_disputes(&self) -> bool {
         self.version >= 2
+    }
+
+    /// Whether `member` may dispute the statements of `issuer`.
+    pub fn may_dispute(&self, member: MemberId, issuer: MemberId) -> bool {
+        self.own_disputes() || self.group_of(member) != self.group_of(issuer)
+    }
+
+    /// Whether a dispute covers only the case of the flag that it names, not the whole identity.
+    pub const fn has_case_disputes(&self) -> bool {
+        self.version >= 3
+    }
+
+    /// Whether a lender that was reached through several journeys counts once.
+    pub const fn counts_lender_once(&self) -> bool {
+        self.version >= 3
+    }
+
+    /// The severity of a loan that is `days` overdue; `None` below the threshold for `LOW`.
+    pub fn overdue_severity(&self, days: u32) -> Option<Severity> {
+        let mut thresholds = Severity::ALL.iter().zip(self.overdue_days);
+        thresholds.rfind(|(_, from)| *from <= days).map(|(severity, _)| *severity)
     }
 
     /// Whether a flag for `reason` whose ground was observed at `observed_at` has outlived its `max_life` at `at`.

@@ -17,7 +17,8 @@ use crate::limits::{
 use crate::text::{FileError, Item, Table};
 
 /// The newest version of policies.
-const NEWEST: u64 = 2;
+const NEWEST: u64 = 3;
+const DEFAULT_OVERDUE_DAYS: [u32; 4] = [1, 30, 60, 90];
 const DEFAULT_NOTICE_DELAY: Span = Span::from_secs(2);
 const DEFAULT_ISSUER_CAP: u64 = 100;
 const DEFAULT_WITNESS_POINTS: u64 = 20;
@@ -40,6 +41,7 @@ pub(super) fn policy(table: &mut Table<'_>) -> Read<Policy> {
     let version = table.require("version")?.whole(1..=NEWEST)?;
     let (default_trust, trust) =
         table.optional("trust", trust)?.unwrap_or((DEFAULT_TRUST_PERCENT, BTreeMap::new()));
+    let mut overdue_days = DEFAULT_OVERDUE_DAYS;
     Ok(Policy {
         version,
         notice_delay: parsed(table, "notice_delay")?.unwrap_or(DEFAULT_NOTICE_DELAY),
@@ -60,12 +62,21 @@ pub(super) fn policy(table: &mut Table<'_>) -> Read<Policy> {
         dispute_rest: parsed(table, "dispute_rest")?.unwrap_or(DEFAULT_DISPUTE_REST),
         default_trust,
         trust,
-        id_type_ceilings: named::<IdType, _>(table, "id_type", |table| {
+        id_type_ceilings: named::<IdType, _>(table, "id_type", |_, table| {
             table.require("ceiling")?.parse()
         })?,
-        reasons: reasons(table)?,
+        reasons: named(table, "reason", |name, table| {
+            if name == Reason::Overdue
+                && let Some(item) = table.take("days")
+            {
+                require_version(3, version).map_err(|error| item.key_error(error))?;
+                overdue_days = item.table(days)?;
+            }
+            reason(name, table, version)
+        })?,
+        overdue_days,
         measures: measures(table)?,
-        cures: named::<CureKind, _>(table, "cure", cure)?,
+        cures: named::<CureKind, _>(table, "cure", |_, table| cure(table, version))?,
         activities: activities(table, version)?,
         release_k: 1,
     })
@@ -87,10 +98,10 @@ fn whole(
 fn named<K, V>(
     table: &mut Table<'_>,
     key: &'static str,
-    read: impl Fn(&mut Table<'_>) -> Read<V>,
+    mut read: impl FnMut(K, &mut Table<'_>) -> Read<V>,
 ) -> Read<BTreeMap<K, V>>
 where
-    K: FromStr<Err: Display> + Ord,
+    K: FromStr<Err: Display> + Ord + Copy,
 {
     let rows = table.optional(key, |item| {
         item.table(|table| {
@@ -99,7 +110,7 @@ where
                 .into_iter()
                 .map(|(name, item)| {
                     let term = name.parse::<K>().map_err(|error| item.key_error(error))?;
-                    Ok((term, item.table(&read)?))
+                    Ok((term, item.table(|table| read(term, table))?))
                 })
                 .collect()
         })
@@ -151,19 +162,15 @@ fn trust(item: &Item<'_>) -> Read<(u64, BTreeMap<MemberId, u64>)> {
     })
 }
 
-fn reasons(table: &mut Table<'_>) -> Read<BTreeMap<Reason, ReasonPolicy>> {
-    let mut reasons = named::<Reason, _>(table, "reason", reason)?;
-    for (reason, (policy, disputed)) in &mut reasons {
-        policy.disputed_ceiling = disputed.unwrap_or(match reason {
-            // An objection neither clears a fraudster nor leaves an innocent person locked.
-            Reason::FraudSuspected => Measure::Freeze,
-            _ => Measure::Review,
-        });
+fn require_version(required: u32, version: u64) -> Result<(), String> {
+    if version < u64::from(required) {
+        return Err(format!("expected version = {required} with it, got version = {version}"));
     }
-    Ok(reasons.into_iter().map(|(reason, (policy, _))| (reason, policy)).collect())
+    Ok(())
 }
 
-fn reason(table: &mut Table<'_>) -> Read<(ReasonPolicy, Option<Measure>)> {
+fn reason(name: Reason, table: &mut Table<'_>, version: u64) -> Read<ReasonPolicy> {
+    require_version(name.since_rules(), version).map_err(|error| table.error(error))?;
     let points = table.require("points")?.table(|table| {
         let mut points = [0; 4];
         for (slot, severity) in points.iter_mut().zip(Severity::ALL) {
@@ -171,16 +178,42 @@ fn reason(table: &mut Table<'_>) -> Read<(ReasonPolicy, Option<Measure>)> {
         }
         Ok(points)
     })?;
-    let policy = ReasonPolicy {
+    // A dispute neither clears a fraudster nor leaves an innocent person locked.
+    let disputed = if name == Reason::FraudSuspected { Measure::Freeze } else { Measure::Review };
+    Ok(ReasonPolicy {
         points,
         max_life: table.require("max_life")?.parse()?,
-        ceiling: table.require("ceiling")?.parse()?,
+        ceiling: ceiling(name, &table.require("ceiling")?)?,
         propagates: table.optional("propagates", Item::boolean)?.unwrap_or(true),
-        disputed_ceiling: Measure::None,
         decay: table.optional("decay", decay)?.unwrap_or_default(),
         criteria: table.optional("criteria", criteria)?.unwrap_or_default(),
-    };
-    Ok((policy, parsed(table, "disputed_ceiling")?))
+        disputed_ceiling: parsed(table, "disputed_ceiling")?.unwrap_or(disputed),
+    })
+}
+
+fn ceiling(reason: Reason, item: &Item<'_>) -> Read<Measure> {
+    let ceiling = item.parse()?;
+    if reason == Reason::IdentityTheftVictim && ceiling > Measure::Review {
+        return Err(item.error(format!("expected at most REVIEW for a victim, got {ceiling}")));
+    }
+    Ok(ceiling)
+}
+
+fn days(table: &mut Table<'_>) -> Read<[u32; 4]> {
+    let mut days = [0; 4];
+    let mut previous = 0;
+    for (slot, severity) in days.iter_mut().zip(Severity::ALL) {
+        let item = table.require(severity.name())?;
+        *slot =
+            u32::try_from(item.whole(1..=u32::MAX.into())?).expect("the range ends at u32::MAX");
+        if *slot <= previous {
+            return Err(item.error(format!(
+                "expected more than the previous severity's {previous} days, got {slot}"
+            )));
+        }
+        previous = *slot;
+    }
+    Ok(days)
 }
 
 fn decay(item: &Item<'_>) -> Read<Vec<DecayStep>> {
@@ -221,7 +254,7 @@ fn criteria(item: &Item<'_>) -> Read<BTreeMap<Severity, String>> {
 }
 
 fn measures(table: &mut Table<'_>) -> Read<BTreeMap<Measure, MeasurePolicy>> {
-    named::<Measure, _>(table, "measure", |table| {
+    named::<Measure, _>(table, "measure", |_, table| {
         let policy = MeasurePolicy {
             confirm: table
                 .choice("confirm", &[("auto", Confirm::Auto), ("manual", Confirm::Manual)])?
@@ -261,11 +294,7 @@ fn rule(item: &Item<'_>) -> Read<Rule> {
 
 fn activities(table: &mut Table<'_>, version: u64) -> Read<Vec<ActivityRule>> {
     let Some(item) = table.take("activity") else { return Ok(Vec::new()) };
-    if version < 2 {
-        return Err(
-            item.key_error(format!("expected version = 2 with it, got version = {version}"))
-        );
-    }
+    require_version(2, version).map_err(|error| item.key_error(error))?;
     item.list(MAX_RULES)?.iter().map(activity).collect()
 }
 
@@ -289,10 +318,12 @@ fn activity(item: &Item<'_>) -> Read<ActivityRule> {
     })
 }
 
-fn cure(table: &mut Table<'_>) -> Read<CurePolicy> {
+fn cure(table: &mut Table<'_>, version: u64) -> Read<CurePolicy> {
     let mut reasons = BTreeSet::new();
     for entry in table.require("reasons")?.list(Reason::ALL.len())? {
-        if !reasons.insert(entry.parse()?) {
+        let reason: Reason = entry.parse()?;
+        require_version(reason.since_rules(), version).map_err(|error| entry.error(error))?;
+        if !reasons.insert(reason) {
             return Err(entry.error("expected each reason once"));
         }
     }

@@ -32,7 +32,7 @@ percent = 0
 /// begins. The line is that of the change.
 const MISTAKES: &[(&str, &str, &str)] = &[
     ("version = 1\n", "", "p.toml:1: version: required, but not given"),
-    ("version = 1", "version = 3", "p.toml:1: version: expected a whole number from 1 to 2, got 3"),
+    ("version = 1", "version = 4", "p.toml:1: version: expected a whole number from 1 to 3, got 4"),
     ("version = 1", "version = \"1\"", "p.toml:1: version: expected a whole number"),
     ("version = 1", "version = = 1", "p.toml:1: expected TOML: "),
     ("version = 1", "version = 1\nversion = 1", "p.toml:2: expected TOML: duplicate key"),
@@ -305,5 +305,47 @@ proptest! {
             let lines = text.split('\n').count();
             prop_assert!((1..=lines).contains(&(error.line as usize)), "{error} of {lines} lines");
         }
+    }
+}
+
+const DAYS: &str = "days = { LOW = 3, MEDIUM = 10, HIGH = 20, CRITICAL = 21 }";
+
+fn with_reason(version: u32, reason: &str, rest: &str) -> Result<Policy, FileError> {
+    let points = "points = { LOW = 1, MEDIUM = 1, HIGH = 1, CRITICAL = 1 }\nmax_life = \"1d\"";
+    Policy::from_toml("p", &format!("version = {version}\n[reason.{reason}]\n{points}\n{rest}"))
+}
+
+#[test]
+fn days_overdue_map_to_severities() {
+    for (version, days, thresholds) in [(1, "", [1, 30, 60, 90]), (3, DAYS, [3, 10, 20, 21])] {
+        let policy = with_reason(version, "OVERDUE", &format!("ceiling = \"LOCK\"\n{days}"));
+        let policy = policy.expect("valid");
+        let mut below = None;
+        for (severity, from) in Severity::ALL.iter().zip(thresholds) {
+            assert_eq!(policy.overdue_severity(from - 1), below);
+            below = Some(*severity);
+            assert_eq!(policy.overdue_severity(from), below);
+        }
+    }
+}
+
+#[test]
+fn the_additions_of_version_3_are_validated() {
+    let victim = "IDENTITY_THEFT_VICTIM";
+    let cure = format!("[cure.OTHER]\nreasons = [\"{victim}\"]\nscope = \"own\"\npercent = 0");
+    assert!(with_reason(3, victim, &format!("ceiling = \"REVIEW\"\n{cure}")).is_ok());
+    for (version, reason, ceiling, rest, line, expected) in [
+        (2, victim, "REVIEW", "", 2, "expected version = 3"),
+        (3, victim, "REDUCE_LIMIT", "", 5, "expected at most REVIEW"),
+        (2, "OVERDUE", "LOCK", &cure, 7, "expected version = 3"),
+        (2, "OVERDUE", "LOCK", DAYS, 6, "days: expected version = 3"),
+        (3, "OTHER", "LOCK", DAYS, 6, "days: unknown key"),
+        (3, "OVERDUE", "LOCK", &DAYS.replace('3', "0"), 6, "LOW: expected a whole number from 1"),
+        (3, "OVERDUE", "LOCK", &DAYS.replace("21", "20"), 6, "CRITICAL: expected more than"),
+        (3, "OVERDUE", "LOCK", &DAYS.replace("LOW = 3,", ""), 6, "LOW: required"),
+    ] {
+        let rest = format!("ceiling = \"{ceiling}\"\n{rest}");
+        let error = with_reason(version, reason, &rest).expect_err(expected);
+        assert!(error.line == line && error.message.contains(expected), "{error}");
     }
 }

@@ -2,7 +2,7 @@
 
 mod kinds;
 
-use interlock_record::{ActivityKind, IdType, Measure, Span};
+use interlock_record::{ActivityKind, IdType, Measure, Reason, Span};
 
 pub use kinds::{ActivityWarning, MeasureWarning, ReasonWarning, Unreachable, Warning};
 
@@ -19,7 +19,7 @@ pub fn warnings(policy: &Policy) -> Vec<Warning> {
     let mut found = Vec::new();
     whole(policy, &mut found);
     for (reason, weights) in &policy.reasons {
-        for warning in of_reason(policy, weights) {
+        for warning in of_reason(policy, *reason, weights) {
             found.push(Warning::Reason(*reason, warning));
         }
     }
@@ -68,7 +68,7 @@ fn whole(policy: &Policy, found: &mut Vec<Warning>) {
     }
 }
 
-fn of_reason(policy: &Policy, reason: &ReasonPolicy) -> Vec<ReasonWarning> {
+fn of_reason(policy: &Policy, name: Reason, reason: &ReasonPolicy) -> Vec<ReasonWarning> {
     let mut found = Vec::new();
     let has_points = reason.points.iter().any(|points| *points > 0);
     if !has_points && reason.ceiling == Measure::None {
@@ -92,7 +92,10 @@ fn of_reason(policy: &Policy, reason: &ReasonPolicy) -> Vec<ReasonWarning> {
         .copied()
         .filter(|measure| *measure <= reason.ceiling && !policy.rules_of(*measure).is_empty())
         .max();
-    if ruled_up_to.is_some_and(|measure| measure <= reason.disputed_ceiling) {
+    // An impostor must not be able to suspend a victim's protection by disputing it.
+    if name != Reason::IdentityTheftVictim
+        && ruled_up_to.is_some_and(|measure| measure <= reason.disputed_ceiling)
+    {
         found.push(ReasonWarning::DisputeHasNoEffect(reason.disputed_ceiling));
     }
     if let Some(step) = reason.decay.iter().find(|step| step.after >= reason.max_life) {

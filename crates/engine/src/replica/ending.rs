@@ -11,6 +11,7 @@ use crate::ledger::{Ledger, LedgerFault, decision_of};
 use crate::replica::index::{SubjectEvidence, subject_evidence};
 use crate::replica::interface::{EndCause, Ending};
 use crate::replica::journal::{JournalEvent, LocalEvent};
+use crate::timeline::{Disputes, FlagDispute};
 
 /// Why the measure of a journal event ended, if the event ends one.
 ///
@@ -51,9 +52,10 @@ pub fn ending(
     let step = scope.transitions.iter().find(|step| step.at == at.micros() && step.to < step.from);
     let Some(step) = step else { return Ok(None) };
     let known = subject_evidence(ledger, charters, subject)?;
+    let disputes = Disputes::new(charters.policies(), &known.evidence);
     let because =
         step.because.iter().chain(&step.activities).filter_map(|id| StatementId::from_slice(id));
-    let causes = because.filter_map(|id| Some((known.cause(id, at)?, id)));
+    let causes = because.filter_map(|id| Some((known.cause(id, &disputes, at)?, id)));
     let gravest = causes.max_by_key(|(cause, _)| *cause);
     Ok(gravest.map(|(cause, flag)| Ending {
         cause,
@@ -105,7 +107,7 @@ impl SubjectEvidence {
     }
 
     /// Why a flag or an activity lost its weight at `at`.
-    fn cause(&self, id: StatementId, at: Time) -> Option<EndCause> {
+    fn cause(&self, id: StatementId, disputes: &Disputes<'_>, at: Time) -> Option<EndCause> {
         if let Some(cause) = self.cause_of_activity(id, at) {
             return Some(cause);
         }
@@ -114,17 +116,15 @@ impl SubjectEvidence {
             _ => None,
         })?;
         let then = self.statements.iter().filter(|other| other.position.time == at);
-        let causes = then.filter_map(|other| self.cause_by(other, (placed, flag)));
-        let known = causes.max();
-        Some(known.unwrap_or(if self.is_unanswered((placed, flag), at) {
-            EndCause::Unanswered
-        } else {
-            EndCause::RanOut
-        }))
+        let causes = then.filter_map(|other| Self::cause_by(other, (placed, flag)));
+        let index = self.ids.flags.iter().position(|flag| *flag == id)?;
+        let disputes = disputes.covering(&self.evidence.flags[index]);
+        let causes = causes.chain(disputes.filter_map(|dispute| cause_by_dispute(dispute, at)));
+        Some(causes.max().unwrap_or(EndCause::RanOut))
     }
 
     /// What a statement did to a flag.
-    fn cause_by(&self, by: &Placed, (placed, flag): (&Placed, &Flag)) -> Option<EndCause> {
+    fn cause_by(by: &Placed, (placed, flag): (&Placed, &Flag)) -> Option<EndCause> {
         let issuer = placed.position.member;
         let own = by.position.member == issuer;
         match &by.statement {
@@ -136,15 +136,9 @@ impl SubjectEvidence {
                 recalls(recall, placed.position.time, flag.reason, version)
                     .then_some(EndCause::Recalled)
             }
-            Statement::Resolve(resolve)
-                if own && self.is_identity(resolve.flag, (placed, flag)) =>
+            Statement::Cure(cure)
+                if cure.case_ref.is_none() || (own && cure.case_ref == flag.case_ref) =>
             {
-                (resolve.outcome == Outcome::Upheld).then_some(EndCause::Upheld)
-            }
-            Statement::Dispute(dispute) if self.is_identity(dispute.flag, (placed, flag)) => {
-                Some(EndCause::Disputed)
-            }
-            Statement::Cure(cure) => {
                 Some(if cure.kind == CureKind::Repaid { EndCause::Repaid } else { EndCause::Cured })
             }
             Statement::Flag(later) if own && later.reason == flag.reason && by.id != placed.id => {
@@ -153,24 +147,16 @@ impl SubjectEvidence {
             _ => None,
         }
     }
+}
 
-    /// Whether an objection to a flag had been open for a while at `at`.
-    fn is_unanswered(&self, flag: (&Placed, &Flag), at: Time) -> bool {
-        let about = self.statements.iter().filter(|it| it.position.time < at);
-        let mut last = about.filter(|it| match &it.statement {
-            Statement::Dispute(dispute) => self.is_identity(dispute.flag, flag),
-            Statement::Resolve(resolve) => self.is_identity(resolve.flag, flag),
-            _ => false,
-        });
-        last.next_back().is_some_and(|it| matches!(it.statement, Statement::Dispute(_)))
+/// What a dispute did at `at` to a flag in its scope.
+fn cause_by_dispute(dispute: &FlagDispute<'_>, at: Time) -> Option<EndCause> {
+    if dispute.closes_at() != at {
+        return (dispute.since() == at).then_some(EndCause::Disputed);
     }
-
-    /// Whether a flag has the issuer and the reason of another.
-    fn is_identity(&self, id: StatementId, (placed, flag): (&Placed, &Flag)) -> bool {
-        self.statements.iter().any(|other| {
-            other.id == id
-                && other.position.member == placed.position.member
-                && matches!(&other.statement, Statement::Flag(other) if other.reason == flag.reason)
-        })
+    match dispute.outcome() {
+        None => Some(EndCause::Unanswered),
+        Some(Outcome::Upheld) => Some(EndCause::Upheld),
+        Some(Outcome::Rejected | Outcome::Corrected) => None,
     }
 }

@@ -17,6 +17,39 @@ enum Lender<'a> {
     Journey(&'a str),
 }
 
+/// The lenders behind a changing set of activities.
+#[derive(Default)]
+struct LenderCount<'a> {
+    /// The number of activities per lender, where a journey is one lender.
+    lenders: BTreeMap<Lender<'a>, u64>,
+    /// The number of activities per group of issuers.
+    groups: BTreeMap<MemberId, u64>,
+}
+
+impl<'a> LenderCount<'a> {
+    fn add(&mut self, activity: &'a Activity, policy: &Policy) {
+        *self.lenders.entry(lender(activity, policy)).or_default() += 1;
+        *self.groups.entry(policy.group_of(activity.position.member)).or_default() += 1;
+    }
+
+    fn remove(&mut self, activity: &'a Activity, policy: &Policy) {
+        decrement(&mut self.lenders, &lender(activity, policy));
+        decrement(&mut self.groups, &policy.group_of(activity.position.member));
+    }
+
+    fn get(&self, policy: &Policy) -> u64 {
+        let (lenders, groups) = (self.lenders.len() as u64, self.groups.len() as u64);
+        if policy.counts_lender_once() { lenders.min(groups) } else { lenders }
+    }
+}
+
+fn decrement<K: Ord>(counts: &mut BTreeMap<K, u64>, key: &K) {
+    match counts.get_mut(key) {
+        Some(count) if *count > 1 => *count -= 1,
+        _ => _ = counts.remove(key),
+    }
+}
+
 /// The activities of a subject, and when each ends.
 #[derive(Debug)]
 pub(super) struct Activities<'a> {
@@ -92,7 +125,7 @@ impl<'a> Activities<'a> {
         policy: &Policy,
         (from, until): (Time, Option<Time>),
     ) -> Vec<(Time, bool)> {
-        let mut changes: BTreeMap<Time, Vec<(Lender<'_>, bool)>> = BTreeMap::new();
+        let mut changes: BTreeMap<Time, Vec<(&Activity, bool)>> = BTreeMap::new();
         for (index, activity) in self.known.iter().enumerate() {
             if !suits(activity, rule, policy) {
                 continue;
@@ -100,24 +133,24 @@ impl<'a> Activities<'a> {
             let begin = activity.position.time.max(from);
             let end = self.counts_until(index, rule).into_iter().chain(until).min();
             if end.is_none_or(|end| begin < end) {
-                let lender = lender(activity, policy);
-                changes.entry(begin).or_default().push((lender, true));
+                changes.entry(begin).or_default().push((activity, true));
                 if let Some(end) = end {
-                    changes.entry(end).or_default().push((lender, false));
+                    changes.entry(end).or_default().push((activity, false));
                 }
             }
         }
-        let mut lenders: BTreeMap<Lender<'_>, u64> = BTreeMap::new();
+        let mut lenders = LenderCount::default();
         let mut is_met = false;
         let mut found = Vec::new();
         for (at, changes) in changes {
-            for (lender, begins) in changes {
-                let count = lenders.entry(lender).or_default();
-                // What ends has begun at an earlier instant.
-                *count = if begins { *count + 1 } else { *count - 1 };
+            for (activity, begins) in changes {
+                if begins {
+                    lenders.add(activity, policy);
+                } else {
+                    lenders.remove(activity, policy);
+                }
             }
-            lenders.retain(|_, count| *count > 0);
-            if is_met != (lenders.len() as u64 >= rule.lenders) {
+            if is_met != (lenders.get(policy) >= rule.lenders) {
                 is_met = !is_met;
                 found.push((at, is_met));
             }
@@ -155,27 +188,27 @@ impl<'a> Activities<'a> {
                 && self.counts_until(*index, rule).is_none_or(|end| at < end)
         };
         let counted: Vec<usize> = (0..self.known.len()).filter(counts).collect();
-        let lenders = counted.iter().map(|index| lender(&self.known[*index], policy));
-        let lenders = lenders.collect::<BTreeSet<_>>().len() as u64;
-        (lenders, *rule, counted)
+        let mut lenders = LenderCount::default();
+        for index in &counted {
+            lenders.add(&self.known[*index], policy);
+        }
+        (lenders.get(policy), *rule, counted)
     }
 
     /// How it stands with every rule of the policy at `at`.
     pub(super) fn accounts(&self, at: Time) -> Vec<ActivityAccount> {
         let policy = self.setting.policies.at(at);
         let accounts = policy.activities.iter().map(|rule| {
-            let (lenders, _, counted) = self.counted_by(rule, policy, at);
-            // For each lender, until when it is counted.
-            let mut ends: BTreeMap<Lender<'_>, Time> = BTreeMap::new();
-            for index in counted {
-                let end = self.counts_until(index, rule).unwrap_or(Time::MAX);
-                let latest = ends.entry(lender(&self.known[index], policy)).or_insert(end);
-                *latest = end.max(*latest);
-            }
-            let mut ends: Vec<Time> = ends.into_values().collect();
-            ends.sort_unstable_by(|a, b| b.cmp(a));
-            let until = usize::try_from(rule.lenders - 1).ok().and_then(|last| ends.get(last));
-            ActivityAccount { rule: *rule, lenders, until: until.copied() }
+            let (lenders, _, mut counted) = self.counted_by(rule, policy, at);
+            // The rule stays met as long as the longest-lived activities suffice.
+            let end = |index: usize| self.counts_until(index, rule).unwrap_or(Time::MAX);
+            counted.sort_by_key(|index| end(*index));
+            let mut remaining = LenderCount::default();
+            let last_needed = counted.into_iter().rfind(|index| {
+                remaining.add(&self.known[*index], policy);
+                remaining.get(policy) >= rule.lenders
+            });
+            ActivityAccount { rule: *rule, lenders, until: last_needed.map(end) }
         });
         accounts.collect()
     }
@@ -253,10 +286,7 @@ pub struct ActivityDispute {
 
 /// The dispute of an activity, if there is one that counts: the first.
 pub fn dispute_of(policies: &Schedule, activity: &Activity) -> Option<ActivityDispute> {
-    let may = |by: MemberId, at: Time| {
-        let policy = policies.at(at);
-        policy.own_disputes() || policy.group_of(by) != policy.group_of(activity.position.member)
-    };
+    let may = |by: MemberId, at: Time| policies.at(at).may_dispute(by, activity.position.member);
     let first = activity.disputes.iter().filter(|at| may(at.member, at.time)).min()?;
     let deadline = first.time.plus(policies.at(first.time).dispute_deadline);
     let answers = activity.answers.iter().filter(|(at, _)| at > first && at.time < deadline);

@@ -33,6 +33,8 @@ pub struct FlagAccount {
     pub points: u64,
     /// The greatest measure that it supports.
     pub supports: Measure,
+    /// When the open dispute that covers it began, and its deadline.
+    pub dispute: Option<(Time, Time)>,
 }
 
 /// What comes together for one measure.
@@ -77,6 +79,7 @@ pub fn explain(setting: &Setting<'_>, evidence: &Evidence, at: Time) -> Explanat
             factors: weight.factors,
             points: weight.points,
             supports: weight.top,
+            dispute: scales.fates.disputes.open_for(flag, at).map(|it| (it.since(), it.deadline)),
         });
     }
     let peers = Peers::at(&scales, policy, at);

@@ -4,10 +4,10 @@
 use std::collections::BTreeMap;
 
 use interlock_record::mutants::{Mutant, mutated};
-use interlock_record::{MemberId, Outcome, Position, Reason, Time};
+use interlock_record::{MemberId, Reason, Time};
 
-use super::Setting;
-use crate::evidence::{Dispute, Evidence, Flag, Hold, Origin, Resolve};
+use super::{Disputes, Setting};
+use crate::evidence::{Evidence, Flag, Hold, Origin};
 use crate::policy::Schedule;
 
 /// What becomes of one flag.
@@ -25,74 +25,42 @@ pub(super) struct Fate {
     pub settled: bool,
 }
 
-/// The disputes of one identity.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(super) struct Quarrel {
-    /// When a dispute was open: from, and until, exclusive.
-    pub open: Vec<(Time, Time)>,
-    /// When further disputes rest: from, and until, exclusive.
-    pub rests: Vec<(Time, Time)>,
-    upheld: Vec<Position>,
-    lapsed: Vec<Time>,
-}
-
 /// A flag's identity within its subject.
 pub(super) type Identity = (MemberId, Reason);
 
 /// What becomes of every flag of a subject.
 #[derive(Debug)]
-pub(super) struct Fates {
+pub(super) struct Fates<'a> {
     /// One for each of the evidence's flags.
     pub flags: Vec<Fate>,
-    /// The disputes, by identity.
-    pub quarrels: BTreeMap<Identity, Quarrel>,
+    /// Their disputes.
+    pub disputes: Disputes<'a>,
 }
 
 pub(super) fn identity(flag: &Flag) -> Identity {
     (flag.position.member, flag.reason)
 }
 
-impl Fates {
-    pub(super) fn of(setting: &Setting<'_>, evidence: &Evidence) -> Self {
-        let quarrels = quarrels(setting.policies, evidence);
+impl<'a> Fates<'a> {
+    pub(super) fn of(setting: &Setting<'_>, evidence: &'a Evidence) -> Self {
+        let disputes = Disputes::new(setting.policies, evidence);
         let mut flags: Vec<Fate> = evidence
             .flags
             .iter()
-            .map(|flag| before_replacement(setting, flag, quarrels.get(&identity(flag))))
+            .map(|flag| before_replacement(setting, flag, &disputes))
             .collect();
         replace(setting.policies, &evidence.flags, &mut flags);
-        Self { flags, quarrels }
-    }
-}
-
-impl Quarrel {
-    /// Whether a dispute is open at `at`.
-    pub(super) fn is_open(&self, at: Time) -> bool {
-        self.open.iter().any(|(from, until)| *from <= at && at < *until)
-    }
-
-    /// Whether a dispute opens at just `at`.
-    pub(super) fn opens(&self, at: Time) -> bool {
-        self.open.iter().any(|(from, until)| *from == at && at < *until)
-    }
-
-    /// When the flag is ended by a dispute that was upheld or never answered.
-    fn ends(&self, flag: &Flag) -> Option<Time> {
-        let upheld = self.upheld.iter().filter(|at| **at > flag.position).map(|at| at.time);
-        let lapsed = self.lapsed.iter().copied().filter(|at| *at >= flag.position.time);
-        upheld.chain(lapsed).min()
-    }
-
-    /// Whether the flag came after a dispute was upheld, with a ground from before.
-    fn settles(&self, flag: &Flag) -> bool {
-        self.upheld.iter().any(|at| *at < flag.position && flag.observed_at <= at.time)
+        Self { flags, disputes }
     }
 }
 
 /// The flag is live from its time to its end; a held one has points only from its release.
-fn before_replacement(setting: &Setting<'_>, flag: &Flag, quarrel: Option<&Quarrel>) -> Fate {
-    let annulled_at =
-        flag.withdrawn_at.into_iter().chain(quarrel.and_then(|quarrel| quarrel.ends(flag))).min();
+fn before_replacement(setting: &Setting<'_>, flag: &Flag, disputes: &Disputes<'_>) -> Fate {
+    let annulled_at = flag
+        .withdrawn_at
+        .into_iter()
+        .chain(disputes.covering(flag).filter_map(|it| it.ends(flag)))
+        .min();
     let counts_from = match &flag.hold {
         Hold::Free => Some(flag.position.time),
         Hold::Held(releases) => {
@@ -104,7 +72,7 @@ fn before_replacement(setting: &Setting<'_>, flag: &Flag, quarrel: Option<&Quarr
         end: flag.expires_at.into_iter().chain(annulled_at).min(),
         annulled_at,
         replaced_at: None,
-        settled: quarrel.is_some_and(|quarrel| quarrel.settles(flag)),
+        settled: disputes.covering(flag).any(|dispute| dispute.settles(flag)),
     }
 }
 
@@ -171,84 +139,4 @@ pub(super) fn is_over(policies: &Schedule, flag: &Flag, fate: &Fate, at: Time) -
             && !mutated(Mutant::FlagsNeverAge)
     };
     fate.settled || fate.end.is_some_and(|end| end <= at) || outlived()
-}
-
-/// Follows the disputes of each identity through its statements.
-pub(super) fn quarrels(policies: &Schedule, evidence: &Evidence) -> BTreeMap<Identity, Quarrel> {
-    let mut steps: BTreeMap<Identity, Vec<(Position, Step)>> = BTreeMap::new();
-    for Dispute { position, issuer, reason } in &evidence.disputes {
-        let policy = policies.at(position.time);
-        if policy.own_disputes() || policy.group_of(position.member) != policy.group_of(*issuer) {
-            steps.entry((*issuer, *reason)).or_default().push((*position, Step::Dispute));
-        }
-    }
-    for Resolve { position, reason, outcome } in &evidence.resolves {
-        let identity = (position.member, *reason);
-        steps.entry(identity).or_default().push((*position, Step::Resolve(*outcome)));
-    }
-    steps
-        .into_iter()
-        .map(|(identity, mut steps)| {
-            steps.sort_unstable_by_key(|(position, _)| *position);
-            (identity, quarrel(policies, &steps))
-        })
-        .collect()
-}
-
-#[derive(Debug, Clone, Copy)]
-enum Step {
-    Dispute,
-    Resolve(Outcome),
-}
-
-#[derive(Debug, Clone, Copy)]
-enum State {
-    Quiet,
-    Open { since: Time, deadline: Time },
-    Resting { until: Time },
-}
-
-fn quarrel(policies: &Schedule, steps: &[(Position, Step)]) -> Quarrel {
-    let mut quarrel = Quarrel::default();
-    let mut state = State::Quiet;
-    for (position, step) in steps {
-        let now = position.time;
-        let policy = policies.at(now);
-        if let State::Open { since, deadline } = state
-            && now >= deadline
-        {
-            quarrel.open.push((since, deadline));
-            quarrel.lapsed.push(deadline);
-            state = State::Quiet;
-        }
-        state = match (state, step) {
-            (State::Resting { until }, Step::Dispute) if now < until => state,
-            (State::Open { .. }, Step::Dispute) => state,
-            (_, Step::Dispute) => {
-                State::Open { since: now, deadline: now.plus(policy.dispute_deadline) }
-            }
-            (State::Open { since, .. }, Step::Resolve(outcome)) => {
-                quarrel.open.push((since, now));
-                match outcome {
-                    Outcome::Upheld => {
-                        quarrel.upheld.push(*position);
-                        State::Quiet
-                    }
-                    // What was wrong is withdrawn; the other flags count again.
-                    Outcome::Corrected => State::Quiet,
-                    Outcome::Rejected => {
-                        let until = now.plus(policy.dispute_rest);
-                        quarrel.rests.push((now, until));
-                        State::Resting { until }
-                    }
-                }
-            }
-            (_, Step::Resolve(_)) => state,
-        };
-    }
-    if let State::Open { since, deadline } = state {
-        quarrel.open.push((since, deadline));
-        quarrel.lapsed.push(deadline);
-    }
-    quarrel
 }

@@ -23,7 +23,10 @@ use interlock_record::{Measure, MemberId, Time};
 pub use activities::{
     ActivityAccount, ActivityCounts, ActivityDispute, activity_counts, dispute_of,
 };
-pub use disputes::{DisputeState, OpenDispute, dispute_state, open_disputes};
+pub use disputes::{
+    ClosedDispute, DisputeScope, DisputeState, Disputes, FlagDispute, closed_disputes,
+    dispute_state,
+};
 pub use explain::{Explanation, FlagAccount, MeasureAccount, RuleAccount, explain};
 pub use tally::{Sum, entered, peer_permille};
 pub use weigh::{Factors, Standing};

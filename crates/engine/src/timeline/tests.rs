@@ -3,6 +3,7 @@
 
 mod activities;
 mod cases;
+mod scopes;
 mod story;
 
 use interlock_record::{Measure, Span};

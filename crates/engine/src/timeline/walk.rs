@@ -5,7 +5,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use interlock_record::{Measure, MemberId, Time};
 
 use super::Setting;
-use super::fate::identity;
 use super::tally::{Peers, Tally, Threshold};
 use super::weigh::{Scales, Weight};
 use crate::evidence::Evidence;
@@ -92,10 +91,9 @@ fn breakpoints(scales: &Scales<'_>) -> BTreeMap<Time, Touched> {
                 touch(after(flag.observed_at, step.after));
             }
         }
-        let quarrel = fates.quarrels.get(&identity(flag));
-        for (from, until) in quarrel.iter().flat_map(|quarrel| &quarrel.open) {
-            touch(Some(*from));
-            touch(Some(*until));
+        for dispute in fates.disputes.covering(flag) {
+            touch(Some(dispute.since()));
+            touch(Some(dispute.closes_at()));
         }
         for cure in &evidence.cures {
             if cure.position > flag.position {

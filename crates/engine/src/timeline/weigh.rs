@@ -2,7 +2,7 @@
 
 use interlock_record::{Measure, Time};
 
-use super::fate::{Fates, identity, is_live};
+use super::fate::{Fates, is_live};
 use super::{Setting, View};
 use crate::evidence::{Cure, Evidence, Flag, Origin};
 use crate::policy::{CureScope, Policy};
@@ -84,7 +84,7 @@ impl Weight {
 pub(super) struct Scales<'a> {
     pub setting: &'a Setting<'a>,
     pub evidence: &'a Evidence,
-    pub fates: Fates,
+    pub fates: Fates<'a>,
 }
 
 impl<'a> Scales<'a> {
@@ -152,8 +152,7 @@ impl<'a> Scales<'a> {
     fn top(&self, policy: &Policy, flag: &Flag, at: Time) -> Measure {
         let Some(reason) = policy.reasons.get(&flag.reason) else { return Measure::None };
         let mut top = policy.supported(flag.reason, flag.id_type, flag.applied_measure);
-        let quarrel = self.fates.quarrels.get(&identity(flag));
-        if quarrel.is_some_and(|quarrel| quarrel.is_open(at)) {
+        if self.fates.disputes.open_for(flag, at).is_some() {
             top = top.min(reason.disputed_ceiling);
         }
         top
@@ -200,9 +199,9 @@ impl<'a> Scales<'a> {
         if (Factors { cured, ..before.factors }).points() < before.points {
             return Some((Measure::None, before.top));
         }
-        let quarrel = self.fates.quarrels.get(&identity(flag))?;
+        let dispute = self.fates.disputes.open_for(flag, at)?;
         let ceiling = policy.reasons.get(&flag.reason)?.disputed_ceiling;
-        (quarrel.opens(at) && ceiling < before.top).then_some((ceiling, before.top))
+        (dispute.since() == at && ceiling < before.top).then_some((ceiling, before.top))
     }
 }
 

@@ -98,7 +98,8 @@ impl Activities for Services {
         let person = person::optional(&request.by, &request.why, &origin).map_err(|e| *e)?;
         let (this, at) = (self.clone(), self.now());
         let counted = read_store(move || this.undisputed(subject, kind, at)).await?;
-        let disputes = counted.into_iter().map(|flag| Statement::Dispute(Dispute { flag }));
+        let disputes =
+            counted.into_iter().map(|flag| Statement::Dispute(Dispute { flag, ground: None }));
         let key = std::mem::take(&mut request.idempotency_key);
         let asked = requests::idempotency("DisputeActivity", key, &request);
         let published = self.publish_some(asked, disputes.collect(), person).await?;

@@ -325,7 +325,7 @@ pub(super) fn dispute(request: &v1::OpenDisputeRequest) -> Validated<Statement> 
     let mut violations = Violations::default();
     idempotency_key(&request.idempotency_key, &mut violations);
     let flag = statement_id("flag", &request.flag, &mut violations);
-    violations.finish(flag.map(|flag| Statement::Dispute(Dispute { flag })))
+    violations.finish(flag.map(|flag| Statement::Dispute(Dispute { flag, ground: None })))
 }
 
 pub(super) fn resolve(request: &v1::ResolveDisputeRequest) -> Validated<Statement> {

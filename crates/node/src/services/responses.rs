@@ -15,7 +15,7 @@ use interlock_engine::replica::{
     ClockState, ClockStatus, EndCause, Ending, PublishRefused, QuotaUse, SubjectEvidence,
 };
 use interlock_engine::timeline::{
-    ActivityAccount, ActivityCounts, FlagAccount, MeasureAccount, OpenDispute, Standing,
+    ActivityAccount, ActivityCounts, FlagAccount, MeasureAccount, Standing,
 };
 use interlock_record::{Measure, Span, Statement, SubjectTag, Time};
 use interlock_wire::{refusal, refusal_for_now, sentence_and_code, timestamp, v1};
@@ -273,7 +273,6 @@ fn count_of_activities(step: &TransitionRow) -> u32 {
 pub(super) fn flag_accounts(
     known: &SubjectEvidence,
     accounts: &[FlagAccount],
-    disputes: &[OpenDispute],
 ) -> Vec<v1::FlagAccount> {
     let mut accounts = accounts.iter();
     known
@@ -285,10 +284,6 @@ pub(super) fn flag_accounts(
         })
         .filter_map(|(placed, flag)| {
             let account = accounts.next()?;
-            let issuer = placed.position.member;
-            let dispute = disputes
-                .iter()
-                .find(|dispute| (dispute.issuer, dispute.reason) == (issuer, flag.reason));
             Some(v1::FlagAccount {
                 statement: placed.id.0.to_vec(),
                 issuer: placed.position.member.to_string(),
@@ -309,8 +304,8 @@ pub(super) fn flag_accounts(
                 points: account.points,
                 supports: measure_number(account.supports),
                 case_ref: flag.case_ref.clone().unwrap_or_default(),
-                disputed_since: dispute.map(|dispute| timestamp(dispute.since)),
-                dispute_deadline: dispute.map(|dispute| timestamp(dispute.deadline)),
+                disputed_since: account.dispute.map(|(since, _)| timestamp(since)),
+                dispute_deadline: account.dispute.map(|(_, deadline)| timestamp(deadline)),
                 notice_ref: String::new(),
             })
         })

@@ -15,7 +15,7 @@ use interlock_engine::ledger::{
 };
 use interlock_engine::local::{Act, ActKind, AuditHead, Ground, Mode};
 use interlock_engine::replica::{Repeated, own_case_number, subject_evidence};
-use interlock_engine::timeline::{Setting, View, explain, open_disputes};
+use interlock_engine::timeline::{Setting, View, explain};
 use interlock_record::{Measure, StatementId, SubjectTag, Time};
 use interlock_wire::v1::review_server::Review;
 use interlock_wire::{Violations, time, timestamp, v1};
@@ -277,8 +277,7 @@ impl Services {
         let members = charters.member_ids();
         let setting = Setting { policies: &view.policies, members, view: View::Member(self.me) };
         let explanation = explain(&setting, &known.evidence, at);
-        let disputes = open_disputes(&setting, &known.evidence, at);
-        let mut flags = responses::flag_accounts(&known, &explanation.flags, &disputes);
+        let mut flags = responses::flag_accounts(&known, &explanation.flags);
         self.show_cases(subject, &mut flags)?;
         let (flags, flag_count) = weightiest(flags, measure);
         let ground = Ground { scope: &scope, policies: &view.policies, local: &local };

@@ -138,7 +138,7 @@ mod tests {
     }
 
     fn write(statements: usize) -> Command {
-        let statement = Statement::Dispute(Dispute { flag: StatementId([1; 32]) });
+        let statement = Statement::Dispute(Dispute { flag: StatementId([1; 32]), ground: None });
         let statements = vec![Drafted::new([0; SALT_BYTES], statement); statements];
         let request = PublishRequest { statements, request: None, person: None };
         Command::Publish(request, oneshot::channel().0)

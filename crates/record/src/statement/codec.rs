@@ -8,8 +8,9 @@ use super::{
 };
 use crate::proto::{self, statement::Kind};
 use crate::{
-    ActivityKind, CureKind, Digest, EraseGround, FeedId, FeedNumber, IdType, Measure, Outcome,
-    Reason, RecordId, Severity, StatementId, SubjectTag, Time, WithdrawCause,
+    ActivityKind, CureKind, Digest, DisputeGround, EraseGround, FeedId, FeedNumber, IdType,
+    Measure, NEWEST_RULES, Outcome, Reason, RecordId, Severity, StatementId, SubjectTag, Time,
+    WithdrawCause,
 };
 
 /// With what an activity begins: the field's number and that a length follows.
@@ -42,7 +43,7 @@ impl Read {
         if rules < introduced_by(&kind) {
             return Err(Inert::UnknownKind);
         }
-        let statement = from_proto(kind)?;
+        let statement = from_proto(kind, rules)?;
         // A kind of statement that the rules know, with a value that they do not.
         match &statement {
             Statement::Resolve(_) if rules < statement.since_rules() => {
@@ -58,7 +59,7 @@ impl Read {
 
 /// Decodes bytes that were decoded and checked before.
 pub(super) fn reread(bytes: &[u8]) -> Option<Statement> {
-    from_proto(proto::Statement::decode(bytes).ok()?.kind?).ok()
+    from_proto(proto::Statement::decode(bytes).ok()?.kind?, NEWEST_RULES).ok()
 }
 
 fn canonical_kind(bytes: &[u8]) -> Result<Kind, Inert> {
@@ -103,9 +104,10 @@ fn to_proto(statement: &Statement) -> Kind {
             reason: recall.reason.map_or(0, |reason| reason.number().into()),
             cause: recall.cause.number().into(),
         }),
-        Statement::Dispute(dispute) => {
-            Kind::Dispute(proto::Dispute { flag: dispute.flag.0.to_vec() })
-        }
+        Statement::Dispute(dispute) => Kind::Dispute(proto::Dispute {
+            flag: dispute.flag.0.to_vec(),
+            ground: dispute.ground.map_or(0, |ground| ground.number().into()),
+        }),
         Statement::Resolve(resolve) => Kind::Resolve(proto::Resolve {
             flag: resolve.flag.0.to_vec(),
             outcome: resolve.outcome.number().into(),
@@ -174,9 +176,9 @@ fn head_to_proto(head: &SeenHead) -> proto::SeenHead {
     }
 }
 
-fn from_proto(kind: Kind) -> Result<Statement, Inert> {
+fn from_proto(kind: Kind, rules: u32) -> Result<Statement, Inert> {
     Ok(match kind {
-        Kind::Flag(flag) => Statement::Flag(flag_from_proto(flag)?),
+        Kind::Flag(flag) => Statement::Flag(flag_from_proto(flag, rules)?),
         Kind::Withdraw(withdraw) => Statement::Withdraw(Withdraw {
             statement: id("statement", &withdraw.statement, StatementId::from_slice)?,
             cause: term("cause", withdraw.cause, WithdrawCause::from_number)?,
@@ -187,12 +189,20 @@ fn from_proto(kind: Kind) -> Result<Statement, Inert> {
             rule_version: optional_text(recall.rule_version),
             reason: match recall.reason {
                 0 => None,
-                reason => Some(term("reason", reason, Reason::from_number)?),
+                number => Some(reason(number, rules)?),
             },
             cause: term("cause", recall.cause, WithdrawCause::from_number)?,
         }),
+        // To a program that knows only these rules, the ground is an unknown field.
+        Kind::Dispute(dispute) if dispute.ground != 0 && rules < DisputeGround::SINCE_RULES => {
+            return Err(Inert::NotCanonical);
+        }
         Kind::Dispute(dispute) => Statement::Dispute(Dispute {
             flag: id("flag", &dispute.flag, StatementId::from_slice)?,
+            ground: match dispute.ground {
+                0 => None,
+                number => Some(term("ground", number, DisputeGround::from_number)?),
+            },
         }),
         Kind::Resolve(resolve) => Statement::Resolve(Resolve {
             flag: id("flag", &resolve.flag, StatementId::from_slice)?,
@@ -236,11 +246,11 @@ fn from_proto(kind: Kind) -> Result<Statement, Inert> {
     })
 }
 
-fn flag_from_proto(flag: proto::Flag) -> Result<Flag, Inert> {
+fn flag_from_proto(flag: proto::Flag, rules: u32) -> Result<Flag, Inert> {
     Ok(Flag {
         subject: id("subject", &flag.subject, SubjectTag::from_slice)?,
         id_type: term("id_type", flag.id_type, IdType::from_number)?,
-        reason: term("reason", flag.reason, Reason::from_number)?,
+        reason: reason(flag.reason, rules)?,
         severity: term("severity", flag.severity, Severity::from_number)?,
         confidence: u8::try_from(flag.confidence)
             .map_err(|_| Inert::OutOfRange { field: "confidence" })?,
@@ -283,6 +293,11 @@ fn term<T>(
     from_number: impl Fn(u32) -> Option<T>,
 ) -> Result<T, Inert> {
     u32::try_from(number).ok().and_then(from_number).ok_or(Inert::OutOfRange { field })
+}
+
+fn reason(number: i32, rules: u32) -> Result<Reason, Inert> {
+    let known = |number| Reason::from_number(number).filter(|it| it.since_rules() <= rules);
+    term("reason", number, known)
 }
 
 fn time(field: &'static str, micros: i64) -> Result<Time, Inert> {

@@ -226,6 +226,26 @@ fn what_rules_2_bring_means_nothing_under_rules_1() {
 }
 
 #[test]
+fn grounds_and_the_victim_reason_are_inert_before_rules_3() {
+    let (reason, cause) = (Reason::IdentityTheftVictim, WithdrawCause::Error);
+    let recall = Recall { from: None, to: None, rule_version: None, reason: Some(reason), cause };
+    let dispute = Dispute { flag: StatementId([9; 32]), ground: Some(DisputeGround::NotMine) };
+    for (statement, inert) in [
+        (Statement::Flag(Flag { reason, ..flag() }), Inert::OutOfRange { field: "reason" }),
+        (Statement::Recall(recall), Inert::OutOfRange { field: "reason" }),
+        (Statement::Dispute(dispute), Inert::NotCanonical),
+    ] {
+        let bytes = statement.encode().expect("in range");
+        assert_eq!(statement.since_rules(), 3);
+        assert_eq!(
+            [1, 2].map(|rules| Statement::decode(&bytes, rules, NOW).err()),
+            [Some(inert); 2]
+        );
+        assert_eq!(Statement::decode(&bytes, 3, NOW), Ok(statement));
+    }
+}
+
+#[test]
 fn an_activity_is_checked_at_its_limits() {
     let later = Time::from_micros(NOW.micros() + 1).expect("in range");
     let ahead = Statement::Activity(Activity { observed_at: later, ..activity() });
@@ -248,7 +268,7 @@ fn an_activity_is_checked_at_its_limits() {
 #[test]
 fn statements_name_their_subject_or_their_target() {
     let id = StatementId([9; 32]);
-    let dispute = Statement::Dispute(Dispute { flag: id });
+    let dispute = Statement::Dispute(Dispute { flag: id, ground: None });
     assert_eq!((dispute.subject(), dispute.target()), (None, Some(id)));
     let flag = Statement::Flag(flag());
     assert_eq!((flag.subject(), flag.target()), (Some(SubjectTag([1; 32])), None));
@@ -333,7 +353,8 @@ fn any_statement() -> impl Strategy<Value = Statement> {
         any_recall(),
         (statement_id(), term(WithdrawCause::ALL))
             .prop_map(|(statement, cause)| Statement::Withdraw(Withdraw { statement, cause })),
-        statement_id().prop_map(|flag| Statement::Dispute(Dispute { flag })),
+        (statement_id(), prop::option::of(term(DisputeGround::ALL)))
+            .prop_map(|(flag, ground)| Statement::Dispute(Dispute { flag, ground })),
         (statement_id(), term(Outcome::ALL))
             .prop_map(|(flag, outcome)| Statement::Resolve(Resolve { flag, outcome })),
         (any::<[u8; 32]>(), term(CureKind::ALL), prop::option::of("[^\\pC]{1,30}")).prop_map(

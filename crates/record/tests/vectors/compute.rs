@@ -175,7 +175,7 @@ fn read_statement(block: &Block) -> Statement {
             reason: block.optional("reason"),
             cause: block.value("cause"),
         }),
-        "dispute" => Statement::Dispute(Dispute { flag: block.value("flag") }),
+        "dispute" => Statement::Dispute(Dispute { flag: block.value("flag"), ground: None }),
         "resolve" => Statement::Resolve(Resolve {
             flag: block.value("flag"),
             outcome: block.value("outcome"),

@@ -264,7 +264,9 @@ impl Backends {
                     cause: WithdrawCause::SystemFault,
                 })
             }
-            Action::Dispute(of) => Statement::Dispute(Dispute { flag: self.first(*of)?.1 }),
+            Action::Dispute(of) => {
+                Statement::Dispute(Dispute { flag: self.first(*of)?.1, ground: None })
+            }
             Action::Resolve(of, outcome) => {
                 Statement::Resolve(Resolve { flag: self.first(*of)?.1, outcome: *outcome })
             }

@@ -52,7 +52,7 @@ impl ConsortiumKind {
         let witnesses = dice.weighted(&[(2, 2), (3, 1)]);
         let group = dice.weighted(&[(1, 2), (2, 1)]);
         let hostile = u32::try_from(dice.below(u64::from(witnesses))).unwrap_or(0);
-        let policy_version = dice.weighted(&[(1, 1), (2, 1)]);
+        let policy_version = dice.weighted(&[(1, 1), (2, 1), (3, 1)]);
         Self { witnesses, group, hostile, policy_version }
     }
 

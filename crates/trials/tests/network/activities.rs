@@ -74,7 +74,7 @@ fn three_lenders_are_counted_at_every_node_and_the_journal_names_none() {
         assert_eq!(announced(&network, who), [Measure::Review], "{who}");
     }
     // Somebody else's objection, and the answers: the journal tells whose they are, but not about whom.
-    say(&mut network, 3, Statement::Dispute(Dispute { flag: ids[0] }));
+    say(&mut network, 3, Statement::Dispute(Dispute { flag: ids[0], ground: None }));
     network.run(secs(1));
     say(&mut network, 0, Statement::Resolve(Resolve { flag: ids[0], outcome: Outcome::Corrected }));
     let cause = WithdrawCause::Repaid;
@@ -97,13 +97,17 @@ fn an_objection_is_open_where_it_must_be_answered_and_nowhere_else() {
     let mut network = network();
     let id = apply_at(&mut network, 0);
     network.run(secs(1));
-    say(&mut network, 2, Statement::Dispute(Dispute { flag: id }));
+    say(&mut network, 2, Statement::Dispute(Dispute { flag: id, ground: None }));
     network.run(secs(1));
     let open = |network: &Network, who: u32| {
         network.ledger(member(who)).all(Column::Disputes).expect("memory").len()
     };
     assert_eq!([0, 1, 2].map(|who| open(&network, who)), [1, 0, 0]);
-    let again = network.publish(member(1), vec![Statement::Dispute(Dispute { flag: id })], None);
+    let again = network.publish(
+        member(1),
+        vec![Statement::Dispute(Dispute { flag: id, ground: None })],
+        None,
+    );
     let refused = network.answer(again).expect("at once").clone().expect_err("it is settled once");
     assert!(matches!(refused, PublishRefused::NoSuchDispute { .. }), "{refused:?}");
     let outcome = Outcome::Rejected;

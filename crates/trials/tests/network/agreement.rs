@@ -31,7 +31,8 @@ pub(crate) fn talk(seed: u64, shape: &Shape<'_>, faults: Faults, rounds: u64) ->
             2 | 3 => network.heal(),
             _ => {
                 let known: Vec<StatementId> = network.published().collect();
-                let topics = Topics { subjects: 3, statements: &known, feeds: &feeds };
+                let rules = network.replica(member).charters().newest().rules;
+                let topics = Topics { subjects: 3, statements: &known, feeds: &feeds, rules };
                 let now = network.clock(member);
                 let count = 1 + dice.below(3);
                 let said = (0..count).map(|_| statement(&mut dice, &topics, now)).collect();

@@ -33,7 +33,7 @@ fn refused(network: &mut Network, who: u32, statement: Statement) -> PublishRefu
 }
 
 fn dispute(flag: StatementId) -> Statement {
-    Statement::Dispute(Dispute { flag })
+    Statement::Dispute(Dispute { flag, ground: None })
 }
 
 fn resolve(flag: StatementId, outcome: Outcome) -> Statement {

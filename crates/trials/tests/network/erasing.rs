@@ -132,7 +132,7 @@ fn a_dispute_can_be_erased_and_a_withdrawal_cannot() {
     let ticket = network.publish(member(0), vec![flag(1, at(0))], None);
     let target = network.answer(ticket).expect("answered").as_ref().expect("done").statements[0];
     network.run(secs(1));
-    let dispute = Statement::Dispute(Dispute { flag: target });
+    let dispute = Statement::Dispute(Dispute { flag: target, ground: None });
     let ticket = network.publish(member(1), vec![dispute], None);
     let dispute = network.answer(ticket).expect("answered").as_ref().expect("done").statements[0];
     network.run(secs(12));

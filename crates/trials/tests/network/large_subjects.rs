@@ -84,6 +84,9 @@ impl Talk {
             policy = policy.replacen("notice_delay", "peer_receipts = \"count\"\nnotice_delay", 1);
             policy = policy.replace("points = 80\n", "points = 40\npeer_permille = 300\n");
         }
+        if dice.permille(500) {
+            policy = policy.replacen("version = 1", "version = 3", 1);
+        }
         let quota = dice.permille(500).then_some((4, "300ms"));
         let shape = Shape { members: 5, feeds: 2, quota, policy: &policy, ..Shape::default() };
         let consortium = Consortium::new(&shape);
@@ -113,7 +116,8 @@ impl Talk {
         let feeds: Vec<FeedId> = self.sources.iter().map(|source| source.feed).collect();
         let own = feeds[speaker];
         let ids: Vec<StatementId> = self.said.iter().map(|(id, _)| *id).collect();
-        let topics = Topics { subjects: self.subjects, statements: &ids, feeds: &feeds };
+        let rules = self.lone.replica.charters().newest().rules;
+        let topics = Topics { subjects: self.subjects, statements: &ids, feeds: &feeds, rules };
         let count = 1 + self.dice.below(4);
         let mut statements: Vec<Statement> =
             (0..count).map(|_| statement(&mut self.dice, &topics, now)).collect();
@@ -291,7 +295,7 @@ fn a_dispute_of_a_dead_flag_binds_the_next_one() {
         records.push(signer.sign(now, &[flag_of(|flag| flag.reason = reason, 1, now)]));
         lone.take(now, &[records.last().expect("it is there")]);
         if number == 500 {
-            let dispute = Statement::Dispute(Dispute { flag: id(&records[3], 0) });
+            let dispute = Statement::Dispute(Dispute { flag: id(&records[3], 0), ground: None });
             let now = at(number * 20 + 1);
             let said = RawSigner::new(&consortium, feed(1, 1)).sign(now, &[dispute]);
             lone.take(now, &[&said]);

@@ -167,7 +167,8 @@ fn disputes_resolves_cures_and_receipts_before_their_flags() {
     let first = id(&records[0], 0);
     let mut other = RawSigner::new(&consortium, feed(0, 2));
     let mut third = RawSigner::new(&consortium, feed(2, 1));
-    records.push(third.sign(at(1_000), &[Statement::Dispute(Dispute { flag: first })]));
+    records
+        .push(third.sign(at(1_000), &[Statement::Dispute(Dispute { flag: first, ground: None })]));
     let resolve = Resolve { flag: first, outcome: Outcome::Rejected };
     let cure = Cure { subject: subject(1), kind: CureKind::Repaid, case_ref: None };
     records.push(other.sign(at(2_000), &[Statement::Resolve(resolve), Statement::Cure(cure)]));

@@ -52,7 +52,7 @@ fn disputed(order: &[usize]) -> Vec<u8> {
     let records: Vec<_> = (0..)
         .zip(times)
         .map(|(index, (signer, time))| {
-            let dispute = Statement::Dispute(Dispute { flag: id(&flags, index) });
+            let dispute = Statement::Dispute(Dispute { flag: id(&flags, index), ground: None });
             signers[signer].sign(at(time), &[dispute])
         })
         .collect();

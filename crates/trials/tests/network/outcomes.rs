@@ -105,7 +105,7 @@ fn an_upheld_objection_settles_what_was_observed_before() {
     let mut lone = lone(None);
     let (raised, _) = one(&mut lone, 1_000, flag(1, at(500)));
     let mut other = RawSigner::new(&lone.consortium, feed(1, 1));
-    let dispute = Statement::Dispute(interlock_record::Dispute { flag: raised });
+    let dispute = Statement::Dispute(interlock_record::Dispute { flag: raised, ground: None });
     lone.take(at(2_000), &[&other.sign(at(2_000), &[dispute])]);
     let upheld = Statement::Resolve(Resolve { flag: raised, outcome: Outcome::Upheld });
     let (settled, _) = one(&mut lone, 3_000, upheld);

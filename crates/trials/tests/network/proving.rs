@@ -255,7 +255,7 @@ fn limits_of_the_day_are_taken_on_the_makers_word_only_where_they_are_near() {
     let flags: Vec<Statement> = (1..=4).map(|subject| flag(subject, at(0))).collect();
     let flags = issuer.sign(at(1), &flags);
     let mut signer = RawSigner::new(&consortium, feed(2, 1));
-    let dispute = |index| Statement::Dispute(Dispute { flag: id(&flags, index) });
+    let dispute = |index| Statement::Dispute(Dispute { flag: id(&flags, index), ground: None });
     let disputes = signer.sign(at(5), &[dispute(0), dispute(1)]);
     lone.take(at(6), &[&flags, &disputes]);
     let counted = |subject| -> Vec<Option<Ineligible>> {

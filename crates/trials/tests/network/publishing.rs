@@ -191,7 +191,7 @@ fn what_would_be_inert_is_refused_whole() {
     let mut stranger = RawSigner::new(&consortium, feed(2, 1));
     let (of_ally, of_stranger) = (ally.sign(at(1), &flags(1)), stranger.sign(at(1), &flags(1)));
     lone.take(at(2), &[&of_ally, &of_stranger]);
-    let dispute = |flag| Statement::Dispute(Dispute { flag });
+    let dispute = |flag| Statement::Dispute(Dispute { flag, ground: None });
     let later = flag_of(|flag| flag.observed_at = at(6_000), 1, at(0));
     let out_of_range = flag_of(|flag| flag.confidence = 101, 1, at(0));
     let cases = [

@@ -172,7 +172,7 @@ fn what_is_said_meanwhile_counts_as_it_would_have_before_or_after() {
     whenever_it_comes(|signer, _, _| signer.sign(at(3_500), &[recall(None, Some(at(9)))]));
     whenever_it_comes(|_, consortium, records| {
         let flags = &records[records.len() - 2];
-        let dispute = Dispute { flag: id(flags, FLAGS_A_RECORD as u32 - 1) };
+        let dispute = Dispute { flag: id(flags, FLAGS_A_RECORD as u32 - 1), ground: None };
         RawSigner::new(consortium, feed(2, 1)).sign(at(3_500), &[Statement::Dispute(dispute)])
     });
 }

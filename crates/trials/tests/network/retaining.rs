@@ -404,7 +404,7 @@ proptest! {
                 }
                 _ => {
                     let known: Vec<StatementId> = network.published().collect();
-                    let topics = Topics { subjects: 3, statements: &known, feeds: &feeds };
+                    let topics = Topics { subjects: 3, statements: &known, feeds: &feeds, rules: 1 };
                     let said = vec![statement(&mut dice, &topics, now)];
                     network.publish(member, said, None);
                 }

@@ -1,8 +1,8 @@
 //! One line of an evidence file: its kind, its fields, their ranges.
 
 use interlock_record::{
-    ActivityKind, CureKind, IdType, MAX_CASE_REF_BYTES, MAX_JOURNEY_BYTES, Measure, MemberId,
-    Outcome, Reason, Recall, Severity, Time, WithdrawCause,
+    ActivityKind, CureKind, DisputeGround, IdType, MAX_CASE_REF_BYTES, MAX_JOURNEY_BYTES, Measure,
+    MemberId, Outcome, Reason, Recall, Severity, Time, WithdrawCause,
 };
 
 use super::MAX_LINE_BYTES;
@@ -25,7 +25,7 @@ pub(super) enum Kind {
     Flag(FlagLine),
     Withdraw { target: String },
     Recall(Recall),
-    Dispute { id: String, flag: String },
+    Dispute { id: String, flag: String, ground: Option<DisputeGround> },
     Resolve { flag: String, outcome: Outcome },
     Cure { id: String, subject: String, kind: CureKind, case: Option<String> },
     Receipt { subject: String, measure: Measure, caused_by: Vec<String> },
@@ -153,7 +153,11 @@ fn recall(fields: &mut Fields, _: Time) -> Taken<Kind> {
 }
 
 fn dispute(fields: &mut Fields, _: Time) -> Taken<Kind> {
-    Ok(Kind::Dispute { id: fields.require("id")?.name()?, flag: fields.require("flag")?.name()? })
+    Ok(Kind::Dispute {
+        id: fields.require("id")?.name()?,
+        flag: fields.require("flag")?.name()?,
+        ground: fields.optional("ground").map(|field| field.parse()).transpose()?,
+    })
 }
 
 fn resolve(fields: &mut Fields, _: Time) -> Taken<Kind> {

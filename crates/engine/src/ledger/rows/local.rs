@@ -167,9 +167,12 @@ pub struct DisputeRow {
     /// When the flags lapse unless it is answered before, µs.
     #[prost(sint64, tag = "5")]
     pub deadline: i64,
-    /// The latest flag of that issuer and reason, 32 bytes; or an activity of this member, where there is no reason.
+    /// The latest flag of the disputed case, 32 bytes; or an activity of this member, where there is no reason.
     #[prost(bytes = "vec", tag = "6")]
     pub flag: Vec<u8>,
+    /// A hash of the one case that it covers; empty if it covers all cases.
+    #[prost(bytes = "vec", tag = "60")]
+    pub case: Vec<u8>,
 }
 
 /// One entry of the audit log. Exactly these bytes are hashed.

@@ -276,11 +276,10 @@ impl Needed {
             records: BTreeSet::new(),
             receipts: BTreeSet::new(),
         };
-        let disputes = evidence.disputes.iter().map(|dispute| (dispute.issuer, dispute.reason));
-        let answers =
-            evidence.resolves.iter().map(|answer| (answer.position.member, answer.reason));
-        // Of each disputed issuer and reason, the latest flag is shown to people.
-        let mut disputed: BTreeSet<(MemberId, Reason)> = disputes.chain(answers).collect();
+        // Of each disputed case, the latest flag is shown to people.
+        let disputed = evidence.disputes.iter().map(|dispute| &evidence.flags[dispute.flag]);
+        let mut disputed: BTreeSet<(MemberId, Reason, &Option<String>)> =
+            disputed.map(|flag| (flag.position.member, flag.reason, &flag.case)).collect();
         // A cure touches only flags from before it.
         let mut first: Option<Position> = None;
         for (index, (flag, id)) in evidence.flags.iter().zip(&ids.flags).enumerate().rev() {
@@ -289,8 +288,8 @@ impl Needed {
             if may_count {
                 first = Some(position);
             }
-            let is_latest =
-                position.time <= through && disputed.remove(&(position.member, flag.reason));
+            let is_latest = position.time <= through
+                && disputed.remove(&(position.member, flag.reason, &flag.case));
             if may_count || is_latest {
                 needed.targets.insert(*id);
             }

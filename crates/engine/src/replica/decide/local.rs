@@ -4,6 +4,7 @@
 use std::sync::Arc;
 
 use interlock_record::{Digest, Measure, MemberId, Statement, SubjectTag, Time};
+use sha2::{Digest as _, Sha256};
 
 use crate::charter::Charters;
 use crate::evidence::assemble;
@@ -19,7 +20,7 @@ use crate::replica::decide::{Decisions, RevisitCause, next_change, revisit_all, 
 use crate::replica::index::SubjectEvidence;
 use crate::replica::journal::{DisputeEnd, JournalEvent, LocalEvent};
 use crate::replica::work::Work;
-use crate::timeline::{Setting, View, dispute_of, open_disputes, timeline};
+use crate::timeline::{DisputeScope, Disputes, Setting, View, dispute_of, timeline};
 
 /// The local part of evaluating a subject, where its evidence was read.
 #[derive(Default)]
@@ -228,20 +229,28 @@ impl Decisions {
     ) -> Result<LocalEvidence, LedgerFault> {
         let own = self.own_policies(charters);
         let members = charters.member_ids();
-        let mut setting =
-            Setting { policies: charters.policies(), members, view: View::Consortium };
         // A dispute from a clock that is slightly ahead arrives before its own time, and no timer
         // would check for it later.
         let latest = known.statements.last().map_or(work.now, |placed| placed.position.time);
         let as_of = latest.max(work.now);
-        let open = open_disputes(&setting, &known.evidence, as_of).into_iter();
-        let rows = open.map(|dispute| DisputeRow {
-            subject: subject.0.to_vec(),
-            issuer: dispute.issuer.to_string(),
-            reason: u32::from(dispute.reason.number()),
-            since: dispute.since.micros(),
-            deadline: dispute.deadline.micros(),
-            flag: dispute.flag.map(|index| known.ids.flags[index].0.to_vec()).unwrap_or_default(),
+        let disputes = Disputes::new(charters.policies(), &known.evidence);
+        let rows = disputes.all().filter(|dispute| dispute.is_open(as_of)).map(|dispute| {
+            let index = dispute.latest_flag(&known.evidence, as_of);
+            let flag = &known.evidence.flags[index];
+            DisputeRow {
+                subject: subject.0.to_vec(),
+                issuer: flag.position.member.to_string(),
+                reason: u32::from(flag.reason.number()),
+                since: dispute.since().micros(),
+                deadline: dispute.deadline.micros(),
+                flag: known.ids.flags[index].0.to_vec(),
+                case: match dispute.scope {
+                    DisputeScope::Identity => Vec::new(),
+                    DisputeScope::Case(case) => {
+                        Sha256::digest(case.unwrap_or_default())[..16].to_vec()
+                    }
+                },
+            }
         });
         let rows: Vec<DisputeRow> =
             rows.chain(self.open_disputes_of_activities(subject, known, as_of, charters)).collect();
@@ -270,8 +279,7 @@ impl Decisions {
             statements.extend(simulated);
             statements.sort_by_key(|placed| placed.position);
             let (evidence, ids) = assemble(&statements);
-            setting.policies = &own;
-            setting.view = View::Member(self.me);
+            let setting = Setting { policies: &own, members, view: View::Member(self.me) };
             scope_row(&timeline(&setting, &evidence), &ids, &own)
         });
         found.simulated = SimulatedDecision::Now(scope);
@@ -299,6 +307,7 @@ impl Decisions {
                 since: dispute.since.micros(),
                 deadline: dispute.deadline.micros(),
                 flag: id.0.to_vec(),
+                case: Vec::new(),
             })
         });
         open.collect()
@@ -324,7 +333,7 @@ impl Decisions {
             if let Some(key) = self.key_of(subject, row) {
                 work.draft.remove(Column::Disputes, key);
             }
-            if !local.disputes.iter().any(|other| same_identity(other, row)) {
+            if !local.disputes.iter().any(|other| same_scope(other, row)) {
                 work.events.extend(dispute_closed(subject, row, as_of, work.now));
             }
         }
@@ -332,7 +341,7 @@ impl Decisions {
             if let Some(key) = self.key_of(subject, row) {
                 work.draft.put(key, row);
             }
-            if !old.iter().any(|other| same_identity(other, row)) {
+            if !old.iter().any(|other| same_scope(other, row)) {
                 work.events.extend(dispute_opened(subject, row));
             }
         }
@@ -342,9 +351,7 @@ impl Decisions {
         let issuer: MemberId = row.issuer.parse().ok()?;
         let whose = if issuer == self.me { DisputeOf::Own } else { DisputeOf::Others };
         let mut key = dispute_key(whose, deadline(row)?, subject, issuer, row.reason);
-        if row.reason == 0 {
-            key.extend(&row.flag);
-        }
+        key.extend(if row.reason == 0 { &row.flag } else { &row.case });
         Some(key)
     }
 }
@@ -414,8 +421,8 @@ fn parties(
     Some((row.issuer.parse().ok()?, reason, Time::from_micros(row.since)?))
 }
 
-fn same_identity(one: &DisputeRow, other: &DisputeRow) -> bool {
-    (&one.issuer, one.reason) == (&other.issuer, other.reason)
+fn same_scope(one: &DisputeRow, other: &DisputeRow) -> bool {
+    (&one.issuer, one.reason, &one.case) == (&other.issuer, other.reason, &other.case)
         && (one.reason > 0 || one.flag == other.flag)
 }
 

@@ -18,7 +18,7 @@ use crate::replica::interface::{
 };
 use crate::replica::publish::{Publisher, SaltedStatement};
 use crate::replica::work::Work;
-use crate::timeline::{DisputeState, Setting, View, dispute_of, dispute_state};
+use crate::timeline::{DisputeState, Disputes, dispute_of};
 
 /// The outcome of the checks, where the request is valid.
 pub(crate) enum CheckedRequest {
@@ -207,16 +207,19 @@ fn check_dispute(
         return Ok(Ok(()));
     };
     let disputed = &known.evidence.flags[index_of_flag];
-    let identity = (disputed.position.member, disputed.reason);
-    let members = feeds.charters.member_ids();
-    let setting = Setting { policies: feeds.charters.policies(), members, view: View::Consortium };
-    let state = dispute_state(&setting, &known.evidence, identity, work.now);
+    let policies = feeds.charters.policies();
+    let disputes = Disputes::new(policies, &known.evidence);
+    let is_open = disputes.open_for(disputed, work.now).is_some();
     let refused = |why| Ok(Err(PublishRefused::NoSuchDispute { index, why }));
-    match (statement, state) {
+    match (statement, disputes.blocking(policies, disputed, work.now)) {
+        _ if is_open => Ok(Ok(())),
         (Statement::Dispute(_), DisputeState::Resting { until }) => {
             refused(format!("a dispute of it was rejected, and further ones rest until {until}"))
         }
-        (Statement::Resolve(_), DisputeState::Quiet | DisputeState::Resting { .. }) => refused(
+        (Statement::Dispute(_), DisputeState::Open { deadline, .. }) => {
+            refused(format!("the dispute of another case must close first, by {deadline}"))
+        }
+        (Statement::Resolve(_), _) => refused(
             "no dispute of it is open: it was answered, has lapsed, or never opened".to_owned(),
         ),
         _ => Ok(Ok(())),

@@ -174,3 +174,18 @@ fn a_policy_counts_from_its_own_instant_on() {
     assert_eq!(switched.transitions(), "4 REDUCE_LIMIT a+b, 6 NONE a+b");
     assert_eq!(switched.timeline().until(day("4")), Some(day("6")));
 }
+
+#[test]
+fn under_version_3_one_lender_reached_through_several_journeys_counts_once() {
+    let story = "1 beta activity a APPLIED\n 1.1 acme activity b APPLIED journey=x
+        1.2 acme activity c APPLIED journey=y\n 1.3 ceto activity d APPLIED";
+    for (version, lenders, until, transitions) in [
+        ("version = 2", 4, "3.1", "1.2 OBSERVE a+b+c, 1.3 REVIEW a+b+c+d, 4 NONE a+b+c+d"),
+        ("version = 3", 3, "3", "1.3 OBSERVE a+b+c+d, 3 NONE a+b+c+d"),
+    ] {
+        let example = example(&policy().replace("version = 2", version), story);
+        assert_eq!(example.transitions(), transitions);
+        let shown = crate::timeline::explain(&example.setting(), &example.evidence, day("2"));
+        assert_eq!((shown.counts.lenders, shown.activities[0].until), (lenders, Some(day(until))));
+    }
+}

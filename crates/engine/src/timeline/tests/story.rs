@@ -141,7 +141,7 @@ fn json(line: &str) -> String {
 
 pub(super) struct Example {
     policies: Schedule,
-    evidence: Evidence,
+    pub(super) evidence: Evidence,
     names: Ids<String>,
     members: BTreeSet<MemberId>,
     view: View,
@@ -176,9 +176,12 @@ impl Example {
         self
     }
 
+    pub(super) fn setting(&self) -> Setting<'_> {
+        Setting { policies: &self.policies, members: &self.members, view: self.view }
+    }
+
     pub(super) fn timeline(&self) -> Timeline {
-        let setting = Setting { policies: &self.policies, members: &self.members, view: self.view };
-        timeline(&setting, &self.evidence)
+        timeline(&self.setting(), &self.evidence)
     }
 
     /// Every transition as `day MEASURE flags`.

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::random::Random;
-use super::{CURES, MEASURES, REASONS};
+use super::{CURES, MEASURES, REASONS, VICTIM};
 use crate::reading::instant::Time;
 
 /// Members and one that is none.
@@ -108,7 +108,7 @@ impl Writer {
         let random = &mut self.random;
         let mut flag = json!({
             "kind": "flag", "id": id, "issuer": issuer, "subject": random.pick(&SUBJECTS),
-            "reason": if random.one_in(20) { "OTHER" } else { random.pick(self.reasons) },
+            "reason": if random.one_in(10) { random.pick(&["OTHER", VICTIM]) } else { random.pick(self.reasons) },
             "severity": random.pick(&["LOW", "MEDIUM", "HIGH", "CRITICAL", "CRITICAL"]),
             "confidence": random.pick(&[100, 100, 100, 99, 50, 1]),
             "applied_measure": random.pick(&["CLOSE", "CLOSE", "LOCK", "FREEZE", "OBSERVE", "NONE"]),
@@ -245,9 +245,14 @@ impl Writer {
 
     fn dispute(&mut self, flag: &str, time: Time) {
         let (id, issuer) = (format!("d{}", self.lines.len()), self.issuer());
-        self.lines.push(json!({
+        let mut dispute = json!({
             "kind": "dispute", "id": id, "flag": flag, "issuer": issuer, "time": time.to_string(),
-        }));
+        });
+        if self.random.one_in(2) {
+            dispute["ground"] =
+                self.random.pick(&["NOT_MINE", "REPAID", "WRONG_DETAILS", "OTHER"]).into();
+        }
+        self.lines.push(dispute);
     }
 
     fn resolve(&mut self, flag: &str, issuer: &str, time: Time) {

@@ -11,6 +11,7 @@ use random::Random;
 
 const MEMBERS: [&str; 5] = ["acme", "bolt", "coin", "dusk", "east"];
 const REASONS: [&str; 3] = ["OVERDUE", "FRAUD_SUSPECTED", "IDENTITY_STALE"];
+const VICTIM: &str = "IDENTITY_THEFT_VICTIM";
 const CURES: [&str; 2] = ["REPAID", "IDENTITY_VERIFIED"];
 const MEASURES: [&str; 7] =
     ["OBSERVE", "REVIEW", "REDUCE_LIMIT", "ZERO_LIMIT", "FREEZE", "LOCK", "CLOSE"];

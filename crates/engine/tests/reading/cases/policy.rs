@@ -3,14 +3,14 @@
 use std::fmt::Write;
 
 use super::random::Random;
-use super::{CURES, MEASURES, REASONS};
+use super::{CURES, MEASURES, REASONS, VICTIM};
 
 /// Measures that a ceiling should often allow.
 const HIGH: [&str; 7] = ["LOCK", "CLOSE", "LOCK", "CLOSE", "CLOSE", "FREEZE", "REVIEW"];
 
 pub(super) fn text(random: &mut Random, members: &[&str]) -> String {
     let mut text = String::new();
-    let version = random.between(1, 2);
+    let version = random.between(1, 3);
     head(&mut text, version, random, members).expect("a string takes it");
     trust_and_ceilings(&mut text, random, members).expect("a string takes it");
     for reason in REASONS {
@@ -18,11 +18,14 @@ pub(super) fn text(random: &mut Random, members: &[&str]) -> String {
             self::reason(&mut text, reason, random).expect("a string takes it");
         }
     }
+    if version == 3 {
+        reason(&mut text, VICTIM, random).expect("a string takes it");
+    }
     for measure in MEASURES {
         rules(&mut text, measure, random).expect("a string takes it");
     }
     cures(&mut text, random).expect("a string takes it");
-    if version == 2 {
+    if version >= 2 {
         activity(&mut text, random).expect("a string takes it");
     }
     text
@@ -108,7 +111,8 @@ fn reason(text: &mut String, reason: &str, random: &mut Random) -> std::fmt::Res
         "points = {{ LOW = {low}, MEDIUM = {medium}, HIGH = {high}, CRITICAL = {critical} }}"
     )?;
     writeln!(text, "max_life = \"{}\"", random.pick(&["10d", "30d", "60d", "60d", "180d"]))?;
-    writeln!(text, "ceiling = \"{}\"", random.pick(&HIGH))?;
+    let ceilings = if reason == VICTIM { &MEASURES[..2] } else { &HIGH };
+    writeln!(text, "ceiling = \"{}\"", random.pick(ceilings))?;
     if random.one_in(10) {
         writeln!(text, "propagates = false")?;
     }

@@ -61,7 +61,9 @@ impl<'a> Subject<'a> {
                 None => ("group", policy.group(&activity.issuer)),
             })
             .collect();
-        if groups.len() >= entry.lenders { counted } else { Vec::new() }
+        let issuers: BTreeSet<_> = counted.iter().map(|it| policy.group(&it.issuer)).collect();
+        let enough_issuers = policy.version < 3 || issuers.len() >= entry.lenders;
+        if groups.len() >= entry.lenders && enough_issuers { counted } else { Vec::new() }
     }
 
     /// The greatest measure of an entry that is met.

@@ -1,4 +1,4 @@
-//! Objections to a flag, which bind its identity: issuer, subject and reason.
+//! Objections to a flag, which bind its identity or, from policy version 3, its case.
 
 use super::Subject;
 use crate::reading::evidence::{Dispute, Flag, Outcome, Resolve, Statement};
@@ -48,7 +48,7 @@ impl<'a> Subject<'a> {
         dispute.time + self.policy(dispute.time).dispute_deadline
     }
 
-    /// All objections to the identity of `flag`, one after the other.
+    /// All objections whose scope contains `flag`, one after the other.
     pub(super) fn objections(&self, flag: &Statement<Flag>) -> Vec<Objection<'a>> {
         let names_it = |id: &str| self.flag(id).is_some_and(|named| named.has_identity_of(flag));
         let mut objections: Vec<Objection<'a>> = Vec::new();
@@ -56,12 +56,14 @@ impl<'a> Subject<'a> {
             if !names_it(&dispute.flag) || !self.may_object(dispute, &flag.issuer) {
                 continue;
             }
-            if objections.last().is_some_and(|last| !self.may_follow(dispute, last)) {
+            if objections.iter().any(|earlier| {
+                self.overlap(earlier.opened, dispute) && !self.may_follow(dispute, earlier)
+            }) {
                 continue;
             }
             let deadline = self.deadline(dispute);
             let answer = self.evidence.resolves.iter().find(|resolve| {
-                names_it(&resolve.flag)
+                self.in_scope(dispute, &resolve.flag)
                     && resolve.issuer == flag.issuer
                     && resolve.order > dispute.order
                     && resolve.time < deadline
@@ -69,7 +71,19 @@ impl<'a> Subject<'a> {
             let closed = answer.map_or(deadline, |answer| answer.time);
             objections.push(Objection { opened: dispute, closed, answer });
         }
+        objections.retain(|objection| self.in_scope(objection.opened, &flag.id));
         objections
+    }
+
+    fn in_scope(&self, dispute: &Statement<Dispute>, id: &str) -> bool {
+        self.flag(&dispute.flag).zip(self.flag(id)).is_some_and(|(named, flag)| {
+            named.has_identity_of(flag)
+                && (self.policy(dispute.time).version < 3 || named.case == flag.case)
+        })
+    }
+
+    fn overlap(&self, one: &Statement<Dispute>, other: &Statement<Dispute>) -> bool {
+        self.in_scope(one, &other.flag) || self.in_scope(other, &one.flag)
     }
 
     /// Whether `last` is closed when `dispute` comes, and no rejection makes it rest.

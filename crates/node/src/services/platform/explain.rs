@@ -8,9 +8,7 @@ use interlock_engine::local::principal_reasons;
 use interlock_engine::replica::{
     SubjectEvidence, case_number, ending, notice_ref, subject_evidence,
 };
-use interlock_engine::timeline::{
-    ActivityAccount, Explanation, Setting, View, explain, open_disputes,
-};
+use interlock_engine::timeline::{ActivityAccount, Explanation, Setting, View, explain};
 use interlock_record::{Measure, MemberId, Position, StatementId, SubjectTag, Time};
 use interlock_wire::{timestamp, v1};
 
@@ -79,8 +77,7 @@ impl Services {
         let members = charters.member_ids();
         let setting = Setting { policies: charters.policies(), members, view: View::Consortium };
         let explanation = explain(&setting, &known.evidence, at);
-        let disputes = open_disputes(&setting, &known.evidence, at);
-        (responses::flag_accounts(known, &explanation.flags, &disputes), explanation)
+        (responses::flag_accounts(known, &explanation.flags), explanation)
     }
 
     /// Puts this member's case numbers back in the place of the digests that others get, and adds its references of

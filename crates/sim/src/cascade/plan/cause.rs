@@ -219,7 +219,7 @@ impl Script<'_> {
         let other = self.plan.lenders.iter().copied().find(|lender| *lender != raised.platform);
         let all = self.scenario.platforms.count;
         let voice = other.or_else(|| (all > 1).then(|| (raised.platform + 1) % all))?;
-        self.say(voice, at, Statement::Dispute(Dispute { flag: raised.id }), dice);
+        self.say(voice, at, Statement::Dispute(Dispute { flag: raised.id, ground: None }), dice);
         if !answered {
             return None;
         }

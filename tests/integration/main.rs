@@ -36,6 +36,7 @@ mod joining;
 mod json;
 mod json_page;
 mod lateness;
+mod lifecycle;
 mod lookup_logging;
 mod losing;
 mod moving;

@@ -6,7 +6,7 @@
 mod data;
 mod mixed_consortium;
 mod mixed_versions;
-mod releases;
+pub(crate) mod releases;
 mod switching;
 mod upgrading_under_load;
 mod versioned_node;

@@ -7,7 +7,7 @@ use std::path::PathBuf;
 const PROGRAMS: &str = "INTERLOCK_RELEASED";
 
 /// A released commit, and what tests need to know about its data in `tests/released`.
-pub(super) struct Release {
+pub(crate) struct Release {
     pub(super) commit: &'static str,
     /// The newest charter rules that its program knows.
     pub(super) newest_rules: u32,
@@ -33,7 +33,7 @@ pub(super) const RELEASE_6E89E7C: Release = Release {
     queries: &[],
 };
 
-pub(super) const RELEASE_C1959F6: Release = Release {
+pub(crate) const RELEASE_C1959F6: Release = Release {
     commit: "c1959f6",
     newest_rules: 2,
     now: "2026-12-25T01:02:04Z",
@@ -78,7 +78,7 @@ impl Release {
     }
 
     /// Its program. Without it the test is skipped, and this says so.
-    pub(super) fn program(&self) -> Option<PathBuf> {
+    pub(crate) fn program(&self) -> Option<PathBuf> {
         let Some(directory) = std::env::var_os(PROGRAMS).filter(|path| !path.is_empty()) else {
             // The test harness hides what `eprintln!` writes in a test that passes.
             let _ = writeln!(

@@ -1,0 +1,214 @@
+//! One node process for each lender, with stepped clocks, and the operators' work on them.
+
+use std::path::PathBuf;
+
+use interlock_wire::v1;
+use interlock_wire::v1::operator_client::OperatorClient;
+use interlock_wire::v1::stepping_client::SteppingClient;
+use prost_types::Timestamp;
+use serde_json::Value;
+use tempfile::TempDir;
+use tonic::transport::Channel;
+
+use super::cast::{LENDERS, Lender};
+use super::history::Op;
+use super::model::policy;
+use crate::governed::all_at;
+use crate::node::{Node, program_at};
+use crate::process::reserve_address;
+use crate::{eventually, soon};
+
+/// 2100-01-01. The command line compares times with the system clock, so histories lie in the future.
+pub(super) const START: i64 = 4_102_444_800;
+
+/// A time of the model, for a request.
+pub(super) fn timestamp(time: i64) -> Timestamp {
+    Timestamp { seconds: START + time, nanos: 0 }
+}
+
+/// The program under test. Its clusters run one at a time, on the same addresses.
+pub(super) struct Target {
+    pub(super) program: PathBuf,
+    /// Whether it is c1959f6, which has no rules 3, loan reports or `Borrower` fields.
+    pub(super) is_released: bool,
+    addresses: [String; 3],
+}
+
+impl Target {
+    pub(super) fn new(program: PathBuf) -> Self {
+        let is_released = program.ends_with("interlock-c1959f6");
+        let program = program.canonicalize().expect("the program exists");
+        Self { program, is_released, addresses: LENDERS.map(|_| reserve_address()) }
+    }
+
+    pub(super) fn supports(&self, op: Op) -> bool {
+        !(self.is_released && matches!(op, Op::Rules3 | Op::UseReports(_)))
+    }
+}
+
+pub(super) struct Cluster<'a> {
+    pub(super) target: &'a Target,
+    nodes: [Node; 3],
+    channels: [Option<Channel>; 3],
+    now: i64,
+    newest_epoch: u32,
+    charter_version: u32,
+    dir: TempDir,
+}
+
+impl<'a> Cluster<'a> {
+    pub(super) async fn start(target: &'a Target, rules: u32) -> Self {
+        let dir = tempfile::tempdir().expect("a temporary directory");
+        let nodes = LENDERS.map(|it| {
+            Node::new(it.name(), dir.path().join(it.name()), target.addresses[it as usize].clone())
+        });
+        let channels = Default::default();
+        let mut this =
+            Self { target, nodes, channels, now: 0, newest_epoch: 1, charter_version: 1, dir };
+        this.found(rules);
+        this.launch(&LENDERS, 1).await;
+        this
+    }
+
+    fn found(&self, rules: u32) {
+        self.write("policy.toml", policy::text(rules));
+        self.operate("keygen --pepper pepper.1");
+        let members = self.nodes.each_ref().map(|Node { name, address, .. }| {
+            let feed = self.operate(&format!("keygen --out {name}"));
+            let governance = self.operate(&format!("keygen --governance {name}.gov"));
+            format!("--member {name}={address}={feed},governance={governance}")
+        });
+        let files = "--policy policy.toml --pepper pepper.1 --out charter.toml";
+        self.operate(&format!("charter init --name test {files} {}", members.join(" ")));
+        let charter = std::fs::read_to_string(self.dir.path().join("charter.toml"));
+        let mut charter: toml_edit::DocumentMut =
+            charter.expect("the charter was written").parse().expect("the charter is TOML");
+        charter["rules"] = toml_edit::value(i64::from(rules));
+        self.write("charter.toml", charter.to_string());
+    }
+
+    fn write(&self, file: &str, text: String) {
+        std::fs::write(self.dir.path().join(file), text).expect("the directory is writable");
+    }
+
+    /// Runs the program in the cluster's directory, against a lender's node.
+    fn run(&self, lender: Lender, arguments: &str) -> tonic::Result<String> {
+        let mut command = program_at(&self.target.program);
+        command.current_dir(&self.dir).env("INTERLOCK_NODE", self.nodes[lender as usize].api());
+        command.args(shlex::split(arguments).expect("quotes are balanced"));
+        let output = command.output().expect("the program starts");
+        if !output.status.success() {
+            return Err(tonic::Status::unknown(format!("interlock {arguments}: {output:?}")));
+        }
+        Ok(String::from_utf8_lossy(&output.stdout).trim().to_owned())
+    }
+
+    fn operate(&self, arguments: &str) -> String {
+        self.run(Lender::Acme, arguments).expect("an operator's command succeeds")
+    }
+
+    pub(super) fn cli(&self, lender: Lender, arguments: &str) -> tonic::Result<Value> {
+        let output = self.run(lender, &format!("-o json {arguments}"))?;
+        Ok(serde_json::from_str(&output).expect("the output is JSON"))
+    }
+
+    pub(super) fn channel(&self, lender: Lender) -> Channel {
+        self.channels[lender as usize].clone().expect("the node is running")
+    }
+
+    /// Kills nodes, and starts them with the peppers from `oldest_epoch` on.
+    pub(super) async fn restart(&mut self, lenders: &[Lender], oldest_epoch: u32) {
+        for lender in lenders {
+            self.nodes[*lender as usize].kill();
+        }
+        self.launch(lenders, oldest_epoch).await;
+    }
+
+    async fn launch(&mut self, lenders: &[Lender], oldest_epoch: u32) {
+        let peppers =
+            (oldest_epoch..=self.newest_epoch).map(|it| format!("{it} = '../pepper.{it}'"));
+        let (peppers, now) = (peppers.collect::<Vec<_>>().join(", "), timestamp(self.now));
+        for lender in lenders {
+            let name = lender.name();
+            let config = format!(
+                "charter = '../charter.toml'\nmember = '{name}'\nfeed_key = 'feed.key'\n\
+                 pepper = {{ {peppers} }}\ndata = 'data'\ntime_zone = 'UTC'\n\
+                 seen_every = '36500d'\nretention_every = '36500d'\nlocal.groups.good = 'OBSERVE'\n\
+                 clock.stands_at = '{now}'\napi.socket = 'interlock.sock'\n"
+            );
+            self.write(&format!("{name}/node.toml"), config);
+            self.nodes[*lender as usize].start_program(&self.target.program);
+        }
+        for lender in lenders {
+            let node = &self.nodes[*lender as usize];
+            node.answers().await;
+            self.channels[*lender as usize] = Some(node.channel().await.expect("the node listens"));
+        }
+        for node in &self.nodes {
+            eventually("the nodes are connected", async || {
+                let peers = node.peers().await.peers;
+                let connected = peers.iter().all(|peer| peer.dialled && peer.heard);
+                connected.then_some(()).ok_or_else(|| format!("{peers:?}"))
+            })
+            .await;
+            node.signs().await;
+        }
+    }
+
+    pub(super) async fn status(&self, lender: Lender) -> tonic::Result<v1::GetStatusResponse> {
+        let mut operator = OperatorClient::new(self.channel(lender));
+        Ok(operator.get_status(v1::GetStatusRequest {}).await?.into_inner())
+    }
+
+    /// Waits until every node has every record, then sets the clocks.
+    pub(super) async fn settle(&mut self, to: i64) -> tonic::Result<()> {
+        let mut heads = Vec::new();
+        for lender in LENDERS {
+            let frontier = self.status(lender).await?.frontier.into_iter();
+            let own = frontier.filter(|head| head.member == lender.name() && head.sequence > 0);
+            heads.extend(own.map(|v1::FeedHead { member, feed, sequence, .. }| v1::KnownRecord {
+                member,
+                feed,
+                sequence,
+            }));
+        }
+        self.step(to, &heads).await
+    }
+
+    pub(super) async fn step(&mut self, to: i64, after: &[v1::KnownRecord]) -> tonic::Result<()> {
+        self.now = to;
+        for lender in LENDERS {
+            let request = v1::StepRequest { to: Some(timestamp(to)), after: after.to_vec() };
+            soon("the clock moves", SteppingClient::new(self.channel(lender)).step(request))
+                .await?;
+        }
+        Ok(())
+    }
+
+    /// Distributes a new pepper, which takes effect when the clocks next move.
+    pub(super) async fn rotate_pepper(&mut self) {
+        self.newest_epoch += 1;
+        let pepper = format!("--pepper pepper.{}", self.newest_epoch);
+        self.operate(&format!("keygen {pepper}"));
+        self.restart(&LENDERS, 1).await;
+        self.amend(&pepper).await;
+    }
+
+    pub(super) async fn switch_rules(&mut self, rules: u32) {
+        self.write("policy.toml", policy::text(rules));
+        self.amend(&format!("--rules {rules} --policy policy.toml")).await;
+    }
+
+    async fn amend(&mut self, change: &str) {
+        self.charter_version += 1;
+        let (file, from) = (format!("charter.{}", self.charter_version), timestamp(self.now + 1));
+        self.operate(&format!("charter propose {change} --effective-from {from} --out {file}"));
+        let signatures = ["acme", "bolt"].map(|name| {
+            let signer = format!("--member {name} --key {name}.gov/governance.key");
+            self.operate(&format!("charter sign {file} {signer} --out {file}.{name}"));
+            format!("--signature {file}.{name}")
+        });
+        self.operate(&format!("charter apply {file} {}", signatures.join(" ")));
+        all_at(&self.nodes.each_ref(), self.charter_version).await;
+    }
+}

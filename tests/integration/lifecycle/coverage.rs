@@ -1,0 +1,141 @@
+//! Checks that the seeds reach the states worth testing. This runs the model alone.
+
+use std::ops::Range;
+
+use interlock_wire::v1::{Measure, Outcome};
+
+use super::cast::Person::Ann;
+use super::cast::{Group, LENDERS, Spelling};
+use super::history::{Op, Status, generate};
+use super::model::{Account, Answer, Api, Model};
+use super::{CI_SEEDS, FULL_SEEDS, QUICK_SEEDS};
+
+struct Step {
+    before: Model,
+    op: Op,
+    answer: Answer,
+    after: Model,
+}
+
+impl Step {
+    /// The operation's loan, as it was before.
+    fn account(&self) -> Account {
+        self.op.loan().map(|loan| self.before.account(loan)).unwrap_or_default()
+    }
+
+    fn was(&self, status: Status) -> bool {
+        self.account().delivered.last().is_some_and(|it| it.status == status)
+    }
+
+    fn sends(&self, api: Api) -> bool {
+        self.after.sent.is_some_and(|it| it.api == api)
+    }
+
+    fn had_flags(&self) -> bool {
+        self.before.flags(Ann).count() > 0
+    }
+
+    fn ends_flag(&self) -> bool {
+        self.after.flags(Ann).count() < self.before.flags(Ann).count()
+    }
+
+    fn adds_flag(&self) -> bool {
+        self.after.flags(Ann).count() > self.before.flags(Ann).count()
+    }
+
+    fn has_flagged_sibling(&self) -> bool {
+        let Some(loan) = self.op.loan() else { return false };
+        self.before.flags(loan.1).any(|(other, _)| other.0 == loan.0 && other != loan)
+    }
+}
+
+type State = (&'static str, fn(&Step) -> bool);
+
+const COMMON: &[State] = &[
+    ("a lock", |it| *it.after.decided(Ann).start() == Measure::Lock),
+    ("a flag from a loan report", |it| it.adds_flag() && it.sends(Api::Reports)),
+    ("a flag from RaiseFlags", |it| it.adds_flag() && it.sends(Api::Statements)),
+    ("a report that ends a flag", |it| it.ends_flag() && it.after.sent.is_some()),
+    ("a stale report", |it| it.answer == Answer::Stale && it.after.sent.is_some()),
+    ("a rotation with live flags", |it| it.op == Op::RotatePepper && it.had_flags()),
+    ("an answered dispute", |it| matches!(it.op, Op::Resolve(..))),
+    ("a flagged customer", |it| {
+        it.had_flags() && LENDERS.iter().any(|at| it.after.between(*at, Ann).customer.is_some())
+    }),
+];
+
+const OCCASIONAL: &[State] = &[
+    ("everything repaid", |it| it.ends_flag() && it.after.has_repaid(Ann)),
+    ("a bounced payment", |it| it.adds_flag() && it.was(Status::Settled)),
+    ("a flag reported in error", |it| {
+        it.ends_flag() && matches!(it.op, Op::Report(_, Status::InError))
+    }),
+    ("a corrected borrower", |it| it.ends_flag() && matches!(it.op, Op::CorrectBorrower(_))),
+    ("a recall", |it| it.ends_flag() && matches!(it.op, Op::Recall(_))),
+    ("a lapse", |it| {
+        it.before.disputes.iter().any(|dispute| dispute.is_open && dispute.until <= it.after.now)
+    }),
+    ("one of two loans upheld under rules 3", |it| {
+        matches!(it.op, Op::Resolve(_, Outcome::Upheld))
+            && it.before.has_rules_3
+            && it.has_flagged_sibling()
+    }),
+    ("a refused dispute", |it| matches!(it.op, Op::Dispute(..)) && it.answer == Answer::Refused),
+    ("an unmatched cure", |it| it.answer == Answer::Unmatched),
+    ("a retry across a rotation", |it| {
+        it.answer == Answer::Repeated
+            && it.after.sent.is_some_and(|sent| sent.as_of < it.after.rotated_at)
+    }),
+    ("a switch of rules with live flags", |it| it.op == Op::Rules3 && it.had_flags()),
+    ("a missing pepper with live flags", |it| matches!(it.op, Op::OmitPepper(_)) && it.had_flags()),
+    ("a good customer's phone flagged", |it| {
+        let is_good = |at| it.after.between(at, Ann).customer == Some(Group::Good);
+        it.after.phone_flagged.is_some() && LENDERS.into_iter().any(is_good)
+    }),
+    ("an override of a flagged person", |it| {
+        matches!(it.op, Op::Override(_, Ann, _)) && it.had_flags()
+    }),
+    ("an ended victim marker", |it| matches!(it.op, Op::Unprotect(..))),
+    ("a proof after a rotation", |it| matches!(it.op, Op::Prove(..)) && it.after.rotations > 0),
+];
+
+const RARE: &[State] = &[
+    (
+        "a mistyped phone",
+        |it| matches!(it.op, Op::Apply(at, _) if it.after.spelling(at) == Spelling::Mistyped),
+    ),
+    ("arrears that arrive after the sale", |it| {
+        it.adds_flag() && it.was(Status::Sold) && it.sends(Api::Reports)
+    }),
+    ("an adopted flag", |it| {
+        it.ends_flag() && it.sends(Api::Reports) && it.account().stored().is_none()
+    }),
+    ("a report suppressed by a dispute", |it| it.answer == Answer::Suppressed),
+    ("new facts", |it| it.adds_flag() && matches!(it.op, Op::NewFacts(_))),
+    ("a switch of rules during a dispute", |it| {
+        it.op == Op::Rules3 && !it.before.disputes.is_empty()
+    }),
+];
+
+fn unreached(seeds: Range<u64>, states: &[State]) -> Vec<&'static str> {
+    let mut states = states.to_vec();
+    for seed in seeds {
+        let mut model = Model::default();
+        for op in generate(seed, |_| true) {
+            let (before, answer) = (model.clone(), model.apply(op));
+            let step = Step { before, op, answer, after: model.clone() };
+            states.retain(|(_, is_reached)| !is_reached(&step));
+        }
+        if states.is_empty() {
+            break;
+        }
+    }
+    states.into_iter().map(|(name, _)| name).collect()
+}
+
+#[test]
+fn the_seeds_of_each_tier_reach_their_states() {
+    let tiers = [(QUICK_SEEDS, COMMON), (CI_SEEDS, OCCASIONAL), (FULL_SEEDS, RARE)];
+    let missed = tiers.map(|(seeds, states)| unreached(seeds, states));
+    assert!(missed.iter().all(Vec::is_empty), "not reached in [quick, ci, full]: {missed:?}");
+}

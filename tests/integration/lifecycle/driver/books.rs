@@ -1,0 +1,100 @@
+//! Checks a lender's own flags, loans and disputes against the model.
+
+use std::collections::BTreeMap;
+
+use interlock_wire::v1;
+use interlock_wire::v1::loans_client::LoansClient;
+use interlock_wire::v1::review_client::ReviewClient;
+
+use super::Driver;
+use super::loans::status_fields;
+use super::views::counts_as_arrears;
+use crate::lifecycle::cast::{Lender, PEOPLE, Person};
+use crate::lifecycle::cluster::START;
+use crate::lifecycle::model::Api;
+use crate::lifecycle::violation::{Check, Property};
+
+/// A time of a response, in the model's terms.
+pub(super) fn time(timestamp: Option<prost_types::Timestamp>) -> i64 {
+    timestamp.unwrap_or_default().seconds - START
+}
+
+impl Driver<'_> {
+    pub(super) async fn check_books(&self, lender: Lender) -> tonic::Result<()> {
+        if !self.model.accounts.keys().any(|loan| loan.0 == lender) {
+            return Ok(());
+        }
+        for person in PEOPLE {
+            self.check_flags(lender, person).await?;
+        }
+        if self.model.api(lender) == Api::Reports {
+            self.check_loans(lender).await?;
+        }
+        self.check_disputes(lender).await
+    }
+
+    async fn check_flags(&self, lender: Lender, person: Person) -> tonic::Result<()> {
+        let subject = Some(self.document(lender, person).subject());
+        let request = v1::GetFlagsRequest { subject, ..Default::default() };
+        let flags = self.platform(lender).get_flags(request).await?.into_inner().flags;
+        let mut loans: BTreeMap<String, (Vec<_>, Vec<_>)> = BTreeMap::new();
+        for flag in flags.into_iter().filter(counts_as_arrears) {
+            let got = (flag.severity(), time(flag.observed_at), flag.disputed_since.is_some());
+            loans.entry(flag.case_ref).or_default().0.push(got);
+        }
+        for (loan, flag) in self.model.flags(person).filter(|(loan, _)| loan.0 == lender) {
+            let expected = (flag.severity, flag.observed_at, self.model.is_disputed(loan));
+            loans.entry(loan.number()).or_default().1.push(expected);
+        }
+        for (number, (got, expected)) in
+            loans.into_iter().filter(|(_, (got, expected))| got != expected)
+        {
+            let is_other = self.op.loan().is_some_and(|loan| loan.number() != number);
+            let property = if is_other { Property::LoansAreIndependent } else { self.property() };
+            let what =
+                format!("(severity, observed, disputed) of {person:?}'s {number} at {lender:?}");
+            self.fail(
+                property,
+                Check::Flags,
+                format!("{what}: got {got:?}, expected {expected:?}"),
+            );
+        }
+        Ok(())
+    }
+
+    async fn check_loans(&self, lender: Lender) -> tonic::Result<()> {
+        let own = self.model.accounts.iter().filter(|(loan, _)| loan.0 == lender);
+        let request =
+            v1::GetLoansRequest { loans: own.clone().map(|(loan, _)| loan.number()).collect() };
+        let response = LoansClient::new(self.cluster.channel(lender)).get_loans(request).await?;
+        let got = response.get_ref().loans.iter();
+        let got = got.map(|it| {
+            (it.loan.clone(), (it.status(), it.days_overdue), time(it.as_of), it.running)
+        });
+        let expected = own.filter_map(|(loan, account)| {
+            let report = account.stored()?;
+            Some((
+                loan.number(),
+                status_fields(report.status),
+                report.as_of,
+                account.running.is_some(),
+            ))
+        });
+        let what = format!("(loan, status, as of, running) at {lender:?}");
+        self.compare::<Vec<_>>(Check::Loans, what, &got.collect(), &expected.collect());
+        Ok(())
+    }
+
+    async fn check_disputes(&self, lender: Lender) -> tonic::Result<()> {
+        let request = v1::ListDisputesRequest { own_only: true, ..Default::default() };
+        let response =
+            ReviewClient::new(self.cluster.channel(lender)).list_disputes(request).await?;
+        let got =
+            response.into_inner().disputes.into_iter().map(|it| (it.case_ref, time(it.deadline)));
+        let open = self.model.disputes.iter().filter(|it| it.is_open && it.loan.0 == lender);
+        let expected = open.map(|it| (it.loan.number(), it.until));
+        let what = format!("(loan, deadline) at {lender:?}");
+        self.compare::<Vec<_>>(Check::Disputes, what, &got.collect(), &expected.collect());
+        Ok(())
+    }
+}

@@ -1,0 +1,197 @@
+//! Operations on loans, through `ReportLoans` or through flags, cures and withdrawals.
+
+use interlock_wire::v1::activities_client::ActivitiesClient;
+use interlock_wire::v1::loans_client::LoansClient;
+use interlock_wire::v1::{self, LoanResult, LoanStatus, Measure, WithdrawCause};
+use prost_types::Timestamp;
+use tonic::Code;
+
+use super::{Driver, answer_of};
+use crate::lifecycle::cast::{Lender, Loan};
+use crate::lifecycle::cluster::timestamp;
+use crate::lifecycle::history::{Op, Status};
+use crate::lifecycle::model::{Answer, Api, Report, ends_loan, policy};
+use crate::lifecycle::violation::Check;
+
+/// The zero value of Go's `time.Time`.
+const UNSET_TIME: Timestamp = Timestamp { seconds: -62_135_596_800, nanos: 0 };
+
+/// The status and the days overdue in a loan report.
+pub(super) fn status_fields(status: Status) -> (LoanStatus, u32) {
+    match status {
+        Status::Current => (LoanStatus::Current, 0),
+        Status::Overdue(days) => (LoanStatus::Overdue, days),
+        Status::Settled => (LoanStatus::Settled, 0),
+        Status::WrittenOff => (LoanStatus::WrittenOff, 0),
+        Status::Sold => (LoanStatus::Sold, 0),
+        Status::InError => (LoanStatus::ReportedInError, 0),
+    }
+}
+
+impl Driver<'_> {
+    pub(super) async fn report(&mut self, loan: Loan) -> tonic::Result<Answer> {
+        let report = self.model.sent.expect("the operation sends a report");
+        let as_of =
+            if self.op == Op::OmitDate(loan) { UNSET_TIME } else { timestamp(report.as_of) };
+        match report.api {
+            Api::Reports => self.report_loan(loan, report, as_of).await,
+            Api::Statements => self.derive_statements(loan, report, as_of).await,
+        }
+    }
+
+    async fn report_loan(
+        &self,
+        loan: Loan,
+        report: Report,
+        as_of: Timestamp,
+    ) -> tonic::Result<Answer> {
+        let (status, days_overdue) = status_fields(report.status);
+        let item = v1::LoanReport {
+            loan: loan.number(),
+            borrower: Some(self.borrower(loan.0, report.borrower)),
+            as_of: Some(as_of),
+            status: status.into(),
+            days_overdue,
+            applied_measure: policy::severity(report.status).map(|_| Measure::Lock.into()),
+            record_activity: loan.is_shared(),
+            granted_at: loan.is_shared().then(|| timestamp(0)),
+            new_facts: report.new_facts,
+            ..Default::default()
+        };
+        let request = v1::ReportLoansRequest { loans: vec![item], ..Default::default() };
+        let mut client = LoansClient::new(self.cluster.channel(loan.0));
+        let preview = client.preview_loans(request.clone()).await?.into_inner().outcomes.remove(0);
+        let mut outcome = client.report_loans(request).await?.into_inner().outcomes.remove(0);
+        outcome.statements.iter_mut().for_each(|derived| derived.statement.clear());
+        self.compare(Check::Answer, "the preview", &preview, &outcome);
+        if matches!(self.op, Op::Retry(..)) {
+            self.compare(
+                Check::Answer,
+                "the statements of a retry",
+                &outcome.statements,
+                &Vec::new(),
+            );
+        }
+        Ok(match outcome.result() {
+            LoanResult::Applied => Answer::Done,
+            LoanResult::Unchanged => Answer::Repeated,
+            LoanResult::Superseded => Answer::Stale,
+            LoanResult::NotInEffect => Answer::Suppressed,
+            _ => Answer::Refused,
+        })
+    }
+
+    /// Does what a backend does without `ReportLoans`.
+    async fn derive_statements(
+        &mut self,
+        loan: Loan,
+        report: Report,
+        as_of: Timestamp,
+    ) -> tonic::Result<Answer> {
+        let (case_ref, mut platform) = (loan.number(), self.platform(loan.0));
+        let idempotency_key = format!("{case_ref}/{}", report.as_of);
+        let document = self.document(loan.0, report.borrower);
+        let subject =
+            Some(self.first_sent_as.entry(idempotency_key.clone()).or_insert(document).subject());
+        if let Some(severity) = policy::severity(report.status) {
+            let flags = vec![v1::FlagDraft {
+                subject,
+                reason: v1::Reason::Overdue.into(),
+                severity: severity.into(),
+                confidence: 100,
+                applied_measure: Measure::Lock.into(),
+                observed_at: Some(as_of),
+                case_ref,
+                ..Default::default()
+            }];
+            let request = v1::RaiseFlagsRequest {
+                flags,
+                idempotency_key,
+                partial: true,
+                ..Default::default()
+            };
+            return Ok(answer_of(platform.raise_flags(request).await?.get_ref()));
+        }
+        let cause = match report.status {
+            Status::InError => WithdrawCause::Error,
+            Status::Sold => WithdrawCause::Other,
+            _ => WithdrawCause::Repaid,
+        };
+        if ends_loan(report.status) {
+            let (subject, case_ref) = (subject.clone(), case_ref.clone());
+            let request = v1::CloseActivityRequest {
+                activities: vec![v1::ActivityCase { subject, case_ref, ..Default::default() }],
+                cause: cause.into(),
+                idempotency_key: format!("{idempotency_key}/close"),
+            };
+            ActivitiesClient::new(self.cluster.channel(loan.0)).close_activity(request).await?;
+        }
+        if cause == WithdrawCause::Repaid {
+            let kind = v1::CureKind::Repaid.into();
+            let request = v1::RaiseCureRequest { subject, kind, idempotency_key, case_ref };
+            return Ok(answer_of(platform.raise_cure(request).await?.get_ref()));
+        }
+        if cause == WithdrawCause::Error {
+            for v1::FlagAccount { statement, .. } in self.flags_of(loan).await? {
+                let cause = cause.into();
+                platform
+                    .withdraw(v1::WithdrawRequest { statement, cause, ..Default::default() })
+                    .await?;
+            }
+        }
+        Ok(Answer::Done)
+    }
+
+    /// All flags of a loan, the latest first.
+    async fn flags_of(&self, loan: Loan) -> tonic::Result<Vec<v1::FlagAccount>> {
+        let request = v1::GetFlagsRequest { case_ref: loan.number(), ..Default::default() };
+        Ok(self.platform(loan.0).get_flags(request).await?.into_inner().flags)
+    }
+
+    pub(super) async fn grant(&self, loan: Loan) -> tonic::Result<Answer> {
+        let activities = vec![v1::ActivityDraft {
+            subject: Some(self.document(loan.0, loan.1).subject()),
+            kind: v1::ActivityKind::Granted.into(),
+            observed_at: Some(timestamp(0)),
+            case_ref: loan.number(),
+            ..Default::default()
+        }];
+        let request = v1::RecordActivityRequest { activities, ..Default::default() };
+        let mut client = ActivitiesClient::new(self.cluster.channel(loan.0));
+        Ok(answer_of(client.record_activity(request).await?.get_ref()))
+    }
+
+    pub(super) async fn mistype_cure(&self, loan: Loan) -> tonic::Result<Answer> {
+        let request = v1::RaiseCureRequest {
+            subject: Some(self.document(loan.0, loan.1).subject()),
+            kind: v1::CureKind::Repaid.into(),
+            case_ref: loan.number().to_lowercase(),
+            ..Default::default()
+        };
+        let response = self.platform(loan.0).raise_cure(request).await?.into_inner();
+        let outcome = &response.outcomes[0];
+        let says_so = !outcome.why.is_empty();
+        Ok(match answer_of(&response) {
+            Answer::Done if says_so => Answer::Unmatched,
+            answer => answer,
+        })
+    }
+
+    pub(super) async fn dispute(&mut self, loan: Loan, at: Lender) -> tonic::Result<Answer> {
+        let flag = self.flags_of(loan).await?.into_iter().find(|flag| flag.points > 0);
+        let flag = flag.ok_or_else(|| tonic::Status::not_found("the loan has no flag"))?.statement;
+        self.disputed_flags.insert((loan, self.model.borrower(loan)), flag.clone());
+        let request = v1::OpenDisputeRequest { flag, ..Default::default() };
+        match self.platform(at).open_dispute(request).await {
+            Err(status) if status.code() == Code::FailedPrecondition => Ok(Answer::Refused),
+            response => Ok(answer_of(response?.get_ref())),
+        }
+    }
+
+    pub(super) async fn resolve(&self, loan: Loan, outcome: v1::Outcome) -> tonic::Result<Answer> {
+        let flag = self.disputed_flags[&(loan, self.model.borrower(loan))].clone();
+        let request =
+            v1::ResolveDisputeRequest { flag, outcome: outcome.into(), ..Default::default() };
+        Ok(answer_of(self.platform(loan.0).resolve_dispute(request).await?.get_ref()))
+    }
+}

@@ -1,0 +1,221 @@
+//! Runs a history on a cluster and on the model, and compares them after every operation.
+
+mod books;
+mod loans;
+mod people;
+mod stream;
+mod views;
+
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::fmt::{Debug, Display};
+
+use interlock_wire::v1::platform_client::PlatformClient;
+use interlock_wire::v1::{self, Measure};
+use tonic::transport::Channel;
+
+use super::cast::{Identifier, LENDERS, Lender, Loan, PEOPLE, Person, Spelling};
+use super::cluster::{Cluster, Target};
+use super::history::Op;
+use super::model::{Answer, Model, policy};
+use super::violation::{Check, Property, Violation};
+
+/// The first violation, and the number of operations up to it. With `only`, other checks are ignored.
+pub(super) async fn run(
+    target: &Target,
+    ops: &[Op],
+    only: Option<Check>,
+) -> Option<(Violation, usize)> {
+    let first = *ops.first()?;
+    let mut driver = Driver {
+        cluster: Cluster::start(target, if first == Op::Rules3 { 3 } else { 2 }).await,
+        model: Model::default(),
+        op: first,
+        violations: RefCell::default(),
+        applied: BTreeMap::new(),
+        notices: BTreeMap::new(),
+        followers: BTreeMap::new(),
+        disputed_flags: BTreeMap::new(),
+        first_sent_as: BTreeMap::new(),
+    };
+    for (length, op) in (1..).zip(ops) {
+        assert!(driver.model.allows(*op), "operation {length}, {op:?}, is not possible");
+        driver.op = *op;
+        let expected = driver.model.apply(*op);
+        if (length, *op) == (1, Op::Rules3) {
+            continue;
+        }
+        let result = driver.step(expected).await;
+        if let Err(status) = &result {
+            driver.fail(
+                driver.property(),
+                Check::Call,
+                format!("{:?}: {}", status.code(), status.message()),
+            );
+        }
+        let violations = driver.violations.take().into_iter();
+        let violations = violations.filter(|it| only.is_none_or(|check| it.check == check));
+        // One fault often fails several checks. The narrowest property says most about it.
+        let violation = violations.min_by_key(|it| {
+            !matches!(it.property, Property::LoansAreIndependent | Property::RepaidIsUnrestricted)
+        });
+        if violation.is_some() || result.is_err() {
+            return violation.map(|it| (it, length));
+        }
+    }
+    None
+}
+
+struct Driver<'a> {
+    cluster: Cluster<'a>,
+    /// The state after `op`.
+    model: Model,
+    op: Op,
+    violations: RefCell<Vec<Violation>>,
+    /// The latest look-ups.
+    applied: BTreeMap<(Lender, Person), Measure>,
+    /// The latest notices.
+    notices: BTreeMap<(Lender, Person), v1::BorrowerPart>,
+    followers: BTreeMap<Lender, stream::Follower>,
+    disputed_flags: BTreeMap<(Loan, Person), Vec<u8>>,
+    /// The document in each request, by idempotency key, so that a retry is the same request.
+    first_sent_as: BTreeMap<String, Identifier>,
+}
+
+impl Driver<'_> {
+    async fn step(&mut self, expected: Answer) -> tonic::Result<()> {
+        // These happen outside the nodes.
+        if matches!(self.op, Op::Delay(..) | Op::UseReports(_)) {
+            return Ok(());
+        }
+        self.cluster.step(self.model.now, &[]).await?;
+        let answer = self.perform().await?;
+        if answer != expected {
+            let detail = format!("the answer means {answer:?}, expected {expected:?}");
+            self.fail(Property::AnswersAreTrue, Check::Answer, detail);
+        }
+        self.cluster.settle(self.model.now + 2 * policy::NOTICE_DELAY).await?;
+        for lender in LENDERS {
+            if self.op.loan().is_none_or(|loan| loan.0 == lender) {
+                self.check_books(lender).await?;
+            }
+            self.check_views(lender).await?;
+            self.check_stream(lender).await?;
+        }
+        Ok(())
+    }
+
+    async fn perform(&mut self) -> tonic::Result<Answer> {
+        match self.op {
+            Op::Report(loan, _)
+            | Op::Deliver(loan, _)
+            | Op::Retry(loan, _)
+            | Op::NewFacts(loan)
+            | Op::CorrectBorrower(loan)
+            | Op::OmitDate(loan) => return self.report(loan).await,
+            Op::Grant(loan) => return self.grant(loan).await,
+            Op::MistypeCure(loan) => return self.mistype_cure(loan).await,
+            Op::Dispute(loan, at) => return self.dispute(loan, at).await,
+            Op::Resolve(loan, outcome) => return self.resolve(loan, outcome).await,
+            Op::FlagPhone(lender) => return self.flag_phone(lender).await,
+            Op::Recall(lender) => {
+                self.cluster.cli(lender, "flag recall --reason OVERDUE --cause SYSTEM_FAULT")?;
+            }
+            Op::Apply(at, who) => self.apply(at, who).await?,
+            Op::Protect(at, who) => self.protect(at, who, "")?,
+            Op::Unprotect(at, who) => self.protect(at, who, "--end")?,
+            Op::Register(at, who, _) => self.register(at, who).await?,
+            Op::Override(at, who, to) => self.set_measure(at, who, "override --measure", to)?,
+            Op::Exempt(at, who, to) => self.set_measure(at, who, "exempt --greatest", to)?,
+            Op::LiftOverride(at, who) => self.manual_action(at, who, "lift override")?,
+            Op::Prove(at, who) => self.check_proof(at, who)?,
+            Op::Restart(lender) => self.cluster.restart(&[lender], 1).await,
+            Op::RotatePepper => {
+                self.cluster.rotate_pepper().await;
+                // The manual has lenders import their customers again.
+                for lender in LENDERS {
+                    for person in PEOPLE {
+                        self.register(lender, person).await?;
+                    }
+                }
+            }
+            Op::OmitPepper(lender) => {
+                self.cluster.restart(&[lender], 2).await;
+                self.check_missing_pepper(lender).await?;
+                self.cluster.restart(&[lender], 1).await;
+            }
+            Op::Rules3 => self.cluster.switch_rules(3).await,
+            Op::Delay(..) | Op::Respell(..) | Op::UseReports(_) | Op::WaitDays(_) => {}
+        }
+        Ok(Answer::Done)
+    }
+
+    fn platform(&self, lender: Lender) -> PlatformClient<Channel> {
+        PlatformClient::new(self.cluster.channel(lender))
+    }
+
+    fn is_customer(&self, lender: Lender, person: Person) -> bool {
+        self.model.between(lender, person).customer.is_some()
+    }
+
+    /// Names a person in a call that takes one identifier.
+    fn document(&self, lender: Lender, person: Person) -> Identifier {
+        let spelling = self.model.spelling(lender);
+        let second = spelling == Spelling::Reversed && self.is_customer(lender, person);
+        person.documents(spelling)[usize::from(second)]
+    }
+
+    fn borrower(&self, lender: Lender, person: Person) -> v1::Borrower {
+        let spelling = self.model.spelling(lender);
+        if spelling == Spelling::Reference && self.is_customer(lender, person) {
+            return v1::Borrower {
+                customer: person.reference().to_owned(),
+                identifiers: Vec::new(),
+            };
+        }
+        let identifiers = person.identifiers(spelling).map(Identifier::message).into();
+        v1::Borrower { identifiers, customer: String::new() }
+    }
+
+    /// The property that is violated if the current operation makes a node differ from the model.
+    fn property(&self) -> Property {
+        match self.op {
+            op if op.is_maintenance() => Property::MaintenanceChangesNoAnswer,
+            Op::Deliver(..) | Op::Retry(..) | Op::Respell(..) => Property::DeliveryDoesNotMatter,
+            _ => Property::AnswersAreTrue,
+        }
+    }
+
+    fn fail(&self, property: Property, check: Check, detail: String) {
+        self.violations.borrow_mut().push(Violation { property, check, detail });
+    }
+
+    fn compare<T: PartialEq + Debug>(
+        &self,
+        check: Check,
+        what: impl Display,
+        got: &T,
+        expected: &T,
+    ) {
+        let property = match check {
+            Check::Application | Check::Explanation | Check::Notice | Check::Stream => {
+                Property::AllViewsAgree
+            }
+            _ => self.property(),
+        };
+        if got != expected {
+            self.fail(property, check, format!("{what}: got {got:?}, expected {expected:?}"));
+        }
+    }
+}
+
+/// What the response to a single statement tells the caller.
+fn answer_of(response: &v1::PublishResponse) -> Answer {
+    match response.outcomes[0].effect() {
+        _ if response.repeated_request => Answer::Repeated,
+        v1::StatementEffect::InEffect => Answer::Done,
+        v1::StatementEffect::NoEffect => Answer::Stale,
+        v1::StatementEffect::Refused => Answer::Refused,
+        _ => Answer::Suppressed,
+    }
+}

@@ -1,0 +1,110 @@
+//! Operations on people: applications, registration, markers and manual actions.
+
+use interlock_wire::v1::activities_client::ActivitiesClient;
+use interlock_wire::v1::customers_client::CustomersClient;
+use interlock_wire::v1::{self, Measure};
+
+use super::{Driver, answer_of};
+use crate::lifecycle::cast::{Group, Identifier, Lender, PHONE, Person, Spelling};
+use crate::lifecycle::cluster::timestamp;
+use crate::lifecycle::model::{ACTION_LIFE, Answer, policy};
+use crate::lifecycle::violation::Check;
+
+impl Driver<'_> {
+    pub(super) async fn apply(&mut self, lender: Lender, person: Person) -> tonic::Result<()> {
+        let spelling = self.model.spelling(lender);
+        let request = v1::CheckApplicationRequest {
+            applicant: Some(self.applicant(lender, person)),
+            case_ref: format!("A-{}", self.model.now),
+            ..Default::default()
+        };
+        let mut client = ActivitiesClient::new(self.cluster.channel(lender));
+        let response = client.check_application(request).await?.into_inner();
+        self.check_counts("the application", person, response.counts);
+        self.compare(
+            Check::Answer,
+            "complete",
+            &response.complete,
+            &(spelling != Spelling::Mistyped),
+        );
+        self.cluster.settle(self.model.now + policy::NOTICE_DELAY + 1).await?;
+        let looked_up = self.look_up(lender).await?[person as usize].apply();
+        self.compare(Check::Application, "the measure", &response.apply(), &looked_up);
+        Ok(())
+    }
+
+    pub(super) fn applicant(&self, lender: Lender, person: Person) -> v1::Applicant {
+        person.applicant(self.model.spelling(lender))
+    }
+
+    /// Registers a person who is a customer in the model.
+    pub(super) async fn register(&self, lender: Lender, person: Person) -> tonic::Result<()> {
+        let Some(group) = self.model.between(lender, person).customer else { return Ok(()) };
+        let customer = v1::Customer {
+            reference: person.reference().to_owned(),
+            identifiers: person
+                .identifiers(self.model.spelling(lender))
+                .map(Identifier::subject)
+                .into(),
+            group: if group == Group::Good { "good" } else { "" }.to_owned(),
+        };
+        self.add_customer(lender, customer).await
+    }
+
+    pub(super) async fn add_customer(
+        &self,
+        lender: Lender,
+        customer: v1::Customer,
+    ) -> tonic::Result<()> {
+        let request = v1::AddCustomersRequest { customers: vec![customer], partial: false };
+        CustomersClient::new(self.cluster.channel(lender)).add_customers(request).await.map(drop)
+    }
+
+    pub(super) async fn flag_phone(&self, lender: Lender) -> tonic::Result<Answer> {
+        let flags = vec![v1::FlagDraft {
+            subject: Some(PHONE.subject()),
+            reason: v1::Reason::FraudSuspected.into(),
+            severity: v1::Severity::High.into(),
+            confidence: 100,
+            applied_measure: Measure::Lock.into(),
+            ..Default::default()
+        }];
+        let request = v1::RaiseFlagsRequest { flags, ..Default::default() };
+        Ok(answer_of(self.platform(lender).raise_flags(request).await?.get_ref()))
+    }
+
+    /// The command-line option that names a person.
+    pub(super) fn option(&self, lender: Lender, person: Person) -> String {
+        let Identifier(id_type, value) = self.document(lender, person);
+        let name = id_type.as_str_name().trim_start_matches("ID_TYPE_");
+        format!("--{} '{value}'", name.to_lowercase().replace('_', "-"))
+    }
+
+    pub(super) fn protect(&self, lender: Lender, person: Person, verb: &str) -> tonic::Result<()> {
+        self.cluster
+            .cli(lender, &format!("protect {verb} {}", self.option(lender, person)))
+            .map(drop)
+    }
+
+    pub(super) fn set_measure(
+        &self,
+        lender: Lender,
+        person: Person,
+        command: &str,
+        measure: Measure,
+    ) -> tonic::Result<()> {
+        let (measure, until) =
+            (policy::measure_name(measure), timestamp(self.model.now + ACTION_LIFE));
+        self.manual_action(lender, person, &format!("{command} {measure} --until {until}"))
+    }
+
+    pub(super) fn manual_action(
+        &self,
+        lender: Lender,
+        person: Person,
+        command: &str,
+    ) -> tonic::Result<()> {
+        let person = self.option(lender, person);
+        self.cluster.cli(lender, &format!("{command} {person} --by clerk --why reviewed")).map(drop)
+    }
+}

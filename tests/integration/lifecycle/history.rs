@@ -1,0 +1,210 @@
+//! Histories: the operations, and how a sequence of them is generated and shrunk.
+
+use std::collections::BTreeMap;
+
+use interlock_wire::v1::{Measure, Outcome};
+use proptest::prelude::{Just, Strategy, prop_oneof};
+use proptest::sample::select;
+use proptest::strategy::ValueTree as _;
+use proptest::test_runner::{Config, RngSeed, TestRunner};
+
+use super::cast::{Group, LENDERS, Lender, Loan, Person, Spelling};
+use super::model::Model;
+
+/// The number of operations in a random history.
+const LENGTH: usize = 40;
+/// Ends generation if the enabled kinds of operation cannot fill a history.
+const MAX_DRAWS: usize = 20_000;
+
+/// The status of a loan in its lender's books.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Status {
+    Current,
+    /// By this many days. Fewer than before is a partial payment; after `Settled`, a bounced one.
+    Overdue(u32),
+    Settled,
+    WrittenOff,
+    Sold,
+    InError,
+}
+
+/// One event. `Model::allows` has the preconditions.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Op {
+    Apply(Lender, Person),
+    /// Records a loan with `RecordActivity`, perhaps not for the first time.
+    Grant(Loan),
+    /// A loan's status changes, and its lender reports that at once.
+    Report(Loan, Status),
+    /// A loan's status changes, and the report is delayed until `Deliver`.
+    Delay(Loan, Status),
+    /// Delivers the oldest or, with 1, the second oldest delayed report.
+    Deliver(Loan, usize),
+    /// Sends a delivered report again, counting back from the latest.
+    Retry(Loan, usize),
+    /// Reports new arrears after an upheld dispute.
+    NewFacts(Loan),
+    /// The loan turns out to be the other person's.
+    CorrectBorrower(Loan),
+    /// Sends a cure with the loan number in lower case.
+    MistypeCure(Loan),
+    /// Reports arrears dated 0001-01-01.
+    OmitDate(Loan),
+    /// Recalls all of a lender's OVERDUE flags.
+    Recall(Lender),
+    /// Flags the phone that both people use.
+    FlagPhone(Lender),
+    /// The borrower disputes a loan's flag, at this lender.
+    Dispute(Loan, Lender),
+    Resolve(Loan, Outcome),
+    /// Raises the victim marker.
+    Protect(Lender, Person),
+    Unprotect(Lender, Person),
+    Register(Lender, Person, Group),
+    Override(Lender, Person, Measure),
+    Exempt(Lender, Person, Measure),
+    LiftOverride(Lender, Person),
+    /// Exports a proof and verifies it offline.
+    Prove(Lender, Person),
+    /// Changes how a lender writes identifiers.
+    Respell(Lender, Spelling),
+    /// A lender moves from flags and cures to `ReportLoans`.
+    UseReports(Lender),
+    WaitDays(i64),
+    /// Kills a node and starts it again.
+    Restart(Lender),
+    RotatePepper,
+    /// Starts a node without its oldest pepper, and then with it again.
+    OmitPepper(Lender),
+    /// As the first operation, founds the consortium under rules 3. Later, switches to them.
+    Rules3,
+}
+
+impl Op {
+    /// The name of the variant.
+    pub(super) fn kind(self) -> String {
+        format!("{self:?}").chars().take_while(char::is_ascii_alphanumeric).collect()
+    }
+
+    /// The loan that it concerns.
+    pub(super) fn loan(self) -> Option<Loan> {
+        match self {
+            Self::Grant(loan)
+            | Self::Report(loan, _)
+            | Self::Delay(loan, _)
+            | Self::Deliver(loan, _)
+            | Self::Retry(loan, _)
+            | Self::NewFacts(loan)
+            | Self::CorrectBorrower(loan)
+            | Self::MistypeCure(loan)
+            | Self::OmitDate(loan)
+            | Self::Dispute(loan, _)
+            | Self::Resolve(loan, _) => Some(loan),
+            _ => None,
+        }
+    }
+
+    pub(super) fn is_maintenance(self) -> bool {
+        matches!(self, Self::Restart(_) | Self::RotatePepper | Self::OmitPepper(_) | Self::Rules3)
+    }
+}
+
+/// Choices are skewed so that operations collide. Those with rare preconditions have large weights.
+fn any_op() -> impl Strategy<Value = Op> {
+    use Status::{Current, InError, Overdue, Settled, Sold, WrittenOff};
+    let lender = || prop_oneof![Just(Lender::Acme), select(&LENDERS)];
+    let person = || prop_oneof![4 => Just(Person::Ann), 1 => Just(Person::Bob)];
+    let loan = || (lender(), person(), select(&[1, 1, 1, 2, 2, 3]));
+    let loan = || loan().prop_map(|(lender, person, number)| Loan(lender, person, number));
+    let status = || {
+        prop_oneof![
+            select(&[1, 29, 30, 60, 89, 90, 200]).prop_map(Overdue),
+            select(&[Current, Current, Settled, Settled, WrittenOff, Sold, Sold, InError]),
+        ]
+    };
+    let measure = || select(&[Measure::None, Measure::Observe, Measure::Freeze]);
+    let outcome = select(&[Outcome::Upheld, Outcome::Rejected, Outcome::Corrected]);
+    let group = select(&[Group::Ordinary, Group::Good]);
+    prop_oneof![
+        9 => (select(&LENDERS), person()).prop_map(|(at, who)| Op::Apply(at, who)),
+        8 => loan().prop_map(Op::Grant),
+        36 => (loan(), status()).prop_map(|(loan, status)| Op::Report(loan, status)),
+        14 => (loan(), status()).prop_map(|(loan, status)| Op::Delay(loan, status)),
+        40 => (loan(), 0..2_usize).prop_map(|(loan, nth)| Op::Deliver(loan, nth)),
+        18 => (loan(), 0..2_usize).prop_map(|(loan, nth)| Op::Retry(loan, nth)),
+        30 => loan().prop_map(Op::NewFacts),
+        8 => loan().prop_map(Op::CorrectBorrower),
+        8 => loan().prop_map(Op::MistypeCure),
+        1 => loan().prop_map(Op::OmitDate),
+        2 => lender().prop_map(Op::Recall),
+        2 => lender().prop_map(Op::FlagPhone),
+        45 => (loan(), lender()).prop_map(|(loan, at)| Op::Dispute(loan, at)),
+        50 => (loan(), outcome).prop_map(|(loan, outcome)| Op::Resolve(loan, outcome)),
+        2 => (lender(), person()).prop_map(|(at, who)| Op::Protect(at, who)),
+        12 => (lender(), person()).prop_map(|(at, who)| Op::Unprotect(at, who)),
+        7 => (lender(), person(), group).prop_map(|(at, who, group)| Op::Register(at, who, group)),
+        3 => (lender(), person(), measure()).prop_map(|(at, who, to)| Op::Override(at, who, to)),
+        2 => (lender(), person(), measure()).prop_map(|(at, who, to)| Op::Exempt(at, who, to)),
+        10 => (lender(), person()).prop_map(|(at, who)| Op::LiftOverride(at, who)),
+        4 => (lender(), person()).prop_map(|(at, who)| Op::Prove(at, who)),
+        6 => (lender(), select(&Spelling::ALL)).prop_map(|(at, how)| Op::Respell(at, how)),
+        2 => lender().prop_map(Op::UseReports),
+        8 => select(&[1, 6, 20, 20, 90]).prop_map(Op::WaitDays),
+        2 => lender().prop_map(Op::Restart),
+        5 => Just(Op::RotatePepper),
+        2 => lender().prop_map(Op::OmitPepper),
+        3 => Just(Op::Rules3),
+    ]
+}
+
+fn draw<S: Strategy>(strategy: &S, runner: &mut TestRunner) -> S::Value {
+    strategy.new_tree(runner).expect("the strategy has no filter").current()
+}
+
+/// The history of a seed, made of operations that `wanted` accepts.
+pub(super) fn generate(seed: u64, wanted: impl Fn(Op) -> bool) -> Vec<Op> {
+    let runner =
+        &mut TestRunner::new(Config { rng_seed: RngSeed::Fixed(seed), ..Config::default() });
+    let setup = [Op::Rules3].into_iter().chain(LENDERS.map(Op::UseReports));
+    let setup: Vec<Op> = setup.filter(|_| draw(&proptest::bool::ANY, runner)).collect();
+    // Swarm testing: each seed omits some kinds of operation, which gives the others room to interact.
+    let mut enabled = BTreeMap::from([("Report".to_owned(), true)]);
+    let any_op = any_op();
+    let random = (0..MAX_DRAWS).filter_map(|_| {
+        let op = draw(&any_op, runner);
+        let toss = || draw(&proptest::bool::weighted(0.8), runner);
+        enabled.entry(op.kind()).or_insert_with(toss).then_some(op)
+    });
+    possible(setup.into_iter().chain(random).filter(|op| wanted(*op))).take(LENGTH).collect()
+}
+
+/// Drops the operations whose preconditions do not hold.
+fn possible(ops: impl Iterator<Item = Op>) -> impl Iterator<Item = Op> {
+    let mut model = Model::default();
+    ops.filter(move |op| model.allows(*op).then(|| model.apply(*op)).is_some())
+}
+
+/// Removes operations for as long as `failing_prefix` finds the failure and returns the length up to it.
+///
+/// Each attempt starts a cluster, so this removes halves first. proptest removes one element at a time.
+pub(super) async fn shrink(
+    mut ops: Vec<Op>,
+    mut failing_prefix: impl AsyncFnMut(&[Op]) -> Option<usize>,
+) -> Vec<Op> {
+    let mut chunk = ops.len();
+    while chunk > 1 {
+        chunk = chunk.div_ceil(2);
+        let mut end = ops.len() - 1;
+        while end > 0 {
+            let start = end.saturating_sub(chunk);
+            let rest: Vec<Op> = possible(ops[..start].iter().chain(&ops[end..]).copied()).collect();
+            if rest.last() == ops.last()
+                && let Some(length) = failing_prefix(&rest).await
+            {
+                ops = rest[..length].to_vec();
+            }
+            end = start.min(ops.len() - 1);
+        }
+    }
+    ops
+}

@@ -1,0 +1,92 @@
+//! A model-based test of the borrower lifecycle: random histories run on real nodes, through the public API
+//! and the command line, and after each operation the nodes must agree with a model of what happened.
+//!
+//! To add an operation, give it a variant and a weight in `history`, a precondition and an effect in `model`,
+//! and its calls in `driver`. If it leads to a new state worth testing, name that in `coverage`.
+
+mod cast;
+mod cluster;
+mod coverage;
+mod driver;
+mod history;
+mod known_faults;
+mod model;
+mod violation;
+
+use std::ops::Range;
+
+use self::cluster::Target;
+use self::history::Op;
+use self::violation::Violation;
+
+const QUICK_SEEDS: Range<u64> = 0..3;
+const CI_SEEDS: Range<u64> = 3..30;
+const FULL_SEEDS: Range<u64> = 30..400;
+
+/// Replaces the seeds: `7` or `100..200`.
+const SEED: &str = "SEED";
+/// Replaces the program under test.
+const PROGRAM: &str = "INTERLOCK_PROGRAM";
+
+#[tokio::test]
+async fn random_histories() {
+    check_seeds(QUICK_SEEDS).await;
+}
+
+mod ci {
+    #[tokio::test]
+    #[ignore = "slow: runs in `scripts/test ci`"]
+    async fn random_histories() {
+        super::check_seeds(super::CI_SEEDS).await;
+    }
+}
+
+mod full {
+    #[tokio::test]
+    #[ignore = "slow: runs in `scripts/test full`"]
+    async fn random_histories() {
+        super::check_seeds(super::FULL_SEEDS).await;
+    }
+}
+
+fn target() -> Target {
+    Target::new(std::env::var_os(PROGRAM).unwrap_or(env!("CARGO_BIN_EXE_interlock").into()).into())
+}
+
+async fn check_seeds(default: Range<u64>) {
+    let number = |text: &str| text.parse::<u64>().expect("SEED is a number or a range");
+    let seeds = std::env::var(SEED).map_or(default, |text| match text.split_once("..") {
+        Some((start, end)) => number(start)..number(end),
+        None => number(&text)..number(&text) + 1,
+    });
+    let target = target();
+    let program = std::env::var(PROGRAM).map(|it| format!("{PROGRAM}={it} ")).unwrap_or_default();
+    for seed in seeds {
+        let command =
+            format!("{program}{SEED}={seed} scripts/test --test integration lifecycle::random");
+        // Also identifies the history if a node crashes.
+        println!("{command}");
+        let ops = history::generate(seed, |op| target.supports(op));
+        if let Some((violation, length)) = driver::run(&target, &ops, None).await {
+            println!("{violation}\nShrinking {:?}", &ops[..length]);
+            let (violation, ops) = shrink(&target, violation, &ops[..length]).await;
+            panic!("{}\nTo repeat: {command}", describe(&violation, &ops));
+        }
+    }
+}
+
+async fn shrink(target: &Target, mut violation: Violation, ops: &[Op]) -> (Violation, Vec<Op>) {
+    let ops = history::shrink(ops.to_vec(), async |ops| {
+        let length;
+        (violation, length) = driver::run(target, ops, Some(violation.check)).await?;
+        Some(length)
+    })
+    .await;
+    (violation, ops)
+}
+
+/// The history is in the syntax of `regressions`.
+fn describe(violation: &Violation, ops: &[Op]) -> String {
+    let lines: Vec<String> = ops.iter().map(|op| format!("    {op:?},")).collect();
+    format!("Violated {violation}\nafter this history:\n{}", lines.join("\n"))
+}

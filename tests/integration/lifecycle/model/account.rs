@@ -1,0 +1,95 @@
+//! One loan: what its lender's books have said, and what follows from the reports delivered so far.
+
+use interlock_wire::v1::Severity;
+
+use super::{Answer, policy};
+use crate::lifecycle::cast::Person;
+use crate::lifecycle::history::Status;
+
+/// How a lender integrates.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum Api {
+    /// `RaiseFlags`, `RaiseCure`, `Withdraw` and the activity calls.
+    #[default]
+    Statements,
+    /// `ReportLoans`.
+    Reports,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Report {
+    pub(crate) as_of: i64,
+    pub(crate) status: Status,
+    pub(crate) borrower: Person,
+    pub(crate) api: Api,
+    pub(crate) new_facts: bool,
+}
+
+/// A flag that counts.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Flag {
+    pub(crate) borrower: Person,
+    pub(crate) severity: Severity,
+    pub(crate) observed_at: i64,
+}
+
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Account {
+    /// The latest state in the lender's books, delivered or not.
+    pub(crate) truth: Option<Report>,
+    /// Both ordered by `as_of`.
+    pub(crate) delivered: Vec<Report>,
+    pub(crate) delayed: Vec<Report>,
+    pub(crate) flag: Option<Flag>,
+    /// The borrower for whom other members count it as running.
+    pub(crate) running: Option<Person>,
+    /// The borrower who won a dispute, with no new facts since.
+    pub(crate) upheld: Option<Person>,
+    /// For each person, when a dispute last lapsed or was upheld.
+    pub(super) cleared_at: [i64; 2],
+}
+
+impl Account {
+    /// The state that `GetLoans` returns.
+    pub(crate) fn stored(&self) -> Option<Report> {
+        self.delivered.last().copied().filter(|report| report.api == Api::Reports)
+    }
+
+    pub(super) fn deliver(&mut self, report: Report) -> Answer {
+        let later: Vec<Report> =
+            self.delivered.iter().copied().filter(|it| it.as_of > report.as_of).collect();
+        if self.delivered.contains(&report) {
+            let is_stale = report.api == Api::Reports && !later.is_empty();
+            return if is_stale { Answer::Stale } else { Answer::Repeated };
+        }
+        self.delivered.insert(self.delivered.len() - later.len(), report);
+        // A sale says nothing about arrears, so the last report before it decides the flag.
+        if later.iter().any(|it| it.status != Status::Sold || it.borrower != report.borrower) {
+            return Answer::Stale;
+        }
+        let answer = self.update_flag(report);
+        if report.api == Api::Reports && !later.is_empty() { Answer::Stale } else { answer }
+    }
+
+    fn update_flag(&mut self, report: Report) -> Answer {
+        let Report { as_of, status, borrower, .. } = report;
+        self.flag.take_if(|flag| status != Status::Sold || flag.borrower != borrower);
+        if status == Status::InError {
+            self.end_flag();
+        }
+        let Some(severity) = policy::severity(status) else { return Answer::Done };
+        let needs_new_facts = self.upheld == Some(borrower) && report.api == Api::Reports;
+        if as_of <= self.cleared_at[borrower as usize] || (needs_new_facts && !report.new_facts) {
+            return Answer::Suppressed;
+        }
+        self.upheld.take_if(|winner| *winner == borrower);
+        self.flag = Some(Flag { borrower, severity, observed_at: as_of });
+        Answer::Done
+    }
+
+    /// Ends the flag without a repayment. A backend that raises flags itself must then drop queued ones.
+    pub(super) fn end_flag(&mut self) {
+        self.flag = None;
+        self.delayed.retain(|report| report.api == Api::Reports);
+    }
+}

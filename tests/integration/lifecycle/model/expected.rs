@@ -1,0 +1,78 @@
+//! The answers that follow from the model's state.
+
+use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
+
+use interlock_wire::v1::Measure;
+
+use super::account::Flag;
+use super::{Model, policy};
+use crate::lifecycle::cast::{Group, LENDERS, Lender, Loan, Person};
+use crate::lifecycle::history::Status;
+
+impl Model {
+    /// The OVERDUE flags that count against a person.
+    pub(crate) fn flags(&self, person: Person) -> impl Iterator<Item = (Loan, Flag)> {
+        let flags = self.accounts.iter().filter_map(|(loan, account)| Some((*loan, account.flag?)));
+        flags.filter(move |(_, flag)| flag.borrower == person)
+    }
+
+    pub(crate) fn is_disputed(&self, loan: Loan) -> bool {
+        self.dispute_covering(loan).is_some_and(|dispute| dispute.is_open)
+    }
+
+    pub(crate) fn is_protected(&self, person: Person) -> bool {
+        LENDERS.iter().any(|lender| self.between(*lender, person).protected.is_some())
+    }
+
+    /// Whether the person has loans, and the latest report of each says that nothing is overdue.
+    pub(crate) fn has_repaid(&self, person: Person) -> bool {
+        let latest = self.accounts.values().filter_map(|account| account.delivered.last());
+        let mut own = latest.filter(|report| report.borrower == person).peekable();
+        own.peek().is_some() && own.all(|it| matches!(it.status, Status::Current | Status::Settled))
+    }
+
+    /// The number of lenders recently applied to, and of running loans.
+    pub(crate) fn counts(&self, person: Person) -> (usize, usize) {
+        let applied = LENDERS.iter().filter(|at| self.between(**at, person).applied.is_some());
+        (applied.count(), self.running(person).count())
+    }
+
+    fn running(&self, person: Person) -> impl Iterator<Item = &Loan> {
+        self.accounts.iter().filter(move |(_, it)| it.running == Some(person)).map(|(loan, _)| loan)
+    }
+
+    /// The consortium's measure on a person's documents.
+    ///
+    /// It is one value unless a rotation has split the person. Then each flag still counts on its own.
+    pub(crate) fn decided(&self, person: Person) -> RangeInclusive<Measure> {
+        let ceiling = |loan| if self.is_disputed(loan) { Measure::Review } else { Measure::Lock };
+        let flags: Vec<_> =
+            self.flags(person).map(|(loan, flag)| (loan.0, flag.severity, ceiling(loan))).collect();
+        let lending: BTreeSet<Lender> = self.running(person).map(|loan| loan.0).collect();
+        let activity = policy::for_activity(self.counts(person).0, lending.len());
+        let marker = if self.is_protected(person) { Measure::Review } else { Measure::None };
+        let together = policy::for_arrears(&flags).max(activity).max(marker);
+        let apart = flags.chunks(1).map(policy::for_arrears).fold(marker, Measure::max);
+        (if self.split.contains(&person) { apart } else { together })..=together
+    }
+
+    /// The measure that a lender applies to a person who gives all identifiers.
+    pub(crate) fn applied(&self, lender: Lender, person: Person) -> RangeInclusive<Measure> {
+        let local = self.between(lender, person);
+        let phone = self.phone_flagged.map_or(Measure::None, |_| Measure::Review);
+        let cap = (local.customer == Some(Group::Good)).then_some(Measure::Observe);
+        let limits = [cap, local.exempted.map(|(greatest, _)| greatest)];
+        let adjust = |decided: Measure| match local.overridden {
+            Some((measure, _)) => measure,
+            None => limits.into_iter().flatten().fold(decided, Measure::min),
+        };
+        // Manual actions name a document. Only registration ties the phone to it.
+        let apply = |decided: Measure| match local.customer {
+            Some(_) => adjust(decided.max(phone)),
+            None => adjust(decided).max(phone),
+        };
+        let (mildest, most_severe) = self.decided(person).into_inner();
+        apply(mildest)..=apply(most_severe)
+    }
+}

@@ -1,0 +1,319 @@
+//! What really happened, in terms of people and loans. The model knows no tags or statements, and shares
+//! only the API's enums with the node.
+
+mod account;
+mod expected;
+pub(super) mod policy;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use interlock_wire::v1::{Measure, Outcome};
+
+pub(super) use self::account::{Account, Api, Report};
+use self::policy::DAY;
+use super::cast::{Group, Lender, Loan, Person, Spelling};
+use super::history::{Op, Status};
+
+/// The time between operations. Periods are whole days, so they end only during `WaitDays`.
+const TICK: i64 = 60;
+/// How long overrides and exemptions last.
+pub(super) const ACTION_LIFE: i64 = 25 * DAY;
+const MAX_ROTATIONS: u32 = 2;
+/// Keeps a history shorter than any retention period.
+const MAX_DURATION: i64 = 1_000 * DAY;
+
+/// What the node must say about a write.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Answer {
+    Done,
+    Repeated,
+    /// Something more recent is known.
+    Stale,
+    /// A dispute keeps the flag from counting.
+    Suppressed,
+    /// A cure matched no flag.
+    Unmatched,
+    Refused,
+}
+
+/// A dispute that is open, or that was rejected and still blocks new ones.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Dispute {
+    pub(super) loan: Loan,
+    pub(super) borrower: Person,
+    /// Before rules 3, a dispute covers all of the borrower's loans at the lender.
+    pub(super) covers_all: bool,
+    pub(super) is_open: bool,
+    pub(super) until: i64,
+}
+
+impl Dispute {
+    pub(super) fn covers(&self, loan: Loan, borrower: Person) -> bool {
+        (self.loan.0, self.borrower) == (loan.0, borrower) && (self.covers_all || self.loan == loan)
+    }
+}
+
+/// What one lender has on one person, apart from loans. Each time is an expiry.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct Relationship {
+    pub(super) customer: Option<Group>,
+    pub(super) overridden: Option<(Measure, i64)>,
+    pub(super) exempted: Option<(Measure, i64)>,
+    pub(super) applied: Option<i64>,
+    pub(super) protected: Option<i64>,
+}
+
+#[derive(Debug, Clone, Default)]
+pub(super) struct Model {
+    /// Seconds since the history began.
+    pub(super) now: i64,
+    pub(super) has_rules_3: bool,
+    pub(super) rotations: u32,
+    pub(super) rotated_at: i64,
+    pub(super) accounts: BTreeMap<Loan, Account>,
+    pub(super) disputes: Vec<Dispute>,
+    pub(super) phone_flagged: Option<i64>,
+    /// The report that the last operation sent.
+    pub(super) sent: Option<Report>,
+    /// People with statements from before a rotation, and from after it but before rules 3.
+    pub(super) split: BTreeSet<Person>,
+    /// The value of `rotations` at the first statement about each person.
+    first_written: BTreeMap<Person, u32>,
+    relationships: [[Relationship; 2]; 3],
+    apis: [Api; 3],
+    spellings: [Spelling; 3],
+}
+
+impl Model {
+    pub(super) fn api(&self, lender: Lender) -> Api {
+        self.apis[lender as usize]
+    }
+
+    pub(super) fn spelling(&self, lender: Lender) -> Spelling {
+        self.spellings[lender as usize]
+    }
+
+    pub(super) fn between(&self, lender: Lender, person: Person) -> Relationship {
+        self.relationships[lender as usize][person as usize]
+    }
+
+    pub(super) fn account(&self, loan: Loan) -> Account {
+        self.accounts.get(&loan).cloned().unwrap_or_default()
+    }
+
+    pub(super) fn borrower(&self, loan: Loan) -> Person {
+        self.account(loan).truth.map_or(loan.1, |report| report.borrower)
+    }
+
+    pub(super) fn dispute_covering(&self, loan: Loan) -> Option<&Dispute> {
+        self.disputes.iter().find(|dispute| dispute.covers(loan, self.borrower(loan)))
+    }
+
+    /// Whether an operation can happen now.
+    pub(super) fn allows(&self, op: Op) -> bool {
+        let account = op.loan().map(|loan| self.account(loan)).unwrap_or_default();
+        let uses_reports = op.loan().is_some_and(|loan| self.api(loan.0) == Api::Reports);
+        let is_sold = account.truth.is_some_and(|it| it.status == Status::Sold);
+        let can_become = |status| match status {
+            Status::InError => account.truth.is_some(),
+            Status::Sold | Status::Settled => account.truth.is_some() && !is_sold,
+            _ => !is_sold,
+        };
+        match op {
+            Op::Grant(loan) => {
+                let has_ended = account.delivered.iter().any(|it| ends_loan(it.status));
+                !uses_reports && loan.is_shared() && !has_ended
+            }
+            Op::Report(_, status) => can_become(status),
+            // Among statements only flags carry a date, so the others cannot arrive late.
+            Op::Delay(_, status) => {
+                can_become(status) && (uses_reports || policy::severity(status).is_some())
+            }
+            Op::Deliver(loan, nth) => account.delayed.get(nth).is_some_and(|it| {
+                it.api == self.api(loan.0) && self.now < it.as_of + policy::FLAG_LIFE
+            }),
+            Op::Retry(_, nth) => account.delivered.iter().nth_back(nth).is_some_and(|it| {
+                it.api == Api::Reports || !matches!(it.status, Status::Sold | Status::InError)
+            }),
+            Op::NewFacts(_) => uses_reports && account.upheld.is_some() && !is_sold,
+            Op::CorrectBorrower(_) => account.stored().is_some() && !is_sold,
+            Op::MistypeCure(loan) => !uses_reports && account.flag.is_some() && loan.2 != 3,
+            Op::Recall(lender) => {
+                self.accounts.iter().any(|(loan, it)| loan.0 == lender && it.flag.is_some())
+            }
+            Op::Dispute(loan, _) => {
+                // The scope of a rules 2 dispute is one tag, which the model cannot follow after a split.
+                let scope_is_known = self.has_rules_3 || !self.split.contains(&self.borrower(loan));
+                let is_open = self.dispute_covering(loan).is_some_and(|it| it.is_open);
+                account.flag.is_some() && scope_is_known && !is_open
+            }
+            Op::Resolve(loan, _) => {
+                self.dispute_covering(loan).is_some_and(|it| it.is_open && it.loan == loan)
+            }
+            Op::Protect(..) => self.has_rules_3,
+            Op::Unprotect(lender, person) => self.between(lender, person).protected.is_some(),
+            Op::LiftOverride(lender, person) => self.between(lender, person).overridden.is_some(),
+            Op::Prove(_, person) => self.flags(person).next().is_some(),
+            Op::Respell(lender, spelling) => self.spelling(lender) != spelling,
+            Op::UseReports(lender) => self.api(lender) == Api::Statements,
+            Op::WaitDays(days) => self.now + days * DAY < MAX_DURATION,
+            Op::RotatePepper => self.rotations < MAX_ROTATIONS,
+            Op::OmitPepper(_) => self.rotations > 0,
+            Op::Rules3 => !self.has_rules_3,
+            _ => true,
+        }
+    }
+
+    pub(super) fn apply(&mut self, op: Op) -> Answer {
+        self.now += TICK;
+        self.sent = None;
+        if let Some(loan) = op.loan() {
+            return self.apply_to_loan(loan, op);
+        }
+        let now = self.now;
+        match op {
+            Op::Apply(at, who) => {
+                self.edit(at, who).applied = Some(now + policy::APPLICATION_WINDOW);
+                self.note_statement(who);
+            }
+            Op::Recall(lender) => {
+                let own = self.accounts.iter_mut().filter(|(loan, _)| loan.0 == lender);
+                own.for_each(|(_, account)| account.end_flag());
+            }
+            Op::FlagPhone(_) => self.phone_flagged = Some(now + policy::FLAG_LIFE),
+            Op::Protect(at, who) => self.edit(at, who).protected = Some(now + policy::FLAG_LIFE),
+            Op::Unprotect(at, who) => self.edit(at, who).protected = None,
+            Op::Register(at, who, group) => self.edit(at, who).customer = Some(group),
+            Op::Override(at, who, to) => {
+                self.edit(at, who).overridden = Some((to, now + ACTION_LIFE))
+            }
+            Op::Exempt(at, who, to) => self.edit(at, who).exempted = Some((to, now + ACTION_LIFE)),
+            Op::LiftOverride(at, who) => self.edit(at, who).overridden = None,
+            Op::Respell(lender, spelling) => self.spellings[lender as usize] = spelling,
+            Op::UseReports(lender) => self.apis[lender as usize] = Api::Reports,
+            Op::WaitDays(days) => self.advance_to(now + days * DAY),
+            Op::RotatePepper => (self.rotations, self.rotated_at) = (self.rotations + 1, now),
+            Op::Rules3 => self.has_rules_3 = true,
+            _ => {}
+        }
+        Answer::Done
+    }
+
+    fn apply_to_loan(&mut self, loan: Loan, op: Op) -> Answer {
+        let (as_of, borrower, api) = (self.now, self.borrower(loan), self.api(loan.0));
+        let report = |status| Report { as_of, status, borrower, api, new_facts: false };
+        let account = self.accounts.entry(loan).or_default();
+        let sent = match op {
+            Op::Report(_, status) => *account.truth.insert(report(status)),
+            Op::Deliver(_, nth) => account.delayed.remove(nth),
+            Op::Retry(_, nth) => account.delivered[account.delivered.len() - 1 - nth],
+            Op::NewFacts(_) => {
+                *account.truth.insert(Report { new_facts: true, ..report(Status::Overdue(60)) })
+            }
+            Op::CorrectBorrower(_) => {
+                let status = account.truth.expect("the loan was reported").status;
+                *account.truth.insert(Report { borrower: borrower.other(), ..report(status) })
+            }
+            Op::Delay(_, status) => {
+                account.delayed.push(*account.truth.insert(report(status)));
+                return Answer::Done;
+            }
+            Op::Grant(_) if account.running.is_some() => return Answer::Stale,
+            Op::Grant(_) => {
+                account.running = Some(borrower);
+                self.note_statement(borrower);
+                return Answer::Done;
+            }
+            Op::MistypeCure(_) => return Answer::Unmatched,
+            Op::OmitDate(_) => {
+                self.sent = Some(report(Status::WrittenOff));
+                return Answer::Refused;
+            }
+            Op::Dispute(..) => return self.open_dispute(loan),
+            Op::Resolve(_, outcome) => return self.resolve(loan, outcome),
+            _ => unreachable!("{op:?} concerns no loan"),
+        };
+        let is_new = !account.delivered.contains(&sent);
+        let answer = account.deliver(sent);
+        if is_new && account.delivered.last() == Some(&sent) {
+            if ends_loan(sent.status) {
+                account.running = None;
+            } else if sent.api == Api::Reports && loan.is_shared() {
+                account.running = Some(sent.borrower);
+            }
+        }
+        if is_new {
+            self.note_statement(sent.borrower);
+        }
+        self.sent = Some(sent);
+        answer
+    }
+
+    fn edit(&mut self, lender: Lender, person: Person) -> &mut Relationship {
+        &mut self.relationships[lender as usize][person as usize]
+    }
+
+    fn note_statement(&mut self, person: Person) {
+        let first = *self.first_written.entry(person).or_insert(self.rotations);
+        if first != self.rotations && !self.has_rules_3 {
+            self.split.insert(person);
+        }
+    }
+
+    fn open_dispute(&mut self, loan: Loan) -> Answer {
+        if self.dispute_covering(loan).is_some() {
+            return Answer::Refused;
+        }
+        let (borrower, until) = (self.borrower(loan), self.now + policy::DISPUTE_DEADLINE);
+        let covers_all = !self.has_rules_3;
+        self.disputes.push(Dispute { loan, borrower, covers_all, is_open: true, until });
+        Answer::Done
+    }
+
+    fn resolve(&mut self, loan: Loan, outcome: Outcome) -> Answer {
+        let dispute = *self.dispute_covering(loan).expect("a dispute is open");
+        self.disputes.retain(|it| !it.covers(loan, dispute.borrower));
+        if outcome == Outcome::Rejected {
+            let until = self.now + policy::DISPUTE_REST;
+            self.disputes.push(Dispute { is_open: false, until, ..dispute });
+        } else if outcome == Outcome::Upheld {
+            self.clear(dispute, self.now);
+            self.accounts.entry(loan).or_default().upheld = Some(dispute.borrower);
+        }
+        Answer::Done
+    }
+
+    /// Ends the flags that a dispute covers.
+    fn clear(&mut self, dispute: Dispute, at: i64) {
+        for (loan, account) in &mut self.accounts {
+            if dispute.covers(*loan, dispute.borrower) {
+                account.cleared_at[dispute.borrower as usize] = at;
+                if account.truth.is_some_and(|it| it.borrower == dispute.borrower) {
+                    account.end_flag();
+                }
+            }
+        }
+    }
+
+    fn advance_to(&mut self, now: i64) {
+        self.now = now;
+        let ended: Vec<Dispute> = self.disputes.extract_if(.., |it| it.until <= now).collect();
+        for lapsed in ended.into_iter().filter(|it| it.is_open) {
+            self.clear(lapsed, lapsed.until);
+        }
+        for account in self.accounts.values_mut() {
+            account.flag.take_if(|flag| flag.observed_at + policy::FLAG_LIFE <= now);
+        }
+        self.phone_flagged.take_if(|until| *until <= now);
+        for it in self.relationships.as_flattened_mut() {
+            it.overridden.take_if(|(_, until)| *until <= now);
+            it.exempted.take_if(|(_, until)| *until <= now);
+            it.applied.take_if(|until| *until <= now);
+            it.protected.take_if(|until| *until <= now);
+        }
+    }
+}
+
+pub(super) fn ends_loan(status: Status) -> bool {
+    matches!(status, Status::Settled | Status::Sold | Status::InError)
+}

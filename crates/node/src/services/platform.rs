@@ -1,6 +1,7 @@
 //! The service for the platform's backend: publishing flags and what follows from them, looking up
 //! and following decisions.
 
+mod borrower_part;
 mod explain;
 mod lookup;
 mod notice;

@@ -29,7 +29,7 @@ fn draft(subject: v1::Subject) -> v1::FlagDraft {
 }
 
 fn asking(identifiers: Vec<v1::Subject>) -> v1::LookupRequest {
-    let applicants = vec![v1::Applicant { identifiers }];
+    let applicants = vec![v1::Applicant { identifiers, customer: String::new() }];
     v1::LookupRequest { applicants, ..Default::default() }
 }
 

@@ -27,7 +27,10 @@ fn subject(tag: SubjectTag) -> v1::Subject {
 
 async fn check(node: &Node, case: &str) -> v1::CheckApplicationResponse {
     let request = v1::CheckApplicationRequest {
-        applicant: Some(v1::Applicant { identifiers: vec![subject(tag(1))] }),
+        applicant: Some(v1::Applicant {
+            identifiers: vec![subject(tag(1))],
+            customer: String::new(),
+        }),
         id_type: v1::IdType::IdNumber.into(),
         case_ref: case.to_owned(),
         ..Default::default()
@@ -83,8 +86,12 @@ async fn told(node: &Node, since: &str) -> Vec<(&'static str, String)> {
     let answer = platform.explain(request).await.expect("it answers").into_inner();
     told.push(("an explanation", format!("{answer:?}")));
     for language in ["zh", "en"] {
-        let request =
-            v1::GetNoticeRequest { subject: whom.clone(), language: language.to_owned(), at: None };
+        let request = v1::GetNoticeRequest {
+            subject: whom.clone(),
+            language: language.to_owned(),
+            at: None,
+            borrower: None,
+        };
         let answer = platform.get_notice(request).await.expect("it answers").into_inner();
         told.push(("a notice", format!("{answer:?}")));
     }
@@ -223,13 +230,16 @@ async fn errors_name_the_fields_of_the_request() {
     let consortium = Consortium::found_with(&["acme", "bolt"], &policy()).run(1).await;
     let acme = &consortium.nodes[0];
     let good = || v1::CheckApplicationRequest {
-        applicant: Some(v1::Applicant { identifiers: vec![subject(tag(1))] }),
+        applicant: Some(v1::Applicant {
+            identifiers: vec![subject(tag(1))],
+            customer: String::new(),
+        }),
         id_type: v1::IdType::IdNumber.into(),
         case_ref: "A-1".to_owned(),
         ..Default::default()
     };
     let of = |identifiers| v1::CheckApplicationRequest {
-        applicant: Some(v1::Applicant { identifiers }),
+        applicant: Some(v1::Applicant { identifiers, customer: String::new() }),
         ..good()
     };
     let short = v1::Subject { by: Some(By::Tag(vec![1])) };

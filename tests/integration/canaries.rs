@@ -123,7 +123,10 @@ async fn everything_that_is_right(consortium: &Consortium, told: &mut Responses)
         let again = platform.raise_flags(request).await.expect("it is right").into_inner();
         assert!(again.repeated_request);
         let request = v1::CheckApplicationRequest {
-            applicant: Some(v1::Applicant { identifiers: vec![canary.subject()] }),
+            applicant: Some(v1::Applicant {
+                identifiers: vec![canary.subject()],
+                customer: String::new(),
+            }),
             case_ref: format!("A-{number}"),
             ..Default::default()
         };
@@ -160,6 +163,7 @@ async fn everything_that_is_right(consortium: &Consortium, told: &mut Responses)
             kind: v1::CureKind::Repaid.into(),
             idempotency_key: format!("cure-{number}"),
             case_ref: format!("C-{number}"),
+            borrower: None,
         };
         told.answer("cure", &platform.raise_cure(request).await.expect("it is right"));
         let request = v1::OpenDisputeRequest { flag: other.0.0.to_vec(), ..Default::default() };

@@ -350,7 +350,10 @@ async fn whose_application_is_checked_is_in_the_review_queue() {
     let number = v1::Subject { by: Some(By::Identifier(number)) };
     let request = v1::CheckApplicationRequest {
         // It is recorded under the number, and the device is locked.
-        applicant: Some(v1::Applicant { identifiers: vec![number, device("applicant")] }),
+        applicant: Some(v1::Applicant {
+            identifiers: vec![number, device("applicant")],
+            customer: String::new(),
+        }),
         case_ref: "A-1".to_owned(),
         ..Default::default()
     };

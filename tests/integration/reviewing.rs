@@ -49,6 +49,7 @@ fn overriding(tag: SubjectTag, until: Time) -> v1::OverrideRequest {
         by: "li.na".to_owned(),
         why: "case 7".to_owned(),
         idempotency_key: String::new(),
+        borrower: None,
     }
 }
 
@@ -228,6 +229,7 @@ async fn acts_that_are_not_right_are_refused_and_leave_nothing() {
         by: "li.na".to_owned(),
         why: "case 7".to_owned(),
         idempotency_key: String::new(),
+        borrower: None,
     };
     let status = acme.review().await.lift(lift.clone()).await.expect_err("there is none");
     assert_eq!(reason(&status), "NOTHING_TO_LIFT");
@@ -281,6 +283,7 @@ async fn acts_and_the_queue_come_in_pages_and_a_changed_log_is_noticed() {
             by: "li.na".to_owned(),
             why: "case 7".to_owned(),
             idempotency_key: format!("key {number}"),
+            borrower: None,
         };
         let again = request.clone();
         acme.review().await.exempt(request).await.expect("it may");

@@ -79,7 +79,7 @@ impl Api {
 
     async fn check_application(&mut self, subject: v1::Subject) -> v1::CheckApplicationResponse {
         let request = v1::CheckApplicationRequest {
-            applicant: Some(v1::Applicant { identifiers: vec![subject] }),
+            applicant: Some(v1::Applicant { identifiers: vec![subject], customer: String::new() }),
             case_ref: "A-1".to_owned(),
             ..Default::default()
         };

@@ -69,7 +69,8 @@ async fn a_stream_answers_as_single_calls_do() {
     let mut stream = Asking::open(acme).await;
     let bad_tag = v1::Subject { by: Some(By::Tag(vec![1; 3])) };
     let malformed = v1::LookupRequest { subjects: vec![bad_tag], ..Default::default() };
-    let applicants = vec![v1::Applicant { identifiers: asking([1, 2]).subjects }];
+    let applicants =
+        vec![v1::Applicant { identifiers: asking([1, 2]).subjects, customer: String::new() }];
     let questions = [
         asking([1]),
         malformed.clone(),

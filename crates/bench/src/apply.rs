@@ -64,7 +64,10 @@ impl Apply {
                 calls,
                 move |channel, number| {
                     let request = v1::CheckApplicationRequest {
-                        applicant: Some(v1::Applicant { identifiers: vec![subject(&run, number)] }),
+                        applicant: Some(v1::Applicant {
+                            identifiers: vec![subject(&run, number)],
+                            customer: String::new(),
+                        }),
                         case_ref: format!("A-{number}"),
                         ..Default::default()
                     };

@@ -20,6 +20,7 @@
 //! time zone are arguments. It needs a Tokio runtime, and its futures are `Send`.
 
 mod address;
+mod borrower;
 mod client;
 mod error;
 mod follow;
@@ -34,6 +35,7 @@ pub mod term;
 pub mod view;
 
 pub use address::NodeAddress;
+pub use borrower::Borrower;
 pub use client::{Client, Messages, Options};
 pub use error::{Error, Refusal};
 pub use follow::{Followed, Follower, Start, Watch, decisions_from};

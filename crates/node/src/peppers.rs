@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use anyhow::ensure;
 use interlock_engine::charter::Charters;
-use interlock_record::{Normalised, Pepper, SubjectTag, Time, tag};
+use interlock_record::{Pepper, Time};
 
 use crate::charter_watch::CharterWatch;
 use crate::shutdown::Shutdown;
@@ -92,9 +92,12 @@ impl Peppers {
         self.0.last_key_value().map_or(0, |(epoch, _)| *epoch)
     }
 
-    /// The tags of a person in all epochs but this one, the latest first.
-    pub fn other_tags(&self, epoch: u32, id: &Normalised) -> Vec<SubjectTag> {
-        let others = self.0.iter().rev().filter(|(other, _)| **other != epoch);
-        others.map(|(_, pepper)| tag(pepper, id)).collect()
+    /// The epochs before `current` that the charter has used and whose peppers the node lacks.
+    pub fn missing_before(&self, current: u32, charters: &Charters) -> Vec<u32> {
+        let used = charters.chain().iter().map(|charter| charter.pepper_epoch);
+        let mut missing: Vec<u32> =
+            used.filter(|epoch| *epoch < current && !self.0.contains_key(epoch)).collect();
+        missing.dedup();
+        missing
     }
 }

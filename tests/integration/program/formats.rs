@@ -99,6 +99,7 @@ fn explanation() -> v1::ExplainResponse {
             problem: String::new(),
             problem_diagnostic: None,
             customers: Vec::new(),
+            ..Default::default()
         }),
         flags: vec![
             flag(1, "acme", v1::Standing::Counts),

@@ -1,6 +1,7 @@
 //! The command line's side of `interlock_client`: shared options, the environment, error advice.
 
 mod act;
+mod borrower;
 mod columns;
 mod connect;
 mod own_flag;
@@ -19,6 +20,7 @@ use interlock_client::{Client, NodeAddress};
 use interlock_record::Span;
 
 pub(crate) use act::{ActArgs, ActFields};
+pub(crate) use borrower::BorrowerArgs;
 pub(crate) use columns::{PASSPORT_COUNTRY_COLUMN, identifier_columns, row_identifiers};
 pub(crate) use connect::{connect, next_message};
 pub(crate) use own_flag::own_flag;

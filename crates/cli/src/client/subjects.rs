@@ -6,7 +6,7 @@ use std::path::Path;
 use clap::Args;
 use interlock_client::{MAX_SUBJECTS, identifier};
 use interlock_engine::text::FileError;
-use interlock_record::{IdType, SubjectTag};
+use interlock_record::{IdType, NEWEST_RULES, SubjectTag, normalise};
 use interlock_sim::events::FLAG_COLUMNS;
 use interlock_tables::{Column, List, RoundedNumbers, plain_number, read_list};
 use interlock_wire::v1::{self, subject::By};
@@ -128,6 +128,31 @@ impl SubjectArgs {
         some(self.any()?)
     }
 
+    /// The identifiers of one person, which may be none.
+    ///
+    /// # Errors
+    /// [`Failure`] also for a list in stdin or two different ID numbers: those are several people.
+    pub(super) fn of_one_person(&self) -> anyhow::Result<Vec<Named>> {
+        let named = self.any()?;
+        let options = [
+            &self.id_number,
+            &self.phone,
+            &self.bank_card,
+            &self.device,
+            &self.passport,
+            &self.travel_permit,
+            &self.residence_permit,
+        ];
+        let arguments = options.into_iter().map(Vec::len).sum::<usize>() + self.tag.len();
+        let number = |raw| normalise(IdType::IdNumber, raw, NEWEST_RULES).ok();
+        if named.len() > arguments
+            || self.id_number.windows(2).any(|pair| number(&pair[0]) != number(&pair[1]))
+        {
+            return Err(Failure::usage("expected one subject, got several").into());
+        }
+        Ok(named)
+    }
+
     /// The one subject.
     ///
     /// # Errors
@@ -148,7 +173,7 @@ fn some(named: Vec<Named>) -> anyhow::Result<Vec<Named>> {
     Ok(named)
 }
 
-const EXPECTED: &str = "expected a subject: --id-number, --phone, --bank-card, --device, --passport, --travel-permit, --residence-permit or --tag";
+pub(super) const EXPECTED: &str = "expected a subject: --id-number, --phone, --bank-card, --device, --passport, --travel-permit, --residence-permit or --tag";
 
 /// The values, with those of stdin in place of `-`.
 fn expand(

@@ -8,7 +8,7 @@ use interlock_record::Time;
 use interlock_wire::{timestamp, v1};
 
 use crate::view::{Account, ApplicationView, CustomerPage, FlagPage, FlagView, LookupView, Notice};
-use crate::{Client, Error, Paged as _};
+use crate::{Borrower, Client, Error, Paged as _};
 
 /// The page size when reading all customers.
 const CUSTOMERS_PER_PAGE: u32 = 10_000;
@@ -37,12 +37,14 @@ impl Client {
     ///
     /// # Errors
     /// When the node refuses or is unavailable.
-    pub async fn explain(&self, subject: v1::Subject, at: Option<Time>) -> Result<Account, Error> {
-        let request = v1::ExplainRequest {
-            subject: Some(subject),
-            at: at.map(timestamp),
-            ..Default::default()
-        };
+    pub async fn explain(
+        &self,
+        borrower: impl Into<Borrower>,
+        at: Option<Time>,
+    ) -> Result<Account, Error> {
+        let (subject, borrower) = borrower.into().into_fields();
+        let request =
+            v1::ExplainRequest { subject, borrower, at: at.map(timestamp), ..Default::default() };
         let mut response = self.call(&request).await?;
         if let Some(rest) = request.after(&response) {
             let mut pages = self.pages(rest);
@@ -59,13 +61,13 @@ impl Client {
     /// When the node refuses or is unavailable.
     pub async fn notice(
         &self,
-        subject: v1::Subject,
+        borrower: impl Into<Borrower>,
         language: Language,
         at: Option<Time>,
     ) -> Result<Notice, Error> {
+        let (subject, borrower) = borrower.into().into_fields();
         let language = language.code().to_owned();
-        let request =
-            v1::GetNoticeRequest { subject: Some(subject), language, at: at.map(timestamp) };
+        let request = v1::GetNoticeRequest { subject, borrower, language, at: at.map(timestamp) };
         self.call(&request).await.map(Into::into)
     }
 

@@ -13,7 +13,9 @@ mod upkeep;
 
 use prost::Message;
 
-pub use customers::{BrakeAnswerRow, BrakeRow, CustomerCountsRow, CustomerRow, MembershipRow};
+pub use customers::{
+    BrakeAnswerRow, BrakeRow, CustomerCountsRow, CustomerRow, IdentifierRow, MembershipRow,
+};
 pub use decisions::{DecisionRow, EarlierRow, EffectiveRow, ScopeRow, TransitionRow, measure};
 pub use evidence::{AwaitedRow, DisputeDayRow, ErasureRow, EvidenceRow, Placed, StatementRow};
 pub use journal::{CountersRow, JournalRow, MeasureCountsRow, OutcomeRow, RequestRow};

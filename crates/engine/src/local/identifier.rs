@@ -30,6 +30,11 @@ impl IdentifierTags {
         Self { id_type, current: tag, all: vec![tag] }
     }
 
+    /// Whether it is known to be an identity document. Other identifiers can be shared by several people.
+    pub fn is_document(&self) -> bool {
+        self.id_type.is_some_and(IdType::is_document)
+    }
+
     /// The position of the type in [`ID_PREFERENCE`]; an unknown type comes last.
     pub fn rank(&self) -> usize {
         let known = ID_PREFERENCE.iter().position(|id_type| Some(*id_type) == self.id_type);

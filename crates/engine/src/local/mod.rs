@@ -11,6 +11,7 @@ mod borrower;
 mod identifier;
 mod overlay;
 mod person;
+mod profile;
 mod settings;
 
 pub use act::{Act, ActKind, LocalDone, LocalRefused};
@@ -20,4 +21,5 @@ pub use borrower::{MAX_PRINCIPAL_REASONS, PrincipalReason, principal_reasons};
 pub use identifier::{ID_PREFERENCE, IdentifierTags};
 pub use overlay::Overlay;
 pub use person::{BadPerson, MAX_BY_BYTES, MAX_WHY_BYTES, Person, identifier_in};
+pub use profile::{Profile, TagRows};
 pub use settings::{BrakeSettings, LocalSettings, Mode};

@@ -60,7 +60,14 @@ impl LocalSettings {
     /// The greatest measure that the groups of these customers allow: that of the gravest of them; none: any, which also
     /// holds where one is in no group with a limit.
     pub fn group_limit(&self, customers: &[MembershipRow]) -> Option<Measure> {
-        let limits = customers.iter().map(|customer| self.groups.get(&customer.group).copied());
+        self.limit_of_groups(customers.iter().map(|customer| &customer.group))
+    }
+
+    pub(super) fn limit_of_groups<'a>(
+        &self,
+        groups: impl Iterator<Item = &'a String>,
+    ) -> Option<Measure> {
+        let limits = groups.map(|group| self.groups.get(group).copied());
         limits.collect::<Option<Vec<_>>>()?.into_iter().max()
     }
 

@@ -5,11 +5,15 @@ use std::collections::BTreeSet;
 
 use interlock_record::{Measure, SubjectTag, Time};
 
-use crate::ledger::rows::{CustomerRow, DecisionRow, LocalRow, MembershipRow, measure};
+use crate::ledger::rows::{
+    CustomerRow, DecisionRow, IdentifierRow, LocalRow, MembershipRow, measure,
+};
 use crate::ledger::{Column, Feature, LedgerFault, MetaKey, customer_key};
 use crate::replica::accept::Feeds;
 use crate::replica::decide::{Decisions, RevisitCause, recheck_queue, revisit_all};
-use crate::replica::interface::{CustomerDraft, CustomersChange, CustomersChanged};
+use crate::replica::interface::{
+    CustomerDraft, CustomerIdentifier, CustomersChange, CustomersChanged,
+};
 use crate::replica::journal::{JournalEvent, LocalEvent};
 use crate::replica::work::Work;
 
@@ -60,20 +64,26 @@ fn add(
     feeds: &Feeds,
     work: &mut Work<'_>,
 ) -> Result<(), LedgerFault> {
-    let CustomerDraft { reference, group, tags, epoch } = customer;
+    let CustomerDraft { reference, group, identifiers, epoch } = customer;
+    let tags = identifiers.iter().flat_map(|identifier| &identifier.tags);
+    let tags: BTreeSet<SubjectTag> = tags.map(|(_, tag)| *tag).collect();
     let key = customer_key(&reference);
     let known = work.draft.row::<CustomerRow>(&key)?;
     let row = CustomerRow {
         group: group.clone(),
         tags: tags.iter().map(|tag| tag.0.to_vec()).collect(),
         epoch,
+        identifiers: identifiers.iter().map(|it| identifier_row(it, &tags)).collect(),
+        applied: known.as_ref().and_then(|known| known.applied),
     };
     if known.as_ref() == Some(&row) {
         changed.unchanged += 1;
         return Ok(());
     }
     if let Some(known) = &known {
-        changed.changed += 1;
+        // Adding the types to a row of an older version changes nothing that the caller has sent.
+        let is_same = (&known.group, &known.tags, known.epoch) == (&row.group, &row.tags, epoch);
+        *(if is_same { &mut changed.unchanged } else { &mut changed.changed }) += 1;
         decisions.count_customer(known.epoch, false);
     } else {
         changed.added += 1;
@@ -106,7 +116,15 @@ fn remove(
 }
 
 fn tags_of(customer: &CustomerRow) -> BTreeSet<SubjectTag> {
-    customer.tags.iter().filter_map(|tag| SubjectTag::from_slice(tag)).collect()
+    customer.subjects().collect()
+}
+
+fn identifier_row(identifier: &CustomerIdentifier, all: &BTreeSet<SubjectTag>) -> IdentifierRow {
+    let indexed = identifier.tags.iter().filter_map(|(epoch, tag)| {
+        (0..).zip(all).find(|(_, other)| *other == tag).map(|(index, _): (u32, _)| (index, *epoch))
+    });
+    let (tags, epochs) = indexed.unzip();
+    IdentifierRow { id_type: identifier.id_type.map_or(0, |it| it.number().into()), tags, epochs }
 }
 
 /// Notes whether a subject is an identifier of a customer, and in which group he is.

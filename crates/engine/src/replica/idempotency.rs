@@ -21,7 +21,7 @@ impl PriorRequest {
         let Some(request) = request else { return Ok(Self::None) };
         Ok(match draft.row::<RequestRow>(request.key.as_bytes())? {
             None => Self::None,
-            Some(done) if done.digest == request.digest.0 => Self::Done(done),
+            Some(done) if request.matches(&done.digest) => Self::Done(done),
             Some(_) => Self::KeyReused,
         })
     }

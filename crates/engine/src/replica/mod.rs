@@ -57,8 +57,8 @@ pub use heads::{frontier_digest, head_of, record_at};
 pub use index::{Ineligible, SubjectEvidence, subject_evidence, subject_of};
 pub(crate) use index::{check_eligibility, disputes_counted_before};
 pub use interface::{
-    BrakeAnswered, BrakeState, CharterClaim, CustomerDraft, CustomersChange, CustomersChanged,
-    Destruction, Drafted, Effect, EndCause, Ending, Extent, HeadClaim, Input,
+    BrakeAnswered, BrakeState, CharterClaim, CustomerDraft, CustomerIdentifier, CustomersChange,
+    CustomersChanged, Destruction, Drafted, Effect, EndCause, Ending, Extent, HeadClaim, Input,
     MAX_FLAGS_ON_SUBJECT_A_DAY, MissingHead, NoEffect, OBSERVED_WHEN_SIGNED, PublishRefused,
     Published, PullEnd, PullRange, QuotaUse, REQUEST_MARK_BYTES, Repeated, Request, RetentionMark,
     SignedHead, StatementOutcome, Step, Terms,

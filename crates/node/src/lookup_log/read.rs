@@ -20,15 +20,16 @@ pub(crate) struct LogQuery {
     pub from: Time,
     /// Exclusive.
     pub to: Time,
-    pub subject: Option<SubjectTag>,
+    /// Only look-ups of these tags; empty: all.
+    pub subjects: Vec<SubjectTag>,
 }
 
 /// A place in the log.
 #[derive(Debug)]
 pub(crate) struct LogReader {
     query: LogQuery,
-    /// The subject as the lines have it.
-    subject: Option<String>,
+    /// The tags as the lines have them.
+    subjects: Vec<String>,
     directory: PathBuf,
     /// The days that are still to be read.
     days: VecDeque<String>,
@@ -57,9 +58,9 @@ impl LogReader {
                 && end_of(day).is_some_and(|end| end > query.from)
         };
         let days = days(&directory)?.into_iter().filter(is_asked_for).collect();
-        let subject = query.subject.map(|subject| hex(subject.as_bytes()));
+        let subjects = query.subjects.iter().map(|subject| hex(subject.as_bytes())).collect();
         let (place, damaged) = (Place::BetweenFiles, Vec::new());
-        Ok(Self { query, subject, directory, days, place, damaged })
+        Ok(Self { query, subjects, directory, days, place, damaged })
     }
 
     /// The next lines, given to `keep`; false: there are no more. Damaged parts are left out, and named in
@@ -157,7 +158,9 @@ impl LogReader {
 
     /// Gives a line away that is asked for.
     fn take(&mut self, text: &str, keep: &mut impl FnMut(Time, LogLine<'_>)) {
-        if self.subject.as_ref().is_some_and(|subject| !text.contains(subject.as_str())) {
+        if !self.subjects.is_empty()
+            && self.subjects.iter().all(|subject| !text.contains(subject.as_str()))
+        {
             return;
         }
         let line = serde_json::from_str::<LogLine<'_>>(text).ok();
@@ -167,7 +170,8 @@ impl LogReader {
             self.damaged.push(format!("{day}: a line is not as it was written"));
             return;
         };
-        let is_subject = self.subject.as_ref().is_none_or(|subject| *subject == line.subject);
+        let is_subject = self.subjects.is_empty()
+            || self.subjects.iter().any(|subject| *subject == line.subject);
         if is_subject && (self.query.from..self.query.to).contains(&at) {
             keep(at, line);
         }

@@ -67,7 +67,7 @@ fn read(directory: &Path, query: &LogQuery) -> (Vec<u8>, bool) {
     (found, !reader.damaged().is_empty())
 }
 
-const ALL: LogQuery = LogQuery { from: Time::MIN, to: Time::MAX, subject: None };
+const ALL: LogQuery = LogQuery { from: Time::MIN, to: Time::MAX, subjects: Vec::new() };
 
 #[test]
 fn lines_are_found_by_time_and_subject() {
@@ -78,11 +78,11 @@ fn lines_are_found_by_time_and_subject() {
     write(&mut files, noon(), 3..6);
     write(&mut files, at("2026-12-25T00:00:00Z"), 6..7);
     assert_eq!(read(log, &ALL), ((0..7).collect(), false));
-    let between = |from, to| LogQuery { from: at(from), to: at(to), subject: None };
+    let between = |from, to| LogQuery { from: at(from), to: at(to), subjects: Vec::new() };
     assert_eq!(read(log, &between("2026-12-24T12:00:00Z", "2026-12-25T00:00:00Z")).0, [3, 4, 5]);
     assert_eq!(read(log, &between("2026-12-24T12:00:01Z", "2026-12-26T00:00:00Z")).0, [6]);
-    assert_eq!(read(log, &LogQuery { subject: Some(tag(4)), ..ALL }).0, [4]);
-    assert_eq!(read(log, &LogQuery { subject: Some(tag(9)), ..ALL }), (vec![], false));
+    assert_eq!(read(log, &LogQuery { subjects: vec![tag(4)], ..ALL }).0, [4]);
+    assert_eq!(read(log, &LogQuery { subjects: vec![tag(9)], ..ALL }), (vec![], false));
 
     // Ordinary tools read it, and what they have packed anew is read here.
     let mut text = String::new();

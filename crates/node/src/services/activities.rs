@@ -17,7 +17,9 @@ use tonic::{Code, Request as Call, Response, Status};
 
 use self::drafts::{optional_kind, statements};
 use self::own::OwnCase;
-use super::{Reply, Services, person, read_store, requests};
+use super::borrower::{Borrower, Names, Usage};
+use super::requests::Draft;
+use super::{Reply, Services, person, read_store};
 
 #[tonic::async_trait]
 impl Activities for Services {
@@ -34,9 +36,11 @@ impl Activities for Services {
     ) -> Reply<v1::PublishResponse> {
         let mut request = call.into_inner();
         let subjects = request.activities.iter().filter_map(|draft| draft.subject.as_ref());
-        let tagger = self.tagger(subjects)?;
+        let borrowers = request.activities.iter().filter_map(|it| it.borrower.as_ref());
+        let names = Names::default().subjects(subjects).borrowers(borrowers);
+        let resolver = self.resolver(names).await?;
         let latest = self.latest_observation();
-        let (drafted, malformed) = statements(&tagger, &mut request, latest).map_err(|e| *e)?;
+        let (drafted, malformed) = statements(&resolver, &mut request, latest).map_err(|e| *e)?;
         if self.settings.mode == Mode::Simulated {
             return Ok(Response::new(v1::PublishResponse {
                 simulated: true,
@@ -44,7 +48,8 @@ impl Activities for Services {
             }));
         }
         let key = std::mem::take(&mut request.idempotency_key);
-        let answer = self.publish_at("RecordActivity", key, &request, drafted).await?;
+        let request = resolver.idempotency("RecordActivity", key, &request);
+        let answer = self.publish_drafts(request, drafted, None).await?;
         Ok(answer.map(|answer| super::platform::with_malformed(answer, malformed)))
     }
 
@@ -54,28 +59,39 @@ impl Activities for Services {
     ) -> Reply<v1::CloseActivityResponse> {
         let mut request = call.into_inner();
         let subjects = request.activities.iter().filter_map(|case| case.subject.as_ref());
-        let tagger = self.tagger(subjects)?;
+        let borrowers = request.activities.iter().filter_map(|it| it.borrower.as_ref());
+        let names = Names::default().subjects(subjects).borrowers(borrowers);
+        let resolver = self.resolver(names).await?;
         let mut violations = Violations::default();
-        requests::idempotency_key(&request.idempotency_key, &mut violations);
+        resolver.check_key(&request.idempotency_key, &mut violations);
         let cause = violations.check("cause", request.cause().try_into());
-        let cases = OwnCase::read_all(&tagger, &mut request.activities, &mut violations);
+        let cases = OwnCase::read_all(&resolver, &mut request.activities, &mut violations);
         let (cause, cases) = violations.finish(cause.zip(cases)).map_err(|e| *e)?;
-        need_rules(tagger.rules)?;
+        need_rules(resolver.rules)?;
         let this = self.clone();
         let found =
-            read_store(move || cases.iter().map(|case| this.own_activities(case)).collect());
-        let found: Vec<Vec<StatementId>> = found.await?;
-        let unknown = (0..).zip(&found).filter(|(_, ids)| ids.is_empty()).map(|(index, _)| index);
+            read_store(move || cases.into_iter().map(|case| this.own_activities(case)).collect());
+        let found: Vec<(Vec<StatementId>, Borrower)> = found.await?;
+        let unknown =
+            (0..).zip(&found).filter(|(_, (ids, _))| ids.is_empty()).map(|(index, _)| index);
         let unknown: Vec<u32> = unknown.collect();
-        let withdrawn = found.into_iter().flatten();
-        let withdrawn =
-            withdrawn.map(|statement| Statement::Withdraw(Withdraw { statement, cause }));
+        let mut withdrawn = Vec::new();
+        for (ids, borrower) in found {
+            for statement in ids {
+                let statement = Statement::Withdraw(Withdraw { statement, cause });
+                withdrawn.push(Draft::new(
+                    withdrawn.len(),
+                    statement,
+                    borrower.identifiers.clone(),
+                ));
+            }
+        }
         let key = std::mem::take(&mut request.idempotency_key);
-        let mut asked = requests::idempotency("CloseActivity", key, &request);
+        let mut asked = resolver.idempotency("CloseActivity", key, &request);
         if let Some(asked) = &mut asked {
             asked.unknown.clone_from(&unknown);
         }
-        let published = self.publish_some(asked, withdrawn.collect(), None).await?;
+        let published = self.publish_some(asked, withdrawn, None).await?;
         let closed = published.as_ref().map_or(0, in_effect);
         let repeated = published.filter(|published| published.repeated == Repeated::Yes);
         let unknown = repeated.map_or(unknown, |first| first.unknown);
@@ -88,21 +104,36 @@ impl Activities for Services {
     ) -> Reply<v1::DisputeActivityResponse> {
         let origin = person::origin(&call)?;
         let mut request = call.into_inner();
-        let tagger = self.tagger(&request.subject)?;
+        let names = Names::of(request.subject.as_ref(), request.borrower.as_ref());
+        let resolver = self.resolver(names).await?;
         let mut violations = Violations::default();
-        requests::idempotency_key(&request.idempotency_key, &mut violations);
-        let subject = tagger.somebody("subject", request.subject.as_mut(), &mut violations);
+        resolver.check_key(&request.idempotency_key, &mut violations);
+        let fields = (request.subject.as_mut(), request.borrower.as_mut());
+        let borrower = resolver.either("", fields, Usage::Write, &mut violations);
         let kind = optional_kind("kind", request.kind, &mut violations);
-        let ((subject, _), kind) = violations.finish(subject.zip(kind)).map_err(|e| *e)?;
-        need_rules(tagger.rules)?;
+        let (borrower, kind) = violations.finish(borrower.zip(kind)).map_err(|e| *e)?;
+        need_rules(resolver.rules)?;
         let person = person::optional(&request.by, &request.why, &origin).map_err(|e| *e)?;
         let (this, at) = (self.clone(), self.now());
-        let counted = read_store(move || this.undisputed(subject, kind, at)).await?;
-        let disputes =
-            counted.into_iter().map(|flag| Statement::Dispute(Dispute { flag, ground: None }));
+        let disputes = read_store(move || {
+            let borrower = this.expand(borrower)?;
+            let mut disputes = Vec::new();
+            for tag in borrower.tags() {
+                for flag in this.undisputed(tag, kind, at)? {
+                    let statement = Statement::Dispute(Dispute { flag, ground: None });
+                    disputes.push(Draft::new(
+                        disputes.len(),
+                        statement,
+                        borrower.identifiers.clone(),
+                    ));
+                }
+            }
+            Ok(disputes)
+        });
+        let disputes = disputes.await?;
         let key = std::mem::take(&mut request.idempotency_key);
-        let asked = requests::idempotency("DisputeActivity", key, &request);
-        let published = self.publish_some(asked, disputes.collect(), person).await?;
+        let asked = resolver.idempotency("DisputeActivity", key, &request);
+        let published = self.publish_some(asked, disputes, person).await?;
         let Some(published) = published.filter(|published| in_effect(published) > 0) else {
             return Ok(Response::new(v1::DisputeActivityResponse::default()));
         };

@@ -7,21 +7,19 @@ use interlock_engine::ledger::{
     CUSTOMERS, Column, Ledger as _, LedgerFault, customer_key, end_of_prefix, reference_of_key,
 };
 use interlock_engine::replica::{CustomerDraft, CustomersChange, CustomersChanged};
-use interlock_record::{SubjectTag, Time, hex, unhex};
+use interlock_record::{Time, hex, unhex};
 use interlock_wire::v1::customers_server::Customers;
 use interlock_wire::{Violations, sentence_and_code, v1};
 use tonic::{Request as Call, Response};
 
+use super::borrower::{Borrower, Names, Resolver, Timing, wipe_identifiers};
 use super::diagnostics::InvalidItem;
-use super::requests::{own_reference, page_limit};
-use super::subjects::{NamedSubject, TagEpochs, Tagger, wipe_identifiers};
+use super::requests::{page_limit, reference_format};
 use super::{Reply, Services, not_queued, read_store, requests};
 use crate::access::Caller;
 
 /// The most customers of one request.
 const MAX_CUSTOMERS: usize = 1_000;
-/// The most identifiers of one customer.
-const MAX_IDENTIFIERS: usize = 16;
 /// The longest name of a group, in bytes.
 const MAX_GROUP_BYTES: usize = 32;
 /// How many customers a listing has by default, and at most.
@@ -45,12 +43,13 @@ impl Customers for Services {
             return violations.finish(None).map_err(|e| *e);
         }
         let identifiers = request.customers.iter().flat_map(|customer| &customer.identifiers);
-        let tagger = self.tagger(identifiers)?;
+        let names = Names::default().subjects(identifiers);
+        let resolver = self.resolver(names).await?;
         let (mut drafts, mut refused) = (Vec::with_capacity(count), Vec::new());
         for (index, customer) in (0..).zip(&mut request.customers) {
             let mut of_customer = Violations::default();
             let field = format!("customers[{index}]");
-            let draft = customer_draft(&tagger, &field, customer, &mut of_customer);
+            let draft = customer_draft(&resolver, &field, customer, &mut of_customer);
             match of_customer.finish(draft) {
                 Ok(draft) => drafts.push(draft),
                 Err(status) if request.partial => {
@@ -130,7 +129,7 @@ impl Customers for Services {
 
 /// A customer with tags in the place of his identifiers, which are wiped.
 fn customer_draft(
-    tagger: &Tagger<'_>,
+    resolver: &Resolver,
     field: &str,
     customer: &mut v1::Customer,
     violations: &mut Violations,
@@ -138,7 +137,15 @@ fn customer_draft(
     if customer.reference.is_empty() {
         violations.add(format!("{field}.reference"), "required, but not given");
     }
-    own_reference(format!("{field}.reference"), &customer.reference, violations);
+    let read = resolver.new_customer(field, &mut customer.identifiers, violations);
+    let borrower = read.as_ref().map(|(borrower, _)| borrower);
+    resolver.check_reference(
+        format!("{field}.reference"),
+        &customer.reference,
+        borrower,
+        violations,
+    );
+    reference_format(format!("{field}.reference"), &customer.reference, violations);
     let is_plain =
         |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || b".-_".contains(&byte);
     if customer.group.len() > MAX_GROUP_BYTES || !customer.group.bytes().all(is_plain) {
@@ -147,37 +154,11 @@ fn customer_draft(
         );
         violations.add(format!("{field}.group"), expected);
     }
-    let count = customer.identifiers.len();
-    if !(1..=MAX_IDENTIFIERS).contains(&count) {
-        let message = format!("expected 1 to {MAX_IDENTIFIERS} identifiers, got {count}");
-        violations.add(format!("{field}.identifiers"), message);
-        wipe_identifiers(customer.identifiers.iter_mut());
-        return None;
-    }
-    let mut tags = BTreeSet::new();
-    let mut epoch = tagger.peppers.newest_epoch();
-    for (index, identifier) in customer.identifiers.iter_mut().enumerate() {
-        match tagger.named(Some(identifier), TagEpochs::All) {
-            // It is nobody's, such as a device of zeros only.
-            Ok(NamedSubject { placeholder: Some(_), .. }) => {}
-            Ok(NamedSubject { tag, id_type, other_tags, .. }) => {
-                if id_type.is_none() {
-                    epoch = epoch.min(tagger.epoch);
-                }
-                tags.insert(tag);
-                tags.extend(other_tags);
-            }
-            Err((below, message)) => {
-                violations.add_coded(format!("{field}.identifiers[{index}]{below}"), &message);
-            }
-        }
-    }
-    if tags.is_empty() {
-        let why = "expected an identifier that is somebody's, got placeholders only";
-        violations.add(format!("{field}.identifiers"), why);
-    }
+    let (_, identifiers) = read?;
+    let epoch =
+        identifiers.iter().filter_map(|it| it.tags.last()).map(|(epoch, _)| *epoch).min()?;
     let (reference, group) = (customer.reference.clone(), customer.group.clone());
-    Some(CustomerDraft { reference, group, tags, epoch })
+    Some(CustomerDraft { reference, group, identifiers, epoch })
 }
 
 fn known(reference: &str, row: CustomerRow) -> v1::KnownCustomer {
@@ -216,28 +197,28 @@ impl Services {
         Ok(listed)
     }
 
-    fn customer(&self, reference: &str) -> Result<Option<CustomerRow>, LedgerFault> {
+    pub(super) fn customer(&self, reference: &str) -> Result<Option<CustomerRow>, LedgerFault> {
         let row = self.store.get(Column::Local, &customer_key(reference))?;
         row.map(|bytes| CustomerRow::decode(&bytes)).transpose()
     }
 
-    /// What to enforce for a customer at `at`: the gravest measure of all his identifiers.
+    /// What to enforce for a customer at `at`, and the decision on each of the person's tags.
     pub(super) fn customer_decision(
         &self,
         reference: &str,
         at: Time,
-    ) -> Result<v1::CustomerDecision, LedgerFault> {
-        let row = self.customer(reference)?;
-        let removed = row.is_none();
-        let row = row.unwrap_or_default();
-        let tags: Vec<SubjectTag> =
-            row.tags.iter().filter_map(|tag| SubjectTag::from_slice(tag)).collect();
-        let apply = self.decisions(&tags, at)?.iter().map(|decision| decision.apply).max();
-        Ok(v1::CustomerDecision {
+    ) -> Result<(v1::CustomerDecision, Vec<v1::SubjectDecision>), LedgerFault> {
+        let borrower = Borrower { customer: Some(reference.to_owned()), ..Borrower::default() };
+        let profile = self.profile(&borrower)?;
+        let person = self.decide(&borrower, &profile, Timing::InForce, at);
+        let row = profile.customers.get(reference);
+        let customer = v1::CustomerDecision {
             reference: reference.to_owned(),
-            group: row.group,
-            apply: apply.unwrap_or_default(),
-            removed,
-        })
+            group: row.map(|row| row.group.clone()).unwrap_or_default(),
+            apply: person.apply(),
+            removed: row.is_none(),
+            outdated: row.is_some_and(|row| row.epoch < self.epoch()),
+        };
+        Ok((customer, person.tags.into_iter().map(|tag| tag.decision).collect()))
     }
 }

@@ -95,6 +95,12 @@ pub(super) enum SubjectError {
     Identifier(#[from] IdentifierError),
     #[error("there is no pepper to make a tag")]
     NoPepper,
+    #[error("no customer is registered with this reference")]
+    UnknownCustomer,
+    #[error(
+        "the types of this customer's identifiers are unknown: register the customer again, with raw identifiers"
+    )]
+    UntypedCustomer,
 }
 
 impl Diagnose for SubjectError {
@@ -105,6 +111,28 @@ impl Diagnose for SubjectError {
             Self::IdType(_) => Code::IdTypeMissing.into(),
             Self::Identifier(error) => error.diagnostic(),
             Self::NoPepper => Code::PepperMissing.into(),
+            Self::UnknownCustomer => Code::CustomerUnknown.into(),
+            Self::UntypedCustomer => Code::CustomerUntyped.into(),
+        }
+    }
+}
+
+/// Why some of a person's tags are unknown.
+#[derive(Debug, Clone, Copy, thiserror::Error)]
+pub(super) enum Gap {
+    #[error("this node lacks the pepper of epoch {0}, so flags under that pepper are not covered")]
+    OldPepper(u32),
+    #[error(
+        "the customer was registered without the current pepper, so newer flags are not covered: register the customer again"
+    )]
+    OutdatedCustomer,
+}
+
+impl Diagnose for Gap {
+    fn diagnostic(&self) -> Diagnostic {
+        match self {
+            Self::OldPepper(epoch) => Code::OldPepperMissing.with("epoch", epoch),
+            Self::OutdatedCustomer => Code::CustomerOutdated.into(),
         }
     }
 }

@@ -9,6 +9,7 @@ use interlock_wire::{Violations, refusal, timestamp, v1};
 use tokio_stream::Stream;
 use tonic::{Code, Status};
 
+use super::borrower::{Applicant, Names, Resolver};
 use super::journal_stream::{MAX_WAITING, MessageSender, stream};
 use super::{Services, read_for_stream, requests, responses};
 use crate::access::Caller;
@@ -26,10 +27,10 @@ impl Services {
     /// When it does not say what it must, or there is no room and the log must be complete.
     pub(super) fn log_lookup(
         &self,
-        request: &mut v1::LookupRequest,
-        subjects: impl Iterator<Item = Option<SubjectTag>>,
+        resolver: &Resolver,
+        texts: (String, String),
+        people: &[Applicant],
     ) -> Result<PendingLookup, Status> {
-        let texts = (std::mem::take(&mut request.purpose), std::mem::take(&mut request.consent));
         if self.lookup_log.is_on() {
             let mut violations = Violations::default();
             let (purpose, consent) = &texts;
@@ -45,8 +46,11 @@ impl Services {
                 (RequiredField::Consent, MAX_CONSENT_BYTES),
                 &mut violations,
             );
+            requests::free_text("purpose".into(), purpose, &mut violations);
+            resolver.check_text("consent", consent, &mut violations);
             violations.finish(Some(())).map_err(|e| *e)?;
         }
+        let subjects = people.iter().flat_map(|person| &person.entries).map(|entry| entry.tag);
         self.lookup_log.begin(&Caller::require()?, texts, subjects)
     }
 
@@ -71,40 +75,50 @@ impl Services {
         if text.len() > most {
             violations.add(field, format!("expected at most {most} bytes, got {}", text.len()));
         }
-        requests::free_text(field.to_owned(), text, violations);
     }
 
     /// The look-ups of the log that a request asks for.
     ///
     /// # Errors
     /// When it is malformed, or there is no log.
-    pub(super) fn logged_lookups(
+    pub(super) async fn logged_lookups(
         &self,
-        request: &v1::ListLookupsRequest,
+        mut request: v1::ListLookupsRequest,
     ) -> Result<impl Stream<Item = Result<v1::ListLookupsResponse, Status>> + Send + use<>, Status>
     {
         let mut violations = Violations::default();
         let from = requests::optional_time("from", request.from.as_ref(), &mut violations);
         let to = requests::optional_time("to", request.to.as_ref(), &mut violations);
-        let subject = match request.subject.as_slice() {
-            [] => Some(None),
-            bytes => {
-                let tag = SubjectTag::from_slice(bytes).ok_or("expected a tag of 32 bytes");
-                violations.check("subject", tag).map(Some)
-            }
+        let filtered_by_borrower = request.borrower.is_some();
+        let mut borrower = None;
+        if filtered_by_borrower || !request.subject.is_empty() {
+            let resolver =
+                self.resolver(Names::of_tag(&request.subject, request.borrower.as_ref())).await?;
+            borrower = resolver.tag_or_borrower(
+                &request.subject,
+                request.borrower.as_mut(),
+                &mut violations,
+            );
+        }
+        let (from, to) = violations.finish(from.zip(to)).map_err(|e| *e)?;
+        let subjects = match borrower {
+            Some(borrower) => self.with_customer(borrower).await?.tags().collect(),
+            None => Vec::new(),
         };
-        let asked = violations.finish(from.zip(to).zip(subject)).map_err(|e| *e)?;
-        let ((from, to), subject) = asked;
         let directory = self.lookup_log.directory().ok_or_else(|| {
             let why =
                 "this node does not log look-ups: set `log` under [lookups] in its configuration";
             refusal(Code::FailedPrecondition, "NO_LOOKUP_LOG", why)
         })?;
         let (from, to) = (from.unwrap_or(Time::MIN), to.unwrap_or(Time::MAX));
-        let (query, log) = (LogQuery { from, to, subject }, self.lookup_log.clone());
+        let (query, log) = (LogQuery { from, to, subjects }, self.lookup_log.clone());
         Ok(stream(MAX_WAITING, async move |sender| {
+            if filtered_by_borrower {
+                let first = v1::ListLookupsResponse { lookups: Vec::new(), filtered_by_borrower };
+                sender.send(Ok(first)).await.ok()?;
+            }
             log.flush().await;
-            send(directory, query, &sender).await.err()
+            send(directory, query, filtered_by_borrower, &sender).await.err()
         }))
     }
 }
@@ -112,6 +126,7 @@ impl Services {
 async fn send(
     directory: PathBuf,
     query: LogQuery,
+    filtered_by_borrower: bool,
     sender: &MessageSender<v1::ListLookupsResponse>,
 ) -> Result<(), Status> {
     let mut reader = read(move || LogReader::open(directory, query)).await?;
@@ -124,7 +139,7 @@ async fn send(
             Ok((reader, lookups, more))
         })
         .await?;
-        let part = v1::ListLookupsResponse { lookups };
+        let part = v1::ListLookupsResponse { lookups, filtered_by_borrower };
         if !part.lookups.is_empty() && sender.send(Ok(part)).await.is_err() {
             return Ok(());
         }

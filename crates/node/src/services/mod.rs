@@ -1,10 +1,11 @@
 //! The platform's API: one file for each gRPC service, which the listener in `listeners.rs` serves.
-//! Beside them is what several services share: `requests.rs`, `subjects.rs` and `responses.rs` convert between the
+//! Beside them is what several services share: `requests.rs`, `borrower/` and `responses.rs` convert between the
 //! API and the engine, `person.rs` reads who asks, and `journal_stream.rs` follows the journal.
 
 mod access;
 mod activities;
 mod backup;
+mod borrower;
 mod customers;
 mod diagnostics;
 mod governance;
@@ -20,7 +21,6 @@ mod requests;
 mod responses;
 mod review;
 mod stepping;
-mod subjects;
 
 use std::sync::Arc;
 
@@ -29,7 +29,6 @@ use interlock_engine::ledger::{Column, Ledger as _, LedgerFault, Row};
 use interlock_engine::local::LocalSettings;
 use interlock_record::{FeedId, MemberId, Placeholders, SubjectTag, Time};
 use interlock_store::{ContentKeys, Store};
-use interlock_wire::v1::{self, subject::By};
 use interlock_wire::{refusal, refusal_for_now};
 use jiff::tz::TimeZone;
 use tokio::sync::{Semaphore, SemaphorePermit};
@@ -52,7 +51,6 @@ pub(crate) use access::Tokens;
 pub use journal_stream::{BadCursor, Cursor, RecentPages};
 pub use responses::OwnViews;
 pub(crate) use stepping::Stepper;
-use subjects::Tagger;
 
 /// What the services share. Cheap to clone.
 #[derive(Clone)]
@@ -115,30 +113,6 @@ impl Services {
     /// The epoch of the pepper with which tags are made now.
     fn epoch(&self) -> u32 {
         self.charters.now().at(self.now()).pepper_epoch
-    }
-
-    /// What makes tags of these subjects' identifiers.
-    ///
-    /// # Errors
-    /// When one is given by identifier, and the pepper is not on this node.
-    fn tagger<'a>(
-        &self,
-        subjects: impl IntoIterator<Item = &'a v1::Subject>,
-    ) -> Result<Tagger<'_>, Status> {
-        let now = self.now();
-        let charters = self.charters.now();
-        let in_force = charters.at(now);
-        let (epoch, rules) = (in_force.pepper_epoch, in_force.rules);
-        let by_identifier = |subject: &v1::Subject| matches!(subject.by, Some(By::Identifier(_)));
-        if self.peppers.of(epoch).is_none() && subjects.into_iter().any(by_identifier) {
-            return Err(refusal(
-                Code::FailedPrecondition,
-                "NO_PEPPER",
-                format!("the pepper of epoch {epoch}, in force now, is not on this node"),
-            ));
-        }
-        let Self { peppers, placeholders, .. } = self;
-        Ok(Tagger { peppers, epoch, rules, placeholders, now })
     }
 
     /// A subject's row in the column of `R`.

@@ -61,6 +61,7 @@ impl Operator for Services {
                 .unwrap_or_default(),
             stepped_clock: self.clock.stepped().is_some(),
             missing_pepper: self.peppers.missing(&charters).unwrap_or_default(),
+            missing_old_peppers: self.peppers.missing_before(self.epoch(), &charters),
             loss: report.loss.as_ref().map(loss),
             disk: Some(self.disk_space()),
             not_listening,

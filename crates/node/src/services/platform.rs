@@ -14,8 +14,8 @@ mod watch_decisions;
 use std::pin::Pin;
 
 use interlock_engine::local::Person;
-use interlock_engine::replica::{Drafted, Published, Repeated, Request, StatementOutcome, Terms};
-use interlock_record::{Statement, SubjectTag};
+use interlock_engine::replica::{Drafted, Published, Repeated, Request, StatementOutcome};
+use interlock_record::Statement;
 use interlock_wire::v1::platform_server::Platform;
 use interlock_wire::{Violations, refusal, sentence_and_code, time, timestamp, v1};
 use prost::Message;
@@ -24,14 +24,13 @@ use tonic::{Code, Request as Call, Response, Status, Streaming};
 
 use self::own_flags::OwnFlags;
 use self::stream_lookup::LookupAnswers;
+use super::borrower::{Names, Usage};
 use super::diagnostics::InvalidItem;
 use super::place_token::place;
-use super::requests::{FlagRules, FlagStatements};
+use super::requests::{Draft, FlagRules, FlagStatements};
 use super::{Reply, Services, not_queued, person, read_store, requests, responses, shutting_down};
 use crate::access::Caller;
 use crate::writer::PublishRequest;
-
-pub(super) use lookup::{LookupSubject, MAX_IDENTIFIERS, check_identifier_count};
 
 /// How many flags a listing has by default, and at most.
 const FLAGS_LISTED: requests::PageSize = (100, 1_000);
@@ -44,21 +43,15 @@ impl Platform for Services {
     async fn raise_flags(&self, call: Call<v1::RaiseFlagsRequest>) -> Reply<v1::PublishResponse> {
         let mut request = call.into_inner();
         let subjects = request.flags.iter().filter_map(|draft| draft.subject.as_ref());
-        let tagger = self.tagger(subjects)?;
-        let latest = tagger.now.plus(self.charters.now().newest().limits.max_clock_skew);
+        let names = Names::default().subjects(subjects);
+        let resolver = self.resolver(names).await?;
+        let latest = resolver.now.plus(self.charters.now().newest().limits.max_clock_skew);
         let rules = FlagRules { latest, needs_notice: self.needs_notice };
-        let flags = requests::flags(&tagger, &mut request, rules).map_err(|e| *e)?;
-        let within_quota = request.over_quota() == v1::OverQuota::Refuse;
-        let terms = |index: usize| WriteTerms {
-            terms: Terms { is_new: request.flags[index].is_new, within_quota },
-            notice: Some(request.flags[index].notice_ref.clone()).filter(|it| !it.is_empty()),
-        };
+        let flags = requests::flags(&resolver, &mut request, rules).map_err(|e| *e)?;
         let FlagStatements { statements, malformed } = flags;
-        let statements =
-            statements.into_iter().map(|(index, flag)| (index, flag, terms(index))).collect();
         let key = std::mem::take(&mut request.idempotency_key);
-        let write = Write { method: "RaiseFlags", key, request: &request, person: None };
-        let answer = self.publish_on_terms(write, statements).await?;
+        let request = resolver.idempotency("RaiseFlags", key, &request);
+        let answer = self.publish_drafts(request, statements, None).await?;
         Ok(answer.map(|answer| with_malformed(answer, malformed)))
     }
 
@@ -95,10 +88,16 @@ impl Platform for Services {
     async fn open_dispute(&self, call: Call<v1::OpenDisputeRequest>) -> Reply<v1::PublishResponse> {
         let origin = person::origin(&call)?;
         let mut request = call.into_inner();
-        let statement = requests::dispute(&request).map_err(|e| *e)?;
+        let resolver = self.resolver(Names::of(None, request.borrower.as_ref())).await?;
+        let (statement, borrower) = requests::dispute(&resolver, &mut request).map_err(|e| *e)?;
         let person = person::optional(&request.by, &request.why, &origin).map_err(|e| *e)?;
         let key = std::mem::take(&mut request.idempotency_key);
-        self.publish("OpenDispute", key, &request, vec![statement], person).await
+        let request = resolver.idempotency("OpenDispute", key, &request);
+        let identifiers = match borrower {
+            Some(borrower) => self.with_customer(borrower).await?.identifiers,
+            None => Vec::new(),
+        };
+        self.publish_drafts(request, vec![Draft::new(0, statement, identifiers)], person).await
     }
 
     async fn resolve_dispute(
@@ -115,10 +114,22 @@ impl Platform for Services {
 
     async fn raise_cure(&self, call: Call<v1::RaiseCureRequest>) -> Reply<v1::PublishResponse> {
         let mut request = call.into_inner();
-        let statement =
-            requests::cure(&self.tagger(&request.subject)?, &mut request).map_err(|e| *e)?;
+        let names = Names::of(request.subject.as_ref(), request.borrower.as_ref());
+        let resolver = self.resolver(names).await?;
+        let (statement, borrower) = requests::cure(&resolver, &mut request).map_err(|e| *e)?;
         let key = std::mem::take(&mut request.idempotency_key);
-        self.publish("RaiseCure", key, &request, vec![statement], None).await
+        let request = resolver.idempotency("RaiseCure", key, &request);
+        let borrower = self.with_customer(borrower).await?;
+        let draft = Draft::new(0, statement, borrower.identifiers);
+        let mut answer = self.publish_drafts(request, vec![draft], None).await?;
+        if let Some(gap) = borrower.gap {
+            // The flag to cure may be under a tag that the cure did not reach.
+            let outcomes = answer.get_mut().outcomes.iter_mut();
+            for outcome in outcomes.filter(|it| it.effect() != v1::StatementEffect::Inert) {
+                (outcome.why, outcome.why_diagnostic) = sentence_and_code(Some(&gap));
+            }
+        }
+        Ok(answer)
     }
 
     async fn report_receipt(
@@ -126,10 +137,11 @@ impl Platform for Services {
         call: Call<v1::ReportReceiptRequest>,
     ) -> Reply<v1::PublishResponse> {
         let mut request = call.into_inner();
-        let statement =
-            requests::receipt(&self.tagger(&request.subject)?, &mut request).map_err(|e| *e)?;
+        let resolver = self.resolver(Names::of(request.subject.as_ref(), None)).await?;
+        let draft = requests::receipt(&resolver, &mut request).map_err(|e| *e)?;
         let key = std::mem::take(&mut request.idempotency_key);
-        self.publish("ReportReceipt", key, &request, vec![statement], None).await
+        self.publish_drafts(resolver.idempotency("ReportReceipt", key, &request), vec![draft], None)
+            .await
     }
 
     async fn lookup(&self, call: Call<v1::LookupRequest>) -> Reply<v1::LookupResponse> {
@@ -139,19 +151,19 @@ impl Platform for Services {
     async fn explain(&self, call: Call<v1::ExplainRequest>) -> Reply<v1::ExplainResponse> {
         let mut request = call.into_inner();
         let mut violations = Violations::default();
-        let tagger = self.tagger(&request.subject)?;
-        let subject = tagger.anybody("subject", request.subject.as_mut(), &mut violations);
+        let fields = (request.subject.as_mut(), request.borrower.as_mut());
+        let borrower = self.resolve(fields, Usage::Read, &mut violations).await?;
         let at = match &request.at {
             None => Some(self.now()),
             Some(at) => violations.check("at", time(at)),
         };
         let size = requests::page_limit(request.page_size, FLAGS_EXPLAINED, &mut violations);
         let after = place(&request.page_token, &mut violations);
-        let asked = subject.zip(at).zip(after);
-        let ((subject, at), after) = violations.finish(asked).map_err(|e| *e)?;
+        let asked = borrower.zip(at).zip(after);
+        let ((borrower, at), after) = violations.finish(asked).map_err(|e| *e)?;
         let this = self.clone();
-        let logged = self.log_explanation(subject)?;
-        let mut answer = read_store(move || this.explanation(subject, at, (after, size))).await?;
+        let logged = self.log_explanation(borrower.preferred().current)?;
+        let mut answer = read_store(move || this.explanation(&borrower, at, (after, size))).await?;
         logged.answered(self.now(), answer.decision.iter().map(|decision| decision.apply));
         answer.freshness = Some(responses::freshness(&self.writer.freshness(), self.now()));
         for reason in answer.borrower.iter_mut().flat_map(|part| &mut part.reasons) {
@@ -174,18 +186,18 @@ impl Platform for Services {
     async fn get_notice(&self, call: Call<v1::GetNoticeRequest>) -> Reply<v1::GetNoticeResponse> {
         let mut request = call.into_inner();
         let mut violations = Violations::default();
-        let tagger = self.tagger(&request.subject)?;
-        let subject = tagger.anybody("subject", request.subject.as_mut(), &mut violations);
+        let fields = (request.subject.as_mut(), request.borrower.as_mut());
+        let borrower = self.resolve(fields, Usage::Read, &mut violations).await?;
         let language = violations.check("language", notice::language(&request.language));
         let at = match &request.at {
             None => Some(self.now()),
             Some(at) => violations.check("at", time(at)),
         };
-        let asked = violations.finish(subject.zip(at).zip(language));
-        let ((subject, at), language) = asked.map_err(|e| *e)?;
+        let asked = violations.finish(borrower.zip(at).zip(language));
+        let ((borrower, at), language) = asked.map_err(|e| *e)?;
         let this = self.clone();
-        let logged = self.log_explanation(subject)?;
-        let answer = read_store(move || this.notice(subject, at, language)).await?;
+        let logged = self.log_explanation(borrower.preferred().current)?;
+        let answer = read_store(move || this.notice(&borrower, at, language)).await?;
         logged.answered(self.now(), answer.borrower.iter().map(|part| part.measure));
         Ok(Response::new(answer))
     }
@@ -193,12 +205,15 @@ impl Platform for Services {
     async fn list_flags(&self, call: Call<v1::ListFlagsRequest>) -> Reply<v1::ListFlagsResponse> {
         let mut request = call.into_inner();
         let mut violations = Violations::default();
-        let subject = self.optional_subject(&mut request.subject, &mut violations)?;
+        let borrower = match request.subject.as_mut() {
+            None => None,
+            subject => self.resolve((subject, None), Usage::Write, &mut violations).await?,
+        };
         let limit = requests::page_limit(request.limit, FLAGS_LISTED, &mut violations);
         let before = place(&request.page_token, &mut violations);
-        let (subject, before) = violations.finish(subject.zip(before)).map_err(|e| *e)?;
+        let before = violations.finish(before).map_err(|e| *e)?;
         let v1::ListFlagsRequest { live_only, all_feeds, .. } = request;
-        let asked = OwnFlags { subject, live_only, case: None, all_feeds, limit, before };
+        let asked = OwnFlags { borrower, live_only, case: None, all_feeds, limit, before };
         let this = self.clone();
         Ok(Response::new(read_store(move || this.own_flags(&asked)).await?))
     }
@@ -206,27 +221,30 @@ impl Platform for Services {
     async fn get_flags(&self, call: Call<v1::GetFlagsRequest>) -> Reply<v1::GetFlagsResponse> {
         let mut request = call.into_inner();
         let mut violations = Violations::default();
-        let subject = self.optional_subject(&mut request.subject, &mut violations)?;
+        let filtered_by_borrower = request.borrower.is_some();
+        let borrower = match (request.subject.as_mut(), request.borrower.as_mut()) {
+            (None, None) => None,
+            fields => self.resolve(fields, Usage::Write, &mut violations).await?,
+        };
         let ids = requests::statement_ids(&request.statements, &mut violations);
         let case = (!request.case_ref.is_empty()).then_some(request.case_ref);
-        let is_search = subject != Some(None) || case.is_some();
+        let is_search = request.subject.is_some() || filtered_by_borrower || case.is_some();
         if is_search != request.statements.is_empty() {
             violations.add("statements", "expected either flags, or a case number or a borrower");
         }
         let live_only = request.live_only;
         let limit = requests::page_limit(request.page_size, FLAGS_LISTED, &mut violations);
         let before = place(&request.page_token, &mut violations);
-        let asked = subject.zip(before).zip(ids);
-        let ((subject, before), ids) = violations.finish(asked).map_err(|e| *e)?;
+        let (before, ids) = violations.finish(before.zip(ids)).map_err(|e| *e)?;
         let this = self.clone();
         let found = read_store(move || {
             if !is_search {
                 let flags = this.flags_by_id(&ids)?;
-                return Ok(v1::GetFlagsResponse { flags, next_page_token: String::new() });
+                return Ok(v1::GetFlagsResponse { flags, ..Default::default() });
             }
-            let asked = OwnFlags { subject, live_only, case, all_feeds: true, limit, before };
+            let asked = OwnFlags { borrower, live_only, case, all_feeds: true, limit, before };
             let v1::ListFlagsResponse { flags, next_page_token, .. } = this.own_flags(&asked)?;
-            Ok(v1::GetFlagsResponse { flags, next_page_token })
+            Ok(v1::GetFlagsResponse { flags, next_page_token, filtered_by_borrower })
         });
         Ok(Response::new(found.await?))
     }
@@ -239,8 +257,8 @@ impl Platform for Services {
         call: Call<v1::WatchDecisionsRequest>,
     ) -> Reply<Self::WatchDecisionsStream> {
         let mut request = call.into_inner();
-        let tagger = self.tagger(&request.subjects)?;
-        let subjects = tagger.all(&mut request.subjects).map_err(|e| *e)?;
+        let resolver = self.resolver(Names::default().subjects(&request.subjects)).await?;
+        let subjects = resolver.subjects(&mut request.subjects).map_err(|e| *e)?;
         let events = watch_decisions::watch_decisions(self, &request, subjects)?;
         Ok(Response::new(Box::pin(events)))
     }
@@ -261,40 +279,7 @@ pub(super) fn with_malformed(
     answer
 }
 
-/// On which terms a statement is written, and what this member keeps of it for itself.
-#[derive(Default)]
-struct WriteTerms {
-    terms: Terms,
-    notice: Option<String>,
-}
-
-/// A write as its caller asked for it.
-struct Write<'a, M> {
-    method: &'a str,
-    key: String,
-    request: &'a M,
-    person: Option<Person>,
-}
-
 impl Services {
-    /// The tag of somebody whom a request need not name.
-    #[expect(
-        clippy::option_option,
-        reason = "the outer is none for a wrong subject, the inner for a missing one"
-    )]
-    fn optional_subject(
-        &self,
-        subject: &mut Option<v1::Subject>,
-        violations: &mut Violations,
-    ) -> Result<Option<Option<SubjectTag>>, Status> {
-        if subject.is_none() {
-            return Ok(Some(None));
-        }
-        let tagger = self.tagger(&*subject)?;
-        let tag = tagger.somebody("subject", subject.as_mut(), violations);
-        Ok(tag.map(|(tag, _)| Some(tag)))
-    }
-
     /// Publishes statements through the writer, once for each idempotency key.
     pub(super) async fn publish<M: Message>(
         &self,
@@ -305,19 +290,19 @@ impl Services {
         person: Option<Person>,
     ) -> Reply<v1::PublishResponse> {
         let statements = statements.into_iter().enumerate();
-        let statements = statements.map(|(index, it)| (index, it, WriteTerms::default())).collect();
-        self.publish_on_terms(Write { method, key, request, person }, statements).await
+        let drafts = statements.map(|(index, it)| Draft::new(index, it, Vec::new())).collect();
+        self.publish_drafts(requests::idempotency(method, key, request), drafts, person).await
     }
 
-    /// The same for statements with their places in the request, each on its own terms.
-    async fn publish_on_terms<M: Message>(
+    /// The same for statements about borrowers.
+    pub(super) async fn publish_drafts(
         &self,
-        Write { method, key, request, person }: Write<'_, M>,
-        statements: Vec<(usize, Statement, WriteTerms)>,
+        request: Option<Request>,
+        statements: Vec<Draft>,
+        person: Option<Person>,
     ) -> Reply<v1::PublishResponse> {
-        let request = requests::idempotency(method, key, request);
         let published = self.write(request, &statements, person).await?;
-        let statements = statements.into_iter().map(|(_, statement, _)| statement).collect();
+        let statements = statements.into_iter().map(|draft| draft.statement).collect();
         let mut outcomes = self.outcomes(statements, &published).await?;
         let measures_hidden = !Caller::require()?.may_look_up();
         if measures_hidden {
@@ -348,20 +333,19 @@ impl Services {
     }
 
     /// Writes statements with their places in a request, and returns once they are on disk.
-    async fn write(
+    pub(super) async fn write(
         &self,
         request: Option<Request>,
-        statements: &[(usize, Statement, WriteTerms)],
+        statements: &[Draft],
         person: Option<Person>,
     ) -> Result<Published, Status> {
         Caller::require()?;
         self.disk.check()?;
-        let drafted = |(index, statement, terms): &(usize, Statement, WriteTerms)| {
+        let drafted = |Draft { index, statement, terms, notice, borrower }: &Draft| {
             let place = u32::try_from(*index).unwrap_or(u32::MAX);
             let salt = self.salts.salt(request.as_ref(), place)?;
-            let WriteTerms { terms, notice } = terms;
-            let (statement, notice) = (statement.clone(), notice.clone());
-            Ok(Drafted { terms: *terms, notice, ..Drafted::new(salt, statement) })
+            let (notice, borrower) = (notice.clone(), borrower.clone());
+            Ok(Drafted { terms: *terms, notice, borrower, ..Drafted::new(salt, statement.clone()) })
         };
         let drafts = statements.iter().map(drafted).collect::<std::io::Result<_>>();
         let drafts = drafts.map_err(|error| {
@@ -372,38 +356,18 @@ impl Services {
         published.map_err(|refused| responses::publish_refused(&refused, self.now()))
     }
 
-    /// Writes one statement, whose caller looks itself at what came of it.
-    pub(super) async fn write_one(&self, statement: Statement) -> Result<Published, Status> {
-        self.write(None, &[(0, statement, WriteTerms::default())], None).await
-    }
-
-    /// As [`Self::publish`], for statements with their places in the request.
-    pub(super) async fn publish_at<M: Message>(
-        &self,
-        method: &str,
-        key: String,
-        request: &M,
-        statements: Vec<(usize, Statement)>,
-    ) -> Reply<v1::PublishResponse> {
-        let terms = |(index, it)| (index, it, WriteTerms::default());
-        let statements = statements.into_iter().map(terms).collect();
-        self.publish_on_terms(Write { method, key, request, person: None }, statements).await
-    }
-
     /// Writes statements that the node has worked out from a request. None: there was nothing to write, and no idempotency
     /// key under which that would be remembered.
     pub(super) async fn publish_some(
         &self,
         request: Option<Request>,
-        statements: Vec<Statement>,
+        statements: Vec<Draft>,
         person: Option<Person>,
     ) -> Result<Option<Published>, Status> {
         if statements.is_empty() && request.is_none() {
             return Ok(None);
         }
-        let statements = statements.into_iter().enumerate();
-        let statements = statements.map(|(index, it)| (index, it, WriteTerms::default()));
-        self.write(request, &statements.collect::<Vec<_>>(), person).await.map(Some)
+        self.write(request, &statements, person).await.map(Some)
     }
 
     /// How much of its quota this node's feed has used.

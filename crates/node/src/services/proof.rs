@@ -3,6 +3,8 @@
 use std::pin::Pin;
 
 use interlock_engine::charter::Charter;
+use interlock_engine::ledger::rows::JournalRow;
+use interlock_engine::ledger::{Column, Ledger as _, LedgerFault, number_key};
 use interlock_engine::proof::{Difference, ExportError, Wanted, export, recompute};
 use interlock_engine::replica::subject_evidence;
 use interlock_record::SubjectTag;
@@ -11,7 +13,8 @@ use interlock_wire::{Violations, refusal, sentence_and_code, v1};
 use tokio_stream::Stream;
 use tonic::{Code, Request as Call, Response, Status};
 
-use super::{Reply, Services, read_store};
+use super::borrower::{Borrower, Timing, Usage};
+use super::{Reply, Services, decode_row, read_store};
 
 /// How much of a file goes into one message.
 const CHUNK_BYTES: usize = 64 * 1024;
@@ -29,9 +32,11 @@ impl Proof for Services {
     ) -> Reply<Self::ExportDecisionStream> {
         let mut request = call.into_inner();
         let mut violations = Violations::default();
-        let tagger = self.tagger(&request.subject)?;
-        let subject = tagger.anybody("subject", request.subject.as_mut(), &mut violations);
-        let subject = violations.finish(subject).map_err(|e| *e)?;
+        let fields = (request.subject.as_mut(), request.borrower.as_mut());
+        let borrower = self.resolve(fields, Usage::Read, &mut violations).await?;
+        let borrower = violations.finish(borrower).map_err(|e| *e)?;
+        let this = self.clone();
+        let subject = read_store(move || this.tag_to_prove(&borrower, request.event)).await?;
         if !request.names_lenders {
             self.refuse_to_name_lenders(subject).await?;
         }
@@ -69,6 +74,19 @@ fn difference(difference: &Difference) -> v1::Difference {
 }
 
 impl Services {
+    /// The borrower's tag that a journal entry is about, or else the deciding tag.
+    fn tag_to_prove(&self, borrower: &Borrower, event: u64) -> Result<SubjectTag, LedgerFault> {
+        let profile = self.profile(borrower)?;
+        let entry = self.store.get(Column::Journal, &number_key(event))?;
+        let entry = entry.map(|bytes| decode_row::<JournalRow>(&bytes)).transpose()?;
+        let of_entry = entry.and_then(|entry| SubjectTag::from_slice(&entry.subject));
+        if let Some(tag) = of_entry.filter(|tag| profile.subjects().contains(tag)) {
+            return Ok(tag);
+        }
+        let evidence = self.evidence(&profile)?;
+        Ok(self.decide(borrower, &profile, Timing::InForce, self.now()).overall(&evidence).0)
+    }
+
     /// Refuses a file that would say at which lenders somebody has applied or has loans.
     async fn refuse_to_name_lenders(&self, subject: SubjectTag) -> Result<(), Status> {
         let this = self.clone();

@@ -1,10 +1,11 @@
 //! Converts requests of the API to statements: checks every field, and replaces raw identifiers by
 //! tags.
 
-use interlock_engine::replica::{OBSERVED_WHEN_SIGNED, Request};
+use interlock_engine::local::IdentifierTags;
+use interlock_engine::replica::{OBSERVED_WHEN_SIGNED, Request, Terms};
 use interlock_record::{
     Cure, Digest, Dispute, Erase, FeedId, FeedNumber, Flag, IdType, Measure, Recall, Receipt,
-    Release, Resolve, Statement, StatementId, Time, Withdraw, find_identifier, has_id_number,
+    Release, Resolve, Statement, StatementId, Time, Withdraw, find_identifier,
 };
 use interlock_wire::v1::{self, subject::By};
 use interlock_wire::{Violations, time};
@@ -13,8 +14,8 @@ use prost_types::Timestamp;
 use sha2::{Digest as _, Sha256};
 use tonic::Status;
 
+use super::borrower::{Borrower, Resolver, Usage, wipe_identifiers};
 use super::diagnostics::{ContainsIdentifier, InvalidItem};
-use super::subjects::{Tagger, wipe_identifiers};
 
 /// The most flags of one request.
 pub(super) const MAX_FLAGS: usize = 1_000;
@@ -40,28 +41,36 @@ pub(super) fn free_text(field: String, text: &str, violations: &mut Violations) 
 /// The longest reference of the platform's own, in bytes.
 const MAX_REFERENCE_BYTES: usize = 128;
 
-/// Checks a reference of the platform's own, which is stored at this node only. It may look like a phone or a card.
-pub(super) fn own_reference(field: String, text: &str, violations: &mut Violations) {
+/// Checks the length and characters of a reference that stays at this node.
+pub(super) fn reference_format(field: String, text: &str, violations: &mut Violations) {
     if text.len() > MAX_REFERENCE_BYTES || text.chars().any(char::is_control) {
         let expected =
             format!("expected at most {MAX_REFERENCE_BYTES} bytes without control characters");
         violations.add(field, expected);
-    } else {
-        no_id_number(field, text, violations);
     }
 }
 
-fn no_id_number(field: String, text: &str, violations: &mut Violations) {
-    if has_id_number(text) {
-        violations.add_coded(field, &ContainsIdentifier(IdType::IdNumber));
-    }
-}
-
-/// A text of the platform's own; none where it is empty. Others get a digest of case numbers, so that these may look like a
-/// phone or a card.
-pub(super) fn own_text(field: String, text: &str, violations: &mut Violations) -> Option<String> {
-    no_id_number(field, text, violations);
+pub(super) fn non_empty(text: &str) -> Option<String> {
     (!text.is_empty()).then(|| text.to_owned())
+}
+
+/// A statement to publish.
+#[derive(Debug)]
+pub(super) struct Draft {
+    /// Its index in the request.
+    pub index: usize,
+    pub statement: Statement,
+    pub terms: Terms,
+    /// The reference of the borrower's notice, which is not signed.
+    pub notice: Option<String>,
+    /// The identifiers of the person it is about, if the request named one.
+    pub borrower: Vec<IdentifierTags>,
+}
+
+impl Draft {
+    pub(super) fn new(index: usize, statement: Statement, borrower: Vec<IdentifierTags>) -> Self {
+        Self { index, statement, terms: Terms::default(), notice: None, borrower }
+    }
 }
 
 pub(super) fn statement_id(
@@ -103,6 +112,27 @@ pub(super) fn optional_time(
     }
 }
 
+/// Times up to this one stand for "unset": year 1 in Go and .NET, 1900 in spreadsheets and databases,
+/// and the Unix epoch in any time zone.
+const LAST_UNSET_SECOND: i64 = 86_400;
+
+/// The optional time of an event. An unset value is refused: the event would silently never count.
+#[expect(clippy::option_option, reason = "as for `optional_time`")]
+pub(super) fn event_time(
+    field: impl Into<String>,
+    timestamp: Option<&Timestamp>,
+    violations: &mut Violations,
+) -> Option<Option<Time>> {
+    if let Some(Ok(unset)) = timestamp.filter(|at| at.seconds <= LAST_UNSET_SECOND).map(time) {
+        violations.add(
+            field,
+            format!("expected the time of the event, got {unset}, which looks like an unset value"),
+        );
+        return None;
+    }
+    optional_time(field, timestamp, violations)
+}
+
 /// A measure, whose number may be one that this version does not know.
 pub(super) fn measure(field: String, number: i32, violations: &mut Violations) -> Option<Measure> {
     let measure = u32::try_from(number).ok().and_then(Measure::from_number);
@@ -130,26 +160,29 @@ pub(super) fn idempotency(method: &str, key: String, request: &impl Message) -> 
 }
 
 fn digest(method: &str, request: &impl Message) -> Digest {
+    digest_of_bytes(method, &request.encode_to_vec())
+}
+
+pub(super) fn digest_of_bytes(method: &str, encoded: &[u8]) -> Digest {
     let mut hash = Sha256::new();
     hash.update(b"interlock/request/v1\0");
     hash.update(method.as_bytes());
     hash.update([0]);
-    hash.update(request.encode_to_vec());
+    hash.update(encoded);
     Digest(hash.finalize().into())
 }
 
+/// Checks a key's length. A request that names someone uses [`Resolver::check_key`].
 pub(super) fn idempotency_key(key: &str, violations: &mut Violations) {
     if key.len() > MAX_KEY_BYTES {
         violations.add("idempotency_key", format!("expected at most {MAX_KEY_BYTES} bytes"));
     }
-    free_text("idempotency_key".into(), key, violations);
 }
 
 /// The flags of a request.
 #[derive(Debug)]
 pub(super) struct FlagStatements {
-    /// With their places in the request.
-    pub statements: Vec<(usize, Statement)>,
+    pub statements: Vec<Draft>,
     /// The places of those that are malformed, and what is wrong; none where one makes the whole request wrong.
     pub malformed: Vec<(usize, InvalidItem)>,
 }
@@ -165,12 +198,13 @@ pub(super) struct FlagRules {
 
 /// The flags of a request.
 pub(super) fn flags(
-    tagger: &Tagger<'_>,
+    resolver: &Resolver,
     request: &mut v1::RaiseFlagsRequest,
     rules: FlagRules,
 ) -> Validated<FlagStatements> {
     let mut violations = Violations::default();
-    idempotency_key(&request.idempotency_key, &mut violations);
+    resolver.check_key(&request.idempotency_key, &mut violations);
+    let within_quota = request.over_quota() == v1::OverQuota::Refuse;
     let count = request.flags.len();
     if count == 0 || count > MAX_FLAGS {
         violations.add("flags", format!("expected 1 to {MAX_FLAGS} flags, got {count}"));
@@ -181,15 +215,18 @@ pub(super) fn flags(
     let mut first = None;
     for (index, draft) in request.flags.iter_mut().enumerate() {
         let field = format!("flags[{index}]");
+        let terms = Terms { is_new: draft.is_new, within_quota };
+        let notice = non_empty(&draft.notice_ref);
+        let drafted = |(statement, borrower)| Draft { index, statement, terms, notice, borrower };
         if !request.partial {
-            let flag = flag(tagger, &field, draft, rules, &mut violations);
-            statements.extend(flag.map(|flag| (index, flag)));
+            let flag = flag(resolver, &field, draft, rules, &mut violations);
+            statements.extend(flag.map(drafted));
             continue;
         }
         let mut of_flag = Violations::default();
-        let flag = flag(tagger, &field, draft, rules, &mut of_flag);
+        let flag = flag(resolver, &field, draft, rules, &mut of_flag);
         match of_flag.finish(flag) {
-            Ok(flag) => statements.push((index, flag)),
+            Ok(flag) => statements.push(drafted(flag)),
             Err(status) => {
                 malformed.push((index, InvalidItem(status.clone())));
                 first.get_or_insert(status);
@@ -203,21 +240,23 @@ pub(super) fn flags(
 }
 
 fn flag(
-    tagger: &Tagger<'_>,
+    resolver: &Resolver,
     field: &str,
     draft: &mut v1::FlagDraft,
     FlagRules { latest, needs_notice }: FlagRules,
     violations: &mut Violations,
-) -> Option<Statement> {
+) -> Option<(Statement, Vec<IdentifierTags>)> {
     let at = |name: &str| format!("{field}.{name}");
     let given_as = match draft.subject.as_ref().and_then(|subject| subject.by.as_ref()) {
         Some(By::Identifier(raw)) => raw.id_type(),
         _ => v1::IdType::Unspecified,
     };
-    let known = tagger.somebody(&at("subject"), draft.subject.as_mut(), violations);
+    let borrower =
+        resolver.subject(&at("subject"), draft.subject.as_mut(), Usage::Record, violations);
+    let known = borrower.as_ref().map(|borrower| borrower.preferred().id_type);
     let id_type = match (known, draft.id_type()) {
-        (Some((_, Some(of_identifier))), v1::IdType::Unspecified) => Some(of_identifier),
-        (Some((_, Some(of_identifier))), given) => {
+        (Some(Some(of_identifier)), v1::IdType::Unspecified) => Some(of_identifier),
+        (Some(Some(of_identifier)), given) => {
             if given != given_as && IdType::try_from(given) != Ok(of_identifier) {
                 violations
                     .add(at("id_type"), format!("expected the identifier's, {of_identifier}"));
@@ -226,9 +265,10 @@ fn flag(
         }
         // The identifier is wrong, which is a violation already.
         (None, given) if given == v1::IdType::Unspecified || given == given_as => None,
-        (_, given) => {
-            tagger.id_type(given).map_err(|error| violations.add_coded(at("id_type"), &error)).ok()
-        }
+        (_, given) => resolver
+            .id_type(given)
+            .map_err(|error| violations.add_coded(at("id_type"), &error))
+            .ok(),
     };
     let reason = violations.check(at("reason"), draft.reason().try_into());
     let severity = violations.check(at("severity"), draft.severity().try_into());
@@ -238,10 +278,10 @@ fn flag(
         .ok_or("expected a whole number from 1 to 100");
     let confidence = violations.check(at("confidence"), confidence);
     let applied_measure = measure(at("applied_measure"), draft.applied_measure, violations);
-    let observed_at = optional_time(at("observed_at"), draft.observed_at.as_ref(), violations)
+    let observed_at = event_time(at("observed_at"), draft.observed_at.as_ref(), violations)
         .map(|observed_at| observed_at.unwrap_or(OBSERVED_WHEN_SIGNED));
     if draft.observed_at.is_some() && observed_at.is_some_and(|observed_at| observed_at > latest) {
-        let now = tagger.now;
+        let now = resolver.now;
         violations.add(at("observed_at"), format!("expected a time that has come: it is {now}"));
     }
     let expires_at = optional_time(at("expires_at"), draft.expires_at.as_ref(), violations);
@@ -259,15 +299,15 @@ fn flag(
         .map(|(index, id)| statement_id(format!("{field}.derived_from[{index}]"), id, violations))
         .collect();
     free_text(at("rule_version"), &draft.rule_version, violations);
-    let case_ref = own_text(at("case_ref"), &draft.case_ref, violations);
-    own_reference(at("notice_ref"), &draft.notice_ref, violations);
+    resolver.check_reference(at("case_ref"), &draft.case_ref, borrower.as_ref(), violations);
+    resolver.check_reference(at("notice_ref"), &draft.notice_ref, borrower.as_ref(), violations);
+    reference_format(at("notice_ref"), &draft.notice_ref, violations);
     if needs_notice && draft.notice_ref.is_empty() {
         violations.add(at("notice_ref"), "required by this node's configuration, but not given");
     }
-    let (subject, _) = known?;
-    let text = |text: &String| (!text.is_empty()).then(|| text.clone());
+    let identifier = IdentifierTags { id_type, ..borrower?.identifiers.pop()? };
     let statement = Statement::Flag(Flag {
-        subject,
+        subject: identifier.current,
         id_type: id_type?,
         reason: reason?,
         severity: severity?,
@@ -276,12 +316,12 @@ fn flag(
         observed_at: observed_at?,
         expires_at: expires_at?,
         evidence_digest: evidence_digest?,
-        rule_version: text(&draft.rule_version),
-        case_ref,
+        rule_version: non_empty(&draft.rule_version),
+        case_ref: non_empty(&draft.case_ref),
         derived_from: derived_from?,
     });
     violations.check(field, statement.encode())?;
-    Some(statement)
+    Some((statement, vec![identifier]))
 }
 
 pub(super) fn withdraw(request: &v1::WithdrawRequest) -> Validated<Statement> {
@@ -321,11 +361,19 @@ pub(super) fn recall(request: &v1::RecallRequest) -> Validated<Statement> {
     violations.finish(recall)
 }
 
-pub(super) fn dispute(request: &v1::OpenDisputeRequest) -> Validated<Statement> {
+pub(super) fn dispute(
+    resolver: &Resolver,
+    request: &mut v1::OpenDisputeRequest,
+) -> Validated<(Statement, Option<Borrower>)> {
     let mut violations = Violations::default();
-    idempotency_key(&request.idempotency_key, &mut violations);
+    resolver.check_key(&request.idempotency_key, &mut violations);
     let flag = statement_id("flag", &request.flag, &mut violations);
-    violations.finish(flag.map(|flag| Statement::Dispute(Dispute { flag, ground: None })))
+    let borrower = request
+        .borrower
+        .as_mut()
+        .and_then(|given| resolver.borrower("borrower", Some(given), Usage::Read, &mut violations));
+    violations
+        .finish(flag.map(|flag| (Statement::Dispute(Dispute { flag, ground: None }), borrower)))
 }
 
 pub(super) fn resolve(request: &v1::ResolveDisputeRequest) -> Validated<Statement> {
@@ -363,29 +411,37 @@ pub(super) fn erase(request: &v1::EraseRequest) -> Validated<Statement> {
 }
 
 pub(super) fn cure(
-    tagger: &Tagger<'_>,
+    resolver: &Resolver,
     request: &mut v1::RaiseCureRequest,
-) -> Validated<Statement> {
+) -> Validated<(Statement, Borrower)> {
     let mut violations = Violations::default();
-    idempotency_key(&request.idempotency_key, &mut violations);
-    let subject = tagger.somebody("subject", request.subject.as_mut(), &mut violations);
+    resolver.check_key(&request.idempotency_key, &mut violations);
+    let fields = (request.subject.as_mut(), request.borrower.as_mut());
+    let borrower = resolver.either("", fields, Usage::Write, &mut violations);
     let kind = violations.check("kind", request.kind().try_into());
-    let case_ref = own_text("case_ref".into(), &request.case_ref, &mut violations);
-    let cure = subject.zip(kind).and_then(|((subject, _), kind)| {
+    // Older nodes accepted case numbers with a phone or a card in them, and those cases must stay curable.
+    if let Some(id_type) =
+        resolver.identifier_in(&request.case_ref, borrower.as_ref()).filter(|it| it.is_document())
+    {
+        violations.add_coded("case_ref", &ContainsIdentifier(id_type));
+    }
+    let cure = borrower.zip(kind).and_then(|(borrower, kind)| {
+        let (subject, case_ref) = (borrower.preferred().current, non_empty(&request.case_ref));
         let statement = Statement::Cure(Cure { subject, kind, case_ref });
         violations.check("case_ref", statement.encode())?;
-        Some(statement)
+        Some((statement, borrower))
     });
     violations.finish(cure)
 }
 
 pub(super) fn receipt(
-    tagger: &Tagger<'_>,
+    resolver: &Resolver,
     request: &mut v1::ReportReceiptRequest,
-) -> Validated<Statement> {
+) -> Validated<Draft> {
     let mut violations = Violations::default();
-    idempotency_key(&request.idempotency_key, &mut violations);
-    let subject = tagger.somebody("subject", request.subject.as_mut(), &mut violations);
+    resolver.check_key(&request.idempotency_key, &mut violations);
+    let borrower =
+        resolver.subject("subject", request.subject.as_mut(), Usage::Write, &mut violations);
     let measure = measure("measure".into(), request.measure, &mut violations);
     let caused_by: Option<Vec<StatementId>> = request
         .caused_by
@@ -394,11 +450,12 @@ pub(super) fn receipt(
         .map(|(index, id)| statement_id(format!("caused_by[{index}]"), id, &mut violations))
         .collect();
     let receipt = (|| {
-        let (subject, _) = subject?;
+        let borrower = borrower?;
+        let subject = borrower.preferred().current;
         let receipt = Receipt { subject, measure: measure?, caused_by: caused_by? };
         let statement = Statement::Receipt(receipt);
         violations.check("caused_by", statement.encode())?;
-        Some(statement)
+        Some(Draft::new(0, statement, borrower.identifiers))
     })();
     violations.finish(receipt)
 }

@@ -145,9 +145,7 @@ fn decision_by(
         would_apply: measure_number(would),
         applied_because: because(applied.because).into(),
         apply_until: ground.until(at).filter(|_| !simulated).map(timestamp),
-        problem: String::new(),
-        problem_diagnostic: None,
-        customers: Vec::new(),
+        ..Default::default()
     }
 }
 
@@ -201,7 +199,9 @@ pub(super) fn applicant_decision(identifiers: Vec<v1::SubjectDecision>) -> v1::A
     v1::ApplicantDecision {
         apply,
         decided_by: decided_by.and_then(|index| u32::try_from(index).ok()),
-        complete: identifiers.iter().all(|decision| !decision.subject.is_empty())
+        complete: identifiers
+            .iter()
+            .all(|decision| !decision.subject.is_empty() && decision.warning.is_empty())
             && identifiers.iter().any(|decision| decision.problem.is_empty()),
         identifiers,
     }

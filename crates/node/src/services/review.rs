@@ -24,6 +24,7 @@ use prost_types::Timestamp;
 use tokio_stream::Stream;
 use tonic::{Request as Call, Response, Status};
 
+use super::borrower::{Borrower, Names, Timing};
 use super::requests::Validated;
 use super::{Reply, Services, decode_row, not_queued, person, read_store, requests, responses};
 use crate::writer::{ActRequest, BrakeAnswerRequest};
@@ -110,21 +111,25 @@ impl Review for Services {
     }
 
     async fn list_local(&self, call: Call<v1::ListLocalRequest>) -> Reply<v1::ListLocalResponse> {
-        let request = call.into_inner();
+        let mut request = call.into_inner();
         let (limit, page) = page(request.limit, &request.page, ANY_PAGE).map_err(|e| *e)?;
-        let mut violations = Violations::default();
-        let subject = if request.subject.is_empty() {
-            Some(None)
-        } else {
-            tag(&request.subject, &mut violations).map(Some)
-        };
-        let subject = violations.finish(subject).map_err(|e| *e)?;
         let this = self.clone();
-        let listed = read_store(move || match subject {
-            Some(subject) => this.local_of(subject),
-            None => this.local_acts(limit, &page),
-        });
-        Ok(Response::new(listed.await?))
+        let filtered_by_borrower = request.borrower.is_some();
+        if request.subject.is_empty() && !filtered_by_borrower {
+            return Ok(Response::new(read_store(move || this.local_acts(limit, &page)).await?));
+        }
+        let mut violations = Violations::default();
+        let resolver =
+            self.resolver(Names::of_tag(&request.subject, request.borrower.as_ref())).await?;
+        let borrower =
+            resolver.tag_or_borrower(&request.subject, request.borrower.as_mut(), &mut violations);
+        let borrower = violations.finish(borrower).map_err(|e| *e)?;
+        let subjects = read_store(move || this.local_of(&borrower)).await?.into_iter().collect();
+        Ok(Response::new(v1::ListLocalResponse {
+            subjects,
+            next_page: String::new(),
+            filtered_by_borrower,
+        }))
     }
 
     async fn list_disputes(
@@ -179,7 +184,7 @@ impl Review for Services {
         &self,
         call: Call<v1::ListLookupsRequest>,
     ) -> Reply<Self::ListLookupsStream> {
-        Ok(Response::new(Box::pin(self.logged_lookups(call.get_ref())?)))
+        Ok(Response::new(Box::pin(self.logged_lookups(call.into_inner()).await?)))
     }
 }
 
@@ -219,6 +224,7 @@ fn act_request(
 ) -> Validated<ActRequest> {
     let mut violations = Violations::default();
     requests::idempotency_key(key, &mut violations);
+    requests::free_text("idempotency_key".into(), key, &mut violations);
     let subject = tag(subject, &mut violations);
     let act = act(&mut violations);
     let person = person::required(by, why, origin, &mut violations);
@@ -236,7 +242,12 @@ impl Services {
         let done = self.writer.act(request).await.map_err(not_queued)?;
         let done = done.map_err(|refused| responses::act_refused(&refused))?;
         let this = self.clone();
-        let decision = read_store(move || this.decisions(&[subject], this.now())).await?.pop();
+        let decision = read_store(move || {
+            let borrower = Borrower::of_tag(subject);
+            let profile = this.profile(&borrower)?;
+            Ok(this.decide(&borrower, &profile, Timing::InForce, this.now()).of_identifier(subject))
+        })
+        .await?;
         Ok(Response::new(v1::ActResponse {
             audit: done.audit,
             decision,
@@ -282,7 +293,8 @@ impl Services {
         let (flags, flag_count) = weightiest(flags, measure);
         let ground = Ground { scope: &scope, policies: &view.policies, local: &local };
         let customers = local.customers.iter();
-        let customers = customers.map(|it| self.customer_decision(&it.reference, at));
+        let customers = customers
+            .map(|it| self.customer_decision(&it.reference, at).map(|(customer, _)| customer));
         let customers = customers.collect::<Result<_, _>>()?;
         let apply = match view.mode {
             Mode::Real => ground.apply(at).measure,
@@ -301,10 +313,15 @@ impl Services {
         })
     }
 
-    fn local_of(&self, subject: SubjectTag) -> Result<v1::ListLocalResponse, LedgerFault> {
-        let local = self.row::<LocalRow>(subject)?.filter(LocalRow::has_acts);
-        let subjects = local.iter().map(|local| responses::local_part(subject, local)).collect();
-        Ok(v1::ListLocalResponse { subjects, next_page: String::new() })
+    /// The manual actions that apply to a person, if there are any.
+    fn local_of(&self, borrower: &Borrower) -> Result<Option<v1::LocalPart>, LedgerFault> {
+        let profile = self.profile(borrower)?;
+        let acts = self.decide(borrower, &profile, Timing::InForce, self.now()).actions();
+        let stored =
+            profile.tags.iter().find(|rows| rows.local.as_deref().is_some_and(LocalRow::has_acts));
+        Ok(stored
+            .filter(|_| !acts.is_empty())
+            .map(|rows| v1::LocalPart { subject: rows.tag.0.to_vec(), acts }))
     }
 
     fn local_acts(&self, limit: usize, from: &[u8]) -> Result<v1::ListLocalResponse, LedgerFault> {

@@ -10,7 +10,7 @@ use interlock_engine::ledger::{
     BRAKED, CUSTOMERS, Column, Ledger as _, MetaKey, reference_of_key, timer_of_key,
 };
 use interlock_engine::local::{BrakeSettings, LocalSettings};
-use interlock_engine::replica::{CustomerDraft, CustomersChange, Input};
+use interlock_engine::replica::{CustomerDraft, CustomerIdentifier, CustomersChange, Input};
 use interlock_record::{Measure, Span, SubjectTag};
 use interlock_trials::consortium::{Consortium, POLICY, Shape, feed};
 use interlock_trials::random_statements::subject;
@@ -161,10 +161,12 @@ fn play(policy: &str, ops: Vec<Op>) {
                 }
             }
             Op::Add { customer, tags, good } => {
+                let by_tag =
+                    |tag| CustomerIdentifier { id_type: None, tags: vec![(1, subject(tag))] };
                 let customer = CustomerDraft {
                     reference: format!("C-{customer}"),
                     group: if good { "good".to_owned() } else { String::new() },
-                    tags: tags.into_iter().map(subject).collect(),
+                    identifiers: tags.into_iter().map(by_tag).collect(),
                     epoch: 1 + u32::from(good),
                 };
                 let change = CustomersChange::Add(vec![customer]);

@@ -5,7 +5,7 @@ use interlock_client::Client;
 use interlock_record::CureKind;
 use interlock_wire::v1;
 
-use crate::client::{SubjectArgs, WriteArgs};
+use crate::client::{BorrowerArgs, WriteArgs};
 use crate::exit::Exit;
 use crate::output::Output;
 use crate::term::{term, wire};
@@ -19,7 +19,7 @@ Example:
   interlock cure --id-number 11010519491231002X --kind REPAID --case-ref C-2041")]
 pub(crate) struct Cure {
     #[command(flatten)]
-    subject: SubjectArgs,
+    subject: BorrowerArgs,
     /// The kind of improvement.
     #[arg(long, ignore_case = true, value_parser = term::<CureKind>())]
     kind: CureKind,
@@ -32,9 +32,10 @@ pub(crate) struct Cure {
 
 impl Cure {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let subject = self.subject.one()?.subject;
+        let (subject, borrower) = self.subject.fields()?;
         let request = |idempotency_key| v1::RaiseCureRequest {
-            subject: Some(subject),
+            subject,
+            borrower,
             kind: wire(self.kind),
             idempotency_key,
             case_ref: self.case_ref,

@@ -78,7 +78,7 @@ impl Lookup {
         let labels: Vec<String> = subjects.iter().map(|named| named.label.clone()).collect();
         let subjects: Vec<v1::Subject> = subjects.into_iter().map(|named| named.subject).collect();
         let (subjects, applicants) = if self.person {
-            (Vec::new(), vec![v1::Applicant { identifiers: subjects }])
+            (Vec::new(), vec![v1::Applicant { identifiers: subjects, customer: String::new() }])
         } else {
             (subjects, Vec::new())
         };

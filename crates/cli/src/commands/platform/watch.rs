@@ -241,7 +241,8 @@ mod tests {
 
     #[test]
     fn people_are_told_once_that_it_caught_up() {
-        let caught_up = line(Kind::CaughtUp(v1::StateEnd { subjects: 2 }), "c");
+        let caught_up =
+            line(Kind::CaughtUp(v1::StateEnd { subjects: 2, outdated_customers: 0 }), "c");
         let mut told = false;
         assert!(caught_up.text(Colour::Never, &mut told).is_some());
         assert!(caught_up.text(Colour::Never, &mut told).is_none());

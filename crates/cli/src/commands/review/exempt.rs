@@ -36,7 +36,7 @@ impl Exempt {
         let (greatest, until) = (wire(self.greatest), Some(timestamp(self.until.told("--until"))));
         let request = |fields| {
             let ActFields { subject, by, why, idempotency_key } = fields;
-            v1::ExemptRequest { subject, greatest, until, by, why, idempotency_key }
+            v1::ExemptRequest { subject, greatest, until, by, why, idempotency_key, borrower: None }
         };
         self.act.act(output, request, Client::exempt).await
     }

@@ -12,7 +12,7 @@ use jiff::tz::TimeZone;
 
 use staff::ForStaff;
 
-use crate::client::{NodeArgs, SubjectArgs};
+use crate::client::{BorrowerArgs, NodeArgs};
 use crate::exit::Exit;
 use crate::language;
 use crate::output::Output;
@@ -34,7 +34,7 @@ Example:
   interlock explain --tag 9f2c...01 --at '2026-12-24 18:30'")]
 pub(crate) struct Explain {
     #[command(flatten)]
-    subject: SubjectArgs,
+    subject: BorrowerArgs,
     /// Explain the decision as of this time, such as 2h (ago), 2026-12-24 (start of day) or
     /// "2026-12-24 18:30". Default: now.
     #[arg(long, value_name = "TIME", value_parser = times::since)]
@@ -54,7 +54,7 @@ impl Explain {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let language = self.lang.unwrap_or_else(language::of_reader);
         let is_for_people = self.lang.is_some() || screen::is_for_people();
-        let subject = self.subject.one()?.subject;
+        let subject = self.subject.required()?;
         let at = self.at.map(Moment::time);
         let node = self.node.connect().await?;
         if self.borrower {

@@ -38,7 +38,7 @@ impl Lift {
         };
         let request = |fields| {
             let ActFields { subject, by, why, idempotency_key } = fields;
-            v1::LiftRequest { subject, kind: kind.into(), by, why, idempotency_key }
+            v1::LiftRequest { subject, kind: kind.into(), by, why, idempotency_key, borrower: None }
         };
         self.act.act(output, request, Client::lift).await
     }

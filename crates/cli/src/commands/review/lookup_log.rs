@@ -65,7 +65,7 @@ impl LookupLog {
             None => Vec::new(),
         };
         let to = self.to.map(|to| timestamp(to.time()));
-        let request = v1::ListLookupsRequest { from, to, subject };
+        let request = v1::ListLookupsRequest { from, to, subject, borrower: None };
         let mut parts = node.stream(&request).await?;
         let mut is_empty = true;
         while let Some(part) = parts.next().await? {

@@ -37,7 +37,15 @@ impl Override {
         let (measure, until) = (wire(self.measure), Some(timestamp(self.until.told("--until"))));
         let request = |fields| {
             let ActFields { subject, by, why, idempotency_key } = fields;
-            v1::OverrideRequest { subject, measure, until, by, why, idempotency_key }
+            v1::OverrideRequest {
+                subject,
+                measure,
+                until,
+                by,
+                why,
+                idempotency_key,
+                borrower: None,
+            }
         };
         self.act.act(output, request, Client::override_measure).await
     }

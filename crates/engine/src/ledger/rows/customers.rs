@@ -1,5 +1,6 @@
 //! This member's customers, and the brake on measures that come to many of them at once.
 
+use interlock_record::SubjectTag;
 use prost::Message;
 
 /// A customer, by the platform's own reference.
@@ -14,6 +15,38 @@ pub struct CustomerRow {
     /// The newest epoch in which all his identifiers have a tag.
     #[prost(uint32, tag = "3")]
     pub epoch: u32,
+    /// The identifiers that `tags` belong to, the preferred one first. Empty in rows of older versions.
+    #[prost(message, repeated, tag = "50")]
+    pub identifiers: Vec<IdentifierRow>,
+    /// The customer's last journaled measure, while it differs from the most severe measure of `tags`.
+    #[prost(uint32, optional, tag = "51")]
+    pub applied: Option<u32>,
+}
+
+impl CustomerRow {
+    /// The customer's tags.
+    pub fn subjects(&self) -> impl Iterator<Item = SubjectTag> {
+        self.tags.iter().filter_map(|tag| SubjectTag::from_slice(tag))
+    }
+
+    /// Whether a tag is one of the customer's.
+    pub fn has(&self, tag: SubjectTag) -> bool {
+        self.tags.iter().any(|own| *own == tag.0)
+    }
+}
+
+/// One identifier of a customer.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct IdentifierRow {
+    /// The number of its type; 0 if it was registered by tag.
+    #[prost(uint32, tag = "1")]
+    pub id_type: u32,
+    /// Indexes into [`CustomerRow::tags`], from the oldest epoch to the newest.
+    #[prost(uint32, repeated, tag = "2")]
+    pub tags: Vec<u32>,
+    /// The pepper epoch of each of these tags.
+    #[prost(uint32, repeated, tag = "3")]
+    pub epochs: Vec<u32>,
 }
 
 /// That a subject is an identifier of a customer.

@@ -58,6 +58,12 @@ pub struct LocalRow {
     /// The references of the notices that he got about this member's flags.
     #[prost(message, repeated, tag = "15")]
     pub notices: Vec<NoticeRow>,
+    /// Exemptions with a lower audit number are void under all other tags of the same identifier.
+    #[prost(uint64, tag = "50")]
+    pub exemptions_from: u64,
+    /// The same for overrides.
+    #[prost(uint64, tag = "51")]
+    pub overrides_from: u64,
 }
 
 /// The platform's reference of a notice about a flag.
@@ -122,6 +128,12 @@ pub struct ActRow {
     /// The entry of the audit log.
     #[prost(uint64, tag = "7")]
     pub audit: u64,
+    /// Every tag that the action covers. Empty: only the tag under which it is stored.
+    #[prost(bytes = "vec", repeated, tag = "50")]
+    pub covers: Vec<Vec<u8>>,
+    /// The tags that identify the person it was made for. Empty: it is for anyone with a covered identifier.
+    #[prost(bytes = "vec", repeated, tag = "51")]
+    pub holder: Vec<Vec<u8>>,
 }
 
 impl ActRow {

@@ -66,6 +66,7 @@ fn act(measure: Measure, at: i64, until: Option<i64>, since: Option<i64>) -> Act
         by: "li".to_owned(),
         why: "a test".to_owned(),
         audit: 1,
+        ..ActRow::default()
     }
 }
 

@@ -76,6 +76,7 @@ fn perform(
         by: person.by().to_owned(),
         why: person.why().to_owned(),
         audit,
+        ..ActRow::default()
     };
     act.keep(row, &mut local);
     let detail = detail(&act, terms);

@@ -148,6 +148,7 @@ impl Brake {
             by: answer.by.clone(),
             why: answer.why.clone(),
             audit: answer.audit,
+            ..ActRow::default()
         });
     }
 }

@@ -1,8 +1,6 @@
 //! This member's customers, and the brake on measures that come to many of them at once.
 
-use std::collections::BTreeSet;
-
-use interlock_record::{SubjectTag, Time};
+use interlock_record::{IdType, SubjectTag, Time};
 
 use crate::replica::interface::publishing::Repeated;
 
@@ -13,10 +11,19 @@ pub struct CustomerDraft {
     pub reference: String,
     /// His group; may be empty.
     pub group: String,
-    /// The tags of all his identifiers, in every epoch of the pepper that the node has.
-    pub tags: BTreeSet<SubjectTag>,
+    /// The identifiers, the preferred one first.
+    pub identifiers: Vec<CustomerIdentifier>,
     /// The newest epoch in which all his identifiers have a tag.
     pub epoch: u32,
+}
+
+/// An identifier to register.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct CustomerIdentifier {
+    /// Its type; `None` if only a tag was given.
+    pub id_type: Option<IdType>,
+    /// Its tags with their pepper epochs, the oldest first.
+    pub tags: Vec<(u32, SubjectTag)>,
 }
 
 /// A change of the platform's customers.

@@ -10,7 +10,9 @@ mod publishing;
 mod upkeep;
 
 pub use claims::{CharterClaim, Extent, HeadClaim, MissingHead, PullRange, SignedHead};
-pub use customers::{BrakeAnswered, BrakeState, CustomerDraft, CustomersChange, CustomersChanged};
+pub use customers::{
+    BrakeAnswered, BrakeState, CustomerDraft, CustomerIdentifier, CustomersChange, CustomersChanged,
+};
 pub use effect::{Effect, Step};
 pub use ending::{EndCause, Ending};
 pub use input::{Input, PullEnd};

@@ -67,6 +67,8 @@ pub struct Request {
     pub key: String,
     /// Hash of the request, to notice a key that is reused for another one.
     pub digest: Digest,
+    /// The hashes that the same request has under other peppers or older rules.
+    pub other_digests: Vec<Digest>,
     /// See [`Published::unknown`].
     pub unknown: Vec<u32>,
 }
@@ -74,7 +76,12 @@ pub struct Request {
 impl Request {
     /// A request in which everything is known that it names.
     pub const fn new(key: String, digest: Digest) -> Self {
-        Self { key, digest, unknown: Vec::new() }
+        Self { key, digest, other_digests: Vec::new(), unknown: Vec::new() }
+    }
+
+    /// Whether a stored hash is this request's.
+    pub fn matches(&self, stored: &[u8]) -> bool {
+        self.digest.0 == stored || self.other_digests.iter().any(|other| other.0 == stored)
     }
 
     pub(crate) fn unknown(request: Option<&Self>) -> Vec<u32> {

@@ -1,96 +1,94 @@
 //! `CheckApplication`: records an application, and answers with what holds once it is counted.
 
-use interlock_engine::ledger::rows::LocalRow;
-use interlock_engine::ledger::{LedgerFault, decision_of};
-use interlock_engine::local::Mode;
-use interlock_engine::replica::{StatementOutcome, subject_evidence};
-use interlock_engine::timeline::{ActivityCounts, Setting, View, activity_counts};
-use interlock_record::{Activity, ActivityKind, IdType, Statement, SubjectTag, Time};
+use interlock_engine::local::{IdentifierTags, Mode};
+use interlock_engine::replica::StatementOutcome;
+use interlock_record::{Activity, ActivityKind, Statement, SubjectTag, Time};
 use interlock_wire::{Violations, v1};
 use tonic::Status;
 
-use super::super::platform::{LookupSubject, MAX_IDENTIFIERS, check_identifier_count};
-use super::super::requests::{Validated, own_text};
-use super::super::subjects::{Tagger, wipe_identifiers};
+use super::super::borrower::{Applicant, Names, Resolver, Timing, Usage};
+use super::super::requests::{Draft, Validated, non_empty};
 use super::super::{Services, read_store, responses};
-use super::drafts::{check_encoding, observed_at};
+use super::drafts::{check_encoding, journey, observed_at};
 
 /// An application as it is recorded.
-pub(super) struct Application {
-    pub(super) activity: Activity,
-    /// The tags of each identifier; none: it is nobody's.
-    identifiers: Vec<LookupSubject>,
+struct Application {
+    activity: Activity,
+    /// The identifiers for the writer, that of `activity` first.
+    recorded: Vec<IdentifierTags>,
+    applicant: Applicant,
 }
 
 impl Application {
     /// Reads a request, whose identifiers are wiped.
-    pub(super) fn read(
-        tagger: &Tagger<'_>,
+    fn read(
+        resolver: &Resolver,
         request: &mut v1::CheckApplicationRequest,
         latest: Time,
     ) -> Validated<Self> {
         let mut violations = Violations::default();
-        let mut applicant = request.applicant.take().unwrap_or_default();
-        let identifiers = identifiers(tagger, &mut applicant, &mut violations);
-        let somebody = |it: &&LookupSubject| it.problem.is_none();
-        let documents = identifiers.iter().flatten().filter(somebody);
-        let document = documents.clone().find(|it| it.id_type.is_some_and(IdType::is_document));
-        let named = document.or_else(|| documents.clone().next());
-        if let (None, Some([LookupSubject { problem: Some(problem), .. }, ..])) =
-            (named, identifiers.as_deref())
-        {
-            let problem = format!("expected somebody's: {problem}");
-            violations.add("applicant.identifiers", problem);
+        let mut given = request.applicant.take().unwrap_or_default();
+        let applicant = resolver.applicant("applicant", &mut given, Usage::Record, &mut violations);
+        let is_nobody = applicant.borrower.identifiers.is_empty();
+        if is_nobody || !request.partial {
+            applicant
+                .refuse_malformed(|at| format!("applicant.identifiers[{at}]"), &mut violations);
         }
-        let id_type = named.and_then(|named| match named.id_type {
-            Some(id_type) => Some(id_type),
-            None => violations.check("id_type", request.id_type().try_into()),
-        });
+        if is_nobody
+            && applicant.entries.iter().all(|entry| entry.tag.is_some())
+            && let Some(problem) =
+                applicant.entries.first().and_then(|entry| entry.problem.as_ref())
+        {
+            violations.add("applicant.identifiers", format!("expected somebody's: {problem}"));
+        }
+        let recorded = recorded_under(&applicant, request.id_type(), &mut violations);
         let observed_at = observed_at(
             "observed_at".into(),
             request.observed_at.as_ref(),
             latest,
             &mut violations,
         );
-        let case_ref = own_text("case_ref".into(), &request.case_ref, &mut violations);
+        resolver.check_reference(
+            "case_ref".into(),
+            &request.case_ref,
+            Some(&applicant.borrower),
+            &mut violations,
+        );
+        let case_ref = non_empty(&request.case_ref);
         if case_ref.is_none() {
             violations
                 .add("case_ref", "required: with it, an application that is tried again is one");
         }
-        let journey = own_text("journey".into(), &request.journey, &mut violations);
-        let subject = named.map(|named| named.tags[0]);
-        let read = subject.zip(id_type).zip(observed_at);
+        let journey = journey("journey".into(), &request.journey, &mut violations);
+        let read = recorded.first().and_then(|it| Some((it.current, it.id_type?))).zip(observed_at);
         let activity = read.and_then(|((subject, id_type), observed_at)| {
             let kind = ActivityKind::Applied;
             let activity = Activity { subject, id_type, kind, observed_at, case_ref, journey };
             check_encoding(str::to_owned, &activity, &mut violations)?;
             Some(activity)
         });
-        let read = activity.zip(identifiers);
-        violations.finish(read.map(|(activity, identifiers)| Self { activity, identifiers }))
+        violations.finish(activity.map(|activity| Self { activity, recorded, applicant }))
     }
 }
 
-/// The identifiers of an applicant; none where one is malformed.
-fn identifiers(
-    tagger: &Tagger<'_>,
-    applicant: &mut v1::Applicant,
+/// The applicant's identifiers, the preferred one first. Without a raw document, a tag that the
+/// request lists first is preferred, and has the type `id_type`.
+fn recorded_under(
+    applicant: &Applicant,
+    id_type: v1::IdType,
     violations: &mut Violations,
-) -> Option<Vec<LookupSubject>> {
-    let count = applicant.identifiers.len();
-    check_identifier_count("applicant.identifiers".into(), count, violations);
-    if count > MAX_IDENTIFIERS {
-        wipe_identifiers(applicant.identifiers.iter_mut());
-        return None;
+) -> Vec<IdentifierTags> {
+    let mut identifiers = applicant.borrower.identifiers.clone();
+    let first =
+        applicant.entries.iter().find(|entry| entry.problem.is_none()).and_then(|entry| entry.tag);
+    if !identifiers.iter().any(IdentifierTags::is_document)
+        && let Some(index) =
+            identifiers.iter().position(|it| it.id_type.is_none() && Some(it.current) == first)
+    {
+        identifiers[index].id_type = violations.check("id_type", id_type.try_into());
+        identifiers[..=index].rotate_right(1);
     }
-    let read = applicant.identifiers.iter_mut().enumerate().map(|(index, subject)| {
-        LookupSubject::read(tagger, subject)
-            .map_err(|(below, problem)| {
-                violations.add_coded(format!("applicant.identifiers[{index}]{below}"), &problem);
-            })
-            .ok()
-    });
-    read.collect::<Vec<_>>().into_iter().collect()
+    identifiers
 }
 
 impl Services {
@@ -98,22 +96,20 @@ impl Services {
         &self,
         mut request: v1::CheckApplicationRequest,
     ) -> Result<v1::CheckApplicationResponse, Status> {
-        let applicant = request.applicant.iter().flat_map(|applicant| &applicant.identifiers);
-        let tagger = self.tagger(applicant)?;
-        let application = Application::read(&tagger, &mut request, self.latest_observation());
-        let Application { activity, identifiers } = application.map_err(|e| *e)?;
-        let tags = identifiers.iter().flat_map(|it| it.tags.iter().copied());
-        self.sandbox.disturb(tags).await?;
-        let tags = identifiers.iter().map(|it| it.tags.first().copied());
-        let v1::CheckApplicationRequest { purpose, consent, .. } = request;
-        let mut lookup = v1::LookupRequest { purpose, consent, ..Default::default() };
-        let logged = self.log_lookup(&mut lookup, tags)?;
+        let resolver = self.resolver(Names::default().applicants(&request.applicant)).await?;
+        let application = Application::read(&resolver, &mut request, self.latest_observation());
+        let Application { activity, recorded, applicant } = application.map_err(|e| *e)?;
+        let tags: Vec<SubjectTag> = applicant.borrower.tags().collect();
+        self.sandbox.disturb(tags.into_iter()).await?;
+        let texts = (request.purpose, request.consent);
+        let logged = self.log_lookup(&resolver, texts, std::slice::from_ref(&applicant))?;
         let subject = activity.subject;
         let mut answer = v1::CheckApplicationResponse::default();
         let mut at = self.now();
         let is_simulated = self.settings.mode == Mode::Simulated;
         if !is_simulated {
-            let published = self.write_one(Statement::Activity(activity)).await?;
+            let draft = Draft::new(0, Statement::Activity(activity), recorded);
+            let published = self.write(None, &[draft], None).await?;
             at = at.max(published.time);
             answer.activity =
                 published.statements.first().map_or_else(Vec::new, |id| id.0.to_vec());
@@ -121,17 +117,14 @@ impl Services {
             answer.known = matches!(outcome, Some(StatementOutcome::NoEffect { .. }));
         }
         let this = self.clone();
-        let (decisions, counts) = read_store(move || {
-            let decisions = identifiers.into_iter().map(|it| this.decision_at_once(it, at));
-            let decisions = decisions.collect::<Result<Vec<_>, LedgerFault>>()?;
-            Ok((decisions, this.activity_counts(subject, at)?))
+        let (decision, mut counts) = read_store(move || {
+            let profile = this.profile(&applicant.borrower)?;
+            let decision = this.answer_applicant(&applicant, &profile, Timing::Announced, at);
+            Ok((decision, this.activity_counts(&profile, subject, at)?))
         })
         .await?;
-        self.note_applicants(&decisions, at).await?;
-        logged.answered(at, decisions.iter().map(|decision| decision.apply));
-        let v1::ApplicantDecision { apply, decided_by, identifiers, complete } =
-            responses::applicant_decision(decisions);
-        let mut counts = responses::activity_counts(&counts);
+        let v1::ApplicantDecision { apply, decided_by, identifiers, complete } = decision;
+        logged.answered(at, identifiers.iter().map(|decision| decision.apply));
         // A simulated node records nothing, and counts the application for this answer only.
         counts.lenders += u32::from(is_simulated);
         let freshness = Some(responses::freshness(&self.writer.freshness(), at));
@@ -145,39 +138,5 @@ impl Services {
             freshness,
             ..answer
         })
-    }
-
-    /// What holds for an identifier without the notice delay.
-    fn decision_at_once(
-        &self,
-        subject: LookupSubject,
-        at: Time,
-    ) -> Result<v1::SubjectDecision, LedgerFault> {
-        let view = self.own_view();
-        let mut decisions = Vec::with_capacity(subject.tags.len());
-        for tag in &subject.tags {
-            let (row, local) = (decision_of(&self.store, *tag)?, self.row::<LocalRow>(*tag)?);
-            decisions.push(responses::decision_at_once(
-                &view,
-                *tag,
-                row.as_ref(),
-                local.as_ref(),
-                at,
-            ));
-        }
-        Ok(subject.gravest(decisions.into_iter(), &view, at))
-    }
-
-    /// How many lenders have seen a subject.
-    fn activity_counts(
-        &self,
-        subject: SubjectTag,
-        at: Time,
-    ) -> Result<ActivityCounts, LedgerFault> {
-        let charters = self.charters.now();
-        let known = subject_evidence(&self.store, &charters, subject)?;
-        let (policies, members) = (charters.policies(), charters.member_ids());
-        let setting = Setting { policies, members, view: View::Consortium };
-        Ok(activity_counts(&setting, &known.evidence, at))
     }
 }

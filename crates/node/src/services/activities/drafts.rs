@@ -1,42 +1,44 @@
 //! Converts applications and loans of a request to statements.
 
 use interlock_engine::replica::{OBSERVED_WHEN_SIGNED, activity_kept};
-use interlock_record::{Activity, ActivityKind, IdType, Statement, StatementError, Time};
+use interlock_record::{
+    Activity, ActivityKind, IdType, Statement, StatementError, Time, has_id_number,
+};
 use interlock_wire::{Violations, v1};
 
-use super::super::diagnostics::InvalidItem;
-use super::super::requests::{Validated, idempotency_key, optional_time, own_text};
-use super::super::subjects::{Tagger, wipe_identifiers};
+use super::super::borrower::{Resolver, Usage, wipe_borrowers, wipe_identifiers};
+use super::super::diagnostics::{ContainsIdentifier, InvalidItem};
+use super::super::requests::{Draft, Validated, event_time, non_empty};
 
 /// The most applications and loans of one request.
 pub(super) const MAX_ACTIVITIES: usize = 1_000;
 
 /// Statements with their places in the request, and the places of malformed ones with what is wrong.
-type Drafted = (Vec<(usize, Statement)>, Vec<(usize, InvalidItem)>);
+type Drafted = (Vec<Draft>, Vec<(usize, InvalidItem)>);
 
 /// The statements of a request.
 pub(super) fn statements(
-    tagger: &Tagger<'_>,
+    resolver: &Resolver,
     request: &mut v1::RecordActivityRequest,
     latest: Time,
 ) -> Validated<Drafted> {
     let mut violations = Violations::default();
-    idempotency_key(&request.idempotency_key, &mut violations);
+    resolver.check_key(&request.idempotency_key, &mut violations);
     let count = request.activities.len();
     if count == 0 || count > MAX_ACTIVITIES {
         let message = format!("expected 1 to {MAX_ACTIVITIES} applications or loans, got {count}");
         violations.add("activities", message);
         wipe_identifiers(request.activities.iter_mut().filter_map(|draft| draft.subject.as_mut()));
+        wipe_borrowers(request.activities.iter_mut().filter_map(|draft| draft.borrower.as_mut()));
         return violations.finish(None);
     }
     let (mut statements, mut malformed) = (Vec::with_capacity(count), Vec::new());
     let mut first = None;
     for (index, draft) in request.activities.iter_mut().enumerate() {
         let mut of_draft = Violations::default();
-        let field = format!("activities[{index}]");
-        let read = activity(tagger, &field, draft, latest, &mut of_draft);
+        let read = activity(resolver, index, draft, latest, &mut of_draft);
         match of_draft.finish(read) {
-            Ok(activity) => statements.push((index, activity)),
+            Ok(activity) => statements.push(activity),
             Err(status) => {
                 malformed.push((index, InvalidItem(status.clone())));
                 first.get_or_insert(status);
@@ -53,17 +55,18 @@ pub(super) fn statements(
 }
 
 fn activity(
-    tagger: &Tagger<'_>,
-    field: &str,
+    resolver: &Resolver,
+    index: usize,
     draft: &mut v1::ActivityDraft,
     latest: Time,
     violations: &mut Violations,
-) -> Option<Statement> {
-    let at = |name: &str| format!("{field}.{name}");
-    let known = tagger.somebody(&at("subject"), draft.subject.as_mut(), violations);
-    let id_type = match known {
-        Some((_, Some(of_identifier))) => Some(of_identifier),
-        Some((_, None)) => violations.check(at("id_type"), IdType::try_from(draft.id_type())),
+) -> Option<Draft> {
+    let at = |name: &str| format!("activities[{index}].{name}");
+    let fields = (draft.subject.as_mut(), draft.borrower.as_mut());
+    let borrower = resolver.either(&at(""), fields, Usage::Record, violations);
+    let id_type = match borrower.as_ref().map(|borrower| borrower.preferred().id_type) {
+        Some(Some(of_identifier)) => Some(of_identifier),
+        Some(None) => violations.check(at("id_type"), IdType::try_from(draft.id_type())),
         None => None,
     };
     let kind = violations.check(at("kind"), draft.kind().try_into());
@@ -77,13 +80,24 @@ fn activity(
             "expected a later time: so old, it counts for nothing any more",
         );
     }
-    let texts = [("case_ref", &draft.case_ref), ("journey", &draft.journey)];
-    let [case_ref, journey] = texts.map(|(name, text)| own_text(at(name), text, violations));
-    let subject = known?.0;
+    resolver.check_reference(at("case_ref"), &draft.case_ref, borrower.as_ref(), violations);
+    let case_ref = non_empty(&draft.case_ref);
+    let journey = journey(at("journey"), &draft.journey, violations);
+    let mut identifiers = borrower?.identifiers;
+    identifiers[0].id_type = id_type;
+    let subject = identifiers[0].current;
     let (kind, observed_at, id_type) = (kind?, given?, id_type?);
     let activity = Activity { subject, id_type, kind, observed_at, case_ref, journey };
     check_encoding(at, &activity, violations)?;
-    Some(Statement::Activity(activity))
+    Some(Draft::new(index, Statement::Activity(activity), identifiers))
+}
+
+/// Checks a journey. It is shared with other members, so it may contain nobody's ID number.
+pub(super) fn journey(field: String, text: &str, violations: &mut Violations) -> Option<String> {
+    if has_id_number(text) {
+        violations.add_coded(field, &ContainsIdentifier(IdType::IdNumber));
+    }
+    non_empty(text)
 }
 
 /// Checks what only shows when an activity is encoded. `at` makes the name of a field of the request.
@@ -109,7 +123,7 @@ pub(super) fn observed_at(
     latest: Time,
     violations: &mut Violations,
 ) -> Option<Time> {
-    let time = optional_time(field.clone(), given, violations)?;
+    let time = event_time(field.clone(), given, violations)?;
     if time.is_some_and(|time| time > latest) {
         violations.add(field, "expected a time that has come");
     }

@@ -2,17 +2,16 @@
 
 use interlock_engine::ledger::LedgerFault;
 use interlock_engine::replica::{activities_of_case, subject_evidence};
-use interlock_record::{ActivityKind, StatementId, SubjectTag};
+use interlock_record::{ActivityKind, StatementId};
 use interlock_wire::{Violations, v1};
 
 use super::super::Services;
-use super::super::subjects::{NamedSubject, TagEpochs, Tagger, wipe_identifiers};
+use super::super::borrower::{Borrower, Resolver, Usage, wipe_borrowers, wipe_identifiers};
 use super::drafts::{MAX_ACTIVITIES, optional_kind};
 
 /// Which of this member's applications and loans is meant.
 pub(super) struct OwnCase {
-    /// A person has a tag in each epoch of the pepper.
-    tags: Vec<SubjectTag>,
+    borrower: Borrower,
     kind: Option<ActivityKind>,
     case_ref: String,
 }
@@ -20,7 +19,7 @@ pub(super) struct OwnCase {
 impl OwnCase {
     /// Reads the cases of a request, whose identifiers are wiped.
     pub(super) fn read_all(
-        tagger: &Tagger<'_>,
+        resolver: &Resolver,
         cases: &mut [v1::ActivityCase],
         violations: &mut Violations,
     ) -> Option<Vec<Self>> {
@@ -28,48 +27,49 @@ impl OwnCase {
             let message = format!("expected 1 to {MAX_ACTIVITIES}, got {}", cases.len());
             violations.add("activities", message);
             wipe_identifiers(cases.iter_mut().filter_map(|case| case.subject.as_mut()));
+            wipe_borrowers(cases.iter_mut().filter_map(|case| case.borrower.as_mut()));
             return None;
         }
         let read: Vec<Option<Self>> = (0..)
             .zip(cases)
-            .map(|(index, case)| Self::read(tagger, index, case, violations))
+            .map(|(index, case)| Self::read(resolver, index, case, violations))
             .collect();
         read.into_iter().collect()
     }
 
     fn read(
-        tagger: &Tagger<'_>,
+        resolver: &Resolver,
         index: u32,
         case: &mut v1::ActivityCase,
         violations: &mut Violations,
     ) -> Option<Self> {
         let at = |name: &str| format!("activities[{index}]{name}");
-        let named = tagger.named(case.subject.as_mut(), TagEpochs::All);
-        let named = named.map_err(|(below, message)| {
-            violations.add_coded(at(&format!(".subject{below}")), &message);
-        });
+        let fields = (case.subject.as_mut(), case.borrower.as_mut());
+        let borrower = resolver.either(&at("."), fields, Usage::Read, violations);
         let kind = optional_kind(&at(".kind"), case.kind, violations);
         if case.case_ref.is_empty() {
             violations.add(at(".case_ref"), "required, but not given");
         }
-        let NamedSubject { tag, other_tags, .. } = named.ok()?;
-        let tags = std::iter::once(tag).chain(other_tags).collect();
-        Some(Self { tags, kind: kind?, case_ref: case.case_ref.clone() })
+        Some(Self { borrower: borrower?, kind: kind?, case_ref: case.case_ref.clone() })
     }
 }
 
 impl Services {
-    /// The applications and loans with this number that are not ended.
-    pub(super) fn own_activities(&self, case: &OwnCase) -> Result<Vec<StatementId>, LedgerFault> {
+    /// The applications and loans with this number that are not ended, and whose they are.
+    pub(super) fn own_activities(
+        &self,
+        case: OwnCase,
+    ) -> Result<(Vec<StatementId>, Borrower), LedgerFault> {
+        let borrower = self.expand(case.borrower)?;
         let charters = self.charters.now();
         let mut found = Vec::new();
-        for tag in &case.tags {
-            let known = subject_evidence(&self.store, &charters, *tag)?;
-            let own = activities_of_case(&known, self.me, (*tag, &case.case_ref)).into_iter();
+        for tag in borrower.tags() {
+            let known = subject_evidence(&self.store, &charters, tag)?;
+            let own = activities_of_case(&known, self.me, (tag, &case.case_ref)).into_iter();
             let open =
                 own.filter(|it| !it.is_withdrawn && case.kind.is_none_or(|kind| kind == it.kind));
             found.extend(open.map(|it| it.id));
         }
-        Ok(found)
+        Ok((found, borrower))
     }
 }

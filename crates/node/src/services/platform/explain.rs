@@ -4,41 +4,33 @@ use std::collections::BTreeMap;
 
 use interlock_engine::ledger::rows::LocalRow;
 use interlock_engine::ledger::{LedgerFault, decision_of};
-use interlock_engine::replica::{SubjectEvidence, case_number, notice_ref, subject_evidence};
+use interlock_engine::replica::{SubjectEvidence, case_number, notice_ref};
 use interlock_engine::timeline::{Explanation, Setting, View, explain};
 use interlock_record::{Position, StatementId, SubjectTag, Time};
 use interlock_wire::{timestamp, v1};
 
+use super::super::borrower::{Borrower, PersonEvidence, Timing};
 use super::super::place_token::token;
 use super::super::{Services, responses};
 
 impl Services {
-    /// Everything that led to the decision on a subject at `at`.
+    /// Everything that led to the decision for a person at `at`: the flags under all tags, and the
+    /// arithmetic of the deciding one.
     pub(super) fn explanation(
         &self,
-        subject: SubjectTag,
+        asked: &Borrower,
         at: Time,
         (after, size): (Option<Position>, usize),
     ) -> Result<v1::ExplainResponse, LedgerFault> {
-        let charters = self.charters.now();
-        let known = subject_evidence(&self.store, &charters, subject)?;
-        let (mut flags, explanation) = self.flag_accounts(&known, at);
-        let places: Vec<Position> = known.evidence.flags.iter().map(|flag| flag.position).collect();
-        let first = after.map_or(0, |after| places.partition_point(|place| *place <= after));
-        let end = places.len().min(first + size);
-        flags.truncate(end);
-        flags.drain(..first);
-        self.show_cases(subject, &mut flags)?;
+        let profile = self.profile(asked)?;
+        let all = self.evidence(&profile)?;
+        let person = self.decide(asked, &profile, Timing::InForce, at);
+        let (subject, decision) = person.overall(&all);
+        let known = &all[&subject];
+        let (flags, next_page_token) = self.flags_page(&all, at, (after, size))?;
+        let (_, explanation) = self.flag_accounts(known, at);
         let row = decision_of(&self.store, subject)?;
-        let local = self.row::<LocalRow>(subject)?;
-        let decision = responses::subject_decision(
-            &self.own_view(),
-            subject,
-            row.as_ref(),
-            local.as_ref(),
-            at,
-        );
-        let mut borrower = self.borrower_part(&known, &decision, row.as_ref(), at);
+        let mut borrower = self.borrower_part(known, &decision, row.as_ref(), at);
         borrower.ended = self.last_ending(subject, row.as_ref(), borrower.measure, at)?;
         let transitions = row.iter().filter_map(|row| row.consortium.as_ref());
         Ok(v1::ExplainResponse {
@@ -46,20 +38,38 @@ impl Services {
             flags,
             measures: explanation.measures.iter().map(responses::measure_account).collect(),
             activities: explanation.activities.iter().map(responses::activity_account).collect(),
-            counts: Some(responses::activity_counts(&explanation.counts)),
+            counts: Some(self.activity_counts(&profile, asked.preferred().current, at)?),
             transitions: transitions
                 .flat_map(|scope| scope.transitions.iter().map(responses::transition))
                 .collect(),
             freshness: None,
             at: Some(timestamp(at)),
-            local: Some(responses::local_part(subject, &local.unwrap_or_default())),
+            local: Some(v1::LocalPart { subject: subject.0.to_vec(), acts: person.actions() }),
             borrower: Some(borrower),
-            next_page_token: if end < places.len() {
-                token(places[end - 1])
-            } else {
-                String::new()
-            },
+            next_page_token,
         })
+    }
+
+    /// One page of a person's flags in the order of statements, and the token of the next page.
+    fn flags_page(
+        &self,
+        all: &PersonEvidence,
+        at: Time,
+        (after, size): (Option<Position>, usize),
+    ) -> Result<(Vec<v1::FlagAccount>, String), LedgerFault> {
+        let mut merged = BTreeMap::new();
+        for (tag, known) in all {
+            let positions = known.evidence.flags.iter().map(|flag| flag.position);
+            let later = positions
+                .zip(self.flag_accounts(known, at).0)
+                .filter(|(position, _)| Some(*position) > after);
+            let (positions, mut flags): (Vec<_>, Vec<_>) = later.take(size + 1).unzip();
+            self.show_cases(*tag, &mut flags)?;
+            merged.extend(positions.into_iter().zip(flags));
+        }
+        let last = merged.keys().nth(size - 1).filter(|_| merged.len() > size);
+        let next = last.copied().map(token).unwrap_or_default();
+        Ok((merged.into_values().take(size).collect(), next))
     }
 
     /// The account of every flag in the consortium's decision, with the deadline of its dispute.

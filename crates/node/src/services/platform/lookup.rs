@@ -1,139 +1,66 @@
 //! Looking up the decisions on subjects: at once if the rows are in memory, otherwise on a thread
 //! that may wait for the disk.
 
+use std::collections::HashMap;
 use std::sync::Arc;
 
-use interlock_engine::ledger::rows::{DecisionRow, LocalRow, StoredRow};
-use interlock_engine::ledger::{Column, LedgerFault};
-use interlock_engine::local::Ground;
+use interlock_engine::ledger::{Column, Ledger as _, LedgerFault};
+use interlock_engine::local::Profile;
 use interlock_engine::replica::Input;
-use interlock_record::{IdType, SubjectTag, Time};
+use interlock_record::{SubjectTag, Time};
 use interlock_wire::{Violations, v1};
 use tonic::Status;
 
-use super::super::diagnostics::SubjectError;
+use super::super::borrower::{
+    Applicant, MAX_SUBJECTS, Names, Resolver, Timing, Usage, wipe_identifiers,
+};
 use super::super::requests::Validated;
-use super::super::subjects::{MAX_SUBJECTS, NamedSubject, TagEpochs, Tagger, wipe_identifiers};
-use super::super::{Cursor, Services, decode_row, read_store, responses};
+use super::super::{Cursor, Services, read_store, responses};
 
-/// The most subjects of one call that are looked up on the task itself: more would delay other
+/// The most tags of one call that are looked up on the task itself: more would delay other
 /// calls.
 const MAX_INLINE: usize = 16;
 
-/// The most identifiers of one applicant.
-pub(in crate::services) const MAX_IDENTIFIERS: usize = 16;
+/// A row cannot be read from memory. Reading it from disk also reports any fault.
+struct CacheMiss;
 
-/// Checks how many identifiers an applicant has.
-pub(in crate::services) fn check_identifier_count(
-    field: String,
-    count: usize,
-    violations: &mut Violations,
-) {
-    if !(1..=MAX_IDENTIFIERS).contains(&count) {
-        violations.add(field, format!("expected 1 to {MAX_IDENTIFIERS} identifiers, got {count}"));
+impl From<LedgerFault> for CacheMiss {
+    fn from(_: LedgerFault) -> Self {
+        Self
     }
 }
 
-/// A subject to look up.
-pub(in crate::services) struct LookupSubject {
-    /// Its tags: a person has one in each epoch of the pepper. None: the identifier is malformed.
-    pub tags: Vec<SubjectTag>,
-    /// What kind of identifier it was, unless it was a tag.
-    pub id_type: Option<IdType>,
-    /// Why it is nobody.
-    pub problem: Option<SubjectError>,
-}
-
-impl LookupSubject {
-    /// Reads a subject, whose identifier is wiped.
-    ///
-    /// # Errors
-    /// The field below it that is wrong, and what is wrong with it.
-    pub(in crate::services) fn read(
-        tagger: &Tagger<'_>,
-        subject: &mut v1::Subject,
-    ) -> Result<Self, (&'static str, SubjectError)> {
-        let NamedSubject { tag, id_type, other_tags, placeholder } =
-            tagger.named(Some(subject), TagEpochs::All)?;
-        Ok(Self {
-            tags: std::iter::once(tag).chain(other_tags).collect(),
-            id_type,
-            problem: placeholder.map(SubjectError::from),
-        })
+/// The people of a request: one for each subject, then the applicants.
+fn read_people(resolver: &Resolver, request: &mut v1::LookupRequest) -> Validated<Vec<Applicant>> {
+    let mut violations = Violations::default();
+    let of_applicants = request.applicants.iter().map(|it| it.identifiers.len().max(1));
+    let count = request.subjects.len() + of_applicants.sum::<usize>();
+    if count == 0 || count > MAX_SUBJECTS {
+        violations.add("subjects", format!("expected 1 to {MAX_SUBJECTS} subjects, got {count}"));
+        wipe_identifiers(&mut request.subjects);
+        wipe_identifiers(request.applicants.iter_mut().flat_map(|it| &mut it.identifiers));
+        return violations.finish(None);
     }
-
-    /// The answer for it: of the decisions on its tags the gravest, and of equal ones the first, which is that of the current
-    /// epoch.
-    pub(in crate::services) fn gravest(
-        self,
-        decisions: impl Iterator<Item = v1::SubjectDecision>,
-        view: &responses::OwnView,
-        at: Time,
-    ) -> v1::SubjectDecision {
-        let gravest = decisions
-            .reduce(|gravest, next| if next.apply > gravest.apply { next } else { gravest });
-        match gravest {
-            Some(decision) if self.problem.is_none() => decision,
-            _ => responses::nobody(view, self.tags.first().copied(), self.problem.as_ref(), at),
+    let mut people = Vec::with_capacity(count);
+    for (index, subject) in request.subjects.chunks_mut(1).enumerate() {
+        let person = resolver.applicant_with(subject);
+        if !request.partial {
+            person.refuse_malformed(|_| format!("subjects[{index}]"), &mut violations);
         }
+        people.push(person);
     }
-}
-
-/// What a request asks for.
-pub(super) struct LookupQuery {
-    /// The subjects, and after them the identifiers of the applicants.
-    pub subjects: Vec<LookupSubject>,
-    /// How many identifiers each applicant has.
-    pub applicants: Vec<usize>,
-}
-
-impl LookupQuery {
-    /// Reads a request, whose identifiers are wiped.
-    pub(super) fn read(tagger: &Tagger<'_>, request: &mut v1::LookupRequest) -> Validated<Self> {
-        let mut violations = Violations::default();
-        let applicants: Vec<usize> =
-            request.applicants.iter().map(|applicant| applicant.identifiers.len()).collect();
-        for (index, count) in applicants.iter().enumerate() {
-            let field = format!("applicants[{index}].identifiers");
-            check_identifier_count(field, *count, &mut violations);
+    for (index, given) in request.applicants.iter_mut().enumerate() {
+        let field = format!("applicants[{index}]");
+        let unknown = resolver.unknown_customer(given).filter(|_| request.partial);
+        let person = unknown
+            .unwrap_or_else(|| resolver.applicant(&field, given, Usage::Read, &mut violations));
+        if !request.partial {
+            person.refuse_malformed(|at| format!("{field}.identifiers[{at}]"), &mut violations);
         }
-        let count = request.subjects.len() + applicants.iter().sum::<usize>();
-        if count == 0 || count > MAX_SUBJECTS {
-            violations
-                .add("subjects", format!("expected 1 to {MAX_SUBJECTS} subjects, got {count}"));
-        }
-        let partial = request.partial;
-        let subjects = request.subjects.iter_mut().enumerate();
-        let subjects = subjects.map(|(index, subject)| (format!("subjects[{index}]"), subject));
-        let of_applicants = request.applicants.iter_mut().enumerate().flat_map(|(index, of)| {
-            let field = move |number| format!("applicants[{index}].identifiers[{number}]");
-            of.identifiers.iter_mut().enumerate().map(move |(number, it)| (field(number), it))
-        });
-        let mut all = subjects.chain(of_applicants);
-        if count > MAX_SUBJECTS {
-            wipe_identifiers(all.map(|(_, subject)| subject));
-            return violations.finish(None);
-        }
-        let mut asked = Vec::with_capacity(count);
-        for (field, subject) in all.by_ref() {
-            match LookupSubject::read(tagger, subject) {
-                Ok(subject) => asked.push(subject),
-                Err((_, problem)) if partial => {
-                    asked.push(LookupSubject {
-                        tags: Vec::new(),
-                        id_type: None,
-                        problem: Some(problem),
-                    });
-                }
-                Err((below, problem)) => violations.add_coded(format!("{field}{below}"), &problem),
-            }
-        }
-        violations.finish(Some(Self { subjects: asked, applicants }))
+        people.push(person);
     }
+    violations.finish(Some(people))
 }
-
-/// The rows at some keys of a column; `None` if the disk would have to be read.
-type Rows = Result<Option<Vec<Option<Vec<u8>>>>, LedgerFault>;
 
 impl Services {
     /// Answers one question, which came as a call of its own or in a stream.
@@ -141,27 +68,33 @@ impl Services {
         &self,
         mut request: v1::LookupRequest,
     ) -> Result<v1::LookupResponse, Status> {
-        let of_applicants = request.applicants.iter().flat_map(|applicant| &applicant.identifiers);
-        let tagger = self.tagger(request.subjects.iter().chain(of_applicants))?;
-        let asked = LookupQuery::read(&tagger, &mut request).map_err(|e| *e)?;
+        let names = Names::default().subjects(&request.subjects).applicants(&request.applicants);
+        let resolver = self.resolver(names).await?;
+        let people = read_people(&resolver, &mut request).map_err(|e| *e)?;
         // What is decided after this moment is told to those who go on from the cursor.
         let journal = *self.writer.watch_journal().borrow();
         let fresh = self.writer.freshness();
         let at = fresh.clock.time(self.clock.now());
-        let LookupQuery { subjects, applicants } = asked;
-        let tags = subjects.iter().flat_map(|asked| asked.tags.iter().copied());
-        self.sandbox.disturb(tags).await?;
-        let tags = subjects.iter().map(|asked| asked.tags.first().copied());
-        let logged = self.log_lookup(&mut request, tags)?;
-        let mut decisions = self.look_up(subjects, at).await?;
-        logged.answered(at, decisions.iter().map(|decision| decision.apply));
-        let mut of_applicants = decisions.split_off(request.subjects.len()).into_iter();
-        let applicants = applicants.into_iter().map(|count| {
-            responses::applicant_decision(of_applicants.by_ref().take(count).collect())
-        });
+        let tags: Vec<SubjectTag> = people.iter().flat_map(|it| it.borrower.tags()).collect();
+        self.sandbox.disturb(tags.iter().copied()).await?;
+        let logged = self.log_lookup(&resolver, (request.purpose, request.consent), &people)?;
+        let epoch = resolver.epoch;
+        let cached = |column, key: &[u8]| {
+            self.store.cached_many(column, &[key])?.and_then(|mut rows| rows.pop()).ok_or(CacheMiss)
+        };
+        let mut answers = if tags.len() <= MAX_INLINE
+            && let Ok(answers) = self.look_up(&cached, &people, epoch, at)
+        {
+            answers
+        } else {
+            let this = self.clone();
+            read_store(move || this.look_up_on_disk(&tags, &people, epoch, at)).await?
+        };
+        logged.answered(at, answers.iter().flat_map(|it| &it.identifiers).map(|it| it.apply));
+        let applicants = answers.split_off(request.subjects.len());
         Ok(v1::LookupResponse {
-            decisions,
-            applicants: applicants.collect(),
+            decisions: answers.into_iter().filter_map(|mut it| it.identifiers.pop()).collect(),
+            applicants,
             freshness: Some(responses::freshness(&fresh, at)),
             cursor: Cursor::new(&self.store, journal).to_string(),
         })
@@ -172,109 +105,58 @@ impl Services {
         self.views.under(&self.charters.now(), &self.settings)
     }
 
-    /// The decisions on subjects at `at`, all of one moment. A subject with several tags gets the decision with the
-    /// gravest measure to apply.
-    pub(super) async fn look_up(
+    /// Decides for an applicant. A measure that awaits approval now concerns this member, and is queued.
+    pub(in crate::services) fn answer_applicant(
         &self,
-        subjects: Vec<LookupSubject>,
+        person: &Applicant,
+        profile: &Profile,
+        timing: Timing,
         at: Time,
-    ) -> Result<Vec<v1::SubjectDecision>, Status> {
-        let tags: Vec<SubjectTag> =
-            subjects.iter().flat_map(|asked| asked.tags.iter().copied()).collect();
-        let cached = |column, keys: &[&[u8]]| self.store.cached_many(column, keys);
-        let decisions = if tags.len() <= MAX_INLINE
-            && let Ok(Some(decisions)) = self.decisions_by(&tags, at, cached)
-        {
-            decisions
-        } else {
-            let this = self.clone();
-            read_store(move || this.decisions(&tags, at)).await?
-        };
-        let mut decisions = decisions.into_iter();
-        let gravest = |subject: LookupSubject| {
-            let own = decisions.by_ref().take(subject.tags.len());
-            subject.gravest(own, &self.own_view(), at)
-        };
-        let decisions: Vec<v1::SubjectDecision> = subjects.into_iter().map(gravest).collect();
-        self.note_applicants(&decisions, at).await?;
-        Ok(decisions)
-    }
-
-    /// Puts people into the review queue who are looked up while a measure waits: strangers are not in it.
-    pub(in crate::services) async fn note_applicants(
-        &self,
-        decisions: &[v1::SubjectDecision],
-        at: Time,
-    ) -> Result<(), Status> {
-        let differs =
-            |it: &&v1::SubjectDecision| it.own.as_ref().is_some_and(|own| own.announced > it.apply);
-        let flagged = decisions.iter().filter(differs);
-        let flagged: Vec<SubjectTag> =
-            flagged.filter_map(|it| SubjectTag::from_slice(&it.subject)).collect();
-        if flagged.is_empty() || !self.writer.has_customers() {
-            return Ok(());
-        }
-        let this = self.clone();
-        let unqueued = read_store(move || {
-            let view = this.own_view();
-            let mut unqueued = Vec::new();
-            for subject in flagged {
-                let local = this.row::<LocalRow>(subject)?.unwrap_or_default();
-                let decided = this.row::<DecisionRow>(subject)?.unwrap_or_default();
-                let scope = decided.own.or(decided.consortium).unwrap_or_default();
-                let ground = Ground { scope: &scope, policies: &view.policies, local: &local };
-                if local.queued.is_none() && ground.proposal(at).is_some() {
-                    unqueued.push(subject);
-                }
-            }
-            Ok(unqueued)
-        });
-        for subject in unqueued.await? {
+    ) -> v1::ApplicantDecision {
+        let (answer, unqueued) = self.decide_applicant(person, profile, timing, at);
+        for subject in unqueued {
             self.writer.try_submit(Input::LookedUp(subject));
         }
-        Ok(())
+        answer
     }
 
-    /// The decisions on these tags at `at`.
-    pub(in crate::services) fn decisions(
+    fn look_up<E: From<LedgerFault>>(
         &self,
-        subjects: &[SubjectTag],
+        get: &impl Fn(Column, &[u8]) -> Result<Option<Vec<u8>>, E>,
+        people: &[Applicant],
+        epoch: u32,
         at: Time,
-    ) -> Result<Vec<v1::SubjectDecision>, LedgerFault> {
-        let found = self.decisions_by(subjects, at, |column, keys| self.read_disk(column, keys))?;
-        Ok(found.expect("the disk has every row"))
+    ) -> Result<Vec<v1::ApplicantDecision>, E> {
+        let answers = people.iter().map(|person| {
+            let borrower = &person.borrower;
+            let profile = Profile::read_with(
+                get,
+                &borrower.identifiers,
+                borrower.customer.as_deref(),
+                epoch,
+            )?;
+            Ok(self.answer_applicant(person, &profile, Timing::InForce, at))
+        });
+        answers.collect()
     }
 
-    fn read_disk(&self, column: Column, keys: &[&[u8]]) -> Rows {
-        self.store.get_many(column, keys).map(Some)
-    }
-
-    fn decisions_by(
+    /// Reads the rows of the given tags in two batches. Only customers need further reads.
+    fn look_up_on_disk(
         &self,
-        subjects: &[SubjectTag],
+        tags: &[SubjectTag],
+        people: &[Applicant],
+        epoch: u32,
         at: Time,
-        read: impl Fn(Column, &[&[u8]]) -> Rows,
-    ) -> Result<Option<Vec<v1::SubjectDecision>>, LedgerFault> {
-        let keys: Vec<&[u8]> = subjects.iter().map(|tag| tag.as_bytes().as_slice()).collect();
-        let Some(decisions) = read(Column::Decisions, &keys)? else { return Ok(None) };
-        let Some(locals) = read(Column::Local, &keys)? else { return Ok(None) };
-        let view = self.own_view();
-        let mut found = Vec::with_capacity(subjects.len());
-        for (subject, (decision, local)) in subjects.iter().zip(decisions.into_iter().zip(locals)) {
-            let decision = decoded::<DecisionRow>(decision)?;
-            let local = decoded::<LocalRow>(local)?;
-            found.push(responses::subject_decision(
-                &view,
-                *subject,
-                decision.as_ref(),
-                local.as_ref(),
-                at,
-            ));
-        }
-        Ok(Some(found))
+    ) -> Result<Vec<v1::ApplicantDecision>, LedgerFault> {
+        let keys: Vec<&[u8]> = tags.iter().map(|tag| tag.0.as_slice()).collect();
+        let decisions = self.store.get_many(Column::Decisions, &keys)?;
+        let locals = self.store.get_many(Column::Local, &keys)?;
+        let indexes: HashMap<&[u8], usize> = keys.into_iter().zip(0..).collect();
+        let get = |column, key: &[u8]| match (column, indexes.get(key)) {
+            (Column::Decisions, Some(index)) => Ok(decisions[*index].clone()),
+            (Column::Local, Some(index)) => Ok(locals[*index].clone()),
+            _ => self.store.get(column, key),
+        };
+        self.look_up(&get, people, epoch, at)
     }
-}
-
-fn decoded<R: StoredRow>(row: Option<Vec<u8>>) -> Result<Option<R>, LedgerFault> {
-    row.map(|bytes| decode_row::<R>(&bytes)).transpose()
 }

@@ -14,6 +14,7 @@ use interlock_record::{
 use interlock_store::Store;
 use interlock_wire::v1;
 
+use super::super::borrower::Borrower;
 use super::super::place_token::token;
 use super::super::{Services, decode_row};
 
@@ -24,8 +25,8 @@ type AccountsBySubject = BTreeMap<SubjectTag, Vec<v1::FlagAccount>>;
 
 /// Which flags to list.
 pub(super) struct OwnFlags {
-    /// Only those on this subject.
-    pub subject: Option<SubjectTag>,
+    /// Only those on this person.
+    pub borrower: Option<Borrower>,
     /// Only those that still count for something.
     pub live_only: bool,
     /// Only those with this case number.
@@ -45,8 +46,8 @@ impl Services {
         let feed_ended = charters.feed(self.feed).is_some_and(|feed| feed.last.is_some());
         let mut listed = v1::ListFlagsResponse { feed_ended, ..v1::ListFlagsResponse::default() };
         let feeds = self.listed_feeds(&charters, asked.all_feeds);
-        match asked.subject {
-            Some(subject) => self.list_on_subject(subject, asked, &feeds, &mut listed)?,
+        match &asked.borrower {
+            Some(borrower) => self.list_on_borrower(borrower, asked, &feeds, &mut listed)?,
             None => self.list_latest(asked, feeds, &mut listed)?,
         }
         if !listed.more {
@@ -55,24 +56,30 @@ impl Services {
         Ok(listed)
     }
 
-    fn list_on_subject(
+    fn list_on_borrower(
         &self,
-        subject: SubjectTag,
+        borrower: &Borrower,
         asked: &OwnFlags,
         feeds: &[FeedId],
         listed: &mut v1::ListFlagsResponse,
     ) -> Result<(), LedgerFault> {
-        let known = subject_evidence(&self.store, &self.charters.now(), subject)?;
-        let flags = known.statements.iter().filter(|placed| {
-            let Position { member, feed: number, .. } = placed.position;
-            matches!(&placed.statement, Statement::Flag(flag) if self.is_wanted(asked, flag))
-                && feeds.contains(&FeedId { member, number })
-        });
-        let places: BTreeMap<&[u8], Position> =
-            flags.map(|placed| (placed.id.0.as_slice(), placed.position)).collect();
-        for account in self.accounts(subject, &known)?.into_iter().rev() {
-            let Some(place) = places.get(&account.statement[..]) else { continue };
-            if !listed.add(asked, *place, &account) {
+        let mut merged = BTreeMap::new();
+        for (subject, known) in self.evidence(&self.profile(borrower)?)? {
+            let flags = known.statements.iter().filter(|placed| {
+                let Position { member, feed: number, .. } = placed.position;
+                matches!(&placed.statement, Statement::Flag(flag) if self.is_wanted(asked, flag))
+                    && feeds.contains(&FeedId { member, number })
+            });
+            let places: BTreeMap<&[u8], Position> =
+                flags.map(|placed| (placed.id.0.as_slice(), placed.position)).collect();
+            for account in self.accounts(subject, &known)? {
+                merged.extend(
+                    places.get(&account.statement[..]).copied().map(|place| (place, account)),
+                );
+            }
+        }
+        for (place, account) in merged.iter().rev() {
+            if !listed.add(asked, *place, account) {
                 break;
             }
         }

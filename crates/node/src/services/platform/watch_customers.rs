@@ -1,13 +1,13 @@
 //! Decisions on this member's own customers, with the platform's references: the state and the events of
 //! `WatchDecisions` with `customers`.
 
-use interlock_engine::ledger::rows::{CustomerRow, LocalRow};
+use interlock_engine::ledger::rows::LocalRow;
 use interlock_engine::ledger::{LedgerFault, Row, reference_of_key};
 use interlock_engine::replica::{JournalEvent, JournalPage, LocalEvent};
 use interlock_record::{Measure, SubjectTag};
 use interlock_wire::{timestamp, v1};
 
-use super::super::{Services, decode_row, responses};
+use super::super::{Services, responses};
 use super::watch_decisions::{Filter, decision_event, entry_event};
 
 /// The decisions on these customers that pass the filter. What was never decided, or is over, is left out.
@@ -18,13 +18,9 @@ pub(super) fn customers_state(
 ) -> Result<Vec<v1::SubjectDecision>, LedgerFault> {
     let at = services.now();
     let mut state = Vec::new();
-    for (key, value) in rows {
+    for (key, _) in rows {
         let Some(reference) = reference_of_key(key) else { continue };
-        let row = decode_row::<CustomerRow>(value)?;
-        let tags: Vec<SubjectTag> =
-            row.tags.iter().filter_map(|tag| SubjectTag::from_slice(tag)).collect();
-        let mut decisions = services.decisions(&tags, at)?;
-        let apply = decisions.iter().map(|decision| decision.apply).max().unwrap_or_default();
+        let (customer, mut decisions) = services.customer_decision(reference, at)?;
         decisions.retain(|decision| {
             let announced = decision.consortium.as_ref().map_or(0, |it| it.announced);
             let effective = decision.consortium.as_ref().map_or(0, |it| it.effective);
@@ -33,12 +29,6 @@ pub(super) fn customers_state(
             measures.iter().any(|measure| *measure > 0)
                 && subject.is_some_and(|subject| filter.wants(subject, &measures.map(measure_of)))
         });
-        let customer = v1::CustomerDecision {
-            reference: reference.to_owned(),
-            group: row.group,
-            apply,
-            removed: false,
-        };
         state.extend(
             decisions.into_iter().map(|decision| v1::SubjectDecision {
                 customers: vec![customer.clone()],
@@ -100,8 +90,9 @@ pub(super) fn customers_events(
             continue;
         }
         let at = services.now();
-        let customers =
-            references.iter().map(|reference| services.customer_decision(reference, at));
+        let customers = references.iter().map(|reference| {
+            services.customer_decision(reference, at).map(|(customer, _)| customer)
+        });
         let customers = customers.collect::<Result<_, _>>()?;
         events.push((entry.number, v1::DecisionEvent { customers, ..event }));
     }

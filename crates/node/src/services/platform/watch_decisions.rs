@@ -15,6 +15,7 @@ use interlock_wire::{Violations, timestamp, v1};
 use tokio_stream::Stream;
 use tonic::Status;
 
+use super::super::borrower::Borrower;
 use super::super::journal_stream::{
     Cursor, JournalRange, MAX_WAITING, MessageSender, send_journal, send_journal_pages, stream,
 };
@@ -59,7 +60,7 @@ impl Filter {
 pub(super) fn watch_decisions(
     services: &Services,
     request: &v1::WatchDecisionsRequest,
-    subjects: Vec<SubjectTag>,
+    subjects: Vec<Borrower>,
 ) -> Result<impl Stream<Item = Result<Message, Status>> + Send + use<>, Status> {
     let mut violations = Violations::default();
     let at_least = requests::measure("at_least".into(), request.at_least, &mut violations);
@@ -67,7 +68,10 @@ pub(super) fn watch_decisions(
     let begin = violations.check("start", begin);
     let (at_least, begin) = violations.finish(at_least.zip(begin)).map_err(|e| *e)?;
     let changes = request.changes.clone();
-    let (subjects, customers) = (subjects.into_iter().collect(), request.customers);
+    let (subjects, customers) = (
+        subjects.into_iter().flat_map(|it| it.identifiers).flat_map(|it| it.all).collect(),
+        request.customers,
+    );
     let filter = Filter { at_least, subjects, changes, customers };
     let end = *services.writer.watch_journal().borrow();
     let (start, with_state) = if request.cursor.is_empty() {
@@ -105,7 +109,10 @@ async fn send_decisions(
     }
     let cursor = |number| Cursor::new(&services.store, number).to_string();
     let caught_up = |number, subjects| Message {
-        kind: Some(v1::watch_decisions_response::Kind::CaughtUp(v1::StateEnd { subjects })),
+        kind: Some(v1::watch_decisions_response::Kind::CaughtUp(v1::StateEnd {
+            subjects,
+            outdated_customers: 0,
+        })),
         cursor: cursor(number),
     };
     if sender.send(Ok(caught_up(start, subjects))).await.is_err() {

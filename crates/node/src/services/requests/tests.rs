@@ -1,13 +1,12 @@
 #![allow(clippy::unwrap_used)]
 
 use interlock_record::{
-    ConsortiumId, FeedHead, Pepper, Placeholders, SealContext, SigningKey, Span, normalise, seal,
-    tag,
+    ConsortiumId, FeedHead, Pepper, SealContext, SigningKey, Span, normalise, seal, tag,
 };
 use interlock_wire::v1::subject::By;
 use interlock_wire::{peer, timestamp};
 
-use super::super::subjects::MAX_SUBJECTS;
+use super::super::borrower::{MAX_SUBJECTS, Names};
 use super::*;
 use crate::peppers::Peppers;
 
@@ -17,26 +16,14 @@ fn pepper() -> Pepper {
     Pepper::from_bytes([7; 32])
 }
 
-/// What a node makes tags with.
-struct Tagging {
-    peppers: Peppers,
-    placeholders: Placeholders,
-}
-
-impl Tagging {
-    fn new() -> Self {
-        let peppers = Peppers::new([(1, pepper())].into());
-        Self { peppers, placeholders: Placeholders::default() }
-    }
-
-    fn tagger(&self) -> Tagger<'_> {
-        self.under_rules(1)
-    }
-
-    fn under_rules(&self, rules: u32) -> Tagger<'_> {
-        let Self { peppers, placeholders } = self;
-        Tagger { peppers, epoch: 1, rules, placeholders, now: now() }
-    }
+/// A resolver for requests that may name a tag.
+fn resolver(rules: u32) -> Resolver {
+    Resolver::for_test(
+        Peppers::new([(1, pepper())].into()),
+        rules,
+        now(),
+        Names::of(Some(&by_tag()), None),
+    )
 }
 
 fn raw(value: &str) -> v1::Subject {
@@ -85,19 +72,19 @@ fn until(latest: Time) -> FlagRules {
 fn what_is_hashed_has_the_tag_and_not_the_identifier() {
     let digest_of = |subject: fn() -> v1::Subject| {
         let mut raise = raising(subject());
-        flags(&Tagging::new().tagger(), &mut raise, until(now())).unwrap();
+        flags(&resolver(1), &mut raise, until(now())).unwrap();
         let mut better = v1::RaiseCureRequest {
             subject: Some(subject()),
             kind: v1::CureKind::Repaid.into(),
             ..Default::default()
         };
-        cure(&Tagging::new().tagger(), &mut better).unwrap();
+        cure(&resolver(1), &mut better).unwrap();
         let mut done = v1::ReportReceiptRequest {
             subject: Some(subject()),
             measure: v1::Measure::Lock.into(),
             ..Default::default()
         };
-        receipt(&Tagging::new().tagger(), &mut done).unwrap();
+        receipt(&resolver(1), &mut done).unwrap();
         assert!(!has_identifier(&raise) && !has_identifier(&better) && !has_identifier(&done));
         [digest("RaiseFlags", &raise), digest("RaiseCure", &better), digest("ReportReceipt", &done)]
     };
@@ -111,7 +98,7 @@ fn a_request_that_is_refused_forgets_its_identifiers_too() {
     let wrong = "110105194912310020";
     let mut bad = raising(raw(wrong));
     bad.flags[0].confidence = 0;
-    let refused = flags(&Tagging::new().tagger(), &mut bad, until(now())).unwrap_err();
+    let refused = flags(&resolver(1), &mut bad, until(now())).unwrap_err();
     assert!(!refused.message().contains(wrong));
     assert!(!refused.details().windows(17).any(|window| window == &wrong.as_bytes()[..17]));
     assert!(!has_identifier(&bad));
@@ -120,11 +107,11 @@ fn a_request_that_is_refused_forgets_its_identifiers_too() {
         flags: vec![raising(raw(ID_NUMBER)).flags.remove(0); MAX_FLAGS + 1],
         ..Default::default()
     };
-    assert!(flags(&Tagging::new().tagger(), &mut many, until(now())).is_err());
+    assert!(flags(&resolver(1), &mut many, until(now())).is_err());
     assert!(!has_identifier(&many));
 
     let mut subjects_asked = vec![raw(ID_NUMBER); MAX_SUBJECTS + 1];
-    assert!(Tagging::new().tagger().all(&mut subjects_asked).is_err());
+    assert!(resolver(1).subjects(&mut subjects_asked).is_err());
     assert!(!subjects_asked.iter().any(has_identifier));
 }
 
@@ -133,7 +120,7 @@ fn an_identifier_in_other_text_is_refused_and_not_repeated() {
     let refused = |change: fn(&mut v1::RaiseFlagsRequest)| {
         let mut request = raising(by_tag());
         change(&mut request);
-        flags(&Tagging::new().tagger(), &mut request, until(now())).unwrap_err()
+        flags(&resolver(1), &mut request, until(now())).unwrap_err()
     };
     for refused in [
         refused(|it| it.idempotency_key = format!("case {ID_NUMBER}")),
@@ -156,10 +143,11 @@ fn an_identifier_in_other_text_is_refused_and_not_repeated() {
 /// What goes to other members is encrypted on the wire; this is what is encrypted there.
 #[test]
 fn the_frames_that_peers_get_have_the_tag_and_not_the_identifier() {
-    let statements =
-        flags(&Tagging::new().tagger(), &mut raising(raw(ID_NUMBER)), until(now())).unwrap();
-    let body =
-        statements.statements.iter().map(|(_, statement)| ([7; 16], statement.encode().unwrap()));
+    let statements = flags(&resolver(1), &mut raising(raw(ID_NUMBER)), until(now())).unwrap();
+    let body = statements
+        .statements
+        .iter()
+        .map(|Draft { statement, .. }| ([7; 16], statement.encode().unwrap()));
     let context = SealContext {
         consortium: ConsortiumId([1; 32]),
         feed: FeedId { member: "acme".parse().unwrap(), number: FeedNumber(1) },
@@ -182,7 +170,7 @@ fn the_frames_that_peers_get_have_the_tag_and_not_the_identifier() {
 fn a_placeholder_is_nobody_to_flag() {
     let mut request = raising(raw("111111111111111"));
     request.flags.push(raising(raw(ID_NUMBER)).flags.remove(0));
-    let refused = flags(&Tagging::new().tagger(), &mut request, until(now())).unwrap_err();
+    let refused = flags(&resolver(1), &mut request, until(now())).unwrap_err();
     assert!(refused.message().contains("flags[0].subject.identifier.value"), "{refused}");
     assert!(refused.message().contains("placeholder"), "{refused}");
 }
@@ -191,8 +179,8 @@ fn a_placeholder_is_nobody_to_flag() {
 fn raised(rules: u32, id_type: v1::IdType, subject: v1::Subject) -> Result<Flag, String> {
     let mut request = raising(subject);
     request.flags[0].id_type = id_type.into();
-    let flags = flags(&Tagging::new().under_rules(rules), &mut request, until(now()));
-    match flags.map_err(|refused| refused.message().to_owned())?.statements.remove(0).1 {
+    let flags = flags(&resolver(rules), &mut request, until(now()));
+    match flags.map_err(|refused| refused.message().to_owned())?.statements.remove(0).statement {
         Statement::Flag(flag) => Ok(flag),
         other => panic!("{other:?}"),
     }
@@ -240,8 +228,8 @@ fn the_clock_of_a_backend_may_be_a_little_ahead() {
         // Some clocks have nanoseconds.
         request.flags[0].observed_at =
             ahead.map(at).map(|at| Timestamp { nanos: at.nanos + 999, ..at });
-        match flags(&Tagging::new().tagger(), &mut request, until(latest))
-            .map(|mut it| it.statements.remove(0).1)
+        match flags(&resolver(1), &mut request, until(latest))
+            .map(|mut it| it.statements.remove(0).statement)
         {
             Ok(Statement::Flag(flag)) => Some(flag.observed_at),
             Ok(other) => panic!("{other:?}"),

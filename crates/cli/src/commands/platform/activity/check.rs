@@ -67,7 +67,7 @@ impl Check {
         let labels: Vec<String> = named.iter().map(|named| named.label.clone()).collect();
         let identifiers = named.into_iter().map(|named| named.subject).collect();
         let request = v1::CheckApplicationRequest {
-            applicant: Some(v1::Applicant { identifiers }),
+            applicant: Some(v1::Applicant { identifiers, customer: String::new() }),
             id_type: self.id_type.map_or(0, wire),
             case_ref: self.case_ref,
             journey: self.journey,

@@ -8,7 +8,7 @@ use interlock_record::{ActivityKind, WithdrawCause};
 use interlock_wire::v1;
 use serde::Serialize;
 
-use crate::client::{NodeArgs, SubjectArgs};
+use crate::client::{BorrowerArgs, NodeArgs};
 use crate::exit::Exit;
 use crate::output::Output;
 use crate::term::{term, wire};
@@ -20,7 +20,7 @@ Example:
   interlock activity close --id-number 11010519491231002X --case-ref L-2026-0042")]
 pub(crate) struct Close {
     #[command(flatten)]
-    subject: SubjectArgs,
+    subject: BorrowerArgs,
     /// This platform's application or loan number.
     #[arg(long, value_name = "NUMBER")]
     case_ref: String,
@@ -42,8 +42,10 @@ struct Closed {
 
 impl Close {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+        let (subject, borrower) = self.subject.fields()?;
         let case = v1::ActivityCase {
-            subject: Some(self.subject.one()?.subject),
+            subject,
+            borrower,
             kind: self.kind.map_or(0, wire),
             case_ref: self.case_ref,
         };

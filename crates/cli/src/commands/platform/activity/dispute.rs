@@ -8,7 +8,7 @@ use interlock_record::ActivityKind;
 use interlock_wire::v1;
 use serde::Serialize;
 
-use crate::client::{NodeArgs, OptionalPersonArgs, SubjectArgs};
+use crate::client::{BorrowerArgs, NodeArgs, OptionalPersonArgs};
 use crate::exit::Exit;
 use crate::output::Output;
 use crate::term::{term, wire};
@@ -25,7 +25,7 @@ Example:
   interlock activity dispute --id-number 11010519491231002X --by li --why 'stolen identity card'")]
 pub(crate) struct Dispute {
     #[command(flatten)]
-    subject: SubjectArgs,
+    subject: BorrowerArgs,
     /// Only applications, or only loans. Default: both.
     #[arg(long, value_name = "KIND", ignore_case = true, value_parser = term::<ActivityKind>())]
     kind: Option<ActivityKind>,
@@ -43,9 +43,11 @@ struct Disputed {
 
 impl Dispute {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+        let (subject, borrower) = self.subject.fields()?;
         let (by, why) = self.person.into_fields();
         let request = v1::DisputeActivityRequest {
-            subject: Some(self.subject.one()?.subject),
+            subject,
+            borrower,
             kind: self.kind.map_or(0, wire),
             idempotency_key: random_key()?,
             by,

@@ -160,6 +160,7 @@ async fn close(
             subject: draft.subject.clone(),
             kind: draft.kind,
             case_ref: draft.case_ref.clone(),
+            borrower: None,
         });
         let request = v1::CloseActivityRequest {
             activities: cases.collect(),

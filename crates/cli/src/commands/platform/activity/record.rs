@@ -5,7 +5,7 @@ use interlock_client::Client;
 use interlock_record::{ActivityKind, IdType};
 use interlock_wire::v1;
 
-use crate::client::{SubjectArgs, WriteArgs};
+use crate::client::{BorrowerArgs, WriteArgs};
 use crate::exit::Exit;
 use crate::output::Output;
 use crate::term::{term, wire};
@@ -21,7 +21,7 @@ Example:
   interlock activity record --kind GRANTED --id-number 11010519491231002X --case-ref L-2026-0042")]
 pub(crate) struct Record {
     #[command(flatten)]
-    subject: SubjectArgs,
+    subject: BorrowerArgs,
     /// The type of identifier behind the tag; only with --tag.
     #[arg(long, value_name = "TYPE", ignore_case = true, value_parser = term::<IdType>())]
     id_type: Option<IdType>,
@@ -44,8 +44,14 @@ pub(crate) struct Record {
 
 impl Record {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+        let (subject, mut borrower) = self.subject.fields()?;
+        let identifiers = borrower.iter_mut().flat_map(|borrower| &mut borrower.identifiers);
+        for tag in identifiers.filter(|identifier| identifier.id_type == 0) {
+            tag.id_type = self.id_type.map_or(0, wire);
+        }
         let draft = v1::ActivityDraft {
-            subject: Some(self.subject.one()?.subject),
+            subject,
+            borrower,
             id_type: self.id_type.map_or(0, wire),
             kind: wire(self.kind),
             observed_at: self.observed_at.map(|at| timestamp(at.told("--observed-at"))),

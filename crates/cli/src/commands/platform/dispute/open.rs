@@ -33,6 +33,7 @@ impl Open {
             idempotency_key,
             by,
             why,
+            borrower: None,
         };
         self.write.publish(output, request, Client::open_dispute).await
     }

@@ -11,7 +11,7 @@ use interlock_engine::proof::verify;
 use interlock_wire::v1;
 use serde::Serialize;
 
-use crate::client::{NodeArgs, SubjectArgs};
+use crate::client::{BorrowerArgs, NodeArgs};
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
 use crate::view::short;
@@ -25,7 +25,7 @@ Example:
   interlock decision export --tag 9f2c...01 --event 1042")]
 pub(crate) struct Export {
     #[command(flatten)]
-    subject: SubjectArgs,
+    subject: BorrowerArgs,
     /// Export the decision as of this journal entry (`interlock watch` shows the number). Default:
     /// the current decision.
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
@@ -53,9 +53,10 @@ struct Exported {
 
 impl Export {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let subject = self.subject.one()?.subject;
+        let (subject, borrower) = self.subject.fields()?;
         let request = v1::ExportDecisionRequest {
-            subject: Some(subject),
+            subject,
+            borrower,
             event: self.event.unwrap_or(0),
             names_lenders: self.names_lenders,
         };

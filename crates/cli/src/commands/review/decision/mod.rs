@@ -12,7 +12,7 @@ use crate::output::Output;
 /// What can be done with a decision.
 #[derive(Debug, Subcommand)]
 pub(crate) enum DecisionCommand {
-    Export(export::Export),
+    Export(Box<export::Export>),
     Verify(verify::Verify),
 }
 

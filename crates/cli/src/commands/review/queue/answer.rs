@@ -54,7 +54,7 @@ impl Confirm {
         let (measure, since) = (wire(measure), since.map(|since| timestamp(since.time())));
         let request = |fields| {
             let ActFields { subject, by, why, idempotency_key } = fields;
-            v1::ConfirmRequest { subject, measure, since, by, why, idempotency_key }
+            v1::ConfirmRequest { subject, measure, since, by, why, idempotency_key, borrower: None }
         };
         act.act(output, request, Client::confirm).await
     }
@@ -66,7 +66,7 @@ impl Refuse {
         let (measure, since) = (wire(measure), since.map(|since| timestamp(since.time())));
         let request = |fields| {
             let ActFields { subject, by, why, idempotency_key } = fields;
-            v1::RefuseRequest { subject, measure, since, by, why, idempotency_key }
+            v1::RefuseRequest { subject, measure, since, by, why, idempotency_key, borrower: None }
         };
         act.act(output, request, Client::refuse).await
     }

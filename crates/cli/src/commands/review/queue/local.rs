@@ -26,7 +26,7 @@ pub(crate) struct Local {
 impl Local {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let PageArgs { limit, page } = self.part;
-        let request = v1::ListLocalRequest { subject: Vec::new(), limit, page };
+        let request = v1::ListLocalRequest { subject: Vec::new(), limit, page, borrower: None };
         let node = self.node.connect().await?;
         output.result(&node.list_local(request).await?.shown())?;
         Ok(Exit::Done)

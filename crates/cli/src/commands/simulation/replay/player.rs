@@ -182,6 +182,7 @@ impl Player {
             kind: wire(CureKind::Repaid),
             idempotency_key: self.key(event.line, ""),
             case_ref: String::new(),
+            borrower: None,
         };
         let requests: Vec<v1::RaiseCureRequest> = batch.iter().map(request).collect();
         self.sent.cures += requests.len() as u64;

@@ -3,12 +3,13 @@
 
 use interlock_engine::ledger::LedgerFault;
 use interlock_i18n::{Language, Message, UnknownLanguage, msg};
-use interlock_record::{Measure, Reason, SubjectTag, Time};
+use interlock_record::{Measure, Reason, Time};
 use interlock_wire::v1;
 use jiff::tz::TimeZone;
 use prost_types::Timestamp;
 
 use super::super::Services;
+use super::super::borrower::Borrower;
 
 /// The language of a request; Chinese if it names none.
 pub(super) fn language(code: &str) -> Result<Language, UnknownLanguage> {
@@ -109,11 +110,11 @@ impl Services {
     /// What the borrower may be told at `at`.
     pub(super) fn notice(
         &self,
-        subject: SubjectTag,
+        asked: &Borrower,
         at: Time,
         language: Language,
     ) -> Result<v1::GetNoticeResponse, LedgerFault> {
-        let explained = self.explanation(subject, at, (None, 1))?;
+        let explained = self.explanation(asked, at, (None, 1))?;
         let borrower = explained.borrower.unwrap_or_default();
         Ok(v1::GetNoticeResponse {
             text: text(&borrower, language, &self.time_zone),

@@ -148,10 +148,19 @@ async fn answered(node: &Client, answer: &Answer) -> Result<(), Error> {
     let (by, why) = ("a reviewer".to_owned(), "as the scenario has it".to_owned());
     let idempotency_key = format!("{platform}/{borrower}/{at}");
     if confirms {
-        let request = v1::ConfirmRequest { subject, measure, since, by, why, idempotency_key };
+        let request = v1::ConfirmRequest {
+            subject,
+            measure,
+            since,
+            by,
+            why,
+            idempotency_key,
+            borrower: None,
+        };
         node.call(&request).await.map(drop)
     } else {
-        let request = v1::RefuseRequest { subject, measure, since, by, why, idempotency_key };
+        let request =
+            v1::RefuseRequest { subject, measure, since, by, why, idempotency_key, borrower: None };
         node.call(&request).await.map(drop)
     }
 }
@@ -223,6 +232,7 @@ async fn publish(node: &Client, line: &Line, said: &Published) -> Result<Publish
                 kind: wire(cure.kind),
                 idempotency_key,
                 case_ref: cure.case_ref.clone().unwrap_or_default(),
+                borrower: None,
             };
             node.call(&request).await
         }

@@ -1,0 +1,283 @@
+//! One person's tags and rows, and which manual actions and group limits apply to that person.
+//!
+//! The consortium decides per tag. An identity document belongs to one person, but a phone, card or
+//! device can be shared, so what this member grants to a person is not a property of the tag.
+
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
+
+use interlock_record::{IdType, SubjectTag};
+
+use super::{ActKind, IdentifierTags, LocalSettings};
+use crate::ledger::rows::{
+    ActRow, CustomerRow, DecisionRow, IdentifierRow, LocalRow, ScopeRow, StoredRow,
+};
+use crate::ledger::{Column, Ledger, LedgerFault, customer_key};
+
+/// What this member has stored about one person.
+#[derive(Debug, Default)]
+pub struct Profile {
+    /// The given identifiers in their order, then the other identifiers of `customers`.
+    pub identifiers: Vec<IdentifierTags>,
+    /// How many of `identifiers` were given.
+    pub given: usize,
+    /// The rows under each tag of each identifier.
+    pub tags: Vec<TagRows>,
+    /// The person's registrations by reference. One person can have several accounts.
+    pub customers: BTreeMap<String, CustomerRow>,
+}
+
+/// The rows under one tag.
+#[derive(Debug)]
+pub struct TagRows {
+    /// The tag.
+    pub tag: SubjectTag,
+    /// The index of its identifier in [`Profile::identifiers`].
+    pub identifier: usize,
+    /// The decision, if there is one.
+    pub decision: Option<Box<DecisionRow>>,
+    /// The local state as stored. [`Profile::local`] gives what applies to the person.
+    pub local: Option<Box<LocalRow>>,
+}
+
+impl TagRows {
+    /// This member's own decision over time.
+    pub fn scope(&self) -> &ScopeRow {
+        static UNDECIDED: std::sync::LazyLock<ScopeRow> =
+            std::sync::LazyLock::new(ScopeRow::default);
+        let decision = self.decision.as_ref();
+        decision.and_then(|row| row.own.as_ref().or(row.consortium.as_ref())).unwrap_or(&UNDECIDED)
+    }
+
+    /// The references of all customers with this tag.
+    pub fn references(&self) -> impl Iterator<Item = &String> {
+        self.local.iter().flat_map(|local| &local.customers).map(|customer| &customer.reference)
+    }
+}
+
+impl Profile {
+    /// Reads the person who has these identifiers or this customer reference. An identity document
+    /// adds the customers registered with it; no other identifier does. `epoch` is the current pepper's.
+    ///
+    /// # Errors
+    /// [`LedgerFault`].
+    pub fn read(
+        ledger: &dyn Ledger,
+        given: &[IdentifierTags],
+        customer: Option<&str>,
+        epoch: u32,
+    ) -> Result<Self, LedgerFault> {
+        Self::read_with(&|column, key| ledger.get(column, key), given, customer, epoch)
+    }
+
+    /// As [`Self::read`], from another source of rows, such as a cache.
+    ///
+    /// # Errors
+    /// Those of `get`, or a row that cannot be decoded.
+    pub fn read_with<E: From<LedgerFault>>(
+        get: &impl Fn(Column, &[u8]) -> Result<Option<Vec<u8>>, E>,
+        given: &[IdentifierTags],
+        customer: Option<&str>,
+        epoch: u32,
+    ) -> Result<Self, E> {
+        let mut profile =
+            Self { identifiers: given.to_vec(), given: given.len(), ..Self::default() };
+        for (index, identifier) in given.iter().enumerate() {
+            profile.add_tags(get, index, &identifier.all)?;
+        }
+        let mut pending = profile.document_holders();
+        pending.extend(customer.map(str::to_owned));
+        let mut seen = BTreeSet::new();
+        while let Some(reference) = pending.pop_first() {
+            if !seen.insert(reference.clone()) {
+                continue;
+            }
+            let Some(row) = read::<CustomerRow, E>(get, &customer_key(&reference))? else {
+                continue;
+            };
+            for identifier in row.identifier_tags(epoch) {
+                let (index, added) = profile.merge(identifier);
+                profile.add_tags(get, index, &added)?;
+            }
+            profile.customers.insert(reference, *row);
+            pending.extend(profile.document_holders());
+        }
+        Ok(profile)
+    }
+
+    /// All of the person's tags.
+    pub fn subjects(&self) -> BTreeSet<SubjectTag> {
+        self.tags.iter().map(|rows| rows.tag).collect()
+    }
+
+    /// The local state of a tag, with the exemption, override and group limit that apply to this person.
+    pub fn local<'a>(&self, rows: &'a TagRows, settings: &LocalSettings) -> Cow<'a, LocalRow> {
+        let mut local = rows.local.as_deref().map_or_else(Cow::default, Cow::Borrowed);
+        let exemption = self.action(ActKind::Exemption, rows).map(|(_, act)| act);
+        let overriding = self.action(ActKind::Override, rows).map(|(_, act)| act);
+        let group_limit = self.group_limit(rows, settings);
+        if (local.exemption.as_ref(), local.overriding.as_ref(), local.group_limit)
+            != (exemption, overriding, group_limit)
+        {
+            let local = local.to_mut();
+            local.exemption = exemption.cloned();
+            local.overriding = overriding.cloned();
+            local.group_limit = group_limit;
+        }
+        local
+    }
+
+    /// The latest exemption or override that covers a tag for this person, and a tag that stores it.
+    pub fn action(&self, kind: ActKind, target: &TagRows) -> Option<(SubjectTag, &ActRow)> {
+        let covering = self.actions(kind).filter(|(source, act)| self.covers(source, act, target));
+        let latest = covering.max_by_key(|(source, act)| (act.audit, source.tag == target.tag));
+        latest.map(|(source, act)| (source.tag, act))
+    }
+
+    /// The stored exemptions or overrides that are neither another person's nor superseded.
+    pub(crate) fn actions(&self, kind: ActKind) -> impl Iterator<Item = (&TagRows, &ActRow)> {
+        self.tags.iter().filter_map(move |rows| {
+            let act = rows.local.as_ref()?.slot(kind).0?;
+            let epochs = self.tags.iter().filter(|other| other.identifier == rows.identifier);
+            let mut epochs = epochs.filter_map(|other| other.local.as_ref());
+            let is_superseded = epochs.any(|other| act.audit < other.slot(kind).1);
+            (!is_superseded && self.is_holder(act)).then_some((rows, act))
+        })
+    }
+
+    /// The tags of the person's identity documents.
+    pub(crate) fn documents(&self) -> impl Iterator<Item = &TagRows> {
+        self.tags.iter().filter(|rows| self.identifiers[rows.identifier].is_document())
+    }
+
+    fn covers(&self, source: &TagRows, act: &ActRow, target: &TagRows) -> bool {
+        let tags = &self.identifiers[target.identifier].all;
+        let is_document_of = |customer: &CustomerRow| {
+            let source = &self.identifiers[source.identifier].all;
+            customer.documents().any(|tag| source.contains(&tag))
+        };
+        source.identifier == target.identifier
+            || tags.iter().any(|tag| act.covers.iter().any(|covered| *covered == tag.0))
+            || self.customers.values().any(|customer| {
+                is_document_of(customer) && tags.iter().any(|tag| customer.has(*tag))
+            })
+    }
+
+    /// Whether nothing shows that an action was made for someone else.
+    fn is_holder(&self, act: &ActRow) -> bool {
+        let undocumented = self.customers.values().filter(|it| it.documents().next().is_none());
+        let mut own = self
+            .documents()
+            .map(|rows| rows.tag)
+            .chain(undocumented.flat_map(CustomerRow::subjects));
+        act.holder.is_empty()
+            || self.is_anonymous()
+            || own.any(|tag| act.holder.iter().any(|holder| *holder == tag.0))
+    }
+
+    /// Whether only tags or shared identifiers were given.
+    fn is_anonymous(&self) -> bool {
+        self.customers.is_empty() && self.documents().next().is_none()
+    }
+
+    fn group_limit(&self, rows: &TagRows, settings: &LocalSettings) -> Option<u32> {
+        let epochs = self.tags.iter().filter(|other| other.identifier == rows.identifier);
+        let mut registered =
+            epochs.filter_map(|other| other.local.as_ref()).flat_map(|local| &local.customers);
+        let limit = if self.is_anonymous() {
+            settings.limit_of_groups(registered.map(|customer| &customer.group))
+        } else if self.identifiers[rows.identifier].is_document() && registered.next().is_none() {
+            // An unregistered document can be another person's.
+            None
+        } else {
+            settings.limit_of_groups(self.customers.values().map(|customer| &customer.group))
+        };
+        limit.map(|limit| limit.number().into())
+    }
+
+    fn document_holders(&self) -> BTreeSet<String> {
+        self.documents().flat_map(TagRows::references).cloned().collect()
+    }
+
+    /// Adds a customer's identifier, and returns its index and the tags that are new.
+    fn merge(&mut self, identifier: IdentifierTags) -> (usize, Vec<SubjectTag>) {
+        let mut added = identifier.all.clone();
+        let Some(index) =
+            self.tags.iter().find(|rows| added.contains(&rows.tag)).map(|rows| rows.identifier)
+        else {
+            self.identifiers.push(identifier);
+            return (self.identifiers.len() - 1, added);
+        };
+        let known = &mut self.identifiers[index];
+        added.retain(|tag| !known.all.contains(tag));
+        known.id_type = known.id_type.or(identifier.id_type);
+        if !added.is_empty() {
+            known.all.retain(|tag| !identifier.all.contains(tag));
+            known.all.splice(..0, identifier.all);
+        }
+        (index, added)
+    }
+
+    fn add_tags<E: From<LedgerFault>>(
+        &mut self,
+        get: &impl Fn(Column, &[u8]) -> Result<Option<Vec<u8>>, E>,
+        identifier: usize,
+        tags: &[SubjectTag],
+    ) -> Result<(), E> {
+        for &tag in tags {
+            let (decision, local) = (read(get, &tag.0)?, read(get, &tag.0)?);
+            self.tags.push(TagRows { tag, identifier, decision, local });
+        }
+        Ok(())
+    }
+}
+
+fn read<R: StoredRow, E: From<LedgerFault>>(
+    get: &impl Fn(Column, &[u8]) -> Result<Option<Vec<u8>>, E>,
+    key: &[u8],
+) -> Result<Option<Box<R>>, E> {
+    Ok(get(R::COLUMN, key)?.map(|bytes| R::decode(&bytes).map(Box::new)).transpose()?)
+}
+
+impl LocalRow {
+    /// The stored exemption or override, and the audit number below which others are void.
+    pub(crate) fn slot(&self, kind: ActKind) -> (Option<&ActRow>, u64) {
+        match kind {
+            ActKind::Exemption => (self.exemption.as_ref(), self.exemptions_from),
+            ActKind::Override => (self.overriding.as_ref(), self.overrides_from),
+            ActKind::Confirmation | ActKind::Refusal => (None, 0),
+        }
+    }
+}
+
+impl CustomerRow {
+    /// The customer's identifiers while `epoch` is current. In a row of an older version, each tag
+    /// counts as an identifier of unknown type.
+    pub fn identifier_tags(&self, epoch: u32) -> Vec<IdentifierTags> {
+        if self.identifiers.is_empty() {
+            return self.subjects().map(|tag| IdentifierTags::of_tag(tag, None)).collect();
+        }
+        let identifiers = self.identifiers.iter().filter_map(|row| {
+            let all: Vec<SubjectTag> = self.tags_of(row).collect();
+            let current = row.epochs.iter().rposition(|of_tag| *of_tag <= epoch).unwrap_or(0);
+            Some(IdentifierTags {
+                id_type: IdType::from_number(row.id_type),
+                current: *all.get(current)?,
+                all,
+            })
+        });
+        identifiers.collect()
+    }
+
+    /// The tags of the identifiers that were registered as identity documents.
+    pub(crate) fn documents(&self) -> impl Iterator<Item = SubjectTag> {
+        let is_document = |row: &&IdentifierRow| {
+            IdType::from_number(row.id_type).is_some_and(IdType::is_document)
+        };
+        self.identifiers.iter().filter(is_document).flat_map(|row| self.tags_of(row))
+    }
+
+    fn tags_of(&self, row: &IdentifierRow) -> impl Iterator<Item = SubjectTag> {
+        row.tags.iter().filter_map(|index| SubjectTag::from_slice(self.tags.get(*index as usize)?))
+    }
+}

@@ -1,0 +1,189 @@
+//! The decision for a person, behind every view of it. Each tag is decided on its own evidence, with
+//! the person's manual actions and group limit, and the most severe tag decides.
+
+use std::borrow::Cow;
+use std::cmp::Reverse;
+use std::sync::Arc;
+
+use interlock_engine::ledger::rows::LocalRow;
+use interlock_engine::local::{ActKind, Ground, Profile, TagRows};
+use interlock_record::{Measure, SubjectTag, Time};
+use interlock_wire::{sentence_and_code, timestamp, v1};
+
+use super::super::diagnostics::Gap;
+use super::super::responses::OwnView;
+use super::super::{Services, responses};
+use super::{Borrower, PersonEvidence};
+
+/// When an announced measure counts.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(in crate::services) enum Timing {
+    /// After the notice delay.
+    InForce,
+    /// At once, as for a new application.
+    Announced,
+}
+
+/// The decisions on all of a person's tags at one instant.
+pub(in crate::services) struct PersonDecision<'a> {
+    pub tags: Vec<TagDecision<'a>>,
+    profile: &'a Profile,
+    gap: Option<Gap>,
+    view: Arc<OwnView>,
+    at: Time,
+}
+
+/// The decision on one tag, for one person.
+pub(in crate::services) struct TagDecision<'a> {
+    pub rows: &'a TagRows,
+    pub local: Cow<'a, LocalRow>,
+    pub decision: v1::SubjectDecision,
+}
+
+impl Services {
+    /// Decides for a borrower, whose rows `profile` has.
+    pub(in crate::services) fn decide<'a>(
+        &self,
+        borrower: &Borrower,
+        profile: &'a Profile,
+        timing: Timing,
+        at: Time,
+    ) -> PersonDecision<'a> {
+        let view = self.own_view();
+        let decide = match timing {
+            Timing::InForce => responses::subject_decision,
+            Timing::Announced => responses::decision_at_once,
+        };
+        let tags = profile.tags.iter().map(|rows| {
+            let local = profile.local(rows, &self.settings);
+            let decision = decide(&view, rows.tag, rows.decision.as_deref(), Some(&local), at);
+            TagDecision { rows, local, decision }
+        });
+        let gap = borrower.gap.or_else(|| self.customer_gap(profile));
+        PersonDecision { tags: tags.collect(), profile, gap, view, at }
+    }
+}
+
+impl<'a> PersonDecision<'a> {
+    /// The measure to enforce, as the API numbers it.
+    pub(in crate::services) fn apply(&self) -> i32 {
+        self.tags.iter().map(|tag| tag.decision.apply).max().unwrap_or_default()
+    }
+
+    /// The deciding tag and the person's decision. Of tags that are otherwise equal, one with evidence decides.
+    pub(in crate::services) fn overall(
+        &self,
+        evidence: &PersonEvidence,
+    ) -> (SubjectTag, v1::SubjectDecision) {
+        let has_evidence = |tag| {
+            evidence.get(&tag).map(|it| (!it.evidence.flags.is_empty(), !it.statements.is_empty()))
+        };
+        let deciding = self.tags.iter().max_by_key(|tag| {
+            (self.severity(tag), has_evidence(tag.rows.tag), self.preference(tag))
+        });
+        let deciding = deciding.expect("a resolved borrower has a tag");
+        (deciding.rows.tag, self.combine(deciding, |_| true))
+    }
+
+    /// The answer for the given identifier that has this tag. A document also answers for the
+    /// customer's identifiers that were not given.
+    pub(in crate::services) fn of_identifier(
+        &self,
+        tag: SubjectTag,
+    ) -> Option<v1::SubjectDecision> {
+        let index = self.tags.iter().find(|it| it.rows.tag == tag)?.rows.identifier;
+        // Older programs lift an action by the tag that a look-up returns.
+        let stores_action = |it: &TagDecision<'_>| {
+            let kinds = [ActKind::Override, ActKind::Exemption].into_iter();
+            kinds
+                .filter_map(|kind| self.profile.action(kind, it.rows))
+                .any(|(source, _)| source == it.rows.tag)
+        };
+        let epochs = self.tags.iter().filter(|it| it.rows.identifier == index);
+        let shown =
+            epochs.max_by_key(|it| (stores_action(it), self.severity(it), self.preference(it)))?;
+        let is_document = self.profile.identifiers[index].is_document();
+        Some(
+            self.combine(shown, |other| {
+                other == index || (is_document && other >= self.profile.given)
+            }),
+        )
+    }
+
+    /// The manual actions that apply to the person, each once.
+    pub(in crate::services) fn actions(&self) -> Vec<v1::LocalAct> {
+        let mut acts = Vec::new();
+        for act in
+            self.tags.iter().flat_map(|tag| responses::local_part(tag.rows.tag, &tag.local).acts)
+        {
+            if !acts.contains(&act) {
+                acts.push(act);
+            }
+        }
+        acts
+    }
+
+    /// The tags whose measures await approval for this person, but are not in the review queue.
+    pub(super) fn unqueued(&self) -> Vec<SubjectTag> {
+        let unqueued = self.tags.iter().filter(|tag| {
+            tag.local.queued.is_none() && self.ground(tag).proposal(self.at).is_some()
+        });
+        unqueued.map(|tag| tag.rows.tag).collect()
+    }
+
+    /// The decision of `shown`, with what to enforce for all identifiers whose index is included.
+    fn combine(
+        &self,
+        shown: &TagDecision<'a>,
+        includes: impl Fn(usize) -> bool,
+    ) -> v1::SubjectDecision {
+        let mut answer = shown.decision.clone();
+        (answer.warning, answer.warning_diagnostic) = sentence_and_code(self.gap.as_ref());
+        if self.tags.len() == 1 {
+            return answer;
+        }
+        let tags: Vec<_> = self.tags.iter().filter(|tag| includes(tag.rows.identifier)).collect();
+        let deciding = tags.iter().max_by_key(|tag| (self.severity(tag), self.preference(tag)));
+        if let Some(deciding) = deciding.filter(|tag| self.severity(tag).0 > self.severity(shown).0)
+        {
+            answer.apply = deciding.decision.apply;
+            answer.applied_because = deciding.decision.applied_because;
+            answer.deciding_subject.clone_from(&deciding.decision.subject);
+        }
+        answer.would_apply =
+            tags.iter().map(|tag| tag.decision.would_apply).max().unwrap_or_default();
+        answer.apply_until =
+            self.next_change(&tags).filter(|_| !answer.simulated).map(|(at, _)| timestamp(at));
+        answer
+    }
+
+    /// When the most severe measure of these tags next changes, and to what.
+    fn next_change(&self, tags: &[&TagDecision<'a>]) -> Option<(Time, Measure)> {
+        let grounds = || tags.iter().map(|tag| self.ground(tag));
+        let measure = |at| grounds().map(|ground| ground.apply(at).measure).max();
+        let changes = std::iter::successors(Some(self.at), |at| {
+            grounds().filter_map(|ground| ground.until(*at)).min()
+        });
+        let now = measure(self.at)?;
+        changes.skip(1).filter_map(|at| Some((at, measure(at)?))).find(|(_, then)| *then != now)
+    }
+
+    fn ground<'b>(&'b self, tag: &'b TagDecision<'a>) -> Ground<'b> {
+        Ground { scope: tag.rows.scope(), policies: &self.view.policies, local: &tag.local }
+    }
+
+    /// Orders tags by their measures, and those without one by when their last measure ended.
+    fn severity(&self, tag: &TagDecision<'_>) -> ((i32, Measure, Measure), Option<i64>) {
+        let scope = tag.rows.scope();
+        let announced = scope.announced(self.at);
+        let ended =
+            scope.latest(self.at).filter(|_| announced == Measure::None).map(|step| step.at);
+        ((tag.decision.apply, scope.in_force(self.at), announced), ended)
+    }
+
+    /// Breaks ties in favour of the preferred identifier and its current tag.
+    fn preference(&self, tag: &TagDecision<'_>) -> (Reverse<(usize, usize)>, bool) {
+        let identifier = &self.profile.identifiers[tag.rows.identifier];
+        (Reverse((identifier.rank(), tag.rows.identifier)), identifier.current == tag.rows.tag)
+    }
+}

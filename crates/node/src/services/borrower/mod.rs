@@ -1,0 +1,158 @@
+//! Borrowers: the only place that turns identifiers into tags, and that decides for a person.
+//!
+//! A call collects the [`Names`] in its request and gets a [`Resolver`] for them. That yields
+//! [`Borrower`]s: every identifier, under every pepper. [`Services::decide`] gives their measures.
+
+mod applicant;
+mod decision;
+mod identifier;
+mod references;
+mod resolver;
+
+use std::collections::BTreeMap;
+
+use interlock_engine::evidence::Evidence;
+use interlock_engine::ledger::LedgerFault;
+use interlock_engine::local::{IdentifierTags, Profile};
+use interlock_engine::replica::{SubjectEvidence, subject_evidence};
+use interlock_engine::timeline::{Setting, View, activity_counts};
+use interlock_record::{SubjectTag, Time};
+use interlock_wire::v1;
+use tonic::Status;
+use zeroize::Zeroize as _;
+
+pub(super) use self::applicant::Applicant;
+pub(super) use self::decision::Timing;
+pub(super) use self::resolver::{Names, Resolver, Usage};
+use super::diagnostics::Gap;
+use super::{Services, read_store, responses};
+
+/// The most subjects of one request.
+pub(super) const MAX_SUBJECTS: usize = 1_000;
+/// The most identifiers of one person.
+const MAX_IDENTIFIERS: usize = 16;
+
+/// The evidence under each of a person's tags.
+pub(super) type PersonEvidence = BTreeMap<SubjectTag, SubjectEvidence>;
+
+/// A person as a request names them. It holds no raw identifier.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Borrower {
+    /// The identifiers, the preferred one first. Empty only in an [`Applicant`] without a valid one.
+    pub identifiers: Vec<IdentifierTags>,
+    /// The customer reference, if the request gave one.
+    pub customer: Option<String>,
+    /// Why tags may be missing.
+    pub gap: Option<Gap>,
+    /// Whether the request gave a tag in place of an identifier.
+    pub by_tag: bool,
+}
+
+impl Borrower {
+    /// The borrower of a question about one tag.
+    pub(super) fn of_tag(tag: SubjectTag) -> Self {
+        Self {
+            identifiers: vec![IdentifierTags::of_tag(tag, None)],
+            by_tag: true,
+            ..Self::default()
+        }
+    }
+
+    /// The identifier under which statements are recorded.
+    pub(super) fn preferred(&self) -> &IdentifierTags {
+        &self.identifiers[0]
+    }
+
+    /// Every tag of every identifier.
+    pub(super) fn tags(&self) -> impl Iterator<Item = SubjectTag> {
+        self.identifiers.iter().flat_map(|identifier| identifier.all.iter().copied())
+    }
+}
+
+impl Services {
+    /// Reads a borrower's rows, including those of the registered customer. Blocks.
+    pub(super) fn profile(&self, borrower: &Borrower) -> Result<Profile, LedgerFault> {
+        Profile::read(
+            &self.store,
+            &borrower.identifiers,
+            borrower.customer.as_deref(),
+            self.epoch(),
+        )
+    }
+
+    /// Reads the evidence under all of a person's tags. Blocks.
+    pub(super) fn evidence(&self, profile: &Profile) -> Result<PersonEvidence, LedgerFault> {
+        let charters = self.charters.now();
+        let read = |tag| Ok((tag, subject_evidence(&self.store, &charters, tag)?));
+        profile.subjects().into_iter().map(read).collect()
+    }
+
+    /// Counts lenders and loans under a person's documents and the identifier that `recorded` is a tag
+    /// of. Activity under other identifiers may be another person's. Blocks.
+    pub(super) fn activity_counts(
+        &self,
+        profile: &Profile,
+        recorded: SubjectTag,
+        at: Time,
+    ) -> Result<v1::ActivityCounts, LedgerFault> {
+        let charters = self.charters.now();
+        // Any tag of a customer registered without types may be a document.
+        let may_be_document = |it: &IdentifierTags| {
+            it.is_document() || (it.id_type.is_none() && !profile.customers.is_empty())
+        };
+        let counted = profile
+            .identifiers
+            .iter()
+            .filter(|it| may_be_document(it) || it.all.contains(&recorded));
+        let mut merged = Evidence::default();
+        for tag in counted.flat_map(|identifier| &identifier.all) {
+            merged
+                .activities
+                .extend(subject_evidence(&self.store, &charters, *tag)?.evidence.activities);
+        }
+        let setting = Setting {
+            policies: charters.policies(),
+            members: charters.member_ids(),
+            view: View::Consortium,
+        };
+        Ok(responses::activity_counts(&activity_counts(&setting, &merged, at)))
+    }
+
+    /// Appends the other identifiers of the customer that the borrower is. Blocks.
+    pub(super) fn expand(&self, borrower: Borrower) -> Result<Borrower, LedgerFault> {
+        let profile = self.profile(&borrower)?;
+        let gap = borrower.gap.or_else(|| self.customer_gap(&profile));
+        Ok(Borrower { identifiers: profile.identifiers, gap, ..borrower })
+    }
+
+    /// As [`Self::expand`], without blocking.
+    pub(super) async fn with_customer(&self, borrower: Borrower) -> Result<Borrower, Status> {
+        let this = self.clone();
+        read_store(move || this.expand(borrower)).await
+    }
+
+    /// Whether a registered identifier that was not given lacks its current tag.
+    fn customer_gap(&self, profile: &Profile) -> Option<Gap> {
+        let is_outdated = profile.identifiers.len() > profile.given
+            && profile.customers.values().any(|customer| customer.epoch < self.epoch());
+        is_outdated.then_some(Gap::OutdatedCustomer)
+    }
+}
+
+/// Wipes the raw identifiers of subjects that are not resolved.
+pub(super) fn wipe_identifiers<'a>(subjects: impl IntoIterator<Item = &'a mut v1::Subject>) {
+    for subject in subjects {
+        if let Some(v1::subject::By::Identifier(raw)) = &mut subject.by {
+            raw.value.zeroize();
+        }
+    }
+}
+
+/// Wipes the raw identifiers of borrowers that are not resolved.
+pub(super) fn wipe_borrowers<'a>(borrowers: impl IntoIterator<Item = &'a mut v1::Borrower>) {
+    for identifier in borrowers.into_iter().flat_map(|borrower| &mut borrower.identifiers) {
+        if let Some(v1::identifier::By::Value(value)) = &mut identifier.by {
+            value.zeroize();
+        }
+    }
+}

@@ -37,6 +37,7 @@ mod json;
 mod json_page;
 mod lateness;
 mod lifecycle;
+mod loans;
 mod lookup_logging;
 mod losing;
 mod moving;

@@ -6,6 +6,7 @@ use interlock_wire::v1::activities_client::ActivitiesClient;
 use interlock_wire::v1::backup_client::BackupClient;
 use interlock_wire::v1::customers_client::CustomersClient;
 use interlock_wire::v1::governance_client::GovernanceClient;
+use interlock_wire::v1::loans_client::LoansClient;
 use interlock_wire::v1::operator_client::OperatorClient;
 use interlock_wire::v1::platform_client::PlatformClient;
 use interlock_wire::v1::proof_client::ProofClient;
@@ -64,6 +65,8 @@ rpcs! {
     GovernanceClient.list_held(ListHeldRequest) -> v1::ListHeldResponse;
     GovernanceClient.erase(EraseRequest) -> v1::PublishResponse;
     GovernanceClient.list_forks(ListForksRequest) -> v1::ListForksResponse;
+    LoansClient.report_loans(ReportLoansRequest) -> v1::ReportLoansResponse;
+    LoansClient.get_loans(GetLoansRequest) -> v1::GetLoansResponse;
     OperatorClient.get_status(GetStatusRequest) -> v1::GetStatusResponse;
     OperatorClient.list_peers(ListPeersRequest) -> v1::ListPeersResponse;
     OperatorClient.watch_journal(WatchJournalRequest) -> Streaming<v1::WatchJournalResponse>;
@@ -108,5 +111,18 @@ impl Rpc for PreviewRecall {
     async fn send(self, channel: Channel) -> Result<Self::Response, Status> {
         let mut client = PlatformClient::new(channel).max_decoding_message_size(MAX_ANSWER_BYTES);
         client.preview_recall(self.0).await.map(Response::into_inner)
+    }
+}
+
+/// `PreviewLoans` shares its request type with `ReportLoans`.
+#[derive(Debug, Clone)]
+pub(crate) struct PreviewLoans(pub(crate) v1::ReportLoansRequest);
+
+impl Rpc for PreviewLoans {
+    type Response = v1::ReportLoansResponse;
+
+    async fn send(self, channel: Channel) -> Result<Self::Response, Status> {
+        let mut client = LoansClient::new(channel).max_decoding_message_size(MAX_ANSWER_BYTES);
+        client.preview_loans(self.0).await.map(Response::into_inner)
     }
 }

@@ -8,7 +8,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The parts, the lowest first: each may import those before it.
-const LAYERS: [&str; 25] = [
+const LAYERS: [&str; 26] = [
     "clock",
     "interface",
     "not_signing",
@@ -31,6 +31,7 @@ const LAYERS: [&str; 25] = [
     "customers",
     "acts",
     "publish",
+    "loans",
     "returned",
     "start",
     "view",

@@ -130,6 +130,7 @@ pub async fn destroy_forever(
 }
 
 fn destroy(store: &Store, keys: &ContentKeys, pending: &Pending) -> Result<(), StoreError> {
+    store.destroy_loans(keys)?;
     // The keys first: from then on no backup that is made has the content.
     let purged = if pending.everything {
         destroy_keys_of_erased(store, keys)?;

@@ -30,6 +30,17 @@ impl Pepper {
         &self.0
     }
 
+    /// The form in which a node stores an idempotency key: HMAC-SHA-256 under the pepper of
+    /// "interlock/idempotency-key/v1" || 0x00 || key. It protects an identifier in the key as a tag would.
+    pub fn key_digest(&self, key: &str) -> Digest {
+        let mac = self.mac().chain_update(b"interlock/idempotency-key/v1\0").chain_update(key);
+        Digest(mac.finalize().into_bytes().into())
+    }
+
+    fn mac(&self) -> Hmac<Sha256> {
+        Hmac::new_from_slice(&self.0).expect("HMAC takes keys of any length")
+    }
+
     /// A public value by which nodes check that they have the same pepper: SHA-256 of
     /// "interlock/pepper-check/v1" || 0x00 || pepper. It does not reveal the pepper, which is 32
     /// random bytes.
@@ -49,11 +60,8 @@ impl fmt::Debug for Pepper {
 
 /// The tag of a subject: HMAC-SHA-256 under the pepper of "interlock/subject/v1" || 0x00 || name of
 /// the identifier's type || 0x00 || normalised identifier.
-///
-/// # Panics
-/// Never: HMAC takes keys of any length.
 pub fn tag(pepper: &Pepper, id: &Normalised) -> SubjectTag {
-    let mut mac = Hmac::<Sha256>::new_from_slice(&pepper.0).expect("HMAC takes keys of any length");
+    let mut mac = pepper.mac();
     mac.update(PREFIX);
     mac.update(&[0x00]);
     mac.update(id.id_type().name().as_bytes());

@@ -205,7 +205,7 @@ fn failed(path: &Path, source: rocksdb::Error) -> StoreError {
     StoreError::Open { path: path.to_owned(), source }
 }
 
-fn no_randomness(error: getrandom::Error) -> StoreError {
+pub(crate) fn no_randomness(error: getrandom::Error) -> StoreError {
     StoreError::NoRandomness(std::io::Error::other(error))
 }
 

@@ -358,6 +358,7 @@ impl Network {
             | Effect::Destroy(_)
             | Effect::LocalDone { .. }
             | Effect::BrakeAnswered { .. }
+            | Effect::LoansReported { .. }
             | Effect::CustomersChanged { .. }
             | Effect::RatePeer { .. } => {}
         }

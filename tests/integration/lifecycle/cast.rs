@@ -65,7 +65,10 @@ impl Person {
         let mistyped =
             (spelling == Spelling::Mistyped).then_some(Identifier(IdType::Phone, "139123"));
         let identifiers = mistyped.into_iter().chain(self.identifiers(spelling));
-        v1::Applicant { identifiers: identifiers.map(Identifier::subject).collect() }
+        v1::Applicant {
+            identifiers: identifiers.map(Identifier::subject).collect(),
+            ..Default::default()
+        }
     }
 }
 

@@ -30,7 +30,7 @@ pub(crate) use refusal::{with_advice, write_failure};
 pub(crate) use refused_cell::refused_cell;
 pub(crate) use subjects::{Named, SubjectArgs};
 pub(crate) use usual::{ask_by_default, is_found_unnamed};
-pub(crate) use write::{WriteArgs, id_bytes, show_written};
+pub(crate) use write::{OverQuota, WriteArgs, id_bytes, show_written};
 
 use crate::exit::Failure;
 

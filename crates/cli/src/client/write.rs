@@ -4,6 +4,7 @@ use clap::Args;
 use interlock_client::view::{PublishView, StatementEffect};
 use interlock_client::{Client, Error, random_key};
 use interlock_record::StatementId;
+use interlock_wire::v1;
 
 use super::{NodeArgs, write_failure};
 use crate::exit::{Exit, Failure, say};
@@ -22,6 +23,22 @@ pub(crate) struct WriteArgs {
     /// key.
     #[arg(long, value_name = "KEY", value_parser = key)]
     idempotency_key: Option<String>,
+}
+
+/// What becomes of flags for which the quota has no room.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
+pub(crate) enum OverQuota {
+    Hold,
+    Refuse,
+}
+
+impl OverQuota {
+    pub(crate) const fn wire(self) -> i32 {
+        match self {
+            Self::Hold => v1::OverQuota::Hold as i32,
+            Self::Refuse => v1::OverQuota::Refuse as i32,
+        }
+    }
 }
 
 fn key(text: &str) -> Result<String, String> {

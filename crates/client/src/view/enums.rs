@@ -134,6 +134,43 @@ api_enum! {
 }
 
 api_enum! {
+    /// The status of a loan.
+    LoanStatus {
+        Unspecified = "UNSPECIFIED",
+        Current = "CURRENT",
+        Overdue = "OVERDUE",
+        Settled = "SETTLED",
+        WrittenOff = "WRITTEN_OFF",
+        Sold = "SOLD",
+        ReportedInError = "REPORTED_IN_ERROR",
+    }
+}
+
+api_enum! {
+    /// What happened to a loan report.
+    LoanResult {
+        Unspecified = "UNSPECIFIED",
+        Applied = "APPLIED",
+        Unchanged = "UNCHANGED",
+        Superseded = "SUPERSEDED",
+        Held = "HELD",
+        NotInEffect = "NOT_IN_EFFECT",
+        Refused = "REFUSED",
+    }
+}
+
+api_enum! {
+    /// The kind of a statement derived from a loan report.
+    DerivedKind {
+        Unspecified = "UNSPECIFIED",
+        Flag = "FLAG",
+        Cure = "CURE",
+        Activity = "ACTIVITY",
+        Withdrawal = "WITHDRAWAL",
+    }
+}
+
+api_enum! {
     /// A kind of manual action.
     ActKind {
         Unspecified = "UNSPECIFIED",

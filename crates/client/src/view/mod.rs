@@ -9,6 +9,7 @@ mod decision;
 mod diagnostic;
 mod enums;
 mod hint;
+mod loan;
 mod lookup;
 mod operator;
 mod pages;
@@ -33,10 +34,12 @@ pub use decision::{
 };
 pub use diagnostic::DiagnosticView;
 pub use enums::{
-    ActKind, AppliedBecause, ClockState, DecisionChange, DiskState, EndedBecause, ErrorReason,
-    PeerBudget, PeerStanding, Scope, Standing, StatementEffect, Withholding,
+    ActKind, AppliedBecause, ClockState, DecisionChange, DerivedKind, DiskState, EndedBecause,
+    ErrorReason, LoanResult, LoanStatus, PeerBudget, PeerStanding, Scope, Standing,
+    StatementEffect, Withholding,
 };
 pub use hint::Hint;
+pub use loan::{DerivedView, LoanOutcomeView, LoanView};
 pub use lookup::{ApplicantView, ApplicationView, LookupView};
 pub use operator::{BrakeView, CustomersView, HeadView, MissingHeadView, StatusView, SubjectsAt};
 pub use pages::{

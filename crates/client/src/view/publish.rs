@@ -51,6 +51,12 @@ pub struct OutcomeView {
     /// When the quota has room for it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub room_at: Option<Time>,
+    /// Whether a cure matched no flag.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub nothing_matched: bool,
+    /// The cases that such a cure left open.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub open_cases: Vec<String>,
 }
 
 /// How much of its quota a feed has used.
@@ -74,6 +80,8 @@ impl From<v1::StatementOutcome> for OutcomeView {
             in_force_at: time(outcome.in_force_at),
             supports: Term::from_wire(outcome.supports),
             room_at: time(outcome.room_at),
+            nothing_matched: outcome.nothing_matched,
+            open_cases: outcome.open_cases,
             why: outcome.why,
             why_diagnostic: DiagnosticView::from_wire(outcome.why_diagnostic),
         }

@@ -11,7 +11,8 @@ pub const NEWEST_FORMAT: u32 = BASE_FORMAT
     + Feature::DividedEvidence as u32
     + Feature::DividedDecisions as u32
     + Feature::Customers as u32
-    + Feature::Activities as u32;
+    + Feature::Activities as u32
+    + Feature::Loans as u32;
 
 /// What some ledgers have, and programs before it cannot read. Its number is added to the version.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -27,6 +28,8 @@ pub enum Feature {
     Customers = 8,
     /// There are applications and loans, which have to be destroyed in time.
     Activities = 16,
+    /// There are loan rows, which must be sealed in backups and must expire.
+    Loans = 32,
 }
 
 impl Feature {

@@ -4,6 +4,7 @@ use interlock_record::{
     Digest, FeedId, FeedNumber, MemberId, Position, RecordId, StatementId, SubjectTag, Time,
 };
 use prost::encoding::{decode_varint, encode_varint};
+use sha2::{Digest as _, Sha256};
 
 /// The keys of the column `meta`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -163,6 +164,17 @@ pub const BRAKED: &[u8] = &{
 /// A subject that waits because of the brake.
 pub fn braked_key(subject: SubjectTag) -> Vec<u8> {
     [BRAKED, subject.as_bytes()].concat()
+}
+
+/// The key prefix of loan rows. In the column `retention` they sort after every feed.
+pub const LOANS: &[u8] = &[0xff, 1];
+/// The key prefix of their tombstones. The content id follows, and the value is the row's key.
+pub const DESTROYED_LOANS: &[u8] = &[0xff, 2];
+
+/// A loan, by a digest of its number.
+pub fn loan_key(loan: &str) -> Vec<u8> {
+    let digest = Sha256::new().chain_update(b"interlock/loan/v1\0").chain_update(loan).finalize();
+    [LOANS, &digest[..]].concat()
 }
 
 /// What the keys of recalls that are being carried out begin with. In the column `revisits` they sort

@@ -11,7 +11,7 @@ pub enum Origin {
     /// Computed from the records alone: a backup omits it, and a restore rebuilds it.
     Rebuilt,
     /// Copied row by row. Such a row must not hold anything that an erasure has to destroy: no
-    /// statement's bytes and no salt.
+    /// statement's bytes and no salt. Loan rows are the exception, and are sealed.
     Copied,
 }
 

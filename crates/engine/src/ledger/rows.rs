@@ -6,6 +6,7 @@ mod customers;
 mod decisions;
 mod evidence;
 mod journal;
+mod loans;
 mod local;
 mod records;
 mod trust;
@@ -19,9 +20,10 @@ pub use customers::{
 pub use decisions::{DecisionRow, EarlierRow, EffectiveRow, ScopeRow, TransitionRow, measure};
 pub use evidence::{AwaitedRow, DisputeDayRow, ErasureRow, EvidenceRow, Placed, StatementRow};
 pub use journal::{CountersRow, JournalRow, MeasureCountsRow, OutcomeRow, RequestRow};
+pub use loans::{GrantRow, LoanIdentifierRow, LoanRow, LoanState, LoanStatus};
 pub use local::{
-    ActRow, AuditHeadRow, AuditRow, CaseRow, DisputeRow, LocalRow, NoticeRow, QueueRow, SealedRow,
-    SettingsRow,
+    ActRow, AuditHeadRow, AuditRow, CaseLinkRow, CaseRow, DisputeRow, LocalRow, NoticeRow,
+    QueueRow, SealedRow, SettingsRow,
 };
 pub use records::{BranchRow, ForkRow, HeadRow, IndexRow, LogRow};
 pub use trust::{CharterRow, CharterSignatureRow, HoleRow, SeenMark, SeenRow};
@@ -91,6 +93,7 @@ stored! {
     ReturnedRow => Meta,
     ShownHeadRow => Meta,
     RetentionRow => Retention,
+    LoanRow => Retention,
 }
 
 fn corrupt(column: Column, what: &dyn std::fmt::Display) -> LedgerFault {

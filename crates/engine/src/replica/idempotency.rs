@@ -19,11 +19,15 @@ impl PriorRequest {
     /// Looks the request's key up; a request without a key is always new.
     pub(crate) fn of(request: Option<&Request>, draft: &Draft<'_>) -> Result<Self, LedgerFault> {
         let Some(request) = request else { return Ok(Self::None) };
-        Ok(match draft.row::<RequestRow>(request.key.as_bytes())? {
-            None => Self::None,
-            Some(done) if request.matches(&done.digest) => Self::Done(done),
-            Some(_) => Self::KeyReused,
-        })
+        // Released programs stored the key itself.
+        for key in request.key_digests.iter().chain([&request.key]) {
+            match draft.row::<RequestRow>(key.as_bytes())? {
+                None => {}
+                Some(done) if request.matches(&done.digest) => return Ok(Self::Done(done)),
+                Some(_) => return Ok(Self::KeyReused),
+            }
+        }
+        Ok(Self::None)
     }
 }
 
@@ -40,6 +44,6 @@ pub(crate) fn remember(request: Option<Request>, published: &Published, draft: &
             has_outcomes: !published.outcomes.is_empty(),
             unknown: published.unknown.clone(),
         };
-        draft.put(request.key.into_bytes(), &row);
+        draft.put(request.stored_key().into(), &row);
     }
 }

@@ -21,6 +21,7 @@ mod idempotency;
 mod index;
 mod interface;
 mod journal;
+mod loans;
 mod loss;
 mod not_signing;
 mod preview;
@@ -59,19 +60,21 @@ pub(crate) use index::{check_eligibility, disputes_counted_before};
 pub use interface::{
     BrakeAnswered, BrakeState, CharterClaim, CustomerDraft, CustomerIdentifier, CustomersChange,
     CustomersChanged, Destruction, Drafted, Effect, EndCause, Ending, Extent, HeadClaim, Input,
+    LoanBatch, LoanCaveat, LoanOutcome, LoanReport, LoanResult, LoansReported,
     MAX_FLAGS_ON_SUBJECT_A_DAY, MissingHead, NoEffect, OBSERVED_WHEN_SIGNED, PublishRefused,
     Published, PullEnd, PullRange, QuotaUse, REQUEST_MARK_BYTES, Repeated, Request, RetentionMark,
-    SignedHead, StatementOutcome, Step, Terms,
+    Seed, SignedHead, StatementOutcome, Step, Terms,
 };
 pub use journal::{
     DecidedMeasure, DisputeEnd, EntryFilter, JournalEntry, JournalEvent, JournalPage, LocalEvent,
     LogPlace, read_journal,
 };
+pub use loans::StoredLoan;
 pub use not_signing::NotSigning;
 pub use preview::{RecallPreview, preview_recall};
 pub use publish::{
-    MAX_SIMULATED_FLAGS, OwnActivity, Start, activities_of_case, case_number, is_case, notice_ref,
-    own_case_number,
+    EvidenceReader, MAX_SIMULATED_FLAGS, OwnActivity, Shortfall, Start, activities_of_case,
+    case_number, is_case, notice_ref, own_case_number,
 };
 pub use start::{OpenError, Opening};
 
@@ -106,6 +109,7 @@ pub struct Replica {
 #[derive(Default)]
 struct Requests {
     publish: Vec<PublishRequest>,
+    loans: Vec<(u64, LoanBatch)>,
     acts: Vec<ActRequest>,
     brake_answers: Vec<BrakeAnswerRequest>,
     customers: Vec<CustomersRequest>,
@@ -141,7 +145,8 @@ impl Replica {
             self.handle_input(input, &mut requests, &mut work)?;
         }
         self.feeds.recheck_clock(clock);
-        let Requests { publish, acts, brake_answers, customers, looked_up, ticks } = requests;
+        let Requests { publish, loans, acts, brake_answers, customers, looked_up, ticks } =
+            requests;
         let Self { feeds, decisions, publisher, returned, .. } = self;
         returned.note(own, feeds.heads.sequence(feeds.own), &mut work);
         // Before that, more of its own records may come back, and nothing is written anyway.
@@ -153,9 +158,15 @@ impl Replica {
         publisher.check_awaited(feeds, &mut work)?;
         publisher.key_use.check(feeds, &work.draft)?;
         publisher.publish(publish, feeds, &mut work)?;
+        for (ticket, batch) in loans {
+            let result =
+                loans::report_loans(&batch, publisher, feeds, &decisions.settings, &mut work)?;
+            work.effects.push(Effect::LoansReported { ticket, result });
+        }
         feeds.erasures.destroy_final(&feeds.charters, &mut feeds.forks, &mut work)?;
         if ticks {
             feeds.erasures.destroy_aged(&mut work)?;
+            feeds.erasures.loans.step(feeds.charters.limits_at(now).retention, &mut work)?;
         }
         decide::revisit(&feeds.charters, &mut work)?;
         publisher.audit_attestations(&mut work)?;
@@ -203,6 +214,7 @@ impl Replica {
             Input::Publish { ticket, statements, request } => {
                 requests.publish.push(PublishRequest { ticket, drafts: statements, request });
             }
+            Input::Loans { ticket, batch } => requests.loans.push((ticket, batch)),
             Input::Attested { ticket, statements, request, person } => {
                 publisher.note_attestation(ticket, &statements, person, work)?;
                 requests.publish.push(PublishRequest { ticket, drafts: statements, request });

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{
-    Flag, Measure, MemberId, Position, Reason, Recall, Statement, StatementId, SubjectTag, Time,
+    Flag, Measure, MemberId, Position, Recall, Statement, StatementId, SubjectTag, Time,
 };
 
 use crate::charter::Charters;
@@ -77,8 +77,8 @@ impl RecallPreview {
                 && recalls(recall, placed.position.time, flag.reason, version)
         };
         let standings = explain(&setting, &known.evidence, at.time).flags;
-        // This member's flags, by reason, with what the recall does to each.
-        let mut own: BTreeMap<Reason, Vec<(&Placed, &Flag, bool)>> = BTreeMap::new();
+        // This member's flags, by reason and case, with what the recall does to each.
+        let mut own: BTreeMap<_, Vec<(&Placed, &Flag, bool)>> = BTreeMap::new();
         let flags = known.statements.iter().filter_map(|placed| match &placed.statement {
             Statement::Flag(flag) => Some((placed, flag)),
             _ => None,
@@ -93,7 +93,8 @@ impl RecallPreview {
                 Standing::TakenBack | Standing::Replaced | Standing::Settled | Standing::Expired
             );
             self.flags += u64::from(recalled && counts);
-            own.entry(flag.reason).or_default().push((placed, flag, recalled));
+            let case = flag.case_ref.as_deref().filter(|_| policies.at(at.time).has_cases());
+            own.entry((flag.reason, case)).or_default().push((placed, flag, recalled));
         }
         self.subjects += 1;
 

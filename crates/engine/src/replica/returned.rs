@@ -16,7 +16,7 @@ use crate::replica::idempotency::{PriorRequest, remember};
 use crate::replica::interface::{
     Drafted, Effect, Published, REQUEST_MARK_BYTES, Repeated, Request,
 };
-use crate::replica::publish::{PublishRequest, is_case};
+use crate::replica::publish::{PublishRequest, is_case, is_signed_case};
 use crate::replica::work::Work;
 
 /// Only the newest statements that came back are searched: a request is retried soon, or never.
@@ -43,14 +43,21 @@ struct Returned {
 
 impl Returned {
     /// Whether it is what a request asked for before. A flag without a time is given one each time.
-    fn is(&self, drafted: &Statement, member: MemberId) -> bool {
-        match (&self.statement, drafted) {
+    fn is(&self, draft: &Drafted, member: MemberId) -> bool {
+        match (&self.statement, &draft.statement) {
             (Statement::Flag(known), Statement::Flag(drafted)) => {
-                let same_case = is_case(known, member, drafted.case_ref.as_deref());
+                let same_case = is_case(known, member, drafted.case_ref.as_deref())
+                    && draft.tags().any(|tag| tag == known.subject);
                 let mut known = known.clone();
-                known.observed_at = drafted.observed_at;
+                (known.subject, known.observed_at) = (drafted.subject, drafted.observed_at);
                 known.case_ref.clone_from(&drafted.case_ref);
                 same_case && known == *drafted
+            }
+            (Statement::Cure(known), Statement::Cure(drafted)) => {
+                let (signed, case) = (known.case_ref.as_deref(), drafted.case_ref.as_deref());
+                known.kind == drafted.kind
+                    && draft.tags().any(|tag| tag == known.subject)
+                    && is_signed_case(signed, (member, known.subject), case)
             }
             (known, drafted) => known == drafted,
         }
@@ -109,8 +116,8 @@ impl ReturnedRecords {
     /// What was published, if all of these statements came back.
     fn find(&self, asked: &PublishRequest, member: MemberId) -> Option<Published> {
         let known = self.statements.as_ref()?;
-        let found = asked.drafts.iter().map(|Drafted { salt, statement, .. }| {
-            known.get(&mark(salt))?.iter().find(|returned| returned.is(statement, member))
+        let found = asked.drafts.iter().map(|draft| {
+            known.get(&mark(&draft.salt))?.iter().find(|returned| returned.is(draft, member))
         });
         let found: Vec<&Returned> = found.collect::<Option<_>>()?;
         let last = found.iter().max_by_key(|returned| returned.sequence)?;

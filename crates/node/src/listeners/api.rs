@@ -8,6 +8,7 @@ use interlock_wire::v1::activities_server::ActivitiesServer;
 use interlock_wire::v1::backup_server::BackupServer;
 use interlock_wire::v1::customers_server::CustomersServer;
 use interlock_wire::v1::governance_server::GovernanceServer;
+use interlock_wire::v1::loans_server::LoansServer;
 use interlock_wire::v1::operator_server::OperatorServer;
 use interlock_wire::v1::platform_server::PlatformServer;
 use interlock_wire::v1::proof_server::ProofServer;
@@ -86,6 +87,7 @@ pub(super) async fn serve(
 async fn routes(services: &Services, listeners: &mut JoinSet<()>) -> anyhow::Result<Routes> {
     let (health, health_service) = tonic_health::server::health_reporter();
     health.set_serving::<PlatformServer<Services>>().await;
+    health.set_serving::<LoansServer<Services>>().await;
     health.set_serving::<OperatorServer<Services>>().await;
     health.set_serving::<GovernanceServer<Services>>().await;
     health.set_serving::<ReviewServer<Services>>().await;
@@ -101,6 +103,7 @@ async fn routes(services: &Services, listeners: &mut JoinSet<()>) -> anyhow::Res
         .add_service(PlatformServer::new(services.clone()))
         .add_service(CustomersServer::new(services.clone()))
         .add_service(ActivitiesServer::new(services.clone()))
+        .add_service(LoansServer::new(services.clone()))
         .add_service(OperatorServer::new(services.clone()))
         .add_service(GovernanceServer::new(services.clone()))
         .add_service(ReviewServer::new(services.clone()))
@@ -126,6 +129,7 @@ fn reflection() -> tonic_reflection::server::Builder<'static> {
         .with_service_name("interlock.v1.Platform")
         .with_service_name("interlock.v1.Customers")
         .with_service_name("interlock.v1.Activities")
+        .with_service_name("interlock.v1.Loans")
         .with_service_name("interlock.v1.Operator")
         .with_service_name("interlock.v1.Governance")
         .with_service_name("interlock.v1.Review")

@@ -244,6 +244,7 @@ impl PeerEffects {
             | Effect::CharterApplied { .. }
             | Effect::LocalDone { .. }
             | Effect::BrakeAnswered { .. }
+            | Effect::LoansReported { .. }
             | Effect::CustomersChanged { .. }
             | Effect::Destroy(_) => {}
         }

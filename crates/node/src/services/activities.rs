@@ -168,7 +168,7 @@ fn in_effect(published: &Published) -> u32 {
 
 impl Services {
     /// When something was observed at the latest that is recorded now: other clocks may be a little ahead.
-    fn latest_observation(&self) -> Time {
+    pub(super) fn latest_observation(&self) -> Time {
         self.now().plus(self.charters.now().newest().limits.max_clock_skew)
     }
 

@@ -1,7 +1,7 @@
 //! Problems with statements and request fields, each with its sentence and its code.
 
 use interlock_engine::local::BadPerson;
-use interlock_engine::replica::NoEffect;
+use interlock_engine::replica::{NoEffect, Shortfall};
 use interlock_record::{IdType, IdentifierError};
 use interlock_wire::v1::{Diagnostic, DiagnosticCode as Code};
 use interlock_wire::{Diagnose, Unspecified, first_violation};
@@ -58,6 +58,45 @@ impl Diagnose for NotCounted {
     }
 }
 
+/// What a written cure or withdrawal left in place.
+#[derive(Debug)]
+pub(super) struct NotAchieved(pub Shortfall);
+
+impl std::fmt::Display for NotAchieved {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match &self.0 {
+            Shortfall::NoCureRule => {
+                write!(f, "nothing was lifted: the policy gives this cure no effect")
+            }
+            Shortfall::NothingMatched(cases) if cases.is_empty() => {
+                write!(f, "nothing matched: this member has no open case on this borrower")
+            }
+            Shortfall::NothingMatched(cases) => {
+                let cases = quoted(cases).replace("\"\"", "a flag without a case number");
+                write!(
+                    f,
+                    "nothing matched this case number, so nothing was lifted; still open: {cases}"
+                )
+            }
+            Shortfall::StillFlagged(_) => write!(f, "withdrawn, but a later flag had replaced it"),
+        }
+    }
+}
+
+impl Diagnose for NotAchieved {
+    fn diagnostic(&self) -> Diagnostic {
+        match &self.0 {
+            Shortfall::NoCureRule => Code::NoCureRule.into(),
+            Shortfall::NothingMatched(cases) => Code::NoMatchingCase.with("cases", quoted(cases)),
+            Shortfall::StillFlagged(flag) => Code::StillFlagged.with("flag", flag),
+        }
+    }
+}
+
+fn quoted(cases: &[String]) -> String {
+    cases.iter().map(|case| format!("{case:?}")).collect::<Vec<_>>().join(", ")
+}
+
 fn groups_accept(groups: u32) -> String {
     match groups {
         1 => "another group accepts".to_owned(),
@@ -76,9 +115,7 @@ fn reason_of(why: NoEffect) -> &'static str {
         NoEffect::Recorded => "it was recorded before, with the same case number",
         NoEffect::Replaced => "a later flag has replaced it: withdraw that one",
         NoEffect::TakenBack => "it was taken back before",
-        NoEffect::Older => {
-            "the flag that stands was observed later, and is as grave: say that it is new if it is"
-        }
+        NoEffect::Older => "the flag that stands was observed later: say that it is new if it is",
     }
 }
 

@@ -10,6 +10,7 @@ mod customers;
 mod diagnostics;
 mod governance;
 mod journal_stream;
+mod loans;
 mod logged_lookups;
 mod operator;
 mod outcomes;
@@ -24,9 +25,11 @@ mod stepping;
 
 use std::sync::Arc;
 
+use interlock_engine::charter::Charters;
 use interlock_engine::ledger::rows::StoredRow;
 use interlock_engine::ledger::{Column, Ledger as _, LedgerFault, Row};
 use interlock_engine::local::LocalSettings;
+use interlock_engine::replica::{EvidenceReader, Seed};
 use interlock_record::{FeedId, MemberId, Placeholders, SubjectTag, Time};
 use interlock_store::{ContentKeys, Store};
 use interlock_wire::{refusal, refusal_for_now};
@@ -36,7 +39,7 @@ use tonic::{Code, Response, Status};
 
 use crate::access::{Access, Caller};
 use crate::charter_watch::CharterWatch;
-use crate::clock::Clock;
+use crate::clock::{Clock, random};
 use crate::disk_space::DiskWatch;
 use crate::lookup_log::LookupLog;
 use crate::peers::Links;
@@ -113,6 +116,10 @@ impl Services {
     /// The epoch of the pepper with which tags are made now.
     fn epoch(&self) -> u32 {
         self.charters.now().at(self.now()).pepper_epoch
+    }
+
+    fn evidence_reader<'a>(&'a self, charters: &'a Charters) -> EvidenceReader<'a> {
+        EvidenceReader { ledger: &self.store, charters, member: self.me, now: self.now() }
     }
 
     /// A subject's row in the column of `R`.
@@ -205,6 +212,14 @@ async fn read_store_in<T: Send + 'static>(
         }
         Err(_) => Err(shutting_down()),
     }
+}
+
+fn random_seed() -> Result<Seed, Status> {
+    random().map(Seed::new).map_err(|error| no_randomness(&error))
+}
+
+fn no_randomness(error: &std::io::Error) -> Status {
+    refusal(Code::Internal, "NO_RANDOMNESS", format!("cannot get random bytes: {error}"))
 }
 
 /// The status for a write that the writer did not take.

@@ -2,93 +2,108 @@
 
 use interlock_engine::charter::Charters;
 use interlock_engine::ledger::rows::{DecisionRow, ScopeRow, measure};
-use interlock_engine::ledger::{Column, Ledger as _, LedgerFault};
-use interlock_engine::replica::{Published, StatementOutcome, subject_of};
+use interlock_engine::ledger::{Column, LedgerFault};
+use interlock_engine::replica::{Published, Shortfall, StatementOutcome, subject_of};
 use interlock_record::{Flag, Measure, Span, Statement, SubjectTag, Time};
 use interlock_wire::{sentence_and_code, timestamp, v1};
 use tonic::Status;
 
-use super::diagnostics::NotCounted;
+use super::diagnostics::{NotAchieved, NotCounted};
+use super::requests::Draft;
 use super::{Services, decode_row, read_store, responses};
+use crate::access::Caller;
 
 /// The most statements whose subjects are looked at on the task itself.
 const MAX_INLINE: usize = 16;
 
-/// A subject's row; none: nothing was decided about it.
-type Decided = Option<DecisionRow>;
+/// The state of a statement's borrower after the write.
+struct Aftermath {
+    /// The decisions on those of the borrower's tags that have one.
+    rows: Vec<DecisionRow>,
+    shortfall: Option<Shortfall>,
+}
 
 impl Services {
     /// What became of each statement of a write.
     pub(super) async fn outcomes(
         &self,
-        statements: Vec<Statement>,
+        drafts: Vec<Draft>,
         published: &Published,
     ) -> Result<Vec<v1::StatementOutcome>, Status> {
-        let subjects: Option<Vec<SubjectTag>> = statements.iter().map(own_subject).collect();
-        let cached =
-            subjects.filter(|subjects| subjects.len() <= MAX_INLINE).and_then(|subjects| {
-                let keys: Vec<&[u8]> =
-                    subjects.iter().map(|tag| tag.as_bytes().as_slice()).collect();
-                let rows = self.store.cached_many(Column::Decisions, &keys).ok()??;
-                rows.into_iter().map(decoded).collect::<Result<Vec<_>, _>>().ok()
-            });
-        let (decided, statements) = if let Some(decided) = cached {
-            (decided, statements)
+        let cached = (drafts.len() <= MAX_INLINE)
+            .then(|| drafts.iter().map(|it| self.cached_aftermath(it)).collect::<Option<Vec<_>>>());
+        let (found, drafts) = if let Some(found) = cached.flatten() {
+            (found, drafts)
         } else {
             let this = self.clone();
             read_store(move || {
-                let of = |statement: &Statement| this.decided(statement);
-                let decided = statements.iter().map(of).collect::<Result<Vec<_>, _>>()?;
-                Ok((decided, statements))
+                Ok((
+                    drafts.iter().map(|it| this.aftermath(it)).collect::<Result<Vec<_>, _>>()?,
+                    drafts,
+                ))
             })
             .await?
         };
+        let may_look_up = Caller::require()?.may_look_up();
         let charters = self.charters.now();
         let now = self.now();
-        let rows = statements.iter().zip(decided).zip(&published.outcomes);
-        let outcomes = rows.map(|((statement, row), outcome)| {
-            let changed = match outcome {
+        let rows = drafts.iter().zip(found).zip(&published.outcomes);
+        let outcomes = rows.map(|((draft, Aftermath { rows, shortfall }), outcome)| {
+            let of_row = |row| match outcome {
                 StatementOutcome::NoEffect { .. } | StatementOutcome::OverQuota { .. } => {
-                    Change::none(row.as_ref(), now)
+                    Change::none(row, now)
                 }
-                _ => change(row.as_ref(), published, statements.len()),
+                _ => change(row, published, drafts.len()),
             };
-            let mut told = outcome_of(*outcome, changed, statement, published, &charters);
-            if row.is_none() && matches!(statement, Statement::Cure(_)) && told.why.is_empty() {
-                explain(&mut told, NotCounted::NoFlagToCure);
+            let changed = rows.iter().map(|row| of_row(Some(row))).reduce(Change::most_severe);
+            let changed = changed.unwrap_or_else(|| of_row(None));
+            let mut told = outcome_of(*outcome, changed, &draft.statement, published, &charters);
+            if let Some(shortfall) = shortfall.filter(|_| told.why.is_empty()) {
+                add_shortfall(&mut told, shortfall);
+                if rows.is_empty() && may_look_up {
+                    explain(&mut told, NotCounted::NoFlagToCure);
+                }
             }
             told
         });
         Ok(outcomes.collect())
     }
 
-    /// The decision on the subject that a statement is about.
-    fn decided(&self, statement: &Statement) -> Result<Decided, LedgerFault> {
-        let subject = match (own_subject(statement), statement) {
-            (Some(subject), _) => Some(subject),
-            (None, Statement::Withdraw(withdraw)) => subject_of(&self.store, withdraw.statement)?,
-            (None, Statement::Dispute(dispute)) => subject_of(&self.store, dispute.flag)?,
-            (None, Statement::Resolve(resolve)) => subject_of(&self.store, resolve.flag)?,
-            _ => None,
-        };
-        let Some(subject) = subject else { return Ok(None) };
-        decoded(self.store.get(Column::Decisions, subject.as_bytes())?)
+    /// `None` if the disk or the evidence would have to be read.
+    fn cached_aftermath(&self, draft: &Draft) -> Option<Aftermath> {
+        draft.statement.subject().filter(|_| !matches!(draft.statement, Statement::Cure(_)))?;
+        let tags = named_tags(draft);
+        let keys: Vec<&[u8]> = tags.iter().map(|tag| tag.as_bytes().as_slice()).collect();
+        let rows = self.store.cached_many(Column::Decisions, &keys).ok()??;
+        let rows = rows.iter().flatten().map(|bytes| decode_row(bytes).ok());
+        Some(Aftermath { rows: rows.collect::<Option<_>>()?, shortfall: None })
+    }
+
+    fn aftermath(&self, draft: &Draft) -> Result<Aftermath, LedgerFault> {
+        let mut tags = named_tags(draft);
+        if let Some(target) = draft.statement.target() {
+            tags.extend(subject_of(&self.store, target)?);
+        }
+        let rows = tags.iter().filter_map(|tag| self.row(*tag).transpose());
+        let shortfall =
+            self.evidence_reader(&self.charters.now()).shortfall(&draft.statement, &tags)?;
+        Ok(Aftermath { rows: rows.collect::<Result<_, _>>()?, shortfall })
     }
 }
 
-fn decoded(row: Option<Vec<u8>>) -> Result<Decided, LedgerFault> {
-    row.map(|bytes| decode_row::<DecisionRow>(&bytes)).transpose()
+fn named_tags(draft: &Draft) -> Vec<SubjectTag> {
+    draft.borrower.iter().flat_map(|it| it.all.iter().copied()).collect()
 }
 
-/// The subject that a statement names itself.
-fn own_subject(statement: &Statement) -> Option<SubjectTag> {
-    match statement {
-        Statement::Flag(flag) => Some(flag.subject),
-        Statement::Cure(cure) => Some(cure.subject),
-        Statement::Receipt(receipt) => Some(receipt.subject),
-        Statement::Activity(activity) => Some(activity.subject),
-        _ => None,
+fn add_shortfall(outcome: &mut v1::StatementOutcome, shortfall: Shortfall) {
+    match &shortfall {
+        Shortfall::NoCureRule => outcome.nothing_matched = true,
+        Shortfall::NothingMatched(cases) => {
+            (outcome.nothing_matched, outcome.open_cases) = (true, cases.clone());
+        }
+        Shortfall::StillFlagged(flag) => outcome.stands = flag.0.to_vec(),
     }
+    (outcome.why, outcome.why_diagnostic) = sentence_and_code(Some(&NotAchieved(shortfall)));
 }
 
 /// How a write has changed the announced measure on a subject.
@@ -99,6 +114,15 @@ struct Change {
 }
 
 impl Change {
+    /// The change for a borrower who has both tags.
+    fn most_severe(self, other: Self) -> Self {
+        let before = self.before.max(other.before);
+        let after = std::cmp::max_by_key(self, other, |it| {
+            (it.after, it.in_force_at.map(std::cmp::Reverse))
+        });
+        Self { before, ..after }
+    }
+
     /// Nothing was written: this is what holds.
     fn none(row: Option<&DecisionRow>, now: Time) -> Self {
         let scope = row.and_then(|row| row.consortium.as_ref());

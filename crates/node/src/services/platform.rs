@@ -17,10 +17,10 @@ use interlock_engine::local::Person;
 use interlock_engine::replica::{Drafted, Published, Repeated, Request, StatementOutcome};
 use interlock_record::Statement;
 use interlock_wire::v1::platform_server::Platform;
-use interlock_wire::{Violations, refusal, sentence_and_code, time, timestamp, v1};
+use interlock_wire::{Violations, sentence_and_code, time, timestamp, v1};
 use prost::Message;
 use tokio_stream::Stream;
-use tonic::{Code, Request as Call, Response, Status, Streaming};
+use tonic::{Request as Call, Response, Status, Streaming};
 
 use self::own_flags::OwnFlags;
 use self::stream_lookup::LookupAnswers;
@@ -28,7 +28,10 @@ use super::borrower::{Names, Usage};
 use super::diagnostics::InvalidItem;
 use super::place_token::place;
 use super::requests::{Draft, FlagRules, FlagStatements};
-use super::{Reply, Services, not_queued, person, read_store, requests, responses, shutting_down};
+use super::{
+    Reply, Services, no_randomness, not_queued, person, random_seed, read_store, requests,
+    responses, shutting_down,
+};
 use crate::access::Caller;
 use crate::writer::PublishRequest;
 
@@ -291,7 +294,12 @@ impl Services {
     ) -> Reply<v1::PublishResponse> {
         let statements = statements.into_iter().enumerate();
         let drafts = statements.map(|(index, it)| Draft::new(index, it, Vec::new())).collect();
-        self.publish_drafts(requests::idempotency(method, key, request), drafts, person).await
+        self.publish_drafts(
+            requests::idempotency(&self.peppers, method, key, request),
+            drafts,
+            person,
+        )
+        .await
     }
 
     /// The same for statements about borrowers.
@@ -301,8 +309,10 @@ impl Services {
         statements: Vec<Draft>,
         person: Option<Person>,
     ) -> Reply<v1::PublishResponse> {
-        let published = self.write(request, &statements, person).await?;
-        let statements = statements.into_iter().map(|draft| draft.statement).collect();
+        let mut published = self.write(request, &statements, person).await?;
+        // Copies on the borrower's other tags are not the caller's concern.
+        published.statements.truncate(statements.len());
+        published.outcomes.truncate(statements.len());
         let mut outcomes = self.outcomes(statements, &published).await?;
         let measures_hidden = !Caller::require()?.may_look_up();
         if measures_hidden {
@@ -325,7 +335,8 @@ impl Services {
             sequence: published.sequence,
             repeated_request: published.repeated == Repeated::Yes,
             // Sequence numbers begin at 1: a simulated flag has none.
-            simulated: published.sequence == 0,
+            simulated: published.sequence == 0
+                && published.outcomes.iter().all(|it| *it == StatementOutcome::InEffect),
             outcomes,
             quota,
             measures_hidden,
@@ -341,16 +352,16 @@ impl Services {
     ) -> Result<Published, Status> {
         Caller::require()?;
         self.disk.check()?;
+        let mut seed = random_seed()?;
         let drafted = |Draft { index, statement, terms, notice, borrower }: &Draft| {
             let place = u32::try_from(*index).unwrap_or(u32::MAX);
             let salt = self.salts.salt(request.as_ref(), place)?;
             let (notice, borrower) = (notice.clone(), borrower.clone());
-            Ok(Drafted { terms: *terms, notice, borrower, ..Drafted::new(salt, statement.clone()) })
+            let (terms, seed) = (*terms, Some(seed.split()));
+            Ok(Drafted { salt, statement: statement.clone(), terms, notice, borrower, seed })
         };
         let drafts = statements.iter().map(drafted).collect::<std::io::Result<_>>();
-        let drafts = drafts.map_err(|error| {
-            refusal(Code::Internal, "NO_RANDOMNESS", format!("cannot get random bytes: {error}"))
-        })?;
+        let drafts = drafts.map_err(|error| no_randomness(&error))?;
         let request = PublishRequest { statements: drafts, request, person };
         let published = self.writer.publish(request).await.map_err(not_queued)?;
         published.map_err(|refused| responses::publish_refused(&refused, self.now()))

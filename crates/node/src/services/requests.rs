@@ -5,7 +5,7 @@ use interlock_engine::local::IdentifierTags;
 use interlock_engine::replica::{OBSERVED_WHEN_SIGNED, Request, Terms};
 use interlock_record::{
     Cure, Digest, Dispute, Erase, FeedId, FeedNumber, Flag, IdType, Measure, Recall, Receipt,
-    Release, Resolve, Statement, StatementId, Time, Withdraw, find_identifier,
+    Release, Resolve, Statement, StatementId, Time, Withdraw, find_identifier, hex,
 };
 use interlock_wire::v1::{self, subject::By};
 use interlock_wire::{Violations, time};
@@ -16,6 +16,7 @@ use tonic::Status;
 
 use super::borrower::{Borrower, Resolver, Usage, wipe_identifiers};
 use super::diagnostics::{ContainsIdentifier, InvalidItem};
+use crate::peppers::Peppers;
 
 /// The most flags of one request.
 pub(super) const MAX_FLAGS: usize = 1_000;
@@ -155,8 +156,17 @@ pub(super) fn page_limit(
 /// What makes a repeated request the same write: its idempotency key, and a digest that tells it
 /// from another request with that key. `None` without a key. Identifiers in the request must have
 /// been replaced by tags.
-pub(super) fn idempotency(method: &str, key: String, request: &impl Message) -> Option<Request> {
-    (!key.is_empty()).then(|| Request::new(key, digest(method, request)))
+pub(super) fn idempotency(
+    peppers: &Peppers,
+    method: &str,
+    key: String,
+    request: &impl Message,
+) -> Option<Request> {
+    (!key.is_empty()).then(|| {
+        // 128 bits rule out collisions, and take no more room than a generated key.
+        let digests = peppers.all().map(|(_, pepper)| hex(&pepper.key_digest(&key).0[..16]));
+        Request { key_digests: digests.collect(), ..Request::new(key, digest(method, request)) }
+    })
 }
 
 fn digest(method: &str, request: &impl Message) -> Digest {

@@ -51,7 +51,7 @@ impl Review for Services {
             seen.map(|(measure, seen_since)| Act::Confirm { measure, seen_since })
         };
         let (subject, key) = (&request.subject, &request.idempotency_key);
-        self.act(act_request("Confirm", &request, subject, who, key, act)).await
+        self.act(act_request(&self.peppers, "Confirm", &request, subject, who, key, act)).await
     }
 
     async fn refuse(&self, call: Call<v1::RefuseRequest>) -> Reply<v1::ActResponse> {
@@ -63,7 +63,7 @@ impl Review for Services {
             seen.map(|(measure, seen_since)| Act::Refuse { measure, seen_since })
         };
         let (subject, key) = (&request.subject, &request.idempotency_key);
-        self.act(act_request("Refuse", &request, subject, who, key, act)).await
+        self.act(act_request(&self.peppers, "Refuse", &request, subject, who, key, act)).await
     }
 
     async fn exempt(&self, call: Call<v1::ExemptRequest>) -> Reply<v1::ActResponse> {
@@ -76,7 +76,7 @@ impl Review for Services {
             Some(Act::Exempt { greatest: greatest?, until: until? })
         };
         let (subject, key) = (&request.subject, &request.idempotency_key);
-        self.act(act_request("Exempt", &request, subject, who, key, act)).await
+        self.act(act_request(&self.peppers, "Exempt", &request, subject, who, key, act)).await
     }
 
     async fn r#override(&self, call: Call<v1::OverrideRequest>) -> Reply<v1::ActResponse> {
@@ -89,7 +89,7 @@ impl Review for Services {
             Some(Act::Override { measure: measure?, until: until? })
         };
         let (subject, key) = (&request.subject, &request.idempotency_key);
-        self.act(act_request("Override", &request, subject, who, key, act)).await
+        self.act(act_request(&self.peppers, "Override", &request, subject, who, key, act)).await
     }
 
     async fn lift(&self, call: Call<v1::LiftRequest>) -> Reply<v1::ActResponse> {
@@ -107,7 +107,7 @@ impl Review for Services {
             violations.check("kind", kind).map(Act::Lift)
         };
         let (subject, key) = (&request.subject, &request.idempotency_key);
-        self.act(act_request("Lift", &request, subject, who, key, act)).await
+        self.act(act_request(&self.peppers, "Lift", &request, subject, who, key, act)).await
     }
 
     async fn list_local(&self, call: Call<v1::ListLocalRequest>) -> Reply<v1::ListLocalResponse> {
@@ -166,7 +166,7 @@ impl Review for Services {
         let answer = BrakeAnswerRequest {
             lets_through: request.let_through,
             person,
-            request: requests::idempotency("AnswerBrake", key, &request),
+            request: requests::idempotency(&self.peppers, "AnswerBrake", key, &request),
         };
         let done = self.writer.answer_brake(answer).await.map_err(not_queued)?;
         let done = done.map_err(|refused| responses::act_refused(&refused))?;
@@ -215,6 +215,7 @@ fn required_time(field: &str, at: Option<&Timestamp>, violations: &mut Violation
 
 /// An act with every field checked. `who` is the person's name, the reason and the call's origin.
 fn act_request(
+    peppers: &crate::peppers::Peppers,
     method: &str,
     request: &impl Message,
     subject: &[u8],
@@ -228,7 +229,7 @@ fn act_request(
     let subject = tag(subject, &mut violations);
     let act = act(&mut violations);
     let person = person::required(by, why, origin, &mut violations);
-    let request = requests::idempotency(method, key.to_owned(), request);
+    let request = requests::idempotency(peppers, method, key.to_owned(), request);
     let act_request =
         (|| Some(ActRequest { subject: subject?, act: act?, person: person?, request }))();
     violations.finish(act_request)

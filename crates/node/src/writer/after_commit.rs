@@ -7,7 +7,7 @@ use interlock_engine::replica::{CustomersChanged, Effect};
 use tokio::sync::{oneshot, watch};
 
 use super::queue::ReportCaller;
-use super::{ActResult, BrakeResult, CharterResult, Freshness, PublishResult, Report};
+use super::{ActResult, BrakeResult, CharterResult, Freshness, LoansResult, PublishResult, Report};
 use crate::destroyer::Destructions;
 use crate::peers::PeerEffects;
 
@@ -31,6 +31,7 @@ pub(super) enum Action {
     ReplyToAct(Option<oneshot::Sender<ActResult>>, ActResult),
     ReplyToBrakeAnswer(Option<oneshot::Sender<BrakeResult>>, BrakeResult),
     ReplyToCustomers(Option<oneshot::Sender<CustomersChanged>>, CustomersChanged),
+    ReplyToLoans(Option<oneshot::Sender<LoansResult>>, LoansResult),
     Run(Effect),
 }
 
@@ -52,6 +53,7 @@ impl EffectRunner {
                 Action::ReplyToAct(caller, result) => reply(caller, result),
                 Action::ReplyToBrakeAnswer(caller, result) => reply(caller, result),
                 Action::ReplyToCustomers(caller, result) => reply(caller, result),
+                Action::ReplyToLoans(caller, result) => reply(caller, result),
                 Action::Run(Effect::Destroy(destruction)) => self.destructions.add(destruction),
                 Action::Run(effect) => self.peers.run(effect),
             }

@@ -6,8 +6,8 @@ use std::time::Duration;
 use interlock_engine::charter::{BadCharter, SignedCharter};
 use interlock_engine::local::{Act, LocalDone, LocalRefused, Person};
 use interlock_engine::replica::{
-    BrakeAnswered, CustomersChange, CustomersChanged, Drafted, Input, PublishRefused, Published,
-    Request,
+    BrakeAnswered, CustomersChange, CustomersChanged, Drafted, Input, LoanBatch, LoansReported,
+    PublishRefused, Published, Request,
 };
 use interlock_record::{SubjectTag, Time};
 use tokio::sync::mpsc::error::TrySendError;
@@ -24,6 +24,8 @@ const REPORT_PATIENCE: Duration = Duration::from_secs(1);
 
 /// Where statements were published, or why they were refused.
 pub type PublishResult = Result<Published, PublishRefused>;
+/// The outcomes of loan reports, or why the batch was refused.
+pub type LoansResult = Result<LoansReported, PublishRefused>;
 /// The version that holds after a charter was applied, or why it was refused.
 pub type CharterResult = Result<u32, BadCharter>;
 /// The audit entry of a person's act, or why it was refused.
@@ -43,6 +45,7 @@ pub(super) enum Command {
     Act(ActRequest, oneshot::Sender<ActResult>),
     AnswerBrake(BrakeAnswerRequest, oneshot::Sender<BrakeResult>),
     Customers(CustomersChange, oneshot::Sender<CustomersChanged>),
+    Loans(LoanBatch, oneshot::Sender<LoansResult>),
     Report(ReportCaller),
     Shutdown,
 }
@@ -52,6 +55,7 @@ impl Command {
     pub(super) fn statements(&self) -> usize {
         match self {
             Self::Publish(request, _) => request.statements.len(),
+            Self::Loans(batch, _) => batch.reports.len(),
             // Each writes some rows, as a statement does.
             Self::Customers(CustomersChange::Add(customers), _) => customers.len(),
             Self::Customers(CustomersChange::Remove(references), _) => references.len(),
@@ -81,6 +85,7 @@ impl Command {
             Self::ApplyCharter(_, caller) => caller.is_closed(),
             Self::Act(_, caller) => caller.is_closed(),
             Self::AnswerBrake(_, caller) => caller.is_closed(),
+            Self::Loans(_, caller) => caller.is_closed(),
             Self::Customers(_, caller) => caller.is_closed(),
             _ => false,
         }
@@ -170,6 +175,14 @@ impl WriterHandle {
     /// [`NotQueued`]; a refusal by the replica is in the inner result.
     pub async fn publish(&self, request: PublishRequest) -> Result<PublishResult, NotQueued> {
         self.write(|reply| Command::Publish(request, reply)).await
+    }
+
+    /// Applies or previews loan reports. What they write is on disk when this returns `Ok(Ok(_))`.
+    ///
+    /// # Errors
+    /// [`NotQueued`]; a refusal by the replica is in the inner result.
+    pub async fn report_loans(&self, batch: LoanBatch) -> Result<LoansResult, NotQueued> {
+        self.write(|reply| Command::Loans(batch, reply)).await
     }
 
     /// Publishes statements that the node itself has made. Waits while the queue is full.

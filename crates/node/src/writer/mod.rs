@@ -44,7 +44,7 @@ pub use backlog::{MAX_WAIT, Overloaded};
 use commit::{CommitPipeline, StoreDisk};
 use handle::Command;
 pub use handle::{
-    ActRequest, ActResult, BrakeAnswerRequest, BrakeResult, CharterResult, NotQueued,
+    ActRequest, ActResult, BrakeAnswerRequest, BrakeResult, CharterResult, LoansResult, NotQueued,
     PendingCommit, PublishRequest, PublishResult, WriterGone, WriterHandle,
 };
 pub use progress::Progress;
@@ -158,6 +158,7 @@ pub fn spawn(
             act_callers: HashMap::new(),
             brake_callers: HashMap::new(),
             customers_callers: HashMap::new(),
+            loans_callers: HashMap::new(),
             last_ticket: 0,
             seen_every,
             due,
@@ -187,6 +188,7 @@ struct Writer {
     act_callers: HashMap<u64, oneshot::Sender<ActResult>>,
     brake_callers: HashMap<u64, oneshot::Sender<BrakeResult>>,
     customers_callers: HashMap<u64, oneshot::Sender<CustomersChanged>>,
+    loans_callers: HashMap<u64, oneshot::Sender<LoansResult>>,
     last_ticket: u64,
     seen_every: Span,
     /// When the next timer is due.
@@ -274,6 +276,11 @@ impl Writer {
                 let ticket = self.next_ticket();
                 self.customers_callers.insert(ticket, caller);
                 batch.inputs.push(Input::Customers { ticket, change });
+            }
+            Command::Loans(loans, caller) => {
+                let ticket = self.next_ticket();
+                self.loans_callers.insert(ticket, caller);
+                batch.inputs.push(Input::Loans { ticket, batch: loans });
             }
             Command::ApplyCharter(charter, caller) => {
                 let ticket = self.next_ticket();
@@ -374,6 +381,9 @@ impl Writer {
             }
             Effect::CustomersChanged { ticket, result } => {
                 Action::ReplyToCustomers(self.customers_callers.remove(&ticket), result)
+            }
+            Effect::LoansReported { ticket, result } => {
+                Action::ReplyToLoans(self.loans_callers.remove(&ticket), result)
             }
             effect => Action::Run(effect),
         }

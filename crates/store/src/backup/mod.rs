@@ -5,6 +5,7 @@
 //! that is in no backup ([`ContentKeys`](crate::ContentKeys)).
 
 mod frames;
+mod loans;
 mod messages;
 mod read;
 mod seal;

@@ -15,6 +15,7 @@ use prost::Message as _;
 use rocksdb::{FlushOptions, WriteBatch, WriteOptions};
 
 use super::frames::{FrameError, FrameKind, FrameReader};
+use super::loans::{open_loan, sealed_loan};
 use super::messages::{Begin, End, Record, Records, Rows, SealedEntry};
 use super::seal::open;
 use super::write::travels;
@@ -41,6 +42,8 @@ pub struct Restored {
     pub erased_since: u64,
     /// How many came back erased because there was no content key for them.
     pub keyless: u64,
+    /// How many loans are missing because their content key was destroyed or not given.
+    pub loans_dropped: u64,
 }
 
 /// Why nothing was restored. The destination is unchanged.
@@ -97,7 +100,8 @@ pub fn restore(
     let store = Store::open(&unfinished.0, fresh_id)?;
     let frames = FrameReader::begin(backup)?;
     let restored =
-        Restore { store, keys, end: End::default(), erased_since: 0, keyless: 0 }.run(frames)?;
+        Restore { store, keys, end: End::default(), erased_since: 0, keyless: 0, loans_dropped: 0 }
+            .run(frames)?;
     unfinished.finish(data)?;
     Ok(restored)
 }
@@ -142,6 +146,7 @@ struct Restore<'a> {
     end: End,
     erased_since: u64,
     keyless: u64,
+    loans_dropped: u64,
 }
 
 impl Restore<'_> {
@@ -194,6 +199,7 @@ impl Restore<'_> {
             erased_before: end.erased,
             erased_since: self.erased_since,
             keyless: self.keyless,
+            loans_dropped: self.loans_dropped,
         })
     }
 
@@ -222,12 +228,21 @@ impl Restore<'_> {
             return Err(frames.damaged("rows of a column that no backup has").into());
         }
         let handle = self.store.handle(*column);
-        for row in message.rows {
+        for mut row in message.rows {
             if *column == Column::Meta && !travels(&row.key) {
                 return Err(frames.damaged("a row of another copy's own").into());
             }
-            batch.put_cf(handle, row.key, row.value);
             self.end.rows += 1;
+            if let Some(id) = sealed_loan(*column, &row) {
+                let found = self.keys.map(|keys| keys.find(&[id])).transpose()?;
+                let Some([Found::Key(key)]) = found.as_deref() else {
+                    self.loans_dropped += 1;
+                    continue;
+                };
+                let misfit = || frames.damaged("a loan does not fit its content key");
+                row = open_loan(key, &row).ok_or_else(misfit)?;
+            }
+            batch.put_cf(handle, row.key, row.value);
         }
         Ok(())
     }

@@ -13,6 +13,7 @@ use prost::Message as _;
 use rocksdb::{DB, IteratorMode, ReadOptions, SnapshotWithThreadMode};
 
 use super::frames::{FRAME_BYTES, FrameKind, FrameWriter};
+use super::loans::seal_loans;
 use super::messages::{Begin, End, KeyValue, Record, Records, Rows, SealedEntry};
 use super::seal::seal;
 use crate::content_keys::ContentKeys;
@@ -174,26 +175,32 @@ impl Backup<'_> {
     }
 
     fn rows(&mut self, snapshot: &Snapshot<'_>, column: Column) -> Result<(), BackupError> {
-        let empty = Rows { column: column.name().to_owned(), rows: Vec::new() };
-        let mut frame = empty.clone();
-        let mut bytes = 0;
+        let (mut frame, mut bytes) = (Vec::new(), 0);
         for row in rows(self.store, snapshot, column) {
             let (key, value) = row.map_err(crate::fault)?;
             if column == Column::Meta && !travels(&key) {
                 continue;
             }
             bytes += key.len() + value.len();
-            frame.rows.push(KeyValue { key: key.into_vec(), value: value.into_vec() });
-            self.end.rows += 1;
+            frame.push(KeyValue { key: key.into_vec(), value: value.into_vec() });
             if bytes >= FRAME_BYTES {
-                self.frames.frame(FrameKind::Rows, &frame.encode_to_vec())?;
-                (frame, bytes) = (empty.clone(), 0);
+                self.write_rows(column, std::mem::take(&mut frame))?;
+                bytes = 0;
             }
         }
-        if !frame.rows.is_empty() {
-            self.frames.frame(FrameKind::Rows, &frame.encode_to_vec())?;
+        self.write_rows(column, frame)
+    }
+
+    fn write_rows(&mut self, column: Column, mut rows: Vec<KeyValue>) -> Result<(), BackupError> {
+        if column == Column::Retention {
+            seal_loans(&mut rows, self.keys)?;
         }
-        Ok(())
+        if rows.is_empty() {
+            return Ok(());
+        }
+        self.end.rows += rows.len() as u64;
+        let frame = Rows { column: column.name().to_owned(), rows };
+        Ok(self.frames.frame(FrameKind::Rows, &frame.encode_to_vec())?)
     }
 }
 

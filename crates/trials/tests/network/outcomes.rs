@@ -39,7 +39,8 @@ fn a_withdrawal_of_what_was_replaced_names_what_stands() {
     assert_eq!(outcome, StatementOutcome::InEffect);
     let (second, _) = one(&mut lone, 10, flag(1, at(10)));
     let before = records(&lone.ledger).len();
-    assert_eq!(one(&mut lone, 20, withdraw(first)), (first, no_effect(NoEffect::Replaced, second)));
+    let repaid = Statement::Withdraw(Withdraw { statement: first, cause: WithdrawCause::Repaid });
+    assert_eq!(one(&mut lone, 20, repaid), (first, no_effect(NoEffect::Replaced, second)));
     assert_eq!(records(&lone.ledger).len(), before, "nothing is written");
     assert_eq!(one(&mut lone, 30, withdraw(second)).1, StatementOutcome::InEffect);
     let again = StatementOutcome::NoEffect { why: NoEffect::TakenBack, stands: None };

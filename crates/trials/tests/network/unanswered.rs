@@ -3,6 +3,7 @@
 
 use std::sync::{Arc, Mutex};
 
+use interlock_engine::ledger::rows::LoanStatus;
 use interlock_engine::local::Person;
 use interlock_engine::replica::{
     Effect, Input, Opening, PublishRefused, Published, Repeated, Replica, Request, Start, Step,
@@ -16,6 +17,7 @@ use interlock_trials::checks::records;
 use interlock_trials::consortium::{Consortium, Shape, feed, member};
 
 use crate::network::activities;
+use crate::network::lender::{Lender, batch, overdue, report, reported};
 use crate::network::world::{Lone, RawSigner, at, drafts, flag_on};
 
 /// Signs each number once and the last header again, as a careful signer does.
@@ -309,4 +311,20 @@ fn what_was_given_up_is_not_done_after_a_start() {
         assert!(answer(&lone.step(at(2), vec![asks(2, flags(2))]), 2).is_ok());
         assert_eq!(written(&lone), [(1, 2)], "{way:?}");
     }
+}
+
+#[test]
+fn a_repayment_waits_for_the_flag_whose_signature_was_lost() {
+    let lender = Lender::new(3);
+    let (lone, strict) = lone_in(lender.lone.consortium);
+    let mut lender = Lender { lone, ..lender };
+    strict.memory.lock().expect("nobody panics with it").ways = vec![Way::Lost, Way::Away];
+    let settled = report(LoanStatus::Settled, 2);
+    for (report, is_stored) in [(overdue(95, 1), false), (settled.clone(), false), (settled, true)]
+    {
+        let answer =
+            reported(lender.step(vec![Input::Loans { ticket: 1, batch: batch(vec![report]) }]));
+        assert_eq!((answer.is_ok(), lender.loan("L-1").is_some()), (is_stored, is_stored));
+    }
+    assert_eq!((records(&lender.lone.ledger).len(), lender.flags(1)), (2, vec![]));
 }

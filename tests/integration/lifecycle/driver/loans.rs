@@ -128,7 +128,8 @@ impl Driver<'_> {
         }
         if cause == WithdrawCause::Repaid {
             let kind = v1::CureKind::Repaid.into();
-            let request = v1::RaiseCureRequest { subject, kind, idempotency_key, case_ref };
+            let request =
+                v1::RaiseCureRequest { subject, kind, idempotency_key, case_ref, borrower: None };
             return Ok(answer_of(platform.raise_cure(request).await?.get_ref()));
         }
         if cause == WithdrawCause::Error {

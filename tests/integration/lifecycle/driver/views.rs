@@ -103,7 +103,8 @@ impl Driver<'_> {
     async fn check_notice(&mut self, lender: Lender, person: Person) -> tonic::Result<()> {
         let (who, applied) = (format!("{person:?} at {lender:?}"), self.applied[&(lender, person)]);
         let subject = Some(self.document(lender, person).subject());
-        let request = v1::GetNoticeRequest { subject, language: "en".to_owned(), at: None };
+        let request =
+            v1::GetNoticeRequest { subject, language: "en".to_owned(), ..Default::default() };
         let v1::GetNoticeResponse { text, borrower, .. } =
             self.platform(lender).get_notice(request).await?.into_inner();
         let notice = borrower.unwrap_or_default();

@@ -51,6 +51,7 @@ struct Done {
     erased_before: u64,
     erased_since: u64,
     without_content_key: u64,
+    loans_dropped: u64,
 }
 
 impl Restore {
@@ -80,6 +81,7 @@ impl Restore {
             erased_before: restored.erased_before,
             erased_since: restored.erased_since,
             without_content_key: restored.keyless,
+            loans_dropped: restored.loans_dropped,
         })?;
         Ok(Exit::Done)
     }
@@ -93,6 +95,9 @@ impl fmt::Display for Done {
         writeln!(f, "made at     {made_at}")?;
         writeln!(f, "records     {records}")?;
         writeln!(f, "statements  {statements}")?;
+        if self.loans_dropped > 0 {
+            writeln!(f, "loans       {} dropped for lack of a content key", self.loans_dropped)?;
+        }
         write!(
             f,
             "no content  {} in the backup (erased ones, applications and loans), {} erased since, {} for want of a content key",

@@ -7,6 +7,7 @@ mod demo;
 mod dev;
 mod dispute;
 mod flag;
+mod loan;
 mod lookup;
 mod receipt;
 mod watch;
@@ -27,6 +28,9 @@ pub(crate) enum PlatformCommand {
     /// Check applications against those at other lenders, and record loans.
     #[command(subcommand)]
     Activity(activity::ActivityCommand),
+    /// Report the state of loans, or show it.
+    #[command(subcommand)]
+    Loan(loan::LoanCommand),
     /// Raise, withdraw, recall or list this member's flags.
     #[command(subcommand)]
     Flag(flag::FlagCommand),
@@ -48,6 +52,7 @@ impl PlatformCommand {
             Self::Dev(command) => command.run(output),
             Self::Lookup(command) => block_on(command.run(output)),
             Self::Activity(command) => block_on(command.run(output)),
+            Self::Loan(command) => block_on(command.run(output)),
             Self::Flag(command) => block_on(command.run(output)),
             Self::Cure(command) => block_on(command.run(output)),
             Self::Dispute(command) => block_on(command.run(output)),

@@ -40,6 +40,9 @@ pub struct LocalRow {
     /// The case numbers of this member's flags that were signed with a digest of them.
     #[prost(message, repeated, tag = "10")]
     pub cases: Vec<CaseRow>,
+    /// This member's cases that are also on another tag of the borrower.
+    #[prost(message, repeated, tag = "40")]
+    pub case_links: Vec<CaseLinkRow>,
     /// The customers of this member whose identifier it is.
     #[prost(message, repeated, tag = "11")]
     pub customers: Vec<MembershipRow>,
@@ -75,6 +78,20 @@ pub struct NoticeRow {
     /// The reference, sealed under that salt.
     #[prost(bytes = "vec", tag = "2")]
     pub sealed: Vec<u8>,
+}
+
+/// Links a case on this tag to the same case on another. Its signed text differs from tag to tag.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct CaseLinkRow {
+    /// The signed text on this tag.
+    #[prost(string, optional, tag = "1")]
+    pub case: Option<String>,
+    /// The other tag.
+    #[prost(bytes = "vec", tag = "2")]
+    pub other: Vec<u8>,
+    /// The signed text there.
+    #[prost(string, optional, tag = "3")]
+    pub other_case: Option<String>,
 }
 
 /// A case number of this member.

@@ -109,7 +109,12 @@ impl Feeds {
     /// Whether the day of this node's feed has room for so many more applications and loans.
     pub(crate) fn has_room_for_activities(&self, now: Time, more: usize) -> bool {
         let limit = self.charters.limits_at(now).activities_a_day();
-        self.volumes.of_day(self.own, now) + more as u64 <= limit
+        self.statements_today(now) + more as u64 <= limit
+    }
+
+    /// How many statements this node's feed has made on the day of `now`.
+    pub(crate) fn statements_today(&self, now: Time) -> u64 {
+        self.volumes.of_day(self.own, now)
     }
 
     /// When this node's feed has room for so many more flags, beside those that are pending; none: never.

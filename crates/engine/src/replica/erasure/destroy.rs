@@ -10,8 +10,8 @@ use interlock_record::StatementId;
 
 use crate::ledger::rows::{DestroyingRow, IndexRow, JournalRow, LogRow, StoredRow};
 use crate::ledger::{
-    Column, Ledger, LedgerFault, MetaKey, dispute_day_key, evidence_keys, hole_key, index_key,
-    number_key, number_of_key, row,
+    Column, DESTROYED_LOANS, Ledger, LedgerFault, MetaKey, dispute_day_key, evidence_keys,
+    hole_key, index_key, number_key, number_of_key, row,
 };
 use crate::replica::index::Target;
 use crate::replica::interface::{Destruction, Effect};
@@ -45,6 +45,9 @@ pub(crate) fn number_destructions(work: &mut Work<'_>) -> Result<(), LedgerFault
 pub(crate) fn destruction_done(number: u64, work: &mut Work<'_>) -> Result<(), LedgerFault> {
     if destruction_begun(&work.draft)? == Some(number) {
         work.draft.remove(Column::Meta, MetaKey::Destroying.bytes().to_vec());
+        for (tombstone, _) in work.draft.prefix(Column::Retention, DESTROYED_LOANS)? {
+            work.draft.remove(Column::Retention, tombstone);
+        }
     }
     Ok(())
 }

@@ -20,6 +20,7 @@ use crate::replica::work::Work;
 mod aged;
 mod destroy;
 mod holes;
+mod loans;
 mod retention;
 
 pub use aged::activity_kept;
@@ -27,6 +28,7 @@ pub(crate) use aged::note_expiry;
 pub use destroy::destruction_begun;
 pub(crate) use destroy::{destruction_done, number_destructions};
 pub(crate) use holes::{HoleSearch, holes_of};
+pub(crate) use loans::destroy_loan;
 pub use retention::{ExpiredStatements, MAX_OPEN_BEHIND, ROUNDS_TO_A_DAYS_LIMIT, RetentionRound};
 pub(crate) use retention::{advance_mark, rewind_mark};
 
@@ -43,6 +45,7 @@ pub(crate) struct Erasures {
     /// The day up to which no activity is left to destroy, and whether any was destroyed since the last purge.
     aged_until: Option<i64>,
     aged_some: bool,
+    pub loans: loans::LoanExpiry,
 }
 
 impl Erasures {
@@ -55,7 +58,8 @@ impl Erasures {
                 pending.insert(id);
             }
         }
-        Ok(Self { pending, check_due: true, aged_until: None, aged_some: false })
+        let loans = loans::LoanExpiry::default();
+        Ok(Self { pending, check_due: true, aged_until: None, aged_some: false, loans })
     }
 
     /// Requests a check of the pending erasures at the end of this step.

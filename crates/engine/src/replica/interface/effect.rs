@@ -10,6 +10,7 @@ use crate::ledger::Changes;
 use crate::local::{LocalDone, LocalRefused};
 use crate::replica::interface::claims::{CharterClaim, Extent, HeadClaim, PullRange, SignedHead};
 use crate::replica::interface::customers::{BrakeAnswered, CustomersChanged};
+use crate::replica::interface::loans::LoansReported;
 use crate::replica::interface::publishing::{PublishRefused, Published};
 use crate::replica::interface::upkeep::Destruction;
 
@@ -43,6 +44,13 @@ pub enum Effect {
         ticket: u64,
         /// What has changed.
         result: CustomersChanged,
+    },
+    /// Answer a batch of loan reports.
+    LoansReported {
+        /// The caller.
+        ticket: u64,
+        /// The result.
+        result: Result<LoansReported, PublishRefused>,
     },
     /// Push a record of this node's own feed to every connected peer.
     Push(Arc<Vec<u8>>),

@@ -9,6 +9,7 @@ use crate::local::{Act, Person};
 use crate::replica::clock::ClockSample;
 use crate::replica::interface::claims::{CharterClaim, Extent, HeadClaim};
 use crate::replica::interface::customers::CustomersChange;
+use crate::replica::interface::loans::LoanBatch;
 use crate::replica::interface::publishing::{Drafted, Request};
 use crate::replica::interface::upkeep::RetentionMark;
 
@@ -23,6 +24,13 @@ pub enum Input {
         statements: Vec<Drafted>,
         /// What makes a second try the same write.
         request: Option<Request>,
+    },
+    /// The platform reports the state of loans.
+    Loans {
+        /// Names the caller; comes back in [`Effect::LoansReported`](crate::replica::Effect::LoansReported).
+        ticket: u64,
+        /// The reports.
+        batch: LoanBatch,
     },
     /// A peer has connected to this node and identified itself.
     Heard(MemberId),

@@ -5,6 +5,7 @@ mod customers;
 mod effect;
 mod ending;
 mod input;
+mod loans;
 mod outcome;
 mod publishing;
 mod upkeep;
@@ -16,9 +17,10 @@ pub use customers::{
 pub use effect::{Effect, Step};
 pub use ending::{EndCause, Ending};
 pub use input::{Input, PullEnd};
+pub use loans::{LoanBatch, LoanCaveat, LoanOutcome, LoanReport, LoanResult, LoansReported};
 pub use outcome::{NoEffect, StatementOutcome};
 pub use publishing::{
     Drafted, MAX_FLAGS_ON_SUBJECT_A_DAY, OBSERVED_WHEN_SIGNED, PublishRefused, Published, QuotaUse,
-    REQUEST_MARK_BYTES, Repeated, Request, Terms,
+    REQUEST_MARK_BYTES, Repeated, Request, Seed, Terms,
 };
 pub use upkeep::{Destruction, RetentionMark};

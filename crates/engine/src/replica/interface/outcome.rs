@@ -42,7 +42,7 @@ pub enum NoEffect {
     Replaced,
     /// What is to be withdrawn was taken back before.
     TakenBack,
-    /// The flag that stands was observed later, and is at least as grave.
+    /// The flag that stands was observed later, and is about the same case or at least as severe.
     Older,
     /// This member has recorded the application or loan before, with the same case number.
     Recorded,

@@ -2,8 +2,9 @@
 
 use interlock_record::{
     Digest, SALT_BYTES, SealError, SigningFailed, Span, Statement, StatementError, StatementId,
-    Time,
+    SubjectTag, Time,
 };
+use sha2::{Digest as _, Sha256};
 
 use crate::ledger::rows::RequestRow;
 use crate::local::IdentifierTags;
@@ -31,12 +32,64 @@ pub struct Drafted {
     pub notice: Option<String>,
     /// The identifiers of the borrower that the statement is about; empty if the caller named none.
     pub borrower: Vec<IdentifierTags>,
+    /// The source of salts for copies on the borrower's other tags. Without it, none are written.
+    pub seed: Option<Seed>,
 }
 
 impl Drafted {
     /// A statement that is to be published on the usual terms.
     pub fn new(salt: [u8; SALT_BYTES], statement: Statement) -> Self {
-        Self { salt, statement, terms: Terms::default(), notice: None, borrower: Vec::new() }
+        Self {
+            salt,
+            statement,
+            terms: Terms::default(),
+            notice: None,
+            borrower: Vec::new(),
+            seed: None,
+        }
+    }
+
+    /// The statement's subject, then the borrower's other tags.
+    pub fn tags(&self) -> impl Iterator<Item = SubjectTag> {
+        let subject = self.statement.subject();
+        let all = self.borrower.iter().flat_map(|it| it.all.iter().copied());
+        subject.into_iter().chain(all.filter(move |tag| Some(*tag) != subject))
+    }
+
+    pub(crate) fn has_several_tags(&self) -> bool {
+        self.tags().nth(1).is_some()
+    }
+
+    pub(crate) fn identifier_of(&self, tag: SubjectTag) -> Option<&IdentifierTags> {
+        self.borrower.iter().find(|it| it.all.contains(&tag))
+    }
+}
+
+/// Random bytes from which the engine derives the salts of statements that the caller cannot foresee.
+/// A seed is never stored, so one salt reveals no other.
+#[derive(Debug, Clone)]
+pub struct Seed {
+    secret: [u8; 32],
+    used: u64,
+}
+
+impl Seed {
+    /// A seed from fresh random bytes.
+    pub const fn new(secret: [u8; 32]) -> Self {
+        Self { secret, used: 0 }
+    }
+
+    /// An independent seed.
+    #[must_use]
+    pub fn split(&mut self) -> Self {
+        Self::new(self.bytes())
+    }
+
+    /// The next `N` bytes, at most 32.
+    pub(crate) fn bytes<const N: usize>(&mut self) -> [u8; N] {
+        self.used += 1;
+        let hash = Sha256::new().chain_update(self.secret).chain_update(self.used.to_be_bytes());
+        *hash.finalize().first_chunk().expect("at most 32 bytes are requested")
     }
 }
 
@@ -65,6 +118,8 @@ pub struct QuotaUse {
 pub struct Request {
     /// The key, chosen by the caller.
     pub key: String,
+    /// Keyed digests of the key, one for each pepper. A new result is stored under the last.
+    pub key_digests: Vec<String>,
     /// Hash of the request, to notice a key that is reused for another one.
     pub digest: Digest,
     /// The hashes that the same request has under other peppers or older rules.
@@ -76,12 +131,23 @@ pub struct Request {
 impl Request {
     /// A request in which everything is known that it names.
     pub const fn new(key: String, digest: Digest) -> Self {
-        Self { key, digest, other_digests: Vec::new(), unknown: Vec::new() }
+        Self {
+            key,
+            key_digests: Vec::new(),
+            digest,
+            other_digests: Vec::new(),
+            unknown: Vec::new(),
+        }
     }
 
     /// Whether a stored hash is this request's.
     pub fn matches(&self, stored: &[u8]) -> bool {
         self.digest.0 == stored || self.other_digests.iter().any(|other| other.0 == stored)
+    }
+
+    /// The key under which the result is stored.
+    pub(crate) fn stored_key(&self) -> &str {
+        self.key_digests.last().unwrap_or(&self.key)
     }
 
     pub(crate) fn unknown(request: Option<&Self>) -> Vec<u32> {
@@ -102,7 +168,7 @@ pub enum Repeated {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Published {
     /// The statements, in the order of the request. In the place of one that was not written: the one that the
-    /// outcome is about, or zeros.
+    /// outcome is about, or zeros. Copies on the borrower's other tags follow.
     pub statements: Vec<StatementId>,
     /// What became of each; empty: an earlier version of the program did not note it.
     pub outcomes: Vec<StatementOutcome>,

@@ -8,10 +8,9 @@ use interlock_record::{
 };
 use sha2::{Digest as _, Sha256};
 
-use crate::ledger::{Ledger, LedgerFault};
-use crate::replica::accept::Feeds;
-use crate::replica::index::{SubjectEvidence, subject_evidence};
+use crate::replica::index::SubjectEvidence;
 use crate::replica::interface::Drafted;
+use crate::replica::publish::history::{History, TagHistory};
 
 /// So many bytes tell the cases of one member and subject apart.
 const CASE_BYTES: usize = 16;
@@ -81,16 +80,10 @@ pub fn activities_of_case(
 
 /// The same activity, if this member has recorded it before and not taken it back as a mistake: a loan that was repaid, or to
 /// which the borrower has objected with success, does not begin anew.
-pub(crate) fn recorded(
-    activity: &Activity,
-    feeds: &Feeds,
-    ledger: &dyn Ledger,
-) -> Result<Option<StatementId>, LedgerFault> {
-    let Some(case) = &activity.case_ref else { return Ok(None) };
-    let known = subject_evidence(ledger, &feeds.charters, activity.subject)?;
-    let same = activities_of_case(&known, feeds.own.member, (activity.subject, case));
+pub(crate) fn recorded(activity: &Activity, history: &History<'_>) -> Option<StatementId> {
+    let case = activity.case_ref.as_ref()?;
     let is_settled = |id: StatementId| {
-        known.statements.iter().any(|placed| match &placed.statement {
+        history.own_statements().any(|placed| match &placed.statement {
             Statement::Withdraw(it) => {
                 it.statement == id
                     && matches!(it.cause, WithdrawCause::Repaid | WithdrawCause::DisputeUpheld)
@@ -99,7 +92,16 @@ pub(crate) fn recorded(
             _ => false,
         })
     };
-    let mut same = same.iter().rev().filter(|it| it.kind == activity.kind);
-    let stands = same.find(|it| !it.is_withdrawn || is_settled(it.id));
-    Ok(stands.map(|it| it.id))
+    // One that is recorded under a phone or a device is counted for no document.
+    let counts_alike = |on: &&TagHistory<'_>| {
+        !activity.id_type.is_document()
+            || on.tag == activity.subject
+            || on.known.evidence.activities.iter().any(|it| it.id_type.is_document())
+    };
+    let member = history.reader.member;
+    let tags = history.tags.iter().filter(counts_alike);
+    let mut same = tags.flat_map(|on| activities_of_case(&on.known, member, (on.tag, case)));
+    let stands =
+        same.rfind(|it| it.kind == activity.kind && (!it.is_withdrawn || is_settled(it.id)));
+    stands.map(|it| it.id)
 }

@@ -32,7 +32,7 @@ pub(super) fn is_digest(signed: &str) -> bool {
 }
 
 /// What others get in the place of a case number.
-fn case_digest(member: MemberId, subject: SubjectTag, case: &str) -> String {
+pub(super) fn case_digest(member: MemberId, subject: SubjectTag, case: &str) -> String {
     let mut hash = Sha256::new();
     hash.update(b"interlock/case/v1\0");
     hash.update(member.as_str());
@@ -45,10 +45,19 @@ fn case_digest(member: MemberId, subject: SubjectTag, case: &str) -> String {
 /// Whether a flag that was signed has this case number, in clear text or as a digest.
 #[must_use]
 pub fn is_case(signed: &Flag, member: MemberId, case: Option<&str>) -> bool {
-    match (signed.case_ref.as_deref(), case) {
+    is_signed_case(signed.case_ref.as_deref(), (member, signed.subject), case)
+}
+
+/// Whether the text that a member signed in a flag or cure on a subject stands for this case number.
+pub(crate) fn is_signed_case(
+    signed: Option<&str>,
+    (member, subject): (MemberId, SubjectTag),
+    case: Option<&str>,
+) -> bool {
+    match (signed, case) {
         (None, None) => true,
         (Some(signed_case), Some(case)) => {
-            signed_case == case || signed_case == case_digest(member, signed.subject, case)
+            signed_case == case || signed_case == case_digest(member, subject, case)
         }
         _ => false,
     }

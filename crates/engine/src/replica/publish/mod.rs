@@ -3,12 +3,13 @@
 
 use std::sync::Arc;
 
-use interlock_record::{SALT_BYTES, Signer, Time};
+use interlock_record::{SALT_BYTES, Signer, Statement, SubjectTag, Time};
 
 use crate::ledger::LedgerFault;
 use crate::replica::accept::Feeds;
 use crate::replica::gossip::UnprovenClaim;
-use crate::replica::interface::{Drafted, Effect, Request};
+use crate::replica::index::subject_of;
+use crate::replica::interface::{Drafted, Effect, OBSERVED_WHEN_SIGNED, Request};
 use crate::replica::not_signing::NotSigning;
 use crate::replica::publish::activity_cases::keep_known_cases;
 use crate::replica::publish::attestation::Attestation;
@@ -25,9 +26,14 @@ mod activity_cases;
 mod attestation;
 mod cases;
 mod check;
+mod derived;
+mod fan_out;
+mod history;
 mod key_use;
 mod no_effect;
 mod pack;
+mod routing;
+mod shortfall;
 mod sign;
 mod signed_record;
 mod signing_gate;
@@ -36,10 +42,16 @@ mod skip;
 
 pub use activities::{OwnActivity, activities_of_case};
 pub use activity_cases::own_case_number;
+pub(crate) use cases::is_signed_case;
 pub use cases::{case_number, is_case, notice_ref};
+pub(crate) use fan_out::{FanOut, withdrawal};
+pub use history::EvidenceReader;
+pub(crate) use history::{History, KnownFlag, TagHistory};
+pub use shortfall::Shortfall;
 pub(crate) use signing_gate::SigningGate;
 pub use signing_gate::Start;
 pub use simulated::MAX_SIMULATED_FLAGS;
+pub(crate) use simulated::drop_simulated_case;
 
 /// Signs and publishes this member's statements.
 #[derive(Debug)]
@@ -117,7 +129,7 @@ impl Publisher {
         let mut pack = Pack::default();
         // The window of a quota may be long: it is looked at once.
         let mut quota_left = None;
-        for PublishRequest { ticket, drafts, request } in requests {
+        for PublishRequest { ticket, mut drafts, request } in requests {
             // A retry may follow its first attempt in the same step: write that one first, so that
             // the retry finds its result.
             if request.as_ref().is_some_and(|request| pack.has_key_of(request)) {
@@ -125,9 +137,14 @@ impl Publisher {
             }
             // The same application may come twice at once.
             let activities = activities::identities(&drafts);
-            if !pack.activities.is_disjoint(&activities) {
+            // The checks must see what earlier requests of this step say about the same borrower.
+            let tags = concerned_tags(&drafts, work)?;
+            let is_dependent = drafts.iter().any(depends_on_evidence)
+                && tags.iter().any(|tag| pack.tags.contains(tag));
+            if is_dependent || !pack.activities.is_disjoint(&activities) {
                 self.sign_pack(std::mem::take(&mut pack), feeds, work)?;
             }
+            routing::route(&mut drafts, reader(feeds, work))?;
             match self.check(&drafts, request.as_ref(), feeds, work)? {
                 Ok(CheckedRequest::Sign(statements)) => {
                     let left = quota_left.get_or_insert_with(|| feeds.quota_left(work.now));
@@ -145,6 +162,7 @@ impl Publisher {
                         work.effects.push(Effect::Published { ticket, result });
                         continue;
                     }
+                    part.fan_out(&drafts, feeds, work)?;
                     let cases = seal_cases(&mut part.statements, feeds, work)?;
                     seal_notices(&drafts, &part.statements, work)?;
                     // A record is held as a whole: what fits into the quota does not share one with what does not.
@@ -159,6 +177,7 @@ impl Publisher {
                             *left = left.saturating_sub(part.flags);
                             pack.is_held |= is_held;
                             pack.activities.extend(activities);
+                            pack.tags.extend(tags);
                             pack.cases.extend(cases);
                             pack.push(ticket, part, request);
                         }
@@ -176,5 +195,31 @@ impl Publisher {
             }
         }
         self.sign_pack(pack, feeds, work)
+    }
+}
+
+/// Reads evidence as of this step.
+pub(crate) fn reader<'a>(feeds: &'a Feeds, work: &'a Work<'_>) -> EvidenceReader<'a> {
+    let (charters, member) = (&feeds.charters, feeds.own.member);
+    EvidenceReader { ledger: &work.draft, charters, member, now: work.now }
+}
+
+/// The tags whose flags these drafts concern.
+fn concerned_tags(drafts: &[Drafted], work: &Work<'_>) -> Result<Vec<SubjectTag>, LedgerFault> {
+    let mut tags = Vec::new();
+    for draft in drafts.iter().filter(|it| !matches!(it.statement, Statement::Activity(_))) {
+        tags.extend(draft.tags());
+        if let Some(target) = draft.statement.target() {
+            tags.extend(subject_of(&work.draft, target)?);
+        }
+    }
+    Ok(tags)
+}
+
+/// Whether earlier statements can change where or whether a draft is written.
+fn depends_on_evidence(draft: &Drafted) -> bool {
+    match &draft.statement {
+        Statement::Flag(flag) if flag.observed_at != OBSERVED_WHEN_SIGNED => true,
+        statement => statement.target().is_some() || draft.has_several_tags(),
     }
 }

@@ -4,32 +4,36 @@ use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 
 use interlock_record::{
-    CureKind, Flag, Outcome, Reason, Statement, StatementId, SubjectTag, Time, WithdrawCause,
+    Flag, Outcome, Reason, Statement, StatementId, SubjectTag, Withdraw, WithdrawCause,
 };
 
 use crate::ledger::LedgerFault;
-use crate::ledger::rows::Placed;
-use crate::replica::accept::Feeds;
-use crate::replica::index::{SubjectEvidence, subject_evidence, subject_of};
+use crate::ledger::rows::LoanStatus;
+use crate::replica::index::subject_of;
 use crate::replica::interface::{Drafted, NoEffect, OBSERVED_WHEN_SIGNED, StatementOutcome};
 use crate::replica::publish::activities::{ActivityIdentity, identity_of, recorded};
-use crate::replica::publish::cases::is_case;
+use crate::replica::publish::fan_out::is_at_most;
+use crate::replica::publish::history::{EvidenceReader, History};
 use crate::replica::publish::skip::{AnswerTarget, SkippedStatement};
-use crate::replica::work::Work;
-use crate::timeline::{Setting, Standing, View, explain};
+use crate::timeline::Standing;
 
 /// A request's statements that would have no effect, by their place.
 pub(crate) fn without_effect(
     drafts: &[Drafted],
-    feeds: &Feeds,
-    work: &Work<'_>,
+    reader: EvidenceReader<'_>,
 ) -> Result<Vec<SkippedStatement>, LedgerFault> {
     let mut skipped = Vec::new();
-    let has_cases = feeds.charters.policies().at(work.now).has_cases();
-    // Of flags with one identity, the last one counts; where cases are told apart, of each case.
+    let has_cases = reader.policy().has_cases();
+    // Of flags with one identity, the last one counts; where cases are told apart, of each case the one
+    // that was observed last.
+    let mut order: Vec<_> = drafts.iter().enumerate().collect();
+    order.sort_by_key(|(_, draft)| match &draft.statement {
+        Statement::Flag(flag) if has_cases && flag.case_ref.is_some() => flag.observed_at,
+        _ => OBSERVED_WHEN_SIGNED,
+    });
     let mut last: BTreeMap<(SubjectTag, Reason, Option<&str>), usize> = BTreeMap::new();
     let mut activities: BTreeMap<ActivityIdentity, usize> = BTreeMap::new();
-    for (index, draft) in drafts.iter().enumerate().rev() {
+    for (index, draft) in order.into_iter().rev() {
         let found = match &draft.statement {
             // An echo replaces nothing.
             Statement::Flag(flag) if flag.derived_from.is_empty() => {
@@ -38,7 +42,7 @@ pub(crate) fn without_effect(
                 if let Some(other) = last.get(&identity) {
                     Some((AnswerTarget::Other(*other), NoEffect::Repeated, None))
                 } else {
-                    let found = flag_in_vain(flag, draft.terms.is_new, feeds, work)?;
+                    let found = flag_in_vain(flag, draft, reader)?;
                     if found.is_none() {
                         last.insert(identity, index);
                     }
@@ -46,15 +50,15 @@ pub(crate) fn without_effect(
                 }
             }
             Statement::Activity(activity) => {
-                let same = identity_of(activity).map(|identity| activities.entry(identity));
-                match same {
+                match identity_of(activity).map(|identity| activities.entry(identity)) {
+                    None => None,
                     Some(Entry::Occupied(other)) => {
                         Some((AnswerTarget::Other(*other.get()), NoEffect::Repeated, None))
                     }
-                    same => {
-                        let known = recorded(activity, feeds, &work.draft)?;
-                        if let (None, Some(same)) = (known, same) {
-                            same.or_insert(index);
+                    Some(Entry::Vacant(same)) => {
+                        let known = recorded(activity, &reader.history(draft.tags())?);
+                        if known.is_none() {
+                            same.insert(index);
                         }
                         known.map(|known| {
                             (AnswerTarget::Statement(known), NoEffect::Recorded, Some(known))
@@ -62,7 +66,7 @@ pub(crate) fn without_effect(
                     }
                 }
             }
-            Statement::Withdraw(withdraw) => withdrawn_in_vain(withdraw.statement, feeds, work)?,
+            Statement::Withdraw(withdraw) => withdrawn_in_vain(withdraw, reader)?,
             _ => None,
         };
         skipped.extend(found.map(|(about, why, stands)| SkippedStatement {
@@ -71,7 +75,7 @@ pub(crate) fn without_effect(
             outcome: StatementOutcome::NoEffect { why, stands },
         }));
     }
-    skipped.reverse();
+    skipped.sort_by_key(|it| it.index);
     Ok(skipped)
 }
 
@@ -80,157 +84,82 @@ type InVain = Option<(AnswerTarget, NoEffect, Option<StatementId>)>;
 /// A flag that would end a live one without taking its place, or that reports again what is settled.
 fn flag_in_vain(
     flag: &Flag,
-    is_new: bool,
-    feeds: &Feeds,
-    work: &Work<'_>,
+    draft: &Drafted,
+    reader: EvidenceReader<'_>,
 ) -> Result<InVain, LedgerFault> {
-    let now = work.now;
-    let has_expired = flag.expires_at.is_some_and(|end| end <= now);
+    let has_expired = flag.expires_at.is_some_and(|end| end <= reader.now);
     if flag.observed_at == OBSERVED_WHEN_SIGNED && !has_expired {
         return Ok(None);
     }
-    let known = subject_evidence(&work.draft, &feeds.charters, flag.subject)?;
-    let mut own = OwnFlags::of(flag.reason, &known, feeds);
-    if own.flags.is_empty() {
-        return Ok(None);
-    }
-    let policy = feeds.charters.policies().at(now);
-    let is_over = has_expired || policy.outlived(flag.reason, flag.observed_at, now);
-    let settled = own.settled(flag, is_new, &known, feeds);
-    if policy.has_cases() {
-        // Only a flag about the same case would take its place.
-        own.retain(|it| is_case(it, feeds.own.member, flag.case_ref.as_deref()));
-    }
-    if let Some((live, standing)) = own.live(&known, feeds, now) {
+    let (history, is_new) = (reader.history(draft.tags())?, draft.terms.is_new);
+    let case = flag.case_ref.as_deref();
+    if let Some(live) = history.own_flags(|it| it.is_replaced_by(flag) && it.is_live()).last() {
+        let is_over =
+            has_expired || reader.policy().outlived(flag.reason, flag.observed_at, reader.now);
+        // Without a case number, a more severe observation may be about another loan.
         let is_older = !is_new
-            && flag.observed_at < standing.observed_at
-            && flag.severity <= standing.severity
-            && flag.confidence <= standing.confidence
-            && flag.applied_measure <= standing.applied_measure;
+            && flag.observed_at < live.flag.observed_at
+            && ((case.is_some() && live.has_case(case)) || is_at_most(flag, live.flag));
         if is_over || is_older {
             let why = if is_over { NoEffect::Expired } else { NoEffect::Older };
-            return Ok(Some((AnswerTarget::Statement(live), why, Some(live))));
+            return Ok(Some((AnswerTarget::Statement(live.placed.id), why, Some(live.placed.id))));
         }
     }
-    Ok(settled.map(|(about, why, by)| (AnswerTarget::Statement(about), why, Some(by))))
+    // The consortium's rules settle an upheld dispute: whoever says that it is new gives a later time.
+    let upheld = upheld_later(flag, &history);
+    if upheld.is_some() || is_new { Ok(upheld) } else { repaid_later(flag, &history) }
 }
 
-/// A withdrawal of what has ended for good.
-fn withdrawn_in_vain(
-    id: StatementId,
-    feeds: &Feeds,
-    work: &Work<'_>,
-) -> Result<InVain, LedgerFault> {
-    let Some(subject) = subject_of(&work.draft, id)? else { return Ok(None) };
-    let known = subject_evidence(&work.draft, &feeds.charters, subject)?;
-    let Some(place) = known.ids.flags.iter().position(|flag| *flag == id) else { return Ok(None) };
-    let members = feeds.charters.member_ids();
-    let setting = Setting { policies: feeds.charters.policies(), members, view: View::Consortium };
-    let standing = explain(&setting, &known.evidence, work.now).flags[place].standing;
-    let withdrawn = &known.evidence.flags[place];
-    let mut own = OwnFlags::of(withdrawn.reason, &known, feeds);
-    if feeds.charters.policies().at(work.now).has_cases() {
-        own.retain(|it| it.case_ref == withdrawn.case);
-    }
-    let stands = own.live(&known, feeds, work.now).map(|(live, _)| live);
-    Ok(match standing {
-        Standing::Replaced => Some((AnswerTarget::Statement(id), NoEffect::Replaced, stands)),
-        Standing::TakenBack | Standing::Settled => {
-            Some((AnswerTarget::Statement(id), NoEffect::TakenBack, stands))
+fn upheld_later(flag: &Flag, history: &History<'_>) -> InVain {
+    let closed = history.tags.iter().flat_map(|on| on.disputes_binding(flag).1);
+    let upheld = closed.filter(|it| it.outcome == Some(Outcome::Upheld)).map(|it| it.at);
+    let at = upheld.max().filter(|at| *at >= flag.observed_at)?;
+    history.own_statements().find_map(|placed| match &placed.statement {
+        Statement::Resolve(it) if placed.position.time == at => {
+            Some((AnswerTarget::Statement(it.flag), NoEffect::Upheld, Some(placed.id)))
         }
         _ => None,
     })
 }
 
-/// This member's flags on a subject for one reason.
-struct OwnFlags<'a> {
-    flags: Vec<(&'a Placed, &'a Flag)>,
+fn repaid_later(flag: &Flag, history: &History<'_>) -> Result<InVain, LedgerFault> {
+    let case = flag.case_ref.as_deref();
+    if let Some(repaid) = history.repayment(flag.reason, case)
+        && repaid.position.time >= flag.observed_at
+    {
+        let earlier = history.own_flags(|it| {
+            it.flag.reason == flag.reason
+                && it.has_case(case)
+                && it.placed.position < repaid.position
+        });
+        let about = earlier.last().map_or(repaid.id, |it| it.placed.id);
+        return Ok(Some((AnswerTarget::Statement(about), NoEffect::Repaid, Some(repaid.id))));
+    }
+    // A loan that was never flagged has no cure, only its row.
+    let Some(case) = case.filter(|_| flag.reason == Reason::Overdue) else { return Ok(None) };
+    let is_repaid = history.reader.loan_row(case)?.is_some_and(|row| {
+        row.payment().is_some_and(|state| {
+            matches!(state.status(), LoanStatus::Current | LoanStatus::Settled)
+                && state.as_of >= flag.observed_at.micros()
+        })
+    });
+    Ok(is_repaid.then_some((AnswerTarget::Nothing, NoEffect::Repaid, None)))
 }
 
-impl<'a> OwnFlags<'a> {
-    fn of(reason: Reason, known: &'a SubjectEvidence, feeds: &Feeds) -> Self {
-        let own = known.statements.iter().filter(|it| it.position.member == feeds.own.member);
-        let flags = own.filter_map(|placed| match &placed.statement {
-            Statement::Flag(flag) if flag.reason == reason => Some((placed, flag)),
-            _ => None,
-        });
-        Self { flags: flags.collect() }
-    }
-
-    fn retain(&mut self, is_wanted: impl Fn(&Flag) -> bool) {
-        self.flags.retain(|(_, flag)| is_wanted(flag));
-    }
-
-    /// The one that is live.
-    fn live(
-        &self,
-        known: &SubjectEvidence,
-        feeds: &Feeds,
-        now: Time,
-    ) -> Option<(StatementId, &'a Flag)> {
-        let members = feeds.charters.member_ids();
-        let policies = feeds.charters.policies();
-        let setting = Setting { policies, members, view: View::Consortium };
-        let accounts = explain(&setting, &known.evidence, now).flags;
-        let is_live = |id: &StatementId| {
-            let place = known.ids.flags.iter().position(|flag| flag == id);
-            place.is_some_and(|place| {
-                !matches!(
-                    accounts[place].standing,
-                    Standing::Expired
-                        | Standing::TakenBack
-                        | Standing::Replaced
-                        | Standing::Settled
-                        | Standing::Echo
-                )
-            })
-        };
-        let flags = self.flags.iter().rev().map(|(placed, flag)| (placed.id, *flag));
-        flags.into_iter().find(|(id, _)| is_live(id))
-    }
-
-    /// The flag whose case was settled after the ground of `flag` was observed, and the statement that settled it.
-    fn settled(
-        &self,
-        flag: &Flag,
-        is_new: bool,
-        known: &SubjectEvidence,
-        feeds: &Feeds,
-    ) -> Option<(StatementId, NoEffect, StatementId)> {
-        let same_case = |placed: &Placed| {
-            let mut before = self.flags.iter().rev();
-            before
-                .find(|(earlier, it)| {
-                    earlier.position < placed.position
-                        && is_case(it, feeds.own.member, flag.case_ref.as_deref())
-                })
-                .map(|(earlier, _)| earlier.id)
-        };
-        let mut later = known.statements.iter().rev().filter(|placed| {
-            placed.position.member == feeds.own.member && placed.position.time >= flag.observed_at
-        });
-        later.find_map(|placed| {
-            let (about, why) = match &placed.statement {
-                // The consortium's rules settle it: whoever says that it is new gives a later time.
-                Statement::Resolve(resolve) => {
-                    let is_upheld = resolve.outcome == Outcome::Upheld;
-                    let named = self.flags.iter().any(|(flag, _)| flag.id == resolve.flag);
-                    ((is_upheld && named).then_some(resolve.flag)?, NoEffect::Upheld)
-                }
-                _ if is_new => return None,
-                Statement::Withdraw(withdraw) if withdraw.cause == WithdrawCause::Repaid => {
-                    let (of, it) = self.flags.iter().find(|(of, _)| of.id == withdraw.statement)?;
-                    let is_same = is_case(it, feeds.own.member, flag.case_ref.as_deref());
-                    (is_same.then_some(of.id)?, NoEffect::Repaid)
-                }
-                Statement::Cure(cure) if cure.kind == CureKind::Repaid => {
-                    let policy = feeds.charters.policies().at(placed.position.time);
-                    let touches = policy.cures.get(&cure.kind)?.reasons.contains(&flag.reason);
-                    (touches.then(|| same_case(placed)).flatten()?, NoEffect::Repaid)
-                }
-                _ => return None,
-            };
-            Some((about, why, placed.id))
-        })
-    }
+/// A withdrawal of what has ended for good. A replaced flag is still history, until it is withdrawn as a
+/// mistake.
+fn withdrawn_in_vain(
+    withdraw: &Withdraw,
+    reader: EvidenceReader<'_>,
+) -> Result<InVain, LedgerFault> {
+    let id = withdraw.statement;
+    let Some(subject) = subject_of(reader.ledger, id)? else { return Ok(None) };
+    let on = reader.tag(subject)?;
+    let Some(flag) = on.flags().find(|it| it.placed.id == id) else { return Ok(None) };
+    let why = match flag.account().standing {
+        Standing::Replaced if withdraw.cause != WithdrawCause::Error => NoEffect::Replaced,
+        Standing::TakenBack | Standing::Settled => NoEffect::TakenBack,
+        _ => return Ok(None),
+    };
+    Ok(Some((AnswerTarget::Statement(id), why, reader.successor(&flag)?)))
 }

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use interlock_record::{MAX_BODY_BYTES, MAX_STATEMENTS};
+use interlock_record::{MAX_BODY_BYTES, MAX_STATEMENTS, SubjectTag};
 
 use crate::replica::daily_limit::PendingFlags;
 use crate::replica::interface::Request;
@@ -21,6 +21,8 @@ pub(crate) struct Pack {
     pub callers: Vec<Caller>,
     /// The flags among them, by subject.
     pub flags: PendingFlags,
+    /// The tags of the borrowers that they are about, except for activities.
+    pub tags: BTreeSet<SubjectTag>,
     /// The activities among them that have a case number.
     pub activities: BTreeSet<ActivityIdentity>,
     /// Their case numbers.

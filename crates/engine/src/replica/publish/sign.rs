@@ -47,7 +47,7 @@ struct SigningBatch {
 #[derive(Debug)]
 pub(crate) struct PendingSignature {
     record: UnsignedRecord,
-    why: SigningFailed,
+    pub(super) why: SigningFailed,
     batch: SigningBatch,
     /// The batch's entries for the audit log.
     attestations: Vec<Attestation>,

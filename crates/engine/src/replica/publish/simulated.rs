@@ -1,9 +1,9 @@
 //! Simulated flags: this node keeps them for itself and never signs them.
 
-use interlock_record::{Position, Statement, StatementId, SubjectTag};
+use interlock_record::{Position, Reason, Statement, StatementId, SubjectTag};
 use sha2::{Digest as _, Sha256};
 
-use crate::ledger::rows::{LocalRow, StatementRow};
+use crate::ledger::rows::{LocalRow, Placed, StatementRow};
 use crate::ledger::{Column, Ledger, LedgerFault};
 use crate::local::LocalSettings;
 use crate::replica::accept::Feeds;
@@ -13,7 +13,8 @@ use crate::replica::interface::{
 };
 use crate::replica::journal::{JournalEvent, LocalEvent};
 use crate::replica::publish::check::CheckedRequest;
-use crate::replica::publish::{PublishRequest, Publisher};
+use crate::replica::publish::routing::route;
+use crate::replica::publish::{PublishRequest, Publisher, reader};
 use crate::replica::work::Work;
 
 /// The most simulated flags of one subject; beyond that the oldest is dropped.
@@ -29,7 +30,7 @@ impl Publisher {
         work: &mut Work<'_>,
     ) -> Result<Vec<PublishRequest>, LedgerFault> {
         let mut to_publish = Vec::with_capacity(requests.len());
-        for PublishRequest { ticket, drafts, request } in requests {
+        for PublishRequest { ticket, mut drafts, request } in requests {
             if let Some(flag) = withdrawn_flag(&drafts, work)? {
                 let result = withdraw_simulated(flag, &drafts[0], request, work)?;
                 work.effects.push(Effect::Published { ticket, result });
@@ -41,6 +42,7 @@ impl Publisher {
             };
             match drafts.iter().position(|draft| !simulated(draft)) {
                 None if !drafts.is_empty() => {
+                    route(&mut drafts, reader(feeds, work))?;
                     let result = self.raise_simulated(&drafts, request, feeds, work)?;
                     work.effects.push(Effect::Published { ticket, result });
                 }
@@ -54,7 +56,7 @@ impl Publisher {
         Ok(to_publish)
     }
 
-    fn raise_simulated(
+    pub(crate) fn raise_simulated(
         &self,
         drafts: &[Drafted],
         request: Option<Request>,
@@ -110,19 +112,38 @@ fn withdraw_simulated(
         PriorRequest::KeyReused => return Ok(Err(PublishRefused::KeyReused)),
     }
     let (target, subject) = flag;
-    let key = subject.0.to_vec();
-    let mut local = work.draft.row::<LocalRow>(&key)?.unwrap_or_default();
-    let mut kept = Vec::with_capacity(local.simulated_flags.len());
-    for row in std::mem::take(&mut local.simulated_flags) {
-        if StatementRow::from_bytes(Column::Local, &row)?.id != target {
-            kept.push(row);
-        }
-    }
-    local.simulated_flags = kept;
-    work.draft.put(key, &local);
-    work.touched.insert(subject);
+    drop_simulated(subject, work, |placed| placed.id == target)?;
     let id = simulated_id(&draft.salt, target.as_bytes());
     Ok(Ok(local_answer(vec![id], request, work)))
+}
+
+/// Drops the simulated OVERDUE flags of a case.
+pub(crate) fn drop_simulated_case(
+    subject: SubjectTag,
+    case: &str,
+    work: &mut Work<'_>,
+) -> Result<(), LedgerFault> {
+    drop_simulated(subject, work, |placed| {
+        matches!(&placed.statement, Statement::Flag(flag)
+            if flag.reason == Reason::Overdue && flag.case_ref.as_deref() == Some(case))
+    })
+}
+
+fn drop_simulated(
+    subject: SubjectTag,
+    work: &mut Work<'_>,
+    matches: impl Fn(&Placed) -> bool,
+) -> Result<(), LedgerFault> {
+    let key = subject.0.to_vec();
+    let Some(mut local) = work.draft.row::<LocalRow>(&key)? else { return Ok(()) };
+    for row in std::mem::take(&mut local.simulated_flags) {
+        if !matches(&StatementRow::from_bytes(Column::Local, &row)?.placed()?) {
+            local.simulated_flags.push(row);
+        }
+    }
+    work.draft.put(key, &local);
+    work.touched.insert(subject);
+    Ok(())
 }
 
 /// The answer to a request that was handled here; a retry gets the same.

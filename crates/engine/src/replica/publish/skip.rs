@@ -9,8 +9,9 @@ use crate::replica::index::target;
 use crate::replica::interface::{
     Drafted, PublishRefused, Published, Repeated, Request, StatementOutcome,
 };
-use crate::replica::publish::SaltedStatement;
+use crate::replica::publish::fan_out::FanOut;
 use crate::replica::publish::no_effect::without_effect;
+use crate::replica::publish::{SaltedStatement, reader};
 use crate::replica::work::Work;
 
 /// A statement of a request that is not written.
@@ -49,7 +50,7 @@ impl WrittenPart {
         feeds: &Feeds,
         work: &Work<'_>,
     ) -> Result<Result<Self, PublishRefused>, LedgerFault> {
-        let mut skipped = without_effect(drafts, feeds, work)?;
+        let mut skipped = without_effect(drafts, reader(feeds, work))?;
         let is_flag = |index: usize| matches!(drafts[index].statement, Statement::Flag(_));
         if drafts.iter().any(|draft| draft.terms.within_quota) {
             let is_written = |index: &usize| skipped.iter().all(|it| it.index != *index);
@@ -81,6 +82,26 @@ impl WrittenPart {
         }
         part.skipped = skipped;
         Ok(Ok(part))
+    }
+
+    /// Appends what the written statements call for on their borrowers' other tags.
+    pub(crate) fn fan_out(
+        &mut self,
+        drafts: &[Drafted],
+        feeds: &Feeds,
+        work: &mut Work<'_>,
+    ) -> Result<(), LedgerFault> {
+        for (index, draft) in drafts.iter().enumerate() {
+            let is_written = self.skipped.binary_search_by_key(&index, |it| it.index).is_err();
+            let Some(mut seed) = draft.seed.clone().filter(|_| is_written) else { continue };
+            let fan_out = FanOut::of(draft, reader(feeds, work))?;
+            fan_out.store_links(&mut work.draft)?;
+            for statement in fan_out.statements {
+                let bytes = statement.encode().expect("it has no text but the checked draft's");
+                self.statements.push((seed.bytes(), bytes));
+            }
+        }
+        Ok(())
     }
 }
 

@@ -101,7 +101,7 @@ impl Resolver {
         key: String,
         request: &impl Message,
     ) -> Option<Request> {
-        let mut idempotency = requests::idempotency(method, key, request)?;
+        let mut idempotency = requests::idempotency(&self.peppers, method, key, request)?;
         for (epoch, _) in self.peppers.all() {
             for rules in BTreeSet::from([self.first_rules, self.rules]) {
                 let tags = self.tags_under(epoch, rules);

@@ -124,7 +124,7 @@ impl Services {
     }
 
     /// These flags, as far as this member has raised them.
-    pub(super) fn flags_by_id(
+    pub(in crate::services) fn flags_by_id(
         &self,
         ids: &[StatementId],
     ) -> Result<Vec<v1::FlagAccount>, LedgerFault> {

@@ -5,7 +5,7 @@ use interlock_client::Client;
 use interlock_record::{Digest, IdType, Measure, Reason, Severity, StatementId};
 use interlock_wire::v1;
 
-use crate::client::{Named, SubjectArgs, WriteArgs, id_bytes};
+use crate::client::{Named, OverQuota, SubjectArgs, WriteArgs, id_bytes};
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
 use crate::term::{term, wire};
@@ -27,7 +27,7 @@ pub(crate) struct Raise {
     /// The type of identifier behind the tag; required with --tag.
     #[arg(long, value_name = "TYPE", ignore_case = true, value_parser = term::<IdType>(), help_heading = "Subject")]
     id_type: Option<IdType>,
-    /// The reason for closing.
+    /// Why the flag is raised.
     #[arg(long, ignore_case = true, value_parser = term::<Reason>())]
     reason: Reason,
     /// The flag's severity.
@@ -74,13 +74,6 @@ pub(crate) struct Raise {
     write: WriteArgs,
 }
 
-/// What becomes of flags for which the quota has no room.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
-enum OverQuota {
-    Hold,
-    Refuse,
-}
-
 impl Raise {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let subjects = self.subjects.flagged()?;
@@ -93,14 +86,10 @@ impl Raise {
         let expires_at = self.expires_at.map(|at| timestamp(at.told("--expires-at")));
         let draft = |subject| v1::FlagDraft { observed_at, expires_at, ..self.draft(subject) };
         let flags: Vec<v1::FlagDraft> = subjects.into_iter().map(draft).collect();
-        let over_quota = match self.over_quota {
-            OverQuota::Hold => v1::OverQuota::Hold,
-            OverQuota::Refuse => v1::OverQuota::Refuse,
-        };
         let request = |idempotency_key| v1::RaiseFlagsRequest {
             flags,
             idempotency_key,
-            over_quota: over_quota.into(),
+            over_quota: self.over_quota.wire(),
             partial: false,
         };
         self.write.publish(output, request, Client::raise_flags).await

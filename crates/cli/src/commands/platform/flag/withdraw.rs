@@ -34,7 +34,10 @@ pub(crate) struct Withdraw {
     /// The case number the flag was raised with.
     #[arg(long, value_name = "TEXT", requires = "reason")]
     case_ref: Option<String>,
-    /// The reason for closing.
+    /// Also withdraw the case's earlier flags, which later ones replaced. Use with --cause ERROR.
+    #[arg(long, requires = "case_ref")]
+    all: bool,
+    /// Why it is withdrawn.
     #[arg(long, ignore_case = true, value_parser = term::<WithdrawCause>())]
     cause: WithdrawCause,
     #[command(flatten)]
@@ -51,16 +54,13 @@ impl Withdraw {
             (None, None) => return Err(Failure::usage("expected a flag, or a reason").into()),
         };
         let (by, why) = self.person.into_fields();
-        let mut key = self.write.key()?;
+        let key = self.write.key()?;
         let mut exit = Exit::Done;
         for (statement, number) in statements.into_iter().zip(1..) {
-            if number > 1 {
-                key = format!("{key}-{number}");
-            }
             let request = v1::WithdrawRequest {
                 statement,
                 cause: wire(self.cause),
-                idempotency_key: key.clone(),
+                idempotency_key: if number == 1 { key.clone() } else { format!("{key}-{number}") },
                 by: by.clone(),
                 why: why.clone(),
             };
@@ -78,7 +78,7 @@ impl Withdraw {
         let mut request = v1::GetFlagsRequest {
             subject: named.pop().map(|named| named.subject),
             case_ref: self.case_ref.clone().unwrap_or_default(),
-            live_only: true,
+            live_only: !self.all,
             ..Default::default()
         };
         let node = self.write.connect().await?;

@@ -136,7 +136,7 @@ fn write_caller(caller: &Caller, attestations: &[Attestation]) -> StoredCaller {
     StoredCaller {
         statements: caller.statements as u64,
         request: caller.request.as_ref().map(|request| StoredRequest {
-            key: request.key.clone(),
+            key: request.stored_key().to_owned(),
             digest: request.digest.0.to_vec(),
             unknown: request.unknown.clone(),
         }),

@@ -1,0 +1,25 @@
+//! `interlock loan`: reporting the state of this member's loans.
+
+mod report;
+mod show;
+
+use clap::Subcommand;
+
+use crate::exit::Exit;
+use crate::output::Output;
+
+/// The subcommands of `interlock loan`.
+#[derive(Debug, Subcommand)]
+pub(crate) enum LoanCommand {
+    Report(Box<report::Report>),
+    Show(show::Show),
+}
+
+impl LoanCommand {
+    pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+        match self {
+            Self::Report(command) => command.run(output).await,
+            Self::Show(command) => command.run(output).await,
+        }
+    }
+}

@@ -1,0 +1,186 @@
+//! `interlock loan report`.
+
+use std::fmt;
+
+use anyhow::Context as _;
+use clap::{Args, ValueEnum};
+use interlock_client::view::{DerivedView, LoanOutcomeView, LoanResult};
+use interlock_record::{IdType, Measure};
+use interlock_wire::v1;
+use serde::Serialize;
+
+use crate::client::{BorrowerArgs, NodeArgs, OverQuota};
+use crate::exit::{Exit, Failure, say};
+use crate::output::{Output, printable};
+use crate::term::{term, wire};
+use crate::times::{self, LocalTime, Moment, localised};
+use crate::view::timestamp;
+
+/// Report the state of a loan; the node derives flags and cures from it.
+///
+/// The report with the latest --as-of wins, so repeating a report is safe. Exits with code 1 if the
+/// state was stored but its flag or cure does not count, and with code 5 if the report was refused.
+#[derive(Debug, Args)]
+#[command(after_help = "\
+Example:
+  interlock loan report L-2041 --id-number 11010519491231002X --as-of 2026-11-30 \\
+      --status OVERDUE --days-overdue 65 --applied-measure FREEZE
+  interlock loan report L-2041 --id-number 11010519491231002X --as-of 2026-12-20 --status SETTLED")]
+#[expect(clippy::struct_excessive_bools, reason = "independent command-line switches")]
+pub(crate) struct Report {
+    /// This platform's loan number.
+    loan: String,
+    /// The loan's status.
+    #[arg(long, ignore_case = true)]
+    status: Status,
+    /// When the loan had this status, such as 2026-12-24 (start of day), "2026-12-24 18:30" or 2h (ago).
+    #[arg(long, value_name = "TIME", value_parser = times::since)]
+    as_of: Moment,
+    /// Days past due; required with OVERDUE.
+    #[arg(long, alias = "days", value_name = "DAYS")]
+    days_overdue: Option<u32>,
+    /// The measure that this member applied; required with OVERDUE and for a written-off loan.
+    #[arg(long, value_name = "MEASURE", ignore_case = true, value_parser = term::<Measure>())]
+    applied_measure: Option<Measure>,
+    /// Let other members count the loan while it runs.
+    #[arg(long, requires = "granted_at")]
+    record_activity: bool,
+    /// When the loan was granted.
+    #[arg(long, value_name = "TIME", value_parser = times::since, requires = "record_activity")]
+    granted_at: Option<Moment>,
+    /// Replace a different report with the same --as-of.
+    #[arg(long)]
+    correction: bool,
+    /// State that the arrears are new since a dispute of this loan was upheld.
+    #[arg(long)]
+    new_facts: bool,
+    /// This platform's reference for the notice sent to the borrower. It never leaves this node.
+    #[arg(long, value_name = "TEXT")]
+    notice_ref: Option<String>,
+    /// A label for the flag, by which it can be recalled.
+    #[arg(long, value_name = "TEXT")]
+    rule_version: Option<String>,
+    /// If the flag exceeds the quota: let the circuit breaker hold it, or refuse the report.
+    #[arg(long, value_name = "hold|refuse", default_value = "hold")]
+    over_quota: OverQuota,
+    /// Show the outcome without writing anything.
+    #[arg(long)]
+    dry_run: bool,
+    /// The type of identifier behind the tag; required with --tag.
+    #[arg(long, value_name = "TYPE", ignore_case = true, value_parser = term::<IdType>())]
+    id_type: Option<IdType>,
+    #[command(flatten)]
+    borrower: BorrowerArgs,
+    #[command(flatten)]
+    node: NodeArgs,
+}
+
+#[derive(Debug, Clone, Copy, ValueEnum)]
+#[value(rename_all = "SCREAMING_SNAKE_CASE")]
+enum Status {
+    Current,
+    Overdue,
+    Settled,
+    #[value(alias = "written-off")]
+    WrittenOff,
+    Sold,
+    #[value(alias = "reported-in-error")]
+    ReportedInError,
+}
+
+#[derive(Debug, Serialize)]
+struct Reported {
+    loan: String,
+    dry_run: bool,
+    #[serde(flatten)]
+    outcome: LoanOutcomeView,
+}
+
+impl Report {
+    pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+        let loans = vec![self.item()?];
+        let request = v1::ReportLoansRequest { loans, over_quota: self.over_quota.wire() };
+        let node = self.node.connect().await?;
+        let outcomes = if self.dry_run {
+            node.preview_loans(request).await
+        } else {
+            node.report_loans(request).await
+        };
+        let outcome = outcomes.map_err(Failure::from)?.pop().context("the node sent no outcome")?;
+        let why = outcome.why.as_deref().map(|why| localised(&why.replace("loans[0].", "")));
+        let room = outcome.room_at.map(|at| format!("; there is room at {}", LocalTime(at)));
+        let exit = match outcome.result {
+            LoanResult::Applied | LoanResult::Unchanged | LoanResult::Superseded => Exit::Done,
+            LoanResult::Refused => Exit::Refused,
+            LoanResult::Held | LoanResult::NotInEffect | LoanResult::Unspecified => Exit::No,
+        };
+        // A refused loan number may be the borrower's identifier.
+        let loan = if exit == Exit::Refused { String::new() } else { self.loan };
+        output.result(&Reported { loan, dry_run: self.dry_run, outcome })?;
+        output.flush()?;
+        if let Some(why) = why {
+            say(&format!("{why}{}", room.unwrap_or_default()));
+        }
+        Ok(exit)
+    }
+
+    fn item(&self) -> anyhow::Result<v1::LoanReport> {
+        let status = match self.status {
+            Status::Current => v1::LoanStatus::Current,
+            Status::Overdue => v1::LoanStatus::Overdue,
+            Status::Settled => v1::LoanStatus::Settled,
+            Status::WrittenOff => v1::LoanStatus::WrittenOff,
+            Status::Sold => v1::LoanStatus::Sold,
+            Status::ReportedInError => v1::LoanStatus::ReportedInError,
+        };
+        let mut borrower = self.borrower.required()?;
+        for tag in borrower.identifiers.iter_mut().filter(|it| it.id_type == 0) {
+            tag.id_type =
+                wire(self.id_type.ok_or_else(|| Failure::usage("--tag needs --id-type"))?);
+        }
+        Ok(v1::LoanReport {
+            loan: self.loan.clone(),
+            borrower: Some(borrower),
+            as_of: Some(timestamp(self.as_of.told("--as-of"))),
+            status: status.into(),
+            days_overdue: self.days_overdue.unwrap_or_default(),
+            applied_measure: self.applied_measure.map(wire),
+            record_activity: self.record_activity,
+            granted_at: self.granted_at.map(|at| timestamp(at.told("--granted-at"))),
+            correction: self.correction,
+            new_facts: self.new_facts,
+            notice_ref: self.notice_ref.clone().unwrap_or_default(),
+            rule_version: self.rule_version.clone().unwrap_or_default(),
+        })
+    }
+}
+
+impl fmt::Display for Reported {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let outcome = &self.outcome;
+        if !self.loan.is_empty() {
+            write!(f, "{}: ", printable(&self.loan))?;
+        }
+        write!(f, "{}", outcome.result)?;
+        match outcome.before.zip(outcome.after) {
+            Some((before, after)) if before != after => {
+                write!(f, "; announced: {before} -> {after}")?;
+            }
+            Some((_, after)) => write!(f, "; the borrower stays at {after}")?,
+            None => {}
+        }
+        if self.dry_run {
+            write!(f, " (dry run: nothing was written)")?;
+        }
+        if outcome.borrower_corrected {
+            write!(f, "\n  the loan had been reported for a different borrower")?;
+        }
+        for DerivedView { kind, statement, severity, cause } in &outcome.statements {
+            let detail = severity.map(|it| it.to_string()).or(cause.map(|it| it.to_string()));
+            let (detail, id) =
+                (detail.unwrap_or_default(), statement.as_deref().unwrap_or_default());
+            write!(f, "\n  {}", format!("{kind:<10}  {detail:<8}  {id}").trim_end())?;
+        }
+        Ok(())
+    }
+}

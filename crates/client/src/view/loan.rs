@@ -1,0 +1,121 @@
+//! Loans, and the outcomes of reports on them.
+
+use interlock_record::{IdType, Measure, Severity, Time, WithdrawCause, hex};
+use interlock_wire::v1;
+use serde::Serialize;
+
+use super::{DerivedKind, DiagnosticView, FlagView, LoanResult, LoanStatus, Term, some, time};
+
+/// The outcome of one loan report.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct LoanOutcomeView {
+    /// What happened to the report.
+    pub result: LoanResult,
+    /// The cause or a warning.
+    pub why: Option<String>,
+    /// The code and arguments of `why`.
+    pub why_diagnostic: Option<DiagnosticView>,
+    /// The derived statements.
+    pub statements: Vec<DerivedView>,
+    /// The borrower's announced measure before the report; `None` if the report was refused, or the
+    /// token may not look borrowers up.
+    pub before: Option<Term<Measure>>,
+    /// The same after the report.
+    pub after: Option<Term<Measure>>,
+    /// Whether the loan had been reported for a different borrower.
+    pub borrower_corrected: bool,
+    /// When the quota has room for a refused report.
+    pub room_at: Option<Time>,
+}
+
+/// A statement derived from a report.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct DerivedView {
+    /// Its kind.
+    pub kind: DerivedKind,
+    /// Its id; `None` in a preview.
+    pub statement: Option<String>,
+    /// The severity of a flag.
+    pub severity: Option<Term<Severity>>,
+    /// The cause of a withdrawal.
+    pub cause: Option<Term<WithdrawCause>>,
+}
+
+/// The stored state of a loan.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct LoanView {
+    /// The loan number.
+    pub loan: String,
+    /// The status in the latest report.
+    pub status: LoanStatus,
+    /// The time that report refers to.
+    pub as_of: Option<Time>,
+    /// Days past due.
+    pub days_overdue: u32,
+    /// The measure that this member applied.
+    pub applied_measure: Term<Measure>,
+    /// The borrower's tag; `None` if the loan was reported in error.
+    pub subject: Option<String>,
+    /// The type of identifier behind the tag.
+    pub id_type: Option<Term<IdType>>,
+    /// The grant date, if the activity is recorded.
+    pub granted_at: Option<Time>,
+    /// Whether other members count the loan as running.
+    pub running: bool,
+    /// The latest flag, whether or not it still counts.
+    pub flag: Option<FlagView>,
+    /// When a report last changed the state.
+    pub reported_at: Option<Time>,
+    /// When the node deletes the state.
+    pub expires_at: Option<Time>,
+}
+
+impl LoanOutcomeView {
+    pub(crate) fn all(response: v1::ReportLoansResponse) -> Vec<Self> {
+        let view = |outcome: v1::LoanOutcome| {
+            let result = outcome.result().into();
+            let has_measures = !response.measures_hidden && result != LoanResult::Refused;
+            Self {
+                result,
+                why: some(outcome.why),
+                why_diagnostic: DiagnosticView::from_wire(outcome.why_diagnostic),
+                statements: outcome.statements.into_iter().map(Into::into).collect(),
+                before: has_measures.then(|| Term::from_wire(outcome.before)),
+                after: has_measures.then(|| Term::from_wire(outcome.after)),
+                borrower_corrected: outcome.borrower_corrected,
+                room_at: time(outcome.room_at),
+            }
+        };
+        response.outcomes.into_iter().map(view).collect()
+    }
+}
+
+impl From<v1::DerivedStatement> for DerivedView {
+    fn from(derived: v1::DerivedStatement) -> Self {
+        Self {
+            kind: derived.kind().into(),
+            statement: some(hex(&derived.statement)),
+            severity: (derived.severity != 0).then(|| Term::from_wire(derived.severity)),
+            cause: (derived.cause != 0).then(|| Term::from_wire(derived.cause)),
+        }
+    }
+}
+
+impl From<v1::Loan> for LoanView {
+    fn from(loan: v1::Loan) -> Self {
+        Self {
+            status: loan.status().into(),
+            loan: loan.loan,
+            as_of: time(loan.as_of),
+            days_overdue: loan.days_overdue,
+            applied_measure: Term::from_wire(loan.applied_measure),
+            subject: some(hex(&loan.subject)),
+            id_type: (loan.id_type != 0).then(|| Term::from_wire(loan.id_type)),
+            granted_at: time(loan.granted_at),
+            running: loan.running,
+            flag: loan.flag.map(Into::into),
+            reported_at: time(loan.reported_at),
+            expires_at: time(loan.expires_at),
+        }
+    }
+}

@@ -1,0 +1,136 @@
+//! The reported state of this member's loans. Times are in µs.
+
+use interlock_record::{Span, Time};
+use prost::{Enumeration, Message};
+
+/// The status of a loan. The numbers are those of the API.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Enumeration)]
+#[repr(i32)]
+pub enum LoanStatus {
+    /// Running, with nothing overdue.
+    Current = 1,
+    /// Past due.
+    Overdue = 2,
+    /// Repaid in full.
+    Settled = 3,
+    /// Written off.
+    WrittenOff = 4,
+    /// Sold to another creditor.
+    Sold = 5,
+    /// It should never have been reported.
+    ReportedInError = 6,
+}
+
+impl LoanStatus {
+    /// Whether the status says that the borrower is in arrears.
+    pub const fn is_in_arrears(self) -> bool {
+        matches!(self, Self::Overdue | Self::WrittenOff)
+    }
+}
+
+/// The state of a loan in one report.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct LoanState {
+    /// When the loan was in this state.
+    #[prost(sint64, tag = "1")]
+    pub as_of: i64,
+    /// Its status.
+    #[prost(enumeration = "LoanStatus", required, tag = "2")]
+    pub status: i32,
+    /// Days past due.
+    #[prost(uint32, tag = "3")]
+    pub days_overdue: u32,
+    /// The measure that the lender applied.
+    #[prost(uint32, tag = "4")]
+    pub applied_measure: u32,
+    /// The grant date, if the report asks to record the loan's activity.
+    #[prost(sint64, optional, tag = "5")]
+    pub granted_at: Option<i64>,
+    /// The reference of the notice to the borrower.
+    #[prost(string, optional, tag = "6")]
+    pub notice: Option<String>,
+    /// The rule version for the flag.
+    #[prost(string, optional, tag = "7")]
+    pub rule_version: Option<String>,
+}
+
+/// Everything that the reports on one loan add up to.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct LoanRow {
+    /// The random id of the content key that seals the row in backups, 32 bytes.
+    #[prost(bytes = "vec", tag = "1")]
+    pub content_id: Vec<u8>,
+    /// When a report last changed the row.
+    #[prost(sint64, tag = "2")]
+    pub reported_at: i64,
+    /// The report with the latest `as_of`.
+    #[prost(message, required, tag = "3")]
+    pub latest: LoanState,
+    /// If the loan is sold: the latest report before the sale, which determines the flag.
+    #[prost(message, optional, tag = "4")]
+    pub before_sale: Option<LoanState>,
+    /// The latest request to record the activity.
+    #[prost(message, optional, tag = "5")]
+    pub grant: Option<GrantRow>,
+    /// The latest `as_of` with the status "reported in error". Earlier reports are void.
+    #[prost(sint64, optional, tag = "6")]
+    pub voided_at: Option<i64>,
+    /// The latest `as_of` of a report that declared new facts.
+    #[prost(sint64, optional, tag = "7")]
+    pub new_facts_at: Option<i64>,
+    /// When a dispute of the loan was upheld. Kept here because retention erases the dispute.
+    #[prost(sint64, optional, tag = "8")]
+    pub upheld_at: Option<i64>,
+    /// The borrower's identifiers from all reports, the preferred one first.
+    #[prost(message, repeated, tag = "9")]
+    pub identifiers: Vec<LoanIdentifierRow>,
+    /// The pepper epoch in force at `reported_at`.
+    #[prost(uint32, tag = "10")]
+    pub epoch: u32,
+    /// Id prefixes of the statements derived from reports, as opposed to those from other calls.
+    #[prost(fixed64, repeated, tag = "11")]
+    pub derived: Vec<u64>,
+    /// Whether flags were only simulated at `reported_at`.
+    #[prost(bool, tag = "12")]
+    pub simulated: bool,
+}
+
+/// A request to record a loan's activity.
+#[derive(Clone, Copy, PartialEq, Eq, Message)]
+pub struct GrantRow {
+    /// The `as_of` of the report.
+    #[prost(sint64, tag = "1")]
+    pub as_of: i64,
+    /// The grant date.
+    #[prost(sint64, tag = "2")]
+    pub granted_at: i64,
+}
+
+/// One identifier of a loan's borrower.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct LoanIdentifierRow {
+    /// The number of its type.
+    #[prost(uint32, tag = "1")]
+    pub id_type: u32,
+    /// Its tags, the oldest first, 32 bytes each.
+    #[prost(bytes = "vec", repeated, tag = "2")]
+    pub tags: Vec<Vec<u8>>,
+    /// The index of the tag that was current when the identifier was last given.
+    #[prost(uint32, tag = "3")]
+    pub current: u32,
+}
+
+impl LoanRow {
+    /// When the row expires.
+    pub fn expires_at(&self, retention: Span) -> Time {
+        Time::from_micros(self.reported_at).unwrap_or(Time::MIN).plus(retention)
+    }
+
+    /// The latest report that says whether the loan is in arrears. A sale does not.
+    pub fn payment(&self) -> Option<&LoanState> {
+        match self.latest.status() {
+            LoanStatus::Sold => self.before_sale.as_ref(),
+            _ => Some(&self.latest),
+        }
+    }
+}

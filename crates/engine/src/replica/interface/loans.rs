@@ -1,0 +1,120 @@
+//! Loan reports and their outcomes.
+
+use interlock_record::{Measure, Statement, StatementId, Time};
+
+use crate::ledger::rows::LoanState;
+use crate::local::IdentifierTags;
+use crate::replica::interface::publishing::Seed;
+
+/// A batch of loan reports.
+#[derive(Debug, Clone)]
+pub struct LoanBatch {
+    /// The reports, in any order.
+    pub reports: Vec<LoanReport>,
+    /// Whether to refuse a report whose flag the breaker would hold.
+    pub within_quota: bool,
+    /// Whether to return the outcomes without writing.
+    pub is_preview: bool,
+    /// The source of salts and content ids.
+    pub seed: Seed,
+}
+
+/// A validated report on one loan.
+#[derive(Debug, Clone)]
+pub struct LoanReport {
+    /// The loan number.
+    pub loan: String,
+    /// The borrower's identifiers, each with its type, the preferred one first.
+    pub borrower: Vec<IdentifierTags>,
+    /// The pepper epochs in which the borrower's tags are known.
+    pub epochs: Vec<u32>,
+    /// The loan's state.
+    pub state: LoanState,
+    /// Whether it replaces a different report with the same `as_of`.
+    pub correction: bool,
+    /// Whether the arrears are new since an upheld dispute.
+    pub new_facts: bool,
+}
+
+/// The answer to a [`LoanBatch`].
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct LoansReported {
+    /// One for each report.
+    pub outcomes: Vec<LoanOutcome>,
+    /// The sequence number of the last record written; 0 if there is none.
+    pub sequence: u64,
+}
+
+/// The outcome of one report.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct LoanOutcome {
+    /// What happened to the report.
+    pub result: LoanResult,
+    /// Why it was refused, or has less effect than its status suggests.
+    pub caveat: Option<LoanCaveat>,
+    /// The derived statements.
+    pub statements: Vec<Statement>,
+    /// Their ids; empty in a preview.
+    pub ids: Vec<StatementId>,
+    /// The borrower's announced measure before the report.
+    pub before: Measure,
+    /// The same after it.
+    pub after: Measure,
+    /// Whether the loan had been reported for a different borrower.
+    pub borrower_corrected: bool,
+    /// For a repayment that matched no flag: this member's open cases that may be the same loan, because
+    /// they are spelled almost alike or have no number.
+    pub similar_cases: Vec<String>,
+}
+
+/// What happened to a report.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum LoanResult {
+    /// It is the loan's new state.
+    Stored,
+    /// It was already stored.
+    Unchanged,
+    /// A later report is stored.
+    Superseded,
+    /// It is the loan's state, but its flag is held.
+    Held,
+    /// It is the loan's state, but its flag or cure never took effect.
+    NotInEffect,
+    /// Nothing was stored.
+    Refused,
+}
+
+/// Why a report was refused, or has less effect than its status suggests.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum LoanCaveat {
+    /// A different report with the same `as_of` is stored.
+    Conflict,
+    /// The borrower cannot be compared with the stored one, whose tags are from this epoch.
+    EpochUnknown(u32),
+    /// A report with this later `as_of` is stored.
+    LaterReport(Time),
+    /// The quota has no room for the flag until then; `None`: never.
+    OverQuota(Option<Time>),
+    /// A daily limit has no room for a derived statement.
+    OverDailyLimit,
+    /// The breaker holds the flag's record, which has this sequence number (0 in a preview).
+    Held(u64),
+    /// A dispute that covers the loan was upheld at this time.
+    Upheld(Time),
+    /// The flag for this state was withdrawn, was recalled or has lapsed.
+    FlagEnded,
+    /// Another call reported the loan as repaid at this time, after `as_of`.
+    RepaidLater(Time),
+    /// Another call raised a flag that was observed at this time, after `as_of`.
+    FlaggedLater(Time),
+    /// `as_of` is too old for a flag.
+    TooOld,
+    /// The policy has no REPAID cure for OVERDUE flags.
+    NoCureRule,
+    /// The flag supports no measure, because the lender applied none.
+    NoAppliedMeasure,
+    /// The policy gives these arrears no weight.
+    NoWeight,
+    /// The flag was only simulated.
+    Simulated,
+}

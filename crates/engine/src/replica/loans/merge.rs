@@ -1,0 +1,191 @@
+//! Merges reports into a loan's row. Each field keeps the value with the latest `as_of`, so the
+//! result does not depend on the order of delivery.
+
+use interlock_record::{IdType, SubjectTag, Time};
+
+use crate::ledger::rows::{GrantRow, LoanIdentifierRow, LoanRow, LoanState, LoanStatus};
+use crate::local::IdentifierTags;
+use crate::replica::interface::{LoanCaveat, LoanReport, LoanResult};
+
+/// The most identifiers kept for a loan; the least preferred are dropped.
+const MAX_IDENTIFIERS: usize = 64;
+
+/// A loan while the reports of one batch are merged into it.
+#[derive(Debug)]
+pub(super) struct MergedLoan {
+    /// The row before the batch.
+    pub stored: LoanRow,
+    /// The merged row, except for its identifiers.
+    pub row: LoanRow,
+    pub borrower: Vec<IdentifierTags>,
+    /// Tags on which all statements of the loan were a mistake.
+    pub retracted: Vec<SubjectTag>,
+    /// Whether the report that is now the latest is a correction.
+    pub is_correction: bool,
+    pub borrower_corrected: bool,
+    has_new_identifier: bool,
+}
+
+impl MergedLoan {
+    pub(super) fn new(stored: Option<LoanRow>) -> Self {
+        let never = LoanState { as_of: i64::MIN, ..LoanState::default() };
+        let stored = stored.unwrap_or(LoanRow { latest: never, ..LoanRow::default() });
+        Self {
+            borrower: borrower_of(&stored),
+            row: stored.clone(),
+            stored,
+            retracted: Vec::new(),
+            is_correction: false,
+            borrower_corrected: false,
+            has_new_identifier: false,
+        }
+    }
+
+    pub(super) fn is_changed(&self) -> bool {
+        self.row != self.stored || self.has_new_identifier
+    }
+
+    pub(super) fn tags(&self) -> impl Iterator<Item = SubjectTag> {
+        self.borrower.iter().flat_map(|it| it.all.iter().copied())
+    }
+
+    /// Merges a report, or refuses it and changes nothing.
+    pub(super) fn merge(&mut self, report: &LoanReport) -> Result<LoanResult, LoanCaveat> {
+        let (state, latest) = (&report.state, &self.row.latest);
+        let is_error = state.status() == LoanStatus::ReportedInError;
+        let is_other = !is_error
+            && !self.borrower.is_empty()
+            && !is_same_person(&self.borrower, &report.borrower);
+        if state.as_of < latest.as_of {
+            if !is_other {
+                self.merge_history(report);
+            }
+            return Ok(LoanResult::Superseded);
+        }
+        let is_comparable =
+            self.stored.identifiers.is_empty() || report.epochs.contains(&self.stored.epoch);
+        if is_other && !is_comparable && !report.correction {
+            return Err(LoanCaveat::EpochUnknown(self.stored.epoch));
+        }
+        let is_later = state.as_of > latest.as_of;
+        if !is_later && !report.correction && (is_other || facts(state) != facts(latest)) {
+            return Err(LoanCaveat::Conflict);
+        }
+        let before = (self.row.clone(), self.borrower.len());
+        if is_later || (report.correction && (is_other || state != latest)) {
+            let is_sale = state.status() == LoanStatus::Sold && !self.borrower.is_empty();
+            self.row.before_sale = self.row.payment().filter(|_| is_sale).cloned();
+            self.row.grant.take_if(|grant| grant.as_of == state.as_of);
+            self.row.latest = state.clone();
+            self.is_correction = report.correction;
+            if is_error {
+                self.add_identifiers(&report.borrower);
+            }
+            if is_error || is_other {
+                self.retract();
+            }
+            self.borrower_corrected |= is_other;
+        }
+        self.merge_history(report);
+        let is_same = !is_other && (&self.row, self.borrower.len()) == (&before.0, before.1);
+        Ok(if is_same { LoanResult::Unchanged } else { LoanResult::Stored })
+    }
+
+    /// Forgets the borrower and everything that was reported about them.
+    fn retract(&mut self) {
+        self.retracted.extend(self.borrower.drain(..).flat_map(|it| it.all));
+        let row = &mut self.row;
+        (row.before_sale, row.grant, row.new_facts_at, row.upheld_at) = (None, None, None, None);
+    }
+
+    /// Merges what remains true of a report after later ones.
+    fn merge_history(&mut self, report: &LoanReport) {
+        let (row, state) = (&mut self.row, &report.state);
+        let as_of = state.as_of;
+        if Some(as_of) < row.voided_at {
+            return;
+        }
+        if state.status() == LoanStatus::ReportedInError {
+            row.voided_at = Some(as_of);
+            row.before_sale.take_if(|it| it.as_of < as_of);
+            row.grant.take_if(|it| it.as_of < as_of);
+            row.new_facts_at.take_if(|it| *it < as_of);
+            return;
+        }
+        let wins = |stored| Some(as_of) > stored || (report.correction && Some(as_of) == stored);
+        if row.latest.status() == LoanStatus::Sold
+            && state.status() != LoanStatus::Sold
+            && wins(row.before_sale.as_ref().map(|it| it.as_of))
+        {
+            row.before_sale = Some(state.clone());
+        }
+        if let Some(granted_at) = state.granted_at
+            && wins(row.grant.map(|it| it.as_of))
+        {
+            row.grant = Some(GrantRow { as_of, granted_at });
+        }
+        row.new_facts_at = row.new_facts_at.max(report.new_facts.then_some(as_of));
+        self.add_identifiers(&report.borrower);
+    }
+
+    fn add_identifiers(&mut self, identifiers: &[IdentifierTags]) {
+        for new in identifiers.iter().rev() {
+            if let Some(known) = self.borrower.iter_mut().find(|known| overlap(known, new)) {
+                if new.all.iter().any(|tag| !known.all.contains(tag)) {
+                    known.all.retain(|tag| !new.all.contains(tag));
+                    known.all.extend(&new.all);
+                }
+                known.current = new.current;
+            } else {
+                self.borrower.insert(0, new.clone());
+                self.has_new_identifier = true;
+            }
+        }
+        self.borrower.sort_by_key(IdentifierTags::rank);
+        self.borrower.truncate(MAX_IDENTIFIERS);
+    }
+
+    /// The merged row with its identifiers.
+    pub(super) fn to_row(&self) -> LoanRow {
+        let identifiers = self.borrower.iter().map(|it| LoanIdentifierRow {
+            id_type: it.id_type.map_or(0, |id_type| id_type.number().into()),
+            tags: it.all.iter().map(|tag| tag.0.to_vec()).collect(),
+            current: (0..).zip(&it.all).find(|(_, tag)| **tag == it.current).map_or(0, |it| it.0),
+        });
+        LoanRow { identifiers: identifiers.collect(), ..self.row.clone() }
+    }
+}
+
+pub(super) fn borrower_of(row: &LoanRow) -> Vec<IdentifierTags> {
+    let identifiers = row.identifiers.iter().filter_map(|it| {
+        let all: Vec<_> = it.tags.iter().filter_map(|tag| SubjectTag::from_slice(tag)).collect();
+        let current = *all.get(it.current as usize)?;
+        Some(IdentifierTags { id_type: IdType::from_number(it.id_type), current, all })
+    });
+    identifiers.collect()
+}
+
+pub(super) fn time(micros: i64) -> Time {
+    Time::from_micros(micros).unwrap_or(Time::MIN)
+}
+
+/// The parts of a state in which two reports with one `as_of` can contradict each other.
+const fn facts(state: &LoanState) -> (i32, u32, u32, Option<i64>) {
+    (state.status, state.days_overdue, state.applied_measure, state.granted_at)
+}
+
+fn overlap(one: &IdentifierTags, other: &IdentifierTags) -> bool {
+    one.all.iter().any(|tag| other.all.contains(tag))
+}
+
+/// The most preferred type that both lists have decides. A shared phone does not make two people with
+/// different documents one.
+fn is_same_person(known: &[IdentifierTags], given: &[IdentifierTags]) -> bool {
+    let is_document = |it: &IdentifierTags| it.id_type.is_some_and(IdType::is_document);
+    let both_have_documents = known.iter().any(is_document) && given.iter().any(is_document);
+    let common = known.iter().find(|it| given.iter().any(|other| other.id_type == it.id_type));
+    common.filter(|it| is_document(it) || !both_have_documents).is_some_and(|common| {
+        let mut same_type = known.iter().filter(|it| it.id_type == common.id_type);
+        same_type.any(|it| given.iter().any(|other| overlap(it, other)))
+    })
+}

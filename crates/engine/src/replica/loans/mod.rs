@@ -1,0 +1,143 @@
+//! Loan reports. `merge` folds them into one row per loan, `derive` compares that row with the signed
+//! evidence, and `plan` applies the limits. This module signs the statements and stores the rows in
+//! the same step.
+
+mod derive;
+mod merge;
+mod plan;
+
+use interlock_record::{Reason, Statement, StatementId};
+
+use crate::ledger::rows::LoanRow;
+use crate::ledger::{Feature, LedgerFault, loan_key};
+use crate::local::{IdentifierTags, LocalSettings};
+use crate::replica::accept::Feeds;
+use crate::replica::erasure::destroy_loan;
+use crate::replica::interface::{
+    Drafted, LoanBatch, LoanCaveat, LoansReported, PublishRefused, Seed,
+};
+use crate::replica::loans::derive::{grants, id_prefix, is_disproved};
+use crate::replica::loans::merge::borrower_of;
+use crate::replica::loans::plan::{LoanWrite, Plan, plan};
+use crate::replica::publish::{EvidenceReader, Publisher, drop_simulated_case, reader};
+use crate::replica::work::Work;
+
+/// A loan's row, and the current state of its statements.
+#[derive(Debug, Clone)]
+pub struct StoredLoan {
+    /// The row.
+    pub row: LoanRow,
+    /// The borrower's preferred identifier; `None` if the loan was reported in error.
+    pub identifier: Option<IdentifierTags>,
+    /// The latest OVERDUE flag.
+    pub flag: Option<StatementId>,
+    /// Whether other members count the loan as running.
+    pub is_running: bool,
+}
+
+impl EvidenceReader<'_> {
+    /// The loan with this number, unless it was never reported or has expired.
+    ///
+    /// # Errors
+    /// [`LedgerFault`].
+    pub fn loan(self, number: &str) -> Result<Option<StoredLoan>, LedgerFault> {
+        let Some(row) = self.loan_row(number)? else { return Ok(None) };
+        let borrower = borrower_of(&row);
+        let history = self.history(borrower.iter().flat_map(|it| it.all.iter().copied()))?;
+        let flags =
+            history.own_flags(|it| it.flag.reason == Reason::Overdue && it.has_case(Some(number)));
+        let mut grants = history.tags.iter().flat_map(|on| grants(&history, on, number));
+        Ok(Some(StoredLoan {
+            row,
+            identifier: borrower.into_iter().next(),
+            flag: flags.last().map(|it| it.placed.id),
+            is_running: grants
+                .any(|(_, it)| it.withdrawn_at.is_none() && !is_disproved(&history, it)),
+        }))
+    }
+}
+
+/// Applies or previews a batch. After a refusal, the batch can be sent again as it is.
+pub(crate) fn report_loans(
+    batch: &LoanBatch,
+    publisher: &mut Publisher,
+    feeds: &mut Feeds,
+    settings: &LocalSettings,
+    work: &mut Work<'_>,
+) -> Result<Result<LoansReported, PublishRefused>, LedgerFault> {
+    // Even a report that derives nothing needs all of this feed's records: one may flag the loan.
+    if let Err(refused) = publisher.check_up_to_date(feeds, work)? {
+        return Ok(Err(refused));
+    }
+    let Plan { outcomes, writes } = plan(batch, feeds, settings, reader(feeds, work))?;
+    let mut answer = LoansReported { outcomes, sequence: 0 };
+    if batch.is_preview {
+        return Ok(Ok(answer));
+    }
+    let mut seed = batch.seed.clone();
+    // The breaker holds whole records, so flags over the quota get their own.
+    let (held, free): (Vec<_>, Vec<_>) = writes.into_iter().partition(|write| write.is_held);
+    for writes in [free, held] {
+        let mut drafts = Vec::new();
+        for write in &writes {
+            drafts.extend(write.derived.statements.iter().map(|it| draft(it, write, &mut seed)));
+        }
+        let mut signed = match publisher.sign_derived(&drafts, feeds, work)? {
+            Ok(signed) => signed.into_iter(),
+            Err(refused) => return Ok(Err(refused)),
+        };
+        for mut write in writes {
+            let outcome = &mut answer.outcomes[write.report];
+            for (statement, (id, sequence)) in write.derived.statements.iter().zip(&mut signed) {
+                outcome.ids.push(id);
+                write.loan.row.derived.push(id_prefix(id));
+                answer.sequence = sequence;
+                if write.is_held && matches!(statement, Statement::Flag(_)) {
+                    outcome.caveat = Some(LoanCaveat::Held(sequence));
+                }
+            }
+            let number = &batch.reports[write.report].loan;
+            store(number, &write, &mut seed, work)?;
+            if let Some(flag) = &write.simulated
+                && let Err(refused) = publisher.raise_simulated(
+                    &[draft(flag, &write, &mut seed)],
+                    None,
+                    feeds,
+                    work,
+                )?
+            {
+                return Ok(Err(refused));
+            }
+        }
+    }
+    Ok(Ok(answer))
+}
+
+fn draft(statement: &Statement, write: &LoanWrite, seed: &mut Seed) -> Drafted {
+    let notice = write.loan.row.payment().and_then(|state| state.notice.clone());
+    Drafted { notice, ..Drafted::new(seed.bytes(), statement.clone()) }
+}
+
+fn store(
+    number: &str,
+    LoanWrite { loan, derived, .. }: &LoanWrite,
+    seed: &mut Seed,
+    work: &mut Work<'_>,
+) -> Result<(), LedgerFault> {
+    let (key, mut row) = (loan_key(number), loan.to_row());
+    if row.content_id.is_empty() || !loan.retracted.is_empty() {
+        // The previous row has expired or named the wrong person: it must leave the disk and backups.
+        if let Some(previous) = work.draft.row::<LoanRow>(&key)? {
+            destroy_loan(&key, &previous, work);
+        }
+        row.content_id = seed.bytes::<32>().to_vec();
+    }
+    if loan.stored.simulated {
+        for tag in loan.tags().chain(loan.retracted.iter().copied()) {
+            drop_simulated_case(tag, number, work)?;
+        }
+    }
+    work.draft.put(key, &row);
+    derived.links.store_links(&mut work.draft)?;
+    work.draft.add_feature(Feature::Loans)
+}

@@ -1,0 +1,177 @@
+//! Extra statements that carry a write to a borrower's other tags.
+//!
+//! A cure goes to every tag with a matching flag. A case that ends up on two tags is linked, so that
+//! calls that name only a statement id still reach both.
+
+use interlock_record::{
+    Cure, Dispute, Flag, Outcome, Resolve, Statement, StatementId, SubjectTag, Withdraw,
+    WithdrawCause,
+};
+
+use crate::ledger::rows::{CaseLinkRow, LocalRow, Placed};
+use crate::ledger::{Draft, LedgerFault, row};
+use crate::replica::index::subject_of;
+use crate::replica::interface::Drafted;
+use crate::replica::publish::history::{EvidenceReader, KnownFlag, TagHistory};
+use crate::timeline::DisputeState;
+
+/// A tag, and the text that is signed for a case on it.
+type SignedCase = (SubjectTag, Option<String>);
+
+/// What has to be written beside a statement.
+#[derive(Default)]
+pub(crate) struct FanOut {
+    pub statements: Vec<Statement>,
+    links: Vec<[SignedCase; 2]>,
+}
+
+impl FanOut {
+    pub(super) fn of(draft: &Drafted, reader: EvidenceReader<'_>) -> Result<Self, LedgerFault> {
+        let mut fan_out = Self::default();
+        match &draft.statement {
+            Statement::Flag(flag) if flag.derived_from.is_empty() && draft.has_several_tags() => {
+                let history = reader.history(draft.tags())?;
+                if let Some(on) = history.tag(flag.subject) {
+                    fan_out.replace(flag, on, &history.own_flags(|it| it.is_replaced_by(flag)));
+                }
+            }
+            Statement::Cure(cure) if draft.has_several_tags() => {
+                let history = reader.history(draft.tags())?;
+                let others = history.tags.iter().filter(|on| on.tag != cure.subject);
+                for other in others.filter(|on| on.flags().any(|it| it.is_covered_by(cure))) {
+                    let copy = Cure { subject: other.tag, ..cure.clone() };
+                    fan_out.statements.push(Statement::Cure(copy));
+                    let both = history.tag(cure.subject).map(|on| [on, other]);
+                    let case = cure.case_ref.as_deref();
+                    fan_out.links.extend(both.map(|both| both.map(|on| signed(on, case))));
+                }
+            }
+            Statement::Withdraw(Withdraw { statement: target, .. })
+            | Statement::Dispute(Dispute { flag: target, .. })
+            | Statement::Resolve(Resolve { flag: target, .. }) => {
+                fan_out.statements = on_linked_tags(draft, *target, reader)?;
+            }
+            _ => {}
+        }
+        Ok(fan_out)
+    }
+
+    /// Handles the flags on other tags that `flag`, raised on `on`, cannot replace. One that overstates the
+    /// case is withdrawn. Any other stays, because it may corroborate other members' flags there.
+    pub(crate) fn replace(&mut self, flag: &Flag, on: &TagHistory<'_>, earlier: &[KnownFlag<'_>]) {
+        for old in earlier.iter().filter(|it| it.on.tag != on.tag && it.is_live()) {
+            if is_at_most(old.flag, flag) && flag.expires_at.is_none() {
+                let new = signed(on, flag.case_ref.as_deref());
+                self.links.push([new, (old.on.tag, old.flag.case_ref.clone())]);
+            } else {
+                self.statements.push(withdrawal(old.placed.id, WithdrawCause::ExpiredEarly));
+            }
+        }
+    }
+
+    pub(crate) fn store_links(&self, draft: &mut Draft<'_>) -> Result<(), LedgerFault> {
+        let pairs = self.links.iter().flat_map(|[one, other]| [(one, other), (other, one)]);
+        for ((tag, case), (other, other_case)) in pairs {
+            let (case, other_case) = (case.clone(), other_case.clone());
+            let link = CaseLinkRow { case, other: other.0.to_vec(), other_case };
+            let mut local = draft.row::<LocalRow>(tag.as_bytes())?.unwrap_or_default();
+            if !local.case_links.contains(&link) {
+                local.case_links.push(link);
+                draft.put(tag.0.to_vec(), &local);
+            }
+        }
+        Ok(())
+    }
+}
+
+pub(crate) const fn withdrawal(statement: StatementId, cause: WithdrawCause) -> Statement {
+    Statement::Withdraw(Withdraw { statement, cause })
+}
+
+/// Whether `flag` is in no respect more severe than `other`.
+pub(super) fn is_at_most(flag: &Flag, other: &Flag) -> bool {
+    flag.severity <= other.severity
+        && flag.confidence <= other.confidence
+        && flag.applied_measure <= other.applied_measure
+}
+
+fn signed(on: &TagHistory<'_>, case: Option<&str>) -> SignedCase {
+    (on.tag, case.map(|case| on.signed_case(case)))
+}
+
+/// Repeats a withdrawal, dispute or answer for the copies of its target.
+fn on_linked_tags(
+    draft: &Drafted,
+    target: StatementId,
+    reader: EvidenceReader<'_>,
+) -> Result<Vec<Statement>, LedgerFault> {
+    let Some(tag) = subject_of(reader.ledger, target)? else { return Ok(Vec::new()) };
+    let links = row::<LocalRow>(reader.ledger, tag.as_bytes())?.unwrap_or_default().case_links;
+    let linked = links.iter().filter_map(|link| SubjectTag::from_slice(&link.other));
+    let named = draft.identifier_of(tag).into_iter().flat_map(|it| it.all.iter().copied());
+    let others = reader.history(linked.chain(named).filter(|other| *other != tag))?;
+    if others.tags.is_empty() {
+        return Ok(Vec::new());
+    }
+    let here = reader.tag(tag)?;
+    let Some(target) = here.known.statements.iter().find(|it| it.id == target) else {
+        return Ok(Vec::new());
+    };
+    let is_linked = |case: &Option<String>, other: SubjectTag, other_case: &Option<String>| {
+        links
+            .iter()
+            .any(|it| it.case == *case && it.other == other.0 && it.other_case == *other_case)
+    };
+    Ok(match (&target.statement, &draft.statement) {
+        (Statement::Cure(cure), Statement::Withdraw(withdraw)) => {
+            let copies = others.own_statements().filter(|it| {
+                it.position.time == target.position.time
+                    && matches!(&it.statement, Statement::Cure(copy) if copy.kind == cure.kind
+                        && is_linked(&cure.case_ref, copy.subject, &copy.case_ref))
+            });
+            copies.map(|it| withdrawal(it.id, withdraw.cause)).collect()
+        }
+        (Statement::Flag(flag), statement) => {
+            let binds_all_cases = !matches!(statement, Statement::Withdraw(_))
+                && !reader.policy().has_case_disputes();
+            let is_copy = |it: &KnownFlag<'_>| {
+                it.placed.position.member == target.position.member
+                    && (it.flag.reason, it.flag.id_type) == (flag.reason, flag.id_type)
+                    && (binds_all_cases
+                        || (flag.case_ref.is_none() && it.flag.case_ref.is_none())
+                        || is_linked(&flag.case_ref, it.on.tag, &it.flag.case_ref))
+            };
+            let copies =
+                others.tags.iter().map(|on| on.flags().filter(is_copy).collect::<Vec<_>>());
+            copies.flat_map(|copies| on_copies(statement, target, &copies)).collect()
+        }
+        _ => Vec::new(),
+    })
+}
+
+/// What `statement` about the flag `target` means for that flag's copies on one tag.
+fn on_copies(statement: &Statement, target: &Placed, copies: &[KnownFlag<'_>]) -> Vec<Statement> {
+    let mut live = copies.iter().rev().filter(|it| it.is_live());
+    match statement {
+        Statement::Withdraw(withdraw) => {
+            let replaced = live.filter(|it| it.placed.position < target.position);
+            replaced.map(|it| withdrawal(it.placed.id, withdraw.cause)).collect()
+        }
+        Statement::Dispute(dispute) => {
+            let copy = live.find(|it| it.dispute() == DisputeState::Quiet).into_iter();
+            copy.map(|it| Statement::Dispute(Dispute { flag: it.placed.id, ..*dispute })).collect()
+        }
+        Statement::Resolve(Resolve { outcome, .. }) => {
+            match copies.iter().rfind(|it| matches!(it.dispute(), DisputeState::Open { .. })) {
+                Some(it) => {
+                    vec![Statement::Resolve(Resolve { flag: it.placed.id, outcome: *outcome })]
+                }
+                None if *outcome == Outcome::Upheld => {
+                    live.map(|it| withdrawal(it.placed.id, WithdrawCause::ExpiredEarly)).collect()
+                }
+                None => Vec::new(),
+            }
+        }
+        _ => Vec::new(),
+    }
+}

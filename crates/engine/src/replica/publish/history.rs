@@ -1,0 +1,257 @@
+//! A borrower's evidence across all their tags, as the writer consults it before signing.
+
+use std::cell::OnceCell;
+
+use interlock_record::{
+    Cure, CureKind, FeedNumber, Flag, MemberId, Position, Reason, Statement, StatementId,
+    SubjectTag, Time, WithdrawCause,
+};
+
+use crate::charter::Charters;
+use crate::evidence::assemble;
+use crate::ledger::rows::{LoanRow, Placed};
+use crate::ledger::{Ledger, LedgerFault, loan_key, row};
+use crate::policy::{CureScope, Policy};
+use crate::replica::index::{SubjectEvidence, subject_evidence};
+use crate::replica::publish::cases::{case_digest, is_case, is_signed_case};
+use crate::timeline::{
+    ClosedDispute, DisputeState, FlagAccount, Setting, Standing, View, closed_disputes,
+    dispute_state, explain,
+};
+
+/// Reads evidence on behalf of one member at one time.
+#[derive(Clone, Copy)]
+pub struct EvidenceReader<'a> {
+    /// The ledger.
+    pub ledger: &'a dyn Ledger,
+    /// The charter chain.
+    pub charters: &'a Charters,
+    /// This node's member.
+    pub member: MemberId,
+    /// The current time.
+    pub now: Time,
+}
+
+impl<'a> EvidenceReader<'a> {
+    pub(crate) fn policy(self) -> &'a Policy {
+        self.charters.policy_at(self.now)
+    }
+
+    pub(crate) const fn setting(self) -> Setting<'a> {
+        let (policies, members) = (self.charters.policies(), self.charters.member_ids());
+        Setting { policies, members, view: View::Consortium }
+    }
+
+    pub(crate) fn tag(self, tag: SubjectTag) -> Result<TagHistory<'a>, LedgerFault> {
+        Ok(TagHistory::new(self, tag, subject_evidence(self.ledger, self.charters, tag)?))
+    }
+
+    /// The row of a loan, unless it has expired.
+    pub(crate) fn loan_row(self, number: &str) -> Result<Option<LoanRow>, LedgerFault> {
+        let retention = self.charters.limits_at(self.now).retention;
+        let row = row::<LoanRow>(self.ledger, &loan_key(number))?;
+        Ok(row.filter(|row| self.now < row.expires_at(retention)))
+    }
+
+    /// Reads these tags, each once, in the order given.
+    pub(crate) fn history(
+        self,
+        tags: impl IntoIterator<Item = SubjectTag>,
+    ) -> Result<History<'a>, LedgerFault> {
+        let mut history = History { reader: self, tags: Vec::new() };
+        for tag in tags {
+            if history.tag(tag).is_none() {
+                history.tags.push(self.tag(tag)?);
+            }
+        }
+        Ok(history)
+    }
+}
+
+/// The evidence on several tags.
+pub(crate) struct History<'a> {
+    pub reader: EvidenceReader<'a>,
+    pub tags: Vec<TagHistory<'a>>,
+}
+
+impl History<'_> {
+    pub(crate) fn tag(&self, tag: SubjectTag) -> Option<&TagHistory<'_>> {
+        self.tags.iter().find(|on| on.tag == tag)
+    }
+
+    /// This member's flags that match `filter`, in the order of statements.
+    pub(crate) fn own_flags(&self, filter: impl Fn(&KnownFlag<'_>) -> bool) -> Vec<KnownFlag<'_>> {
+        let flags = self.tags.iter().flat_map(TagHistory::flags);
+        let mut flags: Vec<_> = flags.filter(|it| it.is_own() && filter(it)).collect();
+        flags.sort_by_key(|it| it.placed.position);
+        flags
+    }
+
+    pub(crate) fn own_statements(&self) -> impl Iterator<Item = &Placed> {
+        let statements = self.tags.iter().flat_map(|on| &on.known.statements);
+        statements.filter(|placed| placed.position.member == self.reader.member)
+    }
+
+    /// This member's withdrawals of a statement, with their causes.
+    pub(crate) fn withdrawals(
+        &self,
+        id: StatementId,
+    ) -> impl Iterator<Item = (&Placed, WithdrawCause)> {
+        self.own_statements().filter_map(move |placed| match &placed.statement {
+            Statement::Withdraw(it) if it.statement == id => Some((placed, it.cause)),
+            _ => None,
+        })
+    }
+
+    /// This member's latest statement that a case was repaid: a cure in force, or a withdrawal.
+    pub(crate) fn repayment(&self, reason: Reason, case: Option<&str>) -> Option<&Placed> {
+        let flags = self.own_flags(|it| it.flag.reason == reason);
+        let covers = |cure: &Cure, at: Position| {
+            let policy = self.reader.charters.policy_at(at.time);
+            let earlier = || flags.iter().filter(|it| it.placed.position < at);
+            let names_case = match cure.case_ref.as_deref() {
+                // Without cases, a cure is about whichever loan had been flagged.
+                None => {
+                    policy.has_cases()
+                        || earlier().next().is_none()
+                        || earlier().any(|it| it.has_case(case))
+                }
+                signed => is_signed_case(signed, (at.member, cure.subject), case),
+            };
+            names_case
+                && policy.cures.get(&cure.kind).is_some_and(|it| it.reasons.contains(&reason))
+        };
+        let repayments = self.own_statements().filter(|placed| match &placed.statement {
+            Statement::Withdraw(withdraw) if withdraw.cause == WithdrawCause::Repaid => {
+                flags.iter().any(|it| it.placed.id == withdraw.statement && it.has_case(case))
+            }
+            Statement::Cure(cure) if cure.kind == CureKind::Repaid => {
+                covers(cure, placed.position) && self.withdrawals(placed.id).next().is_none()
+            }
+            _ => false,
+        });
+        repayments.max_by_key(|placed| placed.position)
+    }
+}
+
+/// The evidence on one tag.
+pub(crate) struct TagHistory<'a> {
+    reader: EvidenceReader<'a>,
+    pub tag: SubjectTag,
+    pub known: SubjectEvidence,
+    /// When the evidence is evaluated. Records can be dated slightly ahead of the clock.
+    pub at: Time,
+    accounts: OnceCell<Vec<FlagAccount>>,
+}
+
+impl<'a> TagHistory<'a> {
+    fn new(reader: EvidenceReader<'a>, tag: SubjectTag, known: SubjectEvidence) -> Self {
+        let at = known.statements.last().map_or(reader.now, |it| it.position.time.max(reader.now));
+        Self { reader, tag, known, at, accounts: OnceCell::new() }
+    }
+
+    pub(crate) fn flags(&self) -> impl Iterator<Item = KnownFlag<'_>> {
+        let flags = self.known.statements.iter().filter_map(|placed| match &placed.statement {
+            Statement::Flag(flag) => Some((placed, flag)),
+            _ => None,
+        });
+        flags.enumerate().map(|(index, (placed, flag))| KnownFlag { on: self, index, placed, flag })
+    }
+
+    /// The evidence as it would be if this member signed `statements` next, in one record.
+    pub(crate) fn with(&self, statements: impl IntoIterator<Item = Statement>) -> Self {
+        let mut placed = self.known.statements.clone();
+        let time = Time::from_micros(self.at.micros() + 1).unwrap_or(self.at);
+        for (index, mut statement) in (0..).zip(statements) {
+            if let Statement::Flag(Flag { case_ref: Some(case), .. })
+            | Statement::Cure(Cure { case_ref: Some(case), .. }) = &mut statement
+            {
+                *case = self.signed_case(case);
+            }
+            let (member, feed) = (self.reader.member, FeedNumber(u32::MAX));
+            let position = Position { time, member, feed, sequence: u64::MAX, index };
+            placed.push(Placed { position, statement, id: StatementId([0xff; 32]), held: false });
+        }
+        let (evidence, ids) = assemble(&placed);
+        Self::new(self.reader, self.tag, SubjectEvidence { statements: placed, evidence, ids })
+    }
+
+    /// The text that this member signs for a case number on this tag.
+    pub(crate) fn signed_case(&self, case: &str) -> String {
+        if self.flags().any(|it| it.is_own() && it.flag.case_ref.as_deref() == Some(case)) {
+            case.to_owned()
+        } else {
+            case_digest(self.reader.member, self.tag, case)
+        }
+    }
+
+    /// The current and the closed disputes whose scope would contain `flag` on this tag.
+    pub(crate) fn disputes_binding(&self, flag: &Flag) -> (DisputeState, Vec<ClosedDispute>) {
+        if self.known.evidence.disputes.is_empty() {
+            return (DisputeState::Quiet, Vec::new());
+        }
+        let (setting, index) = (self.reader.setting(), self.known.evidence.flags.len());
+        let evidence = self.with([Statement::Flag(flag.clone())]).known.evidence;
+        (
+            dispute_state(&setting, &evidence, index, self.at),
+            closed_disputes(&setting, &evidence, index, self.at),
+        )
+    }
+}
+
+/// A flag in a [`TagHistory`].
+#[derive(Clone, Copy)]
+pub(crate) struct KnownFlag<'a> {
+    pub on: &'a TagHistory<'a>,
+    index: usize,
+    pub placed: &'a Placed,
+    pub flag: &'a Flag,
+}
+
+impl KnownFlag<'_> {
+    pub(crate) fn account(&self) -> &FlagAccount {
+        let TagHistory { reader, known, at, accounts, .. } = self.on;
+        &accounts.get_or_init(|| explain(&reader.setting(), &known.evidence, *at).flags)[self.index]
+    }
+
+    pub(crate) fn is_own(&self) -> bool {
+        self.placed.position.member == self.on.reader.member
+    }
+
+    /// Whether the flag has not ended. It may be held or cured.
+    pub(crate) fn is_live(&self) -> bool {
+        use Standing::{Echo, Expired, Replaced, Settled, TakenBack};
+        !matches!(self.account().standing, Expired | TakenBack | Replaced | Settled | Echo)
+    }
+
+    /// Whether a cure has lowered the flag's points.
+    pub(crate) fn is_cured(&self) -> bool {
+        self.account().factors.cured < 100
+    }
+
+    /// Whether this member's flag has this case number.
+    pub(crate) fn has_case(&self, case: Option<&str>) -> bool {
+        is_case(self.flag, self.on.reader.member, case)
+    }
+
+    /// Whether `new` would replace this flag if this member raised it on the same tag.
+    pub(crate) fn is_replaced_by(&self, new: &Flag) -> bool {
+        self.is_own()
+            && self.flag.reason == new.reason
+            && (!self.on.reader.policy().has_cases() || self.has_case(new.case_ref.as_deref()))
+    }
+
+    /// Whether `cure` would apply to this flag if this member raised it on the same tag.
+    pub(crate) fn is_covered_by(&self, cure: &Cure) -> bool {
+        let Some(rule) = self.on.reader.policy().cures.get(&cure.kind) else { return false };
+        let in_scope = match cure.case_ref.as_deref() {
+            None => self.is_own() || rule.scope == CureScope::Any,
+            case => self.is_own() && self.has_case(case),
+        };
+        in_scope && rule.reasons.contains(&self.flag.reason) && self.is_live()
+    }
+
+    pub(crate) fn dispute(&self) -> DisputeState {
+        dispute_state(&self.on.reader.setting(), &self.on.known.evidence, self.index, self.on.at)
+    }
+}

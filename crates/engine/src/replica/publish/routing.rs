@@ -1,0 +1,94 @@
+//! Chooses which of an identifier's tags a statement is written to.
+//!
+//! Points are never summed across tags, so from rules 3 all members keep a borrower's evidence on the
+//! oldest tag that is still in use. Before that, released nodes write to the current tag, and so
+//! does this one.
+
+use interlock_record::{ActivityKind, Flag, Statement, SubjectTag};
+
+use crate::ledger::LedgerFault;
+use crate::local::IdentifierTags;
+use crate::replica::interface::Drafted;
+use crate::replica::publish::history::{EvidenceReader, History, TagHistory};
+use crate::timeline::DisputeState;
+
+/// The rules version from which statements follow existing evidence.
+const FOLLOWS_FROM_RULES: u32 = 3;
+
+/// Sets the subject of each draft whose identifier has several tags.
+pub(super) fn route(drafts: &mut [Drafted], reader: EvidenceReader<'_>) -> Result<(), LedgerFault> {
+    drafts.iter_mut().try_for_each(|draft| route_one(draft, reader))
+}
+
+fn route_one(draft: &mut Drafted, reader: EvidenceReader<'_>) -> Result<(), LedgerFault> {
+    let identifier = draft.statement.subject().and_then(|tag| draft.identifier_of(tag));
+    let Some(identifier) = identifier.filter(|it| it.all.len() > 1).cloned() else { return Ok(()) };
+    let history = reader.history(identifier.all.iter().copied())?;
+    match &mut draft.statement {
+        Statement::Flag(flag) => flag.subject = history.tag_for_flag(&identifier, flag),
+        Statement::Activity(activity) => {
+            activity.subject = history.tag_for_activity(&identifier, activity.kind);
+        }
+        Statement::Cure(cure) => {
+            let flagged =
+                history.oldest(&identifier, |on| on.flags().any(|it| it.is_covered_by(cure)));
+            cure.subject = flagged.unwrap_or(identifier.current);
+        }
+        Statement::Receipt(receipt) => {
+            let is_cause = |id| receipt.caused_by.contains(id);
+            let caused = history.tags.iter().find(|on| on.known.ids.flags.iter().any(is_cause));
+            receipt.subject = caused.map_or_else(|| history.tag_in_use(&identifier), |on| on.tag);
+        }
+        _ => {}
+    }
+    Ok(())
+}
+
+impl History<'_> {
+    pub(crate) fn tag_for_flag(&self, identifier: &IdentifierTags, flag: &Flag) -> SubjectTag {
+        // Under any rules: moving to another tag would shake the dispute off.
+        let disputed = |on: &TagHistory<'_>| on.disputes_binding(flag).0 != DisputeState::Quiet;
+        let holds_case = |on: &TagHistory<'_>| {
+            self.follows_evidence() && on.flags().any(|it| it.is_replaced_by(flag) && it.is_live())
+        };
+        self.oldest(identifier, disputed)
+            .or_else(|| self.oldest(identifier, holds_case))
+            .unwrap_or_else(|| self.tag_in_use(identifier))
+    }
+
+    pub(crate) fn tag_for_activity(
+        &self,
+        identifier: &IdentifierTags,
+        kind: ActivityKind,
+    ) -> SubjectTag {
+        let rules = self.reader.policy().activities.iter().filter(|rule| rule.kind == kind);
+        let within = rules.map(|rule| rule.within).max().filter(|_| self.follows_evidence());
+        // Ended loans count too: a bounced payment reopens them.
+        let is_recent = |on: &TagHistory<'_>| {
+            let mut activities = on.known.evidence.activities.iter();
+            activities.any(|it| it.kind == kind && Some(on.at.since(it.observed_at)) < within)
+        };
+        self.oldest(identifier, is_recent).unwrap_or(identifier.current)
+    }
+
+    fn tag_in_use(&self, identifier: &IdentifierTags) -> SubjectTag {
+        let in_use = |on: &TagHistory<'_>| {
+            self.follows_evidence()
+                && (on.flags().any(|it| it.is_live())
+                    || on.flags().any(|it| it.dispute() != DisputeState::Quiet))
+        };
+        self.oldest(identifier, in_use).unwrap_or(identifier.current)
+    }
+
+    fn oldest(
+        &self,
+        identifier: &IdentifierTags,
+        matches: impl Fn(&TagHistory<'_>) -> bool,
+    ) -> Option<SubjectTag> {
+        identifier.all.iter().copied().find(|tag| self.tag(*tag).is_some_and(&matches))
+    }
+
+    fn follows_evidence(&self) -> bool {
+        self.reader.charters.rules_at(self.reader.now) >= FOLLOWS_FROM_RULES
+    }
+}

@@ -1,0 +1,98 @@
+//! Finds out whether a statement that was written achieved less than its caller may assume.
+
+use interlock_record::{Cure, CureKind, Statement, StatementId, SubjectTag};
+
+use crate::ledger::rows::LocalRow;
+use crate::ledger::{LedgerFault, row};
+use crate::replica::index::subject_of;
+use crate::replica::publish::activity_cases::own_case_number;
+use crate::replica::publish::history::{EvidenceReader, History, KnownFlag, TagHistory};
+
+/// The most open cases that an answer names.
+const MAX_OPEN_CASES: usize = 16;
+
+/// What a written statement left in place.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Shortfall {
+    /// The policy gives this kind of cure no effect.
+    NoCureRule,
+    /// The cure matched no flag. These cases of this member are open; an empty one is a flag without a case.
+    NothingMatched(Vec<String>),
+    /// The withdrawn flag had been replaced by this one, which is still live.
+    StillFlagged(StatementId),
+}
+
+impl EvidenceReader<'_> {
+    /// The shortfall of a statement about the borrower with these tags, if it has one.
+    ///
+    /// # Errors
+    /// [`LedgerFault`].
+    pub fn shortfall(
+        self,
+        statement: &Statement,
+        tags: &[SubjectTag],
+    ) -> Result<Option<Shortfall>, LedgerFault> {
+        match statement {
+            Statement::Cure(cure) => self.unmatched(cure, tags),
+            Statement::Withdraw(withdraw) => {
+                let Some(tag) = subject_of(self.ledger, withdraw.statement)? else {
+                    return Ok(None);
+                };
+                let on = self.tag(tag)?;
+                let flag = on.flags().find(|it| it.placed.id == withdraw.statement);
+                let Some(flag) = flag else { return Ok(None) };
+                Ok(self.successor(&flag)?.map(Shortfall::StillFlagged))
+            }
+            _ => Ok(None),
+        }
+    }
+
+    /// The live flag that has taken the place of `old`, on its tag or a linked one.
+    pub(super) fn successor(self, old: &KnownFlag<'_>) -> Result<Option<StatementId>, LedgerFault> {
+        let find = |on: &TagHistory<'_>, case: &Option<String>| {
+            let same = on.flags().filter(|it| {
+                it.is_own()
+                    && (it.flag.reason, it.flag.id_type) == (old.flag.reason, old.flag.id_type)
+                    && (!self.policy().has_cases() || it.flag.case_ref == *case)
+                    && it.is_live()
+            });
+            same.last().map(|it| it.placed.id)
+        };
+        let mut found = find(old.on, &old.flag.case_ref);
+        let local = row::<LocalRow>(self.ledger, old.on.tag.as_bytes())?.unwrap_or_default();
+        for link in local.case_links.iter().filter(|link| link.case == old.flag.case_ref) {
+            if let (None, Some(other)) = (found, SubjectTag::from_slice(&link.other)) {
+                found = find(&self.tag(other)?, &link.other_case);
+            }
+        }
+        Ok(found)
+    }
+
+    fn unmatched(self, cure: &Cure, tags: &[SubjectTag]) -> Result<Option<Shortfall>, LedgerFault> {
+        if !self.policy().cures.contains_key(&cure.kind) {
+            return Ok(Some(Shortfall::NoCureRule));
+        }
+        let history = self.history(tags.iter().copied())?;
+        if history.tags.iter().flat_map(TagHistory::flags).any(|it| it.is_covered_by(cure)) {
+            return Ok(None);
+        }
+        Ok(Some(Shortfall::NothingMatched(history.open_cases(cure.kind)?)))
+    }
+}
+
+impl History<'_> {
+    /// The numbers of this member's latest cases that a cure of this kind would lower.
+    pub(crate) fn open_cases(&self, kind: CureKind) -> Result<Vec<String>, LedgerFault> {
+        let open = self.own_flags(|it| {
+            it.is_covered_by(&Cure { subject: it.on.tag, kind, case_ref: None }) && !it.is_cured()
+        });
+        let mut cases = Vec::new();
+        for it in open.iter().rev().take(MAX_OPEN_CASES) {
+            let case = own_case_number(self.reader.ledger, it.placed.id)?;
+            cases.push(case.or_else(|| it.flag.case_ref.clone()).unwrap_or_default());
+        }
+        cases.sort();
+        cases.dedup();
+        Ok(cases)
+    }
+}

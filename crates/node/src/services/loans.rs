@@ -1,0 +1,153 @@
+//! The service for loan reports. The writer decides; this converts requests and outcomes.
+
+mod outcome;
+mod report;
+
+use interlock_engine::ledger::LedgerFault;
+use interlock_engine::ledger::rows::measure;
+use interlock_engine::replica::{LoanBatch, LoansReported, StoredLoan};
+use interlock_record::Time;
+use interlock_wire::v1::loans_server::Loans;
+use interlock_wire::{Violations, refusal, timestamp, v1};
+use tonic::{Code, Request as Call, Response, Status};
+
+use super::borrower::{Names, wipe_borrowers};
+use super::diagnostics::InvalidItem;
+use super::{Reply, Services, not_queued, random_seed, read_store, responses};
+use crate::access::Caller;
+
+/// The most loans in one request.
+const MAX_LOANS: usize = 1_000;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Action {
+    Report,
+    Preview,
+}
+
+#[tonic::async_trait]
+impl Loans for Services {
+    async fn report_loans(
+        &self,
+        call: Call<v1::ReportLoansRequest>,
+    ) -> Reply<v1::ReportLoansResponse> {
+        self.submit_loans(call.into_inner(), Action::Report).await.map(Response::new)
+    }
+
+    async fn preview_loans(
+        &self,
+        call: Call<v1::ReportLoansRequest>,
+    ) -> Reply<v1::ReportLoansResponse> {
+        self.submit_loans(call.into_inner(), Action::Preview).await.map(Response::new)
+    }
+
+    async fn get_loans(&self, call: Call<v1::GetLoansRequest>) -> Reply<v1::GetLoansResponse> {
+        let numbers = call.into_inner().loans;
+        check_count(numbers.len())?;
+        let this = self.clone();
+        let loans = read_store(move || {
+            numbers.into_iter().filter_map(|number| this.loan(number).transpose()).collect()
+        });
+        Ok(Response::new(v1::GetLoansResponse { loans: loans.await? }))
+    }
+}
+
+impl Services {
+    async fn submit_loans(
+        &self,
+        mut request: v1::ReportLoansRequest,
+        action: Action,
+    ) -> Result<v1::ReportLoansResponse, Status> {
+        let measures_hidden = !Caller::require()?.may_look_up();
+        if let Err(status) = check_count(request.loans.len()).and_then(|()| self.check_may_report())
+        {
+            wipe_borrowers(request.loans.iter_mut().filter_map(|it| it.borrower.as_mut()));
+            return Err(status);
+        }
+        let borrowers = request.loans.iter().filter_map(|it| it.borrower.as_ref());
+        let names = Names::default().borrowers(borrowers);
+        let resolver = self.resolver(names).await?;
+        let (mut reports, mut gaps, mut invalid) = (Vec::new(), Vec::new(), Vec::new());
+        for (index, item) in request.loans.iter_mut().enumerate() {
+            match self.read_report(&resolver, index, item) {
+                Ok((report, gap)) => {
+                    reports.push(report);
+                    gaps.push(gap);
+                }
+                Err(status) => invalid.push((index, InvalidItem(status))),
+            }
+        }
+        if action == Action::Report {
+            self.disk.check()?;
+        }
+        let batch = LoanBatch {
+            reports,
+            within_quota: request.over_quota() == v1::OverQuota::Refuse,
+            is_preview: action == Action::Preview,
+            seed: random_seed()?,
+        };
+        let answer = self.writer.report_loans(batch).await.map_err(not_queued)?;
+        let LoansReported { outcomes, sequence } =
+            answer.map_err(|refused| responses::publish_refused(&refused, self.now()))?;
+        let groups = self.charters.now().newest().release_k;
+        let outcomes = outcomes.into_iter().zip(gaps);
+        let mut outcomes: Vec<_> =
+            outcomes.map(|(it, gap)| outcome::of(it, gap.as_ref(), groups)).collect();
+        for (index, item) in invalid {
+            outcomes.insert(index, outcome::invalid(&item));
+        }
+        for outcome in outcomes.iter_mut().filter(|_| measures_hidden) {
+            (outcome.before, outcome.after) = Default::default();
+        }
+        Ok(v1::ReportLoansResponse { outcomes, sequence, measures_hidden })
+    }
+
+    fn check_may_report(&self) -> Result<(), Status> {
+        let (charters, now) = (self.charters.now(), self.now());
+        let (rules, policy) = (charters.rules_at(now), charters.policy_at(now));
+        // A policy with cases needs rules 2.
+        if !policy.has_cases() {
+            let message = format!(
+                "loan reports need rules = 2 and policy version 2, or later; the charter has rules = {rules} and policy version 1"
+            );
+            return Err(refusal(Code::FailedPrecondition, "NEEDS_RULES", message));
+        }
+        if charters.feed(self.feed).is_some_and(|feed| feed.trustee.is_some()) {
+            let message = "a trustee only withdraws, recalls and resolves";
+            return Err(refusal(Code::PermissionDenied, "NOT_ENTITLED", message));
+        }
+        Ok(())
+    }
+
+    fn loan(&self, loan: String) -> Result<Option<v1::Loan>, LedgerFault> {
+        let charters = self.charters.now();
+        let reader = self.evidence_reader(&charters);
+        let Some(StoredLoan { row, identifier, flag, is_running }) = reader.loan(&loan)? else {
+            return Ok(None);
+        };
+        let time = |micros| Time::from_micros(micros).map(timestamp);
+        let id_type = identifier.as_ref().and_then(|it| it.id_type);
+        Ok(Some(v1::Loan {
+            loan,
+            status: row.latest.status,
+            as_of: time(row.latest.as_of),
+            days_overdue: row.latest.days_overdue,
+            applied_measure: responses::measure_number(measure(row.latest.applied_measure)),
+            subject: identifier.map(|it| it.current.0.to_vec()).unwrap_or_default(),
+            id_type: id_type.map(v1::IdType::from).unwrap_or_default().into(),
+            granted_at: row.grant.and_then(|grant| time(grant.granted_at)),
+            running: is_running,
+            flag: self.flags_by_id(flag.as_slice())?.pop(),
+            reported_at: time(row.reported_at),
+            expires_at: Some(timestamp(row.expires_at(charters.limits_at(reader.now).retention))),
+        }))
+    }
+}
+
+fn check_count(count: usize) -> Result<(), Status> {
+    let mut violations = Violations::default();
+    if !(1..=MAX_LOANS).contains(&count) {
+        violations.add("loans", format!("expected 1 to {MAX_LOANS} loans, got {count}"));
+    }
+    violations.finish(Some(())).map_err(|status| *status)
+}

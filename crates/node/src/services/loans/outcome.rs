@@ -1,0 +1,120 @@
+//! Converts the outcome of a loan report, with a sentence and a code for each caveat.
+
+use interlock_engine::replica::{LoanCaveat, LoanOutcome, LoanResult, Shortfall};
+use interlock_record::Statement;
+use interlock_wire::v1::{self, DerivedKind, DiagnosticCode as Code};
+use interlock_wire::{sentence_and_code, timestamp};
+
+use super::super::diagnostics::{Gap, InvalidItem, NotAchieved, NotCounted};
+use super::super::responses::measure_number;
+
+/// `groups` is the number of groups that must accept a held record.
+pub(super) fn of(outcome: LoanOutcome, gap: Option<&Gap>, groups: u32) -> v1::LoanOutcome {
+    let result = match outcome.result {
+        LoanResult::Stored => v1::LoanResult::Applied,
+        LoanResult::Unchanged => v1::LoanResult::Unchanged,
+        LoanResult::Superseded => v1::LoanResult::Superseded,
+        LoanResult::Held => v1::LoanResult::Held,
+        LoanResult::NotInEffect => v1::LoanResult::NotInEffect,
+        LoanResult::Refused => v1::LoanResult::Refused,
+    };
+    let (why, why_diagnostic) = match outcome.caveat {
+        Some(caveat) => describe(caveat, groups),
+        None if outcome.similar_cases.is_empty() => sentence_and_code(gap),
+        None => {
+            sentence_and_code(Some(&NotAchieved(Shortfall::NothingMatched(outcome.similar_cases))))
+        }
+    };
+    let statements = outcome.statements.iter().enumerate().map(|(index, statement)| {
+        let id = outcome.ids.get(index).map(|id| id.0.to_vec());
+        v1::DerivedStatement { statement: id.unwrap_or_default(), ..derived(statement) }
+    });
+    v1::LoanOutcome {
+        result: result.into(),
+        why,
+        why_diagnostic,
+        statements: statements.collect(),
+        before: measure_number(outcome.before),
+        after: measure_number(outcome.after),
+        borrower_corrected: outcome.borrower_corrected,
+        room_at: match outcome.caveat {
+            Some(LoanCaveat::OverQuota(at)) => at.map(timestamp),
+            _ => None,
+        },
+    }
+}
+
+pub(super) fn invalid(item: &InvalidItem) -> v1::LoanOutcome {
+    let (why, why_diagnostic) = sentence_and_code(Some(item));
+    let result = v1::LoanResult::Refused.into();
+    v1::LoanOutcome { result, why, why_diagnostic, ..Default::default() }
+}
+
+fn derived(statement: &Statement) -> v1::DerivedStatement {
+    let mut derived = v1::DerivedStatement::default();
+    match statement {
+        Statement::Flag(flag) => {
+            derived.set_kind(DerivedKind::Flag);
+            derived.set_severity(flag.severity.into());
+        }
+        Statement::Withdraw(withdraw) => {
+            derived.set_kind(DerivedKind::Withdrawal);
+            derived.set_cause(withdraw.cause.into());
+        }
+        Statement::Cure(_) => derived.set_kind(DerivedKind::Cure),
+        Statement::Activity(_) => derived.set_kind(DerivedKind::Activity),
+        _ => {}
+    }
+    derived
+}
+
+fn describe(caveat: LoanCaveat, groups: u32) -> (String, Option<v1::Diagnostic>) {
+    let shared = |why: NotCounted| sentence_and_code(Some(&why));
+    let (code, sentence) = match caveat {
+        LoanCaveat::Held(0) => (
+            Code::OverQuotaHeld.with("groups", groups),
+            "over the quota: the breaker would hold the flag".into(),
+        ),
+        LoanCaveat::Held(sequence) => return shared(NotCounted::Held { groups, sequence }),
+        LoanCaveat::OverQuota(_) => return shared(NotCounted::OverQuota),
+        LoanCaveat::NoAppliedMeasure => return shared(NotCounted::NoAppliedMeasure),
+        LoanCaveat::NoCureRule => return sentence_and_code(Some(&NotAchieved(Shortfall::NoCureRule))),
+        LoanCaveat::NoWeight => (Code::NoWeight.into(), "the policy gives these arrears no weight".into()),
+        LoanCaveat::OverDailyLimit => (
+            Code::OverDailyLimit.into(),
+            "it would exceed a daily limit on statements: report it again tomorrow (UTC)".into(),
+        ),
+        LoanCaveat::Conflict => (
+            Code::LoanConflict.into(),
+            "a different report with the same as_of is stored: use a later as_of, or mark this one as a correction".into(),
+        ),
+        LoanCaveat::EpochUnknown(epoch) => (
+            Code::LoanBorrowerUnverifiable.with("epoch", epoch),
+            format!("cannot tell whether this is the loan's borrower without an identifier and the pepper of epoch {epoch}: provide them, or mark the report as a correction"),
+        ),
+        LoanCaveat::LaterReport(at) => {
+            (Code::LoanSuperseded.with("at", at), format!("a later report is stored, as of {at}"))
+        }
+        LoanCaveat::Upheld(at) => (
+            Code::LoanDisputeUpheld.with("at", at),
+            format!("not flagged: a dispute was upheld at {at}; flagging the disputed loan again needs a later as_of and new facts"),
+        ),
+        LoanCaveat::FlagEnded => (
+            Code::LoanFlagEnded.into(),
+            "not flagged again: the flag was withdrawn, recalled or has lapsed; report a later as_of if the loan is still overdue".into(),
+        ),
+        LoanCaveat::RepaidLater(at) => (
+            Code::LoanRepaidLater.with("at", at),
+            format!("not flagged: the loan was reported as repaid at {at}; report a later as_of if it is overdue again"),
+        ),
+        LoanCaveat::FlaggedLater(at) => (
+            Code::LoanFlaggedLater.with("at", at),
+            format!("the loan keeps a flag that was observed later, at {at}: report a later as_of"),
+        ),
+        LoanCaveat::TooOld => (Code::FlagExpired.into(), "not flagged: as_of is too long ago".into()),
+        LoanCaveat::Simulated => {
+            (Code::LoanSimulated.into(), "the flag is simulated: it is neither signed nor sent".into())
+        }
+    };
+    (sentence, Some(code))
+}

@@ -1,0 +1,107 @@
+//! Validates one loan report.
+
+use interlock_engine::ledger::rows::{LoanState, LoanStatus};
+use interlock_engine::replica::LoanReport;
+use interlock_record::{MAX_CASE_REF_BYTES, MAX_RULE_VERSION_BYTES, Time};
+use interlock_wire::{Violations, v1};
+
+use super::super::Services;
+use super::super::borrower::{Resolver, Usage};
+use super::super::diagnostics::Gap;
+use super::super::requests::{Validated, event_time, free_text, measure};
+
+/// More days than this are a date or an amount in the wrong field.
+const MAX_DAYS_OVERDUE: u32 = 36_500;
+
+impl Services {
+    /// The report at `index` of a request, and what the node cannot know about its borrower.
+    pub(super) fn read_report(
+        &self,
+        resolver: &Resolver,
+        index: usize,
+        item: &mut v1::LoanReport,
+    ) -> Validated<(LoanReport, Option<Gap>)> {
+        let at = |name: &str| format!("loans[{index}].{name}");
+        let mut violations = Violations::default();
+        let borrower = resolver.borrower(
+            &at("borrower"),
+            item.borrower.as_mut(),
+            Usage::Record,
+            &mut violations,
+        );
+        if item.loan.is_empty() || item.loan.trim() != item.loan {
+            violations.add(at("loan"), "expected a loan number without surrounding spaces");
+        }
+        for (name, text, limit) in [
+            ("loan", &item.loan, MAX_CASE_REF_BYTES),
+            ("notice_ref", &item.notice_ref, MAX_CASE_REF_BYTES),
+            ("rule_version", &item.rule_version, MAX_RULE_VERSION_BYTES),
+        ] {
+            if text.len() > limit || text.chars().any(char::is_control) {
+                let message = format!("expected at most {limit} bytes without control characters");
+                violations.add(at(name), message);
+            } else {
+                resolver.check_reference(at(name), text, borrower.as_ref(), &mut violations);
+            }
+        }
+        free_text(at("rule_version"), &item.rule_version, &mut violations);
+        let state = self.read_state(item, at, &mut violations);
+        let (borrower, state) = violations.finish(borrower.zip(state))?;
+        let gap = borrower.gap;
+        let peppers: Vec<u32> = self.peppers.all().map(|(epoch, _)| epoch).collect();
+        let report = LoanReport {
+            loan: item.loan.clone(),
+            borrower: borrower.identifiers,
+            epochs: if borrower.by_tag { vec![resolver.epoch] } else { peppers },
+            state,
+            correction: item.correction,
+            new_facts: item.new_facts,
+        };
+        Ok((report, gap))
+    }
+
+    fn read_state(
+        &self,
+        item: &v1::LoanReport,
+        at: impl Fn(&str) -> String,
+        violations: &mut Violations,
+    ) -> Option<LoanState> {
+        let status = LoanStatus::try_from(item.status).map_err(|_| "expected a loan status");
+        let status = violations.check(at("status"), status);
+        let as_of = event_time(at("as_of"), item.as_of.as_ref(), violations).flatten();
+        let granted_at = item.granted_at.as_ref().filter(|_| item.record_activity);
+        let granted_at = event_time(at("granted_at"), granted_at, violations).flatten();
+        let applied = measure(at("applied_measure"), item.applied_measure.unwrap_or(0), violations);
+        let (days, is_in_arrears) =
+            (item.days_overdue, status.is_some_and(LoanStatus::is_in_arrears));
+        let mut refuse = |is_wrong: bool, name, message: &str| {
+            if is_wrong {
+                violations.add(at(name), message);
+            }
+        };
+        refuse(item.as_of.is_none(), "as_of", "required, but not given");
+        refuse(as_of > Some(self.latest_observation()), "as_of", "must not be in the future");
+        refuse(as_of.is_some() && granted_at > as_of, "granted_at", "must not be after as_of");
+        let lacks_grant = item.record_activity && item.granted_at.is_none();
+        refuse(lacks_grant, "granted_at", "required with record_activity");
+        let lacks_days = status == Some(LoanStatus::Overdue) && days == 0;
+        refuse(lacks_days, "days_overdue", "expected at least 1 for an overdue loan");
+        let is_paid = matches!(status, Some(LoanStatus::Current | LoanStatus::Settled));
+        refuse(is_paid && days > 0, "days_overdue", "expected 0 for a current or settled loan");
+        refuse(days > MAX_DAYS_OVERDUE, "days_overdue", "expected at most 100 years");
+        let lacks_measure = is_in_arrears && item.applied_measure.is_none();
+        refuse(lacks_measure, "applied_measure", "required for an overdue or written-off loan");
+        let lacks_notice = is_in_arrears && self.needs_notice && item.notice_ref.is_empty();
+        refuse(lacks_notice, "notice_ref", "required by this node's configuration, but not given");
+        let text = |text: &String| Some(text.clone()).filter(|text| !text.is_empty());
+        Some(LoanState {
+            as_of: as_of?.micros(),
+            status: status?.into(),
+            days_overdue: days,
+            applied_measure: applied?.number().into(),
+            granted_at: granted_at.map(Time::micros),
+            notice: text(&item.notice_ref),
+            rule_version: text(&item.rule_version),
+        })
+    }
+}

@@ -1,0 +1,78 @@
+//! Loan rows as erasable content: sealed in backups under a content key of their own, and destroyed
+//! with it.
+
+use chacha20poly1305::aead::{Aead as _, KeyInit as _, Payload};
+use chacha20poly1305::{ChaCha20Poly1305, Nonce};
+use interlock_engine::ledger::rows::{LoanRow, StoredRow};
+use interlock_engine::ledger::{Column, DESTROYED_LOANS, LOANS, Ledger as _, LedgerFault};
+use interlock_record::StatementId;
+use prost::Message as _;
+
+use super::BackupError;
+use super::messages::KeyValue;
+use crate::content_keys::{ContentKeys, KEY_BYTES, Key, no_randomness};
+use crate::{Store, StoreError};
+
+/// The associated data of a sealed row.
+const DOMAIN: &[u8] = b"interlock/backup-loan/v1\0";
+/// A row changes under one key, so each sealed copy starts with a random nonce.
+const NONCE_BYTES: usize = 12;
+
+impl Store {
+    /// Destroys the content keys and old versions of all loan rows that have a tombstone.
+    ///
+    /// # Errors
+    /// [`StoreError`]; the caller must try again.
+    pub fn destroy_loans(&self, keys: &ContentKeys) -> Result<(), StoreError> {
+        let tombstones = self.prefix(Column::Retention, DESTROYED_LOANS);
+        let (mut ids, mut rows) = (Vec::new(), Vec::new());
+        for (key, row) in tombstones.map_err(StoreError::Unreadable)? {
+            ids.extend(StatementId::from_slice(&key[DESTROYED_LOANS.len()..]));
+            rows.push((Column::Retention, row));
+        }
+        if !rows.is_empty() {
+            keys.destroy(&ids)?;
+            self.destroy(&rows)?;
+        }
+        Ok(())
+    }
+}
+
+/// Seals the loan rows among rows of their column, keys included, and drops tombstones.
+pub(super) fn seal_loans(rows: &mut Vec<KeyValue>, keys: &ContentKeys) -> Result<(), BackupError> {
+    rows.retain(|row| !row.key.starts_with(DESTROYED_LOANS));
+    let loans: Vec<_> = rows.extract_if(.., |row| row.key.starts_with(LOANS)).collect();
+    let ids = loans.iter().map(|row| {
+        let id = StatementId::from_slice(&<LoanRow as StoredRow>::decode(&row.value)?.content_id);
+        let (column, what) = (Column::Retention.name(), "a loan without a content id");
+        id.ok_or_else(|| LedgerFault::Corrupt { column, what: what.to_owned() })
+    });
+    let ids = ids.collect::<Result<Vec<_>, _>>()?;
+    for ((row, id), key) in loans.iter().zip(&ids).zip(keys.for_backup(&ids)?) {
+        let Some(key) = key else { continue };
+        let mut nonce = [0; NONCE_BYTES];
+        getrandom::fill(&mut nonce).map_err(no_randomness)?;
+        let payload = Payload { msg: &row.encode_to_vec(), aad: DOMAIN };
+        let sealed = cipher(&key).encrypt(&Nonce::from(nonce), payload);
+        let sealed = sealed.expect("a row is shorter than the cipher's limit");
+        rows.push(KeyValue { key: [LOANS, &id.0].concat(), value: [&nonce[..], &sealed].concat() });
+    }
+    Ok(())
+}
+
+/// The id of the content key, if a row in a backup is a sealed loan.
+pub(super) fn sealed_loan(column: Column, row: &KeyValue) -> Option<StatementId> {
+    StatementId::from_slice(row.key.strip_prefix(LOANS).filter(|_| column == Column::Retention)?)
+}
+
+/// Opens a sealed row; `None` if it was sealed under another key.
+pub(super) fn open_loan(key: &Key, row: &KeyValue) -> Option<KeyValue> {
+    let (nonce, msg) = row.value.split_first_chunk::<NONCE_BYTES>()?;
+    let opened = cipher(key).decrypt(&Nonce::from(*nonce), Payload { msg, aad: DOMAIN }).ok()?;
+    KeyValue::decode(opened.as_slice()).ok()
+}
+
+fn cipher(key: &Key) -> ChaCha20Poly1305 {
+    let key: &[u8; KEY_BYTES] = key;
+    ChaCha20Poly1305::new(key.into())
+}

@@ -1,0 +1,128 @@
+//! Flags and cures of several cases, and of a borrower who has a tag under each of two peppers.
+
+use std::collections::BTreeSet;
+
+use interlock_engine::replica::{
+    Input, NoEffect, Published, Shortfall, StatementOutcome, preview_recall,
+};
+use interlock_record::Severity::{Critical, High, Low, Medium};
+use interlock_record::{Outcome, Recall, Statement, WithdrawCause};
+use interlock_trials::random_statements::subject;
+
+use crate::network::lender::{Lender, case_flag, day, repaid};
+use crate::network::publishing::done;
+use crate::network::world::{drafts, withdraw};
+
+fn skipped(published: &Published) -> Option<NoEffect> {
+    match published.outcomes[0] {
+        StatementOutcome::NoEffect { why, .. } => Some(why),
+        _ => None,
+    }
+}
+
+/// A lender that flagged L-1 on tag 1 before tag 2 became current.
+fn rotated(rules: u32) -> (Lender, Published) {
+    let mut lender = Lender::new(rules);
+    let old = lender.publish(case_flag(1, "L-1", High, day(1)));
+    lender.tags = vec![1, 2];
+    (lender, old)
+}
+
+#[test]
+fn a_cure_keeps_out_stale_flags_of_its_own_case_only() {
+    let mut lender = Lender::new(2);
+    lender.publish(case_flag(1, "L-2", Low, day(1)));
+    let cure = lender.publish(repaid(1, "L-1")).statements[0];
+    assert_eq!(skipped(&lender.publish(case_flag(1, "L-2", High, day(2)))), None);
+    let first = case_flag(1, "L-1", Critical, day(2));
+    assert_eq!(skipped(&lender.publish(first.clone())), Some(NoEffect::Repaid));
+    lender.publish(withdraw(cure));
+    assert_eq!(skipped(&lender.publish(first)), None, "the payment bounced");
+}
+
+#[test]
+fn the_later_observation_of_a_case_wins_however_the_flags_arrive() {
+    let flags = [case_flag(1, "L-1", Low, day(2)), case_flag(1, "L-1", Critical, day(1))];
+    let [mut apart, mut one_step, mut one_request] = [2; 3].map(Lender::new);
+    apart.publish(flags[0].clone());
+    assert_eq!(skipped(&apart.publish(flags[1].clone())), Some(NoEffect::Older));
+    let requests =
+        (1..).zip(flags.clone()).map(|(ticket, it)| one_step.request(ticket, it)).collect();
+    assert_eq!(skipped(done(&one_step.step(requests), 2)), Some(NoEffect::Older));
+    let statements = drafts(flags.to_vec());
+    one_request.step(vec![Input::Publish { ticket: 1, statements, request: None }]);
+    assert_eq!([apart, one_step, one_request].map(|it| it.flags(1)), [[Low]; 3]);
+}
+
+#[test]
+fn a_replaced_flag_is_withdrawn_as_a_mistake_and_names_its_successor() {
+    let mut lender = Lender::new(2);
+    let [old, new] =
+        [1, 2].map(|it| lender.publish(case_flag(1, "L-1", High, day(it))).statements[0]);
+    assert_eq!(skipped(&lender.publish(withdraw(old))), None);
+    let shortfall = lender.reader().shortfall(&withdraw(old), &[]).expect("memory");
+    assert_eq!(shortfall, Some(Shortfall::StillFlagged(new)));
+}
+
+#[test]
+fn a_recall_restores_each_case() {
+    let mut lender = Lender::new(2);
+    let mut raise =
+        |on| ["L-1", "L-2"].map(|case| lender.publish(case_flag(1, case, High, day(on))));
+    let (_, [wrong, _]) = (raise(1), raise(2));
+    let (from, cause) = (Some(wrong.time), WithdrawCause::Error);
+    let recall = Recall { from, to: None, rule_version: None, reason: None, cause };
+    let (it, start) = (lender.reader(), (&[][..], &mut BTreeSet::new()));
+    let preview = preview_recall(it.ledger, it.charters, (it.member, &recall), start, it.now);
+    assert_eq!(preview.expect("memory").replaced.len(), 2);
+}
+
+#[test]
+fn from_rules_3_flags_stay_on_the_old_tag_while_it_is_in_use() {
+    let (mut lender, _) = rotated(3);
+    lender.publish(case_flag(2, "L-1", Medium, day(2)));
+    lender.publish(case_flag(2, "L-2", Low, day(2)));
+    assert_eq!((lender.flags(1), lender.flags(2)), (vec![Medium, Low], vec![]));
+    lender.now = day(200);
+    lender.publish(case_flag(2, "L-1", High, day(199)));
+    assert_eq!((lender.flags(1), lender.flags(2)), (vec![], vec![High]));
+}
+
+#[test]
+fn before_rules_3_every_write_reaches_a_case_on_both_tags() {
+    let both = |lender: &Lender| [lender.flags(1), lender.flags(2)].concat();
+    for ending in ["cure", "withdrawal", "dispute", "milder flag"] {
+        let (mut lender, _) = rotated(2);
+        let new = lender.publish(case_flag(2, "L-1", Critical, day(2))).statements[0];
+        assert_eq!(both(&lender), [High, Critical]);
+        match ending {
+            "cure" => {
+                let cure = lender.publish(repaid(2, "L-1")).statements[0];
+                lender.publish(withdraw(cure));
+                assert_eq!(both(&lender), [High, Critical], "the payment bounced");
+                lender.publish(repaid(2, "L-1"));
+                let tags = [subject(1), subject(2)];
+                assert_eq!(
+                    lender.reader().shortfall(&repaid(2, "L-1"), &tags).expect("memory"),
+                    None
+                );
+            }
+            "withdrawal" => _ = lender.publish(withdraw(new)),
+            "dispute" => lender.dispute(new, Some(Outcome::Upheld)),
+            _ => _ = lender.publish(case_flag(2, "L-1", Low, day(3))),
+        }
+        assert!(both(&lender).iter().all(|it| *it == Low), "{ending}");
+    }
+}
+
+#[test]
+fn a_new_pepper_shakes_off_no_dispute() {
+    let (mut lender, old) = rotated(2);
+    let flag = old.statements[0];
+    lender.dispute(flag, None);
+    lender.publish(case_flag(2, "L-1", Critical, day(2)));
+    assert_eq!((lender.flags(1), lender.flags(2)), (vec![Critical], vec![]));
+    lender
+        .publish(Statement::Resolve(interlock_record::Resolve { flag, outcome: Outcome::Upheld }));
+    assert_eq!(skipped(&lender.publish(case_flag(2, "L-1", High, day(3)))), Some(NoEffect::Upheld));
+}

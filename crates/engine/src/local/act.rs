@@ -1,7 +1,8 @@
 //! Acts of people on a subject at their own node.
 
-use interlock_record::{Measure, Time};
+use interlock_record::{Measure, SubjectTag, Time};
 
+use super::IdentifierTags;
 use crate::ledger::rows::{ActRow, LocalRow};
 
 /// A person's act on a subject.
@@ -38,6 +39,21 @@ pub enum Act {
     },
     /// Ends an earlier act.
     Lift(ActKind),
+}
+
+/// Whom a manual action is about.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ActTarget {
+    /// The identifiers that the caller named, the preferred one first. Never empty.
+    pub identifiers: Vec<IdentifierTags>,
+    /// The customer reference, if the caller named the person by that.
+    pub customer: Option<String>,
+}
+
+impl From<SubjectTag> for ActTarget {
+    fn from(tag: SubjectTag) -> Self {
+        Self { identifiers: vec![IdentifierTags::of_tag(tag, None)], customer: None }
+    }
 }
 
 /// A kind of act that stays in force.

@@ -14,7 +14,7 @@ mod person;
 mod profile;
 mod settings;
 
-pub use act::{Act, ActKind, LocalDone, LocalRefused};
+pub use act::{Act, ActKind, ActTarget, LocalDone, LocalRefused};
 pub use apply::{Applied, Because, Ground, LEAST_BRAKED, MAX_OVERRIDE, Proposal};
 pub use audit::{AuditBroken, AuditChain, AuditEntry, AuditHead, append_audit};
 pub use borrower::{MAX_PRINCIPAL_REASONS, PrincipalReason, principal_reasons};

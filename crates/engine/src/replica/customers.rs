@@ -109,6 +109,9 @@ fn remove(
     let Some(known) = work.draft.row::<CustomerRow>(&key)? else { return Ok(false) };
     decisions.count_customer(known.epoch, false);
     work.draft.remove(Column::Local, key);
+    if let Some((applied, subject)) = known.applied.zip(known.subjects().next()) {
+        journal(subject, (reference, false, measure(applied)), work)?;
+    }
     for subject in tags_of(&known) {
         set_membership(subject, (reference, None), decisions, feeds, work)?;
     }
@@ -139,6 +142,21 @@ fn set_membership(
     let before = work.draft.row::<LocalRow>(&key)?;
     let mut local = before.clone().unwrap_or_default();
     let was = local.customers.iter().any(|known| known.reference == reference);
+    // Other accounts of the same person gain or lose identifiers too.
+    decisions
+        .touched_customers
+        .extend(local.customers.iter().chain(member).map(|it| it.reference.clone()));
+    if !was
+        && local.has_acts()
+        && let Some(customer) = work.draft.row::<CustomerRow>(&customer_key(reference))?
+    {
+        // The identifier is shared from now on. Another person's action stays under that person's documents.
+        for slot in [&mut local.exemption, &mut local.overriding] {
+            slot.take_if(|act| {
+                !act.holder.is_empty() && !act.holder.iter().any(|tag| customer.tags.contains(tag))
+            });
+        }
+    }
     local.customers.retain(|known| known.reference != reference);
     local.customers.extend(member.cloned());
     local.customers.sort_by(|one, other| one.reference.cmp(&other.reference));
@@ -194,7 +212,8 @@ pub(crate) fn note_lookup(
 ) -> Result<(), LedgerFault> {
     let key = subject.0.to_vec();
     let mut local = work.draft.row::<LocalRow>(&key)?.unwrap_or_default();
-    if !decisions.has_customers() || local.queued.is_some() {
+    local.stranger_waits = local.for_stranger() != local;
+    if !(decisions.has_customers() || local.stranger_waits) || local.queued.is_some() {
         return Ok(());
     }
     local.looked_up_at = Some(Time::micros(work.now));

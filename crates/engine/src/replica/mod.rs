@@ -189,6 +189,7 @@ impl Replica {
         if ticks {
             decisions.fire_timers(&feeds.charters, &feeds.heads, &mut work)?;
         }
+        decisions.journal_customers(&feeds.charters, &mut work)?;
         feeds.pull_missing(&mut work);
         erasure::number_destructions(&mut work)?;
         let (changes, effects, signed) = self.finish(before, work);
@@ -219,8 +220,8 @@ impl Replica {
                 publisher.note_attestation(ticket, &statements, person, work)?;
                 requests.publish.push(PublishRequest { ticket, drafts: statements, request });
             }
-            Input::Local { ticket, subject, act, person, request } => {
-                requests.acts.push(ActRequest { ticket, subject, act, person, request });
+            Input::Local { ticket, target, act, person, request } => {
+                requests.acts.push(ActRequest { ticket, target, act, person, request });
             }
             Input::AnswerBrake { ticket, lets_through, person, request } => {
                 let answer = BrakeAnswerRequest { ticket, lets_through, person, request };

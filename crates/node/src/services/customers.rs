@@ -208,17 +208,10 @@ impl Services {
         reference: &str,
         at: Time,
     ) -> Result<(v1::CustomerDecision, Vec<v1::SubjectDecision>), LedgerFault> {
-        let borrower = Borrower { customer: Some(reference.to_owned()), ..Borrower::default() };
+        let borrower = Borrower::of_customer(reference);
         let profile = self.profile(&borrower)?;
         let person = self.decide(&borrower, &profile, Timing::InForce, at);
-        let row = profile.customers.get(reference);
-        let customer = v1::CustomerDecision {
-            reference: reference.to_owned(),
-            group: row.map(|row| row.group.clone()).unwrap_or_default(),
-            apply: person.apply(),
-            removed: row.is_none(),
-            outdated: row.is_some_and(|row| row.epoch < self.epoch()),
-        };
+        let customer = person.of_customer(reference, self.epoch());
         Ok((customer, person.tags.into_iter().map(|tag| tag.decision).collect()))
     }
 }

@@ -10,6 +10,7 @@ mod preview_recall;
 mod stream_lookup;
 mod watch_customers;
 mod watch_decisions;
+mod watch_people;
 
 use std::pin::Pin;
 
@@ -261,7 +262,12 @@ impl Platform for Services {
     ) -> Reply<Self::WatchDecisionsStream> {
         let mut request = call.into_inner();
         let resolver = self.resolver(Names::default().subjects(&request.subjects)).await?;
-        let subjects = resolver.subjects(&mut request.subjects).map_err(|e| *e)?;
+        let mut subjects = resolver.subjects(&mut request.subjects).map_err(|e| *e)?;
+        if request.customers && !subjects.is_empty() {
+            let this = self.clone();
+            subjects = read_store(move || subjects.into_iter().map(|it| this.expand(it)).collect())
+                .await?;
+        }
         let events = watch_decisions::watch_decisions(self, &request, subjects)?;
         Ok(Response::new(Box::pin(events)))
     }

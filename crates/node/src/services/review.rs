@@ -1,6 +1,7 @@
 //! The service for people's reviews on their own node: the queue, their acts, open disputes and the
 //! audit log.
 
+mod actions;
 mod pages;
 
 use std::pin::Pin;
@@ -13,7 +14,7 @@ use interlock_engine::ledger::{
     CUSTOMERS, Column, KEYS_END, Ledger as _, LedgerFault, MetaKey, number_key, number_of_key,
     timer_of_key,
 };
-use interlock_engine::local::{Act, ActKind, AuditHead, Ground, Mode};
+use interlock_engine::local::{Act, ActKind, AuditHead};
 use interlock_engine::replica::{Repeated, own_case_number, subject_evidence};
 use interlock_engine::timeline::{Setting, View, explain};
 use interlock_record::{Measure, StatementId, SubjectTag, Time};
@@ -25,9 +26,8 @@ use tokio_stream::Stream;
 use tonic::{Request as Call, Response, Status};
 
 use super::borrower::{Borrower, Names, Timing};
-use super::requests::Validated;
 use super::{Reply, Services, decode_row, not_queued, person, read_store, requests, responses};
-use crate::writer::{ActRequest, BrakeAnswerRequest};
+use crate::writer::BrakeAnswerRequest;
 use pages::{ANY_PAGE, MAX_SCANNED, QUEUE_PAGE, acts_page, next_page, page, weightiest};
 
 const MICROS_PER_SECOND: i64 = 1_000_000;
@@ -45,58 +45,49 @@ impl Review for Services {
     async fn confirm(&self, call: Call<v1::ConfirmRequest>) -> Reply<v1::ActResponse> {
         let origin = person::origin(&call)?;
         let request = call.into_inner();
-        let who = (request.by.as_str(), request.why.as_str(), &origin);
-        let act = |violations: &mut Violations| {
+        let act = |request: &v1::ConfirmRequest, violations: &mut Violations| {
             let seen = seen(request.measure, request.since.as_ref(), violations);
             seen.map(|(measure, seen_since)| Act::Confirm { measure, seen_since })
         };
-        let (subject, key) = (&request.subject, &request.idempotency_key);
-        self.act(act_request(&self.peppers, "Confirm", &request, subject, who, key, act)).await
+        self.act("Confirm", request, &origin, act).await
     }
 
     async fn refuse(&self, call: Call<v1::RefuseRequest>) -> Reply<v1::ActResponse> {
         let origin = person::origin(&call)?;
         let request = call.into_inner();
-        let who = (request.by.as_str(), request.why.as_str(), &origin);
-        let act = |violations: &mut Violations| {
+        let act = |request: &v1::RefuseRequest, violations: &mut Violations| {
             let seen = seen(request.measure, request.since.as_ref(), violations);
             seen.map(|(measure, seen_since)| Act::Refuse { measure, seen_since })
         };
-        let (subject, key) = (&request.subject, &request.idempotency_key);
-        self.act(act_request(&self.peppers, "Refuse", &request, subject, who, key, act)).await
+        self.act("Refuse", request, &origin, act).await
     }
 
     async fn exempt(&self, call: Call<v1::ExemptRequest>) -> Reply<v1::ActResponse> {
         let origin = person::origin(&call)?;
         let request = call.into_inner();
-        let who = (request.by.as_str(), request.why.as_str(), &origin);
-        let act = |violations: &mut Violations| {
+        let act = |request: &v1::ExemptRequest, violations: &mut Violations| {
             let greatest = requests::measure("greatest".into(), request.greatest, violations);
             let until = required_time("until", request.until.as_ref(), violations);
             Some(Act::Exempt { greatest: greatest?, until: until? })
         };
-        let (subject, key) = (&request.subject, &request.idempotency_key);
-        self.act(act_request(&self.peppers, "Exempt", &request, subject, who, key, act)).await
+        self.act("Exempt", request, &origin, act).await
     }
 
     async fn r#override(&self, call: Call<v1::OverrideRequest>) -> Reply<v1::ActResponse> {
         let origin = person::origin(&call)?;
         let request = call.into_inner();
-        let who = (request.by.as_str(), request.why.as_str(), &origin);
-        let act = |violations: &mut Violations| {
+        let act = |request: &v1::OverrideRequest, violations: &mut Violations| {
             let measure = requests::measure("measure".into(), request.measure, violations);
             let until = required_time("until", request.until.as_ref(), violations);
             Some(Act::Override { measure: measure?, until: until? })
         };
-        let (subject, key) = (&request.subject, &request.idempotency_key);
-        self.act(act_request(&self.peppers, "Override", &request, subject, who, key, act)).await
+        self.act("Override", request, &origin, act).await
     }
 
     async fn lift(&self, call: Call<v1::LiftRequest>) -> Reply<v1::ActResponse> {
         let origin = person::origin(&call)?;
         let request = call.into_inner();
-        let who = (request.by.as_str(), request.why.as_str(), &origin);
-        let act = |violations: &mut Violations| {
+        let act = |request: &v1::LiftRequest, violations: &mut Violations| {
             let kind = match request.kind() {
                 v1::ActKind::Exemption => Ok(ActKind::Exemption),
                 v1::ActKind::Override => Ok(ActKind::Override),
@@ -106,8 +97,7 @@ impl Review for Services {
             };
             violations.check("kind", kind).map(Act::Lift)
         };
-        let (subject, key) = (&request.subject, &request.idempotency_key);
-        self.act(act_request(&self.peppers, "Lift", &request, subject, who, key, act)).await
+        self.act("Lift", request, &origin, act).await
     }
 
     async fn list_local(&self, call: Call<v1::ListLocalRequest>) -> Reply<v1::ListLocalResponse> {
@@ -188,10 +178,6 @@ impl Review for Services {
     }
 }
 
-fn tag(bytes: &[u8], violations: &mut Violations) -> Option<SubjectTag> {
-    violations.check("subject", SubjectTag::from_slice(bytes).ok_or("expected a tag of 32 bytes"))
-}
-
 /// What a person saw who confirms or refuses: the measure, and since when it was announced.
 fn seen(
     measure: i32,
@@ -213,49 +199,7 @@ fn required_time(field: &str, at: Option<&Timestamp>, violations: &mut Violation
     }
 }
 
-/// An act with every field checked. `who` is the person's name, the reason and the call's origin.
-fn act_request(
-    peppers: &crate::peppers::Peppers,
-    method: &str,
-    request: &impl Message,
-    subject: &[u8],
-    (by, why, origin): (&str, &str, &person::Origin),
-    key: &str,
-    act: impl FnOnce(&mut Violations) -> Option<Act>,
-) -> Validated<ActRequest> {
-    let mut violations = Violations::default();
-    requests::idempotency_key(key, &mut violations);
-    requests::free_text("idempotency_key".into(), key, &mut violations);
-    let subject = tag(subject, &mut violations);
-    let act = act(&mut violations);
-    let person = person::required(by, why, origin, &mut violations);
-    let request = requests::idempotency(peppers, method, key.to_owned(), request);
-    let act_request =
-        (|| Some(ActRequest { subject: subject?, act: act?, person: person?, request }))();
-    violations.finish(act_request)
-}
-
 impl Services {
-    /// Does what a person asks for, once for each idempotency key.
-    async fn act(&self, request: Validated<ActRequest>) -> Reply<v1::ActResponse> {
-        let request = request.map_err(|e| *e)?;
-        let subject = request.subject;
-        let done = self.writer.act(request).await.map_err(not_queued)?;
-        let done = done.map_err(|refused| responses::act_refused(&refused))?;
-        let this = self.clone();
-        let decision = read_store(move || {
-            let borrower = Borrower::of_tag(subject);
-            let profile = this.profile(&borrower)?;
-            Ok(this.decide(&borrower, &profile, Timing::InForce, this.now()).of_identifier(subject))
-        })
-        .await?;
-        Ok(Response::new(v1::ActResponse {
-            audit: done.audit,
-            decision,
-            repeated_request: done.repeated == Repeated::Yes,
-        }))
-    }
-
     fn queue(
         &self,
         limit: usize,
@@ -268,18 +212,19 @@ impl Services {
         for (key, value) in rows {
             let Some((since, subject)) = timer_of_key(&key) else { continue };
             let measure = measure(decode_row::<QueueRow>(&value)?.measure);
-            items.push(self.queue_item(subject, measure, since, at)?);
+            items.extend(self.queue_item(subject, measure, since, at)?);
         }
         Ok(v1::ListQueueResponse { items, next_page, as_of: Some(timestamp(at)) })
     }
 
+    /// `None` if manual actions have settled the measure for every customer with this tag.
     fn queue_item(
         &self,
         subject: SubjectTag,
         measure: Measure,
         since: Time,
         at: Time,
-    ) -> Result<v1::QueueItem, LedgerFault> {
+    ) -> Result<Option<v1::QueueItem>, LedgerFault> {
         let charters = self.charters.now();
         let known = subject_evidence(&self.store, &charters, subject)?;
         let decided = self.row::<DecisionRow>(subject)?.unwrap_or_default();
@@ -292,26 +237,32 @@ impl Services {
         let mut flags = responses::flag_accounts(&known, &explanation.flags);
         self.show_cases(subject, &mut flags)?;
         let (flags, flag_count) = weightiest(flags, measure);
-        let ground = Ground { scope: &scope, policies: &view.policies, local: &local };
-        let customers = local.customers.iter();
-        let customers = customers
-            .map(|it| self.customer_decision(&it.reference, at).map(|(customer, _)| customer));
-        let customers = customers.collect::<Result<_, _>>()?;
-        let apply = match view.mode {
-            Mode::Real => ground.apply(at).measure,
-            Mode::Simulated => Measure::None,
-        };
-        Ok(v1::QueueItem {
+        let mut people: Vec<Borrower> =
+            local.customers.iter().map(|it| Borrower::of_customer(&it.reference)).collect();
+        if people.is_empty() {
+            people.push(Borrower::of_tag(subject));
+        }
+        let (mut customers, mut apply) = (Vec::new(), 0);
+        let mut waits = local.stranger_waits || local.customers.is_empty();
+        for borrower in &people {
+            let profile = self.profile(borrower)?;
+            let person = self.decide(borrower, &profile, Timing::InForce, at);
+            waits |= person.waiting().any(|tag| tag.rows.tag == subject);
+            apply = apply.max(person.apply());
+            customers
+                .extend(borrower.customer.as_ref().map(|it| person.of_customer(it, self.epoch())));
+        }
+        Ok(waits.then(|| v1::QueueItem {
             subject: subject.0.to_vec(),
             measure: responses::measure_number(measure),
             since: Some(timestamp(since)),
             effective: responses::measure_number(scope.in_force(at)),
-            apply: responses::measure_number(apply),
+            apply,
             flags,
             flag_count,
             customers,
             braked: local.braked.is_some(),
-        })
+        }))
     }
 
     /// The manual actions that apply to a person, if there are any.

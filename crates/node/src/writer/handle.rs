@@ -4,12 +4,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use interlock_engine::charter::{BadCharter, SignedCharter};
-use interlock_engine::local::{Act, LocalDone, LocalRefused, Person};
+use interlock_engine::local::{Act, ActTarget, LocalDone, LocalRefused, Person};
 use interlock_engine::replica::{
     BrakeAnswered, CustomersChange, CustomersChanged, Drafted, Input, LoanBatch, LoansReported,
     PublishRefused, Published, Request,
 };
-use interlock_record::{SubjectTag, Time};
+use interlock_record::Time;
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::{mpsc, oneshot, watch};
 
@@ -106,8 +106,8 @@ pub struct PublishRequest {
 /// A person's act on a subject, on this member's node only.
 #[derive(Debug)]
 pub struct ActRequest {
-    /// The subject.
-    pub subject: SubjectTag,
+    /// Whom it is about.
+    pub target: ActTarget,
     /// What to do.
     pub act: Act,
     /// Who does it and why.
@@ -299,6 +299,11 @@ impl WriterHandle {
     /// Whether the platform has named its customers.
     pub fn has_customers(&self) -> bool {
         !self.report.borrow().customers.is_empty()
+    }
+
+    /// How many customers were registered without the pepper of this epoch.
+    pub fn customers_before(&self, epoch: u32) -> u64 {
+        self.report.borrow().customers.range(..epoch).map(|(_, count)| count).sum()
     }
 
     /// The number of the latest journal entry on disk, as it changes.

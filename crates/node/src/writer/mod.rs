@@ -261,10 +261,10 @@ impl Writer {
                     Some(person) => Input::Attested { ticket, statements, request, person },
                 });
             }
-            Command::Act(ActRequest { subject, act, person, request }, caller) => {
+            Command::Act(ActRequest { target, act, person, request }, caller) => {
                 let ticket = self.next_ticket();
                 self.act_callers.insert(ticket, caller);
-                batch.inputs.push(Input::Local { ticket, subject, act, person, request });
+                batch.inputs.push(Input::Local { ticket, target, act, person, request });
             }
             Command::AnswerBrake(answer, caller) => {
                 let ticket = self.next_ticket();

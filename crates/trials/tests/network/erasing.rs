@@ -275,7 +275,13 @@ fn what_people_did_about_a_subject_outlives_what_was_said_of_it() {
     let subject = SubjectTag([1; 32]);
     lone.step(
         at(1_000),
-        vec![Input::Local { ticket: 1, subject, act, person: person(), request: None }],
+        vec![Input::Local {
+            ticket: 1,
+            target: subject.into(),
+            act,
+            person: person(),
+            request: None,
+        }],
     );
     let erased = signers[0].sign(at(11_000), &[erase(id(&record, 0))]);
     lone.take(at(11_000), &[&erased]);

@@ -32,7 +32,7 @@ pub(crate) fn person() -> Person {
 }
 
 fn ask(number: u8, act: Act, request: Option<Request>) -> Input {
-    Input::Local { ticket: 9, subject: subject(number), act, person: person(), request }
+    Input::Local { ticket: 9, target: subject(number).into(), act, person: person(), request }
 }
 
 fn answer(step: &Step) -> Result<LocalDone, LocalRefused> {
@@ -72,6 +72,9 @@ pub(crate) fn journal_lines(lone: &Lone) -> Vec<String> {
             format!("dispute of {issuer} {} at {}", end.name(), second(&at))
         }
         LocalEvent::SimulatedFlag { .. } => "simulated flag".to_owned(),
+        LocalEvent::CustomerApplied { reference, to, .. } => {
+            format!("customer {reference} at {to}")
+        }
         LocalEvent::Customer { reference, measure, is_added, .. } => {
             format!(
                 "customer {reference} {} at {measure}",

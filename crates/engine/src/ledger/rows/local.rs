@@ -67,6 +67,9 @@ pub struct LocalRow {
     /// The same for overrides.
     #[prost(uint64, tag = "51")]
     pub overrides_from: u64,
+    /// Whether a measure awaits approval for an applicant who lacks the group limit or personal actions stored here.
+    #[prost(bool, tag = "52")]
+    pub stranger_waits: bool,
 }
 
 /// The platform's reference of a notice about a flag.
@@ -112,6 +115,14 @@ impl LocalRow {
             || self.overriding.is_some()
             || self.refusal.is_some()
             || !self.confirmations.is_empty()
+    }
+
+    /// The state without anything that was granted to a particular person.
+    pub(crate) fn for_stranger(&self) -> Self {
+        let general = |act: Option<&ActRow>| act.filter(|act| act.holder.is_empty()).cloned();
+        let (exemption, overriding) =
+            (general(self.exemption.as_ref()), general(self.overriding.as_ref()));
+        Self { exemption, overriding, group_limit: None, ..self.clone() }
     }
 
     /// Whether it says nothing but whose identifier it is.

@@ -2,17 +2,20 @@
 //! state, its journal entry, its entry in the audit log.
 
 mod brake;
+mod coverage;
 
 pub(crate) use brake::{BrakeAnswerRequest, answer_brake};
 
 use interlock_record::{Measure, SubjectTag, Time};
 
-use crate::charter::Charters;
-use crate::ledger::rows::{ActRow, DecisionRow, LocalRow};
-use crate::ledger::{Draft, LedgerFault, MetaKey};
+use self::coverage::{Changes, Coverage};
+use crate::ledger::rows::{ActRow, DecisionRow, LocalRow, ScopeRow};
+use crate::ledger::{Column, Draft, LedgerFault, MetaKey};
 use crate::local::{
-    Act, ActKind, AuditEntry, Ground, LocalDone, LocalRefused, MAX_OVERRIDE, Person, append_audit,
+    Act, ActKind, ActTarget, AuditEntry, Ground, LocalDone, LocalRefused, MAX_OVERRIDE, Person,
+    append_audit,
 };
+use crate::policy::Schedule;
 use crate::replica::accept::Feeds;
 use crate::replica::decide::Decisions;
 use crate::replica::idempotency::{PriorRequest, remember};
@@ -23,7 +26,7 @@ use crate::replica::work::Work;
 /// A person's request to act on a subject.
 pub(crate) struct ActRequest {
     pub ticket: u64,
-    pub subject: SubjectTag,
+    pub target: ActTarget,
     pub act: Act,
     pub person: Person,
     pub request: Option<Request>,
@@ -50,7 +53,8 @@ fn perform(
     feeds: &Feeds,
     work: &mut Work<'_>,
 ) -> Result<Result<LocalDone, LocalRefused>, LedgerFault> {
-    let ActRequest { subject, act, person, request, .. } = request;
+    let ActRequest { target, act, person, request, .. } = request;
+    let subject = target.identifiers[0].current;
     match PriorRequest::of(request.as_ref(), &work.draft)? {
         PriorRequest::None => {}
         PriorRequest::Done(done) => {
@@ -60,29 +64,32 @@ fn perform(
         }
         PriorRequest::KeyReused => return Ok(Err(LocalRefused::KeyReused)),
     }
-    let key = subject.0.to_vec();
-    let mut local = work.draft.row::<LocalRow>(&key)?.unwrap_or_default();
     let audit = audit_after(&work.draft)?;
-    let terms = match check_act(&act, (subject, &local), decisions, &feeds.charters, work)? {
-        Ok(terms) => terms,
-        Err(refused) => return Ok(Err(refused)),
-    };
-    let ActTerms { measure, until, announced_since } = terms;
     let row = ActRow {
-        measure: u32::from(measure.number()),
         at: work.now.micros(),
-        until: until.map(Time::micros),
-        announced_since: announced_since.map(Time::micros),
         by: person.by().to_owned(),
         why: person.why().to_owned(),
         audit,
         ..ActRow::default()
     };
-    act.keep(row, &mut local);
+    let policies = decisions.own_policies(&feeds.charters);
+    let coverage = Coverage::read(&target, &act, &feeds.charters, work)?;
+    let (terms, changes) = match plan(&act, &row, &coverage, &policies, work)? {
+        Ok(planned) => planned,
+        Err(refused) => return Ok(Err(refused)),
+    };
+    let ActTerms { measure, until, .. } = terms;
+    let subject = changes.keys().copied().min_by_key(|tag| *tag != subject).unwrap_or(subject);
     let detail = detail(&act, terms);
     let entry = AuditEntry { person: &person, act: act.name(), subject: Some(subject), detail };
     append_audit(&mut work.draft, work.now, entry)?;
-    work.draft.put(key, &local);
+    for (tag, local) in &changes {
+        if *local == LocalRow::default() {
+            work.draft.remove(Column::Local, tag.0.to_vec());
+        } else {
+            work.draft.put(tag.0.to_vec(), local);
+        }
+    }
     work.events.push(JournalEvent::Local(LocalEvent::Acted {
         act: act.name(),
         subject,
@@ -100,43 +107,81 @@ fn perform(
     };
     remember(request, &done, &mut work.draft);
     work.write_events();
-    decisions.redecide(subject, &feeds.charters, &feeds.heads, work)?;
+    for tag in changes.into_keys() {
+        decisions.redecide(tag, &feeds.charters, &feeds.heads, work)?;
+    }
     let applied = applied_to(&work.draft, subject)?;
     Ok(Ok(LocalDone { audit, applied, repeated: Repeated::No }))
 }
 
-/// Checks whether an act can be done, and returns its terms.
-fn check_act(
+/// An action's terms and the rows that it changes, or why it is refused.
+type Planned = Result<(ActTerms, Changes), LocalRefused>;
+
+/// Checks an action. `row` has its author, time and audit number.
+fn plan(
     act: &Act,
-    (subject, local): (SubjectTag, &LocalRow),
-    decisions: &mut Decisions,
-    charters: &Charters,
+    row: &ActRow,
+    coverage: &Coverage,
+    policies: &Schedule,
     work: &Work<'_>,
-) -> Result<Result<ActTerms, LocalRefused>, LedgerFault> {
+) -> Result<Planned, LedgerFault> {
     let now = work.now;
-    let later = |until: Time| {
-        if until > now { Ok(()) } else { Err(LocalRefused::UntilPast { until, now }) }
-    };
-    let for_a_while = |measure, until| {
-        later(until).map(|()| ActTerms { measure, until: Some(until), announced_since: None })
-    };
-    Ok(match *act {
-        Act::Exempt { greatest, until } => for_a_while(greatest, until),
+    let (kind, measure, until) = match *act {
         Act::Override { measure, .. } if measure > MAX_OVERRIDE => {
-            Err(LocalRefused::OverrideTooGrave)
+            return Ok(Err(LocalRefused::OverrideTooGrave));
         }
-        Act::Override { measure, until } => for_a_while(measure, until),
-        Act::Lift(kind) => check_lift(local, kind, now),
+        Act::Override { measure, until } => (ActKind::Override, measure, until),
+        Act::Exempt { greatest, until } => (ActKind::Exemption, greatest, until),
+        Act::Lift(kind @ (ActKind::Exemption | ActKind::Override)) => {
+            let lifted =
+                coverage.lift(kind, row.audit, work)?.ok_or(LocalRefused::NothingToLift(kind));
+            return Ok(lifted.map(|(measure, changes)| {
+                (ActTerms { measure, until: None, announced_since: None }, changes)
+            }));
+        }
+        Act::Lift(kind) => {
+            return Ok(on_each_tag(act, row, coverage, |_, local| check_lift(local, kind, now)));
+        }
         Act::Confirm { measure, seen_since } | Act::Refuse { measure, seen_since } => {
-            let decided = work.draft.row::<DecisionRow>(subject.as_bytes())?;
-            let decided = decided.unwrap_or_default();
-            let scope = decided.own.or(decided.consortium).unwrap_or_default();
-            let policies = decisions.own_policies(charters);
-            let ground = Ground { scope: &scope, policies: &policies, local };
             let refuses = matches!(act, Act::Refuse { .. });
-            check_answer(&ground, measure, seen_since, refuses, now)
+            let answer = |seen: Option<Time>| {
+                on_each_tag(act, row, coverage, |scope, local| {
+                    let seen = seen.map(|seen| coverage.exact_since(seen, scope, now));
+                    check_answer(&Ground { scope, policies, local }, measure, seen, refuses, now)
+                })
+            };
+            // The reviewer saw the proposal under one tag, and answers it under all.
+            return Ok(answer(seen_since).and_then(|_| answer(None)));
         }
-    })
+    };
+    if until <= now {
+        return Ok(Err(LocalRefused::UntilPast { until, now }));
+    }
+    let terms = ActTerms { measure, until: Some(until), announced_since: None };
+    Ok(Ok((terms, coverage.set(kind, terms.fill(row), work)?)))
+}
+
+/// Applies an action to each of the person's tags that passes `check`. It is refused if none does.
+fn on_each_tag(
+    act: &Act,
+    row: &ActRow,
+    coverage: &Coverage,
+    check: impl Fn(&ScopeRow, &LocalRow) -> Result<ActTerms, LocalRefused>,
+) -> Planned {
+    let mut changes = Changes::new();
+    let results = coverage.profile.tags.iter().map(|rows| {
+        let mut local = rows.local.as_deref().cloned().unwrap_or_default();
+        let terms = check(rows.scope(), &local)?;
+        act.keep(terms.fill(row), &mut local);
+        changes.insert(rows.tag, local);
+        Ok(terms)
+    });
+    let most_relevant = results.max_by_key(|result| match result {
+        Err(LocalRefused::NotProposed { announced, .. }) => (0, *announced),
+        Err(_) => (1, Measure::None),
+        Ok(ActTerms { measure, .. }) => (2, *measure),
+    });
+    most_relevant.expect("a target has at least one tag").map(|terms| (terms, changes))
 }
 
 /// The terms of an act: what it sets, and for how long.
@@ -145,6 +190,17 @@ struct ActTerms {
     measure: Measure,
     until: Option<Time>,
     announced_since: Option<Time>,
+}
+
+impl ActTerms {
+    fn fill(self, row: &ActRow) -> ActRow {
+        ActRow {
+            measure: self.measure.number().into(),
+            until: self.until.map(Time::micros),
+            announced_since: self.announced_since.map(Time::micros),
+            ..row.clone()
+        }
+    }
 }
 
 /// Checks a confirmation or a refusal: the measure must be announced, and the policy must require a

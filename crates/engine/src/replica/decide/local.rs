@@ -15,7 +15,7 @@ use crate::ledger::{Column, DisputeOf, Ledger, LedgerFault, MetaKey, dispute_key
 use crate::local::{ActKind, Applied, Because, Ground, LocalSettings, Mode, Proposal};
 use crate::policy::Schedule;
 use crate::replica::decide::brake::{Newly, WHILE_BRAKED};
-use crate::replica::decide::queue::update_queue;
+use crate::replica::decide::queue::{stranger_proposal, update_queue};
 use crate::replica::decide::{Decisions, RevisitCause, next_change, revisit_all, scope_row};
 use crate::replica::index::SubjectEvidence;
 use crate::replica::journal::{DisputeEnd, JournalEvent, LocalEvent};
@@ -125,6 +125,7 @@ impl Decisions {
             local.simulated = simulated;
         }
         local.group_limit = self.settings.group_limit(&local.customers).map(number);
+        self.touched_customers.extend(local.customers.iter().map(|it| it.reference.clone()));
         self.brake.answer(scope, &mut local, now);
         let ended = end_acts(subject, scope, &policies, &mut local, work);
         self.journal_disputes(subject, found.disputes, &mut local, work);
@@ -165,7 +166,7 @@ impl Decisions {
             &mut local,
             work,
         );
-        let proposal = match proposal {
+        let proposal = match proposal.or(stranger_proposal(scope, &policies, &mut local, now)) {
             Some(proposal) if self.concerns(subject, &local, work)? => Some(proposal),
             _ => None,
         };

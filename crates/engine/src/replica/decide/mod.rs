@@ -28,6 +28,7 @@ use crate::timeline::{Setting, Timeline, View, effective_changes};
 mod brake;
 mod checkpoint;
 mod counts;
+mod customers;
 mod diff;
 mod history;
 mod local;
@@ -58,6 +59,8 @@ pub(crate) struct Decisions {
     pub counts: MeasureCounts,
     pub brake: Brake,
     pub customers: CustomerCountsRow,
+    /// The customers whose measures may have changed in this step.
+    pub touched_customers: BTreeSet<String>,
     /// No timer is due before this.
     pub fired_through: Time,
 }
@@ -92,6 +95,7 @@ impl Decisions {
             counts: MeasureCounts::read(ledger)?,
             brake: Brake::read(ledger)?,
             customers: row(ledger, MetaKey::Customers.bytes())?.unwrap_or_default(),
+            touched_customers: BTreeSet::new(),
             fired_through: Time::MIN,
         })
     }

@@ -3,9 +3,10 @@
 
 use interlock_record::{Span, SubjectTag, Time};
 
-use crate::ledger::rows::{LocalRow, QueueRow};
+use crate::ledger::rows::{LocalRow, QueueRow, ScopeRow};
 use crate::ledger::{Column, Ledger as _, LedgerFault, evidence_of, timer_key};
-use crate::local::Proposal;
+use crate::local::{Ground, Proposal};
+use crate::policy::Schedule;
 use crate::replica::decide::Decisions;
 use crate::replica::journal::{JournalEvent, LocalEvent};
 use crate::replica::work::Work;
@@ -32,6 +33,19 @@ impl Decisions {
         let known = evidence_of(&work.draft, subject)?.unwrap_or_default();
         Ok(known.statements.iter().any(|row| row.position.member == self.me))
     }
+}
+
+/// The measure that awaits approval for a stranger who presented a customer's identifier.
+pub(super) fn stranger_proposal(
+    scope: &ScopeRow,
+    policies: &Schedule,
+    local: &mut LocalRow,
+    now: Time,
+) -> Option<Proposal> {
+    let stranger = local.stranger_waits.then(|| local.for_stranger())?;
+    let proposal = Ground { scope, policies, local: &stranger }.proposal(now);
+    local.stranger_waits = proposal.is_some();
+    proposal
 }
 
 /// Has everybody who is in the queue decided again.

@@ -5,7 +5,7 @@ use interlock_record::{
 };
 
 use crate::charter::SignedCharter;
-use crate::local::{Act, Person};
+use crate::local::{Act, ActTarget, Person};
 use crate::replica::clock::ClockSample;
 use crate::replica::interface::claims::{CharterClaim, Extent, HeadClaim};
 use crate::replica::interface::customers::CustomersChange;
@@ -99,8 +99,8 @@ pub enum Input {
     Local {
         /// Names the caller; comes back in [`Effect::LocalDone`](crate::replica::Effect::LocalDone).
         ticket: u64,
-        /// The subject.
-        subject: SubjectTag,
+        /// Whom it is about.
+        target: ActTarget,
         /// What.
         act: Act,
         /// Who and why.

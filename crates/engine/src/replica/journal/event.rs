@@ -203,7 +203,7 @@ pub struct JournalEntry {
 }
 
 /// The names of events that are no accepted statements.
-const NAMES: [&str; 34] = [
+const NAMES: [&str; 35] = [
     "STATEMENT_INERT",
     "DECISION_ANNOUNCED",
     "DECISION_EFFECTIVE",
@@ -222,6 +222,7 @@ const NAMES: [&str; 34] = [
     "FLAG_SIMULATED",
     "CUSTOMER_ADDED",
     "CUSTOMER_REMOVED",
+    "CUSTOMER_APPLIED",
     "BRAKE_ENGAGED",
     "BREAKER_TRIPPED",
     "EQUIVOCATION",

@@ -20,6 +20,8 @@ const DISPUTE_CLOSED: u32 = 36;
 const SIMULATED_FLAG: u32 = 37;
 const CUSTOMER: u32 = 38;
 const BRAKED: u32 = 39;
+/// The `reason` of a `CUSTOMER` row that is a change of measure. Older versions read it as a registration.
+const MEASURE_CHANGED: u32 = 1;
 
 /// An event of this node alone.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -127,6 +129,19 @@ pub enum LocalEvent {
         /// When.
         at: Time,
     },
+    /// A customer's measure has changed in a way that the events of the customer's tags do not show.
+    CustomerApplied {
+        /// The deciding tag.
+        subject: SubjectTag,
+        /// The customer's reference.
+        reference: String,
+        /// The measure before.
+        from: Measure,
+        /// The measure from then on.
+        to: Measure,
+        /// When.
+        at: Time,
+    },
     /// The brake began to make measures wait for a person.
     Braked {
         /// The first subject that waits.
@@ -171,6 +186,7 @@ impl LocalEvent {
             Self::SimulatedFlag { .. } => "FLAG_SIMULATED",
             Self::Customer { is_added: true, .. } => "CUSTOMER_ADDED",
             Self::Customer { is_added: false, .. } => "CUSTOMER_REMOVED",
+            Self::CustomerApplied { .. } => "CUSTOMER_APPLIED",
             Self::Braked { .. } => "BRAKE_ENGAGED",
         }
     }
@@ -220,6 +236,12 @@ impl LocalEvent {
             Self::Customer { subject, reference, measure, is_added, at } => {
                 (row.kind, row.subject) = (CUSTOMER, subject.0.to_vec());
                 (row.to, row.at, row.own) = (number(measure), at.micros(), *is_added);
+                row.code.clone_from(reference);
+            }
+            Self::CustomerApplied { subject, reference, from, to, at } => {
+                (row.kind, row.subject) = (CUSTOMER, subject.0.to_vec());
+                (row.from, row.to, row.at) = (number(from), number(to), at.micros());
+                (row.own, row.reason) = (true, MEASURE_CHANGED);
                 row.code.clone_from(reference);
             }
             Self::Braked { subject, measure, at } => {
@@ -272,6 +294,9 @@ impl LocalEvent {
             }
             SIMULATED_FLAG => {
                 Self::SimulatedFlag { id: StatementId::from_slice(&row.statement)?, subject }
+            }
+            CUSTOMER if row.reason == MEASURE_CHANGED => {
+                Self::CustomerApplied { subject, reference: row.code.clone(), from, to, at: at()? }
             }
             CUSTOMER => Self::Customer {
                 subject,

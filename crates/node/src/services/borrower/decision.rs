@@ -123,12 +123,30 @@ impl<'a> PersonDecision<'a> {
         acts
     }
 
-    /// The tags whose measures await approval for this person, but are not in the review queue.
+    /// The answer for one of the person's customer references, while `epoch` is current.
+    pub(in crate::services) fn of_customer(
+        &self,
+        reference: &str,
+        epoch: u32,
+    ) -> v1::CustomerDecision {
+        let row = self.profile.customers.get(reference);
+        v1::CustomerDecision {
+            reference: reference.to_owned(),
+            group: row.map(|row| row.group.clone()).unwrap_or_default(),
+            apply: self.apply(),
+            removed: row.is_none(),
+            outdated: row.is_some_and(|row| row.epoch < epoch),
+        }
+    }
+
+    /// The tags whose measures await approval for this person.
+    pub(in crate::services) fn waiting(&self) -> impl Iterator<Item = &TagDecision<'a>> {
+        self.tags.iter().filter(|tag| self.ground(tag).proposal(self.at).is_some())
+    }
+
+    /// Those of them that are not in the review queue.
     pub(super) fn unqueued(&self) -> Vec<SubjectTag> {
-        let unqueued = self.tags.iter().filter(|tag| {
-            tag.local.queued.is_none() && self.ground(tag).proposal(self.at).is_some()
-        });
-        unqueued.map(|tag| tag.rows.tag).collect()
+        self.waiting().filter(|tag| tag.local.queued.is_none()).map(|tag| tag.rows.tag).collect()
     }
 
     /// The decision of `shown`, with what to enforce for all identifiers whose index is included.

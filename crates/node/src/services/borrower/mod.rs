@@ -38,7 +38,8 @@ pub(super) type PersonEvidence = BTreeMap<SubjectTag, SubjectEvidence>;
 /// A person as a request names them. It holds no raw identifier.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Borrower {
-    /// The identifiers, the preferred one first. Empty only in an [`Applicant`] without a valid one.
+    /// The identifiers, the preferred one first. Empty only for [`Self::of_customer`] and an
+    /// [`Applicant`] without a valid one.
     pub identifiers: Vec<IdentifierTags>,
     /// The customer reference, if the request gave one.
     pub customer: Option<String>,
@@ -56,6 +57,11 @@ impl Borrower {
             by_tag: true,
             ..Self::default()
         }
+    }
+
+    /// A registered customer, whose identifiers [`Services::profile`] reads.
+    pub(super) fn of_customer(reference: &str) -> Self {
+        Self { customer: Some(reference.to_owned()), ..Self::default() }
     }
 
     /// The identifier under which statements are recorded.

@@ -150,6 +150,9 @@ fn local_detail(event: &LocalEvent) -> Value {
         LocalEvent::Customer { subject, reference, measure, at, .. } => json!({
             "subject": subject, "customer": reference, "measure": measure, "at": at,
         }),
+        LocalEvent::CustomerApplied { subject, reference, from, to, at } => json!({
+            "subject": subject, "customer": reference, "from": from, "to": to, "at": at,
+        }),
         LocalEvent::Braked { subject, measure, at } => json!({
             "subject": subject, "measure": measure, "at": at,
         }),

@@ -5,10 +5,10 @@ use interlock_engine::ledger::rows::LocalRow;
 use interlock_engine::ledger::{LedgerFault, Row, reference_of_key};
 use interlock_engine::replica::{JournalEvent, JournalPage, LocalEvent};
 use interlock_record::{Measure, SubjectTag};
-use interlock_wire::{timestamp, v1};
+use interlock_wire::v1;
 
-use super::super::{Services, responses};
-use super::watch_decisions::{Filter, decision_event, entry_event};
+use super::super::Services;
+use super::watch_decisions::{Filter, applied_event, decision_event, entry_event};
 
 /// The decisions on these customers that pass the filter. What was never decided, or is over, is left out.
 pub(super) fn customers_state(
@@ -39,7 +39,7 @@ pub(super) fn customers_state(
     Ok(state)
 }
 
-fn measure_of(number: i32) -> Measure {
+pub(super) fn measure_of(number: i32) -> Measure {
     let measure = u32::try_from(number).ok().and_then(Measure::from_number);
     measure.unwrap_or(Measure::None)
 }
@@ -63,17 +63,21 @@ pub(super) fn customers_events(
             }) => {
                 let (none, measure) = (Measure::None, *measure);
                 let (from, to) = if *is_added { (none, measure) } else { (measure, none) };
-                let event = v1::DecisionEvent {
-                    change: v1::DecisionChange::Applied.into(),
-                    subject: subject.0.to_vec(),
-                    scope: v1::Scope::Local.into(),
-                    from: responses::measure_number(from),
-                    to: responses::measure_number(to),
-                    at: Some(timestamp(*at)),
-                    ..v1::DecisionEvent::default()
-                };
-                (entry_event(entry, filter, (*subject, [from, to], event)), Some(reference))
+                (
+                    entry_event(entry, filter, applied_event(*subject, [from, to], *at)),
+                    Some(reference),
+                )
             }
+            JournalEvent::Local(LocalEvent::CustomerApplied {
+                subject,
+                reference,
+                from,
+                to,
+                at,
+            }) => (
+                entry_event(entry, filter, applied_event(*subject, [*from, *to], *at)),
+                Some(reference),
+            ),
             _ => (decision_event(entry, filter), None),
         };
         let Some(event) = event else { continue };

@@ -10,7 +10,7 @@ use interlock_engine::ledger::{CUSTOMERS, Column, LedgerFault, Row};
 use interlock_engine::replica::{
     DecidedMeasure, EntryFilter, JournalEntry, JournalEvent, JournalPage, LocalEvent,
 };
-use interlock_record::{Measure, SubjectTag};
+use interlock_record::{Measure, SubjectTag, Time};
 use interlock_wire::{Violations, timestamp, v1};
 use tokio_stream::Stream;
 use tonic::Status;
@@ -24,6 +24,7 @@ use super::super::{
 };
 
 use super::watch_customers::{customers_events, customers_state};
+use super::watch_people::WatchedPeople;
 
 /// How long the state of customers waits at most for records that others have and the node lacks.
 const CATCH_UP_PATIENCE: Duration = Duration::from_secs(60);
@@ -44,6 +45,8 @@ pub(super) struct Filter {
     changes: Vec<i32>,
     /// Only this member's customers, with their references.
     customers: bool,
+    /// The people of a watch by raw identifiers, in place of `subjects`.
+    people: Option<Arc<WatchedPeople>>,
 }
 
 impl Filter {
@@ -68,11 +71,13 @@ pub(super) fn watch_decisions(
     let begin = violations.check("start", begin);
     let (at_least, begin) = violations.finish(at_least.zip(begin)).map_err(|e| *e)?;
     let changes = request.changes.clone();
-    let (subjects, customers) = (
-        subjects.into_iter().flat_map(|it| it.identifiers).flat_map(|it| it.all).collect(),
-        request.customers,
-    );
-    let filter = Filter { at_least, subjects, changes, customers };
+    let customers = request.customers;
+    let (subjects, people) = if customers || subjects.iter().all(|it| it.by_tag) {
+        (subjects.iter().flat_map(Borrower::tags).collect(), None)
+    } else {
+        (BTreeSet::new(), Some(Arc::new(WatchedPeople::new(subjects))))
+    };
+    let filter = Filter { at_least, subjects, changes, customers, people };
     let end = *services.writer.watch_journal().borrow();
     let (start, with_state) = if request.cursor.is_empty() {
         (end, begin != v1::WatchStart::Tail)
@@ -111,7 +116,11 @@ async fn send_decisions(
     let caught_up = |number, subjects| Message {
         kind: Some(v1::watch_decisions_response::Kind::CaughtUp(v1::StateEnd {
             subjects,
-            outdated_customers: 0,
+            outdated_customers: if filter.customers {
+                services.writer.customers_before(services.epoch())
+            } else {
+                0
+            },
         })),
         cursor: cursor(number),
     };
@@ -124,10 +133,13 @@ async fn send_decisions(
     };
     let heartbeat = |number| Some(caught_up(number, 0));
     let changes = JournalRange::after(start, EntryFilter::Changes);
-    if filter.customers {
+    if filter.customers || filter.people.is_some() {
         let messages = |page: Arc<JournalPage>| {
             let (this, filter) = (services.clone(), filter.clone());
-            let events = read_for_stream(move || customers_events(&this, &filter, &page));
+            let events = read_for_stream(move || match &filter.people {
+                Some(people) => people.events(&this, &filter, &page),
+                None => customers_events(&this, &filter, &page),
+            });
             async move { Ok(events.await?.into_iter().map(message).collect()) }
         };
         return send_journal_pages(services, changes, sender, messages, heartbeat).await;
@@ -169,6 +181,11 @@ async fn send_state(
     filter: &Arc<Filter>,
     sender: &MessageSender<Message>,
 ) -> Result<u64, Status> {
+    if let Some(people) = filter.people.clone() {
+        let (this, filter) = (services.clone(), filter.clone());
+        let decisions = read_for_stream(move || people.state(&this, &filter)).await?;
+        return Ok(send_part(decisions, sender).await);
+    }
     let mut scan = if filter.customers {
         SubjectScan::from(&services.store, Column::Local, CUSTOMERS, SUBJECTS_AT_ONCE)
     } else {
@@ -185,15 +202,22 @@ async fn send_state(
             Ok((scan, decisions))
         })
         .await?;
-        let Some(decisions) = decisions else { return Ok(count) };
-        for decision in decisions {
-            let kind = Some(v1::watch_decisions_response::Kind::State(decision));
-            if sender.send(Ok(Message { kind, cursor: String::new() })).await.is_err() {
-                return Ok(count);
-            }
-            count += 1;
-        }
+        let Some(decisions) = decisions.filter(|_| !sender.is_closed()) else { return Ok(count) };
+        count += send_part(decisions, sender).await;
     }
+}
+
+/// Sends a part of the state, and returns how many decisions the client got.
+async fn send_part(decisions: Vec<v1::SubjectDecision>, sender: &MessageSender<Message>) -> u64 {
+    let mut count = 0;
+    for decision in decisions {
+        let kind = Some(v1::watch_decisions_response::Kind::State(decision));
+        if sender.send(Ok(Message { kind, cursor: String::new() })).await.is_err() {
+            break;
+        }
+        count += 1;
+    }
+    count
 }
 
 fn wanted_decisions(
@@ -296,17 +320,26 @@ fn local_event(local: &LocalEvent) -> Option<EventParts> {
         }
         _ => return None,
     };
+    let (subject, measures, event) = applied_event(*subject, [*from, *to], *at);
+    Some((
+        subject,
+        measures,
+        v1::DecisionEvent { change: change.into(), applied_because: because.into(), ..event },
+    ))
+}
+
+/// A change of the measure to enforce.
+pub(super) fn applied_event(subject: SubjectTag, [from, to]: [Measure; 2], at: Time) -> EventParts {
     let event = v1::DecisionEvent {
-        change: change.into(),
+        change: v1::DecisionChange::Applied.into(),
         subject: subject.0.to_vec(),
         scope: v1::Scope::Local.into(),
-        from: responses::measure_number(*from),
-        to: responses::measure_number(*to),
-        at: Some(timestamp(*at)),
-        applied_because: because.into(),
+        from: responses::measure_number(from),
+        to: responses::measure_number(to),
+        at: Some(timestamp(at)),
         ..v1::DecisionEvent::default()
     };
-    Some((*subject, [*from, *to], event))
+    (subject, [from, to], event)
 }
 
 #[cfg(test)]
@@ -349,6 +382,7 @@ mod tests {
                 subjects: BTreeSet::new(),
                 changes: Vec::new(),
                 customers: false,
+                people: None,
             };
             let (sender, mut messages) = mpsc::channel(1);
             let sending = async move { send_state(&services, &Arc::new(filter), &sender).await };

@@ -1,0 +1,78 @@
+//! Journals changes of a customer's measure that no tag's event shows.
+//!
+//! Usually that measure is the most severe one of the customer's tags. It differs if, for example, a
+//! phone is shared with a customer of another group, or an action on a document covers a later phone.
+
+use std::collections::BTreeSet;
+
+use interlock_record::Measure;
+
+use crate::charter::Charters;
+use crate::ledger::rows::{CustomerRow, LocalRow, measure};
+use crate::ledger::{LedgerFault, customer_key};
+use crate::local::{Ground, Mode, Profile, TagRows};
+use crate::replica::decide::Decisions;
+use crate::replica::journal::{JournalEvent, LocalEvent};
+use crate::replica::work::Work;
+
+impl Decisions {
+    /// Compares the measure of each touched customer with what the journal has shown.
+    pub(crate) fn journal_customers(
+        &mut self,
+        charters: &Charters,
+        work: &mut Work<'_>,
+    ) -> Result<(), LedgerFault> {
+        let touched = std::mem::take(&mut self.touched_customers);
+        if touched.is_empty() {
+            return Ok(());
+        }
+        let (now, policies, mode) = (work.now, self.own_policies(charters), self.settings.mode);
+        let apply = |rows: &TagRows, local: &LocalRow| match mode {
+            Mode::Real => {
+                Ground { scope: rows.scope(), policies: &policies, local }.apply(now).measure
+            }
+            Mode::Simulated => Measure::None,
+        };
+        let mut done = BTreeSet::new();
+        for reference in touched {
+            if done.contains(&reference) {
+                continue;
+            }
+            let profile =
+                Profile::read(&work.draft, &[], Some(&reference), charters.at(now).pepper_epoch)?;
+            let for_person = profile
+                .tags
+                .iter()
+                .map(|rows| (apply(rows, &profile.local(rows, &self.settings)), rows.tag));
+            let Some((to, subject)) = for_person.max() else { continue };
+            for (reference, row) in &profile.customers {
+                if !done.insert(reference.clone()) {
+                    continue;
+                }
+                let own = profile.tags.iter().filter(|rows| row.has(rows.tag));
+                let by_tags = own
+                    .filter_map(|rows| Some(apply(rows, rows.local.as_ref()?)))
+                    .max()
+                    .unwrap_or(to);
+                let from = row.applied.map_or(by_tags, measure);
+                let applied = (to != by_tags).then(|| to.number().into());
+                if applied != row.applied {
+                    work.draft
+                        .put(customer_key(reference), &CustomerRow { applied, ..row.clone() });
+                }
+                if from != to {
+                    let event = LocalEvent::CustomerApplied {
+                        subject,
+                        reference: reference.clone(),
+                        from,
+                        to,
+                        at: now,
+                    };
+                    work.events.push(JournalEvent::Local(event));
+                }
+            }
+        }
+        work.write_events();
+        Ok(())
+    }
+}

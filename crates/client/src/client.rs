@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use tonic::{Status, Streaming, transport};
 
+use crate::borrower::misses_subject;
 use crate::error::root_cause;
 use crate::token::{Bearer, Channel};
 use crate::{Error, NodeAddress, Rpc};
@@ -91,6 +92,9 @@ impl Client {
         for _ in 1..attempts {
             let error = match attempt().await {
                 Ok(response) => return Ok(response),
+                Err(error) if request.names_borrower() && misses_subject(&error) => {
+                    return Err(self.borrowers_unsupported());
+                }
                 Err(error) => error,
             };
             let requested = error.refusal().and_then(|refusal| refusal.retry_after);

@@ -9,7 +9,20 @@ use crate::view::DiagnosticView;
 ///
 /// `None` if the code has no entry or an argument is missing: show the node's sentence instead.
 pub fn message(diagnostic: &DiagnosticView) -> Option<Message> {
-    clock(diagnostic).or_else(|| signing(diagnostic)).or_else(|| connection(diagnostic))
+    clock(diagnostic)
+        .or_else(|| signing(diagnostic))
+        .or_else(|| connection(diagnostic))
+        .or_else(|| borrower(diagnostic))
+}
+
+fn borrower(diagnostic: &DiagnosticView) -> Option<Message> {
+    Some(match diagnostic.code {
+        Code::CustomerUnknown => msg!(node_customer_unknown),
+        Code::CustomerOutdated => msg!(node_customer_outdated),
+        Code::CustomerUntyped => msg!(node_customer_untyped),
+        Code::OldPepperMissing => msg!(node_old_pepper_missing, epoch = diagnostic.arg("epoch")?),
+        _ => return None,
+    })
 }
 
 fn clock(diagnostic: &DiagnosticView) -> Option<Message> {

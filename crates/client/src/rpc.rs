@@ -27,15 +27,26 @@ pub trait Rpc: Clone + Send + Sync {
     /// Whether the client repeats the call after a transient failure.
     const RETRIED: bool = true;
 
+    /// Whether the request names its people in a way that older nodes do not know.
+    #[doc(hidden)]
+    fn names_borrower(&self) -> bool {
+        false
+    }
+
     #[doc(hidden)]
     fn send(self, channel: Channel) -> impl Future<Output = Result<Self::Response, Status>> + Send;
 }
 
 macro_rules! rpcs {
-    ($($client:ident.$method:ident($request:ident) -> $response:ty $(, retried = $retried:literal)?;)+) => {$(
+    ($($client:ident.$method:ident($request:ident) -> $response:ty $(, retried = $retried:literal)? $(=> $names:expr)?;)+) => {$(
         impl Rpc for v1::$request {
             type Response = $response;
             $(const RETRIED: bool = $retried;)?
+
+            $(fn names_borrower(&self) -> bool {
+                let names: fn(&Self) -> bool = $names;
+                names(self)
+            })?
 
             async fn send(self, channel: Channel) -> Result<$response, Status> {
                 let mut client = $client::new(channel).max_decoding_message_size(MAX_ANSWER_BYTES);
@@ -50,10 +61,14 @@ rpcs! {
     AccessClient.create_token(CreateTokenRequest) -> v1::CreateTokenResponse, retried = false;
     AccessClient.list_tokens(ListTokensRequest) -> v1::ListTokensResponse;
     AccessClient.revoke_token(RevokeTokenRequest) -> v1::RevokeTokenResponse;
-    ActivitiesClient.check_application(CheckApplicationRequest) -> v1::CheckApplicationResponse;
-    ActivitiesClient.record_activity(RecordActivityRequest) -> v1::PublishResponse;
-    ActivitiesClient.close_activity(CloseActivityRequest) -> v1::CloseActivityResponse;
-    ActivitiesClient.dispute_activity(DisputeActivityRequest) -> v1::DisputeActivityResponse;
+    ActivitiesClient.check_application(CheckApplicationRequest) -> v1::CheckApplicationResponse
+        => |it| it.applicant.as_ref().is_some_and(is_customer);
+    ActivitiesClient.record_activity(RecordActivityRequest) -> v1::PublishResponse
+        => |it| it.activities.iter().all(|item| item.borrower.is_some());
+    ActivitiesClient.close_activity(CloseActivityRequest) -> v1::CloseActivityResponse
+        => |it| it.activities.iter().all(|item| item.borrower.is_some());
+    ActivitiesClient.dispute_activity(DisputeActivityRequest) -> v1::DisputeActivityResponse
+        => |it| it.borrower.is_some();
     // Each attempt makes the node read its whole store.
     BackupClient.make_backup(MakeBackupRequest) -> Streaming<v1::MakeBackupResponse>, retried = false;
     CustomersClient.add_customers(AddCustomersRequest) -> v1::AddCustomersResponse;
@@ -77,28 +92,43 @@ rpcs! {
     PlatformClient.recall(RecallRequest) -> v1::PublishResponse;
     PlatformClient.open_dispute(OpenDisputeRequest) -> v1::PublishResponse;
     PlatformClient.resolve_dispute(ResolveDisputeRequest) -> v1::PublishResponse;
-    PlatformClient.raise_cure(RaiseCureRequest) -> v1::PublishResponse;
+    PlatformClient.raise_cure(RaiseCureRequest) -> v1::PublishResponse
+        => |it| it.borrower.is_some();
     PlatformClient.report_receipt(ReportReceiptRequest) -> v1::PublishResponse;
-    PlatformClient.lookup(LookupRequest) -> v1::LookupResponse;
-    PlatformClient.explain(ExplainRequest) -> v1::ExplainResponse;
-    PlatformClient.get_notice(GetNoticeRequest) -> v1::GetNoticeResponse;
+    PlatformClient.lookup(LookupRequest) -> v1::LookupResponse
+        => |it| it.subjects.is_empty() && it.applicants.iter().all(is_customer);
+    PlatformClient.explain(ExplainRequest) -> v1::ExplainResponse
+        => |it| it.borrower.is_some();
+    PlatformClient.get_notice(GetNoticeRequest) -> v1::GetNoticeResponse
+        => |it| it.borrower.is_some();
     PlatformClient.list_flags(ListFlagsRequest) -> v1::ListFlagsResponse;
-    PlatformClient.get_flags(GetFlagsRequest) -> v1::GetFlagsResponse;
+    PlatformClient.get_flags(GetFlagsRequest) -> v1::GetFlagsResponse
+        => |it| it.borrower.is_some() && it.statements.is_empty();
     PlatformClient.watch_decisions(WatchDecisionsRequest) -> Streaming<v1::WatchDecisionsResponse>;
-    ProofClient.export_decision(ExportDecisionRequest) -> Streaming<v1::ExportDecisionResponse>;
+    ProofClient.export_decision(ExportDecisionRequest) -> Streaming<v1::ExportDecisionResponse>
+        => |it| it.borrower.is_some();
     ProofClient.replay_log(ReplayLogRequest) -> v1::ReplayLogResponse;
     ReviewClient.list_queue(ListQueueRequest) -> v1::ListQueueResponse;
-    ReviewClient.confirm(ConfirmRequest) -> v1::ActResponse;
-    ReviewClient.refuse(RefuseRequest) -> v1::ActResponse;
-    ReviewClient.exempt(ExemptRequest) -> v1::ActResponse;
-    ReviewClient.r#override(OverrideRequest) -> v1::ActResponse;
-    ReviewClient.lift(LiftRequest) -> v1::ActResponse;
+    ReviewClient.confirm(ConfirmRequest) -> v1::ActResponse
+        => |it| it.borrower.is_some();
+    ReviewClient.refuse(RefuseRequest) -> v1::ActResponse
+        => |it| it.borrower.is_some();
+    ReviewClient.exempt(ExemptRequest) -> v1::ActResponse
+        => |it| it.borrower.is_some();
+    ReviewClient.r#override(OverrideRequest) -> v1::ActResponse
+        => |it| it.borrower.is_some();
+    ReviewClient.lift(LiftRequest) -> v1::ActResponse
+        => |it| it.borrower.is_some();
     ReviewClient.list_local(ListLocalRequest) -> v1::ListLocalResponse;
     ReviewClient.list_disputes(ListDisputesRequest) -> v1::ListDisputesResponse;
     ReviewClient.list_audit(ListAuditRequest) -> v1::ListAuditResponse;
     ReviewClient.answer_brake(AnswerBrakeRequest) -> v1::AnswerBrakeResponse;
     ReviewClient.list_lookups(ListLookupsRequest) -> Streaming<v1::ListLookupsResponse>;
     SteppingClient.step(StepRequest) -> v1::StepResponse;
+}
+
+const fn is_customer(applicant: &v1::Applicant) -> bool {
+    applicant.identifiers.is_empty() && !applicant.customer.is_empty()
 }
 
 /// `PreviewRecall` shares its request type with `Recall`.

@@ -412,6 +412,7 @@ explain_as_of =
        *[no] as of { $time }
     }
 explain_clock_warning = this node's clock is wrong ({ $state }: { $problem }): a measure may be missing, or may have ended
+explain_note_incomplete = This result may be incomplete: { $problem }.
 
 ## Node diagnostics
 ##
@@ -437,6 +438,10 @@ node_cannot_listen = the node cannot listen on { $address }, its address in the 
 node_peer_unreachable = the peer's address is invalid or accepts no connections ({ $reason })
 node_peer_error = the handshake or the stream failed ({ $reason })
 node_peer_left = the charter has retired all of the peer's feeds
+node_customer_unknown = no customer is registered with this reference
+node_customer_outdated = the customer was registered without the current pepper and must be registered again
+node_customer_untyped = the types of the customer's identifiers are unknown; register the customer again with raw identifiers
+node_old_pepper_missing = this node lacks the pepper for epoch { $epoch }, so flags under that pepper are not covered
 node_peer_feed_retired = the charter has retired the feed that the peer uses
 node_peer_moved = the peer has moved to its new address
 node_peer_closed = the peer closed the stream
@@ -618,6 +623,10 @@ doctor_charter_unreadable = this release cannot read charter version { $version 
 doctor_charter_unreadable_why = the node receives no new records
 doctor_next_pepper_missing = the pepper for epoch { $epoch } is missing
 doctor_next_pepper_missing_why = identifiers cannot be looked up once it takes effect
+doctor_old_pepper_missing = the pepper for the earlier epoch { $epoch } is missing
+doctor_old_pepper_missing_why = look-ups and cures miss all flags under that pepper
+doctor_customers_outdated = customers registered without the newest pepper: { $count }
+doctor_customers_outdated_why = the customer stream misses their flags under that pepper
 doctor_catching_up =
     { $count ->
         [one] the node is still fetching the content of { $count } statement

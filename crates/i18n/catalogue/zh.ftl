@@ -393,6 +393,7 @@ explain_as_of =
        *[no] 数据截至 { $time }
     }
 explain_clock_warning = 本节点时钟有误（{ $state }: { $problem }）：可能缺少某项措施，或某项措施已经结束
+explain_note_incomplete = 结果可能不完整：{ $problem }。
 
 ## Node diagnostics
 ##
@@ -418,6 +419,10 @@ node_cannot_listen = 节点无法监听章程所列的地址 { $address }（{ $e
 node_peer_unreachable = 对方地址无效或无法连通（{ $reason }）
 node_peer_error = 握手或数据传输失败（{ $reason }）
 node_peer_left = 章程已停用对方的全部签名序列
+node_customer_unknown = 该客户编号未登记
+node_customer_outdated = 该客户登记时未使用当前密钥（pepper），请重新登记
+node_customer_untyped = 该客户的标识类型未知，请使用原始号码重新登记
+node_old_pepper_missing = 本节点缺少第 { $epoch } 期密钥（pepper），无法匹配该期的标记
 node_peer_feed_retired = 章程已停用对方所用的签名序列
 node_peer_moved = 对方已迁至新地址
 node_peer_closed = 对方关闭了连接
@@ -599,6 +604,10 @@ doctor_charter_unreadable = 程序无法读取章程第 { $version } 版
 doctor_charter_unreadable_why = 节点收不到新记录
 doctor_next_pepper_missing = 缺少第 { $epoch } 期密钥（pepper）
 doctor_next_pepper_missing_why = 新密钥生效后，将无法查询证件号码
+doctor_old_pepper_missing = 缺少此前第 { $epoch } 期的密钥（pepper）
+doctor_old_pepper_missing_why = 查询和还款报送将遗漏该期的全部标记
+doctor_customers_outdated = 有 { $count } 位客户登记时未使用最新密钥（pepper）
+doctor_customers_outdated_why = 客户订阅将遗漏这些客户在新密钥下的标记
 doctor_catching_up = 节点仍在获取 { $count } 条内容
 doctor_catching_up_why = 在此之前，统计到的放款机构数偏低
 doctor_catching_up_fix = 请等待，节点会自动完成

@@ -1,10 +1,10 @@
-//! Acts at the node: the subject made a tag, the act done once, and what holds afterwards shown.
+//! Acts at the node:  the act done once, and what holds afterwards shown.
 
 use clap::Args;
 use interlock_client::view::ActView;
-use interlock_client::{Client, Error, random_key};
+use interlock_client::{Client, Error, random_key, v1};
 
-use super::{NodeArgs, PersonArgs, SubjectArgs};
+use super::{BorrowerArgs, NodeArgs, PersonArgs, warn_of_gap};
 use crate::exit::Exit;
 use crate::output::Output;
 use crate::view::Render;
@@ -13,7 +13,7 @@ use crate::view::Render;
 #[derive(Debug, Clone, Args)]
 pub(crate) struct ActArgs {
     #[command(flatten)]
-    subject: SubjectArgs,
+    subject: BorrowerArgs,
     #[command(flatten)]
     person: PersonArgs,
     #[command(flatten)]
@@ -23,8 +23,10 @@ pub(crate) struct ActArgs {
 /// What every request of an act has.
 #[derive(Debug, Clone)]
 pub(crate) struct ActFields {
-    /// The subject's tag.
+    /// The subject's tag, unless `borrower` is set.
     pub subject: Vec<u8>,
+    /// The person.
+    pub borrower: Option<v1::Borrower>,
     /// Who.
     pub by: String,
     /// Why.
@@ -41,18 +43,22 @@ impl ActArgs {
     pub(crate) async fn act<Q>(
         self,
         output: &mut Output,
-        request: impl FnOnce(ActFields) -> Q,
-        send: impl AsyncFnOnce(&Client, Q) -> Result<ActView, Error>,
+        request: impl Fn(ActFields) -> Q,
+        send: impl AsyncFn(&Client, Q) -> Result<ActView, Error>,
     ) -> anyhow::Result<Exit> {
-        let named = self.subject.one()?;
+        let borrower = self.subject.required()?;
         let node = self.node.connect().await?;
-        let fields = ActFields {
-            subject: node.tag_of(named.subject).await?,
-            by: self.person.by,
-            why: self.person.why,
-            idempotency_key: random_key()?,
-        };
-        output.result(&send(&node, request(fields)).await?.shown())?;
+        let done = node.for_borrower(borrower, async |subject, borrower| {
+            let PersonArgs { by, why } = self.person.clone();
+            send(
+                &node,
+                request(ActFields { subject, borrower, by, why, idempotency_key: random_key()? }),
+            )
+            .await
+        });
+        let done = Box::pin(done).await?;
+        warn_of_gap([&done.decision]);
+        output.result(&done.shown())?;
         Ok(Exit::Done)
     }
 }

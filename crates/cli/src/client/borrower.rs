@@ -3,11 +3,12 @@
 use clap::Args;
 use clap::builder::NonEmptyStringValueParser;
 use interlock_client::Borrower;
+use interlock_client::view::SubjectView;
 use interlock_wire::v1;
 
 use super::SubjectArgs;
 use super::subjects::EXPECTED;
-use crate::exit::Failure;
+use crate::exit::{Failure, say};
 
 /// The person that a command is about.
 #[derive(Debug, Clone, Args)]
@@ -49,5 +50,43 @@ impl BorrowerArgs {
     /// As [`Self::required`].
     pub(crate) fn fields(&self) -> anyhow::Result<(Option<v1::Subject>, Option<v1::Borrower>)> {
         Ok(Borrower::from(self.required()?).into_fields())
+    }
+
+    /// The person as an applicant, with a label for each identifier given.
+    ///
+    /// # Errors
+    /// [`Failure`] when stdin cannot be read, or nobody is named.
+    pub(crate) fn applicant(&self) -> anyhow::Result<(v1::Applicant, Vec<String>)> {
+        let named = if self.customer.is_some() { Vec::new() } else { self.subjects.some()? };
+        let (identifiers, labels) = named.into_iter().map(|it| (it.subject, it.label)).unzip();
+        Ok((
+            v1::Applicant { identifiers, customer: self.customer.clone().unwrap_or_default() },
+            labels,
+        ))
+    }
+}
+
+/// The label of an answer's identifier. Those of a customer are not among the arguments.
+pub(crate) fn label(labels: &[String], index: usize) -> String {
+    labels.get(index).cloned().unwrap_or_else(|| format!("identifier {}", index + 1))
+}
+
+/// Prints on stderr why identifiers were not looked up, and returns whether all were well-formed.
+pub(crate) fn report_problems(labels: &[String], decisions: &[SubjectView]) -> bool {
+    let mut is_well_formed = true;
+    for (index, decision) in decisions.iter().enumerate() {
+        if !decision.problem.is_empty() && decision.problem != decision.warning {
+            say(&format!("{}: {}", label(labels, index), decision.problem));
+            is_well_formed &= !decision.subject.is_empty();
+        }
+    }
+    warn_of_gap(decisions);
+    is_well_formed
+}
+
+/// Warns on stderr, once, if the node could not read all of someone's tags.
+pub(crate) fn warn_of_gap<'a>(decisions: impl IntoIterator<Item = &'a SubjectView>) {
+    if let Some(decision) = decisions.into_iter().find(|it| !it.warning.is_empty()) {
+        say(&format!("warning: {}", decision.warning));
     }
 }

@@ -20,7 +20,7 @@ use interlock_client::{Client, NodeAddress};
 use interlock_record::Span;
 
 pub(crate) use act::{ActArgs, ActFields};
-pub(crate) use borrower::BorrowerArgs;
+pub(crate) use borrower::{BorrowerArgs, label, report_problems, warn_of_gap};
 pub(crate) use columns::{PASSPORT_COUNTRY_COLUMN, identifier_columns, row_identifiers};
 pub(crate) use connect::{connect, next_message};
 pub(crate) use own_flag::own_flag;

@@ -50,6 +50,12 @@ impl Render for StatusView {
                 self.charter_version
             )?;
         }
+        for epoch in &self.missing_old_peppers {
+            writeln!(
+                f,
+                "pepper       MISSING: that of the earlier epoch {epoch}; look-ups and cures miss all flags under it"
+            )?;
+        }
         if let Some(why) = &self.not_listening {
             writeln!(f, "address      NOT REACHABLE: {}", localised(why))?;
         }

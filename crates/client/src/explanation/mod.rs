@@ -106,7 +106,7 @@ impl Explanation {
         Self {
             headline: render(writer.headline()),
             summary: writer.summary().into_iter().map(render).collect(),
-            notes: writer.notes().into_iter().map(render).collect(),
+            notes: writer.notes().into_iter().chain(writer.missing_tags()).map(render).collect(),
             sections: writer.sections(),
             as_of: render(writer.as_of()),
             clock_warning: writer.clock_warning().map(render),

@@ -149,6 +149,13 @@ impl Writer<'_> {
         msg!(explain_as_of, time, zone = self.account.at.map(zone_name))
     }
 
+    pub(super) fn missing_tags(&self) -> Option<Message> {
+        let decision = &self.account.decision;
+        let translated = decision.warning_diagnostic.as_ref().and_then(diagnostic::message);
+        let problem = translated.unwrap_or_else(|| Message::verbatim(&decision.warning));
+        (!decision.warning.is_empty()).then(|| msg!(explain_note_incomplete, problem))
+    }
+
     pub(super) fn clock_warning(&self) -> Option<Message> {
         let clock = self.account.freshness.clock.as_ref()?;
         let translated = clock.problem_diagnostic.as_ref().and_then(diagnostic::message);

@@ -96,9 +96,13 @@ impl Client {
     /// # Errors
     /// When the node refuses or is unavailable.
     pub async fn find_flags(&self, request: v1::GetFlagsRequest) -> Result<Vec<FlagView>, Error> {
+        let by_borrower = request.borrower.is_some();
         let mut pages = self.pages(request);
         let mut flags = Vec::new();
         while let Some(page) = pages.next().await? {
+            if by_borrower && !page.filtered_by_borrower {
+                return Err(self.borrowers_unsupported());
+            }
             flags.extend(page.flags.into_iter().map(FlagView::from));
         }
         Ok(flags)

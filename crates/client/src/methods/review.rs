@@ -29,7 +29,11 @@ impl Client {
     /// # Errors
     /// When the node refuses or is unavailable.
     pub async fn list_local(&self, request: v1::ListLocalRequest) -> Result<LocalPage, Error> {
-        self.call(&request).await.map(Into::into)
+        let page = self.call(&request).await?;
+        if request.borrower.is_some() && !page.filtered_by_borrower {
+            return Err(self.borrowers_unsupported());
+        }
+        Ok(page.into())
     }
 
     /// Lists one page of the open disputes.
@@ -71,7 +75,7 @@ impl Client {
         self.write(&request, key).await
     }
 
-    /// The subject's tag, which manual actions take. For an identifier, this counts as a look-up.
+    /// The subject's tag. For an identifier, this counts as a look-up.
     ///
     /// # Errors
     /// When the node refuses or is unavailable.
@@ -125,7 +129,9 @@ impl Client {
         subject: &[u8],
         seen: Option<Timestamp>,
     ) -> Result<Option<Timestamp>, Error> {
-        let Some(Timestamp { seconds, nanos: 0 }) = seen else { return Ok(seen) };
+        let Some(Timestamp { seconds, nanos: 0 }) = seen.filter(|_| !subject.is_empty()) else {
+            return Ok(seen);
+        };
         let mut pages = self.pages(v1::ListQueueRequest { limit: QUEUE_PAGE, page: String::new() });
         while let Some(page) = pages.next().await? {
             if let Some(item) = page.items.into_iter().find(|item| item.subject == subject) {

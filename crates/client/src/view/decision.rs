@@ -52,6 +52,15 @@ pub struct SubjectView {
     /// The customers whose identifier it is, where they were asked for.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub customers: Vec<CustomerDecisionView>,
+    /// The tag that determines `apply`, if it is another tag of the same person.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub deciding_subject: String,
+    /// Why `apply` may be too mild.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub warning: String,
+    /// The code and arguments of `warning`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub warning_diagnostic: Option<DiagnosticView>,
 }
 
 /// A customer of this platform, and what to enforce for him.
@@ -65,6 +74,9 @@ pub struct CustomerDecisionView {
     pub apply: Term<Measure>,
     /// Whether the customer has been removed.
     pub removed: bool,
+    /// Whether the customer was registered without the current pepper.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub outdated: bool,
 }
 
 impl From<v1::CustomerDecision> for CustomerDecisionView {
@@ -74,6 +86,7 @@ impl From<v1::CustomerDecision> for CustomerDecisionView {
             reference: customer.reference,
             group: customer.group,
             removed: customer.removed,
+            outdated: customer.outdated,
         }
     }
 }
@@ -202,6 +215,9 @@ impl From<v1::SubjectDecision> for SubjectView {
             apply: Term::from_wire(decision.apply),
             consortium: decision.consortium.unwrap_or_default().into(),
             own: decision.own.unwrap_or_default().into(),
+            deciding_subject: hex(&decision.deciding_subject),
+            warning: decision.warning,
+            warning_diagnostic: DiagnosticView::from_wire(decision.warning_diagnostic),
             problem: decision.problem,
             problem_diagnostic: DiagnosticView::from_wire(decision.problem_diagnostic),
             customers: decision.customers.into_iter().map(Into::into).collect(),

@@ -59,6 +59,9 @@ pub struct StatusView {
     pub charter_rivals: Vec<String>,
     /// The epoch of the newest version's pepper, where that is not on the node.
     pub missing_pepper: Option<u32>,
+    /// Earlier epochs whose peppers are not on the node.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub missing_old_peppers: Vec<u32>,
     /// Whether its time is stepped from outside.
     pub stepped_clock: bool,
     /// Whether whoever reaches the API may call all of it.
@@ -187,6 +190,7 @@ impl From<v1::GetStatusResponse> for StatusView {
             late_bursts: status.late_bursts,
             late_feeds: status.late_feeds,
             charter_rivals: ids(&status.charter_rivals),
+            missing_old_peppers: status.missing_old_peppers,
             missing_pepper: Some(status.missing_pepper).filter(|epoch| *epoch > 0),
             stepped_clock: status.stepped_clock,
             api_is_open: status.api_is_open,

@@ -8,8 +8,8 @@ use interlock_record::Measure;
 use interlock_wire::v1;
 use serde::Serialize;
 
-use crate::client::{NodeArgs, PurposeArgs, SubjectArgs};
-use crate::exit::{Exit, say};
+use crate::client::{BorrowerArgs, NodeArgs, PurposeArgs, label, report_problems};
+use crate::exit::Exit;
 use crate::output::Output;
 use crate::table::Table;
 use crate::term::term;
@@ -29,7 +29,7 @@ Example:
       || echo 'no new credit'")]
 pub(crate) struct Lookup {
     #[command(flatten)]
-    subjects: SubjectArgs,
+    subjects: BorrowerArgs,
     /// Treat all identifiers as one person, such as an applicant, and return only the most severe
     /// result.
     #[arg(long)]
@@ -74,36 +74,32 @@ struct Row {
 
 impl Lookup {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let subjects = self.subjects.some()?;
-        let labels: Vec<String> = subjects.iter().map(|named| named.label.clone()).collect();
-        let subjects: Vec<v1::Subject> = subjects.into_iter().map(|named| named.subject).collect();
-        let (subjects, applicants) = if self.person {
-            (Vec::new(), vec![v1::Applicant { identifiers: subjects, customer: String::new() }])
+        let (applicant, labels) = self.subjects.applicant()?;
+        let is_customer = self.subjects.customer.is_some();
+        let (subjects, applicants) = if self.person || is_customer {
+            (Vec::new(), vec![applicant])
         } else {
-            (subjects, Vec::new())
+            (applicant.identifiers, Vec::new())
         };
         let PurposeArgs { purpose, consent } = self.why;
-        let request = v1::LookupRequest { subjects, applicants, partial: true, purpose, consent };
+        let request =
+            v1::LookupRequest { subjects, applicants, partial: !is_customer, purpose, consent };
         let node = self.node.connect().await?;
         let response = node.lookup(request).await?;
         let (person, decisions) = match response.applicants.into_iter().next() {
             Some(ApplicantView { apply, decided_by, identifiers, complete }) => {
-                let decided_by = decided_by.and_then(|index| labels.get(index).cloned());
+                let decided_by = decided_by.map(|index| label(&labels, index));
                 (Some(PersonView { apply, decided_by, complete }), identifiers)
             }
             None => (None, response.decisions),
         };
         let found =
             self.at_least.is_some_and(|at_least| decisions.iter().any(|it| it.apply >= at_least));
-        let mut is_complete = true;
-        for (argument, decision) in labels.iter().zip(&decisions) {
-            if !decision.problem.is_empty() {
-                say(&format!("{argument}: {}", decision.problem));
-                is_complete &= !decision.subject.is_empty();
-            }
-        }
-        let understood = labels.into_iter().zip(decisions).filter(|(_, it)| !it.subject.is_empty());
-        let rows = understood.map(|(argument, decision)| Row { argument, decision }).collect();
+        let is_complete = report_problems(&labels, &decisions);
+        let understood = decisions.into_iter().enumerate().filter(|(_, it)| !it.subject.is_empty());
+        let rows = understood
+            .map(|(index, decision)| Row { argument: label(&labels, index), decision })
+            .collect();
         let freshness = response.freshness;
         output.result(&Answer { person, decisions: rows, freshness, cursor: response.cursor })?;
         Ok(match (found, is_complete) {

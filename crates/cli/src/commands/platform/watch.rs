@@ -6,11 +6,12 @@ use clap::Args;
 use interlock_client::view::{CustomerDecisionView, EventView, Scope, SubjectView, Term, Update};
 use interlock_client::{Start, decisions_from};
 use interlock_record::Measure;
+use interlock_wire::v1::watch_decisions_response::Kind;
 use interlock_wire::v1::{WatchDecisionsRequest, WatchDecisionsResponse};
 use serde::Serialize;
 
 use crate::client::{NodeArgs, SubjectArgs, next_message};
-use crate::exit::Exit;
+use crate::exit::{Exit, say};
 use crate::output::{Output, counted};
 use crate::screen;
 use crate::term::{term, wire};
@@ -91,8 +92,18 @@ impl Watch {
         let mut events = 0;
         // The node repeats "caught up" to move the cursor on; people need it once.
         let mut told_caught_up = false;
+        let mut outdated = 0;
         loop {
-            let Some(line) = Line::of(next_message(&mut follower).await?) else { continue };
+            let message = next_message(&mut follower).await?;
+            if let Some(Kind::CaughtUp(end)) = &message.kind
+                && std::mem::replace(&mut outdated, end.outdated_customers) < end.outdated_customers
+            {
+                say(&format!(
+                    "warning: {} registered without the current pepper; new flags are missed until the next `interlock customers import`",
+                    counted(outdated, "customer")
+                ));
+            }
+            let Some(line) = Line::of(message) else { continue };
             let is_event = matches!(line.message, Update::Event(_));
             if output.is_json() {
                 output.json(&line)?;
@@ -195,7 +206,6 @@ fn painted(measure: Term<Measure>, colour: Colour) -> String {
 #[cfg(test)]
 mod tests {
     use interlock_wire::v1;
-    use interlock_wire::v1::watch_decisions_response::Kind;
 
     use super::*;
 

@@ -35,8 +35,8 @@ impl Exempt {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let (greatest, until) = (wire(self.greatest), Some(timestamp(self.until.told("--until"))));
         let request = |fields| {
-            let ActFields { subject, by, why, idempotency_key } = fields;
-            v1::ExemptRequest { subject, greatest, until, by, why, idempotency_key, borrower: None }
+            let ActFields { subject, borrower, by, why, idempotency_key } = fields;
+            v1::ExemptRequest { subject, greatest, until, by, why, idempotency_key, borrower }
         };
         self.act.act(output, request, Client::exempt).await
     }

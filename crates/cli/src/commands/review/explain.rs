@@ -12,7 +12,7 @@ use jiff::tz::TimeZone;
 
 use staff::ForStaff;
 
-use crate::client::{BorrowerArgs, NodeArgs};
+use crate::client::{BorrowerArgs, NodeArgs, warn_of_gap};
 use crate::exit::Exit;
 use crate::language;
 use crate::output::Output;
@@ -66,6 +66,7 @@ impl Explain {
             let zone = screen::zone().unwrap_or(TimeZone::UTC);
             output.line(ForStaff(Explanation::new(&account, language, &zone)))?;
         } else {
+            warn_of_gap([&account.decision]);
             output.result(&account.shown())?;
         }
         Ok(Exit::Done)

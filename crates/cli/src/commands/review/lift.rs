@@ -37,8 +37,8 @@ impl Lift {
             Kind::Refusal => v1::ActKind::Refusal,
         };
         let request = |fields| {
-            let ActFields { subject, by, why, idempotency_key } = fields;
-            v1::LiftRequest { subject, kind: kind.into(), by, why, idempotency_key, borrower: None }
+            let ActFields { subject, borrower, by, why, idempotency_key } = fields;
+            v1::LiftRequest { subject, kind: kind.into(), by, why, idempotency_key, borrower }
         };
         self.act.act(output, request, Client::lift).await
     }

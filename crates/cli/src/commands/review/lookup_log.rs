@@ -8,8 +8,8 @@ use interlock_record::{Measure, hex};
 use interlock_wire::{timestamp, v1};
 use serde::Serialize;
 
-use crate::client::{NodeArgs, SubjectArgs};
-use crate::exit::{Exit, Failure, say};
+use crate::client::{BorrowerArgs, NodeArgs};
+use crate::exit::{Exit, say};
 use crate::output::{Output, printable};
 use crate::screen;
 use crate::times::{self, LocalTime, Moment};
@@ -35,7 +35,7 @@ pub(crate) struct LookupLog {
     #[arg(long, value_name = "TIME", value_parser = times::before)]
     to: Option<Moment>,
     #[command(flatten)]
-    subject: SubjectArgs,
+    subject: BorrowerArgs,
     #[command(flatten)]
     node: NodeArgs,
 }
@@ -53,20 +53,17 @@ struct Row {
 
 impl LookupLog {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let mut subjects = self.subject.any()?;
-        let subject = subjects.pop();
-        if !subjects.is_empty() {
-            return Err(Failure::usage("expected at most one subject, got several").into());
-        }
+        let borrower = self.subject.optional()?;
         let from = self.from.map(|from| from.come("--from")).transpose()?.map(timestamp);
         let node = self.node.connect().await?;
-        let subject = match subject {
-            Some(named) => node.tag_of(named.subject).await?,
-            None => Vec::new(),
-        };
         let to = self.to.map(|to| timestamp(to.time()));
-        let request = v1::ListLookupsRequest { from, to, subject, borrower: None };
-        let mut parts = node.stream(&request).await?;
+        let list = async |subject, borrower| {
+            node.list_lookups(v1::ListLookupsRequest { from, to, subject, borrower }).await
+        };
+        let mut parts = match borrower {
+            Some(borrower) => node.for_borrower(borrower, list).await?,
+            None => list(Vec::new(), None).await?,
+        };
         let mut is_empty = true;
         while let Some(part) = parts.next().await? {
             is_empty &= part.lookups.is_empty();

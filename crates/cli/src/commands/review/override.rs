@@ -36,16 +36,8 @@ impl Override {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let (measure, until) = (wire(self.measure), Some(timestamp(self.until.told("--until"))));
         let request = |fields| {
-            let ActFields { subject, by, why, idempotency_key } = fields;
-            v1::OverrideRequest {
-                subject,
-                measure,
-                until,
-                by,
-                why,
-                idempotency_key,
-                borrower: None,
-            }
+            let ActFields { subject, borrower, by, why, idempotency_key } = fields;
+            v1::OverrideRequest { subject, measure, until, by, why, idempotency_key, borrower }
         };
         self.act.act(output, request, Client::override_measure).await
     }

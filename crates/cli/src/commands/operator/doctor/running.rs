@@ -100,6 +100,15 @@ fn check_signing(
     findings.push(finding.reported(&status.not_signing, status.not_signing_diagnostic.as_ref()));
 }
 
+fn old_pepper_missing(epoch: u32) -> Finding {
+    Finding::wrong(
+        "PEPPER",
+        msg!(doctor_old_pepper_missing, epoch),
+        msg!(doctor_old_pepper_missing_why),
+        see(manual::NEW_PEPPER),
+    )
+}
+
 fn check_records(site: &Site<'_>, status: &v1::GetStatusResponse, findings: &mut Vec<Finding>) {
     if status.loss.is_some() {
         let acknowledge = site.ask("store acknowledge --reason \"disk replaced\"");
@@ -124,6 +133,15 @@ fn check_records(site: &Site<'_>, status: &v1::GetStatusResponse, findings: &mut
             msg!(doctor_next_pepper_missing, epoch = status.missing_pepper),
             msg!(doctor_next_pepper_missing_why),
             see(manual::NEW_PEPPER),
+        ));
+    }
+    findings.extend(status.missing_old_peppers.iter().copied().map(old_pepper_missing));
+    if let Some(count @ 1..) = status.customers.as_ref().map(|it| it.without_newest_tag) {
+        findings.push(Finding::warning(
+            "CUSTOMERS",
+            msg!(doctor_customers_outdated, count),
+            msg!(doctor_customers_outdated_why),
+            Message::verbatim(site.ask("customers import FILE")),
         ));
     }
     if status.missing_statements > 0 {

@@ -8,7 +8,7 @@ use interlock_record::{IdType, Measure};
 use interlock_wire::v1;
 use serde::Serialize;
 
-use crate::client::{NodeArgs, PurposeArgs, SubjectArgs};
+use crate::client::{BorrowerArgs, NodeArgs, PurposeArgs, label, report_problems};
 use crate::exit::Exit;
 use crate::output::Output;
 use crate::term::{term, wire};
@@ -20,6 +20,9 @@ use crate::view::Render;
 /// document and counted with those at other lenders. The response shows how many lenders the person
 /// has applied to, and the resulting measure without any delay. Retries with the same case number
 /// count as one application.
+///
+/// A malformed identifier is reported on stderr and the exit code is 5; the application is still
+/// recorded and answered with the others.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -27,7 +30,7 @@ Example:
       --at-least REVIEW || echo 'ask for more proof'")]
 pub(crate) struct Check {
     #[command(flatten)]
-    applicant: SubjectArgs,
+    applicant: BorrowerArgs,
     /// The type of identifier behind the tag; only with --tag.
     #[arg(long, value_name = "TYPE", ignore_case = true, value_parser = term::<IdType>())]
     id_type: Option<IdType>,
@@ -63,11 +66,10 @@ struct Answer {
 
 impl Check {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let named = self.applicant.some()?;
-        let labels: Vec<String> = named.iter().map(|named| named.label.clone()).collect();
-        let identifiers = named.into_iter().map(|named| named.subject).collect();
+        let (applicant, labels) = self.applicant.applicant()?;
         let request = v1::CheckApplicationRequest {
-            applicant: Some(v1::Applicant { identifiers, customer: String::new() }),
+            applicant: Some(applicant),
+            partial: true,
             id_type: self.id_type.map_or(0, wire),
             case_ref: self.case_ref,
             journey: self.journey,
@@ -78,10 +80,14 @@ impl Check {
         let node = self.node.connect().await?;
         let ApplicationView { applicant, seen, activity, known, freshness } =
             node.check_application(request).await?;
+        let is_well_formed = report_problems(&labels, &applicant.identifiers);
         let ApplicantView { apply, decided_by, complete, .. } = applicant;
         let is_grave = self.at_least.is_some_and(|least| apply >= least);
-        let decided_by = decided_by.and_then(|index| labels.get(index).cloned());
+        let decided_by = decided_by.map(|index| label(&labels, index));
         output.result(&Answer { apply, decided_by, seen, complete, activity, known, freshness })?;
+        if !is_well_formed {
+            return Ok(Exit::Refused);
+        }
         Ok(if is_grave { Exit::No } else { Exit::Done })
     }
 }

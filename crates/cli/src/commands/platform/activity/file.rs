@@ -1,6 +1,8 @@
 //! A loan book or a list of applications: a table with a line for each.
 
-use interlock_record::{ActivityKind, IdType, Time};
+use interlock_client::Borrower;
+use interlock_engine::local::ID_PREFERENCE;
+use interlock_record::{ActivityKind, IdType, NEWEST_RULES, Time, normalise};
 use interlock_tables::{
     Column, FileErrors, Mistakes, RoundedNumbers, Row, Table, UtcOffset, moment,
 };
@@ -121,6 +123,8 @@ pub(super) struct ActivityLine {
     pub line: u64,
     /// As it is recorded.
     pub draft: v1::ActivityDraft,
+    /// All valid identity documents, if there are several: the loan may be recorded under any of them.
+    pub documents: Option<v1::Borrower>,
     /// When it was.
     pub observed_at: Option<Time>,
     /// Whether it is over: a repaid loan.
@@ -203,17 +207,21 @@ fn activity(
     let observed_at = at(OBSERVED_AT)?;
     let is_closed = at(CLOSED_AT)?.is_some_and(|closed_at| closed_at <= reading.now);
     let columns = (FIRST_IDENTIFIER, PASSPORT_COUNTRY);
-    let mut subjects = row_identifiers(row, columns, id_types, rounded)?.into_iter();
-    // A phone or a device may be several people's.
-    let first = subjects.next();
-    let is_document = |subject: &v1::Subject| match &subject.by {
-        Some(By::Identifier(raw)) => IdType::try_from(raw.id_type()).is_ok_and(IdType::is_document),
-        _ => false,
+    let mut subjects = row_identifiers(row, columns, id_types, rounded)?;
+    subjects.sort_by_key(|subject| {
+        let (id_type, _) = raw(subject)?;
+        ID_PREFERENCE.iter().position(|it| *it == id_type)
+    });
+    let is_valid_document = |subject: &&v1::Subject| {
+        raw(subject).is_some_and(|(id_type, value)| {
+            id_type.is_document() && normalise(id_type, value, NEWEST_RULES).is_ok()
+        })
     };
-    let subject = match first {
-        Some(first) if is_document(&first) => Some(first),
-        first => subjects.find(is_document).or(first),
-    };
+    let documents: Vec<v1::Subject> = subjects.iter().filter(is_valid_document).cloned().collect();
+    // A line whose preferred identifier is mistyped is sent with that alone, and refused.
+    let is_usable = documents.len() > 1 && documents.first() == subjects.first();
+    let documents = is_usable.then(|| Borrower::new(documents).into());
+    let subject = subjects.into_iter().next();
     let subject = subject.ok_or("expected an identity number, or another identifier")?;
     let draft = v1::ActivityDraft {
         subject: Some(subject),
@@ -222,7 +230,12 @@ fn activity(
         case_ref,
         ..Default::default()
     };
-    Ok(ActivityLine { line: row.line, draft, observed_at, is_closed })
+    Ok(ActivityLine { line: row.line, draft, documents, observed_at, is_closed })
+}
+
+fn raw(subject: &v1::Subject) -> Option<(IdType, &str)> {
+    let Some(By::Identifier(raw)) = &subject.by else { return None };
+    Some((raw.id_type().try_into().ok()?, &raw.value))
 }
 
 fn named_kind(text: &str) -> Result<ActivityKind, String> {
@@ -266,6 +279,15 @@ mod tests {
         assert_eq!((by(0), by(1)), (v1::IdType::IdNumber, v1::IdType::Phone));
         assert_eq!(found.lines[0].draft.observed_at, found.lines[1].draft.observed_at);
         assert_eq!((found.refused.len(), found.unread), (1, vec!["产品".to_owned()]));
+    }
+
+    #[test]
+    fn the_preferred_document_is_recorded_and_the_others_are_kept() {
+        let found = read("case,passport,travel_permit,phone\nL-1,USA 910239248,H76543210,139\n")
+            .expect("a table");
+        let ActivityLine { draft, documents, .. } = &found.lines[0];
+        assert_eq!(draft.subject.as_ref().and_then(raw), Some((IdType::TravelPermit, "H76543210")));
+        assert_eq!(documents.as_ref().map(|it| it.identifiers.len()), Some(2));
     }
 
     #[test]

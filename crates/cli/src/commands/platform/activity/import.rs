@@ -76,8 +76,9 @@ impl Import {
         let name = self.file.display().to_string();
         let reading = Reading { kind: self.kind, offset: self.utc_offset, now: now() };
         let found = read(&name, read_bytes(&self.file)?, reading)?;
-        let ActivityFile { lines, mut refused, unread } = found;
+        let ActivityFile { mut lines, mut refused, unread } = found;
         let node = self.node.connect().await?;
+        name_all_documents(&node, &mut lines).await?;
         let mut imported = Imported { columns_unread: unread, ..Imported::default() };
         let (over, open): (Vec<_>, Vec<_>) =
             lines.into_iter().partition(|line| self.undo || line.is_closed);
@@ -116,6 +117,30 @@ impl Import {
         output.result(&imported)?;
         Ok(if imported.refused > 0 { Exit::Refused } else { Exit::Done })
     }
+}
+
+/// Names each borrower by all documents. An older node gets the preferred one only.
+async fn name_all_documents(node: &Client, lines: &mut [ActivityLine]) -> Result<(), Error> {
+    if lines.iter().all(|line| line.documents.is_none()) {
+        return Ok(());
+    }
+    // Every node refuses this empty request, and the refusal shows whether it knows borrowers.
+    let case = v1::ActivityCase { borrower: Some(v1::Borrower::default()), ..Default::default() };
+    match node
+        .call(&v1::CloseActivityRequest { activities: vec![case], ..Default::default() })
+        .await
+    {
+        Err(error @ Error::Unsupported { .. }) => say(&format!(
+            "warning: only the preferred document of each line is used, because {error}"
+        )),
+        Err(error) if error.code() != Some(Code::InvalidArgument) => return Err(error),
+        _ => {
+            for line in lines.iter_mut().filter(|line| line.documents.is_some()) {
+                (line.draft.subject, line.draft.borrower) = (None, line.documents.take());
+            }
+        }
+    }
+    Ok(())
 }
 
 async fn record(
@@ -160,7 +185,7 @@ async fn close(
             subject: draft.subject.clone(),
             kind: draft.kind,
             case_ref: draft.case_ref.clone(),
-            borrower: None,
+            borrower: draft.borrower.clone(),
         });
         let request = v1::CloseActivityRequest {
             activities: cases.collect(),

@@ -129,7 +129,10 @@ async fn add(node: &Client, file: &str, found: CustomerFile) -> anyhow::Result<I
                 "group" => customer.map(|customer| customer.group.clone()),
                 _ => None,
             });
-            let reference = customer.map(|customer| customer.reference.clone());
+            let is_sensitive =
+                diagnostic.is_some_and(|it| it.code == v1::DiagnosticCode::ContainsIdentifier);
+            let reference =
+                customer.filter(|_| !is_sensitive).map(|customer| customer.reference.clone());
             refused.push((lines.get(index).copied().unwrap_or_default(), reference, why));
         }
     }

@@ -3,13 +3,14 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_client::Borrower;
 use interlock_client::view::FlagView;
 use interlock_record::StatementId;
 use interlock_wire::v1;
 use serde::Serialize;
 
 use super::list::table;
-use crate::client::{NodeArgs, SubjectArgs};
+use crate::client::{BorrowerArgs, NodeArgs};
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
 
@@ -28,7 +29,7 @@ pub(crate) struct Get {
     #[arg(long, value_name = "TEXT")]
     case_ref: Option<String>,
     #[command(flatten)]
-    subject: SubjectArgs,
+    subject: BorrowerArgs,
     #[command(flatten)]
     node: NodeArgs,
 }
@@ -40,18 +41,18 @@ struct FoundFlags {
 
 impl Get {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let mut subjects = self.subject.any()?;
-        if subjects.len() > 1 {
-            return Err(Failure::usage("expected at most one subject, got several").into());
-        }
-        if self.statements.is_empty() && self.case_ref.is_none() && subjects.is_empty() {
+        let named = self.subject.optional()?;
+        if self.statements.is_empty() && self.case_ref.is_none() && named.is_none() {
             let expected = "expected flags, --case-ref, or a subject such as --id-number";
             return Err(Failure::usage(expected).into());
         }
+        let (subject, borrower) =
+            named.map(|it| Borrower::from(it).into_fields()).unwrap_or_default();
         let request = v1::GetFlagsRequest {
             statements: self.statements.iter().map(|id| id.0.to_vec()).collect(),
             case_ref: self.case_ref.unwrap_or_default(),
-            subject: subjects.pop().map(|named| named.subject),
+            subject,
+            borrower,
             page_size: 1_000,
             ..Default::default()
         };

@@ -1,12 +1,12 @@
 //! `interlock flag withdraw`.
 
 use clap::{ArgGroup, Args};
-use interlock_client::Client;
 use interlock_client::view::FlagView;
+use interlock_client::{Borrower, Client};
 use interlock_record::{Reason, StatementId, WithdrawCause};
 use interlock_wire::v1;
 
-use crate::client::{OptionalPersonArgs, SubjectArgs, WriteArgs};
+use crate::client::{BorrowerArgs, OptionalPersonArgs, WriteArgs};
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
 use crate::term::{term, wire};
@@ -27,7 +27,7 @@ pub(crate) struct Withdraw {
     #[arg(value_name = "STATEMENT")]
     statement: Option<StatementId>,
     #[command(flatten)]
-    subject: SubjectArgs,
+    subject: BorrowerArgs,
     /// The reason the flag was raised for.
     #[arg(long, ignore_case = true, value_parser = term::<Reason>())]
     reason: Option<Reason>,
@@ -71,12 +71,15 @@ impl Withdraw {
 
     /// The live flag of this member that was raised for the reason, and a later one that the breaker holds.
     async fn live_flags(&self, reason: Reason) -> anyhow::Result<Vec<Vec<u8>>> {
-        let mut named = self.subject.any()?;
-        if named.len() > 1 || (named.is_empty() && self.case_ref.is_none()) {
+        let named = self.subject.optional()?;
+        if named.is_none() && self.case_ref.is_none() {
             return Err(Failure::usage("expected one borrower, or a --case-ref").into());
         }
+        let (subject, borrower) =
+            named.map(|it| Borrower::from(it).into_fields()).unwrap_or_default();
         let mut request = v1::GetFlagsRequest {
-            subject: named.pop().map(|named| named.subject),
+            subject,
+            borrower,
             case_ref: self.case_ref.clone().unwrap_or_default(),
             live_only: !self.all,
             ..Default::default()

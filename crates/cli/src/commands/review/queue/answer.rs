@@ -53,8 +53,8 @@ impl Confirm {
         let Answer { measure, since, act } = self.answer;
         let (measure, since) = (wire(measure), since.map(|since| timestamp(since.time())));
         let request = |fields| {
-            let ActFields { subject, by, why, idempotency_key } = fields;
-            v1::ConfirmRequest { subject, measure, since, by, why, idempotency_key, borrower: None }
+            let ActFields { subject, borrower, by, why, idempotency_key } = fields;
+            v1::ConfirmRequest { subject, measure, since, by, why, idempotency_key, borrower }
         };
         act.act(output, request, Client::confirm).await
     }
@@ -65,8 +65,8 @@ impl Refuse {
         let Answer { measure, since, act } = self.answer;
         let (measure, since) = (wire(measure), since.map(|since| timestamp(since.time())));
         let request = |fields| {
-            let ActFields { subject, by, why, idempotency_key } = fields;
-            v1::RefuseRequest { subject, measure, since, by, why, idempotency_key, borrower: None }
+            let ActFields { subject, borrower, by, why, idempotency_key } = fields;
+            v1::RefuseRequest { subject, measure, since, by, why, idempotency_key, borrower }
         };
         act.act(output, request, Client::refuse).await
     }

@@ -6,7 +6,7 @@ use clap::Args;
 use interlock_client::view::{LocalPage, LocalView};
 use interlock_wire::v1;
 
-use crate::client::{NodeArgs, PageArgs};
+use crate::client::{BorrowerArgs, NodeArgs, PageArgs};
 use crate::exit::Exit;
 use crate::output::Output;
 use crate::view::Render;
@@ -18,6 +18,8 @@ Example:
   interlock review local")]
 pub(crate) struct Local {
     #[command(flatten)]
+    borrower: BorrowerArgs,
+    #[command(flatten)]
     part: PageArgs,
     #[command(flatten)]
     node: NodeArgs,
@@ -26,9 +28,17 @@ pub(crate) struct Local {
 impl Local {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let PageArgs { limit, page } = self.part;
-        let request = v1::ListLocalRequest { subject: Vec::new(), limit, page, borrower: None };
+        let borrower = self.borrower.optional()?;
         let node = self.node.connect().await?;
-        output.result(&node.list_local(request).await?.shown())?;
+        let list = async |subject, borrower| {
+            node.list_local(v1::ListLocalRequest { subject, limit, page: page.clone(), borrower })
+                .await
+        };
+        let listed = match borrower {
+            Some(borrower) => node.for_borrower(borrower, list).await?,
+            None => list(Vec::new(), None).await?,
+        };
+        output.result(&listed.shown())?;
         Ok(Exit::Done)
     }
 }

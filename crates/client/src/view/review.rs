@@ -273,12 +273,15 @@ pub struct Notice {
     pub text: String,
     /// The time zone of the times in the text.
     pub time_zone: String,
+    /// Why the notice may be wrong and should not be sent.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub warning: String,
 }
 
 impl From<v1::GetNoticeResponse> for Notice {
     fn from(notice: v1::GetNoticeResponse) -> Self {
-        let v1::GetNoticeResponse { text, borrower, time_zone } = notice;
-        Self { view: borrower.unwrap_or_default().into(), text, time_zone }
+        let v1::GetNoticeResponse { text, borrower, time_zone, warning, .. } = notice;
+        Self { view: borrower.unwrap_or_default().into(), text, time_zone, warning }
     }
 }
 

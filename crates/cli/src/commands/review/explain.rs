@@ -13,7 +13,7 @@ use jiff::tz::TimeZone;
 use staff::ForStaff;
 
 use crate::client::{BorrowerArgs, NodeArgs, warn_of_gap};
-use crate::exit::Exit;
+use crate::exit::{Exit, say};
 use crate::language;
 use crate::output::Output;
 use crate::screen;
@@ -58,7 +58,11 @@ impl Explain {
         let at = self.at.map(Moment::time);
         let node = self.node.connect().await?;
         if self.borrower {
-            output.result(&node.notice(subject, language, at).await?.shown())?;
+            let notice = node.notice(subject, language, at).await?;
+            if !notice.warning.is_empty() {
+                say(&format!("warning: do not send this notice: {}", notice.warning));
+            }
+            output.result(&notice.shown())?;
             return Ok(Exit::Done);
         }
         let account = node.explain(subject, at).await?;

@@ -116,7 +116,11 @@ impl Services {
     ) -> Result<v1::GetNoticeResponse, LedgerFault> {
         let explained = self.explanation(asked, at, (None, 1))?;
         let borrower = explained.borrower.unwrap_or_default();
+        let v1::SubjectDecision { warning, warning_diagnostic, .. } =
+            explained.decision.unwrap_or_default();
         Ok(v1::GetNoticeResponse {
+            warning,
+            warning_diagnostic,
             text: text(&borrower, language, &self.time_zone),
             time_zone: self.time_zone.iana_name().unwrap_or("UTC").to_owned(),
             borrower: Some(borrower),

@@ -3,6 +3,7 @@
 
 use std::path::PathBuf;
 
+use interlock_client::{IdType, identifier};
 use interlock_wire::v1::customers_client::CustomersClient;
 use interlock_wire::v1::watch_decisions_response::Kind;
 use interlock_wire::v1::{self, AppliedBecause, Measure, Severity, subject::By};
@@ -173,7 +174,7 @@ async fn a_malformed_customer_costs_only_himself_and_is_named_by_line() {
     let mut client = CustomersClient::new(acme.channel().await.expect("it answers"));
     let customer = |reference: &str| v1::Customer {
         reference: reference.to_owned(),
-        identifiers: vec![device("d-1")],
+        identifiers: vec![device("d-1"), identifier(IdType::IdNumber, "11010519491231002X")],
         group: String::new(),
     };
     for wrong in ["", "11010519491231002X", &"c".repeat(129)] {

@@ -63,7 +63,16 @@ impl Consortium {
     /// A consortium whose members have governance and recovery keys; `more` is what else the charter
     /// says of each, such as `,quota=50/10m`.
     pub(crate) fn found_governed(members: &[&str], more: impl Fn(&str) -> String) -> Self {
-        Self::found_fully(members, crate::consortium::POLICY, SEEN_SOON, |dir, member| {
+        Self::found_governed_with(members, crate::consortium::POLICY, more)
+    }
+
+    /// The same with another policy.
+    pub(crate) fn found_governed_with(
+        members: &[&str],
+        policy: &str,
+        more: impl Fn(&str) -> String,
+    ) -> Self {
+        Self::found_fully(members, policy, SEEN_SOON, |dir, member| {
             let governance_key = governance(&dir.join("governance").join(member));
             let recovery_key = governance(&dir.join("recovery").join(member));
             let more = more(member);

@@ -9,6 +9,7 @@ mod applicants;
 mod applications;
 mod backing_up;
 mod bad_input;
+mod borrowers;
 mod breaker;
 mod calls;
 mod canaries;

@@ -50,7 +50,7 @@ async fn applies(node: &Node, number: u8, measure: Measure) -> SubjectTag {
 }
 
 /// Waits until a record time has come.
-async fn comes(instant: Time) {
+pub(crate) async fn comes(instant: Time) {
     eventually("the version is in force", async || {
         (now() >= instant).then_some(()).ok_or_else(|| format!("{instant} is to come"))
     })
@@ -85,7 +85,7 @@ async fn flagged(node: &Node) -> BTreeSet<SubjectTag> {
 }
 
 /// Hands the second pepper to a node, which reads it at its next start.
-fn hand_out(consortium: &Consortium, node: &Node) {
+pub(crate) fn hand_out(consortium: &Consortium, node: &Node) {
     std::fs::copy(consortium.path("pepper-2.key"), node.path("pepper-2.key")).expect("ours");
     let both = "pepper = { 1 = \"pepper.key\", 2 = \"pepper-2.key\" }";
     node.edit("node.toml", "pepper = \"pepper.key\"", both);

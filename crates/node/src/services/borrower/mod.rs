@@ -6,6 +6,7 @@
 mod applicant;
 mod decision;
 mod identifier;
+mod names;
 mod references;
 mod resolver;
 
@@ -23,7 +24,8 @@ use zeroize::Zeroize as _;
 
 pub(super) use self::applicant::Applicant;
 pub(super) use self::decision::Timing;
-pub(super) use self::resolver::{Names, Resolver, Usage};
+pub(super) use self::names::Names;
+pub(super) use self::resolver::{Resolver, Usage};
 use super::diagnostics::Gap;
 use super::{Services, read_store, responses};
 
@@ -162,3 +164,6 @@ pub(super) fn wipe_borrowers<'a>(borrowers: impl IntoIterator<Item = &'a mut v1:
         }
     }
 }
+
+#[cfg(test)]
+mod tests;

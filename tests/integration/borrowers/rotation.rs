@@ -1,0 +1,121 @@
+//! A new pepper changes no answer, and a missing one is reported.
+
+use interlock_wire::v1::Measure;
+use serde_json::json;
+
+use super::{
+    CUSTOMER, FLAG, ID, assert_applies, attempt, by_tag, cli, found, id_number, length, lift, lock,
+    policy, register, set_override, watch,
+};
+use crate::consortium::{Consortium, run};
+use crate::governed::{all_at, say, word};
+use crate::node::Node;
+use crate::peppers::{comes, hand_out};
+
+async fn restart(node: &mut Node) {
+    node.terminate().await;
+    node.start();
+    node.answers().await;
+    node.signs().await;
+}
+
+/// Hands out a second pepper, and waits until it is in force.
+async fn rotate(consortium: &mut Consortium) {
+    let pepper = consortium.path("pepper-2.key");
+    run(&["keygen", "--pepper", word(&pepper)]);
+    for index in 0..2 {
+        hand_out(consortium, &consortium.nodes[index]);
+        restart(&mut consortium.nodes[index]).await;
+    }
+    consortium.connected(2).await;
+    let words = ["--pepper", word(&pepper), "--effective-from", "+3s"];
+    let from = consortium.amend(&consortium.nodes[0], &words, &["acme", "bolt"]);
+    all_at(&[&consortium.nodes[0], &consortium.nodes[1]], 2).await;
+    comes(from).await;
+}
+
+#[tokio::test]
+async fn reads_retries_counts_and_cures_cover_the_old_pepper() {
+    let mut consortium = found(&policy()).run(2).await;
+    let write = ["activity record --kind GRANTED --case-ref L-1 --idempotency-key k", ID];
+    let first = cli(&consortium.nodes[0], &write);
+    for node in &consortium.nodes {
+        cli(node, &["activity check --case-ref A-1", ID]);
+    }
+    lock(&consortium, ID).await;
+    rotate(&mut consortium).await;
+    let acme = &consortium.nodes[0];
+
+    assert_applies(acme, ID, "LOCK");
+    assert_eq!(length(&cli(acme, &["explain", ID])["flags"]), 2);
+    assert_eq!(length(&cli(acme, &["flag get", ID])["flags"]), 1);
+    let again = cli(acme, &write);
+    assert_eq!(
+        (&again["statements"], &again["repeated_request"]),
+        (&first["statements"], &json!(true))
+    );
+    let seen = &cli(acme, &["activity check --case-ref A-2", ID])["seen"];
+    assert_eq!((&seen["lenders"], &seen["loans"]), (&json!(2), &json!(1)));
+    assert_eq!(cli(acme, &["activity dispute", ID])["disputed"], 4);
+
+    let (mut watching, state) = watch(acme, vec![id_number()]).await;
+    assert_eq!(state, [Measure::Lock]);
+    for node in &consortium.nodes {
+        cli(node, &["cure --kind REPAID --case-ref L-1", ID]);
+    }
+    while watching.event().await.to() != Measure::None {}
+    assert_applies(acme, ID, "NONE");
+}
+
+#[tokio::test]
+async fn an_override_by_tag_covers_a_later_pepper() {
+    let mut consortium = found(&policy()).run(2).await;
+    let old = by_tag(&consortium.nodes[0], ID);
+    set_override(&consortium.nodes[0], &old, "NONE");
+    rotate(&mut consortium).await;
+    lock(&consortium, ID).await;
+    let (acme, new) = (&consortium.nodes[0], by_tag(&consortium.nodes[1], ID));
+    assert_ne!(new, old);
+    assert_applies(acme, ID, "NONE");
+
+    let (mut watching, state) = watch(acme, vec![id_number()]).await;
+    assert_eq!(state, [Measure::None]);
+    lift(acme, &by_tag(acme, ID));
+    assert_eq!(watching.event().await.to(), Measure::Lock);
+
+    // The latest action wins, and the earlier one does not return.
+    set_override(acme, &old, "REVIEW");
+    set_override(acme, &new, "OBSERVE");
+    assert_applies(acme, ID, "OBSERVE");
+    lift(acme, &new);
+    assert_applies(acme, ID, "LOCK");
+}
+
+#[tokio::test]
+async fn missing_peppers_and_outdated_customers_are_reported() {
+    let mut consortium = found(&policy()).run(2).await;
+    register(&consortium.nodes[0], CUSTOMER);
+    cli(&consortium.nodes[1], &[FLAG, ID]);
+    rotate(&mut consortium).await;
+    consortium.nodes[1].edit("node.toml", "1 = \"pepper.key\", ", "");
+    restart(&mut consortium.nodes[1]).await;
+    let (acme, bolt) = (&consortium.nodes[0], &consortium.nodes[1]);
+    let doctor =
+        |node: &Node| say(&["doctor", "--config", word(&node.path("node.toml"))]).json.to_string();
+
+    for command in ["lookup", "explain", "explain --borrower", "cure --kind REPAID"] {
+        let done = attempt(bolt, &[command, ID]);
+        assert!(done.stderr.contains("lacks the pepper of epoch 1"), "{command}: {done:?}");
+    }
+    assert_eq!(cli(bolt, &["lookup --person", ID])["person"]["complete"], false);
+    assert_eq!(cli(bolt, &["status"])["missing_old_peppers"], json!([1]));
+    assert!(doctor(bolt).contains("earlier epoch 1 is missing"));
+
+    assert_eq!(cli(acme, &["lookup --customer C-1"])["person"]["complete"], false);
+    assert!(doctor(acme).contains("registered without the newest pepper: 1"));
+    let record = ["activity record --kind GRANTED --case-ref L-1 --customer C-1"];
+    assert!(attempt(acme, &record).stderr.contains("register the customer again"));
+    register(acme, CUSTOMER);
+    assert_eq!(cli(acme, &["lookup --customer C-1"])["person"]["complete"], true);
+    cli(acme, &record);
+}

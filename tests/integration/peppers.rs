@@ -92,10 +92,11 @@ pub(crate) fn hand_out(consortium: &Consortium, node: &Node) {
 }
 
 /// acme, bolt and cato have both peppers, dune the first one; all run, and acme has flagged borrower
-/// 7 under it.
+/// 7 under it. Under rules 2, every flag goes to the current tag.
 async fn two_peppers() -> Consortium {
     let consortium =
-        Consortium::found_governed(&["acme", "bolt", "cato", "dune"], |_| String::new());
+        Consortium::found_governed(&["acme", "bolt", "cato", "dune"], |_| String::new())
+            .rewrite_charter(|text| text.replace("rules = 3", "rules = 2"));
     run(&["keygen", "--pepper", word(&consortium.path("pepper-2.key"))]);
     for node in &consortium.nodes[..3] {
         hand_out(&consortium, node);
@@ -114,7 +115,7 @@ async fn another_pepper_takes_force_on_nodes_that_run() {
     let mut consortium = two_peppers().await;
     let [acme, bolt, cato, dune] = &consortium.nodes[..] else { unreachable!("four") };
     let new = consortium.path("pepper-2.key");
-    let words = ["--pepper", word(&new), "--effective-from", "+4s"];
+    let words = ["--pepper", word(&new), "--effective-from", "+10s"];
     let from = consortium.amend(acme, &words, &["acme", "bolt", "cato"]);
     all_at(&[acme, bolt, cato, dune], 2).await;
     // Before its time tags are made with the old one, and dune is warned.

@@ -24,7 +24,7 @@ const FLAG: &str =
 const CUSTOMER: &str = "C-1,,11010519491231002X,13912345678";
 
 fn policy() -> String {
-    POLICY.replacen("version = 1", "version = 2", 1).replace("1050ms", "1ms")
+    POLICY.replacen("version = 1", "version = 2", 1)
         + "[cure.REPAID]\nreasons = [\"OVERDUE\"]\nscope = \"own\"\npercent = 0\n"
         + "[[activity]]\nkind = \"APPLIED\"\nwithin = \"1d\"\nlenders = 4\nmeasure = \"REVIEW\"\n"
 }

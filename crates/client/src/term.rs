@@ -5,7 +5,8 @@ use std::cmp::Ordering;
 use std::fmt;
 
 use interlock_record::{
-    ActivityKind, CureKind, EraseGround, IdType, Measure, Outcome, Reason, Severity, WithdrawCause,
+    ActivityKind, CureKind, DisputeGround, EraseGround, IdType, Measure, Outcome, Reason, Severity,
+    WithdrawCause,
 };
 use serde::{Serialize, Serializer};
 
@@ -40,6 +41,7 @@ terms!(
     IdType,
     WithdrawCause,
     CureKind,
+    DisputeGround,
     Outcome,
     EraseGround,
     ActivityKind

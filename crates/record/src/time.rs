@@ -61,6 +61,12 @@ impl Time {
         let micros = self.0.saturating_sub(earlier.0);
         if micros < 0 { Span(0) } else { Span(micros) }
     }
+
+    /// The previous microsecond, or [`Time::MIN`].
+    #[must_use]
+    pub fn just_before(self) -> Self {
+        Self::from_micros(self.micros() - 1).unwrap_or(self)
+    }
 }
 
 impl Span {

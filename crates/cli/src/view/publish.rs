@@ -35,7 +35,8 @@ impl Render for PublishView {
         } else {
             write!(f, "{statements} in record {}", self.sequence)?;
         }
-        let counting = self.count(StatementEffect::InEffect);
+        let counts = |it: &&OutcomeView| it.effect == StatementEffect::InEffect && !it.not_opened;
+        let counting = self.outcomes.iter().filter(counts).count();
         match self.time.map(LocalTime).filter(|_| written > 0) {
             Some(time) if counting == written || self.outcomes.is_empty() => {
                 write!(f, ", in effect from {time}")?;
@@ -69,6 +70,7 @@ pub(crate) fn warnings(written: &PublishView) -> Vec<String> {
         let room =
             room_at.map(LocalTime).map(|at| format!("; there is room at {at}")).unwrap_or_default();
         let which = if statement.is_empty() { &format!("flag {number}") } else { statement };
+        let effect = if outcome.not_opened { "NOT_OPENED".to_owned() } else { effect.to_string() };
         let why = localised(why);
         (!why.is_empty()).then(|| format!("{effect}: {which}: {why}{stands}{room}"))
     };

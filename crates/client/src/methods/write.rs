@@ -40,8 +40,6 @@ writes! {
     withdraw(WithdrawRequest) -> PublishView;
     /// Withdraws all of this member's flags that match a selector.
     recall(RecallRequest) -> PublishView;
-    /// Disputes a flag on a borrower's behalf.
-    open_dispute(OpenDisputeRequest) -> PublishView;
     /// Answers a dispute.
     resolve_dispute(ResolveDisputeRequest) -> PublishView;
     /// Reports a repayment or a verification.
@@ -62,8 +60,6 @@ writes! {
     lift(LiftRequest) -> ActView;
     /// Ends applications or loans.
     close_activity(CloseActivityRequest) -> v1::CloseActivityResponse;
-    /// Disputes a subject's applications or loans.
-    dispute_activity(DisputeActivityRequest) -> v1::DisputeActivityResponse;
     /// Approves or refuses every measure that the brake holds.
     answer_brake(AnswerBrakeRequest) -> v1::AnswerBrakeResponse;
 }

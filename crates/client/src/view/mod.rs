@@ -50,8 +50,8 @@ pub use peers::{PeerView, PeersView, RefusalView};
 pub use publish::{OutcomeView, PublishView, QuotaView};
 pub use recall::{ChangeView, RecallView};
 pub use review::{
-    ActView, AuditVerdict, AuditView, BorrowerView, DisputeView, LocalActView, LocalView, Notice,
-    PrincipalReasonView, QueueView, ReporterView,
+    ActView, AuditVerdict, AuditView, BorrowerView, DisputeView, FlaggedCaseView, LocalActView,
+    LocalView, Notice, PrincipalReasonView, QueueView, ReporterView,
 };
 pub use storage::{DiskView, LossView};
 pub use watch::{Update, is_statement_entry};

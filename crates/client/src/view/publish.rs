@@ -1,10 +1,10 @@
 //! Answers to writes: the statements, and what became of each.
 
-use interlock_record::{Measure, Span, Time, hex};
+use interlock_record::{DisputeGround, Measure, Span, Time, hex};
 use interlock_wire::v1;
 use serde::Serialize;
 
-use super::{DiagnosticView, StatementEffect, Term, ids, time};
+use super::{DiagnosticView, FlaggedCaseView, StatementEffect, Term, ids, time};
 
 /// An accepted write.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -37,6 +37,15 @@ pub struct OutcomeView {
     /// The code and arguments of `why`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub why_diagnostic: Option<DiagnosticView>,
+    /// The ground that a dispute states.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub ground: Option<Term<DisputeGround>>,
+    /// Whether a dispute opened nothing.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub not_opened: bool,
+    /// The other cases that an answer has ended.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub other_cases: Vec<FlaggedCaseView>,
     /// The statement that stands instead.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub stands: Option<String>,
@@ -74,6 +83,9 @@ impl From<v1::StatementOutcome> for OutcomeView {
     fn from(outcome: v1::StatementOutcome) -> Self {
         Self {
             effect: outcome.effect().into(),
+            ground: (outcome.ground != 0).then(|| Term::from_wire(outcome.ground)),
+            not_opened: outcome.not_opened,
+            other_cases: outcome.other_cases.into_iter().map(Into::into).collect(),
             stands: (!outcome.stands.is_empty()).then(|| hex(&outcome.stands)),
             before: Term::from_wire(outcome.before),
             after: Term::from_wire(outcome.after),

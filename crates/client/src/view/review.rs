@@ -1,6 +1,8 @@
 //! People's part: the queue, their acts, disputes, the audit log, what a borrower may be told.
 
-use interlock_record::{Measure, Reason, Time, hex};
+use std::fmt;
+
+use interlock_record::{DisputeGround, Measure, Reason, Time, hex};
 use interlock_wire::v1;
 use serde::{Serialize, Serializer};
 
@@ -90,6 +92,39 @@ pub struct DisputeView {
     pub own: bool,
     /// The issuer's case number, or its digest.
     pub case_ref: String,
+    /// What the borrower says is wrong.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub ground: Option<Term<DisputeGround>>,
+    /// The other cases that UPHELD or a missed deadline would also end.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub other_cases: Vec<FlaggedCaseView>,
+}
+
+/// A case with a live flag.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct FlaggedCaseView {
+    /// The flag's id.
+    pub flag: String,
+    /// This member's case number, if there is one.
+    pub case_ref: String,
+    /// Whether the borrower has disputed this case too.
+    pub disputed: bool,
+}
+
+impl From<v1::FlaggedCase> for FlaggedCaseView {
+    fn from(case: v1::FlaggedCase) -> Self {
+        Self { flag: hex(&case.flag), case_ref: case.case_ref, disputed: case.disputed }
+    }
+}
+
+impl fmt::Display for FlaggedCaseView {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let note = if self.disputed { " (also disputed)" } else { "" };
+        match self.case_ref.as_str() {
+            "" => write!(f, "flag {}{note}", self.flag),
+            case => write!(f, "{case:?}{note}"),
+        }
+    }
 }
 
 /// One entry of the audit log.
@@ -219,6 +254,8 @@ impl From<v1::OpenDispute> for DisputeView {
             flag: hex(&dispute.flag),
             own: dispute.own,
             case_ref: dispute.case_ref,
+            ground: (dispute.ground != 0).then(|| Term::from_wire(dispute.ground)),
+            other_cases: dispute.other_cases.into_iter().map(Into::into).collect(),
         }
     }
 }

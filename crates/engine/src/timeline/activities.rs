@@ -293,3 +293,15 @@ pub fn dispute_of(policies: &Schedule, activity: &Activity) -> Option<ActivityDi
     let answer = answers.min_by_key(|(at, _)| at).map(|(at, outcome)| (at.time, *outcome));
     Some(ActivityDispute { since: first.time, deadline, answer })
 }
+
+/// Whether a dispute of the activity by `member` would open at `at`.
+pub fn may_dispute_activity(
+    policies: &Schedule,
+    member: MemberId,
+    activity: &Activity,
+    at: Time,
+) -> bool {
+    activity.withdrawn_at.is_none_or(|end| at < end)
+        && policies.at(at).may_dispute(member, activity.position.member)
+        && dispute_of(policies, activity).is_none()
+}

@@ -22,6 +22,7 @@ use interlock_record::{Measure, MemberId, Time};
 
 pub use activities::{
     ActivityAccount, ActivityCounts, ActivityDispute, activity_counts, dispute_of,
+    may_dispute_activity,
 };
 pub use disputes::{
     ClosedDispute, DisputeScope, DisputeState, Disputes, FlagDispute, closed_disputes,

@@ -7,7 +7,7 @@ mod own;
 use interlock_engine::ledger::LedgerFault;
 use interlock_engine::local::Mode;
 use interlock_engine::replica::{Published, Repeated, StatementOutcome, subject_evidence};
-use interlock_engine::timeline::dispute_of;
+use interlock_engine::timeline::may_dispute_activity;
 use interlock_record::{
     Activity, ActivityKind, Dispute, Statement, StatementId, SubjectTag, Time, Withdraw,
 };
@@ -111,6 +111,7 @@ impl Activities for Services {
         let fields = (request.subject.as_mut(), request.borrower.as_mut());
         let borrower = resolver.either("", fields, Usage::Write, &mut violations);
         let kind = optional_kind("kind", request.kind, &mut violations);
+        let ground = super::disputes::ground(request.ground, &mut violations);
         let (borrower, kind) = violations.finish(borrower.zip(kind)).map_err(|e| *e)?;
         need_rules(resolver.rules)?;
         let person = person::optional(&request.by, &request.why, &origin).map_err(|e| *e)?;
@@ -120,7 +121,7 @@ impl Activities for Services {
             let mut disputes = Vec::new();
             for tag in borrower.tags() {
                 for flag in this.undisputed(tag, kind, at)? {
-                    let statement = Statement::Dispute(Dispute { flag, ground: None });
+                    let statement = Statement::Dispute(Dispute { flag, ground });
                     disputes.push(Draft::new(
                         disputes.len(),
                         statement,
@@ -135,12 +136,25 @@ impl Activities for Services {
         let asked = resolver.idempotency("DisputeActivity", key, &request);
         let published = self.publish_some(asked, disputes, person).await?;
         let Some(published) = published.filter(|published| in_effect(published) > 0) else {
-            return Ok(Response::new(v1::DisputeActivityResponse::default()));
+            return Ok(Response::new(v1::DisputeActivityResponse {
+                ground: request.ground,
+                ..Default::default()
+            }));
         };
         let time = published.time;
         let deadline = self.charters.now().policies().at(time).dispute_deadline;
+        let (this, disputed) = (self.clone(), in_effect(&published));
+        let opened = read_store(move || {
+            published
+                .statements
+                .iter()
+                .map(|id| this.dispute_counts(*id).map(u32::from))
+                .sum::<Result<u32, _>>()
+        });
         Ok(Response::new(v1::DisputeActivityResponse {
-            disputed: in_effect(&published),
+            disputed,
+            over_limit: disputed.saturating_sub(opened.await?),
+            ground: request.ground,
             deadline: Some(timestamp(time.plus(deadline))),
         }))
     }
@@ -180,15 +194,11 @@ impl Services {
         at: Time,
     ) -> Result<Vec<StatementId>, LedgerFault> {
         let charters = self.charters.now();
-        let policy = charters.policies().at(at);
-        let own = policy.group_of(self.me);
         let known = subject_evidence(&self.store, &charters, subject)?;
         let activities = known.evidence.activities.iter().zip(&known.ids.activities);
         let open = activities.filter(|(activity, _)| {
             kind.is_none_or(|kind| kind == activity.kind)
-                && activity.withdrawn_at.is_none_or(|end| at < end)
-                && (policy.own_disputes() || policy.group_of(activity.position.member) != own)
-                && dispute_of(charters.policies(), activity).is_none()
+                && may_dispute_activity(charters.policies(), self.me, activity, at)
         });
         Ok(open.map(|(_, id)| *id).collect())
     }

@@ -8,6 +8,7 @@ mod backup;
 mod borrower;
 mod customers;
 mod diagnostics;
+mod disputes;
 mod governance;
 mod journal_stream;
 mod loans;

@@ -101,7 +101,9 @@ impl Platform for Services {
             Some(borrower) => self.with_customer(borrower).await?.identifiers,
             None => Vec::new(),
         };
-        self.publish_drafts(request, vec![Draft::new(0, statement, identifiers)], person).await
+        let drafts = vec![Draft::new(0, statement.clone(), identifiers)];
+        let response = self.publish_drafts(request, drafts, person).await?;
+        self.with_dispute_outcome(statement, response).await
     }
 
     async fn resolve_dispute(
@@ -113,7 +115,9 @@ impl Platform for Services {
         let statement = requests::resolve(&request).map_err(|e| *e)?;
         let person = person::optional(&request.by, &request.why, &origin).map_err(|e| *e)?;
         let key = std::mem::take(&mut request.idempotency_key);
-        self.publish("ResolveDispute", key, &request, vec![statement], person).await
+        let response =
+            self.publish("ResolveDispute", key, &request, vec![statement.clone()], person).await?;
+        self.with_dispute_outcome(statement, response).await
     }
 
     async fn raise_cure(&self, call: Call<v1::RaiseCureRequest>) -> Reply<v1::PublishResponse> {

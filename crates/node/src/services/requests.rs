@@ -377,13 +377,13 @@ pub(super) fn dispute(
 ) -> Validated<(Statement, Option<Borrower>)> {
     let mut violations = Violations::default();
     resolver.check_key(&request.idempotency_key, &mut violations);
+    let ground = super::disputes::ground(request.ground, &mut violations);
     let flag = statement_id("flag", &request.flag, &mut violations);
     let borrower = request
         .borrower
         .as_mut()
         .and_then(|given| resolver.borrower("borrower", Some(given), Usage::Read, &mut violations));
-    violations
-        .finish(flag.map(|flag| (Statement::Dispute(Dispute { flag, ground: None }), borrower)))
+    violations.finish(flag.map(|flag| (Statement::Dispute(Dispute { flag, ground }), borrower)))
 }
 
 pub(super) fn resolve(request: &v1::ResolveDisputeRequest) -> Validated<Statement> {

@@ -15,9 +15,9 @@ use interlock_engine::ledger::{
     timer_of_key,
 };
 use interlock_engine::local::{Act, ActKind, AuditHead};
-use interlock_engine::replica::{Repeated, own_case_number, subject_evidence};
+use interlock_engine::replica::{Repeated, subject_evidence};
 use interlock_engine::timeline::{Setting, View, explain};
-use interlock_record::{Measure, StatementId, SubjectTag, Time};
+use interlock_record::{Measure, SubjectTag, Time};
 use interlock_wire::v1::review_server::Review;
 use interlock_wire::{Violations, time, timestamp, v1};
 use prost::Message;
@@ -29,8 +29,6 @@ use super::borrower::{Borrower, Names, Timing};
 use super::{Reply, Services, decode_row, not_queued, person, read_store, requests, responses};
 use crate::writer::BrakeAnswerRequest;
 use pages::{ANY_PAGE, MAX_SCANNED, QUEUE_PAGE, acts_page, next_page, page, weightiest};
-
-const MICROS_PER_SECOND: i64 = 1_000_000;
 
 #[tonic::async_trait]
 impl Review for Services {
@@ -294,30 +292,11 @@ impl Services {
         let next_page = next_page(rows.last().map(|(key, _)| key), rows.len(), limit);
         let mut disputes = Vec::with_capacity(rows.len());
         for (_, value) in rows {
-            disputes.push(self.open_dispute(decode_row::<DisputeRow>(&value)?, at)?);
+            disputes.push(self.listed_dispute(decode_row::<DisputeRow>(&value)?, at)?);
         }
         // What lapses at this very moment is taken out by a timer a moment later.
         disputes.retain(|dispute| dispute.left_seconds >= 0);
         Ok(v1::ListDisputesResponse { disputes, next_page, as_of: Some(timestamp(at)) })
-    }
-
-    fn open_dispute(&self, row: DisputeRow, at: Time) -> Result<v1::OpenDispute, LedgerFault> {
-        let own = row.issuer == self.me.as_str();
-        let case_ref = match StatementId::from_slice(&row.flag).filter(|_| own) {
-            Some(flag) => own_case_number(&self.store, flag)?,
-            None => None,
-        };
-        Ok(v1::OpenDispute {
-            reason: i32::try_from(row.reason).unwrap_or(0),
-            since: Time::from_micros(row.since).map(timestamp),
-            deadline: Time::from_micros(row.deadline).map(timestamp),
-            left_seconds: (row.deadline - at.micros()).div_euclid(MICROS_PER_SECOND),
-            own,
-            case_ref: case_ref.unwrap_or_default(),
-            subject: row.subject,
-            issuer: row.issuer,
-            flag: row.flag,
-        })
     }
 
     fn audit(&self, from: u64, limit: usize) -> Result<v1::ListAuditResponse, LedgerFault> {

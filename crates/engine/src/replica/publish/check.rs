@@ -8,6 +8,7 @@ use interlock_record::{
 };
 
 use crate::ledger::LedgerFault;
+use crate::local::IdentifierTags;
 use crate::replica::accept::Feeds;
 use crate::replica::clock::MAX_SET_BACK;
 use crate::replica::heads::record_at;
@@ -60,7 +61,7 @@ impl Publisher {
         let mut statements = Vec::with_capacity(drafts.len());
         for (index, draft) in drafts.iter().enumerate() {
             let statement = observed_by(work.now, ahead, &draft.statement);
-            if let Err(refused) = check_meaning(index, &statement, feeds, work)? {
+            if let Err(refused) = check_meaning(index, &statement, &draft.borrower, feeds, work)? {
                 return Ok(Err(refused));
             }
             match statement.encode() {
@@ -93,6 +94,7 @@ fn observed_by(now: Time, ahead: Span, statement: &Statement) -> Cow<'_, Stateme
 fn check_meaning(
     index: usize,
     statement: &Statement,
+    borrower: &[IdentifierTags],
     feeds: &Feeds,
     work: &Work<'_>,
 ) -> Result<Result<(), PublishRefused>, LedgerFault> {
@@ -153,7 +155,7 @@ fn check_meaning(
         Statement::Resolve(_) if !own => {
             not_entitled("only its issuer resolves a dispute of a flag")
         }
-        _ => check_dispute(index, statement, (target_id, subject), feeds, work),
+        _ => check_dispute(index, statement, (target_id, subject), borrower, feeds, work),
     }
 }
 
@@ -184,6 +186,7 @@ fn check_dispute(
     index: usize,
     statement: &Statement,
     (flag, subject): (StatementId, SubjectTag),
+    borrower: &[IdentifierTags],
     feeds: &Feeds,
     work: &Work<'_>,
 ) -> Result<Result<(), PublishRefused>, LedgerFault> {
@@ -211,7 +214,17 @@ fn check_dispute(
     let disputes = Disputes::new(policies, &known.evidence);
     let is_open = disputes.open_for(disputed, work.now).is_some();
     let refused = |why| Ok(Err(PublishRefused::NoSuchDispute { index, why }));
-    match (statement, disputes.blocking(policies, disputed, work.now)) {
+    let mut state = disputes.blocking(policies, disputed, work.now);
+    // A rejection also holds for the identifier's tags under other peppers.
+    let identifier = borrower.iter().filter(|identifier| identifier.all.contains(&subject));
+    for tag in identifier.flat_map(|it| &it.all).filter(|tag| **tag != subject) {
+        let other = subject_evidence(&work.draft, &feeds.charters, *tag)?.evidence;
+        let there = Disputes::new(policies, &other).blocking(policies, disputed, work.now);
+        if matches!(there, DisputeState::Resting { .. }) {
+            state = there;
+        }
+    }
+    match (statement, state) {
         _ if is_open => Ok(Ok(())),
         (Statement::Dispute(_), DisputeState::Resting { until }) => {
             refused(format!("a dispute of it was rejected, and further ones rest until {until}"))

@@ -4,12 +4,12 @@ use std::fmt;
 
 use clap::Args;
 use interlock_client::random_key;
-use interlock_record::ActivityKind;
+use interlock_record::{ActivityKind, DisputeGround};
 use interlock_wire::v1;
 use serde::Serialize;
 
 use crate::client::{BorrowerArgs, NodeArgs, OptionalPersonArgs};
-use crate::exit::Exit;
+use crate::exit::{Exit, say};
 use crate::output::Output;
 use crate::term::{term, wire};
 use crate::times::LocalTime;
@@ -29,6 +29,9 @@ pub(crate) struct Dispute {
     /// Only applications, or only loans. Default: both.
     #[arg(long, value_name = "KIND", ignore_case = true, value_parser = term::<ActivityKind>())]
     kind: Option<ActivityKind>,
+    /// What the borrower says is wrong. Requires a charter with rules = 3.
+    #[arg(long, ignore_case = true, value_parser = term::<DisputeGround>())]
+    ground: Option<DisputeGround>,
     #[command(flatten)]
     person: OptionalPersonArgs,
     #[command(flatten)]
@@ -38,6 +41,7 @@ pub(crate) struct Dispute {
 #[derive(Debug, Serialize)]
 struct Disputed {
     disputed: u32,
+    over_limit: u32,
     deadline: Option<LocalTime>,
 }
 
@@ -52,12 +56,18 @@ impl Dispute {
             idempotency_key: random_key()?,
             by,
             why,
+            ground: self.ground.map_or(0, wire),
         };
         let node = self.node.connect().await?;
 
-        let v1::DisputeActivityResponse { disputed, deadline } =
+        let v1::DisputeActivityResponse { disputed, deadline, over_limit, .. } =
             node.dispute_activity(request).await?;
-        output.result(&Disputed { disputed, deadline: time(deadline) })?;
+        output.result(&Disputed { disputed, over_limit, deadline: time(deadline) })?;
+        if over_limit > 0 {
+            say(&format!(
+                "{over_limit} of {disputed} not opened: this member's daily limit of disputes is used up; dispute again after midnight UTC"
+            ));
+        }
         Ok(if disputed == 0 { Exit::No } else { Exit::Done })
     }
 }

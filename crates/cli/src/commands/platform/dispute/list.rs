@@ -6,8 +6,9 @@ use clap::Args;
 use interlock_client::view::DisputePage;
 use interlock_wire::v1;
 
+use super::other_cases_warning;
 use crate::client::{NodeArgs, PageArgs};
-use crate::exit::Exit;
+use crate::exit::{Exit, say};
 use crate::output::Output;
 use crate::table::Table;
 use crate::view::{Render, or_dash, short, time_or_dash};
@@ -33,7 +34,15 @@ impl List {
         let PageArgs { limit, page } = self.part;
         let request = v1::ListDisputesRequest { own_only: self.own, limit, page };
         let node = self.node.connect().await?;
-        output.result(&node.list_disputes(request).await?.shown())?;
+        let page = node.list_disputes(request).await?;
+        output.result(&page.shown())?;
+        if !output.is_json() {
+            output.flush()?;
+            for warning in page.disputes.iter().filter(|it| it.own).filter_map(other_cases_warning)
+            {
+                say(&warning);
+            }
+        }
         Ok(Exit::Done)
     }
 }
@@ -53,12 +62,23 @@ impl Render for DisputePage {
         if self.disputes.is_empty() {
             return write!(f, "no dispute is open");
         }
-        let titles =
-            ["", "MUST ANSWER", "LEFT", "DEADLINE", "SINCE", "REASON", "CASE", "SUBJECT", "FLAG"];
+        let mut titles = vec![
+            "",
+            "MUST ANSWER",
+            "LEFT",
+            "DEADLINE",
+            "SINCE",
+            "REASON",
+            "CASE",
+            "SUBJECT",
+            "FLAG",
+        ];
+        let has_grounds = self.disputes.iter().any(|dispute| dispute.ground.is_some());
+        titles.extend(has_grounds.then_some("GROUND"));
         let mut table = Table::new(&titles).spare(&["SINCE", "SUBJECT"]);
         for dispute in &self.disputes {
             let own = if dispute.own { "*" } else { "" };
-            table.row([
+            let cells = [
                 own.to_owned(),
                 dispute.issuer.clone(),
                 left(dispute.left_seconds),
@@ -68,7 +88,10 @@ impl Render for DisputePage {
                 or_dash(Some(&dispute.case_ref).filter(|case| !case.is_empty())),
                 short(&dispute.subject),
                 dispute.flag.clone(),
-            ]);
+            ];
+            table.row(
+                cells.into_iter().chain(has_grounds.then(|| or_dash(dispute.ground.as_ref()))),
+            );
         }
         write!(f, "{table}")?;
         if self.next_page.is_empty() {

@@ -5,6 +5,7 @@ mod open;
 mod resolve;
 
 use clap::Subcommand;
+use interlock_client::view::DisputeView;
 
 use crate::exit::Exit;
 use crate::output::Output;
@@ -25,4 +26,17 @@ impl DisputeCommand {
             Self::Resolve(resolve) => resolve.run(output).await,
         }
     }
+}
+
+/// A warning about the other cases that a dispute covers, if there are any.
+fn other_cases_warning(dispute: &DisputeView) -> Option<String> {
+    let others: Vec<String> = dispute.other_cases.iter().map(ToString::to_string).collect();
+    let disputed = if dispute.case_ref.is_empty() { &dispute.flag } else { &dispute.case_ref };
+    (!others.is_empty()).then(|| {
+        format!(
+            "The dispute of {disputed:?} covers all cases: UPHELD or no answer also ends {}. \
+         To keep those, withdraw the wrong flag and answer CORRECTED.",
+            others.join(", ")
+        )
+    })
 }

@@ -2,23 +2,30 @@
 
 use clap::Args;
 use interlock_client::Client;
-use interlock_record::StatementId;
+use interlock_record::{DisputeGround, StatementId};
 use interlock_wire::v1;
 
 use crate::client::{OptionalPersonArgs, WriteArgs};
 use crate::exit::Exit;
 use crate::output::Output;
+use crate::term::{term, wire};
 
 /// Dispute a flag on a borrower's behalf. The dispute takes effect at every member
 /// immediately. The flag lapses unless its issuer answers by the policy's deadline.
+///
+/// Under policy version 3 the dispute covers that flag's loan. Under older versions it covers all
+/// of the issuer's flags on the borrower for the same reason.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock dispute open 5d41...c592")]
+  interlock dispute open 5d41...c592 --ground REPAID")]
 pub(crate) struct Open {
     /// The flag id, 64 hexadecimal digits, as shown by `interlock explain`.
     #[arg(value_name = "FLAG")]
     flag: StatementId,
+    /// What the borrower says is wrong. Requires a charter with rules = 3.
+    #[arg(long, ignore_case = true, value_parser = term::<DisputeGround>())]
+    ground: Option<DisputeGround>,
     #[command(flatten)]
     person: OptionalPersonArgs,
     #[command(flatten)]
@@ -33,6 +40,7 @@ impl Open {
             idempotency_key,
             by,
             why,
+            ground: self.ground.map_or(0, wire),
             borrower: None,
         };
         self.write.publish(output, request, Client::open_dispute).await

@@ -5,6 +5,7 @@ use interlock_client::Client;
 use interlock_record::{Outcome, StatementId};
 use interlock_wire::v1;
 
+use super::other_cases_warning;
 use crate::client::{OptionalPersonArgs, WriteArgs, own_flag};
 use crate::consent::Consent;
 use crate::exit::{Exit, Failure};
@@ -13,9 +14,12 @@ use crate::term::{term, wire};
 
 /// Answer a dispute of this member's flag, application or loan.
 ///
-/// UPHELD: the borrower is right, and the flag ends permanently. REJECTED: the flag is correct and
-/// counts again. CORRECTED: only one of several cases was wrong. Withdraw its flag first; the flags
-/// of the other cases then count again. CORRECTED requires a charter with rules = 2.
+/// UPHELD: the borrower is right, and the flags that the dispute covers end permanently. REJECTED:
+/// they are correct and count again. CORRECTED: you have withdrawn or replaced what was wrong, and
+/// the rest counts again. CORRECTED requires a charter with rules = 2 or later.
+///
+/// A dispute opened before policy version 3 covers all of the borrower's cases for that reason.
+/// `interlock dispute list` names them.
 ///
 /// An application or loan is ended by UPHELD or CORRECTED, and kept by REJECTED.
 #[derive(Debug, Args)]
@@ -24,7 +28,7 @@ Example:
   interlock dispute resolve 5d41...c592 --outcome UPHELD")]
 pub(crate) struct Resolve {
     /// The id of the disputed flag, application or loan, as shown by `interlock dispute list`.
-    /// Another flag on the same borrower for the same reason also works.
+    /// Any other flag that the dispute covers also works.
     #[arg(value_name = "FLAG")]
     flag: StatementId,
     /// Who was right: the borrower (UPHELD), this member (REJECTED), or both (CORRECTED).
@@ -57,7 +61,14 @@ impl Resolve {
 
     /// What becomes of the flag.
     async fn preview(&self) -> Result<String, Failure> {
-        let what = own_flag(&self.write.connect().await?, self.flag).await?;
+        let node = self.write.connect().await?;
+        let mut what = own_flag(&node, self.flag).await?;
+        if self.outcome == Outcome::Upheld
+            && let Some(dispute) = node.own_dispute(self.flag).await?
+            && let Some(warning) = other_cases_warning(&dispute)
+        {
+            what = format!("{what}\n{warning}");
+        }
         let end = match self.outcome {
             Outcome::Upheld => "The borrower is right: this ends for good",
             _ => "The dispute ends, and so does a disputed application or loan",

@@ -210,6 +210,7 @@ async fn publish(node: &Client, line: &Line, said: &Published) -> Result<Publish
         Statement::Dispute(dispute) => {
             let flag = said.id(&dispute.flag);
             let request = v1::OpenDisputeRequest {
+                ground: dispute.ground.map_or(0, wire),
                 flag,
                 idempotency_key,
                 ..v1::OpenDisputeRequest::default()

@@ -1,0 +1,261 @@
+//! What a dispute is about, and what opening or answering it did.
+
+use interlock_engine::ledger::LedgerFault;
+use interlock_engine::ledger::rows::DisputeRow;
+use interlock_engine::replica::{SubjectEvidence, own_case_number, subject_evidence, subject_of};
+use interlock_engine::timeline::{
+    DisputeScope, Disputes, FlagDispute, Setting, Standing, View, dispute_of, explain,
+};
+use interlock_record::{
+    Dispute, DisputeGround, Outcome, Position, Statement, StatementId, Time, hex,
+};
+use interlock_wire::v1::{Diagnostic, DiagnosticCode as Code};
+use interlock_wire::{Diagnose, Violations, sentence_and_code, timestamp, v1};
+use tonic::Response;
+
+use super::{Reply, Services, read_store};
+
+const MAX_OTHER_CASES: usize = 16;
+const MICROS_PER_SECOND: i64 = 1_000_000;
+
+/// How a dispute or an answer did less, or more, than its caller asked.
+#[derive(Debug, thiserror::Error)]
+enum Caveat {
+    #[error("nothing changed: a dispute that covers it is already open, until {deadline}")]
+    AlreadyOpen { deadline: Time },
+    #[error(
+        "no dispute was opened: this member's daily limit of {limit} is used up; dispute again after midnight UTC"
+    )]
+    OverLimit { limit: u64 },
+    #[error("no dispute was opened: another dispute or an answer came first")]
+    NotOpened,
+    #[error(
+        "the dispute covered all cases, so the answer also ended {cases}; flag again those that are still true"
+    )]
+    OtherCasesEnded { cases: String },
+}
+
+impl Diagnose for Caveat {
+    fn diagnostic(&self) -> Diagnostic {
+        match self {
+            Self::AlreadyOpen { deadline } => Code::DisputeAlreadyOpen.with("deadline", deadline),
+            Self::OverLimit { limit } => Code::DisputeOverLimit.with("limit", limit),
+            Self::NotOpened => Code::DisputeNotOpened.into(),
+            Self::OtherCasesEnded { cases } => Code::OtherCasesEnded.with("cases", cases),
+        }
+    }
+}
+
+/// Reads a request's optional `ground`.
+pub(super) fn ground(number: i32, violations: &mut Violations) -> Option<DisputeGround> {
+    let ground = u32::try_from(number).ok().and_then(DisputeGround::from_number);
+    if ground.is_none() && number != 0 {
+        violations.add("ground", format!("expected a dispute ground, got {number}"));
+    }
+    ground
+}
+
+fn ground_number(ground: Option<DisputeGround>) -> i32 {
+    ground.map_or(0, |ground| ground.number().into())
+}
+
+/// The position of a statement, if it counts.
+fn position_of(known: &SubjectEvidence, id: &[u8]) -> Option<Position> {
+    known.statements.iter().find(|placed| placed.id.0 == id).map(|placed| placed.position)
+}
+
+impl Services {
+    /// Adds to the response to a `Dispute` or `Resolve` what the statement did to the dispute.
+    pub(super) async fn with_dispute_outcome(
+        &self,
+        statement: Statement,
+        mut response: Response<v1::PublishResponse>,
+    ) -> Reply<v1::PublishResponse> {
+        let this = self.clone();
+        read_store(move || {
+            let v1::PublishResponse { statements, outcomes, .. } = response.get_mut();
+            for (id, outcome) in statements.iter().zip(outcomes) {
+                let caveat = match &statement {
+                    Statement::Dispute(dispute) => {
+                        let caveat = this.why_not_opened(dispute, id)?;
+                        outcome.ground = ground_number(dispute.ground);
+                        outcome.not_opened = caveat.is_some();
+                        caveat
+                    }
+                    Statement::Resolve(answer) if answer.outcome == Outcome::Upheld => {
+                        outcome.other_cases = this.also_ended(answer.flag, id)?;
+                        let cases: Vec<String> =
+                            outcome.other_cases.iter().map(case_name).collect();
+                        (!cases.is_empty())
+                            .then(|| Caveat::OtherCasesEnded { cases: cases.join(", ") })
+                    }
+                    _ => None,
+                };
+                if outcome.why.is_empty() {
+                    (outcome.why, outcome.why_diagnostic) = sentence_and_code(caveat.as_ref());
+                }
+            }
+            Ok(response)
+        })
+        .await
+    }
+
+    /// Whether a written dispute counts, rather than exceeding a daily limit. Blocks.
+    pub(super) fn dispute_counts(&self, id: StatementId) -> Result<bool, LedgerFault> {
+        Ok(position_of(&self.evidence_with(id)?, &id.0).is_some())
+    }
+
+    /// An entry of the list of open disputes. Blocks.
+    pub(super) fn listed_dispute(
+        &self,
+        row: DisputeRow,
+        at: Time,
+    ) -> Result<v1::OpenDispute, LedgerFault> {
+        let mut listed = v1::OpenDispute {
+            reason: i32::try_from(row.reason).unwrap_or(0),
+            since: Time::from_micros(row.since).map(timestamp),
+            deadline: Time::from_micros(row.deadline).map(timestamp),
+            left_seconds: (row.deadline - at.micros()).div_euclid(MICROS_PER_SECOND),
+            own: row.issuer == self.me.as_str(),
+            subject: row.subject,
+            issuer: row.issuer,
+            flag: row.flag,
+            ..Default::default()
+        };
+        let Some(id) = StatementId::from_slice(&listed.flag) else { return Ok(listed) };
+        let known = self.evidence_with(id)?;
+        let Some(index) = known.ids.flags.iter().position(|flag| *flag == id) else {
+            // The dispute is about this member's application or loan.
+            listed.case_ref =
+                own_case_number(&self.store, id)?.filter(|_| listed.own).unwrap_or_default();
+            listed.ground =
+                ground_number(known.statements.iter().find_map(|placed| match &placed.statement {
+                    Statement::Dispute(dispute) if dispute.flag == id => dispute.ground,
+                    _ => None,
+                }));
+            return Ok(listed);
+        };
+        // Another member's clock may be slightly ahead.
+        let at = known.statements.last().map_or(at, |placed| placed.position.time.max(at));
+        let disputes = Disputes::new(self.charters.now().policies(), &known.evidence);
+        if let Some(dispute) = disputes.open_for(&known.evidence.flags[index], at) {
+            // A row that an older version wrote may name a flag of another case.
+            let index = dispute.latest_flag(&known.evidence, at);
+            listed.flag = known.ids.flags[index].0.to_vec();
+            listed.case_ref = self.own_case(&known, index)?;
+            let case = |index: usize| &known.evidence.flags[index].case;
+            let mut of_case = dispute.statements().filter(|it| case(it.flag) == case(index));
+            listed.ground = ground_number(of_case.find_map(|it| it.ground));
+            listed.other_cases = self.other_cases(&known, dispute, index, at)?;
+        }
+        Ok(listed)
+    }
+
+    /// This member's case number of a flag; empty if there is none or the flag is another member's.
+    pub(super) fn own_case(
+        &self,
+        known: &SubjectEvidence,
+        index: usize,
+    ) -> Result<String, LedgerFault> {
+        let named = &known.evidence.flags[index];
+        if named.position.member != self.me || named.case.is_none() {
+            return Ok(String::new());
+        }
+        // The number is sealed under the last flag of the case that this node signed.
+        for (flag, id) in known.evidence.flags.iter().zip(&known.ids.flags).rev() {
+            if flag.position.member == self.me
+                && flag.case == named.case
+                && let Some(number) = own_case_number(&self.store, *id)?
+            {
+                return Ok(number);
+            }
+        }
+        Ok(String::new())
+    }
+
+    /// The evidence on the subject of a statement; empty if that is unknown.
+    fn evidence_with(&self, id: StatementId) -> Result<SubjectEvidence, LedgerFault> {
+        match subject_of(&self.store, id)? {
+            Some(subject) => subject_evidence(&self.store, &self.charters.now(), subject),
+            None => Ok(SubjectEvidence::default()),
+        }
+    }
+
+    fn why_not_opened(&self, dispute: &Dispute, id: &[u8]) -> Result<Option<Caveat>, LedgerFault> {
+        let (known, charters) = (self.evidence_with(dispute.flag)?, self.charters.now());
+        let Some(position) = position_of(&known, id) else {
+            return Ok(Some(Caveat::OverLimit {
+                limit: charters.limits_at(self.now()).disputes_a_day,
+            }));
+        };
+        if let Some(index) = known.ids.activities.iter().position(|id| *id == dispute.flag) {
+            let first = dispute_of(charters.policies(), &known.evidence.activities[index]);
+            return Ok(first
+                .is_none_or(|first| first.since != position.time)
+                .then_some(Caveat::NotOpened));
+        }
+        let disputes = Disputes::new(charters.policies(), &known.evidence);
+        Ok(match disputes.all().find(|it| it.statements().any(|it| it.position == position)) {
+            Some(found) if found.opened_by.position == position => None,
+            Some(found) => Some(Caveat::AlreadyOpen { deadline: found.deadline }),
+            None => Some(Caveat::NotOpened),
+        })
+    }
+
+    /// The cases that were live until the answer `id`, other than that of the flag it names.
+    fn also_ended(
+        &self,
+        flag: StatementId,
+        id: &[u8],
+    ) -> Result<Vec<v1::FlaggedCase>, LedgerFault> {
+        let known = self.evidence_with(flag)?;
+        let position = position_of(&known, id);
+        let disputes = Disputes::new(self.charters.now().policies(), &known.evidence);
+        let mut answered = disputes.all().filter_map(|dispute| Some((dispute, dispute.answer?)));
+        match answered.find(|(_, answer)| Some(answer.position) == position) {
+            Some((dispute, answer)) => {
+                self.other_cases(&known, dispute, answer.flag, answer.position.time.just_before())
+            }
+            None => Ok(Vec::new()),
+        }
+    }
+
+    /// The live cases in the scope of a dispute, other than that of the flag `named`.
+    fn other_cases(
+        &self,
+        known: &SubjectEvidence,
+        dispute: &FlagDispute<'_>,
+        named: usize,
+        at: Time,
+    ) -> Result<Vec<v1::FlaggedCase>, LedgerFault> {
+        if dispute.scope != DisputeScope::Identity {
+            return Ok(Vec::new());
+        }
+        let charters = self.charters.now();
+        let setting = Setting {
+            policies: charters.policies(),
+            members: charters.member_ids(),
+            view: View::Member(self.me),
+        };
+        let accounts = explain(&setting, &known.evidence, at).flags;
+        let (flags, named) = (&known.evidence.flags, &known.evidence.flags[named]);
+        let others = flags.iter().zip(accounts).enumerate().filter(|(_, (flag, account))| {
+            (flag.position.member, flag.reason) == (named.position.member, named.reason)
+                && flag.case != named.case
+                && matches!(account.standing, Standing::Counts | Standing::Held)
+                && account.factors.cured > 0
+        });
+        let cases = others.take(MAX_OTHER_CASES).map(|(index, (flag, _))| {
+            Ok(v1::FlaggedCase {
+                flag: known.ids.flags[index].0.to_vec(),
+                case_ref: self.own_case(known, index)?,
+                disputed: dispute.statements().any(|it| flags[it.flag].case == flag.case),
+            })
+        });
+        cases.collect()
+    }
+}
+
+fn case_name(case: &v1::FlaggedCase) -> String {
+    if case.case_ref.is_empty() { hex(&case.flag) } else { format!("{:?}", case.case_ref) }
+}

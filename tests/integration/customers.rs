@@ -386,7 +386,7 @@ async fn a_notice_names_who_reported_and_a_flag_keeps_the_reference_of_one() {
     let api = acme.api();
     let told = said(&["explain", "--device", "d-1", "--borrower", "--lang", "en", "--node", &api]);
     let text = told["text"].as_str().expect("text");
-    assert!(text.contains("you get no credit from us"), "{text}");
+    assert!(text.contains("we cannot offer you credit at present"), "{text}");
     assert!(text.contains("reported by acme") && text.contains("bolt"), "{text}");
     assert_eq!(told["time_zone"], "Asia/Shanghai");
 

@@ -187,7 +187,8 @@ async fn a_wrong_clock_is_one_fault_and_one_that_drifts_is_named_before() {
 
 #[tokio::test]
 async fn the_commands_for_a_token_that_has_ended_work_when_pasted() {
-    let mut consortium = Consortium::found(&["acme"]);
+    let mut consortium =
+        Consortium::found(&["acme"]).configure("borrower_contact = \"help@acme.example\"\n");
     consortium.nodes[0].edit("node.toml", "[api]", "[api]\ntokens = \"tokens.toml\"");
     consortium.nodes[0].start();
     let acme = &consortium.nodes[0];
@@ -297,4 +298,13 @@ async fn the_directory_of_what_was_signed_last_is_made_with_its_mode() {
     acme.answers().await;
     let made = std::fs::metadata(acme.path("state/own")).expect("it is there");
     assert_eq!(made.permissions().mode() & 0o777, 0o700);
+}
+
+#[tokio::test]
+async fn a_missing_contact_for_borrowers_is_a_warning() {
+    let consortium = Consortium::start(&["acme"], 1).await;
+    let (code, findings) = doctor(&consortium.nodes[0]);
+    assert_eq!(code, Some(0));
+    let fix = found(&findings, "BORROWER_CONTACT")["fix"].as_str().expect("text");
+    assert!(fix.contains("--borrower-contact acme=TEXT"), "{fix}");
 }

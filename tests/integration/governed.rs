@@ -55,7 +55,7 @@ pub(crate) fn word(path: &Path) -> &str {
 }
 
 /// A new governance key in a directory of its own; its public half.
-fn governance(dir: &Path) -> String {
+pub(crate) fn governance(dir: &Path) -> String {
     run(&["keygen", "--governance", word(dir)]).trim().to_owned()
 }
 

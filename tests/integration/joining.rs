@@ -147,7 +147,8 @@ async fn the_doctor_says_what_is_wrong_and_how_to_mend_it() {
     let directory = tempfile::tempdir().expect("a directory of our own");
     let at = directory.path();
     let address = reserve_address();
-    done(at, &["init", "--consortium", "north", "--member", "acme", "--address", &address]);
+    let init = ["init", "--consortium", "north", "--member", "acme", "--address", &address];
+    done(at, &[&init[..], &["--borrower-contact", "help@acme.example"]].concat());
     let config = "acme/node.toml";
     let (code, found) = findings(at, config);
     assert_eq!(code, Some(1));

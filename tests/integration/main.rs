@@ -56,6 +56,7 @@ mod process;
 mod program;
 mod proving;
 mod proxy;
+mod redress;
 mod reflecting;
 mod refusing;
 mod released;

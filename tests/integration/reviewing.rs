@@ -110,7 +110,7 @@ async fn a_lock_under_the_reviewed_policy_waits_and_is_confirmed_and_outlives_a_
     assert!(code == Some(0) && verdict.contains("1 entries, the chain is whole"), "{verdict}");
     let (code, told) =
         operate(coil, &["explain", "--tag", &tag_text, "--borrower", "--lang", "zh"]).await;
-    assert!(code == Some(0) && told.contains("我们不向您提供任何信贷"), "{told}");
+    assert!(code == Some(0) && told.contains("暂时无法为您提供借款服务"), "{told}");
     assert!(told.contains("还款逾期") && told.contains("并经人工确认"), "{told}");
     assert!(told.contains("bolt") && told.contains("acme"), "who has reported it is named: {told}");
     let (_, explained) = operate(coil, &["explain", "--tag", &tag_text]).await;

@@ -37,6 +37,7 @@ const MAY: [(&str, &[&str]); 7] = [
             "Platform/Withdraw",
             "Platform/Recall",
             "Platform/PreviewRecall",
+            "Platform/Protect",
             "Platform/RaiseCure",
             "Platform/ReportReceipt",
             "Platform/ListFlags",

@@ -92,6 +92,7 @@ rpcs! {
     PlatformClient.recall(RecallRequest) -> v1::PublishResponse;
     PlatformClient.open_dispute(OpenDisputeRequest) -> v1::PublishResponse;
     PlatformClient.resolve_dispute(ResolveDisputeRequest) -> v1::PublishResponse;
+    PlatformClient.protect(ProtectRequest) -> v1::PublishResponse;
     PlatformClient.raise_cure(RaiseCureRequest) -> v1::PublishResponse
         => |it| it.borrower.is_some();
     PlatformClient.report_receipt(ReportReceiptRequest) -> v1::PublishResponse;

@@ -34,6 +34,8 @@ pub const CHARTER_FORMAT: u64 = 1;
 /// The newest version of the rules that this program knows: the highest `rules` of a charter that it
 /// can read, and those of a new consortium.
 pub const NEWEST_CHARTER_RULES: u32 = 3;
+/// The first rules under which a member can have a `borrower_contact`.
+pub const BORROWER_CONTACT_RULES: u32 = 3;
 /// How far ahead of this node's clock a record may be, unless the charter says otherwise.
 pub const DEFAULT_MAX_CLOCK_SKEW: Span = Span::from_millis(500);
 /// A policy's notice delay is at least the clock skew and this.
@@ -160,6 +162,8 @@ pub struct Member {
     pub group: String,
     /// Whom to ask.
     pub contact: String,
+    /// The contact that notices give to borrowers; from rules 3 on.
+    pub borrower_contact: Option<String>,
     /// Where its node listens for other members, `host:port`.
     pub address: String,
     /// Whether it takes part.

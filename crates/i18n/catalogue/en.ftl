@@ -26,10 +26,12 @@ notice_measure =
         [REDUCE_LIMIT] your credit limit is reduced
         [ZERO_LIMIT] your credit limit is set to zero
         [FREEZE] you cannot draw on your credit
-        [LOCK] you get no credit from us
+        [LOCK] we cannot offer you credit at present
         [CLOSE] your account is closed
        *[NONE] no restriction
     }
+# Replaces notice_measure if the measure rests on a victim marker alone.
+notice_identity_check = for your protection, we verify your identity before we lend
 # Only if an earlier measure has ended. $cause is notice_end_cause.
 notice_ended = The previous measure ended on { $date }: { $cause }.
 notice_end_cause =
@@ -38,7 +40,7 @@ notice_end_cause =
         [REPLACED] the report was updated
         [CURED] the missing information was verified
         [REPAID] the debt was paid
-        [DISPUTED] a dispute is being investigated
+        [DISPUTED] a dispute was opened
         [UNANSWERED] a dispute was not answered in time
         [RECALLED] it was based on a mistake
         [MISTAKE] it was based on a mistake
@@ -46,20 +48,10 @@ notice_end_cause =
        *[WITHDRAWN] the report was withdrawn
     }
 notice_reasons = The principal reasons, most important first, and who reported them:
-# One of up to four numbered items. $reason is notice_reason; $reporters is a list of notice_contact.
-notice_reason_item =
-    { KNOWN($since) ->
-        [yes]
-            { KNOWN($reporters) ->
-                [yes] { $reason }, first observed on { $since }; reported by { $reporters }
-               *[no] { $reason }, first observed on { $since }
-            }
-       *[no]
-            { KNOWN($reporters) ->
-                [yes] { $reason }; reported by { $reporters }
-               *[no] { $reason }
-            }
-    }
+# Replaces notice_reasons if the reports did not decide the measure.
+notice_reports = Reports on file, and who made them:
+# One of up to four items. $reason is notice_reason; $reporters is a list of notice_contact.
+notice_reason_item = { "  " }{ $number }. { $reason }, first observed on { $since }; reported by { $reporters }; last reported on { $last }
 # FRAUD_SUSPECTED must not accuse the reader, who may be a victim of identity theft.
 notice_reason =
     { $reason ->
@@ -71,24 +63,28 @@ notice_reason =
         [INCOME_INSUFFICIENT] income no longer supports the credit limit
         [POLICY_CHANGE] a platform changed its own rules
         [SYSTEM_FAULT] a platform's own system was at fault
+        [IDENTITY_THEFT_VICTIM] protection against identity theft
        *[OTHER] another reason
     }
 # Counted applications and loans. $lenders says how many lenders, never which; see the shared terms.
 notice_applications =
     { KNOWN($until) ->
-        [yes] Credit was applied for at { $lenders } within { $period }. This counts until { $until }. If you did not apply, tell us: we will dispute it with all of them at once.
-       *[no] Credit was applied for at { $lenders } within { $period }. If you did not apply, tell us: we will dispute it with all of them at once.
+        [yes] Credit was applied for at { $lenders } within { $period }. This counts until { $until }.
+       *[no] Credit was applied for at { $lenders } within { $period }.
     }
 notice_loans =
     { KNOWN($until) ->
-        [yes] Within { $period }, { $lenders } gave you loans that are not repaid. This counts until { $until }. If one is not yours, tell us: we will dispute it with all of them at once.
-       *[no] Within { $period }, { $lenders } gave you loans that are not repaid. If one is not yours, tell us: we will dispute it with all of them at once.
+        [yes] Within { $period }, { $lenders } gave you loans that are not repaid. This counts until { $until }.
+       *[no] Within { $period }, { $lenders } gave you loans that are not repaid.
     }
-notice_next_change =
-    { KNOWN($date) ->
-        [yes] This measure changes on { $date }, unless new reports arrive.
-       *[no] No automatic change is scheduled.
-    }
+# For a victim of identity theft. $reporters is a list of notice_contact.
+notice_protection = At your request, you are protected against identity theft until { $until }: lenders are asked to verify that applications in your name are yours. This is not a negative record. To renew or end the protection, contact { $reporters }.
+# $measure is notice_measure.
+notice_next_change = This measure changes on { $date }, unless new reports arrive. From then on, { $measure }.
+notice_next_lifted = This measure ends on { $date }, unless new reports arrive.
+notice_no_change = No automatic change is scheduled.
+# Only if repayment would lower the measure under the policy.
+notice_repayment_helps = Repaying helps: once the lenders report that you have repaid, this measure is eased or lifted automatically.
 # Discloses whether the decision was automated.
 notice_decided_by =
     { $because ->
@@ -101,16 +97,55 @@ notice_decided_by =
         [SIMULATED] The program is being tested, and nothing is applied.
        *[DECIDED] This measure was decided by a program. You may ask for a person to look at it.
     }
+# One line per dispute. $about is one of the next two entries.
+notice_dispute_open = We received your dispute of { $about } on { $since }. The answer is due by { $deadline }; without one, the disputed information no longer counts.
+notice_disputed_report =
+    { KNOWN($case) ->
+        [yes] the report by { $lender } on { $case } ({ $reason })
+       *[no] the report by { $lender } ({ $reason })
+    }
+notice_disputed_activities =
+    { $count ->
+        [one] { $count } application or loan
+       *[other] { $count } applications or loans
+    }
+# $result is notice_dispute_result. $again is known while a new dispute would be refused.
+notice_dispute_closed =
+    { KNOWN($again) ->
+        [yes] Your dispute of { $about }, received on { $since }, { $result }. It cannot be disputed again before { $again }.
+       *[no] Your dispute of { $about }, received on { $since }, { $result }.
+    }
+notice_dispute_result =
+    { $outcome ->
+        [UPHELD] was upheld on { $date }: the disputed information no longer counts
+        [REJECTED] was rejected on { $date }: the lender confirmed the information
+        [CORRECTED] was closed on { $date }: the lender corrected the information
+       *[LAPSED] was not answered by { $date }: the disputed information no longer counts
+    }
+# Only if a dispute would open. $which and $within are the next two entries.
+notice_how_to_dispute = How to dispute{ $which }: tell { $lender } what is wrong, and include any evidence. We pass your dispute to the lender that made the report. While it is open, the report may count for less. Without an answer { $within }, the report no longer counts. You may also ask that lender to correct it.
+# $items numbers the reasons with a report that can be disputed. It is known if others may not be.
+notice_dispute_which =
+    { KNOWN($items) ->
+        [yes] { " " }a report under { $items } that you have not yet disputed
+       *[no] { "" }
+    }
+notice_dispute_within =
+    { KNOWN($days) ->
+        [yes] within { $days }
+       *[no] in time
+    }
+# Replaces notice_how_to_dispute if no listed report can be disputed now.
+notice_ask_reporter = If you have new evidence, send it to the lender that made the report.
+notice_how_to_dispute_activity = If an application or a loan is not yours, tell us: we will dispute it with all of these lenders at once.
 # $contact is notice_contact.
 notice_questions = Contact: { $contact }
-# A member's name and contact details, from the charter.
+# A member's name and its borrower_contact.
 notice_contact =
     { KNOWN($contact) ->
         [yes] { $name }, { $contact }
        *[no] { $name }
     }
-# $days is the policy's deadline for answering a dispute.
-notice_how_to_dispute = How to dispute: tell { $lender } what is wrong, and include any evidence. Your dispute goes to the lender that made the report, and every member learns of it at once. While it is open, the report may count for less. Without an answer within { $days } days, the report no longer counts. You may also ask that lender to correct it.
 
 ## Shared terms: measures, reasons and severities
 ##
@@ -276,6 +311,7 @@ explain_note_own_decision =
         [yes] our own decision is { $measure } ({ $effective } is in force): it also counts our flags that are not shared, and does not count us as a peer
        *[no] our own decision is { $measure }: it also counts our flags that are not shared, and does not count us as a peer
     }
+explain_note_verify_identity = verify identity before lending: this person has reported identity theft. The marker is not an accusation
 explain_note_simulated = this node is in simulated mode: it enforces nothing
 explain_note_would_apply = without simulation, { $measure } would apply
 explain_note_disputed = flag { $flag } is disputed: { $issuer } must answer before { $deadline }, or the flag lapses
@@ -634,6 +670,15 @@ doctor_catching_up =
     }
 doctor_catching_up_why = lender counts are too low until it has caught up
 doctor_catching_up_fix = wait: the node catches up automatically
+doctor_no_borrower_contact = no contact for borrowers is set
+doctor_no_borrower_contact_why = notices do not tell borrowers how to reach you
+doctor_no_borrower_contact_fix =
+    { KNOWN($propose) ->
+        [yes]
+            set borrower_contact in { $config } and restart the node, or set it for all members' notices:
+            { $propose }
+       *[no] set borrower_contact in { $config } and restart the node
+    }
 doctor_last_backup = the last backup was made at { $time }
 doctor_no_backup = no backup was made in the last two days
 doctor_no_backup_why = the journal, the audit log and manual actions exist only on this disk

@@ -16,50 +16,42 @@
 # $measure is notice_measure.
 notice_applies =
     { KNOWN($since) ->
-        [yes] { $lender }对您适用的措施：自 { $since } 起，{ $measure }。
-       *[no] { $lender }对您适用的措施：{ $measure }。
+        [yes] 您在{ $lender }的借款服务状态：自 { $since } 起，{ $measure }。
+       *[no] 您在{ $lender }的借款服务状态：{ $measure }。
     }
 notice_measure =
     { $measure ->
-        [OBSERVE] 您的账户受到更多关注，没有限制
-        [REVIEW] 您需要补充证明，我们据此作出信贷决定
-        [REDUCE_LIMIT] 您的额度被降低
-        [ZERO_LIMIT] 您的额度被清零
-        [FREEZE] 您的额度暂停提款，不能提取新的款项
-        [LOCK] 我们不向您提供任何信贷
-        [CLOSE] 您的账户被关闭
-       *[NONE] 没有限制
+        [OBSERVE] 我们会持续关注您的账户情况，借款服务不受影响
+        [REVIEW] 您申请借款时需要补充证明材料
+        [REDUCE_LIMIT] 您的借款额度有所下调
+        [ZERO_LIMIT] 您暂无可用的借款额度
+        [FREEZE] 您的额度暂时无法提款
+        [LOCK] 暂时无法为您提供借款服务
+        [CLOSE] 您的账户已关闭
+       *[NONE] 正常，没有限制
     }
+# Replaces notice_measure if the measure rests on a victim marker alone.
+notice_identity_check = 为保护您的权益，我们会在放款前核实是否为您本人
 # Only if an earlier measure has ended. $cause is notice_end_cause.
-notice_ended = 此前适用的措施已于 { $date } 结束：{ $cause }。
+notice_ended = 此前的措施已于 { $date } 结束：{ $cause }。
 notice_end_cause =
     { $cause ->
-        [RAN_OUT] 所依据的信息已经过期
-        [REPLACED] 所报告的情况已经改变
-        [CURED] 缺少的信息已经核实
+        [RAN_OUT] 相关记录的影响已随时间降低
+        [REPLACED] 相关记录已更新
+        [CURED] 相关信息已核实
         [REPAID] 欠款已还清
-        [DISPUTED] 已有人提出异议，正在处理
-        [UNANSWERED] 异议没有在期限内得到答复
+        [DISPUTED] 您的异议已受理
+        [UNANSWERED] 报送机构未在期限内答复异议
         [RECALLED] 所依据的信息有误
         [MISTAKE] 所依据的信息有误
         [UPHELD] 异议成立
-       *[WITHDRAWN] 该信息已被撤回
+       *[WITHDRAWN] 报送机构已撤回相关记录
     }
-notice_reasons = 主要原因（按影响大小排列）及信息提供机构：
-# One of up to four numbered items. $reason is notice_reason; $reporters is a list of notice_contact.
-notice_reason_item =
-    { KNOWN($since) ->
-        [yes]
-            { KNOWN($reporters) ->
-                [yes] { $reason }（{ $since } 起），信息由以下机构提供：{ $reporters }
-               *[no] { $reason }（{ $since } 起）
-            }
-       *[no]
-            { KNOWN($reporters) ->
-                [yes] { $reason }，信息由以下机构提供：{ $reporters }
-               *[no] { $reason }
-            }
-    }
+notice_reasons = 主要原因（按影响大小排列）及报送机构：
+# Replaces notice_reasons if the reports did not decide the measure.
+notice_reports = 现有记录及报送机构：
+# One of up to four items. $reason is notice_reason; $reporters is a list of notice_contact.
+notice_reason_item = { "  " }{ $number }. { $reason }（{ $since } 起，最近报送日 { $last }），报送机构：{ $reporters }
 # FRAUD_SUSPECTED must not accuse the reader, who may be a victim of identity theft.
 notice_reason =
     { $reason ->
@@ -71,46 +63,85 @@ notice_reason =
         [INCOME_INSUFFICIENT] 收入不足以支持现有额度
         [POLICY_CHANGE] 平台调整了自身规则
         [SYSTEM_FAULT] 平台自身系统故障
+        [IDENTITY_THEFT_VICTIM] 身份冒用保护
        *[OTHER] 其他原因
     }
 # Counted applications and loans. $lenders says how many lenders, never which; see the shared terms.
 notice_applications =
     { KNOWN($until) ->
-        [yes] { $period }内，您曾在 { $lenders }申请贷款。该记录的影响至 { $until } 为止。如并非您本人申请，请告诉我们，我们会同时向所有相关机构提出异议。
-       *[no] { $period }内，您曾在 { $lenders }申请贷款。如并非您本人申请，请告诉我们，我们会同时向所有相关机构提出异议。
+        [yes] { $period }内，有 { $lenders }收到以您的名义提交的借款申请。该记录的影响将持续至 { $until }。
+       *[no] { $period }内，有 { $lenders }收到以您的名义提交的借款申请。
     }
 notice_loans =
     { KNOWN($until) ->
-        [yes] { $period }内，您在 { $lenders }取得的贷款尚未结清。该记录的影响至 { $until } 为止。如有并非您本人的贷款，请告诉我们，我们会同时向所有相关机构提出异议。
-       *[no] { $period }内，您在 { $lenders }取得的贷款尚未结清。如有并非您本人的贷款，请告诉我们，我们会同时向所有相关机构提出异议。
+        [yes] { $period }内，您名下在 { $lenders }新增的借款尚未结清。该记录的影响将持续至 { $until }。
+       *[no] { $period }内，您名下在 { $lenders }新增的借款尚未结清。
     }
-notice_next_change =
-    { KNOWN($date) ->
-        [yes] 如无新的情况，将于 { $date } 发生变化。
-       *[no] 目前没有自动变化的日期。
-    }
+# For a victim of identity theft. $reporters is a list of notice_contact.
+notice_protection = 已根据您的申请开通身份冒用保护，有效期至 { $until }。在此期间，如有人以您的名义申请借款，放款机构会收到核实身份的提示。该保护不属于不良记录。如需续期或取消，请联系：{ $reporters }。
+# $measure is notice_measure.
+notice_next_change = 如无新的报送记录，将于 { $date } 调整为：{ $measure }。
+notice_next_lifted = 如无新的报送记录，该措施将于 { $date } 解除。
+notice_no_change = 该措施暂无自动调整的日期。
+# Only if repayment would lower the measure under the policy.
+notice_repayment_helps = 还款有助于恢复：您还清相关欠款并经放款机构报送后，该措施将自动减轻或解除。
 # Discloses whether the decision was automated.
 notice_decided_by =
     { $because ->
-        [CONFIRMED] 该决定由程序作出，并经人工确认。
-        [OVERRIDDEN] 该决定由人工作出。
-        [EXEMPTED] 已经人工复核，并限制了所适用的措施。
-        [REFUSED] 已经人工复核，并限制了所适用的措施。
-        [GROUP] 该决定由程序作出，并限制了对您适用的措施。
-        [WAITS] 该决定由程序作出；更严厉的措施正在等待人工确认。
-        [SIMULATED] 系统处于试运行，不适用任何措施。
-       *[DECIDED] 该决定由程序自动作出，您可以要求人工复核。
+        [CONFIRMED] 该决定由系统自动作出，并经人工确认。
+        [OVERRIDDEN] 该决定经人工审核作出。
+        [EXEMPTED] 经人工复核，已为您放宽相关措施。
+        [REFUSED] 经人工复核，已为您放宽相关措施。
+        [GROUP] 该决定由系统自动作出，并已按您的客户类别放宽。
+        [WAITS] 该决定由系统自动作出；是否采取进一步措施，尚待人工审核。
+        [SIMULATED] 系统正在试运行，不会对您采取任何措施。
+       *[DECIDED] 该决定由系统自动作出，您可以申请人工复核。
     }
+# One line per dispute. $about is one of the next two entries.
+notice_dispute_open = 您的异议已受理（{ $since } 提出，涉及{ $about }）。报送机构应于 { $deadline } 前答复；到期未答复的，相关记录自动失效。
+notice_disputed_report =
+    { KNOWN($case) ->
+        [yes] { $lender }报送的“{ $reason }”记录，业务编号 { $case }
+       *[no] { $lender }报送的“{ $reason }”记录
+    }
+notice_disputed_activities = 申请或借款记录 { $count } 条
+# $result is notice_dispute_result. $again is known while a new dispute would be refused.
+notice_dispute_closed =
+    { KNOWN($again) ->
+        [yes] 异议处理结果（{ $since } 提出，涉及{ $about }）：{ $result }。{ $again } 前不能就此再次提出异议。
+       *[no] 异议处理结果（{ $since } 提出，涉及{ $about }）：{ $result }。
+    }
+notice_dispute_result =
+    { $outcome ->
+        [UPHELD] 异议成立，相关记录已于 { $date } 撤销
+        [REJECTED] 报送机构于 { $date } 答复，经核查记录无误
+        [CORRECTED] 报送机构已于 { $date } 更正相关记录
+       *[LAPSED] 报送机构未在 { $date } 前答复，相关记录已失效
+    }
+# Only if a dispute would open. $which and $within are the next two entries.
+notice_how_to_dispute = 如何提出异议{ $which }：如您认为记录有误，请向{ $lender }说明情况并提供相关材料，我们会转交报送机构核查。核查期间，该记录的影响可能降低；报送机构{ $within }未答复的，该记录自动失效。您也可以直接联系报送机构更正。
+# $items numbers the reasons with a report that can be disputed. It is known if others may not be.
+notice_dispute_which =
+    { KNOWN($items) ->
+        [yes] （适用于第 { $items } 项中尚未提出异议的记录）
+       *[no] { "" }
+    }
+notice_dispute_within =
+    { KNOWN($days) ->
+        [yes] 在 { $days }内
+       *[no] 到期
+    }
+# Replaces notice_how_to_dispute if no listed report can be disputed now.
+notice_ask_reporter = 如有新的证明材料，请直接提供给报送机构。
+notice_how_to_dispute_activity = 如有申请或借款并非您本人办理，请告诉我们，我们会代您向相关机构提出异议。
 # $contact is notice_contact.
-notice_questions = 咨询：{ $contact }
-# A member's name and contact details, from the charter.
+notice_questions = 如有疑问，请联系：{ $contact }
+# A member's name and its borrower_contact.
 notice_contact =
     { KNOWN($contact) ->
         [yes] { $name }，{ $contact }
        *[no] { $name }
     }
-# $days is the policy's deadline for answering a dispute.
-notice_how_to_dispute = 如何提出异议：请向{ $lender }说明哪里有误，并提供相关证明。您的异议会转达给提供该信息的机构，并同时告知所有成员；异议处理期间该信息的影响可能降低；如 { $days } 天内没有答复，该信息将失效。您也可以直接要求提供该信息的机构更正。
 
 ## Shared terms: measures, reasons and severities
 ##
@@ -203,8 +234,8 @@ explain_how =
     }
 explain_period_open =
     { KNOWN($since) ->
-        [yes] 时间：自 { $since } 起；没有自动变化的日期
-       *[no] 时间：没有自动变化的日期
+        [yes] 时间：自 { $since } 起；暂无自动调整的日期
+       *[no] 时间：暂无自动调整的日期
     }
 explain_period_lifted =
     { KNOWN($since) ->
@@ -281,6 +312,7 @@ explain_note_own_decision =
         [yes] 本机构自己得出的决定是{ $measure }（目前生效：{ $effective }）：本机构不对外共享的标记也计入，同业中不含本机构
        *[no] 本机构自己得出的决定是{ $measure }（目前生效：{ $measure }）：本机构不对外共享的标记也计入，同业中不含本机构
     }
+explain_note_verify_identity = 此人反映身份被冒用，放款前请核实是否为本人；保护标记不是不良记录
 explain_note_simulated = 本节点处于试运行，不执行任何措施
 explain_note_would_apply = 如果不是试运行，将执行{ $measure }
 explain_note_disputed = 标记 { $flag } 有异议：{ $issuer } 须在 { $deadline } 前答复，否则该标记失效
@@ -611,6 +643,15 @@ doctor_customers_outdated_why = 客户订阅将遗漏这些客户在新密钥下
 doctor_catching_up = 节点仍在获取 { $count } 条内容
 doctor_catching_up_why = 在此之前，统计到的放款机构数偏低
 doctor_catching_up_fix = 请等待，节点会自动完成
+doctor_no_borrower_contact = 未设置面向借款人的联系方式
+doctor_no_borrower_contact_why = 借款人收到告知书后，不知道如何联系本机构
+doctor_no_borrower_contact_fix =
+    { KNOWN($propose) ->
+        [yes]
+            在 { $config } 中设置 borrower_contact 并重启节点；或写入章程，供各机构的告知书使用：
+            { $propose }
+       *[no] 在 { $config } 中设置 borrower_contact 并重启节点
+    }
 doctor_last_backup = 上次备份时间：{ $time }
 doctor_no_backup = 最近两天没有备份
 doctor_no_backup_why = 日志、审计记录和人工决定只保存在这块磁盘上

@@ -80,6 +80,8 @@ pub struct Config {
     pub local: LocalConfig,
     /// The time zone of the dates that borrowers are told, such as `Asia/Shanghai`. Default: the machine's.
     pub time_zone: Option<String>,
+    /// How borrowers reach this member, as its notices say. Default: `borrower_contact` in the charter.
+    pub borrower_contact: Option<String>,
     /// The brake on measures that come to many customers at once; none: there is none.
     pub brake: Option<BrakeConfig>,
     /// Who is looked up, by whom and why: how that is logged; none: not at all.
@@ -204,6 +206,12 @@ impl Config {
         PassphraseSource::try_from(self.passphrase.clone())?;
         self.api.check()?;
         self.time_zone()?;
+        let is_line =
+            |text: &str| (1..=256).contains(&text.trim().len()) && !text.contains(char::is_control);
+        ensure!(
+            self.borrower_contact.as_deref().is_none_or(is_line),
+            "borrower_contact: expected 1 to 256 bytes without control characters"
+        );
         let (keys, data) = (self.content_keys(), &self.data);
         ensure!(
             !keys.starts_with(data) && !data.starts_with(&keys),

@@ -130,6 +130,7 @@ pub async fn run(
         needs_notice: config.local.require_notice,
         started_at: clock.now(),
         time_zone: config.time_zone()?,
+        borrower_contact: config.borrower_contact.as_deref().map(Into::into),
         shutdown: shutdown.clone(),
     };
     let source = metrics::Source::of(&services, &meters, &config.data);

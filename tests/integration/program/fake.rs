@@ -258,6 +258,11 @@ impl Platform for Service {
         Err(Status::unimplemented("not in this fake"))
     }
 
+    async fn protect(&self, request: Request<v1::ProtectRequest>) -> Answer<v1::PublishResponse> {
+        let key = request.into_inner().idempotency_key;
+        self.shared.memory().publish(&key, |memory| vec![memory.statement()])
+    }
+
     async fn raise_cure(
         &self,
         request: Request<v1::RaiseCureRequest>,

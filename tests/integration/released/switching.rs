@@ -1,7 +1,5 @@
-//! A consortium of the released program's time that switches to newer charter rules. Nothing here runs
-//! while today's program knows no rules but the first.
+//! A consortium that a released program founded switches to the newest charter rules.
 
-use std::io::Write as _;
 use std::path::PathBuf;
 
 use interlock_engine::charter::NEWEST_CHARTER_RULES;
@@ -9,23 +7,23 @@ use serde_json::Value;
 
 use super::differences;
 use super::mixed_consortium::{MixedConsortium, raise, raise_with_severity, subject};
-use super::releases::RELEASE_6E89E7C;
+use super::releases::{Release, test_each_release};
 use super::versioned_node::VersionedNode;
 use crate::consortium::POLICY;
 use crate::eventually;
 use crate::governed::{say, word};
-use crate::node::program;
+use crate::node::{program, program_at};
+use crate::reviewing::REVIEWED;
 
-/// The released program and today's, where today's knows newer rules. Else the test is left out, and says so.
-fn programs_or_notice() -> Option<[PathBuf; 2]> {
-    if NEWEST_CHARTER_RULES == 1 {
-        let _ = writeln!(
-            std::io::stderr(),
-            "LEFT OUT, since this program knows no charter rules after 1: a consortium that switches to newer ones."
-        );
-        return None;
-    }
-    Some([RELEASE_6E89E7C.program()?, PathBuf::from(program().get_program())])
+test_each_release!(
+    after_the_last_upgrade_all_switch_at_one_instant_and_nothing_is_lost,
+    a_member_that_was_left_behind_catches_up_when_it_upgrades,
+    a_released_program_is_a_client_under_rules_3_but_refuses_the_store,
+);
+
+/// The released program and today's.
+fn programs(release: &Release) -> Option<[PathBuf; 2]> {
+    Some([release.program()?, PathBuf::from(program().get_program())])
 }
 
 /// Proposes the newest rules in `next.toml`, from a few seconds on, with these words too; the members that the
@@ -46,9 +44,8 @@ fn propose(
     }
 }
 
-#[tokio::test]
-async fn after_the_last_upgrade_all_switch_at_one_instant_and_nothing_is_lost() {
-    let Some([released, today]) = programs_or_notice() else { return };
+async fn after_the_last_upgrade_all_switch_at_one_instant_and_nothing_is_lost(release: &Release) {
+    let Some([released, today]) = programs(release) else { return };
     let mut consortium = MixedConsortium::start(&released, &today).await;
     let [acme, bolt, coil, dune] = &consortium.nodes;
     let (of_released, of_today) = tokio::join!(
@@ -64,7 +61,8 @@ async fn after_the_last_upgrade_all_switch_at_one_instant_and_nothing_is_lost() 
     consortium.nodes[0].upgrade(&today).await;
     consortium.connected().await;
     let refused = propose(&consortium, &consortium.nodes[2], &[]).expect_err("bolt cannot follow");
-    assert!(refused.contains("do not know them: bolt (up to 1). "), "{refused}");
+    let outdated = format!("do not know them: bolt (up to {}). ", release.newest_rules);
+    assert!(refused.contains(&outdated), "{refused}");
     consortium.nodes[1].upgrade(&today).await;
     consortium.connected().await;
 
@@ -107,9 +105,8 @@ async fn after_the_last_upgrade_all_switch_at_one_instant_and_nothing_is_lost() 
     consortium.decides(&[(&after, "LOCK")]).await;
 }
 
-#[tokio::test]
-async fn a_member_that_was_left_behind_catches_up_when_it_upgrades() {
-    let Some([released, today]) = programs_or_notice() else { return };
+async fn a_member_that_was_left_behind_catches_up_when_it_upgrades(release: &Release) {
+    let Some([released, today]) = programs(release) else { return };
     let mut consortium = MixedConsortium::start(&released, &today).await;
     consortium.nodes[0].upgrade(&today).await;
     consortium.connected().await;
@@ -120,12 +117,16 @@ async fn a_member_that_was_left_behind_catches_up_when_it_upgrades() {
     consortium.decides(&[(&before, "LOCK")]).await;
 
     let proposed = propose(&consortium, coil, &["--allow-outdated"]).expect("that is meant");
-    assert_eq!(proposed["newer_rules"]["outdated"], serde_json::json!({ "bolt": 1 }));
+    assert_eq!(
+        proposed["newer_rules"]["outdated"],
+        serde_json::json!({ "bolt": release.newest_rules })
+    );
     let mut apply = consortium.signed(&consortium.path("next.toml"), [acme, coil, dune]);
     let api = dune.node.api();
     let words: Vec<&str> = apply.iter().map(String::as_str).chain(["--node", &api]).collect();
     let refused = say(&words);
-    assert!(refused.code == Some(3) && refused.stderr.contains("bolt (up to 1)"), "{refused:?}");
+    let outdated = format!("bolt (up to {})", release.newest_rules);
+    assert!(refused.code == Some(3) && refused.stderr.contains(&outdated), "{refused:?}");
     apply.push("--allow-outdated".to_owned());
     dune.run(&apply);
     for node in [acme, coil, dune] {
@@ -149,4 +150,70 @@ async fn a_member_that_was_left_behind_catches_up_when_it_upgrades() {
     consortium.connected().await;
     consortium.nodes[1].at_version_2().await;
     consortium.decides(&[(&before, "LOCK"), (&missed, "LOCK")]).await;
+}
+
+async fn a_released_program_is_a_client_under_rules_3_but_refuses_the_store(release: &Release) {
+    let Some([released, today]) = programs(release) else { return };
+    let mut consortium = MixedConsortium::start(&released, &today).await;
+    let victim = subject(0x10);
+    let early = raise(&consortium.nodes[0], &subject(0x11), "right");
+    consortium.decides(&[(&subject(0x11), "REVIEW")]).await;
+    let api = consortium.nodes[1].node.api();
+    let ignored = say(&["dispute", "open", &early, "--ground", "REPAID", "--node", &api]);
+    assert!(
+        ignored.code != Some(0) && ignored.stderr.contains("without its ground"),
+        "{ignored:?}"
+    );
+    for node in &mut consortium.nodes[..2] {
+        node.upgrade(&today).await;
+    }
+    consortium.connected().await;
+    let [acme, bolt, coil, dune] = &consortium.nodes;
+    let policy = consortium.path("reviewed.toml");
+    std::fs::write(&policy, REVIEWED).expect("the directory is writable");
+    propose(&consortium, coil, &["--policy", word(&policy)]).expect("everybody can follow");
+    dune.run(&consortium.signed(&consortium.path("next.toml"), [acme, bolt, coil]));
+    let api = acme.node.api();
+    let marker = eventually("rules 3 are in force", async || {
+        let said = say(&["protect", "--tag", &victim, "--id-type", "ID_NUMBER", "--node", &api]);
+        said.json["statements"][0].as_str().map(str::to_owned).ok_or(said.stderr)
+    })
+    .await;
+    acme.run(&["dispute", "open", &marker, "--ground", "OTHER"]);
+    consortium.decides(&[(&victim, "REVIEW")]).await;
+    let proof = consortium.path("proof.json");
+    acme.run(&["decision", "export", "--tag", &victim, "--out", word(&proof)]);
+    assert_eq!(say(&["decision", "verify", word(&proof)]).code, Some(0));
+
+    let survives = |command: &str| {
+        for format in [&[][..], &["-o", "json"]] {
+            let output = program_at(&released)
+                .args(command.split(' '))
+                .args(format)
+                .args(["--node", &api])
+                .output();
+            let output = output.expect("the program starts");
+            println!("{command}\n{}", String::from_utf8_lossy(&output.stdout));
+            assert!(output.status.success(), "{output:?}");
+        }
+    };
+    for command in
+        ["check", "explain", "explain --borrower", "flag list", "watch --limit 1 --from-start"]
+    {
+        survives(&format!("{command} --tag {victim}"));
+    }
+    survives("dispute list");
+    survives(&format!("dispute open {marker}"));
+    raise(bolt, &victim, "right");
+    raise(coil, &victim, "right");
+    consortium.decides(&[(&victim, "REDUCE_LIMIT")]).await;
+    survives("queue list");
+
+    consortium.nodes[0].upgrade(&released).await;
+    eventually("the released program refuses to start", async || {
+        let log = consortium.nodes[0].node.log();
+        let last = log.lines().last().unwrap_or_default();
+        if last.starts_with("interlock:") && last.contains("rules") { Ok(()) } else { Err(log) }
+    })
+    .await;
 }

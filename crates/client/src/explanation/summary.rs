@@ -119,6 +119,7 @@ impl Writer<'_> {
                 let effective = (announced != effective).then(|| name(*effective));
                 msg!(explain_note_own_decision, measure = name(*announced), effective)
             }
+            Hint::VerifyIdentity => msg!(explain_note_verify_identity),
             Hint::Simulated => msg!(explain_note_simulated),
             Hint::WouldApply { measure } => {
                 msg!(explain_note_would_apply, measure = name(*measure))

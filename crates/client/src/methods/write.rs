@@ -42,6 +42,8 @@ writes! {
     recall(RecallRequest) -> PublishView;
     /// Answers a dispute.
     resolve_dispute(ResolveDisputeRequest) -> PublishView;
+    /// Raises or ends the marker of a victim of identity theft.
+    protect(ProtectRequest) -> PublishView;
     /// Reports a repayment or a verification.
     raise_cure(RaiseCureRequest) -> PublishView;
     /// Reports that this member applied a measure.

@@ -61,6 +61,9 @@ pub struct SubjectView {
     /// The code and arguments of `warning`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub warning_diagnostic: Option<DiagnosticView>,
+    /// Whether a victim marker requires an identity check before lending.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub verify_identity: bool,
 }
 
 /// A customer of this platform, and what to enforce for him.
@@ -212,6 +215,7 @@ impl From<v1::SubjectDecision> for SubjectView {
             would_apply: (decision.simulated || decision.would_apply != decision.apply)
                 .then(|| Term::from_wire(decision.would_apply)),
             simulated: decision.simulated,
+            verify_identity: decision.verify_identity,
             apply: Term::from_wire(decision.apply),
             consortium: decision.consortium.unwrap_or_default().into(),
             own: decision.own.unwrap_or_default().into(),

@@ -51,6 +51,8 @@ pub enum Hint {
         /// The measure to enforce at this member.
         apply: Term<Measure>,
     },
+    /// A victim marker is live.
+    VerifyIdentity,
     /// The node is in simulated mode.
     Simulated,
     /// Another measure would apply without simulation.
@@ -120,6 +122,7 @@ impl Hint {
             AppliedBecause::Overridden => hints.push(Self::Overridden { apply }),
             _ => {}
         }
+        hints.extend(account.decision.verify_identity.then_some(Self::VerifyIdentity));
         if *simulated {
             hints.push(Self::Simulated);
         }
@@ -187,6 +190,9 @@ impl fmt::Display for Hint {
                 write!(f, "an exemption holds: {apply} at most applies")
             }
             Self::Overridden { apply } => write!(f, "an override holds: {apply} applies"),
+            Self::VerifyIdentity => f.write_str(
+                "verify identity before lending: this person has reported identity theft",
+            ),
             Self::Simulated => f.write_str("this node is in simulated mode: it applies nothing"),
             Self::WouldApply { measure } => {
                 write!(f, "if nothing were simulated, {measure} would apply")

@@ -30,6 +30,9 @@ pub struct ApplicantView {
     pub identifiers: Vec<SubjectView>,
     /// Whether every identifier was looked up. If not, `apply` may be too mild.
     pub complete: bool,
+    /// Whether a victim marker requires an identity check before lending.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub verify_identity: bool,
 }
 
 /// The answer to an application check.
@@ -65,6 +68,7 @@ impl From<v1::ApplicantDecision> for ApplicantView {
             decided_by: answer.decided_by.map(|index| index as usize),
             identifiers: answer.identifiers.into_iter().map(Into::into).collect(),
             complete: answer.complete,
+            verify_identity: answer.verify_identity,
         }
     }
 }
@@ -77,6 +81,7 @@ impl From<v1::CheckApplicationResponse> for ApplicationView {
                 decided_by: answer.decided_by.map(|index| index as usize),
                 identifiers: answer.identifiers.into_iter().map(Into::into).collect(),
                 complete: answer.complete,
+                verify_identity: answer.verify_identity,
             },
             seen: answer.counts.unwrap_or_default().into(),
             activity: hex(&answer.activity),

@@ -11,6 +11,7 @@ mod enums;
 mod hint;
 mod loan;
 mod lookup;
+mod notice;
 mod operator;
 mod pages;
 mod peers;
@@ -41,6 +42,9 @@ pub use enums::{
 pub use hint::Hint;
 pub use loan::{DerivedView, LoanOutcomeView, LoanView};
 pub use lookup::{ApplicantView, ApplicationView, LookupView};
+pub use notice::{
+    BorrowerDisputeView, BorrowerView, Notice, PrincipalReasonView, ProtectionView, ReporterView,
+};
 pub use operator::{BrakeView, CustomersView, HeadView, MissingHeadView, StatusView, SubjectsAt};
 pub use pages::{
     AuditPage, CustomerPage, CustomerView, DisputePage, FlagPage, HeldPage, HeldView, LocalPage,
@@ -50,8 +54,8 @@ pub use peers::{PeerView, PeersView, RefusalView};
 pub use publish::{OutcomeView, PublishView, QuotaView};
 pub use recall::{ChangeView, RecallView};
 pub use review::{
-    ActView, AuditVerdict, AuditView, BorrowerView, DisputeView, FlaggedCaseView, LocalActView,
-    LocalView, Notice, PrincipalReasonView, QueueView, ReporterView,
+    ActView, AuditVerdict, AuditView, DisputeView, FlaggedCaseView, LocalActView, LocalView,
+    QueueView,
 };
 pub use storage::{DiskView, LossView};
 pub use watch::{Update, is_statement_entry};

@@ -1,4 +1,4 @@
-//! People's part: the queue, their acts, disputes, the audit log, what a borrower may be told.
+//! People's part: the queue, their acts, disputes, the audit log.
 
 use std::fmt;
 
@@ -6,7 +6,7 @@ use interlock_record::{DisputeGround, Measure, Reason, Time, hex};
 use interlock_wire::v1;
 use serde::{Serialize, Serializer};
 
-use super::{ActKind, AppliedBecause, EndingView, FlagView, SubjectView, Term, time};
+use super::{ActKind, FlagView, SubjectView, Term, time};
 
 /// A measure that waits for a person.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -150,52 +150,6 @@ pub struct AuditView {
     pub hash: String,
 }
 
-/// What a borrower may be told.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-pub struct BorrowerView {
-    /// The measure concerned.
-    pub measure: Term<Measure>,
-    /// The principal reasons.
-    pub reasons: Vec<PrincipalReasonView>,
-    /// When it began.
-    pub since: Option<Time>,
-    /// When it ends, unless new evidence arrives.
-    pub until: Option<Time>,
-    /// The member's name.
-    pub member_name: String,
-    /// How to contact the member.
-    pub contact: String,
-    /// Why this measure applies.
-    pub because: AppliedBecause,
-    /// Days within which a dispute is answered.
-    pub answer_days: u32,
-    /// The end of the last measure that was graver than this one.
-    pub ended: Option<EndingView>,
-}
-
-/// A reason that weighs in a decision.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-pub struct PrincipalReasonView {
-    /// The reported reason.
-    pub reason: Term<Reason>,
-    /// Risk points.
-    pub points: u64,
-    /// When it began.
-    pub since: Option<Time>,
-    /// Who has reported it; only in a notice.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub reporters: Vec<ReporterView>,
-}
-
-/// A member that has reported something.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-pub struct ReporterView {
-    /// The member's name.
-    pub name: String,
-    /// How to contact the member.
-    pub contact: String,
-}
-
 impl From<v1::QueueItem> for QueueView {
     fn from(item: v1::QueueItem) -> Self {
         Self {
@@ -273,52 +227,6 @@ impl From<v1::AuditEntry> for AuditView {
             why: entry.why,
             hash: hex(&entry.hash),
         }
-    }
-}
-
-impl From<v1::BorrowerPart> for BorrowerView {
-    fn from(part: v1::BorrowerPart) -> Self {
-        let because = part.because().into();
-        let reporter = |it: v1::Reporter| ReporterView { name: it.name, contact: it.contact };
-        let reason = |reason: v1::PrincipalReason| PrincipalReasonView {
-            reason: Term::from_wire(reason.reason),
-            points: reason.points,
-            since: time(reason.since),
-            reporters: reason.reporters.into_iter().map(reporter).collect(),
-        };
-        Self {
-            measure: Term::from_wire(part.measure),
-            reasons: part.reasons.into_iter().map(reason).collect(),
-            since: time(part.since),
-            until: time(part.until),
-            member_name: part.member_name,
-            contact: part.contact,
-            because,
-            answer_days: part.answer_days,
-            ended: part.ended.map(Into::into),
-        }
-    }
-}
-
-/// A text for a borrower.
-#[derive(Debug, Serialize)]
-pub struct Notice {
-    /// The facts behind the text.
-    #[serde(flatten)]
-    pub view: BorrowerView,
-    /// The text, in the requested language.
-    pub text: String,
-    /// The time zone of the times in the text.
-    pub time_zone: String,
-    /// Why the notice may be wrong and should not be sent.
-    #[serde(skip_serializing_if = "String::is_empty")]
-    pub warning: String,
-}
-
-impl From<v1::GetNoticeResponse> for Notice {
-    fn from(notice: v1::GetNoticeResponse) -> Self {
-        let v1::GetNoticeResponse { text, borrower, time_zone, warning, .. } = notice;
-        Self { view: borrower.unwrap_or_default().into(), text, time_zone, warning }
     }
 }
 

@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use interlock_record::{Digest, FeedNumber, MemberId, PublicKey, RecordId, Span, Time};
 
 use super::{
-    Allowance, CHARTER_FORMAT, Charter, DEFAULT_RELEASE_K, Feed, LastHead, Limits, Member,
-    NEWEST_CHARTER_RULES, NOTICE_MARGIN, Quota, Status, id_of,
+    Allowance, BORROWER_CONTACT_RULES, CHARTER_FORMAT, Charter, DEFAULT_RELEASE_K, Feed, LastHead,
+    Limits, Member, NEWEST_CHARTER_RULES, NOTICE_MARGIN, Quota, Status, id_of,
 };
 use crate::limits::{MAX_MEMBERS, MAX_THRESHOLD};
 use crate::policy::Policy;
@@ -39,7 +39,7 @@ pub(super) fn charter(table: &mut Table<'_>, text: &str) -> Read<Charter> {
     table.require("nonce")?.parse::<Digest>()?;
     let (issued_at, effective_from) = times(table, version)?;
     let resolves = resolves(table, version)?;
-    let members = members(table)?;
+    let members = members(table, rules)?;
     let active: BTreeSet<&str> = members
         .values()
         .filter(|member| member.status == Status::Active)
@@ -187,12 +187,12 @@ fn quorum(table: &mut Table<'_>, groups: u64) -> Read<u32> {
     }
 }
 
-fn members(table: &mut Table<'_>) -> Read<BTreeMap<MemberId, Member>> {
+fn members(table: &mut Table<'_>, rules: u32) -> Read<BTreeMap<MemberId, Member>> {
     let list = table.require("member")?;
     let mut members = BTreeMap::new();
     let mut keys = BTreeSet::new();
     for item in list.list(MAX_MEMBERS)? {
-        let (id, member) = item.table(|table| member(table, &mut keys))?;
+        let (id, member) = item.table(|table| member(table, rules, &mut keys))?;
         if members.insert(id, member).is_some() {
             return Err(item.error(format!("expected each member once, {id} is named twice")));
         }
@@ -213,7 +213,11 @@ fn members(table: &mut Table<'_>) -> Read<BTreeMap<MemberId, Member>> {
     Ok(members)
 }
 
-fn member(table: &mut Table<'_>, keys: &mut BTreeSet<PublicKey>) -> Read<(MemberId, Member)> {
+fn member(
+    table: &mut Table<'_>,
+    rules: u32,
+    keys: &mut BTreeSet<PublicKey>,
+) -> Read<(MemberId, Member)> {
     let id_item = table.require("id")?;
     let id: MemberId = id_item.parse()?;
     if id.as_str() == "default" {
@@ -223,6 +227,15 @@ fn member(table: &mut Table<'_>, keys: &mut BTreeSet<PublicKey>) -> Read<(Member
     let name = text("name")?.unwrap_or_else(|| id.to_string());
     let group = text("group")?.unwrap_or_else(|| id.to_string());
     let contact = text("contact")?.unwrap_or_default();
+    let borrower_contact = table.optional("borrower_contact", |item| {
+        // Programs that know only older rules would refuse the key.
+        if rules < BORROWER_CONTACT_RULES {
+            return Err(item.key_error(format!(
+                "needs rules = {BORROWER_CONTACT_RULES} in the charter, which has rules = {rules}"
+            )));
+        }
+        short_text(item)
+    })?;
     let address_item = table.require("address")?;
     let address = short_text(&address_item)?;
     if address.rsplit_once(':').and_then(|(_, port)| port.parse::<u16>().ok()).is_none() {
@@ -254,7 +267,20 @@ fn member(table: &mut Table<'_>, keys: &mut BTreeSet<PublicKey>) -> Read<(Member
     if feeds.is_empty() {
         return Err(feed_list.error("expected at least one feed"));
     }
-    Ok((id, Member { name, group, contact, address, status, governance_key, recovery_key, feeds }))
+    Ok((
+        id,
+        Member {
+            name,
+            group,
+            contact,
+            borrower_contact,
+            address,
+            status,
+            governance_key,
+            recovery_key,
+            feeds,
+        },
+    ))
 }
 
 fn feed(table: &mut Table<'_>) -> Read<(FeedNumber, Feed)> {

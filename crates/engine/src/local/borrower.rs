@@ -1,11 +1,18 @@
-//! The principal reasons of a decision, for the borrower.
+//! What the reports on a person mean for them: the principal reasons of a decision, what they can
+//! dispute, and what repaying would change.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_record::{Measure, MemberId, Reason, Time};
+use interlock_record::{
+    ActivityKind, CureKind, FeedNumber, Measure, MemberId, Position, Reason, Time,
+};
 
-use crate::evidence::Evidence;
-use crate::timeline::{Explanation, Standing};
+use crate::evidence::{Activity, Cure, Evidence, Flag};
+use crate::timeline::{
+    DisputeState, Disputes, Explanation, FlagAccount, Period, Setting, Standing, explain,
+    may_dispute_activity, periods, timeline,
+};
 
 /// The most reasons that are listed.
 pub const MAX_PRINCIPAL_REASONS: usize = 4;
@@ -15,38 +22,200 @@ pub const MAX_PRINCIPAL_REASONS: usize = 4;
 pub struct PrincipalReason {
     /// The reason.
     pub reason: Reason,
-    /// The total points of its flags.
+    /// The total points of its flags, under the tag that has the most.
     pub points: u64,
-    /// The earliest `observed_at` of its flags.
+    /// The earliest `observed_at` of its flags and of those that they renew.
     pub since: Time,
+    /// When one of its issuers last reported it.
+    pub last_reported: Time,
     /// Who has raised them.
     pub issuers: BTreeSet<MemberId>,
+    /// Whether one of them can be disputed.
+    pub disputable: bool,
 }
 
-/// The reasons whose flags count and support `measure`, the weightiest first, at most four.
-pub fn principal_reasons(
-    evidence: &Evidence,
-    explanation: &Explanation,
-    measure: Measure,
-) -> Vec<PrincipalReason> {
-    let mut by_reason: BTreeMap<Reason, PrincipalReason> = BTreeMap::new();
-    for (flag, account) in evidence.flags.iter().zip(&explanation.flags) {
-        if account.standing != Standing::Counts || account.points == 0 || account.supports < measure
-        {
-            continue;
-        }
-        let (reason, since) = (flag.reason, flag.observed_at);
-        let issuers = BTreeSet::new();
-        let new = PrincipalReason { reason, points: 0, since, issuers };
-        let found = by_reason.entry(reason).or_insert(new);
-        found.issuers.insert(flag.position.member);
-        found.points += account.points;
-        found.since = found.since.min(since);
+/// The reports under all of a person's tags, as one member evaluates them at one instant.
+#[derive(Debug)]
+pub struct Reports<'a> {
+    setting: &'a Setting<'a>,
+    member: MemberId,
+    at: Time,
+    /// The tags, in the order in which they were added.
+    pub tags: Vec<TagReports<'a>>,
+}
+
+/// The reports under one tag.
+#[derive(Debug)]
+pub struct TagReports<'a> {
+    /// Equal for the tags of one identifier.
+    identifier: usize,
+    /// The measure that the member applies because of this tag.
+    pub applied: Measure,
+    /// The evidence.
+    pub evidence: &'a Evidence,
+    /// Its arithmetic.
+    pub explanation: Explanation,
+    /// The disputes of its flags.
+    pub disputes: Disputes<'a>,
+}
+
+impl TagReports<'_> {
+    /// The flags that have points, with their indices.
+    pub fn counting(&self) -> impl Iterator<Item = (usize, &Flag, &FlagAccount)> {
+        let accounts = self.explanation.flags.iter().enumerate().filter(|(_, it)| it.points > 0);
+        accounts.map(|(index, account)| (index, &self.evidence.flags[index], account))
     }
-    let mut reasons: Vec<_> = by_reason.into_values().collect();
-    reasons.sort_by_key(|reason| (std::cmp::Reverse(reason.points), reason.reason));
-    reasons.truncate(MAX_PRINCIPAL_REASONS);
-    reasons
+}
+
+impl<'a> Reports<'a> {
+    /// Begins without tags.
+    pub const fn new(setting: &'a Setting<'a>, member: MemberId, at: Time) -> Self {
+        Self { setting, member, at, tags: Vec::new() }
+    }
+
+    /// Adds a tag of the identifier with this number.
+    pub fn add(&mut self, identifier: usize, evidence: &'a Evidence, applied: Measure) {
+        let explanation = explain(self.setting, evidence, self.at);
+        let disputes = Disputes::new(self.setting.policies, evidence);
+        self.tags.push(TagReports { identifier, applied, evidence, explanation, disputes });
+    }
+
+    /// The measure that applies to the person.
+    pub fn applied(&self) -> Measure {
+        self.tags.iter().map(|tag| tag.applied).max().unwrap_or(Measure::None)
+    }
+
+    /// The reasons whose flags support the applied measure, the weightiest first, at most four.
+    pub fn principal_reasons(&self) -> Vec<PrincipalReason> {
+        let mut reasons: Vec<_> = Reason::ALL.iter().filter_map(|it| self.principal(*it)).collect();
+        reasons.sort_by_key(|reason| Reverse(reason.points));
+        reasons.truncate(MAX_PRINCIPAL_REASONS);
+        reasons
+    }
+
+    /// Whether the member's dispute of a flag would open. Victim markers are ended, not disputed.
+    pub fn is_disputable(&self, tag: &TagReports<'_>, flag: &Flag) -> bool {
+        let policies = self.setting.policies;
+        let state = |tag: &TagReports<'_>| tag.disputes.blocking(policies, flag, self.at);
+        let mut epochs = self.tags.iter().filter(|other| other.identifier == tag.identifier);
+        flag.reason != Reason::IdentityTheftVictim
+            && policies.at(self.at).may_dispute(self.member, flag.position.member)
+            && state(tag) == DisputeState::Quiet
+            && !epochs.any(|other| matches!(state(other), DisputeState::Resting { .. }))
+    }
+
+    /// The activities that are young enough for a rule, and that the member can dispute.
+    pub fn disputable_activities(&self) -> impl Iterator<Item = &Activity> {
+        let policies = self.setting.policies;
+        self.tags.iter().flat_map(|tag| &tag.evidence.activities).filter(move |activity| {
+            let mut rules = policies.at(self.at).activities.iter();
+            activity.position.time <= self.at
+                && rules.any(|rule| {
+                    rule.kind == activity.kind && self.at.since(activity.observed_at) < rule.within
+                })
+                && may_dispute_activity(policies, self.member, activity, self.at)
+        })
+    }
+
+    /// Whether the decision would fall below the applied measure if every lender reported repayment.
+    pub fn repayment_helps(&self) -> bool {
+        let applied = self.applied();
+        let mut deciding = self.tags.iter().filter(|tag| tag.applied == applied);
+        applied > Measure::None && deciding.all(|tag| self.after_repayment(tag) < applied)
+    }
+
+    /// When protection by victim markers ends, and who has raised them; `None` if there is none.
+    pub fn protection(&self) -> Option<(Time, BTreeSet<MemberId>)> {
+        let mut markers = self.periods(Reason::IdentityTheftVictim);
+        markers.retain(|(.., period)| self.at < period.until);
+        let until = markers.first()?.2.until;
+        Some((until, markers.iter().map(|(_, flag, _)| flag.position.member).collect()))
+    }
+
+    fn after_repayment(&self, tag: &TagReports<'_>) -> Measure {
+        let mut evidence = tag.evidence.clone();
+        let lenders: BTreeSet<_> =
+            tag.counting().map(|(_, flag, _)| flag.position.member).collect();
+        for member in lenders {
+            let position = Position {
+                time: self.at,
+                member,
+                feed: FeedNumber(u32::MAX),
+                sequence: u64::MAX,
+                index: 0,
+            };
+            evidence.cures.push(Cure {
+                position,
+                kind: CureKind::Repaid,
+                case: None,
+                withdrawn_at: None,
+            });
+        }
+        evidence.cures.sort_by_key(|cure| cure.position);
+        evidence.activities.retain(|activity| activity.kind != ActivityKind::Granted);
+        timeline(self.setting, &evidence).announced(self.at)
+    }
+
+    fn principal(&self, reason: Reason) -> Option<PrincipalReason> {
+        let applied = self.applied();
+        let mut points: BTreeMap<usize, u64> = BTreeMap::new();
+        let mut flags = Vec::new();
+        for (index, tag) in self.tags.iter().enumerate().filter(|(_, tag)| tag.applied == applied) {
+            for (_, flag, account) in tag.counting() {
+                if flag.reason == reason && account.supports >= applied {
+                    *points.entry(index).or_default() += account.points;
+                    flags.push((index, flag));
+                }
+            }
+        }
+        let points = points.into_values().max()?;
+        let issuers: BTreeSet<_> = flags.iter().map(|(_, flag)| flag.position.member).collect();
+        let mut history = self.periods(reason);
+        history.retain(|(_, flag, _)| issuers.contains(&flag.position.member));
+        let current = history.iter().filter(|(.., period)| self.at < period.until);
+        Some(PrincipalReason {
+            reason,
+            points,
+            since: flags
+                .iter()
+                .map(|(tag, flag)| self.first_observed(*tag, flag, &history))
+                .min()?,
+            last_reported: current.map(|(_, flag, _)| flag.position.time).max()?,
+            issuers,
+            disputable: flags.iter().any(|(tag, flag)| self.is_disputable(&self.tags[*tag], flag)),
+        })
+    }
+
+    /// The periods that have begun, with tag and flag, the latest end first. Flags that were taken
+    /// back are left out.
+    fn periods(&self, reason: Reason) -> Vec<(usize, &Flag, Period)> {
+        let mut all = Vec::new();
+        for (index, tag) in self.tags.iter().enumerate() {
+            let valid = periods(self.setting, tag.evidence, reason).into_iter().filter(|period| {
+                period.from <= self.at
+                    && tag.explanation.flags[period.flag].standing != Standing::TakenBack
+            });
+            all.extend(valid.map(|period| (index, &tag.evidence.flags[period.flag], period)));
+        }
+        all.sort_by_key(|(.., period)| Reverse(period.until));
+        all
+    }
+
+    /// Follows a flag back through those that it renews without a gap.
+    fn first_observed(&self, tag: usize, flag: &Flag, history: &[(usize, &Flag, Period)]) -> Time {
+        let (mut start, mut observed) = (self.at, flag.observed_at);
+        for (other_tag, other, period) in history {
+            // Digests of case numbers cannot be compared across tags.
+            let same_case = *other_tag != tag
+                || other.case == flag.case
+                || !self.setting.policies.at(period.until).has_cases();
+            if other.position.member == flag.position.member && same_case && start <= period.until {
+                start = start.min(period.from);
+                observed = observed.min(other.observed_at);
+            }
+        }
+        observed
+    }
 }
 
 #[cfg(test)]

@@ -17,7 +17,7 @@ mod settings;
 pub use act::{Act, ActKind, ActTarget, LocalDone, LocalRefused};
 pub use apply::{Applied, Because, Ground, LEAST_BRAKED, MAX_OVERRIDE, Proposal};
 pub use audit::{AuditBroken, AuditChain, AuditEntry, AuditHead, append_audit};
-pub use borrower::{MAX_PRINCIPAL_REASONS, PrincipalReason, principal_reasons};
+pub use borrower::{MAX_PRINCIPAL_REASONS, PrincipalReason, Reports, TagReports};
 pub use identifier::{ID_PREFERENCE, IdentifierTags};
 pub use overlay::Overlay;
 pub use person::{BadPerson, MAX_BY_BYTES, MAX_WHY_BYTES, Person, identifier_in};

@@ -32,7 +32,7 @@ pub struct FlagDispute<'a> {
     /// The issuer's answer, if it came in time.
     pub answer: Option<&'a Resolve>,
     /// After a rejection: until when further disputes are inert, exclusive.
-    rests_until: Option<Time>,
+    pub rests_until: Option<Time>,
 }
 
 /// All disputes of a subject's flags.

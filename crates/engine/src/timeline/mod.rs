@@ -10,6 +10,7 @@ mod combine;
 mod disputes;
 mod explain;
 mod fate;
+mod periods;
 mod reach;
 mod tally;
 mod walk;
@@ -29,6 +30,7 @@ pub use disputes::{
     dispute_state,
 };
 pub use explain::{Explanation, FlagAccount, MeasureAccount, RuleAccount, explain};
+pub use periods::{Period, periods, protection};
 pub use tally::{Sum, entered, peer_permille};
 pub use weigh::{Factors, Standing};
 

@@ -22,9 +22,9 @@ pub(super) struct FlagTransition {
 
 /// What must be looked at again at an instant.
 #[derive(Debug, Default)]
-struct Touched {
-    flags: Vec<usize>,
-    everything: bool,
+pub(super) struct Touched {
+    pub flags: Vec<usize>,
+    pub everything: bool,
 }
 
 /// Where a walk begins: at the beginning of time, or later with what the flags had brought about by then.
@@ -69,7 +69,7 @@ pub(super) fn transitions(
 }
 
 /// Every instant at which anything may change, and what.
-fn breakpoints(scales: &Scales<'_>) -> BTreeMap<Time, Touched> {
+pub(super) fn breakpoints(scales: &Scales<'_>) -> BTreeMap<Time, Touched> {
     let Scales { setting, evidence, fates } = scales;
     let mut points: BTreeMap<Time, Touched> = BTreeMap::new();
     for at in setting.policies.switches() {

@@ -21,6 +21,7 @@ const METHODS: &[(&str, Callers)] = &[
     ("/interlock.v1.Platform/PreviewRecall", Callers::Roles(&[Role::Flag])),
     ("/interlock.v1.Platform/OpenDispute", Callers::Roles(&[Role::Dispute])),
     ("/interlock.v1.Platform/ResolveDispute", Callers::Roles(&[Role::Dispute])),
+    ("/interlock.v1.Platform/Protect", Callers::Roles(&[Role::Flag])),
     ("/interlock.v1.Platform/RaiseCure", Callers::Roles(&[Role::Flag])),
     ("/interlock.v1.Platform/ReportReceipt", Callers::Roles(&[Role::Flag])),
     // Who decides on people looks them up first.

@@ -101,6 +101,8 @@ pub struct Services {
     pub started_at: Time,
     /// The time zone of the dates that borrowers are told.
     pub time_zone: TimeZone,
+    /// The configured contact for borrowers, which takes precedence over the charter's.
+    pub borrower_contact: Option<Arc<str>>,
     /// Tells when the node shuts down, which ends the streams.
     pub shutdown: Shutdown,
 }

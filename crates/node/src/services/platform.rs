@@ -7,6 +7,7 @@ mod lookup;
 mod notice;
 mod own_flags;
 mod preview_recall;
+mod protect;
 mod stream_lookup;
 mod watch_customers;
 mod watch_decisions;
@@ -120,6 +121,11 @@ impl Platform for Services {
         self.with_dispute_outcome(statement, response).await
     }
 
+    async fn protect(&self, call: Call<v1::ProtectRequest>) -> Reply<v1::PublishResponse> {
+        let origin = person::origin(&call)?;
+        self.set_protection(call.into_inner(), &origin).await
+    }
+
     async fn raise_cure(&self, call: Call<v1::RaiseCureRequest>) -> Reply<v1::PublishResponse> {
         let mut request = call.into_inner();
         let names = Names::of(request.subject.as_ref(), request.borrower.as_ref());
@@ -174,10 +180,7 @@ impl Platform for Services {
         let mut answer = read_store(move || this.explanation(&borrower, at, (after, size))).await?;
         logged.answered(self.now(), answer.decision.iter().map(|decision| decision.apply));
         answer.freshness = Some(responses::freshness(&self.writer.freshness(), self.now()));
-        for reason in answer.borrower.iter_mut().flat_map(|part| &mut part.reasons) {
-            // A notice names them.
-            reason.reporters.clear();
-        }
+        answer.borrower.iter_mut().for_each(borrower_part::remove_reporters);
         Ok(Response::new(answer))
     }
 

@@ -142,6 +142,7 @@ fn decision_by(
         own: Some(decision(own, at)),
         apply: measure_number(applied.measure),
         simulated,
+        verify_identity: !simulated && row.is_some_and(|row| row.is_protected(at)),
         would_apply: measure_number(would),
         applied_because: because(applied.because).into(),
         apply_until: ground.until(at).filter(|_| !simulated).map(timestamp),
@@ -198,6 +199,7 @@ pub(super) fn applicant_decision(identifiers: Vec<v1::SubjectDecision>) -> v1::A
     let decided_by = identifiers.iter().position(|decision| decision.apply == apply && apply > 0);
     v1::ApplicantDecision {
         apply,
+        verify_identity: identifiers.iter().any(|decision| decision.verify_identity),
         decided_by: decided_by.and_then(|index| u32::try_from(index).ok()),
         complete: identifiers
             .iter()

@@ -79,6 +79,7 @@ impl StoppedNode {
             needs_notice: false,
             started_at: clock.now(),
             time_zone: jiff::tz::TimeZone::UTC,
+            borrower_contact: None,
             clock,
             shutdown,
         };

@@ -7,7 +7,7 @@ use interlock_engine::charter::Charters;
 use interlock_engine::ledger::rows::ScopeRow;
 use interlock_engine::ledger::{Column, Ledger, LedgerFault, MemoryLedger, Row};
 use interlock_engine::replica::{Input, Start, scope_row, subject_evidence};
-use interlock_engine::timeline::{Setting, View, timeline};
+use interlock_engine::timeline::{Setting, View, protection, timeline};
 use interlock_record::{
     Digest, Dispute, Erase, EraseGround, FeedId, MemberId, Reason, Seen, SeenHead, Statement,
     StatementId, SubjectTag, Time, VerifiedRecord,
@@ -50,6 +50,12 @@ fn check(lone: &Lone, subjects: u8) -> Result<(), TestCaseError> {
         let own = row.own.map_or(consortium, |own| without_journal(Some(own)));
         let view = View::Member(lone.feed.member);
         prop_assert_eq!(own, in_full(&lone.ledger, charters, subject, view));
+        let known =
+            subject_evidence(&lone.ledger, charters, subject).expect("memory does not fail");
+        let setting =
+            Setting { policies: charters.policies(), members: charters.member_ids(), view };
+        let changes = protection(&setting, &known.evidence);
+        prop_assert_eq!(row.protection, changes.iter().map(|at| at.micros()).collect::<Vec<_>>());
     }
     Ok(())
 }
@@ -86,6 +92,8 @@ impl Talk {
         }
         if dice.permille(500) {
             policy = policy.replacen("version = 1", "version = 3", 1);
+            policy += "[policy.reason.IDENTITY_THEFT_VICTIM]\nmax_life = \"6s\"\nceiling = \"REVIEW\"\n\
+                points = { LOW = 50, MEDIUM = 50, HIGH = 50, CRITICAL = 50 }\n";
         }
         let quota = dice.permille(500).then_some((4, "300ms"));
         let shape = Shape { members: 5, feeds: 2, quota, policy: &policy, ..Shape::default() };

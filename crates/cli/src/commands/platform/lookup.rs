@@ -3,7 +3,7 @@
 use std::fmt;
 
 use clap::Args;
-use interlock_client::view::{ApplicantView, FreshnessView, SubjectView, Term};
+use interlock_client::view::{ApplicantView, FreshnessView, Hint, SubjectView, Term};
 use interlock_record::Measure;
 use interlock_wire::v1;
 use serde::Serialize;
@@ -62,6 +62,8 @@ struct PersonView {
     decided_by: Option<String>,
     /// Whether all arguments could be read: what is unread may bring a graver measure.
     complete: bool,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    verify_identity: bool,
 }
 
 #[derive(Debug, Serialize)]
@@ -87,9 +89,9 @@ impl Lookup {
         let node = self.node.connect().await?;
         let response = node.lookup(request).await?;
         let (person, decisions) = match response.applicants.into_iter().next() {
-            Some(ApplicantView { apply, decided_by, identifiers, complete }) => {
+            Some(ApplicantView { apply, decided_by, identifiers, complete, verify_identity }) => {
                 let decided_by = decided_by.map(|index| label(&labels, index));
-                (Some(PersonView { apply, decided_by, complete }), identifiers)
+                (Some(PersonView { apply, decided_by, complete, verify_identity }), identifiers)
             }
             None => (None, response.decisions),
         };
@@ -128,10 +130,13 @@ impl fmt::Display for Answer {
             ]);
         }
         writeln!(f, "{table}")?;
-        if let Some(PersonView { apply, decided_by, complete }) = &self.person {
+        if let Some(PersonView { apply, decided_by, complete, .. }) = &self.person {
             let by = decided_by.as_ref().map(|by| format!(", because of {by}"));
             let at_least = if *complete { "" } else { "at least " };
             writeln!(f, "apply {at_least}{apply}{}", by.unwrap_or_default())?;
+        }
+        for row in self.decisions.iter().filter(|row| row.decision.verify_identity) {
+            writeln!(f, "{}: {}", row.argument, Hint::VerifyIdentity)?;
         }
         write!(f, "{}", self.freshness.shown())
     }

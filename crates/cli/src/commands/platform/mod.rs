@@ -9,6 +9,7 @@ mod dispute;
 mod flag;
 mod loan;
 mod lookup;
+mod protect;
 mod receipt;
 mod watch;
 
@@ -38,6 +39,7 @@ pub(crate) enum PlatformCommand {
     /// Dispute a flag, answer a dispute, or list open disputes.
     #[command(subcommand)]
     Dispute(dispute::DisputeCommand),
+    Protect(protect::Protect),
     Receipt(receipt::Receipt),
     /// Register this platform's customers, so that decisions include its references.
     #[command(subcommand)]
@@ -56,6 +58,7 @@ impl PlatformCommand {
             Self::Flag(command) => block_on(command.run(output)),
             Self::Cure(command) => block_on(command.run(output)),
             Self::Dispute(command) => block_on(command.run(output)),
+            Self::Protect(command) => block_on(command.run(output)),
             Self::Receipt(command) => block_on(command.run(output)),
             Self::Customers(command) => block_on(command.run(output)),
             Self::Watch(command) => block_on(command.run(output)),

@@ -21,15 +21,24 @@ pub struct DecisionRow {
     /// Since when it applies that measure, µs; none: it never applied any other.
     #[prost(sint64, optional, tag = "21")]
     pub applied_since: Option<i64>,
+    /// The times at which protection by victim markers alternately begins and ends, µs.
+    #[prost(sint64, repeated, tag = "60")]
+    pub protection: Vec<i64>,
 }
 
 impl DecisionRow {
+    /// Whether a victim marker counts at `at`.
+    pub fn is_protected(&self, at: Time) -> bool {
+        self.protection.partition_point(|change| *change <= at.micros()) % 2 == 1
+    }
+
     /// Whether the row can be omitted: nothing was decided or applied, and nothing will be.
     pub(crate) fn is_blank(&self) -> bool {
         let nothing = |scope: &ScopeRow| scope.is_empty() && scope.journaled_measure == 0;
         self.consortium.as_ref().is_none_or(nothing)
             && self.own.is_none()
             && self.due.is_none()
+            && self.protection.is_empty()
             && (self.applied, self.applied_since) == (0, None)
     }
 }

@@ -7,7 +7,7 @@ use interlock_record::MemberId;
 use super::*;
 use crate::evidence::jsonl::EvidenceFile;
 use crate::policy::{Policy, Schedule};
-use crate::timeline::{Setting, View, explain};
+use crate::timeline::{Setting, View};
 
 const REASONS: [(&str, u64); 5] = [
     ("OVERDUE", 10),
@@ -44,8 +44,9 @@ fn told(count: usize, measure: Measure) -> Vec<(&'static str, u64)> {
     let evidence = file.subjects(&members).remove("s").expect("it is there").evidence;
     let setting = Setting { policies: &policies, members: &members, view: View::Consortium };
     let at = "2026-02-01T00:00:00Z".parse().expect("a time");
-    let explanation = explain(&setting, &evidence, at);
-    let reasons = principal_reasons(&evidence, &explanation, measure).into_iter();
+    let mut reports = Reports::new(&setting, "acme".parse().expect("an id"), at);
+    reports.add(0, &evidence, measure);
+    let reasons = reports.principal_reasons().into_iter();
     reasons.map(|reason| (reason.reason.name(), reason.points)).collect()
 }
 

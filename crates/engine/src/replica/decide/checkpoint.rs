@@ -284,7 +284,11 @@ impl Needed {
         let mut first: Option<Position> = None;
         for (index, (flag, id)) in evidence.flags.iter().zip(&ids.flags).enumerate().rev() {
             let position = flag.position;
-            let may_count = position.time > through || over.iter().any(|over| !over.flags[index]);
+            // Periods of protection are always computed from the beginning.
+            let is_marker = flag.reason == Reason::IdentityTheftVictim;
+            needed.recalls |= is_marker;
+            let may_count =
+                is_marker || position.time > through || over.iter().any(|over| !over.flags[index]);
             if may_count {
                 first = Some(position);
             }

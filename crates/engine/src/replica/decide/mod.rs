@@ -23,7 +23,7 @@ use crate::replica::decide::local::{LocalEvidence, OwnPolicies};
 use crate::replica::heads::Heads;
 use crate::replica::index::{Eligibility, Voids};
 use crate::replica::work::Work;
-use crate::timeline::{Setting, Timeline, View, effective_changes};
+use crate::timeline::{Setting, Timeline, View, effective_changes, protection};
 
 mod brake;
 mod checkpoint;
@@ -71,6 +71,8 @@ struct Evaluated {
     /// This member's own decision, where it differs.
     own: Option<ScopeRow>,
     local: LocalEvidence,
+    /// See [`DecisionRow::protection`].
+    protection: Vec<i64>,
     /// Changes from before this stay as they are, as long as decisions go on from a checkpoint.
     settled_before: Option<Time>,
 }
@@ -151,16 +153,18 @@ impl Decisions {
             let own = own.map(|own| known.decide(1, own, decided.own.as_ref().unwrap_or(&earlier)));
             let own = own.filter(|own| *own != consortium);
             let local = self.evaluate_local(subject, &known.evidence, charters, work)?;
+            let protection = protection(&settings[settings.len() - 1], &known.evidence.evidence);
+            let protection: Vec<i64> = protection.into_iter().map(Time::micros).collect();
             let settled_before = known.settled_before(settings);
             if !work.revisits {
                 self.checkpoints.keep(subject, known, settings, work.now);
             }
-            let nothing = consortium.is_empty() && own.is_none();
+            let nothing = consortium.is_empty() && own.is_none() && protection.is_empty();
             if nothing && local.is_empty() && is_unknown(subject, &work.draft)? {
                 // Nothing was decided before, and nothing is now.
                 continue;
             }
-            let evaluated = Evaluated { consortium, own, local, settled_before };
+            let evaluated = Evaluated { consortium, own, local, protection, settled_before };
             self.decide(subject, evaluated, (charters, heads.digest()), work)?;
         }
         work.write_events();
@@ -197,13 +201,17 @@ impl Decisions {
                 None => None,
             };
             match decided {
-                Some((subject, DecisionRow { consortium: Some(consortium), own, .. })) => {
+                Some((
+                    subject,
+                    DecisionRow { consortium: Some(consortium), own, protection, .. },
+                )) => {
                     let (consortium, own) = (
                         without_entry_numbers(&consortium),
                         own.as_ref().map(without_entry_numbers),
                     );
                     let local = LocalEvidence::default();
-                    let evaluated = Evaluated { consortium, own, local, settled_before: None };
+                    let evaluated =
+                        Evaluated { consortium, own, local, protection, settled_before: None };
                     self.decide(subject, evaluated, (charters, heads.digest()), work)?;
                 }
                 _ => work.draft.remove(Column::Timers, key),
@@ -225,8 +233,8 @@ impl Decisions {
         let decided = work.draft.row::<DecisionRow>(subject.as_bytes())?.unwrap_or_default();
         let consortium = decided.consortium.as_ref().map(without_entry_numbers).unwrap_or_default();
         let own = decided.own.as_ref().map(without_entry_numbers);
-        let local = LocalEvidence::default();
-        let evaluated = Evaluated { consortium, own, local, settled_before: None };
+        let (local, protection) = (LocalEvidence::default(), decided.protection);
+        let evaluated = Evaluated { consortium, own, local, protection, settled_before: None };
         let first = work.changes_now.insert(subject);
         self.decide(subject, evaluated, (charters, heads.digest()), work)?;
         if first {
@@ -243,7 +251,7 @@ impl Decisions {
         (charters, frontier): (&Charters, Digest),
         work: &mut Work<'_>,
     ) -> Result<(), LedgerFault> {
-        let Evaluated { mut consortium, mut own, local, settled_before } = evaluated;
+        let Evaluated { mut consortium, mut own, local, protection, settled_before } = evaluated;
         let key = subject.as_bytes().to_vec();
         let old = work.draft.row::<DecisionRow>(&key)?;
         let known = old.is_some();
@@ -302,6 +310,7 @@ impl Decisions {
             due: due.map(Time::micros),
             applied: u32::from(local.applied.number()),
             applied_since: local.applied_since,
+            protection,
         };
         if decided.is_blank() || is_forgotten(&decided, subject, &work.draft)? {
             if known {

@@ -123,7 +123,8 @@ impl Services {
             Ok((decision, this.activity_counts(&profile, subject, at)?))
         })
         .await?;
-        let v1::ApplicantDecision { apply, decided_by, identifiers, complete } = decision;
+        let v1::ApplicantDecision { apply, decided_by, identifiers, complete, verify_identity } =
+            decision;
         logged.answered(at, identifiers.iter().map(|decision| decision.apply));
         // A simulated node records nothing, and counts the application for this answer only.
         counts.lenders += u32::from(is_simulated);
@@ -135,6 +136,7 @@ impl Services {
             counts,
             identifiers,
             complete,
+            verify_identity,
             freshness,
             ..answer
         })

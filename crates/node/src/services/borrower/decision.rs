@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-use interlock_engine::ledger::rows::LocalRow;
+use interlock_engine::ledger::rows::{LocalRow, measure};
 use interlock_engine::local::{ActKind, Ground, Profile, TagRows};
 use interlock_record::{Measure, SubjectTag, Time};
 use interlock_wire::{sentence_and_code, timestamp, v1};
@@ -38,6 +38,13 @@ pub(in crate::services) struct TagDecision<'a> {
     pub rows: &'a TagRows,
     pub local: Cow<'a, LocalRow>,
     pub decision: v1::SubjectDecision,
+}
+
+impl TagDecision<'_> {
+    /// The measure to enforce because of this tag.
+    pub(in crate::services) fn applied(&self) -> Measure {
+        measure(self.decision.apply.unsigned_abs())
+    }
 }
 
 impl Services {
@@ -110,6 +117,47 @@ impl<'a> PersonDecision<'a> {
         )
     }
 
+    /// The measure that follows the person's current one.
+    pub(in crate::services) fn next_measure(&self) -> Option<Measure> {
+        self.next_change(&self.tags.iter().collect::<Vec<_>>()).map(|(_, next)| next)
+    }
+
+    /// Since when the person's measure has applied without interruption, under whichever tag.
+    pub(in crate::services) fn since(&self) -> Option<Time> {
+        let applied = self.tags.iter().map(TagDecision::applied).max()?;
+        if applied == Measure::None {
+            return self.tags.iter().filter_map(|tag| self.tag_since(tag)).max();
+        }
+        let (deciding, others): (Vec<_>, Vec<_>) =
+            self.tags.iter().partition(|tag| tag.applied() == applied);
+        let start = deciding.iter().filter_map(|tag| self.tag_since(tag)).min();
+        // Another tag may have had the measure until these took over, as after a pepper rotation.
+        let starts = std::iter::successors(start, |start| {
+            let before = start.just_before();
+            let grounds = others.iter().map(|tag| self.ground(tag));
+            let earlier = grounds.filter(|ground| ground.apply(before).measure == applied);
+            earlier.filter_map(|ground| ground.since(before, |it| it == applied)).min()
+        });
+        let more_severe_until = self.tags.iter().filter_map(|tag| {
+            self.ground(tag).since(self.at, |it| it <= applied).min(self.tag_since(tag))
+        });
+        more_severe_until.chain(starts.last()).max()
+    }
+
+    /// Prefers the stored time, which also reflects manual actions that have ended.
+    fn tag_since(&self, tag: &TagDecision<'a>) -> Option<Time> {
+        let is_past = |since: i64| since <= self.at.micros();
+        match tag.rows.decision.as_deref() {
+            Some(row)
+                if measure(row.applied) == tag.applied()
+                    && row.applied_since.is_none_or(is_past) =>
+            {
+                row.applied_since.and_then(Time::from_micros)
+            }
+            _ => self.ground(tag).since(self.at, |it| it == tag.applied()),
+        }
+    }
+
     /// The manual actions that apply to the person, each once.
     pub(in crate::services) fn actions(&self) -> Vec<v1::LocalAct> {
         let mut acts = Vec::new();
@@ -168,6 +216,7 @@ impl<'a> PersonDecision<'a> {
             answer.applied_because = deciding.decision.applied_because;
             answer.deciding_subject.clone_from(&deciding.decision.subject);
         }
+        answer.verify_identity = tags.iter().any(|tag| tag.decision.verify_identity);
         answer.would_apply =
             tags.iter().map(|tag| tag.decision.would_apply).max().unwrap_or_default();
         answer.apply_until =

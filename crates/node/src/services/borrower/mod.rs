@@ -23,7 +23,7 @@ use tonic::Status;
 use zeroize::Zeroize as _;
 
 pub(super) use self::applicant::Applicant;
-pub(super) use self::decision::Timing;
+pub(super) use self::decision::{PersonDecision, Timing};
 pub(super) use self::names::Names;
 pub(super) use self::resolver::{Resolver, Usage};
 use super::diagnostics::Gap;

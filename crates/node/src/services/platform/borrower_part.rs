@@ -1,15 +1,23 @@
 //! The part of an explanation that a borrower may see.
 
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+
 use interlock_engine::ledger::LedgerFault;
 use interlock_engine::ledger::rows::{DecisionRow, measure};
-use interlock_engine::local::principal_reasons;
+use interlock_engine::local::{PrincipalReason, Reports};
 use interlock_engine::replica::{SubjectEvidence, ending};
-use interlock_engine::timeline::{ActivityAccount, Setting, View, explain};
-use interlock_record::{Measure, MemberId, SubjectTag, Time};
+use interlock_engine::timeline::{ActivityAccount, Setting, View, dispute_of};
+use interlock_record::{Measure, MemberId, Outcome, Span, SubjectTag, Time};
 use interlock_wire::{timestamp, v1};
 
+use super::super::borrower::{PersonDecision, PersonEvidence};
 use super::super::{Services, responses};
 
+/// How long the result of a dispute is shown.
+const RESULT_SHOWN_FOR: Span = Span::from_days(90);
+const MAX_DISPUTES: usize = 32;
+const MAX_DISPUTABLE_FLAGS: usize = 1_000;
 const MICROS_PER_DAY: i64 = 86_400_000_000;
 
 impl Services {
@@ -40,55 +48,187 @@ impl Services {
         }))
     }
 
-    /// The part of an explanation that the member may show to the borrower. Its reasons name who has reported them.
+    /// What the member may show to a person, over all of their tags. Blocks.
     pub(super) fn borrower_part(
         &self,
-        known: &SubjectEvidence,
+        person: &PersonDecision<'_>,
+        all: &PersonEvidence,
         decision: &v1::SubjectDecision,
-        row: Option<&DecisionRow>,
         at: Time,
-    ) -> v1::BorrowerPart {
-        let charters = self.charters.now();
+    ) -> Result<v1::BorrowerPart, LedgerFault> {
+        let (charters, view) = (self.charters.now(), self.own_view());
         let members = charters.member_ids();
-        let view = self.own_view();
         let setting = Setting { policies: &view.policies, members, view: View::Member(self.me) };
-        let applied = measure(u32::try_from(decision.apply).unwrap_or(0));
-        let explanation = explain(&setting, &known.evidence, at);
-        let reasons = principal_reasons(&known.evidence, &explanation, applied);
-        let members = &charters.newest().members;
-        let me = members.get(&self.me);
-        let reporter = |issuer: &MemberId| {
-            let member = members.get(issuer);
-            v1::Reporter {
-                name: member.map_or_else(|| issuer.to_string(), |it| it.name.clone()),
-                contact: member.map(|it| it.contact.clone()).unwrap_or_default(),
-            }
-        };
-        let brings_about = |account: &&ActivityAccount| {
-            account.until.is_some() && applied > Measure::None && account.rule.measure >= applied
-        };
-        let activities = explanation.activities.iter().filter(brings_about);
-        let current = row.filter(|row| measure(row.applied) == applied);
+        let known: Vec<_> = person.tags.iter().map(|tag| &all[&tag.rows.tag]).collect();
+        let mut reports = Reports::new(&setting, self.me, at);
+        for (tag, known) in person.tags.iter().zip(&known) {
+            reports.add(tag.rows.identifier, &known.evidence, tag.applied());
+        }
+        let mut disputes = self.flag_disputes(&reports, &known, at)?;
+        disputes.extend(activity_disputes(&setting, &reports, at));
+        disputes.sort_by_key(|it| it.closed_at.map(|at| Reverse((at.seconds, at.nanos))));
+        disputes.truncate(MAX_DISPUTES);
+        let disputable_flags = reports.tags.iter().zip(&known).flat_map(|(tag, known)| {
+            let flags = tag.counting().filter(|(_, flag, _)| reports.is_disputable(tag, flag));
+            flags.map(|(index, ..)| known.ids.flags[index].0.to_vec())
+        });
+        let kinds: BTreeSet<_> = reports.disputable_activities().map(|it| it.kind).collect();
+        let v1::Reporter { name, contact } = self.reporter(self.me);
         let days = view.policies.at(at).dispute_deadline.micros() / MICROS_PER_DAY;
-        v1::BorrowerPart {
+        let is_overridden = person.tags.iter().any(|tag| {
+            tag.decision.apply == decision.apply
+                && tag.decision.applied_because() == v1::AppliedBecause::Overridden
+        });
+        Ok(v1::BorrowerPart {
             measure: decision.apply,
-            reasons: reasons
+            reasons: reports
+                .principal_reasons()
                 .iter()
-                .map(|reason| v1::PrincipalReason {
-                    reason: v1::Reason::from(reason.reason).into(),
-                    points: reason.points,
-                    since: Some(timestamp(reason.since)),
-                    reporters: reason.issuers.iter().map(reporter).collect(),
-                })
+                .map(|it| self.principal_reason(it))
                 .collect(),
-            since: current.and_then(|row| Time::from_micros(row.applied_since?)).map(timestamp),
+            since: person.since().map(timestamp),
             until: decision.apply_until,
-            member_name: me.map(|member| member.name.clone()).unwrap_or_default(),
-            contact: me.map(|member| member.contact.clone()).unwrap_or_default(),
+            next_measure: decision
+                .apply_until
+                .and(person.next_measure())
+                .map(responses::measure_number),
+            member_name: name,
+            contact,
             because: decision.applied_because,
             answer_days: u32::try_from(days).unwrap_or(u32::MAX),
             ended: None,
-            activities: activities.map(responses::activity_account).collect(),
+            activities: met_rules(&reports),
+            repayment_helps: !is_overridden && reports.repayment_helps(),
+            disputes,
+            disputable_flags: disputable_flags.take(MAX_DISPUTABLE_FLAGS).collect(),
+            disputable_activities: u32::try_from(reports.disputable_activities().count())
+                .unwrap_or(u32::MAX),
+            disputable_kinds: kinds.iter().map(|kind| kind.number().into()).collect(),
+            protection: reports.protection().map(|(until, issuers)| v1::Protection {
+                until: Some(timestamp(until)),
+                reporters: issuers.iter().map(|issuer| self.reporter(*issuer)).collect(),
+            }),
+        })
+    }
+
+    /// A member as borrowers see it. The charter's `contact` is for operators and is never shown.
+    fn reporter(&self, id: MemberId) -> v1::Reporter {
+        let charters = self.charters.now();
+        let member = charters.newest().members.get(&id);
+        let configured = self.borrower_contact.as_deref().filter(|_| id == self.me);
+        let contact = configured.or_else(|| member?.borrower_contact.as_deref());
+        v1::Reporter {
+            name: member.map_or_else(|| id.to_string(), |it| it.name.clone()),
+            contact: contact.unwrap_or_default().to_owned(),
         }
+    }
+
+    fn principal_reason(&self, reason: &PrincipalReason) -> v1::PrincipalReason {
+        v1::PrincipalReason {
+            reason: v1::Reason::from(reason.reason).into(),
+            points: reason.points,
+            since: Some(timestamp(reason.since)),
+            last_reported: Some(timestamp(reason.last_reported)),
+            reporters: reason.issuers.iter().map(|issuer| self.reporter(*issuer)).collect(),
+            disputable: reason.disputable,
+        }
+    }
+
+    fn flag_disputes(
+        &self,
+        reports: &Reports<'_>,
+        known: &[&SubjectEvidence],
+        at: Time,
+    ) -> Result<Vec<v1::BorrowerDispute>, LedgerFault> {
+        let mut shown = Vec::new();
+        for (tag, known) in reports.tags.iter().zip(known) {
+            for dispute in tag.disputes.all().filter(|dispute| dispute.since() <= at) {
+                let closed =
+                    (!dispute.is_open(at)).then(|| (dispute.closes_at(), dispute.outcome()));
+                let rests_until =
+                    dispute.rests_until.filter(|until| closed.is_some() && at < *until);
+                if rests_until.is_none() && dispute.closes_at().plus(RESULT_SHOWN_FOR) <= at {
+                    continue;
+                }
+                let flag = &tag.evidence.flags[dispute.opened_by.flag];
+                shown.push(v1::BorrowerDispute {
+                    reason: v1::Reason::from(flag.reason).into(),
+                    reporter: Some(self.reporter(flag.position.member)),
+                    case_ref: self.own_case(known, dispute.opened_by.flag)?,
+                    rests_until: rests_until.map(timestamp),
+                    ..progress(dispute.since(), dispute.deadline, closed)
+                });
+            }
+        }
+        Ok(shown)
+    }
+}
+
+/// Removes the names that only a notice gives.
+pub(super) fn remove_reporters(part: &mut v1::BorrowerPart) {
+    part.reasons.iter_mut().for_each(|reason| reason.reporters.clear());
+    part.disputes.iter_mut().for_each(|dispute| dispute.reporter = None);
+    part.protection.iter_mut().for_each(|protection| protection.reporters.clear());
+}
+
+/// The activity rules that trigger the applied measure, each under the tag where it lasts longest.
+fn met_rules(reports: &Reports<'_>) -> Vec<v1::ActivityAccount> {
+    let applied = reports.applied();
+    let mut met: BTreeMap<usize, &ActivityAccount> = BTreeMap::new();
+    for tag in reports.tags.iter().filter(|tag| tag.applied == applied && applied > Measure::None) {
+        for (rule, account) in tag.explanation.activities.iter().enumerate() {
+            if account.rule.measure >= applied
+                && account.until > met.get(&rule).and_then(|it| it.until)
+            {
+                met.insert(rule, account);
+            }
+        }
+    }
+    met.into_values().map(responses::activity_account).collect()
+}
+
+/// The disputes of applications and loans, without names. Those that were opened together and have
+/// the same result form one entry.
+fn activity_disputes(
+    setting: &Setting<'_>,
+    reports: &Reports<'_>,
+    at: Time,
+) -> Vec<v1::BorrowerDispute> {
+    let activities = reports.tags.iter().flat_map(|tag| &tag.evidence.activities);
+    let mut groups = BTreeMap::new();
+    for activity in activities {
+        let Some(dispute) = dispute_of(setting.policies, activity) else { continue };
+        // A withdrawal leaves the issuer nothing to answer.
+        let withdrawn = activity.withdrawn_at.filter(|end| *end < dispute.deadline);
+        let answer = dispute.answer.or(withdrawn.map(|end| (end, Outcome::Corrected)));
+        let end = answer.map_or(dispute.deadline, |(end, _)| end);
+        if dispute.since <= at && at < end.plus(RESULT_SHOWN_FOR) {
+            let result = (end <= at).then_some(answer.map(|(_, outcome)| outcome));
+            let (count, last) =
+                groups.entry((dispute.since, dispute.deadline, result)).or_insert((0, end));
+            *count += 1;
+            *last = end.max(*last);
+        }
+    }
+    let entries = groups.into_iter().map(|((since, deadline, result), (activities, end))| {
+        v1::BorrowerDispute {
+            activities,
+            ..progress(since, deadline, result.map(|outcome| (end, outcome)))
+        }
+    });
+    entries.collect()
+}
+
+fn progress(
+    since: Time,
+    deadline: Time,
+    closed: Option<(Time, Option<Outcome>)>,
+) -> v1::BorrowerDispute {
+    v1::BorrowerDispute {
+        since: Some(timestamp(since)),
+        deadline: Some(timestamp(deadline)),
+        closed_at: closed.map(|(at, _)| timestamp(at)),
+        outcome: closed.and_then(|(_, outcome)| outcome).map_or(0, |it| it.number().into()),
+        ..Default::default()
     }
 }

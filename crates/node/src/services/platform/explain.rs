@@ -30,7 +30,7 @@ impl Services {
         let (flags, next_page_token) = self.flags_page(&all, at, (after, size))?;
         let (_, explanation) = self.flag_accounts(known, at);
         let row = decision_of(&self.store, subject)?;
-        let mut borrower = self.borrower_part(known, &decision, row.as_ref(), at);
+        let mut borrower = self.borrower_part(&person, &all, &decision, at)?;
         borrower.ended = self.last_ending(subject, row.as_ref(), borrower.measure, at)?;
         let transitions = row.iter().filter_map(|row| row.consortium.as_ref());
         Ok(v1::ExplainResponse {

@@ -41,8 +41,8 @@ pub(crate) struct Init {
     #[arg(long, value_name = "FILE")]
     pepper: PathBuf,
     /// A member: ID=HOST:PORT=PUBLICKEY, followed by any of these, separated by commas:
-    /// group=GROUP, name=NAME, contact=TEXT, quota=FLAGS/WINDOW, governance=KEY, recovery=KEY; may
-    /// be repeated.
+    /// group=GROUP, name=NAME, contact=TEXT, `borrower_contact=TEXT`, quota=FLAGS/WINDOW,
+    /// governance=KEY, recovery=KEY; may be repeated.
     #[arg(long = "member", value_name = "MEMBER", required = true)]
     members: Vec<MemberLine>,
     /// How many groups must sign a new version. Default: two thirds, rounded up.

@@ -7,7 +7,7 @@ use interlock_record::{MemberId, PublicKey, Span};
 use serde::{Deserialize, Serialize};
 
 const FIRST_FEED: u32 = 1;
-const EXPECTED: &str = "ID=HOST:PORT=PUBLICKEY[,group=GROUP][,name=NAME][,contact=TEXT][,quota=FLAGS/WINDOW][,governance=KEY][,recovery=KEY]";
+const EXPECTED: &str = "ID=HOST:PORT=PUBLICKEY[,group=GROUP][,name=NAME][,contact=TEXT][,borrower_contact=TEXT][,quota=FLAGS/WINDOW][,governance=KEY][,recovery=KEY]";
 
 /// A member as a first charter writes it, with its first feed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -20,6 +20,8 @@ pub(in crate::commands) struct MemberLine {
     pub group: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub contact: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub borrower_contact: Option<String>,
     address: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub governance_key: Option<PublicKey>,
@@ -52,6 +54,7 @@ impl MemberLine {
             name: None,
             group: None,
             contact: None,
+            borrower_contact: None,
             address,
             governance_key: None,
             recovery_key: None,
@@ -72,7 +75,12 @@ impl fmt::Display for MemberLine {
         let keys = [("governance", self.governance_key), ("recovery", self.recovery_key)];
         let keys = keys.map(|(name, key)| (name, key.map(|key| key.to_string())));
         let quota = quota.as_ref().map(|quota| format!("{}/{}", quota.flags, quota.window));
-        let texts = [("name", &self.name), ("group", &self.group), ("contact", &self.contact)];
+        let texts = [
+            ("name", &self.name),
+            ("group", &self.group),
+            ("contact", &self.contact),
+            ("borrower_contact", &self.borrower_contact),
+        ];
         let texts = texts.map(|(name, text)| (name, text.clone()));
         for (name, value) in texts.into_iter().chain(keys).chain([("quota", quota)]) {
             if let Some(value) = value {
@@ -100,6 +108,7 @@ impl FromStr for MemberLine {
                 Some(("name", name)) => member.name = Some(name.to_owned()),
                 Some(("group", group)) => member.group = Some(group.to_owned()),
                 Some(("contact", contact)) => member.contact = Some(contact.to_owned()),
+                Some(("borrower_contact", text)) => member.borrower_contact = Some(text.to_owned()),
                 Some(("governance", key)) => member.governance_key = Some(public_key(key)?),
                 Some(("recovery", key)) => member.recovery_key = Some(public_key(key)?),
                 Some(("quota", quota)) => member.feed[0].quota = Some(quota.parse()?),

@@ -42,7 +42,7 @@ Example:
   interlock charter propose --policy policy-2.toml --effective-from 2026-07-01T00:00:00Z --out v2.toml
   interlock charter propose --retire acme/1 --add-feed acme/2=$(cat new/feed.pub) --out v3.toml
   interlock charter propose --from chain.json --allow acme/1=20000:+1h:+25h --out v4.toml
-  interlock charter propose --rules 2 --effective-from +24h --out v5.toml")]
+  interlock charter propose --rules 3 --effective-from +24h --out v5.toml")]
 pub(crate) struct Propose {
     /// The charter or chain to start from. Default: the node's.
     #[arg(long, value_name = "FILE")]
@@ -110,6 +110,9 @@ struct MemberChanges {
     /// Change a member's address: MEMBER=HOST:PORT.
     #[arg(long = "address", value_name = "ADDRESS", value_parser = of_text)]
     member_address: Vec<Of<String>>,
+    /// Set the contact that all members' notices give to borrowers: MEMBER=TEXT. Requires rules 3.
+    #[arg(long, value_name = "CONTACT", value_parser = of_text)]
+    borrower_contact: Vec<Of<String>>,
     /// Replace a governance key: MEMBER=KEY.
     #[arg(long, value_name = "KEY", value_parser = of_key)]
     governance_key: Vec<Of<PublicKey>>,
@@ -280,7 +283,11 @@ impl MemberChanges {
     }
 
     fn describe(&self, next: &mut NextDocument) -> anyhow::Result<()> {
-        for (key, texts) in [("group", &self.group), ("address", &self.member_address)] {
+        for (key, texts) in [
+            ("group", &self.group),
+            ("address", &self.member_address),
+            ("borrower_contact", &self.borrower_contact),
+        ] {
             for text in texts {
                 next.set_member(text.member, key, value(text.what.as_str()))?;
             }

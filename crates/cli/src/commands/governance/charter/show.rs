@@ -72,6 +72,8 @@ struct MemberRow {
     status: &'static str,
     address: String,
     contact: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    borrower_contact: Option<String>,
     governance_key: Option<String>,
     recovery_key: Option<String>,
 }
@@ -180,6 +182,7 @@ impl MemberRow {
             status: member.status.name(),
             address: member.address.clone(),
             contact: member.contact.clone(),
+            borrower_contact: member.borrower_contact.clone(),
             governance_key: member.governance_key.map(|key| key.to_string()),
             recovery_key: member.recovery_key.map(|key| key.to_string()),
         }

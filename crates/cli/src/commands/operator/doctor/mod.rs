@@ -2,6 +2,7 @@
 
 mod access;
 mod clock;
+mod contact;
 mod expiry;
 mod files;
 mod finding;
@@ -102,6 +103,7 @@ pub(super) async fn examine(path: &Path) -> anyhow::Result<Vec<Finding>> {
     running::check(&site, &status, &mut findings);
     peers::check(&site, &status, &node.call(&v1::ListPeersRequest {}).await?.peers, &mut findings);
     expiry::check_tokens(&node, &site, &mut findings).await;
+    contact::check(&node, &site, &mut findings).await?;
     if !status.stepped_clock {
         running::check_backup(&node, &site, &mut findings).await;
     }

@@ -4,7 +4,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use interlock_engine::charter::Charter;
+use interlock_engine::charter::{BORROWER_CONTACT_RULES, Charter};
 use interlock_record::{MemberId, PublicKey, SigningKey};
 
 use super::configuration::Configuration;
@@ -40,6 +40,9 @@ pub(super) struct MemberArgs {
     /// Contact details for other members.
     #[arg(long, value_name = "TEXT", value_parser = values::text)]
     contact: Option<String>,
+    /// Contact details for borrowers, such as a service hotline. Notices show them.
+    #[arg(long, value_name = "TEXT", value_parser = values::text)]
+    borrower_contact: Option<String>,
     /// How many flags the member may raise per window; further flags are held until other members
     /// accept them.
     #[arg(long, value_name = "FLAGS/WINDOW", default_value = "500/1h")]
@@ -63,6 +66,8 @@ pub(super) struct NewMember {
     pub files: NodeFiles,
     /// Where its new governance key goes; none: it was made elsewhere.
     pub governance: Option<PathBuf>,
+    /// The contact for borrowers, if the charter's rules are too old to hold it.
+    local_contact: Option<String>,
     keys: Vec<NewKey>,
     owner: Option<Owner>,
 }
@@ -126,8 +131,12 @@ impl MemberArgs {
         line.name = self.name;
         line.group = self.group;
         line.contact = self.contact;
+        let mut local_contact = self.borrower_contact;
+        if charter.is_none_or(|charter| charter.rules >= BORROWER_CONTACT_RULES) {
+            line.borrower_contact = local_contact.take();
+        }
         line.set_quota(self.quota);
-        Ok(NewMember { line, files, governance, keys, owner })
+        Ok(NewMember { line, files, governance, local_contact, keys, owner })
     }
 }
 
@@ -172,6 +181,9 @@ impl NewMember {
         let files = &self.files;
         let mut text = Configuration::sample();
         text.set("", "member", self.line.id.as_str());
+        if let Some(contact) = &self.local_contact {
+            text.set("", "borrower_contact", contact.as_str());
+        }
         for (key, path) in [
             ("charter", files.charters()),
             ("feed_key", files.directory.join("feed.key")),

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use clap::Args;
-use interlock_client::view::{ApplicantView, ApplicationView, FreshnessView, SeenView, Term};
+use interlock_client::view::{ApplicantView, ApplicationView, FreshnessView, Hint, SeenView, Term};
 use interlock_record::{IdType, Measure};
 use interlock_wire::v1;
 use serde::Serialize;
@@ -57,6 +57,8 @@ struct Answer {
     seen: SeenView,
     /// Whether all arguments could be looked up.
     complete: bool,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    verify_identity: bool,
     /// The recorded application; empty in simulated mode.
     activity: String,
     /// Whether it had been recorded before.
@@ -81,10 +83,19 @@ impl Check {
         let ApplicationView { applicant, seen, activity, known, freshness } =
             node.check_application(request).await?;
         let is_well_formed = report_problems(&labels, &applicant.identifiers);
-        let ApplicantView { apply, decided_by, complete, .. } = applicant;
+        let ApplicantView { apply, decided_by, complete, verify_identity, .. } = applicant;
         let is_grave = self.at_least.is_some_and(|least| apply >= least);
         let decided_by = decided_by.map(|index| label(&labels, index));
-        output.result(&Answer { apply, decided_by, seen, complete, activity, known, freshness })?;
+        output.result(&Answer {
+            apply,
+            decided_by,
+            seen,
+            complete,
+            verify_identity,
+            activity,
+            known,
+            freshness,
+        })?;
         if !is_well_formed {
             return Ok(Exit::Refused);
         }
@@ -98,6 +109,9 @@ impl fmt::Display for Answer {
         writeln!(f, "apply {}{by}", self.apply)?;
         let again = if self.known { "; this application was recorded before" } else { "" };
         writeln!(f, "{}{again}", self.seen.shown())?;
+        if self.verify_identity {
+            writeln!(f, "{}", Hint::VerifyIdentity)?;
+        }
         if !self.complete {
             writeln!(f, "not everything could be looked up: the measure may be too mild")?;
         }

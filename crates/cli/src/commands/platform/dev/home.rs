@@ -154,7 +154,9 @@ impl Home {
         for (member, port) in members.clone().zip(free_ports(5)?) {
             let key = interlock(&["keygen", "--out", &path(member)]).await?;
             let terms = if member == OWN_MEMBER {
-                format!(",name=Sandbox Lender,contact=service@lender.example,quota={QUOTA}")
+                format!(
+                    ",name=Sandbox Lender,borrower_contact=service@lender.example,quota={QUOTA}"
+                )
             } else {
                 String::new()
             };

@@ -1,9 +1,9 @@
-//! `GetNotice`: what a borrower may be told, as a text: what applies and since when, the principal reasons and who has
-//! reported them, until when, whether a person decided, whom to ask, how to object. No points are in it.
+//! `GetNotice`: a `BorrowerPart` as a letter. It says what applies, why, what comes next and what the
+//! borrower can do. It never shows points.
 
 use interlock_engine::ledger::LedgerFault;
 use interlock_i18n::{Language, Message, UnknownLanguage, msg};
-use interlock_record::{Measure, Reason, Time};
+use interlock_record::{Reason, Time};
 use interlock_wire::v1;
 use jiff::tz::TimeZone;
 use prost_types::Timestamp;
@@ -29,16 +29,33 @@ impl Notice<'_> {
         at.to_zoned(self.time_zone.clone()).date().to_string()
     }
 
-    fn measure(&self) -> Measure {
-        let measure = u32::try_from(self.part.measure).ok().and_then(Measure::from_number);
-        measure.unwrap_or(Measure::None)
+    fn is_restricted(&self) -> bool {
+        self.part.measure() != v1::Measure::None
+    }
+
+    /// The reasons other than a victim marker, which is not held against the borrower.
+    fn adverse(&self) -> impl Iterator<Item = &v1::PrincipalReason> {
+        self.part.reasons.iter().filter(|it| it.reason() != v1::Reason::IdentityTheftVictim)
+    }
+
+    /// Whether the measure rests on a victim marker alone.
+    fn is_only_protected(&self) -> bool {
+        self.is_restricted()
+            && !self.part.reasons.is_empty()
+            && self.adverse().next().is_none()
+            && self.part.activities.is_empty()
+            && self.part.because() != v1::AppliedBecause::Overridden
     }
 
     /// What applies now, and what ended before it.
     fn opening(&self) -> Vec<Message> {
         let part = self.part;
         let since = part.since.map(|since| self.day(&since));
-        let measure = msg!(notice_measure, measure = self.measure());
+        let measure = if self.is_only_protected() {
+            msg!(notice_identity_check)
+        } else {
+            measure(part.measure())
+        };
         let mut lines = vec![msg!(notice_applies, lender = part.member_name, since, measure)];
         if let Some(ending @ v1::Ending { at: Some(at), .. }) = &part.ended {
             let cause = ending.because().as_str_name().trim_start_matches("ENDED_BECAUSE_");
@@ -48,12 +65,20 @@ impl Notice<'_> {
         lines
     }
 
-    fn reason(&self, principal: &v1::PrincipalReason) -> Message {
-        let reason = principal.reason().try_into().unwrap_or(Reason::Other);
-        let since = principal.since.map(|since| self.day(&since));
-        let reporters = principal.reporters.iter().map(|it| contact(&it.name, &it.contact));
-        let reporters = Message::list(reporters, msg!(separator_semicolon));
-        msg!(notice_reason_item, reason = msg!(notice_reason, reason), since, reporters)
+    fn reasons(&self) -> Vec<Message> {
+        let items = (1u32..).zip(self.adverse()).map(|(number, principal)| {
+            msg!(
+                notice_reason_item,
+                number,
+                reason = reason(principal.reason()),
+                since = self.day(&principal.since.unwrap_or_default()),
+                last = self.day(&principal.last_reported.unwrap_or_default()),
+                reporters = reporters(&principal.reporters),
+            )
+        });
+        let decide = self.is_restricted() && self.part.because() != v1::AppliedBecause::Overridden;
+        let heading = if decide { msg!(notice_reasons) } else { msg!(notice_reports) };
+        self.adverse().next().map(|_| heading).into_iter().chain(items).collect()
     }
 
     /// Counted applications or loans: at how many lenders, but not at which.
@@ -73,17 +98,95 @@ impl Notice<'_> {
         }
     }
 
-    /// The next change, who decided, and the borrower's rights.
-    fn closing(&self) -> [Message; 4] {
+    /// The next change, what would bring it forward, and who decided.
+    fn outlook(&self) -> Vec<Message> {
         let part = self.part;
-        let because = part.because().as_str_name().trim_start_matches("APPLIED_BECAUSE_");
-        [
-            msg!(notice_next_change, date = part.until.map(|until| self.day(&until))),
-            msg!(notice_decided_by, because),
-            msg!(notice_questions, contact = contact(&part.member_name, &part.contact)),
-            msg!(notice_how_to_dispute, lender = part.member_name, days = part.answer_days),
-        ]
+        let mut lines = Vec::new();
+        match (part.until.map(|until| self.day(&until)), part.next_measure()) {
+            (Some(_), v1::Measure::None) if self.is_only_protected() => {}
+            (Some(date), v1::Measure::None) => lines.push(msg!(notice_next_lifted, date)),
+            (Some(date), next) => {
+                lines.push(msg!(notice_next_change, date, measure = measure(next)))
+            }
+            (None, _) => lines.extend(self.is_restricted().then(|| msg!(notice_no_change))),
+        }
+        lines.extend(part.repayment_helps.then(|| msg!(notice_repayment_helps)));
+        if self.is_restricted() || part.because() != v1::AppliedBecause::Decided {
+            let because = part.because().as_str_name().trim_start_matches("APPLIED_BECAUSE_");
+            lines.push(msg!(notice_decided_by, because));
+        }
+        lines
     }
+
+    fn protection(&self, protection: &v1::Protection) -> Message {
+        let until = self.day(&protection.until.unwrap_or_default());
+        msg!(notice_protection, until, reporters = reporters(&protection.reporters))
+    }
+
+    fn dispute(&self, dispute: &v1::BorrowerDispute) -> Message {
+        let about = match &dispute.reporter {
+            Some(reporter) => msg!(
+                notice_disputed_report,
+                reason = reason(dispute.reason()),
+                lender = reporter.name,
+                case = (!dispute.case_ref.is_empty()).then_some(&dispute.case_ref),
+            ),
+            None => msg!(notice_disputed_activities, count = dispute.activities),
+        };
+        let since = self.day(&dispute.since.unwrap_or_default());
+        let Some(date) = dispute.closed_at.map(|at| self.day(&at)) else {
+            let deadline = self.day(&dispute.deadline.unwrap_or_default());
+            return msg!(notice_dispute_open, about, since, deadline);
+        };
+        let outcome = dispute.outcome().as_str_name().trim_start_matches("OUTCOME_");
+        let again = dispute.rests_until.map(|until| self.day(&until));
+        msg!(
+            notice_dispute_closed,
+            about,
+            since,
+            result = msg!(notice_dispute_result, outcome, date),
+            again
+        )
+    }
+
+    /// How to dispute what the letter mentions, where a dispute would open.
+    fn invitations(&self) -> Vec<Message> {
+        let part = self.part;
+        let mut lines = Vec::new();
+        let disputable = (1u32..).zip(self.adverse()).filter(|(_, reason)| reason.disputable);
+        let items = disputable.map(|(number, _)| Message::verbatim(number.to_string()));
+        if let Some(items) = Message::list(items, msg!(separator_items)) {
+            let is_over =
+                |it: &v1::BorrowerDispute| it.closed_at.is_some() && it.rests_until.is_none();
+            let is_all =
+                part.disputes.iter().all(is_over) && self.adverse().all(|it| it.disputable);
+            let which = msg!(notice_dispute_which, items = (!is_all).then_some(items));
+            let within = msg!(
+                notice_dispute_within,
+                days = (part.answer_days > 0).then(|| msg!(days, count = part.answer_days))
+            );
+            lines.push(msg!(notice_how_to_dispute, which, lender = part.member_name, within));
+        } else if self.adverse().next().is_some() {
+            lines.push(msg!(notice_ask_reporter));
+        }
+        if part.activities.iter().any(|account| part.disputable_kinds.contains(&account.kind)) {
+            lines.push(msg!(notice_how_to_dispute_activity));
+        }
+        lines
+    }
+}
+
+fn measure(measure: v1::Measure) -> Message {
+    msg!(notice_measure, measure = measure.as_str_name().trim_start_matches("MEASURE_"))
+}
+
+fn reason(reason: v1::Reason) -> Message {
+    msg!(notice_reason, reason = reason.try_into().unwrap_or(Reason::Other))
+}
+
+fn reporters(reporters: &[v1::Reporter]) -> Message {
+    let contacts = reporters.iter().map(|it| contact(&it.name, &it.contact));
+    Message::list(contacts, msg!(separator_semicolon)).unwrap_or_else(|| Message::verbatim("-"))
 }
 
 fn contact(name: &str, contact: &str) -> Message {
@@ -93,17 +196,15 @@ fn contact(name: &str, contact: &str) -> Message {
 /// The text for a borrower.
 fn text(part: &v1::BorrowerPart, language: Language, time_zone: &TimeZone) -> String {
     let notice = Notice { part, time_zone };
-    let render = |message: Message| message.text(language);
-    let mut lines: Vec<String> = notice.opening().into_iter().map(render).collect();
-    if !part.reasons.is_empty() {
-        lines.push(render(msg!(notice_reasons)));
-    }
-    for (number, reason) in (1u32..).zip(&part.reasons) {
-        lines.push(format!("  {number}. {}", render(notice.reason(reason))));
-    }
-    lines.extend(part.activities.iter().map(|account| render(notice.borrowing(account))));
-    lines.extend(notice.closing().map(render));
-    lines.join("\n")
+    let mut lines = notice.opening();
+    lines.extend(notice.reasons());
+    lines.extend(part.activities.iter().map(|account| notice.borrowing(account)));
+    lines.extend(part.protection.iter().map(|protection| notice.protection(protection)));
+    lines.extend(notice.outlook());
+    lines.extend(part.disputes.iter().map(|dispute| notice.dispute(dispute)));
+    lines.extend(notice.invitations());
+    lines.push(msg!(notice_questions, contact = contact(&part.member_name, &part.contact)));
+    lines.iter().map(|line| line.text(language)).collect::<Vec<_>>().join("\n")
 }
 
 impl Services {

@@ -12,6 +12,8 @@ fn part() -> v1::BorrowerPart {
     let reason = |reason: v1::Reason| v1::PrincipalReason {
         reason: reason.into(),
         points: 50,
+        last_reported: Some(at(172_800)),
+        disputable: true,
         since: Some(at(86_400)),
         reporters: vec![v1::Reporter {
             name: "Bolt".to_owned(),
@@ -33,7 +35,8 @@ fn part() -> v1::BorrowerPart {
             at: Some(at(172_800)),
             ..Default::default()
         }),
-        activities: Vec::new(),
+        next_measure: Some(v1::Measure::Review.into()),
+        ..Default::default()
     }
 }
 
@@ -63,13 +66,13 @@ fn a_borrower_is_told_everything_in_english() {
 fn and_in_chinese_with_the_days_of_china() {
     let text = told(&part(), Language::Chinese, "Asia/Shanghai");
     for expected in [
-        "Acme对您适用的措施：自 1970-01-03 起，您的额度暂停提款，不能提取新的款项。",
-        "此前适用的措施已于 1970-01-03 结束：所依据的信息有误。",
-        "  1. 还款逾期（1970-01-02 起），信息由以下机构提供：Bolt，risk@bolt.example",
-        "  2. 可疑申请，需核实（1970-01-02 起）",
-        "将于 1970-01-04 发生变化",
-        "您可以要求人工复核",
-        "咨询：Acme，risk@acme.example",
+        "您在Acme的借款服务状态：自 1970-01-03 起，您的额度暂时无法提款。",
+        "此前的措施已于 1970-01-03 结束：所依据的信息有误。",
+        "  1. 还款逾期（1970-01-02 起，最近报送日 1970-01-03），报送机构：Bolt，risk@bolt.example",
+        "  2. 可疑申请，需核实（1970-01-02 起，最近报送日 1970-01-03）",
+        "将于 1970-01-04 调整为：您申请借款时需要补充证明材料。",
+        "您可以申请人工复核",
+        "请联系：Acme，risk@acme.example",
         "20 天内",
     ] {
         assert!(text.contains(expected), "{expected:?} is missing from:\n{text}");
@@ -87,18 +90,24 @@ fn whoever_applies_everywhere_is_told_at_how_many_lenders_until_when_and_how_to_
         ..Default::default()
     };
     let activities = [v1::ActivityKind::Applied, v1::ActivityKind::Granted].map(account).to_vec();
-    let part = v1::BorrowerPart { activities, ..part() };
+    let part = v1::BorrowerPart {
+        activities,
+        disputable_kinds: vec![v1::ActivityKind::Applied.into()],
+        ..part()
+    };
     for (language, expected) in [
         (
             Language::English,
-            "Credit was applied for at 5 lenders within 7 days. This counts until 1970-01-08. If you did not apply, tell us",
+            "Credit was applied for at 5 lenders within 7 days. This counts until 1970-01-08.",
         ),
+        (Language::English, "If an application or a loan is not yours, tell us"),
         (Language::English, "Within 7 days, 5 lenders gave you loans that are not repaid."),
         (
             Language::Chinese,
-            "7 天内，您曾在 5 家机构申请贷款。该记录的影响至 1970-01-08 为止。如并非您本人申请，请告诉我们",
+            "7 天内，有 5 家机构收到以您的名义提交的借款申请。该记录的影响将持续至 1970-01-08。",
         ),
-        (Language::Chinese, "7 天内，您在 5 家机构取得的贷款尚未结清。"),
+        (Language::Chinese, "如有申请或借款并非您本人办理，请告诉我们"),
+        (Language::Chinese, "7 天内，您名下在 5 家机构新增的借款尚未结清。"),
     ] {
         let text = told(&part, language, "UTC");
         assert!(text.contains(expected), "{expected:?} is missing from:\n{text}");

@@ -1,0 +1,34 @@
+//! Whether notices tell borrowers how to reach this member.
+
+use interlock_client::Client;
+use interlock_engine::charter::BORROWER_CONTACT_RULES;
+use interlock_i18n::msg;
+
+use super::finding::Finding;
+use super::site::Site;
+use crate::chain::Chain;
+use crate::output::quoted;
+
+pub(super) async fn check(
+    node: &Client,
+    site: &Site<'_>,
+    findings: &mut Vec<Finding>,
+) -> anyhow::Result<()> {
+    if site.config.borrower_contact.is_some() {
+        return Ok(());
+    }
+    let chain = Chain::fetch(node).await?;
+    let (charter, member) = (chain.charters.newest(), site.config.member);
+    if charter.members.get(&member).is_some_and(|member| member.borrower_contact.is_none()) {
+        let propose = (charter.rules >= BORROWER_CONTACT_RULES).then(|| {
+            site.ask(&format!("charter propose --borrower-contact {member}=TEXT --out next.toml"))
+        });
+        findings.push(Finding::warning(
+            "BORROWER_CONTACT",
+            msg!(doctor_no_borrower_contact),
+            msg!(doctor_no_borrower_contact_why),
+            msg!(doctor_no_borrower_contact_fix, config = quoted(site.path), propose),
+        ));
+    }
+    Ok(())
+}

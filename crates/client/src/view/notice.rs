@@ -1,0 +1,169 @@
+//! What a borrower may be told.
+
+use interlock_record::{Measure, Outcome, Reason, Time};
+use interlock_wire::v1;
+use serde::Serialize;
+
+use super::{AppliedBecause, EndingView, Term, ids, time};
+
+/// What a borrower may be told.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct BorrowerView {
+    /// The measure concerned.
+    pub measure: Term<Measure>,
+    /// The principal reasons.
+    pub reasons: Vec<PrincipalReasonView>,
+    /// When it began.
+    pub since: Option<Time>,
+    /// When it ends, unless new evidence arrives.
+    pub until: Option<Time>,
+    /// The member's name.
+    pub member_name: String,
+    /// How to contact the member.
+    pub contact: String,
+    /// Why this measure applies.
+    pub because: AppliedBecause,
+    /// Days within which a dispute is answered.
+    pub answer_days: u32,
+    /// The end of the last measure that was graver than this one.
+    pub ended: Option<EndingView>,
+    /// What applies from `until` on.
+    pub next_measure: Option<Term<Measure>>,
+    /// Whether repayment would ease or lift the measure.
+    pub repayment_helps: bool,
+    /// Open and recent disputes.
+    pub disputes: Vec<BorrowerDisputeView>,
+    /// The ids of the flags that can be disputed now.
+    pub disputable_flags: Vec<String>,
+    /// How many applications and loans can be disputed now.
+    pub disputable_activities: u32,
+    /// Set while a victim marker is live.
+    pub protection: Option<ProtectionView>,
+}
+
+/// A dispute, as the borrower may see it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct BorrowerDisputeView {
+    /// The reason of the disputed flag; `None` for applications and loans.
+    pub reason: Option<Term<Reason>>,
+    /// The flag's issuer; only in a notice.
+    pub reporter: Option<ReporterView>,
+    /// The case number, if the flag is this member's.
+    pub case_ref: String,
+    /// When it opened.
+    pub since: Option<Time>,
+    /// When the answer is due.
+    pub deadline: Option<Time>,
+    /// When it closed.
+    pub closed_at: Option<Time>,
+    /// The answer; `None` while it is open, and if it lapsed.
+    pub outcome: Option<Term<Outcome>>,
+    /// Until when it cannot be disputed again.
+    pub rests_until: Option<Time>,
+    /// How many applications and loans the entry stands for.
+    pub activities: u32,
+}
+
+/// The protection of a victim of identity theft.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct ProtectionView {
+    /// When it ends unless it is renewed.
+    pub until: Option<Time>,
+    /// The members that have raised a marker; only in a notice.
+    pub reporters: Vec<ReporterView>,
+}
+
+/// A reason that weighs in a decision.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct PrincipalReasonView {
+    /// The reported reason.
+    pub reason: Term<Reason>,
+    /// Risk points.
+    pub points: u64,
+    /// When it began.
+    pub since: Option<Time>,
+    /// Who has reported it; only in a notice.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub reporters: Vec<ReporterView>,
+    /// When it was last reported.
+    pub last_reported: Option<Time>,
+    /// Whether one of its flags can be disputed now.
+    pub disputable: bool,
+}
+
+/// A member that has reported something.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct ReporterView {
+    /// The member's name.
+    pub name: String,
+    /// How to contact the member.
+    pub contact: String,
+}
+
+impl From<v1::BorrowerPart> for BorrowerView {
+    fn from(part: v1::BorrowerPart) -> Self {
+        let because = part.because().into();
+        let reporter = |it: v1::Reporter| ReporterView { name: it.name, contact: it.contact };
+        let reason = |reason: v1::PrincipalReason| PrincipalReasonView {
+            reason: Term::from_wire(reason.reason),
+            points: reason.points,
+            since: time(reason.since),
+            last_reported: time(reason.last_reported),
+            disputable: reason.disputable,
+            reporters: reason.reporters.into_iter().map(reporter).collect(),
+        };
+        let dispute = |it: v1::BorrowerDispute| BorrowerDisputeView {
+            reason: (it.reason != 0).then(|| Term::from_wire(it.reason)),
+            reporter: it.reporter.map(reporter),
+            case_ref: it.case_ref,
+            since: time(it.since),
+            deadline: time(it.deadline),
+            closed_at: time(it.closed_at),
+            outcome: (it.outcome != 0).then(|| Term::from_wire(it.outcome)),
+            rests_until: time(it.rests_until),
+            activities: it.activities,
+        };
+        Self {
+            measure: Term::from_wire(part.measure),
+            reasons: part.reasons.into_iter().map(reason).collect(),
+            since: time(part.since),
+            until: time(part.until),
+            member_name: part.member_name,
+            contact: part.contact,
+            because,
+            answer_days: part.answer_days,
+            ended: part.ended.map(Into::into),
+            next_measure: part.next_measure.map(Term::from_wire),
+            repayment_helps: part.repayment_helps,
+            disputes: part.disputes.into_iter().map(dispute).collect(),
+            disputable_flags: ids(&part.disputable_flags),
+            disputable_activities: part.disputable_activities,
+            protection: part.protection.map(|it| ProtectionView {
+                until: time(it.until),
+                reporters: it.reporters.into_iter().map(reporter).collect(),
+            }),
+        }
+    }
+}
+
+/// A text for a borrower.
+#[derive(Debug, Serialize)]
+pub struct Notice {
+    /// The facts behind the text.
+    #[serde(flatten)]
+    pub view: BorrowerView,
+    /// The text, in the requested language.
+    pub text: String,
+    /// The time zone of the times in the text.
+    pub time_zone: String,
+    /// Why the notice may be wrong and should not be sent.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub warning: String,
+}
+
+impl From<v1::GetNoticeResponse> for Notice {
+    fn from(notice: v1::GetNoticeResponse) -> Self {
+        let v1::GetNoticeResponse { text, borrower, time_zone, warning, .. } = notice;
+        Self { view: borrower.unwrap_or_default().into(), text, time_zone, warning }
+    }
+}

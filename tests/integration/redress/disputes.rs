@@ -1,0 +1,87 @@
+//! A dispute is about one loan, and answers say what it did.
+
+use serde_json::json;
+
+use super::{Lender, WHO};
+
+#[tokio::test]
+async fn under_rules_3_each_loan_has_its_own_dispute() {
+    let acme = Lender::start(3).await;
+    let first = acme.flag("OVERDUE", "CRITICAL", "L-1");
+    let second = acme.flag("OVERDUE", "HIGH", "L-2");
+    acme.run(&format!("dispute open {first} --ground NOT_MINE"));
+    acme.refuses(&format!("dispute resolve {second} --outcome UPHELD"), "no dispute of it is open");
+    acme.on("01-02").await;
+    let renewed = acme.flag("OVERDUE", "CRITICAL", "L-1");
+    acme.run(&format!("dispute open {second}"));
+    let listed = &acme.run("dispute list")["disputes"];
+    let row = |index: usize| {
+        json!(["flag", "case_ref", "ground", "other_cases"].map(|key| &listed[index][key]))
+    };
+    assert_eq!(row(0), json!([renewed, "L-1", "NOT_MINE", null]));
+    assert_eq!(row(1), json!([second, "L-2", null, null]));
+
+    acme.run(&format!("dispute resolve {second} --outcome REJECTED"));
+    acme.run(&format!("dispute resolve {first} --outcome UPHELD"));
+    acme.on("01-03").await;
+    assert_eq!(acme.decision()["apply"], "REVIEW", "L-2 still counts");
+    acme.refuses(&format!("dispute open {second}"), "rest until");
+    let third = acme.flag("OVERDUE", "HIGH", "L-3");
+    acme.run(&format!("dispute open {third}"));
+    assert_eq!(acme.run("dispute list")["disputes"][0]["case_ref"], "L-3");
+}
+
+#[tokio::test]
+async fn under_rules_2_the_other_loans_are_named() {
+    let acme = Lender::start(2).await;
+    let first = acme.flag("OVERDUE", "CRITICAL", "L-1");
+    let second = acme.flag("OVERDUE", "HIGH", "L-2");
+    acme.refuses(&format!("dispute open {first} --ground REPAID"), "rules = 3");
+    acme.run(&format!("dispute open {first}"));
+    let listed = &acme.run("dispute list")["disputes"][0];
+    let others = json!([{ "flag": second, "case_ref": "L-2", "disputed": false }]);
+    assert_eq!((&listed["case_ref"], &listed["other_cases"]), (&json!("L-1"), &others));
+    let answered = acme.attempt(&format!("dispute resolve {first} --outcome UPHELD"));
+    assert_eq!(answered.json["outcomes"][0]["other_cases"], others);
+    assert!(answered.stderr.contains("also ended \"L-2\""), "{answered:?}");
+}
+
+#[tokio::test]
+async fn a_rejection_holds_across_a_pepper_rotation() {
+    let mut acme = Lender::start(2).await;
+    let flag = acme.flag("OVERDUE", "HIGH", "L-1");
+    acme.run(&format!("dispute open {flag}"));
+    acme.run(&format!("dispute resolve {flag} --outcome REJECTED"));
+    acme.rotate("01-02", "01-03").await;
+    let renewed = acme.flag("OVERDUE", "HIGH", "L-1");
+    acme.on("01-04").await;
+    acme.refuses(&format!("dispute open {renewed} {WHO}"), "rest until");
+    acme.notice(&["was rejected"], &["How to dispute"]);
+}
+
+#[tokio::test]
+async fn a_dispute_that_opens_nothing_says_so_without_failing() {
+    let acme = Lender::start(3).await;
+    acme.amend("01-02", &["--limit", "disputes_a_day=2"]).await;
+    let [first, second] = ["L-1", "L-2"].map(|case| acme.flag("OVERDUE", "HIGH", case));
+    for (flag, key, code) in [
+        (&first, "a", None),
+        (&first, "a", None),
+        (&first, "b", Some("DISPUTE_ALREADY_OPEN")),
+        (&second, "c", Some("DISPUTE_OVER_LIMIT")),
+    ] {
+        let outcome =
+            &acme.run(&format!("dispute open {flag} --idempotency-key {key}"))["outcomes"][0];
+        assert_eq!(outcome["effect"], "IN_EFFECT");
+        assert_eq!(outcome["why_diagnostic"]["code"].as_str(), code);
+        assert_eq!(outcome["not_opened"] == true, code.is_some());
+    }
+    acme.run(&format!("activity check {WHO} --case-ref A-1"));
+    let dispute = format!("activity dispute {WHO} --ground NOT_MINE");
+    assert_eq!(acme.run(&dispute)["over_limit"], 1);
+    acme.on("01-03").await;
+    assert_eq!(acme.run(&dispute)["over_limit"], 0);
+    assert_eq!(acme.run("dispute list")["disputes"][1]["ground"], "NOT_MINE");
+    acme.notice(&["dispute of 1 application or loan on 2090-01-03"], &[]);
+    assert_eq!(acme.run(&format!("explain {WHO} --borrower"))["disputable_activities"], 0);
+}

@@ -1,0 +1,58 @@
+//! `interlock protect`.
+
+use super::{Lender, SAMPLE, WHO, policy};
+use crate::reviewing::REVIEWED;
+
+#[tokio::test]
+async fn a_marker_is_raised_renewed_and_ended_across_a_rotation() {
+    for sample in [SAMPLE, REVIEWED] {
+        let mut acme = Lender::with_policy(3, sample).await;
+        let permit = "--travel-permit H76543210";
+        acme.run(&format!("protect {WHO} {permit}"));
+        acme.rotate("01-02", "01-03").await;
+        for answer in
+            [acme.decision(), acme.run(&format!("activity check {permit} --case-ref A-1"))]
+        {
+            assert!(answer["apply"] == "REVIEW" && answer["verify_identity"] == true, "{answer}");
+        }
+        acme.run(&format!("protect {WHO}"));
+        acme.on("01-04").await;
+        acme.notice(
+            &["since 2090-01-01: for your protection", "until 2091-01-03", "不属于不良记录"],
+            &["reasons", "dispute", "Repaying"],
+        );
+
+        let end = format!("protect --end {WHO} --idempotency-key end");
+        assert_eq!(acme.run(&end)["statements"], acme.run(&end)["statements"]);
+        acme.on("01-05").await;
+        let answer = acme.decision();
+        assert!(answer["apply"] == "NONE" && answer["verify_identity"].is_null(), "{answer}");
+        acme.refuses(&format!("protect --end {WHO}"), "no victim marker");
+    }
+}
+
+#[tokio::test]
+async fn identity_must_be_verified_whatever_measure_applies() {
+    let acme = Lender::start(3).await;
+    let flag = acme.flag("FRAUD_SUSPECTED", "CRITICAL", "A-1");
+    acme.on("01-02").await;
+    let protected = acme.attempt(&format!("protect {WHO}"));
+    assert!(protected.stderr.contains(&format!("dispute open {flag}")), "{protected:?}");
+    acme.on("01-03").await;
+    let answer = acme.decision();
+    assert!(answer["apply"] == "REDUCE_LIMIT" && answer["verify_identity"] == true, "{answer}");
+    acme.run(&format!(
+        "override {WHO} --measure NONE --until 2090-02-01T00:00:00Z --by li --why victim"
+    ));
+    let answer = acme.decision();
+    assert!(answer["apply"] == "NONE" && answer["verify_identity"] == true, "{answer}");
+    let expired = acme.run(&format!("explain {WHO} --at 2091-01-03T00:00:00Z"));
+    assert!(!expired.to_string().contains("verify_identity"), "{expired}");
+}
+
+#[tokio::test]
+async fn a_marker_that_would_protect_nobody_is_refused() {
+    for (rules, expected) in [(2, "needs rules = 3"), (3, "[reason.IDENTITY_THEFT_VICTIM]")] {
+        Lender::with_policy(rules, &policy(2)).await.refuses(&format!("protect {WHO}"), expected);
+    }
+}

@@ -158,8 +158,7 @@ pub async fn run(
     tracing::info!(member = %feed.member, listen, %consortium, "ready");
     ready(&services);
 
-    let lookup_log = services.lookup_log;
-    let tasks = Tasks { listeners, lookup_log, peers, writer, writer_ended };
+    let tasks = Tasks { listeners, lookup_log: services.lookup_log, peers, writer, writer_ended };
     tasks.run_until(stop, &shutdown_trigger).await
 }
 

@@ -11,7 +11,7 @@ use super::releases::{Release, test_each_release};
 use super::versioned_node::VersionedNode;
 use crate::consortium::POLICY;
 use crate::eventually;
-use crate::governed::{say, word};
+use crate::governed::{said, say, word};
 use crate::node::{program, program_at};
 use crate::reviewing::REVIEWED;
 
@@ -183,7 +183,13 @@ async fn a_released_program_is_a_client_under_rules_3_but_refuses_the_store(rele
     consortium.decides(&[(&victim, "REVIEW")]).await;
     let proof = consortium.path("proof.json");
     acme.run(&["decision", "export", "--tag", &victim, "--out", word(&proof)]);
-    assert_eq!(say(&["decision", "verify", word(&proof)]).code, Some(0));
+    said(&[
+        "decision",
+        "verify",
+        word(&proof),
+        "--charter",
+        word(&consortium.path("charter.toml")),
+    ]);
 
     let survives = |command: &str| {
         for format in [&[][..], &["-o", "json"]] {
@@ -197,9 +203,7 @@ async fn a_released_program_is_a_client_under_rules_3_but_refuses_the_store(rele
             assert!(output.status.success(), "{output:?}");
         }
     };
-    for command in
-        ["check", "explain", "explain --borrower", "flag list", "watch --limit 1 --from-start"]
-    {
+    for command in ["check", "explain", "explain --borrower", "flag list", "watch --limit 1"] {
         survives(&format!("{command} --tag {victim}"));
     }
     survives("dispute list");

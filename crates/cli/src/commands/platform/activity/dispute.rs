@@ -39,7 +39,7 @@ pub(crate) struct Dispute {
 }
 
 #[derive(Debug, Serialize)]
-struct Disputed {
+struct Summary {
     disputed: u32,
     over_limit: u32,
     deadline: Option<LocalTime>,
@@ -62,7 +62,7 @@ impl Dispute {
 
         let v1::DisputeActivityResponse { disputed, deadline, over_limit, .. } =
             node.dispute_activity(request).await?;
-        output.result(&Disputed { disputed, over_limit, deadline: time(deadline) })?;
+        output.result(&Summary { disputed, over_limit, deadline: time(deadline) })?;
         if over_limit > 0 {
             say(&format!(
                 "{over_limit} of {disputed} not opened: this member's daily limit of disputes is used up; dispute again after midnight UTC"
@@ -72,15 +72,18 @@ impl Dispute {
     }
 }
 
-impl fmt::Display for Disputed {
+impl fmt::Display for Summary {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Some(deadline) = self.deadline.filter(|_| self.disputed > 0) else {
             return f.write_str("nothing is counted that was not objected to before");
         };
+        if self.over_limit == self.disputed {
+            return f.write_str("no dispute was opened");
+        }
         write!(
             f,
             "{} objected to: what is not answered by {deadline} counts no more after that",
-            self.disputed
+            self.disputed - self.over_limit
         )
     }
 }

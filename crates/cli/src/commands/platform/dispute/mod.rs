@@ -14,7 +14,7 @@ use crate::output::Output;
 #[derive(Debug, Subcommand)]
 pub(crate) enum DisputeCommand {
     List(list::List),
-    Open(open::Open),
+    Open(Box<open::Open>),
     Resolve(resolve::Resolve),
 }
 

@@ -5,7 +5,7 @@ use interlock_client::Client;
 use interlock_record::{DisputeGround, StatementId};
 use interlock_wire::v1;
 
-use crate::client::{OptionalPersonArgs, WriteArgs};
+use crate::client::{BorrowerArgs, OptionalPersonArgs, WriteArgs};
 use crate::exit::Exit;
 use crate::output::Output;
 use crate::term::{term, wire};
@@ -14,7 +14,8 @@ use crate::term::{term, wire};
 /// immediately. The flag lapses unless its issuer answers by the policy's deadline.
 ///
 /// Under policy version 3 the dispute covers that flag's loan. Under older versions it covers all
-/// of the issuer's flags on the borrower for the same reason.
+/// of the issuer's flags on the borrower for the same reason. Optionally name the borrower, so that
+/// a rejection from before a pepper rotation is found.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -27,6 +28,8 @@ pub(crate) struct Open {
     #[arg(long, ignore_case = true, value_parser = term::<DisputeGround>())]
     ground: Option<DisputeGround>,
     #[command(flatten)]
+    borrower: BorrowerArgs,
+    #[command(flatten)]
     person: OptionalPersonArgs,
     #[command(flatten)]
     write: WriteArgs,
@@ -34,6 +37,7 @@ pub(crate) struct Open {
 
 impl Open {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+        let borrower = self.borrower.optional()?;
         let (by, why) = self.person.into_fields();
         let request = |idempotency_key| v1::OpenDisputeRequest {
             flag: self.flag.as_bytes().to_vec(),
@@ -41,7 +45,7 @@ impl Open {
             by,
             why,
             ground: self.ground.map_or(0, wire),
-            borrower: None,
+            borrower,
         };
         self.write.publish(output, request, Client::open_dispute).await
     }

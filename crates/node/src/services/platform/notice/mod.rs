@@ -106,7 +106,7 @@ impl Notice<'_> {
             (Some(_), v1::Measure::None) if self.is_only_protected() => {}
             (Some(date), v1::Measure::None) => lines.push(msg!(notice_next_lifted, date)),
             (Some(date), next) => {
-                lines.push(msg!(notice_next_change, date, measure = measure(next)))
+                lines.push(msg!(notice_next_change, date, measure = measure(next)));
             }
             (None, _) => lines.extend(self.is_restricted().then(|| msg!(notice_no_change))),
         }

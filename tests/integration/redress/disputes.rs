@@ -1,6 +1,6 @@
 //! A dispute is about one loan, and answers say what it did.
 
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::{Lender, WHO};
 
@@ -29,6 +29,11 @@ async fn under_rules_3_each_loan_has_its_own_dispute() {
     let third = acme.flag("OVERDUE", "HIGH", "L-3");
     acme.run(&format!("dispute open {third}"));
     assert_eq!(acme.run("dispute list")["disputes"][0]["case_ref"], "L-3");
+
+    let journal = acme.0.nodes[0].journal_after("").await;
+    let closed = journal.iter().filter(|entry| entry.kind == "DISPUTE_CLOSED");
+    let details = closed.map(|entry| serde_json::from_str::<Value>(&entry.detail).expect("JSON"));
+    assert_eq!(details.map(|detail| detail["flag"].clone()).collect::<Vec<_>>(), [second, renewed]);
 }
 
 #[tokio::test]

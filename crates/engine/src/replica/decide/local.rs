@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use interlock_record::{Digest, Measure, MemberId, Statement, SubjectTag, Time};
+use interlock_record::{Digest, Measure, MemberId, Statement, StatementId, SubjectTag, Time};
 use sha2::{Digest as _, Sha256};
 
 use crate::charter::Charters;
@@ -429,8 +429,8 @@ fn same_scope(one: &DisputeRow, other: &DisputeRow) -> bool {
 
 fn dispute_opened(subject: SubjectTag, row: &DisputeRow) -> Option<JournalEvent> {
     let (issuer, reason, at) = parties(row)?;
-    let deadline = deadline(row)?;
-    let opened = LocalEvent::DisputeOpened { subject, issuer, reason, at, deadline };
+    let (flag, deadline) = (StatementId::from_slice(&row.flag), deadline(row)?);
+    let opened = LocalEvent::DisputeOpened { subject, issuer, reason, flag, at, deadline };
     Some(JournalEvent::Local(opened))
 }
 
@@ -441,11 +441,11 @@ fn dispute_closed(
     now: Time,
 ) -> Option<JournalEvent> {
     let (issuer, reason, _) = parties(row)?;
-    let deadline = deadline(row)?;
+    let (flag, deadline) = (StatementId::from_slice(&row.flag), deadline(row)?);
     let (at, end) = if deadline <= as_of {
         (deadline, DisputeEnd::Lapsed)
     } else {
         (now, DisputeEnd::Answered)
     };
-    Some(JournalEvent::Local(LocalEvent::DisputeClosed { subject, issuer, reason, at, end }))
+    Some(JournalEvent::Local(LocalEvent::DisputeClosed { subject, issuer, reason, flag, at, end }))
 }

@@ -91,6 +91,8 @@ pub enum LocalEvent {
         issuer: MemberId,
         /// The reason of the disputed flags.
         reason: Reason,
+        /// The latest flag of the disputed case; `None` in entries of older versions.
+        flag: Option<StatementId>,
         /// Since when.
         at: Time,
         /// When the flags lapse unless it is answered before.
@@ -104,6 +106,8 @@ pub enum LocalEvent {
         issuer: MemberId,
         /// The reason of the disputed flags.
         reason: Reason,
+        /// The latest flag of the disputed case; `None` in entries of older versions.
+        flag: Option<StatementId>,
         /// When.
         at: Time,
         /// How.
@@ -218,14 +222,16 @@ impl LocalEvent {
                 (row.kind, row.subject) = (PROPOSED, subject.0.to_vec());
                 (row.to, row.at) = (number(measure), at.micros());
             }
-            Self::DisputeOpened { subject, issuer, reason, at, deadline } => {
+            Self::DisputeOpened { subject, issuer, reason, flag, at, deadline } => {
                 (row.kind, row.subject) = (DISPUTE_OPENED, subject.0.to_vec());
                 (row.member, row.reason) = (issuer.to_string(), u32::from(reason.number()));
+                row.statement = flag.map(|id| id.0.to_vec()).unwrap_or_default();
                 (row.at, row.until) = (at.micros(), Some(deadline.micros()));
             }
-            Self::DisputeClosed { subject, issuer, reason, at, end } => {
+            Self::DisputeClosed { subject, issuer, reason, flag, at, end } => {
                 (row.kind, row.subject) = (DISPUTE_CLOSED, subject.0.to_vec());
                 (row.member, row.reason) = (issuer.to_string(), u32::from(reason.number()));
+                row.statement = flag.map(|id| id.0.to_vec()).unwrap_or_default();
                 row.at = at.micros();
                 end.name().clone_into(&mut row.code);
             }
@@ -279,6 +285,7 @@ impl LocalEvent {
                 subject,
                 issuer: row.member.parse().ok()?,
                 reason: reason()?,
+                flag: StatementId::from_slice(&row.statement),
                 at: at()?,
                 deadline: row.until.and_then(Time::from_micros)?,
             },
@@ -288,6 +295,7 @@ impl LocalEvent {
                     subject,
                     issuer: row.member.parse().ok()?,
                     reason: reason()?,
+                    flag: StatementId::from_slice(&row.statement),
                     at: at()?,
                     end: ends.into_iter().find(|end| end.name() == row.code)?,
                 }

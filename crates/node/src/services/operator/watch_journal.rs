@@ -137,12 +137,13 @@ fn local_detail(event: &LocalEvent) -> Value {
         LocalEvent::Proposed { subject, measure, at } => json!({
             "subject": subject, "measure": measure, "since": at,
         }),
-        LocalEvent::DisputeOpened { subject, issuer, reason, at, deadline } => json!({
+        LocalEvent::DisputeOpened { subject, issuer, reason, flag, at, deadline } => json!({
             "subject": subject, "issuer": issuer, "reason": reason, "since": at,
-            "deadline": deadline,
+            "deadline": deadline, "flag": flag,
         }),
-        LocalEvent::DisputeClosed { subject, issuer, reason, at, end } => json!({
+        LocalEvent::DisputeClosed { subject, issuer, reason, flag, at, end } => json!({
             "subject": subject, "issuer": issuer, "reason": reason, "at": at, "end": end.name(),
+            "flag": flag,
         }),
         LocalEvent::SimulatedFlag { id, subject } => json!({
             "statement": id, "subject": subject,

@@ -16,6 +16,7 @@ use crate::node::{Node, program};
 
 /// A user that owns nothing here.
 const NOBODY: u32 = 65_534;
+const CONTACT: &str = "borrower_contact = \"help@acme.example\"\n";
 
 fn text(bytes: &[u8]) -> String {
     String::from_utf8(bytes.to_vec()).expect("text")
@@ -145,7 +146,7 @@ async fn a_port_in_use_is_found_also_where_only_the_charter_names_it() {
 
 #[tokio::test]
 async fn a_wrong_clock_is_one_fault_and_one_that_drifts_is_named_before() {
-    let mut consortium = Consortium::found(&["acme", "bolt", "coil"]);
+    let mut consortium = Consortium::found(&["acme", "bolt", "coil"]).configure(CONTACT);
     let noon = "2026-03-01T12:00:00";
     for (node, ahead) in consortium.nodes.iter_mut().zip([".4Z", "Z", "Z"]) {
         set_clock(node, &format!("{noon}{ahead}"));
@@ -187,8 +188,7 @@ async fn a_wrong_clock_is_one_fault_and_one_that_drifts_is_named_before() {
 
 #[tokio::test]
 async fn the_commands_for_a_token_that_has_ended_work_when_pasted() {
-    let mut consortium =
-        Consortium::found(&["acme"]).configure("borrower_contact = \"help@acme.example\"\n");
+    let mut consortium = Consortium::found(&["acme"]).configure(CONTACT);
     consortium.nodes[0].edit("node.toml", "[api]", "[api]\ntokens = \"tokens.toml\"");
     consortium.nodes[0].start();
     let acme = &consortium.nodes[0];

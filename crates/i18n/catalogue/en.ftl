@@ -83,6 +83,8 @@ notice_protection = At your request, you are protected against identity theft un
 notice_next_change = This measure changes on { $date }, unless new reports arrive. From then on, { $measure }.
 notice_next_lifted = This measure ends on { $date }, unless new reports arrive.
 notice_no_change = No automatic change is scheduled.
+# While a dispute is open, the next change assumes that it lapses.
+notice_depends_on_dispute = The answer to your dispute may change the measure and this date.
 # Only if repayment would lower the measure under the policy.
 notice_repayment_helps = Repaying helps: once the lenders report that you have repaid, this measure is eased or lifted automatically.
 # Discloses whether the decision was automated.
@@ -98,7 +100,7 @@ notice_decided_by =
        *[DECIDED] This measure was decided by a program. You may ask for a person to look at it.
     }
 # One line per dispute. $about is one of the next two entries.
-notice_dispute_open = We received your dispute of { $about } on { $since }. The answer is due by { $deadline }; without one, the disputed information no longer counts.
+notice_dispute_open = On { $since } we received your dispute of { $about }. The answer is due by { $deadline }; without one, the disputed information no longer counts.
 notice_disputed_report =
     { KNOWN($case) ->
         [yes] the report by { $lender } on { $case } ({ $reason })
@@ -127,7 +129,7 @@ notice_how_to_dispute = How to dispute{ $which }: tell { $lender } what is wrong
 # $items numbers the reasons with a report that can be disputed. It is known if others may not be.
 notice_dispute_which =
     { KNOWN($items) ->
-        [yes] { " " }a report under { $items } that you have not yet disputed
+        [yes] { " " }a report in item { $items } that you have not yet disputed
        *[no] { "" }
     }
 notice_dispute_within =

@@ -28,7 +28,7 @@ notice_measure =
         [FREEZE] 您的额度暂时无法提款
         [LOCK] 暂时无法为您提供借款服务
         [CLOSE] 您的账户已关闭
-       *[NONE] 正常，没有限制
+       *[NONE] 可正常使用，没有限制
     }
 # Replaces notice_measure if the measure rests on a victim marker alone.
 notice_identity_check = 为保护您的权益，我们会在放款前核实是否为您本人
@@ -83,6 +83,8 @@ notice_protection = 已根据您的申请开通身份冒用保护，有效期至
 notice_next_change = 如无新的报送记录，将于 { $date } 调整为：{ $measure }。
 notice_next_lifted = 如无新的报送记录，该措施将于 { $date } 解除。
 notice_no_change = 该措施暂无自动调整的日期。
+# While a dispute is open, the next change assumes that it lapses.
+notice_depends_on_dispute = 上述措施和日期可能随异议处理结果变化。
 # Only if repayment would lower the measure under the policy.
 notice_repayment_helps = 还款有助于恢复：您还清相关欠款并经放款机构报送后，该措施将自动减轻或解除。
 # Discloses whether the decision was automated.

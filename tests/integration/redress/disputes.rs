@@ -87,6 +87,6 @@ async fn a_dispute_that_opens_nothing_says_so_without_failing() {
     acme.on("01-03").await;
     assert_eq!(acme.run(&dispute)["over_limit"], 0);
     assert_eq!(acme.run("dispute list")["disputes"][1]["ground"], "NOT_MINE");
-    acme.notice(&["dispute of 1 application or loan on 2090-01-03"], &[]);
+    acme.notice(&["On 2090-01-03 we received your dispute of 1 application or loan"], &[]);
     assert_eq!(acme.run(&format!("explain {WHO} --borrower"))["disputable_activities"], 0);
 }

@@ -56,7 +56,10 @@ async fn a_notice_follows_a_dispute_and_invites_one_only_where_it_would_open() {
     acme.notice(INVITATION, &[]);
     acme.run(&format!("dispute open {flag}"));
     acme.on("01-03").await;
-    acme.notice(&["L-1", "due by 2090-01-22", "您的异议已受理"], INVITATION);
+    acme.notice(
+        &["L-1", "due by 2090-01-22", "may change the measure", "您的异议已受理"],
+        INVITATION,
+    );
     acme.run(&format!("dispute resolve {flag} --outcome REJECTED"));
     acme.on("01-04").await;
     acme.notice(&["rejected on 2090-01-03", "again before 2090-04-03"], INVITATION);

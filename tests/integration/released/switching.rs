@@ -174,6 +174,8 @@ async fn a_released_program_is_a_client_under_rules_3_but_refuses_the_store(rele
     propose(&consortium, coil, &["--policy", word(&policy)]).expect("everybody can follow");
     dune.run(&consortium.signed(&consortium.path("next.toml"), [acme, bolt, coil]));
     let api = acme.node.api();
+    let cursor = &acme.run(&["check", "--tag", &victim])["cursor"];
+    let watch = format!("watch --limit 1 --cursor {}", cursor.as_str().expect("a cursor"));
     let marker = eventually("rules 3 are in force", async || {
         let said = say(&["protect", "--tag", &victim, "--id-type", "ID_NUMBER", "--node", &api]);
         said.json["statements"][0].as_str().map(str::to_owned).ok_or(said.stderr)
@@ -203,7 +205,7 @@ async fn a_released_program_is_a_client_under_rules_3_but_refuses_the_store(rele
             assert!(output.status.success(), "{output:?}");
         }
     };
-    for command in ["check", "explain", "explain --borrower", "flag list", "watch --limit 1"] {
+    for command in ["check", "explain", "explain --borrower", "flag list", &watch] {
         survives(&format!("{command} --tag {victim}"));
     }
     survives("dispute list");
@@ -211,7 +213,7 @@ async fn a_released_program_is_a_client_under_rules_3_but_refuses_the_store(rele
     raise(bolt, &victim, "right");
     raise(coil, &victim, "right");
     consortium.decides(&[(&victim, "REDUCE_LIMIT")]).await;
-    survives("queue list");
+    survives("review list");
 
     consortium.nodes[0].upgrade(&released).await;
     eventually("the released program refuses to start", async || {

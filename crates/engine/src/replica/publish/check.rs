@@ -212,14 +212,18 @@ fn check_dispute(
     let disputed = &known.evidence.flags[index_of_flag];
     let policies = feeds.charters.policies();
     let disputes = Disputes::new(policies, &known.evidence);
-    let is_open = disputes.open_for(disputed, work.now).is_some();
+    // The new record follows this feed's earlier ones, which can be dated slightly ahead of the clock.
+    let mut positions = known.statements.iter().map(|placed| placed.position);
+    let last = positions.rfind(|it| (it.member, it.feed) == (feeds.own.member, feeds.own.number));
+    let at = last.map_or(work.now, |last| last.time.max(work.now));
+    let is_open = disputes.open_for(disputed, at).is_some();
     let refused = |why| Ok(Err(PublishRefused::NoSuchDispute { index, why }));
-    let mut state = disputes.blocking(policies, disputed, work.now);
+    let mut state = disputes.blocking(policies, disputed, at);
     // A rejection also holds for the identifier's tags under other peppers.
     let identifier = borrower.iter().filter(|identifier| identifier.all.contains(&subject));
     for tag in identifier.flat_map(|it| &it.all).filter(|tag| **tag != subject) {
         let other = subject_evidence(&work.draft, &feeds.charters, *tag)?.evidence;
-        let there = Disputes::new(policies, &other).blocking(policies, disputed, work.now);
+        let there = Disputes::new(policies, &other).blocking(policies, disputed, at);
         if matches!(there, DisputeState::Resting { .. }) {
             state = there;
         }

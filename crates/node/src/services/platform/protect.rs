@@ -5,8 +5,8 @@ use interlock_engine::local::IdentifierTags;
 use interlock_engine::replica::{OBSERVED_WHEN_SIGNED, subject_evidence};
 use interlock_engine::timeline::{Setting, View, over_at};
 use interlock_record::{Flag, Measure, Reason, Severity, Statement, Withdraw, WithdrawCause};
-use interlock_wire::{Violations, refusal, v1};
-use tonic::{Code, Status};
+use interlock_wire::{Violations, refusal, timestamp, v1};
+use tonic::{Code, Response, Status};
 
 use super::super::borrower::{Borrower, Names, Resolver, Usage};
 use super::super::requests::Draft;
@@ -37,12 +37,25 @@ impl Services {
         };
         let key = std::mem::take(&mut request.idempotency_key);
         let request = resolver.idempotency("Protect", key, &request);
-        // A retry finds nothing left to withdraw, and gets the first answer.
-        if !drafts.is_empty() || request.is_some() {
-            let response = self.publish_drafts(request, drafts, person).await?;
-            if !response.get_ref().statements.is_empty() {
-                return Ok(response);
-            }
+        if !drafts.is_empty() {
+            return self.publish_drafts(request, drafts, person).await;
+        }
+        // A retry finds nothing left to withdraw, and gets the statements of the first call.
+        let earlier = self.publish_some(request, drafts, person).await?;
+        if let Some(earlier) = earlier.filter(|it| !it.statements.is_empty()) {
+            let withdrawn = v1::StatementOutcome {
+                effect: v1::StatementEffect::InEffect.into(),
+                ..Default::default()
+            };
+            return Ok(Response::new(v1::PublishResponse {
+                statements: earlier.statements.iter().map(|id| id.0.to_vec()).collect(),
+                time: Some(timestamp(earlier.time)),
+                sequence: earlier.sequence,
+                repeated_request: true,
+                outcomes: vec![withdrawn; earlier.statements.len()],
+                measures_hidden: true,
+                ..Default::default()
+            }));
         }
         Err(refusal(
             Code::NotFound,

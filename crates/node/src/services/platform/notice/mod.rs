@@ -110,6 +110,9 @@ impl Notice<'_> {
             }
             (None, _) => lines.extend(self.is_restricted().then(|| msg!(notice_no_change))),
         }
+        let is_disputed = part.disputes.iter().any(|dispute| dispute.closed_at.is_none());
+        lines
+            .extend((is_disputed && part.until.is_some()).then(|| msg!(notice_depends_on_dispute)));
         lines.extend(part.repayment_helps.then(|| msg!(notice_repayment_helps)));
         if self.is_restricted() || part.because() != v1::AppliedBecause::Decided {
             let because = part.because().as_str_name().trim_start_matches("APPLIED_BECAUSE_");

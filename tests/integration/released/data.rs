@@ -163,7 +163,15 @@ fn record(release: &Release, name: &str, answers: &Answers) -> std::io::Result<(
 fn compare(expected: &Answers, answers: &Answers, may_differ: &dyn Fn(&str) -> bool) {
     let [expected, answers] =
         [expected, answers].map(|all| serde_json::to_value(all).expect("JSON"));
-    let found = differences(&expected, &answers, may_differ);
+    // Released programs date a reason by its latest renewal, today's by the first report.
+    let is_corrected = |path: &str| {
+        let time =
+            |all: &Value| all.pointer(path)?.as_str()?.parse::<interlock_record::Time>().ok();
+        path.contains("/reasons/")
+            && path.ends_with("/since")
+            && time(&answers).is_some_and(|since| Some(since) < time(&expected))
+    };
+    let found = differences(&expected, &answers, &|path| may_differ(path) || is_corrected(path));
     let first = found.iter().take(20).map(String::as_str).collect::<Vec<_>>().join("\n");
     assert!(found.is_empty(), "{} answers differ, such as\n{first}", found.len());
 }
@@ -179,8 +187,10 @@ fn compare_or_record(release: &Release, name: &str, answers: &Answers) {
 
 /// What may differ between two programs on the same data: its version, free disk space, and sentences for people.
 fn of_the_program(path: &str) -> bool {
-    ["/status/version", "/status/not_signing", "/status/disk"].contains(&path)
+    ["/status/version", "/status/newest_rules", "/status/not_signing", "/status/disk"]
+        .contains(&path)
         || path.ends_with("/hints")
+        || path.ends_with("--borrower --lang zh/text")
 }
 
 /// The charter names addresses at which other programs may listen by now. Gives it these nodes' own, as the

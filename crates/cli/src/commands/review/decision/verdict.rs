@@ -198,7 +198,10 @@ fn says(statement: &Statement) -> String {
             or_dash(said.from.map(LocalTime).as_ref()),
             or_dash(said.to.map(LocalTime).as_ref())
         ),
-        Statement::Dispute(said) => format!("of {}", short(&said.flag.to_string())),
+        Statement::Dispute(said) => {
+            let ground = said.ground.map(|ground| format!(", {ground}")).unwrap_or_default();
+            format!("of {}{ground}", short(&said.flag.to_string()))
+        }
         Statement::Resolve(said) => {
             format!("{} of {}", said.outcome, short(&said.flag.to_string()))
         }

@@ -44,6 +44,8 @@ struct Summary {
     exit_percent: u64,
     skin_in_game: bool,
     reasons: Vec<ReasonRow>,
+    /// The days overdue from which each severity applies.
+    overdue_days: [u32; 4],
     rules: Vec<RuleRow>,
     /// The measures that wait for a person.
     manual: Vec<Measure>,
@@ -144,6 +146,7 @@ impl Summary {
                 .iter()
                 .map(|(reason, row)| ReasonRow::of(*reason, row))
                 .collect(),
+            overdue_days: policy.overdue_days,
             rules: Measure::ALL.iter().rev().flat_map(rules_of).collect(),
             manual: Measure::ALL.iter().copied().filter(is_manual).collect(),
             activities: policy.activities.iter().map(ActivityRow::from).collect(),
@@ -195,7 +198,13 @@ impl Summary {
             let cells = [cure.to_string(), (*scope).to_owned(), format!("{percent}%")];
             cures.row(cells.into_iter().chain([reasons.join(", ")]));
         }
-        let tables = [reasons, rules, activities, id_types, cures];
+        let mut days = Table::new(&["SEVERITY", "FROM DAYS OVERDUE"]).right(&["FROM DAYS OVERDUE"]);
+        if self.version >= 3 {
+            for (severity, from) in Severity::ALL.iter().zip(self.overdue_days) {
+                days.row([severity.to_string(), from.to_string()]);
+            }
+        }
+        let tables = [reasons, days, rules, activities, id_types, cures];
         let tables = tables.into_iter().filter(|table| !table.is_empty());
         tables.map(|table| table.indented(2)).collect()
     }

@@ -11,13 +11,14 @@ from typing import Any, Callable, NamedTuple
 import grpc
 from google.protobuf.message import Message
 from google.rpc import error_details_pb2, status_pb2  # type: ignore[import-untyped]
-from interlock_client.v1 import activity_pb2, customers_pb2, platform_pb2
+from interlock_client.v1 import activity_pb2, customers_pb2, loans_pb2, platform_pb2
 
 from interlock_client import Measure
 
 PLATFORM = "/interlock.v1.Platform/"
 CUSTOMERS = "/interlock.v1.Customers/"
 ACTIVITIES = "/interlock.v1.Activities/"
+LOANS = "/interlock.v1.Loans/"
 
 REQUESTS: dict[str, type[Message]] = {
     PLATFORM + "Lookup": platform_pb2.LookupRequest,
@@ -28,6 +29,7 @@ REQUESTS: dict[str, type[Message]] = {
     CUSTOMERS + "ListCustomers": customers_pb2.ListCustomersRequest,
     ACTIVITIES + "CheckApplication": activity_pb2.CheckApplicationRequest,
     ACTIVITIES + "CloseActivity": activity_pb2.CloseActivityRequest,
+    LOANS + "ReportLoans": loans_pb2.ReportLoansRequest,
 }
 
 
@@ -97,6 +99,7 @@ class Decisions:
 
     def __init__(self) -> None:
         self.store = 1
+        self.outdated = 0
         self.measures: dict[str, Measure] = {}
         self._journal: list[tuple[str, Measure]] = []
         self._changed = threading.Condition()
@@ -149,6 +152,7 @@ class Decisions:
         while True:
             caught_up = platform_pb2.WatchDecisionsResponse(cursor=f"{self.store}.{sent}")
             caught_up.caught_up.subjects = 0
+            caught_up.caught_up.outdated_customers = self.outdated
             yield caught_up
             with self._changed:
                 if len(self._journal) == sent and self._generation == generation:

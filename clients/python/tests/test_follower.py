@@ -173,3 +173,27 @@ def test_the_mirror_says_how_old_it_is(client: Client, decisions: Decisions, con
         assert stale.lookup(connection, "K-2").apply is Measure.REVIEW
         with pytest.raises(StaleMirror, match="never"):
             Mirror("other", tables=tables).lookup(connection, "K-1")
+
+
+def test_an_unknown_measure_is_read_back_and_lifted(client: Client, decisions: Decisions, connect: Connect) -> None:
+    decisions.decide("K-1", Measure(99))
+    accounts = Accounts(connect)
+    with Follower(client, connect, accounts.handle):
+        until(lambda: accounts.mirror() == {"K-1": Measure(99)}, "the measure is stored")
+        with closing(connect()) as connection:
+            assert Mirror().lookup(connection, "K-1").apply > Measure.CLOSE
+        decisions.decide("K-1", Measure.NONE)
+        until(lambda: not accounts.mirror(), "the measure is lifted")
+
+
+@pytest.mark.parametrize("database", ["sqlite"])
+def test_outdated_customers_are_logged_once(
+    client: Client, decisions: Decisions, connect: Connect, caplog: pytest.LogCaptureFixture
+) -> None:
+    decisions.outdated = 3
+    accounts = Accounts(connect)
+    with Follower(client, connect, accounts.handle):
+        for reference in ("K-1", "K-2", "K-3"):
+            decisions.decide(reference, Measure.LOCK)
+            until(lambda: accounts.mirror() == decisions.measures, "the lock is stored")
+    assert caplog.text.count("3 customers predate the current pepper") == 1

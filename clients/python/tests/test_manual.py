@@ -57,7 +57,7 @@ def test_the_examples_run(
         consortium.clients[member].check_application([id_number("11010519491231002X")], "A-1")
     told = "asked 3 lenders within 7 days, 0 running loans\nask for proof of income and of other loans\n"
     until(lambda: run(check) == told, "the page's applicant is one of three lenders'")
-    assert run(lend) == ""
+    assert run(lend) == "SETTLED\n"
     names["follower"].stop()
     names["client"].close()
 

@@ -1,10 +1,12 @@
-"""What a small lender does with an Interlock node: checks applicants, enforces locks, and opens accounts again."""
+"""What a small lender does with an Interlock node: checks applicants, reports loans, and applies and lifts locks."""
 
 from __future__ import annotations
 
+import logging
 import uuid
 from collections.abc import Iterator
 from contextlib import contextmanager
+from datetime import datetime, timezone
 from pathlib import Path
 from typing import Any
 from urllib.parse import unquote, urlsplit
@@ -16,8 +18,12 @@ from interlock_client import (
     Change,
     Client,
     Customer,
+    CustomerRef,
     Follower,
     Identifier,
+    LoanReport,
+    LoansNotApplied,
+    LoanStatus,
     Measure,
     Mirror,
     device,
@@ -27,6 +33,8 @@ from interlock_client import (
 
 NO_CREDIT_FROM = Measure.ZERO_LIMIT
 PERSON_DECIDES_FROM = Measure.REVIEW
+# This lender gives no credit to a customer with such a loan, and reports that as the measure it applied.
+IN_ARREARS = frozenset({"OVERDUE", "WRITTEN_OFF"})
 
 
 class UnknownCustomerError(Exception):
@@ -95,7 +103,11 @@ class Loans:
             row = cursor.fetchone()
         if row is None:
             raise UnknownCustomerError(reference)
-        return Measure[row[0]]
+        return Measure.parse(row[0])
+
+    def may_borrow(self, reference: str, measure: Measure) -> bool:
+        """Whether both the consortium's measure and the customer's loans here allow more credit."""
+        return measure < NO_CREDIT_FROM and IN_ARREARS.isdisjoint(self.statuses(reference).values())
 
     def request_loan(self, reference: str, amount: int) -> str:
         """Decides on a loan, and returns GRANTED, REVIEW or REFUSED."""
@@ -111,15 +123,59 @@ class Loans:
         with self.transaction() as cursor:
             # The row's lock puts this loan before or after a change that the follower is told, never beside it.
             cursor.execute("SELECT measure FROM accounts WHERE reference = %s FOR UPDATE", (reference,))
-            measure = max(answer.apply, Measure[cursor.fetchone()[0]])
-            if measure >= NO_CREDIT_FROM:
+            measure = max(answer.apply, Measure.parse(cursor.fetchone()[0]))
+            if not self.may_borrow(reference, measure):
                 state = "REFUSED"
-            elif measure >= PERSON_DECIDES_FROM or not answer.complete:
+            elif measure >= PERSON_DECIDES_FROM or answer.verify_identity or not answer.complete:
                 state = "REVIEW"
             else:
                 state = "GRANTED"
-            cursor.execute("INSERT INTO loans VALUES (%s, %s, %s, %s)", (uuid.uuid4().hex, reference, amount, state))
+            loan, now = uuid.uuid4().hex, datetime.now(timezone.utc).isoformat()
+            cursor.execute("INSERT INTO loans VALUES (%s, %s, %s, %s)", (loan, reference, amount, state))
+            if state == "GRANTED":
+                cursor.execute(
+                    "INSERT INTO loan_states VALUES (%s, %s, 'CURRENT', 0, %s, %s, NULL)", (loan, reference, now, now)
+                )
         return state
+
+    def statuses(self, reference: str) -> dict[str, str]:
+        """The status of each loan granted to a customer."""
+        with self.transaction() as cursor:
+            cursor.execute("SELECT loan, status FROM loan_states WHERE reference = %s", (reference,))
+            return dict(cursor.fetchall())
+
+    def set_status(self, loan: str, status: LoanStatus, days_overdue: int) -> bool:
+        """Stores a loan's new status for `report_loans` to send. Returns whether the loan exists."""
+        with self.transaction() as cursor:
+            cursor.execute(
+                "UPDATE loan_states SET status = %s, days_overdue = %s, as_of = %s, result = NULL WHERE loan = %s",
+                (status.name, days_overdue, datetime.now(timezone.utc).isoformat(), loan),
+            )
+            return bool(cursor.rowcount)
+
+    def report_loans(self) -> None:
+        """Reports the loans that have changed. After a crash it sends some again, which is harmless."""
+        with self.transaction() as cursor:
+            cursor.execute(
+                "SELECT loan, reference, status, days_overdue, granted_at, as_of"
+                " FROM loan_states JOIN accounts USING (reference) WHERE result IS NULL AND is_known"
+            )
+            reports = [report_of(row) for row in cursor.fetchall()]
+        if not reports:
+            return
+        try:
+            outcomes = self._client.report_loans(reports)
+        except LoansNotApplied as error:
+            outcomes = error.outcomes
+            for outcome in error.failed:
+                logging.warning("loan %s needs attention: %s", outcome.loan, outcome)
+        with self.transaction() as cursor:
+            for report, outcome in zip(reports, outcomes):
+                # A loan that changed in the meantime has another as_of, and stays pending.
+                cursor.execute(
+                    "UPDATE loan_states SET result = %s WHERE loan = %s AND as_of = %s",
+                    (outcome.result.name, report.loan, report.as_of.isoformat()),
+                )
 
     def mirror_age(self) -> float | None:
         """How many seconds old the mirror is; None: it has never been complete."""
@@ -134,6 +190,21 @@ class Loans:
 def identifiers_of(account: tuple[str, ...]) -> list[Identifier]:
     """All identifiers of an account's row."""
     return [id_number(account[1]), phone(account[2]), device(account[3])]
+
+
+def report_of(row: tuple[Any, ...]) -> LoanReport:
+    """The report for a row of `loan_states`."""
+    loan, reference, status, days_overdue, granted_at, as_of = row
+    return LoanReport(
+        loan,
+        CustomerRef(reference),
+        datetime.fromisoformat(as_of),
+        LoanStatus[status],
+        days_overdue=days_overdue,
+        applied_measure=Measure.LOCK if status in IN_ARREARS else None,
+        record_activity=True,
+        granted_at=datetime.fromisoformat(granted_at),
+    )
 
 
 def enforce(connection: Any, change: Change) -> None:

@@ -13,6 +13,15 @@ CREATE TABLE IF NOT EXISTS loans (
     amount     BIGINT      NOT NULL,    -- in fen
     state      VARCHAR(16) NOT NULL     -- GRANTED, REVIEW or REFUSED
 );
+CREATE TABLE IF NOT EXISTS loan_states (
+    loan         VARCHAR(32) NOT NULL PRIMARY KEY,
+    reference    VARCHAR(64) NOT NULL,
+    status       VARCHAR(32) NOT NULL,  -- a LoanStatus
+    days_overdue INTEGER     NOT NULL,
+    granted_at   VARCHAR(32) NOT NULL,  -- ISO 8601
+    as_of        VARCHAR(32) NOT NULL,  -- when the status last changed
+    result       VARCHAR(32)            -- a LoanResult, or NULL until this state is reported
+);
 CREATE TABLE IF NOT EXISTS letters (
     id         VARCHAR(32) NOT NULL PRIMARY KEY,
     reference  VARCHAR(64) NOT NULL,

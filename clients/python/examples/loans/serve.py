@@ -9,9 +9,9 @@ import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any, Callable
 
-from loans import NO_CREDIT_FROM, Loans, UnknownCustomerError
+from loans import Loans, UnknownCustomerError
 
-from interlock_client import Client, InterlockError, Measure
+from interlock_client import Client, InterlockError, LoanStatus, Measure
 
 LARGEST_REQUEST = 64 << 10
 OLDEST_MIRROR = 30
@@ -42,8 +42,9 @@ class Handler(BaseHTTPRequestHandler):
             self._answer(self._customer)
 
     def do_POST(self) -> None:
-        """Takes /customers and /loans."""
-        self._answer({"/customers": self._open_account, "/loans": self._request_loan}.get(self.path, self._nothing))
+        """Takes /customers, /loans and /loans/status."""
+        routes = {"/customers": self._open_account, "/loans": self._request_loan, "/loans/status": self._set_status}
+        self._answer(routes.get(self.path, self._nothing))
 
     def _health(self) -> tuple[int, Any]:
         age = self.server.loans.mirror_age()
@@ -54,8 +55,13 @@ class Handler(BaseHTTPRequestHandler):
         start, _, reference = self.path[1:].partition("/")
         if start != "customers" or not reference:
             return self._nothing()
-        measure = self.server.loans.measure(reference)
-        return 200, {"measure": measure.name, "may_borrow": measure < NO_CREDIT_FROM}
+        loans = self.server.loans
+        measure = loans.measure(reference)
+        return 200, {
+            "measure": measure.name,
+            "may_borrow": loans.may_borrow(reference, measure),
+            "loans": loans.statuses(reference),
+        }
 
     def _open_account(self) -> tuple[int, Any]:
         fields = self._fields(reference=str, id_number=str, phone=str, device=str)
@@ -65,6 +71,14 @@ class Handler(BaseHTTPRequestHandler):
     def _request_loan(self) -> tuple[int, Any]:
         fields = self._fields(reference=str, amount=int)
         return 200, {"state": self.server.loans.request_loan(fields["reference"], fields["amount"])}
+
+    def _set_status(self) -> tuple[int, Any]:
+        fields = self._fields(loan=str, status=str, days_overdue=int)
+        status, days = LoanStatus.__members__.get(fields["status"]), fields["days_overdue"]
+        if not status or days < 0 or (days > 0) != (status is LoanStatus.OVERDUE):
+            message = "expected OVERDUE with days_overdue of at least 1, or another loan status with 0"
+            raise BadRequestError(message)
+        return (200, {}) if self.server.loans.set_status(fields["loan"], status, days) else self._nothing()
 
     def _nothing(self) -> tuple[int, Any]:
         return 404, {"problem": "there is nothing here"}
@@ -108,14 +122,15 @@ class Handler(BaseHTTPRequestHandler):
 
 
 def tell_node(loans: Loans, stopping: threading.Event) -> None:
-    """Names new customers to the node, again and again: it may be away."""
+    """Sends new customers and changed loans to the node, retrying while it is unavailable."""
     while not stopping.wait(0.2):
         try:
             loans.tell_node()
+            loans.report_loans()
         except InterlockError as error:
-            logging.warning("cannot tell the node of new customers: %s", error)
+            logging.warning("cannot update the node: %s", error)
         except Exception:
-            logging.exception("cannot read new customers")
+            logging.exception("cannot read pending changes")
 
 
 def main() -> None:

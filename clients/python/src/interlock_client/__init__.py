@@ -1,4 +1,4 @@
-"""Client of an Interlock node: look borrowers up, raise flags, follow decisions with your own database."""
+"""Client of an Interlock node: look borrowers up, report loans, follow decisions with your own database."""
 
 from .activities import Activity, ActivityCounts, ApplicationAnswer, ClosedActivities, DisputedActivities
 from .aio import AsyncClient
@@ -7,12 +7,15 @@ from .changes import Change, Ending
 from .client import Client
 from .customers import AddedCustomers, KnownCustomer, RefusedCustomer
 from .database import Dialect, Tables, schema
-from .errors import FieldError, InterlockError, NotInEffect, Refused, StaleMirror, Unavailable
+from .errors import FieldError, InterlockError, LoansNotApplied, NotInEffect, Refused, StaleMirror, Unavailable
 from .follower import Follower, State
+from .loans import DerivedStatement, Loan, LoanOutcome, LoanReport
 from .lookups import ApplicantAnswer, Freshness, SubjectAnswer
 from .mirror import Mirror, MirrorAnswer, MirrorRow
 from .subjects import (
+    Borrower,
     Customer,
+    CustomerRef,
     Identifier,
     Subject,
     Tag,
@@ -29,9 +32,13 @@ from .terms import (
     AppliedBecause,
     ClockState,
     CureKind,
+    DerivedKind,
+    DisputeGround,
     DisputeOutcome,
     EndedBecause,
     IdType,
+    LoanResult,
+    LoanStatus,
     Measure,
     OverQuota,
     Reason,
@@ -50,13 +57,18 @@ __all__ = [
     "ApplicationAnswer",
     "AppliedBecause",
     "AsyncClient",
+    "Borrower",
     "Change",
     "Client",
     "ClockState",
     "ClosedActivities",
     "CureKind",
     "Customer",
+    "CustomerRef",
+    "DerivedKind",
+    "DerivedStatement",
     "Dialect",
+    "DisputeGround",
     "DisputeOutcome",
     "DisputedActivities",
     "EndedBecause",
@@ -73,6 +85,12 @@ __all__ = [
     "Inert",
     "InterlockError",
     "KnownCustomer",
+    "Loan",
+    "LoanOutcome",
+    "LoanReport",
+    "LoanResult",
+    "LoanStatus",
+    "LoansNotApplied",
     "Measure",
     "Mirror",
     "MirrorAnswer",

@@ -11,8 +11,8 @@ from . import methods
 from .calls import Fallback, Question
 from .lookups import ApplicantAnswer, decision_fields
 from .statements import IN_EFFECT, Result, Statements
-from .subjects import Subject, Tag, applicant_message, subject_message
-from .terms import ActivityKind, IdType, Measure, WithdrawCause, number
+from .subjects import Borrower, applicant_message, borrower_field, tag_type
+from .terms import ActivityKind, DisputeGround, Measure, WithdrawCause, number
 from .times import optional_time, to_micros
 from .v1 import activity_pb2, decision_pb2
 from .writing import Outcome, new_key
@@ -59,7 +59,7 @@ class Activity:
     proto/interlock/v1/activity.proto says what each field is for.
     """
 
-    subject: Subject
+    subject: Borrower
     kind: ActivityKind
     case_ref: str = ""
     observed_at: datetime | None = None
@@ -89,13 +89,14 @@ class Activities(Statements[Result], Generic[Result, ApplicationResult, ClosedRe
 
     def check_application(
         self,
-        identifiers: Sequence[Subject],
+        identifiers: Borrower,
         case_ref: str,
         *,
         journey: str = "",
         observed_at: datetime | None = None,
         purpose: str = "",
         consent: str = "",
+        partial: bool = True,
         deadline: float | None = None,
         on_unavailable: Measure | None = None,
     ) -> ApplicationResult:
@@ -104,16 +105,20 @@ class Activities(Statements[Result], Generic[Result, ApplicationResult, ClosedRe
         `case_ref` is your number of the application: with the same number it is one, however often you check it.
         `journey` is the same at all lenders that one step of the applicant's has reached, which count as one.
 
+        A malformed identifier is skipped, and the answer is then not `complete`. With `partial=False`, with no valid
+        identifier, or at an older node, it raises `Refused` instead.
+
         It is asked again, has a deadline and falls back to `on_unavailable` as a look-up does. After a fallback, check
         the application again with the same number: it may not have been recorded.
         """
         request = activity_pb2.CheckApplicationRequest(
             applicant=applicant_message(identifiers),
-            id_type=number(next((it.id_type for it in identifiers if isinstance(it, Tag)), IdType.UNSPECIFIED)),
+            id_type=number(tag_type(identifiers)),
             case_ref=case_ref,
             journey=journey,
             purpose=purpose,
             consent=consent,
+            partial=partial,
         )
         if observed_at is not None:
             request.observed_at.FromMicroseconds(to_micros(observed_at))
@@ -156,7 +161,7 @@ class Activities(Statements[Result], Generic[Result, ApplicationResult, ClosedRe
         request = activity_pb2.CloseActivityRequest(
             activities=[
                 activity_pb2.ActivityCase(
-                    subject=subject_message(activity.subject), kind=number(activity.kind), case_ref=activity.case_ref
+                    **borrower_field(activity.subject), kind=number(activity.kind), case_ref=activity.case_ref
                 )
                 for activity in activities
             ],
@@ -168,9 +173,10 @@ class Activities(Statements[Result], Generic[Result, ApplicationResult, ClosedRe
 
     def dispute_activity(
         self,
-        subject: Subject,
+        subject: Borrower,
         *,
         kind: ActivityKind = ActivityKind.UNSPECIFIED,
+        ground: DisputeGround = DisputeGround.UNSPECIFIED,
         by: str = "",
         why: str = "",
         idempotency_key: str | None = None,
@@ -180,7 +186,8 @@ class Activities(Statements[Result], Generic[Result, ApplicationResult, ClosedRe
         `kind`, only to those. `by` and `why` go into the node's audit log.
         """
         request = activity_pb2.DisputeActivityRequest(
-            subject=subject_message(subject),
+            **borrower_field(subject),
+            ground=number(ground),
             kind=number(kind),
             idempotency_key=new_key(idempotency_key),
             by=by,
@@ -192,13 +199,13 @@ class Activities(Statements[Result], Generic[Result, ApplicationResult, ClosedRe
 
 def _draft(activity: Activity) -> activity_pb2.ActivityDraft:
     draft = activity_pb2.ActivityDraft(
-        subject=subject_message(activity.subject),
+        **borrower_field(activity.subject),
         kind=number(activity.kind),
         case_ref=activity.case_ref,
         journey=activity.journey,
     )
-    if isinstance(activity.subject, Tag):
-        draft.id_type = number(activity.subject.id_type)
+    if draft.HasField("subject"):
+        draft.id_type = number(tag_type(activity.subject))
     if activity.observed_at is not None:
         draft.observed_at.FromMicroseconds(to_micros(activity.observed_at))
     return draft

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import time
-from collections.abc import AsyncIterator, Coroutine, Iterable
+from collections.abc import AsyncIterator, Coroutine, Iterable, Sequence
 from pathlib import Path
 from types import TracebackType
 from typing import Any, Callable, TypeVar
@@ -20,6 +20,7 @@ from .client import STREAM_AGAIN
 from .connection import connection
 from .customers import AddedCustomers, KnownCustomer, add_request, batches, known, list_requests
 from .errors import InterlockError, Unavailable, from_rpc
+from .loans import Loan, LoanOutcome, Loans
 from .lookups import ApplicantAnswer, Lookups, SubjectAnswer
 from .retry import Retry
 from .subjects import Customer
@@ -34,6 +35,7 @@ Awaited = Coroutine[Any, Any, Answer]
 class AsyncClient(
     Lookups[Awaited[ApplicantAnswer], Awaited[list[SubjectAnswer]]],
     Activities[Awaited[Written], Awaited[ApplicationAnswer], Awaited[ClosedActivities], Awaited[DisputedActivities]],
+    Loans[Awaited[list[LoanOutcome]], Awaited[dict[str, Loan]]],
 ):
     """As `Client`, with methods to await. It belongs to the event loop that first uses it."""
 
@@ -146,6 +148,15 @@ class AsyncClient(
             error.idempotency_key = request.idempotency_key
             raise
 
+    async def _call_each(
+        self,
+        method: methods.Method[methods.Answer],
+        requests: Sequence[Message],
+        read: Callable[[list[methods.Answer]], Answer],
+        deadline: float | None,
+    ) -> Answer:
+        return read([await self._call(method, request, deadline) for request in requests])
+
     async def _call(
         self, method: methods.Method[methods.Answer], request: Message, deadline: float | None = None
     ) -> methods.Answer:
@@ -162,7 +173,7 @@ class AsyncClient(
         try:
             answer: methods.Answer = await call(request, timeout=retry.remaining(), metadata=self._connection.metadata)
         except grpc.RpcError as error:
-            raise from_rpc(error) from None
+            raise from_rpc(error, method.path) from None
         return answer
 
     def _method(self, method: methods.Method[methods.Answer], kind: str) -> Callable[..., Any]:

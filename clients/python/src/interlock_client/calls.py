@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
+from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any, Callable, Generic, TypeVar, Union
 
@@ -61,3 +62,9 @@ class Calls(ABC):
         self, method: methods.Method[Any], request: Write, read: Callable[[Any], Any], deadline: float | None
     ) -> Any:
         """Sends a write until it is answered or refused, or the time of a write is over."""
+
+    @abstractmethod
+    def _call_each(
+        self, method: methods.Method[Any], requests: Sequence[Any], read: Callable[[Any], Any], deadline: float | None
+    ) -> Any:
+        """Sends idempotent requests in order, with retries, and passes the list of responses to `read`."""

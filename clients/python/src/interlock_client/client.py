@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import threading
 import time
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 from types import TracebackType
 from typing import Any, Callable, TypeVar
@@ -18,6 +18,7 @@ from .calls import Question, Write
 from .connection import connection
 from .customers import AddedCustomers, KnownCustomer, add_request, batches, known, list_requests
 from .errors import InterlockError, Refused, Unavailable, from_rpc
+from .loans import Loan, LoanOutcome, Loans
 from .lookup_stream import LookupStream
 from .lookups import ApplicantAnswer, Lookups, SubjectAnswer
 from .retry import Retry
@@ -35,6 +36,7 @@ STREAM_AGAIN = 60.0
 class Client(
     Lookups[ApplicantAnswer, list[SubjectAnswer]],
     Activities[Written, ApplicationAnswer, ClosedActivities, DisputedActivities],
+    Loans[list[LoanOutcome], dict[str, Loan]],
 ):
     """Talks to a node. All threads may use one client; it connects at its first call, so make it before or after a
     fork, but call it only after.
@@ -162,6 +164,15 @@ class Client(
             error.idempotency_key = request.idempotency_key
             raise
 
+    def _call_each(
+        self,
+        method: methods.Method[methods.Answer],
+        requests: Sequence[Message],
+        read: Callable[[list[methods.Answer]], Answer],
+        deadline: float | None,
+    ) -> Answer:
+        return read([self._call(method, request, deadline) for request in requests])
+
     def _call(
         self, method: methods.Method[methods.Answer], request: Message, deadline: float | None = None
     ) -> methods.Answer:
@@ -178,7 +189,7 @@ class Client(
         try:
             answer: methods.Answer = call(request, timeout=retry.remaining(), metadata=self._connection.metadata)
         except grpc.RpcError as error:
-            raise from_rpc(error) from None
+            raise from_rpc(error, method.path) from None
         return answer
 
     def _method(self, method: methods.Method[methods.Answer], kind: str) -> Callable[..., Any]:

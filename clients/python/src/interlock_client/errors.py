@@ -10,6 +10,7 @@ import grpc
 from google.rpc import error_details_pb2, status_pb2  # type: ignore[import-untyped]
 
 if TYPE_CHECKING:
+    from .loans import LoanOutcome
     from .writing import Outcome, Written
 
 # The node, or one of the caller's own limits there, has no room for the call now.
@@ -68,7 +69,7 @@ class Refused(InterlockError):
 
 class Unavailable(InterlockError):
     """The node cannot be reached, was too slow, or is too busy. Nobody knows whether a write was made: make the same
-    call again with this `idempotency_key`.
+    call again with this `idempotency_key`. Loan reports need none.
     """
 
     idempotency_key: str = ""
@@ -92,6 +93,24 @@ class NotInEffect(InterlockError):
         self.outcomes = outcomes
 
 
+class LoansNotApplied(InterlockError):
+    """Some loan reports were refused, are held or are not in effect. The others were processed.
+
+    `outcomes` has the outcome of every report, and `failed` those that the caller did not allow.
+    """
+
+    def __init__(self, outcomes: list[LoanOutcome], failed: list[LoanOutcome]) -> None:
+        first = failed[0]
+        # Not the loan number: it may have been refused for containing an identifier.
+        super().__init__(
+            f"{len(failed)} of {len(outcomes)} loan reports not applied; report {outcomes.index(first)} is {first}",
+            code=grpc.StatusCode.OK,
+            reason=first.result.name,
+        )
+        self.outcomes = outcomes
+        self.failed = failed
+
+
 class StaleMirror(InterlockError):
     """The mirror is older than the caller allows. `age` is in seconds; None: it has never been complete."""
 
@@ -113,8 +132,10 @@ def refusal(
     return kind(message, code=code, reason=reason, fields=fields, retry_after=retry_after)
 
 
-def from_rpc(error: Any) -> Refused | Unavailable:
+def from_rpc(error: Any, method: str = "this call") -> Refused | Unavailable:
     """The exception for an error of gRPC, with the details that the node sent."""
+    if error.code() is grpc.StatusCode.UNIMPLEMENTED:
+        return Refused(f"the node does not support {method}: upgrade it", code=error.code())
     reason, fields, retry_after = "", [], None
     for detail in _details(error.trailing_metadata() or ()):
         if detail.Is(error_details_pb2.ErrorInfo.DESCRIPTOR):

@@ -84,6 +84,7 @@ class Follower:
         self._stopping = threading.Event()
         self._call: Any = None
         self._must_compare = False
+        self._outdated = 0
         self._backoff = Backoff()
         self._thread = threading.Thread(target=self.run, name=f"interlock-follower-{name}", daemon=True)
         self.state = State.STARTING
@@ -139,6 +140,7 @@ class Follower:
                 if snapshot is not None:
                     snapshot.add(message.state)
                 continue
+            self._warn_outdated(message.caught_up.outdated_customers)
             mirror = None
             changes: Iterable[Change] = ()
             is_greeting = kind == "caught_up" and is_first and snapshot is None
@@ -161,6 +163,11 @@ class Follower:
                 # What failed before may fail again after the greeting.
                 self._backoff.reset()
                 self.state, self.problem = State.FOLLOWING, None
+
+    def _warn_outdated(self, count: int) -> None:
+        if count and count != self._outdated:
+            self._outdated = count
+            LOG.warning("follower %s: %d customers predate the current pepper: add them again", self._name, count)
 
     def _compare(self, store: FollowerStore, snapshot: Snapshot) -> tuple[dict[str, MirrorRow], Iterable[Change]]:
         """The mirror, and what the node's whole state says."""

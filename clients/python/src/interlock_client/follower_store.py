@@ -85,7 +85,7 @@ class FollowerStore:
         if not rows:
             return MirrorRow(reference, "", Measure.NONE, None)
         [(group, measure, since)] = rows
-        return MirrorRow(reference, group, Measure[measure], from_micros(since))
+        return MirrorRow(reference, group, Measure.parse(measure), from_micros(since))
 
     def rows(self) -> dict[str, MirrorRow]:
         """The whole mirror. It stays so until the stored cursor changes."""

@@ -10,7 +10,7 @@ from typing import Any, Generic, TypeVar
 from . import methods
 from .calls import Calls, Fallback, Question
 from .errors import Refused
-from .subjects import Subject, applicant_message, subject_message
+from .subjects import Borrower, Subject, applicant_message, subject_message
 from .terms import AppliedBecause, ClockState, Measure
 from .times import from_micros, optional_time
 from .v1 import activity_pb2, decision_pb2, platform_pb2
@@ -29,7 +29,11 @@ class Freshness:
 
 @dataclass(frozen=True)
 class SubjectAnswer:
-    """What to do about one identifier. `details` is all that the node said; None in a fallback."""
+    """What to do about one identifier. `details` is all that the node said; None in a fallback.
+
+    `warning` says why the measure may be too mild, such as a missing pepper. `verify_identity` is set for a victim of
+    identity theft.
+    """
 
     measure: Measure
     because: AppliedBecause = AppliedBecause.UNSPECIFIED
@@ -39,6 +43,8 @@ class SubjectAnswer:
     fallback: Fallback | None = None
     freshness: Freshness | None = None
     details: decision_pb2.SubjectDecision | None = field(default=None, repr=False)
+    warning: str = ""
+    verify_identity: bool = False
 
     @property
     def apply(self) -> Measure:
@@ -61,6 +67,16 @@ class ApplicantAnswer:
     fallback: Fallback | None = None
     freshness: Freshness | None = None
 
+    @property
+    def verify_identity(self) -> bool:
+        """Whether the person is a victim of identity theft, so that you must verify who is applying."""
+        return any(identifier.verify_identity for identifier in self.identifiers)
+
+    @property
+    def warnings(self) -> tuple[str, ...]:
+        """The distinct problems and warnings of all identifiers, such as a mistyped phone or a missing pepper."""
+        return tuple(dict.fromkeys(text for it in self.identifiers for text in (it.problem, it.warning) if text))
+
 
 ApplicantResult = TypeVar("ApplicantResult")
 SubjectsResult = TypeVar("SubjectsResult")
@@ -75,7 +91,7 @@ class Lookups(Calls, Generic[ApplicantResult, SubjectsResult]):
 
     def lookup_applicant(
         self,
-        identifiers: Sequence[Subject],
+        identifiers: Borrower,
         *,
         purpose: str = "",
         consent: str = "",
@@ -152,6 +168,8 @@ def _subject_answer(decision: decision_pb2.SubjectDecision, freshness: Freshness
         is_malformed=bool(decision.problem) and not decision.subject,
         freshness=freshness,
         details=decision,
+        warning=decision.warning,
+        verify_identity=decision.verify_identity,
     )
 
 

@@ -7,7 +7,7 @@ from typing import Generic, TypeVar
 
 from google.protobuf.message import Message
 
-from .v1 import activity_pb2, customers_pb2, platform_pb2
+from .v1 import activity_pb2, customers_pb2, loans_pb2, platform_pb2
 
 
 def serialize(request: Message) -> bytes:
@@ -41,3 +41,6 @@ CHECK_APPLICATION = Method("/interlock.v1.Activities/CheckApplication", activity
 RECORD_ACTIVITY = Method("/interlock.v1.Activities/RecordActivity", platform_pb2.PublishResponse)
 CLOSE_ACTIVITY = Method("/interlock.v1.Activities/CloseActivity", activity_pb2.CloseActivityResponse)
 DISPUTE_ACTIVITY = Method("/interlock.v1.Activities/DisputeActivity", activity_pb2.DisputeActivityResponse)
+REPORT_LOANS = Method("/interlock.v1.Loans/ReportLoans", loans_pb2.ReportLoansResponse)
+PREVIEW_LOANS = Method("/interlock.v1.Loans/PreviewLoans", loans_pb2.ReportLoansResponse)
+GET_LOANS = Method("/interlock.v1.Loans/GetLoans", loans_pb2.GetLoansResponse)

@@ -64,7 +64,7 @@ class Mirror:
             (reference, self._name),
         )
         micros, group, name, since = rows[0] if rows else (0, None, None, None)
-        measure = Measure.NONE if name is None else Measure[name]
+        measure = Measure.NONE if name is None else Measure.parse(name)
         as_of = from_micros(micros) if micros else None
         age = time.time() - micros / 1e6 if micros else None
         is_stale = age is None or age > self._max_age
@@ -91,6 +91,6 @@ class Mirror:
             (self._name,),
         )
         return {
-            reference: MirrorRow(reference, group, Measure[measure], from_micros(since))
+            reference: MirrorRow(reference, group, Measure.parse(measure), from_micros(since))
             for reference, group, measure, since in rows
         }

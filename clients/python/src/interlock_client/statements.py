@@ -7,8 +7,8 @@ from typing import Generic, TypeVar
 
 from . import methods
 from .calls import Calls, Write
-from .subjects import Subject, subject_message
-from .terms import CureKind, DisputeOutcome, OverQuota, WithdrawCause, number
+from .subjects import Borrower, borrower_field
+from .terms import CureKind, DisputeGround, DisputeOutcome, OverQuota, WithdrawCause, number
 from .v1 import platform_pb2
 from .writing import Flag, InEffect, Outcome, Written, flag_message, new_key, written
 
@@ -78,7 +78,7 @@ class Statements(Calls, Generic[Result]):
 
     def raise_cure(
         self,
-        subject: Subject,
+        subject: Borrower,
         kind: CureKind,
         *,
         case_ref: str = "",
@@ -87,10 +87,10 @@ class Statements(Calls, Generic[Result]):
         deadline: float | None = None,
     ) -> Result:
         """Says that something got better: a debt was paid, an identity verified. With `case_ref`, the number that your
-        flags have, it is about that case only.
+        flags have, it is about that case only. A cure that lowers no flag is `InEffect` with `nothing_matched`.
         """
         request = platform_pb2.RaiseCureRequest(
-            subject=subject_message(subject),
+            **borrower_field(subject),
             kind=number(kind),
             idempotency_key=new_key(idempotency_key),
             case_ref=case_ref,
@@ -101,14 +101,17 @@ class Statements(Calls, Generic[Result]):
         self,
         flag: bytes,
         *,
+        ground: DisputeGround = DisputeGround.UNSPECIFIED,
         by: str = "",
         why: str = "",
         idempotency_key: str | None = None,
         accept: tuple[type[Outcome], ...] = IN_EFFECT,
         deadline: float | None = None,
     ) -> Result:
-        """Disputes a flag on a borrower's behalf."""
-        request = platform_pb2.OpenDisputeRequest(flag=flag, idempotency_key=new_key(idempotency_key), by=by, why=why)
+        """Disputes a flag on a borrower's behalf. `ground` tells its issuer what to check, and needs `rules = 3`."""
+        request = platform_pb2.OpenDisputeRequest(
+            flag=flag, ground=number(ground), idempotency_key=new_key(idempotency_key), by=by, why=why
+        )
         return self._publish(methods.OPEN_DISPUTE, request, accept, deadline)
 
     def resolve_dispute(

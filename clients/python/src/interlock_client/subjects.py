@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, field
-from typing import Union
+from typing import Any, Union
 
 from .terms import IdType, number
-from .v1 import customers_pb2, platform_pb2
+from .v1 import borrower_pb2, customers_pb2, platform_pb2
 
 
 @dataclass(frozen=True)
@@ -26,7 +26,15 @@ class Tag:
     id_type: IdType = IdType.UNSPECIFIED
 
 
+@dataclass(frozen=True)
+class CustomerRef:
+    """A customer registered with `add_customers`. It stands for all of that customer's identifiers."""
+
+    reference: str
+
+
 Subject = Union[Identifier, Tag]
+Borrower = Union[Subject, Sequence[Subject], CustomerRef]
 
 
 def id_number(value: str) -> Identifier:
@@ -87,9 +95,45 @@ def subject_message(subject: Subject) -> platform_pb2.Subject:
     raise TypeError(message)
 
 
-def applicant_message(identifiers: Sequence[Subject]) -> platform_pb2.Applicant:
-    """The message that names a person by all his identifiers."""
-    return platform_pb2.Applicant(identifiers=[subject_message(subject) for subject in identifiers])
+def subjects_of(borrower: Borrower) -> list[Subject]:
+    """The identifiers that the caller gave; none for a customer reference."""
+    if isinstance(borrower, CustomerRef):
+        return []
+    return [borrower] if isinstance(borrower, (Identifier, Tag)) else list(borrower)
+
+
+def tag_type(borrower: Borrower) -> IdType:
+    """The type of the first identifier that is given as a tag."""
+    return next((it.id_type for it in subjects_of(borrower) if isinstance(it, Tag)), IdType.UNSPECIFIED)
+
+
+def applicant_message(borrower: Borrower) -> platform_pb2.Applicant:
+    """The message that names a person in a look-up."""
+    if isinstance(borrower, CustomerRef):
+        return platform_pb2.Applicant(customer=borrower.reference)
+    return platform_pb2.Applicant(identifiers=[subject_message(subject) for subject in subjects_of(borrower)])
+
+
+def borrower_message(borrower: Borrower) -> borrower_pb2.Borrower:
+    """The message that names a person in a write."""
+    if isinstance(borrower, CustomerRef):
+        return borrower_pb2.Borrower(customer=borrower.reference)
+    message = borrower_pb2.Borrower()
+    for subject in subjects_of(borrower):
+        if isinstance(subject, Tag):
+            message.identifiers.add(id_type=number(subject.id_type), tag=subject.tag)
+        else:
+            raw = subject_message(subject).identifier
+            message.identifiers.add(id_type=raw.id_type, value=raw.value)
+    return message
+
+
+def borrower_field(borrower: Borrower) -> dict[str, Any]:
+    """The request field that names a person. A single identifier goes in `subject`, which older nodes understand."""
+    subjects = subjects_of(borrower)
+    if len(subjects) == 1:
+        return {"subject": subject_message(subjects[0])}
+    return {"borrower": borrower_message(subjects or borrower)}
 
 
 def customer_message(customer: Customer) -> customers_pb2.Customer:

@@ -39,6 +39,11 @@ class Measure(Term):
     LOCK = 6
     CLOSE = 7
 
+    @classmethod
+    def parse(cls, name: str) -> Measure:
+        """The measure with a stored `name`. Unlike `Measure[name]`, it also reads those of a newer node."""
+        return cls(int(name.removeprefix("UNKNOWN_"))) if name.startswith("UNKNOWN_") else cls[name]
+
 
 class Reason(Term):
     """Why a flag was raised."""
@@ -53,6 +58,7 @@ class Reason(Term):
     POLICY_CHANGE = 7
     SYSTEM_FAULT = 8
     OTHER = 9
+    IDENTITY_THEFT_VICTIM = 10
 
 
 class Severity(Term):
@@ -97,6 +103,16 @@ class CureKind(Term):
     REPAID = 1
     IDENTITY_VERIFIED = 2
     INCOME_VERIFIED = 3
+    OTHER = 4
+
+
+class DisputeGround(Term):
+    """What the borrower says is wrong."""
+
+    UNSPECIFIED = 0
+    NOT_MINE = 1
+    REPAID = 2
+    WRONG_DETAILS = 3
     OTHER = 4
 
 
@@ -173,3 +189,37 @@ class ClockState(Term):
     GOOD = 1
     UNCERTAIN = 2
     WRONG = 3
+
+
+class LoanStatus(Term):
+    """The status of a loan."""
+
+    UNSPECIFIED = 0
+    CURRENT = 1
+    OVERDUE = 2
+    SETTLED = 3
+    WRITTEN_OFF = 4
+    SOLD = 5
+    REPORTED_IN_ERROR = 6
+
+
+class LoanResult(Term):
+    """What happened to a loan report."""
+
+    UNSPECIFIED = 0
+    APPLIED = 1
+    UNCHANGED = 2
+    SUPERSEDED = 3
+    HELD = 4
+    NOT_IN_EFFECT = 5
+    REFUSED = 6
+
+
+class DerivedKind(Term):
+    """The kind of a statement derived from a loan report."""
+
+    UNSPECIFIED = 0
+    FLAG = 1
+    CURE = 2
+    ACTIVITY = 3
+    WITHDRAWAL = 4

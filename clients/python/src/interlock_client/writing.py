@@ -51,6 +51,9 @@ class Outcome:
 class InEffect(Outcome):
     """It counts. `before` and `after` are the announced measures on the borrower; None if the token may not look
     borrowers up. `after` is in force from `in_force_at` on.
+
+    A cure that lowered no flag has `nothing_matched`, and `open_cases` lists up to 16 of this member's open cases on
+    the borrower. An empty string is a flag without a case number.
     """
 
     effect: ClassVar[Effect] = Effect.IN_EFFECT
@@ -59,6 +62,8 @@ class InEffect(Outcome):
     after: Measure | None
     in_force_at: datetime | None
     supports: Measure | None
+    nothing_matched: bool = False
+    open_cases: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -176,6 +181,8 @@ def _outcome(statement: bytes, outcome: platform_pb2.StatementOutcome, *, is_hid
             after=None if is_hidden else Measure(outcome.after),
             in_force_at=optional_time(outcome, "in_force_at"),
             supports=None if is_hidden else Measure(outcome.supports),
+            nothing_matched=outcome.nothing_matched,
+            open_cases=tuple(outcome.open_cases),
         )
     if effect is Effect.HELD:
         return Held(statement, why)

@@ -20,7 +20,7 @@ from consortium import Consortium
 from databases import connector
 from poll import until
 
-from interlock_client import Flag, InEffect, Measure, Mirror, Reason, Severity, WithdrawCause, device
+from interlock_client import CustomerRef, Flag, InEffect, Measure, Mirror, Reason, Severity, WithdrawCause, device
 from interlock_client.database import Session
 
 SERVICE = Path(__file__).parents[1] / "serve.py"
@@ -126,6 +126,28 @@ def test_without_the_node_a_person_decides(consortium: Consortium, service: Serv
     until(
         lambda: service.call("/loans", reference="C-2", amount=1)[1] == {"state": "GRANTED"}, "the node is asked again"
     )
+
+
+def test_loan_statuses_reach_the_node(consortium: Consortium, service: Service) -> None:
+    def applied() -> Measure:
+        return consortium.clients[OWN].lookup_applicant(CustomerRef("C-1")).apply
+
+    open_account(service, "C-1")
+    assert service.call("/loans", reference="C-1", amount=1) == (200, {"state": "GRANTED"})
+    [loan] = service.call("/customers/C-1")[1]["loans"]
+    until(lambda: loan in consortium.clients[OWN].get_loans([loan]), "the loan is reported")
+    assert service.call("/loans/status", loan=loan, status="OVERDUE", days_overdue=0)[0] == 400
+    assert service.call("/loans/status", loan="unknown", status="SETTLED", days_overdue=0)[0] == 404
+    assert service.call("/loans/status", loan=loan, status="OVERDUE", days_overdue=95)[0] == 200
+    assert not service.may_borrow("C-1")
+    until(lambda: applied() == Measure.REDUCE_LIMIT, "the arrears count")
+    consortium.kill(OWN)
+    try:
+        assert service.call("/loans/status", loan=loan, status="SETTLED", days_overdue=0)[0] == 200
+    finally:
+        consortium.start(OWN)
+    until(lambda: applied() == Measure.NONE, "the repayment is reported after the restart")
+    assert service.may_borrow("C-1")
 
 
 def test_wrong_requests_are_refused(service: Service) -> None:

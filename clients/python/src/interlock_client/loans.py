@@ -1,0 +1,231 @@
+"""Loan reports, for both clients."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable
+from dataclasses import dataclass, field
+from datetime import datetime
+from typing import Generic, TypeVar
+
+from . import methods
+from .calls import Calls
+from .customers import batches
+from .errors import InterlockError, LoansNotApplied
+from .subjects import Borrower, Tag, borrower_message
+from .terms import DerivedKind, IdType, LoanResult, LoanStatus, Measure, OverQuota, Severity, WithdrawCause, number
+from .times import from_micros, optional_time, to_micros
+from .v1 import decision_pb2, loans_pb2
+
+OutcomesResult = TypeVar("OutcomesResult")
+LoansResult = TypeVar("LoansResult")
+
+
+@dataclass(frozen=True)
+class LoanReport:
+    """The state of a loan at `as_of`. proto/interlock/v1/loans.proto describes each field.
+
+    OVERDUE needs `days_overdue` and `applied_measure`, WRITTEN_OFF needs `applied_measure`, and `record_activity`
+    needs `granted_at`. Times must have a time zone.
+    """
+
+    loan: str
+    borrower: Borrower
+    as_of: datetime
+    status: LoanStatus
+    days_overdue: int = 0
+    applied_measure: Measure | None = None
+    record_activity: bool = False
+    granted_at: datetime | None = None
+    correction: bool = False
+    new_facts: bool = False
+    notice_ref: str = ""
+    rule_version: str = ""
+
+
+@dataclass(frozen=True)
+class DerivedStatement:
+    """A statement derived from a report. Its id, `statement`, is None in a preview. Only a flag has a `severity`, and
+    only a withdrawal a `cause`.
+    """
+
+    kind: DerivedKind
+    statement: bytes | None
+    severity: Severity
+    cause: WithdrawCause
+
+
+@dataclass(frozen=True)
+class LoanOutcome:
+    """The outcome of one report. `why` is the cause or a warning, and may be empty.
+
+    `before` and `after` are the announced measures on the borrower; None if the report was refused or the token may not
+    look borrowers up. A report that was refused for the quota fits at `room_at`.
+    """
+
+    loan: str
+    result: LoanResult
+    why: str
+    statements: tuple[DerivedStatement, ...]
+    before: Measure | None
+    after: Measure | None
+    borrower_corrected: bool
+    room_at: datetime | None
+
+    @property
+    def ok(self) -> bool:
+        """Whether the result is APPLIED, UNCHANGED or SUPERSEDED."""
+        return self.result in (LoanResult.APPLIED, LoanResult.UNCHANGED, LoanResult.SUPERSEDED)
+
+    def __str__(self) -> str:
+        return f"{self.result}: {self.why}" if self.why else str(self.result)
+
+
+@dataclass(frozen=True)
+class Loan:
+    """The stored state of a loan. `is_running` says whether other members count it, and `flag` is its latest OVERDUE
+    flag, whether or not that still counts.
+    """
+
+    loan: str
+    subject: Tag
+    as_of: datetime
+    status: LoanStatus
+    days_overdue: int
+    applied_measure: Measure
+    granted_at: datetime | None
+    is_running: bool
+    reported_at: datetime
+    expires_at: datetime | None
+    flag: decision_pb2.FlagAccount | None = field(repr=False)
+
+
+class Loans(Calls, Generic[OutcomesResult, LoansResult]):
+    """Reports and reads any number of loans, in batches of 1,000. `deadline` (seconds) applies to each batch."""
+
+    def report_loans(
+        self,
+        reports: Iterable[LoanReport],
+        *,
+        over_quota: OverQuota = OverQuota.UNSPECIFIED,
+        allow: Collection[LoanResult] = (),
+        deadline: float | None = None,
+    ) -> OutcomesResult:
+        """Reports loans, and returns their outcomes in order. The node derives flags, cures and activity.
+
+        After sending all reports, it raises `LoansNotApplied` if any outcome is neither `ok` nor in `allow`. The
+        latest `as_of` wins, so after `Unavailable` send the same reports again.
+        """
+        requests = _requests(reports, over_quota)
+
+        def read(responses: list[loans_pb2.ReportLoansResponse]) -> list[LoanOutcome]:
+            outcomes = _outcomes(requests, responses)
+            failed = [outcome for outcome in outcomes if not outcome.ok and outcome.result not in allow]
+            if failed:
+                raise LoansNotApplied(outcomes, failed)
+            return outcomes
+
+        result: OutcomesResult = self._call_each(methods.REPORT_LOANS, requests, read, deadline)
+        return result
+
+    def preview_loans(
+        self,
+        reports: Iterable[LoanReport],
+        *,
+        over_quota: OverQuota = OverQuota.UNSPECIFIED,
+        deadline: float | None = None,
+    ) -> OutcomesResult:
+        """Returns the outcomes that `report_loans` would, without writing or raising `LoansNotApplied`. Each batch is
+        previewed on its own, so it does not see the quota that earlier batches would use.
+        """
+        requests = _requests(reports, over_quota)
+        result: OutcomesResult = self._call_each(
+            methods.PREVIEW_LOANS, requests, lambda responses: _outcomes(requests, responses), deadline
+        )
+        return result
+
+    def get_loans(self, loans: Iterable[str], *, deadline: float | None = None) -> LoansResult:
+        """Returns the stored loans by loan number, omitting those that were never reported or have expired."""
+        if isinstance(loans, str):
+            message = "expected a list of loan numbers, got a string"
+            raise TypeError(message)
+        requests = [loans_pb2.GetLoansRequest(loans=batch) for batch in batches(loans)]
+        result: LoansResult = self._call_each(methods.GET_LOANS, requests, _loans, deadline)
+        return result
+
+
+def _requests(reports: Iterable[LoanReport], over_quota: OverQuota) -> list[loans_pb2.ReportLoansRequest]:
+    """Builds all batches up front, so that a naive datetime fails before anything is sent."""
+    return [
+        loans_pb2.ReportLoansRequest(loans=batch, over_quota=number(over_quota))
+        for batch in batches(map(_report_message, reports))
+    ]
+
+
+def _report_message(report: LoanReport) -> loans_pb2.LoanReport:
+    message = loans_pb2.LoanReport(
+        loan=report.loan,
+        borrower=borrower_message(report.borrower),
+        status=number(report.status),
+        days_overdue=report.days_overdue,
+        applied_measure=None if report.applied_measure is None else number(report.applied_measure),
+        record_activity=report.record_activity,
+        correction=report.correction,
+        new_facts=report.new_facts,
+        notice_ref=report.notice_ref,
+        rule_version=report.rule_version,
+    )
+    message.as_of.FromMicroseconds(to_micros(report.as_of))
+    if report.granted_at is not None:
+        message.granted_at.FromMicroseconds(to_micros(report.granted_at))
+    return message
+
+
+def _outcomes(
+    requests: list[loans_pb2.ReportLoansRequest], responses: list[loans_pb2.ReportLoansResponse]
+) -> list[LoanOutcome]:
+    outcomes = []
+    for request, response in zip(requests, responses):
+        if len(response.outcomes) != len(request.loans):
+            message = f"expected {len(request.loans)} outcomes from the node, got {len(response.outcomes)}"
+            raise InterlockError(message)
+        for report, outcome in zip(request.loans, response.outcomes):
+            outcomes.append(_outcome(report.loan, outcome, is_hidden=response.measures_hidden))
+    return outcomes
+
+
+def _outcome(loan: str, outcome: loans_pb2.LoanOutcome, *, is_hidden: bool) -> LoanOutcome:
+    result = LoanResult(outcome.result)
+    has_measures = not is_hidden and result is not LoanResult.REFUSED
+    return LoanOutcome(
+        loan=loan,
+        result=result,
+        why=outcome.why,
+        statements=tuple(
+            DerivedStatement(DerivedKind(it.kind), it.statement or None, Severity(it.severity), WithdrawCause(it.cause))
+            for it in outcome.statements
+        ),
+        before=Measure(outcome.before) if has_measures else None,
+        after=Measure(outcome.after) if has_measures else None,
+        borrower_corrected=outcome.borrower_corrected,
+        room_at=optional_time(outcome, "room_at"),
+    )
+
+
+def _loans(responses: list[loans_pb2.GetLoansResponse]) -> dict[str, Loan]:
+    return {
+        loan.loan: Loan(
+            loan=loan.loan,
+            subject=Tag(loan.subject, IdType(loan.id_type)),
+            as_of=from_micros(loan.as_of.ToMicroseconds()),
+            status=LoanStatus(loan.status),
+            days_overdue=loan.days_overdue,
+            applied_measure=Measure(loan.applied_measure),
+            granted_at=optional_time(loan, "granted_at"),
+            is_running=loan.running,
+            reported_at=from_micros(loan.reported_at.ToMicroseconds()),
+            expires_at=optional_time(loan, "expires_at"),
+            flag=loan.flag if loan.HasField("flag") else None,
+        )
+        for response in responses
+        for loan in response.loans
+    }

@@ -1,0 +1,78 @@
+"""Calls that name a person, and what their answers say beside the measure."""
+
+from __future__ import annotations
+
+import pytest
+from consortium import Consortium
+from fake_node import PLATFORM, FakeNode
+from interlock_client.v1 import platform_pb2
+from poll import until
+
+from interlock_client import (
+    Activity,
+    ActivityKind,
+    Client,
+    CureKind,
+    Customer,
+    CustomerRef,
+    DisputeGround,
+    Flag,
+    InEffect,
+    Measure,
+    Reason,
+    Refused,
+    Severity,
+    WithdrawCause,
+    device,
+    id_number,
+    phone,
+)
+from interlock_client.subjects import borrower_field
+
+
+def test_one_identifier_is_sent_as_older_nodes_expect() -> None:
+    assert list(borrower_field(device("d"))) == list(borrower_field([device("d")])) == ["subject"]
+
+
+def test_warnings_are_listed_once(node: FakeNode) -> None:
+    response = platform_pb2.LookupResponse()
+    response.applicants.add(identifiers=[{"warning": "pepper 1 is missing"}] * 2)
+    node.answers[PLATFORM + "Lookup"] = lambda *_: response
+    with Client(node.target, deadline=10) as client:
+        assert client.lookup_applicant([device("a"), device("b")]).warnings == ("pepper 1 is missing",)
+
+
+def test_a_mistyped_phone_does_not_hide_a_victim(consortium: Consortium) -> None:
+    client = consortium.clients["lender-1"]
+    victim = id_number("110101199003070118")
+    assert not client.lookup_applicant(victim).verify_identity
+    client.raise_flags([Flag(victim, Reason.IDENTITY_THEFT_VICTIM, Severity.HIGH, 100, Measure.REVIEW)])
+    until(lambda: client.lookup_applicant(victim).apply == Measure.REVIEW, "the marker is in force")
+    answer = client.check_application([phone("139"), victim], "A-1")
+    assert (answer.apply, answer.complete, answer.verify_identity) == (Measure.REVIEW, False, True)
+    assert answer.warnings == (answer.identifiers[0].problem,)
+    with pytest.raises(Refused):
+        client.check_application([phone("139"), victim], "A-1", partial=False)
+
+
+def test_a_reference_and_identifiers_name_the_same_person(consortium: Consortium) -> None:
+    client = consortium.clients["lender-3"]
+    identifiers = [device("own-phone"), id_number("110101199003070134")]
+    customer = CustomerRef("110101199003070011")  # a reference that is also a valid ID number
+    client.add_customers([Customer(customer.reference, identifiers)])
+
+    client.record_activity([Activity(identifiers, ActivityKind.GRANTED, "L-1")])
+    assert client.close_activity([Activity(customer, ActivityKind.GRANTED, "L-1")], WithdrawCause.REPAID).closed == 1
+    assert client.check_application(customer, "A-1").complete
+    assert client.dispute_activity(identifiers, ground=DisputeGround.NOT_MINE).disputed == 1
+
+    late = Flag(identifiers[0], Reason.OVERDUE, Severity.CRITICAL, 100, Measure.LOCK, case_ref="L-1")
+    client.open_dispute(client.raise_flags([late]).outcome.statement, ground=DisputeGround.REPAID)
+    missed = client.raise_cure(identifiers, CureKind.REPAID, case_ref="l-1").outcome
+    assert isinstance(missed, InEffect)
+    assert (missed.nothing_matched, missed.open_cases) == (True, ("L-1",))
+    cured = client.raise_cure(customer, CureKind.REPAID, case_ref="L-1").outcome
+    assert isinstance(cured, InEffect)
+    assert not cured.nothing_matched
+    assert client.lookup_applicant(customer).apply == Measure.NONE
+    client.remove_customers([customer.reference])

@@ -85,6 +85,8 @@
           <!-- The services that a platform's backend calls, and what they import. -->
           <includes>
             <include>interlock/v1/activity.proto</include>
+            <include>interlock/v1/borrower.proto</include>
+            <include>interlock/v1/loans.proto</include>
             <include>interlock/v1/platform.proto</include>
             <include>interlock/v1/customers.proto</include>
             <include>interlock/v1/decision.proto</include>

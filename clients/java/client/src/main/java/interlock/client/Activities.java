@@ -26,8 +26,8 @@ final class Activities {
 
   /** Safe to repeat, since the application has a number. */
   CompletableFuture<ApplicationAnswer> check(Application application, LookupOptions options) {
-    if (options.partial) {
-      throw new IllegalArgumentException("an application cannot be checked with partial()");
+    if (options.partial && !application.request().getPartial()) {
+      throw new IllegalArgumentException("a strict application cannot be checked with partial()");
     }
     CheckApplicationRequest request =
         application.request().toBuilder()
@@ -65,12 +65,13 @@ final class Activities {
   }
 
   CompletableFuture<DisputedActivities> dispute(
-      Subject subject, WriteOptions options, ActivityKind... kinds) {
+      Borrower borrower, WriteOptions options, ActivityKind... kinds) {
     DisputeActivityRequest.Builder request =
         DisputeActivityRequest.newBuilder()
-            .setSubject(subject.message())
+            .setGround(Wire.ground(options.ground))
             .setBy(options.by)
             .setWhy(options.why);
+    borrower.setOn(request::setSubject, request::setBorrower);
     Set<ActivityKind> distinct = new HashSet<>(Arrays.asList(kinds));
     if (distinct.size() == 1) {
       request.setKind(Wire.kind(kinds[0]));

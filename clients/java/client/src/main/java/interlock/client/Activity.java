@@ -22,7 +22,12 @@ public final class Activity {
    * @param caseRef this member's number of it, at most 128 bytes. Other members get a digest
    */
   public static Activity applied(Subject subject, String caseRef) {
-    return of(subject, ActivityKind.APPLIED, caseRef);
+    return applied(Borrower.of(subject), caseRef);
+  }
+
+  /** As {@link #applied(Subject, String)}, by several identifiers or a customer reference. */
+  public static Activity applied(Borrower borrower, String caseRef) {
+    return of(borrower, ActivityKind.APPLIED, caseRef);
   }
 
   /**
@@ -31,17 +36,22 @@ public final class Activity {
    * @param caseRef this member's number of it, at most 128 bytes. Other members get a digest
    */
   public static Activity granted(Subject subject, String caseRef) {
-    return of(subject, ActivityKind.GRANTED, caseRef);
+    return granted(Borrower.of(subject), caseRef);
   }
 
-  private static Activity of(Subject subject, ActivityKind kind, String caseRef) {
-    return new Activity(
-        ActivityDraft.newBuilder()
-            .setSubject(subject.message())
-            .setIdType(Wire.idType(subject.type()))
-            .setKind(Wire.kind(kind))
-            .setCaseRef(caseRef)
-            .build());
+  /** As {@link #granted(Subject, String)}, by several identifiers or a customer reference. */
+  public static Activity granted(Borrower borrower, String caseRef) {
+    return of(borrower, ActivityKind.GRANTED, caseRef);
+  }
+
+  private static Activity of(Borrower borrower, ActivityKind kind, String caseRef) {
+    ActivityDraft.Builder draft =
+        ActivityDraft.newBuilder().setKind(Wire.kind(kind)).setCaseRef(caseRef);
+    borrower.setOn(draft::setSubject, draft::setBorrower);
+    if (draft.hasSubject()) {
+      draft.setIdType(Wire.idType(borrower.identifiers().get(0).type()));
+    }
+    return new Activity(draft.build());
   }
 
   /** When it happened; not in the future. Default: now. */
@@ -63,10 +73,10 @@ public final class Activity {
 
   /** What the node finds it by. */
   ActivityCase toCase() {
-    return ActivityCase.newBuilder()
-        .setSubject(draft.getSubject())
-        .setKind(draft.getKind())
-        .setCaseRef(draft.getCaseRef())
-        .build();
+    ActivityCase.Builder key =
+        ActivityCase.newBuilder().setKind(draft.getKind()).setCaseRef(draft.getCaseRef());
+    return draft.hasSubject()
+        ? key.setSubject(draft.getSubject()).build()
+        : key.setBorrower(draft.getBorrower()).build();
   }
 }

@@ -6,6 +6,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What to enforce for a person: the gravest measure of all his identifiers. */
 public class ApplicantAnswer {
@@ -45,6 +47,23 @@ public class ApplicantAnswer {
   /** Whether every identifier was looked up. If not, {@link #apply} may be too mild. */
   public boolean isComplete() {
     return decision.getComplete();
+  }
+
+  /**
+   * The distinct problems and warnings of all identifiers, such as a mistyped phone or a missing
+   * pepper.
+   */
+  public List<String> warnings() {
+    return identifiers.stream()
+        .flatMap(it -> Stream.of(it.problem(), it.warning()))
+        .filter(text -> !text.isEmpty())
+        .distinct()
+        .collect(Collectors.toList());
+  }
+
+  /** Whether the person is a victim of identity theft, so that you must verify who is applying. */
+  public boolean verifyIdentity() {
+    return identifiers.stream().anyMatch(SubjectAnswer::verifyIdentity);
   }
 
   /** One for each identifier; none in a fallback. */

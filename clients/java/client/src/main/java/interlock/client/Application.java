@@ -17,15 +17,21 @@ public final class Application {
    *
    * @param caseRef this member's number of it, 1 to 128 bytes: with the same number it is one
    *     application, however often it is checked. Other members get a digest
-   * @param identifiers all that the applicant has given. It is recorded under the first identity
-   *     document
+   * @param identifiers all that the applicant has given. It is recorded under the preferred one,
+   *     whatever their order
    */
   public static Application of(String caseRef, Collection<Subject> identifiers) {
+    return of(caseRef, Borrower.of(identifiers));
+  }
+
+  /** As {@link #of(String, Collection)}, also for a registered customer. */
+  public static Application of(String caseRef, Borrower borrower) {
     CheckApplicationRequest.Builder request =
         CheckApplicationRequest.newBuilder()
             .setCaseRef(caseRef)
-            .setApplicant(Lookups.message(identifiers));
-    identifiers.stream()
+            .setApplicant(borrower.applicant())
+            .setPartial(true);
+    borrower.identifiers().stream()
         .filter(subject -> subject.message().hasTag())
         .findFirst()
         .ifPresent(tag -> request.setIdType(Wire.idType(tag.type())));
@@ -43,6 +49,14 @@ public final class Application {
   /** When the applicant applied; not in the future. Default: now. */
   public Application observedAt(Instant time) {
     return new Application(request.toBuilder().setObservedAt(Wire.timestamp(time)).build());
+  }
+
+  /**
+   * Refuses the check if any identifier is malformed, as older nodes always do. By default it is
+   * skipped, and the answer is not {@link ApplicantAnswer#isComplete}.
+   */
+  public Application strict() {
+    return new Application(request.toBuilder().setPartial(false).build());
   }
 
   CheckApplicationRequest request() {

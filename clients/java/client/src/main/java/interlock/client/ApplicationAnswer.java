@@ -42,9 +42,7 @@ public final class ApplicationAnswer extends ApplicantAnswer {
    * the application may not be recorded.
    */
   public Optional<String> activity() {
-    return response.getActivity().isEmpty()
-        ? Optional.empty()
-        : Optional.of(Wire.hex(response.getActivity()));
+    return Wire.id(response.getActivity());
   }
 
   /** Whether the application had been recorded before. */

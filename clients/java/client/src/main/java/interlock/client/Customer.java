@@ -14,7 +14,8 @@ public final class Customer {
   /**
    * A customer.
    *
-   * @param reference the platform's own reference, 1 to 128 bytes without an identifier in it
+   * @param reference the platform's own reference, 1 to 128 bytes without this customer's
+   *     identifiers
    * @param identifiers all that the platform has of him, 1 to 16
    */
   public static Customer of(String reference, Collection<Subject> identifiers) {

@@ -90,7 +90,7 @@ final class Customers {
         Retry.run(node.timer(), deadline, left -> node.call(method, request, left)));
   }
 
-  private static <T> List<List<T>> batches(Collection<T> all) {
+  static <T> List<List<T>> batches(Collection<T> all) {
     List<T> list = new ArrayList<>(all);
     List<List<T>> batches = new ArrayList<>();
     for (int from = 0; from < list.size(); from += BATCH) {

@@ -17,9 +17,8 @@ public final class Ending {
    * borrower.
    */
   public EndedBecause because() {
-    return message.getBecause() == DecisionOuterClass.EndedBecause.UNRECOGNIZED
-        ? EndedBecause.UNSPECIFIED
-        : EndedBecause.valueOf(Wire.name(message.getBecause(), "ENDED_BECAUSE_"));
+    return Wire.known(EndedBecause.class, message.getBecause(), "ENDED_BECAUSE_")
+        .orElse(EndedBecause.UNSPECIFIED);
   }
 
   /** The measure that ended. */

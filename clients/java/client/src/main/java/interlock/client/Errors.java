@@ -25,6 +25,13 @@ final class Errors {
 
   private Errors() {}
 
+  static InterlockException of(Throwable error, String method) {
+    return Status.fromThrowable(error).getCode() == Status.Code.UNIMPLEMENTED
+        ? new RefusedException(
+            "UNIMPLEMENTED", "the node does not support " + method + ": upgrade it")
+        : of(error);
+  }
+
   static InterlockException of(Throwable error) {
     if (error instanceof InterlockException) {
       return (InterlockException) error;

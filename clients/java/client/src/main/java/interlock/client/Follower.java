@@ -51,6 +51,7 @@ public final class Follower implements AutoCloseable {
   private volatile DecisionWatch watch;
   private volatile FollowerStatus status;
   private boolean hasLostPlace;
+  private long outdated;
 
   /**
    * The last failure was not the node's: it is over when a change has been applied, not when the
@@ -120,6 +121,7 @@ public final class Follower implements AutoCloseable {
         DecisionWatch.Arrival arrival = opened.next(snapshot == null ? SILENCE : SILENCE_IN_STATE);
         WatchDecisionsResponse message = arrival.message;
         String next = message.getCursor();
+        warnOutdated(message.getCaughtUp().getOutdatedCustomers());
         if (message.hasState() && snapshot != null) {
           snapshot.add(message.getState());
           continue;
@@ -144,6 +146,13 @@ public final class Follower implements AutoCloseable {
         backoff.reset();
         enter(State.FOLLOWING, null);
       }
+    }
+  }
+
+  private void warnOutdated(long count) {
+    if (count != 0 && count != outdated) {
+      outdated = count;
+      LOG.warn("{} customers predate the current pepper: add them again", count);
     }
   }
 

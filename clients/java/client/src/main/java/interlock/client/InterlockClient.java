@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -29,6 +30,7 @@ public final class InterlockClient implements AutoCloseable {
   private final Writes writes;
   private final Activities activities;
   private final Customers customers;
+  private final Loans loans;
 
   InterlockClient(Node node, Duration deadline, Duration writeDeadline, Measure onUnavailable) {
     this.node = node;
@@ -36,6 +38,7 @@ public final class InterlockClient implements AutoCloseable {
     this.writes = new Writes(node, writeDeadline);
     this.activities = new Activities(node, lookups, writes);
     this.customers = new Customers(node, writeDeadline);
+    this.loans = new Loans(writes);
   }
 
   /** A client to configure. Without a target it is the node that INTERLOCK_NODE names. */
@@ -50,13 +53,24 @@ public final class InterlockClient implements AutoCloseable {
 
   /** Which measure to enforce for one person: the gravest of all his identifiers. */
   public ApplicantAnswer lookupApplicant(Collection<Subject> identifiers, LookupOptions options) {
-    return Futures.join(lookups.person(identifiers, options));
+    return Futures.join(lookups.person(Borrower.of(identifiers), options));
   }
 
   /** As {@link #lookupApplicant(Collection, LookupOptions)}. */
   public CompletableFuture<ApplicantAnswer> lookupApplicantAsync(
       Collection<Subject> identifiers, LookupOptions options) {
-    return Futures.detach(lookups.person(identifiers, options), node.executor());
+    return Futures.detach(lookups.person(Borrower.of(identifiers), options), node.executor());
+  }
+
+  /** Which measure to enforce for a borrower, such as a registered customer. */
+  public ApplicantAnswer lookupApplicant(Borrower borrower, LookupOptions options) {
+    return Futures.join(lookups.person(borrower, options));
+  }
+
+  /** As {@link #lookupApplicant(Borrower, LookupOptions)}. */
+  public CompletableFuture<ApplicantAnswer> lookupApplicantAsync(
+      Borrower borrower, LookupOptions options) {
+    return Futures.detach(lookups.person(borrower, options), node.executor());
   }
 
   /** Which measure to enforce for each of many subjects, in their order. They may be any number. */
@@ -84,6 +98,49 @@ public final class InterlockClient implements AutoCloseable {
   public CompletableFuture<ApplicationAnswer> checkApplicationAsync(
       Application application, LookupOptions options) {
     return Futures.detach(activities.check(application, options), node.executor());
+  }
+
+  /**
+   * Reports any number of loans, and returns their outcomes in order. The node derives flags, cures
+   * and activity. The latest state wins, so after an {@link UnavailableException} send the same
+   * reports again.
+   *
+   * @throws LoansNotAppliedException after sending all reports, if an outcome is neither {@link
+   *     LoanOutcome#isOk} nor allowed by the options
+   */
+  public List<LoanOutcome> reportLoans(Collection<LoanReport> reports, LoanOptions options) {
+    return Futures.join(loans.report(reports, options));
+  }
+
+  /** As {@link #reportLoans}. */
+  public CompletableFuture<List<LoanOutcome>> reportLoansAsync(
+      Collection<LoanReport> reports, LoanOptions options) {
+    return Futures.detach(loans.report(reports, options), node.executor());
+  }
+
+  /**
+   * Returns the outcomes that {@link #reportLoans} would, without writing or throwing for them.
+   * Each batch of 1,000 is previewed on its own, so it does not see the quota that earlier batches
+   * would use.
+   */
+  public List<LoanOutcome> previewLoans(Collection<LoanReport> reports, LoanOptions options) {
+    return Futures.join(loans.preview(reports, options));
+  }
+
+  /** As {@link #previewLoans}. */
+  public CompletableFuture<List<LoanOutcome>> previewLoansAsync(
+      Collection<LoanReport> reports, LoanOptions options) {
+    return Futures.detach(loans.preview(reports, options), node.executor());
+  }
+
+  /** The stored loans by loan number, omitting those that were never reported or have expired. */
+  public Map<String, Loan> getLoans(Collection<String> numbers) {
+    return Futures.join(loans.get(numbers));
+  }
+
+  /** As {@link #getLoans}. */
+  public CompletableFuture<Map<String, Loan>> getLoansAsync(Collection<String> numbers) {
+    return Futures.detach(loans.get(numbers), node.executor());
   }
 
   /**
@@ -124,13 +181,26 @@ public final class InterlockClient implements AutoCloseable {
    */
   public DisputedActivities disputeActivity(
       Subject subject, WriteOptions options, ActivityKind... kinds) {
-    return Futures.join(activities.dispute(subject, options, kinds));
+    return Futures.join(activities.dispute(Borrower.of(subject), options, kinds));
   }
 
   /** As {@link #disputeActivity}. */
   public CompletableFuture<DisputedActivities> disputeActivityAsync(
       Subject subject, WriteOptions options, ActivityKind... kinds) {
-    return Futures.detach(activities.dispute(subject, options, kinds), node.executor());
+    return Futures.detach(
+        activities.dispute(Borrower.of(subject), options, kinds), node.executor());
+  }
+
+  /** Disputes the applications and loans under all of a borrower's identifiers. */
+  public DisputedActivities disputeActivity(
+      Borrower borrower, WriteOptions options, ActivityKind... kinds) {
+    return Futures.join(activities.dispute(borrower, options, kinds));
+  }
+
+  /** As {@link #disputeActivity(Borrower, WriteOptions, ActivityKind...)}. */
+  public CompletableFuture<DisputedActivities> disputeActivityAsync(
+      Borrower borrower, WriteOptions options, ActivityKind... kinds) {
+    return Futures.detach(activities.dispute(borrower, options, kinds), node.executor());
   }
 
   /** Raises a flag. Throws a {@link NotInEffectException} if it does not count. */
@@ -195,7 +265,7 @@ public final class InterlockClient implements AutoCloseable {
    *     needs {@code rules = 2} for it
    */
   public Written raiseCure(Subject subject, CureKind kind, String caseRef, WriteOptions options) {
-    return Futures.join(improvement(subject, kind, caseRef, options));
+    return Futures.join(improvement(Borrower.of(subject), kind, caseRef, options));
   }
 
   /** As {@link #raiseCure(Subject, CureKind, WriteOptions)}. */
@@ -207,16 +277,28 @@ public final class InterlockClient implements AutoCloseable {
   /** As {@link #raiseCure(Subject, CureKind, String, WriteOptions)}. */
   public CompletableFuture<Written> raiseCureAsync(
       Subject subject, CureKind kind, String caseRef, WriteOptions options) {
-    return Futures.detach(improvement(subject, kind, caseRef, options), node.executor());
+    return Futures.detach(
+        improvement(Borrower.of(subject), kind, caseRef, options), node.executor());
+  }
+
+  /** Raises a cure under all of a borrower's identifiers. An empty case means all cases. */
+  public Written raiseCure(Borrower borrower, CureKind kind, String caseRef, WriteOptions options) {
+    return Futures.join(improvement(borrower, kind, caseRef, options));
+  }
+
+  /** As {@link #raiseCure(Borrower, CureKind, String, WriteOptions)}. */
+  public CompletableFuture<Written> raiseCureAsync(
+      Borrower borrower, CureKind kind, String caseRef, WriteOptions options) {
+    return Futures.detach(improvement(borrower, kind, caseRef, options), node.executor());
   }
 
   private CompletableFuture<Written> improvement(
-      Subject subject, CureKind kind, String caseRef, WriteOptions options) {
+      Borrower borrower, CureKind kind, String caseRef, WriteOptions options) {
     RaiseCureRequest.Builder request =
         RaiseCureRequest.newBuilder()
-            .setSubject(subject.message())
             .setKind(Terms.CureKind.valueOf("CURE_KIND_" + kind))
             .setCaseRef(caseRef);
+    borrower.setOn(request::setSubject, request::setBorrower);
     return writes.send(
         PlatformGrpc.getRaiseCureMethod(), options, key -> request.setIdempotencyKey(key).build());
   }
@@ -235,6 +317,7 @@ public final class InterlockClient implements AutoCloseable {
     OpenDisputeRequest.Builder request =
         OpenDisputeRequest.newBuilder()
             .setFlag(Wire.bytes(flag))
+            .setGround(Wire.ground(options.ground))
             .setBy(options.by)
             .setWhy(options.why);
     return writes.send(

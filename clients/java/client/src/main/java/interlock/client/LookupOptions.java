@@ -63,8 +63,9 @@ public final class LookupOptions {
   }
 
   /**
-   * Has a malformed identifier cost only itself. Then read {@link Answer#isComplete}. Without this,
-   * the node refuses the whole look-up.
+   * Has a malformed identifier cost only itself. Then read {@link ApplicantAnswer#isComplete}.
+   * Without this, the node refuses the whole look-up. Application checks are partial unless {@link
+   * Application#strict}.
    */
   public LookupOptions partial() {
     return new LookupOptions(

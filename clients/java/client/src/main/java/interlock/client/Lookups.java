@@ -1,7 +1,6 @@
 package interlock.client;
 
 import interlock.v1.PlatformGrpc;
-import interlock.v1.PlatformOuterClass.Applicant;
 import interlock.v1.PlatformOuterClass.LookupRequest;
 import interlock.v1.PlatformOuterClass.LookupResponse;
 import java.time.Duration;
@@ -41,9 +40,8 @@ final class Lookups {
   }
 
   /** One person. */
-  CompletableFuture<ApplicantAnswer> person(
-      Collection<Subject> identifiers, LookupOptions options) {
-    LookupRequest.Builder request = LookupRequest.newBuilder().addApplicants(message(identifiers));
+  CompletableFuture<ApplicantAnswer> person(Borrower borrower, LookupOptions options) {
+    LookupRequest.Builder request = LookupRequest.newBuilder().addApplicants(borrower.applicant());
     return lookup(
         request,
         options,
@@ -74,12 +72,6 @@ final class Lookups {
               parts.forEach(part -> answers.addAll(part.join()));
               return answers;
             });
-  }
-
-  static Applicant message(Collection<Subject> identifiers) {
-    Applicant.Builder applicant = Applicant.newBuilder();
-    identifiers.forEach(subject -> applicant.addIdentifiers(subject.message()));
-    return applicant.build();
   }
 
   private static List<SubjectAnswer> answers(LookupResponse response) {

@@ -64,7 +64,7 @@ final class Node implements AutoCloseable {
 
           @Override
           public void onError(Throwable error) {
-            answer.completeExceptionally(Errors.of(error));
+            answer.completeExceptionally(Errors.of(error, method.getFullMethodName()));
           }
 
           @Override

@@ -2,6 +2,7 @@ package interlock.client;
 
 import interlock.v1.PlatformOuterClass.StatementOutcome;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -93,6 +94,19 @@ public abstract class Outcome {
     /** When the measure of {@link #after} comes into force. */
     public Optional<Instant> inForceAt() {
       return Wire.instant(outcome.hasInForceAt(), outcome.getInForceAt());
+    }
+
+    /** Whether this is a cure that lowered no flag. */
+    public boolean nothingMatched() {
+      return outcome.getNothingMatched();
+    }
+
+    /**
+     * With {@link #nothingMatched}: up to 16 of this member's open cases on the borrower. An empty
+     * string is a flag without a case number.
+     */
+    public List<String> openCases() {
+      return outcome.getOpenCasesList();
     }
 
     private Optional<Measure> shown(Measure measure) {

@@ -19,5 +19,9 @@ public enum Reason {
   /** The platform's own system was at fault. */
   SYSTEM_FAULT,
   /** Anything else. */
-  OTHER
+  OTHER,
+  /**
+   * The borrower is a victim of identity theft and asks for protection. Needs {@code rules = 3}.
+   */
+  IDENTITY_THEFT_VICTIM
 }

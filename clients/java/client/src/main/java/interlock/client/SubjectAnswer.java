@@ -37,7 +37,10 @@ public final class SubjectAnswer {
     return apply;
   }
 
-  /** Whether the identifier is malformed; only with {@link LookupOptions#partial}. */
+  /**
+   * Whether the identifier is malformed; only in application checks and with {@link
+   * LookupOptions#partial}.
+   */
   public boolean isMalformed() {
     return !fallback().isPresent() && decision.getSubject().isEmpty();
   }
@@ -45,6 +48,16 @@ public final class SubjectAnswer {
   /** What is wrong with the identifier: it is malformed, or many people have it. Empty: nothing. */
   public String problem() {
     return decision.getProblem();
+  }
+
+  /** Why the measure may be too mild, such as a missing pepper; usually empty. */
+  public String warning() {
+    return decision.getWarning();
+  }
+
+  /** Whether the person is a victim of identity theft, so that you must verify who is applying. */
+  public boolean verifyIdentity() {
+    return decision.getVerifyIdentity();
   }
 
   /** Why it is that measure. */

@@ -6,6 +6,7 @@ import com.google.protobuf.Timestamp;
 import interlock.v1.DecisionOuterClass;
 import interlock.v1.Terms;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Optional;
 
 /** Between the messages of the API and the types of this library. */
@@ -18,6 +19,10 @@ final class Wire {
       text.append(Character.forDigit((b >> 4) & 15, 16)).append(Character.forDigit(b & 15, 16));
     }
     return text.toString();
+  }
+
+  static Optional<String> id(ByteString bytes) {
+    return bytes.isEmpty() ? Optional.empty() : Optional.of(hex(bytes));
   }
 
   /** The 32 bytes of a tag or of a statement's id. */
@@ -64,6 +69,13 @@ final class Wire {
     return name.startsWith(prefix) ? name.substring(prefix.length()) : name;
   }
 
+  /** The constant with the name of an API value; empty if this client has none. */
+  static <E extends Enum<E>> Optional<E> known(
+      Class<E> type, ProtocolMessageEnum value, String prefix) {
+    String name = name(value, prefix);
+    return Arrays.stream(type.getEnumConstants()).filter(it -> it.name().equals(name)).findFirst();
+  }
+
   /** The measure that has this number in the API. */
   static Measure measure(int number) {
     Terms.Measure measure = Terms.Measure.forNumber(number);
@@ -84,10 +96,13 @@ final class Wire {
     return Terms.ActivityKind.valueOf("ACTIVITY_KIND_" + kind);
   }
 
+  static Terms.DisputeGround ground(DisputeGround ground) {
+    return Terms.DisputeGround.valueOf("DISPUTE_GROUND_" + ground);
+  }
+
   static AppliedBecause because(DecisionOuterClass.AppliedBecause because) {
-    return because == DecisionOuterClass.AppliedBecause.UNRECOGNIZED
-        ? AppliedBecause.UNSPECIFIED
-        : AppliedBecause.valueOf(name(because, "APPLIED_BECAUSE_"));
+    return known(AppliedBecause.class, because, "APPLIED_BECAUSE_")
+        .orElse(AppliedBecause.UNSPECIFIED);
   }
 
   static Terms.Measure measure(Measure measure) {

@@ -15,7 +15,8 @@ public final class WriteOptions {
           null,
           Collections.singletonList(Outcome.InEffect.class),
           false,
-          OverQuota.HOLD);
+          OverQuota.HOLD,
+          DisputeGround.UNSPECIFIED);
 
   final String idempotencyKey;
   final String by;
@@ -24,6 +25,7 @@ public final class WriteOptions {
   final List<Class<? extends Outcome>> accepted;
   final boolean partial;
   final OverQuota overQuota;
+  final DisputeGround ground;
 
   private WriteOptions(
       String idempotencyKey,
@@ -32,7 +34,8 @@ public final class WriteOptions {
       Duration deadline,
       List<Class<? extends Outcome>> accepted,
       boolean partial,
-      OverQuota overQuota) {
+      OverQuota overQuota,
+      DisputeGround ground) {
     this.idempotencyKey = idempotencyKey;
     this.by = by;
     this.why = why;
@@ -40,6 +43,7 @@ public final class WriteOptions {
     this.accepted = accepted;
     this.partial = partial;
     this.overQuota = overQuota;
+    this.ground = ground;
   }
 
   /** A random idempotency key, the client's deadline, and only outcomes that count. */
@@ -48,22 +52,24 @@ public final class WriteOptions {
   }
 
   /**
-   * A name for this write, 1 to 128 bytes and without an identifier. Keep it with your own record
-   * of the case: then a program that has crashed can send the write again, and the node writes it
-   * once.
+   * A name for this write, 1 to 128 bytes and without the borrower's identifiers. Keep it with your
+   * own record of the case: then a program that has crashed can send the write again, and the node
+   * writes it once.
    */
   public WriteOptions idempotencyKey(String key) {
-    return new WriteOptions(key, by, why, deadline, accepted, partial, overQuota);
+    return new WriteOptions(key, by, why, deadline, accepted, partial, overQuota, ground);
   }
 
   /** Who does it and why, for the node's audit log; only to withdraw, and for disputes. */
   public WriteOptions audit(String by, String why) {
-    return new WriteOptions(idempotencyKey, by, why, deadline, accepted, partial, overQuota);
+    return new WriteOptions(
+        idempotencyKey, by, why, deadline, accepted, partial, overQuota, ground);
   }
 
   /** How long to try, in place of the client's deadline. */
   public WriteOptions deadline(Duration deadline) {
-    return new WriteOptions(idempotencyKey, by, why, deadline, accepted, partial, overQuota);
+    return new WriteOptions(
+        idempotencyKey, by, why, deadline, accepted, partial, overQuota, ground);
   }
 
   /**
@@ -76,19 +82,27 @@ public final class WriteOptions {
     for (Class<? extends Outcome> outcome : outcomes) {
       accepted.add(outcome);
     }
-    return new WriteOptions(idempotencyKey, by, why, deadline, accepted, partial, overQuota);
+    return new WriteOptions(
+        idempotencyKey, by, why, deadline, accepted, partial, overQuota, ground);
   }
 
   /** Only for flags: a malformed one costs only itself, and is {@link Outcome.NotWritten}. */
   public WriteOptions partial() {
-    return new WriteOptions(idempotencyKey, by, why, deadline, accepted, true, overQuota);
+    return new WriteOptions(idempotencyKey, by, why, deadline, accepted, true, overQuota, ground);
   }
 
   /**
    * Only for flags: what becomes of those for which the quota has no room. Default: they are held.
    */
   public WriteOptions overQuota(OverQuota overQuota) {
-    return new WriteOptions(idempotencyKey, by, why, deadline, accepted, partial, overQuota);
+    return new WriteOptions(
+        idempotencyKey, by, why, deadline, accepted, partial, overQuota, ground);
+  }
+
+  /** Only for opening disputes: what the borrower says is wrong. Needs {@code rules = 3}. */
+  public WriteOptions ground(DisputeGround ground) {
+    return new WriteOptions(
+        idempotencyKey, by, why, deadline, accepted, partial, overQuota, ground);
   }
 
   boolean accepts(Outcome outcome) {

@@ -37,10 +37,18 @@ final class Writes {
       BiFunction<A, String, T> read) {
     String key =
         options.idempotencyKey.isEmpty() ? UUID.randomUUID().toString() : options.idempotencyKey;
-    Q message = request.apply(key);
-    Duration limit = options.deadline == null ? deadline : options.deadline;
-    return Retry.run(node.timer(), limit, left -> node.call(method, message, shorter(left)))
+    return call(method, request.apply(key), options.deadline)
         .thenApply(response -> read.apply(response, key));
+  }
+
+  /**
+   * Retries an idempotent request for {@code limit}, or for the client's deadline if that is null.
+   */
+  <Q, A> CompletableFuture<A> call(MethodDescriptor<Q, A> method, Q request, Duration limit) {
+    return Retry.run(
+        node.timer(),
+        limit == null ? deadline : limit,
+        left -> node.call(method, request, shorter(left)));
   }
 
   private static Duration shorter(Duration left) {

@@ -77,7 +77,7 @@ class ActivityTest {
       assertEquals("REVIEW, asked 5 lenders within 7 days, 1 running loan", answer.toString());
       assertThrows(
           IllegalArgumentException.class,
-          () -> client.checkApplication(APPLICATION, options.partial()));
+          () -> client.checkApplication(APPLICATION.strict(), options.partial()));
     }
     assertEquals(2, activities.asked.size());
     CheckApplicationRequest asked = activities.asked.get(0);

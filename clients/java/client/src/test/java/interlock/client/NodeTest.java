@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -198,6 +199,85 @@ class NodeTest {
   }
 
   @Test
+  void aLoanFallsBehindAndIsSettled() {
+    String number = "110101199003070011"; // also a valid ID number
+    Borrower borrower =
+        Borrower.of(Subject.device("dev-6"), Subject.idNumber("110101199003070097"));
+    Instant asOf = Instant.now().minus(Duration.ofDays(3));
+    LoanReport late =
+        LoanReport.of(number, borrower, asOf, LoanStatus.OVERDUE)
+            .daysOverdue(95)
+            .appliedMeasure(Measure.LOCK)
+            .recordActivity(asOf.minus(Duration.ofDays(200)));
+    LoanOutcome preview = one.previewLoans(List.of(late), LoanOptions.defaults()).get(0);
+    assertEquals(Measure.REDUCE_LIMIT, preview.after().orElseThrow());
+    assertTrue(one.getLoans(List.of(number)).isEmpty());
+    DerivedStatement flag =
+        report(late).statements().stream()
+            .filter(it -> it.kind() == DerivedStatement.Kind.FLAG)
+            .findFirst()
+            .orElseThrow();
+    assertEquals(Severity.CRITICAL, flag.severity().orElseThrow());
+    Loan stored = one.getLoans(List.of(number)).get(number);
+    assertEquals(LoanStatus.OVERDUE, stored.status());
+    assertEquals(flag.statement(), stored.flag());
+    assertTrue(stored.isRunning());
+    assertEquals(LoanResult.UNCHANGED, report(late).result());
+    assertThrows(LoansNotAppliedException.class, () -> report(late.daysOverdue(96)));
+    report(late.daysOverdue(96).correction());
+    LoanReport settled = LoanReport.of(number, borrower, asOf.plusSeconds(60), LoanStatus.SETTLED);
+    assertEquals(Measure.NONE, report(settled).after().orElseThrow());
+    assertEquals(LoanResult.SUPERSEDED, report(late).result());
+  }
+
+  private static LoanOutcome report(LoanReport report) {
+    return one.reportLoans(List.of(report), LoanOptions.defaults()).get(0);
+  }
+
+  @Test
+  void aMistypedPhoneDoesNotHideAVictim() throws Exception {
+    Subject victim = Subject.idNumber("110101199003070118");
+    assertFalse(one.lookupApplicant(victim).verifyIdentity());
+    one.raiseFlag(
+        Flag.on(victim, Reason.IDENTITY_THEFT_VICTIM, Severity.HIGH, 100, Measure.REVIEW));
+    Eventually.holds(
+        "the marker is in force", () -> one.lookupApplicant(victim).apply() == Measure.REVIEW);
+    Application application = Application.of("A-1", List.of(Subject.phone("139"), victim));
+    LookupOptions options = LookupOptions.defaults();
+    ApplicationAnswer answer = one.checkApplication(application, options);
+    assertEquals(Measure.REVIEW, answer.apply());
+    assertTrue(answer.verifyIdentity());
+    assertFalse(answer.isComplete());
+    assertEquals(List.of(answer.identifiers().get(0).problem()), answer.warnings());
+    assertThrows(RefusedException.class, () -> one.checkApplication(application.strict(), options));
+  }
+
+  @Test
+  void aReferenceAndIdentifiersNameTheSamePerson() {
+    Subject device = Subject.device("dev-8");
+    List<Subject> identifiers = List.of(device, Subject.idNumber("110101199003070134"));
+    one.addCustomers(List.of(Customer.of("C-8", identifiers)));
+    Borrower person = Borrower.of(identifiers);
+    Borrower customer = Borrower.customer("C-8");
+    WriteOptions options = WriteOptions.defaults();
+    one.recordActivity(List.of(Activity.granted(person, "L-1")), options);
+    List<Activity> repaid = List.of(Activity.granted(customer, "L-1"));
+    assertEquals(1, one.closeActivity(repaid, WithdrawCause.REPAID, options).closed());
+    one.checkApplication(Application.of("A-1", customer), LookupOptions.defaults());
+    assertEquals(1, one.disputeActivity(person, options.ground(DisputeGround.NOT_MINE)).disputed());
+
+    Flag late = Flag.on(device, Reason.OVERDUE, Severity.CRITICAL, 100, Measure.LOCK);
+    String flag = one.raiseFlag(late.caseRef("L-1")).outcome().statement();
+    one.openDispute(flag, options.ground(DisputeGround.REPAID));
+    Outcome.InEffect missed =
+        (Outcome.InEffect) one.raiseCure(person, CureKind.REPAID, "l-1", options).outcome();
+    assertTrue(missed.nothingMatched());
+    assertEquals(List.of("L-1"), missed.openCases());
+    one.raiseCure(customer, CureKind.REPAID, "L-1", options);
+    assertEquals(Measure.NONE, one.lookupApplicant(customer, LookupOptions.defaults()).apply());
+  }
+
+  @Test
   void refusalsNameTheFieldAndAreNoFallback() {
     LookupOptions options = LookupOptions.defaults().onUnavailable(Measure.REVIEW);
     List<Subject> person = List.of(Subject.device("dev-3"), Subject.idNumber("12"));
@@ -279,6 +359,7 @@ class NodeTest {
         Page.run(
             page, directory, consortium.target(database == Database.POSTGRES ? 1 : 3), database);
     assertTrue(output.contains("NONE as of"), output);
+    assertTrue(output.contains("SETTLED as of"), output);
     assertTrue(output.contains("asked "), output);
     assertTrue(output.contains("decide as usual"), output);
   }

@@ -4,11 +4,16 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.zaxxer.hikari.HikariDataSource;
 import interlock.client.ApplicantAnswer;
+import interlock.client.Borrower;
 import interlock.client.Customer;
 import interlock.client.Follower;
 import interlock.client.FollowerStatus;
 import interlock.client.InterlockClient;
 import interlock.client.InterlockException;
+import interlock.client.LoanOptions;
+import interlock.client.LoanReport;
+import interlock.client.LoanStatus;
+import interlock.client.LoansNotAppliedException;
 import interlock.client.LookupOptions;
 import interlock.client.Measure;
 import interlock.client.Subject;
@@ -19,6 +24,8 @@ import java.net.InetSocketAddress;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,8 +35,8 @@ import javax.sql.DataSource;
 
 /**
  * A lender's backend: {@code POST /applications} checks an applicant and opens an account, {@code
- * POST /drawdowns} pays out unless the account is locked, {@code GET /health} says whether locks
- * arrive.
+ * POST /drawdowns} pays out unless the account is locked, {@code POST /loans} reports a state from
+ * the loan ledger, {@code GET /health} says whether locks arrive.
  */
 public final class LoanService implements AutoCloseable {
   private static final LookupOptions APPLICATION =
@@ -58,6 +65,7 @@ public final class LoanService implements AutoCloseable {
     server.setExecutor(threads);
     server.createContext("/applications", exchange -> answer(exchange, this::apply));
     server.createContext("/drawdowns", exchange -> answer(exchange, this::draw));
+    server.createContext("/loans", exchange -> answer(exchange, this::report));
     server.createContext("/health", exchange -> answer(exchange, form -> health()));
     server.start();
   }
@@ -103,7 +111,9 @@ public final class LoanService implements AutoCloseable {
     ApplicantAnswer answer = node.lookupApplicant(List.of(idNumber, device), APPLICATION);
     if (answer.apply().atLeast(Measure.FREEZE)) {
       return new Reply(403, "refused");
-    } else if (answer.apply().atLeast(Measure.REVIEW)) {
+    } else if (answer.apply().atLeast(Measure.REVIEW)
+        || answer.verifyIdentity()
+        || !answer.isComplete()) {
       // Also when the node is away: a person looks at it.
       return new Reply(202, "in review");
     }
@@ -119,6 +129,39 @@ public final class LoanService implements AutoCloseable {
     boolean mayDraw =
         accounts.find(form.get("customer")).filter(Accounts.Account::mayDraw).isPresent();
     return mayDraw ? new Reply(200, "paid out") : new Reply(403, "locked");
+  }
+
+  /**
+   * The ledger retries after a 503. Duplicates and late arrivals are harmless: the latest as_of
+   * wins.
+   */
+  private Reply report(Map<String, String> form) {
+    LoanReport report;
+    try {
+      report =
+          LoanReport.of(
+                  required(form, "loan"),
+                  Borrower.customer(required(form, "customer")),
+                  Instant.parse(required(form, "as_of")),
+                  LoanStatus.valueOf(required(form, "status")))
+              .daysOverdue(Integer.parseInt(required(form, "days_overdue")))
+              .appliedMeasure(Measure.valueOf(required(form, "applied_measure")));
+    } catch (IllegalArgumentException | DateTimeParseException invalid) {
+      return new Reply(400, invalid.getMessage());
+    }
+    try {
+      return new Reply(
+          200, node.reportLoans(List.of(report), LoanOptions.defaults()).get(0).toString());
+    } catch (LoansNotAppliedException error) {
+      return new Reply(422, error.failed().get(0).toString());
+    }
+  }
+
+  private static String required(Map<String, String> form, String field) {
+    if (!form.containsKey(field)) {
+      throw new IllegalArgumentException("missing field " + field);
+    }
+    return form.get(field);
   }
 
   private Reply health() {

@@ -22,6 +22,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -32,6 +33,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -173,6 +175,26 @@ class LoanServiceTest {
     consortium.deleteData(1);
     consortium.start(1);
     awaitAgreement(Map.of(5, again, 6, lock(6)));
+  }
+
+  @Test
+  void reportsLoanStatesInAnyOrder() throws Exception {
+    serve(Database.POSTGRES);
+    openAccounts();
+    Accounts accounts = new Accounts(source);
+    Instant now = Instant.now();
+    String form = "customer=K-1&loan=L-1&as_of=%s&status=%s&days_overdue=%d&applied_measure=%s";
+    String late = form.formatted(now.minusSeconds(120), "OVERDUE", 95, "LOCK");
+    assertEquals(200, post("/loans", late));
+    Eventually.holds(
+        "the arrears count",
+        () -> accounts.find("K-1").orElseThrow().measure() == Measure.REDUCE_LIMIT);
+    assertEquals(200, post("/loans", form.formatted(now.minusSeconds(60), "SETTLED", 0, "NONE")));
+    assertEquals(200, post("/loans", late));
+    assertEquals(
+        Measure.NONE, nodes.get(1).lookupApplicant(Subject.idNumber(IdNumbers.number(1))).apply());
+    assertEquals(422, post("/loans", late.replace("K-1", "K-99")));
+    assertEquals(400, post("/loans", "loan=L-1"));
   }
 
   /** Nodes are killed, connections dropped and the service started anew, a hundred times in all. */

@@ -1,0 +1,75 @@
+package interlock.client;
+
+import interlock.v1.LoansOuterClass;
+import java.time.Instant;
+
+/** The state of a loan at one time. Immutable: each method returns a modified copy. */
+public final class LoanReport {
+  private final LoansOuterClass.LoanReport message;
+
+  private LoanReport(LoansOuterClass.LoanReport.Builder message) {
+    this.message = message.build();
+  }
+
+  /**
+   * A report.
+   *
+   * @param loan this member's loan number, 1 to 128 bytes, case-sensitive
+   * @param asOf when the loan was in this state; not in the future. The latest one wins
+   */
+  public static LoanReport of(String loan, Borrower borrower, Instant asOf, LoanStatus status) {
+    return new LoanReport(
+        LoansOuterClass.LoanReport.newBuilder()
+            .setLoan(loan)
+            .setBorrower(borrower.message())
+            .setAsOf(Wire.timestamp(asOf))
+            .setStatus(LoansOuterClass.LoanStatus.valueOf("LOAN_STATUS_" + status)));
+  }
+
+  /** Days past due. Required with OVERDUE. */
+  public LoanReport daysOverdue(int days) {
+    if (days < 0) {
+      // The field is unsigned: the node would read billions of days.
+      throw new IllegalArgumentException("expected 0 or more days overdue, got " + days);
+    }
+    return new LoanReport(message.toBuilder().setDaysOverdue(days));
+  }
+
+  /** The measure that this lender applied. Required with OVERDUE and WRITTEN_OFF. */
+  public LoanReport appliedMeasure(Measure measure) {
+    return new LoanReport(message.toBuilder().setAppliedMeasure(Wire.measure(measure)));
+  }
+
+  /** Lets other members count the loan while it runs. */
+  public LoanReport recordActivity(Instant grantedAt) {
+    return new LoanReport(
+        message.toBuilder().setRecordActivity(true).setGrantedAt(Wire.timestamp(grantedAt)));
+  }
+
+  /**
+   * Replaces a different report with the same time, and overrules later flags and cures from other
+   * calls.
+   */
+  public LoanReport correction() {
+    return new LoanReport(message.toBuilder().setCorrection(true));
+  }
+
+  /** States that these arrears are new, so that the loan is flagged despite an upheld dispute. */
+  public LoanReport newFacts() {
+    return new LoanReport(message.toBuilder().setNewFacts(true));
+  }
+
+  /** This member's reference of the notice that the borrower received. */
+  public LoanReport noticeRef(String reference) {
+    return new LoanReport(message.toBuilder().setNoticeRef(reference));
+  }
+
+  /** The version of this member's rule that led to the report. */
+  public LoanReport ruleVersion(String version) {
+    return new LoanReport(message.toBuilder().setRuleVersion(version));
+  }
+
+  LoansOuterClass.LoanReport message() {
+    return message;
+  }
+}

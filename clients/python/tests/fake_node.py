@@ -24,11 +24,13 @@ REQUESTS: dict[str, type[Message]] = {
     PLATFORM + "Lookup": platform_pb2.LookupRequest,
     PLATFORM + "StreamLookup": platform_pb2.StreamLookupRequest,
     PLATFORM + "RaiseFlags": platform_pb2.RaiseFlagsRequest,
+    PLATFORM + "OpenDispute": platform_pb2.OpenDisputeRequest,
     PLATFORM + "WatchDecisions": platform_pb2.WatchDecisionsRequest,
     CUSTOMERS + "AddCustomers": customers_pb2.AddCustomersRequest,
     CUSTOMERS + "ListCustomers": customers_pb2.ListCustomersRequest,
     ACTIVITIES + "CheckApplication": activity_pb2.CheckApplicationRequest,
     ACTIVITIES + "CloseActivity": activity_pb2.CloseActivityRequest,
+    ACTIVITIES + "DisputeActivity": activity_pb2.DisputeActivityRequest,
     LOANS + "ReportLoans": loans_pb2.ReportLoansRequest,
 }
 

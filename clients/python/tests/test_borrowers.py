@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 from consortium import Consortium
-from fake_node import PLATFORM, FakeNode
-from interlock_client.v1 import platform_pb2
+from fake_node import ACTIVITIES, PLATFORM, FakeNode
+from interlock_client.v1 import activity_pb2, platform_pb2
 from poll import until
 
 from interlock_client import (
@@ -18,6 +18,7 @@ from interlock_client import (
     DisputeGround,
     Flag,
     InEffect,
+    InterlockError,
     Measure,
     Reason,
     Refused,
@@ -40,6 +41,18 @@ def test_warnings_are_listed_once(node: FakeNode) -> None:
     node.answers[PLATFORM + "Lookup"] = lambda *_: response
     with Client(node.target, deadline=10) as client:
         assert client.lookup_applicant([device("a"), device("b")]).warnings == ("pepper 1 is missing",)
+
+
+def test_an_ignored_ground_is_an_error(node: FakeNode) -> None:
+    response = platform_pb2.PublishResponse(statements=[bytes(32)], outcomes=[{"effect": "STATEMENT_EFFECT_IN_EFFECT"}])
+    node.answers[PLATFORM + "OpenDispute"] = lambda *_: response
+    node.answers[ACTIVITIES + "DisputeActivity"] = lambda *_: activity_pb2.DisputeActivityResponse(disputed=1)
+    with Client(node.target) as client:
+        client.open_dispute(bytes(32))
+        with pytest.raises(InterlockError, match="GROUND_IGNORED"):
+            client.open_dispute(bytes(32), ground=DisputeGround.REPAID)
+        with pytest.raises(InterlockError, match="GROUND_IGNORED"):
+            client.dispute_activity(device("d"), ground=DisputeGround.NOT_MINE)
 
 
 def test_a_mistyped_phone_does_not_hide_a_victim(consortium: Consortium) -> None:
@@ -67,7 +80,11 @@ def test_a_reference_and_identifiers_name_the_same_person(consortium: Consortium
     assert client.dispute_activity(identifiers, ground=DisputeGround.NOT_MINE).disputed == 1
 
     late = Flag(identifiers[0], Reason.OVERDUE, Severity.CRITICAL, 100, Measure.LOCK, case_ref="L-1")
-    client.open_dispute(client.raise_flags([late]).outcome.statement, ground=DisputeGround.REPAID)
+    flag = client.raise_flags([late]).outcome.statement
+    for key, not_opened in (("D-1", False), ("D-1", False), ("D-2", True)):
+        dispute = client.open_dispute(flag, ground=DisputeGround.REPAID, idempotency_key=key).outcome
+        assert isinstance(dispute, InEffect)
+        assert dispute.not_opened == not_opened
     missed = client.raise_cure(identifiers, CureKind.REPAID, case_ref="l-1").outcome
     assert isinstance(missed, InEffect)
     assert (missed.nothing_matched, missed.open_cases) == (True, ("L-1",))

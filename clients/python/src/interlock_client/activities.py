@@ -15,7 +15,7 @@ from .subjects import Borrower, applicant_message, borrower_field, tag_type
 from .terms import ActivityKind, DisputeGround, Measure, WithdrawCause, number
 from .times import optional_time, to_micros
 from .v1 import activity_pb2, decision_pb2
-from .writing import Outcome, new_key
+from .writing import Outcome, check_ground, new_key
 
 ApplicationResult = TypeVar("ApplicationResult")
 ClosedResult = TypeVar("ClosedResult")
@@ -78,10 +78,14 @@ class ClosedActivities:
 
 @dataclass(frozen=True)
 class DisputedActivities:
-    """How many applications and loans were objected to. What is not answered by `deadline` ends then."""
+    """How many applications and loans were objected to. What is not answered by `deadline` ends then.
+
+    `over_limit` of them exceed the daily limit and do not count: dispute them again tomorrow.
+    """
 
     disputed: int
     deadline: datetime | None
+    over_limit: int = 0
 
 
 class Activities(Statements[Result], Generic[Result, ApplicationResult, ClosedResult, DisputedResult]):
@@ -193,7 +197,9 @@ class Activities(Statements[Result], Generic[Result, ApplicationResult, ClosedRe
             by=by,
             why=why,
         )
-        result: DisputedResult = self._write(methods.DISPUTE_ACTIVITY, request, _disputed, deadline)
+        result: DisputedResult = self._write(
+            methods.DISPUTE_ACTIVITY, request, lambda answer: _disputed(answer, ground), deadline
+        )
         return result
 
 
@@ -232,5 +238,6 @@ def _closed(answer: activity_pb2.CloseActivityResponse) -> ClosedActivities:
     return ClosedActivities(answer.closed, tuple(answer.unknown))
 
 
-def _disputed(answer: activity_pb2.DisputeActivityResponse) -> DisputedActivities:
-    return DisputedActivities(answer.disputed, optional_time(answer, "deadline"))
+def _disputed(answer: activity_pb2.DisputeActivityResponse, ground: DisputeGround) -> DisputedActivities:
+    check_ground(ground, answer.ground)
+    return DisputedActivities(answer.disputed, optional_time(answer, "deadline"), answer.over_limit)

@@ -8,9 +8,9 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import ClassVar
 
-from .errors import NotInEffect
+from .errors import InterlockError, NotInEffect
 from .subjects import Subject, Tag, subject_message
-from .terms import Effect, Measure, Reason, Severity, number
+from .terms import DisputeGround, Effect, Measure, Reason, Severity, number
 from .times import from_micros, optional_time, to_micros
 from .v1 import platform_pb2
 
@@ -53,7 +53,8 @@ class InEffect(Outcome):
     borrowers up. `after` is in force from `in_force_at` on.
 
     A cure that lowered no flag has `nothing_matched`, and `open_cases` lists up to 16 of this member's open cases on
-    the borrower. An empty string is a flag without a case number.
+    the borrower. An empty string is a flag without a case number. A dispute that opened nothing has `not_opened`;
+    see `why`.
     """
 
     effect: ClassVar[Effect] = Effect.IN_EFFECT
@@ -64,6 +65,7 @@ class InEffect(Outcome):
     supports: Measure | None
     nothing_matched: bool = False
     open_cases: tuple[str, ...] = ()
+    not_opened: bool = False
 
 
 @dataclass(frozen=True)
@@ -126,6 +128,13 @@ def new_key(key: str | None) -> str:
     return key or uuid.uuid4().hex
 
 
+def check_ground(ground: DisputeGround, echoed: int) -> None:
+    """Raises if the node ignored the ground of a dispute, as older nodes do."""
+    if ground and not echoed:
+        message = "the dispute was filed without its ground, which the node does not support: upgrade it"
+        raise InterlockError(message, reason="GROUND_IGNORED")
+
+
 def flag_message(flag: Flag) -> platform_pb2.FlagDraft:
     """The message that raises a flag."""
     draft = platform_pb2.FlagDraft(
@@ -183,6 +192,7 @@ def _outcome(statement: bytes, outcome: platform_pb2.StatementOutcome, *, is_hid
             supports=None if is_hidden else Measure(outcome.supports),
             nothing_matched=outcome.nothing_matched,
             open_cases=tuple(outcome.open_cases),
+            not_opened=outcome.not_opened,
         )
     if effect is Effect.HELD:
         return Held(statement, why)

@@ -80,6 +80,9 @@ final class Activities {
         ActivitiesGrpc.getDisputeActivityMethod(),
         options,
         key -> request.setIdempotencyKey(key).build(),
-        (response, key) -> new DisputedActivities(response));
+        (response, key) -> {
+          Writes.checkGround(options, response.getGroundValue());
+          return new DisputedActivities(response);
+        });
   }
 }

@@ -17,6 +17,11 @@ public final class DisputedActivities {
     return response.getDisputed();
   }
 
+  /** How many of them exceed the daily limit and do not count: dispute them again tomorrow. */
+  public int overLimit() {
+    return response.getOverLimit();
+  }
+
   /** What lenders have not answered by then ends. Empty: there was nothing to object to. */
   public Optional<Instant> deadline() {
     return Wire.instant(response.hasDeadline(), response.getDeadline());

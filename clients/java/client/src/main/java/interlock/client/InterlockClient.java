@@ -323,7 +323,14 @@ public final class InterlockClient implements AutoCloseable {
     return writes.send(
         PlatformGrpc.getOpenDisputeMethod(),
         options,
-        key -> request.setIdempotencyKey(key).build());
+        key -> request.setIdempotencyKey(key).build(),
+        (response, key) -> {
+          Written written = Writes.written(response, key, options);
+          int echoed =
+              response.getOutcomesCount() == 0 ? 0 : response.getOutcomes(0).getGroundValue();
+          Writes.checkGround(options, echoed);
+          return written;
+        });
   }
 
   /** Answers a dispute of a flag of this member. */

@@ -109,6 +109,11 @@ public abstract class Outcome {
       return outcome.getOpenCasesList();
     }
 
+    /** Whether this is a dispute that opened nothing; see {@link #why}. */
+    public boolean notOpened() {
+      return outcome.getNotOpened();
+    }
+
     private Optional<Measure> shown(Measure measure) {
       return hidesMeasures ? Optional.empty() : Optional.of(measure);
     }

@@ -55,7 +55,7 @@ final class Writes {
     return left.compareTo(LONGEST_TRY) < 0 ? left : LONGEST_TRY;
   }
 
-  private static Written written(PublishResponse response, String key, WriteOptions options) {
+  static Written written(PublishResponse response, String key, WriteOptions options) {
     Written written = new Written(response, key);
     for (int i = 0; i < written.outcomes().size(); i++) {
       if (!options.accepts(written.outcomes().get(i))) {
@@ -63,5 +63,14 @@ final class Writes {
       }
     }
     return written;
+  }
+
+  /** Throws if the node ignored the ground of a dispute, as older nodes do. */
+  static void checkGround(WriteOptions options, int echoed) {
+    if (options.ground != DisputeGround.UNSPECIFIED && echoed == 0) {
+      throw new InterlockException(
+          "GROUND_IGNORED",
+          "the dispute was filed without its ground, which the node does not support: upgrade it");
+    }
   }
 }

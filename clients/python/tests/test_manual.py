@@ -13,7 +13,7 @@ from consortium import REPOSITORY, Consortium
 from databases import connector
 from poll import until
 
-from interlock_client import Dialect, Flag, Measure, Reason, Severity, device, id_number, schema
+from interlock_client import Dialect, Flag, Measure, Reason, Severity, WithdrawCause, device, id_number, schema
 
 PAGE = (REPOSITORY / "docs" / "guides" / "python.md").read_text()
 
@@ -43,7 +43,7 @@ def test_the_examples_run(
     assert run(flag) == ""
     run(follow)
     late = Flag(device("dev-7"), Reason.OVERDUE, Severity.CRITICAL, 100, Measure.LOCK)
-    consortium.clients["lender-2"].raise_flags([late])
+    statement = consortium.clients["lender-2"].raise_flags([late]).outcome.statement
 
     def enforced() -> str:
         with closing(connect()) as connection:
@@ -53,6 +53,9 @@ def test_the_examples_run(
     until(lambda: enforced() == "REDUCE_LIMIT", "the page's handler enforces it")
     assert run(mirror) == "REDUCE_LIMIT\n"
     assert run(look_up) == "a person decides \n"
+    # The application omits the flagged device, but its ID number belongs to the same customer.
+    assert run(check).endswith("offer a smaller loan\n")
+    consortium.clients["lender-2"].withdraw(statement, WithdrawCause.ERROR)
     for member in ("lender-2", "lender-3"):
         consortium.clients[member].check_application([id_number("11010519491231002X")], "A-1")
     told = "asked 3 lenders within 7 days, 0 running loans\nask for proof of income and of other loans\n"

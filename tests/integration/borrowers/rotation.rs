@@ -8,8 +8,8 @@ use super::{
     policy, register, set_override, watch,
 };
 use crate::consortium::{Consortium, run};
-use crate::governed::{all_at, say, word};
-use crate::node::Node;
+use crate::governed::{all_at, word};
+use crate::node::{Node, program};
 use crate::peppers::{comes, hand_out};
 
 async fn restart(node: &mut Node) {
@@ -100,8 +100,12 @@ async fn missing_peppers_and_outdated_customers_are_reported() {
     consortium.nodes[1].edit("node.toml", "1 = \"pepper.key\", ", "");
     restart(&mut consortium.nodes[1]).await;
     let (acme, bolt) = (&consortium.nodes[0], &consortium.nodes[1]);
-    let doctor =
-        |node: &Node| say(&["doctor", "--config", word(&node.path("node.toml"))]).json.to_string();
+    let doctor = |node: &Node| {
+        let done = program()
+            .args(["doctor", "-o", "json", "--config", word(&node.path("node.toml"))])
+            .output();
+        String::from_utf8(done.expect("the program starts").stdout).expect("text")
+    };
 
     for command in ["lookup", "explain", "explain --borrower", "cure --kind REPAID"] {
         let done = attempt(bolt, &[command, ID]);

@@ -368,7 +368,7 @@ async fn identifiers_occur_nowhere() {
         };
         assert_eq!(log.lines().find(of_others), None);
     }
-    assert!(all.iter().any(|(_, bytes)| contains(bytes, b"receipt-4")), "what is kept is found");
+    assert!(all.iter().any(|(_, bytes)| contains(bytes, b"store-id")), "what is kept is found");
 }
 
 #[test]

@@ -3,20 +3,19 @@
 
 use std::sync::Arc;
 
-use interlock_record::{SALT_BYTES, Signer, Statement, SubjectTag, Time};
+use interlock_record::{SALT_BYTES, Signer, Time};
 
 use crate::ledger::LedgerFault;
 use crate::replica::accept::Feeds;
 use crate::replica::gossip::UnprovenClaim;
-use crate::replica::index::subject_of;
-use crate::replica::interface::{Drafted, Effect, OBSERVED_WHEN_SIGNED, Request};
+use crate::replica::interface::{Drafted, Effect, Request};
 use crate::replica::not_signing::NotSigning;
 use crate::replica::publish::activity_cases::keep_known_cases;
 use crate::replica::publish::attestation::Attestation;
 use crate::replica::publish::cases::{seal_cases, seal_notices};
 use crate::replica::publish::check::CheckedRequest;
 use crate::replica::publish::key_use::KeyUse;
-use crate::replica::publish::pack::Pack;
+use crate::replica::publish::pack::{Pack, concerned_tags};
 use crate::replica::publish::sign::PendingSignature;
 use crate::replica::publish::skip::{QuotaRoom, WrittenPart};
 use crate::replica::work::Work;
@@ -138,10 +137,8 @@ impl Publisher {
             // The same application may come twice at once.
             let activities = activities::identities(&drafts);
             // The checks must see what earlier requests of this step say about the same borrower.
-            let tags = concerned_tags(&drafts, work)?;
-            let is_dependent = drafts.iter().any(depends_on_evidence)
-                && tags.iter().any(|tag| pack.tags.contains(tag));
-            if is_dependent || !pack.activities.is_disjoint(&activities) {
+            let tags = concerned_tags(&drafts, &work.draft)?;
+            if pack.affects(&tags) || !pack.activities.is_disjoint(&activities) {
                 self.sign_pack(std::mem::take(&mut pack), feeds, work)?;
             }
             routing::route(&mut drafts, reader(feeds, work))?;
@@ -177,7 +174,7 @@ impl Publisher {
                             *left = left.saturating_sub(part.flags);
                             pack.is_held |= is_held;
                             pack.activities.extend(activities);
-                            pack.tags.extend(tags);
+                            pack.add_tags(&tags);
                             pack.cases.extend(cases);
                             pack.push(ticket, part, request);
                         }
@@ -202,24 +199,4 @@ impl Publisher {
 pub(crate) fn reader<'a>(feeds: &'a Feeds, work: &'a Work<'_>) -> EvidenceReader<'a> {
     let (charters, member) = (&feeds.charters, feeds.own.member);
     EvidenceReader { ledger: &work.draft, charters, member, now: work.now }
-}
-
-/// The tags whose flags these drafts concern.
-fn concerned_tags(drafts: &[Drafted], work: &Work<'_>) -> Result<Vec<SubjectTag>, LedgerFault> {
-    let mut tags = Vec::new();
-    for draft in drafts.iter().filter(|it| !matches!(it.statement, Statement::Activity(_))) {
-        tags.extend(draft.tags());
-        if let Some(target) = draft.statement.target() {
-            tags.extend(subject_of(&work.draft, target)?);
-        }
-    }
-    Ok(tags)
-}
-
-/// Whether earlier statements can change where or whether a draft is written.
-fn depends_on_evidence(draft: &Drafted) -> bool {
-    match &draft.statement {
-        Statement::Flag(flag) if flag.observed_at != OBSERVED_WHEN_SIGNED => true,
-        statement => statement.target().is_some() || draft.has_several_tags(),
-    }
 }

@@ -1,12 +1,14 @@
 //! Packing: the statements of several callers share a record, so that one signature and one fsync
 //! serve them all.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_record::{MAX_BODY_BYTES, MAX_STATEMENTS, SubjectTag};
+use interlock_record::{MAX_BODY_BYTES, MAX_STATEMENTS, Statement, SubjectTag, Time};
 
+use crate::ledger::{Ledger, LedgerFault};
 use crate::replica::daily_limit::PendingFlags;
-use crate::replica::interface::Request;
+use crate::replica::index::subject_of;
+use crate::replica::interface::{Drafted, OBSERVED_WHEN_SIGNED, Request};
 use crate::replica::publish::SaltedStatement;
 use crate::replica::publish::activities::ActivityIdentity;
 use crate::replica::publish::activity_cases::SealedCases;
@@ -21,8 +23,8 @@ pub(crate) struct Pack {
     pub callers: Vec<Caller>,
     /// The flags among them, by subject.
     pub flags: PendingFlags,
-    /// The tags of the borrowers that they are about, except for activities.
-    pub tags: BTreeSet<SubjectTag>,
+    /// For each tag that they concern, the latest [`ConcernedTag::observed_at`].
+    observed: BTreeMap<SubjectTag, Time>,
     /// The activities among them that have a case number.
     pub activities: BTreeSet<ActivityIdentity>,
     /// Their case numbers.
@@ -43,7 +45,49 @@ pub(crate) struct Caller {
     pub skipped: Vec<SkippedStatement>,
 }
 
+/// A tag whose flags a draft concerns.
+pub(super) struct ConcernedTag {
+    tag: SubjectTag,
+    /// The time that the draft speaks of.
+    observed_at: Time,
+    /// Whether statements that speak of earlier times also affect the draft.
+    depends_on_all: bool,
+}
+
+pub(super) fn concerned_tags(
+    drafts: &[Drafted],
+    ledger: &dyn Ledger,
+) -> Result<Vec<ConcernedTag>, LedgerFault> {
+    let mut concerned = Vec::new();
+    for draft in drafts {
+        let observed_at = match &draft.statement {
+            Statement::Activity(_) => continue,
+            Statement::Flag(flag) => flag.observed_at,
+            _ => OBSERVED_WHEN_SIGNED,
+        };
+        let target = draft.statement.target().map_or(Ok(None), |id| subject_of(ledger, id))?;
+        let depends_on_all = target.is_some() || draft.has_several_tags();
+        let tags = draft.tags().chain(target);
+        concerned.extend(tags.map(|tag| ConcernedTag { tag, observed_at, depends_on_all }));
+    }
+    Ok(concerned)
+}
+
 impl Pack {
+    /// Whether the packed statements can change where or whether a request is written.
+    pub(super) fn affects(&self, tags: &[ConcernedTag]) -> bool {
+        tags.iter().any(|it| {
+            self.observed.get(&it.tag).is_some_and(|at| it.depends_on_all || *at > it.observed_at)
+        })
+    }
+
+    pub(super) fn add_tags(&mut self, tags: &[ConcernedTag]) {
+        for it in tags {
+            let latest = self.observed.entry(it.tag).or_insert(it.observed_at);
+            *latest = it.observed_at.max(*latest);
+        }
+    }
+
     pub(super) fn has_key_of(&self, request: &Request) -> bool {
         let same = |other: &Request| other.key == request.key;
         self.callers.iter().any(|caller| caller.request.as_ref().is_some_and(same))

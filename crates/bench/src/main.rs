@@ -14,6 +14,7 @@ mod follow;
 mod growth;
 mod heal;
 mod ingest;
+mod loans;
 mod lookup;
 mod population;
 mod proof;
@@ -69,6 +70,7 @@ enum Bench {
     Raise(raise::Raise),
     /// Applications checked by callers at the same time.
     Apply(apply::Apply),
+    Loans(loans::Loans),
     /// Subjects looked up, by tag and by identifier.
     Lookup(lookup::Lookup),
     /// Events to those who follow.
@@ -92,6 +94,7 @@ async fn main() -> anyhow::Result<()> {
         Bench::Heal(bench) => bench.run().await?,
         Bench::Start(bench) => bench.run().await?,
         Bench::Raise(bench) => bench.run().await?,
+        Bench::Loans(bench) => bench.run().await?,
         Bench::Apply(bench) => bench.run().await?,
         Bench::Lookup(bench) => bench.run().await?,
         Bench::Follow(bench) => bench.run().await?,

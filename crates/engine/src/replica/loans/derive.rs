@@ -43,6 +43,12 @@ pub(super) fn derive(number: &str, loan: &MergedLoan, history: &History<'_>) -> 
     if let Some(state) = loan.row.payment() {
         this.derived.caveat = this.follow(state).err();
     }
+    if loan.row.latest.status() == LoanStatus::Sold {
+        // A sale calls for no flag, so it succeeds even if the earlier one no longer counts.
+        this.derived.caveat.take_if(|it| {
+            matches!(it, LoanCaveat::FlagEnded | LoanCaveat::TooOld | LoanCaveat::Upheld(_))
+        });
+    }
     this.follow_activity();
     this.derived
 }

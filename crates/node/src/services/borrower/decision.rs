@@ -128,13 +128,17 @@ impl<'a> PersonDecision<'a> {
         if applied == Measure::None {
             return self.tags.iter().filter_map(|tag| self.tag_since(tag)).max();
         }
-        let (deciding, others): (Vec<_>, Vec<_>) =
-            self.tags.iter().partition(|tag| tag.applied() == applied);
-        let start = deciding.iter().filter_map(|tag| self.tag_since(tag)).min();
+        let deciding = self.tags.iter().filter(|tag| tag.applied() == applied);
+        let start = deciding.filter_map(|tag| self.tag_since(tag)).min();
         // Another tag may have had the measure until these took over, as after a pepper rotation.
         let starts = std::iter::successors(start, |start| {
             let before = start.just_before();
-            let grounds = others.iter().map(|tag| self.ground(tag));
+            // That includes a deciding tag which lost the measure in between.
+            let grounds = self
+                .tags
+                .iter()
+                .map(|tag| self.ground(tag))
+                .filter(|ground| ground.until(before).is_some_and(|end| end <= self.at));
             let earlier = grounds.filter(|ground| ground.apply(before).measure == applied);
             earlier.filter_map(|ground| ground.since(before, |it| it == applied)).min()
         });

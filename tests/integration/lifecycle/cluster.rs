@@ -10,7 +10,7 @@ use serde_json::Value;
 use tempfile::TempDir;
 use tonic::transport::Channel;
 
-use super::cast::{LENDERS, Lender};
+use super::cast::{LENDERS, Lender, Spelling};
 use super::history::Op;
 use super::model::policy;
 use crate::governed::all_at;
@@ -42,7 +42,8 @@ impl Target {
     }
 
     pub(super) fn supports(&self, op: Op) -> bool {
-        !(self.is_released && matches!(op, Op::Rules3 | Op::UseReports(_)))
+        !(self.is_released
+            && matches!(op, Op::Rules3 | Op::UseReports(_) | Op::Respell(_, Spelling::Reference)))
     }
 }
 

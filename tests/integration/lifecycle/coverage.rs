@@ -1,5 +1,6 @@
-//! Checks that the seeds reach the states worth testing. This runs the model alone.
+//! The states worth testing. The shorter tiers run the model alone to choose seeds that reach them all.
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 use interlock_wire::v1::{Measure, Outcome};
@@ -8,9 +9,8 @@ use super::cast::Person::Ann;
 use super::cast::{Group, LENDERS, Spelling};
 use super::history::{Op, Status, generate};
 use super::model::{Account, Answer, Api, Model};
-use super::{CI_SEEDS, FULL_SEEDS, QUICK_SEEDS};
 
-struct Step {
+pub(super) struct Step {
     before: Model,
     op: Op,
     answer: Answer,
@@ -51,7 +51,7 @@ impl Step {
 
 type State = (&'static str, fn(&Step) -> bool);
 
-const COMMON: &[State] = &[
+pub(super) const COMMON: &[State] = &[
     ("a lock", |it| *it.after.decided(Ann).start() == Measure::Lock),
     ("a flag from a loan report", |it| it.adds_flag() && it.sends(Api::Reports)),
     ("a flag from RaiseFlags", |it| it.adds_flag() && it.sends(Api::Statements)),
@@ -64,7 +64,7 @@ const COMMON: &[State] = &[
     }),
 ];
 
-const OCCASIONAL: &[State] = &[
+pub(super) const RARE: &[State] = &[
     ("everything repaid", |it| it.ends_flag() && it.after.has_repaid(Ann)),
     ("a bounced payment", |it| it.adds_flag() && it.was(Status::Settled)),
     ("a flag reported in error", |it| {
@@ -97,9 +97,6 @@ const OCCASIONAL: &[State] = &[
     }),
     ("an ended victim marker", |it| matches!(it.op, Op::Unprotect(..))),
     ("a proof after a rotation", |it| matches!(it.op, Op::Prove(..)) && it.after.rotations > 0),
-];
-
-const RARE: &[State] = &[
     (
         "a mistyped phone",
         |it| matches!(it.op, Op::Apply(at, _) if it.after.spelling(at) == Spelling::Mistyped),
@@ -117,25 +114,28 @@ const RARE: &[State] = &[
     }),
 ];
 
-fn unreached(seeds: Range<u64>, states: &[State]) -> Vec<&'static str> {
-    let mut states = states.to_vec();
-    for seed in seeds {
-        let mut model = Model::default();
-        for op in generate(seed, |_| true) {
-            let (before, answer) = (model.clone(), model.apply(op));
-            let step = Step { before, op, answer, after: model.clone() };
-            states.retain(|(_, is_reached)| !is_reached(&step));
-        }
-        if states.is_empty() {
-            break;
-        }
+/// The indices of the states that a seed reaches.
+fn reached(seed: u64, states: &[State]) -> BTreeSet<usize> {
+    let (mut model, mut reached) = (Model::default(), BTreeSet::new());
+    for op in generate(seed, |_| true) {
+        let (before, answer) = (model.clone(), model.apply(op));
+        let step = Step { before, op, answer, after: model.clone() };
+        reached.extend((0..states.len()).filter(|index| states[*index].1(&step)));
     }
-    states.into_iter().map(|(name, _)| name).collect()
+    reached
 }
 
-#[test]
-fn the_seeds_of_each_tier_reach_their_states() {
-    let tiers = [(QUICK_SEEDS, COMMON), (CI_SEEDS, OCCASIONAL), (FULL_SEEDS, RARE)];
-    let missed = tiers.map(|(seeds, states)| unreached(seeds, states));
-    assert!(missed.iter().all(Vec::is_empty), "not reached in [quick, ci, full]: {missed:?}");
+/// A few seeds of the pool that together reach all the states. Panics if there are none.
+pub(super) fn seeds_reaching(states: &[State], pool: Range<u64>) -> Vec<u64> {
+    let pool: Vec<_> = pool.map(|seed| (seed, reached(seed, states))).collect();
+    let (mut missing, mut seeds): (BTreeSet<_>, _) = ((0..states.len()).collect(), Vec::new());
+    while let Some(first) = missing.first() {
+        let useful = pool.iter().filter(|(_, reached)| reached.contains(first));
+        let best = useful.max_by_key(|(_, reached)| reached.intersection(&missing).count());
+        let (seed, reached) =
+            best.unwrap_or_else(|| panic!("no seed reaches {}", states[*first].0));
+        seeds.push(*seed);
+        missing = &missing - reached;
+    }
+    seeds
 }

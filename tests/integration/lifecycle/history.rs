@@ -11,10 +11,10 @@ use proptest::test_runner::{Config, RngSeed, TestRunner};
 use super::cast::{Group, LENDERS, Lender, Loan, Person, Spelling};
 use super::model::Model;
 
-/// The number of operations in a random history.
+/// The number of random operations in a history.
 const LENGTH: usize = 40;
 /// Ends generation if the enabled kinds of operation cannot fill a history.
-const MAX_DRAWS: usize = 20_000;
+const MAX_DRAWS: usize = 5_000;
 
 /// The status of a loan in its lender's books.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -118,8 +118,7 @@ fn any_op() -> impl Strategy<Value = Op> {
     let loan = || loan().prop_map(|(lender, person, number)| Loan(lender, person, number));
     let status = || {
         prop_oneof![
-            select(&[1, 29, 30, 60, 89, 90, 200]).prop_map(Overdue),
-            select(&[Current, Current, Settled, Settled, WrittenOff, Sold, Sold, InError]),
+            3 => select(&[1, 29, 30, 60, 89, 90, 200]).prop_map(Overdue), 2 => select(&[Current, Current, Settled, Settled, WrittenOff, Sold, Sold, InError]),
         ]
     };
     let measure = || select(&[Measure::None, Measure::Observe, Measure::Freeze]);
@@ -175,7 +174,26 @@ pub(super) fn generate(seed: u64, wanted: impl Fn(Op) -> bool) -> Vec<Op> {
         let toss = || draw(&proptest::bool::weighted(0.8), runner);
         enabled.entry(op.kind()).or_insert_with(toss).then_some(op)
     });
-    possible(setup.into_iter().chain(random).filter(|op| wanted(*op))).take(LENGTH).collect()
+    let ops: Vec<Op> =
+        possible(setup.into_iter().chain(random).filter(|op| wanted(*op))).take(LENGTH).collect();
+    let ending = repay_everything(&ops).into_iter().filter(|op| wanted(*op));
+    possible(ops.into_iter().chain(ending)).collect()
+}
+
+/// Ends a history: all arrears are repaid, and then the delayed reports arrive.
+fn repay_everything(ops: &[Op]) -> Vec<Op> {
+    let mut model = Model::default();
+    for op in ops {
+        model.apply(*op);
+    }
+    let (mut repayments, mut deliveries) = (Vec::new(), Vec::new());
+    for (loan, account) in model.accounts {
+        if account.flag.is_some() || !account.delayed.is_empty() {
+            repayments.push(Op::Report(loan, Status::Settled));
+        }
+        deliveries.extend(account.delayed.iter().map(|_| Op::Deliver(loan, 0)));
+    }
+    [repayments, deliveries].concat()
 }
 
 /// Drops the operations whose preconditions do not hold.

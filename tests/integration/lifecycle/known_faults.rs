@@ -25,7 +25,7 @@ const FAULTS: &[Fault] = &[
     ("rotation: own flags are not found", Flags, "Report RotatePepper", "got []"),
     ("rotation: no proof", Call, "Report RotatePepper Prove", "decision export"),
     ("rotation: repayment lifts nothing", Lookup, "Report RotatePepper", "RepaidIsUnrestricted"),
-    ("rotation: a new flag defeats an override", Lookup, "Report RotatePepper Override", ""),
+    ("rotation: an override misses a tag", Lookup, "Report RotatePepper Override", ""),
     ("rotation: a new flag defeats a dispute", Lookup, "Report RotatePepper Dispute", "..=Review"),
     ("rotation: a retry fails", Call, "Report RotatePepper Retry", ""),
     ("rotation: counts restart", Counts, "Apply RotatePepper", ""),
@@ -53,7 +53,10 @@ async fn search(released: &Target, (name, check, kinds, symptom): Fault) -> Opti
             || matches!(op, Op::Register(_, Person::Bob, _));
         // A sold loan takes no further part.
         let is_sale = matches!(op, Op::Report(_, Status::Sold));
-        kinds.contains(&op.kind().as_str()) && !is_sale && (name == ID_LIKE || !is_refused)
+        kinds.contains(&op.kind().as_str())
+            && released.supports(op)
+            && !is_sale
+            && (name == ID_LIKE || !is_refused)
     };
     let has_all = |ops: &[Op]| kinds.iter().all(|kind| ops.iter().any(|op| op.kind() == *kind));
     for seed in 0..MAX_SEEDS {

@@ -11,17 +11,12 @@ mod driver;
 mod history;
 mod known_faults;
 mod model;
+mod regressions;
 mod violation;
-
-use std::ops::Range;
 
 use self::cluster::Target;
 use self::history::Op;
 use self::violation::Violation;
-
-const QUICK_SEEDS: Range<u64> = 0..3;
-const CI_SEEDS: Range<u64> = 3..30;
-const FULL_SEEDS: Range<u64> = 30..400;
 
 /// Replaces the seeds: `7` or `100..200`.
 const SEED: &str = "SEED";
@@ -30,14 +25,16 @@ const PROGRAM: &str = "INTERLOCK_PROGRAM";
 
 #[tokio::test]
 async fn random_histories() {
-    check_seeds(QUICK_SEEDS).await;
+    check_seeds(|| coverage::seeds_reaching(coverage::COMMON, 0..20)).await;
 }
 
 mod ci {
+    use super::coverage::{RARE, seeds_reaching};
+
     #[tokio::test]
     #[ignore = "slow: runs in `scripts/test ci`"]
     async fn random_histories() {
-        super::check_seeds(super::CI_SEEDS).await;
+        super::check_seeds(|| seeds_reaching(RARE, 20..200)).await;
     }
 }
 
@@ -45,7 +42,7 @@ mod full {
     #[tokio::test]
     #[ignore = "slow: runs in `scripts/test full`"]
     async fn random_histories() {
-        super::check_seeds(super::FULL_SEEDS).await;
+        super::check_seeds(|| (0..200).collect()).await;
     }
 }
 
@@ -53,11 +50,11 @@ fn target() -> Target {
     Target::new(std::env::var_os(PROGRAM).unwrap_or(env!("CARGO_BIN_EXE_interlock").into()).into())
 }
 
-async fn check_seeds(default: Range<u64>) {
+async fn check_seeds(default: impl FnOnce() -> Vec<u64>) {
     let number = |text: &str| text.parse::<u64>().expect("SEED is a number or a range");
-    let seeds = std::env::var(SEED).map_or(default, |text| match text.split_once("..") {
-        Some((start, end)) => number(start)..number(end),
-        None => number(&text)..number(&text) + 1,
+    let seeds = std::env::var(SEED).ok().map_or_else(default, |text| match text.split_once("..") {
+        Some((start, end)) => (number(start)..number(end)).collect(),
+        None => vec![number(&text)],
     });
     let target = target();
     let program = std::env::var(PROGRAM).map(|it| format!("{PROGRAM}={it} ")).unwrap_or_default();

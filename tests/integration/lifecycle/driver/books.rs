@@ -44,7 +44,14 @@ impl Driver<'_> {
         }
         for (loan, flag) in self.model.flags(person).filter(|(loan, _)| loan.0 == lender) {
             let expected = (flag.severity, flag.observed_at, self.model.is_disputed(loan));
-            loans.entry(loan.number()).or_default().1.push(expected);
+            let (got, wanted) = loans.entry(loan.number()).or_default();
+            wanted.push(expected);
+            if self.model.split.contains(&person) {
+                // An earlier flag may stay on the old tag, unless it overstates the arrears.
+                got.retain(|(severity, at, _)| {
+                    *at >= flag.observed_at || *severity > flag.severity
+                });
+            }
         }
         for (number, (got, expected)) in
             loans.into_iter().filter(|(_, (got, expected))| got != expected)
@@ -94,7 +101,12 @@ impl Driver<'_> {
         let open = self.model.disputes.iter().filter(|it| it.is_open && it.loan.0 == lender);
         let expected = open.map(|it| (it.loan.number(), it.until));
         let what = format!("(loan, deadline) at {lender:?}");
-        self.compare::<Vec<_>>(Check::Disputes, what, &got.collect(), &expected.collect());
+        let mut got: Vec<_> = got.collect();
+        if !self.model.split.is_empty() {
+            // A loan with a flag on two tags has a dispute on each.
+            got.dedup();
+        }
+        self.compare(Check::Disputes, what, &got, &expected.collect());
         Ok(())
     }
 }

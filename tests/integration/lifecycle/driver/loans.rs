@@ -7,7 +7,7 @@ use prost_types::Timestamp;
 use tonic::Code;
 
 use super::{Driver, answer_of};
-use crate::lifecycle::cast::{Lender, Loan};
+use crate::lifecycle::cast::{Identifier, Lender, Loan};
 use crate::lifecycle::cluster::timestamp;
 use crate::lifecycle::history::{Op, Status};
 use crate::lifecycle::model::{Answer, Api, Report, ends_loan, policy};
@@ -90,7 +90,10 @@ impl Driver<'_> {
     ) -> tonic::Result<Answer> {
         let (case_ref, mut platform) = (loan.number(), self.platform(loan.0));
         let idempotency_key = format!("{case_ref}/{}", report.as_of);
-        let document = self.document(loan.0, report.borrower);
+        let document = match policy::severity(report.status) {
+            Some(_) => self.id_number(loan),
+            None => self.document(loan.0, report.borrower),
+        };
         let subject =
             Some(self.first_sent_as.entry(idempotency_key.clone()).or_insert(document).subject());
         if let Some(severity) = policy::severity(report.status) {
@@ -104,13 +107,13 @@ impl Driver<'_> {
                 case_ref,
                 ..Default::default()
             }];
-            let request = v1::RaiseFlagsRequest {
-                flags,
-                idempotency_key,
-                partial: true,
-                ..Default::default()
+            let request = v1::RaiseFlagsRequest { flags, idempotency_key, ..Default::default() };
+            return match platform.raise_flags(request).await {
+                Err(status) if status.code() == Code::InvalidArgument && as_of == UNSET_TIME => {
+                    Ok(Answer::Refused)
+                }
+                response => Ok(answer_of(response?.get_ref())),
             };
-            return Ok(answer_of(platform.raise_flags(request).await?.get_ref()));
         }
         let cause = match report.status {
             Status::InError => WithdrawCause::Error,
@@ -143,6 +146,11 @@ impl Driver<'_> {
         Ok(Answer::Done)
     }
 
+    /// A flag or activity is written under the identifier given, so lenders must agree on one.
+    fn id_number(&self, loan: Loan) -> Identifier {
+        loan.1.documents(self.model.spelling(loan.0))[0]
+    }
+
     /// All flags of a loan, the latest first.
     async fn flags_of(&self, loan: Loan) -> tonic::Result<Vec<v1::FlagAccount>> {
         let request = v1::GetFlagsRequest { case_ref: loan.number(), ..Default::default() };
@@ -151,7 +159,7 @@ impl Driver<'_> {
 
     pub(super) async fn grant(&self, loan: Loan) -> tonic::Result<Answer> {
         let activities = vec![v1::ActivityDraft {
-            subject: Some(self.document(loan.0, loan.1).subject()),
+            subject: Some(self.id_number(loan).subject()),
             kind: v1::ActivityKind::Granted.into(),
             observed_at: Some(timestamp(0)),
             case_ref: loan.number(),
@@ -171,22 +179,26 @@ impl Driver<'_> {
         };
         let response = self.platform(loan.0).raise_cure(request).await?.into_inner();
         let outcome = &response.outcomes[0];
-        let says_so = !outcome.why.is_empty();
+        let says_so = !outcome.why.is_empty() && outcome.open_cases.contains(&loan.number());
         Ok(match answer_of(&response) {
             Answer::Done if says_so => Answer::Unmatched,
             answer => answer,
         })
     }
 
+    /// Disputes each flag of a loan. There is more than one only if a rotation has split the borrower.
     pub(super) async fn dispute(&mut self, loan: Loan, at: Lender) -> tonic::Result<Answer> {
-        let flag = self.flags_of(loan).await?.into_iter().find(|flag| flag.points > 0);
-        let flag = flag.ok_or_else(|| tonic::Status::not_found("the loan has no flag"))?.statement;
-        self.disputed_flags.insert((loan, self.model.borrower(loan)), flag.clone());
-        let request = v1::OpenDisputeRequest { flag, ..Default::default() };
-        match self.platform(at).open_dispute(request).await {
-            Err(status) if status.code() == Code::FailedPrecondition => Ok(Answer::Refused),
-            response => Ok(answer_of(response?.get_ref())),
+        let (person, mut answer) = (self.model.borrower(loan), Answer::Unmatched);
+        for flag in self.flags_of(loan).await?.into_iter().rev().filter(|flag| flag.points > 0) {
+            let (flag, borrower) = (flag.statement, Some(self.borrower(at, person)));
+            self.disputed_flags.insert((loan, person), flag.clone());
+            let request = v1::OpenDisputeRequest { flag, borrower, ..Default::default() };
+            answer = match self.platform(at).open_dispute(request).await {
+                Err(status) if status.code() == Code::FailedPrecondition => Answer::Refused,
+                response => answer_of(response?.get_ref()),
+            };
         }
+        Ok(answer)
     }
 
     pub(super) async fn resolve(&self, loan: Loan, outcome: v1::Outcome) -> tonic::Result<Answer> {

@@ -2,6 +2,7 @@
 
 mod books;
 mod loans;
+mod notice;
 mod people;
 mod stream;
 mod views;
@@ -177,6 +178,21 @@ impl Driver<'_> {
         v1::Borrower { identifiers, customer: String::new() }
     }
 
+    /// Names a whole person in a call that takes either form. One document is enough for a customer.
+    fn subject_or_borrower(
+        &self,
+        lender: Lender,
+        person: Person,
+    ) -> (Option<v1::Subject>, Option<v1::Borrower>) {
+        let by_document =
+            self.is_customer(lender, person) && self.model.spelling(lender) != Spelling::Reference;
+        if by_document || self.cluster.target.is_released {
+            (Some(self.document(lender, person).subject()), None)
+        } else {
+            (None, Some(self.borrower(lender, person)))
+        }
+    }
+
     /// The property that is violated if the current operation makes a node differ from the model.
     fn property(&self) -> Property {
         match self.op {
@@ -198,9 +214,13 @@ impl Driver<'_> {
         expected: &T,
     ) {
         let property = match check {
-            Check::Application | Check::Explanation | Check::Notice | Check::Stream => {
-                Property::AllViewsAgree
-            }
+            Check::Application
+            | Check::Explanation
+            | Check::Notice
+            | Check::NoticeStart
+            | Check::NoticeAdvice
+            | Check::NoticeOutlook
+            | Check::Stream => Property::AllViewsAgree,
             _ => self.property(),
         };
         if got != expected {

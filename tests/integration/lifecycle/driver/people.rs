@@ -16,6 +16,7 @@ impl Driver<'_> {
         let request = v1::CheckApplicationRequest {
             applicant: Some(self.applicant(lender, person)),
             case_ref: format!("A-{}", self.model.now),
+            partial: true,
             ..Default::default()
         };
         let mut client = ActivitiesClient::new(self.cluster.channel(lender));
@@ -34,7 +35,10 @@ impl Driver<'_> {
     }
 
     pub(super) fn applicant(&self, lender: Lender, person: Person) -> v1::Applicant {
-        person.applicant(self.model.spelling(lender))
+        match self.borrower(lender, person).customer {
+            customer if customer.is_empty() => person.applicant(self.model.spelling(lender)),
+            customer => v1::Applicant { customer, identifiers: Vec::new() },
+        }
     }
 
     /// Registers a person who is a customer in the model.
@@ -73,16 +77,21 @@ impl Driver<'_> {
         Ok(answer_of(self.platform(lender).raise_flags(request).await?.get_ref()))
     }
 
-    /// The command-line option that names a person.
-    pub(super) fn option(&self, lender: Lender, person: Person) -> String {
-        let Identifier(id_type, value) = self.document(lender, person);
-        let name = id_type.as_str_name().trim_start_matches("ID_TYPE_");
-        format!("--{} '{value}'", name.to_lowercase().replace('_', "-"))
+    /// The command-line options that name a person: one document of a customer, both of anyone else.
+    pub(super) fn options(&self, lender: Lender, person: Person) -> String {
+        let option = |Identifier(id_type, value)| {
+            let name = id_type.as_str_name().trim_start_matches("ID_TYPE_");
+            format!("--{} '{value}'", name.to_lowercase().replace('_', "-"))
+        };
+        if self.is_customer(lender, person) || self.cluster.target.is_released {
+            return option(self.document(lender, person));
+        }
+        person.documents(self.model.spelling(lender)).map(option).join(" ")
     }
 
     pub(super) fn protect(&self, lender: Lender, person: Person, verb: &str) -> tonic::Result<()> {
         self.cluster
-            .cli(lender, &format!("protect {verb} {}", self.option(lender, person)))
+            .cli(lender, &format!("protect {verb} {}", self.options(lender, person)))
             .map(drop)
     }
 
@@ -104,7 +113,7 @@ impl Driver<'_> {
         person: Person,
         command: &str,
     ) -> tonic::Result<()> {
-        let person = self.option(lender, person);
+        let person = self.options(lender, person);
         self.cluster.cli(lender, &format!("{command} {person} --by clerk --why reviewed")).map(drop)
     }
 }

@@ -30,7 +30,7 @@ impl Follower {
 }
 
 impl Driver<'_> {
-    /// A new watch of a person's document must begin with the consortium's measure.
+    /// A new watch of a person's document must begin with the measure of the look-up.
     pub(super) async fn check_new_watch(
         &self,
         lender: Lender,
@@ -41,9 +41,10 @@ impl Driver<'_> {
         let mut stream = self.platform(lender).watch_decisions(request).await?.into_inner();
         let mut got = Measure::None;
         while let Some(Kind::State(state)) = stream.message().await?.and_then(|it| it.kind) {
-            got = got.max(state.consortium.unwrap_or_default().effective());
+            got = got.max(state.apply());
         }
-        self.check_decided(Check::Stream, lender, person, got);
+        let what = format!("a new watch of {person:?} at {lender:?}");
+        self.compare(Check::Stream, what, &got, &self.applied[&(lender, person)]);
         Ok(())
     }
 

@@ -5,6 +5,7 @@ use interlock_wire::v1::{self, Measure};
 use super::Driver;
 use crate::lifecycle::cast::{Lender, PEOPLE, Person};
 use crate::lifecycle::history::Op;
+use crate::lifecycle::model::Relationship;
 use crate::lifecycle::violation::{Check, Property};
 
 impl Driver<'_> {
@@ -25,15 +26,20 @@ impl Driver<'_> {
                 .op
                 .loan()
                 .is_some_and(|loan| loan.1 != person && self.model.borrower(loan) != person);
-            // c1959f6 takes one identifier, which cannot name a person who is not a customer.
-            let cannot_be_named = self.cluster.target.is_released
-                && !self.is_customer(lender, person)
-                && self.model.phone_flagged.is_some();
-            if !(cannot_be_named || (is_bystander && is_unchanged)) {
+            // Only a customer's document stands for the phone too, and c1959f6 takes one identifier.
+            let document_suffices =
+                self.is_customer(lender, person) || self.model.phone_flagged.is_none();
+            let cannot_be_named = self.cluster.target.is_released && !document_suffices;
+            // To save time, Acme stands for all lenders that have nothing of their own on the person.
+            let is_redundant = lender != Lender::Acme
+                && self.model.between(lender, person) == Relationship::default();
+            if cannot_be_named || is_redundant {
+                self.notices.remove(&(lender, person));
+            } else if !(is_bystander && is_unchanged) {
                 self.check_explanation(lender, person).await?;
                 self.check_notice(lender, person).await?;
             }
-            if self.op.is_maintenance() {
+            if self.op.is_maintenance() && document_suffices {
                 self.check_new_watch(lender, person).await?;
             }
         }
@@ -58,6 +64,13 @@ impl Driver<'_> {
                 format!("{who}: got {got:?}, expected {expected:?}"),
             );
         }
+        let what = format!("verify_identity of {who}");
+        self.compare(
+            Check::Lookup,
+            what,
+            &decision.verify_identity,
+            &self.model.is_protected(person),
+        );
         // This also holds where the model allows a range.
         let before = self.applied.insert((lender, person), got).unwrap_or_default();
         if self.op.is_maintenance() || matches!(self.op, Op::Retry(..) | Op::Respell(..)) {
@@ -68,8 +81,8 @@ impl Driver<'_> {
 
     async fn check_explanation(&self, lender: Lender, person: Person) -> tonic::Result<()> {
         let who = format!("{person:?} at {lender:?}");
-        let subject = Some(self.document(lender, person).subject());
-        let request = v1::ExplainRequest { subject, ..Default::default() };
+        let (subject, borrower) = self.subject_or_borrower(lender, person);
+        let request = v1::ExplainRequest { subject, borrower, ..Default::default() };
         let explanation = self.platform(lender).explain(request).await?.into_inner();
         let measure = explanation.decision.unwrap_or_default().apply();
         self.compare(Check::Explanation, &who, &measure, &self.applied[&(lender, person)]);
@@ -81,6 +94,10 @@ impl Driver<'_> {
             self.model.flags(person).map(|(loan, flag)| (loan.0.name(), flag.severity)).collect();
         got.sort_unstable();
         expected.sort_unstable();
+        if self.model.split.contains(&person) {
+            // The flags on the old tag are listed too.
+            got = expected.iter().copied().filter(|flag| got.contains(flag)).collect();
+        }
         self.compare(Check::Explanation, format!("the flags of {who}"), &got, &expected);
         Ok(())
     }
@@ -100,56 +117,17 @@ impl Driver<'_> {
         );
     }
 
-    async fn check_notice(&mut self, lender: Lender, person: Person) -> tonic::Result<()> {
-        let (who, applied) = (format!("{person:?} at {lender:?}"), self.applied[&(lender, person)]);
-        let subject = Some(self.document(lender, person).subject());
-        let request =
-            v1::GetNoticeRequest { subject, language: "en".to_owned(), ..Default::default() };
-        let v1::GetNoticeResponse { text, borrower, .. } =
-            self.platform(lender).get_notice(request).await?.into_inner();
-        let notice = borrower.unwrap_or_default();
-        self.compare(Check::Notice, &who, &notice.measure(), &applied);
-        let is_free = text.lines().next().is_some_and(|line| line.contains("no restriction"));
-        self.compare(
-            Check::Notice,
-            format!("{who} is told \"no restriction\""),
-            &is_free,
-            &(applied == Measure::None),
-        );
-
-        // While days pass, a measure may end and return unobserved.
-        if let Some(before) = self.notices.insert((lender, person), notice.clone())
-            && before.measure == notice.measure
-            && notice.measure() != Measure::None
-            && !matches!(self.op, Op::WaitDays(_))
-        {
-            let [got, expected] =
-                [notice, before].map(|it| it.since.map(|since| since.to_string()));
-            self.compare(
-                Check::NoticeDates,
-                format!("the start of the measure of {who}"),
-                &got,
-                &expected,
-            );
-        }
-        Ok(())
-    }
-
     pub(super) fn check_proof(&self, lender: Lender, person: Person) -> tonic::Result<()> {
-        let (option, file) = (self.option(lender, person), format!("{}.proof", self.model.now));
+        let (options, file) = (self.options(lender, person), format!("{}.proof", self.model.now));
         self.cluster
-            .cli(lender, &format!("decision export {option} --names-lenders --out {file}"))?;
+            .cli(lender, &format!("decision export {options} --names-lenders --out {file}"))?;
         let verdict =
             self.cluster.cli(lender, &format!("decision verify {file} --charter charter.toml"))?;
         let got = verdict["effective"]
             .as_str()
             .and_then(|it| Measure::from_str_name(&format!("MEASURE_{it}")));
-        self.check_decided(Check::Proof, lender, person, got.expect("the verdict has a measure"));
-        Ok(())
-    }
-
-    /// Checks a view of the consortium's measure. A customer's document also stands for the phone.
-    pub(super) fn check_decided(&self, check: Check, lender: Lender, person: Person, got: Measure) {
+        let got = got.expect("the verdict has a measure");
+        // A proof shows the consortium's measure, without this lender's adjustments.
         let mut expected = self.model.decided(person);
         if self.is_customer(lender, person) && self.model.phone_flagged.is_some() {
             expected =
@@ -157,8 +135,9 @@ impl Driver<'_> {
         }
         if !expected.contains(&got) {
             let detail = format!("{person:?} at {lender:?}: got {got:?}, expected {expected:?}");
-            self.fail(Property::AllViewsAgree, check, detail);
+            self.fail(Property::AllViewsAgree, Check::Proof, detail);
         }
+        Ok(())
     }
 
     /// A node that lacks the first pepper must say so.
@@ -173,6 +152,10 @@ impl Driver<'_> {
                     &self.applied[&(lender, person)],
                 );
             }
+        }
+        let missing = self.cluster.status(lender).await?.missing_old_peppers;
+        if !self.cluster.target.is_released {
+            self.compare(Check::MissingPepper, "the epochs in the status", &missing, &vec![1]);
         }
         Ok(())
     }

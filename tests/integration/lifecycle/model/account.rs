@@ -45,6 +45,8 @@ pub(crate) struct Account {
     pub(crate) running: Option<Person>,
     /// The borrower who won a dispute, with no new facts since.
     pub(crate) upheld: Option<Person>,
+    /// The latest report whose flag a dispute suppressed.
+    suppressed: Option<Report>,
     /// For each person, when a dispute last lapsed or was upheld.
     pub(super) cleared_at: [i64; 2],
 }
@@ -59,8 +61,11 @@ impl Account {
         let later: Vec<Report> =
             self.delivered.iter().copied().filter(|it| it.as_of > report.as_of).collect();
         if self.delivered.contains(&report) {
-            let is_stale = report.api == Api::Reports && !later.is_empty();
-            return if is_stale { Answer::Stale } else { Answer::Repeated };
+            return match report.api {
+                Api::Reports if !later.is_empty() => Answer::Stale,
+                Api::Reports if self.suppressed == Some(report) => Answer::Suppressed,
+                _ => Answer::Repeated,
+            };
         }
         self.delivered.insert(self.delivered.len() - later.len(), report);
         // A sale says nothing about arrears, so the last report before it decides the flag.
@@ -80,6 +85,7 @@ impl Account {
         let Some(severity) = policy::severity(status) else { return Answer::Done };
         let needs_new_facts = self.upheld == Some(borrower) && report.api == Api::Reports;
         if as_of <= self.cleared_at[borrower as usize] || (needs_new_facts && !report.new_facts) {
+            self.suppressed = Some(report);
             return Answer::Suppressed;
         }
         self.upheld.take_if(|winner| *winner == borrower);

@@ -25,11 +25,12 @@ impl Model {
         LENDERS.iter().any(|lender| self.between(*lender, person).protected.is_some())
     }
 
-    /// Whether the person has loans, and the latest report of each says that nothing is overdue.
+    /// Whether the person has repaid a loan, and no other is in arrears.
     pub(crate) fn has_repaid(&self, person: Person) -> bool {
         let latest = self.accounts.values().filter_map(|account| account.delivered.last());
-        let mut own = latest.filter(|report| report.borrower == person).peekable();
-        own.peek().is_some() && own.all(|it| matches!(it.status, Status::Current | Status::Settled))
+        let mut own = latest.filter(|report| report.borrower == person);
+        self.flags(person).count() == 0
+            && own.any(|it| matches!(it.status, Status::Current | Status::Settled))
     }
 
     /// The number of lenders recently applied to, and of running loans.
@@ -67,7 +68,7 @@ impl Model {
             Some((measure, _)) => measure,
             None => limits.into_iter().flatten().fold(decided, Measure::min),
         };
-        // Manual actions name a document. Only registration ties the phone to it.
+        // Manual actions name documents. Only registration ties the phone to them.
         let apply = |decided: Measure| match local.customer {
             Some(_) => adjust(decided.max(phone)),
             None => adjust(decided).max(phone),

@@ -31,7 +31,7 @@ pub(super) enum Answer {
     Stale,
     /// A dispute keeps the flag from counting.
     Suppressed,
-    /// A cure matched no flag.
+    /// No flag matched.
     Unmatched,
     Refused,
 }
@@ -54,13 +54,15 @@ impl Dispute {
 }
 
 /// What one lender has on one person, apart from loans. Each time is an expiry.
-#[derive(Debug, Clone, Copy, Default)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(super) struct Relationship {
     pub(super) customer: Option<Group>,
     pub(super) overridden: Option<(Measure, i64)>,
     pub(super) exempted: Option<(Measure, i64)>,
     pub(super) applied: Option<i64>,
     pub(super) protected: Option<i64>,
+    /// Whether there has been a manual action, or a change of group after the first statement.
+    pub(super) was_adjusted: bool,
 }
 
 #[derive(Debug, Clone, Default)]
@@ -171,6 +173,9 @@ impl Model {
             return self.apply_to_loan(loan, op);
         }
         let now = self.now;
+        if let Op::Override(at, who, _) | Op::Exempt(at, who, _) = op {
+            self.edit(at, who).was_adjusted = true;
+        }
         match op {
             Op::Apply(at, who) => {
                 self.edit(at, who).applied = Some(now + policy::APPLICATION_WINDOW);
@@ -183,7 +188,13 @@ impl Model {
             Op::FlagPhone(_) => self.phone_flagged = Some(now + policy::FLAG_LIFE),
             Op::Protect(at, who) => self.edit(at, who).protected = Some(now + policy::FLAG_LIFE),
             Op::Unprotect(at, who) => self.edit(at, who).protected = None,
-            Op::Register(at, who, group) => self.edit(at, who).customer = Some(group),
+            Op::Register(at, who, group) => {
+                let has_history = self.first_written.contains_key(&who)
+                    || self.applied(at, who).end() > &Measure::None;
+                let it = self.edit(at, who);
+                let was_good = it.customer.replace(group) == Some(Group::Good);
+                it.was_adjusted |= has_history && was_good != (group == Group::Good);
+            }
             Op::Override(at, who, to) => {
                 self.edit(at, who).overridden = Some((to, now + ACTION_LIFE))
             }
@@ -295,7 +306,7 @@ impl Model {
         }
     }
 
-    fn advance_to(&mut self, now: i64) {
+    pub(super) fn advance_to(&mut self, now: i64) {
         self.now = now;
         let ended: Vec<Dispute> = self.disputes.extract_if(.., |it| it.until <= now).collect();
         for lapsed in ended.into_iter().filter(|it| it.is_open) {
@@ -303,6 +314,7 @@ impl Model {
         }
         for account in self.accounts.values_mut() {
             account.flag.take_if(|flag| flag.observed_at + policy::FLAG_LIFE <= now);
+            account.running.take_if(|_| policy::LOAN_WINDOW <= now);
         }
         self.phone_flagged.take_if(|until| *until <= now);
         for it in self.relationships.as_flattened_mut() {

@@ -13,6 +13,8 @@ pub(super) const FLAG_LIFE: i64 = 100 * DAY;
 pub(super) const DISPUTE_DEADLINE: i64 = 20 * DAY;
 pub(super) const DISPUTE_REST: i64 = 90 * DAY;
 pub(super) const APPLICATION_WINDOW: i64 = 7 * DAY;
+/// Every loan is granted at time 0, so this is also when loans stop counting.
+pub(super) const LOAN_WINDOW: i64 = 1_100 * DAY;
 
 const THRESHOLDS: [(Measure, u32); 5] = [
     (Measure::Observe, 10),
@@ -59,7 +61,7 @@ lenders = 2
 measure = "REDUCE_LIMIT"
 [[activity]]
 kind = "GRANTED"
-within = "1100d"
+within = "{LOAN_WINDOW}s"
 lenders = 2
 measure = "OBSERVE"
 {}"#,

@@ -1,0 +1,112 @@
+//! Checks what a borrower is told.
+
+use std::collections::BTreeSet;
+
+use interlock_wire::v1::{self, Measure};
+
+use super::Driver;
+use super::books::time;
+use crate::lifecycle::cast::{Group, Lender, Person};
+use crate::lifecycle::history::Op;
+use crate::lifecycle::violation::Check;
+
+impl Driver<'_> {
+    pub(super) async fn check_notice(
+        &mut self,
+        lender: Lender,
+        person: Person,
+    ) -> tonic::Result<()> {
+        let (who, applied) = (format!("{person:?} at {lender:?}"), self.applied[&(lender, person)]);
+        let (subject, borrower) = self.subject_or_borrower(lender, person);
+        let request =
+            v1::GetNoticeRequest { subject, borrower, language: "en".to_owned(), at: None };
+        let response = self.platform(lender).get_notice(request).await?.into_inner();
+        let notice = response.borrower.unwrap_or_default();
+        self.compare(Check::Notice, &who, &notice.measure(), &applied);
+        let is_free = response.text.lines().next().is_some_and(|it| it.contains("no restriction"));
+        let what = format!("{who} is told \"no restriction\"");
+        self.compare(Check::Notice, what, &is_free, &(applied == Measure::None));
+        self.check_start(lender, person, &notice);
+        if !self.cluster.target.is_released {
+            self.check_advice(person, &notice);
+            if !self.model.split.contains(&person) {
+                self.check_outlook(lender, person, &notice);
+            }
+        }
+        Ok(())
+    }
+
+    /// The date from which a measure applies moves only when the measure changes.
+    fn check_start(&mut self, lender: Lender, person: Person, notice: &v1::BorrowerPart) {
+        let Some(before) = self.notices.insert((lender, person), notice.clone()) else { return };
+        // Known limit: nodes keep no history of caps and manual actions, so after one of those the date can
+        // move when another of the person's tags takes over the measure.
+        let model = &self.model;
+        let has_several_tags = model.rotations > 0
+            || model.phone_flagged.is_some()
+            || model.is_protected(person)
+            || matches!(self.op, Op::Unprotect(..));
+        let local = model.between(lender, person);
+        // A milder flag on a new tag waits for the notice delay, which interrupts a capped measure.
+        let is_interrupted = model.split.contains(&person) && local.customer == Some(Group::Good);
+        if (local.was_adjusted && has_several_tags) || is_interrupted {
+            return;
+        }
+        // While days pass, a measure may end and return unobserved.
+        if before.measure == notice.measure
+            && notice.measure() != Measure::None
+            && !matches!(self.op, Op::WaitDays(_))
+        {
+            let what = format!("the start of the measure on {person:?} at {lender:?}");
+            self.compare(Check::NoticeStart, what, &time(notice.since), &time(before.since));
+        }
+    }
+
+    /// The notice gives the deadlines of open disputes, and invites no dispute that would not open.
+    fn check_advice(&self, person: Person, notice: &v1::BorrowerPart) {
+        let open = notice.disputes.iter().filter(|it| it.closed_at.is_none());
+        let got: BTreeSet<_> = open.map(|it| time(it.deadline)).collect();
+        let open = self.model.disputes.iter().filter(|it| it.is_open && it.borrower == person);
+        self.compare(
+            Check::NoticeAdvice,
+            "the deadlines",
+            &got,
+            &open.map(|it| it.until).collect(),
+        );
+        if notice.reasons.iter().any(|it| it.reason() == v1::Reason::Overdue && it.disputable) {
+            let would_open = self
+                .model
+                .flags(person)
+                .any(|(loan, _)| self.model.dispute_covering(loan).is_none());
+            self.compare(Check::NoticeAdvice, "a dispute is invited", &true, &would_open);
+        }
+    }
+
+    /// What the notice predicts must happen in the model.
+    fn check_outlook(&self, lender: Lender, person: Person, notice: &v1::BorrowerPart) {
+        let who = format!("{person:?} at {lender:?}");
+        if notice.until.is_some() {
+            let mut future = self.model.clone();
+            let expected = [-1, 0].map(|offset| {
+                future.advance_to(time(notice.until) + offset);
+                *future.applied(lender, person).end()
+            });
+            let got = [notice.measure(), notice.next_measure()];
+            self.compare(
+                Check::NoticeOutlook,
+                format!("the next change for {who}"),
+                &got,
+                &expected,
+            );
+        }
+        let mut repaid = self.model.clone();
+        repaid.accounts.values_mut().for_each(|it| (it.flag, it.running) = (None, None));
+        let helps = *repaid.applied(lender, person).end() < notice.measure();
+        self.compare(
+            Check::NoticeOutlook,
+            format!("repaying helps {who}"),
+            &notice.repayment_helps,
+            &helps,
+        );
+    }
+}

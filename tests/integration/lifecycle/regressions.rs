@@ -1,0 +1,131 @@
+//! Histories that once failed. Related ones are joined, because starting a cluster is the main cost.
+
+use interlock_wire::v1::Measure::Observe;
+use interlock_wire::v1::Outcome::{Rejected, Upheld};
+
+use super::cast::Group::Good;
+use super::cast::Lender::{Acme, Bolt, Coil};
+use super::cast::Loan;
+use super::cast::Person::{Ann, Bob};
+use super::cast::Spelling::{Mistyped, Reversed};
+#[allow(clippy::enum_glob_use, reason = "histories are pasted from failure reports")]
+use super::history::Op::{self, *};
+use super::history::Status::{Current, Overdue, Settled, Sold, WrittenOff};
+use super::{describe, driver, target};
+
+async fn check(ops: &[Op]) {
+    if let Some((violation, length)) = driver::run(&target(), ops, None).await {
+        panic!("{}", describe(&violation, &ops[..length]));
+    }
+}
+
+#[tokio::test]
+async fn a_sale_is_applied_after_its_flag_has_ended() {
+    check(&[
+        UseReports(Acme),
+        Report(Loan(Acme, Ann, 2), Overdue(29)),
+        Recall(Acme),
+        Report(Loan(Acme, Ann, 2), Sold),
+    ])
+    .await;
+}
+
+#[tokio::test]
+async fn a_measure_keeps_its_start_when_it_returns_to_a_tag() {
+    check(&[
+        Register(Bolt, Ann, Good),
+        Apply(Bolt, Ann),
+        Report(Loan(Bolt, Ann, 1), WrittenOff),
+        FlagPhone(Acme),
+        Dispute(Loan(Bolt, Ann, 1), Acme),
+        Resolve(Loan(Bolt, Ann, 1), Upheld),
+        Apply(Coil, Ann),
+    ])
+    .await;
+}
+
+mod ci {
+    use super::*;
+
+    #[tokio::test]
+    #[ignore = "slow: runs in `scripts/test ci`"]
+    async fn a_rotation_hides_nothing() {
+        check(&[
+            Report(Loan(Coil, Bob, 1), Overdue(90)),
+            Report(Loan(Bolt, Ann, 1), Overdue(29)),
+            Dispute(Loan(Bolt, Ann, 1), Acme),
+            Override(Acme, Bob, Observe),
+            Apply(Acme, Ann),
+            RotatePepper,
+            OmitPepper(Acme),
+            Prove(Acme, Ann),
+            Retry(Loan(Coil, Bob, 1), 0),
+            Report(Loan(Bolt, Ann, 1), WrittenOff),
+            Report(Loan(Coil, Bob, 1), Overdue(200)),
+            Report(Loan(Coil, Bob, 1), Current),
+        ])
+        .await;
+    }
+
+    #[tokio::test]
+    #[ignore = "slow: runs in `scripts/test ci`"]
+    async fn identifiers_resolve_to_a_person() {
+        check(&[
+            Register(Acme, Ann, Good),
+            FlagPhone(Acme),
+            Respell(Bolt, Reversed),
+            Apply(Bolt, Ann),
+            Respell(Acme, Mistyped),
+            Apply(Acme, Ann),
+            Grant(Loan(Acme, Ann, 3)),
+        ])
+        .await;
+    }
+
+    #[tokio::test]
+    #[ignore = "slow: runs in `scripts/test ci`"]
+    async fn late_flags_and_mistaken_writes_get_true_answers() {
+        check(&[
+            Delay(Loan(Acme, Ann, 1), Overdue(90)),
+            Delay(Loan(Acme, Ann, 2), Overdue(89)),
+            Report(Loan(Acme, Ann, 1), Overdue(1)),
+            Deliver(Loan(Acme, Ann, 1), 0),
+            Delay(Loan(Acme, Ann, 1), Overdue(30)),
+            Report(Loan(Acme, Ann, 2), Settled),
+            Deliver(Loan(Acme, Ann, 1), 0),
+            Deliver(Loan(Acme, Ann, 2), 0),
+            MistypeCure(Loan(Acme, Ann, 1)),
+            OmitDate(Loan(Acme, Bob, 1)),
+        ])
+        .await;
+    }
+
+    #[tokio::test]
+    #[ignore = "slow: runs in `scripts/test ci`"]
+    async fn a_dispute_is_about_one_loan() {
+        check(&[
+            Rules3,
+            Report(Loan(Acme, Ann, 2), Overdue(89)),
+            Dispute(Loan(Acme, Ann, 2), Acme),
+            Report(Loan(Acme, Ann, 1), Overdue(60)),
+            Resolve(Loan(Acme, Ann, 2), Rejected),
+            Dispute(Loan(Acme, Ann, 1), Bolt),
+            Resolve(Loan(Acme, Ann, 1), Upheld),
+        ])
+        .await;
+    }
+
+    #[tokio::test]
+    #[ignore = "slow: runs in `scripts/test ci`"]
+    async fn a_loan_on_two_tags_is_disputed_and_answered_on_both() {
+        check(&[
+            Report(Loan(Acme, Ann, 1), Overdue(90)),
+            RotatePepper,
+            Report(Loan(Acme, Ann, 1), Overdue(90)),
+            Rules3,
+            Dispute(Loan(Acme, Ann, 1), Bolt),
+            Resolve(Loan(Acme, Ann, 1), Upheld),
+        ])
+        .await;
+    }
+}

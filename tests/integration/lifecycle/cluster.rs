@@ -1,6 +1,6 @@
 //! One node process for each lender, with stepped clocks, and the operators' work on them.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use interlock_wire::v1;
 use interlock_wire::v1::operator_client::OperatorClient;
@@ -35,7 +35,8 @@ pub(super) struct Target {
 }
 
 impl Target {
-    pub(super) fn new(program: PathBuf) -> Self {
+    pub(super) fn new(program: impl AsRef<Path>) -> Self {
+        let program = program.as_ref();
         let is_released = program.ends_with("interlock-c1959f6");
         let program = program.canonicalize().expect("the program exists");
         Self { program, is_released, addresses: LENDERS.map(|_| reserve_address()) }

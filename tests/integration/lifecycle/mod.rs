@@ -47,7 +47,7 @@ mod full {
 }
 
 fn target() -> Target {
-    Target::new(std::env::var_os(PROGRAM).unwrap_or(env!("CARGO_BIN_EXE_interlock").into()).into())
+    Target::new(std::env::var_os(PROGRAM).unwrap_or(env!("CARGO_BIN_EXE_interlock").into()))
 }
 
 async fn check_seeds(default: impl FnOnce() -> Vec<u64>) {

@@ -196,7 +196,7 @@ impl Model {
                 it.was_adjusted |= has_history && was_good != (group == Group::Good);
             }
             Op::Override(at, who, to) => {
-                self.edit(at, who).overridden = Some((to, now + ACTION_LIFE))
+                self.edit(at, who).overridden = Some((to, now + ACTION_LIFE));
             }
             Op::Exempt(at, who, to) => self.edit(at, who).exempted = Some((to, now + ACTION_LIFE)),
             Op::LiftOverride(at, who) => self.edit(at, who).overridden = None,

@@ -14,7 +14,7 @@ const POLICY: &str = include_str!("../../node-config/policy.toml");
 const ID: &str = "--id-number 11010519491231002X";
 const OVERDUE: &str = "--status OVERDUE --days-overdue 95 --applied-measure LOCK";
 const FLAG: &str =
-    "flag raise --reason OVERDUE --severity HIGH --confidence 100 --applied-measure LOCK";
+    "flag raise --reason OVERDUE --severity LOW --confidence 100 --applied-measure LOCK";
 
 fn call(node: &Node, line: &str) -> CommandOutput {
     say(&line.split(' ').chain(["--node", &node.api()]).collect::<Vec<_>>())

@@ -157,6 +157,7 @@ impl Replica {
         let publish = publisher.keep_simulated(publish, feeds, &decisions.settings, &mut work)?;
         publisher.check_awaited(feeds, &mut work)?;
         publisher.key_use.check(feeds, &work.draft)?;
+        publisher.copy_disputes(feeds, &mut work)?;
         publisher.publish(publish, feeds, &mut work)?;
         for (ticket, batch) in loans {
             let result =
@@ -194,6 +195,11 @@ impl Replica {
         erasure::number_destructions(&mut work)?;
         let (changes, effects, signed) = self.finish(before, work);
         Ok(Step { changes, effects, journal: self.counters.journal, signed })
+    }
+
+    /// Provides the salts for statements that the replica writes unasked. Without a seed, it writes none.
+    pub const fn set_seed(&mut self, seed: Seed) {
+        self.publisher.seed = Some(seed);
     }
 
     /// Tells how much time has passed since the last step, by a clock that nobody can set. Without

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_record::{SubjectTag, Time};
+use interlock_record::{Dispute, SubjectTag, Time};
 
 use crate::ledger::rows::{CountersRow, StatementRow};
 use crate::ledger::{Column, Draft, Ledger};
@@ -32,6 +32,8 @@ pub(crate) struct Work<'a> {
     pub changes_now: BTreeSet<SubjectTag>,
     /// Subjects of which activities were destroyed because of their age. What changes in their past is no revision.
     pub aged: BTreeSet<SubjectTag>,
+    /// The disputes that were accepted in this step.
+    pub disputes: Vec<Dispute>,
     pub counters: CountersRow,
     /// Whether the node applies what it decides, or only journals it.
     pub mode: Mode,
@@ -58,6 +60,7 @@ impl<'a> Work<'a> {
             revisits,
             changes_now: BTreeSet::new(),
             aged: BTreeSet::new(),
+            disputes: Vec::new(),
             counters,
             mode,
             signed: None,

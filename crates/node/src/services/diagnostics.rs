@@ -30,8 +30,6 @@ pub(super) enum NotCounted {
     NoAppliedMeasure,
     #[error("it supports no measure: the policy gives flags like this one no weight")]
     NoWeight,
-    #[error("no flag on this borrower is known here")]
-    NoFlagToCure,
 }
 
 impl Diagnose for NotCounted {
@@ -53,7 +51,6 @@ impl Diagnose for NotCounted {
             Self::Expired => Code::FlagExpired.into(),
             Self::NoAppliedMeasure => Code::NoAppliedMeasure.into(),
             Self::NoWeight => Code::NoWeight.into(),
-            Self::NoFlagToCure => Code::NoFlagToCure.into(),
         }
     }
 }
@@ -87,6 +84,7 @@ impl Diagnose for NotAchieved {
     fn diagnostic(&self) -> Diagnostic {
         match &self.0 {
             Shortfall::NoCureRule => Code::NoCureRule.into(),
+            Shortfall::NothingMatched(cases) if cases.is_empty() => Code::NoFlagToCure.into(),
             Shortfall::NothingMatched(cases) => Code::NoMatchingCase.with("cases", quoted(cases)),
             Shortfall::StillFlagged(flag) => Code::StillFlagged.with("flag", flag),
         }

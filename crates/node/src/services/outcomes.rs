@@ -11,7 +11,6 @@ use tonic::Status;
 use super::diagnostics::{NotAchieved, NotCounted};
 use super::requests::Draft;
 use super::{Services, decode_row, read_store, responses};
-use crate::access::Caller;
 
 /// The most statements whose subjects are looked at on the task itself.
 const MAX_INLINE: usize = 16;
@@ -44,7 +43,6 @@ impl Services {
             })
             .await?
         };
-        let may_look_up = Caller::require()?.may_look_up();
         let charters = self.charters.now();
         let now = self.now();
         let rows = drafts.iter().zip(found).zip(&published.outcomes);
@@ -60,9 +58,6 @@ impl Services {
             let mut told = outcome_of(*outcome, changed, &draft.statement, published, &charters);
             if let Some(shortfall) = shortfall.filter(|_| told.why.is_empty()) {
                 add_shortfall(&mut told, shortfall);
-                if rows.is_empty() && may_look_up {
-                    explain(&mut told, NotCounted::NoFlagToCure);
-                }
             }
             told
         });

@@ -21,7 +21,7 @@ use anyhow::Context as _;
 use interlock_engine::ledger::rows::CountersRow;
 use interlock_engine::ledger::{Column, timer_of_key};
 use interlock_engine::replica::{
-    BrakeState, CustomersChanged, Drafted, Effect, Input, MissingHead, Replica, Step,
+    BrakeState, CustomersChanged, Drafted, Effect, Input, MissingHead, Replica, Seed, Step,
 };
 use interlock_record::{Span, Time};
 use interlock_store::Store;
@@ -122,11 +122,12 @@ pub struct WriterParts {
 /// # Errors
 /// When a thread cannot be started.
 pub fn spawn(
-    replica: Replica,
+    mut replica: Replica,
     store: Store,
     queue: WriterQueue,
     parts: WriterParts,
 ) -> std::io::Result<oneshot::Receiver<anyhow::Result<()>>> {
+    replica.set_seed(Seed::new(random()?));
     let WriterParts {
         peers,
         destructions,

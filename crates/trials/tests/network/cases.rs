@@ -2,16 +2,18 @@
 
 use std::collections::BTreeSet;
 
+use interlock_engine::ledger::rows::LoanStatus;
 use interlock_engine::replica::{
-    Input, NoEffect, Published, Shortfall, StatementOutcome, preview_recall,
+    Input, NoEffect, Published, Seed, Shortfall, StatementOutcome, preview_recall,
 };
 use interlock_record::Severity::{Critical, High, Low, Medium};
-use interlock_record::{Outcome, Recall, Statement, WithdrawCause};
+use interlock_record::{Dispute, Flag, IdType, Outcome, Recall, Statement, WithdrawCause};
+use interlock_trials::consortium::feed;
 use interlock_trials::random_statements::subject;
 
-use crate::network::lender::{Lender, case_flag, day, repaid};
+use crate::network::lender::{Lender, case_flag, day, repaid, report};
 use crate::network::publishing::done;
-use crate::network::world::{drafts, withdraw};
+use crate::network::world::{RawSigner, drafts, withdraw};
 
 fn skipped(published: &Published) -> Option<NoEffect> {
     match published.outcomes[0] {
@@ -125,4 +127,34 @@ fn a_new_pepper_shakes_off_no_dispute() {
     lender
         .publish(Statement::Resolve(interlock_record::Resolve { flag, outcome: Outcome::Upheld }));
     assert_eq!(skipped(&lender.publish(case_flag(2, "L-1", High, day(3)))), Some(NoEffect::Upheld));
+}
+
+#[test]
+fn the_issuer_carries_another_members_dispute_to_the_old_tag() {
+    let (mut lender, _) = rotated(2);
+    lender.lone.replica.set_seed(Seed::new([5; 32]));
+    let flag = lender.publish(case_flag(2, "L-1", High, day(2))).statements[0];
+    let dispute = [Statement::Dispute(Dispute { flag, ground: None })];
+    let record = RawSigner::new(&lender.lone.consortium, feed(1, 1)).sign(lender.now, &dispute);
+    lender.lone.take(lender.now, &[&record]);
+    lender.now = day(45);
+    assert_eq!([lender.flags(1), lender.flags(2)].concat(), [], "both have lapsed");
+}
+
+#[test]
+fn a_case_flagged_under_two_identifiers_ends_under_both() {
+    for ending in ["cure", "dispute", "settled", "error"] {
+        let mut lender = Lender::new(3);
+        let Statement::Flag(flag) = case_flag(1, "L-1", High, day(1)) else { unreachable!() };
+        let phone = Flag { subject: subject(2), id_type: IdType::Phone, ..flag.clone() };
+        let statements = drafts([flag, phone].map(Statement::Flag).into());
+        let step = lender.step(vec![Input::Publish { ticket: 1, statements, request: None }]);
+        match ending {
+            "cure" => _ = lender.publish(repaid(1, "L-1")),
+            "dispute" => lender.dispute(done(&step, 1).statements[0], Some(Outcome::Upheld)),
+            "settled" => _ = lender.report(report(LoanStatus::Settled, 2)),
+            _ => _ = lender.report(report(LoanStatus::ReportedInError, 2)),
+        }
+        assert_eq!([lender.flags(1), lender.flags(2)].concat(), [], "{ending}");
+    }
 }

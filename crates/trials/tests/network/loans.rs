@@ -9,12 +9,15 @@ use interlock_engine::replica::{
     Input, LoanBatch, LoanCaveat, LoanOutcome, LoanReport, LoanResult, NoEffect, StatementOutcome,
 };
 use interlock_record::Severity::{Critical, High, Low, Medium};
-use interlock_record::{IdType, Measure, Outcome, Reason, Recall, Span, Statement, WithdrawCause};
+use interlock_record::{
+    Erase, EraseGround, IdType, Measure, Outcome, Reason, Recall, Span, Statement, WithdrawCause,
+};
 use interlock_trials::checks::records;
 use interlock_trials::dice::Dice;
 
 use crate::network::lender::{Lender, batch, case_flag, day, identifier, overdue, repaid, report};
 use crate::network::simulating::set;
+use crate::network::world::withdraw;
 
 fn with_activity(mut report: LoanReport) -> LoanReport {
     report.state.granted_at = Some(day(0).micros());
@@ -111,7 +114,90 @@ fn other_content_for_the_same_time_needs_a_correction() {
     assert_eq!(kinds(&lender.report(corrected(overdue(35, 5)))), "ERROR MEDIUM");
     assert_eq!(lender.report(corrected(overdue(35, 5))).result, LoanResult::Unchanged);
     assert_eq!(kinds(&lender.report(corrected(report(Current, 5)))), "ERROR");
-    assert_eq!(kinds(&lender.report(corrected(overdue(35, 5)))), "MEDIUM");
+    let duplicate = lender.report(corrected(overdue(35, 5)));
+    assert_eq!(duplicate.caveat, Some(LoanCaveat::AlreadyCorrected));
+    assert_eq!(kinds(&lender.report(corrected(overdue(95, 5)))), "CRITICAL");
+}
+
+#[test]
+fn a_correction_to_a_sale_restores_the_report_before() {
+    for wrong in [overdue(95, 5), report(Settled, 5)] {
+        let mut lender = Lender::new(3);
+        for report in [overdue(35, 1), wrong, LoanReport { correction: true, ..report(Sold, 5) }] {
+            lender.report(report);
+        }
+        assert_eq!(lender.flags(1), [Medium]);
+    }
+}
+
+#[test]
+fn flag_and_activity_end_up_on_the_preferred_document_in_any_order() {
+    let (id, permit) = ((IdType::IdNumber, 1), (IdType::TravelPermit, 2));
+    let both = named(&[id, permit], overdue(95, 1));
+    let one = named(&[permit], with_activity(overdue(96, 2)));
+    for [first, second] in [[both.clone(), one.clone()], [one, both]] {
+        let mut lender = Lender::new(3);
+        lender.report(first);
+        assert_eq!(lender.report(second).after, Measure::Review);
+        assert_eq!([1, 2].map(|tag| lender.counting(tag)), [(vec![Critical], 1), (vec![], 0)]);
+    }
+}
+
+#[test]
+fn a_repeat_finds_a_flag_whose_pepper_was_missing() {
+    let mut lender = Lender::new(3);
+    lender.publish(case_flag(1, "L-1", High, day(1)));
+    for tags in [&[2][..], &[1, 2]] {
+        let borrower = vec![identifier(IdType::IdNumber, tags)];
+        assert_eq!(
+            lender.report(LoanReport { borrower, ..report(Settled, 5) }).result,
+            LoanResult::Stored
+        );
+    }
+    assert_eq!(lender.flags(1), []);
+}
+
+#[test]
+fn an_upheld_dispute_of_the_activity_keeps_the_loan_unflagged() {
+    let mut lender = Lender::new(3);
+    let activity = lender.report(with_activity(report(Current, 1))).ids[0];
+    lender.dispute(activity, Some(Outcome::Upheld));
+    lender.now = day(30);
+    assert_eq!(
+        lender.report(with_activity(report(Current, 24))).caveat,
+        Some(LoanCaveat::NotCounted)
+    );
+    assert!(matches!(lender.report(overdue(95, 25)).caveat, Some(LoanCaveat::Upheld(_))));
+}
+
+#[test]
+fn an_erased_flag_is_not_revived() {
+    let mut lender = Lender::new(3);
+    let statement = lender.report(overdue(95, 1)).ids[0];
+    lender.publish(withdraw(statement));
+    lender.publish(Statement::Erase(Erase { statement, ground: EraseGround::Retention }));
+    let more = named(&[(IdType::IdNumber, 1), (IdType::Phone, 2)], overdue(95, 1));
+    assert_eq!(lender.report(more).caveat, Some(LoanCaveat::FlagEnded));
+}
+
+#[test]
+fn a_report_dates_the_cure_and_its_repeat_says_what_changed_since() {
+    let mut lender = Lender::new(3);
+    // As after a restore: the statements are there, but the row is not.
+    lender.publish(case_flag(1, "L-1", High, day(1)));
+    lender.publish(repaid(1, "L-1"));
+    lender.report(report(Settled, 3));
+    assert_eq!(kinds(&lender.report(overdue(95, 4))), "CRITICAL");
+
+    let cure = lender.report(report(Settled, 5)).ids[0];
+    lender.publish(withdraw(cure));
+    assert_eq!(lender.report(report(Settled, 5)).caveat, Some(LoanCaveat::ChangedSince));
+    lender.report(report(Settled, 6));
+    for observed_at in [Some(day(7)), None] {
+        lender.publish(case_flag(1, "L-1", Low, observed_at.unwrap_or(lender.now)));
+        assert_eq!(lender.report(report(Settled, 6)).result, LoanResult::NotInEffect);
+        assert_eq!(lender.flags(1), [Low]);
+    }
 }
 
 #[test]

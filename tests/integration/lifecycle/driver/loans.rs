@@ -186,10 +186,10 @@ impl Driver<'_> {
         })
     }
 
-    /// Disputes each flag of a loan. There is more than one only if a rotation has split the borrower.
+    /// Disputes a loan's latest flag.
     pub(super) async fn dispute(&mut self, loan: Loan, at: Lender) -> tonic::Result<Answer> {
         let (person, mut answer) = (self.model.borrower(loan), Answer::Unmatched);
-        for flag in self.flags_of(loan).await?.into_iter().rev().filter(|flag| flag.points > 0) {
+        if let Some(flag) = self.flags_of(loan).await?.into_iter().find(|flag| flag.points > 0) {
             let (flag, borrower) = (flag.statement, Some(self.borrower(at, person)));
             self.disputed_flags.insert((loan, person), flag.clone());
             let request = v1::OpenDisputeRequest { flag, borrower, ..Default::default() };
@@ -198,6 +198,8 @@ impl Driver<'_> {
                 response => answer_of(response?.get_ref()),
             };
         }
+        // On receiving it, the issuer repeats the dispute on the loan's other tags.
+        self.cluster.settle(self.model.now).await?;
         Ok(answer)
     }
 

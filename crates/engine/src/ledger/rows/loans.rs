@@ -1,6 +1,6 @@
 //! The reported state of this member's loans. Times are in µs.
 
-use interlock_record::{Span, Time};
+use interlock_record::{Span, StatementId, Time};
 use prost::{Enumeration, Message};
 
 /// The status of a loan. The numbers are those of the API.
@@ -66,9 +66,9 @@ pub struct LoanRow {
     /// The report with the latest `as_of`.
     #[prost(message, required, tag = "3")]
     pub latest: LoanState,
-    /// If the loan is sold: the latest report before the sale, which determines the flag.
+    /// The latest earlier report that is not a sale. It determines the flag of a sold loan.
     #[prost(message, optional, tag = "4")]
-    pub before_sale: Option<LoanState>,
+    pub previous: Option<LoanState>,
     /// The latest request to record the activity.
     #[prost(message, optional, tag = "5")]
     pub grant: Option<GrantRow>,
@@ -93,6 +93,12 @@ pub struct LoanRow {
     /// Whether flags were only simulated at `reported_at`.
     #[prost(bool, tag = "12")]
     pub simulated: bool,
+    /// The `as_of` for which a flag was last written. It outlasts the flag's erasure.
+    #[prost(sint64, optional, tag = "13")]
+    pub flagged_as_of: Option<i64>,
+    /// Hashes of the corrections that were stored for the latest `as_of`.
+    #[prost(fixed64, repeated, tag = "14")]
+    pub corrections: Vec<u64>,
 }
 
 /// A request to record a loan's activity.
@@ -121,6 +127,15 @@ pub struct LoanIdentifierRow {
 }
 
 impl LoanRow {
+    /// How a statement is named in `derived`.
+    pub(crate) fn id_prefix(id: StatementId) -> u64 {
+        u64::from_be_bytes(*id.0.first_chunk().expect("an id has 32 bytes"))
+    }
+
+    pub(crate) fn has_derived(&self, id: StatementId) -> bool {
+        self.derived.contains(&Self::id_prefix(id))
+    }
+
     /// When the row expires.
     pub fn expires_at(&self, retention: Span) -> Time {
         Time::from_micros(self.reported_at).unwrap_or(Time::MIN).plus(retention)
@@ -129,7 +144,7 @@ impl LoanRow {
     /// The latest report that says whether the loan is in arrears. A sale does not.
     pub fn payment(&self) -> Option<&LoanState> {
         match self.latest.status() {
-            LoanStatus::Sold => self.before_sale.as_ref(),
+            LoanStatus::Sold => self.previous.as_ref(),
             _ => Some(&self.latest),
         }
     }

@@ -172,6 +172,7 @@ fn apply_statement(
             Ok(named.journaled())
         }
         Statement::Dispute(dispute) => {
+            work.disputes.push(dispute.clone());
             let named = add_reference(dispute.flag, accepted, work)?;
             count_dispute(named.subject(), accepted, work)?;
             Ok(named.journaled())

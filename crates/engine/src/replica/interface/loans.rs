@@ -89,6 +89,8 @@ pub enum LoanResult {
 pub enum LoanCaveat {
     /// A different report with the same `as_of` is stored.
     Conflict,
+    /// This correction was stored before, and another has replaced it.
+    AlreadyCorrected,
     /// The borrower cannot be compared with the stored one, whose tags are from this epoch.
     EpochUnknown(u32),
     /// A report with this later `as_of` is stored.
@@ -99,8 +101,14 @@ pub enum LoanCaveat {
     OverDailyLimit,
     /// The breaker holds the flag's record, which has this sequence number (0 in a preview).
     Held(u64),
-    /// A dispute that covers the loan was upheld at this time.
+    /// A dispute of the loan was upheld at this time.
     Upheld(Time),
+    /// A dispute whose scope contains the loan was upheld at this time, after `as_of`.
+    UpheldLater(Time),
+    /// Another call has changed the loan's statements since this report was stored.
+    ChangedSince,
+    /// The requested activity is too old to count, or a dispute or another call has ended it.
+    NotCounted,
     /// The flag for this state was withdrawn, was recalled or has lapsed.
     FlagEnded,
     /// Another call reported the loan as repaid at this time, after `as_of`.

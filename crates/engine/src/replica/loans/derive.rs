@@ -4,20 +4,18 @@
 //! and reporting again after a restore writes nothing twice.
 
 use interlock_record::{
-    Activity, ActivityKind, Cure, CureKind, Flag, IdType, Measure, Outcome, Reason, Severity, Span,
-    Statement, StatementId, Time, WithdrawCause,
+    Cure, CureKind, Flag, IdType, Measure, Outcome, Reason, Severity, Span, Statement, StatementId,
+    Time, WithdrawCause,
 };
 
 use crate::evidence;
 use crate::ledger::rows::{LoanState, LoanStatus, measure};
 use crate::local::IdentifierTags;
-use crate::replica::erasure::activity_kept;
 use crate::replica::interface::LoanCaveat;
+use crate::replica::loans::activity::grants;
 use crate::replica::loans::merge::{MergedLoan, time};
-use crate::replica::publish::{
-    FanOut, History, KnownFlag, TagHistory, activities_of_case, is_signed_case, withdrawal,
-};
-use crate::timeline::{DisputeState, Standing, dispute_of};
+use crate::replica::publish::{FanOut, History, KnownFlag, TagHistory, is_signed_case, withdrawal};
+use crate::timeline::{DisputeState, Standing};
 
 /// A flag observed this shortly before its record was raised without `observed_at`.
 const UNDATED_WITHIN: Span = Span::from_secs(1);
@@ -40,49 +38,33 @@ pub(super) fn derive(number: &str, loan: &MergedLoan, history: &History<'_>) -> 
     let derived = Derived { upheld_at: loan.row.upheld_at, ..Derived::default() };
     let mut this = Derivation { number, loan, history, derived };
     this.retract();
+    if loan.row.latest.status() == LoanStatus::Sold {
+        this.withdraw_corrected();
+    }
     if let Some(state) = loan.row.payment() {
         this.derived.caveat = this.follow(state).err();
     }
     if loan.row.latest.status() == LoanStatus::Sold {
         // A sale calls for no flag, so it succeeds even if the earlier one no longer counts.
         this.derived.caveat.take_if(|it| {
-            matches!(it, LoanCaveat::FlagEnded | LoanCaveat::TooOld | LoanCaveat::Upheld(_))
+            matches!(
+                it,
+                LoanCaveat::FlagEnded
+                    | LoanCaveat::TooOld
+                    | LoanCaveat::Upheld(_)
+                    | LoanCaveat::UpheldLater(_)
+            )
         });
     }
     this.follow_activity();
     this.derived
 }
 
-/// How a statement is named in [`LoanRow::derived`](crate::ledger::rows::LoanRow::derived).
-pub(super) fn id_prefix(id: StatementId) -> u64 {
-    u64::from_be_bytes(*id.0.first_chunk().expect("an id has 32 bytes"))
-}
-
-/// This member's GRANTED activities with a loan number on one tag.
-pub(super) fn grants<'a>(
-    history: &History<'_>,
-    on: &'a TagHistory<'_>,
-    number: &str,
-) -> Vec<(StatementId, &'a evidence::Activity)> {
-    let own = activities_of_case(&on.known, history.reader.member, (on.tag, number));
-    let all = on.known.ids.activities.iter().copied().zip(&on.known.evidence.activities);
-    all.filter(|(id, it)| it.kind == ActivityKind::Granted && own.iter().any(|own| own.id == *id))
-        .collect()
-}
-
-/// Whether a dispute has ended an activity.
-pub(super) fn is_disproved(history: &History<'_>, activity: &evidence::Activity) -> bool {
-    dispute_of(history.reader.charters.policies(), activity).is_some_and(|it| match it.answer {
-        Some((_, outcome)) => outcome != Outcome::Rejected,
-        None => it.deadline <= history.reader.now,
-    })
-}
-
-struct Derivation<'a> {
-    number: &'a str,
-    loan: &'a MergedLoan,
-    history: &'a History<'a>,
-    derived: Derived,
+pub(super) struct Derivation<'a> {
+    pub number: &'a str,
+    pub loan: &'a MergedLoan,
+    pub history: &'a History<'a>,
+    pub derived: Derived,
 }
 
 impl<'a> Derivation<'a> {
@@ -125,12 +107,14 @@ impl<'a> Derivation<'a> {
     }
 
     fn cure(&mut self, state: &LoanState) -> Result<(), LoanCaveat> {
-        self.withdraw_corrected(state);
+        self.withdraw_corrected();
         let open: Vec<_> = self.flags().into_iter().filter(|it| self.is_open(it)).collect();
         let as_of = time(state.as_of);
         // An undated flag shows when it was sent, not when the loan was last seen unpaid.
         let yields = |it: &KnownFlag<'_>| {
             it.placed.position.time.since(it.flag.observed_at) < UNDATED_WITHIN
+                && (self.loan.stored.payment() != Some(state)
+                    || it.placed.position.time.micros() <= self.loan.stored.reported_at)
                 && (state.status() == LoanStatus::Settled
                     || it.flag.observed_at < as_of.plus(Span::from_days(1)))
         };
@@ -170,18 +154,23 @@ impl<'a> Derivation<'a> {
         };
         flag.subject = self.history.tag_for_flag(identifier, &flag);
         let facts = |it: &Flag| (it.severity, it.applied_measure);
-        let same = self.flags().pop();
+        let same = self
+            .flags()
+            .into_iter()
+            .max_by_key(|it| (it.placed.position.time, it.on.tag == flag.subject));
         let same = same.filter(|it| self.is_as_of(it, state) && facts(it.flag) == facts(&flag));
-        self.derived.was_flagged = same.is_some();
+        self.derived.was_flagged =
+            same.is_some() || self.loan.row.flagged_as_of == Some(state.as_of);
         if let Some(same) = same.filter(|it| self.is_open(it) && it.flag.id_type == id_type) {
             if same.account().standing == Standing::Held {
                 return Err(LoanCaveat::Held(same.placed.position.sequence));
             }
         } else {
-            self.withdraw_corrected(state);
+            self.withdraw_corrected();
             self.check_disputes(&flag)?;
             self.check_age(&flag)?;
-            if same.is_some_and(|it| !self.is_open(&it)) && !self.loan.is_correction {
+            let has_ended = self.derived.was_flagged && same.is_none_or(|it| !self.is_open(&it));
+            if has_ended && !self.loan.is_correction {
                 return Err(LoanCaveat::FlagEnded);
             }
             self.replace_on_other_tags(&flag);
@@ -197,17 +186,16 @@ impl<'a> Derivation<'a> {
         }
     }
 
-    /// The preferred identifier, unless the case is already on another document or is disputed elsewhere.
+    /// The preferred identifier, unless moving there would shake off a dispute.
     fn identifier_for_flag(&self) -> Option<(&'a IdentifierTags, IdType)> {
         let flags = self.flags();
-        let holds_case = |identifier: &&IdentifierTags| {
-            flags.iter().rfind(|it| identifier.all.contains(&it.on.tag)).is_some_and(|it| {
-                (it.flag.id_type.is_document() && it.is_live())
-                    || it.dispute() != DisputeState::Quiet
+        let is_disputed = |identifier: &&IdentifierTags| {
+            flags.iter().any(|it| {
+                identifier.all.contains(&it.on.tag) && it.dispute() != DisputeState::Quiet
             })
         };
         let borrower = &self.loan.borrower;
-        let identifier = borrower.iter().find(holds_case).or(borrower.first())?;
+        let identifier = borrower.iter().find(is_disputed).or(borrower.first())?;
         Some((identifier, identifier.id_type?))
     }
 
@@ -222,6 +210,7 @@ impl<'a> Derivation<'a> {
             .filter(|it| it.names_case)
             .map(|it| it.at)
             .chain(conceded.map(|(placed, _)| placed.position.time))
+            .chain(self.activity_upheld_at())
             .chain(self.loan.row.upheld_at.map(time))
             .max()
             .filter(|at| flags.iter().all(|it| it.flag.observed_at <= *at))
@@ -229,8 +218,10 @@ impl<'a> Derivation<'a> {
         self.derived.upheld_at = upheld_at.map(Time::micros);
         // Whichever loan was disputed, the engine ignores flags in its scope that were observed earlier.
         let settles = upheld().map(|it| it.at).find(|at| flag.observed_at <= *at);
-        if let Some(at) = upheld_at.or(settles) {
-            return Err(LoanCaveat::Upheld(at));
+        if let Some(caveat) =
+            upheld_at.map(LoanCaveat::Upheld).or(settles.map(LoanCaveat::UpheldLater))
+        {
+            return Err(caveat);
         }
         if closed.iter().any(|it| it.outcome.is_none() && flag.observed_at <= it.at) {
             return Err(LoanCaveat::FlagEnded);
@@ -261,84 +252,29 @@ impl<'a> Derivation<'a> {
     }
 
     fn replace_on_other_tags(&mut self, flag: &Flag) {
-        let (same_type, others): (Vec<_>, Vec<_>) =
-            self.flags().into_iter().partition(|it| it.flag.id_type == flag.id_type);
+        // A flag that the lender raised under another identifier stays while it is true.
+        let (kept, others): (Vec<_>, Vec<_>) = self.flags().into_iter().partition(|it| {
+            it.flag.id_type == flag.id_type || !self.loan.row.has_derived(it.placed.id)
+        });
         let Derived { statements, links, .. } = &mut self.derived;
         let moved = others.iter().filter(|it| it.is_live());
         statements.extend(moved.map(|it| withdrawal(it.placed.id, WithdrawCause::ExpiredEarly)));
         if let Some(on) = self.history.tag(flag.subject) {
-            links.replace(flag, on, &same_type);
+            links.replace(flag, on, &kept);
             statements.append(&mut links.statements);
         }
     }
 
     /// A corrected report was wrong, so its flag is a mistake and not history.
-    fn withdraw_corrected(&mut self, state: &LoanState) {
+    fn withdraw_corrected(&mut self) {
         for it in self.flags() {
-            if self.loan.is_correction && self.is_as_of(&it, state) {
+            if self.loan.is_correction && self.is_as_of(&it, &self.loan.row.latest) {
                 self.withdraw_as_error(it.placed.id);
             }
         }
     }
 
-    fn follow_activity(&mut self) {
-        let (history, row) = (self.history, &self.loan.row);
-        let mut known: Vec<_> =
-            self.borrower_tags().flat_map(|on| grants(history, on, self.number)).collect();
-        let is_disproved = known.iter().any(|(_, it)| is_disproved(history, it));
-        let requested = row.grant.map(|grant| time(grant.granted_at));
-        let previous = self.loan.stored.grant.map(|grant| time(grant.granted_at));
-        for (id, it) in &known {
-            let is_misdated = previous != requested && requested != Some(it.observed_at);
-            if is_misdated && self.is_derived(*id) {
-                self.withdraw_as_error(*id);
-            }
-        }
-        known.retain(|(id, _)| !self.is_retracted(*id));
-        known.sort_by_key(|(_, it)| it.position);
-        let mut running = known.iter().filter(|(_, it)| it.withdrawn_at.is_none());
-        let cause = match row.latest.status() {
-            LoanStatus::Settled => WithdrawCause::Repaid,
-            LoanStatus::Sold => WithdrawCause::Other,
-            _ if is_disproved || running.next().is_some() => return,
-            _ => return self.record_activity(requested, known.last().copied()),
-        };
-        self.derived.statements.extend(running.map(|(id, _)| withdrawal(*id, cause)));
-    }
-
-    /// Records a running loan if a report asked for it, or if an earlier report had ended it.
-    fn record_activity(
-        &mut self,
-        mut granted_at: Option<Time>,
-        ended: Option<(StatementId, &evidence::Activity)>,
-    ) {
-        if let Some((id, activity)) = ended
-            && let Some((end, cause)) = self.history.withdrawals(id).last()
-        {
-            let is_later = end.position.time >= time(self.loan.row.latest.as_of);
-            if cause == WithdrawCause::DisputeUpheld || (is_later && self.overrules_report(end.id))
-            {
-                return;
-            }
-            if cause != WithdrawCause::Error && self.is_derived(end.id) {
-                granted_at = granted_at.or(Some(activity.observed_at));
-            }
-        }
-        let kind = ActivityKind::Granted;
-        if let Some(observed_at) = granted_at.min(Some(self.history.reader.now))
-            && observed_at.plus(activity_kept(kind)) > self.history.reader.now
-            && let Some(identifier) = self.loan.borrower.first()
-            && let Some(id_type) = identifier.id_type
-        {
-            let subject = self.history.tag_for_activity(identifier, kind);
-            let case_ref = Some(self.number.to_owned());
-            let activity =
-                Activity { subject, id_type, kind, observed_at, case_ref, journey: None };
-            self.derived.statements.push(Statement::Activity(activity));
-        }
-    }
-
-    fn borrower_tags(&self) -> impl Iterator<Item = &'a TagHistory<'a>> + use<'a> {
+    pub(super) fn borrower_tags(&self) -> impl Iterator<Item = &'a TagHistory<'a>> + use<'a> {
         let history = self.history;
         self.loan.tags().filter_map(move |tag| history.tag(tag))
     }
@@ -378,19 +314,15 @@ impl<'a> Derivation<'a> {
     }
 
     /// Whether a statement prevails over a report that is older than it.
-    fn overrules_report(&self, id: StatementId) -> bool {
-        !self.loan.is_correction && !self.is_derived(id) && !self.is_retracted(id)
+    pub(super) fn overrules_report(&self, id: StatementId) -> bool {
+        !self.loan.is_correction && !self.loan.row.has_derived(id) && !self.is_retracted(id)
     }
 
-    fn is_derived(&self, id: StatementId) -> bool {
-        self.loan.row.derived.contains(&id_prefix(id))
-    }
-
-    fn is_retracted(&self, id: StatementId) -> bool {
+    pub(super) fn is_retracted(&self, id: StatementId) -> bool {
         self.derived.statements.contains(&withdrawal(id, WithdrawCause::Error))
     }
 
-    fn withdraw_as_error(&mut self, id: StatementId) {
+    pub(super) fn withdraw_as_error(&mut self, id: StatementId) {
         let is_done = self.history.withdrawals(id).any(|(_, cause)| cause == WithdrawCause::Error);
         if !is_done && !self.is_retracted(id) {
             self.derived.statements.push(withdrawal(id, WithdrawCause::Error));

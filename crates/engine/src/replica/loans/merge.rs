@@ -2,6 +2,8 @@
 //! result does not depend on the order of delivery.
 
 use interlock_record::{IdType, SubjectTag, Time};
+use prost::Message as _;
+use sha2::{Digest as _, Sha256};
 
 use crate::ledger::rows::{GrantRow, LoanIdentifierRow, LoanRow, LoanState, LoanStatus};
 use crate::local::IdentifierTags;
@@ -18,12 +20,14 @@ pub(super) struct MergedLoan {
     /// The merged row, except for its identifiers.
     pub row: LoanRow,
     pub borrower: Vec<IdentifierTags>,
-    /// Tags on which all statements of the loan were a mistake.
+    /// The identifiers under which the loan was reported by mistake.
+    pub former: Vec<IdentifierTags>,
+    /// All tags that belong with them, once the loan is adopted.
     pub retracted: Vec<SubjectTag>,
     /// Whether the report that is now the latest is a correction.
     pub is_correction: bool,
     pub borrower_corrected: bool,
-    has_new_identifier: bool,
+    pub has_new_identifier: bool,
 }
 
 impl MergedLoan {
@@ -34,6 +38,7 @@ impl MergedLoan {
             borrower: borrower_of(&stored),
             row: stored.clone(),
             stored,
+            former: Vec::new(),
             retracted: Vec::new(),
             is_correction: false,
             borrower_corrected: false,
@@ -73,11 +78,19 @@ impl MergedLoan {
         }
         let before = (self.row.clone(), self.borrower.len());
         if is_later || (report.correction && (is_other || state != latest)) {
-            let is_sale = state.status() == LoanStatus::Sold && !self.borrower.is_empty();
-            self.row.before_sale = self.row.payment().filter(|_| is_sale).cloned();
+            if is_later {
+                self.row.previous =
+                    self.row.payment().filter(|_| !self.borrower.is_empty()).cloned();
+                self.row.corrections.clear();
+            } else if self.row.corrections.contains(&fingerprint(report)) {
+                return Err(LoanCaveat::AlreadyCorrected);
+            }
+            self.row.corrections.extend(report.correction.then(|| fingerprint(report)));
             self.row.grant.take_if(|grant| grant.as_of == state.as_of);
             self.row.latest = state.clone();
-            self.is_correction = report.correction;
+            // A later sale says nothing about the flag, so it cannot correct it.
+            self.is_correction =
+                report.correction && !(is_later && state.status() == LoanStatus::Sold);
             if is_error {
                 self.add_identifiers(&report.borrower);
             }
@@ -93,9 +106,10 @@ impl MergedLoan {
 
     /// Forgets the borrower and everything that was reported about them.
     fn retract(&mut self) {
-        self.retracted.extend(self.borrower.drain(..).flat_map(|it| it.all));
+        self.former.append(&mut self.borrower);
         let row = &mut self.row;
-        (row.before_sale, row.grant, row.new_facts_at, row.upheld_at) = (None, None, None, None);
+        row.flagged_as_of = None;
+        (row.previous, row.grant, row.new_facts_at, row.upheld_at) = (None, None, None, None);
     }
 
     /// Merges what remains true of a report after later ones.
@@ -107,7 +121,7 @@ impl MergedLoan {
         }
         if state.status() == LoanStatus::ReportedInError {
             row.voided_at = Some(as_of);
-            row.before_sale.take_if(|it| it.as_of < as_of);
+            row.previous.take_if(|it| it.as_of < as_of);
             row.grant.take_if(|it| it.as_of < as_of);
             row.new_facts_at.take_if(|it| *it < as_of);
             return;
@@ -115,9 +129,9 @@ impl MergedLoan {
         let wins = |stored| Some(as_of) > stored || (report.correction && Some(as_of) == stored);
         if row.latest.status() == LoanStatus::Sold
             && state.status() != LoanStatus::Sold
-            && wins(row.before_sale.as_ref().map(|it| it.as_of))
+            && wins(row.previous.as_ref().map(|it| it.as_of))
         {
-            row.before_sale = Some(state.clone());
+            row.previous = Some(state.clone());
         }
         if let Some(granted_at) = state.granted_at
             && wins(row.grant.map(|it| it.as_of))
@@ -172,6 +186,13 @@ pub(super) fn time(micros: i64) -> Time {
 /// The parts of a state in which two reports with one `as_of` can contradict each other.
 const fn facts(state: &LoanState) -> (i32, u32, u32, Option<i64>) {
     (state.status, state.days_overdue, state.applied_measure, state.granted_at)
+}
+
+fn fingerprint(report: &LoanReport) -> u64 {
+    let tag = report.borrower.first().and_then(|it| it.all.first()).map_or([0; 32], |tag| tag.0);
+    let hash =
+        Sha256::new().chain_update(tag).chain_update(report.state.encode_to_vec()).finalize();
+    u64::from_be_bytes(*hash.first_chunk().expect("a hash has 32 bytes"))
 }
 
 fn overlap(one: &IdentifierTags, other: &IdentifierTags) -> bool {

@@ -2,6 +2,8 @@
 //! evidence, and `plan` applies the limits. This module signs the statements and stores the rows in
 //! the same step.
 
+mod activity;
+mod adopt;
 mod derive;
 mod merge;
 mod plan;
@@ -16,7 +18,7 @@ use crate::replica::erasure::destroy_loan;
 use crate::replica::interface::{
     Drafted, LoanBatch, LoanCaveat, LoansReported, PublishRefused, Seed,
 };
-use crate::replica::loans::derive::{grants, id_prefix, is_disproved};
+use crate::replica::loans::activity::{grants, is_disproved};
 use crate::replica::loans::merge::borrower_of;
 use crate::replica::loans::plan::{LoanWrite, Plan, plan};
 use crate::replica::publish::{EvidenceReader, Publisher, drop_simulated_case, reader};
@@ -90,7 +92,7 @@ pub(crate) fn report_loans(
             let outcome = &mut answer.outcomes[write.report];
             for (statement, (id, sequence)) in write.derived.statements.iter().zip(&mut signed) {
                 outcome.ids.push(id);
-                write.loan.row.derived.push(id_prefix(id));
+                write.loan.row.derived.push(LoanRow::id_prefix(id));
                 answer.sequence = sequence;
                 if write.is_held && matches!(statement, Statement::Flag(_)) {
                     outcome.caveat = Some(LoanCaveat::Held(sequence));

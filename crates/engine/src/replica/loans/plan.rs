@@ -12,7 +12,8 @@ use crate::replica::accept::Feeds;
 use crate::replica::interface::{
     LoanBatch, LoanCaveat, LoanOutcome, LoanResult, MAX_FLAGS_ON_SUBJECT_A_DAY,
 };
-use crate::replica::loans::derive::{Derived, derive, id_prefix};
+use crate::replica::loans::adopt::adopt;
+use crate::replica::loans::derive::{Derived, derive};
 use crate::replica::loans::merge::{MergedLoan, time};
 use crate::replica::publish::{EvidenceReader, History, TagHistory};
 use crate::timeline::timeline;
@@ -94,14 +95,27 @@ impl Planner<'_> {
     fn add(&mut self, number: &str, reports: &[usize]) -> Result<(), LedgerFault> {
         let mut loan = MergedLoan::new(self.reader.loan_row(number)?);
         let report = self.merge(&mut loan, reports);
-        let history = self.reader.history(loan.tags().chain(loan.retracted.iter().copied()))?;
-        let named = self.batch.reports[report].borrower.iter().flat_map(|it| it.all.clone());
+        let history = adopt(number, &mut loan, self.reader)?;
+        // After an error report, the loan has no borrower left.
+        let mut named: Vec<_> = loan.tags().collect();
+        named.extend(self.batch.reports[report].borrower.iter().flat_map(|it| &it.all));
         let named = self.reader.history(named)?;
         let before = self.measure(&named);
         let mut derived = derive(number, &loan, &history);
         let simulated = self.split_simulated(&mut derived);
         // A report that changes nothing writes nothing, but its caller still learns the caveat.
-        let admitted = loan.is_changed().then(|| self.admit(&mut derived, &history));
+        let is_accepted =
+            reports.iter().any(|it| self.plan.outcomes[*it].result != LoanResult::Refused);
+        let admitted =
+            (is_accepted && loan.is_changed()).then(|| self.admit(&mut derived, &history));
+        if !derived.statements.is_empty() {
+            let result = &mut self.plan.outcomes[report].result;
+            if admitted.is_none() {
+                derived.caveat = derived.caveat.or(Some(LoanCaveat::ChangedSince));
+            } else if *result == LoanResult::Unchanged {
+                *result = LoanResult::Stored;
+            }
+        }
         let after = if admitted.is_some() && !derived.statements.is_empty() {
             self.measure(&named)
         } else {
@@ -234,18 +248,23 @@ impl Planner<'_> {
         let now = self.reader.now;
         row.reported_at = now.micros();
         row.epoch = self.reader.charters.at(now).pepper_epoch;
+        if derived.statements.iter().any(is_flag) {
+            row.flagged_as_of = row.payment().map(|state| state.as_of);
+        }
         row.upheld_at = derived.upheld_at;
-        row.derived.retain(|prefix| history.own_statements().any(|it| id_prefix(it.id) == *prefix));
+        row.derived.retain(|prefix| {
+            history.own_statements().any(|it| LoanRow::id_prefix(it.id) == *prefix)
+        });
     }
 }
 
 /// A repeat gets the same warning result as the first attempt, whose answer may have been lost.
 const fn qualified(result: LoanResult, derived: &Derived) -> LoanResult {
-    use LoanCaveat::{Held, NoAppliedMeasure, NoWeight, Simulated};
+    use LoanCaveat::{Held, NoAppliedMeasure, NoWeight, NotCounted, Simulated};
     match (derived.caveat, result) {
         (Some(Held(_)), _) => LoanResult::Held,
         // These are the lender's or the consortium's own choices.
-        (None | Some(Simulated | NoAppliedMeasure | NoWeight), _) => result,
+        (None | Some(Simulated | NoAppliedMeasure | NoWeight | NotCounted), _) => result,
         (_, LoanResult::Unchanged) if derived.was_flagged => result,
         _ => LoanResult::NotInEffect,
     }

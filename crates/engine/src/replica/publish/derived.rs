@@ -5,10 +5,11 @@ use interlock_record::{Statement, StatementId};
 use crate::ledger::LedgerFault;
 use crate::replica::accept::Feeds;
 use crate::replica::interface::{Drafted, Effect, PublishRefused};
-use crate::replica::publish::Publisher;
 use crate::replica::publish::cases::{seal_cases, seal_notices};
+use crate::replica::publish::fan_out::copies_of_dispute;
 use crate::replica::publish::pack::{Pack, split_into_bodies};
 use crate::replica::publish::skip::WrittenPart;
+use crate::replica::publish::{Publisher, reader};
 use crate::replica::work::Work;
 
 /// A ticket for which no caller waits.
@@ -30,6 +31,34 @@ impl Publisher {
             (None, Some(pending)) => Err(PublishRefused::SignerFailed(pending.why.clone())),
             (None, None) => Ok(()),
         })
+    }
+
+    /// Repeats other members' disputes of this member's flags on the other tags of the same case. Only
+    /// the issuer can tell that two flags are about one loan.
+    pub(crate) fn copy_disputes(
+        &mut self,
+        feeds: &mut Feeds,
+        work: &mut Work<'_>,
+    ) -> Result<(), LedgerFault> {
+        for dispute in std::mem::take(&mut work.disputes) {
+            if self.seed.is_some() && !copies_of_dispute(&dispute, reader(feeds, work))?.is_empty()
+            {
+                self.disputes.insert(dispute.flag, dispute);
+            }
+        }
+        if self.disputes.is_empty() || self.not_signing(feeds, work.now).is_some() {
+            return Ok(());
+        }
+        for dispute in std::mem::take(&mut self.disputes).into_values() {
+            self.retry_pending(feeds, work)?;
+            let Some(seed) = &mut self.seed else { return Ok(()) };
+            let copies = copies_of_dispute(&dispute, reader(feeds, work))?.into_iter();
+            let drafts: Vec<_> = copies.map(|copy| Drafted::new(seed.bytes(), copy)).collect();
+            // Retrying in every step would stall the writer while a signer is down. The borrower's notice then
+            // offers the copy for a dispute of its own.
+            _ = self.sign_derived(&drafts, feeds, work)?;
+        }
+        Ok(())
     }
 
     /// Signs all of the statements or none. Call [`Self::check_up_to_date`] first.

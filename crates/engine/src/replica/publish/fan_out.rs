@@ -10,8 +10,10 @@ use interlock_record::{
 
 use crate::ledger::rows::{CaseLinkRow, LocalRow, Placed};
 use crate::ledger::{Draft, LedgerFault, row};
-use crate::replica::index::subject_of;
+use crate::local::IdentifierTags;
+use crate::replica::index::{subject_of, target};
 use crate::replica::interface::Drafted;
+use crate::replica::publish::activity_cases::own_case_number;
 use crate::replica::publish::history::{EvidenceReader, KnownFlag, TagHistory};
 use crate::timeline::DisputeState;
 
@@ -35,8 +37,11 @@ impl FanOut {
                     fan_out.replace(flag, on, &history.own_flags(|it| it.is_replaced_by(flag)));
                 }
             }
-            Statement::Cure(cure) if draft.has_several_tags() => {
-                let history = reader.history(draft.tags())?;
+            Statement::Cure(cure) => {
+                let mut history = reader.history(draft.tags())?;
+                if let Some(case) = &cure.case_ref {
+                    history.add_siblings(case, |_| true)?;
+                }
                 let others = history.tags.iter().filter(|on| on.tag != cure.subject);
                 for other in others.filter(|on| on.flags().any(|it| it.is_covered_by(cure))) {
                     let copy = Cure { subject: other.tag, ..cure.clone() };
@@ -49,7 +54,8 @@ impl FanOut {
             Statement::Withdraw(Withdraw { statement: target, .. })
             | Statement::Dispute(Dispute { flag: target, .. })
             | Statement::Resolve(Resolve { flag: target, .. }) => {
-                fan_out.statements = on_linked_tags(draft, *target, reader)?;
+                fan_out.statements =
+                    on_linked_tags(&draft.statement, *target, &draft.borrower, reader)?;
             }
             _ => {}
         }
@@ -99,16 +105,48 @@ fn signed(on: &TagHistory<'_>, case: Option<&str>) -> SignedCase {
     (on.tag, case.map(|case| on.signed_case(case)))
 }
 
+/// The disputes that extend an open one of this member's flag to the case's other tags.
+pub(super) fn copies_of_dispute(
+    dispute: &Dispute,
+    reader: EvidenceReader<'_>,
+) -> Result<Vec<Statement>, LedgerFault> {
+    let own = target(reader.ledger, dispute.flag)?.filter(|it| it.position.member == reader.member);
+    let Some(tag) = own.and_then(|it| it.subject).filter(|_| reader.policy().own_disputes()) else {
+        return Ok(Vec::new());
+    };
+    let is_open = |it: KnownFlag<'_>| {
+        it.placed.id == dispute.flag && matches!(it.dispute(), DisputeState::Open { .. })
+    };
+    let copies = on_linked_tags(&Statement::Dispute(dispute.clone()), dispute.flag, &[], reader)?;
+    Ok(if !copies.is_empty() && reader.tag(tag)?.flags().any(is_open) {
+        copies
+    } else {
+        Vec::new()
+    })
+}
+
 /// Repeats a withdrawal, dispute or answer for the copies of its target.
 fn on_linked_tags(
-    draft: &Drafted,
+    statement: &Statement,
     target: StatementId,
+    borrower: &[IdentifierTags],
     reader: EvidenceReader<'_>,
 ) -> Result<Vec<Statement>, LedgerFault> {
     let Some(tag) = subject_of(reader.ledger, target)? else { return Ok(Vec::new()) };
-    let links = row::<LocalRow>(reader.ledger, tag.as_bytes())?.unwrap_or_default().case_links;
+    let mut links = row::<LocalRow>(reader.ledger, tag.as_bytes())?.unwrap_or_default().case_links;
+    // A withdrawal names one flag, but a dispute is about the loan under all its identifiers.
+    let is_withdrawal = matches!(statement, Statement::Withdraw(_));
+    if !is_withdrawal && let Some(number) = own_case_number(reader.ledger, target)? {
+        let case = Some(reader.tag(tag)?.signed_case(&number));
+        links.extend(reader.siblings(target, &number)?.into_iter().map(|flag| CaseLinkRow {
+            case: case.clone(),
+            other: flag.subject.0.to_vec(),
+            other_case: flag.case_ref,
+        }));
+    }
     let linked = links.iter().filter_map(|link| SubjectTag::from_slice(&link.other));
-    let named = draft.identifier_of(tag).into_iter().flat_map(|it| it.all.iter().copied());
+    let named =
+        borrower.iter().filter(|it| it.all.contains(&tag)).flat_map(|it| it.all.iter().copied());
     let others = reader.history(linked.chain(named).filter(|other| *other != tag))?;
     if others.tags.is_empty() {
         return Ok(Vec::new());
@@ -122,7 +160,7 @@ fn on_linked_tags(
             .iter()
             .any(|it| it.case == *case && it.other == other.0 && it.other_case == *other_case)
     };
-    Ok(match (&target.statement, &draft.statement) {
+    Ok(match (&target.statement, statement) {
         (Statement::Cure(cure), Statement::Withdraw(withdraw)) => {
             let copies = others.own_statements().filter(|it| {
                 it.position.time == target.position.time
@@ -132,14 +170,14 @@ fn on_linked_tags(
             copies.map(|it| withdrawal(it.id, withdraw.cause)).collect()
         }
         (Statement::Flag(flag), statement) => {
-            let binds_all_cases = !matches!(statement, Statement::Withdraw(_))
-                && !reader.policy().has_case_disputes();
+            let binds_all_cases = !is_withdrawal && !reader.policy().has_case_disputes();
             let is_copy = |it: &KnownFlag<'_>| {
-                it.placed.position.member == target.position.member
-                    && (it.flag.reason, it.flag.id_type) == (flag.reason, flag.id_type)
-                    && (binds_all_cases
-                        || (flag.case_ref.is_none() && it.flag.case_ref.is_none())
-                        || is_linked(&flag.case_ref, it.on.tag, &it.flag.case_ref))
+                let is_same_type = it.flag.id_type == flag.id_type;
+                let is_caseless = flag.case_ref.is_none() && it.flag.case_ref.is_none();
+                (it.placed.position.member, it.flag.reason) == (target.position.member, flag.reason)
+                    && ((is_same_type && (binds_all_cases || is_caseless))
+                        || ((is_same_type || !(is_withdrawal || is_caseless))
+                            && is_linked(&flag.case_ref, it.on.tag, &it.flag.case_ref)))
             };
             let copies =
                 others.tags.iter().map(|on| on.flags().filter(is_copy).collect::<Vec<_>>());

@@ -1,6 +1,7 @@
 //! A borrower's evidence across all their tags, as the writer consults it before signing.
 
 use std::cell::OnceCell;
+use std::collections::BTreeSet;
 
 use interlock_record::{
     Cure, CureKind, FeedNumber, Flag, MemberId, Position, Reason, Statement, StatementId,
@@ -12,7 +13,7 @@ use crate::evidence::assemble;
 use crate::ledger::rows::{LoanRow, Placed};
 use crate::ledger::{Ledger, LedgerFault, loan_key, row};
 use crate::policy::{CureScope, Policy};
-use crate::replica::index::{SubjectEvidence, subject_evidence};
+use crate::replica::index::{SubjectEvidence, known_statement, subject_evidence};
 use crate::replica::publish::cases::{case_digest, is_case, is_signed_case};
 use crate::timeline::{
     ClosedDispute, DisputeState, FlagAccount, Setting, Standing, View, closed_disputes,
@@ -53,17 +54,40 @@ impl<'a> EvidenceReader<'a> {
         Ok(row.filter(|row| self.now < row.expires_at(retention)))
     }
 
+    /// The flags of the same case that this member raised in one record with the flag `id`, under other
+    /// types of identifier: an ID number and a phone, say.
+    pub(crate) fn siblings(self, id: StatementId, case: &str) -> Result<Vec<Flag>, LedgerFault> {
+        let known = known_statement(self.ledger, id)?;
+        let Some(known) = known.filter(|it| it.record.header().feed.member == self.member) else {
+            return Ok(Vec::new());
+        };
+        let as_flag = |bytes: &[u8]| match Statement::reread(bytes) {
+            Some(Statement::Flag(flag)) => Some(flag),
+            _ => None,
+        };
+        let Some(flag) = known.kept().and_then(|(_, bytes)| as_flag(bytes)) else {
+            return Ok(Vec::new());
+        };
+        let mut flags: Vec<_> =
+            known.record.signed().body.iter().filter_map(|it| as_flag(it.statement()?)).collect();
+        if flags.iter().all(|it| it.id_type == flag.id_type) {
+            return Ok(Vec::new());
+        }
+        flags.retain(|it| it.reason == flag.reason && is_case(it, self.member, Some(case)));
+        // Two identifiers of one type suggest that the case number covers several people.
+        let types: BTreeSet<_> = flags.iter().map(|it| it.id_type).collect();
+        let is_one_person = types.len() == flags.len();
+        flags.retain(|it| is_one_person && it.id_type != flag.id_type);
+        Ok(flags)
+    }
+
     /// Reads these tags, each once, in the order given.
     pub(crate) fn history(
         self,
         tags: impl IntoIterator<Item = SubjectTag>,
     ) -> Result<History<'a>, LedgerFault> {
         let mut history = History { reader: self, tags: Vec::new() };
-        for tag in tags {
-            if history.tag(tag).is_none() {
-                history.tags.push(self.tag(tag)?);
-            }
-        }
+        history.extend(tags)?;
         Ok(history)
     }
 }
@@ -77,6 +101,33 @@ pub(crate) struct History<'a> {
 impl History<'_> {
     pub(crate) fn tag(&self, tag: SubjectTag) -> Option<&TagHistory<'_>> {
         self.tags.iter().find(|on| on.tag == tag)
+    }
+
+    pub(crate) fn extend(
+        &mut self,
+        tags: impl IntoIterator<Item = SubjectTag>,
+    ) -> Result<(), LedgerFault> {
+        for tag in tags {
+            if self.tag(tag).is_none() {
+                self.tags.push(self.reader.tag(tag)?);
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds the tags of the siblings of a case's live flags whose ids match `filter`.
+    pub(crate) fn add_siblings(
+        &mut self,
+        case: &str,
+        filter: impl Fn(StatementId) -> bool,
+    ) -> Result<(), LedgerFault> {
+        let mut siblings = Vec::new();
+        for it in
+            self.own_flags(|it| filter(it.placed.id) && it.has_case(Some(case)) && it.is_live())
+        {
+            siblings.extend(self.reader.siblings(it.placed.id, case)?);
+        }
+        self.extend(siblings.iter().map(|flag| flag.subject))
     }
 
     /// This member's flags that match `filter`, in the order of statements.

@@ -1,14 +1,15 @@
 //! Publishing: checks the platform's statements, packs them into records of this node's own feed,
 //! signs the records and accepts them like those of any member.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use interlock_record::{SALT_BYTES, Signer, Time};
+use interlock_record::{Dispute, SALT_BYTES, Signer, StatementId, Time};
 
 use crate::ledger::LedgerFault;
 use crate::replica::accept::Feeds;
 use crate::replica::gossip::UnprovenClaim;
-use crate::replica::interface::{Drafted, Effect, Request};
+use crate::replica::interface::{Drafted, Effect, Request, Seed};
 use crate::replica::not_signing::NotSigning;
 use crate::replica::publish::activity_cases::keep_known_cases;
 use crate::replica::publish::attestation::Attestation;
@@ -62,6 +63,9 @@ pub(crate) struct Publisher {
     pending: Option<PendingSignature>,
     /// People's requests of this step, for the audit log.
     attestations: Vec<Attestation>,
+    pub seed: Option<Seed>,
+    /// Disputes to repeat on other tags once this node may sign, by the flag that they name.
+    disputes: BTreeMap<StatementId, Dispute>,
 }
 
 /// A statement's salt and encoded bytes.
@@ -79,7 +83,15 @@ pub(crate) struct PublishRequest {
 impl Publisher {
     pub(crate) fn new(signer: Arc<dyn Signer>, gate: SigningGate) -> Self {
         let key_use = KeyUse::default();
-        Self { signer, gate, key_use, pending: None, attestations: Vec::new() }
+        Self {
+            signer,
+            gate,
+            key_use,
+            pending: None,
+            attestations: Vec::new(),
+            seed: None,
+            disputes: BTreeMap::new(),
+        }
     }
 
     /// Why the replica refuses to sign at `now`, if it does: another process signs with its key, its

@@ -8,7 +8,7 @@ use interlock_record::{
 };
 
 use crate::ledger::LedgerFault;
-use crate::ledger::rows::LoanStatus;
+use crate::ledger::rows::{LoanRow, LoanStatus};
 use crate::replica::index::subject_of;
 use crate::replica::interface::{Drafted, NoEffect, OBSERVED_WHEN_SIGNED, StatementOutcome};
 use crate::replica::publish::activities::{ActivityIdentity, identity_of, recorded};
@@ -124,26 +124,25 @@ fn upheld_later(flag: &Flag, history: &History<'_>) -> InVain {
 
 fn repaid_later(flag: &Flag, history: &History<'_>) -> Result<InVain, LedgerFault> {
     let case = flag.case_ref.as_deref();
-    if let Some(repaid) = history.repayment(flag.reason, case)
-        && repaid.position.time >= flag.observed_at
-    {
-        let earlier = history.own_flags(|it| {
-            it.flag.reason == flag.reason
-                && it.has_case(case)
-                && it.placed.position < repaid.position
-        });
-        let about = earlier.last().map_or(repaid.id, |it| it.placed.id);
-        return Ok(Some((AnswerTarget::Statement(about), NoEffect::Repaid, Some(repaid.id))));
-    }
-    // A loan that was never flagged has no cure, only its row.
-    let Some(case) = case.filter(|_| flag.reason == Reason::Overdue) else { return Ok(None) };
-    let is_repaid = history.reader.loan_row(case)?.is_some_and(|row| {
-        row.payment().is_some_and(|state| {
-            matches!(state.status(), LoanStatus::Current | LoanStatus::Settled)
-                && state.as_of >= flag.observed_at.micros()
-        })
+    let loan = case.filter(|_| flag.reason == Reason::Overdue);
+    let row = loan.map_or(Ok(None), |number| history.reader.loan_row(number))?;
+    // A loan report dates its cure, and needs none if the loan was never flagged.
+    let is_reported = row.as_ref().and_then(LoanRow::payment).is_some_and(|state| {
+        matches!(state.status(), LoanStatus::Current | LoanStatus::Settled)
+            && state.as_of >= flag.observed_at.micros()
     });
-    Ok(is_repaid.then_some((AnswerTarget::Nothing, NoEffect::Repaid, None)))
+    let repaid = history.repayment(flag.reason, case).filter(|it| {
+        let is_derived = row.as_ref().is_some_and(|row| row.has_derived(it.id));
+        is_reported || (it.position.time >= flag.observed_at && !is_derived)
+    });
+    let Some(repaid) = repaid else {
+        return Ok(is_reported.then_some((AnswerTarget::Nothing, NoEffect::Repaid, None)));
+    };
+    let earlier = history.own_flags(|it| {
+        it.flag.reason == flag.reason && it.has_case(case) && it.placed.position < repaid.position
+    });
+    let about = earlier.last().map_or(repaid.id, |it| it.placed.id);
+    Ok(Some((AnswerTarget::Statement(about), NoEffect::Repaid, Some(repaid.id))))
 }
 
 /// A withdrawal of what has ended for good. A replaced flag is still history, until it is withdrawn as a

@@ -49,7 +49,9 @@ impl History<'_> {
         // Under any rules: moving to another tag would shake the dispute off.
         let disputed = |on: &TagHistory<'_>| on.disputes_binding(flag).0 != DisputeState::Quiet;
         let holds_case = |on: &TagHistory<'_>| {
-            self.follows_evidence() && on.flags().any(|it| it.is_replaced_by(flag) && it.is_live())
+            self.follows_evidence()
+                && on.flags().any(|it| it.is_replaced_by(flag))
+                && on.flags().any(|it| it.is_live())
         };
         self.oldest(identifier, disputed)
             .or_else(|| self.oldest(identifier, holds_case))

@@ -90,7 +90,7 @@ fn describe(caveat: LoanCaveat, groups: u32) -> (String, Option<v1::Diagnostic>)
         ),
         LoanCaveat::EpochUnknown(epoch) => (
             Code::LoanBorrowerUnverifiable.with("epoch", epoch),
-            format!("cannot tell whether this is the loan's borrower without an identifier and the pepper of epoch {epoch}: provide them, or mark the report as a correction"),
+            format!("cannot tell whether this is the loan's borrower without an identifier and the pepper of epoch {epoch}: provide them; a correction would treat this as a different borrower"),
         ),
         LoanCaveat::LaterReport(at) => {
             (Code::LoanSuperseded.with("at", at), format!("a later report is stored, as of {at}"))
@@ -98,6 +98,22 @@ fn describe(caveat: LoanCaveat, groups: u32) -> (String, Option<v1::Diagnostic>)
         LoanCaveat::Upheld(at) => (
             Code::LoanDisputeUpheld.with("at", at),
             format!("not flagged: a dispute was upheld at {at}; flagging the disputed loan again needs a later as_of and new facts"),
+        ),
+        LoanCaveat::UpheldLater(at) => (
+            Code::DisputeUpheld.into(),
+            format!("not flagged: a dispute that covers this loan was upheld at {at}; report a later as_of"),
+        ),
+        LoanCaveat::AlreadyCorrected => (
+            Code::LoanConflict.into(),
+            "this correction was stored before and has been corrected since: use a later as_of".into(),
+        ),
+        LoanCaveat::ChangedSince => (
+            Code::LoanChangedSince.into(),
+            "the loan's flag or activity has changed since this report: report a later as_of".into(),
+        ),
+        LoanCaveat::NotCounted => (
+            Code::LoanNotCounted.into(),
+            "not counted as running: it was granted too long ago, or was disputed or closed".into(),
         ),
         LoanCaveat::FlagEnded => (
             Code::LoanFlagEnded.into(),

@@ -1,0 +1,115 @@
+//! Derives the statements that record and end a loan's activity.
+
+use interlock_record::{
+    Activity, ActivityKind, Outcome, Statement, StatementId, Time, WithdrawCause,
+};
+
+use crate::evidence;
+use crate::ledger::rows::LoanStatus;
+use crate::replica::erasure::activity_kept;
+use crate::replica::interface::LoanCaveat;
+use crate::replica::loans::derive::Derivation;
+use crate::replica::loans::merge::time;
+use crate::replica::publish::{History, TagHistory, activities_of_case, withdrawal};
+use crate::timeline::dispute_of;
+
+/// This member's GRANTED activities with a loan number on one tag.
+pub(super) fn grants<'a>(
+    history: &History<'_>,
+    on: &'a TagHistory<'_>,
+    number: &str,
+) -> Vec<(StatementId, &'a evidence::Activity)> {
+    let own = activities_of_case(&on.known, history.reader.member, (on.tag, number));
+    let all = on.known.ids.activities.iter().copied().zip(&on.known.evidence.activities);
+    all.filter(|(id, it)| it.kind == ActivityKind::Granted && own.iter().any(|own| own.id == *id))
+        .collect()
+}
+
+/// Whether a dispute has ended an activity.
+pub(super) fn is_disproved(history: &History<'_>, activity: &evidence::Activity) -> bool {
+    dispute_of(history.reader.charters.policies(), activity).is_some_and(|it| match it.answer {
+        Some((_, outcome)) => outcome != Outcome::Rejected,
+        None => it.deadline <= history.reader.now,
+    })
+}
+
+impl<'a> Derivation<'a> {
+    pub(super) fn follow_activity(&mut self) {
+        let (history, row, mut known) = (self.history, &self.loan.row, self.grants());
+        let is_disproved = known.iter().any(|(_, it)| is_disproved(history, it));
+        let requested = row.grant.map(|grant| time(grant.granted_at));
+        let previous = self.loan.stored.grant.map(|grant| time(grant.granted_at));
+        for (id, it) in &known {
+            if previous != requested && requested != Some(it.observed_at) && row.has_derived(*id) {
+                self.withdraw_as_error(*id);
+            }
+        }
+        known.retain(|(id, _)| !self.is_retracted(*id));
+        known.sort_by_key(|(_, it)| it.position);
+        let running = || known.iter().filter(|(_, it)| it.withdrawn_at.is_none());
+        // An activity moves to a more preferred identifier, unless that would shake off a dispute.
+        let preferred = self.loan.borrower.first().and_then(|it| it.id_type);
+        let stays = |it: &evidence::Activity| {
+            requested.is_none() || Some(it.id_type) == preferred || !it.disputes.is_empty()
+        };
+        let cause = match row.latest.status() {
+            LoanStatus::Settled => WithdrawCause::Repaid,
+            LoanStatus::Sold => WithdrawCause::Other,
+            _ if !is_disproved && running().any(|(_, it)| stays(it)) => return,
+            _ => {
+                let new = self.activity(requested, known.last().copied()).filter(|_| !is_disproved);
+                let Some(new) = new else {
+                    let caveat =
+                        row.latest.granted_at.and(requested).map(|_| LoanCaveat::NotCounted);
+                    self.derived.caveat = self.derived.caveat.or(caveat);
+                    return;
+                };
+                self.derived.statements.push(Statement::Activity(new));
+                WithdrawCause::ExpiredEarly
+            }
+        };
+        self.derived.statements.extend(running().map(|(id, _)| withdrawal(*id, cause)));
+    }
+
+    /// When this member last agreed that the loan is not the borrower's.
+    pub(super) fn activity_upheld_at(&self) -> Option<Time> {
+        let policies = self.history.reader.charters.policies();
+        let answers =
+            self.grants().into_iter().filter_map(|(_, it)| dispute_of(policies, it)?.answer);
+        answers.filter(|(_, outcome)| *outcome == Outcome::Upheld).map(|(at, _)| at).max()
+    }
+
+    fn grants(&self) -> Vec<(StatementId, &'a evidence::Activity)> {
+        self.borrower_tags().flat_map(|on| grants(self.history, on, self.number)).collect()
+    }
+
+    /// The activity of a running loan, if a report asked for it or an earlier report had ended it.
+    fn activity(
+        &self,
+        mut granted_at: Option<Time>,
+        last: Option<(StatementId, &evidence::Activity)>,
+    ) -> Option<Activity> {
+        if let Some((id, activity)) = last
+            && let Some((end, cause)) = self.history.withdrawals(id).last()
+        {
+            let is_later = end.position.time >= time(self.loan.row.latest.as_of);
+            if cause == WithdrawCause::DisputeUpheld || (is_later && self.overrules_report(end.id))
+            {
+                return None;
+            }
+            if cause != WithdrawCause::Error && self.loan.row.has_derived(end.id) {
+                granted_at = granted_at.or(Some(activity.observed_at));
+            }
+        }
+        let (kind, now) = (ActivityKind::Granted, self.history.reader.now);
+        let identifier = self.loan.borrower.first()?;
+        Some(Activity {
+            observed_at: granted_at.filter(|at| at.plus(activity_kept(kind)) > now)?.min(now),
+            subject: self.history.tag_for_activity(identifier, kind),
+            id_type: identifier.id_type?,
+            kind,
+            case_ref: Some(self.number.to_owned()),
+            journey: None,
+        })
+    }
+}

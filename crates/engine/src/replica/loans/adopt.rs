@@ -1,0 +1,61 @@
+//! Finds what other calls, or a run whose rows were lost, have already said about a loan.
+
+use interlock_record::{Reason, WithdrawCause};
+
+use crate::ledger::LedgerFault;
+use crate::ledger::rows::{LoanRow, LoanStatus};
+use crate::local::{IdentifierTags, Profile};
+use crate::replica::loans::activity::grants;
+use crate::replica::loans::merge::{MergedLoan, borrower_of};
+use crate::replica::publish::{EvidenceReader, History};
+
+/// Reads the loan's evidence, and adds to the loan every further tag on which its case is flagged.
+pub(super) fn adopt<'a>(
+    number: &str,
+    loan: &mut MergedLoan,
+    reader: EvidenceReader<'a>,
+) -> Result<History<'a>, LedgerFault> {
+    let epoch = reader.charters.at(reader.now).pepper_epoch;
+    let related = |identifiers: &[IdentifierTags]| {
+        let mut history =
+            reader.history(Profile::read(reader.ledger, identifiers, None, epoch)?.subjects())?;
+        history.add_siblings(number, |id| !loan.stored.has_derived(id))?;
+        Ok::<_, LedgerFault>(history)
+    };
+    let (mut history, former) = (related(&loan.borrower)?, related(&loan.former)?);
+    loan.retracted = former.tags.iter().map(|on| on.tag).collect();
+    let stored = borrower_of(&loan.stored);
+    for it in history.own_flags(|it| it.has_case(Some(number)) && it.is_live()) {
+        let tag = it.on.tag;
+        // For example, the tag's pepper was missing when the report first came.
+        loan.has_new_identifier |= stored.iter().all(|known| !known.all.contains(&tag));
+        if loan.tags().all(|known| known != tag) {
+            loan.borrower.push(IdentifierTags::of_tag(tag, Some(it.flag.id_type)));
+        }
+    }
+    loan.borrower.sort_by_key(IdentifierTags::rank);
+    history.extend(loan.retracted.iter().copied())?;
+    if loan.row.latest != loan.stored.latest {
+        date_repayment(number, &mut loan.row, &history);
+    }
+    Ok(history)
+}
+
+/// A repayment that this report accounts for dates from its `as_of`, and no longer from when it was sent.
+fn date_repayment(number: &str, row: &mut LoanRow, history: &History<'_>) {
+    let flags = history.own_flags(|it| it.has_case(Some(number)));
+    let follows_flag =
+        flags.last().is_some_and(|it| it.flag.observed_at.micros() <= row.latest.as_of);
+    let is_settled = row.latest.status() == LoanStatus::Settled;
+    let is_paid = is_settled || row.latest.status() == LoanStatus::Current;
+    let cure = history.repayment(Reason::Overdue, Some(number)).filter(|_| is_paid && follows_flag);
+    let activities =
+        history.tags.iter().filter(|_| is_settled).flat_map(|on| grants(history, on, number));
+    let ends = activities.flat_map(|(id, _)| history.withdrawals(id));
+    let ends = ends.filter(|(_, cause)| *cause == WithdrawCause::Repaid).map(|(placed, _)| placed);
+    for placed in ends.chain(cure) {
+        if !row.has_derived(placed.id) {
+            row.derived.push(LoanRow::id_prefix(placed.id));
+        }
+    }
+}

@@ -3,7 +3,7 @@
 use interlock_wire::v1::Measure::Observe;
 use interlock_wire::v1::Outcome::{Rejected, Upheld};
 
-use super::cast::Group::Good;
+use super::cast::Group::{Good, Ordinary};
 use super::cast::Lender::{Acme, Bolt, Coil};
 use super::cast::Loan;
 use super::cast::Person::{Ann, Bob};
@@ -46,6 +46,18 @@ async fn a_measure_keeps_its_start_when_it_returns_to_a_tag() {
 
 mod ci {
     use super::*;
+
+    #[tokio::test]
+    #[ignore = "slow: runs in `scripts/test ci`"]
+    async fn a_customers_override_does_not_move_a_strangers_start_date() {
+        check(&[
+            FlagPhone(Acme),
+            Register(Bolt, Ann, Ordinary),
+            Override(Bolt, Ann, Observe),
+            LiftOverride(Bolt, Ann),
+        ])
+        .await;
+    }
 
     #[tokio::test]
     #[ignore = "slow: runs in `scripts/test ci`"]

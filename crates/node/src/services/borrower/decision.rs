@@ -6,7 +6,7 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use interlock_engine::ledger::rows::{LocalRow, measure};
-use interlock_engine::local::{ActKind, Ground, Profile, TagRows};
+use interlock_engine::local::{ActKind, Ground, IdentifierTags, Profile, TagRows};
 use interlock_record::{Measure, SubjectTag, Time};
 use interlock_wire::{sentence_and_code, timestamp, v1};
 
@@ -151,7 +151,10 @@ impl<'a> PersonDecision<'a> {
     /// Prefers the stored time, which also reflects manual actions that have ended.
     fn tag_since(&self, tag: &TagDecision<'a>) -> Option<Time> {
         let is_past = |since: i64| since <= self.at.micros();
-        match tag.rows.decision.as_deref() {
+        // On a shared phone, it reflects another customer's actions and cap.
+        let is_shared = self.profile.identifiers.iter().any(IdentifierTags::is_document)
+            && tag.rows.references().any(|it| !self.profile.customers.contains_key(it));
+        match tag.rows.decision.as_deref().filter(|_| !is_shared) {
             Some(row)
                 if measure(row.applied) == tag.applied()
                     && row.applied_since.is_none_or(is_past) =>

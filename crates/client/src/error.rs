@@ -185,6 +185,7 @@ impl From<&Status> for Refusal {
 impl fmt::Display for Refusal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let message = match self.message.trim() {
+            "" if self.code == Code::Unimplemented => "it does not support this call: upgrade it",
             "" => self.code.description(),
             message => message,
         };

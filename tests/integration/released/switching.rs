@@ -164,6 +164,8 @@ async fn a_released_program_is_a_client_under_rules_3_but_refuses_the_store(rele
         ignored.code != Some(0) && ignored.stderr.contains("without its ground"),
         "{ignored:?}"
     );
+    let refused = say(&["protect", "--tag", &victim, "--id-type", "ID_NUMBER", "--node", &api]);
+    assert!(refused.stderr.contains("upgrade it"), "{refused:?}");
     for node in &mut consortium.nodes[..2] {
         node.upgrade(&today).await;
     }

@@ -149,7 +149,12 @@ async fn ask(node: &VersionedNode, queries: impl IntoIterator<Item = String>) ->
 fn expected(release: &Release, name: &str) -> Answers {
     let file =
         File::open(release.file(&format!("{name}.json.gz"))).expect("it is in the repository");
-    serde_json::from_reader(GzDecoder::new(file)).expect("JSON")
+    let mut answers: Answers = serde_json::from_reader(GzDecoder::new(file)).expect("JSON");
+    // The released `lookup-log` made a look-up of its own to find the tag, and listed that too.
+    for (_, log) in answers.iter_mut().filter(|(query, _)| query.starts_with("lookup-log")) {
+        log.as_array_mut().expect("a list").retain(|entry| entry["at"] != release.now);
+    }
+    answers
 }
 
 fn record(release: &Release, name: &str, answers: &Answers) -> std::io::Result<()> {

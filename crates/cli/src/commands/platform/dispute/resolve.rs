@@ -63,8 +63,13 @@ impl Resolve {
     async fn preview(&self) -> Result<String, Failure> {
         let node = self.write.connect().await?;
         let mut what = own_flag(&node, self.flag).await?;
+        let dispute = match node.own_dispute(self.flag).await {
+            // A node that lists no disputes has no other cases to warn of.
+            Err(error) if error.code() == Some(tonic::Code::Unimplemented) => None,
+            found => found?,
+        };
         if self.outcome == Outcome::Upheld
-            && let Some(dispute) = node.own_dispute(self.flag).await?
+            && let Some(dispute) = dispute
             && let Some(warning) = other_cases_warning(&dispute)
         {
             what = format!("{what}\n{warning}");

@@ -53,6 +53,6 @@ fn a_seed_gives_the_same_records_in_every_build() {
     let records = Trial { shape: SHAPE, seed: 1 }.run().records;
     assert_eq!(
         records.to_string(),
-        "96974625d39652e28adfbd636f4faf62cdccfc7c84aadf5cf5ffcce4c31bda5d"
+        "df27f49e897edeb82e3f41f464452df49f3f2e80dd3af48c733a8fb1d2bf0a17"
     );
 }

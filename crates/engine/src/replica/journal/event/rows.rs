@@ -290,7 +290,7 @@ mod tests {
             let of_code = move |code: &str| [row(kind, code, true), row(kind, code, false)];
             codes.iter().copied().flat_map(of_code).collect::<Vec<_>>()
         };
-        (0..100).flat_map(codes)
+        (0..100).flat_map(codes).flat_map(|row| [JournalRow { reason: 0, ..row.clone() }, row])
     }
 
     #[test]

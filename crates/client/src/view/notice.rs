@@ -25,7 +25,7 @@ pub struct BorrowerView {
     pub because: AppliedBecause,
     /// Days within which a dispute is answered.
     pub answer_days: u32,
-    /// The end of the last measure that was graver than this one.
+    /// The end of the last measure that was more severe than this one.
     pub ended: Option<EndingView>,
     /// What applies from `until` on.
     pub next_measure: Option<Term<Measure>>,

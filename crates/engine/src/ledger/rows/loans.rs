@@ -26,6 +26,11 @@ impl LoanStatus {
     pub const fn is_in_arrears(self) -> bool {
         matches!(self, Self::Overdue | Self::WrittenOff)
     }
+
+    /// Whether the status says that everything due has been paid.
+    pub const fn is_paid(self) -> bool {
+        matches!(self, Self::Current | Self::Settled)
+    }
 }
 
 /// The state of a loan in one report.

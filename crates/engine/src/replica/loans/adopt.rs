@@ -47,7 +47,7 @@ fn date_repayment(number: &str, row: &mut LoanRow, history: &History<'_>) {
     let follows_flag =
         flags.last().is_some_and(|it| it.flag.observed_at.micros() <= row.latest.as_of);
     let is_settled = row.latest.status() == LoanStatus::Settled;
-    let is_paid = is_settled || row.latest.status() == LoanStatus::Current;
+    let is_paid = row.latest.status().is_paid();
     let cure = history.repayment(Reason::Overdue, Some(number)).filter(|_| is_paid && follows_flag);
     let activities =
         history.tags.iter().filter(|_| is_settled).flat_map(|on| grants(history, on, number));

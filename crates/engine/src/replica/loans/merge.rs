@@ -202,7 +202,7 @@ fn overlap(one: &IdentifierTags, other: &IdentifierTags) -> bool {
 /// The most preferred type that both lists have decides. A shared phone does not make two people with
 /// different documents one.
 fn is_same_person(known: &[IdentifierTags], given: &[IdentifierTags]) -> bool {
-    let is_document = |it: &IdentifierTags| it.id_type.is_some_and(IdType::is_document);
+    let is_document = IdentifierTags::is_document;
     let both_have_documents = known.iter().any(is_document) && given.iter().any(is_document);
     let common = known.iter().find(|it| given.iter().any(|other| other.id_type == it.id_type));
     common.filter(|it| is_document(it) || !both_have_documents).is_some_and(|common| {

@@ -8,7 +8,7 @@ use interlock_record::{
 };
 
 use crate::ledger::LedgerFault;
-use crate::ledger::rows::{LoanRow, LoanStatus};
+use crate::ledger::rows::LoanRow;
 use crate::replica::index::subject_of;
 use crate::replica::interface::{Drafted, NoEffect, OBSERVED_WHEN_SIGNED, StatementOutcome};
 use crate::replica::publish::activities::{ActivityIdentity, identity_of, recorded};
@@ -127,10 +127,10 @@ fn repaid_later(flag: &Flag, history: &History<'_>) -> Result<InVain, LedgerFaul
     let loan = case.filter(|_| flag.reason == Reason::Overdue);
     let row = loan.map_or(Ok(None), |number| history.reader.loan_row(number))?;
     // A loan report dates its cure, and needs none if the loan was never flagged.
-    let is_reported = row.as_ref().and_then(LoanRow::payment).is_some_and(|state| {
-        matches!(state.status(), LoanStatus::Current | LoanStatus::Settled)
-            && state.as_of >= flag.observed_at.micros()
-    });
+    let is_reported = row
+        .as_ref()
+        .and_then(LoanRow::payment)
+        .is_some_and(|state| state.status().is_paid() && state.as_of >= flag.observed_at.micros());
     let repaid = history.repayment(flag.reason, case).filter(|it| {
         let is_derived = row.as_ref().is_some_and(|row| row.has_derived(it.id));
         is_reported || (it.position.time >= flag.observed_at && !is_derived)
@@ -145,8 +145,8 @@ fn repaid_later(flag: &Flag, history: &History<'_>) -> Result<InVain, LedgerFaul
     Ok(Some((AnswerTarget::Statement(about), NoEffect::Repaid, Some(repaid.id))))
 }
 
-/// A withdrawal of what has ended for good. A replaced flag is still history, until it is withdrawn as a
-/// mistake.
+/// A withdrawal of what has ended permanently. A replaced flag is still history, until it is withdrawn
+/// as a mistake.
 fn withdrawn_in_vain(
     withdraw: &Withdraw,
     reader: EvidenceReader<'_>,

@@ -8,7 +8,7 @@ use interlock_wire::{Violations, v1};
 use super::super::Services;
 use super::super::borrower::{Resolver, Usage};
 use super::super::diagnostics::Gap;
-use super::super::requests::{Validated, event_time, free_text, measure};
+use super::super::requests::{Validated, event_time, free_text, measure, non_empty};
 
 /// More days than this are a date or an amount in the wrong field.
 const MAX_DAYS_OVERDUE: u32 = 36_500;
@@ -86,22 +86,21 @@ impl Services {
         refuse(lacks_grant, "granted_at", "required with record_activity");
         let lacks_days = status == Some(LoanStatus::Overdue) && days == 0;
         refuse(lacks_days, "days_overdue", "expected at least 1 for an overdue loan");
-        let is_paid = matches!(status, Some(LoanStatus::Current | LoanStatus::Settled));
+        let is_paid = status.is_some_and(LoanStatus::is_paid);
         refuse(is_paid && days > 0, "days_overdue", "expected 0 for a current or settled loan");
         refuse(days > MAX_DAYS_OVERDUE, "days_overdue", "expected at most 100 years");
         let lacks_measure = is_in_arrears && item.applied_measure.is_none();
         refuse(lacks_measure, "applied_measure", "required for an overdue or written-off loan");
         let lacks_notice = is_in_arrears && self.needs_notice && item.notice_ref.is_empty();
         refuse(lacks_notice, "notice_ref", "required by this node's configuration, but not given");
-        let text = |text: &String| Some(text.clone()).filter(|text| !text.is_empty());
         Some(LoanState {
             as_of: as_of?.micros(),
             status: status?.into(),
             days_overdue: days,
             applied_measure: applied?.number().into(),
             granted_at: granted_at.map(Time::micros),
-            notice: text(&item.notice_ref),
-            rule_version: text(&item.rule_version),
+            notice: non_empty(&item.notice_ref),
+            rule_version: non_empty(&item.rule_version),
         })
     }
 }

@@ -21,7 +21,7 @@ const MAX_DISPUTABLE_FLAGS: usize = 1_000;
 const MICROS_PER_DAY: i64 = 86_400_000_000;
 
 impl Services {
-    /// The end of the last measure that was graver than what is applied at `at`.
+    /// The end of the last measure that was more severe than what is applied at `at`.
     pub(super) fn last_ending(
         &self,
         subject: SubjectTag,

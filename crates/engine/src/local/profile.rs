@@ -17,7 +17,7 @@ use crate::ledger::{Column, Ledger, LedgerFault, customer_key};
 /// What this member has stored about one person.
 #[derive(Debug, Default)]
 pub struct Profile {
-    /// The given identifiers in their order, then the other identifiers of `customers`.
+    /// The given identifiers in their order, then the other registered ones.
     pub identifiers: Vec<IdentifierTags>,
     /// How many of `identifiers` were given.
     pub given: usize,
@@ -57,7 +57,9 @@ impl TagRows {
 
 impl Profile {
     /// Reads the person who has these identifiers or this customer reference. An identity document
-    /// adds the customers registered with it; no other identifier does. `epoch` is the current pepper's.
+    /// adds the customers registered with it; no other identifier does. A reference stands for the
+    /// identifiers of that account only, under the group limits of all the person's accounts.
+    /// `epoch` is the current pepper's.
     ///
     /// # Errors
     /// [`LedgerFault`].
@@ -95,9 +97,11 @@ impl Profile {
             let Some(row) = read::<CustomerRow, E>(get, &customer_key(&reference))? else {
                 continue;
             };
-            for identifier in row.identifier_tags(epoch) {
-                let (index, added) = profile.merge(identifier);
-                profile.add_tags(get, index, &added)?;
+            if customer.is_none_or(|named| named == reference) {
+                for identifier in row.identifier_tags(epoch) {
+                    let (index, added) = profile.merge(identifier);
+                    profile.add_tags(get, index, &added)?;
+                }
             }
             profile.customers.insert(reference, *row);
             pending.extend(profile.document_holders());
@@ -132,6 +136,14 @@ impl Profile {
         let covering = self.actions(kind).filter(|(source, act)| self.covers(source, act, target));
         let latest = covering.max_by_key(|(source, act)| (act.audit, source.tag == target.tag));
         latest.map(|(source, act)| (source.tag, act))
+    }
+
+    /// The tags outside this profile that the person's exemption or override also covers.
+    pub fn also_covered(&self, kind: ActKind) -> BTreeSet<SubjectTag> {
+        let covered = self.tags.iter().filter_map(|rows| self.action(kind, rows));
+        let covered = covered.flat_map(|(_, act)| &act.covers);
+        let covered = covered.filter_map(|tag| SubjectTag::from_slice(tag));
+        covered.filter(|tag| self.tags.iter().all(|rows| rows.tag != *tag)).collect()
     }
 
     /// The stored exemptions or overrides that are neither another person's nor superseded.

@@ -142,7 +142,7 @@ fn set_membership(
     let before = work.draft.row::<LocalRow>(&key)?;
     let mut local = before.clone().unwrap_or_default();
     let was = local.customers.iter().any(|known| known.reference == reference);
-    // Other accounts of the same person gain or lose identifiers too.
+    // The group limit of the person's other accounts can change too.
     decisions
         .touched_customers
         .extend(local.customers.iter().chain(member).map(|it| it.reference.clone()));

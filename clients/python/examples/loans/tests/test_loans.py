@@ -25,13 +25,6 @@ from interlock_client.database import Session
 
 SERVICE = Path(__file__).parents[1] / "serve.py"
 OWN = "lender-1"
-# Accounts with the same ID number belong to one person, and share a measure.
-ID_NUMBERS = {
-    "C-0": "110101199003070062",
-    "C-1": "110101199003070070",
-    "C-2": "110101199003070089",
-    "C-3": "110101199003070097",
-}
 
 
 class Service:
@@ -91,7 +84,7 @@ def open_account(service: Service, reference: str) -> str:
     """Opens an account, and returns its device."""
     name = f"{reference}-{random.randrange(1 << 40):x}"
     status, _ = service.call(
-        "/customers", reference=reference, id_number=ID_NUMBERS[reference], phone="13912345678", device=name
+        "/customers", reference=reference, id_number="110101199003070070", phone="13912345678", device=name
     )
     assert status == 201
     return name

@@ -3,8 +3,6 @@
 //! Usually that measure is the most severe one of the customer's tags. It differs if, for example, a
 //! phone is shared with a customer of another group, or an action on a document covers a later phone.
 
-use std::collections::BTreeSet;
-
 use interlock_record::Measure;
 
 use crate::charter::Charters;
@@ -33,11 +31,7 @@ impl Decisions {
             }
             Mode::Simulated => Measure::None,
         };
-        let mut done = BTreeSet::new();
         for reference in touched {
-            if done.contains(&reference) {
-                continue;
-            }
             let profile =
                 Profile::read(&work.draft, &[], Some(&reference), charters.at(now).pepper_epoch)?;
             let for_person = profile
@@ -45,31 +39,21 @@ impl Decisions {
                 .iter()
                 .map(|rows| (apply(rows, &profile.local(rows, &self.settings)), rows.tag));
             let Some((to, subject)) = for_person.max() else { continue };
-            for (reference, row) in &profile.customers {
-                if !done.insert(reference.clone()) {
-                    continue;
-                }
-                let own = profile.tags.iter().filter(|rows| row.has(rows.tag));
-                let by_tags = own
-                    .filter_map(|rows| Some(apply(rows, rows.local.as_ref()?)))
-                    .max()
-                    .unwrap_or(to);
-                let from = row.applied.map_or(by_tags, measure);
-                let applied = (to != by_tags).then(|| to.number().into());
-                if applied != row.applied {
-                    work.draft
-                        .put(customer_key(reference), &CustomerRow { applied, ..row.clone() });
-                }
-                if from != to {
-                    let event = LocalEvent::CustomerApplied {
-                        subject,
-                        reference: reference.clone(),
-                        from,
-                        to,
-                        at: now,
-                    };
-                    work.events.push(JournalEvent::Local(event));
-                }
+            let Some(row) = profile.customers.get(&reference) else { continue };
+            let by_tags = profile
+                .tags
+                .iter()
+                .filter_map(|rows| Some(apply(rows, rows.local.as_ref()?)))
+                .max()
+                .unwrap_or(to);
+            let from = row.applied.map_or(by_tags, measure);
+            let applied = (to != by_tags).then(|| to.number().into());
+            if applied != row.applied {
+                work.draft.put(customer_key(&reference), &CustomerRow { applied, ..row.clone() });
+            }
+            if from != to {
+                let event = LocalEvent::CustomerApplied { subject, reference, from, to, at: now };
+                work.events.push(JournalEvent::Local(event));
             }
         }
         work.write_events();

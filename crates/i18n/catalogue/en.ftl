@@ -318,6 +318,7 @@ explain_note_simulated = this node is in simulated mode: it enforces nothing
 explain_note_would_apply = without simulation, { $measure } would apply
 explain_note_disputed = flag { $flag } is disputed: { $issuer } must answer before { $deadline }, or the flag lapses
 explain_note_count_once = { $issuer } has { $count } flags for { $reason }: only the one with the most points counts
+explain_note_split_evidence = the evidence is under several tags (different identifiers or peppers). Tags are not added up: the rules below show the most severe one.
 explain_note_held =
     { $count ->
         [one] { $count } flag is over the quota and is held until enough lenders accept it

@@ -319,6 +319,7 @@ explain_note_simulated = 本节点处于试运行，不执行任何措施
 explain_note_would_apply = 如果不是试运行，将执行{ $measure }
 explain_note_disputed = 标记 { $flag } 有异议：{ $issuer } 须在 { $deadline } 前答复，否则该标记失效
 explain_note_count_once = { $issuer } 有 { $count } 个“{ $reason }”标记：只计风险分最高的一个
+explain_note_split_evidence = 记录分散在该借款人的多个标识下（不同的证件、号码，或密钥轮换前后）。各标识分别计算，不相加；以下规则按最严重的一个列出。
 explain_note_held = { $count } 个标记超出配额，被暂扣；足够多的机构接受后才计分
 explain_note_stale = 本节点的数据可能不是最新：近期没有收到 { $members } 的消息
 explain_note_upgrade = 本节点的程序无法读取章程第 { $version } 版，升级之前收不到新记录

@@ -120,6 +120,7 @@ impl Writer<'_> {
                 msg!(explain_note_own_decision, measure = name(*announced), effective)
             }
             Hint::VerifyIdentity => msg!(explain_note_verify_identity),
+            Hint::SplitEvidence => msg!(explain_note_split_evidence),
             Hint::Simulated => msg!(explain_note_simulated),
             Hint::WouldApply { measure } => {
                 msg!(explain_note_would_apply, measure = name(*measure))

@@ -26,6 +26,9 @@ pub struct Account {
     pub activities: Vec<ActivityView>,
     /// How many lenders have seen the subject.
     pub seen: SeenView,
+    /// Whether evidence also counts under other tags, which `measures` and `activities` leave out.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub split_evidence: bool,
     /// What this member's people did about it.
     pub local: Vec<LocalActView>,
     /// What the borrower may be told.
@@ -46,6 +49,7 @@ impl From<v1::ExplainResponse> for Account {
             transitions: response.transitions.into_iter().map(Into::into).collect(),
             activities: response.activities.into_iter().map(Into::into).collect(),
             seen: response.counts.unwrap_or_default().into(),
+            split_evidence: response.split_evidence,
             local: response.local.unwrap_or_default().acts.into_iter().map(Into::into).collect(),
             borrower: response.borrower.unwrap_or_default().into(),
             hints: Vec::new(),

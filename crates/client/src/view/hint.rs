@@ -53,6 +53,8 @@ pub enum Hint {
     },
     /// A victim marker is live.
     VerifyIdentity,
+    /// Evidence also counts under tags other than the deciding one.
+    SplitEvidence,
     /// The node is in simulated mode.
     Simulated,
     /// Another measure would apply without simulation.
@@ -123,6 +125,7 @@ impl Hint {
             _ => {}
         }
         hints.extend(account.decision.verify_identity.then_some(Self::VerifyIdentity));
+        hints.extend(account.split_evidence.then_some(Self::SplitEvidence));
         if *simulated {
             hints.push(Self::Simulated);
         }
@@ -192,6 +195,9 @@ impl fmt::Display for Hint {
             Self::Overridden { apply } => write!(f, "an override holds: {apply} applies"),
             Self::VerifyIdentity => f.write_str(
                 "verify identity before lending: this person has reported identity theft",
+            ),
+            Self::SplitEvidence => f.write_str(
+                "the evidence is under several tags, which are not added up: the rules show the most severe one",
             ),
             Self::Simulated => f.write_str("this node is in simulated mode: it applies nothing"),
             Self::WouldApply { measure } => {

@@ -33,7 +33,13 @@ impl Services {
         let mut borrower = self.borrower_part(&person, &all, &decision, at)?;
         borrower.ended = self.last_ending(subject, row.as_ref(), borrower.measure, at)?;
         let transitions = row.iter().filter_map(|row| row.consortium.as_ref());
+        let split_evidence = all.iter().filter(|(tag, _)| **tag != subject).any(|(_, other)| {
+            let Explanation { flags, activities, .. } = self.flag_accounts(other, at).1;
+            flags.iter().any(|flag| flag.points > 0)
+                || activities.iter().any(|rule| responses::activity_account(rule).counted > 0)
+        });
         Ok(v1::ExplainResponse {
+            split_evidence,
             decision: Some(decision),
             flags,
             measures: explanation.measures.iter().map(responses::measure_account).collect(),

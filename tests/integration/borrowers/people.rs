@@ -3,8 +3,8 @@
 use interlock_wire::v1::{self, Measure};
 
 use super::{
-    CUSTOMER, ID, OTHER_ID, PHONE, assert_applies, by_tag, cli, found, id_number, length, lift,
-    lock, policy, register, set_override, streams, watch,
+    CUSTOMER, ID, OTHER_ID, PHONE, assert_applies, attempt, by_tag, cli, found, id_number, length,
+    lift, lock, policy, register, set_override, streams, watch,
 };
 use crate::eventually;
 use crate::governed::word;
@@ -42,7 +42,9 @@ async fn a_phone_neither_finds_nor_relieves_the_document() {
     set_override(acme, PHONE, "NONE");
     assert_applies(acme, "--customer C-1", "LOCK");
 
+    assert!(cli(acme, &["explain", ID])["split_evidence"].is_null());
     lock(&consortium, PHONE).await;
+    assert_eq!(cli(acme, &["explain", ID])["split_evidence"], true);
     let mut request =
         v1::ExplainRequest { subject: Some(id_number()), page_size: 3, ..Default::default() };
     let first = acme.platform().await.explain(request.clone()).await.expect("a page").into_inner();
@@ -103,7 +105,7 @@ async fn an_override_of_several_identifiers_is_replaced_and_lifted_as_one() {
     set_override(acme, &both, "NONE");
     set_override(acme, ID, "REVIEW");
     assert_applies(acme, PHONE, "REVIEW");
-    lift(acme, ID);
+    assert_eq!(cli(acme, &["lift override --by li --why test", ID])["decision"]["apply"], "LOCK");
     assert_applies(acme, &both, "LOCK");
     assert_eq!(length(&cli(acme, &["review local"])["subjects"]), 0);
 }
@@ -126,4 +128,33 @@ async fn a_stranger_with_a_capped_phone_reaches_the_review_queue() {
     assert_applies(acme, &stranger, "LOCK");
     assert_applies(acme, ID, "OBSERVE");
     assert_eq!(queued(), 0);
+}
+
+#[tokio::test]
+async fn a_phone_does_not_lift_the_exemption_of_a_person() {
+    let consortium = found(&policy()).run(2).await;
+    let acme = &consortium.nodes[0];
+    register(acme, CUSTOMER);
+    lock(&consortium, ID).await;
+    cli(acme, &["exempt --greatest NONE --until 1d --by li --why test", ID]);
+    for who in [PHONE, &by_tag(acme, PHONE)] {
+        let refused = attempt(acme, &["lift exemption --by li --why test", who]);
+        assert!(format!("{refused:?}").contains("name their identity document"), "{refused:?}");
+    }
+    assert_applies(acme, ID, "NONE");
+}
+
+#[tokio::test]
+async fn accounts_that_share_a_document_keep_their_own_measures() {
+    let consortium = found(&policy()).run(2).await;
+    let acme = &consortium.nodes[0];
+    register(acme, &format!("{CUSTOMER}\nC-2,,11010519491231002X,13912345679"));
+    lock(&consortium, PHONE).await;
+    assert_applies(acme, ID, "LOCK");
+    assert_applies(acme, "--customer C-1", "LOCK");
+    assert_applies(acme, "--customer C-2", "NONE");
+    let (mut customers, state) = watch(acme, Vec::new()).await;
+    assert_eq!(state, [Measure::Lock]);
+    set_override(acme, "--customer C-1", "REVIEW");
+    streams(&mut customers, "C-2", Measure::Review).await;
 }

@@ -158,6 +158,12 @@ pub enum LocalRefused {
     /// No act of that kind is in force.
     #[error("there is no {} to lift", .0.name())]
     NothingToLift(ActKind),
+    /// The action was made for a person, and only a shared identifier was named.
+    #[error(
+        "this {} was made for a person: name their identity document or customer reference to lift it",
+        .0.name()
+    )]
+    HolderNotNamed(ActKind),
     /// The act would end before it begins.
     #[error("until: expected a time after now, {now}, got {until}")]
     UntilPast {

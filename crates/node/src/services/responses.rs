@@ -415,7 +415,9 @@ pub(super) fn act_refused(refused: &LocalRefused) -> Status {
     let (code, reason) = match refused {
         LocalRefused::NotProposed { .. } => (Code::FailedPrecondition, "NOT_PROPOSED"),
         LocalRefused::AnotherProposal { .. } => (Code::FailedPrecondition, "ANOTHER_PROPOSAL"),
-        LocalRefused::NothingToLift(_) => (Code::NotFound, "NOTHING_TO_LIFT"),
+        LocalRefused::NothingToLift(_) | LocalRefused::HolderNotNamed(_) => {
+            (Code::NotFound, "NOTHING_TO_LIFT")
+        }
         LocalRefused::UntilPast { .. } => (Code::InvalidArgument, "UNTIL_PAST"),
         LocalRefused::OverrideTooGrave => (Code::InvalidArgument, "OVERRIDE_TOO_GRAVE"),
         LocalRefused::NotBraked => (Code::FailedPrecondition, "NOT_BRAKED"),

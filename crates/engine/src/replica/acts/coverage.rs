@@ -10,7 +10,7 @@ use interlock_record::{Measure, SubjectTag, Time};
 use crate::charter::Charters;
 use crate::ledger::rows::{ActRow, CustomerRow, LocalRow, ScopeRow};
 use crate::ledger::{LedgerFault, customer_key};
-use crate::local::{Act, ActKind, ActTarget, IdentifierTags, Profile, TagRows};
+use crate::local::{Act, ActKind, ActTarget, IdentifierTags, LocalRefused, Profile, TagRows};
 use crate::replica::work::Work;
 
 const MICROS_PER_SECOND: i64 = 1_000_000;
@@ -101,14 +101,22 @@ impl Coverage {
         kind: ActKind,
         audit: u64,
         work: &Work<'_>,
-    ) -> Result<Option<(Measure, Changes)>, LedgerFault> {
+    ) -> Result<Result<(Measure, Changes), LocalRefused>, LedgerFault> {
         let is_direct = |(source, _): &(&TagRows, &ActRow)| {
             self.is_named(source.tag) || self.profile.identifiers[source.identifier].is_document()
         };
-        let (direct, others): (Vec<_>, Vec<_>) = self.live(kind, work.now).partition(is_direct);
+        let subjects = self.profile.subjects();
+        let (own, foreign): (Vec<_>, Vec<_>) = self.live(kind, work.now).partition(|(_, act)| {
+            act.holder.is_empty() || tags(&act.holder).any(|tag| subjects.contains(&tag))
+        });
+        let (direct, others): (Vec<_>, Vec<_>) = own.into_iter().partition(is_direct);
         let lifted = if direct.is_empty() && self.bare_tag.is_none() { others } else { direct };
         let Some((_, latest)) = lifted.iter().max_by_key(|(_, act)| act.audit) else {
-            return Ok(None);
+            return Ok(Err(if foreign.is_empty() {
+                LocalRefused::NothingToLift(kind)
+            } else {
+                LocalRefused::HolderNotNamed(kind)
+            }));
         };
         let copies = lifted.iter().flat_map(|(source, act)| tags(&act.covers).chain([source.tag]));
         let mut changes = Changes::new();
@@ -123,7 +131,7 @@ impl Coverage {
                 changes.insert(tag, local);
             }
         }
-        Ok(Some((latest.measure(), changes)))
+        Ok(Ok((latest.measure(), changes)))
     }
 
     /// A caller who names a person cannot find the exact time in the queue, so whole seconds will do.

@@ -133,8 +133,7 @@ fn plan(
         Act::Override { measure, until } => (ActKind::Override, measure, until),
         Act::Exempt { greatest, until } => (ActKind::Exemption, greatest, until),
         Act::Lift(kind @ (ActKind::Exemption | ActKind::Override)) => {
-            let lifted =
-                coverage.lift(kind, row.audit, work)?.ok_or(LocalRefused::NothingToLift(kind));
+            let lifted = coverage.lift(kind, row.audit, work)?;
             return Ok(lifted.map(|(measure, changes)| {
                 (ActTerms { measure, until: None, announced_since: None }, changes)
             }));

@@ -1,6 +1,6 @@
 //! What all manual actions have in common: whom they are about, who takes them, and the answer.
 
-use interlock_engine::local::{Act, ActTarget};
+use interlock_engine::local::{Act, ActTarget, IdentifierTags};
 use interlock_engine::replica::Repeated;
 use interlock_wire::{Violations, v1};
 use prost::Message;
@@ -54,13 +54,21 @@ impl Services {
         let act = read(&request, &mut violations);
         let Common { by, why, key, .. } = request.common();
         let person = person::required(by, why, origin, &mut violations);
-        let ((borrower, act), person) =
+        let ((mut borrower, act), person) =
             violations.finish(borrower.zip(act).zip(person)).map_err(|e| *e)?;
         let request = resolver.idempotency(method, key.to_owned(), &request);
         let target = ActTarget {
             identifiers: borrower.identifiers.clone(),
             customer: borrower.customer.clone(),
         };
+        // The answer must show what applies again under every identifier that the action covered.
+        if let (&Act::Lift(kind), false) = (&act, borrower.by_tag) {
+            let (this, named) = (self.clone(), borrower.clone());
+            let covered = read_store(move || Ok(this.profile(&named)?.also_covered(kind))).await?;
+            borrower
+                .identifiers
+                .extend(covered.into_iter().map(|tag| IdentifierTags::of_tag(tag, None)));
+        }
         let done = self
             .writer
             .act(ActRequest { target, act, person, request })

@@ -15,6 +15,15 @@ use crate::shutdown::Shutdown;
 #[derive(Debug)]
 pub struct Peppers(BTreeMap<u32, Pepper>);
 
+/// The pepper that the newest known charter version names is not configured.
+#[derive(Debug, thiserror::Error)]
+#[error("expected the pepper of epoch {epoch}, which charter version {version} names")]
+pub struct MissingPepper {
+    /// The pepper's epoch.
+    pub epoch: u32,
+    version: u32,
+}
+
 impl Peppers {
     /// Peppers by epoch.
     pub const fn new(peppers: BTreeMap<u32, Pepper>) -> Self {
@@ -35,14 +44,8 @@ impl Peppers {
                 charter.version
             );
         }
-        let newest = charters.newest();
-        ensure!(
-            self.0.contains_key(&newest.pepper_epoch),
-            "expected the pepper of epoch {}, which charter version {} names",
-            newest.pepper_epoch,
-            newest.version
-        );
-        Ok(())
+        let version = charters.newest().version;
+        self.missing(charters).map_or(Ok(()), |epoch| Err(MissingPepper { epoch, version }.into()))
     }
 
     /// The epoch of the newest version's pepper, if the node does not have it.

@@ -10,6 +10,7 @@ use interlock_i18n::{Message, msg};
 use interlock_node::Config;
 use interlock_node::config::{FileUse, PepperFiles, Problem, Requirement};
 use interlock_node::custody::owner_only;
+use interlock_node::peppers::MissingPepper;
 
 use super::finding::{Finding, see};
 use super::site::{Site, paths};
@@ -95,8 +96,9 @@ pub(super) fn has_keys(config: &Config) -> bool {
     secrets.any(|file| file.path.symlink_metadata().is_ok())
 }
 
-/// Reads all that the configuration names, as the node does at its start.
-pub(super) fn check(site: &Site<'_>, findings: &mut Vec<Finding>) {
+/// Reads all that the configuration names, as the node does at its start. `old_epochs` are those
+/// whose peppers the node is running without.
+pub(super) fn check(site: &Site<'_>, old_epochs: &[u32], findings: &mut Vec<Finding>) {
     let Config { feed_key, passphrase, api, .. } = site.config;
     let files = site.config.files().into_iter().filter(|file| file.usage == FileUse::Secret);
     // The node reads the key of the API's certificate whatever its mode.
@@ -115,7 +117,14 @@ pub(super) fn check(site: &Site<'_>, findings: &mut Vec<Finding>) {
         Requirement::Tokens => api.tokens.iter().any(|file| open.contains(file)),
         _ => false,
     };
-    let problems = site.config.problems();
+    let mut problems = site.config.problems();
+    // The node starts from its stored charter, which can be newer than the file.
+    problems.retain(|problem| {
+        problem
+            .error
+            .downcast_ref::<MissingPepper>()
+            .is_none_or(|it| !old_epochs.contains(&it.epoch))
+    });
     for problem in &problems {
         // Files that cannot be used are named with their owner.
         let has_owner_named = problem.is_forbidden() && has_wrong_owner(findings);

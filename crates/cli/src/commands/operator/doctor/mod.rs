@@ -88,18 +88,22 @@ pub(super) async fn examine(path: &Path) -> anyhow::Result<Vec<Finding>> {
         return Ok(findings);
     }
     access::check(&site, &mut findings);
-    files::check(&site, &mut findings);
+    let status = match &node {
+        Some(node) => Some(node.call(&v1::GetStatusRequest {}).await?),
+        None => None,
+    };
+    let old_epochs = status.as_ref().map_or(&[][..], |status| &status.missing_old_peppers);
+    files::check(&site, old_epochs, &mut findings);
     files::check_other_keys(&site, &mut findings);
     expiry::check_certificate(&site, &mut findings);
     machine::check_disk(&site, &mut findings);
-    let Some(node) = node else {
+    let Some((node, status)) = node.zip(status) else {
         machine::check_open_files(&site, &mut findings);
         clock::check_synchronised(&site.users, &mut findings);
         ports::check(&site, &mut findings);
         running::not_running(&site, &mut findings);
         return Ok(findings);
     };
-    let status = node.call(&v1::GetStatusRequest {}).await?;
     running::check(&site, &status, &mut findings);
     peers::check(&site, &status, &node.call(&v1::ListPeersRequest {}).await?.peers, &mut findings);
     expiry::check_tokens(&node, &site, &mut findings).await;
@@ -128,7 +132,7 @@ pub(super) fn check_files(path: &Path, output: &mut Output) -> anyhow::Result<Ex
     let mut findings = Vec::new();
     if site.users.see_all() {
         access::check(&site, &mut findings);
-        files::check(&site, &mut findings);
+        files::check(&site, &[], &mut findings);
     } else {
         findings.push(files::other_user(path, Some(&site.users)));
     }

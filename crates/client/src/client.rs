@@ -3,6 +3,7 @@
 use std::fmt;
 use std::time::Duration;
 
+use interlock_wire::WARNING_HEADER;
 use tonic::{Status, Streaming, transport};
 
 use crate::borrower::misses_subject;
@@ -30,6 +31,8 @@ pub struct Options {
     pub ca_pem: Option<Vec<u8>>,
     /// How long one attempt of a call may take. Default: 10 seconds.
     pub timeout: Duration,
+    /// Called with the node's warning when a call did not cover all of a person's tags.
+    pub on_warning: Option<fn(&str)>,
 }
 
 /// A connection to one node. It reconnects when needed. Clones are cheap and share the connection.
@@ -39,6 +42,7 @@ pub struct Client {
     connection: transport::Channel,
     token: Bearer,
     timeout: Duration,
+    on_warning: Option<fn(&str)>,
 }
 
 /// A finite response stream; see [`Client::stream`].
@@ -57,8 +61,9 @@ impl Client {
         let endpoint = address.endpoint(options.ca_pem.as_deref())?.connect_timeout(CONNECT_LIMIT);
         let token = Bearer::new(address, options.token.as_deref())?;
         let address = address.clone();
+        let Options { timeout, on_warning, .. } = options;
         match endpoint.connect().await {
-            Ok(connection) => Ok(Self { address, connection, token, timeout: options.timeout }),
+            Ok(connection) => Ok(Self { address, connection, token, timeout, on_warning }),
             Err(error) => Err(Error::Connect { address, cause: root_cause(&error) }),
         }
     }
@@ -87,7 +92,7 @@ impl Client {
     pub async fn call<Q: Rpc>(&self, request: &Q) -> Result<Q::Response, Error> {
         let attempts = if Q::RETRIED { MAX_ATTEMPTS } else { 1 };
         // Boxed, because gRPC futures are large and callers nest several.
-        let attempt = || self.within_timeout(Box::pin(request.clone().send(self.channel())));
+        let attempt = || self.within_timeout(Box::pin(self.send(request.clone())));
         let mut back_off = FIRST_RETRY;
         for _ in 1..attempts {
             let error = match attempt().await {
@@ -118,8 +123,16 @@ impl Client {
         Ok(Messages { stream: self.call(request).await?, client: self.clone() })
     }
 
-    pub(crate) fn channel(&self) -> Channel {
-        Channel::new(self.connection.clone(), self.token.clone())
+    /// Makes one attempt, without a timeout.
+    pub(crate) async fn send<Q: Rpc>(&self, request: Q) -> Result<Q::Response, Status> {
+        let response =
+            request.send(Channel::new(self.connection.clone(), self.token.clone())).await?;
+        if let Some((handler, warning)) =
+            self.on_warning.zip(response.metadata().get(WARNING_HEADER))
+        {
+            handler(&String::from_utf8_lossy(warning.as_encoded_bytes()));
+        }
+        Ok(response.into_inner())
     }
 
     pub(crate) fn error(&self, status: &Status) -> Error {
@@ -139,7 +152,7 @@ impl Client {
     #[cfg(test)]
     pub(crate) fn over(connection: transport::Channel, address: NodeAddress) -> Self {
         let token = Bearer::new(&address, None).expect("no token is always valid");
-        Self { address, connection, token, timeout: DEFAULT_TIMEOUT }
+        Self { address, connection, token, timeout: DEFAULT_TIMEOUT, on_warning: None }
     }
 }
 
@@ -155,7 +168,7 @@ impl<T> Messages<T> {
 
 impl Default for Options {
     fn default() -> Self {
-        Self { token: None, ca_pem: None, timeout: DEFAULT_TIMEOUT }
+        Self { token: None, ca_pem: None, timeout: DEFAULT_TIMEOUT, on_warning: None }
     }
 }
 

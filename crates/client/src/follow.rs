@@ -124,7 +124,7 @@ impl<W: Watch> Follower<W> {
     }
 
     async fn connect(&mut self) -> Result<(), Error> {
-        let opened = self.request.clone().send(self.client.channel()).await;
+        let opened = self.client.send(self.request.clone()).await;
         self.stream = Some(Box::new(opened.map_err(|status| self.client.error(&status))?));
         Ok(())
     }

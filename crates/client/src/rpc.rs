@@ -34,7 +34,10 @@ pub trait Rpc: Clone + Send + Sync {
     }
 
     #[doc(hidden)]
-    fn send(self, channel: Channel) -> impl Future<Output = Result<Self::Response, Status>> + Send;
+    fn send(
+        self,
+        channel: Channel,
+    ) -> impl Future<Output = Result<Response<Self::Response>, Status>> + Send;
 }
 
 macro_rules! rpcs {
@@ -48,9 +51,9 @@ macro_rules! rpcs {
                 names(self)
             })?
 
-            async fn send(self, channel: Channel) -> Result<$response, Status> {
+            async fn send(self, channel: Channel) -> Result<Response<$response>, Status> {
                 let mut client = $client::new(channel).max_decoding_message_size(MAX_ANSWER_BYTES);
-                client.$method(self).await.map(Response::into_inner)
+                client.$method(self).await
             }
         }
     )+};
@@ -139,9 +142,9 @@ pub(crate) struct PreviewRecall(pub(crate) v1::RecallRequest);
 impl Rpc for PreviewRecall {
     type Response = Streaming<v1::PreviewRecallResponse>;
 
-    async fn send(self, channel: Channel) -> Result<Self::Response, Status> {
+    async fn send(self, channel: Channel) -> Result<Response<Self::Response>, Status> {
         let mut client = PlatformClient::new(channel).max_decoding_message_size(MAX_ANSWER_BYTES);
-        client.preview_recall(self.0).await.map(Response::into_inner)
+        client.preview_recall(self.0).await
     }
 }
 
@@ -152,8 +155,8 @@ pub(crate) struct PreviewLoans(pub(crate) v1::ReportLoansRequest);
 impl Rpc for PreviewLoans {
     type Response = v1::ReportLoansResponse;
 
-    async fn send(self, channel: Channel) -> Result<Self::Response, Status> {
+    async fn send(self, channel: Channel) -> Result<Response<Self::Response>, Status> {
         let mut client = LoansClient::new(channel).max_decoding_message_size(MAX_ANSWER_BYTES);
-        client.preview_loans(self.0).await.map(Response::into_inner)
+        client.preview_loans(self.0).await
     }
 }

@@ -11,6 +11,11 @@ use crate::v1::{Diagnostic, DiagnosticCode as Code};
 
 const CODE_PREFIX: &str = "DIAGNOSTIC_CODE_";
 
+/// The response header that says why a call did not cover all of a person's tags.
+pub const WARNING_HEADER: &str = "interlock-warning";
+/// The response header with the name of that warning's diagnostic code.
+pub const WARNING_CODE_HEADER: &str = "interlock-warning-code";
+
 /// A value that the API reports both as a sentence, its [`Display`] form, and as a code.
 pub trait Diagnose: Display {
     /// The code and its arguments, which must not contain a borrower's identifier.

@@ -1,6 +1,7 @@
 //! A new pepper changes no answer, and a missing one is reported.
 
-use interlock_wire::v1::Measure;
+use interlock_wire::WARNING_CODE_HEADER;
+use interlock_wire::v1::{Measure, WatchDecisionsRequest};
 use serde_json::json;
 
 use super::{
@@ -107,13 +108,27 @@ async fn missing_peppers_and_outdated_customers_are_reported() {
         String::from_utf8(done.expect("the program starts").stdout).expect("text")
     };
 
-    for command in ["lookup", "explain", "explain --borrower", "cure --kind REPAID"] {
+    for command in [
+        "lookup",
+        "explain",
+        "explain --borrower",
+        "cure --kind REPAID",
+        "flag get",
+        "activity dispute",
+        "activity close --case-ref L-1 --cause REPAID",
+    ] {
         let done = attempt(bolt, &[command, ID]);
         assert!(done.stderr.contains("lacks the pepper of epoch 1"), "{command}: {done:?}");
     }
     assert_eq!(cli(bolt, &["lookup --person", ID])["person"]["complete"], false);
     assert_eq!(cli(bolt, &["status"])["missing_old_peppers"], json!([1]));
     assert!(doctor(bolt).contains("earlier epoch 1 is missing"));
+    assert!(!doctor(bolt).contains("cannot start"));
+    let request = WatchDecisionsRequest { subjects: vec![id_number()], ..Default::default() };
+    let stream = bolt.platform().await.watch_decisions(request).await.expect("a valid request");
+    let code = stream.metadata().get(WARNING_CODE_HEADER).expect("a warning");
+    assert_eq!(code, "DIAGNOSTIC_CODE_OLD_PEPPER_MISSING");
+    assert!(attempt(acme, &["flag get", ID]).stderr.contains("register the customer again"));
 
     assert_eq!(cli(acme, &["lookup --customer C-1"])["person"]["complete"], false);
     assert!(doctor(acme).contains("registered without the newest pepper: 1"));
@@ -122,4 +137,5 @@ async fn missing_peppers_and_outdated_customers_are_reported() {
     register(acme, CUSTOMER);
     assert_eq!(cli(acme, &["lookup --customer C-1"])["person"]["complete"], true);
     cli(acme, &record);
+    assert!(!attempt(acme, &["flag get", ID]).stderr.contains("warning"));
 }

@@ -7,6 +7,7 @@ use interlock_client::view::SubjectView;
 use interlock_wire::v1;
 
 use super::SubjectArgs;
+use super::connect::warn_once;
 use super::subjects::EXPECTED;
 use crate::exit::{Failure, say};
 
@@ -87,6 +88,6 @@ pub(crate) fn report_problems(labels: &[String], decisions: &[SubjectView]) -> b
 /// Warns on stderr, once, if the node could not read all of someone's tags.
 pub(crate) fn warn_of_gap<'a>(decisions: impl IntoIterator<Item = &'a SubjectView>) {
     if let Some(decision) = decisions.into_iter().find(|it| !it.warning.is_empty()) {
-        say(&format!("warning: {}", decision.warning));
+        warn_once(&decision.warning);
     }
 }

@@ -1,7 +1,9 @@
 //! Connects with the token and certificates from the environment, and reports reconnections.
 
+use std::collections::BTreeSet;
 use std::env;
 use std::path::PathBuf;
+use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use interlock_client::{Client, Error, Followed, Follower, NodeAddress, Options, Watch};
@@ -50,7 +52,15 @@ pub(super) fn options(address: &NodeAddress, timeout: Duration) -> Result<Option
     let ca_pem = ca_file().filter(|_| address.is_tls()).map(read).transpose()?;
     let token = env::var_os(TOKEN_VARIABLE).filter(|token| !token.is_empty());
     let token = token.map(|token| token.into_string().map_err(|_| Error::InvalidToken));
-    Ok(Options { token: token.transpose()?, ca_pem, timeout })
+    Ok(Options { token: token.transpose()?, ca_pem, timeout, on_warning: Some(warn_once) })
+}
+
+/// Prints a node's warning on stderr, unless an earlier call had the same one.
+pub(super) fn warn_once(warning: &str) {
+    static PRINTED: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
+    if PRINTED.lock().unwrap_or_else(PoisonError::into_inner).insert(warning.to_owned()) {
+        say(&format!("warning: {warning}"));
+    }
 }
 
 pub(super) fn ca_file() -> Option<PathBuf> {

@@ -14,6 +14,7 @@ use tower::Service;
 use super::connections::Connection;
 use crate::access::{Access, CallBody, Caller};
 use crate::clock::Clock;
+use crate::services::warning;
 
 /// Lets calls of one listener in.
 #[derive(Clone)]
@@ -79,8 +80,10 @@ impl Service<Request<Body>> for CountedCalls {
         let clock = gate.clock.clone();
         let answer = admitted.caller.clone().scope(routes.call(request));
         Box::pin(async move {
+            let (answer, warnings) = warning::collect(answer).await;
             // The call runs until the last byte of its answer has left, or the client has gone.
-            let (head, body) = answer.await?.into_parts();
+            let (mut head, body) = answer?.into_parts();
+            head.headers.extend(warnings);
             let body = CallBody::new((body, &head.headers), admitted, clock, running);
             Ok(Response::from_parts(head, Body::new(body)))
         })

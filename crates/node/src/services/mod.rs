@@ -23,6 +23,7 @@ mod requests;
 mod responses;
 mod review;
 mod stepping;
+pub(crate) mod warning;
 
 use std::sync::Arc;
 
@@ -180,7 +181,13 @@ async fn read_store<T: Send + 'static>(
     work: impl FnOnce() -> Result<T, LedgerFault> + Send + 'static,
 ) -> Result<T, Status> {
     Caller::require()?;
-    read_store_in(turn(&CALLS).await, work).await
+    let read = move || {
+        let (value, gap) = warning::collect_blocking(work);
+        Ok((value?, gap))
+    };
+    let (value, gap) = read_store_in(turn(&CALLS).await, read).await?;
+    warning::note(gap);
+    Ok(value)
 }
 
 /// As [`read_store`], for a part of a stream: calls do not wait for that.

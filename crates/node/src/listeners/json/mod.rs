@@ -15,6 +15,7 @@ use std::pin::Pin;
 use std::task::{Context, Poll};
 
 use hyper::{Method, Request, Response};
+use interlock_wire::{WARNING_CODE_HEADER, WARNING_HEADER};
 use tokio::time::timeout_at;
 use tonic::body::Body;
 use tonic::{Code, Status, Streaming};
@@ -59,11 +60,17 @@ impl JsonGateway {
             let decoder = AnswerDecoder(method.output());
             let answers =
                 Streaming::new_response(decoder, body, head.status, None, Some(usize::MAX));
-            if method.is_server_streaming() {
-                Ok(json_lines(answers, deadline))
+            let mut response = if method.is_server_streaming() {
+                json_lines(answers, deadline)
             } else {
-                json_answer(answers).await
+                json_answer(answers).await?
+            };
+            for name in [WARNING_HEADER, WARNING_CODE_HEADER] {
+                if let Some(value) = head.headers.get(name) {
+                    response.headers_mut().insert(name, value.clone());
+                }
             }
+            Ok(response)
         };
         let answered = match deadline {
             None => answered.await,

@@ -27,7 +27,7 @@ pub(super) use self::decision::{PersonDecision, Timing};
 pub(super) use self::names::Names;
 pub(super) use self::resolver::{Resolver, Usage};
 use super::diagnostics::Gap;
-use super::{Services, read_store, responses};
+use super::{Services, read_store, responses, warning};
 
 /// The most subjects of one request.
 pub(super) const MAX_SUBJECTS: usize = 1_000;
@@ -86,6 +86,7 @@ impl Services {
             borrower.customer.as_deref(),
             self.epoch(),
         )
+        .inspect(|profile| _ = warning::note(self.customer_gap(profile)))
     }
 
     /// Reads the evidence under all of a person's tags. Blocks.

@@ -11,7 +11,7 @@ use tonic::{Code, Status};
 
 use super::super::diagnostics::{Gap, SubjectError};
 use super::super::requests::Validated;
-use super::super::{Services, read_store};
+use super::super::{Services, read_store, warning};
 use super::identifier::Identifier;
 use super::references::Spellings;
 use super::{Borrower, MAX_IDENTIFIERS, MAX_SUBJECTS, Names, wipe_borrowers, wipe_identifiers};
@@ -278,7 +278,7 @@ impl Resolver {
             (Usage::Record, Some(gap), _) => violations.add_coded(field, &gap),
             (Usage::Record, _, None) => violations.add_coded(field, &SubjectError::UntypedCustomer),
             _ => {
-                let gap = outdated.or(self.missing_pepper.map(Gap::OldPepper));
+                let gap = warning::note(outdated.or(self.missing_pepper.map(Gap::OldPepper)));
                 return Some(Borrower {
                     identifiers,
                     customer: Some(reference.to_owned()),
@@ -294,7 +294,7 @@ impl Resolver {
         let has_raw = identifiers.iter().any(|identifier| identifier.value.is_some());
         sort(&mut identifiers);
         Borrower {
-            gap: self.missing_pepper.filter(|_| has_raw).map(Gap::OldPepper),
+            gap: warning::note(self.missing_pepper.filter(|_| has_raw).map(Gap::OldPepper)),
             by_tag: identifiers.iter().any(|identifier| identifier.value.is_none()),
             identifiers: identifiers.into_iter().map(|identifier| identifier.tags).collect(),
             customer: None,

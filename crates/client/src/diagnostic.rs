@@ -20,6 +20,8 @@ fn borrower(diagnostic: &DiagnosticView) -> Option<Message> {
         Code::CustomerUnknown => msg!(node_customer_unknown),
         Code::CustomerOutdated => msg!(node_customer_outdated),
         Code::CustomerUntyped => msg!(node_customer_untyped),
+        Code::BorrowerMismatch => msg!(node_borrower_mismatch),
+        Code::SharedIdentifier => msg!(node_shared_identifier),
         Code::OldPepperMissing => msg!(node_old_pepper_missing, epoch = diagnostic.arg("epoch")?),
         _ => return None,
     })

@@ -1,5 +1,6 @@
 //! Every call gives the same answer about a person, whatever identifiers and peppers are involved.
 
+mod other_people;
 mod people;
 mod released;
 mod requests;

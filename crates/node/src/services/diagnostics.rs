@@ -75,6 +75,10 @@ impl std::fmt::Display for NotAchieved {
                     "nothing matched this case number, so nothing was lifted; still open: {cases}"
                 )
             }
+            Shortfall::SharedIdentifier { .. } => write!(
+                f,
+                "flags on an identifier that someone else also uses were not cured: name the case, or that identifier alone"
+            ),
             Shortfall::StillFlagged(_) => write!(f, "withdrawn, but a later flag had replaced it"),
         }
     }
@@ -86,6 +90,7 @@ impl Diagnose for NotAchieved {
             Shortfall::NoCureRule => Code::NoCureRule.into(),
             Shortfall::NothingMatched(cases) if cases.is_empty() => Code::NoFlagToCure.into(),
             Shortfall::NothingMatched(cases) => Code::NoMatchingCase.with("cases", quoted(cases)),
+            Shortfall::SharedIdentifier { .. } => Code::SharedIdentifier.into(),
             Shortfall::StillFlagged(flag) => Code::StillFlagged.with("flag", flag),
         }
     }
@@ -136,6 +141,10 @@ pub(super) enum SubjectError {
         "the types of this customer's identifiers are unknown: register the customer again, with raw identifiers"
     )]
     UntypedCustomer,
+    #[error(
+        "the flag is on another identifier, not this borrower's: check the flag id and the borrower"
+    )]
+    Mismatch,
 }
 
 impl Diagnose for SubjectError {
@@ -147,6 +156,7 @@ impl Diagnose for SubjectError {
             Self::Identifier(error) => error.diagnostic(),
             Self::NoPepper => Code::PepperMissing.into(),
             Self::UnknownCustomer => Code::CustomerUnknown.into(),
+            Self::Mismatch => Code::BorrowerMismatch.into(),
             Self::UntypedCustomer => Code::CustomerUntyped.into(),
         }
     }

@@ -11,8 +11,10 @@ use interlock_record::{
 };
 use interlock_wire::v1::{Diagnostic, DiagnosticCode as Code};
 use interlock_wire::{Diagnose, Violations, sentence_and_code, timestamp, v1};
-use tonic::Response;
+use tonic::{Response, Status};
 
+use super::borrower::Borrower;
+use super::diagnostics::SubjectError;
 use super::{Reply, Services, read_store};
 
 const MAX_OTHER_CASES: usize = 16;
@@ -64,7 +66,46 @@ fn position_of(known: &SubjectEvidence, id: &[u8]) -> Option<Position> {
     known.statements.iter().find(|placed| placed.id.0 == id).map(|placed| placed.position)
 }
 
+/// Whether a flag or activity is evidently about someone else. A person can have several phones, cards
+/// and devices, so a different one counts only if nothing else names the borrower.
+fn is_about_another(statement: &Statement, borrower: &Borrower) -> bool {
+    let (subject, id_type) = match statement {
+        Statement::Flag(flag) => (flag.subject, flag.id_type),
+        Statement::Activity(activity) => (activity.subject, activity.id_type),
+        _ => return false,
+    };
+    let mut types = borrower.identifiers.iter().map(|it| it.id_type);
+    let is_same = |it| it == Some(id_type);
+    let is_comparable = if id_type.is_document() { types.any(is_same) } else { types.all(is_same) };
+    let has_all_tags = borrower.gap.is_none() && !borrower.by_tag;
+    is_comparable && has_all_tags && borrower.tags().all(|tag| tag != subject)
+}
+
 impl Services {
+    /// The borrower who opens a dispute, with the registered customer's identifiers.
+    ///
+    /// # Errors
+    /// `INVALID_ARGUMENT` if the disputed statement is about someone else.
+    pub(super) async fn disputant(
+        &self,
+        dispute: &Statement,
+        borrower: Borrower,
+    ) -> Result<Borrower, Status> {
+        let borrower = self.with_customer(borrower).await?;
+        let Some(id) = dispute.target() else { return Ok(borrower) };
+        let this = self.clone();
+        let known = read_store(move || this.evidence_with(id)).await?;
+        let mut violations = Violations::default();
+        if known
+            .statements
+            .iter()
+            .any(|it| it.id == id && is_about_another(&it.statement, &borrower))
+        {
+            violations.add_coded("borrower", &SubjectError::Mismatch);
+        }
+        violations.finish(Some(borrower)).map_err(|e| *e)
+    }
+
     /// Adds to the response to a `Dispute` or `Resolve` what the statement did to the dispute.
     pub(super) async fn with_dispute_outcome(
         &self,
@@ -161,16 +202,7 @@ impl Services {
         if named.position.member != self.me || named.case.is_none() {
             return Ok(String::new());
         }
-        // The number is sealed under the last flag of the case that this node signed.
-        for (flag, id) in known.evidence.flags.iter().zip(&known.ids.flags).rev() {
-            if flag.position.member == self.me
-                && flag.case == named.case
-                && let Some(number) = own_case_number(&self.store, *id)?
-            {
-                return Ok(number);
-            }
-        }
-        Ok(String::new())
+        Ok(own_case_number(&self.store, known.ids.flags[index])?.unwrap_or_default())
     }
 
     /// The evidence on the subject of a statement; empty if that is unknown.

@@ -80,8 +80,12 @@ impl Services {
             tags.extend(subject_of(&self.store, target)?);
         }
         let rows = tags.iter().filter_map(|tag| self.row(*tag).transpose());
-        let shortfall =
-            self.evidence_reader(&self.charters.now()).shortfall(&draft.statement, &tags)?;
+        let charters = self.charters.now();
+        let reader = self.evidence_reader(&charters);
+        let shortfall = match reader.shortfall(&draft.statement, &tags)? {
+            None => reader.left_on_shared(&draft.statement, &draft.borrower)?,
+            found => found,
+        };
         Ok(Aftermath { rows: rows.collect::<Result<_, _>>()?, shortfall })
     }
 }
@@ -95,6 +99,9 @@ fn add_shortfall(outcome: &mut v1::StatementOutcome, shortfall: Shortfall) {
         Shortfall::NoCureRule => outcome.nothing_matched = true,
         Shortfall::NothingMatched(cases) => {
             (outcome.nothing_matched, outcome.open_cases) = (true, cases.clone());
+        }
+        Shortfall::SharedIdentifier { cases, nothing_matched } => {
+            (outcome.nothing_matched, outcome.open_cases) = (*nothing_matched, cases.clone());
         }
         Shortfall::StillFlagged(flag) => outcome.stands = flag.0.to_vec(),
     }

@@ -99,7 +99,7 @@ impl Platform for Services {
         let key = std::mem::take(&mut request.idempotency_key);
         let request = resolver.idempotency("OpenDispute", key, &request);
         let identifiers = match borrower {
-            Some(borrower) => self.with_customer(borrower).await?.identifiers,
+            Some(borrower) => self.disputant(&statement, borrower).await?.identifiers,
             None => Vec::new(),
         };
         let drafts = vec![Draft::new(0, statement.clone(), identifiers)];

@@ -4,14 +4,16 @@ use std::collections::BTreeSet;
 
 use interlock_engine::ledger::rows::LoanStatus;
 use interlock_engine::replica::{
-    Input, NoEffect, Published, Seed, Shortfall, StatementOutcome, preview_recall,
+    Drafted, Input, NoEffect, Published, Seed, Shortfall, StatementOutcome, preview_recall,
 };
 use interlock_record::Severity::{Critical, High, Low, Medium};
-use interlock_record::{Dispute, Flag, IdType, Outcome, Recall, Statement, WithdrawCause};
+use interlock_record::{
+    Cure, CureKind, Dispute, Flag, IdType, Outcome, Recall, Statement, WithdrawCause,
+};
 use interlock_trials::consortium::feed;
 use interlock_trials::random_statements::subject;
 
-use crate::network::lender::{Lender, case_flag, day, repaid, report};
+use crate::network::lender::{Lender, case_flag, day, identifier, repaid, report};
 use crate::network::publishing::done;
 use crate::network::world::{RawSigner, drafts, withdraw};
 
@@ -145,16 +147,59 @@ fn the_issuer_carries_another_members_dispute_to_the_old_tag() {
 fn a_case_flagged_under_two_identifiers_ends_under_both() {
     for ending in ["cure", "dispute", "settled", "error"] {
         let mut lender = Lender::new(3);
-        let Statement::Flag(flag) = case_flag(1, "L-1", High, day(1)) else { unreachable!() };
-        let phone = Flag { subject: subject(2), id_type: IdType::Phone, ..flag.clone() };
-        let statements = drafts([flag, phone].map(Statement::Flag).into());
-        let step = lender.step(vec![Input::Publish { ticket: 1, statements, request: None }]);
+        let flag = lender.flag_with_phone();
         match ending {
             "cure" => _ = lender.publish(repaid(1, "L-1")),
-            "dispute" => lender.dispute(done(&step, 1).statements[0], Some(Outcome::Upheld)),
+            "dispute" => lender.dispute(flag, Some(Outcome::Upheld)),
             "settled" => _ = lender.report(report(LoanStatus::Settled, 2)),
             _ => _ = lender.report(report(LoanStatus::ReportedInError, 2)),
         }
         assert_eq!([lender.flags(1), lender.flags(2)].concat(), [], "{ending}");
     }
+}
+
+#[test]
+fn a_renewal_under_one_identifier_does_not_hide_the_other() {
+    for ending in ["cure", "dispute of the first", "dispute of the renewal", "settled"] {
+        let mut lender = Lender::new(3);
+        let first = lender.flag_with_phone();
+        let renewal = lender.publish(case_flag(1, "L-1", Critical, day(2))).statements[0];
+        match ending {
+            "cure" => _ = lender.publish(repaid(1, "L-1")),
+            "dispute of the first" => lender.dispute(first, Some(Outcome::Upheld)),
+            "dispute of the renewal" => lender.dispute(renewal, Some(Outcome::Upheld)),
+            _ => _ = lender.report(report(LoanStatus::Settled, 3)),
+        }
+        assert_eq!([lender.flags(1), lender.flags(2)].concat(), [], "{ending}");
+    }
+}
+
+#[test]
+fn a_cure_without_a_case_spares_a_phone_flagged_with_another_document() {
+    let mut lender = Lender::new(3);
+    lender.flag_with_phone();
+    let cure =
+        Statement::Cure(Cure { subject: subject(3), kind: CureKind::Repaid, case_ref: None });
+    let borrower = vec![identifier(IdType::IdNumber, &[3]), identifier(IdType::Phone, &[2])];
+    let draft = Drafted { borrower, seed: Some(Seed::new([4; 32])), ..Drafted::new([9; 16], cure) };
+    lender.step(vec![Input::Publish { ticket: 1, statements: vec![draft.clone()], request: None }]);
+    assert_eq!(lender.flags(2), [High]);
+    assert_eq!(
+        lender.reader().left_on_shared(&draft.statement, &draft.borrower).expect("memory"),
+        Some(Shortfall::SharedIdentifier { cases: vec!["L-1".to_owned()], nothing_matched: true })
+    );
+}
+
+#[test]
+fn a_separate_flag_is_adopted_once_a_report_names_its_identifier() {
+    let mut lender = Lender::new(3);
+    let Statement::Flag(flag) = case_flag(2, "L-1", High, day(1)) else { unreachable!() };
+    let statements = drafts(vec![Statement::Flag(Flag { id_type: IdType::Phone, ..flag })]);
+    lender.step(vec![Input::Publish { ticket: 1, statements, request: None }]);
+    let mut settled = report(LoanStatus::Settled, 2);
+    lender.report(settled.clone());
+    assert_eq!(lender.flags(2), [High]);
+    settled.borrower.push(identifier(IdType::Phone, &[2]));
+    lender.report(settled);
+    assert_eq!(lender.flags(2), []);
 }

@@ -8,7 +8,7 @@ use interlock_engine::replica::{
 };
 use interlock_engine::timeline::{Setting, View, explain};
 use interlock_record::{
-    Cure, CureKind, Dispute, IdType, Measure, Outcome, Resolve, Severity, Span, Statement,
+    Cure, CureKind, Dispute, Flag, IdType, Measure, Outcome, Resolve, Severity, Span, Statement,
     StatementId, Time,
 };
 use interlock_trials::consortium::{Consortium, Shape, feed};
@@ -139,6 +139,17 @@ impl Lender {
 
     pub(crate) fn publish(&mut self, statement: Statement) -> Published {
         done(&self.step(vec![self.request(1, statement)]), 1).clone()
+    }
+
+    /// Flags L-1 in one record under the ID number with tag 1 and the phone with tag 2. Returns the first flag.
+    pub(crate) fn flag_with_phone(&mut self) -> StatementId {
+        let Statement::Flag(flag) = case_flag(1, "L-1", Severity::High, day(1)) else {
+            unreachable!()
+        };
+        let phone = Flag { subject: subject(2), id_type: IdType::Phone, ..flag.clone() };
+        let statements = [flag, phone].map(|it| Drafted::new([8; 16], Statement::Flag(it))).into();
+        done(&self.step(vec![Input::Publish { ticket: 1, statements, request: None }]), 1)
+            .statements[0]
     }
 
     pub(crate) fn dispute(&mut self, flag: StatementId, outcome: Option<Outcome>) {

@@ -13,7 +13,9 @@ use interlock_record::{
 };
 
 use crate::ledger::rows::{IndexRow, LocalRow};
-use crate::ledger::{Column, Ledger, LedgerFault, index_key, row, target_key, target_prefix};
+use crate::ledger::{
+    Column, Ledger, LedgerFault, evidence_of, index_key, row, target_key, target_prefix,
+};
 use crate::replica::index::{KnownStatement, known_statement};
 use crate::replica::interface::{Drafted, NoEffect, StatementOutcome};
 use crate::replica::publish::activities::activity_case;
@@ -99,7 +101,20 @@ pub fn own_case_number(
         Some(Statement::Flag(flag)) => {
             let Some(signed) = flag.case_ref else { return Ok(None) };
             let local = row::<LocalRow>(ledger, flag.subject.as_bytes())?.unwrap_or_default();
-            let case = case_number(ledger, &local, (id, &signed))?;
+            let mut case = case_number(ledger, &local, (id, &signed))?;
+            if case.is_none() && local.cases.iter().any(|it| it.digest == signed) {
+                // The number is sealed under the last flag of the case that this node signed.
+                let mut rows = evidence_of(ledger, flag.subject)?.unwrap_or_default().statements;
+                while case.is_none()
+                    && let Some(row) = rows.pop()
+                {
+                    let placed = row.placed()?;
+                    if matches!(&placed.statement, Statement::Flag(it) if it.case_ref.as_ref() == Some(&signed))
+                    {
+                        case = case_number(ledger, &local, (placed.id, &signed))?;
+                    }
+                }
+            }
             Ok(case.or_else(|| (!is_digest(&signed)).then_some(signed)))
         }
         _ => Ok(None),

@@ -42,13 +42,28 @@ impl FanOut {
                 if let Some(case) = &cure.case_ref {
                     history.add_siblings(case, |_| true)?;
                 }
+                let shared = reader.shared_tags(cure, &draft.borrower)?;
                 let others = history.tags.iter().filter(|on| on.tag != cure.subject);
                 for other in others.filter(|on| on.flags().any(|it| it.is_covered_by(cure))) {
-                    let copy = Cure { subject: other.tag, ..cure.clone() };
-                    fan_out.statements.push(Statement::Cure(copy));
-                    let both = history.tag(cure.subject).map(|on| [on, other]);
-                    let case = cure.case_ref.as_deref();
-                    fan_out.links.extend(both.map(|both| both.map(|on| signed(on, case))));
+                    let cases = if shared.contains(&other.tag) {
+                        history
+                            .attributable_cases(cure, other, &shared)?
+                            .into_iter()
+                            .map(Some)
+                            .collect()
+                    } else {
+                        vec![cure.case_ref.clone()]
+                    };
+                    for case_ref in cases {
+                        let here = history
+                            .tag(cure.subject)
+                            .map(|on| signed(on, cure.case_ref.as_deref()));
+                        fan_out
+                            .links
+                            .extend(here.map(|here| [here, signed(other, case_ref.as_deref())]));
+                        let copy = Cure { subject: other.tag, kind: cure.kind, case_ref };
+                        fan_out.statements.push(Statement::Cure(copy));
+                    }
                 }
             }
             Statement::Withdraw(Withdraw { statement: target, .. })
@@ -138,7 +153,9 @@ fn on_linked_tags(
     let is_withdrawal = matches!(statement, Statement::Withdraw(_));
     if !is_withdrawal && let Some(number) = own_case_number(reader.ledger, target)? {
         let case = Some(reader.tag(tag)?.signed_case(&number));
-        links.extend(reader.siblings(target, &number)?.into_iter().map(|flag| CaseLinkRow {
+        let mut siblings = reader.siblings(target, &number)?;
+        siblings.extend(reader.history([tag])?.siblings(&number, |id| id != target)?);
+        links.extend(siblings.into_iter().map(|flag| CaseLinkRow {
             case: case.clone(),
             other: flag.subject.0.to_vec(),
             other_case: flag.case_ref,

@@ -115,19 +115,32 @@ impl History<'_> {
         Ok(())
     }
 
-    /// Adds the tags of the siblings of a case's live flags whose ids match `filter`.
+    /// Adds the tags of [`Self::siblings`].
     pub(crate) fn add_siblings(
         &mut self,
         case: &str,
         filter: impl Fn(StatementId) -> bool,
     ) -> Result<(), LedgerFault> {
-        let mut siblings = Vec::new();
-        for it in
-            self.own_flags(|it| filter(it.placed.id) && it.has_case(Some(case)) && it.is_live())
-        {
-            siblings.extend(self.reader.siblings(it.placed.id, case)?);
-        }
+        let siblings = self.siblings(case, filter)?;
         self.extend(siblings.iter().map(|flag| flag.subject))
+    }
+
+    /// The siblings of a case's flags whose ids match `filter`. Replaced flags count, because a renewal may
+    /// name fewer identifiers.
+    pub(crate) fn siblings(
+        &self,
+        case: &str,
+        filter: impl Fn(StatementId) -> bool,
+    ) -> Result<Vec<Flag>, LedgerFault> {
+        let mut siblings = Vec::new();
+        for it in self.own_flags(|it| filter(it.placed.id) && it.has_case(Some(case))) {
+            let is_renewed = matches!(it.account().standing, Standing::Replaced)
+                && self.withdrawals(it.placed.id).next().is_none();
+            if it.is_live() || is_renewed {
+                siblings.extend(self.reader.siblings(it.placed.id, case)?);
+            }
+        }
+        Ok(siblings)
     }
 
     /// This member's flags that match `filter`, in the order of statements.

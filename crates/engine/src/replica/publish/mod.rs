@@ -33,6 +33,7 @@ mod key_use;
 mod no_effect;
 mod pack;
 mod routing;
+mod shared;
 mod shortfall;
 mod sign;
 mod signed_record;

@@ -4,6 +4,7 @@ use interlock_record::{Cure, CureKind, Statement, StatementId, SubjectTag};
 
 use crate::ledger::rows::LocalRow;
 use crate::ledger::{LedgerFault, row};
+use crate::local::IdentifierTags;
 use crate::replica::index::subject_of;
 use crate::replica::publish::activity_cases::own_case_number;
 use crate::replica::publish::history::{EvidenceReader, History, KnownFlag, TagHistory};
@@ -18,6 +19,13 @@ pub enum Shortfall {
     NoCureRule,
     /// The cure matched no flag. These cases of this member are open; an empty one is a flag without a case.
     NothingMatched(Vec<String>),
+    /// The cure has no case, and left flags on an identifier that someone else also uses.
+    SharedIdentifier {
+        /// This member's open cases on that identifier.
+        cases: Vec<String>,
+        /// Whether the cure matched no flag elsewhere either.
+        nothing_matched: bool,
+    },
     /// The withdrawn flag had been replaced by this one, which is still live.
     StillFlagged(StatementId),
 }
@@ -45,6 +53,34 @@ impl EvidenceReader<'_> {
             }
             _ => Ok(None),
         }
+    }
+
+    /// The shortfall of a cure that left flags on a shared identifier, if `statement` is one.
+    ///
+    /// # Errors
+    /// [`LedgerFault`].
+    pub fn left_on_shared(
+        self,
+        statement: &Statement,
+        borrower: &[IdentifierTags],
+    ) -> Result<Option<Shortfall>, LedgerFault> {
+        let Statement::Cure(cure) = statement else { return Ok(None) };
+        let shared = self.history(self.shared_tags(cure, borrower)?)?;
+        if !shared
+            .tags
+            .iter()
+            .flat_map(TagHistory::flags)
+            .any(|it| it.is_covered_by(cure) && !it.is_cured())
+        {
+            return Ok(None);
+        }
+        let tags = borrower.iter().flat_map(|it| it.all.iter().copied());
+        let reached: Vec<_> = tags.filter(|tag| shared.tag(*tag).is_none()).collect();
+        let nothing_matched = self.unmatched(cure, &reached)?.is_some();
+        Ok(Some(Shortfall::SharedIdentifier {
+            cases: shared.open_cases(cure.kind)?,
+            nothing_matched,
+        }))
     }
 
     /// The live flag that has taken the place of `old`, on its tag or a linked one.

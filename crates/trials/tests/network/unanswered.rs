@@ -6,18 +6,18 @@ use std::sync::{Arc, Mutex};
 use interlock_engine::ledger::rows::LoanStatus;
 use interlock_engine::local::Person;
 use interlock_engine::replica::{
-    Effect, Input, Opening, PublishRefused, Published, Repeated, Replica, Request, Start, Step,
-    own_case_number,
+    Effect, Input, Opening, PublishRefused, Published, Repeated, Replica, Request, Seed, Start,
+    Step, own_case_number,
 };
 use interlock_record::{
-    Digest, Domain, Header, PendingRequest, PublicKey, Signature, Signer, SigningFailed,
+    Digest, Dispute, Domain, Header, PendingRequest, PublicKey, Signature, Signer, SigningFailed,
     SigningKey, Statement, record_id,
 };
 use interlock_trials::checks::records;
 use interlock_trials::consortium::{Consortium, Shape, feed, member};
 
 use crate::network::activities;
-use crate::network::lender::{Lender, batch, overdue, report, reported};
+use crate::network::lender::{Lender, batch, day, overdue, report, reported};
 use crate::network::world::{Lone, RawSigner, at, drafts, flag_on};
 
 /// Signs each number once and the last header again, as a careful signer does.
@@ -327,4 +327,27 @@ fn a_repayment_waits_for_the_flag_whose_signature_was_lost() {
         assert_eq!((answer.is_ok(), lender.loan("L-1").is_some()), (is_stored, is_stored));
     }
     assert_eq!((records(&lender.lone.ledger).len(), lender.flags(1)), (2, vec![]));
+}
+
+#[test]
+fn the_copy_of_a_dispute_survives_a_signer_failure_and_a_restart() {
+    for restarts in [false, true] {
+        let lender = Lender::new(3);
+        let (lone, strict) = lone_in(lender.lone.consortium);
+        let mut lender = Lender { lone, ..lender };
+        lender.lone.replica.set_seed(Seed::new([5; 32]));
+        let dispute =
+            [Statement::Dispute(Dispute { flag: lender.flag_with_phone(), ground: None })];
+        let record = RawSigner::new(&lender.lone.consortium, feed(1, 1)).sign(lender.now, &dispute);
+        comes(&strict, &[Way::Away]);
+        lender.lone.take(lender.now, &[&record]);
+        assert!(lender.lone.tick(lender.now).signed.is_none(), "it backs off");
+        if restarts {
+            start(&mut lender.lone, &strict);
+            lender.lone.replica.set_seed(Seed::new([6; 32]));
+        }
+        lender.lone.tick(day(21));
+        lender.now = day(46);
+        assert_eq!(lender.flags(2), [], "the flag on the phone lapses; restarts: {restarts}");
+    }
 }

@@ -1,19 +1,23 @@
 //! Signs statements that the engine has derived itself, and whose effect it has already checked.
 
-use interlock_record::{Statement, StatementId};
+use interlock_record::{Dispute, Span, Statement, StatementId, SubjectTag};
 
-use crate::ledger::LedgerFault;
+use crate::ledger::rows::{DisputeRow, StoredRow as _};
+use crate::ledger::{Column, DisputeOf, LedgerFault};
 use crate::replica::accept::Feeds;
 use crate::replica::interface::{Drafted, Effect, PublishRefused};
 use crate::replica::publish::cases::{seal_cases, seal_notices};
 use crate::replica::publish::fan_out::copies_of_dispute;
 use crate::replica::publish::pack::{Pack, split_into_bodies};
 use crate::replica::publish::skip::WrittenPart;
-use crate::replica::publish::{Publisher, reader};
+use crate::replica::publish::{EvidenceReader, Publisher, reader};
 use crate::replica::work::Work;
 
 /// A ticket for which no caller waits.
 const NO_CALLER: u64 = 0;
+
+/// The back-off for copies of disputes. Retrying in every step would stall the writer while a signer is down.
+const COPY_BACK_OFF: Span = Span::from_secs(60);
 
 /// Each statement's id, and the sequence number of its record.
 type Signed = Vec<(StatementId, u64)>;
@@ -40,23 +44,34 @@ impl Publisher {
         feeds: &mut Feeds,
         work: &mut Work<'_>,
     ) -> Result<(), LedgerFault> {
-        for dispute in std::mem::take(&mut work.disputes) {
+        let mut disputes = std::mem::take(&mut work.disputes);
+        if self.seed.is_some() && !self.disputes_restored {
+            disputes.extend(open_disputes(reader(feeds, work))?);
+            self.disputes_restored = true;
+        }
+        for dispute in disputes {
             if self.seed.is_some() && !copies_of_dispute(&dispute, reader(feeds, work))?.is_empty()
             {
                 self.disputes.insert(dispute.flag, dispute);
             }
         }
-        if self.disputes.is_empty() || self.not_signing(feeds, work.now).is_some() {
+        let is_backing_off = self
+            .disputes_failed_at
+            .is_some_and(|at| (at..at.plus(COPY_BACK_OFF)).contains(&work.now));
+        if self.disputes.is_empty() || is_backing_off || self.not_signing(feeds, work.now).is_some()
+        {
             return Ok(());
         }
-        for dispute in std::mem::take(&mut self.disputes).into_values() {
+        while let Some((flag, dispute)) = self.disputes.pop_first() {
             self.retry_pending(feeds, work)?;
             let Some(seed) = &mut self.seed else { return Ok(()) };
             let copies = copies_of_dispute(&dispute, reader(feeds, work))?.into_iter();
             let drafts: Vec<_> = copies.map(|copy| Drafted::new(seed.bytes(), copy)).collect();
-            // Retrying in every step would stall the writer while a signer is down. The borrower's notice then
-            // offers the copy for a dispute of its own.
-            _ = self.sign_derived(&drafts, feeds, work)?;
+            if self.sign_derived(&drafts, feeds, work)?.is_err() {
+                self.disputes.insert(flag, dispute);
+                self.disputes_failed_at = Some(work.now);
+                break;
+            }
         }
         Ok(())
     }
@@ -93,4 +108,21 @@ impl Publisher {
         let answer = answer.expect("signing a pack answers each of its callers");
         Ok(answer.map(|published| published.statements.into_iter().zip(sequences).collect()))
     }
+}
+
+/// The dispute statements on each tag where this member has a dispute to answer, since that was opened.
+fn open_disputes(reader: EvidenceReader<'_>) -> Result<Vec<Dispute>, LedgerFault> {
+    let mut disputes = Vec::new();
+    for (_, value) in reader.ledger.prefix(Column::Disputes, &[DisputeOf::Own as u8])? {
+        let row = DisputeRow::decode(&value)?;
+        let Some(tag) = SubjectTag::from_slice(&row.subject) else { continue };
+        for placed in reader.tag(tag)?.known.statements {
+            if let Statement::Dispute(dispute) = placed.statement
+                && placed.position.time.micros() >= row.since
+            {
+                disputes.push(dispute);
+            }
+        }
+    }
+    Ok(disputes)
 }

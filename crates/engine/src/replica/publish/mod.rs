@@ -67,6 +67,10 @@ pub(crate) struct Publisher {
     pub seed: Option<Seed>,
     /// Disputes to repeat on other tags once this node may sign, by the flag that they name.
     disputes: BTreeMap<StatementId, Dispute>,
+    /// Whether `disputes` has been rebuilt from the ledger since the start.
+    disputes_restored: bool,
+    /// When signing them last failed.
+    disputes_failed_at: Option<Time>,
 }
 
 /// A statement's salt and encoded bytes.
@@ -92,6 +96,8 @@ impl Publisher {
             attestations: Vec::new(),
             seed: None,
             disputes: BTreeMap::new(),
+            disputes_restored: false,
+            disputes_failed_at: None,
         }
     }
 

@@ -7,7 +7,7 @@ use interlock_wire::v1::{Measure, Outcome};
 
 use super::cast::Person::Ann;
 use super::cast::{Group, LENDERS, Spelling};
-use super::history::{Op, Status, generate};
+use super::history::{Change, Op, Status, generate};
 use super::model::{Account, Answer, Api, Model};
 
 pub(super) struct Step {
@@ -71,6 +71,25 @@ pub(super) const RARE: &[State] = &[
         it.ends_flag() && matches!(it.op, Op::Report(_, Status::InError))
     }),
     ("a corrected borrower", |it| it.ends_flag() && matches!(it.op, Op::CorrectBorrower(_))),
+    ("a correction of a flagged status", |it| {
+        it.ends_flag() && matches!(it.op, Op::Correct(_, Change::To(_)))
+    }),
+    ("a correction of a flagged borrower", |it| {
+        it.ends_flag() && matches!(it.op, Op::Correct(_, Change::OtherBorrower))
+    }),
+    ("a conflicting report", |it| matches!(it.op, Op::Contradict(..))),
+    ("a batch that supersedes a report", |it| {
+        [Answer::Done, Answer::Stale, Answer::Repeated]
+            .iter()
+            .all(|answer| it.after.batch.iter().any(|item| item.2 == *answer))
+    }),
+    ("a lifted exemption", |it| matches!(it.op, Op::LiftExemption(_, Ann)) && it.had_flags()),
+    ("an upheld dispute of activity", |it| {
+        matches!(it.op, Op::ResolveActivity(_, Outcome::Upheld))
+    }),
+    ("a lapsed dispute of activity", |it| {
+        matches!(it.op, Op::WaitDays(_)) && it.after.counts(Ann).1 < it.before.counts(Ann).1
+    }),
     ("a recall", |it| it.ends_flag() && matches!(it.op, Op::Recall(_))),
     ("a lapse", |it| {
         it.before.disputes.iter().any(|dispute| dispute.is_open && dispute.until <= it.after.now)

@@ -28,6 +28,20 @@ pub(super) enum Status {
     InError,
 }
 
+/// How a report differs from the stored one with the same `as_of`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Change {
+    To(Status),
+    OtherBorrower,
+}
+
+/// The order of the reports in a batch.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Order {
+    OldestFirst,
+    NewestFirst,
+}
+
 /// One event. `Model::allows` has the preconditions.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Op {
@@ -42,6 +56,12 @@ pub(super) enum Op {
     Deliver(Loan, usize),
     /// Sends a delivered report again, counting back from the latest.
     Retry(Loan, usize),
+    /// Sends a lender's delayed reports, and its stored ones again, in one call.
+    Batch(Lender, Order),
+    /// Changes the stored report, with `correction`.
+    Correct(Loan, Change),
+    /// The same without `correction`.
+    Contradict(Loan, Change),
     /// Reports new arrears after an upheld dispute.
     NewFacts(Loan),
     /// The loan turns out to be the other person's.
@@ -57,6 +77,9 @@ pub(super) enum Op {
     /// The borrower disputes a loan's flag, at this lender.
     Dispute(Loan, Lender),
     Resolve(Loan, Outcome),
+    /// A person disputes the activity of all their running loans, at this lender.
+    DisputeActivity(Lender, Person),
+    ResolveActivity(Loan, Outcome),
     /// Raises the victim marker.
     Protect(Lender, Person),
     Unprotect(Lender, Person),
@@ -64,6 +87,7 @@ pub(super) enum Op {
     Override(Lender, Person, Measure),
     Exempt(Lender, Person, Measure),
     LiftOverride(Lender, Person),
+    LiftExemption(Lender, Person),
     /// Exports a proof and verifies it offline.
     Prove(Lender, Person),
     /// Changes how a lender writes identifiers.
@@ -94,12 +118,15 @@ impl Op {
             | Self::Delay(loan, _)
             | Self::Deliver(loan, _)
             | Self::Retry(loan, _)
+            | Self::Correct(loan, _)
+            | Self::Contradict(loan, _)
             | Self::NewFacts(loan)
             | Self::CorrectBorrower(loan)
             | Self::MistypeCure(loan)
             | Self::OmitDate(loan)
             | Self::Dispute(loan, _)
-            | Self::Resolve(loan, _) => Some(loan),
+            | Self::Resolve(loan, _)
+            | Self::ResolveActivity(loan, _) => Some(loan),
             _ => None,
         }
     }
@@ -122,7 +149,10 @@ fn any_op() -> impl Strategy<Value = Op> {
         ]
     };
     let measure = || select(&[Measure::None, Measure::Observe, Measure::Freeze]);
-    let outcome = select(&[Outcome::Upheld, Outcome::Rejected, Outcome::Corrected]);
+    let change =
+        || prop_oneof![3 => status().prop_map(Change::To), 1 => Just(Change::OtherBorrower)];
+    let order = select(&[Order::OldestFirst, Order::NewestFirst]);
+    let outcome = || select(&[Outcome::Upheld, Outcome::Rejected, Outcome::Corrected]);
     let group = select(&[Group::Ordinary, Group::Good]);
     prop_oneof![
         9 => (select(&LENDERS), person()).prop_map(|(at, who)| Op::Apply(at, who)),
@@ -131,6 +161,9 @@ fn any_op() -> impl Strategy<Value = Op> {
         14 => (loan(), status()).prop_map(|(loan, status)| Op::Delay(loan, status)),
         40 => (loan(), 0..2_usize).prop_map(|(loan, nth)| Op::Deliver(loan, nth)),
         18 => (loan(), 0..2_usize).prop_map(|(loan, nth)| Op::Retry(loan, nth)),
+        12 => (lender(), order).prop_map(|(at, order)| Op::Batch(at, order)),
+        30 => (loan(), change()).prop_map(|(loan, change)| Op::Correct(loan, change)),
+        8 => (loan(), change()).prop_map(|(loan, change)| Op::Contradict(loan, change)),
         30 => loan().prop_map(Op::NewFacts),
         8 => loan().prop_map(Op::CorrectBorrower),
         8 => loan().prop_map(Op::MistypeCure),
@@ -138,13 +171,16 @@ fn any_op() -> impl Strategy<Value = Op> {
         2 => lender().prop_map(Op::Recall),
         2 => lender().prop_map(Op::FlagPhone),
         45 => (loan(), lender()).prop_map(|(loan, at)| Op::Dispute(loan, at)),
-        50 => (loan(), outcome).prop_map(|(loan, outcome)| Op::Resolve(loan, outcome)),
+        50 => (loan(), outcome()).prop_map(|(loan, outcome)| Op::Resolve(loan, outcome)),
+        6 => (lender(), person()).prop_map(|(at, who)| Op::DisputeActivity(at, who)),
+        30 => (loan(), outcome()).prop_map(|(loan, outcome)| Op::ResolveActivity(loan, outcome)),
         2 => (lender(), person()).prop_map(|(at, who)| Op::Protect(at, who)),
         12 => (lender(), person()).prop_map(|(at, who)| Op::Unprotect(at, who)),
         7 => (lender(), person(), group).prop_map(|(at, who, group)| Op::Register(at, who, group)),
         3 => (lender(), person(), measure()).prop_map(|(at, who, to)| Op::Override(at, who, to)),
         2 => (lender(), person(), measure()).prop_map(|(at, who, to)| Op::Exempt(at, who, to)),
         10 => (lender(), person()).prop_map(|(at, who)| Op::LiftOverride(at, who)),
+        12 => (lender(), person()).prop_map(|(at, who)| Op::LiftExemption(at, who)),
         4 => (lender(), person()).prop_map(|(at, who)| Op::Prove(at, who)),
         6 => (lender(), select(&Spelling::ALL)).prop_map(|(at, how)| Op::Respell(at, how)),
         2 => lender().prop_map(Op::UseReports),

@@ -92,21 +92,27 @@ impl Driver<'_> {
         Ok(())
     }
 
-    async fn check_disputes(&self, lender: Lender) -> tonic::Result<()> {
+    pub(super) async fn own_disputes(&self, lender: Lender) -> tonic::Result<Vec<v1::OpenDispute>> {
         let request = v1::ListDisputesRequest { own_only: true, ..Default::default() };
-        let response =
-            ReviewClient::new(self.cluster.channel(lender)).list_disputes(request).await?;
-        let got =
-            response.into_inner().disputes.into_iter().map(|it| (it.case_ref, time(it.deadline)));
-        let open = self.model.disputes.iter().filter(|it| it.is_open && it.loan.0 == lender);
-        let expected = open.map(|it| (it.loan.number(), it.until));
-        let what = format!("(loan, deadline) at {lender:?}");
-        let mut got: Vec<_> = got.collect();
+        let mut client = ReviewClient::new(self.cluster.channel(lender));
+        Ok(client.list_disputes(request).await?.into_inner().disputes)
+    }
+
+    async fn check_disputes(&self, lender: Lender) -> tonic::Result<()> {
+        let listed = self.own_disputes(lender).await?.into_iter();
+        let mut got: Vec<_> = listed.map(|it| (time(it.deadline), it.case_ref)).collect();
+        // Disputes with the same deadline are listed in any order.
+        got.chunk_by_mut(|one, other| one.0 == other.0).for_each(<[_]>::sort);
+        let open = self.model.open_disputes().filter(|(loan, ..)| loan.0 == lender);
+        let mut expected: Vec<_> =
+            open.map(|(loan, _, deadline)| (deadline, loan.number())).collect();
+        expected.sort();
+        let what = format!("(deadline, loan) at {lender:?}");
         if !self.model.split.is_empty() {
             // A loan with a flag on two tags has a dispute on each.
             got.dedup();
         }
-        self.compare(Check::Disputes, what, &got, &expected.collect());
+        self.compare(Check::Disputes, what, &got, &expected);
         Ok(())
     }
 }

@@ -7,7 +7,7 @@ use prost_types::Timestamp;
 use tonic::Code;
 
 use super::{Driver, answer_of};
-use crate::lifecycle::cast::{Identifier, Lender, Loan};
+use crate::lifecycle::cast::{Identifier, Lender, Loan, Person};
 use crate::lifecycle::cluster::timestamp;
 use crate::lifecycle::history::{Op, Status};
 use crate::lifecycle::model::{Answer, Api, Report, ends_loan, policy};
@@ -34,19 +34,26 @@ impl Driver<'_> {
         let as_of =
             if self.op == Op::OmitDate(loan) { UNSET_TIME } else { timestamp(report.as_of) };
         match report.api {
-            Api::Reports => self.report_loan(loan, report, as_of).await,
+            Api::Reports => {
+                Ok(self.report_loans(loan.0, vec![self.item(loan, report, as_of)]).await?[0])
+            }
             Api::Statements => self.derive_statements(loan, report, as_of).await,
         }
     }
 
-    async fn report_loan(
-        &self,
-        loan: Loan,
-        report: Report,
-        as_of: Timestamp,
-    ) -> tonic::Result<Answer> {
+    pub(super) async fn report_batch(&self, lender: Lender) -> tonic::Result<()> {
+        let batch = self.model.batch.iter();
+        let (items, expected): (_, Vec<_>) = batch
+            .map(|(loan, it, answer)| (self.item(*loan, *it, timestamp(it.as_of)), *answer))
+            .unzip();
+        let got = self.report_loans(lender, items).await?;
+        self.compare(Check::Answer, "the answers to a batch", &got, &expected);
+        Ok(())
+    }
+
+    fn item(&self, loan: Loan, report: Report, as_of: Timestamp) -> v1::LoanReport {
         let (status, days_overdue) = status_fields(report.status);
-        let item = v1::LoanReport {
+        v1::LoanReport {
             loan: loan.number(),
             borrower: Some(self.borrower(loan.0, report.borrower)),
             as_of: Some(as_of),
@@ -56,29 +63,33 @@ impl Driver<'_> {
             record_activity: loan.is_shared(),
             granted_at: loan.is_shared().then(|| timestamp(0)),
             new_facts: report.new_facts,
+            correction: report.correction,
             ..Default::default()
-        };
-        let request = v1::ReportLoansRequest { loans: vec![item], ..Default::default() };
-        let mut client = LoansClient::new(self.cluster.channel(loan.0));
-        let preview = client.preview_loans(request.clone()).await?.into_inner().outcomes.remove(0);
-        let mut outcome = client.report_loans(request).await?.into_inner().outcomes.remove(0);
-        outcome.statements.iter_mut().for_each(|derived| derived.statement.clear());
-        self.compare(Check::Answer, "the preview", &preview, &outcome);
-        if matches!(self.op, Op::Retry(..)) {
-            self.compare(
-                Check::Answer,
-                "the statements of a retry",
-                &outcome.statements,
-                &Vec::new(),
-            );
         }
-        Ok(match outcome.result() {
+    }
+
+    async fn report_loans(
+        &self,
+        lender: Lender,
+        loans: Vec<v1::LoanReport>,
+    ) -> tonic::Result<Vec<Answer>> {
+        let request = v1::ReportLoansRequest { loans, ..Default::default() };
+        let mut client = LoansClient::new(self.cluster.channel(lender));
+        let preview = client.preview_loans(request.clone()).await?.into_inner().outcomes;
+        let mut outcomes = client.report_loans(request).await?.into_inner().outcomes;
+        outcomes.iter_mut().flat_map(|it| &mut it.statements).for_each(|it| it.statement.clear());
+        self.compare(Check::Answer, "the preview", &preview, &outcomes);
+        if matches!(self.op, Op::Retry(..) | Op::Contradict(..)) {
+            self.compare(Check::Answer, "the statements", &outcomes[0].statements, &Vec::new());
+        }
+        let answers = outcomes.iter().map(|outcome| match outcome.result() {
             LoanResult::Applied => Answer::Done,
             LoanResult::Unchanged => Answer::Repeated,
             LoanResult::Superseded => Answer::Stale,
             LoanResult::NotInEffect => Answer::Suppressed,
             _ => Answer::Refused,
-        })
+        });
+        Ok(answers.collect())
     }
 
     /// Does what a backend does without `ReportLoans`.
@@ -205,6 +216,41 @@ impl Driver<'_> {
 
     pub(super) async fn resolve(&self, loan: Loan, outcome: v1::Outcome) -> tonic::Result<Answer> {
         let flag = self.disputed_flags[&(loan, self.model.borrower(loan))].clone();
+        self.answer_dispute(loan, flag, outcome).await
+    }
+
+    pub(super) async fn dispute_activity(
+        &self,
+        at: Lender,
+        person: Person,
+    ) -> tonic::Result<Answer> {
+        let (subject, borrower) = self.subject_or_borrower(at, person);
+        let kind = v1::ActivityKind::Granted.into();
+        let request = v1::DisputeActivityRequest { subject, borrower, kind, ..Default::default() };
+        let mut client = ActivitiesClient::new(self.cluster.channel(at));
+        Ok(Answer::Disputed(client.dispute_activity(request).await?.get_ref().disputed))
+    }
+
+    pub(super) async fn resolve_activity(
+        &self,
+        loan: Loan,
+        outcome: v1::Outcome,
+    ) -> tonic::Result<Answer> {
+        let mut listed = self.own_disputes(loan.0).await?.into_iter();
+        match listed
+            .find(|it| it.reason() == v1::Reason::Unspecified && it.case_ref == loan.number())
+        {
+            Some(dispute) => self.answer_dispute(loan, dispute.flag, outcome).await,
+            None => Ok(Answer::Unmatched),
+        }
+    }
+
+    async fn answer_dispute(
+        &self,
+        loan: Loan,
+        flag: Vec<u8>,
+        outcome: v1::Outcome,
+    ) -> tonic::Result<Answer> {
         let request =
             v1::ResolveDisputeRequest { flag, outcome: outcome.into(), ..Default::default() };
         Ok(answer_of(self.platform(loan.0).resolve_dispute(request).await?.get_ref()))

@@ -111,6 +111,8 @@ impl Driver<'_> {
             Op::Report(loan, _)
             | Op::Deliver(loan, _)
             | Op::Retry(loan, _)
+            | Op::Correct(loan, _)
+            | Op::Contradict(loan, _)
             | Op::NewFacts(loan)
             | Op::CorrectBorrower(loan)
             | Op::OmitDate(loan) => return self.report(loan).await,
@@ -118,6 +120,11 @@ impl Driver<'_> {
             Op::MistypeCure(loan) => return self.mistype_cure(loan).await,
             Op::Dispute(loan, at) => return self.dispute(loan, at).await,
             Op::Resolve(loan, outcome) => return self.resolve(loan, outcome).await,
+            Op::DisputeActivity(at, who) => return self.dispute_activity(at, who).await,
+            Op::ResolveActivity(loan, outcome) => {
+                return self.resolve_activity(loan, outcome).await;
+            }
+            Op::Batch(lender, _) => self.report_batch(lender).await?,
             Op::FlagPhone(lender) => return self.flag_phone(lender).await,
             Op::Recall(lender) => {
                 self.cluster.cli(lender, "flag recall --reason OVERDUE --cause SYSTEM_FAULT")?;
@@ -129,6 +136,7 @@ impl Driver<'_> {
             Op::Override(at, who, to) => self.set_measure(at, who, "override --measure", to)?,
             Op::Exempt(at, who, to) => self.set_measure(at, who, "exempt --greatest", to)?,
             Op::LiftOverride(at, who) => self.manual_action(at, who, "lift override")?,
+            Op::LiftExemption(at, who) => self.manual_action(at, who, "lift exemption")?,
             Op::Prove(at, who) => self.check_proof(at, who)?,
             Op::Restart(lender) => self.cluster.restart(&[lender], 1).await,
             Op::RotatePepper => {
@@ -197,7 +205,9 @@ impl Driver<'_> {
     fn property(&self) -> Property {
         match self.op {
             op if op.is_maintenance() => Property::MaintenanceChangesNoAnswer,
-            Op::Deliver(..) | Op::Retry(..) | Op::Respell(..) => Property::DeliveryDoesNotMatter,
+            Op::Deliver(..) | Op::Retry(..) | Op::Batch(..) | Op::Respell(..) => {
+                Property::DeliveryDoesNotMatter
+            }
             _ => Property::AnswersAreTrue,
         }
     }

@@ -66,12 +66,12 @@ impl Driver<'_> {
     fn check_advice(&self, person: Person, notice: &v1::BorrowerPart) {
         let open = notice.disputes.iter().filter(|it| it.closed_at.is_none());
         let got: BTreeSet<_> = open.map(|it| time(it.deadline)).collect();
-        let open = self.model.disputes.iter().filter(|it| it.is_open && it.borrower == person);
+        let open = self.model.open_disputes().filter(|(_, borrower, _)| *borrower == person);
         self.compare(
             Check::NoticeAdvice,
             "the deadlines",
             &got,
-            &open.map(|it| it.until).collect(),
+            &open.map(|(.., deadline)| deadline).collect(),
         );
         if notice.reasons.iter().any(|it| it.reason() == v1::Reason::Overdue && it.disputable) {
             let would_open = self

@@ -2,9 +2,10 @@
 
 use interlock_wire::v1::Severity;
 
+use super::activity::ActivityDisputes;
 use super::{Answer, policy};
 use crate::lifecycle::cast::Person;
-use crate::lifecycle::history::Status;
+use crate::lifecycle::history::{Change, Status};
 
 /// How a lender integrates.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -23,6 +24,7 @@ pub(crate) struct Report {
     pub(crate) borrower: Person,
     pub(crate) api: Api,
     pub(crate) new_facts: bool,
+    pub(crate) correction: bool,
 }
 
 /// A flag that counts.
@@ -40,11 +42,14 @@ pub(crate) struct Account {
     /// Both ordered by `as_of`.
     pub(crate) delivered: Vec<Report>,
     pub(crate) delayed: Vec<Report>,
+    /// The reports that corrections replaced.
+    replaced: Vec<Report>,
     pub(crate) flag: Option<Flag>,
     /// The borrower for whom other members count it as running.
     pub(crate) running: Option<Person>,
-    /// The borrower who won a dispute, with no new facts since.
-    pub(crate) upheld: Option<Person>,
+    pub(crate) activity_disputes: ActivityDisputes,
+    /// For each person, when they won a dispute, with no new facts since.
+    pub(super) upheld_at: [Option<i64>; 2],
     /// The latest report whose flag a dispute suppressed.
     suppressed: Option<Report>,
     /// For each person, when a dispute last lapsed or was upheld.
@@ -55,6 +60,46 @@ impl Account {
     /// The state that `GetLoans` returns.
     pub(crate) fn stored(&self) -> Option<Report> {
         self.delivered.last().copied().filter(|report| report.api == Api::Reports)
+    }
+
+    /// The correction of the stored report, if this change is possible.
+    pub(super) fn correction(&self, change: Change) -> Option<Report> {
+        let stored = self.stored().filter(|it| self.truth == Some(*it))?;
+        let report = Report { correction: true, new_facts: false, ..stored };
+        match change {
+            // A sale falls back on the previous report, which the node forgets after an error.
+            Change::To(Status::Sold)
+                if self.delivered.iter().chain(&self.replaced).any(|it| {
+                    it.status == Status::InError
+                        || (it.borrower, it.api) != (stored.borrower, stored.api)
+                }) =>
+            {
+                None
+            }
+            Change::To(status) => (status != stored.status).then_some(Report { status, ..report }),
+            Change::OtherBorrower => (stored.status != Status::InError)
+                .then_some(Report { borrower: stored.borrower.other(), ..report }),
+        }
+    }
+
+    /// Forgets the stored report in favour of its correction. Returns false if that was applied before.
+    pub(super) fn retract_for(&mut self, correction: Report, now: i64) -> bool {
+        if self.replaced.contains(&correction) {
+            return false;
+        }
+        let wrong = self.delivered.pop().expect("a report is stored");
+        self.replaced.push(wrong);
+        self.truth = Some(correction);
+        let severity = policy::severity(correction.status);
+        self.flag.take_if(|it| it.observed_at == wrong.as_of && Some(it.severity) != severity);
+        if correction.status == Status::Sold
+            && wrong.status != Status::Sold
+            && let Some(previous) = self.delivered.last().copied()
+            && now < previous.as_of + policy::FLAG_LIFE
+        {
+            self.update_flag(previous);
+        }
+        true
     }
 
     pub(super) fn deliver(&mut self, report: Report) -> Answer {
@@ -78,18 +123,25 @@ impl Account {
 
     fn update_flag(&mut self, report: Report) -> Answer {
         let Report { as_of, status, borrower, .. } = report;
-        self.flag.take_if(|flag| status != Status::Sold || flag.borrower != borrower);
+        self.flag.take_if(|flag| {
+            matches!(status, Status::Current | Status::Settled) || flag.borrower != borrower
+        });
         if status == Status::InError {
             self.end_flag();
         }
         let Some(severity) = policy::severity(status) else { return Answer::Done };
-        let needs_new_facts = self.upheld == Some(borrower) && report.api == Api::Reports;
+        let flag = Some(Flag { borrower, severity, observed_at: as_of });
+        if self.flag == flag {
+            return Answer::Done;
+        }
+        let upheld_at = &mut self.upheld_at[borrower as usize];
+        let needs_new_facts = upheld_at.is_some() && report.api == Api::Reports;
         if as_of <= self.cleared_at[borrower as usize] || (needs_new_facts && !report.new_facts) {
             self.suppressed = Some(report);
             return Answer::Suppressed;
         }
-        self.upheld.take_if(|winner| *winner == borrower);
-        self.flag = Some(Flag { borrower, severity, observed_at: as_of });
+        upheld_at.take_if(|at| *at < as_of);
+        self.flag = flag;
         Answer::Done
     }
 

@@ -21,6 +21,15 @@ impl Model {
         self.dispute_covering(loan).is_some_and(|dispute| dispute.is_open)
     }
 
+    /// The loan, borrower and deadline of each open dispute, of a flag or of activity.
+    pub(crate) fn open_disputes(&self) -> impl Iterator<Item = (Loan, Person, i64)> {
+        let of_flags = self.disputes.iter().filter(|it| it.is_open);
+        let of_activity = self.accounts.iter().filter_map(|(loan, account)| {
+            account.activity_disputes.open.map(|it| (*loan, it.borrower, it.deadline))
+        });
+        of_flags.map(|it| (it.loan, it.borrower, it.until)).chain(of_activity)
+    }
+
     pub(crate) fn is_protected(&self, person: Person) -> bool {
         LENDERS.iter().any(|lender| self.between(*lender, person).protected.is_some())
     }

@@ -2,9 +2,11 @@
 //! only the API's enums with the node.
 
 mod account;
+mod activity;
 mod expected;
 pub(super) mod policy;
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_wire::v1::{Measure, Outcome};
@@ -12,7 +14,7 @@ use interlock_wire::v1::{Measure, Outcome};
 pub(super) use self::account::{Account, Api, Report};
 use self::policy::DAY;
 use super::cast::{Group, Lender, Loan, Person, Spelling};
-use super::history::{Op, Status};
+use super::history::{Op, Order, Status};
 
 /// The time between operations. Periods are whole days, so they end only during `WaitDays`.
 const TICK: i64 = 60;
@@ -34,6 +36,8 @@ pub(super) enum Answer {
     /// No flag matched.
     Unmatched,
     Refused,
+    /// This many activities were disputed.
+    Disputed(u32),
 }
 
 /// A dispute that is open, or that was rejected and still blocks new ones.
@@ -77,6 +81,8 @@ pub(super) struct Model {
     pub(super) phone_flagged: Option<i64>,
     /// The report that the last operation sent.
     pub(super) sent: Option<Report>,
+    /// The reports of the last `Batch`, in request order, with their answers.
+    pub(super) batch: Vec<(Loan, Report, Answer)>,
     /// People with statements from before a rotation, and from after it but before rules 3.
     pub(super) split: BTreeSet<Person>,
     /// The value of `rotations` at the first statement about each person.
@@ -131,13 +137,18 @@ impl Model {
             Op::Delay(_, status) => {
                 can_become(status) && (uses_reports || policy::severity(status).is_some())
             }
-            Op::Deliver(loan, nth) => account.delayed.get(nth).is_some_and(|it| {
-                it.api == self.api(loan.0) && self.now < it.as_of + policy::FLAG_LIFE
-            }),
+            Op::Deliver(loan, nth) => account
+                .delayed
+                .get(nth)
+                .is_some_and(|it| it.api == self.api(loan.0) && self.is_recent(*it)),
             Op::Retry(_, nth) => account.delivered.iter().nth_back(nth).is_some_and(|it| {
                 it.api == Api::Reports || !matches!(it.status, Status::Sold | Status::InError)
             }),
-            Op::NewFacts(_) => uses_reports && account.upheld.is_some() && !is_sold,
+            Op::Batch(lender, _) => self.batch_of(lender).len() > 1,
+            Op::Correct(_, change) | Op::Contradict(_, change) => {
+                account.correction(change).is_some_and(|it| self.is_recent(it))
+            }
+            Op::NewFacts(_) => uses_reports && account.upheld_at != [None; 2] && !is_sold,
             Op::CorrectBorrower(_) => account.stored().is_some() && !is_sold,
             Op::MistypeCure(loan) => !uses_reports && account.flag.is_some() && loan.2 != 3,
             Op::Recall(lender) => {
@@ -152,9 +163,12 @@ impl Model {
             Op::Resolve(loan, _) => {
                 self.dispute_covering(loan).is_some_and(|it| it.is_open && it.loan == loan)
             }
+            Op::DisputeActivity(_, person) => self.counts(person).1 > 0,
+            Op::ResolveActivity(..) => account.activity_disputes.open.is_some(),
             Op::Protect(..) => self.has_rules_3,
             Op::Unprotect(lender, person) => self.between(lender, person).protected.is_some(),
             Op::LiftOverride(lender, person) => self.between(lender, person).overridden.is_some(),
+            Op::LiftExemption(lender, person) => self.between(lender, person).exempted.is_some(),
             Op::Prove(_, person) => self.flags(person).next().is_some(),
             Op::Respell(lender, spelling) => self.spelling(lender) != spelling,
             Op::UseReports(lender) => self.api(lender) == Api::Statements,
@@ -185,6 +199,11 @@ impl Model {
                 let own = self.accounts.iter_mut().filter(|(loan, _)| loan.0 == lender);
                 own.for_each(|(_, account)| account.end_flag());
             }
+            Op::Batch(lender, order) => self.send_batch(lender, order),
+            Op::DisputeActivity(_, who) => {
+                let opened = self.accounts.values_mut().map(|it| it.dispute_activity(who, now));
+                return Answer::Disputed(opened.map(u32::from).sum());
+            }
             Op::FlagPhone(_) => self.phone_flagged = Some(now + policy::FLAG_LIFE),
             Op::Protect(at, who) => self.edit(at, who).protected = Some(now + policy::FLAG_LIFE),
             Op::Unprotect(at, who) => self.edit(at, who).protected = None,
@@ -200,6 +219,7 @@ impl Model {
             }
             Op::Exempt(at, who, to) => self.edit(at, who).exempted = Some((to, now + ACTION_LIFE)),
             Op::LiftOverride(at, who) => self.edit(at, who).overridden = None,
+            Op::LiftExemption(at, who) => self.edit(at, who).exempted = None,
             Op::Respell(lender, spelling) => self.spellings[lender as usize] = spelling,
             Op::UseReports(lender) => self.apis[lender as usize] = Api::Reports,
             Op::WaitDays(days) => self.advance_to(now + days * DAY),
@@ -212,7 +232,8 @@ impl Model {
 
     fn apply_to_loan(&mut self, loan: Loan, op: Op) -> Answer {
         let (as_of, borrower, api) = (self.now, self.borrower(loan), self.api(loan.0));
-        let report = |status| Report { as_of, status, borrower, api, new_facts: false };
+        let report =
+            |status| Report { as_of, status, borrower, api, new_facts: false, correction: false };
         let account = self.accounts.entry(loan).or_default();
         let sent = match op {
             Op::Report(_, status) => *account.truth.insert(report(status)),
@@ -229,7 +250,28 @@ impl Model {
                 account.delayed.push(*account.truth.insert(report(status)));
                 return Answer::Done;
             }
-            Op::Grant(_) if account.running.is_some() => return Answer::Stale,
+            Op::Correct(_, change) | Op::Contradict(_, change) => {
+                let correction = matches!(op, Op::Correct(..));
+                let sent = Report {
+                    correction,
+                    ..account.correction(change).expect("the change is possible")
+                };
+                if !(correction && account.retract_for(sent, as_of)) {
+                    self.sent = Some(sent);
+                    return Answer::Refused;
+                }
+                sent
+            }
+            Op::ResolveActivity(_, outcome) => {
+                account.resolve_activity(outcome, as_of);
+                return Answer::Done;
+            }
+            Op::Grant(_)
+                if account.running.is_some()
+                    || account.activity_disputes.winners.contains(&borrower) =>
+            {
+                return Answer::Stale;
+            }
             Op::Grant(_) => {
                 account.running = Some(borrower);
                 self.note_statement(borrower);
@@ -244,13 +286,48 @@ impl Model {
             Op::Resolve(_, outcome) => return self.resolve(loan, outcome),
             _ => unreachable!("{op:?} concerns no loan"),
         };
+        self.deliver(loan, sent)
+    }
+
+    /// Whether a flag from this report would still count.
+    fn is_recent(&self, report: Report) -> bool {
+        self.now < report.as_of + policy::FLAG_LIFE
+    }
+
+    /// The reports for a batch, the newest first.
+    fn batch_of(&self, lender: Lender) -> Vec<(Loan, Report)> {
+        let mut batch = Vec::new();
+        for (loan, account) in self.accounts.iter().filter(|(loan, _)| loan.0 == lender) {
+            let delayed = account.delayed.iter().copied();
+            let delayed = delayed.filter(|it| it.api == Api::Reports && self.is_recent(*it));
+            batch.extend(delayed.chain(account.stored()).map(|it| (*loan, it)));
+        }
+        batch.sort_by_key(|(_, it)| Reverse(it.as_of));
+        batch
+    }
+
+    /// In either order, a loan's newest report supersedes its others.
+    fn send_batch(&mut self, lender: Lender, order: Order) {
+        self.batch.clear();
+        for (loan, report) in self.batch_of(lender) {
+            self.accounts.entry(loan).or_default().delayed.retain(|it| *it != report);
+            let answer = self.deliver(loan, report);
+            self.batch.push((loan, report, answer));
+        }
+        if order == Order::OldestFirst {
+            self.batch.reverse();
+        }
+    }
+
+    fn deliver(&mut self, loan: Loan, sent: Report) -> Answer {
+        let account = self.accounts.entry(loan).or_default();
         let is_new = !account.delivered.contains(&sent);
         let answer = account.deliver(sent);
         if is_new && account.delivered.last() == Some(&sent) {
             if ends_loan(sent.status) {
-                account.running = None;
+                account.set_running(None);
             } else if sent.api == Api::Reports && loan.is_shared() {
-                account.running = Some(sent.borrower);
+                account.set_running(Some(sent.borrower));
             }
         }
         if is_new {
@@ -289,7 +366,8 @@ impl Model {
             self.disputes.push(Dispute { is_open: false, until, ..dispute });
         } else if outcome == Outcome::Upheld {
             self.clear(dispute, self.now);
-            self.accounts.entry(loan).or_default().upheld = Some(dispute.borrower);
+            self.accounts.entry(loan).or_default().upheld_at[dispute.borrower as usize] =
+                Some(self.now);
         }
         Answer::Done
     }
@@ -314,7 +392,7 @@ impl Model {
         }
         for account in self.accounts.values_mut() {
             account.flag.take_if(|flag| flag.observed_at + policy::FLAG_LIFE <= now);
-            account.running.take_if(|_| policy::LOAN_WINDOW <= now);
+            account.expire_activity(now);
         }
         self.phone_flagged.take_if(|until| *until <= now);
         for it in self.relationships.as_flattened_mut() {

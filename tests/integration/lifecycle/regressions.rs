@@ -8,6 +8,7 @@ use super::cast::Lender::{Acme, Bolt, Coil};
 use super::cast::Loan;
 use super::cast::Person::{Ann, Bob};
 use super::cast::Spelling::{Mistyped, Reversed};
+use super::history::Change::To;
 #[allow(clippy::enum_glob_use, reason = "histories are pasted from failure reports")]
 use super::history::Op::{self, *};
 use super::history::Status::{Current, Overdue, Settled, Sold, WrittenOff};
@@ -46,6 +47,20 @@ async fn a_measure_keeps_its_start_when_it_returns_to_a_tag() {
 
 mod ci {
     use super::*;
+
+    #[tokio::test]
+    #[ignore = "slow: runs in `scripts/test ci`"]
+    async fn a_correction_to_a_sale_respects_a_late_repayment() {
+        check(&[
+            UseReports(Acme),
+            Report(Loan(Acme, Ann, 1), Overdue(90)),
+            Delay(Loan(Acme, Ann, 1), Current),
+            Report(Loan(Acme, Ann, 1), Settled),
+            Deliver(Loan(Acme, Ann, 1), 0),
+            Correct(Loan(Acme, Ann, 1), To(Sold)),
+        ])
+        .await;
+    }
 
     #[tokio::test]
     #[ignore = "slow: runs in `scripts/test ci`"]

@@ -127,7 +127,8 @@ impl MergedLoan {
             return;
         }
         let wins = |stored| Some(as_of) > stored || (report.correction && Some(as_of) == stored);
-        if row.latest.status() == LoanStatus::Sold
+        // Any latest report can still be corrected to a sale.
+        if (as_of < row.latest.as_of || row.latest.status() == LoanStatus::Sold)
             && state.status() != LoanStatus::Sold
             && wins(row.previous.as_ref().map(|it| it.as_of))
         {

@@ -50,6 +50,19 @@ mod ci {
 
     #[tokio::test]
     #[ignore = "slow: runs in `scripts/test ci`"]
+    async fn a_cure_under_another_document_keeps_out_a_stale_flag() {
+        check(&[
+            Register(Acme, Bob, Ordinary),
+            Delay(Loan(Acme, Bob, 1), WrittenOff),
+            Respell(Acme, Reversed),
+            Report(Loan(Acme, Bob, 1), Settled),
+            Deliver(Loan(Acme, Bob, 1), 0),
+        ])
+        .await;
+    }
+
+    #[tokio::test]
+    #[ignore = "slow: runs in `scripts/test ci`"]
     async fn a_correction_to_a_sale_respects_a_late_repayment() {
         check(&[
             UseReports(Acme),

@@ -9,6 +9,7 @@ use interlock_record::{
 
 use crate::ledger::LedgerFault;
 use crate::ledger::rows::LoanRow;
+use crate::local::Profile;
 use crate::replica::index::subject_of;
 use crate::replica::interface::{Drafted, NoEffect, OBSERVED_WHEN_SIGNED, StatementOutcome};
 use crate::replica::publish::activities::{ActivityIdentity, identity_of, recorded};
@@ -91,7 +92,7 @@ fn flag_in_vain(
     if flag.observed_at == OBSERVED_WHEN_SIGNED && !has_expired {
         return Ok(None);
     }
-    let (history, is_new) = (reader.history(draft.tags())?, draft.terms.is_new);
+    let (mut history, is_new) = (reader.history(draft.tags())?, draft.terms.is_new);
     let case = flag.case_ref.as_deref();
     if let Some(live) = history.own_flags(|it| it.is_replaced_by(flag) && it.is_live()).last() {
         let is_over =
@@ -107,7 +108,17 @@ fn flag_in_vain(
     }
     // The consortium's rules settle an upheld dispute: whoever says that it is new gives a later time.
     let upheld = upheld_later(flag, &history);
-    if upheld.is_some() || is_new { Ok(upheld) } else { repaid_later(flag, &history) }
+    if upheld.is_some() || is_new {
+        return Ok(upheld);
+    }
+    if case.is_some() {
+        // A cure that found no flag is only under the document that it named.
+        let epoch = reader.charters.at(reader.now).pepper_epoch;
+        let person = Profile::read(reader.ledger, &draft.borrower, None, epoch)?;
+        let documents = person.identifiers.iter().filter(|it| it.is_document());
+        history.extend(documents.flat_map(|it| it.all.iter().copied()))?;
+    }
+    repaid_later(flag, &history)
 }
 
 fn upheld_later(flag: &Flag, history: &History<'_>) -> InVain {

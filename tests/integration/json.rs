@@ -17,7 +17,7 @@ use crate::process::{Process, reserve_address};
 use crate::tokens::{create, guarded};
 
 const LOOKUP: &str = "/interlock.v1.Platform/Lookup";
-const JSON: &str = "content-type: application/json";
+pub(crate) const JSON: &str = "content-type: application/json";
 
 /// What a node answers over HTTP.
 #[derive(Debug)]
@@ -41,7 +41,7 @@ impl Answer {
 }
 
 /// A request at the node's socket.
-fn at_socket(node: &Node, path: &str, words: &[&str]) -> Answer {
+pub(crate) fn at_socket(node: &Node, path: &str, words: &[&str]) -> Answer {
     let socket = node.path("interlock.sock").display().to_string();
     let url = format!("http://localhost{path}");
     curl(&[&["--unix-socket", &socket, &url], words].concat())

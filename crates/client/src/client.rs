@@ -4,7 +4,7 @@ use std::fmt;
 use std::time::Duration;
 
 use interlock_wire::WARNING_HEADER;
-use tonic::{Status, Streaming, transport};
+use tonic::{Response, Status, Streaming, transport};
 
 use crate::borrower::misses_subject;
 use crate::error::root_cause;
@@ -125,14 +125,12 @@ impl Client {
 
     /// Makes one attempt, without a timeout.
     pub(crate) async fn send<Q: Rpc>(&self, request: Q) -> Result<Q::Response, Status> {
-        let response =
-            request.send(Channel::new(self.connection.clone(), self.token.clone())).await?;
-        if let Some((handler, warning)) =
-            self.on_warning.zip(response.metadata().get(WARNING_HEADER))
-        {
+        let result = request.send(Channel::new(self.connection.clone(), self.token.clone())).await;
+        let headers = result.as_ref().map_or_else(Status::metadata, Response::metadata);
+        if let Some((handler, warning)) = self.on_warning.zip(headers.get(WARNING_HEADER)) {
             handler(&String::from_utf8_lossy(warning.as_encoded_bytes()));
         }
-        Ok(response.into_inner())
+        result.map(Response::into_inner)
     }
 
     pub(crate) fn error(&self, status: &Status) -> Error {

@@ -5,11 +5,12 @@ use interlock_wire::v1::{Measure, WatchDecisionsRequest};
 use serde_json::json;
 
 use super::{
-    CUSTOMER, FLAG, ID, assert_applies, attempt, by_tag, cli, found, id_number, length, lift, lock,
-    policy, register, set_override, watch,
+    CUSTOMER, FLAG, ID, NUMBER, assert_applies, attempt, by_tag, cli, found, id_number, length,
+    lift, lock, policy, register, set_override, watch,
 };
 use crate::consortium::{Consortium, run};
 use crate::governed::{all_at, word};
+use crate::json::{JSON, at_socket};
 use crate::node::{Node, program};
 use crate::peppers::{comes, hand_out};
 
@@ -114,6 +115,8 @@ async fn missing_peppers_and_outdated_customers_are_reported() {
         "explain --borrower",
         "cure --kind REPAID",
         "flag get",
+        "protect --end",
+        &format!("decision export --out {}", word(&bolt.path("decision.proof"))),
         "activity dispute",
         "activity close --case-ref L-1 --cause REPAID",
     ] {
@@ -128,6 +131,10 @@ async fn missing_peppers_and_outdated_customers_are_reported() {
     let stream = bolt.platform().await.watch_decisions(request).await.expect("a valid request");
     let code = stream.metadata().get(WARNING_CODE_HEADER).expect("a warning");
     assert_eq!(code, "DIAGNOSTIC_CODE_OLD_PEPPER_MISSING");
+    let identifier = json!({"idType": "ID_TYPE_ID_NUMBER", "value": NUMBER});
+    let body = json!({"subject": {"identifier": identifier}}).to_string();
+    let answer = at_socket(bolt, "/interlock.v1.Platform/GetFlags", &["-H", JSON, "-d", &body]);
+    assert!(answer.headers.contains_key(WARNING_CODE_HEADER), "{answer:?}");
     assert!(attempt(acme, &["flag get", ID]).stderr.contains("register the customer again"));
 
     assert_eq!(cli(acme, &["lookup --customer C-1"])["person"]["complete"], false);

@@ -14,7 +14,7 @@ use std::convert::Infallible;
 use std::pin::Pin;
 use std::task::{Context, Poll};
 
-use hyper::{Method, Request, Response};
+use hyper::{HeaderMap, Method, Request, Response};
 use interlock_wire::{WARNING_CODE_HEADER, WARNING_HEADER};
 use tokio::time::timeout_at;
 use tonic::body::Body;
@@ -49,8 +49,14 @@ impl JsonGateway {
         }
         let Asked { method, deadline } = Asked::read(&head, self.is_open)?;
         let request = grpc_request(head, body, method.input());
+        let mut warnings = HeaderMap::new();
         let answered = async {
             let Ok(response) = self.calls.call(request).await;
+            for name in [WARNING_HEADER, WARNING_CODE_HEADER] {
+                if let Some(value) = response.headers().get(name) {
+                    warnings.insert(name, value.clone());
+                }
+            }
             // An error that comes before any answer stands in the head.
             let status = Status::from_header_map(response.headers());
             if let Some(status) = status.filter(|status| status.code() != Code::Ok) {
@@ -60,17 +66,11 @@ impl JsonGateway {
             let decoder = AnswerDecoder(method.output());
             let answers =
                 Streaming::new_response(decoder, body, head.status, None, Some(usize::MAX));
-            let mut response = if method.is_server_streaming() {
-                json_lines(answers, deadline)
+            if method.is_server_streaming() {
+                Ok(json_lines(answers, deadline))
             } else {
-                json_answer(answers).await?
-            };
-            for name in [WARNING_HEADER, WARNING_CODE_HEADER] {
-                if let Some(value) = head.headers.get(name) {
-                    response.headers_mut().insert(name, value.clone());
-                }
+                json_answer(answers).await
             }
-            Ok(response)
         };
         let answered = match deadline {
             None => answered.await,
@@ -78,7 +78,10 @@ impl JsonGateway {
                 timeout_at(deadline, answered).await.unwrap_or_else(|_| Err(timed_out()))
             }
         };
-        Ok(answered?)
+        let mut response =
+            answered.unwrap_or_else(|status| HttpError::from(status).into_response());
+        response.headers_mut().extend(warnings);
+        Ok(response)
     }
 }
 

@@ -227,6 +227,13 @@ pub struct Position {
     pub index: u32,
 }
 
+impl Position {
+    /// The position after all of a member's statements up to `time`.
+    pub const fn last(member: MemberId, time: crate::Time) -> Self {
+        Self { time, member, feed: FeedNumber(u32::MAX), sequence: u64::MAX, index: 0 }
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

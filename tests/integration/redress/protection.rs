@@ -56,3 +56,39 @@ async fn a_marker_that_would_protect_nobody_is_refused() {
         Lender::with_policy(rules, &policy(2)).await.refuses(&format!("protect {WHO}"), expected);
     }
 }
+
+#[tokio::test]
+async fn a_recall_ends_markers_only_if_it_names_their_reason() {
+    let acme = Lender::start(3).await;
+    acme.flag("OVERDUE", "CRITICAL", "L-1");
+    acme.flag("FRAUD_SUSPECTED", "CRITICAL", "A-1");
+    acme.run(&format!("protect {WHO} --travel-permit H76543210"));
+    acme.on("01-02").await;
+    let recall = "flag recall --from 2089-12-01T00:00:00Z --cause SYSTEM_FAULT";
+    let preview = acme.run(&format!("{recall} --dry-run"));
+    assert!(preview["flags"] == 2 && preview["subjects"] == 1, "{preview}");
+    assert_eq!(preview["changes"][0]["to"], "REVIEW");
+    let keyed = format!("{recall} --idempotency-key batch");
+    assert_eq!(acme.run(&keyed)["statements"], acme.run(&keyed)["statements"]);
+    acme.on("01-03").await;
+    let answer = acme.decision();
+    assert!(answer["apply"] == "REVIEW" && answer["verify_identity"] == true, "{answer}");
+    acme.run(&format!("{recall} --reason IDENTITY_THEFT_VICTIM"));
+    acme.on("01-04").await;
+    assert_eq!(acme.decision()["apply"], "NONE");
+}
+
+#[tokio::test]
+async fn protection_ends_on_all_documents_that_were_marked_together() {
+    let acme = Lender::start(3).await;
+    let (permit, stranger) = ("--travel-permit H76543210", "--travel-permit H76543299");
+    acme.run(&format!("protect {WHO} {permit}"));
+    acme.run(&format!("protect {stranger}"));
+    acme.on("01-02").await;
+    acme.run(&format!("protect {WHO}"));
+    acme.run(&format!("protect --end {WHO}"));
+    acme.on("01-03").await;
+    for (who, expected) in [(WHO, "NONE"), (permit, "NONE"), (stranger, "REVIEW")] {
+        assert_eq!(acme.run(&format!("lookup {who}"))["decisions"][0]["apply"], expected, "{who}");
+    }
+}

@@ -4,9 +4,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_record::{
-    ActivityKind, CureKind, FeedNumber, Measure, MemberId, Position, Reason, Time,
-};
+use interlock_record::{ActivityKind, CureKind, Measure, MemberId, Position, Reason, Time};
 
 use crate::evidence::{Activity, Cure, Evidence, Flag};
 use crate::timeline::{
@@ -137,15 +135,8 @@ impl<'a> Reports<'a> {
         let lenders: BTreeSet<_> =
             tag.counting().map(|(_, flag, _)| flag.position.member).collect();
         for member in lenders {
-            let position = Position {
-                time: self.at,
-                member,
-                feed: FeedNumber(u32::MAX),
-                sequence: u64::MAX,
-                index: 0,
-            };
             evidence.cures.push(Cure {
-                position,
+                position: Position::last(member, self.at),
                 kind: CureKind::Repaid,
                 case: None,
                 withdrawn_at: None,

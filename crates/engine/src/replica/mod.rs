@@ -71,7 +71,7 @@ pub use journal::{
 };
 pub use loans::StoredLoan;
 pub use not_signing::NotSigning;
-pub use preview::{RecallPreview, preview_recall};
+pub use preview::{RecallPreview, preview_recall, recall_statements};
 pub use publish::{
     EvidenceReader, MAX_SIMULATED_FLAGS, OwnActivity, Shortfall, Start, activities_of_case,
     case_number, is_case, notice_ref, own_case_number,

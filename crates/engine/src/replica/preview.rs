@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{
-    Flag, Measure, MemberId, Position, Recall, Statement, StatementId, SubjectTag, Time,
+    Flag, Measure, MemberId, Position, Reason, Recall, Statement, StatementId, SubjectTag, Time,
 };
 
 use crate::charter::Charters;
@@ -15,6 +15,11 @@ use crate::timeline::{Setting, Standing, View, explain, timeline};
 
 /// How much one call looks at.
 const LIMITS: SearchLimits = SearchLimits { statements: 4_096, subjects: 256 };
+
+/// How far [`recall_statements`] searches for a victim marker before it assumes one: a recall may be urgent.
+const MARKER_SEARCH: SearchLimits = SearchLimits { statements: 200_000, subjects: 1 };
+
+const VICTIM: Reason = Reason::IdentityTheftVictim;
 
 /// What a recall would come to on some subjects.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -43,13 +48,7 @@ pub fn preview_recall(
     (from, seen): (&[u8], &mut BTreeSet<SubjectTag>),
     now: Time,
 ) -> Result<RecallPreview, LedgerFault> {
-    let at = Position {
-        time: now,
-        member,
-        feed: interlock_record::FeedNumber(u32::MAX),
-        sequence: u64::MAX,
-        index: 0,
-    };
+    let at = Position::last(member, now);
     let mut limits = LIMITS;
     let found = recalled_subjects((recall, at), from, &mut limits, charters, ledger)?;
     let RecalledSubjects { subjects, next } = found;
@@ -58,6 +57,36 @@ pub fn preview_recall(
         preview.add(ledger, charters, (recall, at), subject)?;
     }
     Ok(preview)
+}
+
+/// The statements to sign for a recall. A signed recall without a reason matches victim markers too,
+/// so where it could reach one, it becomes one recall for each other reason.
+///
+/// # Errors
+/// [`LedgerFault`].
+pub fn recall_statements(
+    ledger: &dyn Ledger,
+    charters: &Charters,
+    (member, recall): (MemberId, &Recall),
+    now: Time,
+) -> Result<Vec<Statement>, LedgerFault> {
+    if recall.reason.is_none() && charters.rules_at(now) >= VICTIM.since_rules() {
+        let markers = Recall { reason: Some(VICTIM), ..recall.clone() };
+        // Records can be dated slightly ahead of the clock.
+        let (end, mut limits) = (Position::last(member, Time::MAX), MARKER_SEARCH);
+        let found = recalled_subjects((&markers, end), &[], &mut limits, charters, ledger)?;
+        if !found.subjects.is_empty() || found.next.is_some() {
+            return Ok(by_reason(recall).map(Statement::Recall).collect());
+        }
+    }
+    Ok(vec![Statement::Recall(recall.clone())])
+}
+
+/// One recall for each reason that the caller means: victim markers have to be named.
+fn by_reason(recall: &Recall) -> impl Iterator<Item = Recall> {
+    let is_meant = |it: &Reason| recall.reason.map_or(*it != VICTIM, |named| named == *it);
+    let reasons = Reason::ALL.iter().copied().filter(is_meant);
+    reasons.map(|reason| Recall { reason: Some(reason), ..recall.clone() })
 }
 
 impl RecallPreview {
@@ -71,10 +100,11 @@ impl RecallPreview {
         let known = subject_evidence(ledger, charters, subject)?;
         let policies = charters.policies();
         let setting = Setting { policies, members: charters.member_ids(), view: View::Consortium };
+        let parts: Vec<_> = by_reason(recall).collect();
         let is_recalled = |placed: &Placed, flag: &Flag| {
             let version = flag.rule_version.as_deref();
             placed.position.member == at.member
-                && recalls(recall, placed.position.time, flag.reason, version)
+                && parts.iter().any(|it| recalls(it, placed.position.time, flag.reason, version))
         };
         let standings = explain(&setting, &known.evidence, at.time).flags;
         // This member's flags, by reason and case, with what the recall does to each.
@@ -96,16 +126,18 @@ impl RecallPreview {
             let case = flag.case_ref.as_deref().filter(|_| policies.at(at.time).has_cases());
             own.entry((flag.reason, case)).or_default().push((placed, flag, recalled));
         }
+        if !own.values().flatten().any(|(.., recalled)| *recalled) {
+            return Ok(());
+        }
         self.subjects += 1;
 
         let mut statements = known.statements.clone();
-        let recalling = Statement::Recall(recall.clone());
-        statements.push(Placed {
+        statements.extend(parts.into_iter().map(|part| Placed {
             position: at,
-            statement: recalling,
+            statement: Statement::Recall(part),
             id: StatementId([0xff; 32]),
             held: false,
-        });
+        }));
         let (after, _) = assemble(&statements);
         let before = timeline(&setting, &known.evidence).announced(at.time);
         let after = timeline(&setting, &after).announced(at.time);

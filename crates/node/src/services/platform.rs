@@ -16,7 +16,9 @@ mod watch_people;
 use std::pin::Pin;
 
 use interlock_engine::local::Person;
-use interlock_engine::replica::{Drafted, Published, Repeated, Request, StatementOutcome};
+use interlock_engine::replica::{
+    Drafted, Published, Repeated, Request, StatementOutcome, recall_statements,
+};
 use interlock_record::Statement;
 use interlock_wire::v1::platform_server::Platform;
 use interlock_wire::{Violations, sentence_and_code, time, timestamp, v1};
@@ -72,10 +74,15 @@ impl Platform for Services {
     async fn recall(&self, call: Call<v1::RecallRequest>) -> Reply<v1::PublishResponse> {
         let origin = person::origin(&call)?;
         let mut request = call.into_inner();
-        let statement = requests::recall(&request).map_err(|e| *e)?;
+        let recall = requests::recall(&request).map_err(|e| *e)?;
         let person = person::optional(&request.by, &request.why, &origin).map_err(|e| *e)?;
         let key = std::mem::take(&mut request.idempotency_key);
-        self.publish("Recall", key, &request, vec![statement], person).await
+        let this = self.clone();
+        let statements = read_store(move || {
+            recall_statements(&this.store, &this.charters.now(), (this.me, &recall), this.now())
+        })
+        .await?;
+        self.publish("Recall", key, &request, statements, person).await
     }
 
     type PreviewRecallStream =
@@ -85,8 +92,7 @@ impl Platform for Services {
         &self,
         call: Call<v1::RecallRequest>,
     ) -> Reply<Self::PreviewRecallStream> {
-        let statement = requests::recall(call.get_ref()).map_err(|e| *e)?;
-        let Statement::Recall(recall) = statement else { unreachable!("that is what it reads") };
+        let recall = requests::recall(call.get_ref()).map_err(|e| *e)?;
         Ok(Response::new(Box::pin(preview_recall::preview(self, &Caller::require()?, recall))))
     }
 

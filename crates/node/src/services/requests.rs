@@ -344,7 +344,7 @@ pub(super) fn withdraw(request: &v1::WithdrawRequest) -> Validated<Statement> {
         .finish(both.map(|(statement, cause)| Statement::Withdraw(Withdraw { statement, cause })))
 }
 
-pub(super) fn recall(request: &v1::RecallRequest) -> Validated<Statement> {
+pub(super) fn recall(request: &v1::RecallRequest) -> Validated<Recall> {
     let mut violations = Violations::default();
     idempotency_key(&request.idempotency_key, &mut violations);
     let from = optional_time("from", request.from.as_ref(), &mut violations);
@@ -364,9 +364,8 @@ pub(super) fn recall(request: &v1::RecallRequest) -> Validated<Statement> {
     let recall = (|| {
         let recall =
             Recall { from: from?, to: to?, rule_version: version, reason: reason?, cause: cause? };
-        let statement = Statement::Recall(recall);
-        violations.check("recall", statement.encode())?;
-        Some(statement)
+        violations.check("recall", Statement::Recall(recall.clone()).encode())?;
+        Some(recall)
     })();
     violations.finish(recall)
 }

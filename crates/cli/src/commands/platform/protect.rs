@@ -26,7 +26,7 @@ Example:
   interlock protect --id-number 11010519491231002X --by li --why 'police report seen'
   interlock protect --id-number 11010519491231002X --end")]
 pub(crate) struct Protect {
-    /// End this member's marker.
+    /// End this member's markers, also on documents that were marked or registered together with these.
     #[arg(long)]
     end: bool,
     /// The type of identifier behind the tag; only with --tag.

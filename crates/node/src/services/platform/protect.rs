@@ -1,16 +1,22 @@
 //! `Protect`: raising and ending the marker of a victim of identity theft.
 
+use std::collections::BTreeSet;
+
 use interlock_engine::ledger::LedgerFault;
 use interlock_engine::local::IdentifierTags;
-use interlock_engine::replica::{OBSERVED_WHEN_SIGNED, subject_evidence};
+use interlock_engine::replica::{OBSERVED_WHEN_SIGNED, record_at, subject_evidence};
 use interlock_engine::timeline::{Setting, View, over_at};
-use interlock_record::{Flag, Measure, Reason, Severity, Statement, Withdraw, WithdrawCause};
+use interlock_record::{
+    Digest, FeedId, Flag, Measure, Position, Reason, Severity, Statement, SubjectTag, Withdraw,
+    WithdrawCause,
+};
 use interlock_wire::{Violations, refusal, timestamp, v1};
 use tonic::{Code, Response, Status};
 
 use super::super::borrower::{Borrower, Names, Resolver, Usage};
 use super::super::requests::Draft;
-use super::super::{Reply, Services, person, read_store};
+use super::super::{Reply, Services, no_randomness, person, read_store};
+use crate::clock::random;
 
 const VICTIM: Reason = Reason::IdentityTheftVictim;
 
@@ -33,7 +39,7 @@ impl Services {
             read_store(move || this.marker_withdrawals(&borrower)).await?
         } else {
             self.require_markers(&resolver)?;
-            markers(borrower.identifiers)
+            markers(borrower.identifiers, Digest(random().map_err(|error| no_randomness(&error))?))
         };
         let key = std::mem::take(&mut request.idempotency_key);
         let request = resolver.idempotency("Protect", key, &request);
@@ -79,7 +85,8 @@ impl Services {
         Err(refusal(Code::FailedPrecondition, "NEEDS_RULES", message))
     }
 
-    /// Withdraws this member's markers under all of the borrower's tags. Blocks.
+    /// Withdraws this member's markers under all of the borrower's tags, and under those that were
+    /// marked together with them. Blocks.
     fn marker_withdrawals(&self, borrower: &Borrower) -> Result<Vec<Draft>, LedgerFault> {
         let charters = self.charters.now();
         let setting = Setting {
@@ -88,9 +95,24 @@ impl Services {
             view: View::Consortium,
         };
         let mut drafts = Vec::new();
-        for tag in borrower.tags() {
+        let mut pending: BTreeSet<_> = borrower.tags().collect();
+        let mut seen = BTreeSet::new();
+        while let Some(tag) = pending.pop_first() {
+            if !seen.insert(tag) {
+                continue;
+            }
             let known = subject_evidence(&self.store, &charters, tag)?;
             let over = over_at(&setting, &known.evidence, self.now()).flags;
+            let own = known
+                .evidence
+                .flags
+                .iter()
+                .rev()
+                .filter(|flag| flag.reason == VICTIM && flag.position.member == self.me);
+            // A renewal may have named fewer documents. Markers from before an earlier end link nothing.
+            for marker in own.take_while(|flag| flag.withdrawn_at.is_none()) {
+                pending.extend(self.marked_with(marker.position)?);
+            }
             for ((flag, statement), is_over) in
                 known.evidence.flags.iter().zip(known.ids.flags).zip(over)
             {
@@ -106,13 +128,40 @@ impl Services {
         }
         Ok(drafts)
     }
+
+    /// The tags that one call marked, given one of its markers. Blocks.
+    fn marked_with(&self, marker: Position) -> Result<Vec<SubjectTag>, LedgerFault> {
+        let feed = FeedId { member: marker.member, number: marker.feed };
+        let Some(row) = record_at(&self.store, feed, marker.sequence)? else {
+            return Ok(Vec::new());
+        };
+        let record = row.verified()?;
+        let statements = record.statements(self.charters.now().rules_at(marker.time));
+        let markers: Vec<_> = statements
+            .filter_map(|(index, _, statement)| match statement {
+                Ok(Statement::Flag(flag)) if flag.reason == VICTIM => {
+                    Some((index, flag.evidence_digest?, flag.subject))
+                }
+                _ => None,
+            })
+            .collect();
+        let call =
+            markers.iter().find(|(index, ..)| *index == marker.index).map(|(_, call, _)| call);
+        Ok(markers
+            .iter()
+            .filter(|(_, other, _)| Some(other) == call)
+            .map(|(.., tag)| *tag)
+            .collect())
+    }
 }
 
-/// One marker for each identity document, since an impostor may present any of them.
-fn markers(mut identifiers: Vec<IdentifierTags>) -> Vec<Draft> {
+/// One marker for each identity document, since an impostor may present any of them. Several
+/// markers share `call` as their evidence digest, because their record may also hold other people's.
+fn markers(mut identifiers: Vec<IdentifierTags>, call: Digest) -> Vec<Draft> {
     if identifiers.iter().any(IdentifierTags::is_document) {
         identifiers.retain(IdentifierTags::is_document);
     }
+    let evidence_digest = (identifiers.len() > 1).then_some(call);
     let drafts = identifiers.into_iter().enumerate().filter_map(|(index, identifier)| {
         let flag = Flag {
             subject: identifier.current,
@@ -123,7 +172,7 @@ fn markers(mut identifiers: Vec<IdentifierTags>) -> Vec<Draft> {
             applied_measure: Measure::Review,
             observed_at: OBSERVED_WHEN_SIGNED,
             expires_at: None,
-            evidence_digest: None,
+            evidence_digest,
             rule_version: None,
             case_ref: None,
             derived_from: Vec::new(),

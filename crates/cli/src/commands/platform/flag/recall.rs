@@ -18,7 +18,7 @@ use crate::term::{term, wire};
 use crate::times::{self, Moment};
 use crate::view::{Render, timestamp};
 
-/// Withdraw all of this member's earlier flags that match every given filter, in one statement.
+/// Withdraw all of this member's earlier flags that match every given filter, in one record.
 #[derive(Debug, Args)]
 #[command(
     group(ArgGroup::new("selector").args(["from", "to", "rule_version", "reason"]).multiple(true).required(true)),
@@ -36,7 +36,7 @@ pub(crate) struct Recall {
     /// Flags with this rule version.
     #[arg(long, value_name = "TEXT")]
     rule_version: Option<String>,
-    /// Flags with this reason.
+    /// Flags with this reason. Victim markers are recalled only if it is theirs.
     #[arg(long, ignore_case = true, value_parser = term::<Reason>())]
     reason: Option<Reason>,
     /// The reason for closing.

@@ -357,5 +357,5 @@ async fn a_platform_hears_why_a_measure_ended_and_what_was_wrong() {
         &bolt.api(),
     ];
     let text = run(&words);
-    assert!(text.contains("ended on") && text.contains("the debt was paid"), "{text}");
+    assert!(text.contains("ended on") && text.contains("a lender reported a repayment"), "{text}");
 }

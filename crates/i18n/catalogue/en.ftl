@@ -39,7 +39,7 @@ notice_end_cause =
         [RAN_OUT] the reports behind it are too old to count
         [REPLACED] the report was updated
         [CURED] the missing information was verified
-        [REPAID] the debt was paid
+        [REPAID] a lender reported a repayment
         [DISPUTED] a dispute was opened
         [UNANSWERED] a dispute was not answered in time
         [RECALLED] it was based on a mistake
@@ -47,11 +47,21 @@ notice_end_cause =
         [UPHELD] a dispute was upheld
        *[WITHDRAWN] the report was withdrawn
     }
+# Replaces notice_ended if a victim marker ended.
+notice_protection_ended = Your protection against identity theft ended on { $date }.
 notice_reasons = The principal reasons, most important first, and who reported them:
 # Replaces notice_reasons if the reports did not decide the measure.
 notice_reports = Reports on file, and who made them:
 # One of up to four items. $reason is notice_reason; $reporters is a list of notice_contact.
 notice_reason_item = { "  " }{ $number }. { $reason }, first observed on { $since }; reported by { $reporters }; last reported on { $last }
+# Follows an item with a report that is not on an identity document. $identifier is notice_identifier.
+notice_shared_identifier = { "     " }This includes a report on a { $identifier } linked to you. It may concern someone else who has used that { $identifier }.
+notice_identifier =
+    { $id_type ->
+        [PHONE] phone number
+        [BANK_CARD] bank card
+       *[DEVICE] device
+    }
 # FRAUD_SUSPECTED must not accuse the reader, who may be a victim of identity theft.
 notice_reason =
     { $reason ->
@@ -99,13 +109,13 @@ notice_decided_by =
         [SIMULATED] The program is being tested, and nothing is applied.
        *[DECIDED] This measure was decided by a program. You may ask for a person to look at it.
     }
-# One line per dispute. $about is one of the next two entries.
+# For a restriction other than DECIDED, whose text already offers a review.
+notice_ask_review = If you disagree, you may ask us to review this decision.
+# One line per dispute. $about is one of the next three entries.
 notice_dispute_open = On { $since } we received your dispute of { $about }. The answer is due by { $deadline }; without one, the disputed information no longer counts.
-notice_disputed_report =
-    { KNOWN($case) ->
-        [yes] the report by { $lender } on { $case } ({ $reason })
-       *[no] the report by { $lender } ({ $reason })
-    }
+notice_disputed_report = the report by { $lender } on { $case } ({ $reason })
+# If the case number is unknown, as at another lender. $reference is the start of the flag's id.
+notice_disputed_unnumbered = the report made by { $lender } on { $date } ({ $reason }; reference { $reference })
 notice_disputed_activities =
     { $count ->
         [one] { $count } application or loan
@@ -137,6 +147,8 @@ notice_dispute_within =
         [yes] within { $days }
        *[no] in time
     }
+# While the member's daily limit of disputes is used up.
+notice_disputes_resume = We have reached our daily limit for passing on disputes. To open a new one, contact us after { $time }.
 # Replaces notice_how_to_dispute if no listed report can be disputed now.
 notice_ask_reporter = If you have new evidence, send it to the lender that made the report.
 notice_how_to_dispute_activity = If an application or a loan is not yours, tell us: we will dispute it with all of these lenders at once.
@@ -293,7 +305,7 @@ explain_end_cause =
         [RAN_OUT] its flags expired or decayed
         [REPLACED] a flag was updated
         [CURED] the missing information was verified
-        [REPAID] the debt was paid
+        [REPAID] a lender reported a repayment
         [DISPUTED] a dispute is open
         [UNANSWERED] a dispute was not answered in time
         [RECALLED] its flags were recalled in bulk

@@ -39,7 +39,7 @@ notice_end_cause =
         [RAN_OUT] 相关记录的影响已随时间降低
         [REPLACED] 相关记录已更新
         [CURED] 相关信息已核实
-        [REPAID] 欠款已还清
+        [REPAID] 放款机构已报送一笔还款
         [DISPUTED] 您的异议已受理
         [UNANSWERED] 报送机构未在期限内答复异议
         [RECALLED] 所依据的信息有误
@@ -47,11 +47,21 @@ notice_end_cause =
         [UPHELD] 异议成立
        *[WITHDRAWN] 报送机构已撤回相关记录
     }
+# Replaces notice_ended if a victim marker ended.
+notice_protection_ended = 您的身份冒用保护已于 { $date } 结束。
 notice_reasons = 主要原因（按影响大小排列）及报送机构：
 # Replaces notice_reasons if the reports did not decide the measure.
 notice_reports = 现有记录及报送机构：
 # One of up to four items. $reason is notice_reason; $reporters is a list of notice_contact.
 notice_reason_item = { "  " }{ $number }. { $reason }（{ $since } 起，最近报送日 { $last }），报送机构：{ $reporters }
+# Follows an item with a report that is not on an identity document. $identifier is notice_identifier.
+notice_shared_identifier = { "     " }其中有记录针对的是与您关联的{ $identifier }，可能由该{ $identifier }的其他使用人引起。
+notice_identifier =
+    { $id_type ->
+        [PHONE] 手机号
+        [BANK_CARD] 银行卡
+       *[DEVICE] 设备
+    }
 # FRAUD_SUSPECTED must not accuse the reader, who may be a victim of identity theft.
 notice_reason =
     { $reason ->
@@ -99,13 +109,13 @@ notice_decided_by =
         [SIMULATED] 系统正在试运行，不会对您采取任何措施。
        *[DECIDED] 该决定由系统自动作出，您可以申请人工复核。
     }
-# One line per dispute. $about is one of the next two entries.
+# For a restriction other than DECIDED, whose text already offers a review.
+notice_ask_review = 如您不认可该决定，可以向我们申请复核。
+# One line per dispute. $about is one of the next three entries.
 notice_dispute_open = 您的异议已受理（{ $since } 提出，涉及{ $about }）。报送机构应于 { $deadline } 前答复；到期未答复的，相关记录自动失效。
-notice_disputed_report =
-    { KNOWN($case) ->
-        [yes] { $lender }报送的“{ $reason }”记录，业务编号 { $case }
-       *[no] { $lender }报送的“{ $reason }”记录
-    }
+notice_disputed_report = { $lender }报送的“{ $reason }”记录，业务编号 { $case }
+# If the case number is unknown, as at another lender. $reference is the start of the flag's id.
+notice_disputed_unnumbered = { $lender }于 { $date } 报送的“{ $reason }”记录，记录编号 { $reference }
 notice_disputed_activities = 申请或借款记录 { $count } 条
 # $result is notice_dispute_result. $again is known while a new dispute would be refused.
 notice_dispute_closed =
@@ -133,6 +143,8 @@ notice_dispute_within =
         [yes] 在 { $days }内
        *[no] 到期
     }
+# While the member's daily limit of disputes is used up.
+notice_disputes_resume = 我们今日可转交的异议数量已达上限。如需提出新的异议，请于 { $time } 后联系我们。
 # Replaces notice_how_to_dispute if no listed report can be disputed now.
 notice_ask_reporter = 如有新的证明材料，请直接提供给报送机构。
 notice_how_to_dispute_activity = 如有申请或借款并非您本人办理，请告诉我们，我们会代您向相关机构提出异议。
@@ -294,7 +306,7 @@ explain_end_cause =
         [RAN_OUT] 标记已过期或衰减
         [REPLACED] 标记已更新
         [CURED] 信息已核实
-        [REPAID] 欠款已还清
+        [REPAID] 放款机构已报送一笔还款
         [DISPUTED] 异议处理中
         [UNANSWERED] 异议逾期未答复
         [RECALLED] 标记已批量撤回

@@ -2,6 +2,7 @@
 
 use super::{Lender, SAMPLE, WHO};
 use crate::governed::word;
+use crate::stepping::step;
 
 const INVITATION: &[&str] = &["How to dispute", "如何提出异议"];
 
@@ -78,7 +79,13 @@ async fn a_notice_follows_a_dispute_and_invites_one_only_where_it_would_open() {
     ));
     acme.on("04-26").await;
     acme.notice(
-        &["since 2090-04-25", "暂时无法为您提供借款服务", "ends on 2090-06-01"],
+        &[
+            "since 2090-04-25",
+            "暂时无法为您提供借款服务",
+            "ends on 2090-06-01",
+            "ask us to review",
+            "申请复核",
+        ],
         INVITATION,
     );
 }
@@ -102,4 +109,67 @@ async fn the_contact_comes_from_the_configuration_or_a_rules_3_charter() {
     acme.restart("01-03", "charter = ", "borrower_contact = \"care@acme.example\"\ncharter = ")
         .await;
     acme.notice(&["Contact: acme, care@"], &["help@"]);
+}
+
+const PHONE: &str = "13912345678";
+
+impl Lender {
+    /// Registers customers, given as CSV rows of reference, group, ID number and phone.
+    fn import(&self, rows: &str) {
+        let file = self.0.path("customers.csv");
+        std::fs::write(&file, format!("reference,group,id_number,phone\n{rows}\n"))
+            .expect("written");
+        self.run(&format!("customers import {}", word(&file)));
+    }
+
+    /// Raises a flag without a case number.
+    fn flag_on(&self, who: &str) -> String {
+        let raised = self.run(&format!(
+            "flag raise {who} --reason OVERDUE --severity HIGH --confidence 100 --applied-measure LOCK"
+        ));
+        raised["statements"][0].as_str().expect("an id").to_owned()
+    }
+}
+
+#[tokio::test]
+async fn a_measure_that_lasts_minutes_is_not_announced() {
+    let acme = Lender::start(3).await;
+    acme.flag("MULTI_PLATFORM_BORROWING", "HIGH", "A-1");
+    step(&acme.0.nodes[0], "2090-01-01T00:10:00Z").await.expect("a later time");
+    acme.flag("MULTI_PLATFORM_BORROWING", "MEDIUM", "A-2");
+    acme.on("01-02").await;
+    acme.notice(&["This measure ends on 2090-04-01"], &["From then on"]);
+}
+
+#[tokio::test]
+async fn a_notice_stays_true_when_one_of_two_loans_is_disputed_or_repaid() {
+    let acme = Lender::start(3).await;
+    let first = acme.flag("OVERDUE", "HIGH", "L-1");
+    acme.amend("01-05", &["--limit", "disputes_a_day=1"]).await;
+    acme.flag("OVERDUE", "CRITICAL", "L-2");
+    acme.on("01-06").await;
+    acme.run(&format!("dispute open {first}"));
+    acme.notice(&["contact us after 2090-01-07 00:00", "已达上限"], INVITATION);
+    acme.on("01-07").await;
+    acme.notice(&["first observed on 2090-01-01", "How to dispute"], &["daily limit"]);
+    acme.run(&format!("cure {WHO} --kind REPAID --case-ref L-2"));
+    acme.on("01-08").await;
+    acme.notice(&["reported a repayment", "a payment is late"], &["was paid", "已还清"]);
+}
+
+#[tokio::test]
+async fn reports_on_a_phone_and_disputes_without_case_numbers_are_identified() {
+    let acme = Lender::start(3).await;
+    acme.import(&format!("C-1,,11010519491231002X,{PHONE}"));
+    let on_document = acme.flag_on(WHO);
+    acme.on("01-02").await;
+    acme.notice(&["a payment is late"], &["phone"]);
+    let on_phone = acme.flag_on(&format!("--phone {PHONE}"));
+    acme.on("01-03").await;
+    acme.notice(&["a report on a phone number", "手机号"], &[]);
+    for flag in [&on_document, &on_phone] {
+        acme.run(&format!("dispute open {flag}"));
+    }
+    acme.on("01-04").await;
+    acme.notice(&[&on_document[..8], &on_phone[..8], "made by acme on 2090-01-02"], &[]);
 }

@@ -91,4 +91,8 @@ async fn protection_ends_on_all_documents_that_were_marked_together() {
     for (who, expected) in [(WHO, "NONE"), (permit, "NONE"), (stranger, "REVIEW")] {
         assert_eq!(acme.run(&format!("lookup {who}"))["decisions"][0]["apply"], expected, "{who}");
     }
+    acme.notice(
+        &["identity theft ended on 2090-01-02", "身份冒用保护已于"],
+        &["withdrawn", "撤回"],
+    );
 }

@@ -43,7 +43,8 @@ pub use hint::Hint;
 pub use loan::{DerivedView, LoanOutcomeView, LoanView};
 pub use lookup::{ApplicantView, ApplicationView, LookupView};
 pub use notice::{
-    BorrowerDisputeView, BorrowerView, Notice, PrincipalReasonView, ProtectionView, ReporterView,
+    BorrowerDisputeView, BorrowerView, Notice, PlannedMeasureView, PrincipalReasonView,
+    ProtectionView, ReporterView,
 };
 pub use operator::{BrakeView, CustomersView, HeadView, MissingHeadView, StatusView, SubjectsAt};
 pub use pages::{

@@ -1,6 +1,6 @@
 //! What a borrower may be told.
 
-use interlock_record::{Measure, Outcome, Reason, Time};
+use interlock_record::{IdType, Measure, Outcome, Reason, Time};
 use interlock_wire::v1;
 use serde::Serialize;
 
@@ -39,6 +39,21 @@ pub struct BorrowerView {
     pub disputable_activities: u32,
     /// Set while a victim marker is live.
     pub protection: Option<ProtectionView>,
+    /// The next different measure that lasts at least a day.
+    pub lasting_change: Option<PlannedMeasureView>,
+    /// Whether `ended` is the end of protection by a victim marker.
+    pub protection_ended: bool,
+    /// When the daily limit resets, if only that prevents a dispute.
+    pub disputes_resume_at: Option<Time>,
+}
+
+/// A measure that will apply unless new evidence arrives.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct PlannedMeasureView {
+    /// When it begins.
+    pub at: Option<Time>,
+    /// The measure.
+    pub measure: Term<Measure>,
 }
 
 /// A dispute, as the borrower may see it.
@@ -62,6 +77,10 @@ pub struct BorrowerDisputeView {
     pub rests_until: Option<Time>,
     /// How many applications and loans the entry stands for.
     pub activities: u32,
+    /// The id of the disputed flag.
+    pub flag: Option<String>,
+    /// When that flag was reported.
+    pub reported_at: Option<Time>,
 }
 
 /// The protection of a victim of identity theft.
@@ -89,6 +108,8 @@ pub struct PrincipalReasonView {
     pub last_reported: Option<Time>,
     /// Whether one of its flags can be disputed now.
     pub disputable: bool,
+    /// The types of flagged identifiers that may be another person's too.
+    pub shared_id_types: Vec<Term<IdType>>,
 }
 
 /// A member that has reported something.
@@ -110,6 +131,7 @@ impl From<v1::BorrowerPart> for BorrowerView {
             since: time(reason.since),
             last_reported: time(reason.last_reported),
             disputable: reason.disputable,
+            shared_id_types: reason.shared_id_types.into_iter().map(Term::from_wire).collect(),
             reporters: reason.reporters.into_iter().map(reporter).collect(),
         };
         let dispute = |it: v1::BorrowerDispute| BorrowerDisputeView {
@@ -122,6 +144,8 @@ impl From<v1::BorrowerPart> for BorrowerView {
             outcome: (it.outcome != 0).then(|| Term::from_wire(it.outcome)),
             rests_until: time(it.rests_until),
             activities: it.activities,
+            flag: ids(&[it.flag]).pop().filter(|id| !id.is_empty()),
+            reported_at: time(it.reported_at),
         };
         Self {
             measure: Term::from_wire(part.measure),
@@ -138,6 +162,12 @@ impl From<v1::BorrowerPart> for BorrowerView {
             disputes: part.disputes.into_iter().map(dispute).collect(),
             disputable_flags: ids(&part.disputable_flags),
             disputable_activities: part.disputable_activities,
+            lasting_change: part.lasting_change.map(|it| PlannedMeasureView {
+                at: time(it.at),
+                measure: Term::from_wire(it.measure),
+            }),
+            protection_ended: part.protection_ended,
+            disputes_resume_at: time(part.disputes_resume_at),
             protection: part.protection.map(|it| ProtectionView {
                 until: time(it.until),
                 reporters: it.reporters.into_iter().map(reporter).collect(),

@@ -4,7 +4,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_record::{ActivityKind, CureKind, Measure, MemberId, Position, Reason, Time};
+use interlock_record::{ActivityKind, CureKind, IdType, Measure, MemberId, Position, Reason, Time};
 
 use crate::evidence::{Activity, Cure, Evidence, Flag};
 use crate::timeline::{
@@ -22,7 +22,8 @@ pub struct PrincipalReason {
     pub reason: Reason,
     /// The total points of its flags, under the tag that has the most.
     pub points: u64,
-    /// The earliest `observed_at` of its flags and of those that they renew.
+    /// The earliest `observed_at` of its flags with points, whichever measure they support, and of
+    /// those that they renew.
     pub since: Time,
     /// When one of its issuers last reported it.
     pub last_reported: Time,
@@ -30,6 +31,8 @@ pub struct PrincipalReason {
     pub issuers: BTreeSet<MemberId>,
     /// Whether one of them can be disputed.
     pub disputable: bool,
+    /// The types of flagged identifiers that are not identity documents.
+    pub shared_id_types: BTreeSet<IdType>,
 }
 
 /// The reports under all of a person's tags, as one member evaluates them at one instant.
@@ -161,16 +164,19 @@ impl<'a> Reports<'a> {
         }
         let points = points.into_values().max()?;
         let issuers: BTreeSet<_> = flags.iter().map(|(_, flag)| flag.position.member).collect();
-        let mut history = self.periods(reason);
-        history.retain(|(_, flag, _)| issuers.contains(&flag.position.member));
+        let id_types = || flags.iter().map(|(_, flag)| flag.id_type);
+        let has_document = id_types().any(IdType::is_document);
+        let history = self.periods(reason);
         let current = history.iter().filter(|(.., period)| self.at < period.until);
+        // A dispute changes which flags support the measure, but not when the reason was first observed.
+        let dated =
+            current.clone().filter(|(_, flag, _)| flag.id_type.is_document() == has_document);
+        let current = current.filter(|(_, flag, _)| issuers.contains(&flag.position.member));
         Some(PrincipalReason {
             reason,
             points,
-            since: flags
-                .iter()
-                .map(|(tag, flag)| self.first_observed(*tag, flag, &history))
-                .min()?,
+            shared_id_types: id_types().filter(|it| !it.is_document()).collect(),
+            since: dated.map(|(tag, flag, _)| self.first_observed(*tag, flag, &history)).min()?,
             last_reported: current.map(|(_, flag, _)| flag.position.time).max()?,
             issuers,
             disputable: flags.iter().any(|(tag, flag)| self.is_disputable(&self.tags[*tag], flag)),

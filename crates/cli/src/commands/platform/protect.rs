@@ -93,6 +93,11 @@ fn next_steps(Account { borrower, flags, .. }: &Account) -> Vec<String> {
                 "If an impostor caused it: interlock dispute open {} --ground NOT_MINE",
                 flag.statement
             )
+        } else if borrower.disputes_resume_at.is_some() {
+            format!(
+                "The daily limit of disputes is used up until {}",
+                time_or_dash(borrower.disputes_resume_at)
+            )
         } else {
             "It has already been disputed".to_owned()
         };

@@ -6,6 +6,7 @@ mod records;
 mod subject_evidence;
 mod targets;
 
+pub use disputes::disputes_resume_at;
 pub(crate) use disputes::touch_later_disputes;
 pub use eligibility::Ineligible;
 pub(crate) use eligibility::{Eligibility, Voids, check_eligibility, disputes_counted_before};

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use interlock_engine::ledger::rows::{LocalRow, measure};
 use interlock_engine::local::{ActKind, Ground, IdentifierTags, Profile, TagRows};
-use interlock_record::{Measure, SubjectTag, Time};
+use interlock_record::{Measure, Span, SubjectTag, Time};
 use interlock_wire::{sentence_and_code, timestamp, v1};
 
 use super::super::diagnostics::Gap;
@@ -119,7 +119,18 @@ impl<'a> PersonDecision<'a> {
 
     /// The measure that follows the person's current one.
     pub(in crate::services) fn next_measure(&self) -> Option<Measure> {
-        self.next_change(&self.tags.iter().collect::<Vec<_>>()).map(|(_, next)| next)
+        self.next_change(&self.tags.iter().collect::<Vec<_>>(), self.at).map(|(_, next)| next)
+    }
+
+    /// The next different measure that lasts at least a day, and its start. Reports of one day age
+    /// minutes apart, and the steps in between mean nothing to a borrower.
+    pub(in crate::services) fn lasting_change(&self) -> Option<(Time, Measure)> {
+        let tags: Vec<_> = self.tags.iter().collect();
+        let after = |at| self.next_change(&tags, at);
+        std::iter::successors(after(self.at), |(at, _)| after(*at)).find(|(at, next)| {
+            responses::measure_number(*next) != self.apply()
+                && after(*at).is_none_or(|(end, _)| end.since(*at) >= Span::from_days(1))
+        })
     }
 
     /// Since when the person's measure has applied without interruption, under whichever tag.
@@ -226,19 +237,21 @@ impl<'a> PersonDecision<'a> {
         answer.verify_identity = tags.iter().any(|tag| tag.decision.verify_identity);
         answer.would_apply =
             tags.iter().map(|tag| tag.decision.would_apply).max().unwrap_or_default();
-        answer.apply_until =
-            self.next_change(&tags).filter(|_| !answer.simulated).map(|(at, _)| timestamp(at));
+        answer.apply_until = self
+            .next_change(&tags, self.at)
+            .filter(|_| !answer.simulated)
+            .map(|(at, _)| timestamp(at));
         answer
     }
 
     /// When the most severe measure of these tags next changes, and to what.
-    fn next_change(&self, tags: &[&TagDecision<'a>]) -> Option<(Time, Measure)> {
+    fn next_change(&self, tags: &[&TagDecision<'a>], after: Time) -> Option<(Time, Measure)> {
         let grounds = || tags.iter().map(|tag| self.ground(tag));
         let measure = |at| grounds().map(|ground| ground.apply(at).measure).max();
-        let changes = std::iter::successors(Some(self.at), |at| {
+        let changes = std::iter::successors(Some(after), |at| {
             grounds().filter_map(|ground| ground.until(*at)).min()
         });
-        let now = measure(self.at)?;
+        let now = measure(after)?;
         changes.skip(1).filter_map(|at| Some((at, measure(at)?))).find(|(_, then)| *then != now)
     }
 

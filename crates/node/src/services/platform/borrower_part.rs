@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use interlock_engine::ledger::LedgerFault;
 use interlock_engine::ledger::rows::{DecisionRow, measure};
 use interlock_engine::local::{PrincipalReason, Reports};
-use interlock_engine::replica::{SubjectEvidence, ending};
+use interlock_engine::replica::{SubjectEvidence, disputes_resume_at, ending};
 use interlock_engine::timeline::{ActivityAccount, Setting, View, dispute_of};
 use interlock_record::{Measure, MemberId, Outcome, Span, SubjectTag, Time};
 use interlock_wire::{timestamp, v1};
@@ -79,7 +79,7 @@ impl Services {
             tag.decision.apply == decision.apply
                 && tag.decision.applied_because() == v1::AppliedBecause::Overridden
         });
-        Ok(v1::BorrowerPart {
+        let mut part = v1::BorrowerPart {
             measure: decision.apply,
             reasons: reports
                 .principal_reasons()
@@ -97,6 +97,14 @@ impl Services {
             because: decision.applied_because,
             answer_days: u32::try_from(days).unwrap_or(u32::MAX),
             ended: None,
+            protection_ended: false,
+            disputes_resume_at: None,
+            lasting_change: decision.apply_until.and(person.lasting_change()).map(|(at, next)| {
+                v1::PlannedMeasure {
+                    at: Some(timestamp(at)),
+                    measure: responses::measure_number(next),
+                }
+            }),
             activities: met_rules(&reports),
             repayment_helps: !is_overridden && reports.repayment_helps(),
             disputes,
@@ -108,7 +116,27 @@ impl Services {
                 until: Some(timestamp(until)),
                 reporters: issuers.iter().map(|issuer| self.reporter(*issuer)).collect(),
             }),
-        })
+        };
+        self.apply_dispute_limit(&mut part, at)?;
+        Ok(part)
+    }
+
+    /// Leaves nothing disputable while this member's daily limit is used up. Blocks.
+    fn apply_dispute_limit(
+        &self,
+        part: &mut v1::BorrowerPart,
+        at: Time,
+    ) -> Result<(), LedgerFault> {
+        if (!part.disputable_flags.is_empty() || part.disputable_activities > 0)
+            && let Some(reset) = disputes_resume_at(&self.store, &self.charters.now(), self.me, at)?
+        {
+            part.disputes_resume_at = Some(timestamp(reset));
+            part.disputable_flags.clear();
+            part.disputable_kinds.clear();
+            part.disputable_activities = 0;
+            part.reasons.iter_mut().for_each(|reason| reason.disputable = false);
+        }
+        Ok(())
     }
 
     /// A member as borrowers see it. The charter's `contact` is for operators and is never shown.
@@ -131,6 +159,11 @@ impl Services {
             last_reported: Some(timestamp(reason.last_reported)),
             reporters: reason.issuers.iter().map(|issuer| self.reporter(*issuer)).collect(),
             disputable: reason.disputable,
+            shared_id_types: reason
+                .shared_id_types
+                .iter()
+                .map(|it| v1::IdType::from(*it).into())
+                .collect(),
         }
     }
 
@@ -155,6 +188,8 @@ impl Services {
                     reason: v1::Reason::from(flag.reason).into(),
                     reporter: Some(self.reporter(flag.position.member)),
                     case_ref: self.own_case(known, dispute.opened_by.flag)?,
+                    flag: known.ids.flags[dispute.opened_by.flag].0.to_vec(),
+                    reported_at: Some(timestamp(flag.position.time)),
                     rests_until: rests_until.map(timestamp),
                     ..progress(dispute.since(), dispute.deadline, closed)
                 });
@@ -162,6 +197,13 @@ impl Services {
         }
         Ok(shown)
     }
+}
+
+/// Whether a measure ended because the last victim marker did.
+pub(super) fn ends_protection(row: &DecisionRow, ending: &v1::Ending) -> bool {
+    let mut ends = row.protection.iter().skip(1).step_by(2);
+    ending.measure() <= v1::Measure::Review
+        && ends.any(|end| Time::from_micros(*end).map(timestamp) == ending.at)
 }
 
 /// Removes the names that only a notice gives.

@@ -12,6 +12,7 @@ use interlock_wire::{timestamp, v1};
 use super::super::borrower::{Borrower, PersonEvidence, Timing};
 use super::super::place_token::token;
 use super::super::{Services, responses};
+use super::borrower_part::ends_protection;
 
 impl Services {
     /// Everything that led to the decision for a person at `at`: the flags under all tags, and the
@@ -32,6 +33,10 @@ impl Services {
         let row = decision_of(&self.store, subject)?;
         let mut borrower = self.borrower_part(&person, &all, &decision, at)?;
         borrower.ended = self.last_ending(subject, row.as_ref(), borrower.measure, at)?;
+        borrower.protection_ended = row
+            .as_ref()
+            .zip(borrower.ended.as_ref())
+            .is_some_and(|(row, it)| ends_protection(row, it));
         let transitions = row.iter().filter_map(|row| row.consortium.as_ref());
         let split_evidence = all.iter().filter(|(tag, _)| **tag != subject).any(|(_, other)| {
             let Explanation { flags, activities, .. } = self.flag_accounts(other, at).1;

@@ -3,13 +3,16 @@
 
 use interlock_engine::ledger::LedgerFault;
 use interlock_i18n::{Language, Message, UnknownLanguage, msg};
-use interlock_record::{Reason, Time};
+use interlock_record::{Reason, StatementId, Time};
 use interlock_wire::v1;
 use jiff::tz::TimeZone;
 use prost_types::Timestamp;
 
 use super::super::Services;
 use super::super::borrower::Borrower;
+
+/// How many digits of a flag's id tell it apart from a borrower's other flags.
+const REFERENCE_DIGITS: usize = 8;
 
 /// The language of a request; Chinese if it names none.
 pub(super) fn language(code: &str) -> Result<Language, UnknownLanguage> {
@@ -25,8 +28,12 @@ struct Notice<'a> {
 impl Notice<'_> {
     /// The day of an instant where the platform is: a borrower has no use for more.
     fn day(&self, at: &Timestamp) -> String {
+        self.local(at).date().to_string()
+    }
+
+    fn local(&self, at: &Timestamp) -> jiff::Zoned {
         let at = jiff::Timestamp::new(at.seconds, at.nanos).unwrap_or_default();
-        at.to_zoned(self.time_zone.clone()).date().to_string()
+        at.to_zoned(self.time_zone.clone())
     }
 
     fn is_restricted(&self) -> bool {
@@ -60,21 +67,32 @@ impl Notice<'_> {
         if let Some(ending @ v1::Ending { at: Some(at), .. }) = &part.ended {
             let cause = ending.because().as_str_name().trim_start_matches("ENDED_BECAUSE_");
             let cause = msg!(notice_end_cause, cause);
-            lines.push(msg!(notice_ended, date = self.day(at), cause));
+            let date = self.day(at);
+            lines.push(if part.protection_ended {
+                msg!(notice_protection_ended, date)
+            } else {
+                msg!(notice_ended, date, cause)
+            });
         }
         lines
     }
 
     fn reasons(&self) -> Vec<Message> {
-        let items = (1u32..).zip(self.adverse()).map(|(number, principal)| {
-            msg!(
+        let items = (1u32..).zip(self.adverse()).flat_map(|(number, principal)| {
+            let item = msg!(
                 notice_reason_item,
                 number,
                 reason = reason(principal.reason()),
                 since = self.day(&principal.since.unwrap_or_default()),
                 last = self.day(&principal.last_reported.unwrap_or_default()),
                 reporters = reporters(&principal.reporters),
-            )
+            );
+            let shared = principal.shared_id_types().map(|it| {
+                let id_type = it.as_str_name().trim_start_matches("ID_TYPE_");
+                let identifier = msg!(notice_identifier, id_type);
+                msg!(notice_shared_identifier, identifier)
+            });
+            std::iter::once(item).chain(shared)
         });
         let decide = self.is_restricted() && self.part.because() != v1::AppliedBecause::Overridden;
         let heading = if decide { msg!(notice_reasons) } else { msg!(notice_reports) };
@@ -102,7 +120,8 @@ impl Notice<'_> {
     fn outlook(&self) -> Vec<Message> {
         let part = self.part;
         let mut lines = Vec::new();
-        match (part.until.map(|until| self.day(&until)), part.next_measure()) {
+        let change = part.lasting_change.unwrap_or_default();
+        match (change.at.map(|at| self.day(&at)), change.measure()) {
             (Some(_), v1::Measure::None) if self.is_only_protected() => {}
             (Some(date), v1::Measure::None) => lines.push(msg!(notice_next_lifted, date)),
             (Some(date), next) => {
@@ -111,12 +130,14 @@ impl Notice<'_> {
             (None, _) => lines.extend(self.is_restricted().then(|| msg!(notice_no_change))),
         }
         let is_disputed = part.disputes.iter().any(|dispute| dispute.closed_at.is_none());
-        lines
-            .extend((is_disputed && part.until.is_some()).then(|| msg!(notice_depends_on_dispute)));
+        lines.extend((is_disputed && change.at.is_some()).then(|| msg!(notice_depends_on_dispute)));
         lines.extend(part.repayment_helps.then(|| msg!(notice_repayment_helps)));
         if self.is_restricted() || part.because() != v1::AppliedBecause::Decided {
             let because = part.because().as_str_name().trim_start_matches("APPLIED_BECAUSE_");
             lines.push(msg!(notice_decided_by, because));
+        }
+        if self.is_restricted() && part.because() != v1::AppliedBecause::Decided {
+            lines.push(msg!(notice_ask_review));
         }
         lines
     }
@@ -128,11 +149,23 @@ impl Notice<'_> {
 
     fn dispute(&self, dispute: &v1::BorrowerDispute) -> Message {
         let about = match &dispute.reporter {
+            Some(reporter) if dispute.case_ref.is_empty() => {
+                let id = StatementId::from_slice(&dispute.flag);
+                let mut reference = id.map(|id| id.to_string()).unwrap_or_default();
+                reference.truncate(REFERENCE_DIGITS);
+                msg!(
+                    notice_disputed_unnumbered,
+                    reason = reason(dispute.reason()),
+                    lender = reporter.name,
+                    date = self.day(&dispute.reported_at.unwrap_or_default()),
+                    reference,
+                )
+            }
             Some(reporter) => msg!(
                 notice_disputed_report,
                 reason = reason(dispute.reason()),
                 lender = reporter.name,
-                case = (!dispute.case_ref.is_empty()).then_some(&dispute.case_ref),
+                case = dispute.case_ref,
             ),
             None => msg!(notice_disputed_activities, count = dispute.activities),
         };
@@ -156,6 +189,12 @@ impl Notice<'_> {
     fn invitations(&self) -> Vec<Message> {
         let part = self.part;
         let mut lines = Vec::new();
+        if let Some(at) = &part.disputes_resume_at
+            && (self.adverse().next().is_some() || !part.activities.is_empty())
+        {
+            let time = self.local(at).strftime("%Y-%m-%d %H:%M").to_string();
+            lines.push(msg!(notice_disputes_resume, time));
+        }
         let disputable = (1u32..).zip(self.adverse()).filter(|(_, reason)| reason.disputable);
         let items = disputable.map(|(number, _)| Message::verbatim(number.to_string()));
         if let Some(items) = Message::list(items, msg!(separator_items)) {

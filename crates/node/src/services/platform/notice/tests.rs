@@ -14,6 +14,7 @@ fn part() -> v1::BorrowerPart {
         points: 50,
         last_reported: Some(at(172_800)),
         disputable: true,
+        shared_id_types: Vec::new(),
         since: Some(at(86_400)),
         reporters: vec![v1::Reporter {
             name: "Bolt".to_owned(),
@@ -25,7 +26,10 @@ fn part() -> v1::BorrowerPart {
         reasons: vec![reason(v1::Reason::Overdue), reason(v1::Reason::FraudSuspected)],
         since: Some(at(172_800)),
         // 23:00 in UTC, and the next day in China.
-        until: Some(at(255_600)),
+        lasting_change: Some(v1::PlannedMeasure {
+            at: Some(at(255_600)),
+            measure: v1::Measure::Review.into(),
+        }),
         member_name: "Acme".to_owned(),
         contact: "risk@acme.example".to_owned(),
         because: v1::AppliedBecause::Decided.into(),
@@ -35,7 +39,6 @@ fn part() -> v1::BorrowerPart {
             at: Some(at(172_800)),
             ..Default::default()
         }),
-        next_measure: Some(v1::Measure::Review.into()),
         ..Default::default()
     }
 }

@@ -173,3 +173,38 @@ async fn reports_on_a_phone_and_disputes_without_case_numbers_are_identified() {
     acme.on("01-04").await;
     acme.notice(&[&on_document[..8], &on_phone[..8], "made by acme on 2090-01-02"], &[]);
 }
+
+#[tokio::test]
+async fn a_capped_measure_starts_with_the_cap() {
+    for sharer in [String::new(), format!("\nC-2,,,{PHONE}")] {
+        let mut acme = Lender::start(3).await;
+        acme.flag_on(&format!("--phone {PHONE}"));
+        acme.restart("01-02", "[api]", "[local.groups]\ngood = \"OBSERVE\"\n[api]").await;
+        for (group, day) in [("good", "01-03"), ("", "01-04"), ("best", "01-04")] {
+            if group != "best" {
+                acme.on(day).await;
+            }
+            acme.import(&format!("C-1,{group},11010519491231002X,{PHONE}{sharer}"));
+            acme.notice(&[&format!("since 2090-{day}")], &[]);
+        }
+        acme.restart("01-06", "good = ", "best = ").await;
+        acme.on("01-07").await;
+        acme.notice(&["since 2090-01-06: your account is monitored"], &[]);
+    }
+}
+
+#[tokio::test]
+async fn the_start_after_an_override_survives_a_change_of_tag() {
+    let mut acme = Lender::start(2).await;
+    acme.flag("OVERDUE", "HIGH", "L-1");
+    acme.on("01-02").await;
+    acme.run(&format!(
+        "override {WHO} --measure NONE --until 2090-01-04T00:00:00Z --by li --why review"
+    ));
+    acme.rotate("01-05", "01-06").await;
+    acme.flag("OVERDUE", "HIGH", "L-2");
+    acme.on("01-07").await;
+    acme.run(&format!("cure {WHO} --kind REPAID --case-ref L-1"));
+    acme.on("01-08").await;
+    acme.notice(&["since 2090-01-04: we ask you"], &[]);
+}

@@ -212,20 +212,7 @@ impl Ground<'_> {
         self.instants().into_iter().rev().find(|last| *last <= at)
     }
 
-    /// The start of the period up to `at` in which the applied measure satisfied `holds`; `None` if it
-    /// always did. Manual actions that have ended are no longer known.
-    pub fn since(&self, at: Time, holds: impl Fn(Measure) -> bool) -> Option<Time> {
-        let LocalRow { exemption, overriding, confirmations, .. } = self.local;
-        let acts = exemption.iter().chain(overriding).chain(confirmations);
-        let mut instants = self.instants();
-        instants.extend(acts.filter_map(|act| Time::from_micros(act.at)));
-        instants
-            .range(..=at)
-            .copied()
-            .rfind(|start| !holds(self.apply(start.just_before()).measure))
-    }
-
-    fn instants(&self) -> BTreeSet<Time> {
+    pub(super) fn instants(&self) -> BTreeSet<Time> {
         let decision = self.scope.transitions.iter().map(|step| step.at);
         let in_force = self.scope.effective.iter().map(|step| step.at);
         let acts = [&self.local.exemption, &self.local.overriding];

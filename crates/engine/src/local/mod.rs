@@ -13,6 +13,7 @@ mod overlay;
 mod person;
 mod profile;
 mod settings;
+mod since;
 
 pub use act::{Act, ActKind, ActTarget, LocalDone, LocalRefused};
 pub use apply::{Applied, Because, Ground, LEAST_BRAKED, MAX_OVERRIDE, Proposal};

@@ -75,6 +75,7 @@ fn add(
         epoch,
         identifiers: identifiers.iter().map(|it| identifier_row(it, &tags)).collect(),
         applied: known.as_ref().and_then(|known| known.applied),
+        last_change: known.as_ref().and_then(|known| known.last_change),
     };
     if known.as_ref() == Some(&row) {
         changed.unchanged += 1;

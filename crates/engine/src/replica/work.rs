@@ -30,6 +30,8 @@ pub(crate) struct Work<'a> {
     /// Subjects evaluated because this member's settings or acts changed: what follows from that
     /// takes effect now, not at the time in the timeline.
     pub changes_now: BTreeSet<SubjectTag>,
+    /// Customers' subjects that were decided in this step while they were in `changes_now`.
+    pub adjusted: BTreeSet<SubjectTag>,
     /// Subjects of which activities were destroyed because of their age. What changes in their past is no revision.
     pub aged: BTreeSet<SubjectTag>,
     /// The disputes that were accepted in this step.
@@ -59,6 +61,7 @@ impl<'a> Work<'a> {
             voids_changed: false,
             revisits,
             changes_now: BTreeSet::new(),
+            adjusted: BTreeSet::new(),
             aged: BTreeSet::new(),
             disputes: Vec::new(),
             counters,

@@ -39,17 +39,11 @@ impl Driver<'_> {
     /// The date from which a measure applies moves only when the measure changes.
     fn check_start(&mut self, lender: Lender, person: Person, notice: &v1::BorrowerPart) {
         let Some(before) = self.notices.insert((lender, person), notice.clone()) else { return };
-        // Known limit: nodes keep no history of caps and manual actions, so after one of those the date can
-        // move when another of the person's tags takes over the measure.
         let model = &self.model;
-        let has_several_tags = model.rotations > 0
-            || model.phone_flagged.is_some()
-            || model.is_protected(person)
-            || matches!(self.op, Op::Unprotect(..));
         let local = model.between(lender, person);
         // A milder flag on a new tag waits for the notice delay, which interrupts a capped measure.
         let is_interrupted = model.split.contains(&person) && local.customer == Some(Group::Good);
-        if (local.was_adjusted && has_several_tags) || is_interrupted {
+        if is_interrupted {
             return;
         }
         // While days pass, a measure may end and return unobserved.

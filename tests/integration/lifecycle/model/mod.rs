@@ -65,8 +65,6 @@ pub(super) struct Relationship {
     pub(super) exempted: Option<(Measure, i64)>,
     pub(super) applied: Option<i64>,
     pub(super) protected: Option<i64>,
-    /// Whether there has been a manual action, or a change of group after the first statement.
-    pub(super) was_adjusted: bool,
 }
 
 #[derive(Debug, Clone, Default)]
@@ -187,9 +185,6 @@ impl Model {
             return self.apply_to_loan(loan, op);
         }
         let now = self.now;
-        if let Op::Override(at, who, _) | Op::Exempt(at, who, _) = op {
-            self.edit(at, who).was_adjusted = true;
-        }
         match op {
             Op::Apply(at, who) => {
                 self.edit(at, who).applied = Some(now + policy::APPLICATION_WINDOW);
@@ -207,13 +202,7 @@ impl Model {
             Op::FlagPhone(_) => self.phone_flagged = Some(now + policy::FLAG_LIFE),
             Op::Protect(at, who) => self.edit(at, who).protected = Some(now + policy::FLAG_LIFE),
             Op::Unprotect(at, who) => self.edit(at, who).protected = None,
-            Op::Register(at, who, group) => {
-                let has_history = self.first_written.contains_key(&who)
-                    || self.applied(at, who).end() > &Measure::None;
-                let it = self.edit(at, who);
-                let was_good = it.customer.replace(group) == Some(Group::Good);
-                it.was_adjusted |= has_history && was_good != (group == Group::Good);
-            }
+            Op::Register(at, who, group) => self.edit(at, who).customer = Some(group),
             Op::Override(at, who, to) => {
                 self.edit(at, who).overridden = Some((to, now + ACTION_LIFE));
             }

@@ -21,6 +21,9 @@ pub struct CustomerRow {
     /// The customer's last journaled measure, while it differs from the most severe measure of `tags`.
     #[prost(uint32, optional, tag = "51")]
     pub applied: Option<u32>,
+    /// The customer's measure and its start; `None` until a measure applies.
+    #[prost(message, optional, tag = "60")]
+    pub last_change: Option<super::EffectiveRow>,
 }
 
 impl CustomerRow {

@@ -24,9 +24,36 @@ pub struct DecisionRow {
     /// The times at which protection by victim markers alternately begins and ends, µs.
     #[prost(sint64, repeated, tag = "60")]
     pub protection: Vec<i64>,
+    /// The last measures that this member applied before `applied`, the oldest first.
+    #[prost(message, repeated, tag = "61")]
+    pub applied_before: Vec<EffectiveRow>,
 }
 
 impl DecisionRow {
+    /// The most entries of `applied_before`.
+    const MAX_APPLIED_BEFORE: usize = 8;
+
+    /// The recorded changes of the applied measure, the oldest first.
+    pub(crate) fn applied_changes(&self) -> impl DoubleEndedIterator<Item = EffectiveRow> {
+        let current = self.applied_since.map(|at| EffectiveRow { at, measure: self.applied });
+        self.applied_before.iter().copied().chain(current)
+    }
+
+    /// The measure recorded for `at`; NONE before the first recorded change.
+    pub(crate) fn applied_at(&self, at: Time) -> Measure {
+        let change = self.applied_changes().rfind(|change| change.at <= at.micros());
+        change.map_or(Measure::None, |change| measure(change.measure))
+    }
+
+    /// The `applied_before` of the row that replaces this one and applies `next`.
+    pub(crate) fn history_before(&self, next: Measure) -> Vec<EffectiveRow> {
+        if next == measure(self.applied) {
+            return self.applied_before.clone();
+        }
+        let is_full = self.applied_before.len() >= Self::MAX_APPLIED_BEFORE;
+        self.applied_changes().skip(is_full.into()).collect()
+    }
+
     /// Whether a victim marker counts at `at`.
     pub fn is_protected(&self, at: Time) -> bool {
         self.protection.partition_point(|change| *change <= at.micros()) % 2 == 1

@@ -6,9 +6,10 @@
 use interlock_record::Measure;
 
 use crate::charter::Charters;
-use crate::ledger::rows::{CustomerRow, LocalRow, measure};
+use crate::ledger::rows::{CustomerRow, EffectiveRow, LocalRow, measure};
 use crate::ledger::{LedgerFault, customer_key};
-use crate::local::{Ground, Mode, Profile, TagRows};
+use crate::local::{Because, Ground, Mode, Profile, TagRows};
+use crate::policy::Schedule;
 use crate::replica::decide::Decisions;
 use crate::replica::journal::{JournalEvent, LocalEvent};
 use crate::replica::work::Work;
@@ -48,8 +49,12 @@ impl Decisions {
                 .unwrap_or(to);
             let from = row.applied.map_or(by_tags, measure);
             let applied = (to != by_tags).then(|| to.number().into());
-            if applied != row.applied {
-                work.draft.put(customer_key(&reference), &CustomerRow { applied, ..row.clone() });
+            let last_change = self.last_change((&profile, row), to, &policies, work);
+            if (applied, last_change) != (row.applied, row.last_change) {
+                work.draft.put(
+                    customer_key(&reference),
+                    &CustomerRow { applied, last_change, ..row.clone() },
+                );
             }
             if from != to {
                 let event = LocalEvent::CustomerApplied { subject, reference, from, to, at: now };
@@ -58,5 +63,36 @@ impl Decisions {
         }
         work.write_events();
         Ok(())
+    }
+
+    /// The customer's measure and its start. It is forgotten with the last decision.
+    fn last_change(
+        &self,
+        (profile, row): (&Profile, &CustomerRow),
+        to: Measure,
+        policies: &Schedule,
+        work: &Work<'_>,
+    ) -> Option<EffectiveRow> {
+        if profile.tags.iter().all(|rows| rows.decision.is_none()) {
+            return None;
+        }
+        let before = row.last_change;
+        if before.map_or(Measure::None, |it| measure(it.measure)) == to {
+            return before;
+        }
+        // A new customer's limit leaves no trace under a shared tag.
+        let is_capped = |rows| {
+            let local = profile.local(rows, &self.settings);
+            let ground = Ground { scope: rows.scope(), policies, local: &local };
+            profile.is_shared(rows) && ground.apply(work.now).because == Because::Group
+        };
+        let mut adjusted = profile.tags.iter().filter(|rows| work.adjusted.contains(&rows.tag));
+        let start = if adjusted.any(|rows| before.is_some() || is_capped(rows)) {
+            work.now
+        } else {
+            profile.since(&self.settings, policies, work.now).unwrap_or(work.now)
+        };
+        let at = before.map_or(start.micros(), |it| it.at.max(start.micros()));
+        Some(EffectiveRow { at, measure: to.number().into() })
     }
 }

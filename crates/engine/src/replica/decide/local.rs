@@ -132,6 +132,7 @@ impl Decisions {
 
         let from = crate::ledger::rows::measure(old.applied);
         let at_once = work.changes_now.contains(&subject);
+        work.adjusted.extend((at_once && !local.customers.is_empty()).then_some(subject));
         let mut combined = self.combined((scope, &policies), &local, now);
         let last = combined.last_change.into_iter().chain(ended).max();
         let at = last.filter(|_| !at_once).unwrap_or(now);

@@ -310,6 +310,7 @@ impl Decisions {
             due: due.map(Time::micros),
             applied: u32::from(local.applied.number()),
             applied_since: local.applied_since,
+            applied_before: old.history_before(local.applied),
             protection,
         };
         if decided.is_blank() || is_forgotten(&decided, subject, &work.draft)? {

@@ -6,7 +6,7 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use interlock_engine::ledger::rows::{LocalRow, measure};
-use interlock_engine::local::{ActKind, Ground, IdentifierTags, Profile, TagRows};
+use interlock_engine::local::{ActKind, Ground, LocalSettings, Profile, TagRows};
 use interlock_record::{Measure, Span, SubjectTag, Time};
 use interlock_wire::{sentence_and_code, timestamp, v1};
 
@@ -134,46 +134,8 @@ impl<'a> PersonDecision<'a> {
     }
 
     /// Since when the person's measure has applied without interruption, under whichever tag.
-    pub(in crate::services) fn since(&self) -> Option<Time> {
-        let applied = self.tags.iter().map(TagDecision::applied).max()?;
-        if applied == Measure::None {
-            return self.tags.iter().filter_map(|tag| self.tag_since(tag)).max();
-        }
-        let deciding = self.tags.iter().filter(|tag| tag.applied() == applied);
-        let start = deciding.filter_map(|tag| self.tag_since(tag)).min();
-        // Another tag may have had the measure until these took over, as after a pepper rotation.
-        let starts = std::iter::successors(start, |start| {
-            let before = start.just_before();
-            // That includes a deciding tag which lost the measure in between.
-            let grounds = self
-                .tags
-                .iter()
-                .map(|tag| self.ground(tag))
-                .filter(|ground| ground.until(before).is_some_and(|end| end <= self.at));
-            let earlier = grounds.filter(|ground| ground.apply(before).measure == applied);
-            earlier.filter_map(|ground| ground.since(before, |it| it == applied)).min()
-        });
-        let more_severe_until = self.tags.iter().filter_map(|tag| {
-            self.ground(tag).since(self.at, |it| it <= applied).min(self.tag_since(tag))
-        });
-        more_severe_until.chain(starts.last()).max()
-    }
-
-    /// Prefers the stored time, which also reflects manual actions that have ended.
-    fn tag_since(&self, tag: &TagDecision<'a>) -> Option<Time> {
-        let is_past = |since: i64| since <= self.at.micros();
-        // On a shared phone, it reflects another customer's actions and cap.
-        let is_shared = self.profile.identifiers.iter().any(IdentifierTags::is_document)
-            && tag.rows.references().any(|it| !self.profile.customers.contains_key(it));
-        match tag.rows.decision.as_deref().filter(|_| !is_shared) {
-            Some(row)
-                if measure(row.applied) == tag.applied()
-                    && row.applied_since.is_none_or(is_past) =>
-            {
-                row.applied_since.and_then(Time::from_micros)
-            }
-            _ => self.ground(tag).since(self.at, |it| it == tag.applied()),
-        }
+    pub(in crate::services) fn since(&self, settings: &LocalSettings) -> Option<Time> {
+        self.profile.since(settings, &self.view.policies, self.at)
     }
 
     /// The manual actions that apply to the person, each once.

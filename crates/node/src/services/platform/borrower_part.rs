@@ -86,7 +86,7 @@ impl Services {
                 .iter()
                 .map(|it| self.principal_reason(it))
                 .collect(),
-            since: person.since().map(timestamp),
+            since: person.since(&self.settings).map(timestamp),
             until: decision.apply_until,
             next_measure: decision
                 .apply_until

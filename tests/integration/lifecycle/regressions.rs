@@ -109,6 +109,20 @@ mod ci {
 
     #[tokio::test]
     #[ignore = "slow: runs in `scripts/test ci`"]
+    async fn a_start_after_an_override_survives_sharing_the_phone() {
+        check(&[
+            Register(Acme, Ann, Ordinary),
+            FlagPhone(Bolt),
+            Override(Acme, Ann, Observe),
+            LiftOverride(Acme, Ann),
+            Register(Acme, Bob, Good),
+            Report(Loan(Bolt, Ann, 1), Overdue(60)),
+        ])
+        .await;
+    }
+
+    #[tokio::test]
+    #[ignore = "slow: runs in `scripts/test ci`"]
     async fn identifiers_resolve_to_a_person() {
         check(&[
             Register(Acme, Ann, Good),

@@ -76,7 +76,7 @@ pub async fn run(
     last_commit.follow(&store)?;
     warn_of_given_up(&replica);
     let charters = replica.charters().clone();
-    peppers.check(&charters)?;
+    config.check_peppers_at_start(&peppers, &charters)?;
     warn_of_simulation(&settings, &clock);
     let (writer, queue) = writer::channel(&replica, &clock);
     let links = Arc::new(Links::default());
@@ -96,6 +96,8 @@ pub async fn run(
     };
     let context = PeerContext {
         me: feed.member,
+        feed,
+        retired_admission: Arc::default(),
         consortium,
         dialler: Arc::new(transport.clone()),
         roster: transport.roster.clone(),

@@ -179,6 +179,12 @@ impl Charters {
         self.newest().feed(feed)
     }
 
+    /// The version that retired a feed, if any has.
+    pub fn retired_by(&self, feed: FeedId) -> Option<&Charter> {
+        let mut chain = self.chain.iter().map(AsRef::as_ref);
+        chain.find(|charter: &&Charter| charter.feed(feed).is_some_and(|feed| feed.last.is_some()))
+    }
+
     /// Where a member listens: its address in the newest version, then the one that it had before
     /// that, if it has moved. It may still be there while it does not know the newest version.
     pub fn addresses(&self, member: MemberId) -> Vec<&str> {

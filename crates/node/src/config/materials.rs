@@ -13,7 +13,7 @@ use zeroize::{Zeroize as _, Zeroizing};
 use super::{BrakeConfig, Config, PepperFiles};
 use crate::clock::Clock;
 use crate::custody::owner_only;
-use crate::peppers::Peppers;
+use crate::peppers::{MissingPepper, Peppers};
 use crate::sandbox::Sandbox;
 
 /// Everything that the configuration names, read and checked.
@@ -118,6 +118,22 @@ impl Config {
         let first_epoch = charters.map_or(1, |charters| charters.chain()[0].pepper_epoch);
         let peppers = Peppers::new(self.read_peppers(first_epoch, charters)?);
         charters.map_or(Ok(()), |charters| peppers.check(charters))
+    }
+
+    /// Checks the peppers against the stored charters. The version that retires a node may name a
+    /// pepper that is withheld from it, so a retired node needs only that of its charter file.
+    pub(crate) fn check_peppers_at_start(
+        &self,
+        peppers: &Peppers,
+        stored: &Charters,
+    ) -> anyhow::Result<()> {
+        let (feed, _) = self.named_in(stored)?;
+        match peppers.check(stored) {
+            Err(error) if error.is::<MissingPepper>() && stored.retired_by(feed).is_some() => {
+                peppers.check(&self.charters()?.2)
+            }
+            checked => checked,
+        }
     }
 
     fn read_peppers(

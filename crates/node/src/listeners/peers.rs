@@ -16,6 +16,7 @@ use tonic::transport::Server;
 use crate::open_files::OpenFiles;
 use crate::peers::admission::MAX_CONNECTIONS_A_MEMBER;
 use crate::peers::link_error::NotListening;
+use crate::peers::retired::IncludingRetired;
 use crate::peers::{Links, PeerContext, PeerService, PepperService};
 use crate::peppers::Peppers;
 use crate::shutdown::{Shutdown, ShutdownTrigger};
@@ -40,12 +41,17 @@ pub(super) async fn serve<N: Network>(
     listeners: &mut JoinSet<()>,
 ) -> anyhow::Result<String> {
     let charters = context.charters.now();
-    let named = charters.addresses(context.me);
+    let mut named = charters.addresses(context.me);
+    let retired = context.retired_address();
+    named.splice(..0, retired.as_deref());
     // Where the charter has moved the member before its machine has moved, the node starts where it
     // was, and says so.
     let candidates = configured.map_or(named, |address| vec![address]);
     let mut own = PeerListeners {
-        transport: transport.clone(),
+        transport: Transport {
+            roster: Arc::new(IncludingRetired(context.charters.clone())),
+            ..transport.clone()
+        },
         context: context.clone(),
         peppers: peppers.clone(),
         open: Vec::new(),
@@ -106,12 +112,13 @@ impl<N: Network> PeerListeners<N> {
         let (bound, incoming) =
             self.transport.listen(address, Refusals::new(refused), close()).await?;
         self.tasks.spawn(log_refusals(self.context.links.clone(), refusals));
-        let admission = self.context.links.admission.clone();
+        let context = self.context.clone();
         let members = self.context.charters.now().newest().members.len();
         let most =
             OpenFiles::of_this_process().connections_a_member(members, MAX_CONNECTIONS_A_MEMBER);
         let incoming = incoming.filter_map(move |accepted| {
             let Ok(mut connection) = accepted else { return Some(accepted) };
+            let (admission, most) = context.admission_of(connection.peer().feed(), most);
             let permit = admission.admit_connection(connection.peer().member(), most)?;
             connection.hold_until_closed(permit);
             Some(Ok(connection))
@@ -161,7 +168,10 @@ impl<N: Network> PeerListeners<N> {
         tokio::pin!(shutdown);
         loop {
             let named = charters.address_of(me);
-            let failed = self.move_to(&named).await.err();
+            let failed = match self.context.retired_address() {
+                Some(_) => None,
+                None => self.move_to(&named).await.err(),
+            };
             self.report(&named, failed.as_ref());
             let closes_at = self.open.iter().filter_map(|listener| listener.closes_at).min();
             let try_again = failed.map(|_| Instant::now() + TRY_AGAIN_EVERY);

@@ -18,6 +18,7 @@ use tonic::transport::Channel;
 use tonic::{Code, Status, Streaming};
 
 use super::link_error::LinkError;
+use super::retired::confirm_retirement;
 use super::timeouts::HELLO_TIMEOUT;
 use super::{MAX_MESSAGE_BYTES, MAX_WAITING_FRAMES, PeerContext};
 use crate::transport::Dialled;
@@ -96,7 +97,12 @@ async fn keep_dialing(context: PeerContext, member: MemberId) {
             let _ = context.writer.submit(Input::DialLost(member)).await;
         }
         tracing::debug!(peer = %member, why = why.to_string(), "no stream to a peer");
-        context.links.closed(member, why);
+        context.links.closed(member, why.clone());
+        tokio::select! {
+            biased;
+            () = confirm_retirement(&context, member, &why) => {}
+            () = &mut shutdown => return,
+        }
         tries = tries.wrapping_add(1);
         tokio::select! {
             () = tokio::time::sleep(with_jitter(back_off, context.me, member, tries)) => {}

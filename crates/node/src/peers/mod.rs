@@ -12,6 +12,7 @@ pub(crate) mod link_error;
 mod offer_charters;
 mod pull;
 mod push;
+pub(crate) mod retired;
 mod serve_peppers;
 mod serve_pull;
 mod service;
@@ -21,7 +22,7 @@ mod verify_frames;
 use std::sync::Arc;
 
 use interlock_engine::charter::NEWEST_CHARTER_RULES;
-use interlock_record::{ConsortiumId, MemberId};
+use interlock_record::{ConsortiumId, FeedId, MemberId};
 use interlock_store::Store;
 use interlock_wire::peer::Hello;
 
@@ -55,6 +56,10 @@ pub const PROTOCOL: u32 = 1;
 pub struct PeerContext {
     /// This node's member.
     pub me: MemberId,
+    /// This node's feed.
+    pub feed: FeedId,
+    /// The accounts of retired keys. They are separate so that a stolen key cannot spend its member's.
+    pub retired_admission: Arc<admission::Admission>,
     /// The current charters.
     pub charters: CharterWatch,
     /// The consortium.

@@ -80,7 +80,11 @@ async fn run_pull(context: PeerContext, task: PullTask) {
 
 /// Fetches a peer's charter versions, and commits them one by one. A charter may be larger than a
 /// frame, so it is never pushed.
-async fn fetch_charters(context: &PeerContext, from: MemberId, version: u32) -> anyhow::Result<()> {
+pub(super) async fn fetch_charters(
+    context: &PeerContext,
+    from: MemberId,
+    version: u32,
+) -> anyhow::Result<()> {
     let (dialled, _) = context.dial(from).await?;
     let mut client =
         GossipClient::new(dialled.channel).max_decoding_message_size(MAX_CHARTER_MESSAGE_BYTES);

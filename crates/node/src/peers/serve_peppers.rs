@@ -35,7 +35,12 @@ impl PeppersService for PepperService {
         let _permit = admission.admit_pull(member).map_err(|error| self.peers.rejected(error))?;
         self.peers.check_consortium(member, &request.into_inner().consortium)?;
         tracing::info!(peer = %member, "gives the consortium's peppers to a member");
-        let peppers = self.peppers.all();
+        // A pepper is distributed before the version that names it, which may remove the caller.
+        let charters = self.peers.context.charters.now();
+        let peppers = self.peppers.all().filter(|(epoch, pepper)| {
+            let mut chain = charters.chain().iter();
+            chain.any(|it| it.pepper_epoch == *epoch && it.pepper_check == pepper.check())
+        });
         let peppers =
             peppers.map(|(epoch, pepper)| EpochPepper { epoch, pepper: pepper.reveal().to_vec() });
         Ok(Response::new(FetchPeppersResponse { peppers: peppers.collect() }))

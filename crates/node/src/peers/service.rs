@@ -118,6 +118,9 @@ impl Gossip for PeerService {
         &self,
         request: Request<peer::FetchChartersRequest>,
     ) -> Result<Response<Self::FetchChartersStream>, Status> {
+        if let Some(charters) = self.charters_for_retired(&request)? {
+            return Ok(Response::new(Box::pin(charters)));
+        }
         let member = self.authorize(&request)?.member();
         let admission = &self.context.links.admission;
         let permit = admission.admit_pull(member).map_err(|error| self.rejected(error))?;
@@ -129,8 +132,7 @@ impl Gossip for PeerService {
 }
 
 impl PeerService {
-    /// The caller, if the current charter still names its feed: it may have changed since the
-    /// handshake.
+    /// The caller, unless its feed is retired. The handshake does not check that.
     pub(super) fn authorize<T>(&self, request: &Request<T>) -> Result<PeerIdentity, Status> {
         let identity = *request.extensions().get::<PeerIdentity>().ok_or_else(|| {
             refusal(Code::Unauthenticated, "NO_CERTIFICATE", "expected a certificate")
@@ -138,7 +140,7 @@ impl PeerService {
         if self.context.roster.key(identity.feed()).is_some() {
             return Ok(identity);
         }
-        Err(self.refuse(identity.member(), "FEED_ENDED", "the charter has ended this feed"))
+        Err(self.refuse_retired())
     }
 
     pub(super) fn check_consortium(&self, member: MemberId, named: &[u8]) -> Result<(), Status> {

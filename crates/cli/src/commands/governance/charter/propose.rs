@@ -24,7 +24,7 @@ use crate::chain::{Chain, CharterFile};
 use crate::client::NodeArgs;
 use crate::clock::now;
 use crate::commands::operator::JoinRequest;
-use crate::exit::{Exit, Failure};
+use crate::exit::{Exit, Failure, say};
 use crate::file::read_text;
 use crate::output::Output;
 use crate::secret::{read_secret, write_public};
@@ -88,7 +88,7 @@ struct MemberChanges {
     /// Suspend a member and retire its feeds. Undo with --reinstate and --add-feed.
     #[arg(long, value_name = "MEMBER")]
     suspend: Vec<MemberId>,
-    /// Remove a member permanently and retire its feeds.
+    /// Remove a member permanently and retire its feeds. Its flags go on counting.
     #[arg(long, value_name = "MEMBER")]
     remove: Vec<MemberId>,
     /// Reinstate a suspended member.
@@ -190,6 +190,11 @@ impl Propose {
         let newer_rules = NewerRules::of(&previous, &charter, known.consortium(), ask).await;
         newer_rules.as_ref().map_or(Ok(()), |newer| newer.check(self.outdated))?;
         write_public(&self.out, &text)?;
+        for member in self.members.remove.iter().chain(&self.members.suspend) {
+            say(&format!(
+                "note: the flags of {member} go on counting until they expire or are withdrawn. Have {member} recall them before you propose this, or appoint a --trustee"
+            ));
+        }
         output.result(&Proposed {
             file: self.out,
             version: charter.version,

@@ -75,6 +75,7 @@ const MAY: [(&str, &[&str]); 7] = [
             "Governance/ListHeld",
             "Governance/Erase",
             "Governance/ListForks",
+            "Governance/ListVoidedRecords",
         ],
     ),
     (
@@ -88,6 +89,7 @@ const MAY: [(&str, &[&str]); 7] = [
             "Governance/ListCharters",
             "Governance/ListHeld",
             "Governance/ListForks",
+            "Governance/ListVoidedRecords",
             "Backup/MakeBackup",
             "Proof/ReplayLog",
             "Stepping/Step",

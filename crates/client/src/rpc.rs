@@ -83,6 +83,7 @@ rpcs! {
     GovernanceClient.list_held(ListHeldRequest) -> v1::ListHeldResponse;
     GovernanceClient.erase(EraseRequest) -> v1::PublishResponse;
     GovernanceClient.list_forks(ListForksRequest) -> v1::ListForksResponse;
+    GovernanceClient.list_voided_records(ListVoidedRecordsRequest) -> v1::ListVoidedRecordsResponse;
     LoansClient.report_loans(ReportLoansRequest) -> v1::ReportLoansResponse;
     LoansClient.get_loans(GetLoansRequest) -> v1::GetLoansResponse;
     OperatorClient.get_status(GetStatusRequest) -> v1::GetStatusResponse;

@@ -271,6 +271,22 @@ impl Charter {
         feeds.is_some_and(|feeds| feeds.values().any(|feed| feed.last.is_none()))
     }
 
+    /// The retired feeds, each with the sequence number of its last valid record.
+    pub fn retired_feeds(&self) -> impl Iterator<Item = (FeedId, u64)> {
+        self.members.iter().flat_map(|(id, member)| {
+            member.feeds.iter().filter_map(|(number, feed)| {
+                Some((FeedId { member: *id, number: *number }, feed.last?.sequence))
+            })
+        })
+    }
+
+    /// Those of [`Self::retired_feeds`] that do not end at the same record in `previous`.
+    pub fn retired_since(&self, previous: &Self) -> impl Iterator<Item = (FeedId, u64)> {
+        self.retired_feeds().filter(move |(feed, sequence)| {
+            previous.feed(*feed).and_then(|it| it.last).is_none_or(|it| it.sequence != *sequence)
+        })
+    }
+
     /// Checks that this version may follow `previous`; signatures are not checked.
     ///
     /// # Errors

@@ -8,7 +8,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The parts, the lowest first: each may import those before it.
-const LAYERS: [&str; 26] = [
+const LAYERS: [&str; 27] = [
     "clock",
     "interface",
     "not_signing",
@@ -17,6 +17,7 @@ const LAYERS: [&str; 26] = [
     "work",
     "backoff",
     "idempotency",
+    "voided",
     "loss",
     "daily_limit",
     "index",

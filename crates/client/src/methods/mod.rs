@@ -6,6 +6,7 @@ mod operator;
 mod platform;
 mod recall;
 mod review;
+mod voided;
 mod write;
 
 use interlock_record::IdType;

@@ -19,6 +19,7 @@ mod publish;
 mod recall;
 mod review;
 mod storage;
+mod voided;
 mod watch;
 
 use interlock_record::{Time, hex};
@@ -59,6 +60,7 @@ pub use review::{
     QueueView,
 };
 pub use storage::{DiskView, LossView};
+pub use voided::{VoidedPage, VoidedRecordView};
 pub use watch::{Update, is_statement_entry};
 
 /// The time in a message, if it is set and in range.

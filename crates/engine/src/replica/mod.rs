@@ -30,6 +30,7 @@ mod recalls;
 mod returned;
 mod start;
 mod view;
+mod voided;
 mod work;
 
 pub use accept::{CharterReader, MAX_BRANCH_RECORDS, MAX_DEFERRED_A_FEED, signed_charters};
@@ -77,6 +78,7 @@ pub use publish::{
     case_number, is_case, notice_ref, own_case_number,
 };
 pub use start::{OpenError, Opening};
+pub use voided::{MAX_VOIDED_RECORDS, VoidedRecord, voided_records};
 
 use std::collections::BTreeSet;
 

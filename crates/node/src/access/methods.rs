@@ -55,6 +55,7 @@ const METHODS: &[(&str, Callers)] = &[
     ("/interlock.v1.Governance/ListHeld", Callers::Roles(&[Role::Govern, Role::Operate])),
     ("/interlock.v1.Governance/Erase", Callers::Roles(&[Role::Govern])),
     ("/interlock.v1.Governance/ListForks", Callers::Roles(&[Role::Govern, Role::Operate])),
+    ("/interlock.v1.Governance/ListVoidedRecords", Callers::Roles(&[Role::Govern, Role::Operate])),
     ("/interlock.v1.Review/ListQueue", Callers::Roles(&[Role::Review])),
     ("/interlock.v1.Review/Confirm", Callers::Roles(&[Role::Review])),
     ("/interlock.v1.Review/Refuse", Callers::Roles(&[Role::Review])),

@@ -8,10 +8,10 @@ use interlock_engine::ledger::rows::{ForkRow, HeadRow, LogRow, StatementRow};
 use interlock_engine::ledger::{
     Column, Ledger as _, LedgerFault, feed_key, feed_of_key, index_key, sequence_of_key,
 };
-use interlock_engine::replica::{record_at, signed_charters};
+use interlock_engine::replica::{MAX_VOIDED_RECORDS, record_at, signed_charters, voided_records};
 use interlock_record::{FeedHead, FeedId, FeedNumber, MemberId};
 use interlock_wire::v1::governance_server::Governance;
-use interlock_wire::{Violations, charter_signature, refusal, v1};
+use interlock_wire::{Violations, charter_signature, refusal, timestamp, v1};
 use tokio_stream::Stream;
 use tonic::{Code, Request as Call, Response, Status};
 
@@ -73,6 +73,28 @@ impl Governance for Services {
         let statement = requests::erase(&request).map_err(|e| *e)?;
         let key = std::mem::take(&mut request.idempotency_key);
         self.publish("Erase", key, &request, vec![statement], None).await
+    }
+
+    async fn list_voided_records(
+        &self,
+        call: Call<v1::ListVoidedRecordsRequest>,
+    ) -> Reply<v1::ListVoidedRecordsResponse> {
+        let v1::ListVoidedRecordsRequest { member, feed, after_sequence } = call.into_inner();
+        let mut violations = Violations::default();
+        let member = violations.check("member", member.parse::<MemberId>());
+        if feed == 0 {
+            violations.add("feed", "expected a feed number from 1");
+        }
+        let member = violations.finish(member).map_err(|e| *e)?;
+        let (feed, store) = (FeedId { member, number: FeedNumber(feed) }, self.store.clone());
+        let records = read_store(move || voided_records(&store, feed, after_sequence)).await?;
+        let more = records.len() == MAX_VOIDED_RECORDS;
+        let records = records.into_iter().map(|it| v1::VoidedRecord {
+            sequence: it.sequence,
+            time: Some(timestamp(it.time)),
+            statements: it.statements.into_iter().map(|(kind, n)| (kind.to_owned(), n)).collect(),
+        });
+        Ok(Response::new(v1::ListVoidedRecordsResponse { records: records.collect(), more }))
     }
 
     async fn list_forks(&self, _: Call<v1::ListForksRequest>) -> Reply<v1::ListForksResponse> {

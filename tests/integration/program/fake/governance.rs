@@ -57,6 +57,13 @@ impl Governance for Service {
         Err(Status::unimplemented("not in this fake"))
     }
 
+    async fn list_voided_records(
+        &self,
+        _: Request<v1::ListVoidedRecordsRequest>,
+    ) -> Answer<v1::ListVoidedRecordsResponse> {
+        Err(Status::unimplemented("not in this fake"))
+    }
+
     async fn list_forks(&self, _: Request<v1::ListForksRequest>) -> Answer<v1::ListForksResponse> {
         Err(Status::unimplemented("not in this fake"))
     }

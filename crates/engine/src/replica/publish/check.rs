@@ -18,6 +18,7 @@ use crate::replica::interface::{
     Drafted, OBSERVED_WHEN_SIGNED, PublishRefused, Published, Request,
 };
 use crate::replica::publish::{Publisher, SaltedStatement};
+use crate::replica::voided::is_request_voided;
 use crate::replica::work::Work;
 use crate::timeline::{DisputeState, Disputes, dispute_of};
 
@@ -41,7 +42,10 @@ impl Publisher {
         match PriorRequest::of(request, &work.draft)? {
             PriorRequest::None => {}
             PriorRequest::Done(row) => {
-                return Ok(Ok(CheckedRequest::Repeated(Published::earlier(&row, work.now))));
+                if !is_request_voided(&row, feeds.own.member, feeds.charters.newest(), &work.draft)?
+                {
+                    return Ok(Ok(CheckedRequest::Repeated(Published::earlier(&row, work.now))));
+                }
             }
             PriorRequest::KeyReused => return Ok(Err(PublishRefused::KeyReused)),
         }

@@ -4,6 +4,7 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use interlock_client::view::VoidedPage;
 use interlock_client::{Client, Error};
 use interlock_engine::charter::file::SignatureEntry;
 use interlock_engine::charter::{Charter, CharterSignature, missing_groups};
@@ -16,18 +17,23 @@ use super::diff::changes;
 use super::late::Late;
 use super::newer_rules::{NewerRules, Outdated};
 use super::signers::Signers;
+use super::voided::{VoidCheck, Voiding};
 use crate::chain::Chain;
 use crate::client::NodeArgs;
 use crate::consent::Consent;
-use crate::exit::{Exit, Failure};
+use crate::exit::{Exit, Failure, say};
 use crate::file::read_text;
 use crate::output::{Output, quoted};
 use crate::times::localised;
+use crate::view::Render as _;
+
+const WOULD_VOID: &str = "it would void acknowledged records";
 
 /// Submit a signed charter version to a node, which forwards it to every member.
 ///
 /// One node is enough. Reports the groups whose signatures are missing. Exits with code 1 if the
-/// version is not adopted, because the node rejects it or a conflicting version exists.
+/// version is not adopted, because the node rejects it, a conflicting version exists, or it would
+/// void records that were acknowledged after it was drafted.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -43,6 +49,8 @@ pub(crate) struct Apply {
     late: Late,
     #[command(flatten)]
     outdated: Outdated,
+    #[command(flatten)]
+    voiding: Voiding,
     #[command(flatten)]
     consent: Consent,
     #[command(flatten)]
@@ -65,6 +73,9 @@ struct Applied {
     idle: Vec<String>,
     /// What follows from newer rules; none: they stay the same.
     newer_rules: Option<NewerRules>,
+    /// The acknowledged records that it voids, or would void.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    voided: Option<VoidedPage>,
     /// The version's document.
     #[serde(skip)]
     file: PathBuf,
@@ -100,10 +111,16 @@ impl Apply {
         let held_before = chain.charters.chain().iter().any(|held| held.id() == id);
         // Nothing happens where it holds already, or where nodes refuse it.
         let has_effect = !held_before && signed.iter().all(Signers::suffice);
-        if has_effect && self.consent.is_asked() {
-            self.consent.ask(preview(previous, &charter, &signed)?).await?;
-        }
-        let outcome = send(&node, &charter, &signatures).await?;
+        let VoidCheck { voided, is_refused } = if has_effect {
+            self.confirm(&node, previous, &charter, &signed).await?
+        } else {
+            VoidCheck::default()
+        };
+        let outcome = if is_refused {
+            Err(WOULD_VOID.to_owned())
+        } else {
+            send(&node, &charter, &signatures).await?
+        };
         let after = Chain::fetch(&node).await?;
         let newest = after.charters.newest().version;
         let holds = after.charters.chain().iter().any(|held| held.id() == id);
@@ -117,11 +134,40 @@ impl Apply {
             signed,
             idle,
             newer_rules,
+            voided: (!voided.records.is_empty()).then_some(voided),
             file: self.file,
             held_before,
             new_members: charter.members.keys().copied().filter(is_new).collect(),
         })?;
         Ok(if holds { Exit::Done } else { Exit::No })
+    }
+
+    /// Names the records that the version voids, and asks for consent.
+    async fn confirm(
+        &self,
+        node: &Client,
+        previous: &Charter,
+        next: &Charter,
+        signed: &[Signers; 2],
+    ) -> anyhow::Result<VoidCheck> {
+        let report = |check: &VoidCheck| {
+            let text = format!("version {} would void {}", next.version, check.voided.shown());
+            text.lines().for_each(say);
+        };
+        let check = self.voiding.check(node, previous, next).await?;
+        if !check.voided.records.is_empty() {
+            report(&check);
+        }
+        if check.is_refused || !self.consent.is_asked() {
+            return Ok(check);
+        }
+        self.consent.ask(preview(previous, next, signed)?).await?;
+        // More may have been written while the prompt was open.
+        let latest = self.voiding.check(node, previous, next).await?;
+        if latest.voided != check.voided {
+            report(&latest);
+        }
+        Ok(latest)
     }
 }
 
@@ -236,6 +282,11 @@ impl Applied {
                 |member: &MemberId| format!("\n  {member} runs: interlock join --dir {member}");
             let joining: String = self.new_members.iter().map(join).collect();
             return if joining.is_empty() { Ok(()) } else { write!(f, "\n\nnext:{joining}") };
+        }
+        if self.refused.as_deref() == Some(WOULD_VOID) {
+            return f.write_str(
+                "\n\nnext, one of:\n  to replace a key without losing records: interlock key rotate\n  to keep the records: stop writing to the feed, and propose the version again\n  to void them: apply it with --void-records",
+            );
         }
         if self.signed.iter().all(Signers::suffice) {
             return Ok(());

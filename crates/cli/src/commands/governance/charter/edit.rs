@@ -9,6 +9,10 @@ use super::changes::Last;
 use super::member::{MemberLine, QuotaLine};
 use crate::exit::Failure;
 
+/// Marks the end of a feed that its proposer chose. It is a comment because older nodes reject
+/// unknown keys; the signatures cover it all the same.
+const DELIBERATE_END: &str = "# later records are deliberately voided";
+
 /// The next version's document.
 #[derive(Debug)]
 pub(in crate::commands) struct NextDocument(DocumentMut);
@@ -83,16 +87,28 @@ impl NextDocument {
         key: &str,
         item: Option<Item>,
     ) -> Result<(), Failure> {
-        let number = i64::from(feed.number.0);
-        let mut feeds = tables(self.member(feed.member)?, "feed")?.iter_mut();
-        let named =
-            |table: &&mut Table| table.get("number").and_then(Item::as_integer) == Some(number);
-        let table = feeds.find(named).ok_or_else(|| unnamed(&format!("feed {feed}")))?;
+        let table = self.feed(feed)?;
         match item {
             Some(item) => set(table, key, item),
             None => drop(table.remove(key)),
         }
         Ok(())
+    }
+
+    /// Records that a feed's end is meant to void any later records.
+    pub(super) fn mark_deliberate_end(&mut self, feed: FeedId) -> Result<(), Failure> {
+        let last = self.feed(feed)?.get_mut("last").and_then(Item::as_value_mut);
+        let last = last.ok_or_else(|| not("last", "an inline table"))?;
+        last.decor_mut().set_suffix(format!(" {DELIBERATE_END}"));
+        Ok(())
+    }
+
+    fn feed(&mut self, feed: FeedId) -> Result<&mut Table, Failure> {
+        let number = i64::from(feed.number.0);
+        let mut feeds = tables(self.member(feed.member)?, "feed")?.iter_mut();
+        let named =
+            |table: &&mut Table| table.get("number").and_then(Item::as_integer) == Some(number);
+        feeds.find(named).ok_or_else(|| unnamed(&format!("feed {feed}")))
     }
 
     fn member(&mut self, id: MemberId) -> Result<&mut Table, Failure> {
@@ -108,6 +124,14 @@ impl NextDocument {
         unplaced(self.0.as_table_mut());
         self.0.to_string()
     }
+}
+
+/// Whether a feed's end is meant to void any later records.
+pub(super) fn is_deliberate_end(charter: &Charter, feed: FeedId) -> anyhow::Result<bool> {
+    let mut document = NextDocument(charter.text.parse()?);
+    let last = document.feed(feed)?.get("last").and_then(Item::as_value);
+    let comment = last.and_then(|last| last.decor().suffix()?.as_str());
+    Ok(comment.is_some_and(|comment| comment.trim() == DELIBERATE_END))
 }
 
 fn unnamed(what: &str) -> Failure {

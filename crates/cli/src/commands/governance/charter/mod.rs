@@ -15,6 +15,7 @@ mod proposed;
 mod show;
 mod sign;
 mod signers;
+mod voided;
 
 use clap::Subcommand;
 
@@ -36,6 +37,7 @@ pub(crate) enum CharterCommand {
     Show(show::Show),
     Diff(diff::Diff),
     Export(export::Export),
+    Voided(voided::Voided),
 }
 
 impl CharterCommand {
@@ -46,6 +48,7 @@ impl CharterCommand {
             Self::Sign(command) => command.run(output),
             Self::Apply(command) => command.run(output).await,
             Self::Show(command) => command.run(output).await,
+            Self::Voided(command) => command.run(output).await,
             Self::Diff(command) => command.run(output),
             Self::Export(command) => command.run(output).await,
         }

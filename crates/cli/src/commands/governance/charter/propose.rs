@@ -257,6 +257,9 @@ impl MemberChanges {
         for (feed, last) in ends {
             next.set_feed(*feed, "last", Some(last_item(*last)?))?;
         }
+        for end in self.retire.iter().filter(|end| end.last.is_some()) {
+            next.mark_deliberate_end(end.feed)?;
+        }
         for (members, status) in [
             (&self.suspend, Status::Suspended),
             (&self.remove, Status::Removed),

@@ -64,7 +64,7 @@ pub async fn run(
     let consortium = ConsortiumId(first.id().0);
     // First of all: a process that signs with the same key may be ending, or must not be disturbed.
     let _key_lock = config.feed_key.as_deref().map(KeyLock::acquire).transpose()?;
-    let mut last_signed = LastSigned::open(&config.last_signed, feed)?;
+    let mut last_signed = LastSigned::open_for_node(&config.last_signed, feed)?;
     let (store, mut last_commit, content_keys) = open_stores(&config, consortium, &clock)?;
     let transport_keys =
         TransportKeys { consortium, feed, signer: signer.clone(), clock: clock.clone() };

@@ -32,7 +32,7 @@ pub use error::StoreError;
 pub use loss::LastCommit;
 pub use private::protect;
 pub use purge::Purged;
-pub use repair::{Checked, Repaired, check, repair};
+pub use repair::{Checked, Repaired, check, repair, stored_charters};
 
 /// The newest version of the format on disk that this program reads.
 ///

@@ -8,7 +8,8 @@ use std::io::{self, Write as _};
 use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _, OpenOptionsExt as _};
 use std::path::{Path, PathBuf};
 
-use interlock_engine::ledger::rows::LossRow;
+use interlock_engine::charter::SignedCharter;
+use interlock_engine::ledger::rows::{CharterRow, LossRow, StoredRow};
 use interlock_engine::ledger::{Column, MetaKey};
 use interlock_record::Time;
 use rocksdb::{Cache, ColumnFamilyDescriptor, DB, IteratorMode, Options, ReadOptions};
@@ -69,12 +70,33 @@ pub fn check(path: &Path) -> Result<Checked, StoreError> {
             found.rows += 1;
             found.records += u64::from(*column == Column::Log);
             if *column == Column::Meta && *key == *MetaKey::Loss.bytes() {
-                let loss = <LossRow as interlock_engine::ledger::rows::StoredRow>::decode(&value);
+                let loss = <LossRow as StoredRow>::decode(&value);
                 found.loss = Some(loss.map_err(StoreError::Unreadable)?);
             }
         }
     }
     Ok(found)
+}
+
+/// Reads a store's charter versions without changing or locking it. A missing store has none.
+///
+/// # Errors
+/// [`StoreError`].
+pub fn stored_charters(path: &Path) -> Result<Vec<SignedCharter>, StoreError> {
+    if !path.join(CURRENT).exists() {
+        return Ok(Vec::new());
+    }
+    let db = open_read_only(path)?;
+    let handle = db.cf_handle(Column::Charters.name()).ok_or_else(|| lacks_column(path))?;
+    db.iterator_cf(handle, IteratorMode::Start)
+        .map(|row| {
+            let (_, value) =
+                row.map_err(|source| StoreError::Open { path: path.to_owned(), source })?;
+            <CharterRow as StoredRow>::decode(&value)
+                .and_then(CharterRow::signed)
+                .map_err(StoreError::Unreadable)
+        })
+        .collect()
 }
 
 /// Keeps others from opening the store. RocksDB locks the same file. The lock ends when the file is

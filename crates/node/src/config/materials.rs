@@ -81,6 +81,17 @@ impl Config {
         for signed in &later {
             charters = charters.with(&name, signed)?.unwrap_or(charters);
         }
+        // After a key rotation, only the store may have the version that adds the feed.
+        let feed = FeedId { member: self.member, number: FeedNumber(self.feed) };
+        if charters.feed(feed).is_none() && charters.member_ids().contains(&self.member) {
+            let data = self.data.display().to_string();
+            for signed in interlock_store::stored_charters(&self.data)? {
+                charters = charters.with(&data, &signed)?.unwrap_or(charters);
+                if charters.feed(feed).is_some() {
+                    break;
+                }
+            }
+        }
         Ok((first, later, charters))
     }
 
@@ -88,7 +99,7 @@ impl Config {
     pub(super) fn named_in(&self, charters: &Charters) -> anyhow::Result<(FeedId, PublicKey)> {
         let feed = FeedId { member: self.member, number: FeedNumber(self.feed) };
         let named = charters.feed(feed).with_context(|| {
-            format!("the charter {} does not name feed {feed}", self.charter.display())
+            format!("the charter {} does not name feed {feed}: if a later version does, get it with `interlock charter export` at another node", self.charter.display())
         })?;
         Ok((feed, named.key))
     }

@@ -105,6 +105,27 @@ impl LastSigned {
         Ok(this)
     }
 
+    /// As [`Self::open`], but uses `PATH.N` for feed N if `path` belongs to another of the member's
+    /// feeds, as it does after a key rotation. The old feed keeps its protection.
+    ///
+    /// # Errors
+    /// [`LastSignedError`].
+    pub fn open_for_node(path: &Path, feed: FeedId) -> Result<Self, LastSignedError> {
+        let mut numbered = path.as_os_str().to_owned();
+        numbered.push(format!(".{}", feed.number.0));
+        let numbered = Path::new(&numbered);
+        match Self::open(path, feed) {
+            Err(LastSignedError::OtherFeed { found, .. })
+                if found.starts_with(&format!("{}/", feed.member)) =>
+            {
+                Self::open(numbered, feed)
+            }
+            // The old feed's file has been deleted since.
+            Ok(empty) if empty.head.is_none() && numbered.exists() => Self::open(numbered, feed),
+            opened => opened,
+        }
+    }
+
     /// Clears this signer's pending request whenever a record is remembered here.
     #[must_use]
     pub fn signed_by(self, signer: Arc<dyn Signer>) -> Self {

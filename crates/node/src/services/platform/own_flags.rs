@@ -170,16 +170,17 @@ impl Services {
         asked.case.as_ref().is_none_or(|case| is_case(flag, self.me, Some(case)))
     }
 
-    /// The feeds whose flags are listed: this node's own, unless it has ended. A trustee has no flags
-    /// of its own, and takes back those of the member for which it signs.
+    /// The feeds whose flags are listed: this node's own and its retired predecessors, unless it has ended.
+    /// A trustee has no flags of its own, and takes back those of the member for which it signs.
     fn listed_feeds(&self, charters: &Charters, all: bool) -> Vec<FeedId> {
         let Some(member) = charters.newest().members.get(&self.me) else { return Vec::new() };
         let own = member.feeds.get(&self.feed.number);
         let all = all || own.is_some_and(|feed| feed.trustee.is_some());
-        let listed = member
-            .feeds
-            .iter()
-            .filter(|(number, feed)| all || (**number == self.feed.number && feed.last.is_none()));
+        let is_active = own.is_some_and(|feed| feed.last.is_none());
+        let listed = member.feeds.iter().filter(|(number, feed)| {
+            let is_predecessor = **number < self.feed.number && feed.last.is_some();
+            all || (is_active && (**number == self.feed.number || is_predecessor))
+        });
         listed.map(|(number, _)| FeedId { member: self.me, number: *number }).collect()
     }
 }

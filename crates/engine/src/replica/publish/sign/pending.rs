@@ -204,7 +204,8 @@ impl Publisher {
         let SignedRecord { header, body, .. } = SignedRecord::decode(&record).ok()?;
         let record = UnsignedRecord::from_parts(header, body).ok()?;
         let next = record.header();
-        if next.previous != head.id || next.sequence != head.sequence + 1 {
+        if next.feed != feeds.own || next.previous != head.id || next.sequence != head.sequence + 1
+        {
             return None;
         }
         let rest = rest.into_iter().map(read_body).collect::<Option<_>>()?;

@@ -28,6 +28,7 @@ mod enduring;
 mod equivocating;
 mod erasing;
 mod explaining;
+mod feeds;
 mod flooding;
 mod golden;
 mod governed;

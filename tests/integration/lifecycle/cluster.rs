@@ -1,5 +1,7 @@
 //! One node process for each lender, with stepped clocks, and the operators' work on them.
 
+mod keys;
+
 use std::path::{Path, PathBuf};
 
 use interlock_wire::v1;
@@ -44,7 +46,14 @@ impl Target {
 
     pub(super) fn supports(&self, op: Op) -> bool {
         !(self.is_released
-            && matches!(op, Op::Rules3 | Op::UseReports(_) | Op::Respell(_, Spelling::Reference)))
+            && matches!(
+                op,
+                Op::Rules3
+                    | Op::RotateKey(_)
+                    | Op::RetireFeed(_)
+                    | Op::UseReports(_)
+                    | Op::Respell(_, Spelling::Reference)
+            ))
     }
 }
 
@@ -131,9 +140,9 @@ impl<'a> Cluster<'a> {
             (oldest_epoch..=self.newest_epoch).map(|it| format!("{it} = '../pepper.{it}'"));
         let (peppers, now) = (peppers.collect::<Vec<_>>().join(", "), timestamp(self.now));
         for lender in lenders {
-            let name = lender.name();
+            let (name, keys) = (lender.name(), self.key_settings(*lender));
             let config = format!(
-                "charter = '../charter.toml'\nmember = '{name}'\nfeed_key = 'feed.key'\n\
+                "{keys}member = '{name}'\n\
                  pepper = {{ {peppers} }}\ndata = 'data'\ntime_zone = 'UTC'\n\
                  seen_every = '36500d'\nretention_every = '36500d'\nlocal.groups.good = 'OBSERVE'\n\
                  clock.stands_at = '{now}'\napi.socket = 'interlock.sock'\n"
@@ -202,9 +211,15 @@ impl<'a> Cluster<'a> {
     }
 
     async fn amend(&mut self, change: &str) {
-        self.charter_version += 1;
-        let (file, from) = (format!("charter.{}", self.charter_version), timestamp(self.now + 1));
+        let (file, from) =
+            (format!("charter.{}", self.charter_version + 1), timestamp(self.now + 1));
         self.operate(&format!("charter propose {change} --effective-from {from} --out {file}"));
+        self.adopt(&file).await;
+    }
+
+    /// Signs and applies the next charter version.
+    async fn adopt(&mut self, file: &str) {
+        self.charter_version += 1;
         let signatures = ["acme", "bolt"].map(|name| {
             let signer = format!("--member {name} --key {name}.gov/governance.key");
             self.operate(&format!("charter sign {file} {signer} --out {file}.{name}"));

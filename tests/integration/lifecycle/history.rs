@@ -98,6 +98,10 @@ pub(super) enum Op {
     /// Kills a node and starts it again.
     Restart(Lender),
     RotatePepper,
+    /// Advances a key rotation to the next point at which signatures are collected, or to its end.
+    RotateKey(Lender),
+    /// Retires a running node's feed, and then moves the node to a new one by hand.
+    RetireFeed(Lender),
     /// Starts a node without its oldest pepper, and then with it again.
     OmitPepper(Lender),
     /// As the first operation, founds the consortium under rules 3. Later, switches to them.
@@ -132,7 +136,15 @@ impl Op {
     }
 
     pub(super) fn is_maintenance(self) -> bool {
-        matches!(self, Self::Restart(_) | Self::RotatePepper | Self::OmitPepper(_) | Self::Rules3)
+        matches!(
+            self,
+            Self::Restart(_)
+                | Self::RotatePepper
+                | Self::RotateKey(_)
+                | Self::RetireFeed(_)
+                | Self::OmitPepper(_)
+                | Self::Rules3
+        )
     }
 }
 
@@ -187,6 +199,8 @@ fn any_op() -> impl Strategy<Value = Op> {
         8 => select(&[1, 6, 20, 20, 90]).prop_map(Op::WaitDays),
         2 => lender().prop_map(Op::Restart),
         5 => Just(Op::RotatePepper),
+        8 => lender().prop_map(Op::RotateKey),
+        1 => lender().prop_map(Op::RetireFeed),
         2 => lender().prop_map(Op::OmitPepper),
         3 => Just(Op::Rules3),
     ]

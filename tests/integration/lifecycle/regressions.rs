@@ -21,6 +21,29 @@ async fn check(ops: &[Op]) {
 }
 
 #[tokio::test]
+async fn loans_and_disputes_outlive_a_feed_key() {
+    check(&[
+        Rules3,
+        UseReports(Bolt),
+        Report(Loan(Acme, Ann, 1), Overdue(90)),
+        Report(Loan(Bolt, Ann, 1), Overdue(90)),
+        RotateKey(Acme),
+        Report(Loan(Acme, Ann, 2), Overdue(60)),
+        Dispute(Loan(Acme, Ann, 2), Coil),
+        RotateKey(Acme),
+        Retry(Loan(Acme, Ann, 1), 0),
+        Resolve(Loan(Acme, Ann, 2), Upheld),
+        RotateKey(Acme),
+        RetireFeed(Bolt),
+        Prove(Coil, Ann),
+        Report(Loan(Acme, Ann, 1), Settled),
+        Report(Loan(Bolt, Ann, 1), Settled),
+        RetireFeed(Acme),
+    ])
+    .await;
+}
+
+#[tokio::test]
 async fn a_sale_is_applied_after_its_flag_has_ended() {
     check(&[
         UseReports(Acme),

@@ -64,6 +64,11 @@ pub(crate) struct NodeArgs {
 }
 
 impl NodeArgs {
+    /// Whether the command has `--node`.
+    pub(crate) const fn is_named(&self) -> bool {
+        self.address.is_some()
+    }
+
     /// Reaches the node.
     ///
     /// # Errors

@@ -231,6 +231,7 @@ impl Services {
                 last_error,
                 last_error_diagnostic,
                 refused_frames: peer.refused,
+                charter_version: peer.charter_version,
                 has_left: peer.has_left,
                 reached_at: self.links.address(peer.member).unwrap_or_default(),
                 newest_rules: self.links.newest_rules(peer.member).unwrap_or_default(),

@@ -148,6 +148,8 @@ impl Driver<'_> {
                     }
                 }
             }
+            Op::RotateKey(lender) => self.cluster.rotate_key(lender).await?,
+            Op::RetireFeed(lender) => self.cluster.retire_feed(lender).await?,
             Op::OmitPepper(lender) => {
                 self.cluster.restart(&[lender], 2).await;
                 self.check_missing_pepper(lender).await?;

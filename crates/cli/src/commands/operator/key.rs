@@ -8,6 +8,7 @@ use interlock_node::custody::key_file::{EncryptedKey, KeyFile};
 use interlock_record::SigningKey;
 use serde::Serialize;
 
+use crate::cli::block_on;
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
 use crate::secret::{PassphraseArgs, encrypt, read_seed, write_encrypted, write_secret};
@@ -18,6 +19,7 @@ pub(crate) enum KeyCommand {
     Show(Show),
     Encrypt(Encrypt),
     Decrypt(Decrypt),
+    Rotate(Box<super::rotate::Rotate>),
 }
 
 /// Show a key file's public key and how the file is protected. Needs no passphrase.
@@ -99,6 +101,7 @@ fn shown(key: &EncryptedKey) -> Shown {
 impl KeyCommand {
     pub(crate) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let made = match self {
+            Self::Rotate(command) => return block_on(command.run(output)),
             Self::Show(Show { file }) => {
                 let read = KeyFile::read(&file);
                 match read.map_err(|error| Failure::bad_input(format!("{error:#}")))? {

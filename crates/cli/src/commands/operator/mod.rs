@@ -10,6 +10,7 @@ mod membership;
 pub(super) mod node;
 mod peers;
 mod restore;
+mod rotate;
 mod signer;
 mod status;
 mod store;
@@ -30,7 +31,7 @@ pub(crate) enum OperatorCommand {
     Init(Box<membership::Init>),
     Join(Box<membership::Join>),
     Keygen(keygen::Keygen),
-    /// Show a node's key file, or encrypt it with a passphrase.
+    /// Show, encrypt or rotate a node's feed key.
     #[command(subcommand)]
     Key(key::KeyCommand),
     Signer(signer::Signer),

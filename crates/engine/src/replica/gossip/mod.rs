@@ -69,6 +69,8 @@ pub struct PeerView {
     pub refused: u64,
     /// Whether all its feeds have ended, so that nobody connects to it.
     pub has_left: bool,
+    /// The charter version that it last reported.
+    pub charter_version: Option<u32>,
 }
 
 /// The state of all peers.
@@ -377,6 +379,7 @@ impl Gossip {
                 // A claim may be any number.
                 behind: peer.claims.iter().map(missing).fold(0, u64::saturating_add),
                 refused: peer.refused,
+                charter_version: peer.charters.map(|claim| claim.version),
                 has_left: !charter.has_active_feed(*member),
             })
             .collect()

@@ -17,6 +17,7 @@ fn full() -> String {
     let member: MemberId = "mallory".parse().expect("a member id");
     let feed = interlock_record::FeedId { member, number: interlock_record::FeedNumber(1) };
     let peer = PeerView {
+        charter_version: None,
         member,
         dialled: true,
         heard: false,

@@ -6,6 +6,7 @@ mod changes;
 mod diff;
 mod edit;
 mod export;
+mod feed_version;
 mod init;
 mod late;
 mod member;
@@ -20,9 +21,10 @@ mod voided;
 use clap::Subcommand;
 
 pub(in crate::commands) use edit::NextDocument;
+pub(in crate::commands) use feed_version::with_feed;
 pub(in crate::commands) use init::FirstCharter;
 pub(in crate::commands) use member::{MemberLine, QuotaLine};
-pub(in crate::commands) use signers::{must_sign_beside, with_member};
+pub(in crate::commands) use signers::{must_sign_beside, needed, with_member};
 
 use crate::exit::Exit;
 use crate::output::Output;

@@ -35,7 +35,7 @@ use crate::times::{self, LocalTime, Moment};
 /// Starts from the newest version, taken from the node or --from, and applies the requested
 /// changes. With no changes, it writes a draft for manual editing. The file must not change once
 /// anyone has signed it. A retired feed ends at the head known to the node, unless you specify its
-/// last record.
+/// last record. To replace a key that is still in use, run `interlock key rotate` instead.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:

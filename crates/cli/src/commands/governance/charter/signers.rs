@@ -73,7 +73,7 @@ fn able(charter: &Charter) -> BTreeSet<&str> {
 }
 
 /// Whose signatures a version takes, in words.
-pub(super) fn needed(previous: &Charter, next: &Charter) -> String {
+pub(in crate::commands) fn needed(previous: &Charter, next: &Charter) -> String {
     let of = |charter: &Charter| {
         let groups: Vec<&str> = able(charter).into_iter().collect();
         (counted(charter.quorum, "group"), groups.join(", "))

@@ -1,0 +1,40 @@
+//! Charter versions that add or retire a single feed.
+
+use interlock_engine::charter::{Charter, Feed, LastHead, Quota};
+use interlock_record::{FeedId, Span};
+use toml_edit::value;
+
+use super::changes::Last;
+use super::edit::{NextDocument, last_item, quota_item};
+use super::member::QuotaLine;
+use crate::clock::now;
+use crate::exit::Failure;
+use crate::times::Moment;
+
+/// The version after `previous` that retires a feed if `feed.last` is set, and otherwise adds it.
+pub(in crate::commands) fn with_feed(
+    previous: &Charter,
+    id: FeedId,
+    feed: &Feed,
+    effective_from: Moment,
+) -> anyhow::Result<Charter> {
+    let mut next = NextDocument::after(previous)?;
+    let issued_at = now();
+    let wanted = effective_from.from(issued_at);
+    let earliest = previous.effective_from.map_or(wanted, |from| from.plus(Span::from_millis(1)));
+    next.set("issued_at", value(issued_at.to_string()));
+    next.set("effective_from", value(wanted.max(earliest).to_string()));
+    if let Some(LastHead { sequence, id: record }) = feed.last {
+        next.set_feed(id, "last", Some(last_item(Last { sequence, id: record })?))?;
+    } else {
+        let mut keys = vec![("key", value(feed.key.to_string()))];
+        if let Some(Quota { flags, window }) = feed.quota {
+            keys.push(("quota", quota_item(&QuotaLine { flags, window })?));
+        }
+        keys.extend(feed.trustee.map(|trustee| ("trustee", value(trustee.as_str()))));
+        next.add_feed(id, &keys)?;
+    }
+    Charter::parse("the draft", &next.text()).map_err(|error| {
+        Failure::bad_input(format!("the version would be refused: {}", error.message)).into()
+    })
+}

@@ -1,0 +1,197 @@
+//! The files that a key rotation writes. Each is replaced atomically, so that the node can start
+//! wherever the command is interrupted.
+
+use std::fs::{self, File};
+use std::os::unix::fs::{MetadataExt as _, chown};
+use std::path::{Path, PathBuf};
+
+use anyhow::Context as _;
+use interlock_node::Config;
+use interlock_node::custody::key_file::{EncryptedKey, KeyFile};
+use interlock_node::custody::passphrase::PassphraseSource;
+use interlock_record::{FeedId, PublicKey, SigningKey};
+use nix::unistd::geteuid;
+use serde::{Deserialize, Serialize};
+use toml_edit::{DocumentMut, Item, Value};
+
+use crate::chain::{Chain, CharterFile, write_charters};
+use crate::exit::Failure;
+use crate::file::{directory_of, read_text};
+use crate::secret::{fill_random, new_secret, write_encrypted, write_public, write_secret};
+
+/// The rotation in progress.
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Plan {
+    pub old_feed: u32,
+    pub public_key: PublicKey,
+    /// The value for `feed_key`; `None` if the key is held elsewhere.
+    pub key_file: Option<String>,
+}
+
+/// A node's configuration, and the files beside it.
+pub(super) struct Files {
+    pub path: PathBuf,
+    pub config: Config,
+}
+
+impl Files {
+    pub(super) fn load(path: PathBuf) -> Result<Self, Failure> {
+        let config = Config::load(&path).map_err(|error| bad_input(&error))?;
+        Ok(Self { path, config })
+    }
+
+    pub(super) fn draft(&self, version: u32) -> PathBuf {
+        self.path.with_file_name(format!("key-rotation.v{version}.toml"))
+    }
+
+    fn plan(&self) -> PathBuf {
+        self.path.with_file_name("key-rotation.toml")
+    }
+
+    pub(super) fn read_plan(&self) -> anyhow::Result<Option<Plan>> {
+        if !self.plan().try_exists()? {
+            return Ok(None);
+        }
+        let plan = toml::from_str(&read_text(&self.plan())?);
+        plan.map(Some).map_err(|error| self.conflict(error.message()))
+    }
+
+    pub(super) fn write_plan(&self, plan: &Plan) -> anyhow::Result<()> {
+        self.write_text(&self.plan(), &toml::to_string(plan)?)
+    }
+
+    /// The error for a plan that cannot be continued.
+    pub(super) fn conflict(&self, why: &str) -> anyhow::Error {
+        Failure::bad_input(format!("{why}: to start over, delete {}", self.plan().display())).into()
+    }
+
+    pub(super) fn write_text(&self, path: &Path, text: &str) -> anyhow::Result<()> {
+        replace(path, &self.path, |new| write_public(new, text))
+    }
+
+    /// Generates a key beside the old one, unless an interrupted run has. Returns the plan's fields.
+    pub(super) fn generate_key(&self, feed: u32) -> anyhow::Result<(PublicKey, Option<String>)> {
+        let old = self.config.feed_key.as_deref().ok_or_else(|| {
+            Failure::usage(
+                "a signer holds the key: generate the new one there, and pass --public-key",
+            )
+        })?;
+        let read = |path: &Path| KeyFile::read(path).map_err(|error| bad_input(&error));
+        let path = old.with_file_name(format!("feed.{feed}.key"));
+        if !path.try_exists()? {
+            let seed = new_secret()?;
+            replace(&path, old, |new| match read(old)? {
+                KeyFile::Plain(_) => write_secret(new, &seed),
+                KeyFile::Encrypted(key) => {
+                    let source = PassphraseSource::try_from(self.config.passphrase.clone())?;
+                    let passphrase = source.get().map_err(|error| bad_input(&error))?;
+                    // A mistyped passphrase would make the new key unusable.
+                    key.open(&passphrase).with_context(|| old.display().to_string())?;
+                    let mut random = [0; 40];
+                    fill_random(&mut random)?;
+                    write_encrypted(
+                        new,
+                        &EncryptedKey::seal(&seed, &passphrase, key.cost(), random)?,
+                    )
+                }
+            })?;
+        }
+        let public_key = match read(&path)? {
+            KeyFile::Plain(seed) => SigningKey::from_seed(*seed).public(),
+            KeyFile::Encrypted(key) => key.public(),
+        };
+        Ok((public_key, Some(self.relative(&path))))
+    }
+
+    /// Prepares the configuration for a feed, and with a `key_file` switches to it. Leaves it
+    /// unchanged if the node would not start.
+    pub(super) fn switch(
+        &self,
+        chain: &Chain,
+        feed: FeedId,
+        key_file: Option<&str>,
+    ) -> anyhow::Result<()> {
+        let mut document: DocumentMut = read_text(&self.path)?.parse()?;
+        set(&mut document, "charter", self.relative(&self.export(chain)?));
+        // The default depends on the feed, but `last-signed.commit` beside it belongs to the store.
+        set(&mut document, "last_signed", self.relative(&self.config.last_signed));
+        if let Some(key_file) = key_file {
+            set(&mut document, "feed", i64::from(feed.number.0));
+            set(&mut document, "feed_key", key_file);
+        }
+        replace(&self.path, &self.path, |new| {
+            write_public(new, &document.to_string())?;
+            let config = Config::load(new)?;
+            if key_file.is_some() && config.feed != feed.number.0 {
+                return Err(Failure::bad_input(
+                    "the environment overrides `feed`: change it there",
+                )
+                .into());
+            }
+            match config.problems().into_iter().next() {
+                Some(it) => Err(bad_input(&it.error.context("the node would not start")).into()),
+                None => Ok(()),
+            }
+        })
+    }
+
+    pub(super) fn finish(&self, chain: &Chain) -> anyhow::Result<()> {
+        self.export(chain)?;
+        Ok(fs::remove_file(self.plan())?)
+    }
+
+    /// Updates the chain file, which a reinstalled node and joining members need. A founding
+    /// document is kept, and the chain goes beside the configuration.
+    fn export(&self, chain: &Chain) -> anyhow::Result<PathBuf> {
+        let path = match CharterFile::read(&self.config.charter)? {
+            CharterFile::Chain(_) => self.config.charter.clone(),
+            CharterFile::Document(_) => self.path.with_file_name("charter-chain.json"),
+        };
+        replace(&path, &self.config.charter, |new| write_charters(new, &chain.signed))?;
+        Ok(path)
+    }
+
+    /// A path as the configuration spells it.
+    fn relative(&self, path: &Path) -> String {
+        path.strip_prefix(directory_of(&self.path)).unwrap_or(path).display().to_string()
+    }
+}
+
+fn bad_input(error: &anyhow::Error) -> Failure {
+    Failure::bad_input(format!("{error:#}"))
+}
+
+/// Sets a top-level key and keeps its comments.
+fn set(document: &mut DocumentMut, key: &str, value: impl Into<Value>) {
+    let mut value = value.into();
+    if let Some(old) = document.get(key).and_then(Item::as_value) {
+        *value.decor_mut() = old.decor().clone();
+    }
+    document[key] = Item::Value(value);
+}
+
+/// Creates or replaces `path`, with the mode of `like` and, when run as root, its owner.
+fn replace(
+    path: &Path,
+    like: &Path,
+    write: impl FnOnce(&Path) -> anyhow::Result<()>,
+) -> anyhow::Result<()> {
+    let mut new = path.as_os_str().to_owned();
+    new.push(".new");
+    let new = Path::new(&new);
+    if new.try_exists()? {
+        fs::remove_file(new)?;
+    }
+    write(new)?;
+    let install = || {
+        let like = like.metadata()?;
+        if geteuid().is_root() {
+            chown(new, Some(like.uid()), Some(like.gid()))?;
+        }
+        fs::set_permissions(new, like.permissions())?;
+        fs::rename(new, path)?;
+        File::open(directory_of(path))?.sync_all()
+    };
+    install().with_context(|| format!("cannot replace {}", path.display()))
+}

@@ -1,0 +1,242 @@
+//! `interlock key rotate`: derives the next step from the charter, the node and its configuration.
+
+mod files;
+mod step;
+
+use std::path::PathBuf;
+
+use anyhow::Context as _;
+use clap::Args;
+use interlock_client::Client;
+use interlock_engine::charter::{Charter, Feed, LastHead};
+use interlock_record::{FeedId, FeedNumber, PublicKey, RecordId};
+use interlock_wire::v1;
+
+use self::files::{Files, Plan};
+use self::step::{Draft, Progress, Step};
+use super::membership::node_of;
+use crate::chain::{Chain, CharterFile};
+use crate::client::NodeArgs;
+use crate::commands::governance::charter::{needed, with_feed};
+use crate::exit::{Exit, Failure, say};
+use crate::output::{Output, quoted};
+use crate::times::{self, LocalTime, Moment};
+
+/// Replace a running node's feed key without losing a record.
+///
+/// Run it on the node's machine, do what it prints, and repeat until it reports completion. It
+/// drafts a charter version that adds a feed, switches the configuration to that feed, and after
+/// the restart drafts the version that retires the old one. Its progress is kept in
+/// key-rotation.toml beside the configuration. For a stolen key, use `charter propose --retire`.
+#[derive(Debug, Args)]
+#[command(after_help = "\
+Example:
+  interlock key rotate --config /etc/interlock/node.toml")]
+pub(crate) struct Rotate {
+    /// The node's configuration file.
+    #[arg(long, value_name = "FILE")]
+    config: PathBuf,
+    /// The new public key, if a signer or secret store holds the key. You then edit the
+    /// configuration yourself. Default: generate a key file, protected like the old one.
+    #[arg(long, value_name = "KEY")]
+    public_key: Option<PublicKey>,
+    /// The `effective_from` of a new draft. Signing or applying it later requires --late.
+    #[arg(long, value_name = "TIME", default_value = "+1h", value_parser = times::from_then)]
+    effective_from: Moment,
+    #[command(flatten)]
+    node: NodeArgs,
+}
+
+struct Rotation {
+    files: Files,
+    node: Client,
+    status: v1::GetStatusResponse,
+    chain: Chain,
+    effective_from: Moment,
+}
+
+impl Rotate {
+    pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+        let files = Files::load(self.config)?;
+        let node = if self.node.is_named() {
+            self.node.connect().await?
+        } else {
+            node_of(&files.config).await?.ok_or_else(|| {
+                let path = files.path.display();
+                let message =
+                    format!("the node of {path} does not answer: start it, or use --node");
+                Failure::new(Exit::Unreachable, message)
+            })?
+        };
+        let chain = Chain::fetch(&node).await?;
+        let status = node.call(&v1::GetStatusRequest {}).await?;
+        let consortium = CharterFile::read(&files.config.charter)?.consortium();
+        if status.member != files.config.member.as_str()
+            || consortium != Some(chain.charters.consortium())
+        {
+            let (address, path) = (node.address(), files.path.display());
+            return Err(Failure::bad_input(format!("{address} is not the node of {path}")).into());
+        }
+        let rotation = Rotation { files, node, status, chain, effective_from: self.effective_from };
+        let plan = rotation.plan(self.public_key)?;
+        output.result(&rotation.advance(&plan).await?)?;
+        Ok(Exit::Done)
+    }
+}
+
+impl Rotation {
+    fn charter(&self) -> &Charter {
+        self.chain.charters.newest()
+    }
+
+    const fn id(&self, number: u32) -> FeedId {
+        FeedId { member: self.files.config.member, number: FeedNumber(number) }
+    }
+
+    fn feeds(&self) -> impl Iterator<Item = (u32, &Feed)> {
+        let member = self.charter().members.get(&self.files.config.member);
+        member.into_iter().flat_map(|it| &it.feeds).map(|(number, feed)| (number.0, feed))
+    }
+
+    fn unused_number(&self) -> u32 {
+        self.feeds().map(|(number, _)| number.saturating_add(1)).max().unwrap_or(1)
+    }
+
+    /// Resumes the rotation in progress, or begins one.
+    fn plan(&self, public_key: Option<PublicKey>) -> anyhow::Result<Plan> {
+        if let Some(plan) = self.files.read_plan()? {
+            if public_key.is_some_and(|key| key != plan.public_key) {
+                return Err(self.files.conflict("a rotation to another key is in progress"));
+            }
+            return Ok(plan);
+        }
+        let old_feed = self.status.feed;
+        self.require_active(self.id(old_feed))?;
+        let refuse = |message: &str| Err(Failure::bad_input(message).into());
+        if old_feed != self.files.config.feed {
+            return refuse("the node is not using the feed in its configuration: restart it first");
+        }
+        let (public_key, key_file) = match public_key {
+            Some(key) if self.feeds().any(|(number, it)| it.key == key && number <= old_feed) => {
+                return refuse("--public-key: expected a new key, got one that has been used");
+            }
+            Some(key) => (key, None),
+            None => self.files.generate_key(self.unused_number())?,
+        };
+        let plan = Plan { old_feed, public_key, key_file };
+        self.files.write_plan(&plan)?;
+        Ok(plan)
+    }
+
+    /// A retired node receives no further charter versions, so it cannot follow a rotation.
+    fn require_active(&self, feed: FeedId) -> Result<(), Failure> {
+        let Some(charter) = self.chain.charters.retired_by(feed) else { return Ok(()) };
+        Err(Failure::bad_input(format!(
+            "charter version {} has retired feed {feed}. Add a feed at another member's node (charter propose --add-feed), then set `feed`, `feed_key` and `charter` (from charter export) in {}",
+            charter.version,
+            self.files.path.display()
+        )))
+    }
+
+    async fn advance(&self, plan: &Plan) -> anyhow::Result<Progress> {
+        let old = self.id(plan.old_feed);
+        let old_feed = self.charter().feed(old);
+        let old_feed = old_feed.with_context(|| format!("the charter does not name feed {old}"))?;
+        let added = self.feeds().find(|(_, feed)| feed.key == plan.public_key);
+        let new = self.id(added.map_or_else(|| self.unused_number(), |(number, _)| number));
+        let running = self.id(self.status.feed);
+        if ![old, new].contains(&running) || added.is_some_and(|(_, feed)| feed.last.is_some()) {
+            return Err(self.files.conflict("the feeds have changed since this rotation began"));
+        }
+        let step = if added.is_none() {
+            self.require_active(old)?;
+            let feed = Feed { key: plan.public_key, allowance: None, ..old_feed.clone() };
+            Step::AddFeed(self.draft(new, &feed)?)
+        } else if running == old {
+            self.switch(plan, new).await?
+        } else if old_feed.last.is_some() {
+            self.files.finish(&self.chain)?;
+            Step::Done
+        } else if self.status.not_signing.is_empty() {
+            let feed = Feed { last: Some(self.head(old)), ..old_feed.clone() };
+            Step::RetireFeed(self.draft(old, &feed)?)
+        } else {
+            Step::Wait { reason: self.status.not_signing.clone() }
+        };
+        let config = quoted(&self.files.path);
+        Ok(Progress { old_feed: old.to_string(), new_feed: new.to_string(), step, config })
+    }
+
+    async fn switch(&self, plan: &Plan, new: FeedId) -> anyhow::Result<Step> {
+        if self.files.config.feed == new.number.0 {
+            return Ok(Step::Restart);
+        }
+        let is_retired = self.chain.charters.retired_by(self.id(plan.old_feed)).is_some();
+        if !is_retired && let Some(reason) = self.awaited_peers().await? {
+            return Ok(Step::Wait { reason });
+        }
+        self.files.switch(&self.chain, new, plan.key_file.as_deref())?;
+        Ok(if plan.key_file.is_some() {
+            Step::Restart
+        } else {
+            Step::Configure { feed: new.number.0 }
+        })
+    }
+
+    /// Peers reject the new key until they have its version, so one must have it to pass it on.
+    async fn awaited_peers(&self) -> anyhow::Result<Option<String>> {
+        let version = self.charter().version;
+        let peers = self.node.call(&v1::ListPeersRequest {}).await?.peers;
+        let (informed, awaited): (Vec<_>, Vec<_>) = peers
+            .iter()
+            .filter(|peer| !peer.has_left)
+            // Older programs do not report it, but fetch a new version as soon as it is announced.
+            .partition(|peer| peer.dialled && peer.charter_version.is_none_or(|it| it >= version));
+        if awaited.is_empty() {
+            return Ok(None);
+        }
+        let names: Vec<&str> = awaited.iter().map(|peer| peer.member.as_str()).collect();
+        let reason =
+            format!("unavailable or without charter version {version}: {}", names.join(", "));
+        if informed.is_empty() {
+            return Ok(Some(reason));
+        }
+        say(&format!("warning: after a restart, writes need a quorum of groups; {reason}"));
+        Ok(None)
+    }
+
+    fn head(&self, feed: FeedId) -> LastHead {
+        let mut heads = self.status.frontier.iter();
+        let head = heads.find(|it| it.member == feed.member.as_str() && it.feed == feed.number.0);
+        LastHead {
+            sequence: head.map_or(0, |it| it.sequence),
+            id: head.and_then(|it| RecordId::from_slice(&it.head)),
+        }
+    }
+
+    /// Writes the next version. A draft that is still right is kept: it may have been signed.
+    fn draft(&self, id: FeedId, feed: &Feed) -> anyhow::Result<Draft> {
+        let previous = self.charter();
+        let file = self.files.draft(previous.version + 1);
+        let existing = file.try_exists()?.then(|| CharterFile::read(&file)).transpose()?;
+        let existing = existing.map(|it| it.newest().clone()).filter(|draft| {
+            draft.may_follow(previous).is_ok()
+                && draft.feed(id).is_some_and(|it| (it.key, it.last) == (feed.key, feed.last))
+        });
+        let next = if let Some(draft) = existing {
+            draft
+        } else {
+            let draft = with_feed(previous, id, feed, self.effective_from)?;
+            self.files.write_text(&file, &draft.text)?;
+            draft
+        };
+        Ok(Draft {
+            file,
+            version: next.version,
+            hash: next.id().to_string(),
+            effective_from: next.effective_from.map(LocalTime),
+            signers: needed(previous, &next),
+            node: self.node.address().to_string(),
+        })
+    }
+}

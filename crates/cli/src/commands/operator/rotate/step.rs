@@ -1,0 +1,106 @@
+//! What `interlock key rotate` reports.
+
+use std::fmt;
+use std::path::{Path, PathBuf};
+
+use serde::Serialize;
+
+use crate::output::{printable, quoted};
+use crate::times::LocalTime;
+
+#[derive(Debug, Serialize)]
+pub(super) struct Progress {
+    pub old_feed: String,
+    pub new_feed: String,
+    #[serde(flatten)]
+    pub step: Step,
+    /// The configuration's path, quoted for a shell.
+    #[serde(skip)]
+    pub config: String,
+}
+
+/// What the operator has to do next.
+#[derive(Debug, Serialize)]
+#[serde(tag = "step", rename_all = "SCREAMING_SNAKE_CASE")]
+pub(super) enum Step {
+    AddFeed(Draft),
+    Wait { reason: String },
+    Configure { feed: u32 },
+    Restart,
+    RetireFeed(Draft),
+    Done,
+}
+
+/// A charter version to sign and apply.
+#[derive(Debug, Serialize)]
+pub(super) struct Draft {
+    pub file: PathBuf,
+    pub version: u32,
+    pub hash: String,
+    pub effective_from: Option<LocalTime>,
+    #[serde(skip)]
+    pub signers: String,
+    #[serde(skip)]
+    pub node: String,
+}
+
+impl fmt::Display for Progress {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { old_feed: old, new_feed: new, step, config } = self;
+        match step {
+            Step::AddFeed(draft) => {
+                writeln!(
+                    f,
+                    "step 1 of 3: add feed {new}. The node keeps writing to {old}.\n{draft}"
+                )
+            }
+            Step::Wait { reason } => writeln!(
+                f,
+                "step 2 of 3: switch to {new}. Waiting for the other members:\n{}\n\nnext:\n  if this lasts, run: interlock doctor --config {config}",
+                printable(reason)
+            ),
+            Step::Configure { feed } => writeln!(
+                f,
+                "step 2 of 3: switch to {new}.\n\nnext:\n  in {config}, set `feed = {feed}` and point `feed_key` or [signer] at the new key\n  (`interlock signer` needs --feed {new} and a --state file of its own)\n  restart the node"
+            ),
+            Step::Restart => writeln!(
+                f,
+                "step 2 of 3: switch to {new}. {config} now names it.\n\nnext:\n  back up the new key, and restart the node"
+            ),
+            Step::RetireFeed(draft) => {
+                writeln!(
+                    f,
+                    "step 3 of 3: retire feed {old}. The node now writes to {new}.\n{draft}"
+                )
+            }
+            Step::Done => {
+                return write!(
+                    f,
+                    "rotation complete: the node writes to {new}, and {old} is retired. Its flags still count.\nYou can destroy the old key. Keep the last-signed files."
+                );
+            }
+        }?;
+        write!(f, "  then continue:\n    interlock key rotate --config {config}")
+    }
+}
+
+impl fmt::Display for Draft {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { version, hash, signers, .. } = self;
+        let (file, node) = (quoted(&self.file), quoted(Path::new(&self.node)));
+        writeln!(f, "version {version} is in {file}, hash {hash}")?;
+        if let Some(from) = &self.effective_from {
+            writeln!(
+                f,
+                "after {from}, sign and apply it with --late; it changes no past decision"
+            )?;
+        }
+        writeln!(f, "\nnext:\n  have it signed by {signers}")?;
+        writeln!(
+            f,
+            "    interlock charter sign {file} --member ID --key GOVERNANCE.KEY --out ID.v{version}.sig"
+        )?;
+        writeln!(f, "  apply it, with one --signature for each:")?;
+        write!(f, "    interlock charter apply {file} --signature ID.v{version}.sig --node {node}")
+    }
+}

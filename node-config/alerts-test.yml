@@ -35,6 +35,19 @@ tests:
         eval_time: 17m
         exp_samples: [{ labels: '{alertname="InterlockNodeDown"}', value: 1 }]
 
+  # Catching up takes a few minutes at most.
+  - name: InterlockDegraded
+    interval: 1m
+    input_series:
+      - { series: 'interlock_degraded{job="interlock", instance="acme", reason="BEHIND"}', values: '0x10 1x20' }
+      - { series: 'interlock_degraded{job="interlock", instance="acme", reason="DISK"}', values: '1x30' }
+    alert_rule_test:
+      - { alertname: InterlockDegraded, eval_time: 20m }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 22m
+        exp_samples: [{ labels: '{alertname="InterlockDegraded"}', value: 1 }]
+
   # After a start, the node asks the others before it signs.
   - name: InterlockNotSigning
     interval: 1m

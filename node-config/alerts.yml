@@ -17,6 +17,17 @@ groups:
             log: it says why the node stopped or does not start.
           runbook: docs/guides/troubleshooting.md#the-node-does-not-start
 
+      - alert: InterlockDegraded
+        # The other reasons have alerts of their own.
+        expr: interlock_degraded{reason!~"CLOCK|DISK|UNREADABLE_CHARTER"} == 1
+        for: 10m
+        labels: { severity: critical }
+        annotations:
+          summary: "Interlock on {{ $labels.instance }} is degraded: {{ $labels.reason }}"
+          description: >-
+            Look-ups may miss a measure, or report one that has ended. Run `interlock doctor`.
+          runbook: docs/guides/monitoring.md#readiness
+
       - alert: InterlockNotSigning
         # A wrong clock has an alert of its own.
         expr: interlock_not_signing == 1 unless interlock_clock_wrong == 1

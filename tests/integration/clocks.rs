@@ -30,7 +30,7 @@ pub(crate) fn set_clock(node: &Node, at: &str) {
     std::fs::write(path, clock).expect("it is ours");
 }
 
-async fn serves(node: &Node, service: &str) -> bool {
+pub(crate) async fn serves(node: &Node, service: &str) -> bool {
     let channel = Endpoint::from_shared(node.api()).expect("an address").connect().await;
     let mut client = HealthClient::new(channel.expect("it answers"));
     let request = HealthCheckRequest { service: service.to_owned() };

@@ -191,6 +191,7 @@ async fn a_node_on_a_full_disk_answers_and_takes_writes_once_there_is_room() {
     bolt.raise(flag(tag(3), Severity::High)).await;
     assert_eq!(acme.decision(tag(1)).await.announced(), v1::Measure::Review, "it answers");
     assert_eq!(acme.decision(tag(3)).await.announced(), v1::Measure::None);
+    acme.degraded(&[v1::DegradedReason::Disk]).await;
 
     drop(file);
     std::fs::remove_file(&ballast).expect("it is ours");

@@ -57,6 +57,7 @@ mod process;
 mod program;
 mod proving;
 mod proxy;
+mod readiness;
 mod redress;
 mod reflecting;
 mod refusing;

@@ -121,6 +121,10 @@ async fn a_node_that_cannot_read_the_charter_says_so_everywhere_and_goes_on() {
     .await;
     let subject = hex(&tag(1).0);
     let answer = said(&["lookup", "--tag", &subject, "--node", &acme.api()]);
+    assert!(
+        answer["freshness"]["readiness"].to_string().contains("UNREADABLE_CHARTER"),
+        "{answer}"
+    );
     let unreadable = &answer["freshness"]["unreadable_charter"];
     assert_eq!((&unreadable["version"], &unreadable["rules"]), (&2.into(), &newer.into()));
     assert!(unreadable["issued_at"].is_string(), "{answer}");

@@ -233,4 +233,5 @@ async fn who_does_not_deliver_is_shown_and_others_are_asked() {
     tell(&stream, heads_but(acme, "nobody").await).await;
     names_mallory(acme, "UNDELIVERED").await;
     assert_eq!(lair.pulls.load(Ordering::Relaxed), asked);
+    acme.ready().await;
 }

@@ -21,6 +21,7 @@ macro_rules! sections {
 
 sections! {
     NOT_SIGNING = "guides/troubleshooting.md", "The node does not sign";
+    READINESS = "guides/monitoring.md", "Readiness";
     LOST_COMMITS = "guides/troubleshooting.md", "The store has lost commits";
     NOT_CONNECTED = "guides/troubleshooting.md", "A peer is not connected";
     CONFIGURATION = "reference/configuration.md", "Node settings";

@@ -462,6 +462,19 @@ explain_as_of =
         [yes] as of { $time } ({ $zone } time)
        *[no] as of { $time }
     }
+degraded = the node is degraded, so its answers may be wrong: { $reasons }
+degraded_reason =
+    { $reason ->
+        [BEHIND] it has not caught up
+        [ISOLATED] it hears no peer
+        [CLOCK] its clock is wrong or unconfirmed
+        [DISK] its disk is full
+        [MISSING_PEPPER] it lacks a pepper
+        [MISSING_CONTENT] it is still fetching statements
+        [UNREADABLE_CHARTER] it needs an upgrade to read the charter
+        [REMOVED] its feed was retired or its member removed
+       *[other] a reason that this program does not know
+    } ({ $reason })
 explain_clock_warning = this node's clock is wrong ({ $state }: { $problem }): a measure may be missing, or may have ended
 explain_note_incomplete = This result may be incomplete: { $problem }.
 
@@ -660,6 +673,8 @@ doctor_charter_fork_why = neither takes effect until the members sign a version 
 doctor_charter_fork_fix =
     { $command }
     { $see }
+doctor_ready = the node is ready
+doctor_degraded_why = look-ups may miss a measure, or report one that has ended
 doctor_signing = the node can sign
 doctor_not_signing = the node is not signing
 doctor_not_signing_why = this member cannot raise or withdraw flags

@@ -439,6 +439,19 @@ explain_as_of =
         [yes] 数据截至 { $time }（{ $zone } 时间）
        *[no] 数据截至 { $time }
     }
+degraded = 节点处于降级状态，结果可能有误：{ $reasons }
+degraded_reason =
+    { $reason ->
+        [BEHIND] 尚未同步完毕
+        [ISOLATED] 与所有其他机构失去联系
+        [CLOCK] 时钟有误或尚未确认
+        [DISK] 磁盘已满
+        [MISSING_PEPPER] 缺少密钥
+        [MISSING_CONTENT] 仍在获取记录内容
+        [UNREADABLE_CHARTER] 须升级后才能读取章程
+        [REMOVED] 签名密钥已停用或本机构已退出联盟
+       *[other] 未知原因
+    }（{ $reason }）
 explain_clock_warning = 本节点时钟有误（{ $state }: { $problem }）：可能缺少某项措施，或某项措施已经结束
 explain_note_incomplete = 结果可能不完整：{ $problem }。
 
@@ -637,6 +650,8 @@ doctor_charter_fork_why = 在各机构签署同时引用两者的新版本之前
 doctor_charter_fork_fix =
     { $command }
     { $see }
+doctor_ready = 节点已就绪
+doctor_degraded_why = 查询可能漏掉某项措施，或给出已经结束的措施
 doctor_signing = 可以签署记录
 doctor_not_signing = 节点目前不能签署记录
 doctor_not_signing_why = 本机构无法添加或撤回标记

@@ -23,6 +23,7 @@ pub mod open_files;
 pub mod peers;
 pub mod peppers;
 mod private_socket;
+pub mod readiness;
 pub mod retention;
 mod run;
 pub mod salts;

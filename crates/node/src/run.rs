@@ -27,6 +27,7 @@ use crate::listeners;
 use crate::lookup_log::LookupLog;
 use crate::metrics::{self, WriterMeters};
 use crate::peers::{FrameClock, Links, PeerContext, PeerEffects, dial_members, run_pulls};
+use crate::readiness::Readiness;
 use crate::retention::{RETENTION_EVERY, Retention};
 use crate::services::Services;
 use crate::shutdown::{Shutdown, ShutdownTrigger};
@@ -110,12 +111,14 @@ pub async fn run(
         shutdown: shutdown.clone(),
     };
     let meters = WriterMeters::default();
+    let peppers = Arc::new(peppers);
     let services = Services {
+        readiness: Readiness::new(feed, &writer, &charter_watch, &disk, &peppers, &clock),
         me: feed.member,
         feed,
         access: Access::open(config.api.tokens.as_deref())?,
         charters: charter_watch,
-        peppers: Arc::new(peppers),
+        peppers,
         placeholders: Arc::new(placeholders),
         store: store.clone(),
         disk,
@@ -160,6 +163,7 @@ pub async fn run(
     tracing::info!(member = %feed.member, listen, %consortium, "ready");
     ready(&services);
 
+    let stop = services.readiness.drain_after(stop, config.api.drain);
     let tasks = Tasks { listeners, lookup_log: services.lookup_log, peers, writer, writer_ended };
     tasks.run_until(stop, &shutdown_trigger).await
 }

@@ -24,14 +24,14 @@ const FLAG: &str =
 /// A customer with [`ID`] and [`PHONE`].
 const CUSTOMER: &str = "C-1,,11010519491231002X,13912345678";
 
-fn policy() -> String {
+pub(crate) fn policy() -> String {
     POLICY.replacen("version = 1", "version = 2", 1)
         + "[cure.REPAID]\nreasons = [\"OVERDUE\"]\nscope = \"own\"\npercent = 0\n"
         + "[[activity]]\nkind = \"APPLIED\"\nwithin = \"1d\"\nlenders = 4\nmeasure = \"REVIEW\"\n"
 }
 
 /// Two lenders, of which the first caps the group `good` at OBSERVE.
-fn found(policy: &str) -> Consortium {
+pub(crate) fn found(policy: &str) -> Consortium {
     let consortium = Consortium::found_governed_with(&["acme", "bolt"], policy, |_| String::new());
     consortium.nodes[0].edit("node.toml", "[api]\n", "[local.groups]\ngood = \"OBSERVE\"\n[api]\n");
     consortium

@@ -125,6 +125,7 @@ async fn missing_peppers_and_outdated_customers_are_reported() {
     }
     assert_eq!(cli(bolt, &["lookup --person", ID])["person"]["complete"], false);
     assert_eq!(cli(bolt, &["status"])["missing_old_peppers"], json!([1]));
+    bolt.degraded(&[interlock_wire::v1::DegradedReason::MissingPepper]).await;
     assert!(doctor(bolt).contains("earlier epoch 1 is missing"));
     assert!(!doctor(bolt).contains("cannot start"));
     let request = WatchDecisionsRequest { subjects: vec![id_number()], ..Default::default() };

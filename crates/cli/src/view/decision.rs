@@ -19,7 +19,10 @@ impl Render for FreshnessView {
             Some(as_of) => write!(f, "as of {as_of}")?,
             None => write!(f, "as of an unknown time")?,
         }
-        if self.members_unheard.is_empty() {
+        if let Some(verdict) = self.degraded() {
+            let reasons: Vec<_> = verdict.reasons.iter().map(|reason| reason.name()).collect();
+            write!(f, ", perhaps behind: degraded ({})", reasons.join(", "))?;
+        } else if self.members_unheard.is_empty() {
             write!(f, ", every member heard of lately")?;
         } else {
             write!(f, ", perhaps behind: not heard lately of {}", self.members_unheard.join(", "))?;

@@ -37,6 +37,7 @@ impl Render for StatusView {
             short(&self.consortium),
             self.charter_version
         )?;
+        fmt_readiness(self, f)?;
         if self.api_is_open {
             writeln!(
                 f,
@@ -129,6 +130,10 @@ impl Render for StatusView {
         }
         write!(f, "{table}")
     }
+}
+
+fn fmt_readiness(status: &StatusView, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    status.readiness.iter().try_for_each(|verdict| writeln!(f, "readiness    {verdict}"))
 }
 
 /// The lines that come first: somebody has to act on them.

@@ -132,6 +132,7 @@ impl Writer<'_> {
                 msg!(explain_note_count_once, issuer, count = flags, reason = msg!(reason, reason))
             }
             Hint::Held { flags } => msg!(explain_note_held, count = *flags),
+            Hint::Degraded(verdict) => verdict.warning()?,
             Hint::Unheard { members } => {
                 let members = members.iter().map(Message::verbatim);
                 msg!(explain_note_stale, members = Message::list(members, msg!(separator_items))?)

@@ -5,7 +5,10 @@ use interlock_wire::v1;
 use serde::Serialize;
 
 use super::clock::ClockView;
-use super::{AppliedBecause, DecisionChange, DiagnosticView, EndedBecause, Scope, Term, ids, time};
+use super::{
+    AppliedBecause, DecisionChange, DiagnosticView, EndedBecause, ReadinessView, Scope, Term, ids,
+    time,
+};
 
 /// A measure, announced and in force.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -97,6 +100,9 @@ impl From<v1::CustomerDecision> for CustomerDecisionView {
 /// How fresh an answer is.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct FreshnessView {
+    /// The readiness verdict; `None` from an older node.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub readiness: Option<ReadinessView>,
     /// The node's time when it answered.
     pub as_of: Option<Time>,
     /// A digest of the feed heads that the node knew.
@@ -229,9 +235,17 @@ impl From<v1::SubjectDecision> for SubjectView {
     }
 }
 
+impl FreshnessView {
+    /// The verdict, if the node is degraded.
+    pub fn degraded(&self) -> Option<&ReadinessView> {
+        self.readiness.as_ref().filter(|verdict| !verdict.ready)
+    }
+}
+
 impl From<v1::Freshness> for FreshnessView {
     fn from(freshness: v1::Freshness) -> Self {
         Self {
+            readiness: freshness.readiness.map(Into::into),
             as_of: time(freshness.as_of),
             frontier_digest: hex(&freshness.frontier_digest),
             clock: freshness.clock.map(Into::into),

@@ -204,6 +204,21 @@ api_enum! {
 }
 
 api_enum! {
+    /// Why a node is degraded.
+    DegradedReason {
+        Unspecified = "UNKNOWN",
+        Behind = "BEHIND",
+        Isolated = "ISOLATED",
+        Clock = "CLOCK",
+        Disk = "DISK",
+        MissingPepper = "MISSING_PEPPER",
+        MissingContent = "MISSING_CONTENT",
+        UnreadableCharter = "UNREADABLE_CHARTER",
+        Removed = "REMOVED",
+    }
+}
+
+api_enum! {
     /// What a decision event reports.
     DecisionChange {
         Unspecified = "UNKNOWN",

@@ -6,7 +6,9 @@ use std::fmt;
 use interlock_record::{Measure, Reason, Time};
 use serde::{Serialize, Serializer};
 
-use super::{Account, AppliedBecause, Standing, SubjectView, Term, UnreadableCharterView};
+use super::{
+    Account, AppliedBecause, ReadinessView, Standing, SubjectView, Term, UnreadableCharterView,
+};
 
 /// One such thing.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -85,6 +87,8 @@ pub enum Hint {
         /// The number of flags.
         flags: usize,
     },
+    /// The node is degraded.
+    Degraded(ReadinessView),
     /// Some members have not been heard from recently.
     Unheard {
         /// Their ids.
@@ -132,7 +136,9 @@ impl Hint {
         hints.extend(would_apply.map(|measure| Self::WouldApply { measure }));
         hints.extend(Self::about_flags(account));
         let freshness = &account.freshness;
-        if !freshness.members_unheard.is_empty() {
+        if let Some(verdict) = freshness.degraded() {
+            hints.push(Self::Degraded(verdict.clone()));
+        } else if !freshness.members_unheard.is_empty() {
             hints.push(Self::Unheard { members: freshness.members_unheard.clone() });
         }
         hints.extend(freshness.unreadable_charter.clone().map(Self::UnreadableCharter));
@@ -215,6 +221,7 @@ impl fmt::Display for Hint {
                 f,
                 "flags held by the breaker: {flags}; they count once enough groups accept them"
             ),
+            Self::Degraded(verdict) => write!(f, "{verdict}"),
             Self::Unheard { members } => write!(
                 f,
                 "this node may be behind: it has not heard lately of {}",

@@ -46,6 +46,10 @@ pub struct ApplicationView {
     pub activity: String,
     /// Whether it had been recorded before.
     pub known: bool,
+    /// Whether it is recorded. If not, other members do not count it.
+    pub recorded: bool,
+    /// The error reason, if `allow_unrecorded` was set and the write failed.
+    pub not_recorded_reason: Option<String>,
     /// How current the answer is.
     pub freshness: FreshnessView,
 }
@@ -86,6 +90,8 @@ impl From<v1::CheckApplicationResponse> for ApplicationView {
             seen: answer.counts.unwrap_or_default().into(),
             activity: hex(&answer.activity),
             known: answer.known,
+            recorded: answer.recorded.unwrap_or(!answer.activity.is_empty()),
+            not_recorded_reason: Some(answer.not_recorded_reason).filter(|it| !it.is_empty()),
             freshness: answer.freshness.unwrap_or_default().into(),
         }
     }

@@ -16,6 +16,7 @@ mod operator;
 mod pages;
 mod peers;
 mod publish;
+mod readiness;
 mod recall;
 mod review;
 mod storage;
@@ -36,8 +37,8 @@ pub use decision::{
 };
 pub use diagnostic::DiagnosticView;
 pub use enums::{
-    ActKind, AppliedBecause, ClockState, DecisionChange, DerivedKind, DiskState, EndedBecause,
-    ErrorReason, LoanResult, LoanStatus, PeerBudget, PeerStanding, Scope, Standing,
+    ActKind, AppliedBecause, ClockState, DecisionChange, DegradedReason, DerivedKind, DiskState,
+    EndedBecause, ErrorReason, LoanResult, LoanStatus, PeerBudget, PeerStanding, Scope, Standing,
     StatementEffect, Withholding,
 };
 pub use hint::Hint;
@@ -54,6 +55,7 @@ pub use pages::{
 };
 pub use peers::{PeerView, PeersView, RefusalView};
 pub use publish::{OutcomeView, PublishView, QuotaView};
+pub use readiness::ReadinessView;
 pub use recall::{ChangeView, RecallView};
 pub use review::{
     ActView, AuditVerdict, AuditView, DisputeView, FlaggedCaseView, LocalActView, LocalView,

@@ -4,7 +4,7 @@ use interlock_record::{IdType, Measure, Outcome, Reason, Time};
 use interlock_wire::v1;
 use serde::Serialize;
 
-use super::{AppliedBecause, EndingView, Term, ids, time};
+use super::{AppliedBecause, EndingView, ReadinessView, Term, ids, time};
 
 /// What a borrower may be told.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -189,11 +189,15 @@ pub struct Notice {
     /// Why the notice may be wrong and should not be sent.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub warning: String,
+    /// Do not send a notice from a degraded node. `None` from an older node.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub readiness: Option<ReadinessView>,
 }
 
 impl From<v1::GetNoticeResponse> for Notice {
     fn from(notice: v1::GetNoticeResponse) -> Self {
-        let v1::GetNoticeResponse { text, borrower, time_zone, warning, .. } = notice;
-        Self { view: borrower.unwrap_or_default().into(), text, time_zone, warning }
+        let v1::GetNoticeResponse { text, borrower, time_zone, warning, readiness, .. } = notice;
+        let readiness = readiness.map(Into::into);
+        Self { view: borrower.unwrap_or_default().into(), text, time_zone, warning, readiness }
     }
 }

@@ -6,7 +6,8 @@ use serde::Serialize;
 
 use super::clock::ClockView;
 use super::{
-    DiagnosticView, DiskView, LossView, QuotaView, Term, UnreadableCharterView, ids, some, time,
+    DiagnosticView, DiskView, LossView, QuotaView, ReadinessView, Term, UnreadableCharterView, ids,
+    some, time,
 };
 
 /// How the node is.
@@ -62,6 +63,9 @@ pub struct StatusView {
     /// Earlier epochs whose peppers are not on the node.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub missing_old_peppers: Vec<u32>,
+    /// The readiness verdict; `None` from an older node.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub readiness: Option<ReadinessView>,
     /// Whether its time is stepped from outside.
     pub stepped_clock: bool,
     /// Whether whoever reaches the API may call all of it.
@@ -192,6 +196,7 @@ impl From<v1::GetStatusResponse> for StatusView {
             charter_rivals: ids(&status.charter_rivals),
             missing_old_peppers: status.missing_old_peppers,
             missing_pepper: Some(status.missing_pepper).filter(|epoch| *epoch > 0),
+            readiness: status.readiness.map(Into::into),
             stepped_clock: status.stepped_clock,
             api_is_open: status.api_is_open,
             loss: status.loss.map(LossView::from),

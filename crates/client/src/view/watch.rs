@@ -4,7 +4,7 @@ use interlock_wire::v1;
 use interlock_wire::v1::watch_decisions_response::Kind;
 use serde::Serialize;
 
-use super::{EventView, SubjectView};
+use super::{EventView, ReadinessView, SubjectView};
 
 /// A message of the decision stream.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -16,6 +16,9 @@ pub enum Update {
     CaughtUp {
         /// The number of subjects in the initial state.
         subjects: u64,
+        /// The readiness verdict; `None` from an older node.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        readiness: Option<ReadinessView>,
     },
     /// A decision changed.
     Event(EventView),
@@ -25,7 +28,9 @@ impl From<Kind> for Update {
     fn from(kind: Kind) -> Self {
         match kind {
             Kind::State(decision) => Self::State(decision.into()),
-            Kind::CaughtUp(end) => Self::CaughtUp { subjects: end.subjects },
+            Kind::CaughtUp(end) => {
+                Self::CaughtUp { subjects: end.subjects, readiness: end.readiness.map(Into::into) }
+            }
             Kind::Event(event) => Self::Event(event.into()),
         }
     }

@@ -13,7 +13,7 @@ use crate::ledger::{Column, Ledger, LedgerFault, timer_key, timer_of_key};
 use crate::replica::Replica;
 use crate::replica::accept::Feeds;
 use crate::replica::clock::{ClockSample, ClockStatus};
-use crate::replica::gossip::{PeerView, Withholding, WithholdingSign};
+use crate::replica::gossip::{FeedGap, PeerView, Withholding, WithholdingSign};
 use crate::replica::interface::{BrakeState, MissingHead, QuotaUse, SignedHead};
 use crate::replica::not_signing::NotSigning;
 
@@ -68,6 +68,17 @@ impl Replica {
         let peers = self.feeds.gossip.peers.iter();
         let speaking = peers.filter(|(member, _)| charter.has_active_feed(**member));
         speaking.map(|(member, peer)| (*member, peer.heard_at()))
+    }
+
+    /// Whether a peer is connected and has announced its heads since `since`.
+    pub fn has_announced(&self, peer: MemberId, since: Time) -> bool {
+        self.feeds.gossip.has_announced(peer, since)
+    }
+
+    /// The feeds of which peers have announced records that are missing here.
+    pub fn gaps(&self) -> Vec<FeedGap> {
+        let Feeds { charters, heads, forks, gossip, .. } = &self.feeds;
+        gossip.gaps(charters, heads, forks)
     }
 
     /// The verdict on this node's clock.

@@ -4,6 +4,7 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 
 use anyhow::{Context as _, bail, ensure};
+use interlock_record::Span;
 use serde::Deserialize;
 
 use super::address;
@@ -21,6 +22,8 @@ pub struct ApiConfig {
     /// How many connections each of the two has open at most. Default: 2048, or fewer where the
     /// system allows few open files.
     pub max_connections: Option<usize>,
+    /// How long the node keeps answering after SIGTERM while `/readyz` fails. Default: 0s.
+    pub drain: Option<Span>,
     /// The file of the tokens with which others than the node's own system user may call it. Default: whoever
     /// reaches it may call all of it.
     pub tokens: Option<PathBuf>,

@@ -28,6 +28,7 @@ use crate::clock_watch::watch_clock;
 use crate::config::ApiConfig;
 use crate::open_files::OpenFiles;
 use crate::private_socket::{self, SocketFile};
+use crate::readiness::probes;
 use crate::services::{Services, Stepper, Tokens};
 use crate::transport::{Connections, Network};
 
@@ -45,10 +46,13 @@ pub(super) async fn serve(
     let routes = routes(services, listeners).await?.prepare();
     let count = usize::from(config.listen.is_some()) + usize::from(config.socket.is_some());
     let most = OpenFiles::of_this_process().api_connections(config.max_connections, count);
+    let readiness = services.readiness.clone();
+    let verdict: probes::VerdictSource = Arc::new(move || readiness.verdict());
     let api = |name, at_socket| ApiListener {
         name,
         gate: Gate { access: services.access.clone(), clock: services.clock.clone(), at_socket },
         routes: routes.clone(),
+        verdict: verdict.clone(),
         most,
         links: services.links.clone(),
         shutdown: services.shutdown.clone(),
@@ -86,14 +90,17 @@ pub(super) async fn serve(
 
 async fn routes(services: &Services, listeners: &mut JoinSet<()>) -> anyhow::Result<Routes> {
     let (health, health_service) = tonic_health::server::health_reporter();
-    health.set_serving::<PlatformServer<Services>>().await;
-    health.set_serving::<LoansServer<Services>>().await;
-    health.set_serving::<OperatorServer<Services>>().await;
-    health.set_serving::<GovernanceServer<Services>>().await;
-    health.set_serving::<ReviewServer<Services>>().await;
-    health.set_serving::<BackupServer<Services>>().await;
-    health.set_serving::<ProofServer<Services>>().await;
-    listeners.spawn(watch_clock(services.writer.clone(), health, services.shutdown.clone()));
+    let Services { readiness, writer, shutdown, .. } = services.clone();
+    let verdict = readiness.verdict();
+    probes::set_health(&health, &verdict).await;
+    readiness.published.send_replace(verdict);
+    listeners.spawn(probes::update_health(
+        health,
+        readiness.published.subscribe(),
+        shutdown.clone(),
+    ));
+    listeners.spawn(readiness.publish(shutdown.clone()));
+    listeners.spawn(watch_clock(writer, shutdown));
     let mut routes = Routes::builder();
     if let Some(clock) = services.clock.stepped() {
         let stepper = Stepper::new(clock.clone(), services.writer.clone());
@@ -122,19 +129,12 @@ async fn routes(services: &Services, listeners: &mut JoinSet<()>) -> anyhow::Res
 
 /// What tools can ask about the services.
 fn reflection() -> tonic_reflection::server::Builder<'static> {
-    tonic_reflection::server::Builder::configure()
+    let builder = tonic_reflection::server::Builder::configure()
         .register_encoded_file_descriptor_set(interlock_wire::DESCRIPTORS)
-        .register_encoded_file_descriptor_set(tonic_health::pb::FILE_DESCRIPTOR_SET)
-        // The descriptors also have the protocol between nodes, which is not served here.
-        .with_service_name("interlock.v1.Platform")
-        .with_service_name("interlock.v1.Customers")
-        .with_service_name("interlock.v1.Activities")
-        .with_service_name("interlock.v1.Loans")
-        .with_service_name("interlock.v1.Operator")
-        .with_service_name("interlock.v1.Governance")
-        .with_service_name("interlock.v1.Review")
-        .with_service_name("interlock.v1.Backup")
-        .with_service_name("interlock.v1.Proof")
-        .with_service_name("interlock.v1.Access")
-        .with_service_name("grpc.health.v1.Health")
+        .register_encoded_file_descriptor_set(tonic_health::pb::FILE_DESCRIPTOR_SET);
+    // The descriptors also have the protocol between nodes, which is not served here.
+    let served = probes::BORROWER_SERVICES.into_iter().chain(probes::OPERATOR_SERVICES);
+    served
+        .chain(["grpc.health.v1.Health"])
+        .fold(builder, tonic_reflection::server::Builder::with_service_name)
 }

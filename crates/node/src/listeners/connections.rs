@@ -27,6 +27,7 @@ use super::counted_calls::{CountedCalls, Gate};
 use super::json::JsonGateway;
 use super::silent_stream::RefusesSilence;
 use crate::peers::Links;
+use crate::readiness::probes::VerdictSource;
 use crate::shutdown::Shutdown;
 use crate::transport::{AcceptFailures, with_api_limits};
 
@@ -48,6 +49,8 @@ pub(super) struct ApiListener {
     pub gate: Gate,
     /// The services.
     pub routes: Routes,
+    /// Answers `/readyz`.
+    pub verdict: VerdictSource,
     /// How many connections are open at most.
     pub most: usize,
     /// Counts refused connections.
@@ -214,7 +217,7 @@ impl ApiListener {
     }
 
     fn with_json(&self, calls: CountedCalls) -> JsonGateway {
-        JsonGateway::new(calls, self.gate.access.tokens().is_none())
+        JsonGateway::new(calls, self.gate.access.tokens().is_none(), self.verdict.clone())
     }
 
     fn refused(&self) -> Status {

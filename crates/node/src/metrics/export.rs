@@ -8,6 +8,7 @@ use interlock_engine::ledger::{Column, Ledger as _, timers_through};
 use interlock_engine::replica::{PeerView, QuotaUse, WithholdingSign};
 use interlock_record::{Measure, MemberId, Time};
 use interlock_store::Store;
+use interlock_wire::v1::DegradedReason;
 use prometheus_client::encoding::prometheus_text;
 
 use super::WriterMeters;
@@ -21,6 +22,7 @@ use crate::listeners::ApiCertificate;
 use crate::lookup_log::{LookupLog, LookupLogState};
 use crate::peers::Links;
 use crate::peers::admission::AccountView;
+use crate::readiness::{Readiness, Verdict, reason_name};
 use crate::services::Services;
 use crate::threads::run_blocking;
 use crate::withholding::lag_seconds;
@@ -45,6 +47,7 @@ pub struct Source {
     /// The calls of the API.
     pub(crate) access: Access,
     pub(crate) lookup_log: LookupLog,
+    pub(crate) readiness: Arc<Readiness>,
     /// Where the store is.
     pub data: PathBuf,
     /// The clock.
@@ -58,6 +61,7 @@ pub struct Source {
 /// The values of one scrape, except the writer's durations.
 struct Scrape {
     report: Arc<Report>,
+    verdict: Verdict,
     accounts: Vec<(MemberId, AccountView)>,
     refusals: Vec<(&'static str, u64)>,
     calls: Vec<((&'static str, String, &'static str), u64)>,
@@ -89,6 +93,7 @@ impl Source {
             disk,
             access,
             lookup_log,
+            readiness: services.readiness.clone(),
             data: data.to_owned(),
             clock,
             certificate: None,
@@ -119,6 +124,7 @@ impl Source {
             refused_writes: self.writer.refused(),
             lookup_log: self.lookup_log.state(),
             report,
+            verdict: self.readiness.verdict(),
             timers_due,
             store_bytes,
             disk: self.disk.now(),
@@ -171,6 +177,7 @@ fn peer_and(member: MemberId, label: &'static str, value: &str) -> Labels {
 impl Scrape {
     fn text(&self, meters: &WriterMeters) -> Result<String, std::fmt::Error> {
         let mut builder = MetricsBuilder::new();
+        self.readiness(&mut builder);
         self.node(&mut builder);
         self.people(&mut builder);
         self.peers(&mut builder);
@@ -183,6 +190,15 @@ impl Scrape {
         let mut text = String::new();
         prometheus_text::encode(&mut text, &builder.registry)?;
         Ok(text)
+    }
+
+    fn readiness(&self, to: &mut MetricsBuilder) {
+        let reasons = &self.verdict.reasons;
+        to.gauge("ready", "1 while the node's answers can be relied on", reasons.is_empty().into());
+        let all = (1..).map_while(|number| DegradedReason::try_from(number).ok()).map(|reason| {
+            (vec![("reason", reason_name(reason).to_owned())], reasons.contains(&reason).into())
+        });
+        to.gauges("degraded", "1 while the node is degraded for this reason", all);
     }
 
     fn node(&self, to: &mut MetricsBuilder) {

@@ -18,6 +18,7 @@ use tokio::sync::Semaphore;
 use tokio::time::timeout;
 
 use super::Source;
+use crate::readiness::probes;
 use crate::transport::{AcceptFailures, Listener};
 
 /// How many connections are served at once; further ones wait.
@@ -73,6 +74,10 @@ where
 }
 
 async fn respond(request: &Request<Incoming>, source: &Source) -> Response<Full<Bytes>> {
+    let verdict = || source.readiness.verdict();
+    if let Some(response) = probes::http(request.method(), request.uri().path(), verdict) {
+        return response;
+    }
     if request.uri().path() != "/metrics" {
         return plain(StatusCode::NOT_FOUND, "expected /metrics\n");
     }

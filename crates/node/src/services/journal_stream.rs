@@ -18,6 +18,7 @@ use tonic::{Code, Status};
 
 use super::{STREAMS, Services, read_store_in, shutting_down, turn};
 use crate::access::Caller;
+use crate::readiness::Verdict;
 
 /// How many messages are queued for a client that follows the journal.
 pub(super) const MAX_WAITING: usize = 64;
@@ -90,6 +91,14 @@ impl JournalRange {
     }
 }
 
+/// What a stream sends when it is idle, and when the readiness verdict changes.
+pub(super) struct Heartbeat<F> {
+    /// The verdict that the client already has.
+    pub verdict: Verdict,
+    /// Makes the message from the number of the last entry.
+    pub message: F,
+}
+
 /// Sends a message for each journal entry of a range from which `message` makes one, and
 /// `heartbeat` with the number of the last entry when nothing happens. Returns the status to end
 /// the stream with, or `None` once the client has gone.
@@ -98,7 +107,7 @@ pub(super) async fn send_journal<M: Send + 'static>(
     range: JournalRange,
     sender: &MessageSender<M>,
     message: impl Fn(&JournalEntry) -> Option<M> + Send + Sync,
-    heartbeat: impl Fn(u64) -> Option<M> + Send + Sync,
+    heartbeat: Heartbeat<impl Fn(u64, Verdict) -> Option<M> + Send + Sync>,
 ) -> Option<Status> {
     let messages = |page: Arc<JournalPage>| {
         let messages = page.entries.iter().filter_map(&message).collect();
@@ -113,7 +122,7 @@ pub(super) async fn send_journal_pages<M: Send + 'static, F>(
     JournalRange { after, entries, through: last }: JournalRange,
     sender: &MessageSender<M>,
     messages: impl Fn(Arc<JournalPage>) -> F + Send + Sync,
-    heartbeat: impl Fn(u64) -> Option<M> + Send + Sync,
+    heartbeat: Heartbeat<impl Fn(u64, Verdict) -> Option<M> + Send + Sync>,
 ) -> Option<Status>
 where
     F: Future<Output = Result<Vec<M>, Status>> + Send,
@@ -123,7 +132,11 @@ where
     tokio::pin!(shutdown);
     let mut sent = after;
     let mut last_message = Instant::now();
+    let mut verdicts = services.readiness.published.subscribe();
+    let mut told = heartbeat.verdict.reasons;
     loop {
+        // Read first, so that "ready" follows the entries that made it true.
+        let verdict = services.readiness.verdict();
         let end = *journal.borrow_and_update();
         while sent < end {
             let page = match next_page(services, sent + 1, entries).await {
@@ -149,9 +162,10 @@ where
         if last.is_some_and(|last| sent >= last) {
             return None;
         }
-        if last_message.elapsed() >= HEARTBEAT {
+        if last_message.elapsed() >= HEARTBEAT || verdict.reasons != told {
+            told.clone_from(&verdict.reasons);
             last_message = Instant::now();
-            if let Some(message) = heartbeat(sent)
+            if let Some(message) = (heartbeat.message)(sent, verdict)
                 && sender.send(Ok(message)).await.is_err()
             {
                 return None;
@@ -163,6 +177,7 @@ where
                     return Some(shutting_down());
                 }
             }
+            Ok(()) = verdicts.changed() => {}
             () = sender.closed() => return None,
             () = &mut shutdown => return Some(shutting_down()),
             () = tokio::time::sleep_until(last_message + HEARTBEAT) => {}

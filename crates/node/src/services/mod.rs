@@ -34,7 +34,7 @@ use interlock_engine::local::LocalSettings;
 use interlock_engine::replica::{EvidenceReader, Seed};
 use interlock_record::{FeedId, MemberId, Placeholders, SubjectTag, Time};
 use interlock_store::{ContentKeys, Store};
-use interlock_wire::{refusal, refusal_for_now};
+use interlock_wire::{refusal, refusal_for_now, v1};
 use jiff::tz::TimeZone;
 use tokio::sync::{Semaphore, SemaphorePermit};
 use tonic::{Code, Response, Status};
@@ -46,6 +46,7 @@ use crate::disk_space::DiskWatch;
 use crate::lookup_log::LookupLog;
 use crate::peers::Links;
 use crate::peppers::Peppers;
+use crate::readiness::Readiness;
 use crate::salts::Salts;
 use crate::sandbox::Sandbox;
 use crate::shutdown::Shutdown;
@@ -76,6 +77,8 @@ pub struct Services {
     pub store: Store,
     /// The room on the disk that holds the store.
     pub disk: DiskWatch,
+    /// Whether the node's answers can be relied on.
+    pub(crate) readiness: Arc<Readiness>,
     /// Makes the salts of statements.
     pub salts: Salts,
     /// The log of look-ups.
@@ -115,6 +118,23 @@ impl Services {
     /// The time by which the node goes: that of its clock, unless that is known to be wrong.
     fn now(&self) -> Time {
         self.writer.time(self.clock.now())
+    }
+
+    /// The node's time, and the freshness of an answer that is read from the store after this call.
+    fn freshness(&self) -> (Time, v1::Freshness) {
+        let mut fresh = self.writer.freshness();
+        let (now, verdict) = (fresh.clock.time(self.clock.now()), self.readiness.judge(&fresh));
+        // Released clients know only this list, and may tolerate some members in it.
+        if !verdict.reasons.is_empty() {
+            let charters = self.charters.now();
+            let charter = charters.newest();
+            let active = charter.members.keys().copied().filter(|it| charter.has_active_feed(*it));
+            fresh.unheard = active.filter(|member| *member != self.me).collect();
+            if fresh.unheard.is_empty() {
+                fresh.unheard.push(self.me);
+            }
+        }
+        (now, responses::freshness(&fresh, verdict.into(), now))
     }
 
     /// The epoch of the pepper with which tags are made now.

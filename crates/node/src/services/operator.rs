@@ -37,6 +37,7 @@ impl Operator for Services {
         Ok(Response::new(v1::GetStatusResponse {
             member: self.me.to_string(),
             feed: self.feed.number.0,
+            readiness: Some(self.readiness.verdict().into()),
             consortium_name: charters.newest().name.clone(),
             consortium: charters.consortium().0.to_vec(),
             charter_version: charters.newest().version,
@@ -149,7 +150,7 @@ impl Operator for Services {
     }
 }
 
-fn loss(row: &LossRow) -> v1::Loss {
+pub(super) fn loss(row: &LossRow) -> v1::Loss {
     v1::Loss {
         found_at: Time::from_micros(row.found_at).map(timestamp),
         committed_at: row.committed_at.and_then(Time::from_micros).map(timestamp),

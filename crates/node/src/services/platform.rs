@@ -183,9 +183,10 @@ impl Platform for Services {
         let ((borrower, at), after) = violations.finish(asked).map_err(|e| *e)?;
         let this = self.clone();
         let logged = self.log_explanation(borrower.preferred().current)?;
+        let (_, freshness) = self.freshness();
         let mut answer = read_store(move || this.explanation(&borrower, at, (after, size))).await?;
         logged.answered(self.now(), answer.decision.iter().map(|decision| decision.apply));
-        answer.freshness = Some(responses::freshness(&self.writer.freshness(), self.now()));
+        answer.freshness = Some(freshness);
         answer.borrower.iter_mut().for_each(borrower_part::remove_reporters);
         Ok(Response::new(answer))
     }

@@ -24,8 +24,9 @@ use tonic::{Code, Status};
 use super::diagnostics::SubjectError;
 use crate::writer::Freshness;
 
-pub(super) fn freshness(fresh: &Freshness, now: Time) -> v1::Freshness {
+pub(super) fn freshness(fresh: &Freshness, readiness: v1::Readiness, now: Time) -> v1::Freshness {
     v1::Freshness {
+        readiness: Some(readiness),
         as_of: Some(timestamp(now)),
         frontier_digest: fresh.frontier.0.to_vec(),
         members_unheard: fresh.unheard.iter().map(ToString::to_string).collect(),

@@ -58,12 +58,17 @@ impl StoppedNode {
         let (charters, charter_receiver) = watch::channel(replica.charters().clone());
         let shutdown = Shutdown::channel().1;
         let (disk, _) = DiskWatch::begin(directory, &shutdown).expect("the system says it");
+        let watched = CharterWatch::new(charter_receiver);
+        let peppers = Arc::new(Peppers::new(BTreeMap::new()));
         let services = Services {
+            readiness: crate::readiness::Readiness::new(
+                feed, &writer, &watched, &disk, &peppers, &clock,
+            ),
             me: feed.member,
             feed,
             access: Access::open(None).expect("no file to read"),
-            charters: CharterWatch::new(charter_receiver),
-            peppers: Arc::new(Peppers::new(BTreeMap::new())),
+            charters: watched,
+            peppers,
             placeholders: Arc::default(),
             store,
             disk,

@@ -301,6 +301,11 @@ impl WriterHandle {
         !self.report.borrow().customers.is_empty()
     }
 
+    /// The state at the last report, without waiting for a new one.
+    pub fn last_report(&self) -> Arc<Report> {
+        self.report.borrow().clone()
+    }
+
     /// How many customers were registered without the pepper of this epoch.
     pub fn customers_before(&self, epoch: u32) -> u64 {
         self.report.borrow().customers.range(..epoch).map(|(_, count)| count).sum()

@@ -34,6 +34,7 @@ use crate::custody::last_signed::LastSigned;
 use crate::destroyer::Destructions;
 use crate::metrics::WriterMeters;
 use crate::peers::PeerEffects;
+use crate::readiness::SyncTracker;
 use crate::shutdown::Shutdown;
 use crate::threads;
 use crate::withholding::WithholdingLog;
@@ -63,7 +64,9 @@ pub fn channel(replica: &Replica, clock: &Clock) -> (WriterHandle, WriterQueue) 
     let at = clock.now();
     let (sender, queue) = queue::channel();
     let (journal_sender, journal) = watch::channel(replica.counters().journal);
-    let (freshness_sender, freshness) = watch::channel(Freshness::of(replica, replica.time(at)));
+    let time = replica.time(at);
+    let sync = SyncTracker::new(Instant::now(), report::observe(replica, time));
+    let (freshness_sender, freshness) = watch::channel(Freshness::of(replica, sync.status(), time));
     let (report_sender, report) = watch::channel(Arc::new(Report::of(replica, None, at)));
     let backlog = Arc::new(Backlog::new());
     let progress = Progress::default();
@@ -82,6 +85,7 @@ pub fn channel(replica: &Replica, clock: &Clock) -> (WriterHandle, WriterQueue) 
         journal: journal_sender,
         freshness: freshness_sender,
         report: report_sender,
+        sync,
     };
     (handle, queue)
 }
@@ -94,6 +98,7 @@ pub struct WriterQueue {
     journal: watch::Sender<u64>,
     freshness: watch::Sender<Freshness>,
     report: watch::Sender<Arc<Report>>,
+    sync: SyncTracker,
 }
 
 /// What the writer works with, beside the replica and the store.
@@ -138,7 +143,7 @@ pub fn spawn(
         clock,
         shutdown,
     } = parts;
-    let WriterQueue { queue, backlog, progress, journal, freshness, report } = queue;
+    let WriterQueue { queue, backlog, progress, journal, freshness, report, sync } = queue;
     let mut effects = EffectRunner { journal, freshness, report, peers, destructions };
     let disk = StoreDisk {
         store: store.clone(),
@@ -169,6 +174,7 @@ pub fn spawn(
             replica,
             pipeline,
             withholding: WithholdingLog::default(),
+            sync,
             meters,
             clock,
         };
@@ -198,6 +204,7 @@ struct Writer {
     next_report: Instant,
     stepped_at: Instant,
     withholding: WithholdingLog,
+    sync: SyncTracker,
     meters: WriterMeters,
     clock: Clock,
 }
@@ -344,10 +351,15 @@ impl Writer {
         if reports {
             self.next_report = begun + REPORT_EVERY;
         }
+        if ticks {
+            self.sync
+                .update(Instant::now(), report::observe(&self.replica, at), || self.replica.gaps());
+        }
         let after = AfterCommit {
             actions: effects.into_iter().map(|effect| self.with_caller(effect)).collect(),
             journal,
-            freshness: (ticks || !changes.is_empty()).then(|| Freshness::of(&self.replica, at)),
+            freshness: (ticks || !changes.is_empty())
+                .then(|| Freshness::of(&self.replica, self.sync.status(), at)),
             committed,
             report: reports.then(|| Arc::new(Report::of(&self.replica, self.due, clock))),
             report_callers,

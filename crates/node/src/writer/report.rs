@@ -8,10 +8,12 @@ use interlock_engine::replica::{
     BrakeState, ClockSample, ClockStatus, MissingHead, NotSigning, PeerView, QuotaUse, Replica,
     Withholding,
 };
-use interlock_record::{Digest, FeedHead, FeedId, MemberId, Time};
+use interlock_record::{Digest, FeedHead, FeedId, MemberId, Span, Time};
+
+use crate::readiness::{Observation, SyncStatus};
 
 /// After how long without a frame a member counts as unheard: it may know more than this node.
-const UNHEARD_AFTER_MICROS: i64 = 5_000_000;
+const UNHEARD_AFTER: Span = Span::from_secs(5);
 
 /// A snapshot of the replica's state.
 #[derive(Debug, Clone)]
@@ -93,14 +95,15 @@ pub struct Freshness {
     pub missing_statements: u64,
     /// The verdict on the node's clock.
     pub clock: ClockStatus,
+    /// Whether the node is in sync with its peers.
+    pub sync: SyncStatus,
 }
 
 impl Freshness {
-    pub(super) fn of(replica: &Replica, at: Time) -> Self {
-        let unheard = replica.heard().filter(|(_, heard)| {
-            heard.is_none_or(|heard| at.since(heard).micros() > UNHEARD_AFTER_MICROS)
-        });
+    pub(super) fn of(replica: &Replica, sync: SyncStatus, at: Time) -> Self {
+        let unheard = replica.heard().filter(|(_, heard)| *heard < Some(at.minus(UNHEARD_AFTER)));
         Self {
+            sync,
             frontier: replica.frontier_digest(),
             unheard: unheard.map(|(member, _)| member).collect(),
             unreadable_charter: replica.unreadable_charter(),
@@ -108,4 +111,17 @@ impl Freshness {
             clock: replica.clock(),
         }
     }
+}
+
+/// What the sync tracker needs to know of the replica at `time`.
+pub(super) fn observe(replica: &Replica, time: Time) -> Observation {
+    let missing_statements = replica.missing_statements();
+    let mut seen = Observation { time, peers: 0, heard: 0, announced: 0, missing_statements };
+    let since = time.minus(UNHEARD_AFTER);
+    for (member, heard_at) in replica.heard() {
+        seen.peers += 1;
+        seen.heard += usize::from(heard_at >= Some(since));
+        seen.announced += usize::from(replica.has_announced(member, since));
+    }
+    seen
 }

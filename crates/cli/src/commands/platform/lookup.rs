@@ -8,7 +8,7 @@ use interlock_record::Measure;
 use interlock_wire::v1;
 use serde::Serialize;
 
-use crate::client::{BorrowerArgs, NodeArgs, PurposeArgs, label, report_problems};
+use crate::client::{BorrowerArgs, NodeArgs, PurposeArgs, ReadinessArgs, label, report_problems};
 use crate::exit::Exit;
 use crate::output::Output;
 use crate::table::Table;
@@ -39,6 +39,8 @@ pub(crate) struct Lookup {
     at_least: Option<Measure>,
     #[command(flatten)]
     why: PurposeArgs,
+    #[command(flatten)]
+    readiness: ReadinessArgs,
     #[command(flatten)]
     node: NodeArgs,
 }
@@ -88,6 +90,7 @@ impl Lookup {
             v1::LookupRequest { subjects, applicants, partial: !is_customer, purpose, consent };
         let node = self.node.connect().await?;
         let response = node.lookup(request).await?;
+        self.readiness.check(&response.freshness)?;
         let (person, decisions) = match response.applicants.into_iter().next() {
             Some(ApplicantView { apply, decided_by, identifiers, complete, verify_identity }) => {
                 let decided_by = decided_by.map(|index| label(&labels, index));

@@ -93,6 +93,7 @@ impl Watch {
         // The node repeats "caught up" to move the cursor on; people need it once.
         let mut told_caught_up = false;
         let mut outdated = 0;
+        let mut degraded = Vec::new();
         loop {
             let message = next_message(&mut follower).await?;
             if let Some(Kind::CaughtUp(end)) = &message.kind
@@ -104,6 +105,16 @@ impl Watch {
                 ));
             }
             let Some(line) = Line::of(message) else { continue };
+            if let Update::CaughtUp { readiness: Some(verdict), .. } = &line.message
+                && verdict.reasons != degraded
+            {
+                degraded.clone_from(&verdict.reasons);
+                say(&if verdict.ready {
+                    "the node is ready".to_owned()
+                } else {
+                    format!("warning: {verdict}")
+                });
+            }
             let is_event = matches!(line.message, Update::Event(_));
             if output.is_json() {
                 output.json(&line)?;
@@ -136,7 +147,7 @@ impl Line {
         match &self.message {
             Update::State(view) => Some(state_line(view, colour)),
             Update::Event(view) => Some(event_line(view, colour)),
-            Update::CaughtUp { subjects } => {
+            Update::CaughtUp { subjects, .. } => {
                 let first = !std::mem::replace(told_caught_up, true);
                 first
                     .then(|| format!("-- caught up ({}), following", counted(*subjects, "subject")))
@@ -252,7 +263,7 @@ mod tests {
     #[test]
     fn people_are_told_once_that_it_caught_up() {
         let caught_up =
-            line(Kind::CaughtUp(v1::StateEnd { subjects: 2, outdated_customers: 0 }), "c");
+            line(Kind::CaughtUp(v1::StateEnd { subjects: 2, ..Default::default() }), "c");
         let mut told = false;
         assert!(caught_up.text(Colour::Never, &mut told).is_some());
         assert!(caught_up.text(Colour::Never, &mut told).is_none());

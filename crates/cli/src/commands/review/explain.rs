@@ -61,6 +61,8 @@ impl Explain {
             let notice = node.notice(subject, language, at).await?;
             if !notice.warning.is_empty() {
                 say(&format!("warning: do not send this notice: {}", notice.warning));
+            } else if let Some(verdict) = notice.readiness.as_ref().filter(|it| !it.ready) {
+                say(&format!("warning: do not send this notice: {verdict}"));
             }
             output.result(&notice.shown())?;
             return Ok(Exit::Done);

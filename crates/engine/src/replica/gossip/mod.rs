@@ -6,12 +6,14 @@
 
 mod divergence;
 mod frontier;
+mod gaps;
 mod lateness;
 mod own_feed;
 mod peer_choice;
 mod pull;
 mod withholding;
 
+pub use gaps::FeedGap;
 pub use lateness::{LATE_AFTER, LATE_BURST_FLAGS, LATE_BURST_WINDOW};
 pub use own_feed::OWN_FEED_PATIENCE;
 pub(crate) use own_feed::UnprovenClaim;
@@ -105,6 +107,8 @@ pub(crate) struct Peer {
     heard: u32,
     dialled: bool,
     heard_at: Option<Time>,
+    /// When it last announced heads, if it has since it connected.
+    announced_at: Option<Time>,
     level_checked_at: Option<Time>,
     pub(crate) claims: BTreeMap<FeedId, (u64, RecordId)>,
     /// Since when it has claimed records of this node's own feed that are missing here, without
@@ -190,6 +194,7 @@ impl Gossip {
     pub(crate) fn heard(&mut self, peer: MemberId, now: Time) {
         self.next_pull_check = None;
         if let Some(peer) = self.peers.get_mut(&peer) {
+            peer.announced_at.take_if(|_| peer.heard == 0);
             peer.heard += 1;
             peer.heard_at = Some(now);
             peer.delivery.heard(now);
@@ -224,6 +229,7 @@ impl Gossip {
     fn is_level_check_due(&mut self, peer: MemberId, now: Time) -> bool {
         let Some(peer) = self.peers.get_mut(&peer) else { return false };
         peer.heard_at = Some(now);
+        peer.announced_at = Some(now);
         let is_time =
             peer.level_checked_at.is_none_or(|at| now < at || at.plus(CHECK_LEVEL_EVERY) <= now);
         if is_time {

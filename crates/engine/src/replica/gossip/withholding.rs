@@ -186,6 +186,11 @@ impl PeerDelivery {
         backoff(self.undelivered_in_a_row, MAX_PULL_BACKOFF)
     }
 
+    /// Whether one of the last two pulls brought records.
+    pub(crate) const fn delivers(&self) -> bool {
+        self.undelivered_in_a_row < 2
+    }
+
     /// Whether other peers are asked first.
     pub(crate) fn is_asked_last(&self, now: Time) -> bool {
         self.asked_last_until.is_some_and(|until| now < until)

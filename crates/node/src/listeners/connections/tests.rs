@@ -34,8 +34,9 @@ fn listener(
     let (_, health) = tonic_health::server::health_reporter();
     let routes = Routes::new(health);
     let gate = Gate { access, clock: Clock::system(), at_socket: false };
+    let verdict = Arc::new(crate::readiness::Verdict::default);
     let listener =
-        ApiListener { name: "test", gate, routes, most, links: Arc::default(), shutdown };
+        ApiListener { name: "test", gate, routes, verdict, most, links: Arc::default(), shutdown };
     tokio::spawn(listener.serve(incoming));
     trigger
 }

@@ -27,6 +27,7 @@ use self::error::{HttpError, timed_out};
 use self::request::{Asked, grpc_request};
 use self::request_body::RequestBody;
 use super::counted_calls::CountedCalls;
+use crate::readiness::probes::{self, VerdictSource};
 
 /// Passes gRPC calls on as they are, and makes gRPC calls of those in JSON.
 #[derive(Clone)]
@@ -34,16 +35,20 @@ pub(super) struct JsonGateway {
     calls: CountedCalls,
     /// Whether callers need no token.
     is_open: bool,
+    verdict: VerdictSource,
 }
 
 impl JsonGateway {
-    pub(super) const fn new(calls: CountedCalls, is_open: bool) -> Self {
-        Self { calls, is_open }
+    pub(super) const fn new(calls: CountedCalls, is_open: bool, verdict: VerdictSource) -> Self {
+        Self { calls, is_open, verdict }
     }
 
     async fn answer(mut self, request: Request<Body>) -> Result<Response<Body>, HttpError> {
         let (head, body) = request.into_parts();
         let body = RequestBody::new(&head, body);
+        if let Some(response) = probes::http(&head.method, head.uri.path(), &*self.verdict) {
+            return Ok(response.map(Body::new));
+        }
         if head.method == Method::GET && head.uri.path() == openapi::PATH {
             return Ok(json(openapi::OPENAPI.clone()));
         }

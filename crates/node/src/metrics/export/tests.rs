@@ -44,6 +44,7 @@ fn full() -> String {
         refused: vec![("BAD_SIGNATURE", 21)],
     };
     let scrape = Scrape {
+        verdict: Verdict::default(),
         report: Arc::new(Report {
             due: None,
             heads: Vec::new(),

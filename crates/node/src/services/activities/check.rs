@@ -3,12 +3,13 @@
 use interlock_engine::local::{IdentifierTags, Mode};
 use interlock_engine::replica::StatementOutcome;
 use interlock_record::{Activity, ActivityKind, Statement, SubjectTag, Time};
-use interlock_wire::{Violations, v1};
-use tonic::Status;
+use interlock_wire::{Violations, timestamp, v1};
+use tonic::{Code, Status};
+use tonic_types::StatusExt as _;
 
 use super::super::borrower::{Applicant, Names, Resolver, Timing, Usage};
 use super::super::requests::{Draft, Validated, non_empty};
-use super::super::{Services, read_store, responses};
+use super::super::{Services, read_store};
 use super::drafts::{check_encoding, journey, observed_at};
 
 /// An application as it is recorded.
@@ -104,18 +105,29 @@ impl Services {
         let texts = (request.purpose, request.consent);
         let logged = self.log_lookup(&resolver, texts, std::slice::from_ref(&applicant))?;
         let subject = activity.subject;
-        let mut answer = v1::CheckApplicationResponse::default();
+        let mut answer =
+            v1::CheckApplicationResponse { recorded: Some(false), ..Default::default() };
         let mut at = self.now();
         let is_simulated = self.settings.mode == Mode::Simulated;
         if !is_simulated {
             let draft = Draft::new(0, Statement::Activity(activity), recorded);
-            let published = self.write(None, &[draft], None).await?;
-            at = at.max(published.time);
-            answer.activity =
-                published.statements.first().map_or_else(Vec::new, |id| id.0.to_vec());
-            let outcome = published.outcomes.first();
-            answer.known = matches!(outcome, Some(StatementOutcome::NoEffect { .. }));
+            match self.write(None, &[draft], None).await {
+                Ok(published) => {
+                    at = at.max(published.time);
+                    answer.activity =
+                        published.statements.first().map_or_else(Vec::new, |id| id.0.to_vec());
+                    let outcome = published.outcomes.first();
+                    answer.known = matches!(outcome, Some(StatementOutcome::NoEffect { .. }));
+                    answer.recorded = Some(true);
+                }
+                Err(error) if request.allow_unrecorded && error.code() != Code::InvalidArgument => {
+                    answer.not_recorded_reason =
+                        error.get_details_error_info().ok_or(error)?.reason;
+                }
+                Err(error) => return Err(error),
+            }
         }
+        let freshness = Some(v1::Freshness { as_of: Some(timestamp(at)), ..self.freshness().1 });
         let this = self.clone();
         let (decision, mut counts) = read_store(move || {
             let profile = this.profile(&applicant.borrower)?;
@@ -128,7 +140,6 @@ impl Services {
         logged.answered(at, identifiers.iter().map(|decision| decision.apply));
         // A simulated node records nothing, and counts the application for this answer only.
         counts.lenders += u32::from(is_simulated);
-        let freshness = Some(responses::freshness(&self.writer.freshness(), at));
         let counts = Some(counts);
         Ok(v1::CheckApplicationResponse {
             apply,

@@ -10,7 +10,7 @@ use tonic::Status;
 
 use super::super::Services;
 use super::super::journal_stream::{
-    Cursor, JournalRange, MAX_WAITING, last_before, send_journal, stream,
+    Cursor, Heartbeat, JournalRange, MAX_WAITING, last_before, send_journal, stream,
 };
 use super::super::requests;
 
@@ -52,7 +52,8 @@ pub(super) async fn watch_journal(
                 detail: detail(&entry.event).to_string(),
             })
         };
-        send_journal(&services, range, &sender, message, |_| None).await
+        let heartbeat = Heartbeat { verdict: services.readiness.verdict(), message: |_, _| None };
+        send_journal(&services, range, &sender, message, heartbeat).await
     }))
 }
 

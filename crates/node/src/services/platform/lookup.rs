@@ -73,8 +73,7 @@ impl Services {
         let people = read_people(&resolver, &mut request).map_err(|e| *e)?;
         // What is decided after this moment is told to those who go on from the cursor.
         let journal = *self.writer.watch_journal().borrow();
-        let fresh = self.writer.freshness();
-        let at = fresh.clock.time(self.clock.now());
+        let (at, freshness) = self.freshness();
         let tags: Vec<SubjectTag> = people.iter().flat_map(|it| it.borrower.tags()).collect();
         self.sandbox.disturb(tags.iter().copied()).await?;
         let logged = self.log_lookup(&resolver, (request.purpose, request.consent), &people)?;
@@ -95,7 +94,7 @@ impl Services {
         Ok(v1::LookupResponse {
             decisions: answers.into_iter().filter_map(|mut it| it.identifiers.pop()).collect(),
             applicants,
-            freshness: Some(responses::freshness(&fresh, at)),
+            freshness: Some(freshness),
             cursor: Cursor::new(&self.store, journal).to_string(),
         })
     }

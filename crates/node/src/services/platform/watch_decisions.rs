@@ -17,7 +17,8 @@ use tonic::Status;
 
 use super::super::borrower::Borrower;
 use super::super::journal_stream::{
-    Cursor, JournalRange, MAX_WAITING, MessageSender, send_journal, send_journal_pages, stream,
+    Cursor, Heartbeat, JournalRange, MAX_WAITING, MessageSender, send_journal, send_journal_pages,
+    stream,
 };
 use super::super::{
     Services, SubjectScan, decode_row, read_for_stream, requests, responses, shutting_down,
@@ -25,6 +26,7 @@ use super::super::{
 
 use super::watch_customers::{customers_events, customers_state};
 use super::watch_people::WatchedPeople;
+use crate::readiness::Verdict;
 
 /// How long the state of customers waits at most for records that others have and the node lacks.
 const CATCH_UP_PATIENCE: Duration = Duration::from_secs(60);
@@ -105,6 +107,7 @@ async fn send_decisions(
         }
         start = *services.writer.watch_journal().borrow();
     }
+    let verdict = services.readiness.verdict();
     if with_state {
         // The state may include changes after `start`. The client gets them once more as events.
         match send_state(services, &filter, sender).await {
@@ -113,9 +116,11 @@ async fn send_decisions(
         }
     }
     let cursor = |number| Cursor::new(&services.store, number).to_string();
-    let caught_up = |number, subjects| Message {
+    let caught_up = |number, subjects, verdict: Verdict| Message {
         kind: Some(v1::watch_decisions_response::Kind::CaughtUp(v1::StateEnd {
             subjects,
+            readiness: Some(verdict.into()),
+            loss: services.writer.last_report().loss.as_ref().map(super::super::operator::loss),
             outdated_customers: if filter.customers {
                 services.writer.customers_before(services.epoch())
             } else {
@@ -124,14 +129,15 @@ async fn send_decisions(
         })),
         cursor: cursor(number),
     };
-    if sender.send(Ok(caught_up(start, subjects))).await.is_err() {
+    if sender.send(Ok(caught_up(start, subjects, verdict.clone()))).await.is_err() {
         return None;
     }
     let message = |(number, event)| {
         let kind = Some(v1::watch_decisions_response::Kind::Event(event));
         Message { kind, cursor: cursor(number) }
     };
-    let heartbeat = |number| Some(caught_up(number, 0));
+    let heartbeat =
+        Heartbeat { verdict, message: |number, verdict| Some(caught_up(number, 0, verdict)) };
     let changes = JournalRange::after(start, EntryFilter::Changes);
     if filter.customers || filter.people.is_some() {
         let messages = |page: Arc<JournalPage>| {

@@ -1,6 +1,7 @@
 //! The node itself: whether it runs and signs, and what it says is wrong.
 
 use interlock_client::Client;
+use interlock_client::view::ReadinessView;
 use interlock_i18n::{Message, msg};
 use interlock_record::Span;
 use interlock_wire::v1;
@@ -47,6 +48,7 @@ pub(super) fn check(site: &Site<'_>, status: &v1::GetStatusResponse, findings: &
     let is_clock_wrong = clock::check_compared(&clock, &site.users, findings);
     check_signing(site, status, is_clock_wrong, findings);
     check_records(site, status, findings);
+    findings.extend(status.readiness.clone().map(|verdict| readiness(&verdict.into())));
     if !status.not_listening.is_empty() {
         let finding = Finding::wrong(
             "ADDRESS",
@@ -69,6 +71,19 @@ pub(super) fn check(site: &Site<'_>, status: &v1::GetStatusResponse, findings: &
                 see = see(manual::CHARTER_FORK)
             ),
         ));
+    }
+}
+
+/// Only a warning: a catch-up ends by itself, and other checks report the lasting causes as faults.
+fn readiness(verdict: &ReadinessView) -> Finding {
+    match verdict.warning() {
+        None => Finding::good("READINESS", msg!(doctor_ready)),
+        Some(warning) => Finding::warning(
+            "READINESS",
+            warning,
+            msg!(doctor_degraded_why),
+            see(manual::READINESS),
+        ),
     }
 }
 

@@ -8,8 +8,8 @@ use interlock_record::{IdType, Measure};
 use interlock_wire::v1;
 use serde::Serialize;
 
-use crate::client::{BorrowerArgs, NodeArgs, PurposeArgs, label, report_problems};
-use crate::exit::Exit;
+use crate::client::{BorrowerArgs, NodeArgs, PurposeArgs, ReadinessArgs, label, report_problems};
+use crate::exit::{Exit, say};
 use crate::output::Output;
 use crate::term::{term, wire};
 use crate::view::Render;
@@ -43,13 +43,19 @@ pub(crate) struct Check {
     /// Exit with code 1 if the measure to apply is at least this severe.
     #[arg(long, value_name = "MEASURE", ignore_case = true, value_parser = term::<Measure>())]
     at_least: Option<Measure>,
+    /// Answer even if the node cannot record the application now.
+    #[arg(long)]
+    allow_unrecorded: bool,
     #[command(flatten)]
     why: PurposeArgs,
+    #[command(flatten)]
+    readiness: ReadinessArgs,
     #[command(flatten)]
     node: NodeArgs,
 }
 
 #[derive(Debug, Serialize)]
+#[expect(clippy::struct_excessive_bools, reason = "the fields are the JSON format")]
 struct Answer {
     apply: Term<Measure>,
     /// The argument that brings it.
@@ -63,6 +69,7 @@ struct Answer {
     activity: String,
     /// Whether it had been recorded before.
     known: bool,
+    recorded: bool,
     freshness: FreshnessView,
 }
 
@@ -72,6 +79,7 @@ impl Check {
         let request = v1::CheckApplicationRequest {
             applicant: Some(applicant),
             partial: true,
+            allow_unrecorded: self.allow_unrecorded,
             id_type: self.id_type.map_or(0, wire),
             case_ref: self.case_ref,
             journey: self.journey,
@@ -80,8 +88,21 @@ impl Check {
             ..Default::default()
         };
         let node = self.node.connect().await?;
-        let ApplicationView { applicant, seen, activity, known, freshness } =
-            node.check_application(request).await?;
+        let ApplicationView {
+            applicant,
+            seen,
+            activity,
+            known,
+            recorded,
+            not_recorded_reason,
+            freshness,
+        } = node.check_application(request).await?;
+        self.readiness.check(&freshness)?;
+        if let Some(reason) = not_recorded_reason {
+            say(&format!(
+                "warning: the application was not recorded ({reason}); repeat this check later so that it counts"
+            ));
+        }
         let is_well_formed = report_problems(&labels, &applicant.identifiers);
         let ApplicantView { apply, decided_by, complete, verify_identity, .. } = applicant;
         let is_grave = self.at_least.is_some_and(|least| apply >= least);
@@ -94,6 +115,7 @@ impl Check {
             verify_identity,
             activity,
             known,
+            recorded,
             freshness,
         })?;
         if !is_well_formed {

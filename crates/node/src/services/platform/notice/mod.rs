@@ -257,6 +257,7 @@ impl Services {
         at: Time,
         language: Language,
     ) -> Result<v1::GetNoticeResponse, LedgerFault> {
+        let readiness = Some(self.readiness.verdict().into());
         let explained = self.explanation(asked, at, (None, 1))?;
         let borrower = explained.borrower.unwrap_or_default();
         let v1::SubjectDecision { warning, warning_diagnostic, .. } =
@@ -264,6 +265,7 @@ impl Services {
         Ok(v1::GetNoticeResponse {
             warning,
             warning_diagnostic,
+            readiness,
             text: text(&borrower, language, &self.time_zone),
             time_zone: self.time_zone.iana_name().unwrap_or("UTC").to_owned(),
             borrower: Some(borrower),

@@ -1,0 +1,42 @@
+//! A node's readiness verdict.
+
+use std::fmt;
+
+use interlock_i18n::{Language, Message, msg};
+use interlock_wire::v1;
+use serde::Serialize;
+
+use super::DegradedReason;
+
+/// Whether a node's answers can be relied on.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct ReadinessView {
+    /// If false, an answer may miss a measure or report one that has ended.
+    pub ready: bool,
+    /// Why the node is degraded.
+    pub reasons: Vec<DegradedReason>,
+}
+
+impl ReadinessView {
+    /// A sentence that says why the node is degraded; `None` if it is ready.
+    pub fn warning(&self) -> Option<Message> {
+        let reasons = self.reasons.iter().map(|reason| msg!(degraded_reason, reason));
+        Some(msg!(degraded, reasons = Message::list(reasons, msg!(separator_items))?))
+    }
+}
+
+impl From<v1::Readiness> for ReadinessView {
+    fn from(v1::Readiness { ready, reasons }: v1::Readiness) -> Self {
+        let reason = |number| v1::DegradedReason::try_from(number).unwrap_or_default().into();
+        Self { ready, reasons: reasons.into_iter().map(reason).collect() }
+    }
+}
+
+impl fmt::Display for ReadinessView {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.warning() {
+            Some(warning) => f.write_str(&warning.text(Language::English)),
+            None => f.write_str("ready"),
+        }
+    }
+}

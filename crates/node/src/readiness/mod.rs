@@ -1,0 +1,147 @@
+//! The readiness verdict: whether this node's answers can be relied on, and if not, why.
+//!
+//! Every answer, probe and metric takes it from `Readiness::judge`.
+
+pub(crate) mod probes;
+mod sync;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use interlock_record::{FeedId, Span};
+use interlock_wire::v1::{self, DegradedReason};
+use tokio::sync::watch;
+
+pub use self::sync::SyncStatus;
+pub(crate) use self::sync::{Observation, SyncTracker};
+use crate::charter_watch::CharterWatch;
+use crate::clock::Clock;
+use crate::disk_space::DiskWatch;
+use crate::peppers::Peppers;
+use crate::shutdown::Shutdown;
+use crate::writer::{Freshness, WriterHandle};
+
+/// How often the verdict is published to those who wait for it to change.
+const PUBLISH_INTERVAL: Duration = Duration::from_millis(100);
+
+/// The node's readiness at one instant.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct Verdict {
+    /// Why the node is degraded; empty if it is ready.
+    pub reasons: Vec<DegradedReason>,
+    /// Whether it is about to stop. Its answers are still right.
+    pub is_draining: bool,
+}
+
+impl Verdict {
+    /// Whether a load balancer should use this node. Faults that all of a member's nodes would share
+    /// do not count, because a degraded answer is better than none.
+    pub(crate) fn accepts_traffic(&self) -> bool {
+        let is_local =
+            |reason: &_| matches!(reason, DegradedReason::Behind | DegradedReason::Clock);
+        !self.is_draining && !self.reasons.iter().any(is_local)
+    }
+
+    fn names(&self) -> Vec<&'static str> {
+        self.reasons.iter().copied().map(reason_name).collect()
+    }
+}
+
+impl From<Verdict> for v1::Readiness {
+    fn from(Verdict { reasons, .. }: Verdict) -> Self {
+        Self { ready: reasons.is_empty(), reasons: reasons.into_iter().map(Into::into).collect() }
+    }
+}
+
+/// A reason's name in logs, probes and metrics.
+pub(crate) fn reason_name(reason: DegradedReason) -> &'static str {
+    reason.as_str_name().trim_start_matches("DEGRADED_REASON_")
+}
+
+/// What the verdict depends on.
+#[derive(Debug)]
+pub(crate) struct Readiness {
+    feed: FeedId,
+    writer: WriterHandle,
+    charters: CharterWatch,
+    peppers: Arc<Peppers>,
+    disk: DiskWatch,
+    clock: Clock,
+    /// The verdict as of its last change.
+    pub published: watch::Sender<Verdict>,
+}
+
+impl Readiness {
+    pub(crate) fn new(
+        feed: FeedId,
+        writer: &WriterHandle,
+        charters: &CharterWatch,
+        disk: &DiskWatch,
+        peppers: &Arc<Peppers>,
+        clock: &Clock,
+    ) -> Arc<Self> {
+        let (writer, charters, disk) = (writer.clone(), charters.clone(), disk.clone());
+        let (peppers, clock, published) =
+            (peppers.clone(), clock.clone(), watch::Sender::default());
+        Arc::new(Self { feed, writer, charters, peppers, disk, clock, published })
+    }
+
+    /// The verdict now.
+    pub(crate) fn verdict(&self) -> Verdict {
+        self.judge(&self.writer.freshness())
+    }
+
+    /// The verdict, given the writer's latest state.
+    pub(crate) fn judge(&self, fresh: &Freshness) -> Verdict {
+        let charters = self.charters.now();
+        let epoch = charters.at(fresh.clock.time(self.clock.now())).pepper_epoch;
+        let lacks_pepper = self.peppers.of(epoch).is_none()
+            || !self.peppers.missing_before(epoch, &charters).is_empty();
+        let is_removed = charters.feed(self.feed).is_none_or(|feed| feed.last.is_some());
+        let is_outdated = fresh.unreadable_charter.is_some();
+        // These two never catch up, and say why instead.
+        let is_behind = fresh.sync.is_behind && !is_removed && !is_outdated;
+        let is_stalled = fresh.sync.checked_at.elapsed() > sync::MAX_LAG;
+        let checks = [
+            (DegradedReason::Behind, is_behind || is_stalled),
+            (DegradedReason::Isolated, fresh.sync.is_isolated && !is_removed),
+            (DegradedReason::Clock, fresh.clock.state.is_wrong()),
+            (DegradedReason::Disk, self.disk.is_full()),
+            (DegradedReason::MissingPepper, lacks_pepper),
+            (DegradedReason::MissingContent, fresh.sync.lacks_content),
+            (DegradedReason::UnreadableCharter, is_outdated),
+            (DegradedReason::Removed, is_removed),
+        ];
+        Verdict {
+            reasons: checks
+                .into_iter()
+                .filter_map(|(reason, fails)| fails.then_some(reason))
+                .collect(),
+            is_draining: self.published.borrow().is_draining,
+        }
+    }
+
+    /// After `stop`, fails the probes for `delay` while the node still answers.
+    pub(crate) async fn drain_after(&self, stop: impl Future<Output = ()>, delay: Option<Span>) {
+        stop.await;
+        self.published.send_modify(|verdict| verdict.is_draining = true);
+        if let Some(delay) = delay {
+            tokio::time::sleep(Duration::from_micros(delay.micros().unsigned_abs())).await;
+        }
+    }
+
+    /// Publishes and logs each change of the verdict until the node shuts down.
+    pub(crate) async fn publish(self: Arc<Self>, shutdown: Shutdown) {
+        loop {
+            let verdict = self.verdict();
+            if self.published.borrow().reasons != verdict.reasons {
+                tracing::info!(degraded = ?verdict.names(), "readiness changed");
+                self.published.send_modify(|last| last.reasons = verdict.reasons);
+            }
+            tokio::select! {
+                () = tokio::time::sleep(PUBLISH_INTERVAL) => {}
+                () = shutdown.begun() => return,
+            }
+        }
+    }
+}

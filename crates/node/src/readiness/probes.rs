@@ -1,0 +1,89 @@
+//! Probes for load balancers and orchestrators: `/healthz`, `/readyz` and gRPC health.
+
+use std::sync::Arc;
+
+use http_body_util::Full;
+use hyper::body::Bytes;
+use hyper::header::{CACHE_CONTROL, CONTENT_TYPE, HeaderValue};
+use hyper::{Method, Response, StatusCode};
+use serde_json::json;
+use tokio::sync::watch;
+use tonic_health::ServingStatus;
+use tonic_health::server::HealthReporter;
+
+use super::Verdict;
+use crate::shutdown::Shutdown;
+
+/// The services that answer about borrowers. Their health follows `/readyz`.
+pub(crate) const BORROWER_SERVICES: [&str; 6] = [
+    "interlock.v1.Platform",
+    "interlock.v1.Customers",
+    "interlock.v1.Activities",
+    "interlock.v1.Loans",
+    "interlock.v1.Review",
+    "interlock.v1.Proof",
+];
+/// The services that operators need to repair a node. They are healthy while it runs.
+pub(crate) const OPERATOR_SERVICES: [&str; 4] = [
+    "interlock.v1.Operator",
+    "interlock.v1.Governance",
+    "interlock.v1.Backup",
+    "interlock.v1.Access",
+];
+
+/// Returns the current verdict.
+pub(crate) type VerdictSource = Arc<dyn Fn() -> Verdict + Send + Sync>;
+
+/// Answers an HTTP request if it is a probe. Probes need no token.
+pub(crate) fn http(
+    method: &Method,
+    path: &str,
+    verdict: impl Fn() -> Verdict,
+) -> Option<Response<Full<Bytes>>> {
+    let (passes, body) = match (method, path) {
+        (&Method::GET | &Method::HEAD, "/healthz") => (true, json!({ "alive": true })),
+        (&Method::GET | &Method::HEAD, "/readyz") => {
+            let verdict = verdict();
+            let (reasons, draining) = (verdict.names(), verdict.is_draining);
+            let body =
+                json!({ "ready": reasons.is_empty(), "reasons": reasons, "draining": draining });
+            (verdict.accepts_traffic(), body)
+        }
+        _ => return None,
+    };
+    let body = if method == Method::HEAD { String::new() } else { format!("{body}\n") };
+    let mut response = Response::new(Full::from(body));
+    *response.status_mut() = if passes { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE };
+    response.headers_mut().insert(CONTENT_TYPE, HeaderValue::from_static("application/json"));
+    response.headers_mut().insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
+    Some(response)
+}
+
+/// Sets the gRPC health of every service, and of the whole node, whose name is empty.
+pub(crate) async fn set_health(health: &HealthReporter, verdict: &Verdict) {
+    let status =
+        if verdict.accepts_traffic() { ServingStatus::Serving } else { ServingStatus::NotServing };
+    for service in BORROWER_SERVICES.into_iter().chain([""]) {
+        health.set_service_status(service, status).await;
+    }
+    for service in OPERATOR_SERVICES {
+        health.set_service_status(service, ServingStatus::Serving).await;
+    }
+}
+
+/// Keeps gRPC health in step with the verdict until the node shuts down.
+pub(crate) async fn update_health(
+    health: HealthReporter,
+    mut verdicts: watch::Receiver<Verdict>,
+    shutdown: Shutdown,
+) {
+    loop {
+        tokio::select! {
+            biased;
+            Ok(()) = verdicts.changed() => {}
+            () = shutdown.begun() => return,
+        }
+        let verdict = verdicts.borrow_and_update().clone();
+        set_health(&health, &verdict).await;
+    }
+}

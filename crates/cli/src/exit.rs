@@ -54,7 +54,7 @@ Exit codes:
      sim play found a decision that differs from the simulation
   2  invalid command line; nothing was done
   3  invalid input file or value; nothing was sent
-  4  the node is unreachable, did not respond in time, or failed --require-ready
+  4  the node is unreachable, did not respond in time, or is not ready
   5  the node rejected the request, or some of its rows or flags
   6  interrupted, or a confirmation prompt was declined
   7  timed out while waiting for a condition

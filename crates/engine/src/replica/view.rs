@@ -81,6 +81,11 @@ impl Replica {
         gossip.gaps(charters, heads, forks)
     }
 
+    /// Before the first step: whether the operator has said not to wait for peers.
+    pub const fn is_forced_start(&self) -> bool {
+        self.publisher.gate.is_forced_start()
+    }
+
     /// The verdict on this node's clock.
     pub const fn clock(&self) -> ClockStatus {
         self.feeds.clock.status()

@@ -77,10 +77,24 @@ impl SyncTracker {
     pub(crate) fn new(now: Instant, seen: Observation) -> Self {
         let (is_behind, lacks_content) = (seen.peers > 0, seen.missing_statements > 0);
         Self {
-            status: SyncStatus { is_behind, is_isolated: false, lacks_content, checked_at: now },
+            status: SyncStatus {
+                is_behind,
+                is_isolated: seen.peers >= 2,
+                lacks_content,
+                checked_at: now,
+            },
             phase: Phase::AwaitingHeads { from: now },
             samples: VecDeque::new(),
             content: Some((seen.missing_statements, now)),
+        }
+    }
+
+    /// Assumes that the peers are down. The catch-up begins when one connects.
+    pub(crate) fn without_waiting(self) -> Self {
+        Self {
+            status: SyncStatus { is_behind: false, ..self.status },
+            phase: Phase::Disconnected,
+            ..self
         }
     }
 

@@ -66,6 +66,7 @@ pub fn channel(replica: &Replica, clock: &Clock) -> (WriterHandle, WriterQueue) 
     let (journal_sender, journal) = watch::channel(replica.counters().journal);
     let time = replica.time(at);
     let sync = SyncTracker::new(Instant::now(), report::observe(replica, time));
+    let sync = if replica.is_forced_start() { sync.without_waiting() } else { sync };
     let (freshness_sender, freshness) = watch::channel(Freshness::of(replica, sync.status(), time));
     let (report_sender, report) = watch::channel(Arc::new(Report::of(replica, None, at)));
     let backlog = Arc::new(Backlog::new());

@@ -168,6 +168,10 @@ impl SigningGate {
         true
     }
 
+    pub(crate) const fn is_forced_start(&self) -> bool {
+        self.forced.is_some()
+    }
+
     /// The journal event for a forced start, returned once.
     pub(crate) fn take_forced_start(&mut self) -> Option<JournalEvent> {
         let given_up = self.given_up;

@@ -16,6 +16,7 @@ mod users;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use interlock_client::view::ReadinessView;
 use interlock_i18n::{Language, msg};
 use interlock_node::Config;
 use interlock_wire::v1;
@@ -53,12 +54,14 @@ pub(crate) struct Doctor {
 struct Summary {
     wrong: usize,
     warnings: usize,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    readiness: Option<ReadinessView>,
 }
 
 impl Doctor {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let language = self.lang.unwrap_or_else(language::of_environment);
-        let findings = examine(&self.config).await?;
+        let (findings, readiness) = examine(&self.config).await?;
         for finding in &findings {
             if output.is_json() {
                 output.json(&finding.view(language))?;
@@ -67,7 +70,8 @@ impl Doctor {
             }
         }
         let count = |state| findings.iter().filter(|finding| finding.state == state).count();
-        let summary = Summary { wrong: count(State::Wrong), warnings: count(State::Warning) };
+        let summary =
+            Summary { wrong: count(State::Wrong), warnings: count(State::Warning), readiness };
         if output.is_json() {
             output.json(&summary)?;
         } else {
@@ -77,15 +81,15 @@ impl Doctor {
     }
 }
 
-/// Looks at everything.
-pub(super) async fn examine(path: &Path) -> anyhow::Result<Vec<Finding>> {
+/// Runs all checks. Also returns the readiness verdict of a running node.
+pub(super) async fn examine(path: &Path) -> anyhow::Result<(Vec<Finding>, Option<ReadinessView>)> {
     let mut findings = Vec::new();
-    let Some(config) = files::load(path, &mut findings) else { return Ok(findings) };
+    let Some(config) = files::load(path, &mut findings) else { return Ok((findings, None)) };
     let node = node_of(&config).await?;
     let site = Site { path, config: &config, users: Users::of(&config, node.is_some()) };
     if !site.users.see_all() {
         findings.push(files::other_user(path, Some(&site.users)));
-        return Ok(findings);
+        return Ok((findings, None));
     }
     access::check(&site, &mut findings);
     let status = match &node {
@@ -102,7 +106,7 @@ pub(super) async fn examine(path: &Path) -> anyhow::Result<Vec<Finding>> {
         clock::check_synchronised(&site.users, &mut findings);
         ports::check(&site, &mut findings);
         running::not_running(&site, &mut findings);
-        return Ok(findings);
+        return Ok((findings, None));
     };
     running::check(&site, &status, &mut findings);
     peers::check(&site, &status, &node.call(&v1::ListPeersRequest {}).await?.peers, &mut findings);
@@ -111,7 +115,11 @@ pub(super) async fn examine(path: &Path) -> anyhow::Result<Vec<Finding>> {
     if !status.stepped_clock {
         running::check_backup(&node, &site, &mut findings).await;
     }
-    Ok(findings)
+    let readiness = status.readiness.map(ReadinessView::from);
+    if let Some(verdict) = &readiness {
+        running::check_readiness(verdict, &mut findings);
+    }
+    Ok((findings, readiness))
 }
 
 /// `interlock node run --check`: says what would keep a node from starting, as far as its files show that.
@@ -150,11 +158,14 @@ pub(super) fn check_files(path: &Path, output: &mut Output) -> anyhow::Result<Ex
 
 impl Summary {
     fn text(&self, language: Language) -> String {
-        let Self { wrong, warnings } = self;
+        let Self { wrong, warnings, readiness } = self;
         let summary = match wrong + warnings {
             0 => msg!(doctor_summary_healthy),
             _ => msg!(doctor_summary, wrong, warnings),
         };
-        summary.text(language)
+        let degraded = readiness.as_ref().filter(|_| *wrong > 0).and_then(ReadinessView::warning);
+        let lines: Vec<_> =
+            degraded.into_iter().chain([summary]).map(|it| it.text(language)).collect();
+        lines.join("\n")
     }
 }

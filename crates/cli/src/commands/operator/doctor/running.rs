@@ -48,7 +48,6 @@ pub(super) fn check(site: &Site<'_>, status: &v1::GetStatusResponse, findings: &
     let is_clock_wrong = clock::check_compared(&clock, &site.users, findings);
     check_signing(site, status, is_clock_wrong, findings);
     check_records(site, status, findings);
-    findings.extend(status.readiness.clone().map(|verdict| readiness(&verdict.into())));
     if !status.not_listening.is_empty() {
         let finding = Finding::wrong(
             "ADDRESS",
@@ -74,16 +73,17 @@ pub(super) fn check(site: &Site<'_>, status: &v1::GetStatusResponse, findings: &
     }
 }
 
-/// Only a warning: a catch-up ends by itself, and other checks report the lasting causes as faults.
-fn readiness(verdict: &ReadinessView) -> Finding {
+/// Warns of a degraded node, unless a fault has been found already. One cause gets one finding.
+pub(super) fn check_readiness(verdict: &ReadinessView, findings: &mut Vec<Finding>) {
     match verdict.warning() {
-        None => Finding::good("READINESS", msg!(doctor_ready)),
-        Some(warning) => Finding::warning(
+        None => findings.push(Finding::good("READINESS", msg!(doctor_ready))),
+        Some(_) if findings.iter().any(|finding| finding.state == State::Wrong) => {}
+        Some(warning) => findings.push(Finding::warning(
             "READINESS",
             warning,
             msg!(doctor_degraded_why),
             see(manual::READINESS),
-        ),
+        )),
     }
 }
 

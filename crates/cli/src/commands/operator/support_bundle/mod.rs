@@ -144,7 +144,7 @@ fn file_name(now: Time) -> PathBuf {
 }
 
 async fn findings(config: &Path) -> anyhow::Result<String> {
-    let findings = examine(config).await?;
+    let (findings, _) = examine(config).await?;
     let lines: Vec<String> =
         findings.iter().map(|finding| finding.text(Language::English)).collect();
     Ok(lines.join("\n") + "\n")

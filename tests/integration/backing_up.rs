@@ -6,7 +6,7 @@ use std::process::Output;
 use interlock_wire::v1::{self, DecisionChange::Effective, Measure, Severity};
 use sha2::Digest as _;
 
-use crate::calls::{flag, raising, tag};
+use crate::calls::{flag, instant, raising, tag};
 use crate::consortium::{Consortium, run};
 use crate::hostile::reason;
 use crate::node::{Node, program};
@@ -88,6 +88,39 @@ async fn a_restored_node_knows_what_it_knew_and_catches_up() {
     let request = v1::WatchJournalRequest { cursor: before, ..Default::default() };
     let status = acme.operator().await.watch_journal(request).await.expect_err("another store's");
     assert_eq!(reason(&status), "CURSOR_OF_OTHER_STORE");
+}
+
+#[tokio::test]
+async fn a_restore_raises_the_alarm_until_it_is_acknowledged() {
+    let mut consortium = Consortium::start(&["acme"], 1).await;
+    let acme = &mut consortium.nodes[0];
+    let file = back_up(acme, "one.backup");
+    for is_new_machine in [false, true] {
+        acme.kill();
+        std::fs::remove_dir_all(acme.path("data")).expect("the store exists");
+        if is_new_machine {
+            std::fs::remove_file(acme.path("last-signed.commit")).expect("the file exists");
+        }
+        let report = restored(&file, acme, &[]);
+        assert_eq!(report["loss"]["kinds"][0], "CUSTOMERS", "{report}");
+        acme.start();
+        acme.answers().await;
+        let loss = acme.status().await.loss.expect("the alarm is raised");
+        assert_eq!(report["loss"]["since"], instant(loss.since).to_string());
+        assert_eq!(loss.committed_at.is_none(), is_new_machine);
+        acme.kill();
+        acme.start();
+        acme.answers().await;
+        assert_eq!(acme.status().await.loss, Some(loss));
+
+        let status = run(&["status", "--node", &acme.api()]);
+        assert!(status.contains("missing: customers, manual actions, audit log"), "{status}");
+        let doctor = program().args(["doctor", "--config"]).arg(acme.path("node.toml")).output();
+        let doctor = String::from_utf8(doctor.expect("the program starts").stdout).expect("UTF-8");
+        assert!(doctor.contains("lost data committed between"), "{doctor}");
+        run(&["store", "acknowledge", "--reason", "entered again", "--node", &acme.api()]);
+        assert_eq!(acme.status().await.loss, None);
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -682,7 +682,12 @@ doctor_not_signing_fix =
     { $command }
     shows which members it is waiting for. For the meaning of each reason, { $see }
 doctor_lost_commits = the store has lost committed data
-doctor_lost_commits_why = decisions may be missing on this node
+doctor_lost_commits_between = the store has lost data committed between { $since } and { $until }
+doctor_lost_commits_why = customers, overrides and other manual actions, audit entries and loan states may be missing, so measures may be wrong
+doctor_restored_fix =
+    a backup was restored. Import the customers, repeat that period's manual actions and loan reports, then run:
+    { $command }
+    { $see }
 doctor_lost_commits_fix =
     if a disk is not mounted, stop the node and mount it. Otherwise re-enter the manual actions, then run:
     { $command }

@@ -659,7 +659,12 @@ doctor_not_signing_fix =
     { $command }
     可查看正在等待哪些机构。各种原因的含义{ $see }
 doctor_lost_commits = 存储丢失了已落盘的数据
-doctor_lost_commits_why = 本节点可能缺少部分决定
+doctor_lost_commits_between = 存储丢失了 { $since } 至 { $until } 期间已落盘的数据
+doctor_lost_commits_why = 客户名单、人工操作、审计记录和贷款状态可能缺失，措施可能因此有误
+doctor_restored_fix =
+    本节点从备份恢复。请重新导入客户，重做该期间的人工操作并重新上报贷款，然后执行：
+    { $command }
+    { $see }
 doctor_lost_commits_fix =
     如果有磁盘未挂载，请停止节点并挂载；否则请重新录入人工操作，然后执行：
     { $command }

@@ -325,12 +325,13 @@ fn open_store(
         store.compare(&last, random()?, clock.now())?;
     }
     store.bind(consortium)?;
+    store.note_restore(last_commit.last().as_ref(), clock.now())?;
     last_commit.follow(&store)?;
     if let Some(loss) = store.loss()? {
         tracing::error!(
             entries = loss.entries,
             records = loss.records,
-            "the store has lost commits: `interlock store acknowledge` says what that means"
+            "the store has lost commits: `interlock status` names the period and the data"
         );
     }
     if let Err(error) = interlock_store::protect(&config.data) {

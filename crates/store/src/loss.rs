@@ -3,8 +3,8 @@
 //! RocksDB numbers every row that is written. The number only grows while a store exists, whatever
 //! is flushed, compacted or purged, so a store that has a lower one than before has lost commits.
 
-use interlock_engine::ledger::rows::{CountersRow, LossRow, StoredRow};
-use interlock_engine::ledger::{Column, Ledger as _, MetaKey};
+use interlock_engine::ledger::rows::{CountersRow, JournalRow, LossRow, RestoreRow, StoredRow};
+use interlock_engine::ledger::{Column, Ledger as _, MetaKey, number_key};
 use interlock_record::Time;
 use rocksdb::WriteBatch;
 
@@ -37,10 +37,7 @@ impl Store {
     /// [`StoreError::Unreadable`].
     pub fn last_commit(&self, now: Time) -> Result<LastCommit, StoreError> {
         let row = self.last_row();
-        let counters = self.get(Column::Meta, MetaKey::Counters.bytes());
-        let counters = counters.map_err(StoreError::Unreadable)?;
-        let counters = counters.map(|bytes| <CountersRow as StoredRow>::decode(&bytes));
-        let counters = counters.transpose().map_err(StoreError::Unreadable)?.unwrap_or_default();
+        let counters: CountersRow = self.read_row(MetaKey::Counters.bytes())?.unwrap_or_default();
         let (entries, records) = (counters.journal, counters.arrivals);
         Ok(LastCommit { store: self.id, row, entries, records, at: now })
     }
@@ -48,7 +45,7 @@ impl Store {
     /// Compares the store with the last commit that is remembered. If the store has lost commits,
     /// it gets the id `fresh_id` and a row about the loss.
     ///
-    /// A store with another id has lost nothing: it was restored from a backup. But one that no
+    /// A store with another id was restored: see [`Store::note_restore`]. But one that no
     /// consortium was bound to yet has lost everything that the one before it had: its directory is
     /// empty, for example because a disk is not mounted.
     ///
@@ -77,17 +74,10 @@ impl Store {
         fresh_id: [u8; STORE_ID_BYTES],
         now: Time,
     ) -> Result<(), StoreError> {
-        let left = self.last_commit(now)?;
-        let lost =
-            |of: fn(&LastCommit) -> u64| last.map_or(0, |last| of(last).saturating_sub(of(&left)));
-        let known = self.loss()?.unwrap_or_default();
-        let loss = LossRow {
-            found_at: now.micros(),
-            committed_at: last.map(|last| last.at.micros()).or(known.committed_at),
-            entries: known.entries + lost(|commit| commit.entries),
-            records: known.records + lost(|commit| commit.records),
-            journaled: false,
-        };
+        let entry = self.read_row::<JournalRow>(&number_key(self.last_commit(now)?.entries))?;
+        let since = entry.map(|entry| entry.recorded_at);
+        let loss = LossRow { found_at: now.micros(), since, ..LossRow::default() };
+        let loss = self.total_loss(loss, last, now)?;
         let mut batch = WriteBatch::default();
         let meta = self.handle(Column::Meta);
         batch.put_cf(meta, MetaKey::StoreId.bytes(), fresh_id);
@@ -97,14 +87,60 @@ impl Store {
         Ok(())
     }
 
+    /// If the store was just restored, notes the loss of everything committed after its backup.
+    /// `last` is the last commit of the store that it replaces, if that is known.
+    ///
+    /// # Errors
+    /// [`StoreError`].
+    pub fn note_restore(&self, last: Option<&LastCommit>, now: Time) -> Result<(), StoreError> {
+        let restore = self.read_row::<RestoreRow>(MetaKey::Restore.bytes())?;
+        let Some(mut restore) = restore.filter(|row| !row.loss_noted) else { return Ok(()) };
+        let last = last.filter(|last| last.store != self.id && last.at.micros() >= restore.made_at);
+        let mut loss =
+            self.total_loss(LossRow::of_restore(restore.made_at, now.micros()), last, now)?;
+        // A loss that the backup itself carries does not tell when this one ended.
+        loss.committed_at = last.map(|last| last.at.micros());
+        restore.loss_noted = true;
+        let mut batch = WriteBatch::default();
+        let meta = self.handle(Column::Meta);
+        batch.put_cf(meta, MetaKey::Restore.bytes(), StoredRow::encode(&restore));
+        batch.put_cf(meta, MetaKey::Loss.bytes(), StoredRow::encode(&loss));
+        self.write(batch)
+    }
+
+    /// Completes a new loss with what `last` shows, and with any unacknowledged earlier loss.
+    fn total_loss(
+        &self,
+        new: LossRow,
+        last: Option<&LastCommit>,
+        now: Time,
+    ) -> Result<LossRow, StoreError> {
+        let left = self.last_commit(now)?;
+        let lost =
+            |of: fn(&LastCommit) -> u64| last.map_or(0, |last| of(last).saturating_sub(of(&left)));
+        let known = self.loss()?.unwrap_or(new);
+        Ok(LossRow {
+            // An unknown start sorts first, and so stays unknown.
+            since: known.since.min(new.since),
+            committed_at: last.map(|last| last.at.micros()).or(known.committed_at),
+            entries: known.entries + lost(|commit| commit.entries),
+            records: known.records + lost(|commit| commit.records),
+            restored: known.restored || new.restored,
+            ..new
+        })
+    }
+
     /// The commits that the store has lost, until an operator acknowledges it.
     ///
     /// # Errors
     /// [`StoreError::Unreadable`].
     pub fn loss(&self) -> Result<Option<LossRow>, StoreError> {
-        let row = self.get(Column::Meta, MetaKey::Loss.bytes()).map_err(StoreError::Unreadable)?;
-        let row = row.map(|bytes| <LossRow as StoredRow>::decode(&bytes)).transpose();
-        row.map_err(StoreError::Unreadable)
+        self.read_row(MetaKey::Loss.bytes())
+    }
+
+    fn read_row<R: StoredRow>(&self, key: &[u8]) -> Result<Option<R>, StoreError> {
+        let bytes = self.get(R::COLUMN, key).map_err(StoreError::Unreadable)?;
+        bytes.map(|bytes| R::decode(&bytes)).transpose().map_err(StoreError::Unreadable)
     }
 }
 

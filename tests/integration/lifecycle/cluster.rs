@@ -13,7 +13,7 @@ use tempfile::TempDir;
 use tonic::transport::Channel;
 
 use super::cast::{LENDERS, Lender, Spelling};
-use super::history::Op;
+use super::history::{Machine, Op};
 use super::model::policy;
 use crate::governed::all_at;
 use crate::node::{Node, program_at};
@@ -51,6 +51,7 @@ impl Target {
                 Op::Rules3
                     | Op::RotateKey(_)
                     | Op::RetireFeed(_)
+                    | Op::Restore(..)
                     | Op::UseReports(_)
                     | Op::Respell(_, Spelling::Reference)
             ))
@@ -133,6 +134,21 @@ impl<'a> Cluster<'a> {
             self.nodes[*lender as usize].kill();
         }
         self.launch(lenders, oldest_epoch).await;
+    }
+
+    /// Replaces a node's store with a backup, and starts the node again.
+    pub(super) async fn restore(&mut self, lender: Lender, backup: &str, machine: Machine) {
+        let node = &mut self.nodes[lender as usize];
+        node.kill();
+        std::fs::remove_dir_all(node.path("data")).expect("the store exists");
+        for file in std::fs::read_dir(&node.home).expect("the directory exists").flatten() {
+            let name = file.file_name();
+            if machine == Machine::New && name.to_string_lossy().starts_with("last-signed") {
+                std::fs::remove_file(file.path()).expect("the directory is writable");
+            }
+        }
+        self.operate(&format!("restore --from {backup} --data {}/data", lender.name()));
+        self.launch(&[lender], 1).await;
     }
 
     async fn launch(&mut self, lenders: &[Lender], oldest_epoch: u32) {

@@ -42,6 +42,14 @@ pub(super) enum Order {
     NewestFirst,
 }
 
+/// Where a backup is restored.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Machine {
+    Same,
+    /// One without the `last-signed` files.
+    New,
+}
+
 /// One event. `Model::allows` has the preconditions.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Op {
@@ -97,6 +105,8 @@ pub(super) enum Op {
     WaitDays(i64),
     /// Kills a node and starts it again.
     Restart(Lender),
+    /// Takes a backup, sets an override, and loses it by restoring the backup.
+    Restore(Lender, Machine),
     RotatePepper,
     /// Advances a key rotation to the next point at which signatures are collected, or to its end.
     RotateKey(Lender),
@@ -142,6 +152,7 @@ impl Op {
                 | Self::RotatePepper
                 | Self::RotateKey(_)
                 | Self::RetireFeed(_)
+                | Self::Restore(..)
                 | Self::OmitPepper(_)
                 | Self::Rules3
         )
@@ -198,6 +209,7 @@ fn any_op() -> impl Strategy<Value = Op> {
         2 => lender().prop_map(Op::UseReports),
         8 => select(&[1, 6, 20, 20, 90]).prop_map(Op::WaitDays),
         2 => lender().prop_map(Op::Restart),
+        1 => (lender(), select(&[Machine::Same, Machine::New])).prop_map(|(at, on)| Op::Restore(at, on)),
         5 => Just(Op::RotatePepper),
         8 => lender().prop_map(Op::RotateKey),
         1 => lender().prop_map(Op::RetireFeed),

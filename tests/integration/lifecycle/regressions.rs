@@ -9,6 +9,7 @@ use super::cast::Loan;
 use super::cast::Person::{Ann, Bob};
 use super::cast::Spelling::{Mistyped, Reversed};
 use super::history::Change::To;
+use super::history::Machine::{New, Same};
 #[allow(clippy::enum_glob_use, reason = "histories are pasted from failure reports")]
 use super::history::Op::{self, *};
 use super::history::Status::{Current, Overdue, Settled, Sold, WrittenOff};
@@ -64,6 +65,22 @@ async fn a_measure_keeps_its_start_when_it_returns_to_a_tag() {
         Dispute(Loan(Bolt, Ann, 1), Acme),
         Resolve(Loan(Bolt, Ann, 1), Upheld),
         Apply(Coil, Ann),
+    ])
+    .await;
+}
+
+#[tokio::test]
+async fn a_restore_reports_what_it_loses() {
+    check(&[
+        UseReports(Acme),
+        Register(Acme, Ann, Ordinary),
+        Apply(Bolt, Ann),
+        Report(Loan(Acme, Ann, 1), Overdue(60)),
+        Restore(Acme, Same),
+        WaitDays(20),
+        Apply(Acme, Ann),
+        Restore(Acme, New),
+        Report(Loan(Acme, Ann, 1), Settled),
     ])
     .await;
 }

@@ -33,6 +33,7 @@ pub(super) enum Check {
     Loans,
     Disputes,
     MissingPepper,
+    LossAlarm,
 }
 
 #[derive(Debug)]

@@ -275,6 +275,8 @@ async fn a_released_backup_restores_everything_that_the_node_had() {
     let mut node = released.node("coil");
     node.start();
     node.node.answers().await;
+    let loss = node.node.status().await.loss.expect("a restore raises the alarm");
+    assert!(loss.restored && loss.since.is_some(), "{loss:?}");
 
     let mut expected = expected(release, "coil");
     // Cursors end with their store.
@@ -306,6 +308,8 @@ async fn a_released_backup_is_completed_with_activity_from_peers() {
     move_to_own_addresses(&released, &nodes);
     let coil = &nodes[2];
     coil.connected().await;
+    let loss = coil.node.status().await.loss.expect("a restore raises the alarm");
+    assert!(loss.restored && loss.since.is_some(), "{loss:?}");
     eventually("coil has fetched the missing content", async || {
         let missing = coil.node.status().await.missing_statements;
         if missing == 0 { Ok(()) } else { Err(missing.to_string()) }

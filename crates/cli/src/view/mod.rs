@@ -20,6 +20,7 @@ pub(crate) use activity::ActivityTable;
 pub(crate) use arithmetic::Arithmetic;
 pub(crate) use interlock_wire::timestamp;
 pub(crate) use publish::warnings;
+pub(crate) use storage::lost_data;
 
 use crate::times::LocalTime;
 

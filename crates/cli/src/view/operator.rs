@@ -154,6 +154,9 @@ fn fmt_alarms(status: &StatusView, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     }
     if let Some(loss) = &status.loss {
         writeln!(f, "STORE        has lost {} (interlock store acknowledge)", loss.shown())?;
+        if let Some(data) = super::lost_data(loss) {
+            writeln!(f, "             {data}")?;
+        }
     }
     Ok(())
 }

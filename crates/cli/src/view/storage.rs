@@ -10,6 +10,10 @@ use crate::times::LocalTime;
 
 impl Render for LossView {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if let (true, Some(since), Some(until)) = (self.restored, self.since, self.until()) {
+            let (since, until) = (LocalTime(since), LocalTime(until));
+            return write!(f, "commits from {since} to {until}, by restoring a backup");
+        }
         let until = match self.committed_at.map(LocalTime) {
             Some(at) => format!("commits up to {at}"),
             None => "commits".to_owned(),
@@ -17,6 +21,13 @@ impl Render for LossView {
         let entries = counted(self.entries, "journal entry");
         write!(f, "{until}: at least {entries} and {}", counted(self.records, "record"))
     }
+}
+
+/// Names the data that a loss may affect; `None` if an older node does not say.
+pub(crate) fn lost_data(loss: &LossView) -> Option<String> {
+    let kinds = loss.kinds.join(", ").to_lowercase().replace('_', " ");
+    let since = loss.since.filter(|_| !loss.restored).map(|at| format!(" since {}", LocalTime(at)));
+    (!kinds.is_empty()).then(|| format!("may be missing{}: {kinds}", since.unwrap_or_default()))
 }
 
 impl Render for DiskView {

@@ -18,6 +18,19 @@ pub struct LossView {
     pub entries: u64,
     /// The number of records.
     pub records: u64,
+    /// The start of the affected period, if known.
+    pub since: Option<Time>,
+    /// The kinds of data that may be missing, such as `CUSTOMERS`. Empty from an older node.
+    pub kinds: Vec<String>,
+    /// Whether the store was restored from a backup.
+    pub restored: bool,
+}
+
+impl LossView {
+    /// The end of the affected period.
+    pub fn until(&self) -> Option<Time> {
+        self.committed_at.or(self.found_at)
+    }
 }
 
 impl From<v1::Loss> for LossView {
@@ -25,6 +38,9 @@ impl From<v1::Loss> for LossView {
         Self {
             found_at: time(loss.found_at),
             committed_at: time(loss.committed_at),
+            since: time(loss.since),
+            kinds: loss.kinds,
+            restored: loss.restored,
             entries: loss.entries,
             records: loss.records,
         }
@@ -36,6 +52,9 @@ impl From<&LossRow> for LossView {
         Self {
             found_at: Time::from_micros(loss.found_at),
             committed_at: loss.committed_at.and_then(Time::from_micros),
+            since: loss.since.and_then(Time::from_micros),
+            kinds: loss.kinds(),
+            restored: loss.restored,
             entries: loss.entries,
             records: loss.records,
         }

@@ -248,8 +248,7 @@ impl Scrape {
         to.counter("lookup_log_missing", "Answered look-ups that could not be logged", missing);
         to.gauge("timers_due", "Overdue timers, counted up to 10,000", whole(self.timers_due));
         to.gauge("store_bytes", "Size of the store on disk", self.store_bytes);
-        let lost = u64::from(self.report.loss.is_some());
-        to.gauge("store_lost_commits", "1 while a loss of commits is unacknowledged", lost);
+        self.loss(to);
         to.gauge("disk_free_bytes", "Free space on the store's disk", self.disk.free);
         to.gauge("disk_bytes", "Size of the store's disk", self.disk.total);
         let is_full = u64::from(self.disk.state == DiskState::Full);
@@ -268,6 +267,20 @@ impl Scrape {
         });
         let help = "Completed API calls, by token name (empty if none) and gRPC code";
         to.counters("api_calls", help, calls);
+    }
+
+    fn loss(&self, to: &mut MetricsBuilder) {
+        let lost = u64::from(self.report.loss.is_some());
+        to.gauge("store_lost_commits", "1 while a loss of commits is unacknowledged", lost);
+        let Some(loss) = self.report.loss else { return };
+        let help = "Start of the period whose commits are lost; absent if none or unknown";
+        let since = loss.since.and_then(Time::from_micros);
+        to.moment("store_loss_start_timestamp_seconds", help, since);
+        let help = "End of the period whose commits are lost; absent if none";
+        let until = Time::from_micros(loss.committed_at.unwrap_or(loss.found_at));
+        to.moment("store_loss_end_timestamp_seconds", help, until);
+        let kinds = loss.kinds().into_iter().map(|kind| (vec![("kind", kind)], 1));
+        to.gauges("store_lost_data", "1 for each kind of data that the loss may affect", kinds);
     }
 
     /// What somebody has to do by hand.

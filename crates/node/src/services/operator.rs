@@ -156,6 +156,9 @@ pub(super) fn loss(row: &LossRow) -> v1::Loss {
         committed_at: row.committed_at.and_then(Time::from_micros).map(timestamp),
         entries: row.entries,
         records: row.records,
+        since: row.since.and_then(Time::from_micros).map(timestamp),
+        kinds: row.kinds(),
+        restored: row.restored,
     }
 }
 

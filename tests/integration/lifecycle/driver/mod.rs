@@ -4,6 +4,7 @@ mod books;
 mod loans;
 mod notice;
 mod people;
+mod restore;
 mod stream;
 mod views;
 
@@ -139,6 +140,7 @@ impl Driver<'_> {
             Op::LiftExemption(at, who) => self.manual_action(at, who, "lift exemption")?,
             Op::Prove(at, who) => self.check_proof(at, who)?,
             Op::Restart(lender) => self.cluster.restart(&[lender], 1).await,
+            Op::Restore(lender, machine) => self.restore(lender, machine).await?,
             Op::RotatePepper => {
                 self.cluster.rotate_pepper().await;
                 // The manual has lenders import their customers again.

@@ -172,6 +172,8 @@ impl Model {
             Op::UseReports(lender) => self.api(lender) == Api::Statements,
             Op::WaitDays(days) => self.now + days * DAY < MAX_DURATION,
             Op::RotatePepper => self.rotations < MAX_ROTATIONS,
+            // Giving up on expired activity takes several rounds of requests, and so a running clock.
+            Op::Restore(..) => self.now < 90 * DAY,
             Op::OmitPepper(_) => self.rotations > 0,
             Op::Rules3 => !self.has_rules_3,
             _ => true,

@@ -4,20 +4,25 @@ use std::fmt;
 use std::path::PathBuf;
 
 use clap::{ArgGroup, Args};
+use interlock_client::view::LossView;
+use interlock_engine::ledger::rows::LossRow;
 use interlock_node::RestoreOptions;
 use interlock_node::config::content_keys_beside;
 use interlock_record::hex;
 use serde::Serialize;
 
-use crate::exit::{Exit, Failure};
+use crate::clock::now;
+use crate::exit::{Exit, Failure, say};
 use crate::output::Output;
 use crate::times::LocalTime;
+use crate::view::lost_data;
 
 /// Restore a node's data directory from a backup.
 ///
 /// DIR must be missing or empty; the data appears only when the restore is complete. Statements
 /// erased since the backup, and those without a content key, are restored as erased. The node
-/// rebuilds its remaining state at the next start, before serving requests. See
+/// rebuilds its remaining state at the next start, before serving requests. It then reports the
+/// loss of all local changes since the backup, until you run `interlock store acknowledge`. See
 /// docs/guides/backup.md for the steps to take before a restored node may write.
 #[derive(Debug, Args)]
 #[command(
@@ -52,6 +57,7 @@ struct Done {
     erased_since: u64,
     without_content_key: u64,
     loans_dropped: u64,
+    loss: LossView,
 }
 
 impl Restore {
@@ -72,6 +78,15 @@ impl Restore {
         let asked = RestoreOptions { from: self.from, data: self.data, content_keys };
         let restored = interlock_node::restore(&asked)
             .map_err(|error| Failure::bad_input(format!("{error:#}")))?;
+        let loss = LossView::from(&LossRow::of_restore(restored.made_at.micros(), now().micros()));
+        let warning = format!(
+            "warning: commits since {} are lost, and peers resend only records\n\
+             {}\n\
+             Start the node, import customers, repeat manual actions and loan reports, then run `interlock store acknowledge`.\n\
+             Backups contain no API tokens: see docs/guides/backup.md.",
+            LocalTime(restored.made_at),
+            lost_data(&loss).unwrap_or_default()
+        );
         output.result(&Done {
             data: asked.data,
             sha256: hex(&restored.digest.0),
@@ -82,7 +97,10 @@ impl Restore {
             erased_since: restored.erased_since,
             without_content_key: restored.keyless,
             loans_dropped: restored.loans_dropped,
+            loss,
         })?;
+        output.flush()?;
+        warning.lines().for_each(say);
         Ok(Exit::Done)
     }
 }

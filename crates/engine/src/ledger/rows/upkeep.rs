@@ -18,6 +18,9 @@ pub struct RestoreRow {
     /// The highest arrival number whose record was applied.
     #[prost(uint64, tag = "4")]
     pub rebuilt: u64,
+    /// Whether the [`LossRow`] covers this restore.
+    #[prost(bool, tag = "80")]
+    pub loss_noted: bool,
 }
 
 /// A pending destruction.
@@ -94,7 +97,36 @@ pub struct LossRow {
     /// Whether the journal has an entry about it.
     #[prost(bool, tag = "5")]
     pub journaled: bool,
+    /// The start of the affected period in µs, if known.
+    #[prost(sint64, optional, tag = "80")]
+    pub since: Option<i64>,
+    /// Whether the ledger was restored from a backup.
+    #[prost(bool, tag = "81")]
+    pub restored: bool,
 }
+
+impl LossRow {
+    /// The loss caused by restoring a backup that was made at `made_at`, in µs.
+    pub fn of_restore(made_at: i64, found_at: i64) -> Self {
+        Self { found_at, since: Some(made_at), restored: true, ..Self::default() }
+    }
+
+    /// Stable names for the kinds of data that may be missing and that peers cannot resend.
+    pub fn kinds(&self) -> Vec<String> {
+        LOCAL_DATA.map(str::to_owned).into()
+    }
+}
+
+const LOCAL_DATA: [&str; 8] = [
+    "CUSTOMERS",
+    "MANUAL_ACTIONS",
+    "AUDIT_LOG",
+    "LOANS",
+    "CASE_NUMBERS",
+    "SIMULATED_FLAGS",
+    "IDEMPOTENCY_KEYS",
+    "JOURNAL",
+];
 
 /// Which of this node's own records came back from other members, after its ledger had lost them.
 #[derive(Clone, Copy, PartialEq, Eq, Message)]

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
-use interlock_engine::ledger::rows::CountersRow;
+use interlock_engine::ledger::rows::{CountersRow, LossRow};
 use interlock_engine::replica::{
     BrakeState, ClockSample, ClockStatus, PeerView, QuotaUse, Withholding,
 };
@@ -59,7 +59,7 @@ fn full() -> String {
             quota: Some(QuotaUse { flags: 500, window: Span::from_secs(3_600), used: 12 }),
             customers: BTreeMap::from([(1, 3)]),
             brake: BrakeState::default(),
-            loss: None,
+            loss: Some(LossRow::of_restore(0, 1)),
             unreadable_charter: None,
             missing_statements: 0,
             clock: ClockStatus { ahead: Some(-1_500_000), ..ClockStatus::default() },

@@ -1,7 +1,7 @@
 //! The node itself: whether it runs and signs, and what it says is wrong.
 
 use interlock_client::Client;
-use interlock_client::view::ReadinessView;
+use interlock_client::view::{LossView, ReadinessView};
 use interlock_i18n::{Message, msg};
 use interlock_record::Span;
 use interlock_wire::v1;
@@ -124,16 +124,23 @@ fn old_pepper_missing(epoch: u32) -> Finding {
     )
 }
 
+fn lost_commits(site: &Site<'_>, loss: &LossView) -> Finding {
+    let what = match (loss.since.map(LocalTime), loss.until().map(LocalTime)) {
+        (Some(since), Some(until)) => msg!(doctor_lost_commits_between, since, until),
+        _ => msg!(doctor_lost_commits),
+    };
+    let command = site.ask("store acknowledge --reason \"data entered again\"");
+    let see = see(manual::LOST_COMMITS);
+    let fix = if loss.restored {
+        msg!(doctor_restored_fix, command, see)
+    } else {
+        msg!(doctor_lost_commits_fix, command, see)
+    };
+    Finding::wrong("LOST_COMMITS", what, msg!(doctor_lost_commits_why), fix)
+}
+
 fn check_records(site: &Site<'_>, status: &v1::GetStatusResponse, findings: &mut Vec<Finding>) {
-    if status.loss.is_some() {
-        let acknowledge = site.ask("store acknowledge --reason \"disk replaced\"");
-        findings.push(Finding::wrong(
-            "LOST_COMMITS",
-            msg!(doctor_lost_commits),
-            msg!(doctor_lost_commits_why),
-            msg!(doctor_lost_commits_fix, command = acknowledge, see = see(manual::LOST_COMMITS)),
-        ));
-    }
+    findings.extend(status.loss.clone().map(|loss| lost_commits(site, &loss.into())));
     if let Some(charter) = &status.unreadable_charter {
         findings.push(Finding::wrong(
             "PROGRAM_VERSION",

@@ -18,7 +18,7 @@ use crate::view::Render;
 /// The node recovers its own records from other members before it signs again. Data held only by
 /// this node is lost permanently: the customer list, manual actions and their audit entries, the
 /// case numbers and notices of this member's flags, simulated flags, and journal entries. Import
-/// the customers again (`interlock customers import`), and have the manual actions repeated.
+/// the customers again (`interlock customers import`), and repeat manual actions and loan reports.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -36,6 +36,7 @@ pub(crate) struct Acknowledge {
 /// What no other member sends back.
 const ONLY_HERE: &str = "  the list of customers: `interlock customers import` brings it back
   exemptions, overrides and answers of people, with their audit entries: do them again
+  loan states: send the loan reports again
   case numbers and notices of this member's flags
   simulated flags, and journal entries";
 

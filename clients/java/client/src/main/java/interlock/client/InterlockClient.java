@@ -1,13 +1,5 @@
 package interlock.client;
 
-import interlock.v1.PlatformGrpc;
-import interlock.v1.PlatformOuterClass;
-import interlock.v1.PlatformOuterClass.OpenDisputeRequest;
-import interlock.v1.PlatformOuterClass.RaiseCureRequest;
-import interlock.v1.PlatformOuterClass.RaiseFlagsRequest;
-import interlock.v1.PlatformOuterClass.ResolveDisputeRequest;
-import interlock.v1.PlatformOuterClass.WithdrawRequest;
-import interlock.v1.Terms;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
@@ -27,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 public final class InterlockClient implements AutoCloseable {
   private final Node node;
   private final Lookups lookups;
-  private final Writes writes;
+  private final Statements statements;
   private final Activities activities;
   private final Customers customers;
   private final Loans loans;
@@ -35,7 +27,8 @@ public final class InterlockClient implements AutoCloseable {
   InterlockClient(Node node, Duration deadline, Duration writeDeadline, Measure onUnavailable) {
     this.node = node;
     this.lookups = new Lookups(node, deadline, onUnavailable);
-    this.writes = new Writes(node, writeDeadline);
+    Writes writes = new Writes(node, writeDeadline);
+    this.statements = new Statements(writes);
     this.activities = new Activities(node, lookups, writes);
     this.customers = new Customers(node, writeDeadline);
     this.loans = new Loans(writes);
@@ -212,45 +205,23 @@ public final class InterlockClient implements AutoCloseable {
    * Raises 1 to 1,000 flags: all, or with {@link WriteOptions#partial} those that are well-formed.
    */
   public Written raiseFlags(Collection<Flag> flags, WriteOptions options) {
-    return Futures.join(flags(flags, options));
+    return Futures.join(statements.flags(flags, options));
   }
 
   /** As {@link #raiseFlags(Collection, WriteOptions)}. */
   public CompletableFuture<Written> raiseFlagsAsync(Collection<Flag> flags, WriteOptions options) {
-    return Futures.detach(flags(flags, options), node.executor());
-  }
-
-  private CompletableFuture<Written> flags(Collection<Flag> flags, WriteOptions options) {
-    RaiseFlagsRequest.Builder request =
-        RaiseFlagsRequest.newBuilder()
-            .setPartial(options.partial)
-            .setOverQuota(PlatformOuterClass.OverQuota.valueOf("OVER_QUOTA_" + options.overQuota));
-    flags.forEach(flag -> request.addFlags(flag.draft()));
-    return writes.send(
-        PlatformGrpc.getRaiseFlagsMethod(), options, key -> request.setIdempotencyKey(key).build());
+    return Futures.detach(statements.flags(flags, options), node.executor());
   }
 
   /** Withdraws a flag or a cure of this member, by its id. */
   public Written withdraw(String statement, WithdrawCause cause, WriteOptions options) {
-    return Futures.join(withdrawal(statement, cause, options));
+    return Futures.join(statements.withdrawal(statement, cause, options));
   }
 
   /** As {@link #withdraw}. */
   public CompletableFuture<Written> withdrawAsync(
       String statement, WithdrawCause cause, WriteOptions options) {
-    return Futures.detach(withdrawal(statement, cause, options), node.executor());
-  }
-
-  private CompletableFuture<Written> withdrawal(
-      String statement, WithdrawCause cause, WriteOptions options) {
-    WithdrawRequest.Builder request =
-        WithdrawRequest.newBuilder()
-            .setStatement(Wire.bytes(statement))
-            .setCause(Terms.WithdrawCause.valueOf("WITHDRAW_CAUSE_" + cause))
-            .setBy(options.by)
-            .setWhy(options.why);
-    return writes.send(
-        PlatformGrpc.getWithdrawMethod(), options, key -> request.setIdempotencyKey(key).build());
+    return Futures.detach(statements.withdrawal(statement, cause, options), node.executor());
   }
 
   /** Says that something got better, in all cases of this member. */
@@ -265,7 +236,7 @@ public final class InterlockClient implements AutoCloseable {
    *     needs {@code rules = 2} for it
    */
   public Written raiseCure(Subject subject, CureKind kind, String caseRef, WriteOptions options) {
-    return Futures.join(improvement(Borrower.of(subject), kind, caseRef, options));
+    return Futures.join(statements.improvement(Borrower.of(subject), kind, caseRef, options));
   }
 
   /** As {@link #raiseCure(Subject, CureKind, WriteOptions)}. */
@@ -278,84 +249,40 @@ public final class InterlockClient implements AutoCloseable {
   public CompletableFuture<Written> raiseCureAsync(
       Subject subject, CureKind kind, String caseRef, WriteOptions options) {
     return Futures.detach(
-        improvement(Borrower.of(subject), kind, caseRef, options), node.executor());
+        statements.improvement(Borrower.of(subject), kind, caseRef, options), node.executor());
   }
 
   /** Raises a cure under all of a borrower's identifiers. An empty case means all cases. */
   public Written raiseCure(Borrower borrower, CureKind kind, String caseRef, WriteOptions options) {
-    return Futures.join(improvement(borrower, kind, caseRef, options));
+    return Futures.join(statements.improvement(borrower, kind, caseRef, options));
   }
 
   /** As {@link #raiseCure(Borrower, CureKind, String, WriteOptions)}. */
   public CompletableFuture<Written> raiseCureAsync(
       Borrower borrower, CureKind kind, String caseRef, WriteOptions options) {
-    return Futures.detach(improvement(borrower, kind, caseRef, options), node.executor());
-  }
-
-  private CompletableFuture<Written> improvement(
-      Borrower borrower, CureKind kind, String caseRef, WriteOptions options) {
-    RaiseCureRequest.Builder request =
-        RaiseCureRequest.newBuilder()
-            .setKind(Terms.CureKind.valueOf("CURE_KIND_" + kind))
-            .setCaseRef(caseRef);
-    borrower.setOn(request::setSubject, request::setBorrower);
-    return writes.send(
-        PlatformGrpc.getRaiseCureMethod(), options, key -> request.setIdempotencyKey(key).build());
+    return Futures.detach(
+        statements.improvement(borrower, kind, caseRef, options), node.executor());
   }
 
   /** Disputes a flag on a borrower's behalf. */
   public Written openDispute(String flag, WriteOptions options) {
-    return Futures.join(objection(flag, options));
+    return Futures.join(statements.objection(flag, options));
   }
 
   /** As {@link #openDispute}. */
   public CompletableFuture<Written> openDisputeAsync(String flag, WriteOptions options) {
-    return Futures.detach(objection(flag, options), node.executor());
-  }
-
-  private CompletableFuture<Written> objection(String flag, WriteOptions options) {
-    OpenDisputeRequest.Builder request =
-        OpenDisputeRequest.newBuilder()
-            .setFlag(Wire.bytes(flag))
-            .setGround(Wire.ground(options.ground))
-            .setBy(options.by)
-            .setWhy(options.why);
-    return writes.send(
-        PlatformGrpc.getOpenDisputeMethod(),
-        options,
-        key -> request.setIdempotencyKey(key).build(),
-        (response, key) -> {
-          Written written = Writes.written(response, key, options);
-          int echoed =
-              response.getOutcomesCount() == 0 ? 0 : response.getOutcomes(0).getGroundValue();
-          Writes.checkGround(options, echoed);
-          return written;
-        });
+    return Futures.detach(statements.objection(flag, options), node.executor());
   }
 
   /** Answers a dispute of a flag of this member. */
   public Written resolveDispute(String flag, DisputeOutcome outcome, WriteOptions options) {
-    return Futures.join(resolution(flag, outcome, options));
+    return Futures.join(statements.resolution(flag, outcome, options));
   }
 
   /** As {@link #resolveDispute}. */
   public CompletableFuture<Written> resolveDisputeAsync(
       String flag, DisputeOutcome outcome, WriteOptions options) {
-    return Futures.detach(resolution(flag, outcome, options), node.executor());
-  }
-
-  private CompletableFuture<Written> resolution(
-      String flag, DisputeOutcome outcome, WriteOptions options) {
-    ResolveDisputeRequest.Builder request =
-        ResolveDisputeRequest.newBuilder()
-            .setFlag(Wire.bytes(flag))
-            .setOutcome(Terms.Outcome.valueOf("OUTCOME_" + outcome))
-            .setBy(options.by)
-            .setWhy(options.why);
-    return writes.send(
-        PlatformGrpc.getResolveDisputeMethod(),
-        options,
-        key -> request.setIdempotencyKey(key).build());
+    return Futures.detach(statements.resolution(flag, outcome, options), node.executor());
   }
 
   /**

@@ -23,12 +23,16 @@
     <!-- Another place for what is built: mvn -Dout=/some/directory verify -->
     <out>${maven.multiModuleProjectDirectory}/target</out>
     <grpc.version>1.85.1</grpc.version>
-    <!-- The one that grpc-protobuf is built with, or newer. -->
-    <protobuf.version>4.36.2</protobuf.version>
+    <!-- The one that grpc-protobuf is built with. -->
+    <protobuf.version>3.25.9</protobuf.version>
+    <!-- Generated code needs a runtime at least as new as protoc, and applications choose the runtime.
+         MySQL Connector/J 8.0.33 brings this one. -->
+    <protoc.version>3.21.9</protoc.version>
     <slf4j.version>2.0.20</slf4j.version>
     <junit.version>5.14.5</junit.version>
     <postgresql.version>42.7.15</postgresql.version>
     <mariadb.version>3.5.11</mariadb.version>
+    <mysql.version>8.4.0</mysql.version>
     <hikari.version>6.3.3</hikari.version>
     <!-- The newest that run on Java 17 and Maven 3.8. -->
     <protobuf-plugin.version>3.10.3</protobuf-plugin.version>
@@ -79,6 +83,11 @@
         <groupId>org.mariadb.jdbc</groupId>
         <artifactId>mariadb-java-client</artifactId>
         <version>${mariadb.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.mysql</groupId>
+        <artifactId>mysql-connector-j</artifactId>
+        <version>${mysql.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -138,6 +147,11 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-clean-plugin</artifactId>
           <version>3.5.0</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-dependency-plugin</artifactId>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <groupId>io.github.ascopes</groupId>

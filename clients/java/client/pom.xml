@@ -49,6 +49,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>com.mysql</groupId>
+      <artifactId>mysql-connector-j</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.mariadb.jdbc</groupId>
       <artifactId>mariadb-java-client</artifactId>
       <scope>test</scope>
@@ -62,6 +67,39 @@
 
   <build>
     <plugins>
+      <!-- NodeTest runs the manual's examples on each of these runtimes. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <phase>generate-test-resources</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.testOutputDirectory}</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>com.google.protobuf</groupId>
+                  <artifactId>protobuf-java</artifactId>
+                  <version>3.21.9</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.google.protobuf</groupId>
+                  <artifactId>protobuf-java</artifactId>
+                  <version>3.25.1</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.google.protobuf</groupId>
+                  <artifactId>protobuf-java</artifactId>
+                  <version>4.36.2</version>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- The example's tests use the same nodes and databases. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -78,7 +116,7 @@
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
-          <protocVersion>${protobuf.version}</protocVersion>
+          <protocVersion>${protoc.version}</protocVersion>
           <sourceDirectories>
             <sourceDirectory>${project.basedir}/../../../proto</sourceDirectory>
           </sourceDirectories>
@@ -87,6 +125,7 @@
             <include>interlock/v1/activity.proto</include>
             <include>interlock/v1/borrower.proto</include>
             <include>interlock/v1/loans.proto</include>
+            <include>interlock/v1/operator.proto</include>
             <include>interlock/v1/platform.proto</include>
             <include>interlock/v1/customers.proto</include>
             <include>interlock/v1/decision.proto</include>
@@ -129,6 +168,14 @@
               <showWarnings>false</showWarnings>
               <failOnWarning>false</failOnWarning>
               <compilerArgs combine.self="override"/>
+            </configuration>
+          </execution>
+          <execution>
+            <id>default-compile</id>
+            <configuration>
+              <excludes>
+                <exclude>interlock/v1/**</exclude>
+              </excludes>
             </configuration>
           </execution>
         </executions>

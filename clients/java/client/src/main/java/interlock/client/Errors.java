@@ -1,13 +1,7 @@
 package interlock.client;
 
-import com.google.protobuf.Any;
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.rpc.BadRequest;
-import com.google.rpc.ErrorInfo;
-import com.google.rpc.RetryInfo;
 import interlock.v1.PlatformOuterClass.Refused;
 import io.grpc.Status;
-import io.grpc.protobuf.StatusProto;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -36,31 +30,9 @@ final class Errors {
     if (error instanceof InterlockException) {
       return (InterlockException) error;
     }
-    Status status = Status.fromThrowable(error);
-    String reason = "";
-    Duration retryAfter = null;
-    List<InterlockException.Field> fields = new ArrayList<>();
-    com.google.rpc.Status details = StatusProto.fromThrowable(error);
-    if (details != null) {
-      try {
-        for (Any detail : details.getDetailsList()) {
-          if (detail.is(ErrorInfo.class)) {
-            reason = detail.unpack(ErrorInfo.class).getReason();
-          } else if (detail.is(RetryInfo.class)) {
-            com.google.protobuf.Duration delay = detail.unpack(RetryInfo.class).getRetryDelay();
-            retryAfter = Duration.ofSeconds(delay.getSeconds(), delay.getNanos());
-          } else if (detail.is(BadRequest.class)) {
-            for (BadRequest.FieldViolation wrong :
-                detail.unpack(BadRequest.class).getFieldViolationsList()) {
-              fields.add(new InterlockException.Field(wrong.getField(), wrong.getDescription()));
-            }
-          }
-        }
-      } catch (InvalidProtocolBufferException malformed) {
-        error.addSuppressed(malformed);
-      }
-    }
-    return of(status, reason, fields, retryAfter, error);
+    ErrorDetails details = new ErrorDetails(error);
+    return of(
+        Status.fromThrowable(error), details.reason, details.fields, details.retryAfter, error);
   }
 
   static InterlockException of(Refused refused) {

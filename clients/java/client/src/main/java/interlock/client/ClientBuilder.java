@@ -10,8 +10,10 @@ import io.grpc.ManagedChannelBuilder;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.Paths;
 import java.time.Duration;
@@ -66,13 +68,25 @@ public final class ClientBuilder {
     return this;
   }
 
+  /**
+   * Reads the token from a file for each call, so that it can be rotated without a restart.
+   *
+   * @throws UncheckedIOException if the file is unreadable or empty now
+   */
+  public ClientBuilder tokenFile(Path file) {
+    return token(new TokenFile(file));
+  }
+
   /** A file with the authorities to trust, in PEM. Default: INTERLOCK_CA, else those of Java. */
   public ClientBuilder trustedCertificates(Path file) {
     this.authorities = file;
     return this;
   }
 
-  /** The client's own certificate and key, in PEM, for nodes that ask for one. */
+  /**
+   * The client's own certificate and key, in PEM, for nodes that ask for one. The key is
+   * unencrypted PKCS#8, PKCS#1 or SEC1.
+   */
   public ClientBuilder clientCertificate(Path certificate, Path key) {
     this.certificate = certificate;
     this.key = key;
@@ -111,7 +125,12 @@ public final class ClientBuilder {
       // gRPC sets it for every kind of socket, and netty warns of it here.
       ((NettyChannelBuilder) channel).withOption(ChannelOption.SO_KEEPALIVE, null);
     }
+    if (place.isLoopback) {
+      // A proxy would not reach the node, and without TLS it would see tokens and identifiers.
+      channel.proxyDetector(address -> null);
+    }
     channel
+        .intercept(new WarningInterceptor())
         .executor(executor)
         .maxInboundMessageSize(MAX_ANSWER_BYTES)
         // Finds out that a connection is dead although nobody has closed it.
@@ -140,7 +159,8 @@ public final class ClientBuilder {
         credentials.trustManager(authorities.toFile());
       }
       if (certificate != null) {
-        credentials.keyManager(certificate.toFile(), key.toFile());
+        byte[] chain = Files.readAllBytes(certificate);
+        credentials.keyManager(new ByteArrayInputStream(chain), PrivateKeys.read(key, chain));
       }
     } catch (IOException unreadable) {
       throw new UncheckedIOException("cannot read the certificates", unreadable);

@@ -42,8 +42,8 @@ final class LookupStream {
       LookupRequest question, CompletableFuture<LookupResponse> answer) {
     Stream stream = current == null ? new Stream() : current;
     if (current == null) {
-      current = stream;
       stream.questions = PlatformGrpc.newStub(node.channel()).streamLookup(stream);
+      current = stream;
     }
     long id = ++stream.lastId;
     stream.unanswered.put(id, answer);

@@ -13,12 +13,14 @@ final class Target {
 
   final boolean isTls;
   final boolean isSocket;
+  final boolean isLoopback;
 
-  private Target(String text, String name, boolean isTls, boolean isSocket) {
+  private Target(String text, String name, boolean isTls, boolean isSocket, boolean isLoopback) {
     this.text = text;
     this.name = name;
     this.isTls = isTls;
     this.isSocket = isSocket;
+    this.isLoopback = isLoopback;
   }
 
   static Target parse(String text) {
@@ -26,7 +28,7 @@ final class Target {
       if (text.length() == "unix:".length()) {
         throw new IllegalArgumentException("the target " + text + " has no path");
       }
-      return new Target(text, text, false, true);
+      return new Target(text, text, false, true, false);
     }
     URI uri;
     try {
@@ -45,13 +47,15 @@ final class Target {
         || hasPath) {
       throw wrong(text, null);
     }
-    if (!isTls && !uri.getHost().matches("localhost|127\\.\\d+\\.\\d+\\.\\d+|\\[::1]")) {
+    boolean isLoopback = uri.getHost().matches("localhost|127\\.\\d+\\.\\d+\\.\\d+|\\[::1]");
+    if (!isTls && !isLoopback) {
       throw new IllegalArgumentException(
           "the target "
               + text
               + " is on another machine: use https, which hides tokens and identifiers on the way");
     }
-    return new Target(text, "dns:///" + uri.getHost() + ":" + uri.getPort(), isTls, false);
+    return new Target(
+        text, "dns:///" + uri.getHost() + ":" + uri.getPort(), isTls, false, isLoopback);
   }
 
   private static IllegalArgumentException wrong(String text, Throwable cause) {

@@ -33,12 +33,9 @@ final class Activities {
         application.request().toBuilder()
             .setPurpose(options.purpose)
             .setConsent(options.consent)
+            .setAllowUnrecorded(!options.throwsWhenUnavailable)
             .build();
-    return lookups.ask(
-        left -> node.call(ActivitiesGrpc.getCheckApplicationMethod(), request, left),
-        options,
-        ApplicationAnswer::new,
-        ApplicationAnswer::new);
+    return new ApplicationCheck(node, lookups, request, options).run();
   }
 
   CompletableFuture<Written> record(Collection<Activity> records, WriteOptions options) {
@@ -47,7 +44,7 @@ final class Activities {
     records.forEach(record -> request.addActivities(record.draft()));
     return writes.send(
         ActivitiesGrpc.getRecordActivityMethod(),
-        options,
+        options.acceptingRepeats(),
         key -> request.setIdempotencyKey(key).build());
   }
 

@@ -18,13 +18,17 @@ public class ApplicantAnswer {
   private final UnavailableException fallback;
 
   ApplicantAnswer(ApplicantDecision decision, Freshness freshness) {
+    this(decision, freshness, null);
+  }
+
+  ApplicantAnswer(ApplicantDecision decision, Freshness freshness, UnavailableException fallback) {
     this.decision = decision;
     this.apply = Wire.measure(decision.getApplyValue());
     decision
         .getIdentifiersList()
         .forEach(one -> identifiers.add(new SubjectAnswer(one, freshness)));
     this.freshness = freshness;
-    this.fallback = null;
+    this.fallback = fallback;
   }
 
   ApplicantAnswer(Measure stated, UnavailableException fallback) {
@@ -66,18 +70,30 @@ public class ApplicantAnswer {
     return identifiers.stream().anyMatch(SubjectAnswer::verifyIdentity);
   }
 
-  /** One for each identifier; none in a fallback. */
+  /** One for each identifier; none if the node gave no answer. */
   public List<SubjectAnswer> identifiers() {
     return Collections.unmodifiableList(identifiers);
   }
 
-  /** How far to rely on the answer; empty in a fallback. */
+  /** The node's verdict on this answer; empty if the node gave no answer. */
+  public Optional<Readiness> readiness() {
+    return freshness().map(Freshness::readiness);
+  }
+
+  /** Whether {@link #apply} may be wrong, because the node is degraded or gave no answer. */
+  public boolean isDegraded() {
+    return !readiness().filter(Readiness::isReady).isPresent();
+  }
+
+  /** How far to rely on the answer; empty if the node gave no answer. */
   public Optional<Freshness> freshness() {
     return Optional.ofNullable(freshness);
   }
 
   /**
    * Why the node has not answered. Then {@link #apply} is what the caller has stated for that case.
+   * An {@link ApplicationAnswer} also has one if the node answered but could not record the
+   * application.
    */
   public Optional<UnavailableException> fallback() {
     return Optional.ofNullable(fallback);
@@ -87,6 +103,7 @@ public class ApplicantAnswer {
   public String toString() {
     return apply
         + (isComplete() || fallback != null ? "" : " (incomplete)")
+        + (freshness != null && isDegraded() ? " (" + freshness.readiness() + ")" : "")
         + (fallback == null ? "" : " (fallback: " + fallback.getMessage() + ")");
   }
 }

@@ -2,6 +2,7 @@ package interlock.client;
 
 import interlock.v1.Activity.CheckApplicationResponse;
 import interlock.v1.PlatformOuterClass.ApplicantDecision;
+import interlock.v1.PlatformOuterClass.LookupResponse;
 import java.util.Optional;
 
 /** What to enforce on an application: the measure with this application counted. */
@@ -9,13 +10,35 @@ public final class ApplicationAnswer extends ApplicantAnswer {
   private final CheckApplicationResponse response;
 
   ApplicationAnswer(CheckApplicationResponse response) {
-    super(decision(response), new Freshness(response.getFreshness()));
+    super(decision(response), new Freshness(response.getFreshness()), notRecorded(response));
     this.response = response;
   }
 
   ApplicationAnswer(Measure stated, UnavailableException fallback) {
     super(stated, fallback);
     this.response = CheckApplicationResponse.getDefaultInstance();
+  }
+
+  /** The answer of a look-up in place of a failed check, raised to {@code floor}. */
+  ApplicationAnswer(LookupResponse lookup, Measure floor, UnavailableException fallback) {
+    super(atLeast(lookup.getApplicants(0), floor), new Freshness(lookup.getFreshness()), fallback);
+    this.response = CheckApplicationResponse.getDefaultInstance();
+  }
+
+  private static ApplicantDecision atLeast(ApplicantDecision decision, Measure floor) {
+    // A look-up does not count this application.
+    ApplicantDecision.Builder result = decision.toBuilder().setComplete(false);
+    if (!Wire.measure(decision.getApplyValue()).atLeast(floor)) {
+      result.setApply(Wire.measure(floor)).clearDecidedBy();
+    }
+    return result.build();
+  }
+
+  private static UnavailableException notRecorded(CheckApplicationResponse response) {
+    String reason = response.getNotRecordedReason();
+    return reason.isEmpty()
+        ? null
+        : new UnavailableException(reason, "the application was not recorded", null, null);
   }
 
   private static ApplicantDecision decision(CheckApplicationResponse response) {
@@ -30,7 +53,7 @@ public final class ApplicationAnswer extends ApplicantAnswer {
     return decision.build();
   }
 
-  /** What all lenders have seen of the applicant; empty in a fallback. */
+  /** What all lenders have seen of the applicant; empty if the check itself was not answered. */
   public Optional<ActivityCounts> counts() {
     return response.hasCounts()
         ? Optional.of(new ActivityCounts(response.getCounts()))
@@ -43,6 +66,14 @@ public final class ApplicationAnswer extends ApplicantAnswer {
    */
   public Optional<String> activity() {
     return Wire.id(response.getActivity());
+  }
+
+  /**
+   * Whether the application is known to be recorded. If not, other members may not count it: repeat
+   * the check later, unless the node only simulates.
+   */
+  public boolean isRecorded() {
+    return response.hasRecorded() ? response.getRecorded() : activity().isPresent();
   }
 
   /** Whether the application had been recorded before. */

@@ -15,6 +15,11 @@ public final class Freshness {
     this.message = message;
   }
 
+  /** Whether the answer can be relied on. The other methods give details. */
+  public Readiness readiness() {
+    return Readiness.of(message);
+  }
+
   /** The node's time when it answered. */
   public Instant asOf() {
     return Wire.instant(message.getAsOf());

@@ -57,7 +57,10 @@ public final class LookupOptions {
     return new LookupOptions(purpose, consent, deadline, measure, false, partial);
   }
 
-  /** Throws an {@link UnavailableException} then, whatever the client's own answer is. */
+  /**
+   * Throws an {@link UnavailableException} then, whatever the client's own answer is. An
+   * application check then also throws if it cannot be recorded.
+   */
   public LookupOptions throwWhenUnavailable() {
     return new LookupOptions(purpose, consent, deadline, null, true, partial);
   }

@@ -92,32 +92,35 @@ final class Lookups {
             .setConsent(options.consent)
             .setPartial(options.partial)
             .build();
-    return ask(left -> attempt(question, left), options, read, fallback);
-  }
-
-  /**
-   * Tries until the deadline. If there is no answer, the caller gets the measure that he has stated
-   * for that case, or the exception.
-   */
-  <A, T> CompletableFuture<T> ask(
-      Function<Duration, CompletableFuture<A>> attempt,
-      LookupOptions options,
-      Function<A, T> read,
-      BiFunction<Measure, UnavailableException, T> fallback) {
-    Duration limit = options.deadline == null ? deadline : options.deadline;
-    Measure stated = options.onUnavailable == null ? onUnavailable : options.onUnavailable;
-    boolean mayFallBack = stated != null && !options.throwsWhenUnavailable;
-    return Retry.run(node.timer(), limit, attempt)
+    Measure stated = stated(options);
+    return ask(question, deadline(options))
         .handle(
             (response, error) -> {
               if (error == null) {
                 return read.apply(response);
               }
-              if (error instanceof UnavailableException && mayFallBack) {
+              if (error instanceof UnavailableException && stated != null) {
                 return fallback.apply(stated, (UnavailableException) error);
               }
               throw new CompletionException(error);
             });
+  }
+
+  /** Retries a question for {@code limit}. */
+  CompletableFuture<LookupResponse> ask(LookupRequest question, Duration limit) {
+    return Retry.run(node.timer(), limit, left -> attempt(question, left));
+  }
+
+  Duration deadline(LookupOptions options) {
+    return options.deadline == null ? deadline : options.deadline;
+  }
+
+  /** The caller's measure for an unavailable node; null if the call should throw. */
+  Measure stated(LookupOptions options) {
+    if (options.throwsWhenUnavailable) {
+      return null;
+    }
+    return options.onUnavailable == null ? onUnavailable : options.onUnavailable;
   }
 
   private CompletableFuture<LookupResponse> attempt(LookupRequest question, Duration left) {
@@ -134,7 +137,9 @@ final class Lookups {
                 isSingle = false;
                 answer.complete(value);
               } else if (needsSingle(error)) {
-                node.call(PlatformGrpc.getLookupMethod(), question, left)
+                // Composed, so that an exception from the token supplier reaches the caller.
+                CompletableFuture.completedFuture(question)
+                    .thenCompose(it -> node.call(PlatformGrpc.getLookupMethod(), it, left))
                     .whenComplete((single, failure) -> finish(answer, single, failure));
               } else {
                 answer.completeExceptionally(error);
@@ -159,7 +164,8 @@ final class Lookups {
       isSingle = true;
       return true;
     }
-    // Only the refusal of a single call names the fields that are wrong.
-    return reason.equals("BAD_REQUEST");
+    // Only the refusal of a single call names the fields that are wrong. A stream keeps the
+    // token that opened it, which may have been rotated since.
+    return reason.equals("BAD_REQUEST") || reason.equals("BAD_TOKEN");
   }
 }

@@ -70,6 +70,16 @@ public final class SubjectAnswer {
     return Wire.instant(decision.hasApplyUntil(), decision.getApplyUntil());
   }
 
+  /** The node's verdict on this answer; empty if the node gave no answer. */
+  public Optional<Readiness> readiness() {
+    return freshness().map(Freshness::readiness);
+  }
+
+  /** Whether {@link #apply} may be wrong, because the node is degraded or gave no answer. */
+  public boolean isDegraded() {
+    return !readiness().filter(Readiness::isReady).isPresent();
+  }
+
   /** How far to rely on the answer; empty in a fallback. */
   public Optional<Freshness> freshness() {
     return Optional.ofNullable(freshness);
@@ -85,6 +95,7 @@ public final class SubjectAnswer {
   @Override
   public String toString() {
     return (isMalformed() ? "malformed" : apply.name())
+        + (freshness != null && isDegraded() ? " (" + freshness.readiness() + ")" : "")
         + (fallback == null ? "" : " (fallback: " + fallback.getMessage() + ")");
   }
 }

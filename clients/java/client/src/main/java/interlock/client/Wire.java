@@ -72,7 +72,10 @@ final class Wire {
   /** The constant with the name of an API value; empty if this client has none. */
   static <E extends Enum<E>> Optional<E> known(
       Class<E> type, ProtocolMessageEnum value, String prefix) {
-    String name = name(value, prefix);
+    return known(type, name(value, prefix));
+  }
+
+  static <E extends Enum<E>> Optional<E> known(Class<E> type, String name) {
     return Arrays.stream(type.getEnumConstants()).filter(it -> it.name().equals(name)).findFirst();
   }
 

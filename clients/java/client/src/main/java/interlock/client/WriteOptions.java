@@ -105,6 +105,13 @@ public final class WriteOptions {
         idempotencyKey, by, why, deadline, accepted, partial, overQuota, ground);
   }
 
+  /** Also accepts {@link Outcome.NoEffect}, unless the caller has called {@link #accept}. */
+  WriteOptions acceptingRepeats() {
+    return accepted == DEFAULTS.accepted
+        ? accept(Outcome.InEffect.class, Outcome.NoEffect.class)
+        : this;
+  }
+
   boolean accepts(Outcome outcome) {
     return accepted.stream().anyMatch(type -> type.isInstance(outcome));
   }

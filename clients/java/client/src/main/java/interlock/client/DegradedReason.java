@@ -1,0 +1,23 @@
+package interlock.client;
+
+/** Why a node's answers cannot be relied on. */
+public enum DegradedReason {
+  /** It is catching up with its peers. */
+  BEHIND,
+  /** It hears none of its peers. */
+  ISOLATED,
+  /** Its clock is wrong or has jumped. */
+  CLOCK,
+  /** Its disk is full, so it accepts no records. */
+  DISK,
+  /** It lacks a pepper. */
+  MISSING_PEPPER,
+  /** It is fetching statements, as after a restore. */
+  MISSING_CONTENT,
+  /** Its program is too old for the charter. */
+  UNREADABLE_CHARTER,
+  /** Its feed was retired or its member was removed. */
+  REMOVED,
+  /** A reason that is newer than this client. */
+  UNKNOWN
+}

@@ -1,11 +1,14 @@
 package interlock.client;
 
+import interlock.v1.ReviewOuterClass.ListDisputesRequest;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -23,6 +26,7 @@ public final class InterlockClient implements AutoCloseable {
   private final Activities activities;
   private final Customers customers;
   private final Loans loans;
+  private final Queries queries;
 
   InterlockClient(Node node, Duration deadline, Duration writeDeadline, Measure onUnavailable) {
     this.node = node;
@@ -32,6 +36,7 @@ public final class InterlockClient implements AutoCloseable {
     this.activities = new Activities(node, lookups, writes);
     this.customers = new Customers(node, writeDeadline);
     this.loans = new Loans(writes);
+    this.queries = new Queries(writes);
   }
 
   /** A client to configure. Without a target it is the node that INTERLOCK_NODE names. */
@@ -78,10 +83,9 @@ public final class InterlockClient implements AutoCloseable {
   }
 
   /**
-   * Records an application, and says at once which measure to enforce with it counted. Like a
-   * look-up it is asked again until the deadline, and then gives {@link
-   * LookupOptions#onUnavailable}: check the application again later in that case, since it may not
-   * have been recorded.
+   * Records an application, and says at once which measure to enforce with it counted. If the check
+   * fails, the answer is the more severe of a look-up and {@link LookupOptions#onUnavailable}.
+   * Repeat it later unless {@link ApplicationAnswer#isRecorded}.
    */
   public ApplicationAnswer checkApplication(Application application, LookupOptions options) {
     return Futures.join(activities.check(application, options));
@@ -138,8 +142,8 @@ public final class InterlockClient implements AutoCloseable {
 
   /**
    * Records 1 to 1,000 applications and loans: all, or with {@link WriteOptions#partial} those that
-   * are well-formed. One that was recorded before has the outcome {@link Outcome.NoEffect}. A node
-   * that only simulates records nothing and gives no outcomes.
+   * are well-formed. One that was recorded before has the outcome {@link Outcome.NoEffect}, which
+   * is accepted by default. A node that only simulates records nothing and gives no outcomes.
    */
   public Written recordActivity(Collection<Activity> records, WriteOptions options) {
     return Futures.join(activities.record(records, options));
@@ -283,6 +287,46 @@ public final class InterlockClient implements AutoCloseable {
   public CompletableFuture<Written> resolveDisputeAsync(
       String flag, DisputeOutcome outcome, WriteOptions options) {
     return Futures.detach(statements.resolution(flag, outcome, options), node.executor());
+  }
+
+  /** Explains the current decision on a borrower. */
+  public Explanation explain(Borrower borrower) {
+    return queries.explain(borrower, Optional.empty());
+  }
+
+  /** Explains the decision at another time. */
+  public Explanation explain(Borrower borrower, Instant at) {
+    return queries.explain(borrower, Optional.of(at));
+  }
+
+  /** The notice for a borrower, in {@code zh} or {@code en}. */
+  public Notice getNotice(Borrower borrower, String language) {
+    return queries.notice(borrower, language, Optional.empty());
+  }
+
+  /** The notice about the decision at another time. */
+  public Notice getNotice(Borrower borrower, String language, Instant at) {
+    return queries.notice(borrower, language, Optional.of(at));
+  }
+
+  /** Searches this member's flags, and returns the latest first. */
+  public List<KnownFlag> findFlags(FlagQuery query) {
+    return queries.flags(query.request.toBuilder());
+  }
+
+  /** This member's flags by id, in order. Other ids are omitted. */
+  public List<KnownFlag> getFlags(Collection<String> ids) {
+    return queries.flags(ids);
+  }
+
+  /** All open disputes, starting with those that this member must answer. */
+  public List<Dispute> listDisputes() {
+    return queries.disputes(ListDisputesRequest.newBuilder());
+  }
+
+  /** The open disputes that this member must answer, earliest deadline first. */
+  public List<Dispute> listOwnDisputes() {
+    return queries.disputes(ListDisputesRequest.newBuilder().setOwnOnly(true));
   }
 
   /**

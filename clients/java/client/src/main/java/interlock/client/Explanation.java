@@ -1,0 +1,51 @@
+package interlock.client;
+
+import interlock.v1.PlatformOuterClass.ExplainResponse;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * The evidence behind a decision. It names other members, so give borrowers a {@link Notice}
+ * instead.
+ */
+public final class Explanation {
+  private final ExplainResponse message;
+
+  Explanation(ExplainResponse message) {
+    this.message = message;
+  }
+
+  /** The decision, with the node's readiness. */
+  public SubjectAnswer decision() {
+    return new SubjectAnswer(message.getDecision(), new Freshness(message.getFreshness()));
+  }
+
+  /** The instant that is explained. */
+  public Instant at() {
+    return Wire.instant(message.getAt());
+  }
+
+  /** All members' flags on the borrower. */
+  public List<KnownFlag> flags() {
+    return message.getFlagsList().stream().map(KnownFlag::new).collect(Collectors.toList());
+  }
+
+  /** How many lenders have seen the borrower. */
+  public Optional<ActivityCounts> counts() {
+    return message.hasCounts()
+        ? Optional.of(new ActivityCounts(message.getCounts()))
+        : Optional.empty();
+  }
+
+  /** The API response, which adds rules, transitions and manual actions. */
+  public ExplainResponse message() {
+    return message;
+  }
+
+  @Override
+  public String toString() {
+    return decision() + " " + flags();
+  }
+}

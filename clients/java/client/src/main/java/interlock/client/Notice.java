@@ -1,0 +1,59 @@
+package interlock.client;
+
+import interlock.v1.PlatformOuterClass.GetNoticeResponse;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** What a borrower may be told about a decision. */
+public final class Notice {
+  private final GetNoticeResponse message;
+
+  Notice(GetNoticeResponse message) {
+    this.message = message;
+  }
+
+  /** The text to send. */
+  public String text() {
+    return message.getText();
+  }
+
+  /** The measure that it describes. */
+  public Measure measure() {
+    return Wire.measure(message.getBorrower().getMeasureValue());
+  }
+
+  /** The time zone of the dates in the text. */
+  public String timeZone() {
+    return message.getTimeZone();
+  }
+
+  /** Why the notice may be wrong and should not be sent; usually empty. */
+  public String warning() {
+    return message.getWarning();
+  }
+
+  /** The node's verdict; empty for an older node. Do not send a degraded node's notice. */
+  public Optional<Readiness> readiness() {
+    return message.hasReadiness()
+        ? Optional.of(Readiness.of(message.getReadiness()))
+        : Optional.empty();
+  }
+
+  /** The ids of the flags that can be disputed now. Older nodes list none. */
+  public List<String> disputableFlags() {
+    return message.getBorrower().getDisputableFlagsList().stream()
+        .map(Wire::hex)
+        .collect(Collectors.toList());
+  }
+
+  /** The API response, which has the reasons and disputes as fields. */
+  public GetNoticeResponse message() {
+    return message;
+  }
+
+  @Override
+  public String toString() {
+    return text();
+  }
+}

@@ -17,11 +17,13 @@ final class Changes {
   private final FollowerStore store;
   private final ChangeHandler handler;
   private final Customers customers;
+  private final HealthMonitor monitor;
 
-  Changes(FollowerStore store, ChangeHandler handler, Customers customers) {
+  Changes(FollowerStore store, ChangeHandler handler, Customers customers, HealthMonitor monitor) {
     this.store = store;
     this.handler = handler;
     this.customers = customers;
+    this.monitor = monitor;
   }
 
   /** The node's whole state, as far as it has come. */
@@ -30,6 +32,14 @@ final class Changes {
     private final Instant begun = Instant.now();
 
     private final Map<String, MirrorRow> rows = new HashMap<>();
+
+    /** Whether all customers were added just before, so that unknown ones were really removed. */
+    boolean hasAllCustomers;
+
+    private boolean eases(MirrorRow before) {
+      MirrorRow after = rows.get(before.reference);
+      return after == null || !after.measure.atLeast(before.measure);
+    }
 
     void add(SubjectDecision decision) {
       Instant since =
@@ -56,15 +66,15 @@ final class Changes {
     snapshot.rows.values().stream()
         .filter(row -> row.measure != Measure.NONE)
         .forEach(row -> gone.remove(row.reference));
-    Set<String> known = new HashSet<>();
-    customers.list(gone).forEach(customer -> known.add(customer.reference()));
-    if (!gone.isEmpty() && known.isEmpty() && customers.isEmpty()) {
-      // Such as a node with new data: it would open everybody whom the old one had locked.
-      throw new RefusedException(
-          "NO_CUSTOMERS",
-          "the node knows no customers, and "
-              + gone.size()
-              + " have a measure here, which stays: tell the node its customers with addCustomers");
+    Set<String> unknown = monitor.unknownAmong(gone);
+    if (!snapshot.hasAllCustomers) {
+      monitor.addUnknown(unknown);
+    }
+    try {
+      checkComplete(snapshot, mirror, unknown);
+    } catch (RefusedException incomplete) {
+      store.report(from);
+      throw incomplete;
     }
     store.advance(
         from,
@@ -73,7 +83,7 @@ final class Changes {
         connection -> {
           for (String reference : gone) {
             MirrorRow none = MirrorRow.none(reference, mirror.get(reference).group);
-            boolean isRemoved = !known.contains(reference);
+            boolean isRemoved = unknown.contains(reference);
             tell(
                 connection,
                 mirror.get(reference),
@@ -92,6 +102,30 @@ final class Changes {
             }
           }
         });
+  }
+
+  /** Refuses a snapshot that would lift measures only because the node lacks data. */
+  private void checkComplete(
+      Snapshot snapshot, Map<String, MirrorRow> mirror, Set<String> unknown) {
+    NodeHealth health = monitor.health();
+    if (!unknown.isEmpty() && customers.isEmpty()) {
+      throw new RefusedException(
+          "NO_CUSTOMERS",
+          "the node knows no customers, and "
+              + unknown.size()
+              + " have a measure here, which stays: tell the node its customers with addCustomers");
+    }
+    if (!unknown.isEmpty() && health.loss != null && !snapshot.hasAllCustomers) {
+      throw new RefusedException(
+          "UNKNOWN_CUSTOMERS",
+          "the node has lost "
+              + unknown.size()
+              + " customers who have a measure here: add them again with addCustomers");
+    }
+    if (health.isCatchingUp() && mirror.values().stream().anyMatch(snapshot::eases)) {
+      throw new RefusedException(
+          "NODE_DEGRADED", "no measure is lifted while the node is " + health.readiness);
+    }
   }
 
   /** Applies an event to all customers whom it concerns, in one transaction. */

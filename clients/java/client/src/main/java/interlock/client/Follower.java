@@ -2,6 +2,7 @@ package interlock.client;
 
 import interlock.client.FollowerStatus.State;
 import interlock.v1.PlatformOuterClass.WatchDecisionsResponse;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -44,6 +45,7 @@ public final class Follower implements AutoCloseable {
   private final Node node;
   private final FollowerStore store;
   private final Changes changes;
+  private final HealthMonitor monitor;
   private final Thread thread;
   private final Duration takeOver;
   private final Backoff backoff = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(5));
@@ -51,7 +53,9 @@ public final class Follower implements AutoCloseable {
   private volatile DecisionWatch watch;
   private volatile FollowerStatus status;
   private boolean hasLostPlace;
-  private long outdated;
+
+  /** The cursor that this follower last committed; null unless it is active. */
+  private String committed;
 
   /**
    * The last failure was not the node's: it is over when a change has been applied, not when the
@@ -61,10 +65,17 @@ public final class Follower implements AutoCloseable {
 
   private Follower(Builder builder) {
     this.node = builder.client.node();
-    this.store = new FollowerStore(builder.database, builder.tables, builder.name);
+    this.monitor = new HealthMonitor(node, builder.client.customers());
+    this.store =
+        new FollowerStore(
+            builder.database,
+            builder.tables,
+            builder.name,
+            builder.takeOver,
+            () -> MirrorStatus.of(monitor.health()));
     this.client = builder.client;
     this.customers = builder.customers;
-    this.changes = new Changes(store, builder.handler, client.customers());
+    this.changes = new Changes(store, builder.handler, client.customers(), monitor);
     this.takeOver = builder.takeOver;
     this.status = new FollowerStatus(State.STARTING, null, Instant.now(), 0);
     this.thread = Threads.daemons("interlock-follower-" + builder.name).newThread(this::run);
@@ -80,7 +91,7 @@ public final class Follower implements AutoCloseable {
 
   /** How it is. Raise an alarm if it is RETRYING for minutes, or if the {@link Mirror} gets old. */
   public FollowerStatus status() {
-    return status;
+    return status.with(monitor.health());
   }
 
   private void run() {
@@ -104,28 +115,44 @@ public final class Follower implements AutoCloseable {
         }
       }
     }
+    handOver();
     enter(State.STOPPED, null);
+  }
+
+  private void handOver() {
+    // Closing must not wait for a database that is known to fail.
+    if (committed == null || status.problem().orElse(null) instanceof SQLException) {
+      return;
+    }
+    try {
+      store.release(committed);
+    } catch (FollowerStore.OvertakenException overtaken) {
+      // Another follower is already active.
+    } catch (Exception failed) {
+      LOG.warn("cannot hand over; a standby takes over in {} s", takeOver.getSeconds(), failed);
+    }
   }
 
   private void follow(String stored) throws Exception {
     String cursor = hasLostPlace ? null : stored;
     String place = stored;
-    if (cursor == null && customers != null) {
-      client.addCustomers(customers.get());
-    }
-    Changes.Snapshot snapshot = cursor == null ? new Changes.Snapshot() : null;
+    Changes.Snapshot snapshot = cursor == null ? beginSnapshot() : null;
     boolean isCaughtUp = false;
     try (DecisionWatch opened = new DecisionWatch(node, cursor)) {
       watch = opened;
+      monitor.onConnect();
       while (!isClosing()) {
         DecisionWatch.Arrival arrival = opened.next(snapshot == null ? SILENCE : SILENCE_IN_STATE);
         WatchDecisionsResponse message = arrival.message;
         String next = message.getCursor();
-        warnOutdated(message.getCaughtUp().getOutdatedCustomers());
+        if (message.hasCaughtUp()) {
+          monitor.onHeartbeat(message.getCaughtUp());
+        }
         if (message.hasState() && snapshot != null) {
           snapshot.add(message.getState());
           continue;
         } else if (message.hasEvent()) {
+          monitor.onEvent();
           changes.apply(place, message.getEvent(), arrival.at, next);
           count();
         } else if (message.hasCaughtUp() && snapshot != null) {
@@ -142,6 +169,7 @@ public final class Follower implements AutoCloseable {
         }
         isCaughtUp = true;
         place = next;
+        committed = next;
         hasOwnFailure = false;
         backoff.reset();
         enter(State.FOLLOWING, null);
@@ -149,24 +177,32 @@ public final class Follower implements AutoCloseable {
     }
   }
 
-  private void warnOutdated(long count) {
-    if (count != 0 && count != outdated) {
-      outdated = count;
-      LOG.warn("{} customers predate the current pepper: add them again", count);
+  private Changes.Snapshot beginSnapshot() {
+    if (customers != null) {
+      client.addCustomers(customers.get());
     }
+    Changes.Snapshot snapshot = new Changes.Snapshot();
+    snapshot.hasAllCustomers = customers != null;
+    return snapshot;
   }
 
   /**
-   * Waits until the other follower has written nothing for a while. It writes at least every five
-   * seconds.
+   * Waits until the other follower has stopped, or has written nothing for a while. It writes at
+   * least every five seconds.
    */
   private void standBy() {
+    committed = null;
+    hasLostPlace = false;
+    monitor.onStandby();
     enter(State.STANDBY, null);
     FollowerStore.Place last = null;
     long since = System.nanoTime();
     while (!isClosing() && System.nanoTime() - since < takeOver.toNanos()) {
       try {
         FollowerStore.Place now = store.place();
+        if (store.isReleased(now)) {
+          return;
+        }
         if (!now.equals(last)) {
           last = now;
           since = System.nanoTime();
@@ -219,7 +255,7 @@ public final class Follower implements AutoCloseable {
     status = new FollowerStatus(status.state(), null, status.since(), status.changes() + 1);
   }
 
-  /** Stops it, after the change that is at hand. */
+  /** Stops it, after the change that is at hand. A standby then takes over at once. */
   @Override
   public void close() {
     closing.countDown();

@@ -1,7 +1,9 @@
 package interlock.client;
 
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Optional;
+import java.util.Set;
 
 /** How a follower is, for monitoring. */
 public final class FollowerStatus {
@@ -9,12 +11,23 @@ public final class FollowerStatus {
   private final Exception problem;
   private final Instant since;
   private final long changes;
+  private final NodeHealth health;
 
   FollowerStatus(State state, Exception problem, Instant since, long changes) {
+    this(state, problem, since, changes, NodeHealth.UNKNOWN);
+  }
+
+  private FollowerStatus(
+      State state, Exception problem, Instant since, long changes, NodeHealth health) {
     this.state = state;
     this.problem = problem;
     this.since = since;
     this.changes = changes;
+    this.health = health;
+  }
+
+  FollowerStatus with(NodeHealth health) {
+    return new FollowerStatus(state, problem, since, changes, health);
   }
 
   /** What it does. */
@@ -37,9 +50,36 @@ public final class FollowerStatus {
     return changes;
   }
 
+  /** The node's latest verdict; empty if unknown. On a standby, read {@link Mirror#status}. */
+  public Optional<Readiness> readiness() {
+    return Optional.ofNullable(health.readiness);
+  }
+
+  /** The commits that the node has lost, until an operator acknowledges the loss. */
+  public Optional<Loss> loss() {
+    return Optional.ofNullable(health.loss);
+  }
+
+  /**
+   * The references of customers who had a measure and were missing after the node's data was
+   * replaced. Add them again.
+   */
+  public Set<String> unknownCustomers() {
+    return Collections.unmodifiableSet(health.unknownCustomers);
+  }
+
+  /** Whether the node is degraded, has lost commits, or has unknown or outdated customers. */
+  public boolean isDegraded() {
+    return MirrorStatus.of(health).isDegraded();
+  }
+
   @Override
   public String toString() {
-    return state + " since " + since + (problem == null ? "" : ": " + problem);
+    return state
+        + " since "
+        + since
+        + (isDegraded() ? " (" + MirrorStatus.of(health) + ")" : "")
+        + (problem == null ? "" : ": " + problem);
   }
 
   /** What a follower does. */

@@ -4,22 +4,40 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 
 /** A follower's place and mirror in the caller's database. */
 final class FollowerStore {
+  private static final long MAX_TIMEOUT_SECONDS = 3_600;
+
   private final DataSource database;
   private final Tables tables;
   private final String name;
+  private final long timeoutSeconds;
+  private final Supplier<MirrorStatus> status;
 
-  FollowerStore(DataSource database, Tables tables, String name) {
+  /** Twice the duration of the last work if it failed, so that a slow handler succeeds on retry. */
+  private long retrySeconds;
+
+  /** Every transaction stores the current {@code status}, and may be idle for {@code timeout}. */
+  FollowerStore(
+      DataSource database,
+      Tables tables,
+      String name,
+      Duration timeout,
+      Supplier<MirrorStatus> status) {
     this.database = database;
     this.tables = tables;
     this.name = name;
+    this.timeoutSeconds = timeout.getSeconds();
+    this.status = status;
   }
 
   /** How far a follower is. */
@@ -59,30 +77,29 @@ final class FollowerStore {
 
   /** The stored place; adds the follower's row if it is missing. */
   Place place() throws SQLException {
-    try (Connection connection = database.getConnection()) {
-      connection.setAutoCommit(true);
-      Place place = read(connection, "");
-      if (place == null) {
-        String insert = "INSERT INTO " + tables.follower + " (name, as_of) VALUES (?, 0)";
-        try (PreparedStatement statement = connection.prepareStatement(insert)) {
-          statement.setString(1, name);
-          statement.executeUpdate();
-        } catch (SQLException failed) {
-          if (failed.getSQLState() == null || !failed.getSQLState().startsWith("23")) {
-            throw failed;
-          }
-          // Another follower of the same name has just added it.
-        }
-        place = read(connection, "");
-      }
-      return place;
-    }
+    return query(this::place);
   }
 
-  private Place read(Connection connection, String lock) throws SQLException {
+  private Place place(Connection connection) throws SQLException {
+    Place place = read(connection, name, "");
+    if (place == null) {
+      try {
+        insert(connection, name);
+      } catch (SQLException failed) {
+        if (failed.getSQLState() == null || !failed.getSQLState().startsWith("23")) {
+          throw failed;
+        }
+        // Another follower of the same name has just added it.
+      }
+      place = read(connection, name, "");
+    }
+    return place;
+  }
+
+  private Place read(Connection connection, String key, String lock) throws SQLException {
     String query = "SELECT node_cursor, as_of FROM " + tables.follower + " WHERE name = ?" + lock;
     try (PreparedStatement statement = connection.prepareStatement(query)) {
-      statement.setString(1, name);
+      statement.setString(1, key);
       try (ResultSet rows = statement.executeQuery()) {
         return rows.next() ? new Place(rows.getString(1), rows.getLong(2)) : null;
       }
@@ -94,28 +111,116 @@ final class FollowerStore {
    * comes first: who holds it alone decides whether the stored place is still {@code from}.
    */
   void advance(String from, String to, Instant asOf, Work work) throws Exception {
+    transaction(
+        connection -> {
+          Place stored = lock(connection, from);
+          long started = System.nanoTime();
+          try {
+            work.run(connection);
+            Place next = new Place(to, Math.max(stored.asOf, Wire.micros(asOf)));
+            update(connection, name, next);
+            writeStatus(connection, status.get(), next.asOf);
+          } catch (Exception failed) {
+            retrySeconds = TimeUnit.NANOSECONDS.toSeconds(2 * (System.nanoTime() - started));
+            throw failed;
+          }
+        });
+    if (!Objects.equals(from, to)) {
+      retrySeconds = 0;
+    }
+  }
+
+  /** Stores the status without advancing. */
+  void report(String cursor) throws Exception {
+    advance(cursor, cursor, Instant.EPOCH, connection -> {});
+  }
+
+  /** Tells standbys to take over. */
+  void release(String cursor) throws Exception {
+    transaction(
+        connection ->
+            writeStatus(connection, status.get().stopped(), lock(connection, cursor).asOf));
+  }
+
+  /** Whether the follower that wrote {@code place} has stopped cleanly. */
+  boolean isReleased(Place place) throws Exception {
+    Place row = query(connection -> read(connection, MirrorStatus.rowName(name), ""));
+    return row != null
+        && row.asOf == place.asOf
+        && row.cursor != null
+        && new MirrorStatus(row.cursor).isStopped();
+  }
+
+  private Place lock(Connection connection, String cursor) throws SQLException, OvertakenException {
+    Place stored = read(connection, name, " FOR UPDATE");
+    if (stored == null || !Objects.equals(stored.cursor, cursor)) {
+      throw new OvertakenException();
+    }
+    return stored;
+  }
+
+  private void writeStatus(Connection connection, MirrorStatus status, long asOf)
+      throws SQLException {
+    String key = MirrorStatus.rowName(name);
+    if (read(connection, key, "") == null) {
+      insert(connection, key);
+    }
+    update(connection, key, new Place(status.toString(), asOf));
+  }
+
+  private void insert(Connection connection, String key) throws SQLException {
+    String insert = "INSERT INTO " + tables.follower + " (name, as_of) VALUES (?, 0)";
+    try (PreparedStatement statement = connection.prepareStatement(insert)) {
+      statement.setString(1, key);
+      statement.executeUpdate();
+    }
+  }
+
+  private void update(Connection connection, String key, Place place) throws SQLException {
+    String update = "UPDATE " + tables.follower + " SET node_cursor = ?, as_of = ? WHERE name = ?";
+    try (PreparedStatement statement = connection.prepareStatement(update)) {
+      statement.setString(1, place.cursor);
+      statement.setLong(2, place.asOf);
+      statement.setString(3, key);
+      statement.executeUpdate();
+    }
+  }
+
+  private interface Query<T> {
+    T run(Connection connection) throws SQLException;
+  }
+
+  /** Runs in auto-commit mode, so that it sees the latest commit at any isolation level. */
+  private <T> T query(Query<T> query) throws SQLException {
+    try (Connection connection = database.getConnection()) {
+      boolean commitsAlways = connection.getAutoCommit();
+      connection.setAutoCommit(true);
+      T result = query.run(connection);
+      connection.setAutoCommit(commitsAlways);
+      return result;
+    }
+  }
+
+  private void transaction(Work work) throws Exception {
     try (Connection connection = database.getConnection()) {
       boolean commitsAlways = connection.getAutoCommit();
       connection.setAutoCommit(false);
+      Dialect.Reset timeouts = () -> {};
       try {
-        Place stored = read(connection, " FOR UPDATE");
-        if (stored == null || !Objects.equals(stored.cursor, from)) {
-          throw new OvertakenException();
+        if (!commitsAlways) {
+          // Some pools leave the previous user's snapshot open.
+          connection.rollback();
         }
+        long seconds = Math.min(Math.max(timeoutSeconds, retrySeconds), MAX_TIMEOUT_SECONDS);
+        timeouts = Dialect.of(connection).limitTransaction(connection, seconds);
         work.run(connection);
-        String update =
-            "UPDATE " + tables.follower + " SET node_cursor = ?, as_of = ? WHERE name = ?";
-        try (PreparedStatement statement = connection.prepareStatement(update)) {
-          statement.setString(1, to);
-          statement.setLong(2, Math.max(stored.asOf, Wire.micros(asOf)));
-          statement.setString(3, name);
-          statement.executeUpdate();
-        }
         connection.commit();
+        timeouts.run();
         connection.setAutoCommit(commitsAlways);
       } catch (Throwable failed) {
         try {
           connection.rollback();
+          timeouts.run();
           connection.setAutoCommit(commitsAlways);
         } catch (SQLException lost) {
           failed.addSuppressed(lost);
@@ -142,13 +247,17 @@ final class FollowerStore {
 
   /** All rows of the mirror. */
   Map<String, MirrorRow> rows() throws SQLException {
+    return query(connection -> rows(connection, tables, name));
+  }
+
+  static Map<String, MirrorRow> rows(Connection connection, Tables tables, String name)
+      throws SQLException {
     String query =
         "SELECT reference, customer_group, measure, since FROM "
             + tables.mirror
             + " WHERE follower = ?";
     Map<String, MirrorRow> mirror = new HashMap<>();
-    try (Connection connection = database.getConnection();
-        PreparedStatement statement = connection.prepareStatement(query)) {
+    try (PreparedStatement statement = connection.prepareStatement(query)) {
       statement.setString(1, name);
       try (ResultSet rows = statement.executeQuery()) {
         while (rows.next()) {

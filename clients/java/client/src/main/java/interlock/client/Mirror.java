@@ -4,6 +4,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -58,54 +59,101 @@ public final class Mirror {
 
   /** Which measure to enforce for a customer, by the platform's own reference. */
   public MirrorAnswer lookup(String reference) throws SQLException {
-    String query =
-        "SELECT f.as_of, m.measure, m.customer_group, m.since FROM "
-            + tables.follower
-            + " f LEFT JOIN "
-            + tables.mirror
-            + " m ON m.follower = f.name AND m.reference = ? WHERE f.name = ?";
-    try (Connection connection = database.getConnection();
-        PreparedStatement statement = connection.prepareStatement(query)) {
-      statement.setString(1, reference);
-      statement.setString(2, follower);
-      try (ResultSet rows = statement.executeQuery()) {
-        if (!rows.next()) {
-          return answer(Instant.EPOCH, MirrorRow.none(reference, ""));
-        }
-        String measure = rows.getString(2);
-        MirrorRow row =
-            measure == null
-                ? MirrorRow.none(reference, "")
-                : new MirrorRow(
-                    reference,
-                    rows.getString(3),
-                    Measure.valueOf(measure),
-                    Wire.instant(rows.getLong(4)));
-        return answer(Wire.instant(rows.getLong(1)), row);
-      }
-    }
-  }
-
-  private MirrorAnswer answer(Instant asOf, MirrorRow row) {
-    boolean isStale = Duration.between(asOf, Instant.now()).compareTo(maxAge) > 0;
-    if (!isStale) {
-      return new MirrorAnswer(row, row.measure, asOf, false);
+    MirrorAnswer stored = stored(reference);
+    if (Duration.between(stored.asOf(), Instant.now()).compareTo(maxAge) <= 0) {
+      return stored;
     } else if (onStale == null) {
-      throw new StaleMirrorException(asOf);
+      throw new StaleMirrorException(stored.asOf());
     }
-    return new MirrorAnswer(row, row.measure.graver(onStale), asOf, true);
+    return stored.stale(onStale);
   }
 
   /** All customers with a measure, by reference, whatever the age. For reports and comparisons. */
   public Map<String, Measure> measures() throws SQLException {
-    FollowerStore store = new FollowerStore(database, tables, follower);
     Map<String, Measure> measures = new TreeMap<>();
-    store.rows().values().forEach(row -> measures.put(row.reference, row.measure));
+    read((connection, isInSnapshot) -> FollowerStore.rows(connection, tables, follower))
+        .forEach((reference, row) -> measures.put(reference, row.measure));
     return measures;
   }
 
   /** When the mirror was up to date last; 1970 if never. */
   public Instant asOf() throws SQLException {
-    return Wire.instant(new FollowerStore(database, tables, follower).place().asOf);
+    return stored("").asOf();
+  }
+
+  /** What the follower last stored about its node. */
+  public MirrorStatus status() throws SQLException {
+    return stored("").status();
+  }
+
+  private MirrorAnswer stored(String reference) throws SQLException {
+    // An older follower advances without updating the status row, which invalidates it.
+    String query =
+        "SELECT f.as_of, m.measure, m.customer_group, m.since, s.node_cursor FROM "
+            + tables.follower
+            + " f LEFT JOIN "
+            + tables.follower
+            + " s ON s.name = ? AND s.as_of = f.as_of LEFT JOIN "
+            + tables.mirror
+            + " m ON m.follower = f.name AND m.reference = ? WHERE f.name = ?";
+    return read(
+        (connection, isInSnapshot) -> {
+          try (PreparedStatement statement = connection.prepareStatement(query)) {
+            statement.setString(1, MirrorStatus.rowName(follower));
+            statement.setString(2, reference);
+            statement.setString(3, follower);
+            try (ResultSet rows = statement.executeQuery()) {
+              return answer(reference, rows, isInSnapshot);
+            }
+          }
+        });
+  }
+
+  private static MirrorAnswer answer(String reference, ResultSet rows, boolean isInSnapshot)
+      throws SQLException {
+    MirrorRow row = MirrorRow.none(reference, "");
+    if (!rows.next()) {
+      return new MirrorAnswer(row, null, Instant.EPOCH, MirrorStatus.UNKNOWN, isInSnapshot);
+    }
+    String measure = rows.getString(2);
+    if (measure != null) {
+      row =
+          new MirrorRow(
+              reference,
+              rows.getString(3),
+              Measure.valueOf(measure),
+              Wire.instant(rows.getLong(4)));
+    }
+    String words = rows.getString(5);
+    MirrorStatus status = words == null ? MirrorStatus.UNKNOWN : new MirrorStatus(words);
+    return new MirrorAnswer(row, null, Wire.instant(rows.getLong(1)), status, isInSnapshot);
+  }
+
+  private interface Read<T> {
+    T run(Connection connection, boolean isInSnapshot) throws SQLException;
+  }
+
+  /**
+   * Under REPEATABLE READ, a transaction left open would hide later commits from the next read.
+   * This ends one that it began, but never one of the caller's.
+   */
+  private <T> T read(Read<T> read) throws SQLException {
+    try (Connection connection = database.getConnection()) {
+      if (connection.getAutoCommit()
+          || connection.getTransactionIsolation() <= Connection.TRANSACTION_READ_COMMITTED) {
+        return read.run(connection, false);
+      }
+      if (!Dialect.of(connection).isIdle(connection)) {
+        return read.run(connection, true);
+      }
+      // A transaction manager may forbid Connection.rollback.
+      try (Statement end = connection.createStatement()) {
+        try {
+          return read.run(connection, false);
+        } finally {
+          end.execute("ROLLBACK");
+        }
+      }
+    }
   }
 }

@@ -6,7 +6,9 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
 import javax.sql.DataSource;
 
@@ -41,19 +43,38 @@ public final class Tables {
   public void create(DataSource database) throws SQLException {
     try (Connection connection = database.getConnection();
         Statement statement = connection.createStatement()) {
-      String product = connection.getMetaData().getDatabaseProductName();
-      String script = read(product.equals("PostgreSQL") ? "postgresql.sql" : "mariadb.sql");
-      if (product.equals("MySQL")) {
-        script = script.replace("utf8mb4_nopad_bin", "utf8mb4_0900_bin");
+      Dialect dialect = Dialect.of(connection);
+      String script = read(dialect == Dialect.POSTGRESQL ? "postgresql.sql" : "mariadb.sql");
+      if (dialect == Dialect.MYSQL) {
+        script = script.replace("utf8mb4_nopad_bin", collation(statement));
       }
-      for (String command : script.replaceAll("--.*", "").split(";")) {
-        if (!command.trim().isEmpty()) {
-          statement.execute(command.replace(FOLLOWER, follower).replace(MIRROR, mirror));
+      try {
+        for (String command : script.replaceAll("--.*", "").split(";")) {
+          if (!command.trim().isEmpty()) {
+            statement.execute(command.replace(FOLLOWER, follower).replace(MIRROR, mirror));
+          }
         }
+      } catch (SQLException failed) {
+        if (dialect != Dialect.OTHER) {
+          throw failed;
+        }
+        throw new SQLFeatureNotSupportedException(
+            "cannot create the tables in "
+                + connection.getMetaData().getDatabaseProductName()
+                + ": create them yourself, following postgresql.sql",
+            failed);
       }
       if (!connection.getAutoCommit()) {
         connection.commit();
       }
+    }
+  }
+
+  /** The server's exact collation. MySQL before 8.0.17 has none that sees trailing spaces. */
+  private static String collation(Statement statement) throws SQLException {
+    String query = "SHOW COLLATION WHERE Collation IN ('utf8mb4_nopad_bin', 'utf8mb4_0900_bin')";
+    try (ResultSet rows = statement.executeQuery(query)) {
+      return rows.next() ? rows.getString(1) : "utf8mb4_bin";
     }
   }
 

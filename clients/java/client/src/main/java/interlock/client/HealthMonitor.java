@@ -1,0 +1,125 @@
+package interlock.client;
+
+import interlock.v1.OperatorGrpc;
+import interlock.v1.OperatorOuterClass.GetStatusRequest;
+import interlock.v1.OperatorOuterClass.GetStatusResponse;
+import interlock.v1.OperatorOuterClass.ListPeersRequest;
+import interlock.v1.OperatorOuterClass.Peer;
+import interlock.v1.PlatformOuterClass.StateEnd;
+import io.grpc.MethodDescriptor;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a follower's {@link NodeHealth} current, and logs its changes. Only the follower's thread
+ * updates it.
+ */
+final class HealthMonitor {
+  private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
+
+  private final Node node;
+  private final Customers customers;
+  private volatile NodeHealth health = NodeHealth.UNKNOWN;
+  private StateEnd lastHeartbeat = StateEnd.getDefaultInstance();
+  private boolean mayReadStatus;
+  private long refreshedNanos = System.nanoTime();
+
+  HealthMonitor(Node node, Customers customers) {
+    this.node = node;
+    this.customers = customers;
+  }
+
+  NodeHealth health() {
+    return health;
+  }
+
+  /** The new stream may have a token with other roles. */
+  void onConnect() {
+    mayReadStatus = true;
+  }
+
+  void onHeartbeat(StateEnd heartbeat) {
+    lastHeartbeat = heartbeat;
+    refreshedNanos = System.nanoTime();
+    Set<String> unknown = unknownAmong(health.unknownCustomers);
+    Readiness readiness = null;
+    Loss loss = null;
+    if (heartbeat.hasReadiness()) {
+      readiness = Readiness.of(heartbeat.getReadiness());
+      loss = heartbeat.hasLoss() ? new Loss(heartbeat.getLoss()) : null;
+    } else if (mayReadStatus) {
+      try {
+        GetStatusResponse status =
+            call(OperatorGrpc.getGetStatusMethod(), GetStatusRequest.getDefaultInstance());
+        loss = status.hasLoss() ? new Loss(status.getLoss()) : null;
+        readiness = Readiness.of(status, peers());
+      } catch (InterlockException failed) {
+        mayReadStatus = !failed.reason().equals("MISSING_ROLE");
+        LOG.warn("the node's readiness is unknown: {}", failed.getMessage());
+      }
+    }
+    set(new NodeHealth(readiness, loss, unknown, heartbeat.getOutdatedCustomers()));
+  }
+
+  /** A busy stream may have no heartbeats. */
+  void onEvent() {
+    if (System.nanoTime() - refreshedNanos > POLL_INTERVAL.toNanos()) {
+      onHeartbeat(lastHeartbeat);
+    }
+  }
+
+  /** Reports these customers until the node knows them again. */
+  void addUnknown(Set<String> references) {
+    Set<String> unknown = new TreeSet<>(health.unknownCustomers);
+    unknown.addAll(references);
+    set(new NodeHealth(health.readiness, health.loss, unknown, health.outdatedCustomers));
+  }
+
+  /** A standby has no stream, so what it knew would go out of date. */
+  void onStandby() {
+    health = new NodeHealth(null, null, health.unknownCustomers, 0);
+  }
+
+  Set<String> unknownAmong(Set<String> references) {
+    Set<String> unknown = new TreeSet<>(references);
+    customers.list(references).forEach(customer -> unknown.remove(customer.reference()));
+    return unknown;
+  }
+
+  private List<Peer> peers() {
+    return call(OperatorGrpc.getListPeersMethod(), ListPeersRequest.getDefaultInstance())
+        .getPeersList();
+  }
+
+  private <Q, A> A call(MethodDescriptor<Q, A> method, Q request) {
+    return Futures.join(node.call(method, request, POLL_INTERVAL));
+  }
+
+  private void set(NodeHealth next) {
+    if (next.readiness != null
+        && !next.readiness.toString().equals(String.valueOf(health.readiness))) {
+      if (next.readiness.isReady()) {
+        LOG.info("the node is ready");
+      } else {
+        LOG.warn("the node is {}", next.readiness);
+      }
+    }
+    if (next.loss != null && health.loss == null) {
+      LOG.error("the node has {}: add your customers again and repeat manual actions", next.loss);
+    }
+    if (next.unknownCustomers.size() > health.unknownCustomers.size()) {
+      LOG.error(
+          "the node no longer knows {} customers who had a measure: add them again",
+          next.unknownCustomers.size());
+    }
+    if (next.outdatedCustomers != 0 && next.outdatedCustomers != health.outdatedCustomers) {
+      LOG.warn("{} customers predate the current pepper: add them again", next.outdatedCustomers);
+    }
+    health = next;
+  }
+}

@@ -1,0 +1,32 @@
+package interlock.client;
+
+import java.util.Collections;
+import java.util.Set;
+
+/** What a follower knows about the reliability of its node. Immutable. */
+final class NodeHealth {
+  static final NodeHealth UNKNOWN = new NodeHealth(null, null, Collections.emptySet(), 0);
+
+  /** Null if unknown. */
+  final Readiness readiness;
+
+  /** Null if there is none. */
+  final Loss loss;
+
+  final Set<String> unknownCustomers;
+  final long outdatedCustomers;
+
+  NodeHealth(Readiness readiness, Loss loss, Set<String> unknownCustomers, long outdatedCustomers) {
+    this.readiness = readiness;
+    this.loss = loss;
+    this.unknownCustomers = unknownCustomers;
+    this.outdatedCustomers = outdatedCustomers;
+  }
+
+  /** Whether the node is still fetching flags that it had before. */
+  boolean isCatchingUp() {
+    return readiness != null
+        && (readiness.reasons().contains(DegradedReason.BEHIND)
+            || readiness.reasons().contains(DegradedReason.MISSING_CONTENT));
+  }
+}

@@ -101,15 +101,36 @@ public final class Consortium implements AutoCloseable {
     nodes.get(number - 1).destroyForcibly().waitFor();
   }
 
+  static void openssl(Path directory, String arguments) throws Exception {
+    output(new ProcessBuilder(("openssl " + arguments).split(" ")).directory(directory.toFile()));
+  }
+
+  /** Replaces a stopped node's data with a backup. */
+  void restore(int number, Path backup) throws Exception {
+    deleteData(number);
+    output(
+        new ProcessBuilder(
+            program,
+            "restore",
+            "--from",
+            backup.toString(),
+            "--data",
+            home(number).resolve("data").toString()));
+  }
+
   /** Runs the command line, and returns what it prints. */
   public String run(int number, String... arguments) throws Exception {
     List<String> command = new ArrayList<>(List.of(program));
     command.addAll(List.of(arguments));
     command.addAll(List.of("--node", target(number)));
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    return output(new ProcessBuilder(command));
+  }
+
+  private static String output(ProcessBuilder command) throws Exception {
+    Process process = command.redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes());
     if (process.waitFor() != 0) {
-      throw new AssertionError(String.join(" ", arguments) + ": " + output);
+      throw new AssertionError(String.join(" ", command.command()) + ": " + output);
     }
     return output;
   }

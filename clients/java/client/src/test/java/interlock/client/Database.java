@@ -2,6 +2,7 @@ package interlock.client;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.mysql.cj.jdbc.MysqlDataSource;
 import java.net.URI;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -17,7 +18,8 @@ import org.postgresql.ds.PGSimpleDataSource;
 /** A real database server, as scripts/databases gives it to tests. */
 public enum Database {
   POSTGRES("INTERLOCK_POSTGRES"),
-  MARIADB("INTERLOCK_MARIADB");
+  MARIADB("INTERLOCK_MARIADB"),
+  MYSQL("INTERLOCK_MYSQL");
 
   private final String variable;
 
@@ -40,9 +42,7 @@ public enum Database {
   }
 
   private DataSource source(String schema) throws SQLException {
-    String address = System.getenv(variable);
-    assumeTrue(address != null, variable + " is not set: run clients/java/test");
-    URI uri = URI.create(address);
+    URI uri = address();
     String[] user = uri.getUserInfo().split(":");
     String server = uri.getHost() + ":" + uri.getPort();
     if (this == POSTGRES) {
@@ -54,10 +54,34 @@ public enum Database {
       return source;
     }
     String database = schema == null ? uri.getPath() : "/" + schema;
+    if (this == MYSQL) {
+      return withMysqlDriver(uri, database);
+    }
     MariaDbDataSource source = new MariaDbDataSource("jdbc:mariadb://" + server + database);
     source.setUser(user[0]);
     source.setPassword(user[1]);
     return source;
+  }
+
+  DataSource withMysqlDriver() {
+    URI uri = address();
+    return withMysqlDriver(uri, uri.getPath());
+  }
+
+  private static DataSource withMysqlDriver(URI uri, String database) {
+    MysqlDataSource source = new MysqlDataSource();
+    source.setUrl(
+        "jdbc:mysql://"
+            + uri.getAuthority()
+            + database
+            + "?sslMode=DISABLED&allowPublicKeyRetrieval=true");
+    return source;
+  }
+
+  private URI address() {
+    String address = System.getenv(variable);
+    assumeTrue(address != null, variable + " is not set: run clients/java/test");
+    return URI.create(address);
   }
 
   /** Tables that no other test has. */

@@ -17,6 +17,7 @@ import interlock.v1.DecisionOuterClass.DecisionEvent;
 import interlock.v1.DecisionOuterClass.EndedBecause;
 import interlock.v1.DecisionOuterClass.Ending;
 import interlock.v1.DecisionOuterClass.SubjectDecision;
+import interlock.v1.OperatorGrpc;
 import interlock.v1.PlatformGrpc.PlatformImplBase;
 import interlock.v1.PlatformOuterClass.StateEnd;
 import interlock.v1.PlatformOuterClass.WatchDecisionsRequest;
@@ -32,6 +33,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -51,13 +53,14 @@ final class FakeNode implements AutoCloseable {
   private final List<DecisionEvent> journal = new ArrayList<>();
   private final List<StreamObserver<WatchDecisionsResponse>> watchers = new ArrayList<>();
   private int store = 1;
+  private StateEnd heartbeat = StateEnd.getDefaultInstance();
 
   FakeNode(BindableService... others) throws Exception {
     InProcessServerBuilder builder = InProcessServerBuilder.forName(name);
     for (BindableService service : others) {
       builder.addService(service);
     }
-    if (others.length == 0) {
+    if (Arrays.stream(others).allMatch(OperatorGrpc.OperatorImplBase.class::isInstance)) {
       builder.addService(new Decisions()).addService(new Known());
     }
     server = builder.build().start();
@@ -112,9 +115,14 @@ final class FakeNode implements AutoCloseable {
     send(caughtUp());
   }
 
+  synchronized void setHeartbeat(StateEnd heartbeat) {
+    this.heartbeat = heartbeat;
+    sendCaughtUp();
+  }
+
   private WatchDecisionsResponse caughtUp() {
     return WatchDecisionsResponse.newBuilder()
-        .setCaughtUp(StateEnd.getDefaultInstance())
+        .setCaughtUp(heartbeat)
         .setCursor(store + "." + journal.size())
         .build();
   }
@@ -198,10 +206,7 @@ final class FakeNode implements AutoCloseable {
         } else {
           int from = Integer.parseInt(cursor.substring(cursor.indexOf('.') + 1));
           watcher.onNext(
-              WatchDecisionsResponse.newBuilder()
-                  .setCaughtUp(StateEnd.getDefaultInstance())
-                  .setCursor(cursor)
-                  .build());
+              WatchDecisionsResponse.newBuilder().setCaughtUp(heartbeat).setCursor(cursor).build());
           for (int i = from; i < journal.size(); i++) {
             watcher.onNext(message(journal.get(i), i + 1));
           }

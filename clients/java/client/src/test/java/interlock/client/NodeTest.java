@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The client at real nodes. */
 class NodeTest {
@@ -34,7 +34,7 @@ class NodeTest {
   @BeforeAll
   static void start() throws Exception {
     consortium = Consortium.found(PORT);
-    serveTls(consortium.home(1));
+    serveTls(consortium.home(1), API, "");
     consortium.startAll();
     one = client(1);
     two = client(2);
@@ -61,22 +61,17 @@ class NodeTest {
   }
 
   /** With a certificate for localhost, and tokens. */
-  private static void serveTls(Path home) throws Exception {
-    Process openssl =
-        new ProcessBuilder(
-                "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2"
-                    .concat(" -subj /CN=localhost -addext subjectAltName=DNS:localhost")
-                    .concat(" -keyout api.key -out api.crt")
-                    .split(" "))
-            .directory(home.toFile())
-            .redirectErrorStream(true)
-            .start();
-    String output = new String(openssl.getInputStream().readAllBytes());
-    assertEquals(0, openssl.waitFor(), output);
+  static void serveTls(Path home, int port, String more) throws Exception {
+    Consortium.openssl(
+        home,
+        "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2"
+            + " -subj /CN=localhost -addext subjectAltName=DNS:localhost"
+            + " -keyout api.key -out api.crt");
     String settings =
         "[api]\nlisten = \"127.0.0.1:%d\"\ntokens = \"tokens.toml\"\ncertificate = \"api.crt\"\nkey = \"api.key\"\n";
     Path config = home.resolve("node.toml");
-    String text = Files.readString(config).replaceFirst("\\[api].*\n", settings.formatted(API));
+    String text =
+        Files.readString(config).replaceFirst("\\[api].*\n", settings.formatted(port) + more);
     Files.writeString(config, text, StandardOpenOption.TRUNCATE_EXISTING);
   }
 
@@ -172,8 +167,10 @@ class NodeTest {
         List.of(Activity.granted(borrower, "L-0"), Activity.granted(borrower, "L-1"));
     WriteOptions options = WriteOptions.defaults();
     assertEquals(2, one.recordActivity(loans, options).outcomes().size());
+    assertInstanceOf(Outcome.NoEffect.class, one.recordActivity(loans, options).outcomes().get(1));
+    WriteOptions onlyNew = options.accept(Outcome.InEffect.class);
     NotInEffectException again =
-        assertThrows(NotInEffectException.class, () -> one.recordActivity(loans, options));
+        assertThrows(NotInEffectException.class, () -> one.recordActivity(loans, onlyNew));
     assertEquals("NO_EFFECT", again.reason());
     List<Activity> repaid = List.of(loans.get(0), Activity.granted(borrower, "L-9"));
     ClosedActivities closed = one.closeActivity(repaid, WithdrawCause.REPAID, options);
@@ -332,6 +329,27 @@ class NodeTest {
   }
 
   @Test
+  void explainsAndFindsFlagsAndDisputes() {
+    Borrower borrower = Borrower.of(Subject.device("dev-9"));
+    List<Flag> flags =
+        IntStream.range(0, 101).mapToObj(i -> flag("paged-" + i).caseRef("C-9")).toList();
+    one.raiseFlags(flags, WriteOptions.defaults());
+    String id = one.raiseFlag(flag("dev-9").caseRef("C-9")).outcome().statement();
+    assertEquals(102, one.findFlags(FlagQuery.ofCase("C-9")).size());
+    assertEquals(id, one.findFlags(FlagQuery.of(borrower).liveOnly()).get(0).statement());
+    assertEquals("C-9", one.getFlags(List.of(id)).get(0).caseRef());
+    assertEquals("COUNTS", one.explain(borrower).flags().get(0).standing());
+    Instant later = Instant.now().plusSeconds(60);
+    Notice notice = one.getNotice(borrower, "en", later);
+    assertEquals(one.explain(borrower, later).decision().apply(), notice.measure());
+    assertTrue(notice.text().contains("fraud"), notice.text());
+    one.openDispute(id, WriteOptions.defaults());
+    Dispute dispute =
+        one.listOwnDisputes().stream().filter(it -> it.flag().equals(id)).findAny().orElseThrow();
+    assertEquals(Reason.FRAUD_SUSPECTED, dispute.reason().orElseThrow());
+  }
+
+  @Test
   void knowsCustomersInBatches() {
     List<Customer> customers =
         IntStream.range(0, 2_500)
@@ -352,12 +370,12 @@ class NodeTest {
   }
 
   @ParameterizedTest
-  @EnumSource
-  void theExamplesOfTheManualWork(Database database, @TempDir Path directory) throws Exception {
+  @CsvSource({"POSTGRES, 1, 4.36.2", "MARIADB, 3, 3.21.9", "MYSQL, 3, 3.25.1"})
+  void theExamplesOfTheManualWork(
+      Database database, int node, String protobuf, @TempDir Path directory) throws Exception {
     Path page = Consortium.root().resolve("docs/guides/java.md");
-    String output =
-        Page.run(
-            page, directory, consortium.target(database == Database.POSTGRES ? 1 : 3), database);
+    String output = Page.run(page, directory, consortium.target(node), database, protobuf);
+    assertTrue(output.contains("BAD_REQUEST [applicants[0]"), output);
     assertTrue(output.contains("NONE as of"), output);
     assertTrue(output.contains("SETTLED as of"), output);
     assertTrue(output.contains("asked "), output);

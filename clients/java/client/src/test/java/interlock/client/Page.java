@@ -28,6 +28,12 @@ final class Page {
             Thread.sleep(5);
           }
           System.out.println(mirror.lookup("C-7"));
+          try {
+            client.lookupApplicant(Subject.idNumber("12"));
+          } catch (RefusedException refused) {
+            System.out.println(refused.reason() + " " + refused.fields());
+          }
+          System.out.println(client.explain(borrower).message());
           follower.close();
           client.close();
         }
@@ -36,11 +42,13 @@ final class Page {
 
   private Page() {}
 
-  /** Compiles and runs them, and returns what they print. */
-  static String run(Path page, Path directory, String target, Database database) throws Exception {
+  /** Compiles and runs them, on that version of protobuf, and returns what they print. */
+  static String run(Path page, Path directory, String target, Database database, String protobuf)
+      throws Exception {
     StringBuilder imports = new StringBuilder();
     StringBuilder statements = new StringBuilder();
-    Matcher example = EXAMPLE.matcher(Files.readString(page));
+    // Runs that share a node need their own cases and idempotency keys.
+    Matcher example = EXAMPLE.matcher(Files.readString(page).replace("C-2041", "C-" + database));
     while (example.find()) {
       for (String line : example.group(1).split("\n")) {
         (line.startsWith("import ") ? imports : statements).append(line).append('\n');
@@ -54,6 +62,8 @@ final class Page {
             .run(null, null, null, "-cp", classes, "-d", directory.toString(), source.toString());
     assertTrue(errors == 0, "the examples of " + page + " do not compile");
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    Path runtime = Path.of(Page.class.getResource("/protobuf-java-" + protobuf + ".jar").toURI());
+    classes = runtime + ":" + classes.replaceAll("[^:]*/protobuf-java-[^:]*:?", "");
     ProcessBuilder program =
         new ProcessBuilder(
             List.of(java, "-cp", directory + ":" + classes, "Main", database.name()));

@@ -113,6 +113,7 @@ public final class LoanService implements AutoCloseable {
       return new Reply(403, "refused");
     } else if (answer.apply().atLeast(Measure.REVIEW)
         || answer.verifyIdentity()
+        || answer.isDegraded()
         || !answer.isComplete()) {
       // Also when the node is away: a person looks at it.
       return new Reply(202, "in review");
@@ -169,7 +170,7 @@ public final class LoanService implements AutoCloseable {
     boolean isWell =
         status.state() == FollowerStatus.State.FOLLOWING
             || status.state() == FollowerStatus.State.STANDBY;
-    return new Reply(isWell ? 200 : 503, status.toString());
+    return new Reply(isWell && !status.isDegraded() ? 200 : 503, status.toString());
   }
 
   private static void answer(HttpExchange exchange, Action action) throws IOException {

@@ -93,6 +93,8 @@ class LoanServiceTest {
   }
 
   private void openAccounts() throws Exception {
+    Eventually.holds(
+        "the node is ready", () -> !nodes.get(1).lookupApplicant(device(0)).isDegraded());
     for (int customer = 0; customer < CUSTOMERS; customer++) {
       String form =
           "customer=K-" + customer + "&id_number=11010519491231002X&device=device-" + customer;

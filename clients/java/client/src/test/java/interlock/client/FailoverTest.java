@@ -1,0 +1,295 @@
+package interlock.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import interlock.client.FollowerStatus.State;
+import interlock.v1.OperatorGrpc;
+import interlock.v1.OperatorOuterClass;
+import interlock.v1.OperatorOuterClass.GetStatusRequest;
+import interlock.v1.OperatorOuterClass.GetStatusResponse;
+import interlock.v1.OperatorOuterClass.ListPeersRequest;
+import interlock.v1.OperatorOuterClass.ListPeersResponse;
+import interlock.v1.OperatorOuterClass.Peer;
+import interlock.v1.PlatformOuterClass.StateEnd;
+import io.grpc.stub.StreamObserver;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Followers and mirrors when followers freeze or stop, nodes degrade and connections are reused.
+ */
+class FailoverTest {
+  private static final ChangeHandler IGNORE = (connection, change) -> {};
+
+  private FakeNode node;
+  private InterlockClient client;
+  private DataSource source;
+  private Mirror mirror;
+
+  private void use(Database database, OperatorGrpc.OperatorImplBase... operator) throws Exception {
+    node = new FakeNode(operator);
+    client = node.client(FakeNode.builder());
+    source = database.newSchema();
+    Tables.DEFAULT.create(source);
+    mirror = Mirror.of(source, "default");
+  }
+
+  @AfterEach
+  void stop() {
+    client.close();
+    node.close();
+  }
+
+  private Follower follow(ChangeHandler handler, int takeOverSeconds) throws Exception {
+    Follower follower =
+        Follower.builder(client, source, handler)
+            .takeOver(Duration.ofSeconds(takeOverSeconds))
+            .start();
+    Eventually.holds("it follows", () -> follower.status().state() == State.FOLLOWING);
+    return follower;
+  }
+
+  private void awaitMirror() throws Exception {
+    Eventually.holds("the mirror equals the node", () -> mirror.measures().equals(node.measures()));
+  }
+
+  private static StateEnd heartbeat(Integer... reasons) {
+    StateEnd.Builder heartbeat = StateEnd.newBuilder();
+    heartbeat
+        .getReadinessBuilder()
+        .setReady(reasons.length == 0)
+        .addAllReasonsValue(List.of(reasons));
+    return heartbeat.build();
+  }
+
+  /** A pool of one connection that resets nothing when it is returned. */
+  private static DataSource reusing(Connection connection) {
+    ClassLoader loader = FailoverTest.class.getClassLoader();
+    Object borrowed =
+        Proxy.newProxyInstance(
+            loader,
+            new Class<?>[] {Connection.class},
+            (proxy, method, arguments) -> {
+              try {
+                return method.getName().equals("close")
+                    ? null
+                    : method.invoke(connection, arguments);
+              } catch (InvocationTargetException failed) {
+                throw failed.getCause();
+              }
+            });
+    return (DataSource)
+        Proxy.newProxyInstance(
+            loader, new Class<?>[] {DataSource.class}, (proxy, method, arguments) -> borrowed);
+  }
+
+  private static String value(Connection connection, String query) throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery(query)) {
+      row.next();
+      return row.getString(1);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aFrozenFollowerIsReplaced(Database database) throws Exception {
+    use(database);
+    CountDownLatch frozen = new CountDownLatch(1);
+    CountDownLatch thawed = new CountDownLatch(1);
+    try (Follower first =
+        follow(
+            (connection, change) -> {
+              frozen.countDown();
+              thawed.await();
+            },
+            1)) {
+      node.decide("A-1", Measure.REVIEW);
+      frozen.await();
+      node.decide("A-1", Measure.LOCK);
+      try (Follower second = follow(IGNORE, 1)) {
+        awaitMirror();
+      } finally {
+        thawed.countDown();
+      }
+    }
+    assertEquals(Map.of("A-1", Measure.LOCK), mirror.measures());
+  }
+
+  @Test
+  void aSlowHandlerGetsMoreTime() throws Exception {
+    use(Database.POSTGRES);
+    List<String> limits = new CopyOnWriteArrayList<>();
+    ChangeHandler slow =
+        (connection, change) -> {
+          limits.add(value(connection, "SHOW idle_in_transaction_session_timeout"));
+          if (limits.size() == 1) {
+            // Waits until the server has ended the handler's session.
+            try (Connection other = source.getConnection()) {
+              value(other, "SELECT name FROM interlock_follower FOR UPDATE");
+            }
+          }
+        };
+    try (Follower follower = follow(slow, 1)) {
+      node.decide("A-1", Measure.LOCK);
+      awaitMirror();
+    }
+    assertEquals(0, limits.lastIndexOf("1s"), limits.toString());
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aCleanStopHandsOver(Database database) throws Exception {
+    use(database);
+    try (Follower one = follow(IGNORE, 3_600);
+        Follower other = follow(IGNORE, 3_600)) {
+      node.decide("A-1", Measure.LOCK);
+      Eventually.holds(
+          "one stands by",
+          () -> one.status().state() == State.STANDBY || other.status().state() == State.STANDBY);
+      (one.status().state() == State.STANDBY ? other : one).close();
+      node.decide("A-2", Measure.LOCK);
+      awaitMirror();
+      assertFalse(mirror.status().isStopped());
+    }
+    assertTrue(mirror.status().isStopped());
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aReusedConnectionSeesNewCommitsOrSaysThatItCannot(Database database) throws Exception {
+    use(database);
+    try (Follower follower = follow(IGNORE, 15);
+        Connection connection = source.getConnection();
+        Statement statement = connection.createStatement()) {
+      connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+      connection.setAutoCommit(false);
+      Mirror reused = Mirror.of(reusing(connection), "default");
+      assertEquals(Measure.NONE, reused.lookup("A-1").apply());
+      node.decide("A-1", Measure.LOCK);
+      awaitMirror();
+      assertEquals(Measure.LOCK, reused.lookup("A-1").apply());
+      assertFalse(reused.lookup("A-1").isDegraded());
+
+      // The caller's own transaction is neither committed nor rolled back.
+      String count = "SELECT COUNT(*) FROM interlock_follower WHERE name = 'mine'";
+      statement.execute("INSERT INTO interlock_follower (name, as_of) VALUES ('mine', 0)");
+      assertTrue(reused.lookup("A-1").isInSnapshot());
+      reused.asOf();
+      assertEquals("1", value(connection, count));
+      connection.rollback();
+      assertEquals("0", value(connection, count));
+      assertTrue(reused.lookup("A-1").isDegraded());
+    }
+  }
+
+  @Test
+  void aPooledConnectionKeepsItsTimeouts() throws Exception {
+    use(Database.MYSQL);
+    try (Connection connection = source.getConnection()) {
+      String timeouts = "SELECT CONCAT(@@wait_timeout, ' ', @@innodb_lock_wait_timeout)";
+      String before = value(connection, timeouts);
+      source = reusing(connection);
+      follow(IGNORE, 15).close();
+      assertEquals(before, value(connection, timeouts));
+    }
+  }
+
+  @Test
+  void theMysqlDriverWorksWithMariaDb() throws Exception {
+    use(Database.MARIADB);
+    DataSource mixed = Database.MARIADB.withMysqlDriver();
+    assertEquals(
+        Map.of(), Mirror.of(mixed, "default").tables(Database.MARIADB.tables(mixed)).measures());
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void theMirrorCarriesTheVerdict(Database database) throws Exception {
+    use(database);
+    node.setHeartbeat(heartbeat(4, 99));
+    try (Follower follower = follow(IGNORE, 15)) {
+      assertEquals("degraded=DISK,UNKNOWN_99", mirror.status().toString());
+      assertEquals(
+          Set.of(DegradedReason.DISK, DegradedReason.UNKNOWN),
+          follower.status().readiness().orElseThrow().reasons());
+      node.decide("A-1", Measure.LOCK);
+      awaitMirror();
+      assertTrue(mirror.lookup("A-2").isDegraded());
+      node.setHeartbeat(heartbeat());
+      Eventually.holds(
+          "it is ready", () -> mirror.lookup("A-2").readiness().orElseThrow().isReady());
+    }
+    // What an older follower writes.
+    try (Connection connection = source.getConnection();
+        Statement statement = connection.createStatement()) {
+      statement.execute("UPDATE interlock_follower SET as_of = as_of + 1 WHERE name = 'default'");
+    }
+    assertTrue(mirror.status().readiness().isEmpty());
+  }
+
+  @Test
+  void theVerdictOfAnOlderNodeIsDerived() throws Exception {
+    use(
+        Database.POSTGRES,
+        new OperatorGrpc.OperatorImplBase() {
+          @Override
+          public void getStatus(GetStatusRequest request, StreamObserver<GetStatusResponse> reply) {
+            reply.onNext(
+                GetStatusResponse.newBuilder()
+                    .setMissingPepper(2)
+                    .setLoss(OperatorOuterClass.Loss.getDefaultInstance())
+                    .build());
+            reply.onCompleted();
+          }
+
+          @Override
+          public void listPeers(ListPeersRequest request, StreamObserver<ListPeersResponse> reply) {
+            reply.onNext(
+                ListPeersResponse.newBuilder()
+                    .addAllPeers(Collections.nCopies(2, Peer.getDefaultInstance()))
+                    .build());
+            reply.onCompleted();
+          }
+        });
+    follow(IGNORE, 15).close();
+    assertEquals(
+        "degraded=ISOLATED,MISSING_PEPPER derived lost_commits stopped",
+        mirror.status().toString());
+  }
+
+  @Test
+  void aRebuiltNodeLiftsNothingUntilItHasCaughtUp() throws Exception {
+    use(Database.POSTGRES);
+    node.decide("A-1", Measure.LOCK);
+    node.decide("A-2", Measure.LOCK);
+    try (Follower follower = follow(IGNORE, 15)) {
+      node.setHeartbeat(heartbeat(1));
+      node.replaceData(Map.of("A-1", Measure.NONE));
+      Eventually.holds("it waits", () -> follower.status().toString().contains("NODE_DEGRADED"));
+      assertEquals(Measure.LOCK, mirror.lookup("A-1").apply());
+      node.setHeartbeat(heartbeat());
+      awaitMirror();
+      assertEquals(Set.of("A-2"), follower.status().unknownCustomers());
+      assertTrue(mirror.lookup("A-2").isDegraded());
+    }
+  }
+}

@@ -122,7 +122,7 @@ final class Changes {
               + unknown.size()
               + " customers who have a measure here: add them again with addCustomers");
     }
-    if (health.isCatchingUp() && mirror.values().stream().anyMatch(snapshot::eases)) {
+    if (health.mayLackFlags() && mirror.values().stream().anyMatch(snapshot::eases)) {
       throw new RefusedException(
           "NODE_DEGRADED", "no measure is lifted while the node is " + health.readiness);
     }

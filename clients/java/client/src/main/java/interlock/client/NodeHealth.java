@@ -23,10 +23,9 @@ final class NodeHealth {
     this.outdatedCustomers = outdatedCustomers;
   }
 
-  /** Whether the node is still fetching flags that it had before. */
-  boolean isCatchingUp() {
+  /** Whether the node may lack flags for now. An old pepper may be missing permanently. */
+  boolean mayLackFlags() {
     return readiness != null
-        && (readiness.reasons().contains(DegradedReason.BEHIND)
-            || readiness.reasons().contains(DegradedReason.MISSING_CONTENT));
+        && readiness.reasons().stream().anyMatch(it -> it != DegradedReason.MISSING_PEPPER);
   }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import interlock.client.FollowerStatus.State;
+import interlock.v1.DecisionOuterClass;
 import interlock.v1.OperatorGrpc;
 import interlock.v1.OperatorOuterClass;
 import interlock.v1.OperatorOuterClass.GetStatusRequest;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Followers and mirrors when followers freeze or stop, nodes degrade and connections are reused.
@@ -276,13 +278,16 @@ class FailoverTest {
         mirror.status().toString());
   }
 
-  @Test
-  void aRebuiltNodeLiftsNothingUntilItHasCaughtUp() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"BEHIND", "ISOLATED"})
+  void aRebuiltNodeLiftsNothingUntilItHasCaughtUp(String reason) throws Exception {
     use(Database.POSTGRES);
     node.decide("A-1", Measure.LOCK);
     node.decide("A-2", Measure.LOCK);
     try (Follower follower = follow(IGNORE, 15)) {
-      node.setHeartbeat(heartbeat(1));
+      node.setHeartbeat(
+          heartbeat(
+              DecisionOuterClass.DegradedReason.valueOf("DEGRADED_REASON_" + reason).getNumber()));
       node.replaceData(Map.of("A-1", Measure.NONE));
       Eventually.holds("it waits", () -> follower.status().toString().contains("NODE_DEGRADED"));
       assertEquals(Measure.LOCK, mirror.lookup("A-1").apply());

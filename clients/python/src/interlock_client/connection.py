@@ -11,6 +11,8 @@ from typing import Any
 
 import grpc
 
+from .tokens import TokenSource, token_source
+
 DEFAULT_TARGET = "http://127.0.0.1:7200"
 
 # A node that comes back is found within a second. A connection that died without a word is given up after 15 seconds.
@@ -20,6 +22,10 @@ _OPTIONS: tuple[tuple[str, int | str], ...] = (
     ("grpc.min_reconnect_backoff_ms", 5_000),
     ("grpc.keepalive_time_ms", 10_000),
     ("grpc.keepalive_timeout_ms", 5_000),
+    # gRPC waits for the answer to a keep-alive ping as long as for any other: by default a minute.
+    ("grpc.http2.ping_timeout_ms", 5_000),
+    # By default it pings only once a minute after two pings without sending data, as on an idle stream.
+    ("grpc.http2.max_pings_without_data", 0),
     ("grpc.max_receive_message_length", 64 << 20),
     # Each client has a connection of its own, and closes it alone.
     ("grpc.use_local_subchannel_pool", 1),
@@ -34,13 +40,26 @@ class Connection:
     address: str
     credentials: grpc.ChannelCredentials | None
     options: tuple[tuple[str, Any], ...]
-    metadata: tuple[tuple[str, str], ...]
+    token: TokenSource | None
+
+    @property
+    def metadata(self) -> tuple[tuple[str, str], ...]:
+        """The headers for the next call."""
+        return () if self.token is None else (("authorization", f"Bearer {self.token().strip()}"),)
 
 
-def connection(target: str | None, token: str | None, ca: str | Path | None) -> Connection:
+def connection(
+    target: str | None,
+    token: str | TokenSource | None,
+    ca: str | Path | None,
+    *,
+    token_file: str | Path | None = None,
+    cert: str | Path | None = None,
+    key: str | Path | None = None,
+) -> Connection:
     """Reads an address as people write it. What is None comes from the environment, as for the command line."""
     target = target or os.environ.get("INTERLOCK_NODE") or DEFAULT_TARGET
-    token = os.environ.get("INTERLOCK_TOKEN") if token is None else token
+    token = token_source(token, token_file)
     ca = os.environ.get("INTERLOCK_CA") if ca is None else ca
     scheme, _, rest = target.partition(":")
     options = _OPTIONS
@@ -52,15 +71,19 @@ def connection(target: str | None, token: str | None, ca: str | Path | None) -> 
     elif scheme in {"http", "https"} and _is_authority(rest):
         address = rest.strip("/")
         if scheme == "https":
-            credentials = grpc.ssl_channel_credentials(_authorities(ca))
+            credentials = grpc.ssl_channel_credentials(_authorities(ca), *_identity(cert, key))
         elif token and not _is_loopback(address):
             message = f"expected https://, since others could read the token on its way to {target}"
             raise ValueError(message)
     else:
         message = f"expected http://HOST:PORT, https://HOST:PORT or unix:PATH, got {target!r}"
         raise ValueError(message)
-    metadata = (("authorization", f"Bearer {token.strip()}"),) if token else ()
-    return Connection(target, address, credentials, options, metadata)
+    if credentials is None and (cert or key):
+        raise ValueError(f"expected https:// with a client certificate, got {target!r}")
+    if credentials is None or _is_loopback(address):
+        # gRPC obeys `http_proxy` even for loopback. The proxy could read cleartext, and has a different loopback.
+        options = (*options, ("grpc.enable_http_proxy", 0))
+    return Connection(target, address, credentials, options, token)
 
 
 def _is_authority(rest: str) -> bool:
@@ -82,3 +105,17 @@ def _authorities(ca: str | Path | None) -> bytes | None:
         return Path(ca).read_bytes()
     system = ssl.get_default_verify_paths().cafile or "/etc/ssl/certs/ca-certificates.crt"
     return Path(system).read_bytes() if Path(system).is_file() else None
+
+
+def _identity(cert: str | Path | None, key: str | Path | None) -> tuple[bytes | None, bytes | None]:
+    """The client's key and certificate chain. gRPC would report unusable ones only as an unavailable node."""
+    if not cert and not key:
+        return None, None
+    if not cert or not key:
+        raise ValueError("expected both cert and key")
+    identity = Path(key).read_bytes(), Path(cert).read_bytes()
+    try:
+        ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_cert_chain(cert, key, password="")
+    except ssl.SSLError as error:
+        raise ValueError(f"expected a PEM certificate in {cert} and its unencrypted key in {key}: {error}") from None
+    return identity

@@ -23,6 +23,7 @@ from interlock_client import (
     IdType,
     InEffect,
     Measure,
+    NoEffect,
     NotInEffect,
     Refused,
     Tag,
@@ -135,8 +136,9 @@ def test_loans_are_recorded_and_ended(consortium: Consortium) -> None:
     loans = [Activity(borrower, ActivityKind.GRANTED, f"L-{number}") for number in range(2)]
     written = client.record_activity(loans)
     assert [type(outcome) for outcome in written.outcomes] == [InEffect] * 2
+    assert [type(outcome) for outcome in client.record_activity(loans).outcomes] == [NoEffect] * 2
     with pytest.raises(NotInEffect) as again:
-        client.record_activity(loans)
+        client.record_activity(loans, accept=(InEffect,))
     assert again.value.reason == "NO_EFFECT"
     assert len(client.record_activity(loans, accept=ANY_OUTCOME).outcomes) == 2
 

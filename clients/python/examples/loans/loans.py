@@ -126,7 +126,7 @@ class Loans:
             measure = max(answer.apply, Measure.parse(cursor.fetchone()[0]))
             if not self.may_borrow(reference, measure):
                 state = "REFUSED"
-            elif measure >= PERSON_DECIDES_FROM or answer.verify_identity or not answer.complete:
+            elif measure >= PERSON_DECIDES_FROM or answer.verify_identity or not answer.complete or answer.is_degraded:
                 state = "REVIEW"
             else:
                 state = "GRANTED"

@@ -3,19 +3,19 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from typing import Generic, TypeVar
 
 from . import methods
-from .calls import Fallback, Question
+from .calls import Fallback, Question, Substitute
 from .lookups import ApplicantAnswer, decision_fields
-from .statements import IN_EFFECT, Result, Statements
+from .statements import Result, Statements
 from .subjects import Borrower, applicant_message, borrower_field, tag_type
 from .terms import ActivityKind, DisputeGround, Measure, WithdrawCause, number
 from .times import optional_time, to_micros
-from .v1 import activity_pb2, decision_pb2
-from .writing import Outcome, check_ground, new_key
+from .v1 import activity_pb2, decision_pb2, platform_pb2
+from .writing import InEffect, NoEffect, Outcome, check_ground, new_key
 
 ApplicationResult = TypeVar("ApplicationResult")
 ClosedResult = TypeVar("ClosedResult")
@@ -45,12 +45,17 @@ class ApplicationAnswer(ApplicantAnswer):
     """What to do about an application: `apply` is the measure with this application counted.
 
     `activity` is the id of the recorded application. It is None if the node only simulates, and in a fallback: then
-    the application may not be recorded, and nobody has counted.
+    the application may not be recorded, so check it again later.
     """
 
     counts: ActivityCounts | None = None
     activity: bytes | None = None
     is_repeated: bool = False
+
+    @property
+    def recorded(self) -> bool:
+        """Whether the application is known to be recorded, so that other members count it."""
+        return self.activity is not None
 
 
 @dataclass(frozen=True)
@@ -112,8 +117,9 @@ class Activities(Statements[Result], Generic[Result, ApplicationResult, ClosedRe
         A malformed identifier is skipped, and the answer is then not `complete`. With `partial=False`, with no valid
         identifier, or at an older node, it raises `Refused` instead.
 
-        It is asked again, has a deadline and falls back to `on_unavailable` as a look-up does. After a fallback, check
-        the application again with the same number: it may not have been recorded.
+        A node that cannot write still answers. If the check fails or takes three quarters of the deadline, the answer
+        is the more severe of a look-up and `on_unavailable`, or the latter alone if the look-up fails too. In all these
+        cases `fallback` is set: check the application again later, with the same number.
         """
         request = activity_pb2.CheckApplicationRequest(
             applicant=applicant_message(identifiers),
@@ -123,10 +129,15 @@ class Activities(Statements[Result], Generic[Result, ApplicationResult, ClosedRe
             purpose=purpose,
             consent=consent,
             partial=partial,
+            allow_unrecorded=True,
         )
         if observed_at is not None:
             request.observed_at.FromMicroseconds(to_micros(observed_at))
-        question = Question(methods.CHECK_APPLICATION, request, _application_answer, _fall_back)
+        lookup = platform_pb2.LookupRequest(
+            applicants=[request.applicant], purpose=purpose, consent=consent, partial=partial
+        )
+        substitute = Substitute(lookup, _looked_up)
+        question = Question(methods.CHECK_APPLICATION, request, _application_answer, _fall_back, substitute)
         result: ApplicationResult = self._answer(question, deadline, on_unavailable)
         return result
 
@@ -136,13 +147,13 @@ class Activities(Statements[Result], Generic[Result, ApplicationResult, ClosedRe
         *,
         partial: bool = False,
         idempotency_key: str | None = None,
-        accept: tuple[type[Outcome], ...] = IN_EFFECT,
+        accept: tuple[type[Outcome], ...] = (InEffect, NoEffect),
         deadline: float | None = None,
     ) -> Result:
         """Records 1 to 1,000 applications and loans: all or none; with `partial`, a malformed one costs only itself.
 
-        One that was recorded before, with the same number, has the outcome `NoEffect`. A node that only simulates
-        records nothing and gives no outcomes.
+        One that was recorded before, with the same number, has the outcome `NoEffect`, which is not an error. A node
+        that only simulates records nothing and gives no outcomes.
         """
         request = activity_pb2.RecordActivityRequest(
             activities=[_draft(activity) for activity in activities],
@@ -218,19 +229,28 @@ def _draft(activity: Activity) -> activity_pb2.ActivityDraft:
 
 
 def _application_answer(answer: activity_pb2.CheckApplicationResponse) -> ApplicationAnswer:
+    reason = answer.not_recorded_reason
     return ApplicationAnswer(
         **decision_fields(answer, answer.freshness),
-        counts=_counts(answer.counts),
+        counts=read_counts(answer.counts),
         activity=answer.activity or None,
         is_repeated=answer.known,
+        fallback=Fallback(reason, "the node could not record the application") if reason else None,
     )
+
+
+def _looked_up(answer: platform_pb2.LookupResponse, at_least: Measure, why: Fallback) -> ApplicationAnswer:
+    [applicant] = answer.applicants
+    found = replace(ApplicationAnswer(**decision_fields(applicant, answer.freshness)), complete=False, fallback=why)
+    return found if found.apply >= at_least else replace(found, apply=at_least, decided_by=None)
 
 
 def _fall_back(measure: Measure, why: Fallback) -> ApplicationAnswer:
     return ApplicationAnswer(measure, complete=False, fallback=why)
 
 
-def _counts(counts: decision_pb2.ActivityCounts) -> ActivityCounts:
+def read_counts(counts: decision_pb2.ActivityCounts) -> ActivityCounts:
+    """Converts the counts of an answer."""
     return ActivityCounts(counts.lenders, timedelta(microseconds=counts.within.ToMicroseconds()), counts.loans)
 
 

@@ -15,16 +15,19 @@ from google.protobuf.message import Message
 from . import methods
 from .activities import Activities, ApplicationAnswer, ClosedActivities, DisputedActivities
 from .aio_lookup_stream import AsyncLookupStream
-from .calls import Question, Write
+from .calls import Question, Write, log_warnings
 from .client import STREAM_AGAIN
 from .connection import connection
 from .customers import AddedCustomers, KnownCustomer, add_request, batches, known, list_requests
 from .errors import InterlockError, Unavailable, from_rpc
+from .explanations import Dispute, Explanation, KnownFlag, Notice
 from .loans import Loan, LoanOutcome, Loans
 from .lookups import ApplicantAnswer, Lookups, SubjectAnswer
+from .queries import Queries
 from .retry import Retry
 from .subjects import Customer
 from .terms import Measure
+from .tokens import TokenSource
 from .v1 import customers_pb2
 from .writing import Written
 
@@ -36,6 +39,7 @@ class AsyncClient(
     Lookups[Awaited[ApplicantAnswer], Awaited[list[SubjectAnswer]]],
     Activities[Awaited[Written], Awaited[ApplicationAnswer], Awaited[ClosedActivities], Awaited[DisputedActivities]],
     Loans[Awaited[list[LoanOutcome]], Awaited[dict[str, Loan]]],
+    Queries[Awaited[Explanation], Awaited[Notice], Awaited[list[KnownFlag]], Awaited[list[Dispute]]],
 ):
     """As `Client`, with methods to await. It belongs to the event loop that first uses it."""
 
@@ -43,13 +47,16 @@ class AsyncClient(
         self,
         target: str | None = None,
         *,
-        token: str | None = None,
+        token: str | TokenSource | None = None,
+        token_file: str | Path | None = None,
         ca: str | Path | None = None,
+        cert: str | Path | None = None,
+        key: str | Path | None = None,
         deadline: float = 1.0,
         write_deadline: float = 30.0,
         on_unavailable: Measure | None = None,
     ) -> None:
-        self._connection = connection(target, token, ca)
+        self._connection = connection(target, token, ca, token_file=token_file, cert=cert, key=key)
         self._deadline = deadline
         self._write_deadline = write_deadline
         self._on_unavailable = on_unavailable
@@ -113,15 +120,27 @@ class AsyncClient(
     async def _answer(
         self, question: Question[Answer], deadline: float | None, on_unavailable: Measure | None
     ) -> Answer:
-        retry = Retry(self._deadline if deadline is None else deadline)
+        seconds = self._deadline if deadline is None else deadline
+        measure = self._on_unavailable if on_unavailable is None else on_unavailable
+        reserve = question.reserve(seconds)
+        retry = Retry(seconds - reserve)
         try:
-            while True:
+            return await self._ask_with_retries(question, retry)
+        except InterlockError as error:
+            lookup = question.instead(error, measure)
+            if lookup is not None:
                 try:
-                    return question.read(await self._ask(question, retry))
-                except InterlockError as error:
-                    await asyncio.sleep(retry.wait_after(error))
-        except Unavailable as error:
-            return question.unanswered(error, self._on_unavailable if on_unavailable is None else on_unavailable)
+                    return await self._ask_with_retries(lookup, Retry(retry.remaining() + reserve))
+                except InterlockError as lookup_error:
+                    error.message += f"; a look-up failed too: {lookup_error}"
+            return question.unanswered(error, measure)
+
+    async def _ask_with_retries(self, question: Question[Answer], retry: Retry) -> Answer:
+        while True:
+            try:
+                return question.read(await self._ask(question, retry))
+            except InterlockError as error:
+                await asyncio.sleep(retry.wait_after(error))
 
     async def _ask(self, question: Question[Any], retry: Retry) -> Any:
         if question.method is methods.LOOKUP and time.monotonic() >= self._no_stream_until:
@@ -130,9 +149,10 @@ class AsyncClient(
             except InterlockError as error:
                 if error.code is grpc.StatusCode.UNIMPLEMENTED or error.reason == "TOO_MANY_STREAMS":
                     self._no_stream_until = time.monotonic() + STREAM_AGAIN
-                elif error.reason != "BAD_REQUEST":
+                elif error.reason not in {"BAD_REQUEST", "BAD_TOKEN"}:
                     raise
                 # Only the refusal of a single call names the fields that are wrong.
+                # It also sends the current token, whereas a stream keeps the one that opened it.
         return await self._try(question.method, question.request, retry)
 
     async def _write(
@@ -157,6 +177,19 @@ class AsyncClient(
     ) -> Answer:
         return read([await self._call(method, request, deadline) for request in requests])
 
+    async def _call_pages(
+        self,
+        method: methods.Method[methods.Answer],
+        request: Message,
+        advance: Callable[[methods.Answer], bool],
+        read: Callable[[list[methods.Answer]], Answer],
+        deadline: float | None,
+    ) -> Answer:
+        pages: list[methods.Answer] = []
+        while not pages or advance(pages[-1]):
+            pages.append(await self._call(method, request, deadline))
+        return read(pages)
+
     async def _call(
         self, method: methods.Method[methods.Answer], request: Message, deadline: float | None = None
     ) -> methods.Answer:
@@ -169,11 +202,13 @@ class AsyncClient(
                 await asyncio.sleep(retry.wait_after(error))
 
     async def _try(self, method: methods.Method[methods.Answer], request: Message, retry: Retry) -> methods.Answer:
-        call = self._method(method, "unary_unary")
+        stub = self._method(method, "unary_unary")
         try:
-            answer: methods.Answer = await call(request, timeout=retry.remaining(), metadata=self._connection.metadata)
+            call = stub(request, timeout=retry.remaining(), metadata=self._connection.metadata)
+            answer: methods.Answer = await call
         except grpc.RpcError as error:
             raise from_rpc(error, method.path) from None
+        log_warnings(method, await call.initial_metadata())
         return answer
 
     def _method(self, method: methods.Method[methods.Answer], kind: str) -> Callable[..., Any]:

@@ -2,17 +2,25 @@
 
 from __future__ import annotations
 
+import logging
 from abc import ABC, abstractmethod
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from typing import Any, Callable, Generic, TypeVar, Union
 
 from . import methods
-from .errors import Unavailable
+from .errors import InterlockError, Unavailable
 from .terms import Measure
 from .v1 import activity_pb2, platform_pb2
 
+LOG = logging.getLogger("interlock_client")
+
 Answer = TypeVar("Answer")
+
+# The share of an application check's deadline that is reserved for the look-up that may replace it.
+_LOOKUP_SHARE = 0.25
+# Refusals of a valid write by a node that still answers look-ups.
+_CANNOT_RECORD = frozenset({"DISK_FULL", "TOO_MANY_ACTIVITIES"})
 
 Write = Union[
     platform_pb2.RaiseFlagsRequest,
@@ -28,10 +36,18 @@ Write = Union[
 
 @dataclass(frozen=True)
 class Fallback:
-    """Why an answer is not the node's, but the measure that the caller chose for that case."""
+    """Why the node did not answer, or did not record an application."""
 
     reason: str
     message: str
+
+
+@dataclass(frozen=True)
+class Substitute(Generic[Answer]):
+    """A look-up that replaces a failed question. `read` also gets the mildest measure to answer, and the cause."""
+
+    request: platform_pb2.LookupRequest
+    read: Callable[[platform_pb2.LookupResponse, Measure, Fallback], Answer]
 
 
 @dataclass(frozen=True)
@@ -42,12 +58,39 @@ class Question(Generic[Answer]):
     request: Any
     read: Callable[[Any], Answer]
     fall_back: Callable[[Measure, Fallback], Answer]
+    substitute: Substitute[Answer] | None = None
 
-    def unanswered(self, error: Unavailable, measure: Measure | None) -> Answer:
-        """The answer if the node gives none. Raises the error if the caller has chosen no measure."""
-        if measure is None:
+    def reserve(self, deadline: float) -> float:
+        """How many seconds of the deadline to keep for the substitute."""
+        return 0.0 if self.substitute is None else deadline * _LOOKUP_SHARE
+
+    def instead(self, error: InterlockError, measure: Measure | None) -> Question[Answer] | None:
+        """The question to ask after this one has failed, if any."""
+        substitute = self.substitute
+        if substitute is None or not (isinstance(error, Unavailable) or error.reason in _CANNOT_RECORD):
+            return None
+
+        def read(answer: platform_pb2.LookupResponse) -> Answer:
+            return substitute.read(answer, measure or Measure.NONE, _fallback(error))
+
+        return Question(methods.LOOKUP, substitute.request, read, self.fall_back)
+
+    def unanswered(self, error: InterlockError, measure: Measure | None) -> Answer:
+        """The answer if the node gives none. Raises a refusal, and any error if the caller has chosen no measure."""
+        if measure is None or not isinstance(error, Unavailable):
             raise error
-        return self.fall_back(measure, Fallback(error.reason or error.code.name, error.message))
+        return self.fall_back(measure, _fallback(error))
+
+
+def log_warnings(method: methods.Method[Any], headers: Iterable[tuple[str, Any]] | None) -> None:
+    """Logs the node's warning that a call missed some of a borrower's tags, which most responses have no field for."""
+    for name, value in headers or ():
+        if name == "interlock-warning":
+            LOG.warning("%s: %s", method.path, value)
+
+
+def _fallback(error: InterlockError) -> Fallback:
+    return Fallback(error.reason or error.code.name, error.message)
 
 
 class Calls(ABC):
@@ -68,3 +111,14 @@ class Calls(ABC):
         self, method: methods.Method[Any], requests: Sequence[Any], read: Callable[[Any], Any], deadline: float | None
     ) -> Any:
         """Sends idempotent requests in order, with retries, and passes the list of responses to `read`."""
+
+    @abstractmethod
+    def _call_pages(
+        self,
+        method: methods.Method[Any],
+        request: Any,
+        advance: Callable[[Any], bool],
+        read: Callable[[Any], Any],
+        deadline: float | None,
+    ) -> Any:
+        """Passes all pages to `read`. `advance` moves the request past a page and returns whether another follows."""

@@ -14,17 +14,20 @@ from google.protobuf.message import Message
 
 from . import methods
 from .activities import Activities, ApplicationAnswer, ClosedActivities, DisputedActivities
-from .calls import Question, Write
+from .calls import Question, Write, log_warnings
 from .connection import connection
 from .customers import AddedCustomers, KnownCustomer, add_request, batches, known, list_requests
 from .errors import InterlockError, Refused, Unavailable, from_rpc
+from .explanations import Dispute, Explanation, KnownFlag, Notice
 from .loans import Loan, LoanOutcome, Loans
 from .lookup_stream import LookupStream
 from .lookups import ApplicantAnswer, Lookups, SubjectAnswer
+from .queries import Queries
 from .retry import Retry
 from .subjects import Customer
 from .terms import Measure
-from .v1 import customers_pb2
+from .tokens import TokenSource
+from .v1 import customers_pb2, operator_pb2
 from .writing import Written
 
 Answer = TypeVar("Answer")
@@ -37,6 +40,7 @@ class Client(
     Lookups[ApplicantAnswer, list[SubjectAnswer]],
     Activities[Written, ApplicationAnswer, ClosedActivities, DisputedActivities],
     Loans[list[LoanOutcome], dict[str, Loan]],
+    Queries[Explanation, Notice, list[KnownFlag], list[Dispute]],
 ):
     """Talks to a node. All threads may use one client; it connects at its first call, so make it before or after a
     fork, but call it only after.
@@ -47,19 +51,25 @@ class Client(
 
     `on_unavailable` is their answer if the node cannot be reached, is too slow or too busy; without it they raise
     `Unavailable`.
+
+    To rotate tokens without a restart, pass a `token_file` or a function as `token`. Both are consulted for each call,
+    so the function must not block. `cert` and `key` are the PEM files of a client certificate.
     """
 
     def __init__(
         self,
         target: str | None = None,
         *,
-        token: str | None = None,
+        token: str | TokenSource | None = None,
+        token_file: str | Path | None = None,
         ca: str | Path | None = None,
+        cert: str | Path | None = None,
+        key: str | Path | None = None,
         deadline: float = 1.0,
         write_deadline: float = 30.0,
         on_unavailable: Measure | None = None,
     ) -> None:
-        self._connection = connection(target, token, ca)
+        self._connection = connection(target, token, ca, token_file=token_file, cert=cert, key=key)
         self._deadline = deadline
         self._write_deadline = write_deadline
         self._on_unavailable = on_unavailable
@@ -104,6 +114,10 @@ class Client(
                 raise Refused(message, code=error.code) from None
             raise
 
+    def _status(self) -> operator_pb2.GetStatusResponse:
+        """For followers of older nodes, whose heartbeats carry no verdict."""
+        return self._try(methods.GET_STATUS, operator_pb2.GetStatusRequest(), Retry(5.0))
+
     def open_stream(self, method: methods.Method[methods.Answer], request: Any) -> Any:
         """A call of gRPC whose answers are a stream."""
         call = self._method(method, "stream_stream" if method is methods.STREAM_LOOKUP else "unary_stream")
@@ -129,15 +143,27 @@ class Client(
         self.close()
 
     def _answer(self, question: Question[Answer], deadline: float | None, on_unavailable: Measure | None) -> Answer:
-        retry = Retry(self._deadline if deadline is None else deadline)
+        seconds = self._deadline if deadline is None else deadline
+        measure = self._on_unavailable if on_unavailable is None else on_unavailable
+        reserve = question.reserve(seconds)
+        retry = Retry(seconds - reserve)
         try:
-            while True:
+            return self._ask_with_retries(question, retry)
+        except InterlockError as error:
+            lookup = question.instead(error, measure)
+            if lookup is not None:
                 try:
-                    return question.read(self._ask(question, retry))
-                except InterlockError as error:
-                    time.sleep(retry.wait_after(error))
-        except Unavailable as error:
-            return question.unanswered(error, self._on_unavailable if on_unavailable is None else on_unavailable)
+                    return self._ask_with_retries(lookup, Retry(retry.remaining() + reserve))
+                except InterlockError as lookup_error:
+                    error.message += f"; a look-up failed too: {lookup_error}"
+            return question.unanswered(error, measure)
+
+    def _ask_with_retries(self, question: Question[Answer], retry: Retry) -> Answer:
+        while True:
+            try:
+                return question.read(self._ask(question, retry))
+            except InterlockError as error:
+                time.sleep(retry.wait_after(error))
 
     def _ask(self, question: Question[Any], retry: Retry) -> Any:
         if question.method is methods.LOOKUP and time.monotonic() >= self._no_stream_until:
@@ -146,9 +172,10 @@ class Client(
             except InterlockError as error:
                 if error.code is grpc.StatusCode.UNIMPLEMENTED or error.reason == "TOO_MANY_STREAMS":
                     self._no_stream_until = time.monotonic() + STREAM_AGAIN
-                elif error.reason != "BAD_REQUEST":
+                elif error.reason not in {"BAD_REQUEST", "BAD_TOKEN"}:
                     raise
                 # Only the refusal of a single call names the fields that are wrong.
+                # It also sends the current token, whereas a stream keeps the one that opened it.
         return self._try(question.method, question.request, retry)
 
     def _write(
@@ -173,6 +200,19 @@ class Client(
     ) -> Answer:
         return read([self._call(method, request, deadline) for request in requests])
 
+    def _call_pages(
+        self,
+        method: methods.Method[methods.Answer],
+        request: Message,
+        advance: Callable[[methods.Answer], bool],
+        read: Callable[[list[methods.Answer]], Answer],
+        deadline: float | None,
+    ) -> Answer:
+        pages: list[methods.Answer] = []
+        while not pages or advance(pages[-1]):
+            pages.append(self._call(method, request, deadline))
+        return read(pages)
+
     def _call(
         self, method: methods.Method[methods.Answer], request: Message, deadline: float | None = None
     ) -> methods.Answer:
@@ -185,11 +225,13 @@ class Client(
                 time.sleep(retry.wait_after(error))
 
     def _try(self, method: methods.Method[methods.Answer], request: Message, retry: Retry) -> methods.Answer:
-        call = self._method(method, "unary_unary")
+        stub: Any = self._method(method, "unary_unary")
+        answer: methods.Answer
         try:
-            answer: methods.Answer = call(request, timeout=retry.remaining(), metadata=self._connection.metadata)
+            answer, call = stub.with_call(request, timeout=retry.remaining(), metadata=self._connection.metadata)
         except grpc.RpcError as error:
             raise from_rpc(error, method.path) from None
+        log_warnings(method, call.initial_metadata())
         return answer
 
     def _method(self, method: methods.Method[methods.Answer], kind: str) -> Callable[..., Any]:

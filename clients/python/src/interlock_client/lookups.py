@@ -10,6 +10,7 @@ from typing import Any, Generic, TypeVar
 from . import methods
 from .calls import Calls, Fallback, Question
 from .errors import Refused
+from .readiness import Readiness, readiness_of
 from .subjects import Borrower, Subject, applicant_message, subject_message
 from .terms import AppliedBecause, ClockState, Measure
 from .times import from_micros, optional_time
@@ -25,10 +26,25 @@ class Freshness:
     clock: ClockState
     clock_ahead: timedelta | None
     clock_problem: str
+    readiness: Readiness | None = None
+
+
+class _WithReadiness:
+    freshness: Freshness | None
+
+    @property
+    def readiness(self) -> Readiness | None:
+        """The node's verdict when it answered; None if it did not answer."""
+        return None if self.freshness is None else self.freshness.readiness
+
+    @property
+    def is_degraded(self) -> bool:
+        """Whether the measure may be wrong because the node is degraded or did not answer."""
+        return not self.readiness
 
 
 @dataclass(frozen=True)
-class SubjectAnswer:
+class SubjectAnswer(_WithReadiness):
     """What to do about one identifier. `details` is all that the node said; None in a fallback.
 
     `warning` says why the measure may be too mild, such as a missing pepper. `verify_identity` is set for a victim of
@@ -55,7 +71,7 @@ class SubjectAnswer:
 
 
 @dataclass(frozen=True)
-class ApplicantAnswer:
+class ApplicantAnswer(_WithReadiness):
     """What to do about a person: `apply` is the gravest measure of all identifiers, and `decided_by` the place of the
     identifier that has it. If the answer is not `complete`, `apply` may be too mild.
     """
@@ -139,12 +155,12 @@ def decision_fields(
     decision: platform_pb2.ApplicantDecision | activity_pb2.CheckApplicationResponse, freshness: decision_pb2.Freshness
 ) -> dict[str, Any]:
     """What the node decides about a person, as the fields of an `ApplicantAnswer`."""
-    known = _freshness(freshness)
+    known = read_freshness(freshness)
     return {
         "apply": Measure(decision.apply),
         "decided_by": decision.decided_by if decision.HasField("decided_by") else None,
         "complete": decision.complete,
-        "identifiers": tuple(_subject_answer(identifier, known) for identifier in decision.identifiers),
+        "identifiers": tuple(subject_answer(identifier, known) for identifier in decision.identifiers),
         "freshness": known,
     }
 
@@ -155,11 +171,12 @@ def _applicant_answer(answer: platform_pb2.LookupResponse) -> ApplicantAnswer:
 
 
 def _subjects_answer(answer: platform_pb2.LookupResponse) -> list[SubjectAnswer]:
-    freshness = _freshness(answer.freshness)
-    return [_subject_answer(decision, freshness) for decision in answer.decisions]
+    freshness = read_freshness(answer.freshness)
+    return [subject_answer(decision, freshness) for decision in answer.decisions]
 
 
-def _subject_answer(decision: decision_pb2.SubjectDecision, freshness: Freshness) -> SubjectAnswer:
+def subject_answer(decision: decision_pb2.SubjectDecision, freshness: Freshness) -> SubjectAnswer:
+    """Converts the decision on one identifier."""
     return SubjectAnswer(
         measure=Measure(decision.apply),
         because=AppliedBecause(decision.applied_because),
@@ -173,7 +190,8 @@ def _subject_answer(decision: decision_pb2.SubjectDecision, freshness: Freshness
     )
 
 
-def _freshness(freshness: decision_pb2.Freshness) -> Freshness:
+def read_freshness(freshness: decision_pb2.Freshness) -> Freshness:
+    """Converts the freshness of an answer."""
     clock = freshness.clock
     return Freshness(
         as_of=from_micros(freshness.as_of.ToMicroseconds()),
@@ -181,4 +199,5 @@ def _freshness(freshness: decision_pb2.Freshness) -> Freshness:
         clock=ClockState(clock.state),
         clock_ahead=timedelta(microseconds=clock.ahead_micros) if clock.HasField("ahead_micros") else None,
         clock_problem=clock.problem,
+        readiness=readiness_of(freshness),
     )

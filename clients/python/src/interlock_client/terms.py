@@ -191,6 +191,36 @@ class ClockState(Term):
     WRONG = 3
 
 
+class DegradedReason(Term):
+    """Why a node's answers cannot be relied on."""
+
+    UNSPECIFIED = 0
+    BEHIND = 1
+    ISOLATED = 2
+    CLOCK = 3
+    DISK = 4
+    MISSING_PEPPER = 5
+    MISSING_CONTENT = 6
+    UNREADABLE_CHARTER = 7
+    REMOVED = 8
+
+
+class Standing(Term):
+    """Whether a flag counts, or why it does not."""
+
+    UNSPECIFIED = 0
+    COUNTS = 1
+    NOT_YET = 2
+    EXPIRED = 3
+    TAKEN_BACK = 4
+    REPLACED = 5
+    SETTLED = 6
+    ECHO = 7
+    HELD = 8
+    REASON_UNNAMED = 9
+    NOT_PROPAGATED = 10
+
+
 class LoanStatus(Term):
     """The status of a loan."""
 

@@ -1,0 +1,132 @@
+"""Explanations, notices, flags and disputes as the node reports them. Each keeps the whole message in `details`."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from datetime import datetime
+
+from .activities import ActivityCounts, read_counts
+from .lookups import SubjectAnswer, read_freshness, subject_answer
+from .readiness import Readiness, read_readiness
+from .subjects import Tag
+from .terms import DisputeGround, IdType, Measure, Reason, Severity, Standing
+from .times import from_micros, optional_time
+from .v1 import decision_pb2, platform_pb2, review_pb2
+
+
+@dataclass(frozen=True)
+class KnownFlag:
+    """A raised flag and its current weight. `statement` is the id with which to withdraw or dispute it."""
+
+    statement: bytes
+    issuer: str
+    subject: Tag
+    reason: Reason
+    severity: Severity
+    standing: Standing
+    points: int
+    supports: Measure
+    case_ref: str
+    observed_at: datetime
+    dispute_deadline: datetime | None
+    details: decision_pb2.FlagAccount = field(repr=False)
+
+
+@dataclass(frozen=True)
+class Explanation:
+    """The evidence behind a decision, for staff. `details` also has the rules, transitions and manual actions."""
+
+    decision: SubjectAnswer
+    flags: tuple[KnownFlag, ...]
+    counts: ActivityCounts
+    details: platform_pb2.ExplainResponse = field(repr=False)
+
+
+@dataclass(frozen=True)
+class Notice:
+    """What a borrower may be told. Older nodes send no `readiness`."""
+
+    text: str
+    measure: Measure
+    reasons: tuple[Reason, ...]
+    since: datetime | None
+    until: datetime | None
+    warning: str
+    readiness: Readiness | None
+    details: platform_pb2.GetNoticeResponse = field(repr=False)
+
+    @property
+    def is_degraded(self) -> bool:
+        """Whether the text may be wrong and should not be sent. `warning` or `readiness` says why."""
+        return bool(self.warning) or (self.readiness is not None and not self.readiness.ready)
+
+
+@dataclass(frozen=True)
+class Dispute:
+    """An open dispute. If it `is_own`, this member must answer it by `deadline`: pass `flag` to `resolve_dispute`."""
+
+    flag: bytes
+    issuer: str
+    is_own: bool
+    reason: Reason
+    ground: DisputeGround
+    case_ref: str
+    since: datetime
+    deadline: datetime
+    details: review_pb2.OpenDispute = field(repr=False)
+
+
+def read_flag(flag: decision_pb2.FlagAccount) -> KnownFlag:
+    """Converts a flag."""
+    return KnownFlag(
+        statement=flag.statement,
+        issuer=flag.issuer,
+        subject=Tag(flag.subject, IdType(flag.id_type)),
+        reason=Reason(flag.reason),
+        severity=Severity(flag.severity),
+        standing=Standing(flag.standing),
+        points=flag.points,
+        supports=Measure(flag.supports),
+        case_ref=flag.case_ref,
+        observed_at=from_micros(flag.observed_at.ToMicroseconds()),
+        dispute_deadline=optional_time(flag, "dispute_deadline"),
+        details=flag,
+    )
+
+
+def read_explanation(pages: list[platform_pb2.ExplainResponse]) -> Explanation:
+    """Joins the pages of an explanation."""
+    whole, *rest = pages
+    whole.flags.extend(flag for page in rest for flag in page.flags)
+    whole.ClearField("next_page_token")
+    decision = subject_answer(whole.decision, read_freshness(whole.freshness))
+    return Explanation(decision, tuple(map(read_flag, whole.flags)), read_counts(whole.counts), whole)
+
+
+def read_notice(notice: platform_pb2.GetNoticeResponse) -> Notice:
+    """Converts a notice."""
+    return Notice(
+        text=notice.text,
+        measure=Measure(notice.borrower.measure),
+        reasons=tuple(Reason(principal.reason) for principal in notice.borrower.reasons),
+        since=optional_time(notice.borrower, "since"),
+        until=optional_time(notice.borrower, "until"),
+        warning=notice.warning,
+        readiness=read_readiness(notice.readiness) if notice.HasField("readiness") else None,
+        details=notice,
+    )
+
+
+def read_dispute(dispute: review_pb2.OpenDispute) -> Dispute:
+    """Converts a dispute."""
+    return Dispute(
+        flag=dispute.flag,
+        issuer=dispute.issuer,
+        is_own=dispute.own,
+        reason=Reason(dispute.reason),
+        ground=DisputeGround(dispute.ground),
+        case_ref=dispute.case_ref,
+        since=from_micros(dispute.since.ToMicroseconds()),
+        deadline=from_micros(dispute.deadline.ToMicroseconds()),
+        details=dispute,
+    )

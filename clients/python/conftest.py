@@ -9,7 +9,9 @@ from pathlib import Path
 import pytest
 from consortium import Consortium
 from databases import Connect, connector
-from fake_node import FakeNode
+from fake_node import CUSTOMERS, PLATFORM, Decisions, FakeNode
+
+from interlock_client import Client
 
 
 @pytest.fixture
@@ -18,6 +20,20 @@ def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[FakeNode]:
     fake = FakeNode(tmp_path_factory.mktemp("n")).start()
     yield fake
     fake.stop()
+
+
+@pytest.fixture
+def decisions(node: FakeNode) -> Decisions:
+    fake = Decisions()
+    node.answers[PLATFORM + "WatchDecisions"] = fake.watch
+    node.answers[CUSTOMERS + "ListCustomers"] = fake.list_customers
+    return fake
+
+
+@pytest.fixture
+def client(node: FakeNode) -> Iterator[Client]:
+    with Client(node.target) as client:
+        yield client
 
 
 @pytest.fixture(scope="session")
@@ -31,7 +47,7 @@ def consortium(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Consortium]
     nodes.stop()
 
 
-@pytest.fixture(params=["postgres", "mariadb", "sqlite"])
+@pytest.fixture(params=["postgres", "mariadb", "mysql", "sqlite"])
 def database(request: pytest.FixtureRequest) -> str:
     """The kind of database: the test runs with each."""
     return str(request.param)

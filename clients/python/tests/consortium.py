@@ -46,6 +46,24 @@ class Consortium:
             ]
             self._nodes[member] = subprocess.Popen(command, stdout=log, stderr=log)
 
+    def home(self, member: str) -> Path:
+        """The directory of a member's node."""
+        return self._directory / member
+
+    def command(self, member: str, *arguments: str) -> str:
+        """Runs the command line in a member's directory, and returns its output."""
+        environment = {**os.environ, "INTERLOCK_NODE": self.target(member)}
+        done = subprocess.run(
+            [self._program, *arguments],
+            cwd=self.home(member),
+            env=environment,
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+        assert done.returncode == 0, done.stderr
+        return done.stdout
+
     def kill(self, member: str) -> None:
         """Ends a member's node with SIGKILL."""
         node = self._nodes.pop(member)

@@ -55,7 +55,7 @@ def break_connections(kind: str, connect: Connect) -> None:
                 "SELECT pg_terminate_backend(pid) FROM pg_stat_activity "
                 "WHERE pid <> pg_backend_pid() AND backend_type = 'client backend'"
             )
-    elif kind == "mariadb":
+    elif kind in {"mariadb", "mysql"}:
         connection = connect()
         with connection, connection.cursor() as cursor:
             cursor.execute(

@@ -11,13 +11,15 @@ from typing import Any, Callable, NamedTuple
 import grpc
 from google.protobuf.message import Message
 from google.rpc import error_details_pb2, status_pb2  # type: ignore[import-untyped]
-from interlock_client.v1 import activity_pb2, customers_pb2, loans_pb2, platform_pb2
+from interlock_client.v1 import activity_pb2, customers_pb2, loans_pb2, operator_pb2, platform_pb2, review_pb2
 
 from interlock_client import Measure
 
 PLATFORM = "/interlock.v1.Platform/"
 CUSTOMERS = "/interlock.v1.Customers/"
 ACTIVITIES = "/interlock.v1.Activities/"
+OPERATOR = "/interlock.v1.Operator/"
+REVIEW = "/interlock.v1.Review/"
 LOANS = "/interlock.v1.Loans/"
 
 REQUESTS: dict[str, type[Message]] = {
@@ -31,6 +33,10 @@ REQUESTS: dict[str, type[Message]] = {
     ACTIVITIES + "CheckApplication": activity_pb2.CheckApplicationRequest,
     ACTIVITIES + "CloseActivity": activity_pb2.CloseActivityRequest,
     ACTIVITIES + "DisputeActivity": activity_pb2.DisputeActivityRequest,
+    PLATFORM + "Explain": platform_pb2.ExplainRequest,
+    PLATFORM + "GetFlags": platform_pb2.GetFlagsRequest,
+    REVIEW + "ListDisputes": review_pb2.ListDisputesRequest,
+    OPERATOR + "GetStatus": operator_pb2.GetStatusRequest,
     LOANS + "ReportLoans": loans_pb2.ReportLoansRequest,
 }
 
@@ -102,6 +108,7 @@ class Decisions:
     def __init__(self) -> None:
         self.store = 1
         self.outdated = 0
+        self._heartbeat = platform_pb2.StateEnd()
         self.measures: dict[str, Measure] = {}
         self._journal: list[tuple[str, Measure]] = []
         self._changed = threading.Condition()
@@ -119,6 +126,12 @@ class Decisions:
         with self._changed:
             self.measures[reference] = measure
             self._journal.append((reference, measure))
+            self._changed.notify_all()
+
+    def announce(self, **fields: Any) -> None:
+        """Sets the fields of the following heartbeats."""
+        with self._changed:
+            self._heartbeat = platform_pb2.StateEnd(**fields)
             self._changed.notify_all()
 
     def forget_journal(self) -> None:
@@ -153,7 +166,7 @@ class Decisions:
                 yield message
         while True:
             caught_up = platform_pb2.WatchDecisionsResponse(cursor=f"{self.store}.{sent}")
-            caught_up.caught_up.subjects = 0
+            caught_up.caught_up.CopyFrom(self._heartbeat)
             caught_up.caught_up.outdated_customers = self.outdated
             yield caught_up
             with self._changed:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import random
-from collections.abc import Iterator
 from contextlib import closing
 from datetime import datetime, timezone
 from typing import Callable
@@ -11,7 +10,7 @@ from typing import Callable
 import pytest
 from accounts import Accounts
 from databases import Connect, break_connections
-from fake_node import CUSTOMERS, PLATFORM, Decisions, FakeNode
+from fake_node import Decisions, FakeNode
 from poll import until
 
 from interlock_client import Client, Follower, Measure, Mirror, StaleMirror, State, Tables
@@ -19,20 +18,6 @@ from interlock_client.follower_store import FollowerStore, Overtaken
 from interlock_client.mirror import MirrorRow
 
 APPLIED = (Measure.NONE, Measure.REVIEW, Measure.FREEZE, Measure.LOCK)
-
-
-@pytest.fixture
-def decisions(node: FakeNode) -> Decisions:
-    fake = Decisions()
-    node.answers[PLATFORM + "WatchDecisions"] = fake.watch
-    node.answers[CUSTOMERS + "ListCustomers"] = fake.list_customers
-    return fake
-
-
-@pytest.fixture
-def client(node: FakeNode) -> Iterator[Client]:
-    with Client(node.target) as client:
-        yield client
 
 
 def in_force(decisions: Decisions) -> dict[str, Measure]:

@@ -32,7 +32,7 @@ def test_the_examples_run(
         connection.commit()
     monkeypatch.setenv("DATABASE_URL", os.environ["INTERLOCK_POSTGRES"])
     monkeypatch.setenv("INTERLOCK_NODE", consortium.target("lender-1"))
-    look_up, check, lend, flag, follow, mirror = blocks("python")
+    look_up, check, lend, flag, explain, follow, mirror = blocks("python")
     names: dict[str, Any] = {}
 
     def run(block: str) -> str:
@@ -52,6 +52,7 @@ def test_the_examples_run(
 
     until(lambda: enforced() == "REDUCE_LIMIT", "the page's handler enforces it")
     assert run(mirror) == "REDUCE_LIMIT\n"
+    assert "lender-2 OVERDUE COUNTS 80\n" in run(explain)
     assert run(look_up) == "a person decides \n"
     # The application omits the flagged device, but its ID number belongs to the same customer.
     assert run(check).endswith("offer a smaller loan\n")

@@ -8,10 +8,13 @@ from .client import Client
 from .customers import AddedCustomers, KnownCustomer, RefusedCustomer
 from .database import Dialect, Tables, schema
 from .errors import FieldError, InterlockError, LoansNotApplied, NotInEffect, Refused, StaleMirror, Unavailable
+from .explanations import Dispute, Explanation, KnownFlag, Notice
 from .follower import Follower, State
+from .follower_status import FollowerStatus
 from .loans import DerivedStatement, Loan, LoanOutcome, LoanReport
 from .lookups import ApplicantAnswer, Freshness, SubjectAnswer
 from .mirror import Mirror, MirrorAnswer, MirrorRow
+from .readiness import Loss, Readiness
 from .subjects import (
     Borrower,
     Customer,
@@ -32,6 +35,7 @@ from .terms import (
     AppliedBecause,
     ClockState,
     CureKind,
+    DegradedReason,
     DerivedKind,
     DisputeGround,
     DisputeOutcome,
@@ -43,6 +47,7 @@ from .terms import (
     OverQuota,
     Reason,
     Severity,
+    Standing,
     WithdrawCause,
 )
 from .writing import ANY_OUTCOME, Flag, Held, InEffect, Inert, NoEffect, NotWritten, Outcome, Written
@@ -65,18 +70,22 @@ __all__ = [
     "CureKind",
     "Customer",
     "CustomerRef",
+    "DegradedReason",
     "DerivedKind",
     "DerivedStatement",
     "Dialect",
+    "Dispute",
     "DisputeGround",
     "DisputeOutcome",
     "DisputedActivities",
     "EndedBecause",
     "Ending",
+    "Explanation",
     "Fallback",
     "FieldError",
     "Flag",
     "Follower",
+    "FollowerStatus",
     "Freshness",
     "Held",
     "IdType",
@@ -85,12 +94,14 @@ __all__ = [
     "Inert",
     "InterlockError",
     "KnownCustomer",
+    "KnownFlag",
     "Loan",
     "LoanOutcome",
     "LoanReport",
     "LoanResult",
     "LoanStatus",
     "LoansNotApplied",
+    "Loss",
     "Measure",
     "Mirror",
     "MirrorAnswer",
@@ -98,13 +109,16 @@ __all__ = [
     "NoEffect",
     "NotInEffect",
     "NotWritten",
+    "Notice",
     "Outcome",
     "OverQuota",
+    "Readiness",
     "Reason",
     "Refused",
     "RefusedCustomer",
     "Severity",
     "StaleMirror",
+    "Standing",
     "State",
     "Subject",
     "SubjectAnswer",

@@ -1,13 +1,15 @@
-"""SQL for the caller's own database, through any driver of DB-API 2."""
+"""SQL for the caller's own database, through a DB-API 2 driver."""
 
 from __future__ import annotations
 
 import re
-import sys
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from enum import Enum
+from functools import cached_property
 from typing import Any
+
+from .pools import unwrap
 
 _NAME = re.compile(r"[A-Za-z_][A-Za-z0-9_]*(\.[A-Za-z_][A-Za-z0-9_]*)?")
 
@@ -18,6 +20,7 @@ class Dialect(Enum):
     POSTGRESQL = "postgresql"
     MARIADB = "mariadb"
     SQLITE = "sqlite"
+    MYSQL = "mysql"
 
 
 @dataclass(frozen=True)
@@ -36,9 +39,9 @@ class Tables:
 
 def schema(dialect: Dialect, tables: Tables = Tables()) -> list[str]:
     """The commands that create the tables where they are missing."""
-    # References differ in case, and in blanks at the end, which MariaDB ignores by default.
-    options = " ENGINE = InnoDB DEFAULT CHARACTER SET utf8mb4 COLLATE utf8mb4_nopad_bin"
-    end = ")" + (options if dialect is Dialect.MARIADB else "")
+    # References differ in case, and in blanks at the end, which MariaDB and MySQL ignore by default.
+    collation = {Dialect.MARIADB: "utf8mb4_nopad_bin", Dialect.MYSQL: "utf8mb4_0900_bin"}.get(dialect)
+    end = f") ENGINE = InnoDB DEFAULT CHARACTER SET utf8mb4 COLLATE {collation}" if collation else ")"
     return [
         f"""CREATE TABLE IF NOT EXISTS {tables.follower} (
     name        VARCHAR(64) NOT NULL PRIMARY KEY,
@@ -60,14 +63,19 @@ class Session:
     """A connection of the caller's driver, and how that driver wants its SQL."""
 
     def __init__(self, connection: Any) -> None:
-        self.connection = connection
-        self._style, module = _driver(connection)
-        if "sqlite" in module:
-            self.dialect = Dialect.SQLITE
-        elif re.search("mysql|mariadb", module, re.IGNORECASE):
-            self.dialect = Dialect.MARIADB
-        else:
-            self.dialect = Dialect.POSTGRESQL
+        # A pool takes its connection back when the wrapper is garbage-collected.
+        self._wrapper = connection
+        self.connection, self._driver, self._style = unwrap(connection)
+        self.is_mysql = bool(re.search("mysql|mariadb", self._driver, re.IGNORECASE))
+        self.is_postgresql = self._driver.startswith(("psycopg", "pg8000", "pgdb"))
+
+    @cached_property
+    def dialect(self) -> Dialect:
+        """The server's dialect. MySQL and MariaDB share their drivers, so the server is asked."""
+        if self.is_mysql:
+            [(version,)] = self.execute("SELECT VERSION()")
+            return Dialect.MARIADB if "MariaDB" in version else Dialect.MYSQL
+        return Dialect.SQLITE if "sqlite" in self._driver else Dialect.POSTGRESQL
 
     def execute(self, command: str, values: Sequence[Any] = ()) -> list[tuple[Any, ...]]:
         """Runs a command whose parameters are `?`, and returns its rows."""
@@ -79,29 +87,10 @@ class Session:
         cursor = self.connection.cursor()
         try:
             cursor.execute(command, tuple(values))
-            return [tuple(row) for row in cursor.fetchall()] if cursor.description else []
+            return [_values(row) for row in cursor.fetchall()] if cursor.description else []
         finally:
             cursor.close()
 
-    def use_transactions(self) -> None:
-        """Leaves the mode in which each command is committed by itself, and begins with no transaction."""
-        if self.dialect is Dialect.MARIADB:
-            self.execute("SET autocommit = 0")
-        elif getattr(self.connection, "autocommit", None) is True:
-            self.connection.autocommit = False
-        elif self.dialect is Dialect.SQLITE and self.connection.isolation_level is None:
-            self.connection.isolation_level = "IMMEDIATE"
-        self.connection.rollback()
 
-
-def _driver(connection: Any) -> tuple[str, str]:
-    """The `paramstyle` of the module that the connection comes from, and the module's name."""
-    for kind in type(connection).__mro__:
-        module = kind.__module__
-        while module:
-            style = getattr(sys.modules.get(module), "paramstyle", None)
-            if style is not None:
-                return str(style), module
-            module = module.rpartition(".")[0]
-    message = f"expected a connection of a DB-API 2 driver, got {type(connection)}"
-    raise TypeError(message)
+def _values(row: Any) -> tuple[Any, ...]:
+    return tuple(row.values() if isinstance(row, Mapping) else row)

@@ -6,7 +6,7 @@ import logging
 import threading
 import time
 from collections.abc import Iterable
-from contextlib import closing
+from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime, timezone
 from enum import Enum
@@ -20,10 +20,13 @@ from .changes import Change, Snapshot, event_changes
 from .client import Client
 from .database import Tables
 from .errors import InterlockError, Refused, Unavailable, from_rpc
+from .follower_status import FollowerStatus
 from .follower_store import FollowerStore, Overtaken
 from .mirror import MirrorRow
+from .pools import borrow
+from .readiness import Loss, Readiness, read_loss, read_readiness, readiness_of
 from .retry import Backoff
-from .terms import Measure
+from .terms import DegradedReason, Measure
 from .times import from_micros, to_micros
 from .v1 import platform_pb2
 
@@ -34,6 +37,9 @@ _LOST_PLACE = frozenset({"BAD_CURSOR", "CURSOR_OF_OTHER_STORE", "CURSOR_IN_FUTUR
 _APPLIED = 20
 # A message for which the follower had to wait so many seconds has just come: none waits before it.
 _WAITED = 0.05
+_SNAPSHOT_REFUSED = frozenset({"UNKNOWN_CUSTOMERS", "NODE_DEGRADED"})
+# In seconds.
+_MAX_IDLE_TIMEOUT = 3600.0
 
 
 class State(Enum):
@@ -49,16 +55,19 @@ class State(Enum):
 class Follower:
     """Tells `handler` each change of what to enforce for a customer, and keeps the mirror.
 
-    `connect` makes a connection to your database with any DB-API 2 driver. The handler gets that connection and the
+    `connect` opens a DB-API 2 connection or takes one from a pool. The handler gets that connection and the
     change. What it writes there is committed together with the mirror and the follower's place, so each change happens
     there exactly once. It must not commit. If it raises, everything is rolled back, and the change comes again.
 
     The follower goes on by itself after every failure of the node, the network, the database and the handler. Several
     followers of one name may run, one in each instance of a service: one works, the others stand by, and take over when
-    it has been silent for `take_over` seconds. Followers of different names each get all changes.
+    it stops or has been silent for `take_over` seconds. Followers of different names each get all changes.
 
     If the node's data were replaced, it may not know customers to whom a measure applies here. The follower then waits
     until they are added again, since they would all be opened. `forget_unknown` takes them for removed.
+
+    Monitor `state`, `problem`, `readiness` (the node's verdict; None if unknown), `loss` (the node's alarm for lost
+    commits) and `unknown_customers` (the references to add again). Only the active follower has the last two.
     """
 
     def __init__(
@@ -85,17 +94,23 @@ class Follower:
         self._call: Any = None
         self._must_compare = False
         self._outdated = 0
+        self._may_ask_status = True
+        self._idle_timeout = 0.0
+        self._committed_place: str | None = None
         self._backoff = Backoff()
         self._thread = threading.Thread(target=self.run, name=f"interlock-follower-{name}", daemon=True)
         self.state = State.STARTING
         self.problem: Exception | None = None
+        self.readiness: Readiness | None = None
+        self.loss: Loss | None = None
+        self.unknown_customers: frozenset[str] = frozenset()
 
     def start(self) -> None:
         """Follows on a thread of its own, until `stop`."""
         self._thread.start()
 
     def stop(self) -> None:
-        """Ends it after the message that is at hand."""
+        """Ends it after the message that is at hand, and hands over to a standby."""
         self._stopping.set()
         if self._call is not None:
             self._call.cancel()
@@ -118,14 +133,27 @@ class Follower:
         """Follows on this thread, until another calls `stop`."""
         while not self._stopping.is_set():
             try:
-                with closing(self._connect()) as connection:
-                    self._follow(FollowerStore(connection, self._name, self._tables), connection)
+                with borrow(self._connect) as connection:
+                    self._follow(self._store(connection), connection)
             except Overtaken:
                 self._stand_by()
             except Exception as error:  # noqa: BLE001 - whatever the handler or the driver raises
                 if not self._stopping.is_set():
                     self._retry_later(error)
-        self.state = State.STOPPED
+        self._hand_over()
+        self.state, self.readiness = State.STOPPED, None
+
+    def _store(self, connection: Any) -> FollowerStore:
+        return FollowerStore(connection, self._name, self._tables, self._take_over)
+
+    def _hand_over(self) -> None:
+        if self._committed_place is None:
+            return
+        try:
+            with borrow(self._connect) as connection, suppress(Overtaken):
+                self._store(connection).release(self._committed_place)
+        except Exception as error:  # noqa: BLE001 - whatever the driver raises
+            LOG.warning("follower %s: cannot hand over, so a standby waits for its timeout: %s", self._name, error)
 
     def _follow(self, store: FollowerStore, connection: Any) -> None:
         if self._create_tables:
@@ -133,19 +161,20 @@ class Follower:
         place, _ = store.place()
         started = datetime.now(timezone.utc)
         snapshot = Snapshot(started) if place is None or self._must_compare else None
-        is_first = True
+        is_first = self._may_ask_status = True
         for message, arrived in self._messages("" if snapshot is not None or place is None else place):
             kind = message.WhichOneof("kind")
             if kind == "state":
                 if snapshot is not None:
                     snapshot.add(message.state)
                 continue
-            self._warn_outdated(message.caught_up.outdated_customers)
+            if kind == "caught_up":
+                self._read_heartbeat(message.caught_up)
             mirror = None
             changes: Iterable[Change] = ()
             is_greeting = kind == "caught_up" and is_first and snapshot is None
             if snapshot is not None:
-                mirror, changes = self._compare(store, snapshot)
+                mirror, changes = self._compare(store, place, snapshot)
                 as_of = started
             elif kind == "event":
                 changes = event_changes(message.event)
@@ -154,33 +183,82 @@ class Follower:
             else:
                 # The node begins with a greeting, before what happened since the cursor.
                 as_of = from_micros(0) if is_greeting else arrived
-            with store.step(place, message.cursor, to_micros(as_of)):
+            with store.step(place, message.cursor, to_micros(as_of), self._status(), self._idle_timeout):
                 for change in changes:
                     self._apply(store, connection, change, mirror)
             place, snapshot, is_first = message.cursor, None, False
-            self._must_compare = False
+            self._must_compare, self._committed_place = False, place
             if not is_greeting or self.problem is None:
                 # What failed before may fail again after the greeting.
                 self._backoff.reset()
+                self._idle_timeout = 0.0
                 self.state, self.problem = State.FOLLOWING, None
 
-    def _warn_outdated(self, count: int) -> None:
-        if count and count != self._outdated:
-            self._outdated = count
-            LOG.warning("follower %s: %d customers predate the current pepper: add them again", self._name, count)
+    def _read_heartbeat(self, heartbeat: platform_pb2.StateEnd) -> None:
+        readiness, loss = self._verdict(heartbeat)
+        if readiness is not None and readiness != self.readiness:
+            level = logging.INFO if readiness.ready else logging.WARNING
+            LOG.log(level, "follower %s: the node is %s", self._name, readiness)
+        if loss is not None and loss != self.loss:
+            LOG.error("follower %s: %s: add your customers again, or their changes may be missed", self._name, loss)
+        outdated = heartbeat.outdated_customers
+        if outdated and outdated != self._outdated:
+            LOG.warning("follower %s: %d customers predate the current pepper: add them again", self._name, outdated)
+        self.readiness, self.loss, self._outdated = readiness, loss, outdated
 
-    def _compare(self, store: FollowerStore, snapshot: Snapshot) -> tuple[dict[str, MirrorRow], Iterable[Change]]:
-        """The mirror, and what the node's whole state says."""
+    def _verdict(self, heartbeat: platform_pb2.StateEnd) -> tuple[Readiness | None, Loss | None]:
+        if heartbeat.HasField("readiness"):
+            loss = read_loss(heartbeat.loss) if heartbeat.HasField("loss") else None
+            return read_readiness(heartbeat.readiness), loss
+        if not self._may_ask_status:
+            return None, None
+        try:
+            status = self._client._status()  # noqa: SLF001
+        except Unavailable:
+            return self.readiness, self.loss
+        except Refused as error:
+            LOG.info("follower %s: cannot tell whether this older node is ready: %s", self._name, error)
+            self._may_ask_status = False
+            return None, None
+        return readiness_of(status), read_loss(status.loss) if status.HasField("loss") else None
+
+    def _status(self) -> FollowerStatus:
+        return FollowerStatus(self.readiness, self.loss is not None, len(self.unknown_customers), self._outdated)
+
+    def _compare(
+        self, store: FollowerStore, place: str | None, snapshot: Snapshot
+    ) -> tuple[dict[str, MirrorRow], Iterable[Change]]:
+        """The mirror, and what the node's whole state says. Raises if that would lift measures by mistake."""
         mirror = store.rows()
         missing = snapshot.missing(mirror)
-        unknown = set(missing).difference(known.reference for known in self._client.list_customers(missing))
-        if unknown and not self._forget_unknown:
+        unknown = frozenset(missing).difference(known.reference for known in self._client.list_customers(missing))
+        self.unknown_customers = frozenset() if self._forget_unknown else unknown
+        if self.unknown_customers:
+            store.report(place, self._status())
             message = (
                 f"the node does not know {len(unknown)} customers to whom a measure applies here, "
                 f"such as {min(unknown)!r}: add them again, or start the follower with forget_unknown"
             )
             raise Refused(message, reason="UNKNOWN_CUSTOMERS")
-        return mirror, snapshot.compared_with(mirror.values(), unknown)
+        changes = list(snapshot.compared_with(mirror.values(), unknown))
+        # A lost pepper may never come back, so waiting for it could halt the follower permanently.
+        is_unreliable = self.readiness is not None and set(self.readiness.reasons) - {DegradedReason.MISSING_PEPPER}
+        if is_unreliable and any(it.after < mirror[it.reference].measure for it in changes if it.reference in mirror):
+            store.report(place, self._status())
+            message = f"the node is {self.readiness}: its snapshot would ease measures, so waiting until it is ready"
+            raise Unavailable(message, code=grpc.StatusCode.UNAVAILABLE, reason="NODE_DEGRADED")
+        return mirror, changes
+
+    def _handle(self, connection: Any, change: Change) -> None:
+        """Calls the handler. The database cannot tell a slow one from a frozen one, so its retry gets more time."""
+        began = time.monotonic()
+        try:
+            self._handler(connection, change)
+        finally:
+            took = time.monotonic() - began
+            self._idle_timeout = min(max(self._idle_timeout, 2 * took), _MAX_IDLE_TIMEOUT)
+            if took > self._take_over:
+                LOG.warning("follower %s: the handler took %.1f s, which exceeds take_over", self._name, took)
 
     def _apply(self, store: FollowerStore, connection: Any, said: Change, mirror: dict[str, MirrorRow] | None) -> None:
         """Tells the handler what is new, and writes it to the mirror."""
@@ -193,7 +271,7 @@ class Follower:
         if change.after == change.before:
             after = MirrorRow(said.reference, said.group, before.measure, before.since)
         else:
-            self._handler(connection, change)
+            self._handle(connection, change)
         store.write(before, after)
 
     def _messages(self, cursor: str) -> Any:
@@ -219,16 +297,22 @@ class Follower:
             call.cancel()
 
     def _stand_by(self) -> None:
-        """Waits until the other follower has written nothing for a while. It writes at least every five seconds."""
+        """Waits until the other follower stops or is silent for a while. It writes at least every five seconds."""
         self.state, self.problem = State.STANDBY, None
+        self.loss, self.unknown_customers = None, frozenset()
+        self._committed_place, self._idle_timeout = None, 0.0
         last, since = None, time.monotonic()
         while time.monotonic() - since < self._take_over and not self._stopping.wait(0.5):
             try:
-                with closing(self._connect()) as connection:
-                    now = FollowerStore(connection, self._name, self._tables).place()
+                with borrow(self._connect) as connection:
+                    store = self._store(connection)
+                    now, status = store.place(), store.status()
             except Exception as error:  # noqa: BLE001 - whatever the driver raises
                 self._retry_later(error)
                 return
+            if status.is_stopped:
+                return
+            self.readiness = status.readiness
             if now != last:
                 last, since = now, time.monotonic()
 
@@ -238,6 +322,8 @@ class Follower:
             LOG.warning("follower %s: the node has other data: comparing its whole state: %s", self._name, error)
             self._must_compare = True
             return
+        if not (isinstance(error, InterlockError) and error.reason in _SNAPSHOT_REFUSED):
+            self.readiness = None
         trace = None if isinstance(error, InterlockError) else error
         LOG.warning("follower %s: trying again in %.2f s: %s", self._name, wait, error, exc_info=trace)
         self.state, self.problem = State.RETRYING, error

@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 import time
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import Any
 
 from .database import Session, Tables
 from .errors import StaleMirror
+from .follower_status import FollowerStatus, decode_status, status_row_name
+from .readiness import Readiness
 from .terms import Measure
 from .times import from_micros
+from .transactions import reading
 
 
 @dataclass(frozen=True)
@@ -27,6 +30,8 @@ class MirrorRow:
 class MirrorAnswer:
     """What to enforce for a customer, as of `as_of`. If the mirror `is_stale`, `apply` is at least the measure that the
     caller chose for that case.
+
+    An answer `in_snapshot` was read inside the caller's REPEATABLE READ transaction, which hides later commits.
     """
 
     apply: Measure
@@ -34,6 +39,18 @@ class MirrorAnswer:
     since: datetime | None
     as_of: datetime | None
     is_stale: bool
+    status: FollowerStatus = field(default=FollowerStatus(), compare=False)
+    in_snapshot: bool = field(default=False, compare=False)
+
+    @property
+    def readiness(self) -> Readiness | None:
+        """The verdict of the node that feeds the mirror; None if it or the follower is too old to tell."""
+        return self.status.readiness
+
+    @property
+    def is_degraded(self) -> bool:
+        """Whether `apply` may be wrong, for any known reason."""
+        return self.is_stale or self.in_snapshot or self.status.is_degraded
 
 
 class Mirror:
@@ -55,15 +72,18 @@ class Mirror:
         self._max_age = max_age
         self._on_stale = on_stale
         self._tables = tables
+        # An older follower does not update the status row, whose `as_of` then differs.
+        self._with_status = f"{tables.follower} f LEFT JOIN {tables.follower} s ON s.name = ? AND s.as_of = f.as_of"
 
     def lookup(self, connection: Any, reference: str) -> MirrorAnswer:
         """What to enforce for a customer. Who is not in the mirror has NONE."""
-        rows = Session(connection).execute(
-            f"SELECT f.as_of, m.customer_group, m.measure, m.since FROM {self._tables.follower} f "  # noqa: S608
+        rows, in_snapshot = _query(
+            connection,
+            f"SELECT f.as_of, s.node_cursor, m.customer_group, m.measure, m.since FROM {self._with_status} "  # noqa: S608
             f"LEFT JOIN {self._tables.mirror} m ON m.follower = f.name AND m.reference = ? WHERE f.name = ?",
-            (reference, self._name),
+            (status_row_name(self._name), reference, self._name),
         )
-        micros, group, name, since = rows[0] if rows else (0, None, None, None)
+        micros, status, group, name, since = rows[0] if rows else (0, None, None, None, None)
         measure = Measure.NONE if name is None else Measure.parse(name)
         as_of = from_micros(micros) if micros else None
         age = time.time() - micros / 1e6 if micros else None
@@ -72,13 +92,26 @@ class Mirror:
             if self._on_stale is None:
                 state = "has never been complete" if age is None else f"is {age:.0f} s old"
                 message = f"the mirror {self._name!r} {state}: does its follower run?"
+                if in_snapshot:
+                    message += " It was read in an open transaction, whose snapshot may be that old"
                 raise StaleMirror(message, age)
             measure = max(measure, self._on_stale)
-        return MirrorAnswer(measure, group or "", from_micros(since) if since else None, as_of, is_stale)
+        since = from_micros(since) if since else None
+        return MirrorAnswer(measure, group or "", since, as_of, is_stale, decode_status(status), in_snapshot)
+
+    def status(self, connection: Any) -> FollowerStatus:
+        """What the active follower last knew about its node. Monitor this together with `age`."""
+        rows, _ = _query(
+            connection,
+            f"SELECT s.node_cursor FROM {self._with_status} WHERE f.name = ?",  # noqa: S608
+            (status_row_name(self._name), self._name),
+        )
+        return decode_status(rows[0][0] if rows else None)
 
     def age(self, connection: Any) -> timedelta | None:
         """How old the mirror is; None: it has never been complete. Watch this."""
-        rows = Session(connection).execute(
+        rows, _ = _query(
+            connection,
             f"SELECT as_of FROM {self._tables.follower} WHERE name = ?",  # noqa: S608
             (self._name,),
         )
@@ -86,7 +119,8 @@ class Mirror:
 
     def rows(self, connection: Any) -> dict[str, MirrorRow]:
         """All customers to whom a measure applies, by reference."""
-        rows = Session(connection).execute(
+        rows, _ = _query(
+            connection,
             f"SELECT reference, customer_group, measure, since FROM {self._tables.mirror} WHERE follower = ?",  # noqa: S608
             (self._name,),
         )
@@ -94,3 +128,10 @@ class Mirror:
             reference: MirrorRow(reference, group, Measure.parse(measure), from_micros(since))
             for reference, group, measure, since in rows
         }
+
+
+def _query(connection: Any, command: str, values: tuple[str, ...]) -> tuple[list[tuple[Any, ...]], bool]:
+    """The rows, and whether they come from the snapshot of the caller's transaction."""
+    session = Session(connection)
+    with reading(session) as in_snapshot:
+        return session.execute(command, values), in_snapshot

@@ -1,0 +1,160 @@
+"""Token rotation, client certificates, outages and restores, each on a real consortium of its own."""
+
+from __future__ import annotations
+
+import os
+import re
+import shutil
+import subprocess
+from collections.abc import Iterator
+from contextlib import closing
+from pathlib import Path
+from typing import Any
+
+import pytest
+from accounts import Accounts
+from consortium import MEMBERS, Consortium
+from databases import Connect
+from either_client import opened, result
+from poll import until
+
+from interlock_client import (
+    AsyncClient,
+    Client,
+    Customer,
+    Flag,
+    Follower,
+    Measure,
+    Mirror,
+    Reason,
+    Refused,
+    Severity,
+    State,
+    Unavailable,
+    device,
+)
+
+OWN, *OTHERS = MEMBERS
+PORT = int(os.environ.get("INTERLOCK_TEST_PORT", "25500")) + 12
+LOCKED = device("locked")
+
+
+@pytest.fixture
+def nodes(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Consortium]:
+    nodes = Consortium(Path(os.environ["INTERLOCK"]).resolve(), tmp_path_factory.mktemp("o"), PORT + 1)
+    try:
+        for member in OTHERS:
+            nodes.clients[member].raise_flags([Flag(LOCKED, Reason.OVERDUE, Severity.CRITICAL, 100, Measure.LOCK)])
+        until(lambda: nodes.applied(OWN, [LOCKED]) == [Measure.LOCK], "the lock is in force")
+        yield nodes
+    finally:
+        nodes.stop()
+
+
+def certificate(directory: Path, name: str) -> tuple[Path, Path]:
+    command = f"openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN={name}"
+    command += " -addext subjectAltName=IP:127.0.0.1 -addext basicConstraints=CA:FALSE"
+    command += f" -keyout {name}.key -out {name}.crt"
+    subprocess.run(command.split(), cwd=directory, check=True, capture_output=True)
+    return directory / f"{name}.crt", directory / f"{name}.key"
+
+
+@pytest.mark.parametrize("database", ["sqlite"])
+async def test_tokens_rotate_over_mutual_tls(nodes: Consortium, connect: Connect) -> None:
+    home, target = nodes.home(OWN), f"https://127.0.0.1:{PORT}"
+    (ca, _), (cert, key) = certificate(home, "api"), certificate(home, "backend")
+    settings = f'listen = "127.0.0.1:{PORT}"\ntokens = "tokens"\ncertificate = "api.crt"\nkey = "api.key"\n'
+    settings += 'client_certificates = "backend.crt"\n'
+    config, file = home / "node.toml", home / "token"
+    config.write_text(config.read_text().replace("\nsocket = ", f"\n{settings}socket = "))
+    nodes.kill(OWN)
+    nodes.start(OWN)
+    nodes.clients[OWN].add_customers([Customer("K-1", [LOCKED])])
+
+    def issue(name: str) -> None:
+        output = nodes.command(OWN, "token", "create", "--name", name, "--role", "lookup,watch")
+        file.write_text(re.findall(r"ilk_[\w-]+", output)[0] + "\n")
+
+    issue("old")
+    with Client(target, ca=ca, token_file=file) as anonymous, pytest.raises(Unavailable):
+        anonymous.lookup_applicant(LOCKED)
+    accounts, tls = Accounts(connect), {"ca": ca, "cert": cert, "key": key}
+    async with (
+        opened(Client, target, token_file=file, **tls) as one,
+        opened(AsyncClient, target, token=file.read_text, **tls) as two,
+    ):
+        with Follower(one, connect, accounts.handle):
+            until(accounts.mirror, "the follower has connected")
+            for client in (one, two):
+                assert (await result(client.lookup_applicant(LOCKED))).apply is Measure.LOCK
+            issue("new")
+            nodes.command(OWN, "token", "revoke", "old")
+            for client in (one, two):
+                assert (await result(client.lookup_applicant(LOCKED))).apply is Measure.LOCK
+            file.write_text("")
+            one.remove_customers(["K-1"])
+            until(lambda: not accounts.mirror(), "the follower uses the new token")
+        nodes.command(OWN, "token", "revoke", "new")
+        with pytest.raises(Refused, match="BAD_TOKEN"):
+            one.lookup_applicant(LOCKED)
+
+
+def test_unusable_credentials_fail_at_once(tmp_path: Path) -> None:
+    (cert, key), (_, other_key) = certificate(tmp_path, "a"), certificate(tmp_path, "b")
+    cases: list[tuple[str, dict[str, Any], str]] = [
+        ("https://127.0.0.1", {"cert": cert}, "both cert and key"),
+        ("https://127.0.0.1", {"cert": cert, "key": other_key}, "its unencrypted key"),
+        ("http://127.0.0.1", {"cert": cert, "key": key}, "expected https://"),
+        ("http://127.0.0.1", {"token": "ilk_1", "token_file": key}, "got both"),
+        ("http://127.0.0.1", {"token_file": key}, "expected one token"),
+    ]
+    for host, options, problem in cases:
+        with pytest.raises(ValueError, match=problem):
+            Client(f"{host}:{PORT}", **options)
+
+
+@pytest.mark.parametrize("database", ["sqlite"])
+def test_a_node_without_peers_answers_and_is_degraded(nodes: Consortium, connect: Connect) -> None:
+    client, accounts = nodes.clients[OWN], Accounts(connect)
+    # A node without peers delays the first snapshot.
+    with Follower(client, connect, accounts.handle) as follower:
+        until(lambda: follower.state is State.FOLLOWING, "the follower has a cursor")
+    for member in MEMBERS:
+        nodes.kill(member)
+    nodes.start(OWN)
+    answer = client.check_application(LOCKED, "A-1", on_unavailable=Measure.REVIEW, deadline=30)
+    assert (answer.apply, answer.recorded, answer.is_degraded) == (Measure.LOCK, False, True)
+    assert answer.fallback
+    assert answer.fallback.reason == "NOT_SIGNING"
+    assert answer.counts, "the check itself was answered"
+    assert client.get_notice(LOCKED).is_degraded
+    with Follower(client, connect, accounts.handle), closing(connect()) as connection:
+        until(lambda: Mirror().status(connection).is_degraded, "the mirror is degraded")
+        for member in OTHERS:
+            nodes.start(member)
+        until(lambda: Mirror().status(connection).readiness, "the mirror is ready")
+    until(lambda: client.check_application(LOCKED, "A-1").recorded, "the repeated check is recorded")
+
+
+@pytest.mark.parametrize("database", ["mysql"])
+def test_a_follower_reports_a_restore(nodes: Consortium, connect: Connect) -> None:
+    client, accounts, customers = nodes.clients[OWN], Accounts(connect), [Customer("K-1", [LOCKED])]
+    nodes.command(OWN, "backup", "--out", "backup")
+    client.add_customers(customers)
+    with Follower(client, connect, accounts.handle) as follower, closing(connect()) as connection:
+        until(accounts.mirror, "the lock is stored")
+        nodes.kill(OWN)
+        shutil.rmtree(nodes.home(OWN) / "data")
+        nodes.command(OWN, "restore", "--from", "backup", "--data", "data")
+        nodes.start(OWN)
+        until(lambda: Mirror().status(connection).unknown_customers == 1, "the lost customer is reported")
+        assert follower.unknown_customers == {"K-1"}
+        assert follower.loss
+        assert "CUSTOMERS" in follower.loss.kinds
+        client.add_customers(customers)
+        until(lambda: follower.problem is None, "the follower continues")
+        answer = Mirror().lookup(connection, "K-1")
+        assert (answer.apply, answer.status.lost_commits, answer.is_degraded) == (Measure.LOCK, True, True)
+        nodes.command(OWN, "store", "acknowledge", "--reason", "customers added again")
+        until(lambda: not Mirror().lookup(connection, "K-1").is_degraded, "the alarm has ended")
+    assert accounts.told() == [("K-1", "NONE", "LOCK")]

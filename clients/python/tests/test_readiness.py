@@ -1,0 +1,151 @@
+"""Answers, followers and mirrors are either right or marked as degraded."""
+
+from __future__ import annotations
+
+import threading
+from contextlib import closing
+from typing import Any
+
+import grpc
+import pytest
+from accounts import Accounts
+from databases import Connect
+from either_client import both_clients, opened, result
+from fake_node import ACTIVITIES, OPERATOR, PLATFORM, Decisions, FakeNode, refusal
+from interlock_client.v1 import operator_pb2, platform_pb2
+from poll import until
+
+from interlock_client import (
+    Client,
+    DegradedReason,
+    Follower,
+    FollowerStatus,
+    Measure,
+    Mirror,
+    Readiness,
+    Refused,
+    device,
+)
+from interlock_client.database import Session
+from interlock_client.follower_status import decode_status, encode_status, status_row_name
+
+BEHIND = Readiness((DegradedReason.BEHIND,))
+one_database = pytest.mark.parametrize("database", ["sqlite"])
+
+
+def derived(*reasons: DegradedReason) -> Readiness:
+    return Readiness(reasons, is_derived=True)
+
+
+def stored(connect: Connect) -> FollowerStatus:
+    with closing(connect()) as connection:
+        return Mirror().status(connection)
+
+
+@pytest.mark.parametrize(
+    ("freshness", "expected"),
+    [
+        ({"readiness": {"ready": True}, "members_unheard": ["a", "b"]}, Readiness()),
+        ({"readiness": {"reasons": [1]}}, BEHIND),
+        ({"readiness": {"reasons": [99]}}, Readiness((DegradedReason(99),))),
+        ({"members_unheard": ["a"], "clock": {"state": 2}}, derived()),
+        ({"members_unheard": ["a", "b"]}, derived(DegradedReason.ISOLATED)),
+        ({"clock": {"state": 3}}, derived(DegradedReason.CLOCK)),
+        ({"missing_statements": 1}, derived(DegradedReason.MISSING_CONTENT)),
+        ({"unreadable_charter": {"version": 2}}, derived(DegradedReason.UNREADABLE_CHARTER)),
+    ],
+)
+def test_answers_carry_the_verdict(node: FakeNode, client: Client, freshness: Any, expected: Readiness) -> None:
+    response = platform_pb2.LookupResponse(decisions=[{}], applicants=[{}], freshness=freshness)
+    node.answers[PLATFORM + "Lookup"] = lambda *_: response
+    for answer in (
+        client.lookup_applicant(device("d"), deadline=30),
+        client.lookup_subjects([device("d")], deadline=30)[0],
+    ):
+        assert (answer.readiness, answer.is_degraded) == (expected, bool(expected.reasons))
+
+
+@both_clients
+@pytest.mark.parametrize("reason", ["NOT_SIGNING", "DISK_FULL", "DEADLINE_EXCEEDED"])
+async def test_a_failed_check_is_never_milder_than_a_lookup(node: FakeNode, kind: type, reason: str) -> None:
+    def check(_: Any, context: Any) -> None:
+        ended = threading.Event()
+        if reason == "DEADLINE_EXCEEDED" and context.add_callback(ended.set):
+            ended.wait()
+        code = grpc.StatusCode.RESOURCE_EXHAUSTED if reason == "DISK_FULL" else grpc.StatusCode.UNAVAILABLE
+        context.abort_with_status(refusal(code, reason, "cannot write", retry_after=60))
+
+    def look_up(request: platform_pb2.LookupRequest, _: Any) -> Any:
+        assert (request.purpose, request.consent, request.partial) == ("loan", "K-1", True)
+        known = Measure[request.applicants[0].identifiers[0].identifier.value]
+        return platform_pb2.LookupResponse(applicants=[{"apply": int(known), "complete": True}])
+
+    node.answers |= {ACTIVITIES + "CheckApplication": check, PLATFORM + "Lookup": look_up}
+    async with opened(kind, node.target, deadline=2, on_unavailable=Measure.REVIEW) as client:
+        for known, expected in (("LOCK", Measure.LOCK), ("NONE", Measure.REVIEW)):
+            answer = await result(client.check_application(device(known), "A-1", purpose="loan", consent="K-1"))
+            assert (answer.apply, answer.recorded, answer.complete) == (expected, False, False)
+            assert answer.fallback.reason == reason
+
+
+def test_a_refusal_stands_if_the_lookup_fails_too(node: FakeNode, client: Client) -> None:
+    status = refusal(grpc.StatusCode.RESOURCE_EXHAUSTED, "DISK_FULL", "the disk is full")
+    node.answers[ACTIVITIES + "CheckApplication"] = lambda _, context: context.abort_with_status(status)
+    with pytest.raises(Refused, match="the disk is full; a look-up failed too"):
+        client.check_application(device("d"), "A-1", on_unavailable=Measure.REVIEW, deadline=30)
+
+
+def test_the_mirror_carries_the_verdict(client: Client, decisions: Decisions, connect: Connect) -> None:
+    accounts = Accounts(connect)
+    decisions.announce(readiness={"reasons": [1]})
+    with closing(connect()) as connection:
+        with Follower(client, connect, accounts.handle) as follower:
+            until(lambda: stored(connect).readiness == BEHIND, "the verdict is stored")
+            decisions.decide("K-1", Measure.LOCK)
+            until(accounts.mirror, "a degraded node's changes are applied")
+            answer = Mirror().lookup(connection, "K-2")
+            assert (answer.readiness, answer.is_degraded, follower.readiness) == (BEHIND, True, BEHIND)
+            decisions.announce(readiness={"ready": True})
+            until(lambda: not Mirror().lookup(connection, "K-2").is_degraded, "the node has recovered")
+        assert stored(connect) == FollowerStatus(Readiness(), is_stopped=True)
+        # A released follower takes over, which knows only its own row.
+        Session(connection).execute("UPDATE interlock_follower SET as_of = as_of + 1 WHERE name = 'default'")
+        connection.commit()
+    assert stored(connect) == FollowerStatus()
+
+
+@one_database
+@pytest.mark.parametrize("reason", [DegradedReason.BEHIND, DegradedReason.ISOLATED])
+def test_a_degraded_snapshot_lifts_nothing(
+    client: Client, decisions: Decisions, connect: Connect, reason: DegradedReason
+) -> None:
+    accounts = Accounts(connect)
+    decisions.decide("K-1", Measure.LOCK)
+    with Follower(client, connect, accounts.handle) as follower:
+        until(accounts.mirror, "the lock is stored")
+        decisions.announce(readiness={"reasons": [int(reason)]})
+        decisions.measures["K-1"] = Measure.NONE
+        decisions.forget_journal()
+        until(lambda: "NODE_DEGRADED" in str(follower.problem), "the follower waits")
+        assert (accounts.mirror(), stored(connect).readiness) == ({"K-1": Measure.LOCK}, Readiness((reason,)))
+        decisions.announce(readiness={"ready": True})
+        until(lambda: not accounts.mirror(), "a ready node is believed")
+
+
+@one_database
+@pytest.mark.usefixtures("decisions")
+def test_an_older_node_is_asked_for_its_status(node: FakeNode, client: Client, connect: Connect) -> None:
+    status = operator_pb2.GetStatusResponse(disk={"state": "FULL"}, loss={"entries": 1})
+    node.answers[OPERATOR + "GetStatus"] = lambda *_: status
+    with Follower(client, connect, Accounts(connect).handle):
+        expected = FollowerStatus(derived(DegradedReason.DISK), lost_commits=True)
+        until(lambda: stored(connect) == expected, "the derived verdict is stored")
+
+
+def test_the_format_of_the_status_row() -> None:
+    text = "degraded=BEHIND,UNKNOWN_99 derived lost_commits unknown_customers=2 outdated_customers=3 stopped"
+    assert encode_status(decode_status(text + " later=1")) == text
+    assert decode_status("degraded=LATER").is_degraded
+    assert status_row_name("n" * 57) == "n" * 57 + "#status"
+    assert len(status_row_name("n" * 58)) == 64
+    assert status_row_name("n" * 58) != status_row_name("n" * 59)

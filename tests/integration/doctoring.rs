@@ -27,7 +27,7 @@ fn config(node: &Node) -> String {
 }
 
 /// What the doctor says is wrong or worth a look, and its exit code.
-fn doctor(node: &Node) -> (Option<i32>, Vec<Value>) {
+pub(crate) fn doctor(node: &Node) -> (Option<i32>, Vec<Value>) {
     let output = program().args(["doctor", "--config", &config(node), "-o", "json"]).output();
     let output = output.expect("the program starts");
     let lines = text(&output.stdout);
@@ -46,7 +46,7 @@ fn checks(findings: &[Value]) -> Vec<&str> {
 }
 
 /// The finding of this name, which is there once.
-fn found<'a>(findings: &'a [Value], check: &str) -> &'a Value {
+pub(crate) fn found<'a>(findings: &'a [Value], check: &str) -> &'a Value {
     let all: Vec<_> = findings.iter().filter(|finding| finding["check"] == check).collect();
     assert_eq!(all.len(), 1, "{check}: {findings:?}");
     all[0]

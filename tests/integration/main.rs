@@ -78,6 +78,7 @@ mod tokens;
 mod torture;
 mod trustee;
 mod tutorial;
+mod undialable;
 mod watching;
 mod withholding;
 mod writing;

@@ -20,7 +20,11 @@ async fn reaches(node: &Node, member: &str, address: &str) {
         let peers = node.peers().await.peers;
         let peer = peers.into_iter().find(|peer| peer.member == member).expect("it is listed");
         let at = if peer.reached_at.is_empty() { &peer.address } else { &peer.reached_at };
-        if peer.dialled && at == address { Ok(()) } else { Err(format!("{peer:?}")) }
+        if peer.dialled && peer.callback_feeds.is_empty() && at == address {
+            Ok(())
+        } else {
+            Err(format!("{peer:?}"))
+        }
     })
     .await;
 }

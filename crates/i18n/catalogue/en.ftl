@@ -730,8 +730,13 @@ doctor_peers_connected =
     }
 doctor_peers_newer = other members run a newer release
 doctor_peers_newer_why = once the charter adopts the newer rules, this node will receive no new records
+doctor_outbound_only = { $members } cannot dial this node, so records flow over its outbound connections
+doctor_outbound_only_why = members that run an older program, or cannot be dialled either, cannot send to this node directly
+doctor_peer_calls_back = { $feed } cannot be dialled, so records flow over connections that it opens
+doctor_peer_not_heard = this node reaches { $member }, but receives nothing from it
+doctor_peer_not_heard_why = its records arrive only through other members
 doctor_unreachable = no other member can reach this node
-doctor_unreachable_why = their flags arrive late, because this node has to fetch them
+doctor_unreachable_why = this node receives no records: older programs send them only to nodes that they can dial
 doctor_unreachable_fix =
     open TCP port { $port } in the firewall, and check the address in the charter:
     interlock charter show

@@ -699,8 +699,13 @@ doctor_no_peers = 联盟中尚无其他机构
 doctor_peers_connected = 与其他 { $count } 家机构双向连接正常
 doctor_peers_newer = 其他机构的程序版本较新
 doctor_peers_newer_why = 章程启用新规则后，本节点将收不到新记录
+doctor_outbound_only = { $members } 无法主动连接本节点，记录通过本节点的出站连接收发
+doctor_outbound_only_why = 运行旧版程序或同样不接受入站连接的机构，无法直接向本节点发送记录
+doctor_peer_calls_back = 无法主动连接 { $feed }，记录通过对方发起的连接收发
+doctor_peer_not_heard = 本节点能连接 { $member }，但收不到对方的消息
+doctor_peer_not_heard_why = 该机构的记录只能经其他机构转发
 doctor_unreachable = 没有任何机构能连接到本节点
-doctor_unreachable_why = 本节点只能主动索取，其他机构的标记会延迟到达
+doctor_unreachable_why = 本节点收不到任何记录：旧版程序只向能主动连接的节点发送记录
 doctor_unreachable_fix =
     在防火墙中开放 TCP 端口 { $port }，并检查章程中的地址是否正确：
     interlock charter show

@@ -7,10 +7,14 @@ use interlock_engine::charter::NEWEST_CHARTER_RULES;
 use super::differences;
 use super::mixed_consortium::{MixedConsortium, raise, subject};
 use super::releases::{Release, test_each_release};
+use crate::doctoring::doctor;
+use crate::eventually;
 use crate::node::program;
 use crate::process::reserve_address;
+use crate::undialable::hide;
 
 test_each_release!(
+    undialable_nodes_of_both_versions_cause_no_refusals,
     members_of_both_versions_that_the_charter_moves_stay_in_touch,
     members_of_both_versions_decide_alike_and_one_upgrades_in_place
 );
@@ -71,4 +75,44 @@ async fn members_of_both_versions_decide_alike_and_one_upgrades_in_place(release
     // A backend that was built for the released program still understands the upgraded node.
     let check = ["check", "--tag", &after];
     assert_eq!(acme.run_with(&released, &check)["decisions"][0]["apply"], "LOCK");
+}
+
+async fn undialable_nodes_of_both_versions_cause_no_refusals(release: &Release) {
+    let Some(released) = release.program() else { return };
+    let today = PathBuf::from(program().get_program());
+    let mut consortium = MixedConsortium::start(&released, &today).await;
+    hide(&consortium.nodes[3].node);
+    consortium.nodes[3].upgrade(&today).await;
+    let [acme, bolt, _, dune] = &consortium.nodes;
+    dune.node.answers().await;
+    // Only coil requests callbacks, so dune gets the others' records from there.
+    let locked = subject(0x50);
+    raise(acme, &locked, "right");
+    raise(bolt, &locked, "right");
+    consortium.decides(&[(&locked, "LOCK")]).await;
+    let (_, findings) = doctor(&dune.node);
+    let one_way = findings.iter().filter(|finding| finding["check"] == "PEER_CONNECTED");
+    assert_eq!(one_way.count(), 2, "{findings:?}");
+
+    // With one more upgrade, a quorum answers dune.
+    consortium.nodes[0].upgrade(&today).await;
+    let [acme, bolt, _, dune] = &consortium.nodes;
+    acme.connected().await;
+    dune.node.signs().await;
+    let later = subject(0x51);
+    raise(dune, &later, "right");
+    raise(bolt, &later, "right");
+    consortium.decides(&[(&later, "LOCK")]).await;
+    assert!(bolt.node.peers().await.peers.iter().all(|peer| peer.refused.is_empty()));
+
+    hide(&bolt.node);
+    consortium.nodes[1].upgrade(&released).await;
+    let [_, bolt, coil, _] = &consortium.nodes;
+    bolt.node.answers().await;
+    eventually("the released node is heard but not reached", async || {
+        let link = crate::governed::reach(&coil.node, "bolt").await;
+        (link == (false, true)).then_some(()).ok_or_else(|| format!("{link:?}"))
+    })
+    .await;
+    assert!(bolt.node.peers().await.peers.iter().all(|peer| peer.refused.is_empty()));
 }

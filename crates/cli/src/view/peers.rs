@@ -88,6 +88,17 @@ fn remarks(peer: &PeerView, charter_rules: Option<u32>) -> Vec<String> {
             peer.address
         ));
     }
+    for feed in &peer.callback_feeds {
+        remarks.push(format!(
+            "the node of feed {feed} cannot be dialled: records flow both ways over connections that it opens"
+        ));
+    }
+    if peer.heard_by_callback {
+        remarks.push(
+            "cannot dial this node: records flow both ways over connections that this node opens"
+                .to_owned(),
+        );
+    }
     if peer.pauses + peer.shut_outs > 0 {
         remarks.push(format!(
             "paused {} and shut out {}, last for {}",

@@ -19,14 +19,15 @@ pub struct PeersView {
 
 /// Another member.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[expect(clippy::struct_excessive_bools, reason = "the fields are the keys of the JSON output")]
 pub struct PeerView {
     /// The member's id.
     pub member: String,
     /// Its address in the charter.
     pub address: String,
-    /// Whether the outgoing connection is up.
+    /// Whether the node can send to it, directly or by callback.
     pub dialled: bool,
-    /// Whether the incoming connection is up.
+    /// Whether it can send to the node, directly or by callback.
     pub heard: bool,
     /// When it was last heard from.
     pub heard_at: Option<Time>,
@@ -76,6 +77,10 @@ pub struct PeerView {
     pub newest_rules: Option<u32>,
     /// How long the messages by which it was compared took both ways, µs.
     pub clock_round_trip_micros: Option<u64>,
+    /// Its feeds whose nodes cannot be dialled, and are reached over connections that they open.
+    pub callback_feeds: Vec<u32>,
+    /// Whether it cannot dial the node, and reaches it over connections that the node opens.
+    pub heard_by_callback: bool,
 }
 
 /// How often something was refused.
@@ -119,6 +124,8 @@ impl From<v1::Peer> for PeerView {
             hidden_feeds: peer.hidden_feeds,
             withholds: peer.withholds.into_iter().map(Into::into).collect(),
             has_left: peer.has_left,
+            callback_feeds: peer.callback_feeds,
+            heard_by_callback: peer.heard_by_callback,
             reached_at: some(peer.reached_at),
             newest_rules: Some(peer.newest_rules).filter(|rules| *rules > 0),
             clock_ahead_micros: peer.clock_ahead_micros,

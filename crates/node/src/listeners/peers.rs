@@ -1,5 +1,6 @@
 //! The listeners for other members' nodes: at the address that the configuration names, or else
-//! wherever the charter says that this node is, also when a new version moves it.
+//! wherever the charter says that this node is, also when a new version moves it. Members
+//! that cannot dial it get the same services over callbacks.
 
 use std::io;
 use std::net::SocketAddr;
@@ -10,7 +11,8 @@ use anyhow::Context as _;
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep_until};
-use tokio_stream::StreamExt as _;
+use tokio_stream::wrappers::ReceiverStream;
+use tokio_stream::{Stream, StreamExt as _};
 use tonic::transport::Server;
 
 use crate::open_files::OpenFiles;
@@ -20,7 +22,9 @@ use crate::peers::retired::IncludingRetired;
 use crate::peers::{Links, PeerContext, PeerService, PepperService};
 use crate::peppers::Peppers;
 use crate::shutdown::{Shutdown, ShutdownTrigger};
-use crate::transport::{Network, Refusals, RefusedConnection, Transport, with_limits};
+use crate::transport::{
+    Network, PeerConnection, Refusals, RefusedConnection, Transport, with_limits,
+};
 
 /// How long this node still listens at the address that it had before the charter moved it, for
 /// members that do not know that version yet.
@@ -61,6 +65,7 @@ pub(super) async fn serve<N: Network>(
     for address in candidates {
         match own.open(address).await {
             Ok(()) => {
+                own.serve_callbacks();
                 let address = address.to_owned();
                 match configured {
                     Some(_) => listeners.spawn(own.stay(address.clone())),
@@ -107,34 +112,80 @@ impl<N: Network> PeerListeners<N> {
     /// Listens at one more address.
     async fn open(&mut self, address: &str) -> io::Result<()> {
         let (trigger, closing) = Shutdown::channel();
-        let close = || either(self.context.shutdown.begun(), closing.begun());
+        let shutdown = self.context.shutdown.clone();
+        let close = || either(shutdown.begun(), closing.begun());
         let (refused, refusals) = mpsc::channel(MAX_WAITING_REFUSALS);
         let (bound, incoming) =
             self.transport.listen(address, Refusals::new(refused), close()).await?;
         self.tasks.spawn(log_refusals(self.context.links.clone(), refusals));
-        let context = self.context.clone();
-        let members = self.context.charters.now().newest().members.len();
-        let most =
-            OpenFiles::of_this_process().connections_a_member(members, MAX_CONNECTIONS_A_MEMBER);
+        let (context, most) = (self.context.clone(), self.max_connections());
         let incoming = incoming.filter_map(move |accepted| {
             let Ok(mut connection) = accepted else { return Some(accepted) };
+            if connection.is_callback() {
+                // Retired keys pass the handshake too.
+                if context.roster.key(connection.peer().feed()).is_some() {
+                    context.links.callbacks.accept(connection);
+                }
+                return None;
+            }
             let (admission, most) = context.admission_of(connection.peer().feed(), most);
             let permit = admission.admit_connection(connection.peer().member(), most)?;
             connection.hold_until_closed(permit);
             Some(Ok(connection))
         });
+        self.spawn_server(incoming, close());
+        self.open.push(PeerListener { bound, closes_at: None, _trigger: trigger });
+        Ok(())
+    }
+
+    /// How many connections one member may have open.
+    fn max_connections(&self) -> usize {
+        let members = self.context.charters.now().newest().members.len();
+        OpenFiles::of_this_process().connections_a_member(members, MAX_CONNECTIONS_A_MEMBER)
+    }
+
+    /// Opens and serves the callbacks that members request. Each counts as a connection from that
+    /// member.
+    fn serve_callbacks(&mut self) {
+        let (opened, connections) = mpsc::channel(1);
+        self.spawn_server(ReceiverStream::new(connections), self.context.shutdown.begun());
+        let (links, most) = (self.context.links.clone(), self.max_connections());
+        let transport = self.transport.clone();
+        self.tasks.spawn(either(self.context.shutdown.begun(), async move {
+            let mut dialling = JoinSet::new();
+            loop {
+                let (member, address) = links.callbacks.next_request().await;
+                while dialling.try_join_next().is_some() {}
+                let Some(permit) = links.admission.admit_connection(member, most) else { continue };
+                let (transport, opened) = (transport.clone(), opened.clone());
+                dialling.spawn(async move {
+                    match transport.call_back(&address, member).await {
+                        Ok(mut connection) => {
+                            connection.hold_until_closed(permit);
+                            let _ = opened.send(Ok(connection)).await;
+                        }
+                        Err(error) => tracing::debug!(peer = %member, %error, "a callback failed"),
+                    }
+                });
+            }
+        }));
+    }
+
+    fn spawn_server(
+        &mut self,
+        incoming: impl Stream<Item = io::Result<PeerConnection<N::Stream>>> + Send + 'static,
+        close: impl Future<Output = ()> + Send + 'static,
+    ) {
         let server = with_limits(Server::builder())
             .add_service(PeerService::server(self.context.clone()))
             .add_service(PeerService::offers_server(self.context.clone()))
             .add_service(PepperService::server(self.context.clone(), self.peppers.clone()))
-            .serve_with_incoming_shutdown(incoming, close());
+            .serve_with_incoming_shutdown(incoming, close);
         self.tasks.spawn(async move {
             if let Err(error) = server.await {
                 tracing::error!(%error, "the listener for other members failed");
             }
         });
-        self.open.push(PeerListener { bound, closes_at: None, _trigger: trigger });
-        Ok(())
     }
 
     /// Listens at the configured address until the node shuts down, whatever the charter says.

@@ -1,10 +1,11 @@
 //! The times in frames between nodes, by which each node compares its clock with those of its peers.
 //! What follows from that is decided by the replica.
 
+use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use interlock_engine::replica::{ClockSample, Input, LastFrames};
-use interlock_record::MemberId;
+use interlock_record::{FeedId, FeedNumber};
 use interlock_wire::peer::{self, push_frame};
 
 use crate::clock::Clock;
@@ -13,7 +14,8 @@ use crate::clock::Clock;
 #[derive(Debug)]
 pub struct FrameClock {
     clock: Clock,
-    last: Mutex<LastFrames>,
+    /// By feed number, because each of a member's nodes has its own clock.
+    last: Mutex<BTreeMap<FeedNumber, LastFrames>>,
 }
 
 impl FrameClock {
@@ -22,17 +24,17 @@ impl FrameClock {
         Self { clock, last: Mutex::default() }
     }
 
-    fn last(&self) -> MutexGuard<'_, LastFrames> {
+    fn last(&self) -> MutexGuard<'_, BTreeMap<FeedNumber, LastFrames>> {
         self.last.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// The times in a frame that is sent to a peer now.
-    pub(super) fn times(&self, to: MemberId) -> peer::FrameTimes {
-        self.last().times(to, self.clock.now()).into()
+    pub(super) fn times(&self, to: FeedId) -> peer::FrameTimes {
+        self.last().entry(to.number).or_default().times(to.member, self.clock.now()).into()
     }
 
     /// Puts the times into a frame that leaves its queue for a peer. Frames without heads have none.
-    pub(super) fn stamp(&self, to: MemberId, mut frame: peer::PushFrame) -> peer::PushFrame {
+    pub(super) fn stamp(&self, to: FeedId, mut frame: peer::PushFrame) -> peer::PushFrame {
         match &mut frame.kind {
             Some(push_frame::Kind::Hello(hello)) => hello.times = Some(self.times(to)),
             Some(push_frame::Kind::Frontier(frontier)) => frontier.times = Some(self.times(to)),
@@ -42,18 +44,18 @@ impl FrameClock {
     }
 
     /// Compares the clocks by the times in a frame that a peer has just sent.
-    pub(super) fn compare(
-        &self,
-        with: MemberId,
-        times: Option<&peer::FrameTimes>,
-    ) -> Option<Input> {
+    pub(super) fn compare(&self, with: FeedId, times: Option<&peer::FrameTimes>) -> Option<Input> {
         let times = interlock_wire::frame_times(times?)?;
-        let sample: ClockSample = self.last().note(with, times, self.clock.now())?;
-        Some(Input::ClockCompared { with, sample })
+        let sample: ClockSample = self.last().entry(with.number).or_default().note(
+            with.member,
+            times,
+            self.clock.now(),
+        )?;
+        Some(Input::ClockCompared { with: with.member, sample })
     }
 
     /// The same for a frame on a stream that the peer has opened.
-    pub(super) fn compare_by(&self, with: MemberId, frame: &peer::PushFrame) -> Option<Input> {
+    pub(super) fn compare_by(&self, with: FeedId, frame: &peer::PushFrame) -> Option<Input> {
         match &frame.kind {
             Some(push_frame::Kind::Frontier(frontier)) => {
                 self.compare(with, frontier.times.as_ref())

@@ -1,11 +1,11 @@
 //! Dialing the other members: a task for each keeps a stream to it, and pushes the frames that are
-//! queued for it ([`super::push`]).
+//! queued for it ([`super::push`]). A node that cannot be dialled gets its stream over a callback.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use interlock_engine::replica::Input;
-use interlock_record::{Digest, MemberId};
+use interlock_record::{Digest, FeedId, MemberId};
 use interlock_wire::peer::gossip_client::GossipClient;
 use interlock_wire::peer::{self, push_frame, reply_frame};
 use prost::Message as _;
@@ -18,15 +18,19 @@ use tonic::transport::Channel;
 use tonic::{Code, Status, Streaming};
 
 use super::link_error::LinkError;
+use super::push::LinkKind;
 use super::retired::confirm_retirement;
 use super::timeouts::HELLO_TIMEOUT;
 use super::{MAX_MESSAGE_BYTES, MAX_WAITING_FRAMES, PeerContext};
+use crate::shutdown::Shutdown;
 use crate::transport::Dialled;
 
 /// The first back-off before a peer is dialled again; it doubles with each failure.
 const BACK_OFF: Duration = Duration::from_millis(250);
 /// The longest back-off.
 const MAX_BACK_OFF: Duration = Duration::from_secs(30);
+/// How long dialling may take before a node is asked to call back.
+const CALLBACK_AFTER: Duration = Duration::from_secs(1);
 /// How often a peer that is reached at an earlier address is looked for at its newest one.
 const TRY_NEW_ADDRESS_EVERY: Duration = Duration::from_secs(5);
 
@@ -52,8 +56,8 @@ pub async fn dial_members(context: PeerContext) {
             tasks.keys().filter(|member| !wanted.contains(member)).copied().collect();
         for member in outdated {
             tasks.remove(&member);
-            let _ = context.writer.submit(Input::DialLost(member)).await;
-            context.links.closed(member, LinkError::Left);
+            close_stream(&context, member, LinkKind::Direct).await;
+            context.links.set_error(member, LinkError::Left);
         }
         for member in wanted {
             tasks.entry(member).or_insert_with(|| {
@@ -89,15 +93,15 @@ async fn keep_dialing(context: PeerContext, member: MemberId) {
         let mut charters = context.charters.clone();
         let tried = charters.address_of(member);
         let StreamEnd { was_open, why } = tokio::select! {
-            end = push_until_closed(&context, member) => end,
+            end = dial_and_push(&context, member) => end,
             () = &mut shutdown => return,
         };
         if was_open {
             back_off = BACK_OFF;
-            let _ = context.writer.submit(Input::DialLost(member)).await;
         }
+        close_stream(&context, member, LinkKind::Direct).await;
         tracing::debug!(peer = %member, why = why.to_string(), "no stream to a peer");
-        context.links.closed(member, why.clone());
+        context.links.set_error(member, why.clone());
         tokio::select! {
             biased;
             () = confirm_retirement(&context, member, &why) => {}
@@ -118,6 +122,51 @@ async fn keep_dialing(context: PeerContext, member: MemberId) {
     }
 }
 
+/// Pushes to `node` over a callback whenever there is no better stream to it, until the inbound
+/// stream with this number is closed.
+pub(super) async fn keep_callback(
+    context: PeerContext,
+    node: FeedId,
+    inbound: u64,
+    closed: Shutdown,
+) {
+    let context = &context;
+    let (links, kind) = (&context.links, LinkKind::Callback(inbound));
+    let push = |wait| async move {
+        tokio::time::sleep(wait).await;
+        match links.request_callback(node).await {
+            Ok(dialled) => push_until_closed(context, dialled, kind, None).await,
+            Err(error) => StreamEnd { was_open: false, why: error.into() },
+        }
+    };
+    let mut wait = CALLBACK_AFTER;
+    loop {
+        tokio::select! {
+            biased;
+            () = closed.begun() => return,
+            () = links.wait_until(|| !links.has_better(node, kind)) => {}
+        }
+        wait = tokio::select! {
+            biased;
+            () = closed.begun() => wait,
+            () = links.wait_until(|| links.has_better(node, kind)) => CALLBACK_AFTER,
+            StreamEnd { was_open, why } = Box::pin(push(wait)) => {
+                tracing::debug!(peer = %node, why = why.to_string(), "no callback from a peer");
+                if was_open { CALLBACK_AFTER } else { (wait * 2).min(MAX_BACK_OFF) }
+            }
+        };
+        close_stream(context, node.member, kind).await;
+    }
+}
+
+/// Unregisters a stream, and tells the replica if no other leads to that member.
+async fn close_stream(context: &PeerContext, member: MemberId, kind: LinkKind) {
+    let _changing = context.links.changing.lock().await;
+    if context.links.closed(member, kind) {
+        let _ = context.writer.submit(Input::DialLost(member)).await;
+    }
+}
+
 /// Between half of `wait` and all of it, so that nodes that failed together do not dial all at
 /// once. It depends on who dials whom and how often, not on randomness, so that simulations can be
 /// repeated.
@@ -133,38 +182,58 @@ struct StreamEnd {
 }
 
 /// Dials a peer and lets the replica push to it, until the stream ends.
-async fn push_until_closed(context: &PeerContext, member: MemberId) -> StreamEnd {
+async fn dial_and_push(context: &PeerContext, member: MemberId) -> StreamEnd {
+    let (dialled, address) = match context.dial(member).await {
+        Ok(dialled) => dialled,
+        Err(error) => return StreamEnd { was_open: false, why: error.into() },
+    };
+    tokio::select! {
+        end = push_until_closed(context, dialled, LinkKind::Direct, Some(&address)) => end,
+        () = answers_elsewhere(context, member, &address) => {
+            StreamEnd { was_open: true, why: LinkError::Moved }
+        }
+    }
+}
+
+/// Lets the replica push over a connection until the stream ends. A callback has no `address`.
+async fn push_until_closed(
+    context: &PeerContext,
+    dialled: Dialled,
+    kind: LinkKind,
+    address: Option<&str>,
+) -> StreamEnd {
     let not_opened = |why: LinkError| StreamEnd { was_open: false, why };
     let closed = |why: LinkError| StreamEnd { was_open: true, why };
-    let (Dialled { channel, peer, connection: _open }, address) = match context.dial(member).await {
-        Ok(dialled) => dialled,
-        Err(error) => return not_opened(error.into()),
-    };
+    let Dialled { channel, peer, connection: _open } = dialled;
+    let (member, node) = (peer.member(), peer.feed());
+    let mut hello = context.hello();
+    hello.set_callback(address.map_or(peer::Callback::InUse, |_| peer::Callback::Offered));
     let clock = context.clock.clone();
-    let stamp = move |frame| clock.stamp(member, frame);
-    let (frames, mut replies, hello) = match open_stream(channel, context.hello(), stamp).await {
+    let stamp = move |frame| clock.stamp(node, frame);
+    let (frames, mut replies, hello) = match open_stream(channel, hello, stamp).await {
         Ok(opened) => opened,
         Err(why) => return not_opened(why),
     };
     context.links.greeted(member, &hello);
-    if let Some(compared) = context.clock.compare(member, hello.times.as_ref()) {
+    if let Some(compared) = context.clock.compare(node, hello.times.as_ref()) {
         let _ = context.writer.submit(compared).await;
     }
-    context.links.opened(member, address.clone(), frames);
+    let changing = context.links.changing.lock().await;
+    if !context.links.opened(node, kind, address.map(str::to_owned), frames) {
+        return not_opened(LinkError::Closed);
+    }
     for input in [Input::Dialled(member), charter_named(member, &hello)] {
         if context.writer.submit(input).await.is_err() {
             return not_opened(LinkError::ShuttingDown);
         }
     }
-    tracing::info!(peer = %member, address, "reached a peer");
+    drop(changing);
+    tracing::info!(peer = %member, address = address.unwrap_or("callback"), "reached a peer");
     let mut next_log = Instant::now();
     let mut charters = context.charters.clone();
-    let has_moved = answers_elsewhere(context, member, &address);
-    tokio::pin!(has_moved);
     loop {
         let reply = tokio::select! {
             reply = replies.message() => reply,
-            () = &mut has_moved => return closed(LinkError::Moved),
             () = charters.changed() => {
                 if context.roster.key(peer.feed()).is_some() {
                     continue;
@@ -186,6 +255,11 @@ async fn push_until_closed(context: &PeerContext, member: MemberId) -> StreamEnd
                     {
                         next_log = Instant::now() + REFUSAL_LOG_INTERVAL;
                         tracing::warn!(peer = %member, reason, detail, "a peer refused what was sent");
+                    }
+                    Some(reply_frame::Kind::Callback(_)) => {
+                        if let Some(address) = address {
+                            context.links.callbacks.enqueue(member, address);
+                        }
                     }
                     Some(reply_frame::Kind::Refused(_)) | None => {}
                 }

@@ -3,16 +3,20 @@
 //!
 //! A node pushes on the streams that it opened (`dial.rs`, `push.rs`) and receives on the streams
 //! that others opened (`service.rs`). Each pull has a connection of its own (`pull.rs`).
+//! A node that cannot be dialled opens those connections on request (`callback.rs`).
 
 pub mod admission;
 pub mod budget;
+mod callback;
 mod clocks;
 mod dial;
+mod inbound;
 pub(crate) mod link_error;
 mod offer_charters;
 mod pull;
 mod push;
 pub(crate) mod retired;
+mod route;
 mod serve_peppers;
 mod serve_pull;
 mod service;

@@ -15,6 +15,7 @@ use tonic::Streaming;
 use super::admission::Admission;
 use super::budget::refusal_cost;
 use super::offer_charters::offer_charters;
+use super::route::Route;
 use super::timeouts::TransferTimeout;
 use super::verify_frames::{FrameRefused, verify_records};
 use super::{MAX_CHARTER_MESSAGE_BYTES, MAX_MESSAGE_BYTES, PeerContext};
@@ -56,18 +57,21 @@ pub async fn run_pulls(context: PeerContext, mut tasks: mpsc::Receiver<PullTask>
 async fn run_pull(context: PeerContext, task: PullTask) {
     match task {
         PullTask::Records(from, ranges) => {
-            let ended = match pull_records(&context, from, &ranges).await {
-                Ok(()) => PullEnd::Complete,
-                Err(error) => {
+            let mut ended = PullEnd::Complete;
+            for (route, ranges) in context.links.route_ranges(from, ranges) {
+                if let Err(error) = pull_records(&context, route, &ranges).await {
                     tracing::warn!(peer = %from, %error, "a pull broke off");
-                    PullEnd::Failed
+                    ended = PullEnd::Failed;
                 }
-            };
+            }
             let _ = context.writer.submit(Input::PullEnded { from, ended }).await;
         }
         PullTask::Charters(from, version) => {
-            if let Err(error) = fetch_charters(&context, from, version).await {
-                tracing::warn!(peer = %from, %error, "cannot fetch charters");
+            // Any of the member's nodes may be the one that has them.
+            for route in context.links.routes(from).into_values() {
+                if let Err(error) = fetch_charters(&context, route, version).await {
+                    tracing::warn!(peer = %from, %error, "cannot fetch charters");
+                }
             }
         }
         PullTask::OfferCharters(to, version) => {
@@ -82,10 +86,11 @@ async fn run_pull(context: PeerContext, task: PullTask) {
 /// frame, so it is never pushed.
 pub(super) async fn fetch_charters(
     context: &PeerContext,
-    from: MemberId,
+    route: Route,
     version: u32,
 ) -> anyhow::Result<()> {
-    let (dialled, _) = context.dial(from).await?;
+    let from = route.member();
+    let dialled = route.connect(context).await?;
     let mut client =
         GossipClient::new(dialled.channel).max_decoding_message_size(MAX_CHARTER_MESSAGE_BYTES);
     let request =
@@ -102,13 +107,14 @@ pub(super) async fn fetch_charters(
 
 async fn pull_records(
     context: &PeerContext,
-    from: MemberId,
+    route: Route,
     ranges: &[PullRange],
 ) -> anyhow::Result<()> {
+    let from = route.member();
     let admission = &context.links.admission;
     context.disk.has_room().await;
     admission.wait_for_turn(from).await?;
-    let (dialled, _) = context.dial(from).await?;
+    let dialled = route.connect(context).await?;
     let mut client =
         GossipClient::new(dialled.channel).max_decoding_message_size(MAX_MESSAGE_BYTES);
     let request = PullRequest {

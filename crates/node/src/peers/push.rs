@@ -7,12 +7,14 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use interlock_engine::charter::Charters;
 use interlock_engine::replica::{Effect, Extent, Input, PullEnd};
-use interlock_record::MemberId;
+use interlock_record::{FeedId, FeedNumber, MemberId};
 use interlock_wire::peer::{self, push_frame, reply_frame};
 use tokio::sync::{Notify, mpsc, watch};
 
 use super::admission::Admission;
 use super::budget::{Cost, refusal_cost};
+use super::callback::Callbacks;
+use super::inbound::InboundStreams;
 use super::link_error::{LinkError, NotListening};
 use super::pull::PullTask;
 use crate::writer::WriterHandle;
@@ -25,16 +27,20 @@ const MAX_PROOFS_A_FRAME: usize = 128;
 pub struct Links {
     state: Mutex<LinkState>,
     accepted: Notify,
+    /// Notified when a push queue is added or removed.
+    changed: Notify,
+    /// Held from such a change until the writer is told, so that it sees changes in order.
+    pub(super) changing: tokio::sync::Mutex<()>,
+    pub(super) inbound: InboundStreams,
+    pub(crate) callbacks: Callbacks,
     /// Admits peers, and charges them for what they send.
     pub admission: Arc<Admission>,
 }
 
 #[derive(Debug, Default)]
 struct LinkState {
-    /// The streams that this node opened.
-    push: BTreeMap<MemberId, PushQueue>,
-    /// The replies on streams that peers opened.
-    replies: BTreeMap<MemberId, mpsc::Sender<peer::ReplyFrame>>,
+    /// The streams that this node opened: at most one to the node of each feed.
+    push: BTreeMap<FeedId, PushQueue>,
     /// Why a peer is not connected.
     errors: BTreeMap<MemberId, LinkError>,
     /// The newest version of the charter's rules that each peer's program knew when it last said hello.
@@ -44,11 +50,36 @@ struct LinkState {
     not_listening: Option<NotListening>,
 }
 
+impl LinkState {
+    fn queues(&self, member: MemberId) -> impl Iterator<Item = (&FeedId, &PushQueue)> {
+        let [first, last] = [0, u32::MAX].map(|it| FeedId { member, number: FeedNumber(it) });
+        self.push.range(first..=last)
+    }
+
+    fn node(&self, member: MemberId, kind: LinkKind) -> Option<FeedId> {
+        self.queues(member).find(|(_, queue)| queue.kind == kind).map(|(node, _)| *node)
+    }
+
+    fn has_better(&self, node: FeedId, than: LinkKind) -> bool {
+        self.push.get(&node).is_some_and(|queue| queue.kind > than)
+    }
+}
+
+/// The connection under a push stream. A greater one replaces a lesser one to the same node.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum LinkKind {
+    /// A callback that lasts as long as the inbound stream with this number.
+    Callback(u64),
+    /// This node dialled.
+    Direct,
+}
+
 #[derive(Debug)]
 struct PushQueue {
     frames: mpsc::Sender<peer::PushFrame>,
-    /// Where the peer was reached.
-    address: String,
+    kind: LinkKind,
+    /// Where the peer was dialled; `None` for a callback.
+    address: Option<String>,
     /// Whether a frame was dropped, so that the peer must get the whole frontier again.
     has_dropped: AtomicBool,
 }
@@ -58,29 +89,72 @@ impl Links {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// A stream to a peer is open: it takes its frames from the receiver of `frames`.
+    /// A stream to a node is open: it takes its frames from the receiver of `frames`. Returns
+    /// whether it is used, which it is unless there is a better one.
     pub(super) fn opened(
         &self,
-        peer: MemberId,
-        address: String,
+        node: FeedId,
+        kind: LinkKind,
+        address: Option<String>,
         frames: mpsc::Sender<peer::PushFrame>,
-    ) {
+    ) -> bool {
         let mut state = self.state();
-        let queue = PushQueue { frames, address, has_dropped: AtomicBool::new(false) };
-        state.push.insert(peer, queue);
-        state.errors.remove(&peer);
+        if state.has_better(node, kind) {
+            return false;
+        }
+        let queue = PushQueue { frames, kind, address, has_dropped: AtomicBool::new(false) };
+        state.push.insert(node, queue);
+        if kind == LinkKind::Direct {
+            state.errors.remove(&node.member);
+        }
+        self.changed.notify_waiters();
+        true
     }
 
-    /// The stream to a peer has ended, or could not be opened.
-    pub(super) fn closed(&self, peer: MemberId, error: LinkError) {
+    /// Removes a stream, if it is in use. Returns whether it was the last one to that member.
+    pub(super) fn closed(&self, peer: MemberId, kind: LinkKind) -> bool {
         let mut state = self.state();
-        state.push.remove(&peer);
-        state.errors.insert(peer, error);
+        let Some(node) = state.node(peer, kind) else { return false };
+        state.push.remove(&node);
+        self.changed.notify_waiters();
+        state.queues(peer).next().is_none()
+    }
+
+    /// Sets [`Self::error`].
+    pub(super) fn set_error(&self, peer: MemberId, error: LinkError) {
+        self.state().errors.insert(peer, error);
+    }
+
+    /// Whether a better stream to a node is open.
+    pub(super) fn has_better(&self, node: FeedId, than: LinkKind) -> bool {
+        self.state().has_better(node, than)
+    }
+
+    /// Waits until a condition on the push streams holds.
+    pub(super) async fn wait_until(&self, condition: impl Fn() -> bool) {
+        loop {
+            let changed = self.changed.notified();
+            if condition() {
+                return;
+            }
+            changed.await;
+        }
+    }
+
+    /// The node that answered at a member's address, while the stream to it is open.
+    pub(super) fn dialled_node(&self, peer: MemberId) -> Option<FeedId> {
+        self.state().node(peer, LinkKind::Direct)
+    }
+
+    /// The numbers of a member's feeds whose nodes are reached by callback.
+    pub(crate) fn callback_feeds(&self, peer: MemberId) -> Vec<u32> {
+        let state = self.state();
+        let callbacks = state.queues(peer).filter(|(_, queue)| queue.kind != LinkKind::Direct);
+        callbacks.map(|(node, _)| node.number.0).collect()
     }
 
     /// A peer has opened a stream to this node.
-    pub(super) fn accepted(&self, peer: MemberId, replies: mpsc::Sender<peer::ReplyFrame>) {
-        self.state().replies.insert(peer, replies);
+    pub(super) fn accepted(&self) {
         self.accepted.notify_waiters();
     }
 
@@ -95,14 +169,14 @@ impl Links {
         *self.state().refusals.entry(reason).or_default() += 1;
     }
 
-    /// Why there is no stream to a peer.
+    /// Why there is no direct stream to a peer.
     pub(crate) fn error(&self, peer: MemberId) -> Option<LinkError> {
         self.state().errors.get(&peer).cloned()
     }
 
     /// Where this node reaches a peer, if there is a stream to it.
     pub fn address(&self, peer: MemberId) -> Option<String> {
-        self.state().push.get(&peer).map(|queue| queue.address.clone())
+        self.state().queues(peer).find_map(|(_, queue)| queue.address.clone())
     }
 
     /// A peer has said hello, on a stream in either direction.
@@ -117,16 +191,6 @@ impl Links {
         self.state().newest_rules.get(&peer).copied()
     }
 
-    /// Says hello again to a peer that has a stream open to this node: the charter has changed, and
-    /// the peer may not be reachable in any other way.
-    pub(super) fn repeat_hello(&self, peer: MemberId, hello: peer::Hello) {
-        let frame = peer::ReplyFrame { kind: Some(reply_frame::Kind::Hello(hello)) };
-        if let Some(replies) = self.state().replies.get(&peer) {
-            // A peer that reads its replies too slowly asks for charters by itself.
-            let _ = replies.try_send(frame);
-        }
-    }
-
     /// Why this node does not listen where the charter says it is; none: it does.
     pub(crate) fn not_listening(&self) -> Option<NotListening> {
         self.state().not_listening.clone()
@@ -139,9 +203,11 @@ impl Links {
 
     /// How many frames are queued for each peer to which there is a stream.
     pub fn waiting(&self) -> Vec<(MemberId, usize)> {
-        let state = self.state();
-        let waiting = |queue: &PushQueue| queue.frames.max_capacity() - queue.frames.capacity();
-        state.push.iter().map(|(peer, queue)| (*peer, waiting(queue))).collect()
+        let mut waiting: BTreeMap<MemberId, usize> = BTreeMap::new();
+        for (node, PushQueue { frames, .. }) in &self.state().push {
+            *waiting.entry(node.member).or_default() += frames.max_capacity() - frames.capacity();
+        }
+        waiting.into_iter().collect()
     }
 
     /// How often something was refused, by reason.
@@ -153,13 +219,10 @@ impl Links {
     /// open.
     pub(super) fn refuse(&self, peer: MemberId, code: &'static str, detail: String, cost: Cost) {
         self.admission.charge_refusal(peer, code, cost);
-        let mut state = self.state();
-        *state.refusals.entry(code).or_default() += 1;
+        self.count_refusal(code);
         let refused = peer::Refused { reason: code.to_owned(), detail };
-        let frame = peer::ReplyFrame { kind: Some(reply_frame::Kind::Refused(refused)) };
-        if let Some(replies) = state.replies.get(&peer) {
-            // A peer that reads its replies too slowly misses some.
-            let _ = replies.try_send(frame);
+        for stream in self.inbound.of(peer).values() {
+            stream.reply(reply_frame::Kind::Refused(refused.clone()));
         }
     }
 }
@@ -253,7 +316,7 @@ impl PeerEffects {
     /// Queues a frame for one peer, or for all.
     fn push(&self, to: Option<MemberId>, kind: &push_frame::Kind) {
         let state = self.links.state();
-        for (peer, queue) in &state.push {
+        for (FeedId { member: peer, .. }, queue) in &state.push {
             if to.is_none_or(|to| to == *peer) {
                 let frame = peer::PushFrame { kind: Some(kind.clone()) };
                 if queue.frames.try_send(frame).is_err() {
@@ -275,5 +338,23 @@ fn log_charter_change(charters: &Charters) {
             version = rivals.of + 1,
             "the charter forked: two versions have a quorum, none holds until one that names both is signed"
         );
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use interlock_trials::consortium::{feed, member};
+
+    use super::*;
+
+    #[test]
+    fn each_node_has_one_stream_and_a_direct_one_is_preferred() {
+        let links = Links::default();
+        let open = |number, kind| links.opened(feed(1, number), kind, None, mpsc::channel(1).0);
+        assert!(open(1, LinkKind::Callback(0)) && open(2, LinkKind::Callback(1)));
+        assert!(open(1, LinkKind::Direct) && !open(1, LinkKind::Callback(2)));
+        assert_eq!(links.callback_feeds(member(1)), [2]);
+        let kinds = [LinkKind::Callback(0), LinkKind::Callback(1), LinkKind::Direct];
+        assert_eq!(kinds.map(|kind| links.closed(member(1), kind)), [false, false, true]);
     }
 }

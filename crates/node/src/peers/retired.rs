@@ -16,6 +16,7 @@ use super::PeerContext;
 use super::admission::Admission;
 use super::link_error::LinkError;
 use super::pull::fetch_charters;
+use super::route::Route;
 use super::serve_pull::{ChunkStream, Chunks, stream_chunks};
 use super::service::PeerService;
 use crate::charter_watch::CharterWatch;
@@ -64,7 +65,7 @@ pub(super) async fn confirm_retirement(context: &PeerContext, peer: MemberId, er
         return;
     }
     // From the start, because this node may be on the losing branch of a charter fork.
-    if let Err(error) = fetch_charters(context, peer, 2).await {
+    if let Err(error) = fetch_charters(context, Route::Direct(peer), 2).await {
         tracing::warn!(%peer, %error, "cannot verify a peer's claim that this feed is retired");
     }
     if let Some(charter) = context.charters.now().retired_by(context.feed) {

@@ -16,10 +16,13 @@ use tonic::{Code, Request, Response, Status, Streaming};
 
 use super::admission::Rejected;
 use super::budget::refusal_cost;
+use super::dial::keep_callback;
+use super::inbound::InboundStream;
 use super::serve_pull::{CharterChunks, RecordChunks, stream_chunks};
 use super::timeouts::HELLO_TIMEOUT;
 use super::verify_frames::{FrameRefused, frame_weight, verify_frame};
 use super::{MAX_FRAME_BYTES, PROTOCOL, PeerContext};
+use crate::shutdown::Shutdown;
 use crate::transport::PeerIdentity;
 
 /// How many replies are queued for a peer.
@@ -65,18 +68,24 @@ impl Gossip for PeerService {
         self.check_hello(member, &hello)?;
         self.context.links.greeted(member, &hello);
         let (replies, outgoing) = mpsc::channel(MAX_WAITING_REPLIES);
-        if let Some(compared) = self.context.clock.compare(member, hello.times.as_ref()) {
+        if let Some(compared) = self.context.clock.compare(identity.feed(), hello.times.as_ref()) {
             self.context.writer.try_submit(compared);
         }
-        let times = Some(self.context.clock.times(member));
+        let times = Some(self.context.clock.times(identity.feed()));
+        let callback = hello.callback();
         let hello = reply_frame::Kind::Hello(peer::Hello { times, ..self.context.hello() });
         let _ = replies.try_send(peer::ReplyFrame { kind: Some(hello) });
-        self.context.links.accepted(member, replies.clone());
+        let stream = self.context.links.inbound.register(identity.feed(), callback, replies);
+        self.context.links.accepted();
+        let (open, closed) = Shutdown::channel();
+        if callback == peer::Callback::Offered {
+            tokio::spawn(keep_callback(self.context.clone(), stream.node, stream.number, closed));
+        }
         let context = self.context.clone();
         let (ended, end) = mpsc::channel(1);
         tokio::spawn(async move {
-            let status = receive_frames(&context, identity, frames).await;
-            drop((replies, permit));
+            let status = receive_frames(&context, identity, &stream, frames).await;
+            drop((stream, permit, open));
             let _ = ended.send(status).await;
         });
         let end = ReceiverStream::new(end).filter_map(|status| status.map(Err));
@@ -202,6 +211,7 @@ fn stream_error(context: &PeerContext, member: MemberId, status: Status) -> Stat
 async fn receive_frames(
     context: &PeerContext,
     identity: PeerIdentity,
+    stream: &InboundStream,
     mut frames: Streaming<peer::PushFrame>,
 ) -> Option<Status> {
     let shutting_down = || Some(Status::unavailable("the node is shutting down"));
@@ -221,30 +231,36 @@ async fn receive_frames(
             frames.next().await.transpose()
         };
         let frame = tokio::select! {
-            () = charters.changed() => {
-                if context.roster.key(identity.feed()).is_some() {
-                    context.links.repeat_hello(member, context.hello());
-                    continue;
-                }
-                let detail = "the charter has ended this feed";
-                break Some(refusal(Code::PermissionDenied, "FEED_ENDED", detail));
-            }
-            frame = next => frame,
-            shut_out = &mut shut_out => break Some(shut_out.into()),
-            // Otherwise a peer that keeps its stream open would delay the end of the node.
-            () = &mut shutdown => break shutting_down(),
-        };
+                    () = charters.changed() => {
+                        if context.roster.key(identity.feed()).is_some() {
+                            // The peer may have no other way to learn of the new charter.
+        stream.reply(reply_frame::Kind::Hello(context.hello()));
+                            continue;
+                        }
+                        let detail = "the charter has ended this feed";
+                        break Some(refusal(Code::PermissionDenied, "FEED_ENDED", detail));
+                    }
+                    frame = next => frame,
+                    shut_out = &mut shut_out => break Some(shut_out.into()),
+                    // Otherwise a peer that keeps its stream open would delay the end of the node.
+                    () = &mut shutdown => break shutting_down(),
+                };
         let frame = match frame {
             Ok(Some(frame)) => frame,
             Ok(None) => break None,
             Err(status) => break Some(stream_error(context, member, status)),
         };
-        let compared = context.clock.compare_by(member, &frame);
+        let compared = context.clock.compare_by(stream.node, &frame);
         admission.charge_frame(member, frame.encoded_len(), frame_weight(&frame));
-        match verify_frame(&context.charters.now(), context.me, member, frame) {
+        let current = context.charters.now();
+        match verify_frame(&current, context.me, member, frame) {
             // They are pulled once there is room.
             Ok(Input::Records { .. }) if context.disk.is_full() => {}
-            Ok(input) => {
+            Ok(mut input) => {
+                if let Input::Frontier { heads, .. } = &mut input {
+                    let known = heads.iter_mut().filter(|head| current.feed(head.feed).is_some());
+                    context.links.inbound.merge_heads(stream, known);
+                }
                 if let Some(compared) = compared {
                     // The next frame brings another.
                     context.writer.try_submit(compared);

@@ -237,6 +237,8 @@ impl Services {
                 refused_frames: peer.refused,
                 charter_version: peer.charter_version,
                 has_left: peer.has_left,
+                callback_feeds: self.links.callback_feeds(peer.member),
+                heard_by_callback: self.links.is_heard_by_callback(peer.member),
                 reached_at: self.links.address(peer.member).unwrap_or_default(),
                 newest_rules: self.links.newest_rules(peer.member).unwrap_or_default(),
                 ..v1::Peer::default()

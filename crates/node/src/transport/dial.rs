@@ -15,9 +15,9 @@ use tonic::transport::{Channel, Endpoint, Uri};
 
 use super::closing::{Closing, OpenConnection};
 use super::http2::with_client_limits;
-use super::listen::HANDSHAKE_TIMEOUT;
+use super::listen::{HANDSHAKE_TIMEOUT, PeerConnection};
 use super::tls::HandshakeError;
-use super::tls::{PeerVerifier, client_config};
+use super::tls::{ALPN, CALLBACK_ALPN, PeerVerifier, client_config};
 use super::verify_certificate::PeerIdentity;
 use super::{Network, Transport};
 
@@ -27,6 +27,8 @@ pub const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 /// rustls requires the name of a server. This one is neither sent nor read: the binding names the
 /// member.
 const NO_NAME: &str = "member.invalid";
+/// HTTP/2 requires an origin, which no node reads.
+const NO_ORIGIN: &str = "http://member.invalid";
 
 /// Why a member could not be reached. No call was made to it.
 #[derive(Debug, thiserror::Error)]
@@ -94,6 +96,28 @@ pub trait Dial: Send + Sync {
 #[tonic::async_trait]
 impl<N: Network> Dial for Transport<N> {
     async fn dial(&self, address: &str, member: MemberId) -> Result<Dialled, DialError> {
+        let (stream, peer) = self.connect(address, member, ALPN).await?;
+        Dialled::over(stream, peer).await
+    }
+}
+
+impl<N: Network> Transport<N> {
+    /// Opens a connection on which this node serves `member`, which has asked for it.
+    pub(crate) async fn call_back(
+        &self,
+        address: &str,
+        member: MemberId,
+    ) -> Result<PeerConnection<N::Stream>, DialError> {
+        let (stream, peer) = self.connect(address, member, CALLBACK_ALPN).await?;
+        Ok(PeerConnection::outbound(stream.into(), peer))
+    }
+
+    async fn connect(
+        &self,
+        address: &str,
+        member: MemberId,
+        protocol: &[u8],
+    ) -> Result<(TlsStream<N::Stream>, PeerIdentity), DialError> {
         let bad_address = || DialError::BadAddress(address.to_owned());
         let uri: Uri = format!("http://{address}").parse().map_err(|_| bad_address())?;
         if uri.port_u16().is_none() || uri.authority().is_none_or(|it| it.as_str() != address) {
@@ -105,20 +129,28 @@ impl<N: Network> Dial for Transport<N> {
             .unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into()))
             .map_err(|source| DialError::Unreachable { address: address.to_owned(), source })?;
         let verifier = PeerVerifier::new(self.roster.clone(), self.clock.clone());
-        let config = client_config(self.credentials.clone(), verifier.clone(), member);
+        let mut config = client_config(self.credentials.clone(), verifier.clone(), member);
+        config.alpn_protocols = vec![protocol.to_vec()];
         let handshake = connect_tls(stream, TlsConnector::from(Arc::new(config)), verifier);
-        let (stream, peer) =
-            timeout(HANDSHAKE_TIMEOUT, handshake).await.map_err(|_| HandshakeError::TimedOut)??;
+        Ok(timeout(HANDSHAKE_TIMEOUT, handshake).await.map_err(|_| HandshakeError::TimedOut)??)
+    }
+}
 
+impl Dialled {
+    /// Starts an HTTP/2 client on an authenticated connection.
+    pub(crate) async fn over(
+        stream: impl AsyncRead + AsyncWrite + Unpin + Send + 'static,
+        peer: PeerIdentity,
+    ) -> Result<Self, DialError> {
         let (stream, connection) = Closing::new(stream);
         let once = Mutex::new(Some(TokioIo::new(stream)));
         let connector = tower::service_fn(move |_: Uri| {
             let stream = once.lock().unwrap_or_else(PoisonError::into_inner).take();
             std::future::ready(stream.ok_or(DialError::Over))
         });
-        let endpoint = with_client_limits(Endpoint::from(uri));
+        let endpoint = with_client_limits(Endpoint::from_static(NO_ORIGIN));
         let channel = endpoint.connect_with_connector(connector).await.map_err(DialError::Http2)?;
-        Ok(Dialled { channel, peer, connection })
+        Ok(Self { channel, peer, connection })
     }
 }
 

@@ -14,13 +14,12 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 use tokio::time::{Sleep, sleep, timeout};
-use tokio_rustls::TlsAcceptor;
-use tokio_rustls::server::TlsStream;
+use tokio_rustls::{TlsAcceptor, TlsStream};
 use tokio_stream::Stream;
 use tonic::transport::server::Connected;
 
 use super::accept_failures::AcceptFailures;
-use super::tls::{HandshakeError, PeerVerifier, server_config};
+use super::tls::{CALLBACK_ALPN, HandshakeError, PeerVerifier, server_config};
 use super::verify_certificate::PeerIdentity;
 use super::{Listener, Network, Transport};
 use crate::open_files::OpenFiles;
@@ -126,7 +125,7 @@ impl<L: Listener> OpenListener<L> {
                 self.failures.accepted();
                 let (acceptor, verifier) = (self.acceptor.clone(), self.verifier.clone());
                 self.handshakes.spawn(async move {
-                    let handshake = accept_tls(stream, remote, acceptor, verifier);
+                    let handshake = accept_tls(stream, acceptor, verifier);
                     match timeout(HANDSHAKE_TIMEOUT, handshake).await {
                         Ok(Ok(connection)) => Ok(connection),
                         Ok(Err(why)) => Err(RefusedConnection { remote, why }),
@@ -149,13 +148,12 @@ impl<L: Listener> OpenListener<L> {
 
 async fn accept_tls<S: AsyncRead + AsyncWrite + Unpin>(
     stream: S,
-    remote: SocketAddr,
     acceptor: TlsAcceptor,
     verifier: PeerVerifier,
 ) -> Result<PeerConnection<S>, HandshakeError> {
     let stream = acceptor.accept(stream).await?;
     let peer = verifier.peer_of(stream.get_ref().1)?;
-    Ok(PeerConnection { stream, peer, remote, held: None })
+    Ok(PeerConnection { stream: stream.into(), peer, held: None })
 }
 
 /// A connection from a member. Services find its [`PeerIdentity`] in a request's extensions.
@@ -163,11 +161,20 @@ async fn accept_tls<S: AsyncRead + AsyncWrite + Unpin>(
 pub struct PeerConnection<S> {
     stream: TlsStream<S>,
     peer: PeerIdentity,
-    remote: SocketAddr,
     held: Option<Arc<dyn Any + Send + Sync>>,
 }
 
 impl<S> PeerConnection<S> {
+    /// A connection that this node opened in order to serve `peer`.
+    pub(super) const fn outbound(stream: TlsStream<S>, peer: PeerIdentity) -> Self {
+        Self { stream, peer, held: None }
+    }
+
+    /// Whether the node that dialled is the HTTP/2 server.
+    pub(crate) fn is_callback(&self) -> bool {
+        self.stream.get_ref().1.alpn_protocol() == Some(CALLBACK_ALPN)
+    }
+
     /// Who is at the other end.
     pub const fn peer(&self) -> &PeerIdentity {
         &self.peer
@@ -176,11 +183,6 @@ impl<S> PeerConnection<S> {
     /// Drops `what` when the connection closes.
     pub fn hold_until_closed(&mut self, what: Arc<dyn Any + Send + Sync>) {
         self.held = Some(what);
-    }
-
-    /// The address that the connection comes from.
-    pub const fn remote(&self) -> SocketAddr {
-        self.remote
     }
 }
 

@@ -27,6 +27,8 @@ use super::verify_certificate::{PeerIdentity, PeerRefused, public_key_of, verify
 
 /// HTTP/2, the only protocol spoken.
 pub(crate) const ALPN: &[u8] = b"h2";
+/// HTTP/2 with reversed roles: the node that dials is the server.
+pub(super) const CALLBACK_ALPN: &[u8] = b"interlock-callback/1";
 
 /// Verifies the certificates of peers against the roster, at the current time.
 #[derive(Clone)]
@@ -51,7 +53,7 @@ impl PeerVerifier {
         &self,
         connection: &rustls::CommonState,
     ) -> Result<PeerIdentity, HandshakeError> {
-        if connection.alpn_protocol() != Some(ALPN) {
+        if !matches!(connection.alpn_protocol(), Some(ALPN | CALLBACK_ALPN)) {
             return Err(HandshakeError::Tls(Error::NoApplicationProtocol));
         }
         let certificate = connection
@@ -193,7 +195,7 @@ pub(super) fn server_config(credentials: Arc<Credentials>, verifier: PeerVerifie
         .expect("ring has cipher suites for TLS 1.3")
         .with_client_cert_verifier(Arc::new(AnyMember(verifier)))
         .with_cert_resolver(credentials);
-    config.alpn_protocols = vec![ALPN.to_vec()];
+    config.alpn_protocols = vec![ALPN.to_vec(), CALLBACK_ALPN.to_vec()];
     config.session_storage = Arc::new(NoServerSessionStorage {});
     config.send_tls13_tickets = 0;
     config

@@ -13,7 +13,8 @@
 //! from all; messages held up or lost now and then; nodes that are killed, with and without word to
 //! their peers, and start again on what is on their disk; members that read slowly. Meanwhile each
 //! backend raises and withdraws flags, tries each write until it is acknowledged, and follows the
-//! journal, now and then from an older cursor.
+//! journal, now and then from an older cursor. With seeds that end in 50 to 99, one member can
+//! never be dialled.
 //!
 //! Then everything is repaired, and within a minute
 //!
@@ -80,7 +81,10 @@ fn run(seed: u64) -> Result<(), String> {
     let shape = Shape { members: u32::try_from(MEMBERS).expect("few"), ..Shape::default() };
     let consortium = Rc::new(Consortium::new(&shape));
     let members: Vec<Rc<Member>> = (0..shape.members)
-        .map(|number| Rc::new(Member::new(number, consortium.clone(), directory.path(), &mut dice)))
+        .map(|number| {
+            let member = Member::new(number, consortium.clone(), directory.path(), &mut dice);
+            Rc::new(if number == 0 && seed % 100 >= 50 { member.undialable() } else { member })
+        })
         .collect();
     let mut sim = turmoil::Builder::new()
         .rng_seed(dice.next())
@@ -186,7 +190,18 @@ fn seeds_5_to_9() {
     seeds(5..10);
 }
 
+#[test]
+fn seeds_50_to_52_with_an_undialable_member() {
+    seeds(50..53);
+}
+
 mod ci {
+    #[test]
+    #[ignore = "takes minutes: scripts/test ci"]
+    fn seeds_53_to_62_with_an_undialable_member() {
+        super::seeds(53..63);
+    }
+
     #[test]
     #[ignore = "takes minutes: scripts/test ci"]
     fn seeds_10_to_29() {

@@ -27,6 +27,8 @@ pub(crate) struct Member {
     consortium: Rc<Consortium>,
     directory: PathBuf,
     clock: Clock,
+    /// The port on which it listens for peers. The charter names port 1.
+    port: u16,
     pub(crate) wires: Wires,
     pub(crate) book: Book,
 }
@@ -47,9 +49,15 @@ impl Member {
             consortium,
             directory,
             clock: clock(ahead),
+            port: 1,
             wires: Wires::default(),
             book: Book::new(number, Dice::new(dice.next())),
         }
+    }
+
+    /// The same member, which no other can dial.
+    pub(crate) fn undialable(self) -> Self {
+        Self { port: 2, ..self }
     }
 
     /// The name of its host.
@@ -59,10 +67,10 @@ impl Member {
 
     fn materials(&self) -> Materials {
         let feed = consortium::feed(self.number, 1);
-        let directory = self.directory.display();
+        let (directory, port) = (self.directory.display(), self.port);
         let config = format!(
             "charter = ''\npepper = ''\nmember = '{}'\ndata = '{directory}/data'\n\
-             last_signed = '{directory}/last-signed'\nlisten = '0.0.0.0:1'\nseen_every = '5s'\n\
+             last_signed = '{directory}/last-signed'\nlisten = '0.0.0.0:{port}'\nseen_every = '5s'\n\
              api.listen = '{API}'",
             feed.member
         );

@@ -22,7 +22,11 @@ pub(super) fn check(
     // Where this node reaches nobody either, the connection is named for each of them.
     if members.iter().all(|peer| !peer.heard) && members.iter().any(|peer| peer.dialled) {
         findings.push(unreachable(site));
+    } else {
+        let one_way = members.iter().filter(|peer| peer.dialled && !peer.heard);
+        findings.extend(one_way.map(|peer| not_heard(&peer.member)));
     }
+    check_callbacks(&members, findings);
     let apart = members.iter().filter(|peer| !peer.dialled);
     findings.extend(apart.map(|peer| not_connected(peer)));
     if members.iter().all(|peer| peer.dialled && peer.heard) {
@@ -37,6 +41,34 @@ pub(super) fn check(
             see(manual::UPGRADE),
         ));
     }
+}
+
+fn check_callbacks(peers: &[&v1::Peer], findings: &mut Vec<Finding>) {
+    let called = peers.iter().filter(|peer| peer.heard_by_callback);
+    let members = called.map(|peer| peer.member.as_str()).collect::<Vec<_>>().join(", ");
+    if !members.is_empty() {
+        findings.push(Finding::warning(
+            "REACHABLE",
+            msg!(doctor_outbound_only, members),
+            msg!(doctor_outbound_only_why),
+            see(manual::OUTBOUND_ONLY),
+        ));
+    }
+    for peer in peers {
+        for number in &peer.callback_feeds {
+            let feed = format!("{}/{number}", peer.member);
+            findings.push(Finding::good("PEER_CONNECTED", msg!(doctor_peer_calls_back, feed)));
+        }
+    }
+}
+
+fn not_heard(member: &str) -> Finding {
+    Finding::warning(
+        "PEER_CONNECTED",
+        msg!(doctor_peer_not_heard, member),
+        msg!(doctor_peer_not_heard_why),
+        see(manual::OUTBOUND_ONLY),
+    )
 }
 
 fn unreachable(site: &Site<'_>) -> Finding {

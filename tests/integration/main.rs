@@ -61,6 +61,7 @@ mod readiness;
 mod redress;
 mod reflecting;
 mod refusing;
+mod reinstalling;
 mod released;
 mod restarting;
 mod retaining;

@@ -63,6 +63,7 @@ fn signing(diagnostic: &DiagnosticView) -> Option<Message> {
             stored = arg("stored")?,
             until = arg("until")?
         ),
+        Code::AwaitingAllMembers => msg!(node_awaiting_all_members, members = arg("members")?),
         Code::AwaitingPeers => msg!(
             node_awaiting_peers,
             answered = arg("answered")?,

@@ -496,6 +496,7 @@ node_key_in_use = another process signed record { $sequence } with this node's k
 node_own_record_replaced = the stored record { $sequence } is not the one this node signed: its key is in use elsewhere, or the store belongs to another node
 node_own_records_missing = this node signed record { $sequence }, but its store ends at record { $stored }: signing resumes once it has fetched the rest from its peers
 node_own_records_claimed = { $peer } claims without proof that this node's feed reaches record { $sequence }, but its store ends at record { $stored }; the claim lapses at { $until } unless more records arrive
+node_awaiting_all_members = last-signed was missing and this feed has signed before, so every active member must report its last record: waiting for { $members }
 node_awaiting_peers = the node is confirming the head of its feed after startup: { $answered } of { $needed } groups have answered; waiting for { $groups }
 node_last_record_in_future = the time is { $now }, but the node's last record is dated { $until }: signing resumes then
 node_cannot_listen = the node cannot listen on { $address }, its address in the charter ({ $error }): if that address is forwarded to it, set `listen` and restart it

@@ -473,6 +473,7 @@ node_key_in_use = 另一个进程用本节点的密钥签署了第 { $sequence }
 node_own_record_replaced = 存储中的第 { $sequence } 条记录与本节点签署的不同：密钥正在别处使用，或存储属于其他节点
 node_own_records_missing = 本节点签署过第 { $sequence } 条记录，但存储只到第 { $stored } 条：从其他机构取回缺少的记录后恢复签署
 node_own_records_claimed = { $peer } 声称本节点的签名序列已到第 { $sequence } 条（未提供证明），但存储只到第 { $stored } 条；如无新记录到达，等待至 { $until } 为止
+node_awaiting_all_members = last-signed 文件曾丢失，而本节点此前签署过记录，须向所有正常参与的机构核对最新记录；尚未答复：{ $members }
 node_awaiting_peers = 节点启动后正在核对自己的最新记录：需要 { $needed } 家独立机构答复，已有 { $answered } 家；尚未答复：{ $groups }
 node_last_record_in_future = 当前时间为 { $now }，但本节点最后一条记录的时间为 { $until }，届时恢复签署
 node_cannot_listen = 节点无法监听章程所列的地址 { $address }（{ $error }）：如果该地址会转发到本机，请配置 listen 并重启节点

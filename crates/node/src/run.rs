@@ -21,6 +21,7 @@ use crate::custody::TransportKeys;
 use crate::custody::file_lock::KeyLock;
 use crate::custody::last_commit::LastCommitFile;
 use crate::custody::last_signed::LastSigned;
+use crate::custody::unconfirmed::UnconfirmedMarker;
 use crate::destroyer::{Destructions, destroy_forever};
 use crate::disk_space::DiskWatch;
 use crate::listeners;
@@ -70,19 +71,18 @@ pub async fn run(
     let transport_keys =
         TransportKeys { consortium, feed, signer: signer.clone(), clock: clock.clone() };
     let credentials = Arc::new(Credentials::new(transport_keys.fresh()?));
-    let start = start_of(first_signature, &mut last_signed, &store, feed)?;
+    let (start, unconfirmed) = start_of(first_signature, &mut last_signed, &store, feed)?;
     let opening = Opening { first, later, feed, signer: signer.clone(), start };
     let replica = open_replica(opening, settings.clone(), &store, &clock)?;
     let replica = if sandbox.unlimited_flags { replica.without_flag_limit() } else { replica };
     last_commit.follow(&store)?;
     warn_of_given_up(&replica);
-    let charters = replica.charters().clone();
-    config.check_peppers_at_start(&peppers, &charters)?;
+    config.check_peppers_at_start(&peppers, replica.charters())?;
     warn_of_simulation(&settings, &clock);
     let (writer, queue) = writer::channel(&replica, &clock);
     let links = Arc::new(Links::default());
     let (pulls, pull_tasks) = mpsc::channel(MAX_WAITING_PULLS);
-    let (charter_sender, charter_receiver) = watch::channel(charters.clone());
+    let (charter_sender, charter_receiver) = watch::channel(replica.charters().clone());
     let charter_watch = CharterWatch::new(charter_receiver);
     let peer_effects = PeerEffects::new(links.clone(), writer.clone(), pulls, charter_sender);
     let destructions = unfinished_destructions(&store)?;
@@ -146,6 +146,7 @@ pub async fn run(
         peers: peer_effects,
         destructions: destructions.clone(),
         last_signed: last_signed.signed_by(signer),
+        unconfirmed,
         last_commit,
         seen_every: config.seen_every.unwrap_or(SEEN_EVERY),
         meters,
@@ -274,21 +275,26 @@ fn start_of(
     last_signed: &mut LastSigned,
     store: &Store,
     feed: FeedId,
-) -> anyhow::Result<Start> {
+) -> anyhow::Result<(Start, Option<UnconfirmedMarker>)> {
+    let marker = UnconfirmedMarker::open(last_signed)?;
     if let FirstSignature::Forced(reason) = first {
         tracing::warn!(reason, "signs without having asked the others first");
-        return Ok(Start::Forced { reason, last_signed: last_signed.head() });
+        return Ok((Start::Forced { reason, last_signed: last_signed.head() }, marker));
     }
     if last_signed.head().is_none()
         && let Some(head) = head_of(store, feed)?
     {
         tracing::warn!(
             sequence = head.sequence,
-            "nothing was remembered of what this node signed last: it goes by its store, which must not be an old copy"
+            "nothing was remembered of what this node signed last: it signs once every active member has reported the head of its feed"
         );
         last_signed.remember(head)?;
     }
-    Ok(Start::Careful { last_signed: last_signed.head() })
+    let start = match last_signed.head() {
+        Some(head) if marker.is_some() => Start::Unconfirmed { head },
+        last_signed => Start::Careful { last_signed },
+    };
+    Ok((start, marker))
 }
 
 /// Opens the store and the content keys, two databases, at the same time. New content keys are made

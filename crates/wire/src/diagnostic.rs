@@ -102,6 +102,10 @@ impl Diagnose for NotSigning {
                 .with("sequence", sequence)
                 .with("stored", stored)
                 .with("until", until),
+            Self::AwaitingAllMembers(members) => {
+                let members: Vec<String> = members.iter().map(ToString::to_string).collect();
+                Code::AwaitingAllMembers.with("members", members.join(","))
+            }
             Self::AwaitingPeers { answered, needed, groups } => Code::AwaitingPeers
                 .with("answered", answered)
                 .with("needed", needed)

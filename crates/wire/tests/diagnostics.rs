@@ -21,6 +21,7 @@ fn arguments_are_as_documented() {
         &NotSigning::OwnRecordReplaced(head),
         &NotSigning::OwnRecordsMissing(MissingHead { head, shown_by: Some(peer), ledger_ends: 1 }),
         &NotSigning::OwnRecordsClaimed { peer, sequence: 3, stored: 1, until },
+        &NotSigning::AwaitingAllMembers(vec![peer]),
         &NotSigning::AwaitingPeers { answered: 0, needed: 1, groups: vec!["bolt".to_owned()] },
         &NotSigning::Clock(ClockProblem::Apart(-1)),
         &NotSigning::LastRecordInFuture { now: Time::MIN, until },

@@ -26,6 +26,17 @@ impl Render for CustomersView {
     }
 }
 
+fn write_signing(f: &mut fmt::Formatter<'_>, status: &StatusView) -> fmt::Result {
+    match &status.not_signing {
+        Some(why) => writeln!(f, "signing      no: {}", localised(why))?,
+        None => writeln!(f, "signing      yes")?,
+    }
+    if !status.awaited_members.is_empty() {
+        writeln!(f, "waiting for  {}", status.awaited_members.join(", "))?;
+    }
+    Ok(())
+}
+
 impl Render for StatusView {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         fmt_alarms(self, f)?;
@@ -67,13 +78,7 @@ impl Render for StatusView {
             self.newest_rules,
             time_or_dash(self.started_at)
         )?;
-        writeln!(
-            f,
-            "signing      {}",
-            self.not_signing
-                .as_deref()
-                .map_or_else(|| "yes".to_owned(), |why| format!("no: {}", localised(why)))
-        )?;
+        write_signing(f, self)?;
         if let Some(clock) = &self.clock {
             writeln!(f, "clock        {}", clock.shown())?;
         }

@@ -48,6 +48,8 @@ pub struct StatusView {
     pub not_signing_diagnostic: Option<DiagnosticView>,
     /// The latest record that its key has signed and its store lacks: it waits for that one.
     pub missing_head: Option<MissingHeadView>,
+    /// The members whose answers it is waiting for before it signs.
+    pub awaited_members: Vec<String>,
     /// The cursor at the end of the journal.
     pub cursor: String,
     /// Records that arrived late.
@@ -184,6 +186,7 @@ impl From<v1::GetStatusResponse> for StatusView {
             frontier_digest: hex(&status.frontier_digest),
             not_signing: some(status.not_signing),
             not_signing_diagnostic: DiagnosticView::from_wire(status.not_signing_diagnostic),
+            awaited_members: status.awaited_members,
             missing_head: status.missing_head.map(|missing| MissingHeadView {
                 sequence: missing.sequence,
                 head: hex(&missing.head),

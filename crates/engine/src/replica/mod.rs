@@ -252,9 +252,7 @@ impl Replica {
             Input::DialLost(peer) => feeds.gossip.dial_lost(peer),
             Input::Frontier { from, heads, charters, extent, signed } => {
                 publisher.receive_signed_headers(from, &signed, feeds, work)?;
-                if extent == Extent::Complete {
-                    publisher.gate.group_answered(feeds.charters.newest(), from);
-                }
+                publisher.gate.receive_frontier(feeds.charters.newest(), from, extent, charters);
                 let claims = (heads, extent);
                 feeds.gossip.receive_frontier(from, claims, &feeds.charters, &feeds.heads, work)?;
                 feeds.compare_charters(from, charters, work);

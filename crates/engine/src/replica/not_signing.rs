@@ -5,7 +5,7 @@ use interlock_record::{FeedId, MemberId, Time};
 use crate::replica::clock::ClockProblem;
 use crate::replica::interface::{MissingHead, SignedHead};
 
-/// The maximum number of groups that a message lists.
+/// The maximum number of groups or members that a message lists.
 const MAX_NAMED: usize = 5;
 
 /// Why a replica refuses to sign.
@@ -82,6 +82,13 @@ pub enum NotSigning {
         /// The groups that have not answered.
         groups: Vec<String>,
     },
+    /// The record that this node signed last is unknown, and these members may hold it.
+    #[error(
+        "last-signed was missing and this feed has signed before, so every active member must \
+         report its last record: waiting for {}",
+        abridged(.0)
+    )]
+    AwaitingAllMembers(Vec<MemberId>),
     /// The clock is unreliable.
     #[error(transparent)]
     Clock(ClockProblem),
@@ -112,7 +119,7 @@ fn progress(answered: usize, needed: usize) -> String {
     }
 }
 
-fn abridged(groups: &[String]) -> String {
-    let more = if groups.len() > MAX_NAMED { " ..." } else { "" };
-    groups[..groups.len().min(MAX_NAMED)].join(", ") + more
+fn abridged(names: &[impl ToString]) -> String {
+    let more = if names.len() > MAX_NAMED { " ..." } else { "" };
+    names.iter().take(MAX_NAMED).map(ToString::to_string).collect::<Vec<_>>().join(", ") + more
 }

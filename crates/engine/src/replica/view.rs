@@ -159,6 +159,17 @@ impl Replica {
         self.publisher.gate.missing_answers().is_some()
     }
 
+    /// The members whose answers the replica is waiting for before it signs.
+    pub fn awaited_members(&self) -> Vec<MemberId> {
+        self.publisher.gate.awaited_members(&self.feeds)
+    }
+
+    /// Whether the replica knows which record its key signed last. Until a step that leaves this
+    /// true is committed, a restart must use [`Start::Unconfirmed`](super::Start::Unconfirmed).
+    pub const fn is_head_confirmed(&self) -> bool {
+        self.publisher.gate.is_head_confirmed()
+    }
+
     /// The latest record that this node's key is known to have signed and the ledger lacks, if any.
     /// The replica signs nothing until it has arrived.
     pub fn missing_head(&self) -> Option<MissingHead> {

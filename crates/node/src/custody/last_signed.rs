@@ -137,6 +137,10 @@ impl LastSigned {
         self.signer.as_ref().is_some_and(|signer| signer.pending_request().is_some())
     }
 
+    pub(super) fn path(&self) -> &Path {
+        &self.path
+    }
+
     /// The record that was signed last, as far as the file knows.
     pub const fn head(&self) -> Option<SignedHead> {
         self.head

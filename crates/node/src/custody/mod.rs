@@ -11,6 +11,7 @@ pub mod passphrase;
 pub mod pending_request;
 pub mod serve;
 mod transport_keys;
+pub mod unconfirmed;
 
 use std::fs::{DirBuilder, File};
 use std::io;

@@ -67,6 +67,7 @@ impl Operator for Services {
             disk: Some(self.disk_space()),
             not_listening,
             not_listening_diagnostic,
+            awaited_members: report.awaited_members.iter().map(ToString::to_string).collect(),
             missing_head: report.missing_head.map(|missing| missing_head(self.feed, missing)),
             missing_head_shown_by: report
                 .missing_head

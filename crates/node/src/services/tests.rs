@@ -101,6 +101,7 @@ impl StoppedNode {
         let parts = WriterParts {
             peers: PeerEffects::new(links, writer, mpsc::channel(1).0, charters),
             destructions: Destructions::default(),
+            unconfirmed: None,
             last_signed: last_signed.expect("there is none yet").signed_by(signer),
             last_commit: last_commit.expect("there is none yet"),
             seen_every: SEEN_EVERY,

@@ -8,11 +8,14 @@ use tokio::sync::{oneshot, watch};
 
 use super::queue::ReportCaller;
 use super::{ActResult, BrakeResult, CharterResult, Freshness, LoansResult, PublishResult, Report};
+use crate::custody::unconfirmed::UnconfirmedMarker;
 use crate::destroyer::Destructions;
 use crate::peers::PeerEffects;
 
 /// What to do once a step is on disk.
 pub(super) struct AfterCommit {
+    /// Set in the step that confirms the head of this node's feed.
+    pub(super) obsolete_marker: Option<UnconfirmedMarker>,
     pub(super) actions: Vec<Action>,
     /// The number of the latest journal entry.
     pub(super) journal: u64,
@@ -46,6 +49,9 @@ pub(super) struct EffectRunner {
 
 impl EffectRunner {
     pub(super) fn run(&mut self, after: AfterCommit) {
+        if let Some(marker) = after.obsolete_marker {
+            marker.remove();
+        }
         for action in after.actions {
             match action {
                 Action::ReplyToPublish(caller, result) => reply(caller, result),

@@ -31,6 +31,7 @@ use tokio::time::Instant;
 use crate::clock::{Clock, random};
 use crate::custody::last_commit::LastCommitFile;
 use crate::custody::last_signed::LastSigned;
+use crate::custody::unconfirmed::UnconfirmedMarker;
 use crate::destroyer::Destructions;
 use crate::metrics::WriterMeters;
 use crate::peers::PeerEffects;
@@ -110,6 +111,8 @@ pub struct WriterParts {
     pub destructions: Destructions,
     /// Remembers which record was signed last.
     pub last_signed: LastSigned,
+    /// Removed once the replica has confirmed the head of its feed.
+    pub unconfirmed: Option<UnconfirmedMarker>,
     /// Remembers what the store had after its last commit.
     pub last_commit: LastCommitFile,
     /// How often the node publishes which heads it has seen.
@@ -138,6 +141,7 @@ pub fn spawn(
         peers,
         destructions,
         last_signed,
+        unconfirmed,
         last_commit,
         seen_every,
         meters,
@@ -167,6 +171,7 @@ pub fn spawn(
             customers_callers: HashMap::new(),
             loans_callers: HashMap::new(),
             last_ticket: 0,
+            unconfirmed,
             seen_every,
             due,
             next_tick: Instant::now(),
@@ -198,6 +203,7 @@ struct Writer {
     customers_callers: HashMap<u64, oneshot::Sender<CustomersChanged>>,
     loans_callers: HashMap<u64, oneshot::Sender<LoansResult>>,
     last_ticket: u64,
+    unconfirmed: Option<UnconfirmedMarker>,
     seen_every: Span,
     /// When the next timer is due.
     due: Option<Time>,
@@ -357,6 +363,7 @@ impl Writer {
                 .update(Instant::now(), report::observe(&self.replica, at), || self.replica.gaps());
         }
         let after = AfterCommit {
+            obsolete_marker: self.unconfirmed.take_if(|_| self.replica.is_head_confirmed()),
             actions: effects.into_iter().map(|effect| self.with_caller(effect)).collect(),
             journal,
             freshness: (ticks || !changes.is_empty())

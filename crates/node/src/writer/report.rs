@@ -34,6 +34,8 @@ pub struct Report {
     pub awaits_answers: bool,
     /// The latest record that its key has signed and its store lacks.
     pub missing_head: Option<MissingHead>,
+    /// The members whose answers it is waiting for before it signs.
+    pub awaited_members: Vec<MemberId>,
     /// What each of the other members seems to withhold.
     pub withholding: Vec<Withholding>,
     /// Feeds whose late flags raise an alarm.
@@ -68,6 +70,7 @@ impl Report {
             not_signing: replica.not_signing(clock),
             awaits_answers: replica.awaits_answers(),
             missing_head: replica.missing_head(),
+            awaited_members: replica.awaited_members(),
             withholding: replica.withholding(clock),
             late_feeds: replica.late_feeds(clock),
             quota: replica.quota_use(clock),

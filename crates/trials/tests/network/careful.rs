@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use interlock_engine::replica::{
-    Extent, HeadClaim, Input, JournalEvent, PublishRefused, SignedHead, Start,
+    CharterClaim, Extent, HeadClaim, Input, JournalEvent, PublishRefused, SignedHead, Start,
 };
-use interlock_record::RecordId;
+use interlock_record::{Digest, RecordId};
 use interlock_trials::checks::{agree, journal};
 use interlock_trials::consortium::{Consortium, Shape, feed, member};
 use interlock_trials::dice::Dice;
@@ -69,6 +69,29 @@ fn only_a_complete_answer_of_another_group_counts_and_only_once() {
     }
     lone.step(at(0), vec![knows_nothing(member(4))]);
     assert_eq!(why(&lone), "");
+}
+
+#[test]
+fn without_last_signed_a_feed_with_records_waits_for_every_member() {
+    let mut lone = opened(8, 2, careful(None));
+    lone.step(at(0), vec![knows_nothing(member(2))]);
+    assert_eq!(lone.replica.awaited_members(), [4, 5, 6, 7].map(member));
+    lone.step(at(0), vec![knows_nothing(member(4))]);
+    assert_eq!((why(&lone), lone.replica.awaited_members()), (String::new(), vec![]));
+
+    let record = RawSigner::new(&lone.consortium, feed(0, 1)).sign(at(0), &[flag(1, at(0))]);
+    lone.take(at(0), &[&record]);
+    assert!(why(&lone).ends_with("waiting for m1, m3, m5, m6, m7"), "{}", why(&lone));
+    // A later charter version may name more members.
+    let mut ahead = knows_nothing(member(1));
+    if let Input::Frontier { charters, .. } = &mut ahead {
+        *charters = Some(CharterClaim { version: 2, known: Digest([7; 32]) });
+    }
+    lone.step(at(0), (2..8).map(member).map(knows_nothing).chain([ahead]).collect());
+    assert_eq!(lone.replica.awaited_members(), [member(1)]);
+    assert!(!lone.replica.is_head_confirmed());
+    lone.answered();
+    assert_eq!((why(&lone), lone.replica.is_head_confirmed()), (String::new(), true));
 }
 
 #[test]

@@ -131,6 +131,7 @@ impl Publisher {
         awaited
             .or_else(claimed)
             .or_else(|| self.gate.missing_answers())
+            .or_else(|| self.gate.required_members(feeds).map(NotSigning::AwaitingAllMembers))
             .or_else(|| feeds.clock_problem(now))
     }
 

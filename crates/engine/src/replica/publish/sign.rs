@@ -122,6 +122,7 @@ impl Publisher {
             let record = match next {
                 None => {
                     accept_signed(batch, feeds, work)?;
+                    self.gate.confirm_head();
                     // A signer that remembers what it signed may serve several processes.
                     if self.signer.pending_request().is_none()
                         && let Some(head) = work.signed

@@ -108,6 +108,7 @@ impl Publisher {
     ) -> Result<(), LedgerFault> {
         let replaced = self.gate.check_awaited(feeds, &work.draft)?;
         work.signed = replaced.or(work.signed);
+        self.gate.try_confirm_head(feeds, work.now);
         let awaited = self.gate.awaited().filter(|awaited| !awaited.is_replaced());
         feeds.set_awaited(awaited.map(|awaited| (awaited.head.sequence, awaited.head.id)), work)
     }

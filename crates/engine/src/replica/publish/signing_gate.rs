@@ -5,16 +5,19 @@
 //! the replica signs nothing until its ledger has that record. It waits until a quorum of groups
 //! has sent a complete list of heads. And whoever has a later record of its feed shows it the signed
 //! header: the replica signs nothing until its ledger has that record too.
+//!
+//! If the stored record was lost, the head is *unconfirmed*: any one member may hold the last record.
+//! Once the feed is known to have records, every active member must then answer.
 
 use std::collections::BTreeMap;
 
 use interlock_record::mutants::{Mutant, mutated};
-use interlock_record::{FeedId, MemberId};
+use interlock_record::{FeedId, MemberId, Time};
 
 use crate::charter::Charter;
 use crate::ledger::{Ledger, LedgerFault};
 use crate::replica::accept::Feeds;
-use crate::replica::interface::{MissingHead, SignedHead};
+use crate::replica::interface::{CharterClaim, Extent, MissingHead, SignedHead};
 use crate::replica::journal::JournalEvent;
 use crate::replica::not_signing::NotSigning;
 use crate::replica::publish::signed_record::{Awaited, shown_by};
@@ -23,10 +26,16 @@ use crate::replica::publish::signed_record::{Awaited, shown_by};
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Start {
     /// It signs once it has the record that it signed last, if one is known, and a quorum of groups
-    /// has sent all their heads.
+    /// has sent all their heads. If none is known and the feed turns out to have records, it waits
+    /// for every active member.
     Careful {
         /// The record that it signed last, as stored outside the ledger.
         last_signed: Option<SignedHead>,
+    },
+    /// The record that it signed last is unknown, so it also waits for every active member.
+    Unconfirmed {
+        /// The latest record known so far, from the ledger or from a peer.
+        head: SignedHead,
     },
     /// It signs at once: the operator accepts the risk.
     Forced {
@@ -54,6 +63,8 @@ pub(crate) struct SigningGate {
     needed: usize,
     /// The other groups, and whether they have answered.
     groups: BTreeMap<String, Answer>,
+    /// While the head is unconfirmed: the members that have answered, with their charter versions.
+    unconfirmed: Option<BTreeMap<MemberId, u32>>,
     /// Why the start was forced; to be journaled with the next step.
     forced: Option<String>,
 }
@@ -72,7 +83,11 @@ impl SigningGate {
         ledger: &dyn Ledger,
     ) -> Result<Self, LedgerFault> {
         let (groups, needed) = Self::groups_to_ask(charter, feeds.own);
+        let unconfirmed =
+            matches!(start, Start::Careful { last_signed: None } | Start::Unconfirmed { .. })
+                && !mutated(Mutant::OthersNotAsked);
         let (last_signed, forced) = match start {
+            Start::Unconfirmed { head } => (Some(head), None),
             Start::Careful { last_signed } => {
                 (last_signed.filter(|_| !mutated(Mutant::LastSignedForgotten)), None)
             }
@@ -90,6 +105,7 @@ impl SigningGate {
             given_up: None,
             needed,
             groups,
+            unconfirmed: unconfirmed.then(BTreeMap::new),
             forced,
         };
         if gate.forced.is_none() {
@@ -126,8 +142,22 @@ impl SigningGate {
         self.needed = if self.needed == 0 { 0 } else { needed };
     }
 
-    /// A member has sent all its heads.
-    pub(crate) fn group_answered(&mut self, charter: &Charter, from: MemberId) {
+    /// A member has sent heads. Only a complete list counts as its answer.
+    pub(crate) fn receive_frontier(
+        &mut self,
+        charter: &Charter,
+        from: MemberId,
+        extent: Extent,
+        claim: Option<CharterClaim>,
+    ) {
+        if let Some(answers) = &mut self.unconfirmed
+            && (extent == Extent::Complete || answers.contains_key(&from))
+        {
+            answers.insert(from, claim.map_or(0, |claim| claim.version));
+        }
+        if extent != Extent::Complete {
+            return;
+        }
         let group = charter.group_of(from).and_then(|group| self.groups.get_mut(group));
         if let Some(answer) = group {
             *answer = Answer::Given;
@@ -187,6 +217,68 @@ impl SigningGate {
     pub(crate) fn awaited(&self) -> Option<Awaited> {
         let both = self.last_signed.into_iter().chain(self.shown);
         both.max_by_key(|awaited| (awaited.is_replaced(), awaited.head.sequence))
+    }
+
+    /// Whether no member can hold a record of this feed that this node does not know of.
+    pub(crate) const fn is_head_confirmed(&self) -> bool {
+        self.unconfirmed.is_none()
+    }
+
+    /// This node has signed a record, which is therefore the head.
+    pub(super) fn confirm_head(&mut self) {
+        self.unconfirmed = None;
+    }
+
+    /// Confirms the head if every member has answered and the ledger has all that they reported.
+    pub(super) fn try_confirm_head(&mut self, feeds: &Feeds, now: Time) {
+        if !self.is_head_confirmed()
+            && self.awaited().is_none()
+            && self.silent_members(feeds.charters.newest()).next().is_none()
+            && feeds.gossip.claimed_own_head(feeds.heads.sequence(self.feed), now).is_none()
+        {
+            self.confirm_head();
+        }
+    }
+
+    /// The other active members that can run a node.
+    fn other_members(&self, charter: &Charter) -> impl Iterator<Item = MemberId> {
+        let members = charter.active().map(|(member, _)| member);
+        members
+            .filter(move |member| *member != self.feed.member && charter.has_active_feed(*member))
+    }
+
+    /// The members that have yet to confirm the head. An answer does not count while it names a
+    /// later charter version, because that version may add members.
+    fn silent_members(&self, charter: &Charter) -> impl Iterator<Item = MemberId> {
+        self.unconfirmed.iter().flat_map(move |answers| {
+            self.other_members(charter).filter(move |member| {
+                answers.get(member).is_none_or(|version| *version > charter.version)
+            })
+        })
+    }
+
+    /// The members that must all answer. A feed without known records needs only a quorum, so that
+    /// founding and joining do not depend on every member.
+    pub(super) fn required_members(&self, feeds: &Feeds) -> Option<Vec<MemberId>> {
+        if feeds.heads.sequence(self.feed) == 0 && self.awaited().is_none() {
+            return None;
+        }
+        let members: Vec<MemberId> = self.silent_members(feeds.charters.newest()).collect();
+        (!members.is_empty()).then_some(members)
+    }
+
+    /// The members that must answer, or else those whose answers would count towards the quorum.
+    pub(crate) fn awaited_members(&self, feeds: &Feeds) -> Vec<MemberId> {
+        let charter = feeds.charters.newest();
+        let is_awaited = |member: &MemberId| {
+            let answer = charter.group_of(*member).and_then(|group| self.groups.get(group));
+            answer == Some(&Answer::Awaited)
+        };
+        match (self.required_members(feeds), self.missing_answers()) {
+            (Some(members), _) => members,
+            (None, Some(_)) => self.other_members(charter).filter(is_awaited).collect(),
+            (None, None) => Vec::new(),
+        }
     }
 
     /// Which groups have not answered, while there are too few answers.

@@ -54,6 +54,7 @@ fn full() -> String {
             not_signing: None,
             awaits_answers: false,
             missing_head: None,
+            awaited_members: Vec::new(),
             withholding: vec![withholding],
             late_feeds: vec![feed],
             quota: Some(QuotaUse { flags: 500, window: Span::from_secs(3_600), used: 12 }),

@@ -1,0 +1,51 @@
+//! The file `last-signed.unconfirmed`. It exists while `last-signed` holds only what the store or
+//! peers have supplied, which may not be the last record that the key signed.
+//!
+//! It is a separate file because released programs reject any addition to `last-signed`, and the
+//! store may be replaced while the node is waiting.
+
+use std::fs::OpenOptions;
+use std::io;
+use std::os::unix::fs::OpenOptionsExt as _;
+use std::path::{Path, PathBuf};
+
+use super::last_signed::{LastSigned, LastSignedError};
+use super::sync_parent;
+
+/// An existing marker file.
+#[derive(Debug)]
+pub struct UnconfirmedMarker(PathBuf);
+
+impl UnconfirmedMarker {
+    /// Finds the marker beside `last_signed`, or creates it if that file is empty.
+    pub(crate) fn open(last_signed: &LastSigned) -> Result<Option<Self>, LastSignedError> {
+        let mut name = last_signed.path().as_os_str().to_owned();
+        name.push(".unconfirmed");
+        let path = PathBuf::from(name);
+        let exists = if last_signed.head().is_none() {
+            create(&path).map(|()| true)
+        } else {
+            path.try_exists()
+        };
+        match exists {
+            Ok(exists) => Ok(exists.then_some(Self(path))),
+            Err(error) => Err(LastSignedError::Io { path, error }),
+        }
+    }
+
+    /// Removes the file. A failure is only logged, because a leftover marker is safe.
+    pub(crate) fn remove(self) {
+        if let Err(error) = std::fs::remove_file(&self.0).and_then(|()| sync_parent(&self.0)) {
+            tracing::warn!(
+                file = %self.0.display(),
+                %error,
+                "cannot remove this file: while it exists, each start waits for every member"
+            );
+        }
+    }
+}
+
+fn create(path: &Path) -> io::Result<()> {
+    OpenOptions::new().append(true).create(true).mode(0o600).open(path)?.sync_all()?;
+    sync_parent(path)
+}

@@ -36,6 +36,10 @@ pub(crate) enum Fault {
     Dark(usize),
     /// A member reads slowly.
     Slow(usize),
+    /// A member's backend starts no writes.
+    Idle(usize),
+    /// A member's node is down, and comes back without its files.
+    Reinstalled(usize),
 }
 
 /// When a fault begins or ends.
@@ -63,6 +67,25 @@ pub(crate) fn turns(dice: &mut Dice) -> Vec<Turn> {
             spells.push(Spell(fault, from, to));
         }
     }
+    in_order(spells)
+}
+
+/// A member is reinstalled while the only one that has its last records is down.
+pub(crate) fn reinstallation(dice: &mut Dice) -> Vec<Turn> {
+    let first = usize::try_from(dice.below(MEMBERS as u64)).expect("a small number");
+    let member = |offset| (first + offset) % MEMBERS;
+    let spell = |fault, from, to| Spell(fault, Duration::from_secs(from), Duration::from_secs(to));
+    let mut spells = vec![
+        // A record that no other member has would be lost with the files.
+        spell(Fault::Idle(first), 8, 11),
+        spell(Fault::Reinstalled(first), 10, 11),
+        spell(Fault::Down(member(1)), 10, 20),
+    ];
+    spells.extend((2..MEMBERS).map(|offset| spell(Fault::Down(member(offset)), 5, 11)));
+    in_order(spells)
+}
+
+fn in_order(spells: Vec<Spell>) -> Vec<Turn> {
     let turns: BTreeSet<Turn> = spells
         .into_iter()
         .flat_map(|Spell(fault, from, to)| {
@@ -100,7 +123,7 @@ impl Fault {
             Self::Alone(one) | Self::Dark(one) => {
                 (0..MEMBERS).filter(|other| *other != one).map(|other| (one, other)).collect()
             }
-            Self::Down(_) | Self::Slow(_) => Vec::new(),
+            Self::Down(_) | Self::Slow(_) | Self::Idle(_) | Self::Reinstalled(_) => Vec::new(),
         }
     }
 

@@ -14,7 +14,7 @@
 //! their peers, and start again on what is on their disk; members that read slowly. Meanwhile each
 //! backend raises and withdraws flags, tries each write until it is acknowledged, and follows the
 //! journal, now and then from an older cursor. With seeds that end in 50 to 99, one member can
-//! never be dialled.
+//! never be dialled. With those that end in 90 to 99, the fault is a reinstallation.
 //!
 //! Then everything is repaired, and within a minute
 //!
@@ -76,7 +76,8 @@ fn count_panics() {
 /// What went wrong.
 fn run(seed: u64) -> Result<(), String> {
     let mut dice = Dice::new(seed);
-    let turns = faults::turns(&mut dice);
+    let turns =
+        if seed % 100 >= 90 { faults::reinstallation(&mut dice) } else { faults::turns(&mut dice) };
     let directory = tempfile::tempdir().expect("a directory");
     let shape = Shape { members: u32::try_from(MEMBERS).expect("few"), ..Shape::default() };
     let consortium = Rc::new(Consortium::new(&shape));
@@ -160,8 +161,15 @@ fn take(sim: &mut Sim<'_>, members: &[Rc<Member>], Turn { fault, begins, .. }: T
         }
     }
     match (fault, begins) {
-        (Fault::Down(one) | Fault::Dark(one), true) => sim.crash(Member::host(one)),
+        (Fault::Down(one) | Fault::Dark(one) | Fault::Reinstalled(one), true) => {
+            sim.crash(Member::host(one));
+        }
         (Fault::Down(one) | Fault::Dark(one), false) => sim.bounce(Member::host(one)),
+        (Fault::Reinstalled(one), false) => {
+            members[one].wipe();
+            sim.bounce(Member::host(one));
+        }
+        (Fault::Idle(one), idle) => members[one].book.open().writes = !idle,
         (Fault::Slow(one), slow) => members[one].wires.slow.store(slow, Ordering::Relaxed),
         _ => {}
     }
@@ -193,6 +201,11 @@ fn seeds_5_to_9() {
 #[test]
 fn seeds_50_to_52_with_an_undialable_member() {
     seeds(50..53);
+}
+
+#[test]
+fn seeds_90_to_91_with_a_reinstallation() {
+    seeds(90..92);
 }
 
 mod ci {

@@ -57,7 +57,14 @@ impl Member {
 
     /// The same member, which no other can dial.
     pub(crate) fn undialable(self) -> Self {
-        Self { port: 2, ..self }
+        Self { port: 3, ..self }
+    }
+
+    /// Deletes all of its node's files. The new store has a journal of its own.
+    pub(crate) fn wipe(&self) {
+        std::fs::remove_dir_all(&self.directory).expect("the directory exists");
+        std::fs::create_dir(&self.directory).expect("the directory was removed");
+        self.book.open().journal.clear();
     }
 
     /// The name of its host.

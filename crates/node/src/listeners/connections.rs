@@ -14,22 +14,21 @@ use std::time::Duration;
 
 use interlock_wire::refusal;
 use tokio::io::{AsyncRead, AsyncWrite};
-use tokio::sync::{Notify, oneshot};
+use tokio::sync::Notify;
 use tokio::task::{self, JoinSet};
 use tokio::time::{Instant, sleep};
 use tokio_stream::{Stream, StreamExt as _};
 use tonic::service::Routes;
-use tonic::transport::Server;
 use tonic::transport::server::Connected;
 use tonic::{Code, Status};
 
 use super::counted_calls::{CountedCalls, Gate};
 use super::json::JsonGateway;
-use super::silent_stream::RefusesSilence;
+use super::server::serve_one;
 use crate::peers::Links;
 use crate::readiness::probes::VerdictSource;
 use crate::shutdown::Shutdown;
-use crate::transport::{AcceptFailures, with_api_limits};
+use crate::transport::AcceptFailures;
 
 /// How long a connection has had no call before it may be closed to make room for another.
 const IDLE_AFTER: Duration = Duration::from_secs(10);
@@ -239,31 +238,6 @@ impl ApiListener {
                 "refuses connections: none of those that are open is idle"
             );
         }
-    }
-}
-
-/// Serves one connection until it has ended. After `close` the client is asked to open another one for
-/// its next call.
-async fn serve_one<S>(
-    stream: S,
-    calls: JsonGateway,
-    close: impl Future<Output = ()> + Send + 'static,
-) where
-    S: AsyncRead + AsyncWrite + Connected + Unpin + Send + 'static,
-{
-    // The stream is dropped when the connection has ended, and with it the sender.
-    let (open, ended) = oneshot::channel::<()>();
-    let incoming = tokio_stream::once(Ok::<_, io::Error>(RefusesSilence::new(stream, open)));
-    let incoming = incoming.chain(tokio_stream::pending());
-    let over = async move {
-        tokio::select! {
-            () = close => {}
-            _ = ended => {}
-        }
-    };
-    let server = with_api_limits(Server::builder());
-    if let Err(error) = server.serve_with_incoming_shutdown(calls, incoming, over).await {
-        tracing::debug!(%error, "a connection of the API failed");
     }
 }
 

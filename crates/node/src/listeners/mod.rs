@@ -7,6 +7,7 @@ mod encrypted;
 mod json;
 mod path_authority;
 mod peers;
+mod server;
 mod silent_stream;
 
 pub use encrypted::certificate_end;

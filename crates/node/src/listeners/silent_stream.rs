@@ -1,7 +1,6 @@
 //! Gives up a client that connects and then says nothing, and one that reads nothing of its answers. One of HTTP/2 is
 //! pinged too, and given up when it does not answer
-//! ([`KEEP_ALIVE_INTERVAL`](crate::transport::KEEP_ALIVE_INTERVAL)). HTTP/1.1 has no pings: hyper closes a connection on
-//! which no whole head of a request has come for 30 seconds.
+//! ([`KEEP_ALIVE_INTERVAL`](crate::transport::KEEP_ALIVE_INTERVAL)). HTTP/1.1 has no pings; `server.rs` has its timeouts.
 
 use std::io;
 use std::pin::Pin;
@@ -9,9 +8,7 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
-use tokio::sync::oneshot;
 use tokio::time::{Sleep, sleep};
-use tonic::transport::server::Connected;
 
 /// How long a client may take for its first bytes.
 pub(super) const PREFACE_TIMEOUT: Duration = Duration::from_secs(10);
@@ -27,14 +24,12 @@ pub(super) struct RefusesSilence<S> {
     preface: Option<(usize, Pin<Box<Sleep>>)>,
     /// Until when a write may wait that waits now.
     write_deadline: Option<Pin<Box<Sleep>>>,
-    /// Tells its receiver by being dropped that the connection has ended.
-    _open: oneshot::Sender<()>,
 }
 
 impl<S> RefusesSilence<S> {
-    pub(super) fn new(stream: S, open: oneshot::Sender<()>) -> Self {
+    pub(super) fn new(stream: S) -> Self {
         let preface = Some((PREFACE_BYTES, Box::pin(sleep(PREFACE_TIMEOUT))));
-        Self { stream, preface, write_deadline: None, _open: open }
+        Self { stream, preface, write_deadline: None }
     }
 
     /// What became of a write, unless it has waited for too long.
@@ -49,14 +44,6 @@ impl<S> RefusesSilence<S> {
         }
         let deadline = self.write_deadline.get_or_insert_with(|| Box::pin(sleep(WRITE_TIMEOUT)));
         deadline.as_mut().poll(cx).map(|()| Err(io::ErrorKind::TimedOut.into()))
-    }
-}
-
-impl<S: Connected> Connected for RefusesSilence<S> {
-    type ConnectInfo = S::ConnectInfo;
-
-    fn connect_info(&self) -> S::ConnectInfo {
-        self.stream.connect_info()
     }
 }
 

@@ -21,23 +21,15 @@ pub const MAX_HEADER_LIST: u32 = 16 << 10;
 
 /// As [`STREAM_WINDOW`], for a platform's requests: they come from the same machine.
 pub const API_STREAM_WINDOW: u32 = 256 << 10;
-/// As [`CONNECTION_WINDOW`], for a platform's requests.
-pub const API_CONNECTION_WINDOW: u32 = 1 << 20;
+/// As [`CONNECTION_WINDOW`], for a platform's requests. The h2 crate charges each unread small frame
+/// up to 256 bytes against half of this window, and closes the connection beyond that. A stream window
+/// full of look-ups costs about 1.3 MiB, and one of empty messages 13 MiB.
+pub const API_CONNECTION_WINDOW: u32 = 64 << 20;
 /// Calls that a platform may have open at once in a connection. Clients make further ones wait, and
 /// a look-up must not wait for writes.
 pub const API_MAX_STREAMS: u32 = 512;
 
-/// Applies the settings of the platform's API to a server.
-pub fn with_api_limits(server: Server) -> Server {
-    with_limits(server)
-        // For calls in JSON.
-        .accept_http1(true)
-        .initial_stream_window_size(API_STREAM_WINDOW)
-        .initial_connection_window_size(API_CONNECTION_WINDOW)
-        .max_concurrent_streams(API_MAX_STREAMS)
-}
-
-/// Applies those between nodes to a server.
+/// Applies the settings between nodes to a server.
 pub fn with_limits(server: Server) -> Server {
     server
         .accept_http1(false)

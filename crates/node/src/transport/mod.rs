@@ -35,7 +35,7 @@ pub use dial::{CONNECT_TIMEOUT, Dial, DialError, Dialled};
 pub use http2::{
     API_CONNECTION_WINDOW, API_MAX_STREAMS, API_STREAM_WINDOW, CONNECTION_WINDOW,
     KEEP_ALIVE_INTERVAL, KEEP_ALIVE_TIMEOUT, MAX_HEADER_LIST, MAX_STREAMS, STREAM_WINDOW,
-    with_api_limits, with_limits,
+    with_limits,
 };
 pub use identity::{Credentials, IdentityError, TransportIdentity};
 pub use listen::{

@@ -15,7 +15,7 @@ use tonic_types::StatusExt as _;
 use super::*;
 use crate::access::Access;
 use crate::clock::Clock;
-use crate::listeners::silent_stream::{PREFACE_TIMEOUT, WRITE_TIMEOUT};
+use crate::listeners::silent_stream::{PREFACE_TIMEOUT, RefusesSilence, WRITE_TIMEOUT};
 use crate::shutdown::ShutdownTrigger;
 
 /// A listener to which tests connect through memory.
@@ -182,7 +182,7 @@ async fn a_client_of_http_1_has_so_long_for_a_request_and_between_two() {
 
     let (answer, after) = heard(&listener, &format!("{with_body}{{}}")).await;
     assert!(answer.starts_with("HTTP/1.1 200") && answer.contains("SERVING"), "{answer}");
-    assert_eq!(after, 30, "no second request");
+    assert_eq!(after, 620, "no second request");
     // None of them is in the way any more.
     call(&mut listener.client().await).await.expect("there is room");
 }
@@ -217,8 +217,7 @@ async fn who_is_refused_before_the_body_has_come_hears_why() {
 #[tokio::test(start_paused = true)]
 async fn who_reads_nothing_is_given_up() {
     let (_client, ours) = duplex(16);
-    let (open, _ended) = oneshot::channel();
-    let mut stream = RefusesSilence::new(ours, open);
+    let mut stream = RefusesSilence::new(ours);
     let begun = Instant::now();
     let error = stream.write_all(&[0; 64]).await.expect_err("nobody reads");
     assert_eq!(error.kind(), io::ErrorKind::TimedOut);
@@ -238,4 +237,46 @@ async fn a_listener_without_open_files_pauses() {
     sleep(Duration::from_secs(10)).await;
     let asked = asked.load(Ordering::Relaxed);
     assert!((90..=101).contains(&asked), "{asked} times in ten seconds");
+}
+
+/// The response to a health check in JSON with one more header, whose body is `length` bytes long.
+async fn post(header: &str, length: usize, body: &[u8]) -> String {
+    let listener = TestListener::with_room_for(1);
+    let mut client = listener.open().await;
+    let head = format!(
+        "POST /grpc.health.v1.Health/Check HTTP/1.1\r\nhost: node\r\ncontent-type: application/json\r\n{header}\r\ncontent-length: {length}\r\n\r\n"
+    );
+    client.write_all(&[head.as_bytes(), body].concat()).await.expect("connection is open");
+    answer(&mut client).await
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_expired_grpc_timeout_is_an_error_in_json() {
+    let start = Instant::now();
+    let answer = post("grpc-timeout: 2000m", 2, b"").await;
+    assert!(answer.starts_with("HTTP/1.1 504") && answer.contains("deadline_exceeded"), "{answer}");
+    assert_eq!(start.elapsed().as_secs(), 2);
+}
+
+#[tokio::test(start_paused = true)]
+async fn gzip_bodies_are_accepted_up_to_the_size_limit() {
+    let gzip = |length: usize| {
+        let json = " ".repeat(length - 2) + "{}";
+        let mut encoder =
+            flate2::read::GzEncoder::new(json.as_bytes(), flate2::Compression::fast());
+        let mut packed = Vec::new();
+        io::copy(&mut encoder, &mut packed).expect("memory is writable");
+        packed
+    };
+    for (encoding, body, expected) in [
+        ("gzip", gzip(4 << 20), "SERVING"),
+        ("GZIP", gzip(2), "SERVING"),
+        ("gzip", gzip((4 << 20) + 1), "BODY_TOO_LARGE"),
+        ("gzip", gzip(2)[..14].to_vec(), "BAD_REQUEST"),
+        ("gzip", b"{}".to_vec(), "BAD_REQUEST"),
+        ("br", b"{}".to_vec(), "identity or gzip"),
+    ] {
+        let answer = post(&format!("content-encoding: {encoding}"), body.len(), &body).await;
+        assert!(answer.contains(expected), "{expected}: {answer}");
+    }
 }

@@ -25,6 +25,7 @@ use self::answer::{json, json_answer, json_lines};
 use self::codec::AnswerDecoder;
 use self::error::{HttpError, timed_out};
 use self::request::{Asked, grpc_request};
+pub(super) use self::request::{grpc_timeout, is_grpc};
 use self::request_body::RequestBody;
 use super::counted_calls::CountedCalls;
 use crate::readiness::probes::{self, VerdictSource};

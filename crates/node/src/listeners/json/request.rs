@@ -26,9 +26,25 @@ use super::request_body::RequestBody;
 const CONNECT_TIMEOUT: &str = "connect-timeout-ms";
 
 /// Whether a request is a gRPC call, which needs HTTP/2.
-pub(super) fn is_grpc(request: &Request<Body>) -> bool {
+pub(in crate::listeners) fn is_grpc(request: &Request<Body>) -> bool {
     request.version() == Version::HTTP_2
         && text(request.headers(), &CONTENT_TYPE).starts_with("application/grpc")
+}
+
+/// The `grpc-timeout` header: up to eight digits and a unit. A malformed one sets no deadline.
+pub(in crate::listeners) fn grpc_timeout(headers: &HeaderMap) -> Option<Duration> {
+    let text = headers.get("grpc-timeout")?.to_str().ok().filter(|text| text.len() <= 9)?;
+    let (count, unit) = text.split_at_checked(text.len().checked_sub(1)?)?;
+    let unit = match unit {
+        "H" => Duration::from_secs(3_600),
+        "M" => Duration::from_secs(60),
+        "S" => Duration::from_secs(1),
+        "m" => Duration::from_millis(1),
+        "u" => Duration::from_micros(1),
+        "n" => Duration::from_nanos(1),
+        _ => return None,
+    };
+    unit.checked_mul(count.parse().ok()?)
 }
 
 /// A call as the head of its request describes it.
@@ -63,7 +79,8 @@ impl Asked {
             );
             return Err(Status::unimplemented(why).into());
         }
-        let deadline = deadline(&head.headers)?;
+        let grpc_deadline = grpc_timeout(&head.headers).map(|limit| Instant::now() + limit);
+        let deadline = deadline(&head.headers)?.into_iter().chain(grpc_deadline).min();
         Ok(Self { method, deadline })
     }
 }
@@ -78,10 +95,10 @@ fn check_content(headers: &HeaderMap) -> Result<(), HttpError> {
         let why = format!("expected `content-type: application/json`, got {content_type:?}{hint}");
         return Err(HttpError::unacceptable(StatusCode::UNSUPPORTED_MEDIA_TYPE, why));
     }
-    match text(headers, &CONTENT_ENCODING) {
-        "" | "identity" => Ok(()),
+    match text(headers, &CONTENT_ENCODING).to_ascii_lowercase().as_str() {
+        "" | "identity" | "gzip" => Ok(()),
         other => {
-            let why = format!("expected the body in the encoding identity, got {other:?}");
+            let why = format!("expected the body in the encoding identity or gzip, got {other:?}");
             Err(Status::unimplemented(why).into())
         }
     }

@@ -1,19 +1,21 @@
 //! The body of a request, which a client of HTTP/1.1 may still be sending when its call has been refused.
 
+use std::io::Read as _;
 use std::mem::take;
 use std::time::Duration;
 
+use flate2::bufread::MultiGzDecoder;
 use http_body_util::{BodyExt as _, LengthLimitError, Limited};
 use hyper::Version;
 use hyper::body::{Body as _, Bytes};
-use hyper::header::EXPECT;
+use hyper::header::{CONTENT_ENCODING, EXPECT};
 use hyper::http::request::Parts;
 use interlock_wire::refusal;
 use tokio::time::timeout;
 use tonic::body::Body;
 use tonic::{Code, Status};
 
-/// The largest body: as much as gRPC accepts in a message.
+/// The largest body, before and after decompression: as much as gRPC accepts in a message.
 const MAX_BYTES: usize = 4 << 20;
 /// How long a body may take to arrive. HTTP/1.1 has no pings that would tell a slow client from one that has gone.
 const TIMEOUT: Duration = Duration::from_secs(30);
@@ -24,12 +26,15 @@ pub(super) struct RequestBody {
     body: Body,
     /// Whether the client sends the rest whatever it is answered.
     comes_anyway: bool,
+    is_gzip: bool,
 }
 
 impl RequestBody {
     pub(super) fn new(head: &Parts, body: Body) -> Self {
         let comes_anyway = head.version < Version::HTTP_2 && !head.headers.contains_key(EXPECT);
-        Self { body, comes_anyway }
+        let encoding = head.headers.get(CONTENT_ENCODING);
+        let is_gzip = encoding.is_some_and(|it| it.as_bytes().eq_ignore_ascii_case(b"gzip"));
+        Self { body, comes_anyway, is_gzip }
     }
 
     /// Reads all of it.
@@ -38,11 +43,9 @@ impl RequestBody {
     /// When it is too large or too slow, or breaks off.
     pub(super) async fn read(mut self) -> Result<Bytes, Status> {
         match timeout(TIMEOUT, Limited::new(&mut self.body, MAX_BYTES).collect()).await {
+            Ok(Ok(body)) if self.is_gzip => decompress(&body.to_bytes()),
             Ok(Ok(body)) => Ok(body.to_bytes()),
-            Ok(Err(error)) if error.is::<LengthLimitError>() => {
-                let why = format!("expected a body of at most {MAX_BYTES} bytes");
-                Err(refusal(Code::OutOfRange, "BODY_TOO_LARGE", why))
-            }
+            Ok(Err(error)) if error.is::<LengthLimitError>() => Err(too_large()),
             Ok(Err(error)) => Err(Status::from_error(error)),
             Err(_) => {
                 // What has not come by now is not waited for.
@@ -52,6 +55,25 @@ impl RequestBody {
             }
         }
     }
+}
+
+fn decompress(body: &[u8]) -> Result<Bytes, Status> {
+    let mut plain = Vec::new();
+    MultiGzDecoder::new(body).take(MAX_BYTES as u64 + 1).read_to_end(&mut plain).map_err(
+        |error| {
+            refusal(
+                Code::InvalidArgument,
+                "BAD_REQUEST",
+                format!("body: invalid gzip data: {error}"),
+            )
+        },
+    )?;
+    if plain.len() > MAX_BYTES { Err(too_large()) } else { Ok(plain.into()) }
+}
+
+fn too_large() -> Status {
+    let why = format!("expected a body of at most {MAX_BYTES} bytes");
+    refusal(Code::OutOfRange, "BODY_TOO_LARGE", why)
 }
 
 impl Drop for RequestBody {

@@ -45,6 +45,7 @@ mod losing;
 mod moving;
 mod needles;
 mod newer_rules;
+mod nginx;
 mod node;
 mod operators;
 mod outcomes;

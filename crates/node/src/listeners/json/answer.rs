@@ -5,7 +5,7 @@ use std::task::{Context, Poll, ready};
 
 use hyper::Response;
 use hyper::body::{Body as HttpBody, Bytes, Frame};
-use hyper::header::{CONTENT_TYPE, HeaderValue};
+use hyper::header::{CACHE_CONTROL, CONTENT_TYPE, HeaderValue};
 use tokio::time::{Instant, Sleep, sleep_until};
 use tokio_stream::Stream as _;
 use tonic::body::Body;
@@ -43,7 +43,13 @@ pub(super) async fn json_answer(mut answers: Streaming<Vec<u8>>) -> Result<Respo
 /// One line for each answer of a stream. If it fails, the last line says why.
 pub(super) fn json_lines(answers: Streaming<Vec<u8>>, deadline: Option<Instant>) -> Response<Body> {
     let deadline = deadline.map(|deadline| Box::pin(sleep_until(deadline)));
-    response(JSON_LINES, Body::new(JsonLines { answers: Some(answers), deadline }))
+    let mut response =
+        response(JSON_LINES, Body::new(JsonLines { answers: Some(answers), deadline }));
+    // Proxies otherwise hold lines back until a buffer is full, or to compress them.
+    let headers = response.headers_mut();
+    headers.insert("x-accel-buffering", HeaderValue::from_static("no"));
+    headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-store, no-transform"));
+    response
 }
 
 struct JsonLines {

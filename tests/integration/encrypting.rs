@@ -101,6 +101,14 @@ async fn backends_elsewhere_reach_the_api_over_tls() {
     std::fs::write(acme.path("api.crt"), "no certificate").expect("its home is ours");
     let done = look_up(&address, Some(&second), &token);
     assert!(done.status.success(), "{done:?}");
+    // A repair that keeps the modification times, as chown does, is noticed too.
+    let files = ["api.crt", "api.key"].map(|name| acme.path(name));
+    let times = files.each_ref().map(|file| file.metadata().and_then(|it| it.modified()));
+    install(acme, Authority::new(&second).certify_until(2040, &host));
+    for (file, time) in files.iter().zip(times) {
+        std::fs::File::open(file).and_then(|file| file.set_modified(time?)).expect("file exists");
+    }
+    assert_eq!(end().await.as_deref(), Some("2208988800"));
 }
 
 #[tokio::test]
@@ -121,6 +129,10 @@ async fn clients_may_need_a_certificate() {
     let token = create(acme, "loans", &["--role", "lookup"]);
     let refused = look_up(&format!("https://{listen}"), Some(&acme.path("ca.crt")), &token);
     assert_eq!(refused.status.code(), Some(4), "{refused:?}");
+    crate::eventually("the operator is warned", async || {
+        acme.log().find("rejected an API client").ok_or_else(|| acme.log())
+    })
+    .await;
 
     let trusted = std::fs::read(acme.path("ca.crt")).expect("it is there");
     let (certificate, key) = authority.certify("loans.example");

@@ -2,11 +2,12 @@
 //! restart.
 
 use std::io;
+use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 use std::pin::Pin;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::task::{Context, Poll, ready};
-use std::time::SystemTime;
+use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
 use interlock_record::Time;
@@ -18,7 +19,7 @@ use rustls::sign::CertifiedKey;
 use rustls::{RootCertStore, ServerConfig};
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::task::JoinSet;
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout};
 use tokio_rustls::TlsAcceptor;
 use tokio_rustls::server::TlsStream;
 use tokio_stream::Stream;
@@ -29,6 +30,8 @@ use crate::config::ApiTlsFiles;
 use crate::open_files::OpenFiles;
 use crate::transport::{ALPN, HANDSHAKE_TIMEOUT, MAX_HANDSHAKES};
 
+/// The shortest interval between warnings about client certificates.
+const WARNING_INTERVAL: Duration = Duration::from_secs(60);
 /// For clients without HTTP/2, which call the API in JSON.
 const HTTP_1_1: &[u8] = b"http/1.1";
 
@@ -75,39 +78,51 @@ pub(crate) struct ApiCertificate {
     certificate: PathBuf,
     key: PathBuf,
     provider: Arc<CryptoProvider>,
-    /// With the times at which the files were changed.
-    read: Mutex<(Times, Arc<CertifiedKey>)>,
+    loaded: Mutex<Loaded>,
 }
 
-type Times = [Option<SystemTime>; 2];
+#[derive(Debug)]
+struct Loaded {
+    certified: Arc<CertifiedKey>,
+    /// The files at the last attempt to read them.
+    versions: Versions,
+    /// Whether that attempt failed. Its cause can go away without a change to the files.
+    failed: bool,
+}
+
+/// The inode and its change time for both files. Copying tools can preserve the modification time.
+type Versions = [Option<(u64, i64, i64)>; 2];
 
 impl ApiCertificate {
     fn read(files: &ApiTlsFiles, provider: Arc<CryptoProvider>) -> anyhow::Result<Self> {
         let (certificate, key) = (files.certificate.clone(), files.key.clone());
-        let times = times(&certificate, &key);
-        let certified = certified(&certificate, &key, &provider)?;
-        Ok(Self { certificate, key, provider, read: Mutex::new((times, Arc::new(certified))) })
+        let versions = versions(&certificate, &key);
+        let certified = Arc::new(certified(&certificate, &key, &provider)?);
+        let loaded = Mutex::new(Loaded { certified, versions, failed: false });
+        Ok(Self { certificate, key, provider, loaded })
     }
 
     /// What clients are shown now.
     fn current(&self) -> Arc<CertifiedKey> {
-        let now = times(&self.certificate, &self.key);
-        let mut read = self.read.lock().unwrap_or_else(PoisonError::into_inner);
-        if now != read.0 {
-            // Half written files fail, and change once more.
-            read.0 = now;
-            match certified(&self.certificate, &self.key, &self.provider) {
+        let versions = versions(&self.certificate, &self.key);
+        let mut loaded = self.loaded.lock().unwrap_or_else(PoisonError::into_inner);
+        let changed = versions != loaded.versions;
+        if changed || loaded.failed {
+            let read = certified(&self.certificate, &self.key, &self.provider);
+            (loaded.versions, loaded.failed) = (versions, read.is_err());
+            match read {
                 Ok(certified) => {
                     tracing::info!("has read the API's certificate again");
-                    read.1 = Arc::new(certified);
+                    loaded.certified = Arc::new(certified);
                 }
-                Err(error) => {
+                Err(error) if changed => {
                     let error = format!("{error:#}");
                     tracing::warn!(error, "goes on with the API's last certificate");
                 }
+                Err(_) => {}
             }
         }
-        read.1.clone()
+        loaded.certified.clone()
     }
 
     /// From when on clients refuse it: the first end in its chain.
@@ -135,8 +150,9 @@ pub fn certificate_end(file: &Path) -> anyhow::Result<Time> {
     first_end(&chain).context("expected a certificate, got none")
 }
 
-fn times(certificate: &PathBuf, key: &PathBuf) -> Times {
-    [certificate, key].map(|file| std::fs::metadata(file).and_then(|found| found.modified()).ok())
+fn versions(certificate: &Path, key: &Path) -> Versions {
+    [certificate, key]
+        .map(|file| file.metadata().ok().map(|it| (it.ino(), it.ctime(), it.ctime_nsec())))
 }
 
 fn certified(
@@ -165,14 +181,39 @@ impl ResolvesServerCert for ApiCertificate {
 pub(super) struct TlsIncoming<I, S> {
     incoming: I,
     acceptor: TlsAcceptor,
-    handshakes: JoinSet<Option<TlsStream<S>>>,
+    handshakes: JoinSet<io::Result<TlsStream<S>>>,
     max_handshakes: usize,
+    next_warning: Instant,
 }
 
 impl<I, S: 'static> TlsIncoming<I, S> {
     pub(super) fn new(incoming: I, acceptor: TlsAcceptor) -> Self {
         let max_handshakes = OpenFiles::of_this_process().handshakes(MAX_HANDSHAKES);
-        Self { incoming, acceptor, handshakes: JoinSet::new(), max_handshakes }
+        Self {
+            incoming,
+            acceptor,
+            handshakes: JoinSet::new(),
+            max_handshakes,
+            next_warning: Instant::now(),
+        }
+    }
+
+    /// Warns of a rejected certificate, since the client is told little. Other failures are mostly probes.
+    fn log_failure(&mut self, error: &io::Error) {
+        let cause = error.get_ref().and_then(|cause| cause.downcast_ref::<rustls::Error>());
+        let is_rejected = matches!(
+            cause,
+            Some(rustls::Error::InvalidCertificate(_) | rustls::Error::NoCertificatesPresented)
+        );
+        if is_rejected && Instant::now() >= self.next_warning {
+            self.next_warning = Instant::now() + WARNING_INTERVAL;
+            tracing::warn!(
+                %error,
+                "rejected an API client: it needs a valid X.509 v3 certificate, issued by a CA in api.client_certificates (with OpenSSL, add extendedKeyUsage=clientAuth)"
+            );
+        } else {
+            tracing::debug!(%error, "a TLS handshake with the API failed");
+        }
     }
 }
 
@@ -187,8 +228,12 @@ where
         let this = &mut *self;
         loop {
             match this.handshakes.poll_join_next(cx) {
-                Poll::Ready(Some(Ok(Some(stream)))) => return Poll::Ready(Some(Ok(stream))),
-                Poll::Ready(Some(_)) => continue,
+                Poll::Ready(Some(Ok(Ok(stream)))) => return Poll::Ready(Some(Ok(stream))),
+                Poll::Ready(Some(Ok(Err(error)))) => {
+                    this.log_failure(&error);
+                    continue;
+                }
+                Poll::Ready(Some(Err(_))) => continue,
                 Poll::Ready(None) | Poll::Pending => {}
             }
             if this.handshakes.len() >= this.max_handshakes {
@@ -200,16 +245,7 @@ where
                 None => return Poll::Ready(None),
             };
             let handshake = this.acceptor.accept(stream);
-            this.handshakes.spawn(async move {
-                match timeout(HANDSHAKE_TIMEOUT, handshake).await {
-                    Ok(Ok(stream)) => Some(stream),
-                    Ok(Err(error)) => {
-                        tracing::debug!(%error, "a TLS handshake with the API failed");
-                        None
-                    }
-                    Err(_) => None,
-                }
-            });
+            this.handshakes.spawn(async move { timeout(HANDSHAKE_TIMEOUT, handshake).await? });
         }
     }
 }

@@ -1,7 +1,8 @@
 //! What the node tells systemd: here, whoever reads the socket that `NOTIFY_SOCKET` names.
 
 use std::io::{BufRead as _, BufReader, Read as _, Write as _};
-use std::os::unix::net::{UnixDatagram, UnixListener, UnixStream};
+use std::os::linux::net::SocketAddrExt as _;
+use std::os::unix::net::{SocketAddr, UnixDatagram, UnixListener, UnixStream};
 use std::path::PathBuf;
 use std::sync::atomic::AtomicBool;
 use std::sync::atomic::Ordering::Relaxed;
@@ -27,6 +28,10 @@ impl ServiceManager {
     fn start(consortium: &Consortium) -> Self {
         let socket = consortium.path("notify.sock");
         let reads = UnixDatagram::bind(&socket).expect("it is ours");
+        Self::read(socket, reads)
+    }
+
+    fn read(socket: PathBuf, reads: UnixDatagram) -> Self {
         let lines = Arc::new(Mutex::new(Vec::new()));
         let told = lines.clone();
         std::thread::spawn(move || {
@@ -58,6 +63,17 @@ impl ServiceManager {
         let socket = self.socket.display().to_string();
         node.start_told(&[&[("NOTIFY_SOCKET", socket.as_str())], more].concat());
     }
+}
+
+#[tokio::test]
+async fn an_abstract_socket_is_notified() {
+    let mut consortium = Consortium::found(&["acme"]);
+    let name = consortium.path("notify").display().to_string();
+    let address = SocketAddr::from_abstract_name(&name).expect("name is short");
+    let socket = UnixDatagram::bind_addr(&address).expect("name is unique");
+    let manager = ServiceManager::read(format!("@{name}").into(), socket);
+    manager.start_node(&mut consortium.nodes[0], &[]);
+    manager.hears("READY=1", 0).await;
 }
 
 #[tokio::test]

@@ -4,6 +4,10 @@
 //! The protocol is that of `sd_notify(3)`. Where `NOTIFY_SOCKET` is not in the environment, nobody is
 //! told anything.
 
+use std::io;
+#[cfg(target_os = "linux")]
+use std::os::linux::net::SocketAddrExt as _;
+use std::os::unix::net::{SocketAddr, UnixDatagram};
 use std::time::Duration;
 
 use sd_notify::NotifyState;
@@ -127,11 +131,22 @@ async fn tell(messages: Vec<Message>) {
             Message::KeepAlive => NotifyState::Watchdog,
             Message::Stopping => NotifyState::Stopping,
         });
-        sd_notify::notify(&states.collect::<Vec<_>>())
+        notify(&states.map(|state| state.to_string() + "\n").collect::<String>())
     };
     if let Ok(Err(error)) = run_blocking(send).await {
         tracing::warn!(%error, "cannot reach the service manager at NOTIFY_SOCKET");
     }
+}
+
+/// Sends one datagram. `sd_notify::notify` would take an abstract address (`@name`) for a path.
+fn notify(text: &str) -> io::Result<()> {
+    let Some(socket) = std::env::var_os(SOCKET) else { return Ok(()) };
+    let address = match socket.as_encoded_bytes() {
+        #[cfg(target_os = "linux")]
+        [b'@', name @ ..] => SocketAddr::from_abstract_name(name)?,
+        _ => SocketAddr::from_pathname(&socket)?,
+    };
+    UnixDatagram::unbound()?.send_to_addr(text.as_bytes(), &address).map(drop)
 }
 
 #[cfg(test)]

@@ -7,6 +7,7 @@ mod alerting;
 mod amending;
 mod applicants;
 mod applications;
+mod auditing;
 mod backing_up;
 mod bad_input;
 mod borrowers;

@@ -8,6 +8,9 @@ pub const MAX_BY_BYTES: usize = 64;
 /// The longest reason for an act, in bytes.
 pub const MAX_WHY_BYTES: usize = 512;
 
+/// The reason recorded when the caller gave none.
+const NO_REASON: &str = "(no reason given)";
+
 /// The author of an act, and the reason.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Person {
@@ -46,6 +49,22 @@ impl Person {
         check(by, MAX_BY_BYTES).map_err(|error| ("by", error))?;
         check(why, MAX_WHY_BYTES).map_err(|error| ("why", error))?;
         Ok(Self { by: by.to_owned(), why: why.to_owned(), uid })
+    }
+
+    /// The token or system user behind a request that names no person. An operator chose that name,
+    /// so it is not checked.
+    pub fn account(name: String, uid: Option<u32>) -> Self {
+        Self { by: name, why: NO_REASON.to_owned(), uid }
+    }
+
+    /// Restores a stored value.
+    pub(crate) const fn from_stored(by: String, why: String, uid: Option<u32>) -> Self {
+        Self { by, why, uid }
+    }
+
+    /// Whether the request gave a reason, as people do and backends do not.
+    pub fn gave_reason(&self) -> bool {
+        self.why != NO_REASON
     }
 
     /// Who.

@@ -86,6 +86,7 @@ use interlock_record::{Span, SubjectTag, Time, VerifiedHeader};
 
 use crate::ledger::rows::CountersRow;
 use crate::ledger::{Changes, Ledger, LedgerFault, MetaKey};
+use crate::local::{AuditEntry, append_audit};
 use accept::Feeds;
 use acts::{ActRequest, BrakeAnswerRequest};
 use clock::StepTime;
@@ -284,6 +285,10 @@ impl Replica {
             }
             Input::Destroyed(number) => erasure::destruction_done(number, work)?,
             Input::Retained(mark) => erasure::advance_mark(&mark, work)?,
+            Input::Audit { person, act, subject, detail } => {
+                let entry = AuditEntry { person: &person, act, subject, detail };
+                append_audit(&mut work.draft, work.now, entry)?;
+            }
             Input::BackedUp { backup, records } => {
                 work.events.push(JournalEvent::BackupMade { backup, records });
             }

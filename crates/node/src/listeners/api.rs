@@ -119,6 +119,7 @@ async fn routes(services: &Services, listeners: &mut JoinSet<()>) -> anyhow::Res
         .add_service(AccessServer::new(Tokens::new(
             services.access.clone(),
             services.clock.clone(),
+            services.writer.clone(),
         )))
         .add_service(health_service)
         .add_service(reflection().build_v1()?)

@@ -2,15 +2,17 @@
 
 use std::sync::Arc;
 
+use interlock_engine::local::Person;
 use interlock_wire::v1::Role;
 use interlock_wire::v1::access_server::Access as AccessApi;
 use interlock_wire::{Violations, refusal, time, v1};
 use tonic::{Code, Request, Response, Status};
 
-use super::{Reply, shutting_down};
-use crate::access::{Access, Caller, TokenError, TokenStore};
+use super::{Reply, person, shutting_down};
+use crate::access::{Access, Caller, TokenError, TokenStore, role_name};
 use crate::clock::Clock;
 use crate::threads::run_blocking;
+use crate::writer::WriterHandle;
 
 /// The longest name of a token, in bytes.
 const MAX_NAME_BYTES: usize = 32;
@@ -19,11 +21,31 @@ const MAX_NAME_BYTES: usize = 32;
 pub(crate) struct Tokens {
     access: Access,
     clock: Clock,
+    writer: WriterHandle,
 }
 
 impl Tokens {
-    pub(crate) const fn new(access: Access, clock: Clock) -> Self {
-        Self { access, clock }
+    pub(crate) const fn new(access: Access, clock: Clock, writer: WriterHandle) -> Self {
+        Self { access, clock, writer }
+    }
+
+    /// Changes the tokens and audits it, even if the caller disconnects in between.
+    async fn change<T: Send + 'static>(
+        &self,
+        person: Person,
+        act: &'static str,
+        detail: String,
+        change: impl FnOnce(&TokenStore) -> Result<T, TokenError> + Send + 'static,
+    ) -> Result<T, Status> {
+        let (store, writer) = (self.store()?, self.writer.clone());
+        let task = tokio::spawn(async move {
+            let result = run_blocking(move || change(&store)).await.map_err(|_| shutting_down())?;
+            if matches!(result, Ok(_) | Err(TokenError::MayReturn(_))) {
+                person::audit(&writer, person, act, None, detail).await?;
+            }
+            result.map_err(|error| refused(&error))
+        });
+        task.await.map_err(|_| shutting_down())?
     }
 
     fn store(&self) -> Result<Arc<TokenStore>, Status> {
@@ -49,7 +71,7 @@ impl AccessApi for Tokens {
         &self,
         call: Request<v1::CreateTokenRequest>,
     ) -> Reply<v1::CreateTokenResponse> {
-        Caller::require()?;
+        let person = person::origin(&call)?.account();
         let request = call.into_inner();
         let mut violations = Violations::default();
         let begins = |name: &str| name.starts_with(|first: char| first.is_ascii_alphanumeric());
@@ -81,10 +103,10 @@ impl AccessApi for Tokens {
             }
         };
         let expires_at = violations.finish(expires_at).map_err(|e| *e)?;
-        let store = self.store()?;
-        let made = run_blocking(move || store.create(&request, (now, expires_at))).await;
-        let made = made.map_err(|_| shutting_down())?;
-        let (token, text) = made.map_err(|error| refused(&error))?;
+        let roles: Vec<_> = request.roles().map(role_name).collect();
+        let detail = format!("{name}, roles {}", roles.join(","));
+        let create = move |store: &TokenStore| store.create(&request, (now, expires_at));
+        let (token, text) = self.change(person, "TOKEN_CREATED", detail, create).await?;
         tracing::info!(name = token.name, "made a token of the API");
         Ok(Response::new(v1::CreateTokenResponse { token: Some(token), text }))
     }
@@ -101,11 +123,11 @@ impl AccessApi for Tokens {
         &self,
         call: Request<v1::RevokeTokenRequest>,
     ) -> Reply<v1::RevokeTokenResponse> {
-        Caller::require()?;
+        let person = person::origin(&call)?.account();
         let name = call.into_inner().name;
-        let (store, revoked) = (self.store()?, name.clone());
-        let token = run_blocking(move || store.revoke(&revoked)).await;
-        let token = token.map_err(|_| shutting_down())?.map_err(|error| refused(&error))?;
+        let revoked = name.clone();
+        let revoke = move |store: &TokenStore| store.revoke(&revoked);
+        let token = self.change(person, "TOKEN_REVOKED", name.clone(), revoke).await?;
         tracing::info!(name, "revoked a token of the API");
         Ok(Response::new(v1::RevokeTokenResponse { token: Some(token) }))
     }

@@ -114,7 +114,7 @@ impl Activities for Services {
         let ground = super::disputes::ground(request.ground, &mut violations);
         let (borrower, kind) = violations.finish(borrower.zip(kind)).map_err(|e| *e)?;
         need_rules(resolver.rules)?;
-        let person = person::optional(&request.by, &request.why, &origin).map_err(|e| *e)?;
+        let person = Some(person::or_account(&request.by, &request.why, &origin)?);
         let (this, at) = (self.clone(), self.now());
         let disputes = read_store(move || {
             let borrower = this.expand(borrower)?;

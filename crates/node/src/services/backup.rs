@@ -12,8 +12,7 @@ use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Code, Request, Response, Status};
 
-use super::Services;
-use crate::access::Caller;
+use super::{Services, person};
 
 /// The size of the pieces of the file that are sent, in bytes.
 const PIECE_BYTES: usize = 128 * 1_024;
@@ -31,9 +30,11 @@ impl Backup for Services {
 
     async fn make_backup(
         &self,
-        _: Request<v1::MakeBackupRequest>,
+        call: Request<v1::MakeBackupRequest>,
     ) -> Result<Response<Self::MakeBackupStream>, Status> {
-        Caller::require()?;
+        // Audited first: a download that breaks off has disclosed data too.
+        let person = person::origin(&call)?.account();
+        person::audit(&self.writer, person, "BACKUP", None, "download started".to_owned()).await?;
         let (sender, pieces) = mpsc::channel(MAX_WAITING);
         let (this, runtime) = (self.clone(), Handle::current());
         tokio::task::spawn_blocking(move || this.make_backup_now(&sender, &runtime));

@@ -15,7 +15,7 @@ use interlock_wire::{Violations, charter_signature, refusal, timestamp, v1};
 use tokio_stream::Stream;
 use tonic::{Code, Request as Call, Response, Status};
 
-use super::{Reply, Services, decode_row, not_queued, read_store, requests};
+use super::{Reply, Services, decode_row, not_queued, person, read_store, requests};
 use crate::access::Caller;
 
 /// How many held records a listing has by default, and at most.
@@ -47,10 +47,11 @@ impl Governance for Services {
     }
 
     async fn release(&self, call: Call<v1::ReleaseRequest>) -> Reply<v1::PublishResponse> {
+        let person = person::origin(&call)?.account();
         let mut request = call.into_inner();
         let statement = requests::release(&request).map_err(|e| *e)?;
         let key = std::mem::take(&mut request.idempotency_key);
-        self.publish("Release", key, &request, vec![statement], None).await
+        self.publish("Release", key, &request, vec![statement], Some(person)).await
     }
 
     async fn list_held(&self, call: Call<v1::ListHeldRequest>) -> Reply<v1::ListHeldResponse> {
@@ -69,10 +70,11 @@ impl Governance for Services {
     }
 
     async fn erase(&self, call: Call<v1::EraseRequest>) -> Reply<v1::PublishResponse> {
+        let person = person::origin(&call)?.account();
         let mut request = call.into_inner();
         let statement = requests::erase(&request).map_err(|e| *e)?;
         let key = std::mem::take(&mut request.idempotency_key);
-        self.publish("Erase", key, &request, vec![statement], None).await
+        self.publish("Erase", key, &request, vec![statement], Some(person)).await
     }
 
     async fn list_voided_records(

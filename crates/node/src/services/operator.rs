@@ -15,7 +15,7 @@ use interlock_wire::{Violations, refusal, sentence_and_code, timestamp, v1};
 use tokio_stream::Stream;
 use tonic::{Code, Request, Response, Status};
 
-use super::{Cursor, Reply, Services, requests, responses, shutting_down};
+use super::{Cursor, Reply, Services, person, requests, responses, shutting_down};
 use crate::access::Caller;
 use crate::disk_space::DiskSpace;
 use crate::peers::admission::AccountView;
@@ -102,7 +102,7 @@ impl Operator for Services {
         &self,
         call: Request<v1::AcknowledgeLossRequest>,
     ) -> Reply<v1::AcknowledgeLossResponse> {
-        Caller::require()?;
+        let person = person::origin(&call)?.account();
         let reason = call.into_inner().reason.trim().to_owned();
         let mut violations = Violations::default();
         if reason.is_empty() || reason.len() > MAX_REASON_BYTES {
@@ -116,6 +116,14 @@ impl Operator for Services {
             refusal(Code::FailedPrecondition, "NO_LOSS", why)
         })?;
         tracing::warn!(reason, "an operator acknowledged that the store has lost commits");
+        person::audit(
+            &self.writer,
+            person,
+            "LOSS_ACKNOWLEDGED",
+            None,
+            reason.replace(char::is_control, " "),
+        )
+        .await?;
         let acknowledged = self.writer.commit(Input::AcknowledgeLoss(reason)).await;
         acknowledged.map_err(|_| shutting_down())?;
         Ok(Response::new(v1::AcknowledgeLossResponse { loss: Some(loss(&lost)) }))

@@ -1,18 +1,34 @@
 //! Who asks for something and why, for the audit log.
 
+use std::collections::BTreeMap;
+use std::sync::{Mutex, PoisonError};
+
 use interlock_engine::local::Person;
+use interlock_engine::replica::Input;
+use interlock_record::SubjectTag;
 use interlock_wire::Violations;
+use nix::unistd::User;
 use tonic::transport::server::UdsConnectInfo;
 use tonic::{Request, Status};
 
 use super::diagnostics::InvalidPerson;
+use super::shutting_down;
 use crate::access::Caller;
+use crate::writer::WriterHandle;
 
 /// Where a call came from.
 pub(super) struct Origin {
     caller: Caller,
     /// The system user id, if the call came through the Unix socket.
     uid: Option<u32>,
+}
+
+impl Origin {
+    /// The caller's token, or else its system user.
+    pub(super) fn account(&self) -> Person {
+        let name = self.caller.name().map(str::to_owned).or_else(|| self.uid.map(user_name));
+        Person::account(name.unwrap_or_else(|| "(anonymous)".to_owned()), self.uid)
+    }
 }
 
 /// The origin of the current call.
@@ -43,16 +59,34 @@ pub(super) fn required(
         .ok()
 }
 
-/// Who asks and why, if the request names them.
-pub(super) fn optional(
-    by: &str,
-    why: &str,
-    origin: &Origin,
-) -> Result<Option<Person>, Box<Status>> {
+/// Who asks and why, or the caller's account if the request says neither.
+pub(super) fn or_account(by: &str, why: &str, origin: &Origin) -> Result<Person, Status> {
     if by.is_empty() && why.is_empty() {
-        return Ok(None);
+        return Ok(origin.account());
     }
     let mut violations = Violations::default();
     let person = required(by, why, origin, &mut violations);
-    violations.finish(person).map(Some)
+    violations.finish(person).map_err(|e| *e)
+}
+
+/// Appends an audit entry for an action that publishes no statement, and waits until it is on disk.
+pub(super) async fn audit(
+    writer: &WriterHandle,
+    person: Person,
+    act: &'static str,
+    subject: Option<SubjectTag>,
+    detail: String,
+) -> Result<(), Status> {
+    writer.commit(Input::Audit { person, act, subject, detail }).await.map_err(|_| shutting_down())
+}
+
+/// A system user's name. It is cached because the user database may be remote; only the socket's
+/// owner and root can connect.
+fn user_name(uid: u32) -> String {
+    static NAMES: Mutex<BTreeMap<u32, String>> = Mutex::new(BTreeMap::new());
+    let look_up = || match User::from_uid(uid.into()) {
+        Ok(Some(user)) => user.name,
+        Ok(None) | Err(_) => format!("uid {uid}"),
+    };
+    NAMES.lock().unwrap_or_else(PoisonError::into_inner).entry(uid).or_insert_with(look_up).clone()
 }

@@ -66,7 +66,7 @@ impl Platform for Services {
         let origin = person::origin(&call)?;
         let mut request = call.into_inner();
         let statement = requests::withdraw(&request).map_err(|e| *e)?;
-        let person = person::optional(&request.by, &request.why, &origin).map_err(|e| *e)?;
+        let person = Some(person::or_account(&request.by, &request.why, &origin)?);
         let key = std::mem::take(&mut request.idempotency_key);
         self.publish("Withdraw", key, &request, vec![statement], person).await
     }
@@ -75,7 +75,7 @@ impl Platform for Services {
         let origin = person::origin(&call)?;
         let mut request = call.into_inner();
         let recall = requests::recall(&request).map_err(|e| *e)?;
-        let person = person::optional(&request.by, &request.why, &origin).map_err(|e| *e)?;
+        let person = Some(person::or_account(&request.by, &request.why, &origin)?);
         let key = std::mem::take(&mut request.idempotency_key);
         let this = self.clone();
         let statements = read_store(move || {
@@ -101,7 +101,7 @@ impl Platform for Services {
         let mut request = call.into_inner();
         let resolver = self.resolver(Names::of(None, request.borrower.as_ref())).await?;
         let (statement, borrower) = requests::dispute(&resolver, &mut request).map_err(|e| *e)?;
-        let person = person::optional(&request.by, &request.why, &origin).map_err(|e| *e)?;
+        let person = Some(person::or_account(&request.by, &request.why, &origin)?);
         let key = std::mem::take(&mut request.idempotency_key);
         let request = resolver.idempotency("OpenDispute", key, &request);
         let identifiers = match borrower {
@@ -120,7 +120,7 @@ impl Platform for Services {
         let origin = person::origin(&call)?;
         let mut request = call.into_inner();
         let statement = requests::resolve(&request).map_err(|e| *e)?;
-        let person = person::optional(&request.by, &request.why, &origin).map_err(|e| *e)?;
+        let person = Some(person::or_account(&request.by, &request.why, &origin)?);
         let key = std::mem::take(&mut request.idempotency_key);
         let response =
             self.publish("ResolveDispute", key, &request, vec![statement.clone()], person).await?;

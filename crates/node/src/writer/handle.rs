@@ -71,7 +71,7 @@ impl Command {
     /// an overload.
     fn is_by_person(&self) -> bool {
         match self {
-            Self::Publish(request, _) => request.person.is_some(),
+            Self::Publish(request, _) => request.person.as_ref().is_some_and(Person::gave_reason),
             Self::ApplyCharter(..) | Self::Act(..) | Self::AnswerBrake(..) => true,
             _ => false,
         }

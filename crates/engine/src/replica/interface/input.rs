@@ -153,6 +153,17 @@ pub enum Input {
     Destroyed(u64),
     /// A retention round over a feed of this node's member has ended.
     Retained(RetentionMark),
+    /// Appends an audit entry for an action that publishes no statement.
+    Audit {
+        /// Who and why.
+        person: Person,
+        /// The action's stable name.
+        act: &'static str,
+        /// The subject that it concerns.
+        subject: Option<SubjectTag>,
+        /// A short description.
+        detail: String,
+    },
     /// A backup was made.
     BackedUp {
         /// SHA-256 of its file.

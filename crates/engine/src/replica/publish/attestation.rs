@@ -35,7 +35,7 @@ impl Publisher {
         let target = target(statement);
         let subject = match target {
             Some(target) => subject_of(&work.draft, target)?,
-            None => None,
+            None => statement.subject(),
         };
         let act = statement.kind().to_ascii_uppercase();
         let detail = detail(statement);
@@ -98,6 +98,8 @@ fn detail(statement: &Statement) -> String {
         }
         Statement::Dispute(dispute) => format!("of {}", dispute.flag),
         Statement::Resolve(resolve) => format!("of {}, {}", resolve.flag, resolve.outcome),
+        Statement::Erase(erase) => format!("of {}, ground {}", erase.statement, erase.ground),
+        Statement::Release(release) => format!("of {} #{}", release.feed, release.sequence),
         other => other.kind().to_owned(),
     }
 }

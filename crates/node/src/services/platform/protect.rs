@@ -33,7 +33,7 @@ impl Services {
         let borrower =
             resolver.borrower("borrower", request.borrower.as_mut(), usage, &mut violations);
         let borrower = self.with_customer(violations.finish(borrower).map_err(|e| *e)?).await?;
-        let person = person::optional(&request.by, &request.why, origin).map_err(|e| *e)?;
+        let person = Some(person::or_account(&request.by, &request.why, origin)?);
         let drafts = if request.end {
             let this = self.clone();
             read_store(move || this.marker_withdrawals(&borrower)).await?

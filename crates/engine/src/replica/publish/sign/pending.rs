@@ -212,7 +212,7 @@ impl Publisher {
         let (mut callers_of_batch, mut attestations) = (Vec::new(), Vec::new());
         // These callers are gone: use tickets that no caller has.
         for (ticket, caller) in (0..u64::MAX).rev().zip(callers) {
-            attestations.extend(caller.attestation.and_then(|it| read_attestation(ticket, it)));
+            attestations.extend(caller.attestation.map(|it| read_attestation(ticket, it)));
             callers_of_batch.push(Caller {
                 ticket,
                 statements: usize::try_from(caller.statements).ok()?,
@@ -236,12 +236,12 @@ fn read_body(body: StoredBody) -> Option<Vec<SaltedStatement>> {
     body.statements.into_iter().map(salted).collect()
 }
 
-fn read_attestation(ticket: u64, kept: StoredAttestation) -> Option<Attestation> {
-    Some(Attestation {
+fn read_attestation(ticket: u64, kept: StoredAttestation) -> Attestation {
+    Attestation {
         ticket,
-        person: Person::new(&kept.by, &kept.why, kept.uid).ok()?,
+        person: Person::from_stored(kept.by, kept.why, kept.uid),
         act: kept.act,
         subject: SubjectTag::from_slice(&kept.subject),
         detail: kept.detail,
-    })
+    }
 }

@@ -56,7 +56,10 @@ pub use gossip::{
 };
 pub(crate) use heads::on_line;
 pub use heads::{frontier_digest, head_of, record_at};
-pub use index::{Ineligible, SubjectEvidence, disputes_resume_at, subject_evidence, subject_of};
+pub use index::{
+    Ineligible, SubjectEvidence, disputes_resume_at, event_names_lender, statement_names_lender,
+    subject_evidence, subject_of,
+};
 pub(crate) use index::{check_eligibility, disputes_counted_before};
 pub use interface::{
     BrakeAnswered, BrakeState, CharterClaim, CustomerDraft, CustomerIdentifier, CustomersChange,

@@ -1,7 +1,11 @@
 //! `WatchJournal`: every journal entry from a cursor on, without end, with its details in JSON.
 
+use std::sync::Arc;
+
+use interlock_engine::ledger::LedgerFault;
 use interlock_engine::replica::{
-    DecidedMeasure, EntryFilter, JournalEntry, JournalEvent, LocalEvent,
+    DecidedMeasure, EntryFilter, JournalEntry, JournalEvent, JournalPage, LocalEvent,
+    event_names_lender,
 };
 use interlock_wire::{Violations, timestamp, v1};
 use serde_json::{Value, json};
@@ -10,9 +14,9 @@ use tonic::Status;
 
 use super::super::Services;
 use super::super::journal_stream::{
-    Cursor, Heartbeat, JournalRange, MAX_WAITING, last_before, send_journal, stream,
+    Cursor, Heartbeat, JournalRange, MAX_WAITING, last_before, send_journal_pages, stream,
 };
-use super::super::requests;
+use super::super::{read_for_stream, requests};
 
 /// The messages for a client.
 ///
@@ -41,20 +45,43 @@ pub(super) async fn watch_journal(
     let range = JournalRange { after, entries, through: request.until_now.then_some(end) };
     let services = services.clone();
     Ok(stream(MAX_WAITING, async move |sender| {
-        let message = |entry: &JournalEntry| {
-            let kind = entry.event.name();
-            let is_wanted = kinds.is_empty() || kinds.contains(&kind);
-            is_wanted.then(|| v1::WatchJournalResponse {
-                cursor: Cursor::new(&services.store, entry.number).to_string(),
-                number: entry.number,
-                recorded_at: Some(timestamp(entry.recorded_at)),
-                kind,
-                detail: detail(&entry.event).to_string(),
+        let messages = |page: Arc<JournalPage>| {
+            let (services, kinds) = (services.clone(), kinds.clone());
+            read_for_stream(move || {
+                let is_wanted =
+                    |entry: &&JournalEntry| kinds.is_empty() || kinds.contains(&entry.event.name());
+                page.entries
+                    .iter()
+                    .filter(is_wanted)
+                    .map(|entry| message(&services, entry))
+                    .collect()
             })
         };
         let heartbeat = Heartbeat { verdict: services.readiness.verdict(), message: |_, _| None };
-        send_journal(&services, range, &sender, message, heartbeat).await
+        send_journal_pages(&services, range, &sender, messages, heartbeat).await
     }))
+}
+
+/// An entry without the names of other lenders where someone applied. Blocks.
+fn message(
+    services: &Services,
+    entry: &JournalEntry,
+) -> Result<v1::WatchJournalResponse, LedgerFault> {
+    let mut detail = detail(&entry.event);
+    if let JournalEvent::Statement { feed, .. } = &entry.event
+        && feed.member != services.me
+        && event_names_lender(&services.store, &entry.event)?
+    {
+        detail["feed"] = json!("");
+        detail["sequence"] = json!(0);
+    }
+    Ok(v1::WatchJournalResponse {
+        cursor: Cursor::new(&services.store, entry.number).to_string(),
+        number: entry.number,
+        recorded_at: Some(timestamp(entry.recorded_at)),
+        kind: entry.event.name(),
+        detail: detail.to_string(),
+    })
 }
 
 fn detail(event: &JournalEvent) -> Value {

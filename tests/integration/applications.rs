@@ -11,7 +11,7 @@ use crate::hostile::reason;
 use crate::node::Node;
 
 /// Three lenders within a day make a REVIEW; a notice delay of an hour shows that it is not waited for.
-fn policy() -> String {
+pub(crate) fn policy() -> String {
     let rule =
         "[[activity]]\nkind = \"APPLIED\"\nwithin = \"1d\"\nlenders = 3\nmeasure = \"REVIEW\"\n";
     POLICY.replacen("version = 1", "version = 2", 1) + rule
@@ -25,7 +25,7 @@ fn subject(tag: SubjectTag) -> v1::Subject {
     v1::Subject { by: Some(By::Tag(tag.0.to_vec())) }
 }
 
-async fn check(node: &Node, case: &str) -> v1::CheckApplicationResponse {
+pub(crate) async fn check(node: &Node, case: &str) -> v1::CheckApplicationResponse {
     let request = v1::CheckApplicationRequest {
         applicant: Some(v1::Applicant {
             identifiers: vec![subject(tag(1))],

@@ -39,6 +39,7 @@ mod joining;
 mod json;
 mod json_page;
 mod lateness;
+mod lender_names;
 mod lifecycle;
 mod loans;
 mod lookup_logging;

@@ -133,6 +133,7 @@ pub async fn run(
         recent_pages: Arc::default(),
         clock: clock.clone(),
         needs_notice: config.local.require_notice,
+        restrict_lender_names: config.api.restrict_lender_names,
         started_at: clock.now(),
         time_zone: config.time_zone()?,
         borrower_contact: config.borrower_contact.as_deref().map(Into::into),

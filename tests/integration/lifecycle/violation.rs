@@ -19,6 +19,7 @@ pub(super) enum Check {
     Call,
     /// The outcome of a write.
     Answer,
+    Audit,
     Lookup,
     Application,
     Counts,

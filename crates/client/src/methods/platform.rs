@@ -79,9 +79,18 @@ impl Client {
         &self,
         request: v1::ExportDecisionRequest,
     ) -> Result<Vec<u8>, Error> {
+        let needs_audit = [&request.purpose, &request.consent, &request.by, &request.why]
+            .iter()
+            .any(|text| !text.is_empty());
         let mut chunks = self.call(&request).await?;
         let mut bytes = Vec::new();
         while let Some(message) = chunks.message().await.map_err(|status| self.error(&status))? {
+            if needs_audit && !message.audited {
+                return Err(Error::Unsupported {
+                    address: self.address().clone(),
+                    feature: "audited exports",
+                });
+            }
             bytes.extend(message.chunk);
             if bytes.len() > MAX_BUNDLE_BYTES {
                 let what = "the node's file is larger than any bundle";

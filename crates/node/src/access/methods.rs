@@ -68,7 +68,7 @@ const METHODS: &[(&str, Callers)] = &[
     ("/interlock.v1.Review/AnswerBrake", Callers::Roles(&[Role::Review])),
     ("/interlock.v1.Review/ListLookups", Callers::Roles(&[Role::Review])),
     ("/interlock.v1.Backup/MakeBackup", Callers::Roles(&[Role::Operate])),
-    ("/interlock.v1.Proof/ExportDecision", Callers::Roles(&[Role::Review])),
+    ("/interlock.v1.Proof/ExportDecision", Callers::Roles(&[Role::Review, Role::Disclose])),
     ("/interlock.v1.Proof/ReplayLog", Callers::Roles(&[Role::Operate])),
     ("/interlock.v1.Stepping/Step", Callers::Roles(&[Role::Operate])),
     // Whoever has a role could give himself all others.

@@ -51,6 +51,40 @@ struct TokenFile {
     token: Vec<TokenRow>,
 }
 
+/// Programs that predate this role refuse to start if `roles` contains it. It is stored in a comment
+/// line instead, so that after a rollback the token merely loses it.
+const DISCLOSE: &str = "DISCLOSE";
+
+impl TokenRow {
+    fn disclose_line(&self) -> String {
+        format!("#:grant {DISCLOSE} {} {}", self.name, self.id)
+    }
+}
+
+impl TokenFile {
+    fn parse(text: &str) -> anyhow::Result<Self> {
+        let mut file: Self = toml::from_str(text)?;
+        for row in &mut file.token {
+            let grant = row.disclose_line();
+            if text.lines().any(|line| line == grant) {
+                row.roles.push(DISCLOSE.to_owned());
+            }
+        }
+        Ok(file)
+    }
+
+    fn into_text(mut self) -> anyhow::Result<String> {
+        let mut text = HEADER.to_owned();
+        for row in &mut self.token {
+            if row.roles.iter().any(|role| role == DISCLOSE) {
+                row.roles.retain(|role| role != DISCLOSE);
+                text = text + &row.disclose_line() + "\n";
+            }
+        }
+        Ok(text + &toml::to_string(&self)?)
+    }
+}
+
 /// A token that holds.
 #[derive(Debug)]
 pub(crate) struct Token {
@@ -155,7 +189,7 @@ impl TokenStore {
         let content = match std::fs::read_to_string(file) {
             Ok(text) => {
                 owner_only(file).with_context(wrong)?;
-                toml::from_str::<TokenFile>(&text).with_context(wrong)?
+                TokenFile::parse(&text).with_context(wrong)?
             }
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => {
                 TokenFile { version: VERSION, token: Vec::new() }
@@ -249,8 +283,7 @@ impl TokenStore {
 
     /// Replaces the file as a whole.
     fn write(&self, token: Vec<TokenRow>) -> anyhow::Result<()> {
-        let content = TokenFile { version: VERSION, token };
-        let text = format!("{HEADER}{}", toml::to_string(&content)?);
+        let text = TokenFile { version: VERSION, token }.into_text()?;
         let mut new = self.file.clone().into_os_string();
         new.push(".new");
         let write = || {

@@ -27,6 +27,9 @@ pub struct ApiConfig {
     /// The file of the tokens with which others than the node's own system user may call it. Default: whoever
     /// reaches it may call all of it.
     pub tokens: Option<PathBuf>,
+    /// Whether proofs that name lenders need the role `disclose`, rather than `review`.
+    #[serde(default)]
+    pub restrict_lender_names: bool,
     /// The chain of certificates with which `listen` speaks TLS, in PEM.
     pub certificate: Option<PathBuf>,
     /// The key of the first of them, in PEM.

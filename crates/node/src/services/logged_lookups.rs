@@ -31,25 +31,7 @@ impl Services {
         texts: (String, String),
         people: &[Applicant],
     ) -> Result<PendingLookup, Status> {
-        if self.lookup_log.is_on() {
-            let mut violations = Violations::default();
-            let (purpose, consent) = &texts;
-            self.check(
-                "purpose",
-                purpose,
-                (RequiredField::Purpose, MAX_PURPOSE_BYTES),
-                &mut violations,
-            );
-            self.check(
-                "consent",
-                consent,
-                (RequiredField::Consent, MAX_CONSENT_BYTES),
-                &mut violations,
-            );
-            requests::free_text("purpose".into(), purpose, &mut violations);
-            resolver.check_text("consent", consent, &mut violations);
-            violations.finish(Some(())).map_err(|e| *e)?;
-        }
+        self.check_lookup_texts(resolver, &texts, self.lookup_log.required())?;
         let subjects = people.iter().flat_map(|person| &person.entries).map(|entry| entry.tag);
         self.lookup_log.begin(&Caller::require()?, texts, subjects)
     }
@@ -62,19 +44,31 @@ impl Services {
         self.lookup_log.begin(&Caller::require()?, Default::default(), once(Some(subject)))
     }
 
-    fn check(
+    /// Validates a purpose and a consent reference, if look-ups are logged.
+    pub(super) fn check_lookup_texts(
         &self,
-        field: &str,
-        text: &str,
-        (required, most): (RequiredField, usize),
-        violations: &mut Violations,
-    ) {
-        if text.is_empty() && self.lookup_log.required().contains(&required) {
-            violations.add(field, "required, since this node logs who is looked up and why");
+        resolver: &Resolver,
+        (purpose, consent): &(String, String),
+        required: &[RequiredField],
+    ) -> Result<(), Status> {
+        if !self.lookup_log.is_on() {
+            return Ok(());
         }
-        if text.len() > most {
-            violations.add(field, format!("expected at most {most} bytes, got {}", text.len()));
+        let mut violations = Violations::default();
+        for (field, text, kind, most) in [
+            ("purpose", purpose, RequiredField::Purpose, MAX_PURPOSE_BYTES),
+            ("consent", consent, RequiredField::Consent, MAX_CONSENT_BYTES),
+        ] {
+            if text.is_empty() && required.contains(&kind) {
+                violations.add(field, "required, since this node logs who is looked up and why");
+            }
+            if text.len() > most {
+                violations.add(field, format!("expected at most {most} bytes, got {}", text.len()));
+            }
         }
+        requests::free_text("purpose".into(), purpose, &mut violations);
+        resolver.check_text("consent", consent, &mut violations);
+        violations.finish(Some(())).map_err(|e| *e)
     }
 
     /// The look-ups of the log that a request asks for.

@@ -101,6 +101,8 @@ pub struct Services {
     pub clock: Clock,
     /// Whether this member's flags need the reference of a notice to the borrower.
     pub needs_notice: bool,
+    /// Whether proofs that name lenders need the role `disclose`.
+    pub restrict_lender_names: bool,
     /// When the node started.
     pub started_at: Time,
     /// The time zone of the dates that borrowers are told.

@@ -7,6 +7,7 @@ use interlock_engine::local::Person;
 use interlock_engine::replica::Input;
 use interlock_record::SubjectTag;
 use interlock_wire::Violations;
+use interlock_wire::v1::Role;
 use nix::unistd::User;
 use tonic::transport::server::UdsConnectInfo;
 use tonic::{Request, Status};
@@ -24,6 +25,11 @@ pub(super) struct Origin {
 }
 
 impl Origin {
+    /// Whether the caller has a token with this role, or needs none because it is on the Unix socket.
+    pub(super) fn has_role(&self, role: Role) -> bool {
+        self.caller.token().map_or(self.uid.is_some(), |token| token.has_any(&[role]))
+    }
+
     /// The caller's token, or else its system user.
     pub(super) fn account(&self) -> Person {
         let name = self.caller.name().map(str::to_owned).or_else(|| self.uid.map(user_name));

@@ -1,20 +1,22 @@
 //! The service for proofs of decisions: bundles for auditors, and a replay of the log.
 
+use std::iter::once;
 use std::pin::Pin;
 
 use interlock_engine::charter::Charter;
 use interlock_engine::ledger::rows::JournalRow;
 use interlock_engine::ledger::{Column, Ledger as _, LedgerFault, number_key};
-use interlock_engine::proof::{Difference, ExportError, Wanted, export, recompute};
-use interlock_engine::replica::subject_evidence;
+use interlock_engine::proof::{Difference, ExportError, Wanted, export, recompute, verify};
+use interlock_engine::replica::statement_names_lender;
 use interlock_record::SubjectTag;
 use interlock_wire::v1::proof_server::Proof;
 use interlock_wire::{Violations, refusal, sentence_and_code, v1};
 use tokio_stream::Stream;
 use tonic::{Code, Request as Call, Response, Status};
 
-use super::borrower::{Borrower, Timing, Usage};
-use super::{Reply, Services, decode_row, read_store};
+use super::borrower::{Borrower, Names, Timing, Usage};
+use super::{Reply, Services, decode_row, person, read_store};
+use crate::access::Caller;
 
 /// How much of a file goes into one message.
 const CHUNK_BYTES: usize = 64 * 1024;
@@ -30,25 +32,51 @@ impl Proof for Services {
         &self,
         call: Call<v1::ExportDecisionRequest>,
     ) -> Reply<Self::ExportDecisionStream> {
+        let origin = person::origin(&call)?;
         let mut request = call.into_inner();
+        if request.names_lenders
+            && self.restrict_lender_names
+            && !origin.has_role(v1::Role::Disclose)
+        {
+            let why = "a proof that names lenders needs a token with the role disclose, because api.restrict_lender_names is set";
+            return Err(refusal(Code::PermissionDenied, "MISSING_ROLE", why));
+        }
+        let person = person::or_account(&request.by, &request.why, &origin)?;
+        let resolver =
+            self.resolver(Names::of(request.subject.as_ref(), request.borrower.as_ref())).await?;
         let mut violations = Violations::default();
         let fields = (request.subject.as_mut(), request.borrower.as_mut());
-        let borrower = self.resolve(fields, Usage::Read, &mut violations).await?;
+        let borrower = resolver.either("", fields, Usage::Read, &mut violations);
         let borrower = violations.finish(borrower).map_err(|e| *e)?;
+        let texts = (request.purpose, request.consent);
+        // Other proofs are logged like explanations, which need neither text.
+        let required = if request.names_lenders { self.lookup_log.required() } else { &[] };
+        self.check_lookup_texts(&resolver, &texts, required)?;
         let this = self.clone();
-        let subject = read_store(move || this.tag_to_prove(&borrower, request.event)).await?;
-        if !request.names_lenders {
-            self.refuse_to_name_lenders(subject).await?;
-        }
+        let (subject, apply) =
+            read_store(move || this.tag_to_prove(&borrower, request.event)).await?;
+        let logged = self.lookup_log.begin(&Caller::require()?, texts, once(Some(subject)))?;
         let this = self.clone();
-        let made = read_store(move || match this.bundle(subject, request.event) {
-            Err(ExportError::Ledger(fault)) => Err(fault),
-            made => Ok(made),
+        let made = read_store(move || {
+            match this
+                .bundle(subject, request.event)
+                .and_then(|file| Ok((this.names_lenders(&file)?, file)))
+            {
+                Err(ExportError::Ledger(fault)) => Err(fault),
+                made => Ok(made),
+            }
         });
-        let file = made.await?.map_err(|error| refused(&error))?;
+        let (names_lenders, file) = made.await?.map_err(|error| refused(&error))?;
+        if names_lenders && !request.names_lenders {
+            let why = "the file names the lenders at which this person has applied or has loans: ask for it with names_lenders (--names-lenders) if whoever gets it may know";
+            return Err(refusal(Code::FailedPrecondition, "NAMES_LENDERS", why));
+        }
+        let detail = if names_lenders { "proof that names lenders" } else { "proof" };
+        person::audit(&self.writer, person, "EXPORT", Some(subject), detail.to_owned()).await?;
+        logged.answered(self.now(), once(apply));
         let chunks: Vec<_> = file
             .chunks(CHUNK_BYTES)
-            .map(|chunk| Ok(v1::ExportDecisionResponse { chunk: chunk.to_vec() }))
+            .map(|chunk| Ok(v1::ExportDecisionResponse { chunk: chunk.to_vec(), audited: true }))
             .collect();
         Ok(Response::new(Box::pin(tokio_stream::iter(chunks))))
     }
@@ -74,29 +102,34 @@ fn difference(difference: &Difference) -> v1::Difference {
 }
 
 impl Services {
-    /// The borrower's tag that a journal entry is about, or else the deciding tag.
-    fn tag_to_prove(&self, borrower: &Borrower, event: u64) -> Result<SubjectTag, LedgerFault> {
+    /// The borrower's tag that a journal entry is about, or else the deciding tag; and the measure to apply.
+    fn tag_to_prove(
+        &self,
+        borrower: &Borrower,
+        event: u64,
+    ) -> Result<(SubjectTag, i32), LedgerFault> {
         let profile = self.profile(borrower)?;
         let entry = self.store.get(Column::Journal, &number_key(event))?;
         let entry = entry.map(|bytes| decode_row::<JournalRow>(&bytes)).transpose()?;
         let of_entry = entry.and_then(|entry| SubjectTag::from_slice(&entry.subject));
-        if let Some(tag) = of_entry.filter(|tag| profile.subjects().contains(tag)) {
-            return Ok(tag);
-        }
         let evidence = self.evidence(&profile)?;
-        Ok(self.decide(borrower, &profile, Timing::InForce, self.now()).overall(&evidence).0)
+        let (deciding, decision) =
+            self.decide(borrower, &profile, Timing::InForce, self.now()).overall(&evidence);
+        Ok((
+            of_entry.filter(|tag| profile.subjects().contains(tag)).unwrap_or(deciding),
+            decision.apply,
+        ))
     }
 
-    /// Refuses a file that would say at which lenders somebody has applied or has loans.
-    async fn refuse_to_name_lenders(&self, subject: SubjectTag) -> Result<(), Status> {
-        let this = self.clone();
-        let known =
-            read_store(move || subject_evidence(&this.store, &this.charters.now(), subject));
-        if known.await?.evidence.activities.is_empty() {
-            return Ok(());
+    /// Whether a bundle shows where someone has applied or has loans. It also holds statements that do
+    /// not count, so the subject's evidence cannot tell.
+    fn names_lenders(&self, bundle: &[u8]) -> Result<bool, ExportError> {
+        for shown in verify(bundle, None)?.statements {
+            if statement_names_lender(&self.store, &shown.statement)? {
+                return Ok(true);
+            }
         }
-        let why = "the file names the lenders at which this person has applied or has loans: ask for it with names_lenders (--names-lenders) if whoever gets it may know";
-        Err(refusal(Code::FailedPrecondition, "NAMES_LENDERS", why))
+        Ok(false)
     }
 
     fn bundle(&self, subject: SubjectTag, event: u64) -> Result<Vec<u8>, ExportError> {

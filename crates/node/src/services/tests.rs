@@ -82,6 +82,7 @@ impl StoppedNode {
             views: Arc::default(),
             recent_pages: Arc::default(),
             needs_notice: false,
+            restrict_lender_names: false,
             started_at: clock.now(),
             time_zone: jiff::tz::TimeZone::UTC,
             borrower_contact: None,

@@ -1,5 +1,6 @@
 //! Runs a history on a cluster and on the model, and compares them after every operation.
 
+mod audit;
 mod books;
 mod loans;
 mod notice;
@@ -92,6 +93,7 @@ impl Driver<'_> {
         }
         self.cluster.step(self.model.now, &[]).await?;
         let answer = self.perform().await?;
+        self.check_audit(answer).await?;
         if answer != expected {
             let detail = format!("the answer means {answer:?}, expected {expected:?}");
             self.fail(Property::AnswersAreTrue, Check::Answer, detail);

@@ -43,6 +43,8 @@ enum Role {
     Operate,
     /// Check applications, and record applications and loans.
     Apply,
+    /// Export proofs that name the lenders where a person has applied.
+    Disclose,
 }
 
 impl From<Role> for v1::Role {
@@ -56,6 +58,7 @@ impl From<Role> for v1::Role {
             Role::Govern => Self::Govern,
             Role::Operate => Self::Operate,
             Role::Apply => Self::Apply,
+            Role::Disclose => Self::Disclose,
         }
     }
 }

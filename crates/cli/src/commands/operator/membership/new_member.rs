@@ -195,6 +195,7 @@ impl NewMember {
             text.set_path("", key, &files.relative(&path));
         }
         text.set_path("api", "socket", &files.relative(&files.socket));
+        text.set("api", "restrict_lender_names", true);
         if files.is_service {
             // Only the service's user can use its socket: others call the address, with a token.
             text.set("api", "listen", API_ADDRESS);

@@ -86,6 +86,7 @@ pub(super) async fn token(home: &Home) -> anyhow::Result<String> {
         v1::Role::Govern,
         v1::Role::Operate,
         v1::Role::Apply,
+        v1::Role::Disclose,
     ];
     let request = v1::CreateTokenRequest {
         name: TOKEN_NAME.to_owned(),

@@ -11,7 +11,7 @@ use interlock_engine::proof::verify;
 use interlock_wire::v1;
 use serde::Serialize;
 
-use crate::client::{BorrowerArgs, NodeArgs};
+use crate::client::{BorrowerArgs, NodeArgs, OptionalPersonArgs, PurposeArgs};
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
 use crate::view::short;
@@ -31,13 +31,17 @@ pub(crate) struct Export {
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
     event: Option<u64>,
     /// Export even if the proof names the lenders where the person has applied or has loans, which
-    /// the API does not otherwise reveal.
+    /// the API does not otherwise reveal. A token may need the role `disclose`.
     #[arg(long)]
     names_lenders: bool,
     /// Output file, which must not exist; - writes to stdout. Default: decision-TAG.proof or
     /// decision-TAG-N.proof, where TAG is the start of the subject's tag.
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
+    #[command(flatten)]
+    purpose: PurposeArgs,
+    #[command(flatten)]
+    person: OptionalPersonArgs,
     #[command(flatten)]
     node: NodeArgs,
 }
@@ -54,11 +58,16 @@ struct Exported {
 impl Export {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let (subject, borrower) = self.subject.fields()?;
+        let (by, why) = self.person.into_fields();
         let request = v1::ExportDecisionRequest {
             subject,
             borrower,
             event: self.event.unwrap_or(0),
             names_lenders: self.names_lenders,
+            purpose: self.purpose.purpose,
+            consent: self.purpose.consent,
+            by,
+            why,
         };
         let node = self.node.connect().await?;
         let bytes = node.export_decision(request).await?;

@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
 use clap::Args;
+use interlock_node::custody::SecretAccess;
 use interlock_node::custody::key_file::{EncryptedKey, KdfCost, KeyFile};
 use interlock_node::custody::passphrase::{PassphraseConfig, PassphraseSource};
 use interlock_record::{hex, unhex};
@@ -33,6 +34,9 @@ pub(crate) struct PassphraseArgs {
     /// The environment variable containing the key's passphrase.
     #[arg(long, value_name = "NAME")]
     passphrase_env: Option<String>,
+    /// Accept key and passphrase files that their group can read, such as mode 0440.
+    #[arg(long)]
+    allow_group_secrets: bool,
 }
 
 /// The seed of a key file, encrypted or not.
@@ -40,12 +44,14 @@ pub(crate) struct PassphraseArgs {
 /// # Errors
 /// When the file or the passphrase is not what it should be.
 pub(crate) fn read_seed(path: &Path, passphrase: &PassphraseArgs) -> anyhow::Result<Secret> {
-    let read = || match KeyFile::read(path)? {
+    let access =
+        if passphrase.allow_group_secrets { SecretAccess::GroupRead } else { SecretAccess::Owner };
+    let read = || match KeyFile::read_with(path, access)? {
         KeyFile::Plain(seed) => Ok(seed),
         KeyFile::Encrypted(key) => {
-            let PassphraseArgs { passphrase_file: file, passphrase_env: env } = passphrase;
+            let PassphraseArgs { passphrase_file: file, passphrase_env: env, .. } = passphrase;
             let config = PassphraseConfig { file: file.clone(), env: env.clone() };
-            let passphrase = PassphraseSource::try_from(config)?.get()?;
+            let passphrase = PassphraseSource::try_from(config)?.get_with(access)?;
             key.open(&passphrase).with_context(|| path.display().to_string())
         }
     };

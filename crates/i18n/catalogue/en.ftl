@@ -546,6 +546,7 @@ doctor_config_missing_why = there is no node to check
 doctor_config_missing_fix = pass the node's node.toml with --config, or create a node: interlock init
 doctor_secret_mode = others may read { $files }
 doctor_secret_mode_why = the node will not start, and anyone who has read a key can use it
+doctor_secret_group_why = the node will not start; if the group is trusted, as in a container, set allow_group_secrets = true instead of changing the mode
 doctor_config_valid = { $config }: settings, charter and keys are consistent
 doctor_charter_missing = the charter file is missing
 doctor_charter_missing_fix =

@@ -523,6 +523,7 @@ doctor_config_missing_why = 因此没有可检查的节点
 doctor_config_missing_fix = 用 --config 指定节点的 node.toml，或新建节点：interlock init
 doctor_secret_mode = 其他用户可以读取 { $files }
 doctor_secret_mode_why = 节点不会启动；读过密钥的人都可以使用它
+doctor_secret_group_why = 节点不会启动；如果文件所属的组可信（例如在容器中），可以设置 allow_group_secrets = true，不必修改权限
 doctor_config_valid = { $config }：配置、章程和密钥相符
 doctor_charter_missing = 缺少章程文件
 doctor_charter_missing_fix =

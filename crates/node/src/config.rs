@@ -70,6 +70,9 @@ pub struct Config {
     /// hold identifiers and keys.
     #[serde(default)]
     pub allow_core_dumps: bool,
+    /// Whether secret files may be readable by their group, as containers mount them.
+    #[serde(default)]
+    pub allow_group_secrets: bool,
     /// Where it listens for other members, `host:port`. Default: the charter's address.
     #[serde(default, deserialize_with = "address::host_and_port")]
     pub listen: Option<String>,
@@ -107,9 +110,12 @@ pub enum PepperFiles {
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct MetricsConfig {
-    /// A loopback address, since there is no access control.
+    /// A loopback address, unless `allow_remote` is set.
     #[serde(deserialize_with = "address::ip_and_port")]
     pub listen: SocketAddr,
+    /// Whether `listen` may be any address, although there is no access control.
+    #[serde(default)]
+    pub allow_remote: bool,
 }
 
 /// The file that remembers which record was signed last.
@@ -219,11 +225,11 @@ impl Config {
             keys.display()
         );
         self.lookups.as_ref().map_or(Ok(()), |lookups| lookups.check(data))?;
-        if let Some(MetricsConfig { listen }) = self.metrics
+        if let Some(MetricsConfig { listen, allow_remote: false }) = self.metrics
             && !listen.ip().is_loopback()
         {
             bail!(
-                "metrics.listen: expected a loopback address such as 127.0.0.1:9100, got {listen}: there is no access control"
+                "metrics.listen: expected a loopback address such as 127.0.0.1:9100, got {listen}: there is no access control; set metrics.allow_remote if the network is trusted"
             );
         }
         Ok(())

@@ -116,7 +116,7 @@ pub async fn run(
         readiness: Readiness::new(feed, &writer, &charter_watch, &disk, &peppers, &clock),
         me: feed.member,
         feed,
-        access: Access::open(config.api.tokens.as_deref())?,
+        access: Access::open(config.tokens_file())?,
         charters: charter_watch,
         peppers,
         placeholders: Arc::new(placeholders),
@@ -306,6 +306,9 @@ fn open_stores(
     clock: &Clock,
 ) -> anyhow::Result<(Store, LastCommitFile, ContentKeys)> {
     let path = config.content_keys();
+    if config.allow_group_secrets && config.state_access().check(&path).is_ok() {
+        interlock_store::protect(&path)?;
+    }
     let open = || ContentKeys::open(&path);
     std::thread::scope(|scope| {
         let content_keys = path.exists().then(|| scope.spawn(open));

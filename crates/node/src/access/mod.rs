@@ -19,6 +19,8 @@ use interlock_wire::v1::Role;
 use interlock_wire::{refusal, refusal_for_now};
 use tonic::{Code, Status};
 
+use crate::custody::SecretAccess;
+
 pub(crate) use call_body::CallBody;
 pub(crate) use caller::Caller;
 pub(crate) use counts::{CallCounts, CountedCall};
@@ -52,8 +54,9 @@ impl Access {
     ///
     /// # Errors
     /// When the file cannot be read.
-    pub(crate) fn open(file: Option<&Path>) -> anyhow::Result<Self> {
-        let tokens = file.map(TokenStore::open).transpose()?.map(Arc::new);
+    pub(crate) fn open(file: Option<(&Path, SecretAccess)>) -> anyhow::Result<Self> {
+        let tokens =
+            file.map(|(file, access)| TokenStore::open(file, access)).transpose()?.map(Arc::new);
         Ok(Self { tokens, counts: Arc::default() })
     }
 

@@ -18,7 +18,11 @@ fn only_an_open_api_has_anonymous_callers() {
     assert!(matches!(admit(&open, LOOKUP, TCP), Ok(Caller::Anonymous)));
 
     let directory = tempfile::tempdir().expect("a temporary directory");
-    let access = Access::open(Some(&directory.path().join("tokens.toml"))).expect("no tokens yet");
+    let access = Access::open(Some((
+        &directory.path().join("tokens.toml"),
+        crate::custody::SecretAccess::Owner,
+    )))
+    .expect("no tokens yet");
     assert!(matches!(admit(&access, LOOKUP, TCP), Err(Code::Unauthenticated)));
     assert!(matches!(admit(&access, LOOKUP, SOCKET), Ok(Caller::Owner)));
     assert!(matches!(admit(&access, HEALTH, TCP), Ok(Caller::Guest)));

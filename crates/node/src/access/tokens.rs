@@ -17,7 +17,7 @@ use tokio::sync::watch;
 
 use super::rate::Rate;
 use crate::clock::random;
-use crate::custody::{owner_only, sync_parent};
+use crate::custody::{SecretAccess, sync_parent};
 
 /// How the text of a token begins, so that people and scanners know what they found.
 const PREFIX: &str = "ilk_";
@@ -184,11 +184,11 @@ impl TokenStore {
     ///
     /// # Errors
     /// When it cannot be read, or is none of this version.
-    pub(crate) fn open(file: &Path) -> anyhow::Result<Self> {
+    pub(crate) fn open(file: &Path, access: SecretAccess) -> anyhow::Result<Self> {
         let wrong = || format!("the tokens in {}", file.display());
         let content = match std::fs::read_to_string(file) {
             Ok(text) => {
-                owner_only(file).with_context(wrong)?;
+                access.check(file).with_context(wrong)?;
                 TokenFile::parse(&text).with_context(wrong)?
             }
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => {
@@ -316,7 +316,7 @@ mod tests {
     fn tokens_outlast_the_process_and_their_text_is_nowhere() {
         let directory = tempfile::tempdir().expect("a directory");
         let file = directory.path().join("tokens.toml");
-        let store = TokenStore::open(&file).expect("there is none yet");
+        let store = TokenStore::open(&file, SecretAccess::Owner).expect("there is none yet");
         let now = Time::from_micros(1_000_000).expect("a time");
         let (shown, text) = store.create(&asked("loans"), (now, Some(now))).expect("a new name");
         assert!(matches!(
@@ -324,7 +324,7 @@ mod tests {
             Err(TokenError::NameTaken(_))
         ));
         assert!(!std::fs::read_to_string(&file).expect("it is there").contains(&text));
-        let again = TokenStore::open(&file).expect("it was written");
+        let again = TokenStore::open(&file, SecretAccess::Owner).expect("it was written");
         assert_eq!(again.list(), [shown]);
         let token = again.find(&text).expect("it holds");
         assert!(token.has_any(&[Role::Flag, Role::Govern]) && !token.has_any(&[Role::Govern]));
@@ -336,13 +336,17 @@ mod tests {
         again.revoke("loans").expect("it is there");
         assert!(again.find(&text).is_none());
         assert!(matches!(again.revoke("loans"), Err(TokenError::Unknown(_))));
-        assert_eq!(TokenStore::open(&file).expect("it was written").list(), []);
+        assert_eq!(
+            TokenStore::open(&file, SecretAccess::Owner).expect("it was written").list(),
+            []
+        );
     }
 
     #[test]
     fn a_token_ends_also_where_that_cannot_be_written() {
         let directory = tempfile::tempdir().expect("a directory");
-        let store = TokenStore::open(&directory.path().join("tokens.toml")).expect("none yet");
+        let store = TokenStore::open(&directory.path().join("tokens.toml"), SecretAccess::Owner)
+            .expect("none yet");
         let now = Time::from_micros(1_000_000).expect("a time");
         let (_, text) = store.create(&asked("loans"), (now, None)).expect("a new name");
         std::fs::create_dir(directory.path().join("tokens.toml.new")).expect("it is in the way");
@@ -355,11 +359,15 @@ mod tests {
         let directory = tempfile::tempdir().expect("a directory");
         let file = directory.path().join("tokens.toml");
         std::fs::write(&file, "version = 2\n").expect("it is ours");
-        let error = format!("{:#}", TokenStore::open(&file).expect_err("others may read it"));
+        let error = format!(
+            "{:#}",
+            TokenStore::open(&file, SecretAccess::Owner).expect_err("others may read it")
+        );
         assert!(error.contains("chmod 600"), "{error}");
         let private = std::os::unix::fs::PermissionsExt::from_mode(0o600);
         std::fs::set_permissions(&file, private).expect("it is ours");
-        let error = TokenStore::open(&file).expect_err("a newer version").to_string();
+        let error =
+            TokenStore::open(&file, SecretAccess::Owner).expect_err("a newer version").to_string();
         assert!(error.contains("expected version 1, got 2"), "{error}");
     }
 }

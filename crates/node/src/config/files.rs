@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use super::{Config, PepperFiles};
+use crate::custody::SecretAccess;
 use crate::custody::passphrase::PassphraseSource;
 
 /// How a node uses a file.
@@ -28,6 +29,21 @@ pub struct UsedFile {
 }
 
 impl Config {
+    /// Who may use the keys, peppers and passphrase.
+    pub const fn secret_access(&self) -> SecretAccess {
+        if self.allow_group_secrets { SecretAccess::GroupRead } else { SecretAccess::Owner }
+    }
+
+    /// Who may use the tokens and content keys. Kubernetes makes a volume's files writable for the
+    /// pod's `fsGroup` whenever it mounts it.
+    pub const fn state_access(&self) -> SecretAccess {
+        if self.allow_group_secrets { SecretAccess::GroupWrite } else { SecretAccess::Owner }
+    }
+
+    pub(crate) fn tokens_file(&self) -> Option<(&Path, SecretAccess)> {
+        Some((self.api.tokens.as_deref()?, self.state_access()))
+    }
+
     /// Every file and directory that the configuration names, itself not among them.
     pub fn files(&self) -> Vec<UsedFile> {
         let mut files = Vec::new();

@@ -12,7 +12,7 @@ use zeroize::{Zeroize as _, Zeroizing};
 
 use super::{BrakeConfig, Config, PepperFiles};
 use crate::clock::Clock;
-use crate::custody::owner_only;
+use crate::custody::SecretAccess;
 use crate::peppers::{MissingPepper, Peppers};
 use crate::sandbox::Sandbox;
 
@@ -153,7 +153,7 @@ impl Config {
         charters: Option<&Charters>,
     ) -> anyhow::Result<BTreeMap<u32, Pepper>> {
         let read = |epoch: u32, path: &Path| {
-            let pepper = Pepper::from_bytes(*secret(path)?);
+            let pepper = Pepper::from_bytes(*secret(path, self.secret_access())?);
             let mut chain = charters.into_iter().flat_map(Charters::chain);
             let named = chain.find(|charter| charter.pepper_epoch == epoch);
             ensure!(
@@ -179,9 +179,9 @@ impl Config {
 }
 
 /// The 32 bytes of a secret file.
-fn secret(path: &Path) -> anyhow::Result<Zeroizing<[u8; 32]>> {
+fn secret(path: &Path, access: SecretAccess) -> anyhow::Result<Zeroizing<[u8; 32]>> {
     let what = || format!("cannot read the secret {}", path.display());
-    owner_only(path).with_context(what)?;
+    access.check(path).with_context(what)?;
     let text = Zeroizing::new(std::fs::read_to_string(path).with_context(what)?);
     let mut bytes = unhex(text.trim()).unwrap_or_default();
     let secret = <[u8; 32]>::try_from(bytes.as_slice());

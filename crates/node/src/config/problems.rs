@@ -80,7 +80,7 @@ impl Config {
         note(with, self.check_keyholder(charters.as_ref()));
         note(Requirement::Pepper, self.check_peppers(charters.as_ref()));
         note(Requirement::Certificate, self.check_certificate());
-        note(Requirement::Tokens, Access::open(self.api.tokens.as_deref()).map(drop));
+        note(Requirement::Tokens, Access::open(self.tokens_file()).map(drop));
         note(Requirement::Settings, self.placeholders().map(drop));
         note(Requirement::Settings, self.local.settings().map(drop));
         let brake = self.brake.as_ref().map(BrakeConfig::settings).transpose();
@@ -116,7 +116,7 @@ impl Config {
                 return find_program(program).map(drop).context("signer.command");
             }
         };
-        let key = KeyFile::read(&path)?;
+        let key = KeyFile::read_with(&path, self.secret_access())?;
         // The passphrase may be there only where the node runs, or only in its operator's head.
         let is_at_hand = match PassphraseSource::try_from(self.passphrase.clone())? {
             PassphraseSource::File(_) => true,

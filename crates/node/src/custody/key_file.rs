@@ -17,7 +17,7 @@ use interlock_record::{PublicKey, SigningKey, hex, unhex};
 use sha2::{Digest as _, Sha256};
 use zeroize::{Zeroize as _, Zeroizing};
 
-use super::owner_only;
+use super::SecretAccess;
 
 /// The longest key file that is read, in bytes.
 pub const MAX_KEY_FILE_BYTES: u64 = 4_096;
@@ -308,8 +308,16 @@ impl KeyFile {
     /// # Errors
     /// When it cannot be read, others may read it, or it is no key.
     pub fn read(path: &Path) -> anyhow::Result<Self> {
+        Self::read_with(path, SecretAccess::Owner)
+    }
+
+    /// Reads a file whose mode allows no more than `access`.
+    ///
+    /// # Errors
+    /// As [`Self::read`].
+    pub fn read_with(path: &Path, access: SecretAccess) -> anyhow::Result<Self> {
         let what = || format!("cannot read the secret {}", path.display());
-        owner_only(path).with_context(what)?;
+        access.check(path).with_context(what)?;
         let bytes = std::fs::metadata(path).with_context(what)?.len();
         anyhow::ensure!(
             bytes <= MAX_KEY_FILE_BYTES,

@@ -42,17 +42,36 @@ pub(crate) fn make_parent(path: &Path) -> io::Result<()> {
     sync_parent(directory)
 }
 
-/// Refuses a file that others than its owner may read.
-///
-/// # Errors
-/// When they may, or it is not there.
-pub fn owner_only(path: &Path) -> anyhow::Result<()> {
-    use std::os::unix::fs::PermissionsExt as _;
-    let mode = std::fs::metadata(path)?.permissions().mode() & 0o777;
-    if mode & 0o077 != 0 {
-        bail!(
-            "expected a file that only its owner may read, its mode is {mode:03o}: run chmod 600"
-        );
+/// Who besides its owner may use a secret file.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum SecretAccess {
+    /// Nobody.
+    Owner,
+    /// Its group may read it.
+    GroupRead,
+    /// Its group may also write it.
+    GroupWrite,
+}
+
+impl SecretAccess {
+    /// Refuses a file whose mode allows more.
+    ///
+    /// # Errors
+    /// When it does, or the file is missing.
+    pub fn check(self, path: &Path) -> anyhow::Result<()> {
+        use std::os::unix::fs::PermissionsExt as _;
+        let mode = std::fs::metadata(path)?.permissions().mode() & 0o777;
+        let (forbidden, expected, fix) = match self {
+            Self::Owner if mode & 0o077 == 0o040 => {
+                (0o077, "only its owner may read", "600, or set allow_group_secrets")
+            }
+            Self::Owner => (0o077, "only its owner may read", "600"),
+            Self::GroupRead => (0o037, "others cannot use and its group can only read", "440"),
+            Self::GroupWrite => (0o007, "only its owner and its group may use", "o="),
+        };
+        if mode & forbidden != 0 {
+            bail!("expected a file that {expected}, its mode is {mode:03o}: run chmod {fix}");
+        }
+        Ok(())
     }
-    Ok(())
 }

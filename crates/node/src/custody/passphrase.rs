@@ -6,7 +6,7 @@ use anyhow::{Context as _, bail, ensure};
 use serde::Deserialize;
 use zeroize::Zeroizing;
 
-use super::owner_only;
+use super::SecretAccess;
 
 /// The longest passphrase, in bytes.
 pub const MAX_PASSPHRASE_BYTES: usize = 1_024;
@@ -56,10 +56,18 @@ impl PassphraseSource {
     /// # Errors
     /// When there is none, or it is too long.
     pub fn get(&self) -> anyhow::Result<Passphrase> {
+        self.get_with(SecretAccess::Owner)
+    }
+
+    /// The passphrase. If it is in a file, its mode must allow no more than `access`.
+    ///
+    /// # Errors
+    /// As [`Self::get`].
+    pub fn get_with(&self, access: SecretAccess) -> anyhow::Result<Passphrase> {
         match self {
             Self::File(path) => {
                 let what = || format!("cannot read the passphrase {}", path.display());
-                owner_only(path).with_context(what)?;
+                access.check(path).with_context(what)?;
                 let bytes = std::fs::metadata(path).with_context(what)?.len();
                 let most = MAX_PASSPHRASE_BYTES as u64 + 2;
                 ensure!(bytes <= most, "{}: the passphrase is too long", path.display());

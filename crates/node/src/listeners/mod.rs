@@ -49,7 +49,7 @@ pub(crate) async fn open<N: Network>(
     Ok((listeners, listen))
 }
 
-/// Serves the metrics on loopback.
+/// Serves the metrics.
 async fn serve_metrics(
     config: &MetricsConfig,
     network: &impl Network,
@@ -57,7 +57,7 @@ async fn serve_metrics(
     shutdown: &Shutdown,
     listeners: &mut JoinSet<()>,
 ) -> anyhow::Result<()> {
-    let MetricsConfig { listen } = config;
+    let MetricsConfig { listen, .. } = config;
     let listener = network
         .listen(&listen.to_string())
         .await

@@ -104,7 +104,11 @@ async fn an_idle_connection_makes_room_and_one_in_use_does_not() {
 #[tokio::test(start_paused = true)]
 async fn who_needs_no_token_keeps_nobody_out() {
     let directory = tempfile::tempdir().expect("a directory");
-    let access = Access::open(Some(&directory.path().join("tokens.toml"))).expect("no tokens yet");
+    let access = Access::open(Some((
+        &directory.path().join("tokens.toml"),
+        crate::custody::SecretAccess::Owner,
+    )))
+    .expect("no tokens yet");
     let listener = TestListener::guarded_by(access, 1);
     let mut guest = listener.client().await;
     let _watched = watch(&mut guest).await;

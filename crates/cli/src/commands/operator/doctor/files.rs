@@ -9,7 +9,7 @@ use interlock_engine::charter::Charter;
 use interlock_i18n::{Message, msg};
 use interlock_node::Config;
 use interlock_node::config::{FileUse, PepperFiles, Problem, Requirement};
-use interlock_node::custody::owner_only;
+use interlock_node::custody::SecretAccess;
 use interlock_node::peppers::MissingPepper;
 
 use super::finding::{Finding, see};
@@ -103,10 +103,16 @@ pub(super) fn check(site: &Site<'_>, old_epochs: &[u32], findings: &mut Vec<Find
     let files = site.config.files().into_iter().filter(|file| file.usage == FileUse::Secret);
     // The node reads the key of the API's certificate whatever its mode.
     let secrets = files.map(|file| file.path).filter(|file| api.key.as_ref() != Some(file));
-    let tokens = api.tokens.clone();
-    let open = open_to_others(secrets.chain(tokens).chain([site.config.content_keys()]).collect());
+    let mut open = open_to_others(secrets, site.config.secret_access());
+    let state = api.tokens.iter().cloned().chain([site.config.content_keys()]);
+    open.extend(open_to_others(state, site.config.state_access()));
     if !open.is_empty() {
-        let why = msg!(doctor_secret_mode_why);
+        let is_group_only = open.iter().all(|file| SecretAccess::GroupRead.check(file).is_ok());
+        let why = if is_group_only {
+            msg!(doctor_secret_group_why)
+        } else {
+            msg!(doctor_secret_mode_why)
+        };
         findings.push(secret_mode(site, &open, why));
     }
     let is_named = |problem: &Problem| match problem.with {
@@ -138,9 +144,9 @@ pub(super) fn check(site: &Site<'_>, old_epochs: &[u32], findings: &mut Vec<Find
     }
 }
 
-/// Those that others than their owner may read.
-fn open_to_others(files: Vec<PathBuf>) -> Vec<PathBuf> {
-    files.into_iter().filter(|file| file.exists() && owner_only(file).is_err()).collect()
+/// The files whose mode allows more than `access`.
+fn open_to_others(files: impl IntoIterator<Item = PathBuf>, access: SecretAccess) -> Vec<PathBuf> {
+    files.into_iter().filter(|file| file.exists() && access.check(file).is_err()).collect()
 }
 
 fn secret_mode(site: &Site<'_>, open: &[PathBuf], why: Message) -> Finding {
@@ -287,7 +293,8 @@ fn governance_keys(config: &Path) -> Vec<PathBuf> {
 /// Looks at keys with which the node can start, and which are in danger all the same.
 pub(super) fn check_other_keys(site: &Site<'_>, findings: &mut Vec<Finding>) {
     let keys = governance_keys(site.path);
-    let open = open_to_others(keys.iter().chain(&site.config.api.key).cloned().collect());
+    let mut open = open_to_others(keys.clone(), SecretAccess::Owner);
+    open.extend(open_to_others(site.config.api.key.clone(), site.config.secret_access()));
     if !open.is_empty() {
         let why = msg!(doctor_key_exposed_why);
         findings.push(secret_mode(site, &open, why));

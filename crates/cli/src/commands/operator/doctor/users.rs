@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use interlock_node::Config;
 use interlock_node::config::FileUse;
-use nix::unistd::{Gid, Uid, User, getgrouplist};
+use nix::unistd::{Gid, Uid, User, getgrouplist, getgroups};
 
 pub(super) const ROOT: u32 = 0;
 
@@ -84,7 +84,13 @@ impl Users {
         // Root owns directories in which nodes of other users keep their state.
         let mut owners = secrets.chain(state).filter_map(owner).filter(|uid| *uid != ROOT);
         let uid = socket.and_then(owner).or_else(|| owners.next());
-        Self { own, node: Account::of(uid.unwrap_or(own)) }
+        let mut node = Account::of(uid.unwrap_or(own));
+        if node.uid == own {
+            // A container's groups are not in the user database.
+            let groups = getgroups().into_iter().flatten().chain([Gid::effective()]);
+            node.groups.extend(groups.map(Gid::as_raw));
+        }
+        Self { own, node }
     }
 
     /// The owner of a file that this user cannot reach, or else of the directory above it.

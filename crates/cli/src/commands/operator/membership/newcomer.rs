@@ -123,7 +123,9 @@ impl<'a> Newcomer<'a> {
         let (name, feed) = (path.display(), self.feed);
         let named = self.known.charters.feed(feed);
         if path.exists() {
-            let has = match KeyFile::read(path).map_err(|error| bad_input(&error))? {
+            let has = match KeyFile::read_with(path, self.config.secret_access())
+                .map_err(|error| bad_input(&error))?
+            {
                 KeyFile::Plain(seed) => SigningKey::from_seed(*seed).public(),
                 KeyFile::Encrypted(key) => key.public(),
             };

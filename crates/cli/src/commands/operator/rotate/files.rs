@@ -77,7 +77,9 @@ impl Files {
                 "a signer holds the key: generate the new one there, and pass --public-key",
             )
         })?;
-        let read = |path: &Path| KeyFile::read(path).map_err(|error| bad_input(&error));
+        let read = |path: &Path| {
+            KeyFile::read_with(path, self.config.secret_access()).map_err(|error| bad_input(&error))
+        };
         let path = old.with_file_name(format!("feed.{feed}.key"));
         if !path.try_exists()? {
             let seed = new_secret()?;
@@ -85,7 +87,9 @@ impl Files {
                 KeyFile::Plain(_) => write_secret(new, &seed),
                 KeyFile::Encrypted(key) => {
                     let source = PassphraseSource::try_from(self.config.passphrase.clone())?;
-                    let passphrase = source.get().map_err(|error| bad_input(&error))?;
+                    let passphrase = source
+                        .get_with(self.config.secret_access())
+                        .map_err(|error| bad_input(&error))?;
                     // A mistyped passphrase would make the new key unusable.
                     key.open(&passphrase).with_context(|| old.display().to_string())?;
                     let mut random = [0; 40];

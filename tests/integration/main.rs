@@ -18,6 +18,7 @@ mod clocks;
 mod colluding;
 mod connecting;
 mod consortium;
+mod containers;
 mod custody;
 mod customers;
 mod deciding;

@@ -46,7 +46,7 @@ impl Fill {
 /// Has the node of a configuration flag subjects, each once; gives the records that came of it, as they
 /// are sent.
 pub(crate) fn fill(config: &Path, subjects: Range<u64>) -> anyhow::Result<Vec<Vec<u8>>> {
-    let materials = Config::load(config)?.materials()?;
+    let materials = Config::load_file(config)?.materials()?;
     let pepper = materials.peppers.of(materials.first.pepper_epoch).cloned();
     let pepper = pepper.context("expected the charter's pepper")?;
     let Node { store, mut replica } = open(materials)?;

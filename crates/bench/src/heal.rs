@@ -82,7 +82,7 @@ fn size(step: &Frames) -> usize {
 
 /// How long records take that need not be fetched, in a store of their own.
 async fn at_hand(config: &Path, steps: Vec<Frames>) -> anyhow::Result<Duration> {
-    let mut materials = Config::load(config)?.materials()?;
+    let mut materials = Config::load_file(config)?.materials()?;
     let home = materials.config.data.with_file_name("at-hand");
     materials.config.data = home.join("data");
     let (feed, charter) = (materials.feed, Arc::new(materials.first.clone()));
@@ -105,7 +105,7 @@ struct CountingProxy {
 impl CountingProxy {
     /// Opens the proxy of a node that does not run yet.
     async fn open(config: &Path) -> anyhow::Result<Self> {
-        let materials = Config::load(config)?.materials()?;
+        let materials = Config::load_file(config)?.materials()?;
         let member = &materials.first.members[&materials.feed.member];
         let front = TcpListener::bind(&member.address).await.context("cannot open the proxy")?;
         // Free now, and nobody else asks for it.
@@ -132,7 +132,7 @@ impl CountingProxy {
         to: &Path,
         records: u64,
     ) -> anyhow::Result<(Duration, u64)> {
-        let config = Config::load(to)?;
+        let config = Config::load_file(to)?;
         let socket = config.api.socket.clone().context("expected a node with a socket")?;
         if config.data.exists() {
             std::fs::remove_dir_all(&config.data)?;

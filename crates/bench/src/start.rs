@@ -37,7 +37,7 @@ pub(crate) struct Start {
 
 impl Start {
     pub(crate) async fn run(self) -> anyhow::Result<Vec<Row>> {
-        let config = Config::load(&self.config)?;
+        let config = Config::load_file(&self.config)?;
         let socket = config.api.socket.context("expected a node with a socket")?;
         let address = format!("unix:{}", socket.display());
         let (mut opened, mut served, mut memory) = (Vec::new(), Vec::new(), 0);

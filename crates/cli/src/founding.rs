@@ -26,6 +26,10 @@ pub(crate) async fn interlock(words: &[&str]) -> anyhow::Result<String> {
 pub(crate) fn program() -> anyhow::Result<Command> {
     let path = std::env::current_exe().context("cannot tell where this program is")?;
     let mut command = Command::new(path);
+    // They configure this machine's real node, whose data a simulation must not open.
+    for name in interlock_node::config::Environment::of_process().names() {
+        command.env_remove(name);
+    }
     command.stdin(std::process::Stdio::null()).kill_on_drop(true);
     Ok(command)
 }

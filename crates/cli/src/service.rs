@@ -3,7 +3,7 @@
 pub(crate) const USER: &str = "interlock";
 /// Configuration and keys.
 pub(crate) const DIRECTORY: &str = "/etc/interlock";
-pub(crate) const CONFIG: &str = "/etc/interlock/node.toml";
+pub(crate) const CONFIG: &str = interlock_node::config::DEFAULT_PATH;
 /// What the node writes.
 pub(crate) const STATE: &str = "/var/lib/interlock";
 /// It is there while the service runs.

@@ -2,6 +2,7 @@
 
 mod address;
 mod api;
+mod environment;
 mod files;
 mod keyholder;
 mod local;
@@ -23,6 +24,7 @@ pub use crate::lookup_log::LookupsConfig;
 
 pub use api::ApiConfig;
 pub(crate) use api::ApiTlsFiles;
+pub use environment::{DEFAULT_PATH, Environment};
 pub use files::{FileUse, UsedFile};
 pub use keyholder::SignerConfig;
 pub use local::{BrakeConfig, LocalConfig};
@@ -94,6 +96,9 @@ pub struct Config {
     /// A clock that stands still until it is stepped from outside: for simulations and tests only,
     /// and refused if other members are on other machines. Default: the system's clock.
     pub clock: Option<ClockConfig>,
+    /// The names of the environment variables that were applied.
+    #[serde(skip)]
+    pub variables: Vec<String>,
 }
 
 /// Where the pepper is.
@@ -126,24 +131,31 @@ const fn first_feed() -> u32 {
 }
 
 impl Config {
-    /// Reads a configuration file.
+    /// Reads a configuration file and applies the `INTERLOCK__*` variables over it.
     ///
     /// # Errors
-    /// When it cannot be read, or something in it is not understood; says where.
+    /// When the file cannot be read, or a setting or variable is invalid; says which.
     pub fn load(path: &Path) -> anyhow::Result<Self> {
-        let text = std::fs::read_to_string(path)
-            .with_context(|| format!("cannot read the configuration {}", path.display()))?;
-        let mut config: Self = toml::from_str(&text).map_err(|error| {
-            let offset = error.span().map_or(0, |span| span.start);
-            let line = text[..offset].matches('\n').count() + 1;
-            let setting = setting_before(&text[..offset]);
-            let setting = setting.map_or_else(String::new, |setting| format!("{setting}: "));
-            let message = error.message().replace('\n', ", ");
-            anyhow::anyhow!("{}:{line}: {setting}{message}", path.display())
-        })?;
-        let base = path.parent().unwrap_or(Path::new("."));
-        config.resolve(base);
-        config.check().with_context(|| path.display().to_string())?;
+        Self::load_with(path, &Environment::of_process())
+    }
+
+    /// Reads a configuration file alone, for nodes that the environment is not meant for.
+    ///
+    /// # Errors
+    /// As [`Self::load`].
+    pub fn load_file(path: &Path) -> anyhow::Result<Self> {
+        Self::load_with(path, &Environment::default())
+    }
+
+    fn load_with(path: &Path, environment: &Environment) -> anyhow::Result<Self> {
+        let source = || environment.describe(path);
+        let mut config: Self =
+            environment.settings(path)?.try_into().map_err(|error: toml::de::Error| {
+                anyhow::anyhow!("{}: {}", source(), error.to_string().trim().replace('\n', " "))
+            })?;
+        config.variables = environment.names().collect();
+        config.resolve(path.parent().unwrap_or(Path::new(".")));
+        config.check().with_context(source)?;
         Ok(config)
     }
 
@@ -234,6 +246,16 @@ impl Config {
         }
         Ok(())
     }
+}
+
+/// Names the file, line and setting of an error.
+fn locate(error: &toml::de::Error, path: &Path, text: &str) -> anyhow::Error {
+    let offset = error.span().map_or(0, |span| span.start);
+    let line = text[..offset].matches('\n').count() + 1;
+    let setting = setting_before(&text[..offset]);
+    let setting = setting.map_or_else(String::new, |setting| format!("{setting}: "));
+    let message = error.message().replace('\n', ", ");
+    anyhow::anyhow!("{}:{line}: {setting}{message}", path.display())
 }
 
 /// The setting whose value begins behind this text, such as `api.listen`; none: no value begins there.

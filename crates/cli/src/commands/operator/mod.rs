@@ -1,6 +1,7 @@
 //! What it takes to run a node.
 
 mod backup;
+mod config_args;
 mod doctor;
 mod forks;
 mod journal;

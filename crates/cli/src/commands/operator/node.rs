@@ -1,10 +1,10 @@
 //! `interlock node run`: the node itself.
 
 use std::cell::Cell;
-use std::path::PathBuf;
 
 use anyhow::Context as _;
 use clap::{Args, Subcommand};
+use interlock_node::config::Environment;
 use interlock_node::hardening;
 use interlock_node::open_files;
 use interlock_node::service_manager;
@@ -16,8 +16,9 @@ use tracing_subscriber::filter::{FilterExt as _, filter_fn};
 use tracing_subscriber::prelude::*;
 
 use super::doctor::check_files;
+use crate::commands::operator::config_args::ConfigArgs;
 use crate::consent::Consent;
-use crate::exit::{Exit, Failure};
+use crate::exit::{Exit, Failure, say};
 use crate::output::Output;
 use crate::screen;
 
@@ -35,9 +36,8 @@ Example:
   interlock node run --config node.toml --check
   interlock node run --config node.toml --force-sign \"both other members have shut down\"")]
 pub(crate) struct Run {
-    /// The node's configuration file.
-    #[arg(long, value_name = "FILE")]
-    config: PathBuf,
+    #[command(flatten)]
+    config: ConfigArgs,
     /// Start signing immediately, without asking other members for the head of this node's feed.
     /// This abandons records that the node signed but that are missing from its store: if any
     /// member has one, the feed forks permanently. The reason and the abandoned records are logged
@@ -79,12 +79,21 @@ impl NodeCommand {
 
 impl Run {
     fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+        for (name, meant) in Environment::misspelled() {
+            say(&format!("interlock: {name} is ignored: did you mean {meant}?"));
+        }
         if self.check {
-            return check_files(&self.config, output);
+            return check_files(self.config.path(), output);
         }
         let config =
-            interlock_node::Config::load(&self.config).map_err(|error| bad_input(&error))?;
+            interlock_node::Config::load(self.config.path()).map_err(|error| bad_input(&error))?;
         log_to_stderr("info");
+        if !config.variables.is_empty() {
+            tracing::info!(
+                variables = config.variables.join(" "),
+                "applied settings from the environment"
+            );
+        }
         let is_forced = self.force_sign.is_some();
         let first = self.force_sign.map_or(FirstSignature::Careful, FirstSignature::Forced);
         harden(config.allow_core_dumps)?;

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use interlock_engine::charter::Charter;
 use interlock_i18n::{Message, msg};
 use interlock_node::Config;
-use interlock_node::config::{FileUse, PepperFiles, Problem, Requirement};
+use interlock_node::config::{Environment, FileUse, PepperFiles, Problem, Requirement};
 use interlock_node::custody::SecretAccess;
 use interlock_node::peppers::MissingPepper;
 
@@ -31,7 +31,7 @@ pub(super) fn load(path: &Path, findings: &mut Vec<Finding>) -> Option<Config> {
         Some(ErrorKind::PermissionDenied) => other_user(path, None),
         Some(ErrorKind::NotFound) => not_found(path),
         _ => {
-            let name = quoted(path);
+            let name = source(path);
             Finding::wrong(
                 "CONFIGURATION",
                 msg!(doctor_config_invalid, config = name),
@@ -42,6 +42,12 @@ pub(super) fn load(path: &Path, findings: &mut Vec<Finding>) -> Option<Config> {
         }
     });
     None
+}
+
+/// The configuration file, and the variables if any are set.
+fn source(path: &Path) -> String {
+    let environment = Environment::of_process();
+    if environment.is_empty() { quoted(path) } else { environment.describe(path) }
 }
 
 /// Another user than the node's sees neither its keys nor its state.
@@ -139,7 +145,7 @@ pub(super) fn check(site: &Site<'_>, old_epochs: &[u32], findings: &mut Vec<Find
         }
     }
     if problems.is_empty() && open.is_empty() {
-        let name = quoted(site.path);
+        let name = source(site.path);
         findings.push(Finding::good("CONFIGURATION", msg!(doctor_config_valid, config = name)));
     }
 }
@@ -186,7 +192,7 @@ fn peppers(config: &Config) -> Vec<PathBuf> {
 }
 
 fn finding(site: &Site<'_>, problem: &Problem) -> Finding {
-    let name = quoted(site.path);
+    let name = source(site.path);
     let is_missing = problem.is_missing_file();
     let (check, what, fix) = match problem.with {
         Requirement::Charter if is_missing => (

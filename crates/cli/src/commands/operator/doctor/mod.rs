@@ -125,7 +125,7 @@ pub(super) async fn examine(path: &Path) -> anyhow::Result<(Vec<Finding>, Option
 /// `interlock node run --check`: says what would keep a node from starting, as far as its files show that.
 pub(super) fn check_files(path: &Path, output: &mut Output) -> anyhow::Result<Exit> {
     let config = Config::load(path).map_err(|error| Failure::bad_input(format!("{error:#}")))?;
-    let name = path.display();
+    let name = interlock_node::config::Environment::of_process().describe(path);
     if !files::has_keys(&config) {
         let mut problems = config.problems().into_iter();
         if let Some(problem) = problems.find(|problem| !problem.is_missing_file()) {

@@ -8,6 +8,7 @@ use interlock_client::view::LossView;
 use interlock_node::StoreError;
 use serde::Serialize;
 
+use crate::commands::operator::config_args::ConfigArgs;
 use crate::exit::{Exit, Failure};
 use crate::output::{Output, counted};
 use crate::view::Render;
@@ -20,9 +21,8 @@ use crate::view::Render;
 Example:
   interlock store check --config /etc/interlock/node.toml")]
 pub(crate) struct Check {
-    /// The node's configuration file.
-    #[arg(long, value_name = "FILE")]
-    config: PathBuf,
+    #[command(flatten)]
+    config: ConfigArgs,
 }
 
 #[derive(Debug, Serialize)]
@@ -35,7 +35,7 @@ struct Whole {
 
 impl Check {
     pub(crate) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let config = interlock_node::Config::load(&self.config)
+        let config = interlock_node::Config::load(self.config.path())
             .map_err(|error| Failure::bad_input(format!("{error:#}")))?;
         match interlock_node::check_store(&config) {
             Ok(found) => {

@@ -7,6 +7,7 @@ use clap::Args;
 use interlock_client::view::LossView;
 use serde::Serialize;
 
+use crate::commands::operator::config_args::ConfigArgs;
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
 use crate::view::Render;
@@ -21,9 +22,8 @@ use crate::view::Render;
 Example:
   sudo -u interlock interlock store repair --config /etc/interlock/node.toml")]
 pub(crate) struct Repair {
-    /// The node's configuration file.
-    #[arg(long, value_name = "FILE")]
-    config: PathBuf,
+    #[command(flatten)]
+    config: ConfigArgs,
 }
 
 #[derive(Debug, Serialize)]
@@ -42,7 +42,7 @@ struct RepairedFile {
 
 impl Repair {
     pub(crate) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let config = interlock_node::Config::load(&self.config)
+        let config = interlock_node::Config::load(self.config.path())
             .map_err(|error| Failure::bad_input(format!("{error:#}")))?;
         let done = match interlock_node::repair_store(&config)? {
             None => Done { files: Vec::new(), saved: None, loss: None },

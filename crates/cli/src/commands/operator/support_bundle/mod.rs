@@ -26,7 +26,6 @@ use super::membership::node_of;
 use crate::client::with_advice;
 use crate::clock::now;
 use crate::exit::{Exit, say};
-use crate::file::read_text;
 use crate::output::{Output, counted, printable};
 use crate::secret::create_private_file;
 use crate::service;
@@ -153,7 +152,7 @@ async fn findings(config: &Path) -> anyhow::Result<String> {
 /// The settings without the comments beside them, and of a signer's command the program alone: both may say more than
 /// is meant for others.
 fn configuration(path: &Path) -> anyhow::Result<String> {
-    let mut settings: toml::Table = read_text(path)?.parse()?;
+    let mut settings = interlock_node::config::Environment::of_process().settings(path)?;
     let command = settings.get_mut("signer").and_then(|signer| signer.get_mut("command"));
     if let Some(toml::Value::Array(words)) = command {
         words.truncate(1);

@@ -60,7 +60,7 @@ impl Consortium {
                     "charter = \"../charter.toml\"\nmember = \"{member}\"\nfeed_key = \"feed.key\"\npepper = \"../pepper.key\"\ndata = \"data\"\n[api]\nsocket = \"api.sock\"\n"
                 ),
             )?;
-            Ok((member, Config::load(&config)?.materials()?))
+            Ok((member, Config::load_file(&config)?.materials()?))
         };
         let materials = LENDERS.into_iter().map(materials).collect::<anyhow::Result<Vec<_>>>()?;
         let nodes = Nodes::start(materials);

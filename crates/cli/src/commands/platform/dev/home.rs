@@ -68,7 +68,7 @@ impl Home {
         let directory = directory.canonicalize().with_context(unusable)?;
         let mut home = Self { directory, temporary, listen: DEFAULT_LISTEN, is_new: false };
         if home.config(OWN_MEMBER).exists() {
-            let config = interlock_node::Config::load(&home.config(OWN_MEMBER));
+            let config = interlock_node::Config::load_file(&home.config(OWN_MEMBER));
             let config = config.map_err(|error| Failure::bad_input(format!("{error:#}")))?;
             home.listen = available(listen.or(config.api.listen).unwrap_or(DEFAULT_LISTEN))?;
             return Ok(home);

@@ -41,7 +41,7 @@ pub(super) fn start(home: &Home) -> anyhow::Result<Nodes> {
 }
 
 fn materials(home: &Home, member: &str) -> anyhow::Result<Materials> {
-    Config::load(&home.config(member))?.materials()
+    Config::load_file(&home.config(member))?.materials()
 }
 
 /// What goes wrong with look-ups at the developer's own node.

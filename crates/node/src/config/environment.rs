@@ -1,0 +1,198 @@
+//! Settings from environment variables: `INTERLOCK__API__LISTEN` sets `listen` under `[api]`.
+//!
+//! The double underscore keeps them apart from the clients' variables, such as `INTERLOCK_NODE`, and
+//! from those that Kubernetes derives from service names, such as `INTERLOCK_API_PORT`. That is what
+//! allows an unknown name to be an error.
+
+use std::collections::BTreeMap;
+use std::ffi::{OsStr, OsString};
+use std::path::Path;
+
+use anyhow::{Context as _, bail, ensure};
+use toml::{Table, Value};
+
+use super::{Config, locate};
+
+/// The default configuration file, and the only one that variables can replace entirely.
+pub const DEFAULT_PATH: &str = "/etc/interlock/node.toml";
+
+const PREFIX: &str = "INTERLOCK__";
+const SEPARATOR: &str = "__";
+
+/// The variables that hold settings, by name. A table sorts before its keys.
+#[derive(Default)]
+pub struct Environment(BTreeMap<String, OsString>);
+
+impl Environment {
+    /// This process's variables.
+    pub fn of_process() -> Self {
+        let all =
+            std::env::vars_os().map(|(name, text)| (name.to_string_lossy().into_owned(), text));
+        Self(all.filter(|(name, _)| name.starts_with(PREFIX)).collect())
+    }
+
+    /// This process's variables that would be settings with double underscores, each with that name.
+    pub fn misspelled() -> impl Iterator<Item = (String, String)> {
+        std::env::vars_os().filter_map(|(name, text)| {
+            let name = name.into_string().ok()?;
+            let rest = name.strip_prefix("INTERLOCK_")?;
+            let spellings = [rest.to_owned(), rest.replacen('_', SEPARATOR, 1)];
+            let meant =
+                spellings.into_iter().find(|keys| parse(&keys.to_lowercase(), &text).is_ok())?;
+            Some((name, format!("{PREFIX}{meant}")))
+        })
+    }
+
+    /// Whether no variable holds a setting.
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// The variables' names.
+    pub fn names(&self) -> impl Iterator<Item = String> {
+        self.0.keys().cloned()
+    }
+
+    /// Where the settings come from, for messages.
+    pub fn describe(&self, path: &Path) -> String {
+        if self.is_empty() {
+            path.display().to_string()
+        } else if self.replaces(path) {
+            format!("{PREFIX}*")
+        } else {
+            format!("{} + {PREFIX}*", path.display())
+        }
+    }
+
+    /// The settings of a file with the variables applied.
+    ///
+    /// # Errors
+    /// When the file cannot be read, or a setting or variable is invalid.
+    pub fn settings(&self, path: &Path) -> anyhow::Result<Table> {
+        let mut settings = if self.replaces(path) { Table::new() } else { self.read(path)? };
+        for (name, text) in &self.0 {
+            let keys = name[PREFIX.len()..].to_lowercase();
+            parse(&keys, text)
+                .and_then(|value| insert(&mut settings, &keys, value))
+                .with_context(|| name.clone())?;
+        }
+        Ok(settings)
+    }
+
+    fn replaces(&self, path: &Path) -> bool {
+        !self.is_empty()
+            && path == Path::new(DEFAULT_PATH)
+            && matches!(path.try_exists(), Ok(false))
+    }
+
+    fn read(&self, path: &Path) -> anyhow::Result<Table> {
+        let text = std::fs::read_to_string(path)
+            .with_context(|| format!("cannot read the configuration {}", path.display()))?;
+        // Line numbers are lost once the variables are merged in.
+        match toml::from_str::<Config>(&text) {
+            Err(error) if self.is_empty() || !is_incomplete(&error) => {
+                Err(locate(&error, path, &text))
+            }
+            _ => Ok(text.parse()?),
+        }
+    }
+}
+
+/// A variable's value, in the type of its setting: `7` is a number for `feed` and text for `member`.
+fn parse(keys: &str, text: &OsStr) -> anyhow::Result<Value> {
+    let text = text.to_str().context("expected UTF-8")?;
+    ensure!(!text.is_empty(), "expected a value, got an empty one");
+    // A type error would quote the value.
+    ensure!(keys != "passphrase", "expected {PREFIX}PASSPHRASE__FILE or {PREFIX}PASSPHRASE__ENV");
+    match text.parse::<Value>() {
+        Ok(value @ (Value::Array(_) | Value::Table(_))) => validate(keys, value),
+        Ok(value @ (Value::Integer(_) | Value::Boolean(_))) => {
+            validate(keys, value).or_else(|error| validate(keys, text.into()).map_err(|_| error))
+        }
+        _ => validate(keys, text.into()),
+    }
+}
+
+/// Tries a value as a configuration's only setting, so that no second list of settings is needed.
+fn validate(keys: &str, value: Value) -> anyhow::Result<Value> {
+    let mut alone = Table::new();
+    insert(&mut alone, keys, value.clone())?;
+    match alone.try_into::<Config>() {
+        Err(error) if !is_incomplete(&error) => bail!("{}", error.message()),
+        _ => Ok(value),
+    }
+}
+
+/// Serde reports a missing field only after it has accepted the table's other fields.
+fn is_incomplete(error: &toml::de::Error) -> bool {
+    error.message().starts_with("missing field")
+}
+
+fn insert(table: &mut Table, keys: &str, value: Value) -> anyhow::Result<()> {
+    let Some((key, rest)) = keys.split_once(SEPARATOR) else {
+        table.insert(keys.to_owned(), value);
+        return Ok(());
+    };
+    let inner = table.entry(key).or_insert_with(|| Table::new().into()).as_table_mut();
+    insert(inner.with_context(|| format!("`{key}` is already set to a single value"))?, rest, value)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn load(variables: &[(&str, &str)]) -> Result<Config, String> {
+        let file = tempfile::NamedTempFile::new().expect("a temporary file");
+        let text = "charter = 'c'\nmember = 'acme'\nfeed_key = 'f'\npepper = 'p'\ndata = 'd'\n[api]\nsocket = 's'";
+        std::fs::write(&file, text).expect("file is writable");
+        let variables =
+            variables.iter().map(|(name, text)| (format!("{PREFIX}{name}"), text.into()));
+        Config::load_with(file.path(), &Environment(variables.collect()))
+            .map_err(|error| format!("{error:#}"))
+    }
+
+    #[test]
+    fn variables_override_the_file_in_the_type_of_their_setting() {
+        let config = load(&[
+            ("MEMBER", "360"),
+            ("FEED", "2"),
+            ("BORROWER_CONTACT", "+8695555"),
+            ("PEPPER", "{ 1 = 'one' }"),
+            ("PEPPER__2", "two"),
+            ("API__LISTEN", "[::1]:7200"),
+            ("METRICS__LISTEN", "0.0.0.0:9100"),
+            ("METRICS__ALLOW_REMOTE", "true"),
+            ("LOOKUPS__LOG", "/log"),
+            ("LOOKUPS__REQUIRE", "['purpose']"),
+            ("CLOCK__STANDS_AT", "2026-01-01T00:00:00Z"),
+        ])
+        .expect("all are valid");
+        assert_eq!((config.member.as_str(), config.feed), ("360", 2));
+        assert_eq!(config.borrower_contact.as_deref(), Some("+8695555"));
+        assert!(config.api.listen.is_some() && config.api.socket.is_some());
+        assert!(
+            matches!(config.pepper, crate::config::PepperFiles::Epochs(files) if files.len() == 2)
+        );
+        assert_eq!(config.lookups.map(|lookups| lookups.require.len()), Some(1));
+    }
+
+    #[test]
+    fn unknown_and_malformed_variables_are_errors() {
+        for (name, text, expected) in [
+            ("API__LISTN", "x", "INTERLOCK__API__LISTN: unknown field `listn`"),
+            ("API_LISTEN", "x", "INTERLOCK__API_LISTEN: unknown field"),
+            ("VARIABLES", "[]", "unknown field"),
+            ("", "x", "unknown field"),
+            ("FEED", "-1", "INTERLOCK__FEED: invalid value"),
+            ("DATA", "", "INTERLOCK__DATA: expected a value"),
+            ("ALLOW_GROUP_SECRETS", "yes", "expected a boolean"),
+            ("PEPPER__2", "two", "single value"),
+            ("PASSPHRASE", "sesame", "PASSPHRASE__FILE"),
+            ("LOOKUPS__KEEP", "1d", "missing field `log`"),
+            ("METRICS__LISTEN", "0.0.0.0:9100", "metrics.allow_remote"),
+        ] {
+            let error = load(&[(name, text)]).expect_err(name);
+            assert!(error.contains(expected) && !error.contains("sesame"), "{name}: {error}");
+        }
+    }
+}

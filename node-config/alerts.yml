@@ -96,6 +96,7 @@ groups:
           description: >-
             `data/` has less than the node had written: it was damaged, replaced by an older copy, or its disk is not
             mounted. What this member's people decided since then may be lost. `interlock status` shows how much is missing.
+            The alert also fires when a charter version voids this member's records.
           runbook: docs/guides/troubleshooting.md#the-store-has-lost-commits
 
       - alert: InterlockProgramOutdated

@@ -683,6 +683,13 @@ doctor_not_signing_why = this member cannot raise or withdraw flags
 doctor_not_signing_fix =
     { $command }
     shows which members it is waiting for. For the meaning of each reason, { $see }
+doctor_voided_records = a charter version has voided acknowledged records of this member
+doctor_voided_records_why = their flags, cures and withdrawals do not count at any node
+doctor_voided_records_fix =
+    list them:
+    { $list }
+    send the genuine ones again from an active feed, then run:
+    { $command }
 doctor_lost_commits = the store has lost committed data
 doctor_lost_commits_between = the store has lost data committed between { $since } and { $until }
 doctor_lost_commits_why = customers, overrides and other manual actions, audit entries and loan states may be missing, so measures may be wrong

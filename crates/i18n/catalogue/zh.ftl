@@ -660,6 +660,13 @@ doctor_not_signing_why = 本机构无法添加或撤回标记
 doctor_not_signing_fix =
     { $command }
     可查看正在等待哪些机构。各种原因的含义{ $see }
+doctor_voided_records = 某个章程版本作废了本成员已确认写入的记录
+doctor_voided_records_why = 这些记录的内容在所有节点上均不再生效
+doctor_voided_records_fix =
+    列出这些记录：
+    { $list }
+    用有效的密钥重新发送其中真实的记录，然后执行：
+    { $command }
 doctor_lost_commits = 存储丢失了已落盘的数据
 doctor_lost_commits_between = 存储丢失了 { $since } 至 { $until } 期间已落盘的数据
 doctor_lost_commits_why = 客户名单、人工操作、审计记录和贷款状态可能缺失，措施可能因此有误

@@ -125,6 +125,7 @@ impl Store {
             committed_at: last.map(|last| last.at.micros()).or(known.committed_at),
             entries: known.entries + lost(|commit| commit.entries),
             records: known.records + lost(|commit| commit.records),
+            voided_records: known.voided_records,
             restored: known.restored || new.restored,
             ..new
         })

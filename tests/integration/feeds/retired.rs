@@ -3,7 +3,7 @@
 use interlock_node::transport::Dial as _;
 use interlock_wire::peer::peppers_client::PeppersClient;
 use interlock_wire::peer::{FetchChartersRequest, FetchPeppersRequest, PullRequest};
-use interlock_wire::v1::Severity;
+use interlock_wire::v1::{DegradedReason, Severity};
 
 use super::{MEMBERS, SIGNERS};
 use crate::calls::{flag, raising, tag};
@@ -16,6 +16,8 @@ async fn assert_refuses_writes(node: &Node) {
     let raised = node.platform().await.raise_flags(raising(flag(tag(9), Severity::High))).await;
     let status = raised.expect_err("the feed is retired");
     assert!(status.message().contains("version 2 has ended feed cato/1"), "{status:?}");
+    let readiness = node.status().await.readiness.expect("the node reports it");
+    assert!(readiness.reasons().any(|it| it == DegradedReason::Removed), "{readiness:?}");
 }
 
 #[tokio::test]
@@ -42,8 +44,9 @@ async fn a_removed_node_refuses_writes_and_restarts_without_the_new_pepper() {
 /// The epochs of the peppers that acme serves to cato.
 async fn peppers(consortium: &Consortium) -> tonic::Result<Vec<u32>> {
     let transport = consortium.transport(&consortium.traitor());
-    let dialled = transport.dial(&consortium.nodes[0].address, "acme".parse().unwrap());
-    let dialled = dialled.await.unwrap();
+    let dialled =
+        transport.dial(&consortium.nodes[0].address, "acme".parse().expect("a member id"));
+    let dialled = dialled.await.expect("the handshake succeeds");
     let request = FetchPeppersRequest { consortium: consortium.id().0.to_vec() };
     let response = PeppersClient::new(dialled.channel.clone()).fetch_peppers(request).await?;
     Ok(response.into_inner().peppers.iter().map(|it| it.epoch).collect())

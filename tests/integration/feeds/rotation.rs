@@ -27,7 +27,7 @@ async fn reach(node: &Node, step: &str) -> Value {
 }
 
 fn apply(consortium: &Consortium, step: &Value) {
-    let draft = Path::new(step["file"].as_str().unwrap());
+    let draft = Path::new(step["file"].as_str().expect("the step has a draft"));
     let applied = consortium.apply(&consortium.nodes[0], draft, &SIGNERS[..consortium.nodes.len()]);
     assert_eq!(applied.code, Some(0), "{applied:?}");
 }

@@ -6,8 +6,10 @@ use serde_json::json;
 use super::{MEMBERS, SIGNERS};
 use crate::calls::{flag, raising, tag};
 use crate::consortium::Consortium;
+use crate::eventually;
 use crate::governed::{all_at, said, word};
 use crate::hostile::reason;
+use crate::node::program;
 use crate::released::releases::RELEASE_C1959F6;
 use crate::succession::decides;
 
@@ -36,6 +38,10 @@ async fn records_are_voided_only_on_request_and_can_be_sent_again() {
     all_at(&[acme], 2).await;
     decides(bolt, 1, Measure::None).await;
     assert_eq!(&said(&["charter", "voided", "--node", &acme.api()]), record);
+    let loss = acme.status().await.loss.expect("the alarm is raised");
+    assert_eq!((loss.voided_records, loss.since), (1, raised.time));
+    assert_eq!(loss.kinds, ["VOIDED_RECORDS"]);
+    assert_eq!(bolt.status().await.loss, None);
     let retried = acme.platform().await.raise_flags(request.clone()).await;
     assert_eq!(reason(&retried.unwrap_err()), "NOT_SIGNING");
 
@@ -47,6 +53,7 @@ async fn records_are_voided_only_on_request_and_can_be_sent_again() {
     acme.start();
     acme.answers().await;
     acme.signs().await;
+    assert_eq!(acme.status().await.loss, Some(loss));
     acme.platform().await.raise_flags(request).await.unwrap();
     decides(&consortium.nodes[1], 1, Measure::Review).await;
 }
@@ -65,4 +72,34 @@ async fn the_check_works_against_a_released_node() {
     let refused = consortium.apply(acme, &draft, &["acme"]);
     assert!(refused.code == Some(1) && refused.stderr.contains("acme/1 record 1"), "{refused:?}");
     consortium.amend(acme, &["--retire", "acme/1=0", "--add-feed", &add], &["acme"]);
+}
+
+#[tokio::test]
+async fn a_version_in_the_charter_file_raises_the_alarm_once() {
+    let mut consortium = Consortium::start_governed(&MEMBERS, 2).await;
+    consortium.nodes[0].raise(flag(tag(1), Severity::High)).await;
+    consortium.nodes[0].terminate().await;
+    let (bolt, add) = (&consortium.nodes[1], format!("acme/2={}", consortium.enrol("acme").1));
+    consortium.amend(bolt, &["--retire", "acme/1=0", "--add-feed", &add], &SIGNERS);
+    std::fs::copy(consortium.export(bolt), consortium.nodes[0].path("charter.toml")).unwrap();
+
+    let acme = &mut consortium.nodes[0];
+    acme.start();
+    acme.answers().await;
+    eventually("the alarm is raised", async || acme.status().await.loss.ok_or_else(String::new))
+        .await;
+    let doctor =
+        program().args(["-o", "json", "doctor", "--config"]).arg(acme.path("node.toml")).output();
+    let findings = String::from_utf8(doctor.unwrap().stdout).unwrap();
+    assert!(
+        findings.contains("VOIDED_RECORDS") && !findings.contains("LOST_COMMITS"),
+        "{findings}"
+    );
+    said(&["store", "acknowledge", "--reason", "sent again", "--node", &acme.api()]);
+    acme.terminate().await;
+    acme.start();
+    acme.answers().await;
+    // A write, although refused, makes sure that a step has run.
+    acme.platform().await.raise_flags(raising(flag(tag(2), Severity::High))).await.unwrap_err();
+    assert_eq!(acme.status().await.loss, None);
 }

@@ -10,6 +10,11 @@ use crate::times::LocalTime;
 
 impl Render for LossView {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.is_store_intact() {
+            let records = counted(self.voided_records, "record");
+            let [since, until] = [self.since, self.until()].map(super::time_or_dash);
+            return write!(f, "at least {records} from {since} to {until}, voided by the charter");
+        }
         if let (true, Some(since), Some(until)) = (self.restored, self.since, self.until()) {
             let (since, until) = (LocalTime(since), LocalTime(until));
             return write!(f, "commits from {since} to {until}, by restoring a backup");
@@ -25,6 +30,11 @@ impl Render for LossView {
 
 /// Names the data that a loss may affect; `None` if an older node does not say.
 pub(crate) fn lost_data(loss: &LossView) -> Option<String> {
+    if loss.is_store_intact() {
+        return Some(
+            "list them with `interlock charter voided`, and send the genuine ones again".to_owned(),
+        );
+    }
     let kinds = loss.kinds.join(", ").to_lowercase().replace('_', " ");
     let since = loss.since.filter(|_| !loss.restored).map(|at| format!(" since {}", LocalTime(at)));
     (!kinds.is_empty()).then(|| format!("may be missing{}: {kinds}", since.unwrap_or_default()))

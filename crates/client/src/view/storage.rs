@@ -24,9 +24,16 @@ pub struct LossView {
     pub kinds: Vec<String>,
     /// Whether the store was restored from a backup.
     pub restored: bool,
+    /// A lower bound on this member's records that a charter version has voided.
+    pub voided_records: u64,
 }
 
 impl LossView {
+    /// Whether voided records are the only loss.
+    pub fn is_store_intact(&self) -> bool {
+        self.kinds == [LossRow::VOIDED_RECORDS]
+    }
+
     /// The end of the affected period.
     pub fn until(&self) -> Option<Time> {
         self.committed_at.or(self.found_at)
@@ -41,6 +48,7 @@ impl From<v1::Loss> for LossView {
             since: time(loss.since),
             kinds: loss.kinds,
             restored: loss.restored,
+            voided_records: loss.voided_records,
             entries: loss.entries,
             records: loss.records,
         }
@@ -55,6 +63,7 @@ impl From<&LossRow> for LossView {
             since: loss.since.and_then(Time::from_micros),
             kinds: loss.kinds(),
             restored: loss.restored,
+            voided_records: loss.voided_records,
             entries: loss.entries,
             records: loss.records,
         }

@@ -1,12 +1,16 @@
 //! Commits that the ledger has lost: the store's owner notices it and leaves a [`LossRow`]. The loss
-//! is journaled once, and shown until an operator acknowledges it.
+//! is journaled once, and shown until an operator acknowledges it. Records that a charter version
+//! voids raise the same alarm.
 
-use interlock_record::Time;
+use interlock_record::{MemberId, Time};
 
+use crate::charter::Charter;
 use crate::ledger::rows::LossRow;
 use crate::ledger::{Column, Ledger, LedgerFault, MetaKey, row};
 use crate::replica::Replica;
+use crate::replica::heads::Heads;
 use crate::replica::journal::JournalEvent;
+use crate::replica::voided::voided_records;
 use crate::replica::work::Work;
 
 /// The loss that no operator has acknowledged yet, if there is one.
@@ -28,6 +32,33 @@ impl Loss {
         });
         loss.journaled = true;
         work.draft.put(MetaKey::Loss.bytes().to_vec(), loss);
+    }
+
+    /// Adds the records of `member` that `next` voids and `previous` did not.
+    pub(crate) fn note_voided(
+        &mut self,
+        member: MemberId,
+        (previous, next): (&Charter, &Charter),
+        heads: &Heads,
+        work: &mut Work<'_>,
+    ) -> Result<(), LedgerFault> {
+        for (feed, last) in next.retired_since(previous).filter(|(feed, _)| feed.member == member) {
+            let records = voided_records(&work.draft, feed, last)?;
+            let Some(first) = records.first() else { continue };
+            let since = Some(first.time.micros());
+            let until = heads.get(feed).and_then(|head| head.time).map(Time::micros);
+            let intact =
+                LossRow { since, committed_at: until, is_store_intact: true, ..LossRow::default() };
+            let loss = self.0.get_or_insert(intact);
+            // An earlier loss's unknown start or end stays unknown.
+            loss.since = loss.since.min(since);
+            loss.committed_at = loss.committed_at.and(loss.committed_at.max(until));
+            loss.records += records.len() as u64;
+            loss.voided_records += records.len() as u64;
+            (loss.found_at, loss.journaled) = (work.now.micros(), false);
+        }
+        self.journal(work);
+        Ok(())
     }
 
     /// Ends the loss, if there is one.

@@ -84,9 +84,11 @@ pub use start::{OpenError, Opening};
 pub use voided::{MAX_VOIDED_RECORDS, VoidedRecord, voided_records};
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use interlock_record::{Span, SubjectTag, Time, VerifiedHeader};
 
+use crate::charter::Charter;
 use crate::ledger::rows::CountersRow;
 use crate::ledger::{Changes, Ledger, LedgerFault, MetaKey};
 use crate::local::{AuditEntry, append_audit};
@@ -107,6 +109,8 @@ pub struct Replica {
     decisions: Decisions,
     publisher: Publisher,
     loss: Loss,
+    /// The last charter version that was checked for voiding this member's records.
+    checked_charter: Arc<Charter>,
     returned: ReturnedRecords,
     counters: CountersRow,
 }
@@ -150,6 +154,7 @@ impl Replica {
         for input in inputs {
             self.handle_input(input, &mut requests, &mut work)?;
         }
+        self.check_charter(&mut work)?;
         self.feeds.recheck_clock(clock);
         let Requests { publish, loans, acts, brake_answers, customers, looked_up, ticks } =
             requests;
@@ -302,6 +307,16 @@ impl Replica {
             }
         }
         Ok(())
+    }
+
+    /// Raises the loss alarm if a new charter version voids records of this member.
+    fn check_charter(&mut self, work: &mut Work<'_>) -> Result<(), LedgerFault> {
+        let newest = self.feeds.charters.newest();
+        if newest.id() == self.checked_charter.id() {
+            return Ok(());
+        }
+        let previous = std::mem::replace(&mut self.checked_charter, newest.clone());
+        self.loss.note_voided(self.feeds.own.member, (&previous, newest), &self.feeds.heads, work)
     }
 
     fn begin<'a>(&self, ledger: &'a dyn Ledger, now: Time) -> Work<'a> {

@@ -168,6 +168,7 @@ pub(super) fn loss(row: &LossRow) -> v1::Loss {
         since: row.since.and_then(Time::from_micros).map(timestamp),
         kinds: row.kinds(),
         restored: row.restored,
+        voided_records: row.voided_records,
     }
 }
 

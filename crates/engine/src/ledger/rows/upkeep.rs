@@ -103,9 +103,18 @@ pub struct LossRow {
     /// Whether the ledger was restored from a backup.
     #[prost(bool, tag = "81")]
     pub restored: bool,
+    /// A lower bound on this member's acknowledged records that charter versions have voided.
+    #[prost(uint64, tag = "75")]
+    pub voided_records: u64,
+    /// Whether those records are the only loss.
+    #[prost(bool, tag = "76")]
+    pub is_store_intact: bool,
 }
 
 impl LossRow {
+    /// The kind of data that a charter version has voided.
+    pub const VOIDED_RECORDS: &str = "VOIDED_RECORDS";
+
     /// The loss caused by restoring a backup that was made at `made_at`, in µs.
     pub fn of_restore(made_at: i64, found_at: i64) -> Self {
         Self { found_at, since: Some(made_at), restored: true, ..Self::default() }
@@ -113,7 +122,9 @@ impl LossRow {
 
     /// Stable names for the kinds of data that may be missing and that peers cannot resend.
     pub fn kinds(&self) -> Vec<String> {
-        LOCAL_DATA.map(str::to_owned).into()
+        let local = LOCAL_DATA.into_iter().filter(|_| !self.is_store_intact);
+        let voided = (self.voided_records > 0).then_some(Self::VOIDED_RECORDS);
+        local.chain(voided).map(str::to_owned).collect()
     }
 }
 

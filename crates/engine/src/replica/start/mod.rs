@@ -65,6 +65,7 @@ impl Replica {
     pub fn open(ledger: &dyn Ledger, opening: Opening) -> Result<Self, OpenError> {
         let Opening { first, later, feed, signer, start } = opening;
         let mut charters = stored_charters(ledger, Charters::first(first))?;
+        let stored = charters.newest().clone();
         let mut unsaved = Vec::new();
         for signed in later {
             if let Some(more) = charters.with("charter", &signed)? {
@@ -77,6 +78,7 @@ impl Replica {
         }
         let signing = Signing { feed, signer, start };
         let mut replica = Self::resume(ledger, charters, unsaved, signing)?;
+        replica.checked_charter = stored;
         replica.publisher.restore_pending(&replica.feeds);
         Ok(replica)
     }
@@ -110,7 +112,8 @@ impl Replica {
         let decisions = Decisions::read(ledger, feed.member)?;
         let (publisher, loss) = (Publisher::new(signer, gate), Loss::read(ledger)?);
         let returned = ReturnedRecords::read(ledger)?;
-        Ok(Self { feeds, decisions, publisher, loss, returned, counters })
+        let checked_charter = feeds.charters.newest().clone();
+        Ok(Self { feeds, decisions, publisher, loss, checked_charter, returned, counters })
     }
 
     /// The same replica, which goes by its clock whatever others say: for clocks that are stepped from

@@ -109,7 +109,10 @@ fn check_signing(
         return;
     }
     let show = site.ask("peers");
-    let fix = msg!(doctor_not_signing_fix, command = show, see = see(manual::NOT_SIGNING));
+    let fix = match status.not_signing_diagnostic.as_ref().map(v1::Diagnostic::code) {
+        Some(v1::DiagnosticCode::FeedRetired) => see(manual::COMMON_CHANGES),
+        _ => msg!(doctor_not_signing_fix, command = show, see = see(manual::NOT_SIGNING)),
+    };
     let finding =
         Finding::wrong("SIGNING", msg!(doctor_not_signing), msg!(doctor_not_signing_why), fix);
     findings.push(finding.reported(&status.not_signing, status.not_signing_diagnostic.as_ref()));
@@ -139,8 +142,22 @@ fn lost_commits(site: &Site<'_>, loss: &LossView) -> Finding {
     Finding::wrong("LOST_COMMITS", what, msg!(doctor_lost_commits_why), fix)
 }
 
+fn voided_records(site: &Site<'_>) -> Finding {
+    let list = site.ask("charter voided");
+    let command = site.ask("store acknowledge --reason \"records sent again\"");
+    Finding::wrong(
+        "VOIDED_RECORDS",
+        msg!(doctor_voided_records),
+        msg!(doctor_voided_records_why),
+        msg!(doctor_voided_records_fix, command, list),
+    )
+}
+
 fn check_records(site: &Site<'_>, status: &v1::GetStatusResponse, findings: &mut Vec<Finding>) {
-    findings.extend(status.loss.clone().map(|loss| lost_commits(site, &loss.into())));
+    if let Some(loss) = status.loss.clone().map(LossView::from) {
+        findings.extend((!loss.is_store_intact()).then(|| lost_commits(site, &loss)));
+        findings.extend((loss.voided_records > 0).then(|| voided_records(site)));
+    }
     if let Some(charter) = &status.unreadable_charter {
         findings.push(Finding::wrong(
             "PROGRAM_VERSION",

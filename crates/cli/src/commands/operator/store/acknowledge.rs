@@ -11,7 +11,7 @@ use crate::client::NodeArgs;
 use crate::consent::Consent;
 use crate::exit::Exit;
 use crate::output::Output;
-use crate::view::Render;
+use crate::view::{Render, lost_data};
 
 /// Clear the alarm on a running node whose store has lost commits.
 ///
@@ -62,6 +62,9 @@ impl Acknowledge {
 }
 
 fn preview(loss: &LossView) -> String {
+    if loss.is_store_intact() {
+        return format!("This clears the alarm for {}.", loss.shown());
+    }
     format!(
         "The store has lost {}.\nOnly this node had, of that time:\n{ONLY_HERE}\nNobody will be reminded of it any more.",
         loss.shown()
@@ -72,6 +75,9 @@ impl fmt::Display for Acknowledged {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if let Some(loss) = &self.loss {
             writeln!(f, "lost    {}", loss.shown())?;
+            if let Some(advice) = lost_data(loss).filter(|_| loss.is_store_intact()) {
+                return write!(f, "check   {advice}");
+            }
         }
         write!(
             f,

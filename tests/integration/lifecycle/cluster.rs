@@ -151,7 +151,23 @@ impl<'a> Cluster<'a> {
         self.launch(&[lender], 1).await;
     }
 
+    pub(super) fn kill(&mut self, lender: Lender) {
+        self.nodes[lender as usize].kill();
+    }
+
+    /// Starts a killed node once the others have the same records. Does not wait for it to connect.
+    pub(super) async fn revive(&mut self, lender: Lender) {
+        let others: Vec<_> = self.nodes.iter().filter(|node| node.name != lender.name()).collect();
+        crate::governed::alike(&others).await;
+        self.start_nodes(&[lender], 1).await;
+    }
+
     async fn launch(&mut self, lenders: &[Lender], oldest_epoch: u32) {
+        self.start_nodes(lenders, oldest_epoch).await;
+        self.connected().await;
+    }
+
+    async fn start_nodes(&mut self, lenders: &[Lender], oldest_epoch: u32) {
         let peppers =
             (oldest_epoch..=self.newest_epoch).map(|it| format!("{it} = '../pepper.{it}'"));
         let (peppers, now) = (peppers.collect::<Vec<_>>().join(", "), timestamp(self.now));
@@ -171,6 +187,9 @@ impl<'a> Cluster<'a> {
             node.answers().await;
             self.channels[*lender as usize] = Some(node.channel().await.expect("the node listens"));
         }
+    }
+
+    pub(super) async fn connected(&self) {
         for node in &self.nodes {
             eventually("the nodes are connected", async || {
                 let peers = node.peers().await.peers;

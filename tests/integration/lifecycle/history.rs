@@ -103,7 +103,7 @@ pub(super) enum Op {
     /// A lender moves from flags and cures to `ReportLoans`.
     UseReports(Lender),
     WaitDays(i64),
-    /// Kills a node and starts it again.
+    /// Kills a node and starts it again. It is also down during another lender's next report.
     Restart(Lender),
     /// Takes a backup, sets an override, and loses it by restoring the backup.
     Restore(Lender, Machine),

@@ -85,6 +85,16 @@ async fn a_restore_reports_what_it_loses() {
     .await;
 }
 
+#[tokio::test]
+async fn a_node_that_missed_a_report_is_degraded_until_it_has_it() {
+    check(&[
+        Report(Loan(Acme, Ann, 1), Overdue(90)),
+        Restart(Acme),
+        Report(Loan(Bolt, Ann, 1), Overdue(90)),
+    ])
+    .await;
+}
+
 mod ci {
     use super::*;
 

@@ -8,13 +8,14 @@ use interlock_wire::v1;
 use crate::backend::{Id, Pages, Reading};
 use crate::member::Member;
 
-/// Whether nobody waits for anything, and all know the same.
+/// Whether nobody waits for anything, and all are ready and know the same.
 pub(crate) fn is_settled(members: &[impl AsRef<Member>]) -> bool {
     let frontiers: BTreeSet<Option<Id>> = members
         .iter()
         .map(|member| {
             let book = member.as_ref().book.open();
             let status = book.status.as_ref().filter(|_| book.is_done());
+            let status = status.filter(|it| it.readiness.as_ref().is_some_and(|it| it.ready));
             status.map(|status| status.frontier_digest.clone())
         })
         .collect();
@@ -31,7 +32,7 @@ pub(crate) fn unsettled(members: &[impl AsRef<Member>]) -> String {
         let (told, refused) = (book.journal.len(), &status.not_signing);
         let journal = status.journal;
         let _ = write!(text, "\nm{number}: heads {heads:?}, told of {told} of {journal} {refused}");
-        let _ = write!(text, ", waits for {:?}", book.pending);
+        let _ = write!(text, ", waits for {:?}, {:?}", book.pending, status.readiness);
     }
     text
 }

@@ -4,6 +4,7 @@ mod audit;
 mod books;
 mod loans;
 mod notice;
+mod outage;
 mod people;
 mod restore;
 mod stream;
@@ -40,6 +41,7 @@ pub(super) async fn run(
         followers: BTreeMap::new(),
         disputed_flags: BTreeMap::new(),
         first_sent_as: BTreeMap::new(),
+        unreliable: None,
     };
     for (length, op) in (1..).zip(ops) {
         assert!(driver.model.allows(*op), "operation {length}, {op:?}, is not possible");
@@ -83,6 +85,8 @@ struct Driver<'a> {
     disputed_flags: BTreeMap<(Loan, Person), Vec<u8>>,
     /// The document in each request, by idempotency key, so that a retry is the same request.
     first_sent_as: BTreeMap<String, Identifier>,
+    /// The node that will miss the next report.
+    unreliable: Option<Lender>,
 }
 
 impl Driver<'_> {
@@ -92,8 +96,12 @@ impl Driver<'_> {
             return Ok(());
         }
         self.cluster.step(self.model.now, &[]).await?;
+        let down = self.begin_outage();
         let answer = self.perform().await?;
         self.check_audit(answer).await?;
+        if let Some(lender) = down {
+            self.end_outage(lender).await?;
+        }
         if answer != expected {
             let detail = format!("the answer means {answer:?}, expected {expected:?}");
             self.fail(Property::AnswersAreTrue, Check::Answer, detail);

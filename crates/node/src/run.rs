@@ -89,27 +89,6 @@ pub async fn run(
     let (shutdown_trigger, shutdown) = Shutdown::channel();
     let (disk, disk_task) = DiskWatch::begin(&config.data, &shutdown)?;
 
-    let transport = Transport {
-        network,
-        credentials: credentials.clone(),
-        roster: Arc::new(charter_watch.clone()),
-        clock: clock.clone(),
-    };
-    let context = PeerContext {
-        me: feed.member,
-        feed,
-        retired_admission: Arc::default(),
-        consortium,
-        dialler: Arc::new(transport.clone()),
-        roster: transport.roster.clone(),
-        writer: writer.clone(),
-        store: store.clone(),
-        disk: disk.clone(),
-        links: links.clone(),
-        clock: Arc::new(FrameClock::new(clock.clone())),
-        charters: charter_watch.clone(),
-        shutdown: shutdown.clone(),
-    };
     let meters = WriterMeters::default();
     let peppers = Arc::new(peppers);
     let services = Services {
@@ -139,6 +118,7 @@ pub async fn run(
         borrower_contact: config.borrower_contact.as_deref().map(Into::into),
         shutdown: shutdown.clone(),
     };
+    let (transport, context) = peer_context(network, credentials.clone(), &services);
     let source = metrics::Source::of(&services, &meters, &config.data);
     let earlier_backup = source.earlier_backup.clone();
     let (listeners, listen) =
@@ -168,6 +148,38 @@ pub async fn run(
     let stop = services.readiness.drain_after(stop, config.api.drain);
     let tasks = Tasks { listeners, lookup_log: services.lookup_log, peers, writer, writer_ended };
     tasks.run_until(stop, &shutdown_trigger).await
+}
+
+/// The transport, and what the tasks for peers share.
+fn peer_context<N: Network>(
+    network: N,
+    credentials: Arc<Credentials>,
+    services: &Services,
+) -> (Transport<N>, PeerContext) {
+    let Services { me, feed, writer, store, disk, links, clock, charters, shutdown, .. } =
+        services.clone();
+    let transport = Transport {
+        network,
+        credentials,
+        roster: Arc::new(charters.clone()),
+        clock: clock.clone(),
+    };
+    let context = PeerContext {
+        me,
+        feed,
+        retired_admission: Arc::default(),
+        consortium: charters.now().consortium(),
+        dialler: Arc::new(transport.clone()),
+        roster: transport.roster.clone(),
+        writer,
+        store,
+        disk,
+        links,
+        clock: Arc::new(FrameClock::new(clock)),
+        charters,
+        shutdown,
+    };
+    (transport, context)
 }
 
 /// What runs as long as the node does.

@@ -14,6 +14,7 @@ mod borrowers;
 mod breaker;
 mod calls;
 mod canaries;
+mod clock_jumps;
 mod clocks;
 mod colluding;
 mod connecting;

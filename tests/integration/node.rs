@@ -138,6 +138,13 @@ impl Node {
         self.start_as(command);
     }
 
+    /// As [`Node::start`], with a system clock that the test can set.
+    pub(crate) fn start_with_clock(&mut self, clock: &interlock_torture::clock::WrongClock) {
+        let mut command = self.command();
+        clock.set_for(&mut command);
+        self.start_as(command);
+    }
+
     /// As [`Node::start`], with at most so many open files.
     pub(crate) fn start_with_open_files(&mut self, most: u32) {
         let node = self.command();

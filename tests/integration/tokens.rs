@@ -86,6 +86,7 @@ const MAY: [(&str, &[&str]); 7] = [
             "Operator/WatchJournal",
             "Operator/ListFlagTimes",
             "Operator/AcknowledgeLoss",
+            "Operator/ConfirmClock",
             "Governance/ListCharters",
             "Governance/ListHeld",
             "Governance/ListForks",

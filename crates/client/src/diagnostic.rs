@@ -38,6 +38,7 @@ fn clock(diagnostic: &DiagnosticView) -> Option<Message> {
         Code::ClockSkewed => msg!(node_clock_skewed, offset),
         Code::ClockBehindRecords => msg!(node_clock_behind_records, offset),
         Code::ClockUnconfirmed => msg!(node_clock_unconfirmed, offset),
+        Code::ClockJumped => msg!(node_clock_jumped, offset),
         _ => return None,
     })
 }

@@ -91,6 +91,7 @@ rpcs! {
     OperatorClient.watch_journal(WatchJournalRequest) -> Streaming<v1::WatchJournalResponse>;
     OperatorClient.list_flag_times(ListFlagTimesRequest) -> Streaming<v1::ListFlagTimesResponse>;
     OperatorClient.acknowledge_loss(AcknowledgeLossRequest) -> v1::AcknowledgeLossResponse;
+    OperatorClient.confirm_clock(ConfirmClockRequest) -> v1::ConfirmClockResponse;
     PlatformClient.raise_flags(RaiseFlagsRequest) -> v1::PublishResponse;
     PlatformClient.withdraw(WithdrawRequest) -> v1::PublishResponse;
     PlatformClient.recall(RecallRequest) -> v1::PublishResponse;

@@ -33,7 +33,7 @@ enum Alarm {
 fn log_once(clock: &ClockStatus, logged: &mut Alarm) {
     let alarm = match clock.state {
         ClockState::Good => Alarm::None,
-        ClockState::Uncertain | ClockState::Unconfirmed => Alarm::Doubt,
+        ClockState::Uncertain | ClockState::Unconfirmed | ClockState::Jumped => Alarm::Doubt,
         ClockState::Apart | ClockState::BehindRecords => Alarm::Certain,
     };
     let problem = clock.problem().map(|problem| problem.to_string()).unwrap_or_default();

@@ -59,12 +59,11 @@ impl Retention {
     }
 
     async fn look_through(&self, feed: FeedId) -> anyhow::Result<()> {
-        let time = || self.writer.time(self.clock.now());
-        let mut round = RetentionRound::begin(&self.store, &self.charters.now(), feed, time())?;
+        let now = self.writer.report().await?.horizon;
+        let mut round = RetentionRound::begin(&self.store, &self.charters.now(), feed, now)?;
         let mut more = true;
         while more {
             let (store, charters) = (self.store.clone(), self.charters.now());
-            let now = time();
             let look = move || {
                 let found = round.scan(&store, &charters, now, RECORDS_AT_ONCE);
                 found.map(|found| (round, found))

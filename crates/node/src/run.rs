@@ -73,7 +73,7 @@ pub async fn run(
     let credentials = Arc::new(Credentials::new(transport_keys.fresh()?));
     let (start, unconfirmed) = start_of(first_signature, &mut last_signed, &store, feed)?;
     let opening = Opening { first, later, feed, signer: signer.clone(), start };
-    let replica = open_replica(opening, settings.clone(), &store, &clock)?;
+    let replica = open_replica(opening, settings.clone(), &store, &last_commit, &clock)?;
     let replica = if sandbox.unlimited_flags { replica.without_flag_limit() } else { replica };
     last_commit.follow(&store)?;
     warn_of_given_up(&replica);
@@ -102,7 +102,7 @@ pub async fn run(
         store: store.clone(),
         disk,
         salts: last_commit.salts(),
-        lookup_log: LookupLog::open(config.lookups.as_ref(), &clock)?,
+        lookup_log: LookupLog::open(config.lookups.as_ref())?,
         content_keys,
         writer: writer.clone(),
         links,
@@ -138,7 +138,7 @@ pub async fn run(
     peers.spawn(disk_task);
     peers.spawn(parts.last_commit.sync_forever(&shutdown)?);
     let writer_ended = writer::spawn(replica, store, queue, parts)?;
-    peers.spawn(transport_keys.renew_forever(credentials, shutdown));
+    peers.spawn(transport_keys.keep_valid(credentials, shutdown));
     peers.spawn(run_pulls(context.clone(), pull_tasks));
     spawn_tasks(&mut peers, &context, &config, destructions, &services);
     peers.spawn(earlier_backup.find(&services));
@@ -273,6 +273,8 @@ fn spawn_tasks(
         clock: services.clock.clone(),
     };
     tasks.spawn(retention.keep(context.shutdown.clone()));
+    let lookup_log = services.lookup_log.clone();
+    tasks.spawn(lookup_log.expire_forever(context.writer.clone(), context.shutdown.clone()));
     tasks.spawn(destroy_forever(
         destructions,
         context.store.clone(),
@@ -367,9 +369,12 @@ fn open_replica(
     opening: Opening,
     settings: LocalSettings,
     store: &Store,
+    last_commit: &LastCommitFile,
     clock: &Clock,
 ) -> anyhow::Result<Replica> {
-    let mut replica = Replica::open(store, opening)?.with_settings(store, settings)?;
+    let replica = Replica::open(store, opening)?.with_settings(store, settings)?;
+    let replica = replica.with_last_run(last_commit.last_run());
+    let mut replica = if clock.is_compared() { replica } else { replica.without_clock_check() };
     let mut steps = 0u64;
     while let Some(changes) = replica.rebuild(store, clock.now())? {
         store.commit(&changes)?;
@@ -378,7 +383,7 @@ fn open_replica(
     if steps > 0 {
         tracing::info!("the restored ledger is whole again");
     }
-    Ok(if clock.is_compared() { replica } else { replica.without_clock_check() })
+    Ok(replica)
 }
 
 /// Waits for tasks to end, and aborts those that take too long, for example because a client hangs.

@@ -71,6 +71,7 @@ impl Diagnose for ClockProblem {
             Self::Apart(ahead) => (Code::ClockSkewed, ahead),
             Self::BehindRecords(ahead) => (Code::ClockBehindRecords, ahead),
             Self::Unconfirmed(ahead) => (Code::ClockUnconfirmed, ahead),
+            Self::Jumped(ahead) => (Code::ClockJumped, ahead),
         };
         code.with("ahead_micros", ahead)
     }

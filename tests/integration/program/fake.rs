@@ -420,6 +420,13 @@ impl Operator for Service {
         Ok(Response::new(Box::pin(ReceiverStream::new(receiver))))
     }
 
+    async fn confirm_clock(
+        &self,
+        _: Request<v1::ConfirmClockRequest>,
+    ) -> Answer<v1::ConfirmClockResponse> {
+        Err(Status::unimplemented("not in this fake"))
+    }
+
     async fn acknowledge_loss(
         &self,
         _: Request<v1::AcknowledgeLossRequest>,

@@ -154,6 +154,13 @@ fn fmt_alarms(status: &StatusView, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     if let Some(charter) = &status.unreadable_charter {
         writeln!(f, "UPGRADE      this node is behind {}", charter.shown())?;
     }
+    if let since @ Some(_) = status.clock.as_ref().and_then(|clock| clock.unconfirmed_since) {
+        writeln!(
+            f,
+            "CLOCK        unconfirmed since {}, after a jump or downtime: expired data is kept (interlock clock confirm)",
+            time_or_dash(since)
+        )?;
+    }
     if status.stepped_clock {
         writeln!(f, "CLOCK        stands still until it is stepped: a node for plays and tests")?;
     }

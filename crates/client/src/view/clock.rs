@@ -1,9 +1,10 @@
 //! How a node's clock compares with those of the other members.
 
+use interlock_record::Time;
 use interlock_wire::v1;
 use serde::Serialize;
 
-use super::{ClockState, DiagnosticView, some};
+use super::{ClockState, DiagnosticView, some, time};
 
 /// What a node says of its clock.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -17,6 +18,9 @@ pub struct ClockView {
     /// The code and arguments of `problem`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub problem_diagnostic: Option<DiagnosticView>,
+    /// The last trusted time, while the clock awaits confirmation after a jump or downtime.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub unconfirmed_since: Option<Time>,
 }
 
 impl From<v1::ClockStatus> for ClockView {
@@ -26,6 +30,7 @@ impl From<v1::ClockStatus> for ClockView {
             ahead_micros: clock.ahead_micros,
             problem: some(clock.problem),
             problem_diagnostic: DiagnosticView::from_wire(clock.problem_diagnostic),
+            unconfirmed_since: time(clock.unconfirmed_since),
         }
     }
 }

@@ -288,6 +288,7 @@ string_enum! {
         BadToken = "BAD_TOKEN",
         CannotSeal = "CANNOT_SEAL",
         CannotWrite = "CANNOT_WRITE",
+        ClockWrong = "CLOCK_WRONG",
         CursorInFuture = "CURSOR_IN_FUTURE",
         CursorOfOtherStore = "CURSOR_OF_OTHER_STORE",
         DiskFull = "DISK_FULL",

@@ -39,6 +39,8 @@ pub enum MetaKey {
     Customers,
     /// The state of the brake.
     Brake,
+    /// An unconfirmed jump of the clock.
+    Clock,
 }
 
 impl MetaKey {
@@ -59,6 +61,7 @@ impl MetaKey {
         Self::ShownHead,
         Self::Customers,
         Self::Brake,
+        Self::Clock,
     ];
 
     /// The key of these bytes.
@@ -84,6 +87,7 @@ impl MetaKey {
             Self::ShownHead => b"shown-head",
             Self::Customers => b"customers",
             Self::Brake => b"brake",
+            Self::Clock => b"clock",
         }
     }
 }

@@ -72,6 +72,7 @@ impl MetaKey {
             | Self::Loss
             | Self::Returned
             | Self::Customers
+            | Self::Clock
             | Self::Brake => true,
             Self::StoreId | Self::Format | Self::Restore | Self::Destroying | Self::ShownHead => {
                 false

@@ -28,8 +28,8 @@ pub use local::{
 pub use records::{BranchRow, ForkRow, HeadRow, IndexRow, LogRow};
 pub use trust::{CharterRow, CharterSignatureRow, HoleRow, SeenMark, SeenRow};
 pub use upkeep::{
-    DestroyingRow, LossRow, RecallTaskRow, RestoreRow, RetentionRow, ReturnedRow, RevisitRow,
-    ShownHeadRow,
+    ClockRow, DestroyingRow, JumpRow, LossRow, RecallTaskRow, RestoreRow, RetentionRow,
+    ReturnedRow, RevisitRow, ShownHeadRow,
 };
 
 use super::{Column, LedgerFault};
@@ -90,6 +90,7 @@ stored! {
     RestoreRow => Meta,
     DestroyingRow => Meta,
     LossRow => Meta,
+    ClockRow => Meta,
     ReturnedRow => Meta,
     ShownHeadRow => Meta,
     RetentionRow => Retention,

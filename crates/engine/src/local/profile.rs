@@ -134,7 +134,8 @@ impl Profile {
     /// The latest exemption or override that covers a tag for this person, and a tag that stores it.
     pub fn action(&self, kind: ActKind, target: &TagRows) -> Option<(SubjectTag, &ActRow)> {
         let covering = self.actions(kind).filter(|(source, act)| self.covers(source, act, target));
-        let latest = covering.max_by_key(|(source, act)| (act.audit, source.tag == target.tag));
+        let latest =
+            covering.max_by_key(|(source, act)| (!act.ended, act.audit, source.tag == target.tag));
         latest.map(|(source, act)| (source.tag, act))
     }
 

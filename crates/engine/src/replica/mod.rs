@@ -139,7 +139,11 @@ impl Replica {
         inputs: Vec<Input>,
     ) -> Result<Step, LedgerFault> {
         let before = self.decisions.counts;
-        let ticks = inputs.iter().any(|input| matches!(input, Input::Tick));
+        // First, so that the confirmation does not cover a jump that this step detects.
+        if inputs.iter().any(|input| matches!(input, Input::ConfirmClock)) {
+            self.feeds.clock.confirm();
+        }
+        let ticks = inputs.iter().any(|input| matches!(input, Input::Tick | Input::ConfirmClock));
         let StepTime { now, set_back } = self.feeds.begin_step(clock, ticks);
         let mut work = self.begin(ledger, now);
         if set_back {
@@ -178,7 +182,10 @@ impl Replica {
         feeds.erasures.destroy_final(&feeds.charters, &mut feeds.forks, &mut work)?;
         if ticks {
             feeds.erasures.destroy_aged(&mut work)?;
-            feeds.erasures.loans.step(feeds.charters.limits_at(now).retention, &mut work)?;
+            feeds
+                .erasures
+                .loans
+                .step(feeds.charters.limits_at(work.horizon()).retention, &mut work)?;
         }
         decide::revisit(&feeds.charters, &mut work)?;
         publisher.audit_attestations(&mut work)?;
@@ -204,6 +211,7 @@ impl Replica {
         decisions.journal_customers(&feeds.charters, &mut work)?;
         feeds.pull_missing(&mut work);
         erasure::number_destructions(&mut work)?;
+        feeds.clock.save(now, work.counters.journal, &mut work.draft);
         let (changes, effects, signed) = self.finish(before, work);
         Ok(Step { changes, effects, journal: self.counters.journal, signed })
     }
@@ -267,6 +275,7 @@ impl Replica {
                 feeds.compare_charters(from, charters, work);
             }
             Input::ClockCompared { with, sample } => feeds.clock.compared(with, sample),
+            Input::ClockUntimed(peer) => feeds.clock.note_untimed(peer),
             Input::Records { from, records } => {
                 let own = records.iter().filter(|record| record.header().feed == feeds.own);
                 let latest = own.max_by_key(|record| record.header().sequence);
@@ -301,7 +310,7 @@ impl Replica {
                 work.events.push(JournalEvent::BackupMade { backup, records });
             }
             Input::AcknowledgeLoss(reason) => self.loss.acknowledge(reason, work),
-            Input::Tick => {
+            Input::Tick | Input::ConfirmClock => {
                 requests.ticks = true;
                 feeds.tick(work)?;
             }
@@ -321,7 +330,8 @@ impl Replica {
 
     fn begin<'a>(&self, ledger: &'a dyn Ledger, now: Time) -> Work<'a> {
         let mode = self.decisions.settings.mode;
-        Work::new(ledger, now, self.counters, self.decisions.revisiting, mode)
+        let work = Work::new(ledger, now, self.counters, self.decisions.revisiting, mode);
+        Work { trusted: self.feeds.clock.trusted(), ..work }
     }
 
     /// Stores the counters, and returns the changes to commit and the effects to run.

@@ -96,6 +96,12 @@ impl Replica {
         self.feeds.clock.status().time(clock)
     }
 
+    /// Only data that had expired by this time may be destroyed. `clock` is that of the last step.
+    pub fn horizon(&self, clock: Time) -> Time {
+        let now = self.time(clock);
+        self.feeds.clock.trusted().map_or(now, |trusted| trusted.min(now))
+    }
+
     /// How this node's clock compares with each peer's, where that is known.
     pub fn clock_samples(&self) -> impl Iterator<Item = (MemberId, ClockSample)> + '_ {
         let peers = self.feeds.gossip.peers.keys();

@@ -15,6 +15,8 @@ use crate::replica::journal::{self, JournalEvent};
 pub(crate) struct Work<'a> {
     pub draft: Draft<'a>,
     pub now: Time,
+    /// The last time before an unconfirmed jump of the clock.
+    pub trusted: Option<Time>,
     pub effects: Vec<Effect>,
     /// Events that are not in the journal yet.
     pub events: Vec<JournalEvent>,
@@ -54,6 +56,7 @@ impl<'a> Work<'a> {
         Self {
             draft: Draft::new(ledger),
             now,
+            trusted: None,
             effects: Vec::new(),
             events: Vec::new(),
             touched: BTreeSet::new(),
@@ -68,6 +71,11 @@ impl<'a> Work<'a> {
             mode,
             signed: None,
         }
+    }
+
+    /// Only data that had expired by this time may be destroyed.
+    pub(crate) fn horizon(&self) -> Time {
+        self.trusted.map_or(self.now, |trusted| trusted.min(self.now))
     }
 
     /// The number that the next journal entry gets.

@@ -49,6 +49,7 @@ const METHODS: &[(&str, Callers)] = &[
     (WATCH_JOURNAL, Callers::Roles(&[Role::Operate])),
     ("/interlock.v1.Operator/ListFlagTimes", Callers::Roles(&[Role::Operate])),
     ("/interlock.v1.Operator/AcknowledgeLoss", Callers::Roles(&[Role::Operate])),
+    ("/interlock.v1.Operator/ConfirmClock", Callers::Roles(&[Role::Operate])),
     ("/interlock.v1.Governance/ApplyCharter", Callers::Roles(&[Role::Govern])),
     ("/interlock.v1.Governance/ListCharters", Callers::Roles(&[Role::Govern, Role::Operate])),
     ("/interlock.v1.Governance/Release", Callers::Roles(&[Role::Govern])),

@@ -45,6 +45,7 @@ pub struct LastCommitFile {
     /// None: it can be neither opened nor made.
     file: Option<File>,
     last: Option<LastCommit>,
+    last_run: Option<Time>,
     salts: Salts,
     /// How often it was written.
     count: u64,
@@ -74,7 +75,17 @@ impl LastCommitFile {
             Some(Slot { last, salts, count }) => (Some(last), salts, count),
             None => (None, Salts::new(random()?), 0),
         };
-        Ok(Self { path: path.to_owned(), file, last, salts, count, is_failing: false, clock })
+        let last_run = last.map(|last| last.at);
+        Ok(Self {
+            path: path.to_owned(),
+            file,
+            last,
+            last_run,
+            salts,
+            count,
+            is_failing: false,
+            clock,
+        })
     }
 
     /// Reads the file, if it is there and names a commit.
@@ -92,6 +103,11 @@ impl LastCommitFile {
     /// The last commit, as far as the file knows.
     pub const fn last(&self) -> Option<LastCommit> {
         self.last
+    }
+
+    /// When the previous process last wrote the file.
+    pub const fn last_run(&self) -> Option<Time> {
+        self.last_run
     }
 
     /// Makes salts with the file's secret.

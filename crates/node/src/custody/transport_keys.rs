@@ -4,7 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use interlock_record::{ConsortiumId, FeedId, Signer, Span};
+use interlock_record::{ConsortiumId, FeedId, Signer, Span, Time};
 
 use crate::clock::Clock;
 use crate::shutdown::Shutdown;
@@ -20,6 +20,9 @@ const TRANSPORT_KEY_RETRY: Duration = Duration::from_secs(3_600);
 /// How long before now a transport key is valid already: if the two clocks differ, the peers must
 /// connect to find that out. With its life, that is as long as a signer allows (`MAX_BINDING`).
 const TRANSPORT_KEY_BEFORE: Span = Span::from_days(10);
+/// How often to look for a jump of the clock, and the smallest one that calls for a new key.
+const JUMP_CHECK: Duration = Duration::from_secs(2);
+const MIN_JUMP: Span = Span::from_days(1);
 
 /// Makes transport keys.
 #[derive(Debug, Clone)]
@@ -43,8 +46,38 @@ impl TransportKeys {
         TransportIdentity::generate(binding, &*self.signer)
     }
 
+    /// Renews the transport key on schedule and after clock jumps, until the node shuts down.
+    pub(crate) fn keep_valid(
+        self,
+        credentials: Arc<Credentials>,
+        shutdown: Shutdown,
+    ) -> impl Future<Output = ()> {
+        let started_at = self.clock.now();
+        async move {
+            tokio::select! {
+                () = self.clone().renew_forever(credentials.clone(), shutdown) => {}
+                () = self.renew_after_jumps(&credentials, started_at), if self.clock.stepped().is_none() => {}
+            }
+        }
+    }
+
+    /// Peers reject a key that was dated by a wrong clock, so none could confirm the corrected one.
+    async fn renew_after_jumps(&self, credentials: &Credentials, mut last: Time) {
+        loop {
+            tokio::time::sleep(JUMP_CHECK).await;
+            let now = self.clock.now();
+            if now.since(last).max(last.since(now)) >= MIN_JUMP {
+                let this = self.clone();
+                // If the signer is unavailable, the next round sees the same jump.
+                let Ok(Ok(identity)) = run_blocking(move || this.fresh()).await else { continue };
+                credentials.renew(identity);
+            }
+            last = now;
+        }
+    }
+
     /// Renews the transport key until the node shuts down. Open connections keep the old one.
-    pub(crate) async fn renew_forever(self, credentials: Arc<Credentials>, shutdown: Shutdown) {
+    async fn renew_forever(self, credentials: Arc<Credentials>, shutdown: Shutdown) {
         let mut wait = TRANSPORT_KEY_RENEWAL;
         loop {
             tokio::select! {

@@ -74,7 +74,7 @@ impl LogFiles {
     ///
     /// # Errors
     /// When it cannot be used, or another process does.
-    pub(super) fn open(directory: &Path, keep: Option<Span>, now: Time) -> anyhow::Result<Self> {
+    pub(super) fn open(directory: &Path, keep: Option<Span>) -> anyhow::Result<Self> {
         let what = || format!("lookups.log: {}", directory.display());
         DirBuilder::new().recursive(true).mode(0o700).create(directory).with_context(what)?;
         let locked = File::open(directory).with_context(what)?;
@@ -89,7 +89,6 @@ impl LogFiles {
         if let Some(newest) = days(directory).with_context(what)?.pop() {
             files.mend(&newest).with_context(what)?;
         }
-        files.remove_old(now).with_context(what)?;
         Ok(files)
     }
 

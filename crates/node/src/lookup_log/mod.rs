@@ -24,8 +24,9 @@ pub(crate) use files::LogLine;
 pub(crate) use read::{LogQuery, LogReader};
 
 use crate::access::Caller;
-use crate::clock::Clock;
+use crate::shutdown::Shutdown;
 use crate::threads::spawn_thread;
+use crate::writer::WriterHandle;
 use files::LogFiles;
 
 /// The most subjects whose look-ups wait to be written: some seconds of a busy node, and tens of MiB.
@@ -34,6 +35,8 @@ const MAX_WAITING: usize = 200_000;
 const RETRY_AFTER: Duration = Duration::from_secs(1);
 /// How long to wait until everything is written. A disk that takes longer does not work.
 const FLUSH_LIMIT: Duration = Duration::from_secs(2);
+/// How often to look for expired files.
+const EXPIRE_EVERY: Duration = Duration::from_secs(10);
 
 /// The log, or none. Cheap to clone.
 #[derive(Debug, Clone, Default)]
@@ -53,6 +56,11 @@ struct OpenLog {
 #[derive(Debug)]
 enum Message {
     Answered(AnsweredLookup),
+    /// Remove the files that had expired by this time.
+    Expire {
+        horizon: Time,
+        _room: OwnedSemaphorePermit,
+    },
     /// Write what came before, and say when that is done.
     Flush(oneshot::Sender<()>),
 }
@@ -89,14 +97,13 @@ impl LookupLog {
     ///
     /// # Errors
     /// When its files cannot be used.
-    pub(crate) fn open(config: Option<&LookupsConfig>, clock: &Clock) -> anyhow::Result<Self> {
+    pub(crate) fn open(config: Option<&LookupsConfig>) -> anyhow::Result<Self> {
         let Some(LookupsConfig { log: directory, keep, require }) = config else {
             return Ok(Self(None));
         };
-        let files = LogFiles::open(directory, *keep, clock.now())?;
+        let files = LogFiles::open(directory, *keep)?;
         let (queue, messages) = mpsc::channel(MAX_WAITING);
-        let _ended =
-            spawn_thread("lookup-log", write::write_forever(files, messages, clock.clone()))?;
+        let _ended = spawn_thread("lookup-log", write::write_forever(files, messages))?;
         Ok(Self(Some(Arc::new(OpenLog {
             directory: directory.clone(),
             require: require.clone(),
@@ -104,6 +111,21 @@ impl LookupLog {
             room: Arc::new(Semaphore::new(MAX_WAITING)),
             missing: AtomicU64::new(0),
         }))))
+    }
+
+    /// Removes expired files until the node shuts down. The time is the writer's, which checks the clock.
+    pub(crate) async fn expire_forever(self, writer: WriterHandle, shutdown: Shutdown) {
+        let Some(log) = self.0 else { return };
+        while let Ok(report) = writer.report().await {
+            // If the queue is full, the next round makes up for this one.
+            if let Ok(room) = log.room.clone().try_acquire_owned() {
+                let _ =
+                    log.queue.try_send(Message::Expire { horizon: report.horizon, _room: room });
+            }
+            if timeout(EXPIRE_EVERY, shutdown.begun()).await.is_ok() {
+                return;
+            }
+        }
     }
 
     pub(crate) const fn is_on(&self) -> bool {

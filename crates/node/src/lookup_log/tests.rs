@@ -31,7 +31,7 @@ fn tag(number: u8) -> SubjectTag {
 }
 
 fn open(directory: &Path) -> LogFiles {
-    LogFiles::open(directory, None, noon()).expect("nobody else has it")
+    LogFiles::open(directory, None).expect("nobody else has it")
 }
 
 /// Writes a batch with a line for each of these subjects.
@@ -153,7 +153,7 @@ fn files_are_the_owners_and_go_when_their_time_is_over() {
         let mode = path.metadata().expect("it is there").permissions().mode();
         assert_eq!(mode & 0o777, expected, "{}", path.display());
     }
-    let error = LogFiles::open(&log, None, noon()).expect_err("it is in use").to_string();
+    let error = LogFiles::open(&log, None).expect_err("it is in use").to_string();
     assert!(error.contains("another node"), "{error}");
     drop(files);
     std::fs::write(log.join("notes.txt"), "").expect("it is ours");
@@ -163,7 +163,8 @@ fn files_are_the_owners_and_go_when_their_time_is_over() {
         ("2027-01-24T00:00:00Z", &[NEXT_DAY]),
         ("2028-01-01T00:00:00Z", &[]),
     ] {
-        drop(LogFiles::open(&log, keep, at(now)).expect("nobody has it"));
+        let files = LogFiles::open(&log, keep).expect("nobody has it");
+        files.remove_old(at(now)).expect("the directory is writable");
         assert_eq!(super::files::days(&log).expect("it is there"), days, "{now}");
     }
     assert!(log.join("notes.txt").exists());
@@ -177,7 +178,7 @@ async fn a_full_disk_refuses_or_counts() {
         let is_complete = !require.is_empty();
         let log = parent.path().join(format!("{is_complete}"));
         let config = LookupsConfig { log: log.clone(), keep: None, require };
-        let log_of_lookups = LookupLog::open(Some(&config), &Clock::system()).expect("it opens");
+        let log_of_lookups = LookupLog::open(Some(&config)).expect("it opens");
         // Nothing can be written while a directory is in the way.
         let now = Time::from_micros(noon().micros()).expect("a time");
         std::fs::create_dir(path(&log, DAY)).expect("it is ours");

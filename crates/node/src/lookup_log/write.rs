@@ -11,7 +11,6 @@ use tokio::time::{Instant, sleep, timeout_at};
 
 use super::files::{Batches, LogFiles, LogLine, add};
 use super::{AnsweredLookup, Message};
-use crate::clock::Clock;
 
 /// How long a look-up waits for others to be written with.
 const WRITE_EVERY: Duration = Duration::from_secs(1);
@@ -19,26 +18,11 @@ const WRITE_EVERY: Duration = Duration::from_secs(1);
 const MAX_BATCH: usize = 50_000;
 /// When to try again where a batch cannot be written.
 const RETRY: Duration = Duration::from_secs(1);
-/// How often to look for files that need not be kept.
-const REMOVE_EVERY: Duration = Duration::from_secs(3_600);
 
 /// Writes until nobody can look anybody up any more.
-pub(super) async fn write_forever(mut files: LogFiles, mut queue: Receiver<Message>, clock: Clock) {
-    let mut remove_at = Instant::now() + REMOVE_EVERY;
-    loop {
-        let next = timeout_at(remove_at, queue.recv()).await;
-        if Instant::now() >= remove_at {
-            remove_at = Instant::now() + REMOVE_EVERY;
-            if let Err(error) = files.remove_old(clock.now()) {
-                tracing::warn!(%error, "cannot remove old look-ups");
-            }
-        }
-        let first = match next {
-            Err(_) => continue,
-            Ok(None) => return,
-            Ok(Some(first)) => first,
-        };
-        let (lookups, flushed) = gather(first, &mut queue).await;
+pub(super) async fn write_forever(mut files: LogFiles, mut queue: Receiver<Message>) {
+    while let Some(first) = queue.recv().await {
+        let (lookups, flushed) = gather(first, &mut queue, &files).await;
         let mut batches = Batches::new();
         for lookup in &lookups {
             add_lookup(&mut batches, lookup);
@@ -69,6 +53,7 @@ pub(super) async fn write_forever(mut files: LogFiles, mut queue: Receiver<Messa
 async fn gather(
     first: Message,
     queue: &mut Receiver<Message>,
+    files: &LogFiles,
 ) -> (Vec<AnsweredLookup>, Option<oneshot::Sender<()>>) {
     let until = Instant::now() + WRITE_EVERY;
     let (mut lookups, mut subjects) = (Vec::new(), 0);
@@ -76,6 +61,11 @@ async fn gather(
     while let Some(message) = next {
         match message {
             Message::Flush(flushed) => return (lookups, Some(flushed)),
+            Message::Expire { horizon, .. } => {
+                if let Err(error) = files.remove_old(horizon) {
+                    tracing::warn!(%error, "cannot remove old look-ups");
+                }
+            }
             Message::Answered(lookup) => {
                 subjects += lookup.answers.len();
                 lookups.push(lookup);

@@ -225,6 +225,8 @@ impl Scrape {
         let clock = self.report.clock;
         let wrong = u64::from(clock.state.is_wrong());
         to.gauge("clock_wrong", "1 while the node's clock is known to be wrong", wrong);
+        let help = "1 while the clock awaits confirmation after a jump or downtime";
+        to.gauge("clock_unconfirmed", help, u64::from(clock.jump.is_some()));
         let ahead = clock.ahead.map(|ahead| (Labels::new(), seconds(ahead)));
         let help = "How far the clock is ahead of the other groups' median; absent if unknown";
         to.seconds("clock_offset", help, ahead.into_iter());

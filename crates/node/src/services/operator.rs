@@ -8,7 +8,7 @@ use std::pin::Pin;
 use interlock_engine::charter::NEWEST_CHARTER_RULES;
 use interlock_engine::ledger::rows::LossRow;
 use interlock_engine::local::BrakeSettings;
-use interlock_engine::replica::{Input, MissingHead, PeerView, Withholding};
+use interlock_engine::replica::{ClockState, Input, MissingHead, PeerView, Withholding};
 use interlock_record::{FeedHead, FeedId, RecordId, Span, Time};
 use interlock_wire::v1::operator_server::Operator;
 use interlock_wire::{Violations, refusal, sentence_and_code, timestamp, v1};
@@ -127,6 +127,26 @@ impl Operator for Services {
         let acknowledged = self.writer.commit(Input::AcknowledgeLoss(reason)).await;
         acknowledged.map_err(|_| shutting_down())?;
         Ok(Response::new(v1::AcknowledgeLossResponse { loss: Some(loss(&lost)) }))
+    }
+
+    async fn confirm_clock(
+        &self,
+        call: Request<v1::ConfirmClockRequest>,
+    ) -> Reply<v1::ConfirmClockResponse> {
+        let person = person::origin(&call)?.account();
+        let clock = self.writer.report().await.map_err(|_| shutting_down())?.clock;
+        let is_outvoted = matches!(clock.state, ClockState::Apart | ClockState::BehindRecords);
+        if let Some(problem) = clock.problem().filter(|_| is_outvoted) {
+            return Err(refusal(Code::FailedPrecondition, "CLOCK_WRONG", problem));
+        }
+        let time = self.clock.now();
+        let was_unconfirmed = clock.jump.is_some() || clock.state == ClockState::Unconfirmed;
+        if was_unconfirmed && !call.get_ref().preview {
+            tracing::warn!(%time, "an operator confirmed the clock");
+            person::audit(&self.writer, person, "CLOCK_CONFIRMED", None, time.to_string()).await?;
+            self.writer.commit(Input::ConfirmClock).await.map_err(|_| shutting_down())?;
+        }
+        Ok(Response::new(v1::ConfirmClockResponse { time: Some(timestamp(time)), was_unconfirmed }))
     }
 
     type WatchJournalStream =

@@ -48,12 +48,22 @@ pub(super) fn clock_status(clock: &ClockStatus) -> v1::ClockStatus {
     let state = match clock.state {
         ClockState::Good => v1::ClockState::Good,
         ClockState::Uncertain => v1::ClockState::Uncertain,
-        ClockState::Apart | ClockState::BehindRecords | ClockState::Unconfirmed => {
-            v1::ClockState::Wrong
-        }
+        ClockState::Apart
+        | ClockState::BehindRecords
+        | ClockState::Unconfirmed
+        | ClockState::Jumped => v1::ClockState::Wrong,
     };
     let (problem, problem_diagnostic) = sentence_and_code(clock.problem().as_ref());
-    v1::ClockStatus { state: state.into(), ahead_micros: clock.ahead, problem, problem_diagnostic }
+    v1::ClockStatus {
+        state: state.into(),
+        ahead_micros: clock.ahead,
+        problem,
+        problem_diagnostic,
+        unconfirmed_since: clock
+            .jump
+            .and_then(|jump| Time::from_micros(jump.trusted))
+            .map(timestamp),
+    }
 }
 
 pub(super) fn measure_number(measure: Measure) -> i32 {
@@ -354,11 +364,13 @@ pub(super) fn measure_account(account: &MeasureAccount) -> v1::MeasureAccount {
 
 /// The acts of people that are stored for a subject.
 pub(super) fn local_part(subject: SubjectTag, local: &LocalRow) -> v1::LocalPart {
-    let one = |kind: ActKind, row: Option<&ActRow>| row.map(|row| local_act(kind, row));
+    let one = |kind: ActKind, row: Option<&ActRow>| {
+        row.filter(|row| !row.ended).map(|row| local_act(kind, row))
+    };
     let acts = one(ActKind::Override, local.overriding.as_ref())
         .into_iter()
         .chain(one(ActKind::Exemption, local.exemption.as_ref()))
-        .chain(local.confirmations.iter().map(|row| local_act(ActKind::Confirmation, row)))
+        .chain(local.confirmations.iter().filter_map(|row| one(ActKind::Confirmation, Some(row))))
         .chain(one(ActKind::Refusal, local.refusal.as_ref()));
     v1::LocalPart { subject: subject.0.to_vec(), acts: acts.collect() }
 }

@@ -56,6 +56,8 @@ pub struct Report {
     pub clock: ClockStatus,
     /// How the clock compares with those of peers, where that is known.
     pub clocks: Vec<(MemberId, ClockSample)>,
+    /// Only data that had expired by this time may be destroyed.
+    pub horizon: Time,
 }
 
 impl Report {
@@ -81,6 +83,7 @@ impl Report {
             missing_statements: replica.missing_statements(),
             clock: replica.clock(),
             clocks: replica.clock_samples().collect(),
+            horizon: replica.horizon(clock),
         }
     }
 }

@@ -12,6 +12,7 @@ mod amending;
 mod both_final;
 mod careful;
 mod cases;
+mod clock_jumps;
 mod clocks;
 mod customers;
 mod disputes;

@@ -136,7 +136,7 @@ fn locked_twice(lone: &mut Lone, first: i64, opened: i64, again: i64) {
     }
 }
 
-fn confirm(measure: Measure) -> Act {
+pub(crate) fn confirm(measure: Measure) -> Act {
     Act::Confirm { measure, seen_since: None }
 }
 

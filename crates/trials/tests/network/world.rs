@@ -52,7 +52,7 @@ pub(crate) struct Lone {
     pub(crate) replica: Replica,
     pub(crate) ledger: MemoryLedger,
     /// When the last step was.
-    now: Time,
+    pub(crate) now: Time,
 }
 
 impl Lone {

@@ -1,6 +1,7 @@
 //! What it takes to run a node.
 
 mod backup;
+mod clock;
 mod config_args;
 mod doctor;
 mod forks;
@@ -53,6 +54,9 @@ pub(crate) enum OperatorCommand {
     /// Check or repair a node's store, or acknowledge data loss.
     #[command(subcommand)]
     Store(store::StoreCommand),
+    /// Confirm a node's clock after a jump.
+    #[command(subcommand)]
+    Clock(clock::ClockCommand),
 }
 
 impl OperatorCommand {
@@ -74,6 +78,7 @@ impl OperatorCommand {
             Self::Backup(command) => block_on(command.run(output)),
             Self::Restore(command) => command.run(output),
             Self::Store(command) => command.run(output),
+            Self::Clock(clock::ClockCommand::Confirm(command)) => block_on(command.run(output)),
         }
     }
 }

@@ -162,6 +162,9 @@ pub struct ActRow {
     /// The tags that identify the person it was made for. Empty: it is for anyone with a covered identifier.
     #[prost(bytes = "vec", repeated, tag = "51")]
     pub holder: Vec<Vec<u8>>,
+    /// Whether it has ended by an unconfirmed clock, and is kept only in case that clock is wrong.
+    #[prost(bool, tag = "80")]
+    pub ended: bool,
 }
 
 impl ActRow {

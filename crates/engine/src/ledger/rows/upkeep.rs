@@ -149,3 +149,34 @@ pub struct ReturnedRow {
     #[prost(uint64, tag = "2")]
     pub last: u64,
 }
+
+/// The state of the clock check. It is written when a jump is detected or confirmed.
+#[derive(Clone, Copy, PartialEq, Eq, Message)]
+pub struct ClockRow {
+    /// The replica's time when the row was written, µs.
+    #[prost(sint64, tag = "1")]
+    pub at: i64,
+    /// The number of the last journal entry at that time.
+    #[prost(uint64, tag = "2")]
+    pub journal: u64,
+    /// The unconfirmed jumps, if any.
+    #[prost(message, optional, tag = "3")]
+    pub jump: Option<JumpRow>,
+}
+
+/// One or more unconfirmed jumps of the clock. All values are in µs.
+#[derive(Clone, Copy, PartialEq, Eq, Message)]
+pub struct JumpRow {
+    /// The last time before them.
+    #[prost(sint64, tag = "1")]
+    pub trusted: i64,
+    /// The clock's reading when the waiting period of a lone member began.
+    #[prost(sint64, tag = "2")]
+    pub waiting_since: i64,
+    /// The clock's reading after the latest jump.
+    #[prost(sint64, tag = "3")]
+    pub latest: i64,
+    /// How far the clock is known to have moved, excluding what may have been downtime.
+    #[prost(sint64, tag = "4")]
+    pub observed: i64,
+}

@@ -1,6 +1,6 @@
 //! What the records and the charter say of this node's clock, and the time of each step.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{Span, Time};
 
@@ -22,12 +22,12 @@ impl Feeds {
         let was_set = self.clock.note_clock(clock, is_connected);
         if was_set || ticks {
             let mut evidence = self.clock_evidence(clock);
-            let may_believe = !evidence.confirms_time_before();
+            let may_believe = self.clock.may_adopt() && !evidence.confirms_time_before();
             let believed = |set: &mut ClockSet| may_believe && set.is_believed(clock, is_connected);
             if let Some(set) = self.clock.set.take_if(believed) {
                 evidence.ahead_of_before -= set.by;
             }
-            self.clock.decide(evidence.verdict());
+            self.clock.decide(&evidence);
         }
         if was_set {
             // Peers answer with what their clocks show.
@@ -46,8 +46,8 @@ impl Feeds {
     pub(crate) fn recheck_clock(&mut self, clock: Time) {
         let ClockCheck { mode, has_news, status, .. } = &self.clock;
         if *mode == CheckMode::On && *has_news && !status.state.is_wrong() {
-            let verdict = self.clock_evidence(clock).verdict();
-            self.clock.decide(verdict);
+            let evidence = self.clock_evidence(clock);
+            self.clock.decide(&evidence);
         }
     }
 
@@ -70,6 +70,9 @@ impl Feeds {
         let others = charter.groups().into_iter().filter(|group| Some(*group) != own_group);
         let other_groups = others.count();
         self.clock.other_groups = other_groups;
+        let untimed = self.clock.untimed.iter().filter_map(|peer| charter.group_of(*peer));
+        let untimed: BTreeSet<_> = untimed.filter(|group| Some(*group) != own_group).collect();
+        self.clock.untimed_groups = untimed.len();
         let mut compared: BTreeMap<&str, ClockSample> = BTreeMap::new();
         for (member, samples) in &self.clock.peers {
             let group = charter.group_of(*member).filter(|group| Some(*group) != own_group);

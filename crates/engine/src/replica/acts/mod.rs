@@ -233,8 +233,8 @@ fn check_lift(local: &LocalRow, kind: ActKind, now: Time) -> Result<ActTerms, Lo
     let act = match kind {
         ActKind::Exemption => local.exemption.as_ref(),
         ActKind::Override => local.overriding.as_ref(),
-        ActKind::Confirmation => local.confirmations.last(),
-        ActKind::Refusal => local.refusal.as_ref(),
+        ActKind::Confirmation => local.confirmations.iter().rfind(|act| !act.ended),
+        ActKind::Refusal => local.refusal.as_ref().filter(|act| !act.ended),
     };
     let act = act.filter(|act| act.ends_at().is_none_or(|end| end > now));
     let act = act.ok_or(LocalRefused::NothingToLift(kind))?;

@@ -3,11 +3,13 @@
 //! The clock is compared with those of peers. Where these show that it is wrong, the replica goes by
 //! their time, and signs nothing until the clock is corrected. With no peer in reach, records of the
 //! others show that the clock is behind, and the time by which this node went before shows that the
-//! clock was set.
+//! clock was set. After a jump, destruction and signing wait for a confirmation.
 //!
 //! The check changes when this node acts, never what a record means.
 
 mod compare;
+mod confirm;
+mod jump;
 mod verdict;
 
 pub use compare::{ClockSample, FrameTimes, LastFrame, LastFrames, MAX_ROUND_TRIP};
@@ -15,19 +17,17 @@ pub use verdict::{
     CLOCK_MARGIN, ClockEvidence, ClockProblem, ClockState, ClockStatus, MIN_GROUPS_AGAINST,
 };
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{MemberId, Span, Time};
 
-use crate::ledger::rows::{CountersRow, JournalRow};
+use crate::ledger::rows::{ClockRow, CountersRow, JournalRow, JumpRow};
 use crate::ledger::{Ledger, LedgerFault, MetaKey, number_key, row};
 use compare::PeerSamples;
+use confirm::Witnesses;
+use jump::JUMP;
 
-/// A clock that moves ahead by more than this between two steps, beyond the time that the node itself
-/// measured between them, has jumped.
-const JUMP: Span = Span::from_secs(10);
-/// How long the replica waits for peers' clocks before it goes by a clock that has jumped ahead: the
-/// machine may have been suspended.
+/// How long the replica waits before it adopts a minor jump ahead that its peers cannot confirm.
 pub const JUMP_DOUBTED: Span = Span::from_secs(5);
 /// The same for a clock that was set back, while peers are connected. Those of older versions do not
 /// name their time; their records show within that time whether the clock is behind.
@@ -55,7 +55,7 @@ pub(crate) struct ClockCheck {
     /// What the clock showed at the last step.
     clock: Option<Time>,
     /// How much time the node itself has measured since then.
-    elapsed: Span,
+    elapsed: Option<Span>,
     /// What the clock showed when it was set last, or had jumped.
     set_at: Option<Time>,
     /// How the clock was set, while no other clock has confirmed that.
@@ -63,6 +63,14 @@ pub(crate) struct ClockCheck {
     /// The time by which the replica went last.
     pub(crate) reached: Time,
     pub(crate) other_groups: usize,
+    /// The peers whose frames carry no times, and the number of other groups among them.
+    pub(crate) untimed: BTreeSet<MemberId>,
+    pub(crate) untimed_groups: usize,
+    pub(crate) is_start_forced: bool,
+    witnesses: Witnesses,
+    jump: Option<JumpRow>,
+    /// The value of `jump` in the ledger.
+    saved_jump: Option<JumpRow>,
 }
 
 /// Whether the clock is checked.
@@ -105,7 +113,10 @@ impl ClockCheck {
     pub(crate) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerFault> {
         let counters = row::<CountersRow>(ledger, MetaKey::Counters.bytes())?.unwrap_or_default();
         let last = row::<JournalRow>(ledger, &number_key(counters.journal))?;
-        let reached = last.and_then(|last| Time::from_micros(last.recorded_at));
+        let stored = row::<ClockRow>(ledger, MetaKey::Clock.bytes())?;
+        let later = stored.filter(|row| row.journal == counters.journal).map(|row| row.at);
+        let reached = later.or(last.map(|last| last.recorded_at)).and_then(Time::from_micros);
+        let jump = stored.and_then(|row| row.jump);
         Ok(Self {
             mode: CheckMode::On,
             peers: BTreeMap::new(),
@@ -113,11 +124,17 @@ impl ClockCheck {
             status: ClockStatus::default(),
             since: Time::MIN,
             clock: None,
-            elapsed: Span::ZERO,
+            elapsed: None,
             set_at: None,
             set: None,
             reached: reached.unwrap_or(Time::MIN),
             other_groups: 0,
+            untimed: BTreeSet::new(),
+            untimed_groups: 0,
+            is_start_forced: false,
+            witnesses: Witnesses::Peers,
+            jump,
+            saved_jump: jump,
         })
     }
 
@@ -126,7 +143,7 @@ impl ClockCheck {
     }
 
     pub(crate) const fn note_elapsed(&mut self, elapsed: Span) {
-        self.elapsed = elapsed;
+        self.elapsed = Some(elapsed);
     }
 
     pub(crate) const fn status(&self) -> ClockStatus {
@@ -140,6 +157,7 @@ impl ClockCheck {
 
     /// This node's clock was compared with a peer's.
     pub(crate) fn compared(&mut self, with: MemberId, sample: ClockSample) {
+        self.untimed.remove(&with);
         let is_from_before =
             |clock: Time| self.set_at.is_some_and(|set| clock < set.plus(COMPARED_BEFORE));
         if let Some(clock) = self.clock.filter(|clock| !is_from_before(*clock)) {
@@ -148,25 +166,30 @@ impl ClockCheck {
         }
     }
 
+    /// A peer has sent a frame without times.
+    pub(crate) fn note_untimed(&mut self, peer: MemberId) {
+        self.has_news |= self.untimed.insert(peer);
+    }
+
     /// Why not to sign because of the clock, if so.
     pub(crate) fn not_signing(&self) -> Option<ClockProblem> {
         let ClockStatus { state, .. } = self.status;
         let others_may_speak = state == ClockState::Uncertain
             && self.other_groups >= MIN_GROUPS_AGAINST
             && self.clock.is_some_and(|clock| clock < self.since.plus(UNCERTAIN_PATIENCE));
-        (state.is_wrong() || others_may_speak).then(|| self.status.problem()).flatten()
+        let refuses = (state.is_wrong() && state != ClockState::Jumped) || others_may_speak;
+        self.status.problem().filter(|_| refuses).or_else(|| self.awaited_confirmation())
     }
 
     /// Notes what the clock shows. If it was set, time goes on as before until other clocks confirm
     /// it. Returns whether the clock must be checked at once.
     pub(crate) fn note_clock(&mut self, clock: Time, is_connected: bool) -> bool {
+        let measured = self.elapsed.take();
         let Some(before) = self.clock.replace(clock) else {
-            // After a start, time does not go back behind the last journal entry.
-            let behind = (clock.micros() - self.reached.micros()).min(0);
-            self.note_set(clock, behind);
+            self.note_start(clock);
             return true;
         };
-        let elapsed = std::mem::replace(&mut self.elapsed, Span::ZERO).micros();
+        let elapsed = measured.map_or(0, Span::micros);
         let moved = clock.micros() - before.micros();
         if (-CLOCK_MARGIN.micros()..=JUMP.micros() + elapsed).contains(&moved) {
             return false;
@@ -175,10 +198,27 @@ impl ClockCheck {
         // They were made with the clock as it was.
         self.peers.clear();
         self.set_at = Some(clock);
-        if moved < 0 || is_connected {
-            self.note_set(clock, moved);
+        if moved < 0 || is_connected || measured.is_some() {
+            if self.jump.is_some_and(|jump| jump.is_undone_by(clock, moved)) {
+                (self.set, self.status.correction) = (None, 0);
+            } else {
+                self.note_set(clock, moved);
+            }
+            self.jump = JumpRow::after_move(self.jump, self.reached, clock, moved);
         }
         true
+    }
+
+    /// After a start, time neither goes back behind the last trusted time nor follows a known jump.
+    fn note_start(&mut self, clock: Time) {
+        if self.reached == Time::MIN {
+            return;
+        }
+        let trusted = self.jump.map_or(self.reached.micros(), |jump| jump.trusted);
+        self.jump = JumpRow::at_start(self.jump, self.reached, clock);
+        let known = self.jump.filter(|jump| !jump.may_be_downtime());
+        let ahead = known.map_or(0, |jump| jump.observed);
+        self.note_set(clock, ahead.min(clock.micros() - trusted));
     }
 
     fn note_set(&mut self, to: Time, moved: i64) {
@@ -187,7 +227,8 @@ impl ClockCheck {
         self.set = (by != 0).then_some(ClockSet { to, by });
     }
 
-    pub(crate) fn decide(&mut self, status: ClockStatus) {
+    pub(crate) fn decide(&mut self, evidence: &ClockEvidence) {
+        let status = self.review(evidence);
         if status.state != self.status.state {
             self.since = self.clock.unwrap_or(Time::MIN);
         }

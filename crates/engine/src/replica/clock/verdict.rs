@@ -7,6 +7,7 @@ use std::fmt;
 use interlock_record::{Span, Time};
 
 use super::compare::ClockSample;
+use crate::ledger::rows::JumpRow;
 
 /// How far beyond the charter's `max_clock_skew` a clock must be off to be taken for wrong. That is
 /// less than the second by which every notice delay exceeds the skew: what this member signs still
@@ -31,12 +32,14 @@ pub enum ClockState {
     /// It does not go on from the time by which this node went before, and no other clock confirms
     /// it.
     Unconfirmed,
+    /// It has probably jumped and is unconfirmed, but the node has no better time and uses it.
+    Jumped,
 }
 
 impl ClockState {
-    /// Whether the node must not go by the clock.
+    /// Whether the node cannot rely on the clock.
     pub const fn is_wrong(self) -> bool {
-        matches!(self, Self::Apart | Self::BehindRecords | Self::Unconfirmed)
+        matches!(self, Self::Apart | Self::BehindRecords | Self::Unconfirmed | Self::Jumped)
     }
 }
 
@@ -50,6 +53,8 @@ pub struct ClockStatus {
     pub ahead: Option<i64>,
     /// How far the clock is ahead of the time by which the node goes, µs.
     pub correction: i64,
+    /// The jump or downtime that awaits confirmation.
+    pub jump: Option<JumpRow>,
 }
 
 impl ClockStatus {
@@ -67,6 +72,7 @@ impl ClockStatus {
             ClockState::Apart => Some(ClockProblem::Apart(ahead)),
             ClockState::BehindRecords => Some(ClockProblem::BehindRecords(ahead)),
             ClockState::Unconfirmed => Some(ClockProblem::Unconfirmed(ahead)),
+            ClockState::Jumped => self.jump.map(|jump| ClockProblem::Jumped(jump.size())),
         }
     }
 }
@@ -98,6 +104,12 @@ pub enum ClockProblem {
         Offset(*.0)
     )]
     Unconfirmed(i64),
+    /// The clock awaits confirmation after a jump or downtime.
+    #[error(
+        "this node's clock is {} its last trusted time, and no other group confirms it: correct it, or run `interlock clock confirm`",
+        Offset(*.0)
+    )]
+    Jumped(i64),
 }
 
 /// An offset in words: `3600.000 s ahead of`.
@@ -143,12 +155,12 @@ impl ClockEvidence {
         let behind = self.compared.iter().filter(|it| it.ahead + it.error() < -limit).count();
         let same = self.compared.len() - ahead - behind;
         let median = self.median();
+        let good = ClockStatus { ahead: median, ..ClockStatus::default() };
         if let Some(offset) = median
             && ahead.max(behind) >= Self::needed(self.other_groups)
         {
-            return ClockStatus { state: ClockState::Apart, ahead: median, correction: offset };
+            return ClockStatus { state: ClockState::Apart, correction: offset, ..good };
         }
-        let good = ClockStatus { state: ClockState::Good, ahead: median, correction: 0 };
         if same > 0 && same >= ahead.max(behind) {
             return good;
         }
@@ -157,11 +169,16 @@ impl ClockEvidence {
         if records < -limit && behind >= ahead {
             let correction = records.min(before);
             let ahead = median.or(Some(correction));
-            return ClockStatus { state: ClockState::BehindRecords, ahead, correction };
+            return ClockStatus { state: ClockState::BehindRecords, ahead, correction, ..good };
         }
         if before.abs() > limit && self.other_groups > 0 {
             let ahead = median.or(Some(before));
-            return ClockStatus { state: ClockState::Unconfirmed, ahead, correction: before };
+            return ClockStatus {
+                state: ClockState::Unconfirmed,
+                ahead,
+                correction: before,
+                ..good
+            };
         }
         if ahead + behind > 0 { ClockStatus { state: ClockState::Uncertain, ..good } } else { good }
     }

@@ -125,8 +125,9 @@ impl Brake {
     }
 
     /// Does to a subject what a person answered while it waited.
-    pub(super) fn answer(&self, scope: &ScopeRow, local: &mut LocalRow, now: Time) {
-        if scope.announced(now) < LEAST_BRAKED {
+    pub(super) fn answer(&self, scope: &ScopeRow, local: &mut LocalRow, work: &Work<'_>) {
+        let now = work.now;
+        if scope.announced(now).max(scope.announced(work.trusted.unwrap_or(now))) < LEAST_BRAKED {
             (local.braked, local.while_braked) = (None, 0);
         }
         let Some(answer) = &self.row.answer else { return };

@@ -9,12 +9,13 @@ use sha2::{Digest as _, Sha256};
 use crate::charter::Charters;
 use crate::evidence::assemble;
 use crate::ledger::rows::{
-    ActRow, DecisionRow, DisputeRow, LocalRow, Placed, ScopeRow, SettingsRow, StatementRow,
+    DecisionRow, DisputeRow, LocalRow, Placed, ScopeRow, SettingsRow, StatementRow,
 };
 use crate::ledger::{Column, DisputeOf, Ledger, LedgerFault, MetaKey, dispute_key, row};
-use crate::local::{ActKind, Applied, Because, Ground, LocalSettings, Mode, Proposal};
+use crate::local::{Applied, Because, Ground, LocalSettings, Mode, Proposal};
 use crate::policy::Schedule;
 use crate::replica::decide::brake::{Newly, WHILE_BRAKED};
+use crate::replica::decide::expiry::{end_acts, next_cleanup};
 use crate::replica::decide::queue::{stranger_proposal, update_queue};
 use crate::replica::decide::{Decisions, RevisitCause, next_change, revisit_all, scope_row};
 use crate::replica::index::SubjectEvidence;
@@ -126,7 +127,7 @@ impl Decisions {
         }
         local.group_limit = self.settings.group_limit(&local.customers).map(number);
         self.touched_customers.extend(local.customers.iter().map(|it| it.reference.clone()));
-        self.brake.answer(scope, &mut local, now);
+        self.brake.answer(scope, &mut local, work);
         let ended = end_acts(subject, scope, &policies, &mut local, work);
         self.journal_disputes(subject, found.disputes, &mut local, work);
 
@@ -145,7 +146,7 @@ impl Decisions {
         let Combined { applied, proposal, due, .. } = combined;
         let due = due.into_iter().chain(local.disputes.iter().filter_map(deadline));
         let due = due.chain(local.simulated.as_ref().and_then(|scope| next_change(scope, now)));
-        let due = due.min();
+        let due = due.chain(next_cleanup(scope, &local, now)).min();
 
         let mut applied_since = old.applied_since;
         if applied.measure != from {
@@ -356,38 +357,6 @@ impl Decisions {
         key.extend(if row.reason == 0 { &row.flag } else { &row.case });
         Some(key)
     }
-}
-
-/// Removes acts that have ended, and journals those that ended by time. Returns when the last of
-/// them ended.
-fn end_acts(
-    subject: SubjectTag,
-    scope: &ScopeRow,
-    policies: &Schedule,
-    local: &mut LocalRow,
-    work: &mut Work<'_>,
-) -> Option<Time> {
-    let now = work.now;
-    let mut last = None;
-    for (kind, slot) in
-        [(ActKind::Exemption, &mut local.exemption), (ActKind::Override, &mut local.overriding)]
-    {
-        let end = slot.as_ref().and_then(ActRow::ends_at).filter(|end| *end <= now);
-        if let Some((act, at)) = end.and_then(|end| Some((slot.take()?, end))) {
-            let measure = act.measure();
-            let expired = LocalEvent::Expired { kind, subject, measure, at };
-            work.events.push(JournalEvent::Local(expired));
-            last = last.max(Some(at));
-        }
-    }
-    // A confirmation or refusal ends with the measure that it answers.
-    let whole = local.clone();
-    let ground = Ground { scope, policies, local: &whole };
-    let seen_at = |act: &ActRow| Time::from_micros(act.at).map_or(now, |at| at.max(now));
-    local.confirmations.retain(|act| ground.confirmation(act.measure(), seen_at(act)).is_some());
-    local.refusal =
-        local.refusal.take().filter(|act| ground.refusal(act.measure(), seen_at(act)).is_some());
-    last
 }
 
 /// Journals the measure that would be applied, if it changed. Once nothing is simulated, that is

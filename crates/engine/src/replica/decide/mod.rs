@@ -30,6 +30,7 @@ mod checkpoint;
 mod counts;
 mod customers;
 mod diff;
+mod expiry;
 mod history;
 mod local;
 mod queue;

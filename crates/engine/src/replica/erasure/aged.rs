@@ -46,7 +46,7 @@ impl Erasures {
     /// Destroys activities whose last day is over, some records a step. The last step of a day has the old versions of
     /// their rows purged from the disk.
     pub(crate) fn destroy_aged(&mut self, work: &mut Work<'_>) -> Result<(), LedgerFault> {
-        let today = day_of(work.now);
+        let today = day_of(work.horizon());
         if self.aged_until == Some(today) {
             return Ok(());
         }

@@ -104,7 +104,7 @@ impl HoleSearch {
         let key = hole_key(header.feed, header.sequence, index);
         let own_group = charter.group_of(own.member);
         let other = charter.group_of(from).filter(|group| Some(*group) != own_group);
-        let (Some(group), true) = (other, may_be_aged(header.time, work.now)) else {
+        let (Some(group), true) = (other, may_be_aged(header.time, work.horizon())) else {
             return Ok(());
         };
         let Some(mut row) = work.draft.row::<HoleRow>(&key)? else { return Ok(()) };
@@ -140,8 +140,8 @@ impl HoleSearch {
         let mut ranges: Vec<PullRange> = Vec::new();
         for (key, value) in holes {
             let row = HoleRow::decode(&value)?;
-            let retry_due =
-                Time::from_micros(row.asked_at).is_none_or(|at| at.plus(HOLE_BACKOFF) <= work.now);
+            let retry_due = Time::from_micros(row.asked_at)
+                .is_none_or(|at| work.now.since(at).max(at.since(work.now)) >= HOLE_BACKOFF);
             let Some((feed, sequence, _)) = hole_of_key(&key).filter(|_| retry_due) else {
                 continue;
             };

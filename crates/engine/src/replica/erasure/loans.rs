@@ -23,16 +23,17 @@ pub(crate) struct LoanExpiry {
 
 impl LoanExpiry {
     pub(crate) fn step(&mut self, retention: Span, work: &mut Work<'_>) -> Result<(), LedgerFault> {
-        let is_due = |at: Time| work.now < at || work.now >= at.plus(SCAN_INTERVAL.min(retention));
+        let now = work.horizon();
+        let is_due = |at: Time| now < at || now >= at.plus(SCAN_INTERVAL.min(retention));
         if self.next_key.is_none() && self.started_at.is_none_or(is_due) {
-            (self.started_at, self.next_key) = (Some(work.now), Some(LOANS.to_vec()));
+            (self.started_at, self.next_key) = (Some(now), Some(LOANS.to_vec()));
         }
         let Some(from) = self.next_key.take() else { return Ok(()) };
         let end = end_of_prefix(LOANS);
         let rows = work.draft.range(Column::Retention, &from, &end, MAX_ROWS_PER_STEP)?;
         for (key, value) in &rows {
             let row = LoanRow::decode(value)?;
-            if row.expires_at(retention) <= work.now {
+            if row.expires_at(retention) <= now {
                 destroy_loan(key, &row, work);
             }
         }

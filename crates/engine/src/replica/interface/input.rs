@@ -173,6 +173,10 @@ pub enum Input {
     },
     /// An operator acknowledges that the ledger has lost commits, for this reason.
     AcknowledgeLoss(String),
+    /// An operator confirms that the clock is right after a jump. Includes a tick.
+    ConfirmClock,
+    /// A peer runs a release that does not send its time.
+    ClockUntimed(MemberId),
     /// Time has passed: the node sends this several times a second.
     Tick,
 }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use interlock_record::mutants::{Mutant, mutated};
-use interlock_record::{FeedId, Signer, SigningKey};
+use interlock_record::{FeedId, Signer, SigningKey, Time};
 
 use crate::charter::{BadCharter, Charter, Charters, SignedCharter};
 use crate::ledger::rows::CountersRow;
@@ -107,7 +107,8 @@ impl Replica {
         if mutated(Mutant::JournalNumberForgotten) {
             counters.journal = counters.journal.saturating_sub(1);
         }
-        let feeds = Feeds::read(ledger, feed, charters, unsaved)?;
+        let mut feeds = Feeds::read(ledger, feed, charters, unsaved)?;
+        feeds.clock.is_start_forced = matches!(start, Start::Forced { .. });
         let gate = SigningGate::new(feeds.charters.newest(), &feeds, start, ledger)?;
         let decisions = Decisions::read(ledger, feed.member)?;
         let (publisher, loss) = (Publisher::new(signer, gate), Loss::read(ledger)?);
@@ -121,6 +122,15 @@ impl Replica {
     #[must_use]
     pub const fn without_clock_check(mut self) -> Self {
         self.feeds.clock.switch_off();
+        self
+    }
+
+    /// Tells when the node last ran, to detect a jump of the clock although the journal is empty.
+    #[must_use]
+    pub fn with_last_run(mut self, at: Option<Time>) -> Self {
+        if let Some(at) = at.filter(|_| self.feeds.clock.reached == Time::MIN) {
+            self.feeds.clock.reached = at;
+        }
         self
     }
 

@@ -47,6 +47,7 @@ fn full() -> String {
         verdict: Verdict::default(),
         report: Arc::new(Report {
             due: None,
+            horizon: now(),
             heads: Vec::new(),
             peers: vec![peer],
             counters: CountersRow { arrivals: 5, statements: 9, ..CountersRow::default() },

@@ -51,7 +51,8 @@ pub(super) fn acts_page(rows: &[Row], limit: usize) -> Result<v1::ListLocalRespo
     for (read, (key, value)) in (1..).zip(rows) {
         let local = decode_row::<LocalRow>(value)?;
         if let Some(subject) = SubjectTag::from_slice(key).filter(|_| local.has_acts()) {
-            listed.subjects.push(responses::local_part(subject, &local));
+            let part = responses::local_part(subject, &local);
+            listed.subjects.extend((!part.acts.is_empty()).then_some(part));
         }
         let full = listed.subjects.len() == limit && read < rows.len();
         if full || read == MAX_SCANNED {

@@ -46,6 +46,18 @@ pub(super) fn check(site: &Site<'_>, status: &v1::GetStatusResponse, findings: &
     findings.push(Finding::good("RUNNING", msg!(doctor_running, member = status.member, version)));
     let clock = status.clock.clone().unwrap_or_default();
     let is_clock_wrong = clock::check_compared(&clock, &site.users, findings);
+    let is_outvoted = matches!(
+        clock.problem_diagnostic.as_ref().map(v1::Diagnostic::code),
+        Some(v1::DiagnosticCode::ClockSkewed | v1::DiagnosticCode::ClockBehindRecords)
+    );
+    if let Some(since) = time(clock.unconfirmed_since).filter(|_| !is_outvoted) {
+        findings.push(Finding::warning(
+            "CLOCK_UNCONFIRMED",
+            msg!(doctor_clock_unconfirmed, since),
+            msg!(doctor_clock_unconfirmed_why),
+            msg!(doctor_clock_unconfirmed_fix, command = site.ask("clock confirm")),
+        ));
+    }
     check_signing(site, status, is_clock_wrong, findings);
     check_records(site, status, findings);
     if !status.not_listening.is_empty() {

@@ -1,15 +1,17 @@
 //! A backup of a running node makes a node again that knows what it knew and then catches up.
 
 use std::path::{Path, PathBuf};
-use std::process::Output;
+use std::process::{Output, Stdio};
 
 use interlock_wire::v1::{self, DecisionChange::Effective, Measure, Severity};
 use sha2::Digest as _;
 
 use crate::calls::{flag, instant, raising, tag};
 use crate::consortium::{Consortium, run};
+use crate::eventually;
 use crate::hostile::reason;
 use crate::node::{Node, program};
+use crate::process::Process;
 
 fn back_up(node: &Node, file: &str) -> PathBuf {
     let path = node.path(file);
@@ -118,6 +120,15 @@ async fn a_restore_raises_the_alarm_until_it_is_acknowledged() {
         let doctor = program().args(["doctor", "--config"]).arg(acme.path("node.toml")).output();
         let doctor = String::from_utf8(doctor.expect("the program starts").stdout).expect("UTF-8");
         assert!(doctor.contains("lost data committed between"), "{doctor}");
+        let log = acme.path(&format!("watch-{is_new_machine}.log"));
+        let mut watch = program();
+        watch.args(["watch", "--node", &acme.api()]).stdout(Stdio::null());
+        let _watch = Process::spawn(&mut watch, log.clone());
+        eventually("the watch warns", async || {
+            let text = std::fs::read_to_string(&log).unwrap_or_default();
+            text.contains("store has lost commits from").then_some(()).ok_or(text)
+        })
+        .await;
         run(&["store", "acknowledge", "--reason", "entered again", "--node", &acme.api()]);
         assert_eq!(acme.status().await.loss, None);
     }

@@ -4,7 +4,7 @@ use interlock_wire::v1;
 use interlock_wire::v1::watch_decisions_response::Kind;
 use serde::Serialize;
 
-use super::{EventView, ReadinessView, SubjectView};
+use super::{EventView, LossView, ReadinessView, SubjectView};
 
 /// A message of the decision stream.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -19,6 +19,9 @@ pub enum Update {
         /// The readiness verdict; `None` from an older node.
         #[serde(skip_serializing_if = "Option::is_none")]
         readiness: Option<ReadinessView>,
+        /// Commits that the node has lost, until an operator acknowledges that.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        loss: Option<LossView>,
     },
     /// A decision changed.
     Event(EventView),
@@ -28,9 +31,11 @@ impl From<Kind> for Update {
     fn from(kind: Kind) -> Self {
         match kind {
             Kind::State(decision) => Self::State(decision.into()),
-            Kind::CaughtUp(end) => {
-                Self::CaughtUp { subjects: end.subjects, readiness: end.readiness.map(Into::into) }
-            }
+            Kind::CaughtUp(end) => Self::CaughtUp {
+                subjects: end.subjects,
+                readiness: end.readiness.map(Into::into),
+                loss: end.loss.map(Into::into),
+            },
             Kind::Event(event) => Self::Event(event.into()),
         }
     }

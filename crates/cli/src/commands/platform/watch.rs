@@ -16,7 +16,7 @@ use crate::output::{Output, counted};
 use crate::screen;
 use crate::term::{term, wire};
 use crate::times::LocalTime;
-use crate::view::{short, time_or_dash};
+use crate::view::{Render as _, lost_data, short, time_or_dash};
 
 /// Print decisions as they change, until interrupted.
 ///
@@ -93,6 +93,7 @@ impl Watch {
         // The node repeats "caught up" to move the cursor on; people need it once.
         let mut told_caught_up = false;
         let mut outdated = 0;
+        let mut reported_loss = None;
         let mut degraded = Vec::new();
         loop {
             let message = next_message(&mut follower).await?;
@@ -114,6 +115,12 @@ impl Watch {
                 } else {
                     format!("warning: {verdict}")
                 });
+            }
+            if let Update::CaughtUp { loss: Some(loss), .. } = &line.message
+                && reported_loss.replace(loss.clone()).as_ref() != Some(loss)
+            {
+                let data = lost_data(loss).unwrap_or_default();
+                say(&format!("warning: the node's store has lost {}; {data}", loss.shown()));
             }
             let is_event = matches!(line.message, Update::Event(_));
             if output.is_json() {

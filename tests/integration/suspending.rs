@@ -113,6 +113,8 @@ async fn a_suspended_member_is_inert_until_it_is_reinstated() {
     consortium.connected(3).await;
     let [acme, bolt, dune, _] = &consortium.nodes[..] else { unreachable!("four") };
     dune.raise(flag(tag(3), Severity::High)).await;
+    assert_eq!(listed(dune, false).await, (1, false));
+    assert_eq!(said(&["flag", "list", "--node", &dune.api()])["feeds_omitted"], true);
     acme.raise(flag(tag(3), Severity::High)).await;
     for node in [acme, bolt, dune] {
         decides(node, 3, Measure::Lock).await;

@@ -18,6 +18,9 @@ pub struct FlagPage {
     pub next_page: String,
     /// Whether the charter has ended this node's feed.
     pub feed_ended: bool,
+    /// Whether the member has feeds that only `all_feeds` would list.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub feeds_omitted: bool,
 }
 
 impl From<v1::ListFlagsResponse> for FlagPage {
@@ -27,6 +30,7 @@ impl From<v1::ListFlagsResponse> for FlagPage {
             more: page.more,
             next_page: page.next_page_token,
             feed_ended: page.feed_ended,
+            feeds_omitted: page.feeds_omitted,
         }
     }
 }

@@ -46,6 +46,7 @@ impl Services {
         let feed_ended = charters.feed(self.feed).is_some_and(|feed| feed.last.is_some());
         let mut listed = v1::ListFlagsResponse { feed_ended, ..v1::ListFlagsResponse::default() };
         let feeds = self.listed_feeds(&charters, asked.all_feeds);
+        listed.feeds_omitted = feeds.len() < self.listed_feeds(&charters, true).len();
         match &asked.borrower {
             Some(borrower) => self.list_on_borrower(borrower, asked, &feeds, &mut listed)?,
             None => self.list_latest(asked, feeds, &mut listed)?,
@@ -170,17 +171,16 @@ impl Services {
         asked.case.as_ref().is_none_or(|case| is_case(flag, self.me, Some(case)))
     }
 
-    /// The feeds whose flags are listed: this node's own and its retired predecessors, unless it has ended.
-    /// A trustee has no flags of its own, and takes back those of the member for which it signs.
+    /// The feeds whose flags are listed: this node's own, unless it has ended. A trustee has no flags
+    /// of its own, and takes back those of the member for which it signs.
     fn listed_feeds(&self, charters: &Charters, all: bool) -> Vec<FeedId> {
         let Some(member) = charters.newest().members.get(&self.me) else { return Vec::new() };
         let own = member.feeds.get(&self.feed.number);
         let all = all || own.is_some_and(|feed| feed.trustee.is_some());
-        let is_active = own.is_some_and(|feed| feed.last.is_none());
-        let listed = member.feeds.iter().filter(|(number, feed)| {
-            let is_predecessor = **number < self.feed.number && feed.last.is_some();
-            all || (is_active && (**number == self.feed.number || is_predecessor))
-        });
+        let listed = member
+            .feeds
+            .iter()
+            .filter(|(number, feed)| all || (**number == self.feed.number && feed.last.is_none()));
         listed.map(|(number, _)| FeedId { member: self.me, number: *number }).collect()
     }
 }

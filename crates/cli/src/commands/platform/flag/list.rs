@@ -7,7 +7,7 @@ use interlock_client::view::{FlagPage, FlagView};
 use interlock_wire::v1;
 
 use crate::client::{NodeArgs, SubjectArgs};
-use crate::exit::{Exit, Failure};
+use crate::exit::{Exit, Failure, say};
 use crate::output::Output;
 use crate::table::Table;
 use crate::view::{Render, short, time_or_dash};
@@ -51,7 +51,11 @@ impl List {
             page_token: self.page.unwrap_or_default(),
         };
         let node = self.node.connect().await?;
-        output.result(&node.list_flags(request).await?.shown())?;
+        let page = node.list_flags(request).await?;
+        if page.feeds_omitted && !page.feed_ended {
+            say("warning: flags in this member's other feeds are not listed; add --all-feeds");
+        }
+        output.result(&page.shown())?;
         Ok(Exit::Done)
     }
 }

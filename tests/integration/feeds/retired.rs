@@ -59,7 +59,7 @@ async fn a_node_retired_while_down_is_served_only_the_chain_up_to_that_version()
     run(&["keygen", "--pepper", word(&acme.path("pepper.2"))]);
     acme.edit("node.toml", "\"pepper.key\"", "{ 1 = 'pepper.key', 2 = 'pepper.2' }");
     let mut consortium = consortium.run(2).await;
-    assert_eq!(peppers(&consortium).await.unwrap(), [1]);
+    assert_eq!(peppers(&consortium).await.expect("the operation succeeds"), [1]);
 
     let [acme, bolt, _] = &consortium.nodes[..] else { unreachable!("three nodes") };
     let add = format!("cato/2={}", consortium.enrol("cato").1);
@@ -67,13 +67,23 @@ async fn a_node_retired_while_down_is_served_only_the_chain_up_to_that_version()
     consortium.amend(acme, &["--limit", "disputes_a_day=7"], &SIGNERS);
     all_at(&[acme, bolt], 3).await;
 
-    assert_eq!(reason(&peppers(&consortium).await.unwrap_err()), "FEED_ENDED");
-    let mut client = consortium.dial(acme, &consortium.traitor()).await.unwrap();
+    assert_eq!(reason(&peppers(&consortium).await.expect_err("the call is refused")), "FEED_ENDED");
+    let mut client =
+        consortium.dial(acme, &consortium.traitor()).await.expect("the operation succeeds");
     let id = || consortium.id().0.to_vec();
     let pulled = client.pull(PullRequest { consortium: id(), ranges: Vec::new() }).await;
-    assert_eq!(reason(&pulled.unwrap_err()), "FEED_ENDED");
+    assert_eq!(reason(&pulled.expect_err("the call is refused")), "FEED_ENDED");
     let later = client.fetch_charters(FetchChartersRequest { consortium: id(), from_version: 3 });
-    assert_eq!(later.await.unwrap().into_inner().message().await.unwrap(), None);
+    assert_eq!(
+        later
+            .await
+            .expect("the operation succeeds")
+            .into_inner()
+            .message()
+            .await
+            .expect("the operation succeeds"),
+        None
+    );
     let peers = acme.peers().await.peers;
     assert!(peers.iter().all(|it| it.refused.is_empty()), "the member is not charged: {peers:?}");
 

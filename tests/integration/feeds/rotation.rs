@@ -66,12 +66,16 @@ async fn writes_during_a_rotation_count() {
 
     let acme = &mut consortium.nodes[0];
     reach(acme, "DONE").await;
-    std::fs::remove_file(acme.path("feed.key")).unwrap();
+    std::fs::remove_file(acme.path("feed.key")).expect("the operation succeeds");
     restart(acme).await;
     let status = acme.status().await;
     assert_eq!((status.feed, status.loss, status.quota.is_some()), (2, None, true));
-    let listed = acme.platform().await.list_flags(ListFlagsRequest::default()).await;
-    assert_eq!(listed.unwrap().into_inner().flags.len(), 3);
+    let listed = acme
+        .platform()
+        .await
+        .list_flags(ListFlagsRequest { all_feeds: true, ..Default::default() })
+        .await;
+    assert_eq!(listed.expect("the operation succeeds").into_inner().flags.len(), 3);
     for node in &consortium.nodes {
         for (number, measure) in [(1, Measure::None), (2, Measure::Review), (3, Measure::Review)] {
             decides(node, number, measure).await;
@@ -84,7 +88,7 @@ async fn the_new_key_has_the_passphrase_of_the_old_one() {
     let consortium = Consortium::found_governed(&["acme"], |_| String::new());
     let acme = &consortium.nodes[0];
     let [plain, sealed, secret] = ["feed.key", "sealed.key", "secret"].map(|it| acme.path(it));
-    std::fs::write(&secret, "a passphrase for this test").unwrap();
+    std::fs::write(&secret, "a passphrase for this test").expect("the operation succeeds");
     acme.set_mode("secret", 0o600);
     said(&[
         "key",

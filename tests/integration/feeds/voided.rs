@@ -23,7 +23,13 @@ async fn records_are_voided_only_on_request_and_can_be_sent_again() {
     let (draft, _) = consortium.propose(bolt, &["--retire", "acme/1", "--add-feed", &add]);
     let request = raising(flag(tag(1), Severity::High));
     let request = RaiseFlagsRequest { idempotency_key: "once".to_owned(), ..request };
-    let raised = acme.platform().await.raise_flags(request.clone()).await.unwrap().into_inner();
+    let raised = acme
+        .platform()
+        .await
+        .raise_flags(request.clone())
+        .await
+        .expect("the operation succeeds")
+        .into_inner();
     decides(bolt, 1, Measure::Review).await;
 
     let refused = consortium.apply(bolt, &draft, &SIGNERS);
@@ -43,18 +49,18 @@ async fn records_are_voided_only_on_request_and_can_be_sent_again() {
     assert_eq!(loss.kinds, ["VOIDED_RECORDS"]);
     assert_eq!(bolt.status().await.loss, None);
     let retried = acme.platform().await.raise_flags(request.clone()).await;
-    assert_eq!(reason(&retried.unwrap_err()), "NOT_SIGNING");
+    assert_eq!(reason(&retried.expect_err("the call is refused")), "NOT_SIGNING");
 
     // The charter file and last-signed are still those of the old feed.
     let acme = &mut consortium.nodes[0];
     acme.terminate().await;
-    std::fs::copy(fresh.path("feed.key"), acme.path("feed.key")).unwrap();
+    std::fs::copy(fresh.path("feed.key"), acme.path("feed.key")).expect("the operation succeeds");
     acme.edit("node.toml", "feed_key", "feed = 2\nfeed_key");
     acme.start();
     acme.answers().await;
     acme.signs().await;
     assert_eq!(acme.status().await.loss, Some(loss));
-    acme.platform().await.raise_flags(request).await.unwrap();
+    acme.platform().await.raise_flags(request).await.expect("the operation succeeds");
     decides(&consortium.nodes[1], 1, Measure::Review).await;
 }
 
@@ -81,7 +87,8 @@ async fn a_version_in_the_charter_file_raises_the_alarm_once() {
     consortium.nodes[0].terminate().await;
     let (bolt, add) = (&consortium.nodes[1], format!("acme/2={}", consortium.enrol("acme").1));
     consortium.amend(bolt, &["--retire", "acme/1=0", "--add-feed", &add], &SIGNERS);
-    std::fs::copy(consortium.export(bolt), consortium.nodes[0].path("charter.toml")).unwrap();
+    std::fs::copy(consortium.export(bolt), consortium.nodes[0].path("charter.toml"))
+        .expect("the operation succeeds");
 
     let acme = &mut consortium.nodes[0];
     acme.start();
@@ -90,7 +97,8 @@ async fn a_version_in_the_charter_file_raises_the_alarm_once() {
         .await;
     let doctor =
         program().args(["-o", "json", "doctor", "--config"]).arg(acme.path("node.toml")).output();
-    let findings = String::from_utf8(doctor.unwrap().stdout).unwrap();
+    let findings = String::from_utf8(doctor.expect("the operation succeeds").stdout)
+        .expect("the operation succeeds");
     assert!(
         findings.contains("VOIDED_RECORDS") && !findings.contains("LOST_COMMITS"),
         "{findings}"
@@ -100,6 +108,10 @@ async fn a_version_in_the_charter_file_raises_the_alarm_once() {
     acme.start();
     acme.answers().await;
     // A write, although refused, makes sure that a step has run.
-    acme.platform().await.raise_flags(raising(flag(tag(2), Severity::High))).await.unwrap_err();
+    acme.platform()
+        .await
+        .raise_flags(raising(flag(tag(2), Severity::High)))
+        .await
+        .expect_err("the call is refused");
     assert_eq!(acme.status().await.loss, None);
 }

@@ -11,6 +11,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /** Finds out what has changed for a customer, by the mirror, and tells the caller's handler. */
 final class Changes {
@@ -33,8 +35,10 @@ final class Changes {
 
     private final Map<String, MirrorRow> rows = new HashMap<>();
 
-    /** Whether all customers were added just before, so that unknown ones were really removed. */
-    boolean hasAllCustomers;
+    /** Which references the caller considers current. The node cannot tell lost from removed. */
+    Predicate<String> isCustomer = reference -> true;
+
+    boolean forgetsUnknown;
 
     private boolean eases(MirrorRow before) {
       MirrorRow after = rows.get(before.reference);
@@ -67,9 +71,9 @@ final class Changes {
         .filter(row -> row.measure != Measure.NONE)
         .forEach(row -> gone.remove(row.reference));
     Set<String> unknown = monitor.unknownAmong(gone);
-    if (!snapshot.hasAllCustomers) {
-      monitor.addUnknown(unknown);
-    }
+    Set<String> lost = new TreeSet<>(unknown);
+    lost.removeIf(reference -> snapshot.forgetsUnknown || !snapshot.isCustomer.test(reference));
+    monitor.setUnknown(lost);
     try {
       checkComplete(snapshot, mirror, unknown);
     } catch (RefusedException incomplete) {
@@ -108,19 +112,19 @@ final class Changes {
   private void checkComplete(
       Snapshot snapshot, Map<String, MirrorRow> mirror, Set<String> unknown) {
     NodeHealth health = monitor.health();
-    if (!unknown.isEmpty() && customers.isEmpty()) {
+    if (!unknown.isEmpty() && !snapshot.forgetsUnknown && customers.isEmpty()) {
       throw new RefusedException(
           "NO_CUSTOMERS",
           "the node knows no customers, and "
               + unknown.size()
               + " have a measure here, which stays: tell the node its customers with addCustomers");
     }
-    if (!unknown.isEmpty() && health.loss != null && !snapshot.hasAllCustomers) {
+    if (!health.unknownCustomers.isEmpty()) {
       throw new RefusedException(
           "UNKNOWN_CUSTOMERS",
-          "the node has lost "
-              + unknown.size()
-              + " customers who have a measure here: add them again with addCustomers");
+          "the node does not know "
+              + health.unknownCustomers.size()
+              + " customers who have a measure here: add them again, or use forgetUnknown");
     }
     if (health.mayLackFlags() && mirror.values().stream().anyMatch(snapshot::eases)) {
       throw new RefusedException(

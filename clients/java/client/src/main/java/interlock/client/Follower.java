@@ -42,6 +42,7 @@ public final class Follower implements AutoCloseable {
 
   private final InterlockClient client;
   private final Supplier<? extends Collection<Customer>> customers;
+  private final boolean forgetsUnknown;
   private final Node node;
   private final FollowerStore store;
   private final Changes changes;
@@ -75,6 +76,7 @@ public final class Follower implements AutoCloseable {
             () -> MirrorStatus.of(monitor.health()));
     this.client = builder.client;
     this.customers = builder.customers;
+    this.forgetsUnknown = builder.forgetsUnknown;
     this.changes = new Changes(store, builder.handler, client.customers(), monitor);
     this.takeOver = builder.takeOver;
     this.status = new FollowerStatus(State.STARTING, null, Instant.now(), 0);
@@ -178,11 +180,15 @@ public final class Follower implements AutoCloseable {
   }
 
   private Changes.Snapshot beginSnapshot() {
+    Set<String> supplied = new HashSet<>();
     if (customers != null) {
-      client.addCustomers(customers.get());
+      Collection<Customer> all = customers.get();
+      client.addCustomers(all);
+      all.forEach(customer -> supplied.add(customer.message().getReference()));
     }
     Changes.Snapshot snapshot = new Changes.Snapshot();
-    snapshot.hasAllCustomers = customers != null;
+    snapshot.isCustomer = reference -> customers == null || supplied.contains(reference);
+    snapshot.forgetsUnknown = forgetsUnknown;
     return snapshot;
   }
 
@@ -278,6 +284,7 @@ public final class Follower implements AutoCloseable {
     private final InterlockClient client;
     private final DataSource database;
     private final ChangeHandler handler;
+    private boolean forgetsUnknown;
     private String name = "default";
     private Tables tables = Tables.DEFAULT;
     private Duration takeOver = Duration.ofSeconds(15);
@@ -299,11 +306,21 @@ public final class Follower implements AutoCloseable {
 
     /**
      * All customers of this platform. The follower tells them to the node before it compares the
-     * node's whole state with the mirror: a node whose data were replaced may not know them all,
-     * and would open who is locked.
+     * node's whole state with the mirror: a node whose data were replaced may not know them all. A
+     * customer whom neither the supplier nor the node knows counts as removed.
      */
     public Builder customers(Supplier<? extends Collection<Customer>> customers) {
       this.customers = customers;
+      return this;
+    }
+
+    /**
+     * Treats customers whom a restored or rebuilt node does not know as removed, which lifts their
+     * measures. By default the follower waits for them. Use this for one run, after adding all
+     * current customers.
+     */
+    public Builder forgetUnknown() {
+      this.forgetsUnknown = true;
       return this;
     }
 

@@ -62,7 +62,7 @@ public final class FollowerStatus {
 
   /**
    * The references of customers who had a measure and were missing after the node's data was
-   * replaced. Add them again.
+   * replaced. The follower waits until you add them again.
    */
   public Set<String> unknownCustomers() {
     return Collections.unmodifiableSet(health.unknownCustomers);

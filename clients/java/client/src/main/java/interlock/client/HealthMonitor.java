@@ -74,15 +74,13 @@ final class HealthMonitor {
   }
 
   /** Reports these customers until the node knows them again. */
-  void addUnknown(Set<String> references) {
-    Set<String> unknown = new TreeSet<>(health.unknownCustomers);
-    unknown.addAll(references);
+  void setUnknown(Set<String> unknown) {
     set(new NodeHealth(health.readiness, health.loss, unknown, health.outdatedCustomers));
   }
 
   /** A standby has no stream, so what it knew would go out of date. */
   void onStandby() {
-    health = new NodeHealth(null, null, health.unknownCustomers, 0);
+    health = NodeHealth.UNKNOWN;
   }
 
   Set<String> unknownAmong(Set<String> references) {

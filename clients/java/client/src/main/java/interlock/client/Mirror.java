@@ -8,6 +8,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import javax.sql.DataSource;
 
@@ -59,7 +60,7 @@ public final class Mirror {
 
   /** Which measure to enforce for a customer, by the platform's own reference. */
   public MirrorAnswer lookup(String reference) throws SQLException {
-    MirrorAnswer stored = stored(reference);
+    MirrorAnswer stored = stored(Objects.requireNonNull(reference, "reference"));
     if (Duration.between(stored.asOf(), Instant.now()).compareTo(maxAge) <= 0) {
       return stored;
     } else if (onStale == null) {

@@ -288,13 +288,63 @@ class FailoverTest {
       node.setHeartbeat(
           heartbeat(
               DecisionOuterClass.DegradedReason.valueOf("DEGRADED_REASON_" + reason).getNumber()));
-      node.replaceData(Map.of("A-1", Measure.NONE));
+      node.replaceData(Map.of("A-1", Measure.NONE, "A-2", Measure.LOCK));
       Eventually.holds("it waits", () -> follower.status().toString().contains("NODE_DEGRADED"));
       assertEquals(Measure.LOCK, mirror.lookup("A-1").apply());
       node.setHeartbeat(heartbeat());
       awaitMirror();
-      assertEquals(Set.of("A-2"), follower.status().unknownCustomers());
-      assertTrue(mirror.lookup("A-2").isDegraded());
+    }
+  }
+
+  /** Leaves a ready node, without a loss alarm, that knows neither of two locked customers. */
+  private void loseCustomers() throws Exception {
+    use(Database.POSTGRES);
+    node.setHeartbeat(heartbeat());
+    node.decide("A-1", Measure.LOCK);
+    node.decide("A-2", Measure.LOCK);
+    follow(IGNORE, 15).close();
+    node.forgetCustomers(node.measures(), Map.of("new", Measure.NONE));
+  }
+
+  private void assertWaitsFor(Follower follower, String... references) throws Exception {
+    Eventually.holds("it waits", () -> follower.status().toString().contains("UNKNOWN_CUSTOMERS"));
+    assertEquals(Set.of(references), follower.status().unknownCustomers());
+    assertEquals(Map.of("A-1", Measure.LOCK, "A-2", Measure.LOCK), mirror.measures());
+    assertTrue(mirror.lookup("A-2").isDegraded());
+  }
+
+  @Test
+  void lostCustomersStayLockedAcrossRestartsUntilForgotten() throws Exception {
+    loseCustomers();
+    Follower.Builder builder = Follower.builder(client, source, IGNORE);
+    try (Follower follower = builder.start()) {
+      assertWaitsFor(follower, "A-1", "A-2");
+    }
+    client.addCustomers(List.of(Customer.of("A-1", List.of())));
+    try (Follower waiting = builder.start()) {
+      assertWaitsFor(waiting, "A-2");
+      try (Follower forgetting = builder.forgetUnknown().start()) {
+        awaitMirror();
+      }
+      Eventually.holds("it stops waiting", () -> !waiting.status().isDegraded());
+      assertEquals(Map.of("A-1", Measure.LOCK), mirror.measures());
+      assertFalse(mirror.status().isDegraded());
+    }
+  }
+
+  @Test
+  void aSupplierDropsOnlyTheCustomersThatItOmits() throws Exception {
+    loseCustomers();
+    node.refused = List.of("A-1");
+    try (Follower follower =
+        Follower.builder(client, source, IGNORE)
+            .customers(() -> List.of(Customer.of("A-1", List.of())))
+            .start()) {
+      assertWaitsFor(follower, "A-1");
+      node.refused = List.of();
+      Eventually.holds(
+          "A-2 is dropped", () -> mirror.measures().equals(Map.of("A-1", Measure.LOCK)));
+      assertFalse(mirror.status().isDegraded());
     }
   }
 }

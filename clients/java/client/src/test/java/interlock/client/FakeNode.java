@@ -46,6 +46,9 @@ import java.util.concurrent.Executors;
 final class FakeNode implements AutoCloseable {
   private static int count;
 
+  /** The references that it does not register. */
+  volatile List<String> refused = List.of();
+
   private final String name = "node-" + ++count;
   private final Server server;
   private final Map<String, Measure> customers = new TreeMap<>();
@@ -235,6 +238,9 @@ final class FakeNode implements AutoCloseable {
         AddCustomersRequest request, StreamObserver<AddCustomersResponse> answer) {
       synchronized (FakeNode.this) {
         for (Customer customer : request.getCustomersList()) {
+          if (refused.contains(customer.getReference())) {
+            continue;
+          }
           Measure measure = unnamed.getOrDefault(customer.getReference(), Measure.NONE);
           customers.putIfAbsent(customer.getReference(), measure);
         }

@@ -244,7 +244,12 @@ class FollowerTest {
     Map<String, Measure> restored =
         Map.of("A-1", Measure.NONE, "A-3", Measure.LOCK, "A-4", Measure.FREEZE);
     node.replaceData(restored);
-    try (Follower follower = follow((connection, change) -> changes.add(change))) {
+    try (Follower follower =
+        Follower.builder(client, source, (connection, change) -> changes.add(change))
+            .name("loans")
+            .tables(tables)
+            .forgetUnknown()
+            .start()) {
       awaitMirror();
       node.decide("A-4", Measure.NONE);
       awaitMirror();
@@ -352,6 +357,7 @@ class FollowerTest {
   @EnumSource
   void theMirrorSaysHowOldItIs(Database database) throws Exception {
     use(database);
+    assertThrows(NullPointerException.class, () -> mirror().lookup(null));
     assertThrows(StaleMirrorException.class, () -> mirror().lookup("A-1"));
     node.decide("A-1", Measure.LOCK);
     Instant before = Instant.now();

@@ -91,3 +91,19 @@ def test_https_trusts_the_given_authority(node: FakeNode, tmp_path: Path) -> Non
     assert node.metadata["authorization"] == "Bearer ilk_1"
     with Client(target, deadline=0.5) as client, pytest.raises(Unavailable):
         client.lookup_subjects([])
+
+
+def test_a_token_file_may_be_unusable_only_after_startup(tmp_path: Path) -> None:
+    file = tmp_path / "token"
+    file.touch()
+    with pytest.raises(ValueError, match="expected one token"):
+        connection("http://127.0.0.1:1", None, None, token_file=file)
+    file.write_text("ilk_1")
+    rotating = connection("http://127.0.0.1:1", None, None, token_file=file)
+    for content in (b"", b"\xff"):
+        file.write_bytes(content)
+        assert rotating.metadata == (("authorization", "Bearer ilk_1"),)
+    file.unlink()
+    assert rotating.metadata == (("authorization", "Bearer ilk_1"),)
+    file.write_text("ilk_2")
+    assert rotating.metadata == (("authorization", "Bearer ilk_2"),)

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import random
+from collections.abc import AsyncIterator, Iterator
 from contextlib import closing
 from datetime import datetime, timezone
-from typing import Callable
+from typing import Any, Callable
+from uuid import UUID
 
 import pytest
 from accounts import Accounts
@@ -13,7 +15,7 @@ from databases import Connect, break_connections
 from fake_node import Decisions, FakeNode
 from poll import until
 
-from interlock_client import Client, Follower, Measure, Mirror, StaleMirror, State, Tables
+from interlock_client import Client, CustomerRef, Follower, Measure, Mirror, StaleMirror, State, Tables
 from interlock_client.follower_store import FollowerStore, Overtaken
 from interlock_client.mirror import MirrorRow
 
@@ -182,3 +184,40 @@ def test_outdated_customers_are_logged_once(
             decisions.decide(reference, Measure.LOCK)
             until(lambda: accounts.mirror() == decisions.measures, "the lock is stored")
     assert caplog.text.count("3 customers predate the current pepper") == 1
+
+
+def test_the_mirror_takes_only_references(client: Client, decisions: Decisions, connect: Connect) -> None:
+    decisions.decide("40", Measure.LOCK)
+    decisions.decide(str(UUID(int=1)), Measure.LOCK)
+    accounts = Accounts(connect)
+    valid: list[Any] = ["40", CustomerRef("40"), 40, UUID(int=1)]
+    invalid: list[Any] = [None, True, b"40", ["40"], object()]
+    with Follower(client, connect, accounts.handle), closing(connect()) as connection:
+        until(accounts.told, "the locks are stored")
+        assert {Mirror().lookup(connection, reference).apply for reference in valid} == {Measure.LOCK}
+        for reference in invalid:
+            with pytest.raises(TypeError, match="customer reference"):
+                Mirror().lookup(connection, reference)
+
+
+async def coroutine(*_: object) -> None:
+    pass
+
+
+def generator(*_: object) -> Iterator[None]:
+    yield
+
+
+async def async_generator(*_: object) -> AsyncIterator[None]:
+    yield
+
+
+@pytest.mark.parametrize("database", ["sqlite"])
+@pytest.mark.parametrize("handler", [coroutine, generator, async_generator])
+def test_a_handler_must_be_synchronous(client: Client, decisions: Decisions, connect: Connect, handler: Any) -> None:
+    with pytest.raises(TypeError, match="synchronous"):
+        Follower(client, connect, handler)
+    decisions.decide("K-1", Measure.LOCK)
+    with Follower(client, connect, lambda _, change: handler(change)) as follower, closing(connect()) as connection:
+        until(lambda: isinstance(follower.problem, TypeError), "the wrapped handler is refused")
+        assert Mirror().rows(connection) == {}

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import inspect
 import logging
 import threading
 import time
@@ -40,6 +41,7 @@ _WAITED = 0.05
 _SNAPSHOT_REFUSED = frozenset({"UNKNOWN_CUSTOMERS", "NODE_DEGRADED"})
 # In seconds.
 _MAX_IDLE_TIMEOUT = 3600.0
+_DEFERRED_HANDLER = "expected a synchronous handler: a coroutine or generator would never run"
 
 
 class State(Enum):
@@ -82,6 +84,9 @@ class Follower:
         forget_unknown: bool = False,
         take_over: float = 15.0,
     ) -> None:
+        deferring = (inspect.iscoroutinefunction, inspect.isasyncgenfunction, inspect.isgeneratorfunction)
+        if any(check(handler) for check in deferring):
+            raise TypeError(_DEFERRED_HANDLER)
         self._client = client
         self._connect = connect
         self._handler = handler
@@ -253,7 +258,13 @@ class Follower:
         """Calls the handler. The database cannot tell a slow one from a frozen one, so its retry gets more time."""
         began = time.monotonic()
         try:
-            self._handler(connection, change)
+            result = self._handler(connection, change)
+            # A wrapper hides these from the constructor.
+            if inspect.iscoroutine(result) or inspect.isgenerator(result):
+                result.close()
+                raise TypeError(_DEFERRED_HANDLER)
+            if inspect.isasyncgen(result):
+                raise TypeError(_DEFERRED_HANDLER)
         finally:
             took = time.monotonic() - began
             self._idle_timeout = min(max(self._idle_timeout, 2 * took), _MAX_IDLE_TIMEOUT)

@@ -6,11 +6,13 @@ import time
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import Any
+from uuid import UUID
 
 from .database import Session, Tables
 from .errors import StaleMirror
 from .follower_status import FollowerStatus, decode_status, status_row_name
 from .readiness import Readiness
+from .subjects import CustomerRef
 from .terms import Measure
 from .times import from_micros
 from .transactions import reading
@@ -75,13 +77,13 @@ class Mirror:
         # An older follower does not update the status row, whose `as_of` then differs.
         self._with_status = f"{tables.follower} f LEFT JOIN {tables.follower} s ON s.name = ? AND s.as_of = f.as_of"
 
-    def lookup(self, connection: Any, reference: str) -> MirrorAnswer:
+    def lookup(self, connection: Any, reference: str | CustomerRef) -> MirrorAnswer:
         """What to enforce for a customer. Who is not in the mirror has NONE."""
         rows, in_snapshot = _query(
             connection,
             f"SELECT f.as_of, s.node_cursor, m.customer_group, m.measure, m.since FROM {self._with_status} "  # noqa: S608
             f"LEFT JOIN {self._tables.mirror} m ON m.follower = f.name AND m.reference = ? WHERE f.name = ?",
-            (status_row_name(self._name), reference, self._name),
+            (status_row_name(self._name), _reference_text(reference), self._name),
         )
         micros, status, group, name, since = rows[0] if rows else (0, None, None, None, None)
         measure = Measure.NONE if name is None else Measure.parse(name)
@@ -128,6 +130,16 @@ class Mirror:
             reference: MirrorRow(reference, group, Measure.parse(measure), from_micros(since))
             for reference, group, measure, since in rows
         }
+
+
+def _reference_text(reference: object) -> str:
+    """Some drivers turn any object into SQL that matches no row, which would read as NONE."""
+    value = reference.reference if isinstance(reference, CustomerRef) else reference
+    if isinstance(value, str):
+        return value
+    if isinstance(value, (int, UUID)) and not isinstance(value, bool):
+        return str(value)
+    raise TypeError(f"expected a customer reference as str or CustomerRef, got {type(value).__name__}")
 
 
 def _query(connection: Any, command: str, values: tuple[str, ...]) -> tuple[list[tuple[Any, ...]], bool]:

@@ -63,6 +63,8 @@ async fn a_reinstalled_node_waits_for_the_only_member_with_its_last_record() {
     cato.start();
     cato.answers().await;
     acme.signs().await;
+    let loss = acme.status().await.loss.expect("the old store's local data is gone");
+    assert!(loss.kinds.contains(&"CUSTOMERS".to_owned()), "{loss:?}");
 
     // From now on a quorum is enough.
     cato.kill();

@@ -34,6 +34,12 @@ impl Loss {
         work.draft.put(MetaKey::Loss.bytes().to_vec(), loss);
     }
 
+    /// Peers have returned this node's first records, so an earlier store was lost without a trace.
+    pub(crate) fn note_reinstallation(&mut self, work: &mut Work<'_>) {
+        self.0.get_or_insert(LossRow { found_at: work.now.micros(), ..LossRow::default() });
+        self.journal(work);
+    }
+
     /// Adds the records of `member` that `next` voids and `previous` did not.
     pub(crate) fn note_voided(
         &mut self,

@@ -162,8 +162,11 @@ impl Replica {
         self.feeds.recheck_clock(clock);
         let Requests { publish, loans, acts, brake_answers, customers, looked_up, ticks } =
             requests;
-        let Self { feeds, decisions, publisher, returned, .. } = self;
+        let Self { feeds, decisions, publisher, returned, loss, .. } = self;
         returned.note(own, feeds.heads.sequence(feeds.own), &mut work);
+        if own == 0 && feeds.heads.sequence(feeds.own) > 0 && !publisher.gate.is_head_confirmed() {
+            loss.note_reinstallation(&mut work);
+        }
         // Before that, more of its own records may come back, and nothing is written anyway.
         let publish = match publisher.not_signing(feeds, work.now) {
             None => returned.answer(publish, feeds, &mut work)?,

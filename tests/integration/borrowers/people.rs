@@ -84,6 +84,8 @@ async fn an_override_stays_with_its_person() {
     streams(&mut customers, "C-1", Measure::None).await;
     assert_applies(acme, PHONE, "NONE");
     assert_applies(acme, &format!("{PHONE} {OTHER_ID}"), "LOCK");
+    let mistyped = attempt(acme, &["lookup --person --id-number 9326821985010100", PHONE]);
+    assert_eq!(mistyped.json["person"]["apply"], "LOCK");
     assert_eq!(length(&cli(acme, &["review local", PHONE, OTHER_ID])["subjects"]), 0);
 
     register(acme, HOUSEMATE);

@@ -25,6 +25,8 @@ pub struct Profile {
     pub tags: Vec<TagRows>,
     /// The person's registrations by reference. One person can have several accounts.
     pub customers: BTreeMap<String, CustomerRow>,
+    /// Whether the person also gave a malformed identity document, and so may be anyone.
+    pub has_unreadable_document: bool,
 }
 
 /// The rows under one tag.
@@ -190,7 +192,9 @@ impl Profile {
 
     /// Whether only tags or shared identifiers were given.
     fn is_anonymous(&self) -> bool {
-        self.customers.is_empty() && self.documents().next().is_none()
+        !self.has_unreadable_document
+            && self.customers.is_empty()
+            && self.documents().next().is_none()
     }
 
     fn group_limit(&self, rows: &TagRows, settings: &LocalSettings) -> Option<u32> {

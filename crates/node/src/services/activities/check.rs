@@ -130,8 +130,8 @@ impl Services {
         let freshness = Some(v1::Freshness { as_of: Some(timestamp(at)), ..self.freshness().1 });
         let this = self.clone();
         let (decision, mut counts) = read_store(move || {
-            let profile = this.profile(&applicant.borrower)?;
-            let decision = this.answer_applicant(&applicant, &profile, Timing::Announced, at);
+            let mut profile = this.profile(&applicant.borrower)?;
+            let decision = this.answer_applicant(&applicant, &mut profile, Timing::Announced, at);
             Ok((decision, this.activity_counts(&profile, subject, at)?))
         })
         .await?;

@@ -1,7 +1,7 @@
 //! People in look-ups and application checks, whose answers have an entry for each given identifier.
 
 use interlock_engine::local::Profile;
-use interlock_record::{SubjectTag, Time};
+use interlock_record::{IdType, SubjectTag, Time};
 use interlock_wire::{Violations, v1};
 
 use super::super::diagnostics::{Gap, SubjectError};
@@ -17,6 +17,8 @@ pub(in crate::services) struct Applicant {
     pub borrower: Borrower,
     /// One for each identifier, in the order of the request.
     pub entries: Vec<Entry>,
+    /// Whether one of the malformed identifiers is an identity document.
+    pub has_unreadable_document: bool,
 }
 
 /// An identifier that gets an answer.
@@ -70,7 +72,7 @@ impl Resolver {
             .customer(format!("{field}.customer"), &given.customer, usage, violations)
             .unwrap_or_default();
         let entries = borrower.identifiers.iter().map(|it| Entry::usable(it.current)).collect();
-        Applicant { borrower, entries }
+        Applicant { borrower, entries, has_unreadable_document: false }
     }
 
     /// The entry of a partial look-up for a customer reference that is not registered.
@@ -96,7 +98,13 @@ impl Resolver {
             }
             Err((below, problem)) => Entry { tag: None, problem: Some(problem), below },
         });
-        Applicant { entries: entries.collect(), borrower: self.of_identifiers(usable) }
+        let entries: Vec<Entry> = entries.collect();
+        // Readable identifiers have been replaced by their tags.
+        let has_unreadable_document = subjects.iter().any(|subject| {
+            matches!(&subject.by, Some(v1::subject::By::Identifier(raw))
+                if IdType::try_from(raw.id_type()).is_ok_and(IdType::is_document))
+        });
+        Applicant { entries, borrower: self.of_identifiers(usable), has_unreadable_document }
     }
 }
 

@@ -108,10 +108,11 @@ impl Services {
     pub(in crate::services) fn answer_applicant(
         &self,
         person: &Applicant,
-        profile: &Profile,
+        profile: &mut Profile,
         timing: Timing,
         at: Time,
     ) -> v1::ApplicantDecision {
+        profile.has_unreadable_document = person.has_unreadable_document;
         let (answer, unqueued) = self.decide_applicant(person, profile, timing, at);
         for subject in unqueued {
             self.writer.try_submit(Input::LookedUp(subject));
@@ -128,13 +129,13 @@ impl Services {
     ) -> Result<Vec<v1::ApplicantDecision>, E> {
         let answers = people.iter().map(|person| {
             let borrower = &person.borrower;
-            let profile = Profile::read_with(
+            let mut profile = Profile::read_with(
                 get,
                 &borrower.identifiers,
                 borrower.customer.as_deref(),
                 epoch,
             )?;
-            Ok(self.answer_applicant(person, &profile, Timing::InForce, at))
+            Ok(self.answer_applicant(person, &mut profile, Timing::InForce, at))
         });
         answers.collect()
     }

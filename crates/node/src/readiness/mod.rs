@@ -94,7 +94,8 @@ impl Readiness {
     /// The verdict, given the writer's latest state.
     pub(crate) fn judge(&self, fresh: &Freshness) -> Verdict {
         let charters = self.charters.now();
-        let epoch = charters.at(fresh.clock.time(self.clock.now())).pepper_epoch;
+        let now = fresh.clock.time(self.clock.now());
+        let epoch = charters.at(now).pepper_epoch;
         let lacks_pepper = self.peppers.of(epoch).is_none()
             || !self.peppers.missing_before(epoch, &charters).is_empty();
         let is_removed = charters.feed(self.feed).is_none_or(|feed| feed.last.is_some());
@@ -102,10 +103,13 @@ impl Readiness {
         // These two never catch up, and say why instead.
         let is_behind = fresh.sync.is_behind && !is_removed && !is_outdated;
         let is_stalled = fresh.sync.checked_at.elapsed() > sync::MAX_LAG;
+        // The writer notices a jump only at its next step.
+        let moved = Duration::from_micros(now.micros().abs_diff(fresh.at.micros()));
+        let has_jumped = moved > sync::MAX_LAG && !is_stalled && self.clock.stepped().is_none();
         let checks = [
             (DegradedReason::Behind, is_behind || is_stalled),
             (DegradedReason::Isolated, fresh.sync.is_isolated && !is_removed),
-            (DegradedReason::Clock, fresh.clock.state.is_wrong()),
+            (DegradedReason::Clock, fresh.clock.state.is_wrong() || has_jumped),
             (DegradedReason::Disk, self.disk.is_full()),
             (DegradedReason::MissingPepper, lacks_pepper),
             (DegradedReason::MissingContent, fresh.sync.lacks_content),

@@ -226,3 +226,20 @@ async fn a_request_without_a_caller_is_refused() {
     let spawned = async { tokio::spawn(all_refused(node.services.clone())).await };
     Caller::Owner.scope(spawned).await.expect("a spawned task does not inherit the caller");
 }
+
+#[tokio::test(start_paused = true)]
+async fn the_verdict_does_not_wait_for_the_writer() {
+    use v1::DegradedReason::{Behind, Clock};
+    let directory = tempfile::tempdir().expect("a directory");
+    let store = Store::open(&directory.path().join("data"), [1; 8]).expect("it opens");
+    let services = StoppedNode::new(store, directory.path()).services;
+    let has =
+        |fresh: &_| [Behind, Clock].map(|it| services.readiness.judge(fresh).reasons.contains(&it));
+    let mut fresh = services.writer.freshness();
+    fresh.at = services.now();
+    assert_eq!(has(&fresh), [false, false]);
+    fresh.at = fresh.at.minus(interlock_record::Span::from_days(1));
+    assert_eq!(has(&fresh), [false, true]);
+    tokio::time::advance(std::time::Duration::from_secs(11)).await;
+    assert_eq!(has(&fresh), [true, false]);
+}

@@ -103,6 +103,8 @@ pub struct Freshness {
     pub clock: ClockStatus,
     /// Whether the node is in sync with its peers.
     pub sync: SyncStatus,
+    /// The replica's time when this was taken.
+    pub at: Time,
 }
 
 impl Freshness {
@@ -110,6 +112,7 @@ impl Freshness {
         let unheard = replica.heard().filter(|(_, heard)| *heard < Some(at.minus(UNHEARD_AFTER)));
         Self {
             sync,
+            at,
             frontier: replica.frontier_digest(),
             unheard: unheard.map(|(member, _)| member).collect(),
             unreadable_charter: replica.unreadable_charter(),

@@ -1,12 +1,12 @@
 //! Which members a node waits for before it signs, after a restart and after a reinstallation.
 
-use interlock_wire::v1::{DiagnosticCode, Severity};
+use interlock_wire::v1::{DegradedReason, DiagnosticCode, Severity};
 
 use crate::calls::{flag, raising, tag};
 use crate::consortium::{Consortium, run};
 use crate::eventually;
 use crate::governed::{alike, said};
-use crate::hostile::reason;
+use crate::hostile::{Mask, feed, reason};
 use crate::node::Node;
 
 const MEMBERS: [&str; 3] = ["acme", "bolt", "cato"];
@@ -104,4 +104,16 @@ async fn founding_and_restarting_need_only_a_quorum() {
     bolt.start();
     acme.signs().await;
     assert!(acme.status().await.awaited_members.is_empty());
+}
+
+#[tokio::test]
+async fn an_empty_founder_that_unknown_members_dial_is_behind_and_does_not_sign() {
+    let consortium = Consortium::start(&["acme"], 1).await;
+    let acme = &consortium.nodes[0];
+    acme.ready().await;
+    let later_member = Mask { feed: feed("bolt", 1), ..consortium.traitor() };
+    let _connection = consortium.dial(acme, &later_member).await;
+    acme.degraded(&[DegradedReason::Behind]).await;
+    let raised = acme.platform().await.raise_flags(raising(flag(tag(1), Severity::High))).await;
+    assert!(raised.expect_err("it could fork the feed").message().contains("charter export"));
 }

@@ -92,7 +92,15 @@ pub async fn run(
     let meters = WriterMeters::default();
     let peppers = Arc::new(peppers);
     let services = Services {
-        readiness: Readiness::new(feed, &writer, &charter_watch, &disk, &peppers, &clock),
+        readiness: Readiness::new(
+            feed,
+            &writer,
+            &charter_watch,
+            &disk,
+            &peppers,
+            &clock,
+            links.clone(),
+        ),
         me: feed.member,
         feed,
         access: Access::open(config.tokens_file())?,

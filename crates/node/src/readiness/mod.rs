@@ -9,14 +9,17 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use interlock_record::{FeedId, Span};
+use interlock_wire::refusal;
 use interlock_wire::v1::{self, DegradedReason};
 use tokio::sync::watch;
+use tonic::{Code, Status};
 
 pub use self::sync::SyncStatus;
 pub(crate) use self::sync::{Observation, SyncTracker};
 use crate::charter_watch::CharterWatch;
 use crate::clock::Clock;
 use crate::disk_space::DiskWatch;
+use crate::peers::Links;
 use crate::peppers::Peppers;
 use crate::shutdown::Shutdown;
 use crate::writer::{Freshness, WriterHandle};
@@ -66,6 +69,7 @@ pub(crate) struct Readiness {
     charters: CharterWatch,
     peppers: Arc<Peppers>,
     disk: DiskWatch,
+    links: Arc<Links>,
     clock: Clock,
     /// The verdict as of its last change.
     pub published: watch::Sender<Verdict>,
@@ -79,11 +83,12 @@ impl Readiness {
         disk: &DiskWatch,
         peppers: &Arc<Peppers>,
         clock: &Clock,
+        links: Arc<Links>,
     ) -> Arc<Self> {
         let (writer, charters, disk) = (writer.clone(), charters.clone(), disk.clone());
         let (peppers, clock, published) =
             (peppers.clone(), clock.clone(), watch::Sender::default());
-        Arc::new(Self { feed, writer, charters, peppers, disk, clock, published })
+        Arc::new(Self { feed, writer, charters, peppers, disk, links, clock, published })
     }
 
     /// The verdict now.
@@ -100,8 +105,10 @@ impl Readiness {
             || !self.peppers.missing_before(epoch, &charters).is_empty();
         let is_removed = charters.feed(self.feed).is_none_or(|feed| feed.last.is_some());
         let is_outdated = fresh.unreadable_charter.is_some();
+        let lacks_records =
+            fresh.sync.is_behind || fresh.lacks_own_records || self.suspects_old_charter(fresh);
         // These two never catch up, and say why instead.
-        let is_behind = fresh.sync.is_behind && !is_removed && !is_outdated;
+        let is_behind = lacks_records && !is_removed && !is_outdated;
         let is_stalled = fresh.sync.checked_at.elapsed() > sync::MAX_LAG;
         // The writer notices a jump only at its next step.
         let moved = Duration::from_micros(now.micros().abs_diff(fresh.at.micros()));
@@ -123,6 +130,24 @@ impl Readiness {
                 .collect(),
             is_draining: self.published.borrow().is_draining,
         }
+    }
+
+    /// A node that was reinstalled with an old charter file refuses its peers, and may think itself alone.
+    /// Such callers are not authenticated, so they count only against an empty store.
+    fn suspects_old_charter(&self, fresh: &Freshness) -> bool {
+        fresh.is_empty
+            && fresh.sync.is_unconfirmed
+            && self.links.refusals().iter().any(|(reason, _)| *reason == "STRANGER")
+    }
+
+    /// Refuses a write that could fork the feed of such a node.
+    pub(crate) fn check_charter(&self) -> Result<(), Status> {
+        if !self.suspects_old_charter(&self.writer.freshness()) {
+            return Ok(());
+        }
+        let why = "the store is empty, and feeds that the charter file does not name are connecting: \
+                   install a peer's `interlock charter export` and restart, or use --force-sign if the consortium is new";
+        Err(refusal(Code::Unavailable, "NOT_SIGNING", why))
     }
 
     /// After `stop`, fails the probes for `delay` while the node still answers.

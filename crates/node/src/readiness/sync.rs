@@ -36,7 +36,10 @@ pub(crate) struct Observation {
 
 /// What the tracker has found.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[expect(clippy::struct_excessive_bools, reason = "the findings are independent")]
 pub struct SyncStatus {
+    /// Whether no peer has announced its heads since a start that was not forced.
+    pub(super) is_unconfirmed: bool,
     pub(super) is_behind: bool,
     pub(super) is_isolated: bool,
     pub(super) lacks_content: bool,
@@ -80,6 +83,7 @@ impl SyncTracker {
             status: SyncStatus {
                 is_behind,
                 is_isolated: seen.peers >= 2,
+                is_unconfirmed: true,
                 lacks_content,
                 checked_at: now,
             },
@@ -92,7 +96,7 @@ impl SyncTracker {
     /// Assumes that the peers are down. The catch-up begins when one connects.
     pub(crate) fn without_waiting(self) -> Self {
         Self {
-            status: SyncStatus { is_behind: false, ..self.status },
+            status: SyncStatus { is_behind: false, is_unconfirmed: false, ..self.status },
             phase: Phase::Disconnected,
             ..self
         }
@@ -113,6 +117,7 @@ impl SyncTracker {
         let was_paused = now - checked_at > MAX_LAG;
         self.status.is_isolated =
             seen.peers >= 2 && (seen.heard == 0 || (is_isolated && seen.announced == 0));
+        self.status.is_unconfirmed &= seen.announced == 0;
         self.track_content(now, seen);
         match self.phase {
             _ if seen.peers == 0 => self.phase = Phase::Done,

@@ -79,6 +79,7 @@ impl Services {
         }
         if action == Action::Report {
             self.disk.check()?;
+            self.readiness.check_charter()?;
         }
         let batch = LoanBatch {
             reports,

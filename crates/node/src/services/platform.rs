@@ -372,6 +372,7 @@ impl Services {
     ) -> Result<Published, Status> {
         Caller::require()?;
         self.disk.check()?;
+        self.readiness.check_charter()?;
         let mut seed = random_seed()?;
         let drafted = |Draft { index, statement, terms, notice, borrower }: &Draft| {
             let place = u32::try_from(*index).unwrap_or(u32::MAX);

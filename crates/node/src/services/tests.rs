@@ -62,7 +62,13 @@ impl StoppedNode {
         let peppers = Arc::new(Peppers::new(BTreeMap::new()));
         let services = Services {
             readiness: crate::readiness::Readiness::new(
-                feed, &writer, &watched, &disk, &peppers, &clock,
+                feed,
+                &writer,
+                &watched,
+                &disk,
+                &peppers,
+                &clock,
+                Arc::default(),
             ),
             me: feed.member,
             feed,

@@ -105,6 +105,10 @@ pub struct Freshness {
     pub sync: SyncStatus,
     /// The replica's time when this was taken.
     pub at: Time,
+    /// Whether the store has no records.
+    pub is_empty: bool,
+    /// Whether it lacks records that this node has signed.
+    pub lacks_own_records: bool,
 }
 
 impl Freshness {
@@ -113,6 +117,10 @@ impl Freshness {
         Self {
             sync,
             at,
+            is_empty: replica.heads().is_empty(),
+            lacks_own_records: replica
+                .missing_head()
+                .is_some_and(|it| it.ledger_ends < it.head.sequence),
             frontier: replica.frontier_digest(),
             unheard: unheard.map(|(member, _)| member).collect(),
             unreadable_charter: replica.unreadable_charter(),

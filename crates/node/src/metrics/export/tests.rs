@@ -169,7 +169,8 @@ fn values_and_labels_are_as_they_should_be() {
         let labels = rest.split_once('}').map_or("", |(labels, _)| labels);
         labels.split(',').filter_map(|label| label.split_once('=')).map(|(name, _)| name)
     });
-    let known = ["code", "le", "measure", "method", "peer", "reason", "sign", "standing", "token"];
+    let known =
+        ["code", "kind", "le", "measure", "method", "peer", "reason", "sign", "standing", "token"];
     assert!(labels.into_iter().all(|label| known.contains(&label)), "{text}");
 }
 

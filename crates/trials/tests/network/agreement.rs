@@ -111,6 +111,7 @@ proptest! {
         let all = records(&before);
         let mut lone = Lone::new(network.consortium().clone(), feed(0, 1));
         lone.ledger = before.clone();
+        lone.now = network.clock(member);
         lone.reopen();
         for record in &all {
             let step = lone.take(network.clock(member), &[record]);

@@ -206,6 +206,21 @@ mod ci {
 
     #[tokio::test]
     #[ignore = "slow: runs in `scripts/test ci`"]
+    async fn a_repeated_correction_still_says_that_it_is_not_in_effect() {
+        check(&[
+            UseReports(Acme),
+            Report(Loan(Acme, Ann, 2), Overdue(29)),
+            Report(Loan(Acme, Ann, 3), Overdue(90)),
+            Dispute(Loan(Acme, Ann, 2), Acme),
+            WaitDays(20),
+            Correct(Loan(Acme, Ann, 3), To(WrittenOff)),
+            Batch(Acme, crate::lifecycle::history::Order::OldestFirst),
+        ])
+        .await;
+    }
+
+    #[tokio::test]
+    #[ignore = "slow: runs in `scripts/test ci`"]
     async fn a_dispute_is_about_one_loan() {
         check(&[
             Rules3,

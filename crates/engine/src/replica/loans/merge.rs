@@ -87,6 +87,7 @@ impl MergedLoan {
             }
             self.row.corrections.extend(report.correction.then(|| fingerprint(report)));
             self.row.grant.take_if(|grant| grant.as_of == state.as_of);
+            self.row.flagged_as_of.take_if(|as_of| *as_of == state.as_of);
             self.row.latest = state.clone();
             // A later sale says nothing about the flag, so it cannot correct it.
             self.is_correction =

@@ -248,7 +248,7 @@ impl Planner<'_> {
         let now = self.reader.now;
         row.reported_at = now.micros();
         row.epoch = self.reader.charters.at(now).pepper_epoch;
-        if derived.statements.iter().any(is_flag) {
+        if derived.was_flagged || derived.statements.iter().any(is_flag) {
             row.flagged_as_of = row.payment().map(|state| state.as_of);
         }
         row.upheld_at = derived.upheld_at;

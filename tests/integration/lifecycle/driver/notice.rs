@@ -43,7 +43,11 @@ impl Driver<'_> {
         let local = model.between(lender, person);
         // A milder flag on a new tag waits for the notice delay, which interrupts a capped measure.
         let is_interrupted = model.split.contains(&person) && local.customer == Some(Group::Good);
-        if is_interrupted {
+        // A known limit (decision 0013): a non-customer's new tag has no history of earlier actions.
+        let forgets_action = matches!(self.op, Op::LiftOverride(..) | Op::LiftExemption(..))
+            && model.rotations > 0
+            && local.customer.is_none();
+        if is_interrupted || forgets_action {
             return;
         }
         // While days pass, a measure may end and return unobserved.

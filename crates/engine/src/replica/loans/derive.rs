@@ -159,8 +159,10 @@ impl<'a> Derivation<'a> {
             .into_iter()
             .max_by_key(|it| (it.placed.position.time, it.on.tag == flag.subject));
         let same = same.filter(|it| self.is_as_of(it, state) && facts(it.flag) == facts(&flag));
-        self.derived.was_flagged =
-            same.is_some() || self.loan.row.flagged_as_of == Some(state.as_of);
+        // After a correction, an ended flag belongs to the report that was corrected.
+        self.derived.was_flagged = same
+            .is_some_and(|it| self.loan.row.corrections.is_empty() || self.is_open(&it))
+            || self.loan.row.flagged_as_of == Some(state.as_of);
         if let Some(same) = same.filter(|it| self.is_open(it) && it.flag.id_type == id_type) {
             if same.account().standing == Standing::Held {
                 return Err(LoanCaveat::Held(same.placed.position.sequence));

@@ -34,6 +34,8 @@ pub(super) struct Target {
     /// Whether it is c1959f6, which has no rules 3, loan reports or `Borrower` fields.
     pub(super) is_released: bool,
     addresses: [String; 3],
+    /// An address that the charter does not name.
+    hidden_address: String,
 }
 
 impl Target {
@@ -41,7 +43,8 @@ impl Target {
         let program = program.as_ref();
         let is_released = program.ends_with("interlock-c1959f6");
         let program = program.canonicalize().expect("the program exists");
-        Self { program, is_released, addresses: LENDERS.map(|_| reserve_address()) }
+        let addresses = LENDERS.map(|_| reserve_address());
+        Self { program, is_released, addresses, hidden_address: reserve_address() }
     }
 
     pub(super) fn supports(&self, op: Op) -> bool {
@@ -52,6 +55,8 @@ impl Target {
                     | Op::RotateKey(_)
                     | Op::RetireFeed(_)
                     | Op::Restore(..)
+                    | Op::StartAlone(_)
+                    | Op::Firewall(_)
                     | Op::UseReports(_)
                     | Op::Respell(_, Spelling::Reference)
             ))
@@ -65,6 +70,7 @@ pub(super) struct Cluster<'a> {
     now: i64,
     newest_epoch: u32,
     charter_version: u32,
+    undialable: Option<Lender>,
     dir: TempDir,
 }
 
@@ -74,9 +80,16 @@ impl<'a> Cluster<'a> {
         let nodes = LENDERS.map(|it| {
             Node::new(it.name(), dir.path().join(it.name()), target.addresses[it as usize].clone())
         });
-        let channels = Default::default();
-        let mut this =
-            Self { target, nodes, channels, now: 0, newest_epoch: 1, charter_version: 1, dir };
+        let mut this = Self {
+            target,
+            nodes,
+            channels: Default::default(),
+            now: 0,
+            newest_epoch: 1,
+            charter_version: 1,
+            undialable: None,
+            dir,
+        };
         this.found(rules);
         this.launch(&LENDERS, 1).await;
         this
@@ -136,6 +149,19 @@ impl<'a> Cluster<'a> {
         self.launch(lenders, oldest_epoch).await;
     }
 
+    /// Moves the firewall to this lender's node.
+    pub(super) async fn make_undialable(&mut self, lender: Lender) {
+        let previous = self.undialable.replace(lender).filter(|it| *it != lender);
+        let lenders: Vec<_> = previous.into_iter().chain([lender]).collect();
+        self.restart(&lenders, 1).await;
+    }
+
+    /// Kills all nodes and starts one.
+    pub(super) async fn start_alone(&mut self, lender: Lender) {
+        self.nodes.iter_mut().for_each(Node::kill);
+        self.start_nodes(&[lender], 1).await;
+    }
+
     /// Replaces a node's store with a backup, and starts the node again.
     pub(super) async fn restore(&mut self, lender: Lender, backup: &str, machine: Machine) {
         let node = &mut self.nodes[lender as usize];
@@ -162,7 +188,7 @@ impl<'a> Cluster<'a> {
         self.start_nodes(&[lender], 1).await;
     }
 
-    async fn launch(&mut self, lenders: &[Lender], oldest_epoch: u32) {
+    pub(super) async fn launch(&mut self, lenders: &[Lender], oldest_epoch: u32) {
         self.start_nodes(lenders, oldest_epoch).await;
         self.connected().await;
     }
@@ -173,8 +199,13 @@ impl<'a> Cluster<'a> {
         let (peppers, now) = (peppers.collect::<Vec<_>>().join(", "), timestamp(self.now));
         for lender in lenders {
             let (name, keys) = (lender.name(), self.key_settings(*lender));
+            let listen = if self.undialable == Some(*lender) {
+                format!("listen = '{}'\n", self.target.hidden_address)
+            } else {
+                String::new()
+            };
             let config = format!(
-                "{keys}member = '{name}'\n\
+                "{keys}{listen}member = '{name}'\n\
                  pepper = {{ {peppers} }}\ndata = 'data'\ntime_zone = 'UTC'\n\
                  seen_every = '36500d'\nretention_every = '36500d'\nlocal.groups.good = 'OBSERVE'\n\
                  clock.stands_at = '{now}'\napi.socket = 'interlock.sock'\n"

@@ -107,6 +107,8 @@ pub(super) const RARE: &[State] = &[
     }),
     ("a switch of rules with live flags", |it| it.op == Op::Rules3 && it.had_flags()),
     ("a missing pepper with live flags", |it| matches!(it.op, Op::OmitPepper(_)) && it.had_flags()),
+    ("a lone start with live flags", |it| matches!(it.op, Op::StartAlone(_)) && it.had_flags()),
+    ("a firewall", |it| matches!(it.op, Op::Firewall(_))),
     ("a good customer's phone flagged", |it| {
         let is_good = |at| it.after.between(at, Ann).customer == Some(Group::Good);
         it.after.phone_flagged.is_some() && LENDERS.into_iter().any(is_good)

@@ -105,6 +105,10 @@ pub(super) enum Op {
     WaitDays(i64),
     /// Kills a node and starts it again. It is also down during another lender's next report.
     Restart(Lender),
+    /// Kills all nodes, and starts this one before the others.
+    StartAlone(Lender),
+    /// From now on nobody can dial this node, and everybody can dial the others.
+    Firewall(Lender),
     /// Takes a backup, sets an override, and loses it by restoring the backup.
     Restore(Lender, Machine),
     RotatePepper,
@@ -149,6 +153,8 @@ impl Op {
         matches!(
             self,
             Self::Restart(_)
+                | Self::StartAlone(_)
+                | Self::Firewall(_)
                 | Self::RotatePepper
                 | Self::RotateKey(_)
                 | Self::RetireFeed(_)
@@ -209,6 +215,8 @@ fn any_op() -> impl Strategy<Value = Op> {
         2 => lender().prop_map(Op::UseReports),
         8 => select(&[1, 6, 20, 20, 90]).prop_map(Op::WaitDays),
         2 => lender().prop_map(Op::Restart),
+        1 => lender().prop_map(Op::StartAlone),
+        1 => lender().prop_map(Op::Firewall),
         1 => (lender(), select(&[Machine::Same, Machine::New])).prop_map(|(at, on)| Op::Restore(at, on)),
         5 => Just(Op::RotatePepper),
         8 => lender().prop_map(Op::RotateKey),

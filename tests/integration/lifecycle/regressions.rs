@@ -26,8 +26,10 @@ async fn loans_and_disputes_outlive_a_feed_key() {
     check(&[
         Rules3,
         UseReports(Bolt),
+        Firewall(Acme),
         Report(Loan(Acme, Ann, 1), Overdue(90)),
         Report(Loan(Bolt, Ann, 1), Overdue(90)),
+        StartAlone(Acme),
         RotateKey(Acme),
         Report(Loan(Acme, Ann, 2), Overdue(60)),
         Dispute(Loan(Acme, Ann, 2), Coil),

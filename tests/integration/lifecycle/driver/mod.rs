@@ -150,6 +150,8 @@ impl Driver<'_> {
             Op::LiftExemption(at, who) => self.manual_action(at, who, "lift exemption")?,
             Op::Prove(at, who) => self.check_proof(at, who)?,
             Op::Restart(lender) => self.cluster.restart(&[lender], 1).await,
+            Op::StartAlone(lender) => self.start_alone(lender).await?,
+            Op::Firewall(lender) => self.cluster.make_undialable(lender).await,
             Op::Restore(lender, machine) => self.restore(lender, machine).await?,
             Op::RotatePepper => {
                 self.cluster.rotate_pepper().await;

@@ -1,14 +1,39 @@
-//! A node that missed a write must answer correctly or say that it is degraded.
+//! During and after an outage, a node must answer correctly or say that it is degraded.
 
 use interlock_wire::v1;
+use interlock_wire::v1::activities_client::ActivitiesClient;
 
 use super::Driver;
-use crate::lifecycle::cast::{Lender, PEOPLE};
+use crate::lifecycle::cast::{LENDERS, Lender, PEOPLE};
 use crate::lifecycle::history::Op;
 use crate::lifecycle::violation::Check;
 use crate::soon;
 
 impl Driver<'_> {
+    /// A node that cannot sign still answers applications, and names the members that it awaits.
+    pub(super) async fn start_alone(&mut self, lender: Lender) -> tonic::Result<()> {
+        self.cluster.start_alone(lender).await;
+        let others: Vec<_> = LENDERS.into_iter().filter(|it| *it != lender).collect();
+        let awaited = self.cluster.status(lender).await?.awaited_members;
+        let expected = others.iter().map(|it| it.name().to_owned()).collect();
+        self.compare(Check::Answer, "the awaited members", &awaited, &expected);
+        let mut client = ActivitiesClient::new(self.cluster.channel(lender));
+        for person in PEOPLE {
+            let request = v1::CheckApplicationRequest {
+                allow_unrecorded: true,
+                ..self.application(lender, person)
+            };
+            let answer = client.check_application(request).await?.into_inner();
+            let readiness = answer.freshness.as_ref().and_then(|it| it.readiness.as_ref());
+            let got = (answer.apply(), answer.recorded, readiness.map(|it| it.ready));
+            let before = self.applied.get(&(lender, person)).copied().unwrap_or_default();
+            let what = format!("the measure, record and readiness for {person:?}");
+            self.compare(Check::Application, what, &got, &(before, Some(false), Some(false)));
+        }
+        self.cluster.launch(&others, 1).await;
+        Ok(())
+    }
+
     /// Kills the node that was restarted last, if the operation is another lender's report.
     pub(super) fn begin_outage(&mut self) -> Option<Lender> {
         match self.op {

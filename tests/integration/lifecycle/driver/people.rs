@@ -11,14 +11,21 @@ use crate::lifecycle::model::{ACTION_LIFE, Answer, policy};
 use crate::lifecycle::violation::Check;
 
 impl Driver<'_> {
-    pub(super) async fn apply(&mut self, lender: Lender, person: Person) -> tonic::Result<()> {
-        let spelling = self.model.spelling(lender);
-        let request = v1::CheckApplicationRequest {
+    pub(super) fn application(
+        &self,
+        lender: Lender,
+        person: Person,
+    ) -> v1::CheckApplicationRequest {
+        v1::CheckApplicationRequest {
             applicant: Some(self.applicant(lender, person)),
             case_ref: format!("A-{}", self.model.now),
             partial: true,
             ..Default::default()
-        };
+        }
+    }
+
+    pub(super) async fn apply(&mut self, lender: Lender, person: Person) -> tonic::Result<()> {
+        let (spelling, request) = (self.model.spelling(lender), self.application(lender, person));
         let mut client = ActivitiesClient::new(self.cluster.channel(lender));
         let response = client.check_application(request).await?.into_inner();
         self.check_counts("the application", person, response.counts);

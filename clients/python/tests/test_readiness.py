@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import threading
+from collections.abc import Iterator
 from contextlib import closing
+from datetime import timedelta
 from typing import Any
 
 import grpc
@@ -24,6 +26,7 @@ from interlock_client import (
     Mirror,
     Readiness,
     Refused,
+    State,
     device,
 )
 from interlock_client.database import Session
@@ -130,6 +133,44 @@ def test_a_degraded_snapshot_lifts_nothing(
         assert (accounts.mirror(), stored(connect).readiness) == ({"K-1": Measure.LOCK}, Readiness((reason,)))
         decisions.announce(readiness={"ready": True})
         until(lambda: not accounts.mirror(), "a ready node is believed")
+
+
+@one_database
+def test_the_mirror_is_degraded_while_a_rebuilt_node_withholds_its_snapshot(
+    node: FakeNode, client: Client, decisions: Decisions, connect: Connect
+) -> None:
+    caught_up = threading.Event()
+
+    def watch(request: platform_pb2.WatchDecisionsRequest, context: Any) -> Iterator[Any]:
+        if not request.cursor and context.add_callback(caught_up.set):
+            caught_up.wait()
+        return decisions.watch(request, context)
+
+    decisions.announce(readiness={"ready": True})
+    with Follower(client, connect, Accounts(connect).handle) as follower:
+        until(lambda: stored(connect).readiness == Readiness(), "the mirror is ready")
+        node.answers[PLATFORM + "WatchDecisions"] = watch
+        decisions.forget_journal()
+        until(lambda: stored(connect).readiness == derived(DegradedReason.BEHIND), "the mirror is degraded")
+        assert "CURSOR_OF_OTHER_STORE" in str(follower.problem)
+        caught_up.set()
+        until(lambda: stored(connect).readiness == Readiness(), "the snapshot is applied")
+
+
+@one_database
+@pytest.mark.usefixtures("decisions")
+def test_a_clock_jump_does_not_keep_the_mirror_fresh(client: Client, connect: Connect) -> None:
+    mirror, handle = Mirror(on_stale=Measure.REVIEW), Accounts(connect).handle
+    with closing(connect()) as connection:
+        with Follower(client, connect, handle) as follower:
+            until(lambda: follower.state is State.FOLLOWING, "the mirror is complete")
+        # What a follower leaves behind if its clock was a day ahead.
+        connection.execute("UPDATE interlock_follower SET as_of = as_of + 86400000000")
+        connection.commit()
+        assert mirror.lookup(connection, "K-1").apply is Measure.REVIEW
+        assert (mirror.age(connection) or timedelta()) > timedelta(hours=23)
+        with Follower(client, connect, handle):
+            until(lambda: not mirror.lookup(connection, "K-1").is_stale, "the follower corrects the time")
 
 
 @one_database

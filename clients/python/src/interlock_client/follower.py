@@ -164,6 +164,11 @@ class Follower:
         if self._create_tables:
             store.create_tables()
         place, _ = store.place()
+        if self._must_compare:
+            # A rebuilt node sends nothing, not even its verdict, while it catches up.
+            if not self._status().is_degraded:
+                self.readiness = Readiness((DegradedReason.BEHIND,), is_derived=True)
+            store.report(place, self._status())
         started = datetime.now(timezone.utc)
         snapshot = Snapshot(started) if place is None or self._must_compare else None
         is_first = self._may_ask_status = True
@@ -332,6 +337,7 @@ class Follower:
         if isinstance(error, InterlockError) and error.reason in _LOST_PLACE and not self._must_compare:
             LOG.warning("follower %s: the node has other data: comparing its whole state: %s", self._name, error)
             self._must_compare = True
+            self.state, self.problem = State.RETRYING, error
             return
         if not (isinstance(error, InterlockError) and error.reason in _SNAPSHOT_REFUSED):
             self.readiness = None

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Iterator
 from contextlib import AbstractContextManager, contextmanager, suppress
 from dataclasses import replace
@@ -72,7 +73,9 @@ class FollowerStore:
         """A transaction that goes from one cursor to the next. `idle_timeout` can extend the store's timeout."""
         with self._locked(place, idle_timeout) as stored_as_of:
             yield
-            as_of = max(stored_as_of, as_of)
+            # A time far ahead comes from a wrong clock, and must not outlast it.
+            if stored_as_of <= (time.time() + self._timeout) * 1e6:
+                as_of = max(stored_as_of, as_of)
             self._update(self._name, next_place, as_of)
             self._write_status(status, as_of)
 

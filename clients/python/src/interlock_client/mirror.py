@@ -88,12 +88,14 @@ class Mirror:
         micros, status, group, name, since = rows[0] if rows else (0, None, None, None, None)
         measure = Measure.NONE if name is None else Measure.parse(name)
         as_of = from_micros(micros) if micros else None
-        age = time.time() - micros / 1e6 if micros else None
+        age = _age(micros) if micros else None
         is_stale = age is None or age > self._max_age
         if is_stale:
             if self._on_stale is None:
                 state = "has never been complete" if age is None else f"is {age:.0f} s old"
                 message = f"the mirror {self._name!r} {state}: does its follower run?"
+                if micros > time.time() * 1e6:
+                    message = f"the mirror {self._name!r} is dated {as_of}, in the future: check the clocks"
                 if in_snapshot:
                     message += " It was read in an open transaction, whose snapshot may be that old"
                 raise StaleMirror(message, age)
@@ -117,7 +119,7 @@ class Mirror:
             f"SELECT as_of FROM {self._tables.follower} WHERE name = ?",  # noqa: S608
             (self._name,),
         )
-        return timedelta(seconds=time.time() - rows[0][0] / 1e6) if rows and rows[0][0] else None
+        return timedelta(seconds=_age(rows[0][0])) if rows and rows[0][0] else None
 
     def rows(self, connection: Any) -> dict[str, MirrorRow]:
         """All customers to whom a measure applies, by reference."""
@@ -130,6 +132,11 @@ class Mirror:
             reference: MirrorRow(reference, group, Measure.parse(measure), from_micros(since))
             for reference, group, measure, since in rows
         }
+
+
+def _age(as_of: int) -> float:
+    """In seconds. A time in the future counts as age too: otherwise a wrong clock would hide a dead follower."""
+    return abs(time.time() - as_of / 1e6)
 
 
 def _reference_text(reference: object) -> str:

@@ -112,6 +112,7 @@ public final class Follower implements AutoCloseable {
               "the node has other data than before: comparing its whole state: {}",
               failed.getMessage());
           hasLostPlace = true;
+          enter(State.RETRYING, failed);
         } else {
           retryLater(failed);
         }
@@ -136,6 +137,10 @@ public final class Follower implements AutoCloseable {
   }
 
   private void follow(String stored) throws Exception {
+    if (hasLostPlace) {
+      monitor.onLostPlace();
+      store.report(stored);
+    }
     String cursor = hasLostPlace ? null : stored;
     String place = stored;
     Changes.Snapshot snapshot = cursor == null ? beginSnapshot() : null;

@@ -117,7 +117,9 @@ final class FollowerStore {
           long started = System.nanoTime();
           try {
             work.run(connection);
-            Place next = new Place(to, Math.max(stored.asOf, Wire.micros(asOf)));
+            // A time far ahead comes from a wrong clock, and must not outlast it.
+            boolean isAhead = stored.asOf > Wire.micros(Instant.now().plusSeconds(timeoutSeconds));
+            Place next = new Place(to, Math.max(isAhead ? 0 : stored.asOf, Wire.micros(asOf)));
             update(connection, name, next);
             writeStatus(connection, status.get(), next.asOf);
           } catch (Exception failed) {

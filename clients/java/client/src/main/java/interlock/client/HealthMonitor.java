@@ -8,6 +8,7 @@ import interlock.v1.OperatorOuterClass.Peer;
 import interlock.v1.PlatformOuterClass.StateEnd;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -76,6 +77,14 @@ final class HealthMonitor {
   /** Reports these customers until the node knows them again. */
   void setUnknown(Set<String> unknown) {
     set(new NodeHealth(health.readiness, health.loss, unknown, health.outdatedCustomers));
+  }
+
+  /** A rebuilt node sends nothing, not even its verdict, while it catches up. */
+  void onLostPlace() {
+    if (!MirrorStatus.of(health).isDegraded()) {
+      Readiness behind = new Readiness(Collections.singletonList("BEHIND"), true);
+      set(new NodeHealth(behind, null, Collections.emptySet(), 0));
+    }
   }
 
   /** A standby has no stream, so what it knew would go out of date. */

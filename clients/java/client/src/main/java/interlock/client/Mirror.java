@@ -61,7 +61,8 @@ public final class Mirror {
   /** Which measure to enforce for a customer, by the platform's own reference. */
   public MirrorAnswer lookup(String reference) throws SQLException {
     MirrorAnswer stored = stored(Objects.requireNonNull(reference, "reference"));
-    if (Duration.between(stored.asOf(), Instant.now()).compareTo(maxAge) <= 0) {
+    // A time in the future counts as age too: otherwise a wrong clock would hide a dead follower.
+    if (Duration.between(stored.asOf(), Instant.now()).abs().compareTo(maxAge) <= 0) {
       return stored;
     } else if (onStale == null) {
       throw new StaleMirrorException(stored.asOf());

@@ -14,7 +14,7 @@ public final class StaleMirrorException extends InterlockException {
         "STALE_MIRROR",
         asOf.equals(Instant.EPOCH)
             ? "the mirror has never been complete: does its follower run?"
-            : "the mirror is as of " + asOf + ": does its follower run?",
+            : "the mirror is as of " + asOf + ": check its follower and the clocks",
         Collections.emptyList(),
         null,
         null);

@@ -296,6 +296,40 @@ class FailoverTest {
     }
   }
 
+  @Test
+  void theMirrorIsDegradedWhileARebuiltNodeWithholdsItsSnapshot() throws Exception {
+    use(Database.POSTGRES);
+    node.setHeartbeat(heartbeat());
+    try (Follower follower = follow(IGNORE, 15)) {
+      node.withholdsSnapshot = true;
+      node.replaceData(Map.of("A-1", Measure.LOCK));
+      Eventually.holds("it is degraded", () -> mirror.lookup("A-1").isDegraded());
+      assertEquals("degraded=BEHIND derived", mirror.status().toString());
+      assertTrue(follower.status().toString().contains("CURSOR_OF_OTHER_STORE"));
+      node.withholdsSnapshot = false;
+      node.breakStreams();
+      awaitMirror();
+      assertFalse(mirror.lookup("A-1").isDegraded());
+    }
+  }
+
+  @Test
+  void aClockJumpDoesNotKeepTheMirrorFresh() throws Exception {
+    use(Database.POSTGRES);
+    follow(IGNORE, 15).close();
+    // What a follower leaves behind if its clock was a day ahead.
+    try (Connection connection = source.getConnection();
+        Statement statement = connection.createStatement()) {
+      statement.execute("UPDATE interlock_follower SET as_of = as_of + 86400000000");
+    }
+    Mirror cautious = mirror.onStale(Measure.REVIEW);
+    assertEquals(Measure.REVIEW, cautious.lookup("A-1").apply());
+    try (Follower follower = follow(IGNORE, 15)) {
+      node.sendCaughtUp();
+      Eventually.holds("the time is corrected", () -> !cautious.lookup("A-1").isDegraded());
+    }
+  }
+
   /** Leaves a ready node, without a loss alarm, that knows neither of two locked customers. */
   private void loseCustomers() throws Exception {
     use(Database.POSTGRES);

@@ -49,6 +49,9 @@ final class FakeNode implements AutoCloseable {
   /** The references that it does not register. */
   volatile List<String> refused = List.of();
 
+  /** Whether it sends no snapshot, as a rebuilt node does while it catches up. */
+  volatile boolean withholdsSnapshot;
+
   private final String name = "node-" + ++count;
   private final Server server;
   private final Map<String, Measure> customers = new TreeMap<>();
@@ -203,7 +206,9 @@ final class FakeNode implements AutoCloseable {
           watcher.onError(refusal(Status.Code.FAILED_PRECONDITION, "CURSOR_OF_OTHER_STORE"));
           return;
         }
-        if (cursor.isEmpty()) {
+        if (cursor.isEmpty() && withholdsSnapshot) {
+          // The stream stays open and silent.
+        } else if (cursor.isEmpty()) {
           customers.forEach((reference, measure) -> watcher.onNext(state(reference, measure)));
           watcher.onNext(caughtUp());
         } else {

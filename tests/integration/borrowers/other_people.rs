@@ -55,3 +55,18 @@ async fn a_cure_without_a_case_spares_another_customer_on_the_same_phone() {
     cli(acme, &["cure --kind REPAID", PHONE]);
     assert!(!counts("L-2"));
 }
+
+#[tokio::test]
+async fn an_upheld_dispute_ends_its_case_on_the_customers_phone_and_no_other() {
+    let policy = policy().replacen("version = 2", "version = 3", 1);
+    let consortium = Consortium::found_with(&["acme"], &policy).run(1).await;
+    let acme = &consortium.nodes[0];
+    register(acme, CUSTOMER);
+    let [flag, ..] =
+        [(ID, "L-1"), (PHONE, "L-1"), (PHONE, "L-2")].map(|(who, case)| raise(acme, who, case));
+    cli(acme, &["dispute open", &flag]);
+    cli(acme, &["dispute resolve", &flag, "--outcome UPHELD"]);
+    let counts =
+        |case| cli(acme, &["flag get", PHONE, "--case-ref", case])["flags"][0]["points"] != 0;
+    assert_eq!(["L-1", "L-2"].map(counts), [false, true]);
+}

@@ -71,7 +71,9 @@ fn delivery_order_duplicates_and_batching_do_not_matter() {
         let mut dice = Dice::new(seed);
         let (mut reports, mut person) = (Vec::new(), 1);
         for as_of in 1..=6 {
-            person += u8::from(dice.below(8) == 0);
+            if dice.below(6) == 0 {
+                person = 3 - person;
+            }
             let report = match dice.below(9) {
                 0 => report(Current, as_of),
                 1 => report(Settled, as_of),
@@ -92,7 +94,7 @@ fn delivery_order_duplicates_and_batching_do_not_matter() {
             shuffled.submit(batch(chunk.to_vec()));
         }
         let state = |lender: &Lender| {
-            let tags: Vec<_> = (1..=person).map(|tag| lender.counting(tag)).collect();
+            let tags: Vec<_> = (1..=2).map(|tag| lender.counting(tag)).collect();
             (lender.loan("L-1").map(|loan| loan.row.latest), tags)
         };
         assert_eq!(state(&ordered), state(&shuffled), "seed {seed}: {reports:#?}");
@@ -131,7 +133,7 @@ fn a_correction_to_a_sale_restores_the_report_before() {
 }
 
 #[test]
-fn flag_and_activity_end_up_on_the_preferred_document_in_any_order() {
+fn every_document_that_led_a_report_is_flagged_in_any_order() {
     let (id, permit) = ((IdType::IdNumber, 1), (IdType::TravelPermit, 2));
     let both = named(&[id, permit], overdue(95, 1));
     let one = named(&[permit], with_activity(overdue(96, 2)));
@@ -139,8 +141,47 @@ fn flag_and_activity_end_up_on_the_preferred_document_in_any_order() {
         let mut lender = Lender::new(3);
         lender.report(first);
         assert_eq!(lender.report(second).after, Measure::Review);
-        assert_eq!([1, 2].map(|tag| lender.counting(tag)), [(vec![Critical], 1), (vec![], 0)]);
+        assert_eq!(
+            [1, 2].map(|tag| lender.counting(tag)),
+            [(vec![Critical], 1), (vec![Critical], 0)]
+        );
+        let renewal = named(&[id, permit], overdue(65, 3));
+        let renewed = lender.report(renewal.clone());
+        assert_eq!(kinds(&renewed), "HIGH HIGH");
+        let repeated = lender.report(renewal);
+        assert_eq!((repeated.result, repeated.caveat), (LoanResult::Unchanged, None));
+        lender.dispute(renewed.ids[0], Some(Outcome::Upheld));
+        assert_eq!([1, 2].map(|tag| lender.flags(tag)), [[], []]);
     }
+}
+
+#[test]
+fn a_correction_without_the_document_removes_it() {
+    let (wrong, passport) = ((IdType::IdNumber, 1), (IdType::Passport, 2));
+    for as_of in [5, 6] {
+        let mut lender = Lender::new(3);
+        let mistaken = named(&[wrong, passport], overdue(95, 5));
+        let correction = LoanReport { correction: true, ..named(&[passport], overdue(95, as_of)) };
+        lender.report(mistaken.clone());
+        assert!(lender.report(correction.clone()).borrower_corrected);
+        assert_eq!(lender.report(correction).result, LoanResult::Unchanged);
+        for report in [mistaken.clone(), named(&[passport], overdue(96, 7)), mistaken] {
+            lender.report(report);
+            assert_eq!([1, 2].map(|tag| lender.flags(tag)), [vec![], vec![Critical]]);
+        }
+    }
+}
+
+#[test]
+fn a_report_ends_a_flag_that_an_upheld_dispute_missed() {
+    let mut lender = Lender::new(3);
+    let flag = lender.publish(case_flag(1, "L-1", High, day(1))).statements[0];
+    lender.tags = vec![2];
+    lender.publish(case_flag(2, "L-1", High, day(1)));
+    lender.tags = vec![1];
+    lender.dispute(flag, Some(Outcome::Upheld));
+    lender.report(named(&[(IdType::IdNumber, 1), (IdType::IdNumber, 2)], overdue(95, 5)));
+    assert_eq!([1, 2].map(|tag| lender.flags(tag)), [[], []]);
 }
 
 #[test]

@@ -51,6 +51,20 @@ impl Driver<'_> {
         Ok(())
     }
 
+    /// The manual has lenders do this after a restore, which loses the numbers of running loans.
+    pub(super) async fn repeat_running_loans(&self, lender: Lender) -> tonic::Result<()> {
+        let own = self.model.accounts.iter().filter(|(loan, _)| loan.0 == lender);
+        for (loan, account) in own.filter(|(_, account)| account.running.is_some()) {
+            if let Some(report) = account.stored() {
+                let item = self.item(*loan, report, timestamp(report.as_of));
+                self.report_loans(lender, vec![item]).await?;
+            } else {
+                self.grant(*loan).await?;
+            }
+        }
+        Ok(())
+    }
+
     fn item(&self, loan: Loan, report: Report, as_of: Timestamp) -> v1::LoanReport {
         let (status, days_overdue) = status_fields(report.status);
         v1::LoanReport {

@@ -28,6 +28,6 @@ impl Driver<'_> {
             (status.missing_statements == 0).then_some(()).ok_or_else(|| format!("{status:?}"))
         })
         .await;
-        Ok(())
+        self.repeat_running_loans(lender).await
     }
 }

@@ -114,7 +114,10 @@ impl Account {
         }
         self.delivered.insert(self.delivered.len() - later.len(), report);
         // A sale says nothing about arrears, so the last report before it decides the flag.
-        if later.iter().any(|it| it.status != Status::Sold || it.borrower != report.borrower) {
+        let mut corrected = self.replaced.iter().filter(|it| it.as_of > report.as_of);
+        if later.iter().any(|it| it.status != Status::Sold || it.borrower != report.borrower)
+            || corrected.any(|it| it.borrower != report.borrower)
+        {
             return Answer::Stale;
         }
         let answer = self.update_flag(report);

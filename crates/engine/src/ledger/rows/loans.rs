@@ -77,7 +77,7 @@ pub struct LoanRow {
     /// The latest request to record the activity.
     #[prost(message, optional, tag = "5")]
     pub grant: Option<GrantRow>,
-    /// The latest `as_of` with the status "reported in error". Earlier reports are void.
+    /// The latest `as_of` with the status "reported in error", or with another borrower. Earlier reports are void.
     #[prost(sint64, optional, tag = "6")]
     pub voided_at: Option<i64>,
     /// The latest `as_of` of a report that declared new facts.
@@ -104,6 +104,9 @@ pub struct LoanRow {
     /// Hashes of the corrections that were stored for the latest `as_of`.
     #[prost(fixed64, repeated, tag = "14")]
     pub corrections: Vec<u64>,
+    /// The numbers of the document types that were a report's preferred one. Each is flagged.
+    #[prost(uint32, repeated, tag = "15")]
+    pub leading_types: Vec<u32>,
 }
 
 /// A request to record a loan's activity.

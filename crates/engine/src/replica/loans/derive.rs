@@ -85,7 +85,7 @@ impl<'a> Derivation<'a> {
                 self.withdraw_as_error(id);
             }
         }
-        // An error report that arrives late still voids what preceded it.
+        // A report in error or about another person voids what preceded it, even if it arrives late.
         let voided_at = loan.row.voided_at.filter(|_| loan.row.voided_at != loan.stored.voided_at);
         for it in self.flags().iter().filter(|it| Some(it.flag.observed_at.micros()) < voided_at) {
             self.withdraw_as_error(it.placed.id);
@@ -153,12 +153,16 @@ impl<'a> Derivation<'a> {
             derived_from: Vec::new(),
         };
         flag.subject = self.history.tag_for_flag(identifier, &flag);
-        let facts = |it: &Flag| (it.severity, it.applied_measure);
-        let same = self
-            .flags()
-            .into_iter()
-            .max_by_key(|it| (it.placed.position.time, it.on.tag == flag.subject));
-        let same = same.filter(|it| self.is_as_of(it, state) && facts(it.flag) == facts(&flag));
+        let further = self.further_documents(identifier);
+        let (copies, flags): (Vec<_>, Vec<_>) = self.flags().into_iter().partition(|it| {
+            further.iter().any(|document| document.id_type == Some(it.flag.id_type))
+        });
+        let latest = |flags: &[KnownFlag<'a>]| {
+            let latest =
+                flags.iter().max_by_key(|it| (it.placed.position.time, it.on.tag == flag.subject));
+            latest.copied().filter(|it| self.states(it, &flag, state))
+        };
+        let same = latest(&flags).or_else(|| latest(&copies));
         // After a correction, an ended flag belongs to the report that was corrected.
         self.derived.was_flagged = same
             .is_some_and(|it| self.loan.row.corrections.is_empty() || self.is_open(&it))
@@ -175,8 +179,11 @@ impl<'a> Derivation<'a> {
             if has_ended && !self.loan.is_correction {
                 return Err(LoanCaveat::FlagEnded);
             }
-            self.replace_on_other_tags(&flag);
+            self.replace_on_other_tags(&flag, &further);
             self.derived.statements.push(Statement::Flag(flag.clone()));
+        }
+        for document in further {
+            self.flag_further(document, &flag, state);
         }
         let policy = self.history.reader.policy();
         match (policy.supported(flag.reason, id_type, flag.applied_measure), flag.applied_measure) {
@@ -190,15 +197,20 @@ impl<'a> Derivation<'a> {
 
     /// The preferred identifier, unless moving there would shake off a dispute.
     fn identifier_for_flag(&self) -> Option<(&'a IdentifierTags, IdType)> {
-        let flags = self.flags();
-        let is_disputed = |identifier: &&IdentifierTags| {
-            flags.iter().any(|it| {
-                identifier.all.contains(&it.on.tag) && it.dispute() != DisputeState::Quiet
-            })
-        };
         let borrower = &self.loan.borrower;
-        let identifier = borrower.iter().find(is_disputed).or(borrower.first())?;
+        let identifier = borrower.iter().find(|it| self.is_disputed(it)).or(borrower.first())?;
         Some((identifier, identifier.id_type?))
+    }
+
+    pub(super) fn is_disputed(&self, identifier: &IdentifierTags) -> bool {
+        let mut flags = self.flags().into_iter().filter(|it| identifier.all.contains(&it.on.tag));
+        flags.any(|it| it.dispute() != DisputeState::Quiet)
+    }
+
+    /// Whether a known flag says what `flag`, derived from `state`, would say.
+    pub(super) fn states(&self, it: &KnownFlag<'_>, flag: &Flag, state: &LoanState) -> bool {
+        let facts = |it: &Flag| (it.severity, it.applied_measure);
+        self.is_as_of(it, state) && facts(it.flag) == facts(flag)
     }
 
     fn check_disputes(&mut self, flag: &Flag) -> Result<(), LoanCaveat> {
@@ -218,6 +230,10 @@ impl<'a> Derivation<'a> {
             .filter(|at| flags.iter().all(|it| it.flag.observed_at <= *at))
             .filter(|at| self.loan.row.new_facts_at <= Some(at.micros()));
         self.derived.upheld_at = upheld_at.map(Time::micros);
+        // The dispute may have missed a flag that only this report ties to the borrower.
+        let missed = flags.iter().filter(|it| upheld_at.is_some() && it.is_live());
+        let ends = missed.map(|it| withdrawal(it.placed.id, WithdrawCause::ExpiredEarly));
+        self.derived.statements.extend(ends);
         // Whichever loan was disputed, the engine ignores flags in its scope that were observed earlier.
         let settles = upheld().map(|it| it.at).find(|at| flag.observed_at <= *at);
         if let Some(caveat) =
@@ -253,9 +269,11 @@ impl<'a> Derivation<'a> {
         repaid.map_or(Ok(()), |it| Err(LoanCaveat::RepaidLater(it.position.time)))
     }
 
-    fn replace_on_other_tags(&mut self, flag: &Flag) {
+    fn replace_on_other_tags(&mut self, flag: &Flag, further: &[&IdentifierTags]) {
+        let mut flags = self.flags();
+        flags.retain(|it| further.iter().all(|other| other.id_type != Some(it.flag.id_type)));
         // A flag that the lender raised under another identifier stays while it is true.
-        let (kept, others): (Vec<_>, Vec<_>) = self.flags().into_iter().partition(|it| {
+        let (kept, others): (Vec<_>, Vec<_>) = flags.into_iter().partition(|it| {
             it.flag.id_type == flag.id_type || !self.loan.row.has_derived(it.placed.id)
         });
         let Derived { statements, links, .. } = &mut self.derived;
@@ -282,7 +300,7 @@ impl<'a> Derivation<'a> {
     }
 
     /// The loan's first-hand OVERDUE flags, except those that are being withdrawn as mistakes.
-    fn flags(&self) -> Vec<KnownFlag<'a>> {
+    pub(super) fn flags(&self) -> Vec<KnownFlag<'a>> {
         self.history.own_flags(|it| {
             it.flag.reason == Reason::Overdue
                 && it.flag.derived_from.is_empty()
@@ -293,7 +311,7 @@ impl<'a> Derivation<'a> {
     }
 
     /// Whether a flag is live and no REPAID cure of this member has lowered it.
-    fn is_open(&self, it: &KnownFlag<'_>) -> bool {
+    pub(super) fn is_open(&self, it: &KnownFlag<'_>) -> bool {
         let repaid = |cure: &evidence::Cure| {
             (cure.kind, cure.position.member) == (CureKind::Repaid, self.history.reader.member)
                 && cure.position > it.placed.position

@@ -58,26 +58,38 @@ impl MergedLoan {
     pub(super) fn merge(&mut self, report: &LoanReport) -> Result<LoanResult, LoanCaveat> {
         let (state, latest) = (&report.state, &self.row.latest);
         let is_error = state.status() == LoanStatus::ReportedInError;
-        let is_other = !is_error
-            && !self.borrower.is_empty()
-            && !is_same_person(&self.borrower, &report.borrower);
+        let known = self.borrower.first().filter(|_| !is_error);
+        let is_other = known.is_some() && !is_same_person(&self.borrower, &report.borrower);
+        let is_comparable =
+            self.stored.identifiers.is_empty() || report.epochs.contains(&self.stored.epoch);
+        // It may be the report whose document a correction has removed.
+        let restores_document = Some(state.as_of) == self.row.voided_at
+            && known.is_some_and(|it| report.borrower.iter().any(|new| new.rank() < it.rank()));
         if state.as_of < latest.as_of {
-            if !is_other {
+            if is_other && is_comparable {
+                self.void_before(state.as_of);
+            } else if !is_other && !restores_document {
                 self.merge_history(report);
             }
             return Ok(LoanResult::Superseded);
         }
-        let is_comparable =
-            self.stored.identifiers.is_empty() || report.epochs.contains(&self.stored.epoch);
+        let removes_document = report.correction
+            && !self.row.corrections.contains(&fingerprint(report))
+            && known.is_some_and(|it| {
+                it.is_document() && report.borrower.iter().all(|new| new.id_type != it.id_type)
+            });
+        let is_other = is_other || removes_document;
+        let changes_borrower = is_other || restores_document;
         if is_other && !is_comparable && !report.correction {
             return Err(LoanCaveat::EpochUnknown(self.stored.epoch));
         }
         let is_later = state.as_of > latest.as_of;
-        if !is_later && !report.correction && (is_other || facts(state) != facts(latest)) {
+        if !is_later && !report.correction && (changes_borrower || facts(state) != facts(latest)) {
             return Err(LoanCaveat::Conflict);
         }
         let before = (self.row.clone(), self.borrower.len());
-        if is_later || (report.correction && (is_other || state != latest)) {
+        let previous_as_of = latest.as_of;
+        if is_later || (report.correction && (changes_borrower || state != latest)) {
             if is_later {
                 self.row.previous =
                     self.row.payment().filter(|_| !self.borrower.is_empty()).cloned();
@@ -98,7 +110,10 @@ impl MergedLoan {
             if is_error || is_other {
                 self.retract();
             }
-            self.borrower_corrected |= is_other;
+            if is_other {
+                self.void_before(previous_as_of);
+                self.borrower_corrected = true;
+            }
         }
         self.merge_history(report);
         let is_same = !is_other && (&self.row, self.borrower.len()) == (&before.0, before.1);
@@ -110,7 +125,17 @@ impl MergedLoan {
         self.former.append(&mut self.borrower);
         let row = &mut self.row;
         row.flagged_as_of = None;
+        row.leading_types.clear();
         (row.previous, row.grant, row.new_facts_at, row.upheld_at) = (None, None, None, None);
+    }
+
+    /// Voids the reports that precede one in error or about another person, whenever they arrive.
+    fn void_before(&mut self, as_of: i64) {
+        let row = &mut self.row;
+        row.voided_at = row.voided_at.max(Some(as_of));
+        row.previous.take_if(|it| it.as_of < as_of);
+        row.grant.take_if(|it| it.as_of < as_of);
+        row.new_facts_at.take_if(|it| *it < as_of);
     }
 
     /// Merges what remains true of a report after later ones.
@@ -121,11 +146,7 @@ impl MergedLoan {
             return;
         }
         if state.status() == LoanStatus::ReportedInError {
-            row.voided_at = Some(as_of);
-            row.previous.take_if(|it| it.as_of < as_of);
-            row.grant.take_if(|it| it.as_of < as_of);
-            row.new_facts_at.take_if(|it| *it < as_of);
-            return;
+            return self.void_before(as_of);
         }
         let wins = |stored| Some(as_of) > stored || (report.correction && Some(as_of) == stored);
         // Any latest report can still be corrected to a sale.
@@ -141,6 +162,13 @@ impl MergedLoan {
             row.grant = Some(GrantRow { as_of, granted_at });
         }
         row.new_facts_at = row.new_facts_at.max(report.new_facts.then_some(as_of));
+        let leading = report.borrower.iter().min_by_key(|it| it.rank()).and_then(|it| it.id_type);
+        // An identity number needs no entry, because nothing is preferred to it.
+        if let Some(id_type) = leading.filter(|it| it.is_document() && *it != IdType::IdNumber)
+            && let Err(place) = row.leading_types.binary_search(&id_type.number().into())
+        {
+            row.leading_types.insert(place, id_type.number().into());
+        }
         self.add_identifiers(&report.borrower);
     }
 

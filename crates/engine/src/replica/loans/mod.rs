@@ -5,6 +5,7 @@
 mod activity;
 mod adopt;
 mod derive;
+mod documents;
 mod merge;
 mod plan;
 
@@ -21,7 +22,9 @@ use crate::replica::interface::{
 use crate::replica::loans::activity::{grants, is_disproved};
 use crate::replica::loans::merge::borrower_of;
 use crate::replica::loans::plan::{LoanWrite, Plan, plan};
-use crate::replica::publish::{EvidenceReader, Publisher, drop_simulated_case, reader};
+use crate::replica::publish::{
+    EvidenceReader, Publisher, drop_simulated_case, keep_known_case, reader,
+};
 use crate::replica::work::Work;
 
 /// A loan's row, and the current state of its statements.
@@ -71,10 +74,13 @@ pub(crate) fn report_loans(
     if let Err(refused) = publisher.check_up_to_date(feeds, work)? {
         return Ok(Err(refused));
     }
-    let Plan { outcomes, writes } = plan(batch, feeds, settings, reader(feeds, work))?;
+    let Plan { outcomes, writes, grants } = plan(batch, feeds, settings, reader(feeds, work))?;
     let mut answer = LoansReported { outcomes, sequence: 0 };
     if batch.is_preview {
         return Ok(Ok(answer));
+    }
+    for (id, report) in grants {
+        keep_known_case(id, &batch.reports[report].loan, work)?;
     }
     let mut seed = batch.seed.clone();
     // The breaker holds whole records, so flags over the quota get their own.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use interlock_record::{CureKind, Measure, Reason, Statement, SubjectTag};
+use interlock_record::{CureKind, Measure, Reason, Statement, StatementId, SubjectTag};
 
 use crate::charter::day_of;
 use crate::ledger::LedgerFault;
@@ -12,6 +12,7 @@ use crate::replica::accept::Feeds;
 use crate::replica::interface::{
     LoanBatch, LoanCaveat, LoanOutcome, LoanResult, MAX_FLAGS_ON_SUBJECT_A_DAY,
 };
+use crate::replica::loans::activity::grants;
 use crate::replica::loans::adopt::adopt;
 use crate::replica::loans::derive::{Derived, derive};
 use crate::replica::loans::merge::{MergedLoan, time};
@@ -22,6 +23,8 @@ use crate::timeline::timeline;
 pub(super) struct Plan {
     pub outcomes: Vec<LoanOutcome>,
     pub writes: Vec<LoanWrite>,
+    /// The activities that were recorded before, each with the index of a report on its loan.
+    pub grants: Vec<(StatementId, usize)>,
 }
 
 /// What to write for one loan.
@@ -63,7 +66,11 @@ pub(super) fn plan(
         feeds,
         settings,
         reader,
-        plan: Plan { outcomes: vec![refused; batch.reports.len()], writes: Vec::new() },
+        plan: Plan {
+            outcomes: vec![refused; batch.reports.len()],
+            writes: Vec::new(),
+            grants: Vec::new(),
+        },
         planned: BTreeMap::new(),
         quota: feeds.quota_left(reader.now),
         flags: 0,
@@ -101,6 +108,8 @@ impl Planner<'_> {
         named.extend(self.batch.reports[report].borrower.iter().flat_map(|it| &it.all));
         let named = self.reader.history(named)?;
         let before = self.measure(&named);
+        let recorded = history.tags.iter().flat_map(|on| grants(&history, on, number));
+        self.plan.grants.extend(recorded.map(|(id, _)| (id, report)));
         let mut derived = derive(number, &loan, &history);
         let simulated = self.split_simulated(&mut derived);
         // A report that changes nothing writes nothing, but its caller still learns the caveat.
@@ -184,14 +193,16 @@ impl Planner<'_> {
         let flag = derived.statements.iter().position(is_flag);
         let flag = flag.filter(|_| self.settings.simulates(Reason::Overdue))?;
         derived.caveat = Some(LoanCaveat::Simulated);
-        Some(derived.statements.remove(flag))
+        let flag = derived.statements.remove(flag);
+        derived.statements.retain(|it| !is_flag(it));
+        Some(flag)
     }
 
     /// Counts a loan's statements against the limits, and returns whether its flag will be held.
     fn admit(&mut self, derived: &mut Derived, history: &History<'_>) -> Result<bool, LoanCaveat> {
         let (now, Derived { statements, caveat, .. }) = (self.reader.now, derived);
         let limits = self.reader.charters.limits_at(now);
-        let flagged = statements.iter().find(|it| is_flag(it)).and_then(Statement::subject);
+        let flagged = || statements.iter().filter(|it| is_flag(it)).filter_map(Statement::subject);
         let total = self.statements + statements.len() as u64;
         let limit = match statements.iter().find(|it| is_activity(it)) {
             Some(_) => limits.activities_a_day(),
@@ -199,12 +210,12 @@ impl Planner<'_> {
         };
         let is_flooded = |on| self.flags_today(on) >= MAX_FLAGS_ON_SUBJECT_A_DAY;
         if (total > limit && !statements.is_empty())
-            || flagged.and_then(|tag| history.tag(tag)).is_some_and(is_flooded)
+            || flagged().filter_map(|tag| history.tag(tag)).any(is_flooded)
         {
             return Err(LoanCaveat::OverDailyLimit);
         }
-        self.flags += u64::from(flagged.is_some());
-        let is_held = flagged.is_some() && self.flags > self.quota;
+        self.flags += flagged().count() as u64;
+        let is_held = flagged().next().is_some() && self.flags > self.quota;
         if is_held && self.batch.within_quota {
             let room_for = |flags| self.feeds.room_at(now, (self.quota, flags));
             let room_at = room_for(self.flags - self.quota).or_else(|| room_for(1));
@@ -252,9 +263,12 @@ impl Planner<'_> {
             row.flagged_as_of = row.payment().map(|state| state.as_of);
         }
         row.upheld_at = derived.upheld_at;
-        row.derived.retain(|prefix| {
-            history.own_statements().any(|it| LoanRow::id_prefix(it.id) == *prefix)
-        });
+        // The history lacks the statements about a former borrower, to whom the loan may return.
+        if row.voided_at.is_none() {
+            row.derived.retain(|prefix| {
+                history.own_statements().any(|it| LoanRow::id_prefix(it.id) == *prefix)
+            });
+        }
     }
 }
 

@@ -69,13 +69,24 @@ pub(super) fn keep_known_cases(
             && let AnswerTarget::Statement(id) = about
             && let Statement::Activity(Activity { case_ref: Some(case), .. }) =
                 &drafts[*index].statement
-            && !has_note(*id, work)?
-            && let Some(known) = known_statement(&work.draft, *id)?
-            && let Some((salt, _)) = known.kept()
         {
-            let case = sealed(&salt, case.as_bytes());
-            work.draft.put_bytes(Column::Targets, known.key, case);
+            keep_known_case(*id, case, work)?;
         }
+    }
+    Ok(())
+}
+
+/// Keeps the case number of one such activity.
+pub(crate) fn keep_known_case(
+    id: StatementId,
+    case: &str,
+    work: &mut Work<'_>,
+) -> Result<(), LedgerFault> {
+    if !has_note(id, work)?
+        && let Some(known) = known_statement(&work.draft, id)?
+        && let Some((salt, _)) = known.kept()
+    {
+        work.draft.put_bytes(Column::Targets, known.key, sealed(&salt, case.as_bytes()));
     }
     Ok(())
 }

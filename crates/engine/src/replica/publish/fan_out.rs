@@ -8,8 +8,8 @@ use interlock_record::{
     WithdrawCause,
 };
 
-use crate::ledger::rows::{CaseLinkRow, LocalRow, Placed};
-use crate::ledger::{Draft, LedgerFault, row};
+use crate::ledger::rows::{CaseLinkRow, CustomerRow, LocalRow, Placed};
+use crate::ledger::{Draft, LedgerFault, customer_key, row};
 use crate::local::IdentifierTags;
 use crate::replica::index::{subject_of, target};
 use crate::replica::interface::Drafted;
@@ -90,6 +90,16 @@ impl FanOut {
         }
     }
 
+    /// Notes that a case is flagged on both tags.
+    pub(crate) fn link(
+        &mut self,
+        one: &TagHistory<'_>,
+        other: &TagHistory<'_>,
+        case: Option<&str>,
+    ) {
+        self.links.push([signed(one, case), signed(other, case)]);
+    }
+
     pub(crate) fn store_links(&self, draft: &mut Draft<'_>) -> Result<(), LedgerFault> {
         let pairs = self.links.iter().flat_map(|[one, other]| [(one, other), (other, one)]);
         for ((tag, case), (other, other_case)) in pairs {
@@ -148,13 +158,23 @@ fn on_linked_tags(
     reader: EvidenceReader<'_>,
 ) -> Result<Vec<Statement>, LedgerFault> {
     let Some(tag) = subject_of(reader.ledger, target)? else { return Ok(Vec::new()) };
-    let mut links = row::<LocalRow>(reader.ledger, tag.as_bytes())?.unwrap_or_default().case_links;
+    let local = row::<LocalRow>(reader.ledger, tag.as_bytes())?.unwrap_or_default();
+    let mut links = local.case_links;
     // A withdrawal names one flag, but a dispute is about the loan under all its identifiers.
     let is_withdrawal = matches!(statement, Statement::Withdraw(_));
     if !is_withdrawal && let Some(number) = own_case_number(reader.ledger, target)? {
         let case = Some(reader.tag(tag)?.signed_case(&number));
         let mut siblings = reader.siblings(target, &number)?;
         siblings.extend(reader.history([tag])?.siblings(&number, |id| id != target)?);
+        // The case may also have been flagged separately, under any identifier known to go with this one.
+        let mut related: Vec<_> = borrower.iter().flat_map(|it| it.all.iter().copied()).collect();
+        for customer in &local.customers {
+            let customer = row::<CustomerRow>(reader.ledger, &customer_key(&customer.reference))?;
+            related.extend(customer.iter().flat_map(CustomerRow::subjects));
+        }
+        let related = reader.history(related.into_iter().filter(|other| *other != tag))?;
+        let separate = related.own_flags(|it| it.has_case(Some(&number)));
+        siblings.extend(separate.iter().map(|it| it.flag.clone()));
         links.extend(siblings.into_iter().map(|flag| CaseLinkRow {
             case: case.clone(),
             other: flag.subject.0.to_vec(),

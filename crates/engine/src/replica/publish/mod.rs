@@ -42,6 +42,7 @@ mod simulated;
 mod skip;
 
 pub use activities::{OwnActivity, activities_of_case};
+pub(crate) use activity_cases::keep_known_case;
 pub use activity_cases::own_case_number;
 pub(crate) use cases::is_signed_case;
 pub use cases::{case_number, is_case, notice_ref};

@@ -89,6 +89,8 @@ notice_loans =
     }
 # For a victim of identity theft. $reporters is a list of notice_contact.
 notice_protection = At your request, you are protected against identity theft until { $until }: lenders are asked to verify that applications in your name are yours. This is not a negative record. To renew or end the protection, contact { $reporters }.
+# Replaces notice_protection if no marker is on an identity document. $identifier is notice_identifier.
+notice_shared_protection = A { $identifier } linked to you is protected against identity theft until { $until }, at the request of one of its users: lenders are asked to verify who applies with it. This is not a negative record. For details, contact { $reporters }.
 # $measure is notice_measure.
 notice_next_change = This measure changes on { $date }, unless new reports arrive. From then on, { $measure }.
 notice_next_lifted = This measure ends on { $date }, unless new reports arrive.
@@ -127,11 +129,18 @@ notice_dispute_closed =
         [yes] Your dispute of { $about }, received on { $since }, { $result }. It cannot be disputed again before { $again }.
        *[no] Your dispute of { $about }, received on { $since }, { $result }.
     }
+# These two replace the others for a report that is not on an identity document. $identifier is notice_identifier.
+notice_shared_dispute_open = On { $since }, you or another user of your { $identifier } disputed { $about }. The answer is due by { $deadline }; without one, the disputed information no longer counts.
+notice_shared_dispute_closed =
+    { KNOWN($again) ->
+        [yes] On { $since }, you or another user of your { $identifier } disputed { $about }. The dispute { $result }. It cannot be disputed again before { $again }.
+       *[no] On { $since }, you or another user of your { $identifier } disputed { $about }. The dispute { $result }.
+    }
 notice_dispute_result =
     { $outcome ->
         [UPHELD] was upheld on { $date }: the disputed information no longer counts
         [REJECTED] was rejected on { $date }: the lender confirmed the information
-        [CORRECTED] was closed on { $date }: the lender corrected the information
+        [CORRECTED] was closed on { $date }: the lender says that it has corrected the information
        *[LAPSED] was not answered by { $date }: the disputed information no longer counts
     }
 # Only if a dispute would open. $which and $within are the next two entries.

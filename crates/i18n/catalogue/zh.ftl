@@ -89,6 +89,8 @@ notice_loans =
     }
 # For a victim of identity theft. $reporters is a list of notice_contact.
 notice_protection = 已根据您的申请开通身份冒用保护，有效期至 { $until }。在此期间，如有人以您的名义申请借款，放款机构会收到核实身份的提示。该保护不属于不良记录。如需续期或取消，请联系：{ $reporters }。
+# Replaces notice_protection if no marker is on an identity document. $identifier is notice_identifier.
+notice_shared_protection = 与您关联的{ $identifier }已应其使用人的申请开通身份冒用保护，有效期至 { $until }。在此期间，如有人使用该{ $identifier }申请借款，放款机构会收到核实身份的提示。该保护不属于不良记录。如有疑问，请联系：{ $reporters }。
 # $measure is notice_measure.
 notice_next_change = 如无新的报送记录，将于 { $date } 调整为：{ $measure }。
 notice_next_lifted = 如无新的报送记录，该措施将于 { $date } 解除。
@@ -123,11 +125,18 @@ notice_dispute_closed =
         [yes] 异议处理结果（{ $since } 提出，涉及{ $about }）：{ $result }。{ $again } 前不能就此再次提出异议。
        *[no] 异议处理结果（{ $since } 提出，涉及{ $about }）：{ $result }。
     }
+# These two replace the others for a report that is not on an identity document. $identifier is notice_identifier.
+notice_shared_dispute_open = 您或该{ $identifier }的其他使用人提出的异议已受理（{ $since } 提出，涉及{ $about }）。报送机构应于 { $deadline } 前答复；到期未答复的，相关记录自动失效。
+notice_shared_dispute_closed =
+    { KNOWN($again) ->
+        [yes] 异议处理结果（由您或该{ $identifier }的其他使用人于 { $since } 提出，涉及{ $about }）：{ $result }。{ $again } 前不能就此再次提出异议。
+       *[no] 异议处理结果（由您或该{ $identifier }的其他使用人于 { $since } 提出，涉及{ $about }）：{ $result }。
+    }
 notice_dispute_result =
     { $outcome ->
         [UPHELD] 异议成立，相关记录已于 { $date } 撤销
         [REJECTED] 报送机构于 { $date } 答复，经核查记录无误
-        [CORRECTED] 报送机构已于 { $date } 更正相关记录
+        [CORRECTED] 报送机构于 { $date } 答复，已更正相关记录
        *[LAPSED] 报送机构未在 { $date } 前答复，相关记录已失效
     }
 # Only if a dispute would open. $which and $within are the next two entries.

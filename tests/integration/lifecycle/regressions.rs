@@ -47,6 +47,29 @@ async fn loans_and_disputes_outlive_a_feed_key() {
 }
 
 #[tokio::test]
+async fn a_repeated_report_recovers_the_loan_number_after_a_restore() {
+    check(&[
+        UseReports(Acme),
+        Report(Loan(Acme, Ann, 1), Current),
+        DisputeActivity(Bolt, Ann),
+        Restore(Acme, New),
+    ])
+    .await;
+}
+
+#[tokio::test]
+async fn an_exemption_keeps_its_start_when_a_new_tag_is_cured() {
+    check(&[
+        Report(Loan(Bolt, Bob, 1), Overdue(200)),
+        Exempt(Acme, Bob, Observe),
+        RotatePepper,
+        Report(Loan(Coil, Bob, 1), Overdue(89)),
+        Report(Loan(Coil, Bob, 1), Settled),
+    ])
+    .await;
+}
+
+#[tokio::test]
 async fn a_sale_is_applied_after_its_flag_has_ended() {
     check(&[
         UseReports(Acme),

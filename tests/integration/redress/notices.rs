@@ -172,6 +172,41 @@ async fn reports_on_a_phone_and_disputes_without_case_numbers_are_identified() {
     }
     acme.on("01-04").await;
     acme.notice(&[&on_document[..8], &on_phone[..8], "made by acme on 2090-01-02"], &[]);
+    acme.notice(&["your dispute of", "you or another user of your phone number disputed"], &[]);
+}
+
+#[tokio::test]
+async fn a_marker_on_a_phone_is_not_attributed_to_the_reader() {
+    let acme = Lender::start(3).await;
+    acme.import(&format!("C-1,,11010519491231002X,{PHONE}"));
+    acme.run(&format!("protect --phone {PHONE}"));
+    acme.on("01-02").await;
+    acme.notice(
+        &["A phone number linked to you is protected"],
+        &["At your request", "根据您的申请"],
+    );
+}
+
+#[tokio::test]
+async fn only_a_measure_that_applied_last_is_said_to_have_ended() {
+    let acme = Lender::start(3).await;
+    let act = |what: &str, until| {
+        acme.run(&format!("{what} {WHO} --until 2090-{until}T00:00:00Z --by li --why review"))
+    };
+    act("exempt --greatest NONE", "01-04");
+    for (case, days, is_told) in
+        [("L-1", ["01-02", "01-05"], false), ("L-2", ["01-06", "01-07"], true)]
+    {
+        acme.flag("OVERDUE", "HIGH", case);
+        acme.on(days[0]).await;
+        acme.run(&format!("cure {WHO} --kind REPAID --case-ref {case}"));
+        acme.on(days[1]).await;
+        let (says, omits) = ["The previous measure ended"].split_at(is_told.into());
+        acme.notice(says, omits);
+    }
+    act("override --measure LOCK", "01-09");
+    acme.on("01-10").await;
+    acme.notice(&["since 2090-01-09"], &["The previous measure ended"]);
 }
 
 #[tokio::test]

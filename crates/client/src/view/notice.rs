@@ -81,6 +81,8 @@ pub struct BorrowerDisputeView {
     pub flag: Option<String>,
     /// When that flag was reported.
     pub reported_at: Option<Time>,
+    /// The type of the flagged identifier, if it may be another person's too.
+    pub shared_id_type: Option<Term<IdType>>,
 }
 
 /// The protection of a victim of identity theft.
@@ -88,6 +90,8 @@ pub struct BorrowerDisputeView {
 pub struct ProtectionView {
     /// When it ends unless it is renewed.
     pub until: Option<Time>,
+    /// The type of the marked identifier, if it may be another person's too.
+    pub shared_id_type: Option<Term<IdType>>,
     /// The members that have raised a marker; only in a notice.
     pub reporters: Vec<ReporterView>,
 }
@@ -125,6 +129,7 @@ impl From<v1::BorrowerPart> for BorrowerView {
     fn from(part: v1::BorrowerPart) -> Self {
         let because = part.because().into();
         let reporter = |it: v1::Reporter| ReporterView { name: it.name, contact: it.contact };
+        let shared = |id_type| (id_type != 0).then(|| Term::from_wire(id_type));
         let reason = |reason: v1::PrincipalReason| PrincipalReasonView {
             reason: Term::from_wire(reason.reason),
             points: reason.points,
@@ -146,6 +151,7 @@ impl From<v1::BorrowerPart> for BorrowerView {
             activities: it.activities,
             flag: ids(&[it.flag]).pop().filter(|id| !id.is_empty()),
             reported_at: time(it.reported_at),
+            shared_id_type: shared(it.shared_id_type),
         };
         Self {
             measure: Term::from_wire(part.measure),
@@ -170,6 +176,7 @@ impl From<v1::BorrowerPart> for BorrowerView {
             disputes_resume_at: time(part.disputes_resume_at),
             protection: part.protection.map(|it| ProtectionView {
                 until: time(it.until),
+                shared_id_type: shared(it.shared_id_type),
                 reporters: it.reporters.into_iter().map(reporter).collect(),
             }),
         }

@@ -125,12 +125,15 @@ impl<'a> Reports<'a> {
         applied > Measure::None && deciding.all(|tag| self.after_repayment(tag) < applied)
     }
 
-    /// When protection by victim markers ends, and who has raised them; `None` if there is none.
-    pub fn protection(&self) -> Option<(Time, BTreeSet<MemberId>)> {
+    /// When protection by victim markers ends, who has raised them, and the type of a marked identifier,
+    /// a document if possible. `None` if there is none.
+    pub fn protection(&self) -> Option<(Time, BTreeSet<MemberId>, IdType)> {
         let mut markers = self.periods(Reason::IdentityTheftVictim);
         markers.retain(|(.., period)| self.at < period.until);
         let until = markers.first()?.2.until;
-        Some((until, markers.iter().map(|(_, flag, _)| flag.position.member).collect()))
+        let id_types = markers.iter().map(|(_, flag, _)| flag.id_type);
+        let id_type = id_types.max_by_key(|it| it.is_document())?;
+        Some((until, markers.iter().map(|(_, flag, _)| flag.position.member).collect(), id_type))
     }
 
     fn after_repayment(&self, tag: &TagReports<'_>) -> Measure {

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 
 use interlock_record::{Measure, Time};
 
-use super::{Ground, LocalSettings, Mode, Profile, TagRows};
+use super::{ActKind, Ground, LocalSettings, Mode, Profile, TagRows};
 use crate::ledger::rows::{DecisionRow, LocalRow, measure};
 use crate::policy::Schedule;
 
@@ -22,7 +22,13 @@ impl Profile {
             tag.recorded = tag.rows.decision.as_deref().filter(|row| {
                 let due = row.due.and_then(Time::from_micros);
                 let last = due.map_or(at, |due| due.just_before().min(at));
-                !self.is_shared(rows) && row.applied_at(last) == tag.applied(last)
+                // An action from before a pepper rotation is not stored under the new tag.
+                let has_actions = [ActKind::Exemption, ActKind::Override].into_iter().all(|kind| {
+                    tag.local.slot(kind).0.is_none_or(|act| {
+                        act.ended || rows.local.as_ref().and_then(|it| it.slot(kind).0) == Some(act)
+                    })
+                });
+                has_actions && !self.is_shared(rows) && row.applied_at(last) == tag.applied(last)
             });
             tag
         };

@@ -8,8 +8,9 @@ use interlock_engine::ledger::rows::{DecisionRow, measure};
 use interlock_engine::local::{PrincipalReason, Reports};
 use interlock_engine::replica::{SubjectEvidence, disputes_resume_at, ending};
 use interlock_engine::timeline::{ActivityAccount, Setting, View, dispute_of};
-use interlock_record::{Measure, MemberId, Outcome, Span, SubjectTag, Time};
+use interlock_record::{IdType, Measure, MemberId, Outcome, Span, SubjectTag, Time};
 use interlock_wire::{timestamp, v1};
+use prost_types::Timestamp;
 
 use super::super::borrower::{PersonDecision, PersonEvidence};
 use super::super::{Services, responses};
@@ -112,7 +113,8 @@ impl Services {
             disputable_activities: u32::try_from(reports.disputable_activities().count())
                 .unwrap_or(u32::MAX),
             disputable_kinds: kinds.iter().map(|kind| kind.number().into()).collect(),
-            protection: reports.protection().map(|(until, issuers)| v1::Protection {
+            protection: reports.protection().map(|(until, issuers, id_type)| v1::Protection {
+                shared_id_type: shared(id_type),
                 until: Some(timestamp(until)),
                 reporters: issuers.iter().map(|issuer| self.reporter(*issuer)).collect(),
             }),
@@ -191,12 +193,26 @@ impl Services {
                     flag: known.ids.flags[dispute.opened_by.flag].0.to_vec(),
                     reported_at: Some(timestamp(flag.position.time)),
                     rests_until: rests_until.map(timestamp),
+                    shared_id_type: shared(flag.id_type),
                     ..progress(dispute.since(), dispute.deadline, closed)
                 });
             }
         }
         Ok(shown)
     }
+}
+
+/// The API's number of a type of identifier that several people can use; otherwise 0.
+fn shared(id_type: IdType) -> i32 {
+    if id_type.is_document() { 0 } else { v1::IdType::from(id_type).into() }
+}
+
+/// Whether the borrower's measure changed on account of this ending. One that was capped, exempted or
+/// overridden did not, and neither does an ending explain a later change.
+pub(super) fn explains_start(ending: &v1::Ending, since: Option<&Timestamp>) -> bool {
+    let seconds = ending.at.zip(since).map(|(ended, since)| since.seconds - ended.seconds);
+    // The statement that ended the measure may have arrived late.
+    seconds.is_some_and(|it| (0..MICROS_PER_DAY / 1_000_000).contains(&it))
 }
 
 /// Whether a measure ended because the last victim marker did.

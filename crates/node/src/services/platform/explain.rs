@@ -12,7 +12,7 @@ use interlock_wire::{timestamp, v1};
 use super::super::borrower::{Borrower, PersonEvidence, Timing};
 use super::super::place_token::token;
 use super::super::{Services, responses};
-use super::borrower_part::ends_protection;
+use super::borrower_part::{ends_protection, explains_start};
 
 impl Services {
     /// Everything that led to the decision for a person at `at`: the flags under all tags, and the
@@ -32,7 +32,8 @@ impl Services {
         let (_, explanation) = self.flag_accounts(known, at);
         let row = decision_of(&self.store, subject)?;
         let mut borrower = self.borrower_part(&person, &all, &decision, at)?;
-        borrower.ended = self.last_ending(subject, row.as_ref(), borrower.measure, at)?;
+        let ended = self.last_ending(subject, row.as_ref(), borrower.measure, at)?;
+        borrower.ended = ended.filter(|it| explains_start(it, borrower.since.as_ref()));
         borrower.protection_ended = row
             .as_ref()
             .zip(borrower.ended.as_ref())

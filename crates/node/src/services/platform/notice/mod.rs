@@ -87,11 +87,8 @@ impl Notice<'_> {
                 last = self.day(&principal.last_reported.unwrap_or_default()),
                 reporters = reporters(&principal.reporters),
             );
-            let shared = principal.shared_id_types().map(|it| {
-                let id_type = it.as_str_name().trim_start_matches("ID_TYPE_");
-                let identifier = msg!(notice_identifier, id_type);
-                msg!(notice_shared_identifier, identifier)
-            });
+            let shared = principal.shared_id_types().filter_map(identifier);
+            let shared = shared.map(|identifier| msg!(notice_shared_identifier, identifier));
             std::iter::once(item).chain(shared)
         });
         let decide = self.is_restricted() && self.part.because() != v1::AppliedBecause::Overridden;
@@ -144,7 +141,11 @@ impl Notice<'_> {
 
     fn protection(&self, protection: &v1::Protection) -> Message {
         let until = self.day(&protection.until.unwrap_or_default());
-        msg!(notice_protection, until, reporters = reporters(&protection.reporters))
+        let reporters = reporters(&protection.reporters);
+        match identifier(protection.shared_id_type()) {
+            Some(identifier) => msg!(notice_shared_protection, identifier, until, reporters),
+            None => msg!(notice_protection, until, reporters),
+        }
     }
 
     fn dispute(&self, dispute: &v1::BorrowerDispute) -> Message {
@@ -170,19 +171,25 @@ impl Notice<'_> {
             None => msg!(notice_disputed_activities, count = dispute.activities),
         };
         let since = self.day(&dispute.since.unwrap_or_default());
+        let shared = identifier(dispute.shared_id_type());
         let Some(date) = dispute.closed_at.map(|at| self.day(&at)) else {
             let deadline = self.day(&dispute.deadline.unwrap_or_default());
-            return msg!(notice_dispute_open, about, since, deadline);
+            return match shared {
+                Some(identifier) => {
+                    msg!(notice_shared_dispute_open, identifier, about, since, deadline)
+                }
+                None => msg!(notice_dispute_open, about, since, deadline),
+            };
         };
         let outcome = dispute.outcome().as_str_name().trim_start_matches("OUTCOME_");
         let again = dispute.rests_until.map(|until| self.day(&until));
-        msg!(
-            notice_dispute_closed,
-            about,
-            since,
-            result = msg!(notice_dispute_result, outcome, date),
-            again
-        )
+        let result = msg!(notice_dispute_result, outcome, date);
+        match shared {
+            Some(identifier) => {
+                msg!(notice_shared_dispute_closed, identifier, about, since, result, again)
+            }
+            None => msg!(notice_dispute_closed, about, since, result, again),
+        }
     }
 
     /// How to dispute what the letter mentions, where a dispute would open.
@@ -224,6 +231,13 @@ fn measure(measure: v1::Measure) -> Message {
 
 fn reason(reason: v1::Reason) -> Message {
     msg!(notice_reason, reason = reason.try_into().unwrap_or(Reason::Other))
+}
+
+/// The name of a type of identifier that several people can use, if one is set.
+fn identifier(id_type: v1::IdType) -> Option<Message> {
+    (id_type != v1::IdType::Unspecified).then(|| {
+        msg!(notice_identifier, id_type = id_type.as_str_name().trim_start_matches("ID_TYPE_"))
+    })
 }
 
 fn reporters(reporters: &[v1::Reporter]) -> Message {

@@ -1,7 +1,7 @@
 //! Real nodes whose system clock jumps.
 
 use interlock_torture::clock::{ClockError, ClockLibrary, WrongClock};
-use interlock_wire::v1::{self, ClockState, Measure, Severity};
+use interlock_wire::v1::{self, ClockState, DegradedReason, Measure, Severity};
 
 use crate::calls::{flag, raising, subject, tag};
 use crate::clocks::clock_is;
@@ -75,4 +75,42 @@ async fn with_one_peer_down_a_node_signs_only_after_its_clock_is_corrected() {
         acme.signs().await;
         acme.raise(draft).await;
     }
+}
+
+#[tokio::test]
+async fn a_clock_too_far_ahead_for_peers_to_correct_degrades_the_node() {
+    let mut consortium = Consortium::start(&["acme", "bolt"], 2).await;
+    let acme = &mut consortium.nodes[0];
+    acme.raise(flag(tag(1), Severity::High)).await;
+    let _clock = restart_ahead(acme, 20 * 24 * HOUR_MS).await;
+    acme.degraded(&[DegradedReason::Clock]).await;
+}
+
+#[tokio::test]
+async fn a_slow_clock_degrades_the_node_although_only_one_of_two_peers_is_up() {
+    let mut consortium = Consortium::start(&["acme", "bolt", "coil"], 1).await;
+    let bolt = &mut consortium.nodes[1];
+    let library = ClockLibrary::compile(&bolt.home).expect("there is a C compiler");
+    let clock = WrongClock::new(library, bolt.path("clock")).expect("the directory is writable");
+    clock.set(ClockError::Ahead(-2 * HOUR_MS)).expect("the file is writable");
+    bolt.start_with_clock(&clock);
+    bolt.answers().await;
+    bolt.degraded(&[DegradedReason::Clock]).await;
+}
+
+#[tokio::test]
+async fn a_lone_member_is_degraded_while_its_last_record_lies_in_the_future() {
+    let mut consortium = Consortium::start(&["acme"], 1).await;
+    let acme = &mut consortium.nodes[0];
+    acme.raise(flag(tag(2), Severity::High)).await;
+    let clock = restart_ahead(acme, YEAR_MS).await;
+    acme.raise(flag(tag(1), Severity::High)).await;
+    clock.set(ClockError::None).expect("the file is writable");
+    acme.terminate().await;
+    acme.start();
+    acme.answers().await;
+    let confirm = ["clock", "confirm", "--node", &acme.api()];
+    run(&confirm);
+    clock_is(acme, ClockState::Good).await;
+    acme.degraded(&[DegradedReason::Clock]).await;
 }

@@ -183,6 +183,11 @@ impl Replica {
         self.publisher.gate.awaited().map(|awaited| awaited.missing(own))
     }
 
+    /// Whether this node's last record is dated after `now`, because its clock was ahead.
+    pub fn has_future_record(&self, now: Time) -> bool {
+        self.feeds.future_record(now).is_some()
+    }
+
     /// The latest record that this node's key is known to have signed, and that its operator gave up
     /// with a forced start.
     pub const fn given_up(&self) -> Option<MissingHead> {

@@ -8,6 +8,7 @@ mod sync;
 use std::sync::Arc;
 use std::time::Duration;
 
+use interlock_engine::replica::ClockState;
 use interlock_record::{FeedId, Span};
 use interlock_wire::refusal;
 use interlock_wire::v1::{self, DegradedReason};
@@ -113,10 +114,18 @@ impl Readiness {
         // The writer notices a jump only at its next step.
         let moved = Duration::from_micros(now.micros().abs_diff(fresh.at.micros()));
         let has_jumped = moved > sync::MAX_LAG && !is_stalled && self.clock.stepped().is_none();
+        // In a consortium of two, this would let one member degrade the other.
+        let is_disputed = fresh.clock.state == ClockState::Uncertain
+            && fresh
+                .clock
+                .ahead
+                .is_some_and(|it| Duration::from_micros(it.unsigned_abs()) > sync::MAX_LAG)
+            && charters.newest().groups().len() > 2;
+        let is_mistimed = has_jumped || is_disputed || (fresh.has_future_record && !is_removed);
         let checks = [
             (DegradedReason::Behind, is_behind || is_stalled),
             (DegradedReason::Isolated, fresh.sync.is_isolated && !is_removed),
-            (DegradedReason::Clock, fresh.clock.state.is_wrong() || has_jumped),
+            (DegradedReason::Clock, fresh.clock.state.is_wrong() || is_mistimed),
             (DegradedReason::Disk, self.disk.is_full()),
             (DegradedReason::MissingPepper, lacks_pepper),
             (DegradedReason::MissingContent, fresh.sync.lacks_content),

@@ -109,6 +109,8 @@ pub struct Freshness {
     pub is_empty: bool,
     /// Whether it lacks records that this node has signed.
     pub lacks_own_records: bool,
+    /// Whether its last record was signed by a fast clock, so that acknowledged statements do not count yet.
+    pub has_future_record: bool,
 }
 
 impl Freshness {
@@ -121,6 +123,7 @@ impl Freshness {
             lacks_own_records: replica
                 .missing_head()
                 .is_some_and(|it| it.ledger_ends < it.head.sequence),
+            has_future_record: replica.has_future_record(at),
             frontier: replica.frontier_digest(),
             unheard: unheard.map(|(member, _)| member).collect(),
             unreadable_charter: replica.unreadable_charter(),

@@ -55,12 +55,14 @@ impl Feeds {
     /// signed last. The next record must be later than the last, and would have to wait at every
     /// other member.
     pub(crate) fn clock_problem(&self, now: Time) -> Option<NotSigning> {
-        let last = || {
-            let last = self.heads.get(self.own)?.time?;
-            (last > now.plus(self.charters.limits_at(now).max_clock_skew))
-                .then_some(NotSigning::LastRecordInFuture { now, until: last })
-        };
-        self.clock.not_signing().map(NotSigning::Clock).or_else(last)
+        self.clock.not_signing().map(NotSigning::Clock).or_else(|| self.future_record(now))
+    }
+
+    /// Whether this feed's last record was signed while the clock was ahead.
+    pub(crate) fn future_record(&self, now: Time) -> Option<NotSigning> {
+        let last = self.heads.get(self.own)?.time?;
+        (last > now.plus(self.charters.limits_at(now).max_clock_skew))
+            .then_some(NotSigning::LastRecordInFuture { now, until: last })
     }
 
     /// What is known of this node's clock, which shows `clock`.

@@ -11,6 +11,8 @@ pub(super) const JUMP: Span = Span::from_secs(10);
 const MAX_MINOR_GAP: Span = Span::from_secs(300);
 /// A longer gap is more likely a wrong clock than downtime.
 const MAX_DOWNTIME: Span = Span::from_days(30);
+/// Peers refuse the certificate of a node whose clock is further ahead, and so cannot correct it.
+const MAX_CORRECTABLE: Span = Span::from_days(10);
 /// How long destruction is delayed if no other clock can confirm a jump.
 const LONE_DELAY: Span = Span::from_days(1);
 
@@ -84,6 +86,6 @@ impl JumpRow {
     }
 
     pub(super) const fn exceeds_downtime(&self) -> bool {
-        self.size() > MAX_DOWNTIME.micros()
+        self.size() > MAX_CORRECTABLE.micros()
     }
 }

@@ -7,6 +7,8 @@ use crate::replica::interface::{MissingHead, SignedHead};
 
 /// The maximum number of groups or members that a message lists.
 const MAX_NAMED: usize = 5;
+/// The way out if the awaited records never left this node.
+const GIVE_UP: &str = ". If every other member is connected and none has them, they are lost: start once with --force-sign";
 
 /// Why a replica refuses to sign.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -49,7 +51,8 @@ pub enum NotSigning {
     #[error(
         "this node has signed record {sequence} of its feed, but its store ends at record {stored}, \
          as after the loss of a store or the restore of an old backup: it signs again once it has \
-         got the records between from the other members (record {sequence} is {id:.12}: {source})",
+         got the records between from the other members (record {sequence} is {id:.12}: {source}){remedy}",
+        remedy = if .0.shown_by.is_none() { GIVE_UP } else { "" },
         sequence = .0.head.sequence, id = .0.head.id, stored = .0.ledger_ends,
         source = known_from(.0.shown_by)
     )]

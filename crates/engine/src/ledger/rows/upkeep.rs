@@ -128,7 +128,7 @@ impl LossRow {
     }
 }
 
-const LOCAL_DATA: [&str; 8] = [
+const LOCAL_DATA: [&str; 9] = [
     "CUSTOMERS",
     "MANUAL_ACTIONS",
     "AUDIT_LOG",
@@ -137,6 +137,7 @@ const LOCAL_DATA: [&str; 8] = [
     "SIMULATED_FLAGS",
     "IDEMPOTENCY_KEYS",
     "JOURNAL",
+    "UNSENT_RECORDS",
 ];
 
 /// Which of this node's own records came back from other members, after its ledger had lost them.

@@ -36,6 +36,7 @@ pub(crate) struct Acknowledge {
 /// What no other member sends back.
 const ONLY_HERE: &str = "  the list of customers: `interlock customers import` brings it back
   exemptions, overrides and answers of people, with their audit entries: do them again
+  flags and other statements that no peer had received: send them again
   loan states: send the loan reports again
   case numbers and notices of this member's flags
   simulated flags, and journal entries";
@@ -81,7 +82,7 @@ impl fmt::Display for Acknowledged {
         }
         write!(
             f,
-            "safe    the other members send this node's own records back, and it signs nothing before\n\
+            "safe    the other members send back the records that they received, and this node signs nothing before\n\
              check   only this node had, of that time:\n{ONLY_HERE}"
         )
     }

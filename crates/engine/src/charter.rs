@@ -281,9 +281,20 @@ impl Charter {
     }
 
     /// Those of [`Self::retired_feeds`] that do not end at the same record in `previous`.
+    ///
+    /// A feed that only `previous` names ends at 0: a conflicting version has displaced the one that added it.
     pub fn retired_since(&self, previous: &Self) -> impl Iterator<Item = (FeedId, u64)> {
-        self.retired_feeds().filter(move |(feed, sequence)| {
+        let retired = self.retired_feeds().filter(move |(feed, sequence)| {
             previous.feed(*feed).and_then(|it| it.last).is_none_or(|it| it.sequence != *sequence)
+        });
+        retired
+            .chain(previous.feeds().filter(|feed| self.feed(*feed).is_none()).map(|feed| (feed, 0)))
+    }
+
+    /// Every feed, retired ones included.
+    pub fn feeds(&self) -> impl Iterator<Item = FeedId> {
+        self.members.iter().flat_map(|(member, state)| {
+            state.feeds.keys().map(|number| FeedId { member: *member, number: *number })
         })
     }
 

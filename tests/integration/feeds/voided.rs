@@ -1,13 +1,13 @@
 //! Versions that retire a feed before its last acknowledged record.
 
-use interlock_wire::v1::{Measure, RaiseFlagsRequest, Severity};
+use interlock_wire::v1::{DegradedReason, Measure, RaiseFlagsRequest, Severity};
 use serde_json::json;
 
 use super::{MEMBERS, SIGNERS};
 use crate::calls::{flag, raising, tag};
 use crate::consortium::Consortium;
 use crate::eventually;
-use crate::governed::{all_at, said, word};
+use crate::governed::{all_at, said, say, word};
 use crate::hostile::reason;
 use crate::node::program;
 use crate::released::releases::RELEASE_C1959F6;
@@ -114,4 +114,42 @@ async fn a_version_in_the_charter_file_raises_the_alarm_once() {
         .await
         .expect_err("the call is refused");
     assert_eq!(acme.status().await.loss, None);
+}
+
+#[tokio::test]
+async fn a_conflicting_version_displaces_a_feed_only_on_request_and_its_node_learns_of_it() {
+    let mut consortium = Consortium::start_governed(&MEMBERS, 3).await;
+    let (fresh, key) = consortium.enrol("acme");
+    let add = ["--add-feed", &format!("acme/2={key}")];
+    let (rival, _) = consortium.propose(&consortium.nodes[1], &["--limit", "disputes_a_day=7"]);
+    consortium.amend(&consortium.nodes[0], &add, &SIGNERS);
+    all_at(&[&consortium.nodes[1], &consortium.nodes[2]], 2).await;
+    let acme = &mut consortium.nodes[0];
+    acme.terminate().await;
+    std::fs::copy(fresh.path("feed.key"), acme.path("feed.key")).expect("the file is writable");
+    acme.edit("node.toml", "feed_key", "feed = 2\nfeed_key");
+    acme.start();
+    acme.answers().await;
+    acme.signs().await;
+    let [acme, bolt, _] = &consortium.nodes[..] else { unreachable!("three nodes") };
+    acme.raise(flag(tag(1), Severity::High)).await;
+    decides(bolt, 1, Measure::Review).await;
+
+    let refused = consortium.apply(bolt, &rival, &SIGNERS);
+    assert!(refused.code == Some(1) && refused.stderr.contains("acme/2 record"), "{refused:?}");
+    assert_eq!(bolt.status().await.charter_version, 2);
+
+    // As if the fork had begun at a node that the record had not reached.
+    let [one, two] = SIGNERS.map(|member| consortium.sign(&rival, member));
+    let apply =
+        ["charter", "apply", word(&rival), "--node", &bolt.api(), "--void-records", "--late"];
+    say(&[&apply[..], &["--signature", word(&one), "--signature", word(&two)]].concat());
+    decides(bolt, 1, Measure::None).await;
+    acme.degraded(&[DegradedReason::Removed]).await;
+    assert_eq!(acme.status().await.loss.map(|it| it.voided_records), Some(1));
+    assert_eq!(said(&["charter", "voided", "--node", &acme.api()])["feed"], "acme/2");
+
+    consortium.amend(bolt, &[&["--resolves"][..], &add].concat(), &SIGNERS);
+    decides(bolt, 1, Measure::Review).await;
+    acme.ready().await;
 }

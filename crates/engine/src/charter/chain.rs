@@ -185,6 +185,12 @@ impl Charters {
         chain.find(|charter: &&Charter| charter.feed(feed).is_some_and(|feed| feed.last.is_some()))
     }
 
+    /// The earliest version that names a feed which the versions in force do not, because of a charter fork.
+    pub fn displaced(&self, feed: FeedId) -> Option<&Charter> {
+        let naming = self.known().filter(|it| it.feed(feed).is_some() && self.feed(feed).is_none());
+        naming.min_by_key(|it| it.version).map(AsRef::as_ref)
+    }
+
     /// Where a member listens: its address in the newest version, then the one that it had before
     /// that, if it has moved. It may still be there while it does not know the newest version.
     pub fn addresses(&self, member: MemberId) -> Vec<&str> {

@@ -1,10 +1,10 @@
 //! How a node learns that its feed was retired. Peers refuse its calls with `FEED_ENDED`, except
 //! that they serve the charter chain up to the version that retired it. The node believes only that
-//! chain, never the refusal.
+//! chain, never the refusal. A feed whose version a charter fork has displaced learns of the fork the same way.
 
 use std::sync::Arc;
 
-use interlock_engine::charter::Charters;
+use interlock_engine::charter::Charter;
 use interlock_engine::replica::CharterReader;
 use interlock_record::{ConsortiumId, FeedId, MemberId, PublicKey};
 use interlock_store::Store;
@@ -35,7 +35,8 @@ impl Roster for IncludingRetired {
     }
 
     fn key(&self, feed: FeedId) -> Option<PublicKey> {
-        self.0.now().feed(feed).map(|feed| feed.key)
+        let charters = self.0.now();
+        charters.feed(feed).or_else(|| charters.displaced(feed)?.feed(feed)).map(|feed| feed.key)
     }
 }
 
@@ -88,22 +89,28 @@ impl PeerService {
     ) -> Result<Option<ChunkStream<FetchChartersResponse>>, Status> {
         let Some(caller) = request.extensions().get::<PeerIdentity>() else { return Ok(None) };
         let charters = self.context.charters.now();
-        let Some(last) = charters.retired_by(caller.feed()).map(|charter| charter.version) else {
+        let displaced = charters.displaced(caller.feed());
+        let Some(last) = charters.retired_by(caller.feed()).or(displaced).map(|it| it.version)
+        else {
             return Ok(None);
         };
         let permit = self.context.retired_admission.admit_pull(caller.member());
         let permit = permit.map_err(|error| self.rejected(error))?;
         let reader = CharterReader::new(request.get_ref().from_version);
-        let chain = ChainUpTo { store: self.context.store.clone(), reader, charters, last };
+        let served: Vec<_> = match displaced {
+            Some(_) => charters.known().cloned().collect(),
+            None => charters.chain().to_vec(),
+        };
+        let chain = ChainUpTo { store: self.context.store.clone(), reader, served, last };
         Ok(Some(stream_chunks(chain, permit)))
     }
 }
 
-/// The versions in force up to `last`, without their rivals.
+/// The versions among `served` up to `last`.
 struct ChainUpTo {
     store: Store,
     reader: CharterReader,
-    charters: Arc<Charters>,
+    served: Vec<Arc<Charter>>,
     last: u32,
 }
 
@@ -112,8 +119,9 @@ impl Chunks for ChainUpTo {
 
     fn next(&mut self) -> anyhow::Result<Option<FetchChartersResponse>> {
         while let Some(signed) = self.reader.next(&self.store)? {
-            let mut chain = self.charters.chain().iter();
-            if let Some(charter) = chain.find(|charter| charter.text == signed.document) {
+            if let Some(charter) =
+                self.served.iter().find(|charter| charter.text == signed.document)
+            {
                 return Ok((charter.version <= self.last).then(|| (&signed).into()));
             }
         }

@@ -266,6 +266,9 @@ impl Services {
                 last_error_diagnostic,
                 refused_frames: peer.refused,
                 charter_version: peer.charter_version,
+                other_charters: peer
+                    .known_charters
+                    .is_some_and(|it| it != self.charters.now().known_digest()),
                 has_left: peer.has_left,
                 callback_feeds: self.links.callback_feeds(peer.member),
                 heard_by_callback: self.links.is_heard_by_callback(peer.member),

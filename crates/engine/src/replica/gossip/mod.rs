@@ -73,6 +73,8 @@ pub struct PeerView {
     pub has_left: bool,
     /// The charter version that it last reported.
     pub charter_version: Option<u32>,
+    /// The digest of all versions that it then knew.
+    pub known_charters: Option<interlock_record::Digest>,
 }
 
 /// The state of all peers.
@@ -386,6 +388,7 @@ impl Gossip {
                 behind: peer.claims.iter().map(missing).fold(0, u64::saturating_add),
                 refused: peer.refused,
                 charter_version: peer.charters.map(|claim| claim.version),
+                known_charters: peer.charters.map(|claim| claim.known),
                 has_left: !charter.has_active_feed(*member),
             })
             .collect()

@@ -111,8 +111,9 @@ impl<'a> Eligibility<'a> {
             return Ok(Some(Ineligible::Erased));
         }
         let feed = row.feed_id();
-        let last = self.charters.feed(feed).and_then(|feed| feed.last);
-        if last.is_some_and(|last| row.position.sequence > last.sequence) {
+        // After a charter fork, the version that added the feed may no longer be in force.
+        let last = self.charters.feed(feed).map(|feed| feed.last);
+        if last.is_none_or(|last| last.is_some_and(|last| row.position.sequence > last.sequence)) {
             return Ok(Some(Ineligible::FeedEnded));
         }
         if self.void_from(feed)?.is_some_and(|from| row.position.sequence >= from) {

@@ -18,6 +18,7 @@ fn full() -> String {
     let feed = interlock_record::FeedId { member, number: interlock_record::FeedNumber(1) };
     let peer = PeerView {
         charter_version: None,
+        known_charters: None,
         member,
         dialled: true,
         heard: false,

@@ -7,7 +7,7 @@ use clap::Args;
 use interlock_client::view::VoidedPage;
 use interlock_client::{Client, Error};
 use interlock_engine::charter::file::SignatureEntry;
-use interlock_engine::charter::{Charter, CharterSignature, missing_groups};
+use interlock_engine::charter::{Charter, CharterSignature, SignedCharter, missing_groups};
 use interlock_record::MemberId;
 use interlock_wire::v1;
 use serde::Serialize;
@@ -28,6 +28,7 @@ use crate::times::localised;
 use crate::view::Render as _;
 
 const WOULD_VOID: &str = "it would void acknowledged records";
+const CONFLICTS: &str = "it conflicts with a version in force, which would void acknowledged records. Propose the change again";
 
 /// Submit a signed charter version to a node, which forwards it to every member.
 ///
@@ -111,13 +112,20 @@ impl Apply {
         let held_before = chain.charters.chain().iter().any(|held| held.id() == id);
         // Nothing happens where it holds already, or where nodes refuse it.
         let has_effect = !held_before && signed.iter().all(Signers::suffice);
+        let document =
+            SignedCharter { document: charter.text.clone(), signatures: signatures.clone() };
+        // A version that conflicts with one in force takes that one back.
+        let result = chain.charters.with("charter", &document).ok().flatten();
+        let result = result.as_ref().unwrap_or(&chain.charters);
+        let conflicts = result.newest().id() != id;
         let VoidCheck { voided, is_refused } = if has_effect {
-            self.confirm(&node, previous, &charter, &signed).await?
+            let change = [chain.charters.newest(), result.newest()].map(AsRef::as_ref);
+            self.confirm(&node, [previous, &charter], change, &signed).await?
         } else {
             VoidCheck::default()
         };
         let outcome = if is_refused {
-            Err(WOULD_VOID.to_owned())
+            Err(if conflicts { CONFLICTS } else { WOULD_VOID }.to_owned())
         } else {
             send(&node, &charter, &signatures).await?
         };
@@ -142,19 +150,20 @@ impl Apply {
         Ok(if holds { Exit::Done } else { Exit::No })
     }
 
-    /// Names the records that the version voids, and asks for consent.
+    /// Names the records that the version voids, and asks for consent. `before` and `after` are the
+    /// versions in force.
     async fn confirm(
         &self,
         node: &Client,
-        previous: &Charter,
-        next: &Charter,
+        [previous, next]: [&Charter; 2],
+        [before, after]: [&Charter; 2],
         signed: &[Signers; 2],
     ) -> anyhow::Result<VoidCheck> {
         let report = |check: &VoidCheck| {
             let text = format!("version {} would void {}", next.version, check.voided.shown());
             text.lines().for_each(say);
         };
-        let check = self.voiding.check(node, previous, next).await?;
+        let check = self.voiding.check(node, before, after).await?;
         if !check.voided.records.is_empty() {
             report(&check);
         }
@@ -163,7 +172,7 @@ impl Apply {
         }
         self.consent.ask(preview(previous, next, signed)?).await?;
         // More may have been written while the prompt was open.
-        let latest = self.voiding.check(node, previous, next).await?;
+        let latest = self.voiding.check(node, before, after).await?;
         if latest.voided != check.voided {
             report(&latest);
         }

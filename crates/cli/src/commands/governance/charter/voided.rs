@@ -1,5 +1,6 @@
 //! `interlock charter voided`, and the check that keeps `apply` from voiding records by accident.
 
+use std::collections::BTreeSet;
 use std::fmt;
 
 use clap::Args;
@@ -17,7 +18,8 @@ use crate::view::{Render, time_or_dash};
 /// The most records that a message lists.
 const MAX_SHOWN: usize = 20;
 
-/// List the records that do not count because their feed was retired at an earlier record.
+/// List the records that do not count because their feed was retired at an earlier record, or
+/// was added by a version that a conflicting one has displaced.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -32,7 +34,10 @@ impl Voided {
         let node = self.node.connect().await?;
         let chain = Chain::fetch(&node).await?;
         let mut count = 0_u64;
-        for (feed, last) in chain.charters.newest().retired_feeds() {
+        let newest = chain.charters.newest();
+        let named = chain.charters.known().flat_map(|charter| charter.feeds());
+        let displaced: BTreeSet<_> = named.filter(|feed| newest.feed(*feed).is_none()).collect();
+        for (feed, last) in newest.retired_feeds().chain(displaced.into_iter().map(|it| (it, 0))) {
             let mut next = Some(last);
             while let Some(after) = next {
                 let page = node.list_voided(feed, after).await?;
@@ -76,7 +81,8 @@ impl Voiding {
     ) -> anyhow::Result<VoidCheck> {
         let mut check = VoidCheck::default();
         for (feed, last) in next.retired_since(previous) {
-            let is_intended = self.void_records || is_deliberate_end(next, feed)?;
+            let is_intended =
+                self.void_records || (next.feed(feed).is_some() && is_deliberate_end(next, feed)?);
             match node.list_voided(feed, last).await {
                 Ok(page) => {
                     check.is_refused |= !is_intended && !page.records.is_empty();

@@ -191,7 +191,7 @@ impl Rotation {
             .iter()
             .filter(|peer| !peer.has_left)
             // Older programs do not report it, but fetch a new version as soon as it is announced.
-            .partition(|peer| peer.dialled && peer.charter_version.is_none_or(|it| it >= version));
+            .partition(|peer| peer.dialled && !peer.other_charters);
         if awaited.is_empty() {
             return Ok(None);
         }

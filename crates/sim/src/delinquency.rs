@@ -9,7 +9,7 @@
 
 use interlock_engine::text::FileError;
 use interlock_record::{Measure, Reason, Severity, Span, Time};
-use interlock_tables::{Column, FileErrors, Mistakes, Row, Table, UtcOffset, moment};
+use interlock_tables::{Column, FileErrors, Mistakes, Row, Table, month};
 
 use crate::events::{FlagContent, Op, PlayedEvent};
 use interlock_trials::dice::Dice;
@@ -76,19 +76,6 @@ fn months(table: &Table<'_>) -> Result<Vec<Month>, String> {
     match months.windows(2).find(|pair| pair[0].1 == pair[1].1) {
         Some(pair) => Err(format!("expected each month once, {} is there twice", pair[0].1)),
         None => Ok(months),
-    }
-}
-
-/// 2005-04, 2005/4, 2005年4月, 200504, or its first day.
-fn month(title: &str) -> Option<Time> {
-    let offset = UtcOffset::default();
-    let text = title.trim_end_matches('月').replace('年', "-");
-    let mut separators = text.chars().filter(|letter| !letter.is_ascii_digit());
-    let read = |text: &str| moment(text, offset).ok().map(|moment| moment.at);
-    match (separators.next(), separators.next()) {
-        (None, _) => read(&format!("{text}01")),
-        (Some(separator), None) => read(&format!("{text}{separator}1")),
-        _ => read(title).filter(|day| day.to_string()[8..].starts_with("01T")),
     }
 }
 

@@ -3,15 +3,45 @@
 use std::borrow::Cow;
 
 use interlock_record::characters::{ascii_form, is_invisible};
+use interlock_record::{IdType, find_identifier};
 
-/// The first rounded digits: programs that keep numbers as doubles know 15.
-const EXACT_DIGITS: usize = 15;
-/// How many numbers that end in 000 may be genuine whatever their share is.
-const MAX_BY_CHANCE: usize = 2;
+/// Stands for a formula without a value. It is text so that a copy of the row is refused too.
+pub(crate) const NOT_CALCULATED: &str = "#NOT_CALCULATED!";
+
+/// What people, databases and programs write in place of a value, in lower case.
+const PLACEHOLDERS: [&str; 24] = [
+    "\\n",
+    "null",
+    "(null)",
+    "<null>",
+    "[null]",
+    "nil",
+    "none",
+    "nan",
+    "nat",
+    "n/a",
+    "na",
+    "<na>",
+    "undefined",
+    "unknown",
+    "(blank)",
+    "无",
+    "暂无",
+    "没有",
+    "空",
+    "(空白)",
+    "未知",
+    "不详",
+    "未填写",
+    "未提供",
+];
+/// What may enclose a value.
+const QUOTES: [(&str, &str); 6] =
+    [("=\"", "\""), ("\"", "\""), ("'", "'"), ("`", "`"), ("“", "”"), ("‘", "’")];
 
 /// A cell's text: no white space or invisible characters around it, full-width letters, digits and
-/// punctuation as ASCII, and neither the apostrophe nor the `="..."` that keep a spreadsheet from
-/// rounding a number.
+/// punctuation as ASCII, no quotation marks around it, and none of the apostrophe, backtick and
+/// `="..."` that keep a spreadsheet from rounding a number.
 pub(crate) fn clean(text: &str) -> Cow<'_, str> {
     let text = trim(text);
     if text.is_ascii() {
@@ -28,18 +58,57 @@ fn trim(text: &str) -> &str {
 
 fn unwrap(mut text: &str) -> &str {
     loop {
-        let inner = text.strip_prefix('\'').or_else(|| text.strip_prefix("=\"")?.strip_suffix('"'));
-        match inner {
+        if !text.starts_with(['=', '"', '\'', '`', '“', '‘']) {
+            return text;
+        }
+        let enclosed =
+            QUOTES.iter().find_map(|(open, close)| text.strip_prefix(open)?.strip_suffix(close));
+        match enclosed.or_else(|| text.strip_prefix(['\'', '`', '‘'])) {
             Some(inner) => text = trim(inner),
             None => return text,
         }
     }
 }
 
+/// Whether a raw cell shows nothing.
+pub(crate) fn is_blank(text: &str) -> bool {
+    !text.starts_with(char::is_alphanumeric) && clean(text).is_empty()
+}
+
+/// Whether a cleaned cell is empty, or only says that there is no value.
+pub(crate) fn is_placeholder(text: &str) -> bool {
+    text.bytes().all(|byte| b"-/\\?._".contains(&byte))
+        || PLACEHOLDERS.iter().any(|placeholder| text.eq_ignore_ascii_case(placeholder))
+}
+
+/// The type of identifier that a whole cleaned cell is, if it is unlikely to be one by accident.
+pub(crate) fn identifier_type(text: &str) -> Option<IdType> {
+    const LENGTHS: std::ops::RangeInclusive<usize> = 11..=24;
+    let is_part = |byte: u8| byte.is_ascii_digit() || b"xX+ -.".contains(&byte);
+    if !LENGTHS.contains(&text.len()) || !text.bytes().all(is_part) {
+        return None;
+    }
+    find_identifier(&plain_number(text.replace([' ', '-'], "")))
+}
+
+/// A column's letters in a spreadsheet, from its position from 0.
+pub(crate) fn column_letters(place: usize) -> String {
+    let letter = ('A'..='Z').nth(place % 26).unwrap_or_default();
+    let before = (place / 26).checked_sub(1).map(column_letters).unwrap_or_default();
+    format!("{before}{letter}")
+}
+
 /// Why a cell cannot be an identifier or a name, if a spreadsheet has damaged it.
 pub(crate) fn damage(text: &str) -> Option<&'static str> {
-    const ERRORS: [&str; 8] =
-        ["#N/A", "#REF!", "#VALUE!", "#NAME?", "#NULL!", "#NUM!", "#DIV/0!", "#DATA!"];
+    const ERRORS: [&str; 10] = [
+        "#N/A", "#REF!", "#VALUE!", "#NAME?", "#NULL!", "#NUM!", "#DIV/0!", "#DATA!", "#SPILL!",
+        "#CALC!",
+    ];
+    if text == NOT_CALCULATED {
+        return Some(
+            "this formula has never been calculated: open the workbook in a spreadsheet, recalculate it and save it",
+        );
+    }
     if ERRORS.contains(&text) || (text.len() > 2 && text.bytes().all(|byte| byte == b'#')) {
         return Some("a spreadsheet shows an error or a cell that is too narrow here, not a value");
     }
@@ -84,43 +153,6 @@ pub fn plain_number(text: String) -> String {
     whole.replace(',', "")
 }
 
-/// Looks for numbers that a spreadsheet has cut after 15 digits and filled with zeros. One genuine
-/// identity number in 1,100 ends in 000, so a single one says nothing.
-#[derive(Debug, Clone, Default)]
-pub struct RoundedNumbers {
-    all: usize,
-    ending_in_zeros: usize,
-    first: Option<u64>,
-}
-
-impl RoundedNumbers {
-    /// Counts the number on a line.
-    pub fn count(&mut self, line: u64, number: &str) {
-        let digits = number.bytes().filter(u8::is_ascii_digit).count();
-        if digits <= EXACT_DIGITS {
-            return;
-        }
-        self.all += 1;
-        if number.ends_with("000") {
-            self.ending_in_zeros += 1;
-            self.first.get_or_insert(line);
-        }
-    }
-
-    /// The first line with such a number, if there are too many for chance: at least three, and more
-    /// than one in twenty.
-    pub fn found(&self) -> Option<(u64, String)> {
-        let too_many = self.ending_in_zeros > MAX_BY_CHANCE && self.ending_in_zeros * 20 > self.all;
-        let Self { all, ending_in_zeros, .. } = self;
-        let message = || {
-            format!(
-                "{ending_in_zeros} of {all} numbers end in 000: a spreadsheet has rounded them after 15 digits. Format the column as text, and take the numbers from their source again"
-            )
-        };
-        self.first.filter(|_| too_many).map(|line| (line, message()))
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -134,6 +166,9 @@ mod tests {
             ("\u{feff}13800138001\u{200b}", "13800138001"),
             ("１３８００１３８００１", "13800138001"),
             ("张\u{3000}三\u{a0}", "张 三"),
+            ("`dev-1", "dev-1"),
+            ("'dev-1'", "dev-1"),
+            ("“dev-1”", "dev-1"),
             ("O'Neill", "O'Neill"),
             ("", ""),
         ] {
@@ -173,20 +208,5 @@ mod tests {
         for text in ["01012345678", "+8613912345678", "139 1234 5678", "13912345678.5", ""] {
             assert_eq!(plain_number(text.to_owned()), text);
         }
-    }
-
-    #[test]
-    fn numbers_that_end_in_zeros_are_rounded_only_where_there_are_many() {
-        let found = |rounded: u64, genuine: u64| {
-            let mut numbers = RoundedNumbers::default();
-            (1..=rounded).for_each(|line| numbers.count(line, "110101197001101000"));
-            (1..=genuine).for_each(|line| numbers.count(line + rounded, "110101197001101006"));
-            numbers.count(99, "13800138000");
-            numbers.found().map(|(line, _)| line)
-        };
-        assert_eq!(found(2, 0), None);
-        assert_eq!(found(3, 0), Some(1));
-        assert_eq!(found(3, 56), Some(1));
-        assert_eq!(found(3, 57), None);
     }
 }

@@ -1,6 +1,8 @@
 //! Text from bytes in the encodings that people's programs save.
 
-use encoding_rs::{Encoding, GB18030, UTF_16BE, UTF_16LE};
+use std::io::{self, BufReader, Read};
+
+use encoding_rs::{Decoder, DecoderResult, Encoding, GB18030, UTF_8, UTF_16BE, UTF_16LE};
 
 /// Bytes that are no text, or could be two different ones.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -16,74 +18,157 @@ const NEITHER: &str =
     "expected text in UTF-8, UTF-16 or GB18030: save the file again as UTF-8 (Excel: CSV UTF-8)";
 const AMBIGUOUS: &str = "this could be UTF-8 or GB18030, which give different names: save the file again as UTF-8 with a byte-order mark (Excel: CSV UTF-8)";
 
+/// How many bytes are decoded at once.
+const CHUNK_BYTES: usize = 64 << 10;
+
 /// The text of a file in UTF-8, UTF-16 or GB18030 (and so GBK and GB2312), without its byte-order mark.
 ///
 /// # Errors
 /// [`BadText`] when it is in none of them.
+#[expect(clippy::needless_pass_by_value, reason = "callers have no further use for the bytes")]
 pub fn decode(bytes: Vec<u8>) -> Result<String, BadText> {
-    decode_with(bytes, |_| None)
+    let found = likeliest(&mut bytes.as_slice());
+    let (encoding, _) = found.unwrap_or(Err(BadText { line: 1, message: NEITHER }))?;
+    Ok(encoding.decode_with_bom_removal(&bytes).0.into_owned())
 }
 
-/// The same for a table, which spreadsheets in China save as GB18030.
-///
-/// # Errors
-/// [`BadText`] also when UTF-8 and GB18030 are equally likely.
-pub(crate) fn decode_table(bytes: Vec<u8>) -> Result<String, BadText> {
-    decode_with(bytes, ambiguous_at)
+/// Bytes that can be read several times.
+pub(crate) trait Rewind {
+    /// A reader from the first byte on.
+    fn restart(&mut self) -> io::Result<Box<dyn Read + '_>>;
 }
 
-fn decode_with(
-    mut bytes: Vec<u8>,
-    ambiguous_at: fn(&str) -> Option<usize>,
-) -> Result<String, BadText> {
-    if let Some((encoding, mark)) = Encoding::for_bom(&bytes) {
-        bytes.drain(..mark);
-        return if encoding == encoding_rs::UTF_8 {
-            String::from_utf8(bytes).map_err(|error| {
-                let valid = error.utf8_error().valid_up_to();
-                BadText { line: line_of(error.as_bytes(), valid), message: NEITHER }
-            })
-        } else {
-            decode_by(encoding, &bytes)
-        };
+impl Rewind for &[u8] {
+    fn restart(&mut self) -> io::Result<Box<dyn Read + '_>> {
+        Ok(Box::new(*self))
     }
-    if let Some(encoding) = utf_16_without_mark(&bytes) {
-        return decode_by(encoding, &bytes);
+}
+
+/// The encoding in which all of a table is valid. Spreadsheets in China save tables as GB18030, so
+/// text that is equally likely in that and in UTF-8 is refused.
+pub(crate) fn detect(bytes: &mut impl Rewind) -> io::Result<Result<&'static Encoding, BadText>> {
+    let line = match likeliest(bytes)? {
+        Ok((_, Some(line))) => line,
+        other => return Ok(other.map(|(encoding, _)| encoding)),
+    };
+    let mut is_chinese = true;
+    let invalid = scan(bytes, GB18030, |_, letter| {
+        is_chinese &= letter.is_ascii() || ('\u{4e00}'..='\u{9fff}').contains(&letter);
+    })?;
+    let is_ambiguous = is_chinese && invalid.is_none();
+    Ok(if is_ambiguous { Err(BadText { line, message: AMBIGUOUS }) } else { Ok(UTF_8) })
+}
+
+/// The encoding, and for UTF-8 without a mark the first line that may be GB18030 all the same: the
+/// text's only letters beyond ASCII are Greek, Cyrillic and the like, two or more in a row, whose
+/// bytes are those of common Chinese characters.
+fn likeliest(
+    bytes: &mut impl Rewind,
+) -> io::Result<Result<(&'static Encoding, Option<u64>), BadText>> {
+    const LOOKED_AT: u64 = 1_024;
+    let neither = |line| Err(BadText { line, message: NEITHER });
+    let mut start = Vec::new();
+    bytes.restart()?.take(LOOKED_AT).read_to_end(&mut start)?;
+    let marked = Encoding::for_bom(&start).map(|(encoding, _)| encoding);
+    if let Some(encoding) = marked.or_else(|| utf_16_without_mark(&start)) {
+        return Ok(scan(bytes, encoding, |_, _| {})?.map_or(Ok((encoding, None)), neither));
     }
-    match String::from_utf8(bytes) {
-        Ok(text) => match ambiguous_at(&text) {
-            Some(at) => Err(BadText { line: line_of(text.as_bytes(), at), message: AMBIGUOUS }),
-            None => Ok(text),
-        },
-        Err(error) => {
-            let valid = error.utf8_error().valid_up_to();
-            let bytes = error.into_bytes();
-            // A one-byte encoding such as Windows-1252 has its letters one by one; Chinese text has
-            // pairs of such bytes.
-            let has_pair = bytes.windows(2).any(|pair| !pair[0].is_ascii() && !pair[1].is_ascii());
-            if has_pair {
-                decode_by(GB18030, &bytes)
-            } else {
-                Err(BadText { line: line_of(&bytes, valid), message: NEITHER })
-            }
+    let (mut doubtful, mut has_wide, mut follows) = (None, false, false);
+    let invalid = scan(bytes, UTF_8, |line, letter| {
+        has_wide |= letter.len_utf8() > 2;
+        if follows && !letter.is_ascii() {
+            doubtful.get_or_insert(line);
+        }
+        follows = !letter.is_ascii();
+    })?;
+    let Some(line) = invalid else { return Ok(Ok((UTF_8, doubtful.filter(|_| !has_wide)))) };
+    if !has_pair(bytes.restart()?)? {
+        return Ok(neither(line));
+    }
+    Ok(scan(bytes, GB18030, |_, _| {})?.map_or(Ok((GB18030, None)), neither))
+}
+
+/// Whether two bytes beyond ASCII follow each other, as in Chinese text. A one-byte encoding such as
+/// Windows-1252 has its letters one by one.
+fn has_pair(bytes: impl Read) -> io::Result<bool> {
+    let mut follows = false;
+    for byte in BufReader::new(bytes).bytes() {
+        let is_beyond = !byte?.is_ascii();
+        if follows && is_beyond {
+            return Ok(true);
+        }
+        follows = is_beyond;
+    }
+    Ok(false)
+}
+
+/// Visits each character with its line, and returns the first line that is invalid.
+fn scan(
+    bytes: &mut impl Rewind,
+    encoding: &'static Encoding,
+    mut visit: impl FnMut(u64, char),
+) -> io::Result<Option<u64>> {
+    let mut chunks = Chunks::new(bytes.restart()?, encoding);
+    let (mut line, mut text) = (1, String::new());
+    loop {
+        text.clear();
+        let state = chunks.append_to(&mut text)?;
+        for letter in text.chars() {
+            line += u64::from(letter == '\n');
+            visit(line, letter);
+        }
+        match state {
+            Decoded::More => {}
+            Decoded::End => return Ok(None),
+            Decoded::Invalid => return Ok(Some(line)),
         }
     }
 }
 
-fn decode_by(encoding: &'static Encoding, bytes: &[u8]) -> Result<String, BadText> {
-    if let Some(text) = encoding.decode_without_bom_handling_and_without_replacement(bytes) {
-        return Ok(text.into_owned());
+/// Decodes a stream piece by piece.
+pub(crate) struct Chunks<R> {
+    reader: R,
+    decoder: Decoder,
+    buffer: Vec<u8>,
+    /// How many bytes have been read.
+    pub position: u64,
+}
+
+/// What follows a piece of text.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Decoded {
+    More,
+    End,
+    Invalid,
+}
+
+impl<R: Read> Chunks<R> {
+    pub(crate) fn new(reader: R, encoding: &'static Encoding) -> Self {
+        let decoder = encoding.new_decoder_with_bom_removal();
+        Self { reader, decoder, buffer: Vec::new(), position: 0 }
     }
-    let (text, _) = encoding.decode_without_bom_handling(bytes);
-    let at = text.find(char::REPLACEMENT_CHARACTER).unwrap_or(text.len());
-    Err(BadText { line: line_of(text.as_bytes(), at), message: NEITHER })
+
+    /// Appends the next piece. It must not be called again unless it returns [`Decoded::More`].
+    pub(crate) fn append_to(&mut self, text: &mut String) -> io::Result<Decoded> {
+        self.buffer.clear();
+        let count = self.reader.by_ref().take(CHUNK_BYTES as u64).read_to_end(&mut self.buffer)?;
+        self.position += count as u64;
+        let is_last = count < CHUNK_BYTES;
+        let room = self.decoder.max_utf8_buffer_length_without_replacement(count);
+        text.reserve(room.unwrap_or_default());
+        let (result, _) =
+            self.decoder.decode_to_string_without_replacement(&self.buffer, text, is_last);
+        Ok(match result {
+            DecoderResult::InputEmpty if is_last => Decoded::End,
+            DecoderResult::InputEmpty => Decoded::More,
+            DecoderResult::Malformed(..) | DecoderResult::OutputFull => Decoded::Invalid,
+        })
+    }
 }
 
 /// The byte order of UTF-16 that has no mark: in a table, most characters are ASCII, so every other
 /// byte is zero.
-fn utf_16_without_mark(bytes: &[u8]) -> Option<&'static Encoding> {
-    const LOOKED_AT: usize = 1_024;
-    let start = &bytes[..bytes.len().min(LOOKED_AT)];
+fn utf_16_without_mark(start: &[u8]) -> Option<&'static Encoding> {
     let zeros =
         |first: usize| start.iter().skip(first).step_by(2).filter(|byte| **byte == 0).count();
     let (even, odd) = (zeros(0), zeros(1));
@@ -93,32 +178,6 @@ fn utf_16_without_mark(bytes: &[u8]) -> Option<&'static Encoding> {
         (even, 0) if even > 0 && even >= most => Some(UTF_16BE),
         _ => None,
     }
-}
-
-/// Where text that is valid UTF-8 may be GB18030 all the same: its only letters beyond ASCII are Greek,
-/// Cyrillic and the like, two or more in a row, whose bytes are two common Chinese characters each.
-fn ambiguous_at(text: &str) -> Option<usize> {
-    let mut first = None;
-    let mut before = false;
-    for (at, character) in text.char_indices() {
-        if character.len_utf8() > 2 {
-            return None;
-        }
-        let beyond = !character.is_ascii();
-        if beyond && before && first.is_none() {
-            first = Some(at);
-        }
-        before = beyond;
-    }
-    let (text, failed) = GB18030.decode_without_bom_handling(text.as_bytes());
-    let is_chinese =
-        |character: char| character.is_ascii() || ('\u{4e00}'..='\u{9fff}').contains(&character);
-    first.filter(|_| !failed && text.chars().all(is_chinese))
-}
-
-/// The line of the byte at a place.
-fn line_of(bytes: &[u8], at: usize) -> u64 {
-    bytes[..at].split(|byte| *byte == b'\n').count() as u64
 }
 
 #[cfg(test)]
@@ -162,18 +221,19 @@ mod tests {
         // 摹摹 in GBK, and two Cyrillic letters in UTF-8.
         let bytes = b"a\n\xc4\xa1\xc4\xa1\n".to_vec();
         assert!(decode(bytes.clone()).is_ok());
-        let error = decode_table(bytes).expect_err("two readings");
+        let detected = |mut bytes: &[u8]| detect(&mut bytes).expect("memory can be read");
+        let error = detected(&bytes).expect_err("two readings");
         assert_eq!((error.line, error.message), (2, AMBIGUOUS));
         // One letter at a time is a European name; with a Chinese one beside it there is no doubt.
         for text in ["a\nM\u{fc}ller\n", "a\n\u{121}\u{121}\n张\n"] {
-            assert_eq!(decode_table(text.as_bytes().to_vec()).as_deref(), Ok(text));
+            assert_eq!(detected(text.as_bytes()), Ok(UTF_8));
         }
     }
 
     proptest::proptest! {
         #[test]
         fn any_bytes_are_text_or_an_error_on_a_line_of_the_file(bytes: Vec<u8>) {
-            let lines = line_of(&bytes, bytes.len());
+            let lines = bytes.split(|byte| *byte == b'\n').count() as u64;
             if let Err(error) = decode(bytes) {
                 proptest::prop_assert!((1..=lines).contains(&error.line));
             }

@@ -1,23 +1,47 @@
-//! Reads tables as people save them: CSV and XLSX, in any usual encoding, separator and layout.
+//! Reads tables as people save them: CSV, XLSX and XLS, in any usual encoding, separator and layout.
 //!
-//! A [`Table`] gives the same rows as a clean file would, or a message that names the line and the cause.
-//! Nothing is guessed: what a spreadsheet has damaged or what could be read in two ways is refused.
+//! A [`Table`] accounts for everything in a file. Each non-empty row is data, skipped or refused
+//! ([`Entry`]), and each column is read or listed as unread ([`Summary`]). Nothing is guessed: what a
+//! spreadsheet has damaged, or what could be read in two ways, is refused with its line and cause.
+//!
+//! What a row means is for the caller to decide.
 
 mod cell;
+mod classify;
 mod decode;
 mod header;
+mod identifiers;
+mod layout;
+mod limits;
 mod list;
 mod mistakes;
 mod moment;
+mod open;
+mod rounded;
+mod row;
+mod source;
+mod survey;
 mod table;
 mod terms;
+mod text;
+mod title;
 mod workbook;
 
-pub use cell::{RoundedNumbers, plain_number, whole_number};
+pub use cell::{plain_number, whole_number};
+pub use classify::{Outcome, Skip};
 pub use decode::{BadText, decode};
 pub use header::Column;
-pub use list::{List, read_list};
+pub use identifiers::{PASSPORT_COUNTRY_COLUMN, identifier_column, identifier_columns};
+pub use layout::{Format, HiddenRows, Layout, OpenError, Options, Remedy, SheetLayout};
+pub use limits::{
+    MAX_BYTES, MAX_CELL_BYTES, MAX_COLUMNS, MAX_ROW_BYTES, MAX_ROWS, MAX_UNPACKED_BYTES,
+    MAX_WORKBOOK_CELLS,
+};
+pub use list::{List, ListOptions, ListRow, ListValue, read_list};
 pub use mistakes::{FileErrors, Mistakes};
-pub use moment::{Moment, MomentError, UtcOffset, moment};
-pub use table::{MAX_BYTES, Row, Table};
+pub use moment::{Moment, MomentError, UtcOffset, moment, month};
+pub use rounded::RoundedNumbers;
+pub use row::Row;
+pub use survey::{Concern, Summary, Unread};
+pub use table::{Entry, Table};
 pub use terms::{ChineseTerms, term};

@@ -1,127 +1,158 @@
-//! One value a line, or one column of a table.
+//! A list of identifiers: one per line, or one column of a table.
 
-use interlock_engine::text::FileError;
+use std::io::Cursor;
 
-use crate::cell::{clean, damage};
-use crate::decode::decode_table;
-use crate::header::Column;
-use crate::mistakes::{FileErrors, Mistakes};
-use crate::table::Table;
-use crate::workbook;
+use interlock_record::IdType;
 
-/// Values with the lines that they are on.
-pub type List = Vec<(u64, String)>;
+use crate::cell::clean;
+use crate::classify::{Outcome, Skip};
+use crate::header::{Column, Header};
+use crate::identifiers::{PASSPORT_COUNTRY_COLUMN, identifier_column};
+use crate::layout::{HiddenRows, OpenError, Options, Remedy};
+use crate::open::Shape;
+use crate::row::Row;
+use crate::source;
+use crate::survey::Summary;
+use crate::table::{Entry, Table};
 
-/// Reads a list: one value a line, or the column of this name in a table with a header. `unused` are columns whose
-/// values would be lost.
+/// The user's choices for a list that is a table.
+#[derive(Debug, Clone, Default)]
+pub struct ListOptions {
+    /// The title of the column with the identifiers.
+    pub column: Option<String>,
+    /// Pairs of a title and a value. A row counts if, under each title, it has one of the values.
+    pub only: Vec<(String, String)>,
+    /// As [`Options::sheets`].
+    pub sheets: Vec<String>,
+    /// As [`Options::ignored`].
+    pub ignored: Vec<String>,
+    /// As [`Options::hidden_rows`].
+    pub hidden_rows: HiddenRows,
+}
+
+/// Every non-empty row of a list, and what reading it has shown.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct List {
+    /// The rows, without the header.
+    pub rows: Vec<ListRow>,
+    /// Its unread and rounded columns.
+    pub summary: Summary,
+}
+
+/// One row of a list.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ListRow {
+    /// Its sheet, if the workbook has several.
+    pub sheet: Option<String>,
+    /// Its line, from 1.
+    pub line: u64,
+    /// What it holds.
+    pub value: ListValue,
+}
+
+/// What a row of a list holds.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum ListValue {
+    /// An identifier, which has not been validated.
+    Identifier(String),
+    /// An empty cell or a placeholder.
+    Missing,
+    /// The row does not match [`ListOptions::only`].
+    NotSelected,
+    /// The row is not data.
+    Skipped(Skip),
+    /// The row cannot be read, for this cause.
+    Refused(String),
+}
+
+/// Reads a list of identifiers of one type. `unused` are columns whose values would be lost.
 ///
 /// # Errors
-/// [`FileErrors`] for values that a spreadsheet has damaged, for a table without that column, and for one with a column
-/// of `unused`.
+/// As [`Table::open`], and for a table with several columns of that type or with one of `unused`.
 pub fn read_list(
     file: &str,
     bytes: Vec<u8>,
-    column: Column,
+    id_type: IdType,
     unused: &[Column],
-) -> Result<List, FileErrors> {
-    let columns: Vec<Column> = [Column { is_required: true, ..column }]
-        .into_iter()
-        .chain(unused.iter().copied())
-        .collect();
-    let mut mistakes = Mistakes::new(file);
-    let mut list = List::new();
-    if !workbook::is_workbook(&bytes) {
-        let text = decode_table(bytes)
-            .map_err(|bad| crate::mistakes::error(file, bad.line, bad.message))?;
-        return match Table::of_text(file, text.clone(), &columns) {
-            Ok(table) => of_table(table, mistakes),
-            Err(no_table) if is_table(&text) => Err(no_table.into()),
-            Err(_) => {
-                for (line, value) in (1..).zip(text.lines()) {
-                    let value = clean(value);
-                    match damage(&value) {
-                        Some(what) => mistakes.add(line, format!("{}: {what}", column.name)),
-                        None if value.is_empty() => {}
-                        None => list.push((line, value.into_owned())),
-                    }
-                }
-                mistakes.or(list)
-            }
+    options: &ListOptions,
+) -> Result<List, OpenError> {
+    let wanted = identifier_column(id_type);
+    let country = (id_type == IdType::Passport).then_some(PASSPORT_COUNTRY_COLUMN);
+    let columns: Vec<Column> =
+        [wanted].into_iter().chain(unused.iter().copied()).chain(country).collect();
+    let filtered = options.only.iter().map(|(title, _)| title);
+    let table_options = Options {
+        sheets: options.sheets.clone(),
+        titles: options
+            .column
+            .iter()
+            .map(|title| (title.clone(), wanted.name.to_owned()))
+            .collect(),
+        ignored: options.ignored.iter().chain(filtered).cloned().collect(),
+        hidden_rows: options.hidden_rows,
+    };
+    let content = source::open(file, Cursor::new(bytes))?;
+    let mut table = Table::open_as(file, content, &columns, &table_options, Shape::TableOrList)?;
+    for header in table.headers() {
+        if let Some(message) = objection(header, unused.len(), options) {
+            return Err(
+                OpenError::new(file, header.lines.1.max(1), message).with(Remedy::MapColumn)
+            );
+        }
+    }
+    let has_sheets = table.layout().sheets.len() > 1;
+    let mut rows = Vec::new();
+    while let Some(Entry { row, outcome }) =
+        table.next_entry().map_err(|error| OpenError { error, remedy: None })?
+    {
+        let value = match outcome {
+            Outcome::Skipped(Skip::Header) => continue,
+            Outcome::Skipped(skip) => ListValue::Skipped(skip),
+            Outcome::Refused(cause) => ListValue::Refused(cause),
+            Outcome::Data => value(&row, &options.only).unwrap_or_else(ListValue::Refused),
         };
+        let sheet = row.sheet.filter(|_| has_sheets).map(str::to_owned);
+        rows.push(ListRow { sheet, line: row.line, value });
     }
-    of_table(Table::read(file, bytes, &columns)?, mistakes)
+    Ok(List { rows, summary: table.summary() })
 }
 
-/// Whether text without a header that is known is a table all the same: its lines are no values.
-fn is_table(text: &str) -> bool {
-    let mut lines = text.lines().map(clean).filter(|line| !line.is_empty());
-    let Some(first) = lines.next() else { return false };
-    let has_cells = |line: &str| line.contains([',', ';', '\t']);
-    // Titles have no digits, and identifiers do, or are all letters.
-    let is_header = !first.contains(|letter: char| letter.is_ascii_digit())
-        && (has_cells(&first) || !first.is_ascii())
-        && lines.next().is_some();
-    // No identifier has a name beside it.
-    is_header || text.lines().any(|line| has_cells(line) && !clean(line).is_ascii())
+/// Why a table cannot be used as a list. The first `unused` columns after its own must be absent.
+fn objection(header: &Header, unused: usize, options: &ListOptions) -> Option<String> {
+    if let [(_, first), (_, second), ..] = header.identifiers[..] {
+        let [first, second] = [first, second].map(|place| header.name(place));
+        return Some(format!(
+            "expected one column of these identifiers, got {first:?} and {second:?}"
+        ));
+    }
+    if let Some(place) = (1..=unused).find_map(|column| header.place(column)) {
+        return Some(format!(
+            "column {:?} would not be used: what it says is taken from the options, for all lines alike. Remove it, or split the file",
+            header.name(place)
+        ));
+    }
+    let (title, _) = options.only.iter().find(|(title, _)| place_of(header, title).is_none())?;
+    Some(format!("expected a column {title:?} to select rows by, and there is none"))
 }
 
-fn of_table(mut table: Table<'_>, mut mistakes: Mistakes) -> Result<List, FileErrors> {
-    let mut list = List::new();
-    if let Some(title) = table.optional_titles().next() {
-        let message = format!(
-            "column {title:?} would not be used: what it says is taken from the options, for all lines alike. Remove it, or split the file"
-        );
-        mistakes.add(1, message);
-        return mistakes.or(list);
-    }
-    loop {
-        match table.next_row() {
-            Ok(None) => return mistakes.or(list),
-            Ok(Some(row)) => match row.text(0) {
-                Ok(value) => list.extend(value.map(|value| (row.line, value))),
-                Err(message) => mistakes.add(row.line, message),
-            },
-            Err(FileError { line, message, .. }) => mistakes.add(line.into(), message),
-        }
-    }
+fn place_of(header: &Header, title: &str) -> Option<usize> {
+    (0..header.titles.len()).find(|place| header.is_named(*place, title))
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    const DEVICE: Column = Column { name: "device", titles: &["设备号"], is_required: true };
-    const REASON: Column = Column { name: "reason", titles: &["原因"], is_required: false };
-
-    fn read(text: &str) -> Result<Vec<String>, String> {
-        let list = read_list("l.csv", text.as_bytes().to_vec(), DEVICE, &[REASON]);
-        list.map(|list| list.into_iter().map(|(_, value)| value).collect())
-            .map_err(|error| error.to_string())
-    }
-
-    #[test]
-    fn a_list_and_a_table_give_the_same_values() {
-        for text in [
-            "d-1\nd-2\n",
-            "\u{feff}d-1\r\n\r\nd-2",
-            "device\nd-1\nd-2\n",
-            "姓名,设备号\n张三,d-1\n李四,d-2\n合计,2\n",
-        ] {
-            assert_eq!(read(text), Ok(vec!["d-1".to_owned(), "d-2".to_owned()]), "{text}");
+fn value(row: &Row<'_>, only: &[(String, String)]) -> Result<ListValue, String> {
+    for place in only.iter().filter_map(|(title, _)| place_of(row.header, title)) {
+        let (text, value) = (row.text_at(place)?, row.value_at(place)?);
+        let mut allowed = only.iter().filter(|(title, _)| row.header.is_named(place, title));
+        let is_selected = allowed.any(|(_, allowed)| match &*clean(allowed) {
+            "" => value.is_none(),
+            allowed => text.as_ref().is_some_and(|text| text.eq_ignore_ascii_case(allowed)),
+        });
+        if !is_selected {
+            return Ok(ListValue::NotSelected);
         }
-        assert_eq!(read("iPhone12,1\n"), Ok(vec!["iPhone12,1".to_owned()]));
-        assert_eq!(read("unknown\nd-1\n").map(|values| values.len()), Ok(2));
     }
-
-    #[test]
-    fn a_table_without_the_column_is_no_list_of_values() {
-        for text in
-            ["设备名称,姓名\nd-1,张三\n", "设备名称\nd-1\n", "d-1,张三\n", "name,phone\n1,2\n"]
-        {
-            let error = read(text).expect_err(text);
-            assert!(error.contains("expected a header with device"), "{text}: {error}");
-        }
-        let error = read("设备号,原因\nd-1,OVERDUE\n").expect_err("a reason would be lost");
-        assert!(error.contains("column \"原因\" would not be used"), "{error}");
-    }
+    Ok(row
+        .identifiers()?
+        .pop()
+        .map_or(ListValue::Missing, |(_, value)| ListValue::Identifier(value)))
 }

@@ -41,7 +41,8 @@ pub struct Moment {
 const SERIALS: std::ops::Range<f64> = 20_000.0..80_000.0;
 
 /// Reads an instant: RFC 3339, or a date with the year first (2026-1-5, 2026/1/5, 2026年1月5日, 20260105 or
-/// a spreadsheet's number of days), alone or with a time. `offset` holds where the text names none.
+/// a spreadsheet's number of days) or with the month's name (5-Jan-26, Jan 5, 2026), alone or with a time.
+/// `offset` holds where the text names none.
 ///
 /// # Errors
 /// [`MomentError`], also where the order of day and month cannot be known.
@@ -60,6 +61,8 @@ pub fn moment(text: &str, offset: UtcOffset) -> Result<Moment, MomentError> {
     let (year, month, day) = if let Some(digits) = compact(text) {
         rest.0 = &text[8..];
         digits
+    } else if let Some(date) = rest.named_date() {
+        date
     } else {
         let year = rest.number().ok_or_else(unknown)?;
         let between = rest.one_of(&['-', '/', '.', '年']).ok_or_else(unknown)?;
@@ -94,6 +97,40 @@ pub fn moment(text: &str, offset: UtcOffset) -> Result<Moment, MomentError> {
     let at = clock.on(date).ok_or_else(impossible)?;
     let at = instant(at, written.unwrap_or(offset)).ok_or_else(impossible)?;
     Ok(Moment { at, has_offset: written.is_some() })
+}
+
+/// Reads a month as its first instant in UTC: 2005-04, 2005/4, 2005年4月, 200504, its first day, or
+/// as a spreadsheet abbreviates it (Apr-05, April 2005).
+pub fn month(text: &str) -> Option<Time> {
+    let read = |text: &str| moment(text, UtcOffset::default()).ok().map(|moment| moment.at);
+    if Rest(text).month_name().is_some() {
+        return read(&format!("1-{text}"));
+    }
+    let numbers = text.trim_end_matches('月').replace('年', "-");
+    let mut separators = numbers.chars().filter(|letter| !letter.is_ascii_digit());
+    match (separators.next(), separators.next()) {
+        (None, _) => read(&format!("{numbers}01")),
+        (Some(separator), None) => read(&format!("{numbers}{separator}1")),
+        _ => read(text).filter(|day| day.to_string()[8..].starts_with("01T")),
+    }
+}
+
+/// Whether a text is what a database or spreadsheet stores for "no date": zero, or the first or last
+/// day of its calendar.
+pub(crate) fn is_no_date(text: &str) -> bool {
+    const DAY_MICROS: i64 = 86_400_000_000;
+    /// Up to 1905-01-01 and from 2999-01-01, in days since 1970.
+    const REAL_DAYS: std::ops::Range<i64> = -23_741..375_835;
+    const NO_DAYS: [&str; 6] =
+        ["0000", "1900-01-00", "1900/1/0", "1900年1月0日", "1/0/1900", "0001-01-01"];
+    let is_zero = text.contains('0') && text.bytes().all(|byte| b"0-/.: ".contains(&byte));
+    is_zero
+        || NO_DAYS.iter().any(|day| text.starts_with(day))
+        || text.starts_with("9999-12-31")
+        || moment(text, UtcOffset::default()).is_ok_and(|Moment { at, .. }| {
+            let day = at.micros().div_euclid(DAY_MICROS);
+            (-1..=0).contains(&day) || !REAL_DAYS.contains(&day)
+        })
 }
 
 fn instant(at: PrimitiveDateTime, UtcOffset(minutes): UtcOffset) -> Option<Time> {
@@ -177,6 +214,59 @@ impl Rest<'_> {
         Some(found)
     }
 
+    /// A month's number, from its English name or abbreviation, or from 1月.
+    fn month_name(&mut self) -> Option<u32> {
+        const NAMES: [&str; 12] = [
+            "january",
+            "february",
+            "march",
+            "april",
+            "may",
+            "june",
+            "july",
+            "august",
+            "september",
+            "october",
+            "november",
+            "december",
+        ];
+        let letters = self.0.bytes().take_while(u8::is_ascii_alphabetic).count();
+        if letters < 3 {
+            let number = self.number()?;
+            return self.one_of(&['月']).map(|_| number.value);
+        }
+        let (word, rest) = self.0.split_at(letters);
+        self.0 = rest;
+        let word = word.to_ascii_lowercase();
+        (1..).zip(NAMES).find(|(_, name)| name.starts_with(&word)).map(|(month, _)| month)
+    }
+
+    /// Year, month and day of a date whose month has a name. Nothing is consumed if it is none.
+    fn named_date(&mut self) -> Option<(u32, u32, u32)> {
+        /// As in Excel, years of two digits are from 1930 to 2029.
+        const PIVOT: u32 = 30;
+        let mut rest = Rest(self.0);
+        let gap =
+            |rest: &mut Rest<'_>| rest.0 = rest.0.trim_start_matches([' ', '-', '/', '.', ',']);
+        let before = rest.number();
+        gap(&mut rest);
+        let month = rest.month_name()?;
+        gap(&mut rest);
+        let first = before.or_else(|| rest.number())?;
+        gap(&mut rest);
+        let last = rest.number()?;
+        let date = match (first.digits, last.digits) {
+            (4, 1..=2) if before.is_some() => (first.value, month, last.value),
+            (1..=2, 4) => (last.value, month, first.value),
+            (1..=2, 2) => {
+                (last.value + if last.value < PIVOT { 2000 } else { 1900 }, month, first.value)
+            }
+            _ => return None,
+        };
+        self.0 = rest.0;
+        Some(date)
+    }
+
     /// Midnight where nothing follows the date. None: it is not understood.
     fn clock(&mut self) -> Option<ClockTime> {
         if self.one_of(&['T', 't']).is_none() {
@@ -252,75 +342,4 @@ impl fmt::Display for UtcOffset {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn read(text: &str) -> String {
-        let offset = "+08:00".parse().expect("an offset");
-        match moment(text, offset) {
-            Ok(Moment { at, has_offset }) => {
-                format!("{at}{}", if has_offset { "" } else { " local" })
-            }
-            Err(MomentError::Unknown(_)) => "unknown".to_owned(),
-            Err(MomentError::YearLast(_)) => "year last".to_owned(),
-            Err(MomentError::Impossible(_)) => "impossible".to_owned(),
-        }
-    }
-
-    #[test]
-    fn times_are_read_as_people_write_them() {
-        for (text, expected) in [
-            ("2026-01-05T09:00:00Z", "2026-01-05T09:00:00Z"),
-            ("2026-01-05T09:00:00+08:00", "2026-01-05T01:00:00Z"),
-            ("2026-01-05 09:00:00 +0800", "2026-01-05T01:00:00Z"),
-            ("2026-01-05T09:00:00.123456789Z", "2026-01-05T09:00:00.123456Z"),
-            ("2026/1/5 9:00", "2026-01-05T01:00:00Z local"),
-            ("2026-1-5", "2026-01-04T16:00:00Z local"),
-            ("2026.01.05", "2026-01-04T16:00:00Z local"),
-            ("2026年1月5日", "2026-01-04T16:00:00Z local"),
-            ("2026年 1月 5日 9:30", "2026-01-05T01:30:00Z local"),
-            ("2026/1/5 下午 1:05:06", "2026-01-05T05:05:06Z local"),
-            ("2026/1/5 12:00 am", "2026-01-04T16:00:00Z local"),
-            ("20260105", "2026-01-04T16:00:00Z local"),
-            ("20260105 09:00", "2026-01-05T01:00:00Z local"),
-            ("46027", "2026-01-04T16:00:00Z local"),
-            ("46027.375", "2026-01-05T01:00:00Z local"),
-            ("1/2/2026", "year last"),
-            ("31.12.2026 10:00", "year last"),
-            ("2026-02-30", "impossible"),
-            ("2026-13-01", "impossible"),
-            ("2026-01-05 24:00", "impossible"),
-            ("20261301", "impossible"),
-            ("2026-01/05", "unknown"),
-            ("26-1-5", "unknown"),
-            ("2026-01-05 9", "unknown"),
-            ("2026-01-05 13:00 pm", "unknown"),
-            ("2026-01-05 09:00 CST", "unknown"),
-            ("1767225600", "unknown"),
-            ("123", "unknown"),
-            ("", "unknown"),
-        ] {
-            assert_eq!(read(text), expected, "{text}");
-        }
-    }
-
-    #[test]
-    fn offsets_are_read_as_they_are_printed() {
-        for (text, printed) in
-            [("z", "+00:00"), ("+8", "+08:00"), ("-0330", "-03:30"), ("+05:45", "+05:45")]
-        {
-            let offset: UtcOffset = text.parse().expect(text);
-            assert_eq!(offset.to_string(), printed);
-        }
-        for text in ["", "8", "+", "+15", "+08:60", "+8:", "+\u{e9}a", "+123"] {
-            assert!(text.parse::<UtcOffset>().is_err(), "{text}");
-        }
-    }
-
-    proptest::proptest! {
-        #[test]
-        fn any_text_is_an_instant_or_an_error(text in "[0-9TZ:./ 年月日+-]{0,30}") {
-            let _ = moment(&text, UtcOffset::default());
-        }
-    }
-}
+mod tests;

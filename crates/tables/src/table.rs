@@ -1,310 +1,340 @@
 //! A table from a file, row by row.
 
-use std::io::Cursor;
-use std::sync::Arc;
+use std::io::{Cursor, Read, Seek};
 
-use csv::{ReaderBuilder, StringRecord};
 use interlock_engine::text::FileError;
 
-use crate::cell::{clean, damage, whole_number};
-use crate::decode::decode_table;
-use crate::header::{Column, Header, NoHeader};
+use crate::cell::is_blank;
+use crate::classify::{Outcome, Skip, classify, is_other_header};
+use crate::header::{Column, Header, Matcher};
+use crate::layout::{HiddenRows, Layout, OpenError, Options, SheetLayout};
+use crate::limits::MAX_ROWS;
 use crate::mistakes::error;
-use crate::workbook::{self, Sheet};
+use crate::open::{Opener, Part, Role, Rows, Shape};
+use crate::row::Row;
+use crate::source::{self, Content, Record};
+use crate::survey::{Summary, Survey};
 
-/// The most bytes of a file, unzipped.
-pub const MAX_BYTES: u64 = 2 << 30;
-/// How many rows with something in them may come before the header.
-const MAX_ROWS_BEFORE: usize = 30;
-/// What the cells of a CSV file may have between them, the usual first.
-const SEPARATORS: [u8; 3] = [b',', b';', b'\t'];
-/// How a row of totals begins; small letters without spaces.
-const TOTALS: [&str; 8] = ["合计", "总计", "小计", "共计", "总数", "total", "grandtotal", "sum"];
-
-/// The longest count of rows in a row of totals.
-const MAX_COUNT_DIGITS: usize = 8;
-
-/// A table whose header has been read.
+/// A table whose header has been found.
 pub struct Table<'a> {
     file: String,
-    columns: &'a [Column],
-    header: Header,
-    rows: Rows,
-    record: StringRecord,
+    matcher: Matcher<'a>,
+    layout: Layout,
+    parts: Vec<(Part, Survey)>,
+    /// The index of the part that is being read, and its current row.
+    current: usize,
+    record: Record,
+    /// The line of a different header below the current part's own.
+    other_header: Option<u64>,
+    counts: Counts,
 }
 
-/// One row.
-#[derive(Debug, Clone, Copy)]
-pub struct Row<'a> {
-    /// The line it begins on, or the sheet's row, from 1.
-    pub line: u64,
-    record: &'a StringRecord,
-    header: &'a Header,
-    columns: &'a [Column],
+/// A non-empty row, and what it is.
+#[derive(Debug, Clone)]
+pub struct Entry<'a> {
+    /// The row. Unless it is data, its cells may not be in their columns.
+    pub row: Row<'a>,
+    /// What it is.
+    pub outcome: Outcome,
 }
 
-enum Rows {
-    Text { text: Text, reader: Box<csv::Reader<Cursor<Text>>> },
-    Sheet(std::vec::IntoIter<(u64, StringRecord)>),
+#[derive(Debug, Default)]
+struct Counts {
+    data: u64,
+    skipped: u64,
+    refused: u64,
+    /// The skipped rows that are hidden.
+    hidden: u64,
 }
 
-/// Shared with the CSV reader, which tells where it is in bytes.
-#[derive(Clone)]
-struct Text(Arc<String>);
-
-impl AsRef<[u8]> for Text {
-    fn as_ref(&self) -> &[u8] {
-        self.0.as_bytes()
+impl Counts {
+    const fn all(&self) -> u64 {
+        self.data + self.skipped + self.refused
     }
 }
 
 impl<'a> Table<'a> {
-    /// Reads the header; `file` is the file's name, for messages.
+    /// Opens a file and finds its header; `file` is its name, for messages. Text is streamed, and a
+    /// workbook is held in memory.
     ///
     /// # Errors
-    /// When the file is neither CSV nor XLSX, is too large, or has no header with the required columns.
-    pub fn read(file: &str, bytes: Vec<u8>, columns: &'a [Column]) -> Result<Self, FileError> {
-        if bytes.len() as u64 > MAX_BYTES {
-            return Err(error(file, 1, "expected at most 2 GiB: split the file"));
-        }
-        if !workbook::is_workbook(&bytes) {
-            let text = decode_table(bytes).map_err(|bad| error(file, bad.line, bad.message))?;
-            return Self::of_text(file, text, columns);
-        }
-        let (header, rows) = in_workbook(file, bytes, columns)?;
-        Ok(Self { file: file.to_owned(), columns, header, rows, record: StringRecord::new() })
-    }
-
-    /// The same for a file that is text.
-    ///
-    /// # Errors
-    /// When it has no header with the required columns.
-    pub(crate) fn of_text(
+    /// When the file is in another format, is damaged or too large, or has no header with the
+    /// required columns, or when it is not clear which sheet or column is meant.
+    pub fn open(
         file: &str,
-        text: String,
+        source: impl Read + Seek + Send + 'static,
         columns: &'a [Column],
-    ) -> Result<Self, FileError> {
-        let (header, rows) = in_text(file, &Text(Arc::new(text)), columns)?;
-        Ok(Self { file: file.to_owned(), columns, header, rows, record: StringRecord::new() })
+        options: &Options,
+    ) -> Result<Self, OpenError> {
+        Self::open_as(file, source::open(file, source)?, columns, options, Shape::Table)
     }
 
-    /// The titles of the columns that are not known, with their places.
-    pub fn other_titles(&self) -> impl Iterator<Item = (usize, &str)> {
-        let titles = self.header.titles.iter().enumerate();
-        titles
-            .filter(|(place, title)| {
-                !title.is_empty() && !self.header.places.contains(&Some(*place))
-            })
-            .map(|(place, title)| (place, title.as_str()))
-    }
-
-    /// The titles of the optional columns that are there.
-    pub(crate) fn optional_titles(&self) -> impl Iterator<Item = &str> {
-        let known = self.columns.iter().zip(&self.header.places);
-        known.filter(|(column, _)| !column.is_required).filter_map(|(_, place)| {
-            place.and_then(|place| self.header.titles.get(place)).map(String::as_str)
+    pub(crate) fn open_as(
+        file: &str,
+        content: Content,
+        columns: &'a [Column],
+        options: &Options,
+        shape: Shape,
+    ) -> Result<Self, OpenError> {
+        let is_unknown = |name: &str| columns.iter().all(|column| column.name != name);
+        if let Some((title, name)) = options.titles.iter().find(|(_, name)| is_unknown(name)) {
+            let names: Vec<&str> = columns.iter().map(|column| column.name).collect();
+            let message =
+                format!("cannot read {title:?} as {name:?}: expected one of {}", names.join(", "));
+            return Err(OpenError::new(file, 1, message));
+        }
+        let opener = Opener { file, matcher: Matcher::new(columns, options), shape };
+        let (format, parts) = match content {
+            Content::Text(format, lines) => (format, vec![opener.text(lines)?]),
+            Content::Workbook(format, sheets) => (format, opener.workbook(sheets)?),
+        };
+        let (encoding, separator) = match parts.first().map(|part| &part.rows) {
+            Some(Rows::Text(lines, dialect)) => (Some(lines.encoding.name()), dialect.separator),
+            _ => (None, None),
+        };
+        let sheets = parts.iter().map(|part| sheet_layout(part, columns)).collect();
+        let surveyed = |part: Part| {
+            let survey = Survey::new(&part.header, &options.ignored);
+            (part, survey)
+        };
+        Ok(Self {
+            file: file.to_owned(),
+            matcher: opener.matcher,
+            layout: Layout { format, encoding, separator, sheets },
+            parts: parts.into_iter().map(surveyed).collect(),
+            current: 0,
+            record: Record::default(),
+            other_header: None,
+            counts: Counts::default(),
         })
     }
 
-    /// The next row. Empty rows and rows of totals are left out.
+    /// Opens a file for a command that has no options and does not show the layout, to be read with
+    /// [`Self::next_row`].
     ///
     /// # Errors
-    /// When it has more or fewer cells than the header, with which one can go on behind it.
+    /// As [`Self::open`], and when two titles name the same column.
+    pub fn read(file: &str, bytes: Vec<u8>, columns: &'a [Column]) -> Result<Self, FileError> {
+        let table = Self::open(file, Cursor::new(bytes), columns, &Options::default())?;
+        for header in table.headers() {
+            for (column, places) in columns.iter().zip(&header.places) {
+                // A column's own name leaves no doubt.
+                let rival = header.outranked.iter().find(|(_, read)| {
+                    places.contains(read) && !header.is_named(**read, column.name)
+                });
+                if let Some((other, read)) = rival {
+                    let titles = [read, other].map(|place| &header.titles[*place]);
+                    let message = format!(
+                        "expected one column {:?}, got {titles:?}: keep one of them",
+                        column.name
+                    );
+                    return Err(error(file, header.lines.1, message));
+                }
+            }
+        }
+        Ok(table)
+    }
+
+    /// How the file is read.
+    pub const fn layout(&self) -> &Layout {
+        &self.layout
+    }
+
+    /// The titles of the columns that are not read, with their places.
+    pub fn other_titles(&self) -> impl Iterator<Item = (usize, &str)> {
+        self.headers().take(1).flat_map(|header| {
+            unread_places(header).map(|place| (place, header.titles[place].as_str()))
+        })
+    }
+
+    /// The next non-empty row of any sheet.
+    ///
+    /// # Errors
+    /// When the file cannot be read on, or has too many rows. No entry follows.
+    pub fn next_entry(&mut self) -> Result<Option<Entry<'_>>, FileError> {
+        Ok(self.advance()?.map(|outcome| Entry { row: self.row(), outcome }))
+    }
+
+    /// The next row of data. Titles, totals, notes and unrelated sheets are passed over.
+    ///
+    /// # Errors
+    /// For a refused or hidden row, after which the table can be read on, and as for
+    /// [`Self::next_entry`].
     pub fn next_row(&mut self) -> Result<Option<Row<'_>>, FileError> {
         loop {
-            let Some(line) = self.rows.next(&mut self.record) else { return Ok(None) };
-            let cells = self.record.iter().filter(|cell| !clean(cell).is_empty()).count();
-            if cells == 0 || self.is_total() {
-                continue;
-            }
-            let width = self.header.titles.len();
-            let beyond = self.record.iter().skip(width).any(|cell| !clean(cell).is_empty());
-            let is_short = self.record.len() < width && matches!(self.rows, Rows::Text { .. });
-            if beyond || is_short {
-                let message =
-                    format!("expected {width} fields as in the header, got {}", self.record.len());
-                return Err(error(&self.file, line, message));
-            }
-            // The borrow checker does not see that the loop ends here.
-            let Self { record, header, columns, .. } = self;
-            return Ok(Some(Row { line, record, header, columns }));
-        }
-    }
-
-    /// Whether a row sums up the others: it says so, and lacks something that every row needs, or has a count there.
-    fn is_total(&self) -> bool {
-        let required = self.columns.iter().zip(&self.header.places).filter(|it| it.0.is_required);
-        let mut needed = required.map(|(_, place)| {
-            clean(place.and_then(|place| self.record.get(place)).unwrap_or_default())
-        });
-        let (mut lacks, mut has_count) = (false, false);
-        needed.by_ref().for_each(|cell| {
-            lacks |= cell.is_empty();
-            has_count |= cell.len() <= MAX_COUNT_DIGITS && whole_number(&cell).is_some();
-        });
-        self.record.iter().enumerate().any(|(place, cell)| {
-            let cell = clean(cell).replace(char::is_whitespace, "").to_lowercase();
-            let is_total = TOTALS.iter().any(|total| {
-                cell.strip_prefix(total).is_some_and(|rest| !rest.starts_with(char::is_alphabetic))
-            });
-            is_total && (lacks || (has_count && !self.header.places.contains(&Some(place))))
-        })
-    }
-}
-
-impl Rows {
-    /// Reads the next row; the line it begins on.
-    fn next(&mut self, record: &mut StringRecord) -> Option<u64> {
-        match self {
-            Self::Text { text, reader } => {
-                // The text is UTF-8, and rows may have any length.
-                if !reader.read_record(record).unwrap_or(false) {
-                    return None;
+            let message = match self.advance()? {
+                None => return Ok(None),
+                Some(Outcome::Data) => return Ok(Some(self.row())),
+                Some(Outcome::Refused(message)) => message,
+                Some(Outcome::Skipped(Skip::Hidden)) => {
+                    "this row is hidden or filtered out: show it, or delete it".to_owned()
                 }
-                let position = record.position()?;
-                let from = usize::try_from(position.byte()).ok()?;
-                let breaks = text
-                    .0
-                    .as_bytes()
-                    .get(from..)?
-                    .iter()
-                    .take_while(|byte| matches!(byte, b'\r' | b'\n'));
-                Some(position.line() + breaks.filter(|byte| **byte == b'\n').count() as u64)
-            }
-            Self::Sheet(rows) => {
-                let (line, row) = rows.next()?;
-                *record = row;
-                Some(line)
-            }
-        }
-    }
-}
-
-impl Row<'_> {
-    /// What a cell says, cleaned; nothing where it is empty or the column is missing.
-    ///
-    /// # Errors
-    /// When it has a line break, or a spreadsheet shows an error there.
-    pub fn text(&self, column: usize) -> Result<Option<String>, String> {
-        match self.header.places.get(column).copied().flatten() {
-            Some(place) => self.text_at(place),
-            None => Ok(None),
+                Some(Outcome::Skipped(_)) => continue,
+            };
+            return Err(error(&self.file, self.record.line, message));
         }
     }
 
-    /// The same by the column's place.
-    ///
-    /// # Errors
-    /// As [`Self::text`].
-    pub fn text_at(&self, place: usize) -> Result<Option<String>, String> {
-        let text = clean(self.record.get(place).unwrap_or_default());
-        if text.is_empty() {
-            return Ok(None);
+    /// How much has been read, and how much there is: bytes of a text, or rows of a workbook.
+    pub fn progress(&self) -> (u64, u64) {
+        let (done, mut left) = (self.counts.all(), 0);
+        for (part, _) in &self.parts {
+            match &part.rows {
+                Rows::Text(lines, _) => return lines.progress(),
+                Rows::Sheet(rows) => left += rows.len() as u64,
+            }
         }
-        let what = if text.contains(['\n', '\r']) {
-            Some("expected one line: is a quotation mark not closed?")
-        } else {
-            damage(&text)
+        (done, done + left)
+    }
+
+    /// What the rows so far have shown. It covers the file once the last entry has been read.
+    pub fn summary(&self) -> Summary {
+        let Counts { data, skipped, refused, hidden } = self.counts;
+        let mut summary = Summary { data, skipped, refused, ..Summary::default() };
+        for (count, what) in [(refused, "refused"), (hidden, "hidden or filtered out")] {
+            let rows = if count == 1 { "row is" } else { "rows are" };
+            summary.gaps.extend((count > 0).then(|| format!("{count} {rows} {what}")));
+        }
+        for (part, survey) in &self.parts {
+            if let (Role::Missed | Role::Refused, Some(name)) = (part.role, &part.name) {
+                summary
+                    .gaps
+                    .push(format!("sheet {name:?} is not read, and may hold rows of the table"));
+            }
+            for unread in survey.unread(&part.header) {
+                match summary.unread.iter_mut().find(|it| it.title == unread.title) {
+                    Some(same) => same.concern = same.concern.or(unread.concern),
+                    None => summary.unread.push(unread),
+                }
+            }
+            let rounded = survey.rounded(&part.header);
+            summary.rounded.extend(rounded.map(|(line, message)| error(&self.file, line, message)));
+        }
+        summary
+    }
+
+    /// The headers of the sheets that are read.
+    pub(crate) fn headers(&self) -> impl Iterator<Item = &Header> {
+        self.parts.iter().filter(|(part, _)| part.role == Role::Read).map(|(part, _)| &part.header)
+    }
+
+    fn row(&self) -> Row<'_> {
+        let (Part { name, header, .. }, _) = &self.parts[self.current];
+        let Record { line, cells, .. } = &self.record;
+        Row {
+            line: *line,
+            sheet: name.as_deref(),
+            record: cells,
+            header,
+            columns: self.matcher.columns,
+        }
+    }
+
+    /// Moves to the next non-empty row, and accounts for it.
+    fn advance(&mut self) -> Result<Option<Outcome>, FileError> {
+        match self.next_record() {
+            Ok(true) => {}
+            Ok(false) => return Ok(None),
+            Err(message) => {
+                self.current = self.parts.len();
+                self.counts.refused += 1;
+                return Err(error(&self.file, self.record.line, message));
+            }
+        }
+        let outcome = self.outcome();
+        match outcome {
+            Outcome::Data => {
+                self.counts.data += 1;
+                self.parts[self.current].1.add(&self.record);
+            }
+            Outcome::Skipped(skip) => {
+                self.counts.skipped += 1;
+                self.counts.hidden += u64::from(skip == Skip::Hidden);
+            }
+            Outcome::Refused(_) => self.counts.refused += 1,
+        }
+        Ok(Some(outcome))
+    }
+
+    fn next_record(&mut self) -> Result<bool, String> {
+        while let Some((part, _)) = self.parts.get_mut(self.current) {
+            let has_row = match &mut part.rows {
+                Rows::Text(lines, dialect) => lines
+                    .next_row(*dialect, &mut self.record)
+                    .map_err(|error| format!("cannot read the file: {error}"))?,
+                Rows::Sheet(rows) => rows.next().map(|record| self.record = record).is_some(),
+            };
+            if has_row && self.counts.all() == MAX_ROWS {
+                return Err(format!("expected at most {MAX_ROWS} rows: split the file"));
+            }
+            if has_row {
+                return Ok(true);
+            }
+            self.current += 1;
+            self.other_header = None;
+        }
+        Ok(false)
+    }
+
+    fn outcome(&mut self) -> Outcome {
+        let (part, _) = &self.parts[self.current];
+        let outcome = match part.role {
+            Role::Read => classify(&self.record, &part.header, &self.matcher),
+            Role::Skipped | Role::Missed => Outcome::Skipped(Skip::OtherSheet),
+            Role::Refused => Outcome::Refused(format!(
+                "sheet {:?} may hold rows of the table, but does not have its header: move them to the table's sheet, or choose the sheets to read",
+                part.name.as_deref().unwrap_or_default()
+            )),
         };
-        match what {
-            Some(what) => Err(format!("{}: {what}", self.header.titles[place])),
-            None => Ok(Some(text.into_owned())),
+        if outcome == Outcome::Data && is_other_header(&self.record, &self.matcher) {
+            self.other_header.get_or_insert(self.record.line);
+        }
+        let is_left_out =
+            self.record.is_hidden && self.matcher.options.hidden_rows == HiddenRows::Skip;
+        let (cells, width) = (&self.record.cells, part.header.titles.len());
+        let is_ragged = matches!(part.rows, Rows::Text(..))
+            && (cells.len() < width || !cells.iter().skip(width).all(is_blank));
+        match outcome {
+            Outcome::Data | Outcome::Refused(_) if is_left_out => Outcome::Skipped(Skip::Hidden),
+            Outcome::Data if self.other_header.is_some() => Outcome::Refused(format!(
+                "another table with other columns begins on line {}: move it to a file of its own",
+                self.other_header.unwrap_or_default()
+            )),
+            Outcome::Data if is_ragged => {
+                let hint = if cells.len() > width {
+                    ": put quotation marks around a cell that contains the separator"
+                } else {
+                    ""
+                };
+                Outcome::Refused(format!(
+                    "expected {width} fields as in the header, got {}{hint}",
+                    cells.len()
+                ))
+            }
+            outcome => outcome,
         }
     }
-
-    /// What a cell says that may not be empty.
-    ///
-    /// # Errors
-    /// Also when it is empty.
-    pub fn required(&self, column: usize) -> Result<String, String> {
-        let missing =
-            || format!("{}: expected a value, got an empty cell", self.columns[column].name);
-        self.text(column)?.ok_or_else(missing)
-    }
 }
 
-fn in_workbook(
-    file: &str,
-    bytes: Vec<u8>,
-    columns: &[Column],
-) -> Result<(Header, Rows), FileError> {
-    let sheets = workbook::read(bytes).map_err(|message| error(file, 1, message))?;
-    let (mut found, mut problems) = (Vec::new(), Vec::new());
-    for Sheet { name, rows } in sheets {
-        let mut rows = Rows::Sheet(rows.into_iter());
-        match find_header(&mut rows, columns) {
-            Ok(header) => found.push((name, header, rows)),
-            Err(problem) => problems.push(problem),
-        }
-    }
-    if let [(first, ..), (second, ..), ..] = &found[..] {
-        let message = format!(
-            "expected one sheet with this table, but {first:?} and {second:?} have it: save the one that counts in a file of its own"
-        );
-        return Err(error(file, 1, message));
-    }
-    match found.pop() {
-        Some((_, header, rows)) => Ok((header, rows)),
-        None => Err(most_like_a_header(problems).in_file(file)),
-    }
+/// The places that have a title and are not read.
+fn unread_places(header: &Header) -> impl Iterator<Item = usize> {
+    (0..header.titles.len()).filter(|place| {
+        !header.titles[*place].is_empty() && header.read_places().all(|it| it != *place)
+    })
 }
 
-/// The cells are separated by whatever gives a header with the most known columns.
-fn in_text(file: &str, text: &Text, columns: &[Column]) -> Result<(Header, Rows), FileError> {
-    let (mut found, mut problems) = (Vec::new(), Vec::new());
-    for separator in SEPARATORS {
-        let mut options = ReaderBuilder::new();
-        let reader = options.has_headers(false).flexible(true).delimiter(separator);
-        let reader = Box::new(reader.from_reader(Cursor::new(text.clone())));
-        let mut rows = Rows::Text { text: text.clone(), reader };
-        match find_header(&mut rows, columns) {
-            Ok(header) => found.push((header, rows)),
-            Err(problem) => problems.push(problem),
-        }
-    }
-    // Of equal ones the first: the usual separator.
-    found.sort_by_key(|(header, _)| std::cmp::Reverse(header.known()));
-    found.into_iter().next().ok_or_else(|| most_like_a_header(problems).in_file(file))
-}
-
-/// Why a table has no header: what is wrong with the row that is most like one.
-struct Problem {
-    line: u64,
-    no_header: NoHeader,
-}
-
-impl Problem {
-    fn in_file(self, file: &str) -> FileError {
-        error(file, self.line, self.no_header.message)
+fn sheet_layout(Part { name, role, header, .. }: &Part, columns: &[Column]) -> SheetLayout {
+    let mut read: Vec<(usize, &'static str)> = columns
+        .iter()
+        .zip(&header.places)
+        .flat_map(|(column, places)| places.iter().map(|place| (*place, column.name)))
+        .collect();
+    read.sort_unstable();
+    SheetLayout {
+        name: name.clone(),
+        is_read: *role == Role::Read,
+        header_line: Some(header.lines.1).filter(|line| *line > 0),
+        columns: read.into_iter().map(|(place, name)| (header.name(place), name)).collect(),
+        unread: unread_places(header).map(|place| header.name(place)).collect(),
     }
 }
-
-fn most_like_a_header(problems: Vec<Problem>) -> Problem {
-    let best = problems
-        .into_iter()
-        .reduce(|best, next| if next.no_header.known > best.no_header.known { next } else { best });
-    let nothing = NoHeader { known: 0, message: "expected a table, got nothing".to_owned() };
-    best.unwrap_or(Problem { line: 1, no_header: nothing })
-}
-
-/// Reads up to the header, below titles and empty rows.
-fn find_header(rows: &mut Rows, columns: &[Column]) -> Result<Header, Problem> {
-    let mut record = StringRecord::new();
-    let mut problems = Vec::new();
-    while problems.len() < MAX_ROWS_BEFORE
-        && let Some(line) = rows.next(&mut record)
-    {
-        match Header::of(&record, columns) {
-            Ok(header) => return Ok(header),
-            Err(no_header) => problems.push(Problem { line, no_header }),
-        }
-    }
-    if problems.is_empty() {
-        let no_header = Header::of(&StringRecord::new(), columns).err();
-        problems.extend(no_header.map(|no_header| Problem { line: 1, no_header }));
-    }
-    Err(most_like_a_header(problems))
-}
-
-#[cfg(test)]
-mod tests;

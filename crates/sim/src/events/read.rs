@@ -10,9 +10,6 @@ use interlock_tables::{
 
 use super::{FlagContent, Op};
 
-/// The most events of one file; they are all kept in memory.
-const MAX_EVENTS: usize = 20_000_000;
-
 /// One event of one issuer.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Event {
@@ -159,10 +156,6 @@ pub fn read(file: &str, bytes: Vec<u8>, reading: &Reading<'_>) -> Result<EventFi
             }
         };
         count += 1;
-        if count > MAX_EVENTS {
-            mistakes.add(row.line, format!("expected at most {MAX_EVENTS} events: split the file"));
-            break;
-        }
         match reader.event(&row) {
             Ok(at) => order.next(at),
             Err(message) => mistakes.add(row.line, message),

@@ -1,8 +1,7 @@
-//! One table in the many ways in which it is saved.
+//! `Table::read`, for commands that take only rows of data.
 
+use interlock_tables::{Column, Table};
 use rust_xlsxwriter::{ExcelDateTime, Format, Workbook, Worksheet, XlsxError};
-
-use super::*;
 
 const COLUMNS: [Column; 4] = [
     Column { name: "time", titles: &["时间", "date"], is_required: true },
@@ -61,10 +60,8 @@ fn what_would_be_read_wrongly_is_named() {
         ("time,subject\n1,a,b\n", "t.csv:2: expected 2 fields as in the header, got 3"),
         ("time,subject\n1,1.10101E+17\n", "2: subject: a spreadsheet has rounded this number"),
         ("time,subject\n1,#N/A\n", "2: subject: a spreadsheet shows an error"),
-        (
-            "time,subject\n1,\"a\n2,b\n",
-            "2: subject: expected one line: is a quotation mark not closed?",
-        ),
+        ("time,subject\n1,\"a\nb\"\n", "2: subject: expected one line"),
+        ("date,时间,subject\n", "t.csv:1: expected one column \"time\", got [\"时间\", \"date\"]"),
     ] {
         let error = rows(text).expect_err(text);
         assert!(error.starts_with(expected), "{text}: {error}");

@@ -1,0 +1,231 @@
+//! Tells data from the titles, totals and notes around it.
+//!
+//! A row is skipped only if it says that it is not data and holds nothing that data would. When in
+//! doubt it is data, which the caller then applies or refuses.
+
+use std::fmt;
+
+use crate::cell::{clean, identifier_type, is_blank, is_placeholder};
+use crate::header::{Column, Header, Matcher, is_titles};
+use crate::source::Record;
+use crate::title::Title;
+
+/// Labels of totals, in lower case without spaces.
+const TOTALS: [&str; 12] = [
+    "合计",
+    "总计",
+    "小计",
+    "共计",
+    "总数",
+    "汇总",
+    "累计",
+    "totals",
+    "total",
+    "grandtotal",
+    "subtotal",
+    "sum",
+];
+/// Words in the label of a note such as "制表人: ...".
+const NOTES: [&str; 16] = [
+    "注",
+    "说明",
+    "制表",
+    "填表",
+    "填报",
+    "审核",
+    "复核",
+    "导出",
+    "打印",
+    "来源",
+    "note",
+    "remark",
+    "source",
+    "prepared",
+    "export",
+    "generated",
+];
+
+/// What a row is.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Outcome {
+    /// A row of the table.
+    Data,
+    /// It is not meant as data.
+    Skipped(Skip),
+    /// It may be data, but cannot be read. This is the cause.
+    Refused(String),
+}
+
+/// Why a row is not data.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Skip {
+    /// A title or date above the header.
+    AboveHeader,
+    /// The header, or a repetition of it.
+    Header,
+    /// A total or subtotal.
+    Total,
+    /// A note, a signature or a ruled line.
+    Note,
+    /// A hidden or filtered row.
+    Hidden,
+    /// A row on a sheet that is not read.
+    OtherSheet,
+}
+
+impl Skip {
+    /// Its name for programs.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::AboveHeader => "above_header",
+            Self::Header => "header",
+            Self::Total => "total",
+            Self::Note => "note",
+            Self::Hidden => "hidden",
+            Self::OtherSheet => "other_sheet",
+        }
+    }
+}
+
+impl fmt::Display for Skip {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::AboveHeader => "above the header",
+            Self::Header => "the header",
+            Self::Total => "a total",
+            Self::Note => "a note",
+            Self::Hidden => "hidden or filtered out",
+            Self::OtherSheet => "on a sheet that is not read",
+        })
+    }
+}
+
+/// What a row of a sheet that is read is, by its place and content.
+pub(crate) fn classify(record: &Record, header: &Header, matcher: &Matcher<'_>) -> Outcome {
+    let (first, last) = header.lines;
+    if record.line < first {
+        let is_data = header.identifiers.iter().any(|(_, place)| {
+            identifier_type(&clean(record.cells.get(*place).unwrap_or_default())).is_some()
+        });
+        return if is_data {
+            Outcome::Refused(format!(
+                "this row holds an identifier, but is above the header on line {last}"
+            ))
+        } else {
+            Outcome::Skipped(Skip::AboveHeader)
+        };
+    }
+    if record.line <= last {
+        return Outcome::Skipped(Skip::Header);
+    }
+    if let Some(fault) = record.fault {
+        return Outcome::Refused(fault.to_owned());
+    }
+    if record.cells.iter().any(|cell| identifier_type(&clean(cell)).is_some()) {
+        return Outcome::Data;
+    }
+    let skip = if is_header(record, header, matcher) {
+        Some(Skip::Header)
+    } else {
+        total_or_note(record, header, matcher.columns)
+    };
+    skip.map_or(Outcome::Data, Outcome::Skipped)
+}
+
+/// Whether a row repeats the header, in either language, or only adds subtitles to unread columns.
+fn is_header(record: &Record, header: &Header, matcher: &Matcher<'_>) -> bool {
+    let cell = |place: usize| record.cells.get(place).unwrap_or_default();
+    if !is_titles(record) {
+        return false;
+    }
+    if header.read_places().all(|place| is_blank(cell(place))) {
+        let subtitles = record.cells.iter().filter(|cell| !is_blank(cell)).count();
+        let spans = |place| {
+            header.titles.get(place).is_some_and(String::is_empty) && !is_blank(cell(place))
+        };
+        return header.lines.1 > 0
+            && record.line == header.lines.1 + 1
+            && subtitles > 1
+            && (0..record.cells.len()).any(spans);
+    }
+    header.places.iter().enumerate().all(|(column, places)| {
+        places.iter().all(|place| {
+            let title = Title::new(cell(*place));
+            title.text == header.titles[*place]
+                || matcher.columns_named(&title).any(|it| it == column)
+        })
+    })
+}
+
+/// Whether a row of data is in fact the header of another table, whose columns are in other places.
+pub(crate) fn is_other_header(record: &Record, matcher: &Matcher<'_>) -> bool {
+    let is_title = |cell: &&str| matcher.columns_named(&Title::new(cell)).next().is_some();
+    record.cells.len() > 1 && is_titles(record) && record.cells.iter().filter(is_title).count() > 1
+}
+
+/// A total or note has its label no later than the first value that is read.
+fn total_or_note(record: &Record, header: &Header, columns: &[Column]) -> Option<Skip> {
+    let cell = |place: usize| clean(record.cells.get(place).unwrap_or_default());
+    let values = || header.read_places().filter(|place| !is_placeholder(&cell(*place)));
+    let is_rule = |cell: &str| cell.bytes().all(|byte| b"-+=| ".contains(&byte));
+    if record.cells.iter().all(is_rule) && record.cells.iter().any(|cell| cell.len() > 3) {
+        return Some(Skip::Note);
+    }
+    let end = values().min().map_or(record.cells.len(), |first| first + 1);
+    (0..end).find_map(|place| {
+        let label = cell(place).to_lowercase();
+        let mut others = values().filter(|other| *other != place);
+        if is_note(&label) {
+            return others.all(|other| is_note(&cell(other).to_lowercase())).then_some(Skip::Note);
+        }
+        // A remark may begin like a total. Then the row has what every row needs.
+        let is_remark = !total_label(&label)?.is_empty()
+            && columns.iter().zip(&header.places).any(|(column, places)| {
+                column.is_required
+                    && column.id_type().is_none()
+                    && places.iter().any(|it| *it != place && !is_placeholder(&cell(*it)))
+            });
+        (!is_remark && others.all(|other| is_amount(&cell(other)))).then_some(Skip::Total)
+    })
+}
+
+/// If a cell labels a total, what follows the label: "合计", "Total: 2", "一月小计", "共 3 条".
+fn total_label(cell: &str) -> Option<String> {
+    let text: String = cell.chars().filter(|letter| !letter.is_whitespace()).collect();
+    let text = text.trim_end_matches(':');
+    if TOTALS.iter().any(|total| text == *total || (!total.is_ascii() && text.ends_with(total)))
+        || cell.ends_with(" total")
+    {
+        return Some(String::new());
+    }
+    let is_count = |rest: &&str| rest.starts_with(|letter: char| letter.is_ascii_digit());
+    let after_total = TOTALS.iter().find_map(|total| {
+        let rest = text.strip_prefix(total)?;
+        // "total-1" and "sum2" may be identifiers.
+        let is_apart = !total.is_ascii() || cell.contains([' ', ':', '(']);
+        (is_apart && !rest.starts_with(|letter: char| letter.is_ascii_alphabetic())).then_some(rest)
+    });
+    after_total.or_else(|| text.strip_prefix('共').filter(is_count)).map(str::to_owned)
+}
+
+/// Whether a cell is a labelled note, a comment, or a database's count of rows.
+fn is_note(cell: &str) -> bool {
+    let is_label = |(label, _): (&str, &str)| {
+        label.chars().count() <= 16 && NOTES.iter().any(|word| label.contains(word))
+    };
+    let is_count = cell.starts_with(|letter: char| letter == '(' || letter.is_ascii_digit())
+        && [" row)", " rows)", " rows affected)", " rows selected."]
+            .iter()
+            .any(|end| cell.ends_with(end));
+    is_count || cell.starts_with("# ") || cell.split_once(':').is_some_and(is_label)
+}
+
+/// Whether a cell is a sum or a count, with any unit.
+fn is_amount(cell: &str) -> bool {
+    const MAX_DIGITS: usize = 10;
+    let number = cell.trim_matches(|letter: char| !letter.is_ascii() || " $%".contains(letter));
+    let number = number.strip_prefix('-').unwrap_or(number);
+    !number.is_empty()
+        && number.bytes().all(|byte| byte.is_ascii_digit() || b",.".contains(&byte))
+        && (number.len() <= MAX_DIGITS || number.contains([',', '.']))
+}

@@ -1,0 +1,251 @@
+//! The columns of identifiers: their titles, and their values.
+
+use interlock_record::{IdType, IdentifierError, has_card_check_digit, normalise};
+
+use crate::cell::plain_number;
+use crate::header::Column;
+use crate::rounded::ends_in_zeros;
+use crate::row::Row;
+
+const ID_NUMBER_TITLES: &[&str] = &[
+    "身份证号",
+    "身份证号码",
+    "公民身份号码",
+    "身份证",
+    "身份证件号码",
+    "idcard",
+    "idcardno",
+    "idcardnumber",
+    "identitycard",
+    "identitycardnumber",
+    "identitynumber",
+    "nationalid",
+    "residentid",
+    "citizenid",
+    "idno",
+    "证件号码",
+    "证件号",
+    "id",
+];
+const PHONE_TITLES: &[&str] = &[
+    "mobile",
+    "phonenumber",
+    "phoneno",
+    "mobileno",
+    "mobilenumber",
+    "mobilephone",
+    "cellphone",
+    "手机号",
+    "手机号码",
+    "手机",
+    "移动电话",
+    "联系电话",
+    "电话号码",
+    "电话",
+    "telephone",
+    "tel",
+    "cell",
+    "联系方式",
+];
+const BANK_CARD_TITLES: &[&str] = &[
+    "银行卡号",
+    "bankcardno",
+    "bankcardnumber",
+    "cardno",
+    "cardnumber",
+    "银行卡",
+    "卡号",
+    "银行账号",
+    "card",
+];
+const DEVICE_TITLES: &[&str] = &[
+    "deviceid",
+    "deviceno",
+    "devicefingerprint",
+    "设备号",
+    "设备编号",
+    "设备id",
+    "设备标识",
+    "设备指纹",
+    "imei",
+    "oaid",
+    "idfa",
+    "设备",
+];
+const PASSPORT_TITLES: &[&str] =
+    &["passportno", "passportnumber", "护照号", "护照号码", "护照编号", "护照"];
+/// Those of Hong Kong and Macao residents, and then those of Taiwan residents.
+const TRAVEL_PERMIT_TITLES: &[&str] = &[
+    "travelpermitno",
+    "travelpermitnumber",
+    "homereturnpermit",
+    "通行证",
+    "通行证号",
+    "通行证号码",
+    "港澳台通行证",
+    "回乡证",
+    "回乡证号",
+    "回乡证号码",
+    "港澳居民来往内地通行证",
+    "台胞证",
+    "台胞证号",
+    "台胞证号码",
+    "台湾居民来往大陆通行证",
+];
+const RESIDENCE_PERMIT_TITLES: &[&str] = &[
+    "residencepermitno",
+    "residencepermitnumber",
+    "permanentresidencecard",
+    "永居证",
+    "永居证号",
+    "永居证号码",
+    "永久居留证",
+    "永久居留身份证",
+    "外国人永久居留证",
+    "外国人永久居留身份证",
+];
+
+/// Titles that other columns have too. They count only on their own, and without a prefix.
+const VAGUE_TITLES: &[&str] =
+    &["id", "cell", "联系方式", "card", "卡号", "银行卡", "银行账号", "设备"];
+/// Prefixes that say that an identifier is the borrower's own.
+const OWNERS: &[&str] = &[
+    "借款人",
+    "主借人",
+    "贷款人",
+    "申请人",
+    "持卡人",
+    "客户",
+    "用户",
+    "本人",
+    "borrowers",
+    "borrower",
+    "applicant",
+    "customer",
+    "cust",
+    "client",
+    "user",
+];
+
+/// The column of one type of identifier, as a required one.
+pub const fn identifier_column(id_type: IdType) -> Column {
+    let (name, titles): (_, &[_]) = match id_type {
+        IdType::IdNumber => ("id_number", ID_NUMBER_TITLES),
+        IdType::Phone => ("phone", PHONE_TITLES),
+        IdType::BankCard => ("bank_card", BANK_CARD_TITLES),
+        IdType::Device => ("device", DEVICE_TITLES),
+        IdType::Passport => ("passport", PASSPORT_TITLES),
+        IdType::TravelPermit => ("travel_permit", TRAVEL_PERMIT_TITLES),
+        IdType::ResidencePermit => ("residence_permit", RESIDENCE_PERMIT_TITLES),
+    };
+    Column { name, titles, is_required: true }
+}
+
+/// The country that issued a passport whose number is written without it.
+pub const PASSPORT_COUNTRY_COLUMN: Column = Column {
+    name: "passport_country",
+    titles: &["护照签发国", "countrycode", "国籍代码", "nationality", "国籍", "country", "国家"],
+    is_required: false,
+};
+
+/// An optional column for each type of identifier, then [`PASSPORT_COUNTRY_COLUMN`].
+pub fn identifier_columns() -> Vec<Column> {
+    let optional = |id_type: &IdType| Column { is_required: false, ..identifier_column(*id_type) };
+    IdType::ALL.iter().map(optional).chain([PASSPORT_COUNTRY_COLUMN]).collect()
+}
+
+impl Column {
+    /// The type of identifier that it holds, if any.
+    pub(crate) fn id_type(&self) -> Option<IdType> {
+        IdType::ALL.iter().copied().find(|id_type| identifier_column(*id_type).name == self.name)
+    }
+
+    /// Whether a table may have several, because a person may have several such identifiers.
+    pub(crate) fn is_repeatable(&self) -> bool {
+        use IdType::{BankCard, Device, Phone, TravelPermit};
+        matches!(self.id_type(), Some(Phone | BankCard | Device | TravelPermit))
+    }
+}
+
+pub(crate) fn is_vague(title: &str) -> bool {
+    VAGUE_TITLES.contains(&title)
+}
+
+/// A folded title without a prefix such as "borrower" and without a number as in "phone 2".
+pub(crate) fn bare_title(title: &str) -> Option<&str> {
+    let bare = OWNERS.iter().find_map(|owner| title.strip_prefix(owner)).unwrap_or(title);
+    // "device-1" is more likely a value than a title.
+    let unnumbered = bare.strip_suffix(|letter: char| letter.is_ascii_digit());
+    let is_phone = |title: &&str| *title == "phone" || PHONE_TITLES.contains(title);
+    let bare = unnumbered.filter(is_phone).unwrap_or(bare);
+    (bare != title && !is_vague(bare)).then_some(bare)
+}
+
+impl Row<'_> {
+    /// The row's identifiers, in the order of [`IdType::ALL`]. They are not validated.
+    ///
+    /// # Errors
+    /// When one is masked, hashed or rounded, and as for [`Self::text`].
+    pub fn identifiers(&self) -> Result<Vec<(IdType, String)>, String> {
+        let mut identifiers = Vec::new();
+        for &(id_type, place) in &self.header.identifiers {
+            let Some(value) = self.value_at(place)? else { continue };
+            let value = match id_type {
+                IdType::Device => value,
+                IdType::Passport => self.with_country(plain_number(value))?,
+                _ => plain_number(value),
+            };
+            if let Some(cause) = unusable(id_type, &value) {
+                return Err(format!("{}: {cause}", self.header.name(place)));
+            }
+            // Exports write 0 where a number is missing.
+            let identifier = (id_type, value);
+            if identifier.1 != "0" && !identifiers.contains(&identifier) {
+                identifiers.push(identifier);
+            }
+        }
+        Ok(identifiers)
+    }
+
+    /// A passport with the country from its own column, if the number is written without it.
+    fn with_country(&self, number: String) -> Result<String, String> {
+        let id_type = IdType::Passport;
+        let column = self.columns.iter().position(|it| it.name == PASSPORT_COUNTRY_COLUMN.name);
+        let country = column.map_or(Ok(None), |column| self.value(column))?;
+        Ok(match (normalise(id_type, &number, id_type.since_rules()), country) {
+            (Err(IdentifierError::Country { .. }), Some(country)) => format!("{country} {number}"),
+            _ => number,
+        })
+    }
+}
+
+/// Why a value is only what is left of an identifier.
+fn unusable(id_type: IdType, value: &str) -> Option<&'static str> {
+    const MASKED: &str =
+        "this value is masked, and the whole identifier is needed: export it without masking";
+    /// MD5, SHA-1, SHA-256 or SM3, and SHA-512, in hexadecimal digits.
+    const DIGEST_LENGTHS: [usize; 4] = [32, 40, 64, 128];
+    if id_type == IdType::Device {
+        return value.contains("***").then_some(MASKED);
+    }
+    let is_hex =
+        DIGEST_LENGTHS.contains(&value.len()) && value.bytes().all(|it| it.is_ascii_hexdigit());
+    let is_base64 = value.len() >= 24 && value.ends_with('=');
+    // Shorter cards end in zeros by chance; they are judged as a column.
+    let is_long_card = id_type == IdType::BankCard && value.len() >= 18;
+    if is_hex || is_base64 {
+        Some(
+            "this value is hashed or encrypted, and the identifier itself is needed: export it as plain text",
+        )
+    } else if value.contains(['*', '●', '•', '×'])
+        || ["xxxx", "XXXX", "####"].iter().any(|it| value.contains(it))
+    {
+        Some(MASKED)
+    } else if is_long_card && ends_in_zeros(value) && !has_card_check_digit(value) {
+        Some(
+            "a spreadsheet has rounded this number after 15 digits: format the column as text, and take the numbers from their source again",
+        )
+    } else {
+        None
+    }
+}

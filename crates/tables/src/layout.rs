@@ -1,0 +1,125 @@
+//! How a file is to be read, and how it was read.
+
+use std::fmt;
+
+use interlock_engine::text::FileError;
+
+use crate::mistakes::{FileErrors, error};
+
+/// The user's choices where a file does not speak for itself.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Options {
+    /// The sheets to read. One without a header continues the one before it. If this is empty, the
+    /// one visible sheet that has the table is read.
+    pub sheets: Vec<String>,
+    /// Pairs of a title in the file and the [`Column::name`](crate::Column::name) that it is read as.
+    /// "column C" names a column by its position.
+    pub titles: Vec<(String, String)>,
+    /// Titles of columns that are not read and raise no concern.
+    pub ignored: Vec<String>,
+    /// Whether hidden rows count.
+    pub hidden_rows: HiddenRows,
+}
+
+/// What happens to the hidden and filtered rows of a workbook.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub enum HiddenRows {
+    /// They are skipped, and the file counts as not completely read.
+    #[default]
+    Skip,
+    /// They are read like other rows.
+    Read,
+}
+
+/// How a file was read.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Layout {
+    /// The file's format, by its content.
+    pub format: Format,
+    /// The encoding of a text file.
+    pub encoding: Option<&'static str>,
+    /// The separator of a text file.
+    pub separator: Option<char>,
+    /// Every non-empty sheet. A text file has one.
+    pub sheets: Vec<SheetLayout>,
+}
+
+/// A format that can be read.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Format {
+    /// Text with separators, gzipped or not.
+    Csv,
+    /// A workbook of Excel 2007 or later.
+    Xlsx,
+    /// A workbook of Excel 97 to 2003.
+    Xls,
+    /// A zip archive with one CSV file.
+    ZippedCsv,
+}
+
+impl fmt::Display for Format {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Csv => "CSV",
+            Self::Xlsx => "XLSX",
+            Self::Xls => "XLS",
+            Self::ZippedCsv => "zipped CSV",
+        })
+    }
+}
+
+/// How a sheet was read.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct SheetLayout {
+    /// Its name; a text file has none.
+    pub name: Option<String>,
+    /// Whether its rows are read as data.
+    pub is_read: bool,
+    /// The last line of its header, if it is read and has one of its own.
+    pub header_line: Option<u64>,
+    /// Pairs of a title in the file and the name of the column that it is read as.
+    pub columns: Vec<(String, &'static str)>,
+    /// The other titles, including ignored ones.
+    pub unread: Vec<String>,
+}
+
+/// Why a file cannot be read as the table that was asked for.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("{error}")]
+pub struct OpenError {
+    /// The file, the line and the cause.
+    pub error: FileError,
+    /// Which of the [`Options`] could help. Only the caller knows how its user sets them.
+    pub remedy: Option<Remedy>,
+}
+
+/// A choice that would let a file be read.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Remedy {
+    /// [`Options::sheets`].
+    ChooseSheet,
+    /// [`Options::titles`] or [`Options::ignored`].
+    MapColumn,
+}
+
+impl OpenError {
+    pub(crate) fn new(file: &str, line: u64, message: impl Into<String>) -> Self {
+        Self { error: error(file, line, message), remedy: None }
+    }
+
+    pub(crate) fn with(self, remedy: Remedy) -> Self {
+        Self { remedy: Some(remedy), ..self }
+    }
+}
+
+impl From<OpenError> for FileError {
+    fn from(error: OpenError) -> Self {
+        error.error
+    }
+}
+
+impl From<OpenError> for FileErrors {
+    fn from(error: OpenError) -> Self {
+        error.error.into()
+    }
+}

@@ -1,0 +1,111 @@
+//! The cells of one row.
+
+use csv::StringRecord;
+use interlock_record::find_identifier;
+
+use crate::cell::{clean, damage, is_placeholder};
+use crate::header::{Column, Header};
+use crate::limits::MAX_CELL_BYTES;
+use crate::moment::{Moment, UtcOffset, is_no_date, moment};
+
+/// One row. A `column` is an index into the columns that the table was opened with.
+#[derive(Debug, Clone, Copy)]
+pub struct Row<'a> {
+    /// The line it begins on, or the sheet's row, from 1.
+    pub line: u64,
+    /// Its sheet; a text file has none.
+    pub sheet: Option<&'a str>,
+    pub(crate) record: &'a StringRecord,
+    pub(crate) header: &'a Header,
+    pub(crate) columns: &'a [Column],
+}
+
+impl<'a> Row<'a> {
+    /// What a cell says, cleaned; nothing where it is empty or the column is missing.
+    ///
+    /// # Errors
+    /// When it is too long, has a line break, or was damaged by a spreadsheet.
+    pub fn text(&self, column: usize) -> Result<Option<String>, String> {
+        self.header.place(column).map_or(Ok(None), |place| self.text_at(place))
+    }
+
+    /// The same by the column's place.
+    ///
+    /// # Errors
+    /// As [`Self::text`].
+    pub fn text_at(&self, place: usize) -> Result<Option<String>, String> {
+        let text = clean(self.record.get(place).unwrap_or_default());
+        let refused = |cause: &str| Err(format!("{}: {cause}", self.header.name(place)));
+        if text.len() > MAX_CELL_BYTES {
+            return refused(&format!(
+                "expected at most {MAX_CELL_BYTES} bytes, got {}",
+                text.len()
+            ));
+        }
+        if text.contains(['\n', '\r']) {
+            return refused("expected one line: is a quotation mark not closed?");
+        }
+        damage(&text).map_or_else(|| Ok((!text.is_empty()).then(|| text.to_string())), refused)
+    }
+
+    /// As [`Self::text`], but a placeholder such as `NULL`, `\N`, `-` or 无 is nothing.
+    ///
+    /// # Errors
+    /// As [`Self::text`].
+    pub fn value(&self, column: usize) -> Result<Option<String>, String> {
+        self.header.place(column).map_or(Ok(None), |place| self.value_at(place))
+    }
+
+    pub(crate) fn value_at(&self, place: usize) -> Result<Option<String>, String> {
+        Ok(self.text_at(place)?.filter(|text| !is_placeholder(text)))
+    }
+
+    /// What a cell says that may not be empty.
+    ///
+    /// # Errors
+    /// Also when it is empty.
+    pub fn required(&self, column: usize) -> Result<String, String> {
+        let missing =
+            || format!("{}: expected a value, got an empty cell", self.columns[column].name);
+        self.text(column)?.ok_or_else(missing)
+    }
+
+    /// The instant in a cell. A placeholder is nothing, and so is what databases store for "no date",
+    /// such as 0000-00-00, 1900-01-01, 1970-01-01 and 9999-12-31.
+    ///
+    /// # Errors
+    /// When it is no date, and as for [`Self::text`].
+    pub fn moment(&self, column: usize, offset: UtcOffset) -> Result<Option<Moment>, String> {
+        let Some(text) = self.value(column)?.filter(|text| !is_no_date(text)) else {
+            return Ok(None);
+        };
+        let name = self.columns[column].name;
+        // The usual message repeats the value.
+        moment(&text, offset).map(Some).map_err(|error| match find_identifier(&text) {
+            Some(_) => {
+                format!("{name}: expected a date, got an identifier: are the columns shifted?")
+            }
+            None => format!("{name}: {error}"),
+        })
+    }
+
+    /// Whether the table has this column.
+    pub fn has(&self, column: usize) -> bool {
+        self.header.place(column).is_some()
+    }
+
+    /// A column's title in the file.
+    pub fn title(&self, column: usize) -> Option<&'a str> {
+        self.header.titles.get(self.header.place(column)?).map(String::as_str)
+    }
+
+    /// All cells as they are in the file.
+    pub fn cells(&self) -> impl Iterator<Item = &'a str> + use<'a> {
+        self.record.iter()
+    }
+
+    /// The titles of [`Self::cells`]; none on a sheet that is not read.
+    pub fn titles(&self) -> &'a [String] {
+        &self.header.titles
+    }
+}

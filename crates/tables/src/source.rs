@@ -1,0 +1,221 @@
+//! Tells a file's format from its content, and unpacks it.
+
+use std::io::{self, Cursor, Read, Seek};
+
+use csv::StringRecord;
+use flate2::read::MultiGzDecoder;
+use zip::ZipArchive;
+
+use crate::decode::{BadText, Rewind, detect};
+use crate::layout::{Format, OpenError};
+use crate::limits::{MAX_BYTES, MAX_UNPACKED_BYTES};
+use crate::text::Lines;
+use crate::workbook::{self, Sheet};
+
+const GZIP_MAGIC: &[u8] = b"\x1f\x8b";
+const ZIP_MAGIC: &[u8] = b"PK\x03\x04";
+/// An XLS file begins with this, and so does an XLSX file with a password.
+const COMPOUND_MAGIC: &[u8] = b"\xd0\xcf\x11\xe0";
+/// Formats that are not read, by their first bytes.
+const OTHER_MAGICS: [(&[u8], &str); 7] = [
+    (b"%PDF-", "a PDF file"),
+    (b"Rar!\x1a", "a RAR archive"),
+    (b"7z\xbc\xaf", "a 7z archive"),
+    (b"PAR1\x15", "a Parquet file"),
+    (b"SQLite format 3", "an SQLite database"),
+    (b"\x89PNG", "a picture"),
+    (b"\xff\xd8\xff", "a picture"),
+];
+/// Formats that are zip archives and are not read, by a file in them.
+const OTHER_ARCHIVES: [(&str, &str); 4] = [
+    ("xl/workbook.bin", "an XLSB workbook"),
+    ("META-INF/manifest.xml", "an OpenDocument (ODS) file"),
+    ("word/document.xml", "a Word document"),
+    ("Index/Document.iwa", "a Numbers file"),
+];
+
+/// A non-empty row of a file.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Record {
+    /// The line it begins on, or its row in the sheet, from 1.
+    pub line: u64,
+    pub cells: StringRecord,
+    pub is_hidden: bool,
+    /// Why its cells could not be told apart.
+    pub fault: Option<&'static str>,
+}
+
+/// What a file holds.
+pub(crate) enum Content {
+    Text(Format, Box<Lines>),
+    Workbook(Format, Vec<Sheet>),
+}
+
+trait Source: Read + Seek + Send {}
+
+impl<T: Read + Seek + Send> Source for T {}
+
+/// A source that can be read several times, decompressed if it is gzipped.
+struct Input {
+    source: Box<dyn Source>,
+    is_gzip: bool,
+}
+
+impl Rewind for Input {
+    fn restart(&mut self) -> io::Result<Box<dyn Read + '_>> {
+        self.source.rewind()?;
+        let source = &mut self.source;
+        Ok(if self.is_gzip { Box::new(MultiGzDecoder::new(source)) } else { Box::new(source) })
+    }
+}
+
+impl Input {
+    fn into_stream(self) -> io::Result<Box<dyn Read + Send>> {
+        let Self { mut source, is_gzip } = self;
+        source.rewind()?;
+        Ok(if is_gzip { Box::new(MultiGzDecoder::new(source)) } else { Box::new(source) })
+    }
+
+    fn first(&mut self, bytes: u64) -> io::Result<Vec<u8>> {
+        let mut first = Vec::new();
+        self.restart()?.take(bytes).read_to_end(&mut first)?;
+        Ok(first)
+    }
+}
+
+/// Why a file cannot be opened.
+enum Unreadable {
+    Io(io::Error),
+    Text(BadText),
+    Other(String),
+}
+
+impl From<io::Error> for Unreadable {
+    fn from(error: io::Error) -> Self {
+        Self::Io(error)
+    }
+}
+
+impl From<zip::result::ZipError> for Unreadable {
+    fn from(error: zip::result::ZipError) -> Self {
+        Self::Other(format!("this XLSX or zip file is damaged, incomplete or encrypted: {error}"))
+    }
+}
+
+/// Opens a file; `file` is its name, for messages.
+///
+/// # Errors
+/// When it is in another format, damaged or too large.
+pub(crate) fn open(
+    file: &str,
+    source: impl Read + Seek + Send + 'static,
+) -> Result<Content, OpenError> {
+    content(Box::new(source), Format::Csv).map_err(|unreadable| match unreadable {
+        Unreadable::Io(error) => OpenError::new(file, 1, format!("cannot read the file: {error}")),
+        Unreadable::Text(bad) => OpenError::new(file, bad.line, bad.message),
+        Unreadable::Other(message) => OpenError::new(file, 1, message),
+    })
+}
+
+/// `as_text` is the format if the source is text, and so tells whether it came out of an archive.
+fn content(mut source: Box<dyn Source>, as_text: Format) -> Result<Content, Unreadable> {
+    const MAGIC_BYTES: u64 = 16;
+    let too_large = || Unreadable::Other("expected at most 2 GiB: split the file".to_owned());
+    if source.seek(io::SeekFrom::End(0))? > MAX_BYTES {
+        return Err(too_large());
+    }
+    let mut input = Input { source, is_gzip: false };
+    input.is_gzip = input.first(MAGIC_BYTES)?.starts_with(GZIP_MAGIC);
+    let magic = input.first(MAGIC_BYTES)?;
+    if let Some((_, name)) = OTHER_MAGICS.iter().find(|(other, _)| magic.starts_with(other)) {
+        return Err(other_format(name));
+    }
+    if magic.starts_with(ZIP_MAGIC) || magic.starts_with(COMPOUND_MAGIC) {
+        let bytes = input.first(MAX_UNPACKED_BYTES + 1)?;
+        check_unpacked(bytes.len() as u64)?;
+        if magic.starts_with(ZIP_MAGIC) {
+            return archive(&bytes, as_text);
+        }
+        let sheets = workbook::read_xls(&bytes).map_err(Unreadable::Other)?;
+        return Ok(Content::Workbook(Format::Xls, sheets));
+    }
+    let size = io::copy(&mut input.restart()?.take(MAX_BYTES + 1), &mut io::sink())?;
+    if size > MAX_BYTES {
+        return Err(too_large());
+    }
+    let encoding = detect(&mut input)?.map_err(Unreadable::Text)?;
+    let mut lines = Lines::new(input.into_stream()?, encoding, size);
+    match markup(&lines.beginning()?) {
+        Some(name) => Err(other_format(name)),
+        None => Ok(Content::Text(as_text, Box::new(lines))),
+    }
+}
+
+/// An XLSX workbook, or the one file of a zip archive.
+fn archive(bytes: &[u8], as_text: Format) -> Result<Content, Unreadable> {
+    let mut zip = ZipArchive::new(Cursor::new(bytes))?;
+    if let Some((_, name)) = OTHER_ARCHIVES.iter().find(|it| zip.index_for_name(it.0).is_some()) {
+        return Err(other_format(name));
+    }
+    let declared = zip.decompressed_size().unwrap_or_default();
+    check_unpacked(u64::try_from(declared).unwrap_or(u64::MAX))?;
+    // The declared sizes may be wrong, so the content is measured before anything is held.
+    let (mut size, mut files, mut is_workbook) = (0, Vec::new(), false);
+    for index in 0..zip.len() {
+        let entry = zip.by_index(index)?;
+        let name = entry.name()?.into_owned();
+        is_workbook |= name.eq_ignore_ascii_case("[Content_Types].xml");
+        if !entry.is_dir() && !name.starts_with("__MACOSX/") && !name.ends_with(".DS_Store") {
+            files.push(index);
+        }
+        size += io::copy(&mut entry.take(MAX_UNPACKED_BYTES + 1 - size), &mut io::sink())?;
+        check_unpacked(size)?;
+    }
+    if is_workbook {
+        let sheets = workbook::read_xlsx(bytes).map_err(Unreadable::Other)?;
+        return Ok(Content::Workbook(Format::Xlsx, sheets));
+    }
+    match files[..] {
+        [index] if as_text != Format::ZippedCsv => {
+            let mut inner = Vec::new();
+            zip.by_index(index)?.read_to_end(&mut inner)?;
+            content(Box::new(Cursor::new(inner)), Format::ZippedCsv)
+        }
+        _ => Err(Unreadable::Other(
+            "expected one table, got a zip archive that holds something else or several files: unpack it"
+                .to_owned(),
+        )),
+    }
+}
+
+fn check_unpacked(size: u64) -> Result<(), Unreadable> {
+    if size > MAX_UNPACKED_BYTES {
+        let message = "expected at most 1 GiB after unpacking: save the table as CSV, or split it";
+        return Err(Unreadable::Other(message.to_owned()));
+    }
+    Ok(())
+}
+
+/// The name of a text format that is not a table, from the beginning of the text.
+fn markup(beginning: &str) -> Option<&'static str> {
+    let text = beginning.trim_start().to_lowercase();
+    let has = |marks: &[&str]| marks.iter().any(|mark| text.contains(mark));
+    let compact: String = text.chars().filter(|letter| !letter.is_whitespace()).take(3).collect();
+    if text.starts_with('<') && has(&["<html", "<table", "<!doctype", "<meta", "<style", "<div"]) {
+        Some("an HTML page")
+    } else if text.starts_with("mime-version:") {
+        Some("an HTML page (MHTML)")
+    } else if text.starts_with('<') && has(&["<?xml", "</"]) {
+        Some("an XML file")
+    } else if ["{\"", "[{\"", "[\""].iter().any(|start| compact.starts_with(start)) {
+        Some("JSON")
+    } else {
+        None
+    }
+}
+
+fn other_format(name: &str) -> Unreadable {
+    Unreadable::Other(format!(
+        "expected CSV, XLSX or XLS, got {name}: save or export the table as XLSX or CSV"
+    ))
+}

@@ -1,0 +1,220 @@
+//! Accounts for columns: what the unread ones seem to hold, and whether the read ones were rounded.
+
+use std::fmt;
+
+use interlock_engine::text::FileError;
+use interlock_record::IdType;
+
+use crate::cell::{clean, identifier_type, is_placeholder};
+use crate::header::Header;
+use crate::moment::{UtcOffset, is_no_date, moment};
+use crate::rounded::RoundedNumbers;
+use crate::source::Record;
+use crate::title;
+
+/// How many values of a column are checked for identifiers and dates.
+const SAMPLE: u64 = 1_000;
+/// The longest value that is taken for a status, in bytes.
+const MAX_STATUS_BYTES: usize = 60;
+/// Values that say that a loan is over, or that there never was one.
+const ENDED: [&str; 22] = [
+    "结清",
+    "还清",
+    "已还",
+    "已还款",
+    "核销",
+    "销户",
+    "已关闭",
+    "已完结",
+    "已取消",
+    "已撤销",
+    "已作废",
+    "已拒绝",
+    "repaid",
+    "settled",
+    "closed",
+    "paid",
+    "paid off",
+    "paid_off",
+    "fully paid",
+    "written off",
+    "cancelled",
+    "rejected",
+];
+/// The same as part of a short remark.
+const ENDED_PHRASES: [&str; 8] =
+    ["已结清", "已还清", "已经还清", "提前结清", "正常结清", "逾期结清", "已核销", "已销户"];
+
+/// What reading a file has shown.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Summary {
+    /// The number of data rows.
+    pub data: u64,
+    /// The number of skipped rows, including headers.
+    pub skipped: u64,
+    /// The number of rows that the reader refused.
+    pub refused: u64,
+    /// Why the file was not read completely, a phrase each.
+    pub gaps: Vec<String>,
+    /// The columns that were neither read nor ignored.
+    pub unread: Vec<Unread>,
+    /// Columns whose numbers a spreadsheet has rounded. No row of such a file can be trusted.
+    pub rounded: Vec<FileError>,
+}
+
+impl Summary {
+    /// Whether every row that may be data was read as data.
+    pub fn is_complete(&self) -> bool {
+        self.gaps.is_empty()
+    }
+
+    /// The unread columns that could change what a row means.
+    pub fn concerns(&self) -> impl Iterator<Item = (&Unread, Concern)> {
+        self.unread.iter().filter_map(|unread| Some((unread, unread.concern?)))
+    }
+}
+
+/// A column that was not read.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Unread {
+    /// Its title, or a name like "column C".
+    pub title: String,
+    /// The column that was read instead, if this one's title is known too.
+    pub outranked_by: Option<String>,
+    /// What it seems to hold, by its title or its values. An empty column holds nothing.
+    pub concern: Option<Concern>,
+}
+
+/// What an unread column seems to hold.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Concern {
+    /// Whether a loan is still running.
+    Status,
+    /// When a loan was repaid.
+    RepaymentDate,
+    /// Identifiers of people.
+    Identifier(IdType),
+}
+
+impl fmt::Display for Concern {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Status => "a status",
+            Self::RepaymentDate => "a repayment date",
+            Self::Identifier(IdType::IdNumber) => "identity numbers",
+            Self::Identifier(IdType::Phone) => "phone numbers",
+            Self::Identifier(IdType::BankCard) => "bank card numbers",
+            Self::Identifier(IdType::Device) => "device identifiers",
+            Self::Identifier(IdType::Passport) => "passport numbers",
+            Self::Identifier(IdType::TravelPermit) => "travel permit numbers",
+            Self::Identifier(IdType::ResidencePermit) => "residence permit numbers",
+        })
+    }
+}
+
+/// Observes the data rows of one sheet.
+#[derive(Debug, Default)]
+pub(crate) struct Survey {
+    read: Vec<(usize, RoundedNumbers)>,
+    unread: Vec<(usize, Values)>,
+}
+
+/// What the cells of an unread column have been.
+#[derive(Debug, Default)]
+struct Values {
+    has_empty: bool,
+    has_ended: bool,
+    /// These counts are of the first values only.
+    sampled: u64,
+    dates: u64,
+    identifiers: u64,
+    id_type: Option<IdType>,
+}
+
+impl Survey {
+    pub(crate) fn new(header: &Header, ignored: &[String]) -> Self {
+        let (read, unread): (Vec<usize>, _) =
+            (0..header.titles.len()).partition(|place| header.read_places().any(|it| it == *place));
+        let unread = unread
+            .into_iter()
+            .filter(|place| !ignored.iter().any(|it| header.is_named(*place, it)));
+        Self {
+            read: read.into_iter().map(|place| (place, RoundedNumbers::default())).collect(),
+            unread: unread.map(|place| (place, Values::default())).collect(),
+        }
+    }
+
+    pub(crate) fn add(&mut self, record: &Record) {
+        let cell = |place: usize| record.cells.get(place).unwrap_or_default();
+        for (place, numbers) in &mut self.read {
+            numbers.count(record.line, &clean(cell(*place)));
+        }
+        for (place, values) in &mut self.unread {
+            values.add(cell(*place));
+        }
+    }
+
+    /// The unread columns that have a title or a value.
+    pub(crate) fn unread<'a>(&'a self, header: &'a Header) -> impl Iterator<Item = Unread> + 'a {
+        let shown = self
+            .unread
+            .iter()
+            .filter(|(place, it)| it.sampled > 0 || !header.titles[*place].is_empty());
+        shown.map(|(place, values)| Unread {
+            title: header.name(*place),
+            outranked_by: header.outranked.get(place).map(|read| header.name(*read)),
+            concern: values.concern(&header.titles[*place]),
+        })
+    }
+
+    /// The first line and the message for each rounded column.
+    pub(crate) fn rounded<'a>(
+        &'a self,
+        header: &'a Header,
+    ) -> impl Iterator<Item = (u64, String)> + 'a {
+        self.read.iter().filter_map(|(place, numbers)| {
+            let (line, message) = numbers.found()?;
+            Some((line, format!("{}: {message}", header.name(*place))))
+        })
+    }
+}
+
+impl Values {
+    fn add(&mut self, cell: &str) {
+        let is_sampled = self.sampled < SAMPLE;
+        let text = clean(cell);
+        let may_be_date = is_sampled && self.dates == self.sampled;
+        if is_placeholder(&text) || (may_be_date && is_no_date(&text)) {
+            self.has_empty = true;
+            return;
+        }
+        self.has_ended |= text.len() <= MAX_STATUS_BYTES
+            && (ENDED.iter().any(|word| text.eq_ignore_ascii_case(word))
+                || (!text.is_ascii() && ENDED_PHRASES.iter().any(|phrase| text.contains(phrase))));
+        if is_sampled {
+            self.sampled += 1;
+            // Here such a number is more likely an amount than a spreadsheet's number of days.
+            let is_amount = text.parse::<f64>().is_ok_and(|number| number < 1e5);
+            self.dates += u64::from(!is_amount && moment(&text, UtcOffset::default()).is_ok());
+            let id_type = identifier_type(&text);
+            self.identifiers += u64::from(id_type.is_some());
+            self.id_type = self.id_type.or(id_type);
+        }
+    }
+
+    fn concern(&self, title: &str) -> Option<Concern> {
+        if self.sampled == 0 {
+            return None;
+        }
+        // Other numbers pass for identifiers now and then.
+        let identifiers = self.id_type.filter(|_| self.identifiers * 3 >= self.sampled);
+        // Only the loans that have ended have a date.
+        let is_end =
+            self.dates == self.sampled && self.has_empty && !title::names_other_date(title);
+        identifiers
+            .map(Concern::Identifier)
+            .or_else(|| title::concern(title))
+            .or(self.has_ended.then_some(Concern::Status))
+            .or(is_end.then_some(Concern::RepaymentDate))
+    }
+}

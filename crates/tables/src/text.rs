@@ -1,0 +1,261 @@
+//! Splits a text file into rows as it is streamed.
+//!
+//! A CSV library would let an unclosed quotation mark swallow the rows below it. Here a cell continues
+//! on the next line only if it closes properly and what it encloses is not rows of the table.
+
+use std::collections::VecDeque;
+use std::io::{self, Read};
+
+use encoding_rs::Encoding;
+
+use crate::cell::is_blank;
+use crate::decode::{Chunks, Decoded};
+use crate::limits::{MAX_HEAD_ROWS, MAX_ROW_BYTES};
+use crate::source::Record;
+
+/// The most lines of one row.
+const MAX_LINES_PER_ROW: usize = 1_000;
+
+const UNCLOSED: &str =
+    "a quotation mark opens a cell and is not closed on this line: close it or remove it";
+const TOO_LONG: &str = "expected a line of at most 1 MiB";
+
+/// The lines of a text, with look-ahead.
+pub(crate) struct Lines {
+    chunks: Chunks<Box<dyn Read + Send>>,
+    pub encoding: &'static Encoding,
+    size: u64,
+    /// Decoded text; what precedes `start` has been split into lines.
+    text: String,
+    start: usize,
+    is_at_end: bool,
+    /// Lines that have been split off and not consumed. An overlong one is cut just beyond the limit.
+    ahead: VecDeque<String>,
+    consumed: u64,
+}
+
+/// How lines are split into cells.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Dialect {
+    /// None in a list of one value per line.
+    pub separator: Option<char>,
+    /// The line of the header and its number of cells, once they are known.
+    pub header: Option<(u64, usize)>,
+}
+
+impl Lines {
+    pub(crate) fn new(
+        reader: Box<dyn Read + Send>,
+        encoding: &'static Encoding,
+        size: u64,
+    ) -> Self {
+        Self {
+            chunks: Chunks::new(reader, encoding),
+            encoding,
+            size,
+            text: String::new(),
+            start: 0,
+            is_at_end: false,
+            ahead: VecDeque::new(),
+            consumed: 0,
+        }
+    }
+
+    /// The bytes read so far, and all bytes.
+    pub(crate) fn progress(&self) -> (u64, u64) {
+        (self.chunks.position, self.size)
+    }
+
+    /// The first lines, without consuming them.
+    pub(crate) fn beginning(&mut self) -> io::Result<String> {
+        self.load(MAX_HEAD_ROWS)?;
+        Ok(self.ahead.iter().flat_map(|line| line.chars().take(1_000).chain(['\n'])).collect())
+    }
+
+    /// The first rows, without consuming them.
+    pub(crate) fn head(&mut self, separator: Option<char>) -> io::Result<Vec<Record>> {
+        let dialect = Dialect { separator, header: None };
+        let (mut head, mut at) = (Vec::new(), 0);
+        while head.len() < MAX_HEAD_ROWS && at < MAX_LINES_PER_ROW && self.load(at)? {
+            let mut record = Record::default();
+            at += self.split_row(at, dialect, &mut record)?;
+            if !record.cells.iter().all(is_blank) || record.fault.is_some() {
+                head.push(record);
+            }
+        }
+        Ok(head)
+    }
+
+    /// Reads the next non-empty row, and returns whether there is one.
+    pub(crate) fn next_row(&mut self, dialect: Dialect, record: &mut Record) -> io::Result<bool> {
+        while self.load(0)? {
+            let count = self.split_row(0, dialect, record)?;
+            self.ahead.drain(..count);
+            self.consumed += count as u64;
+            if !record.cells.iter().all(is_blank) || record.fault.is_some() {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    /// Splits the row that begins at a loaded line, and returns its number of lines.
+    fn split_row(&mut self, at: usize, dialect: Dialect, record: &mut Record) -> io::Result<usize> {
+        record.line = self.consumed + at as u64 + 1;
+        record.fault = None;
+        record.cells.clear();
+        let mut splitter = Splitter::new(dialect.separator);
+        splitter.feed(&self.ahead[at], record);
+        if self.ahead[at].len() > MAX_ROW_BYTES {
+            record.fault = Some(TOO_LONG);
+        } else if !splitter.is_open {
+            return Ok(1);
+        } else if let Some(count) = self.continue_row(at, dialect, splitter, record)? {
+            return Ok(count);
+        } else {
+            record.fault = Some(UNCLOSED);
+        }
+        record.cells.clear();
+        let cells = self.ahead[at].split(|letter| Some(letter) == dialect.separator);
+        record.cells.extend(cells);
+        Ok(1)
+    }
+
+    /// Continues a row whose first line ends inside quotation marks. Returns its number of lines if
+    /// they are one row.
+    fn continue_row(
+        &mut self,
+        at: usize,
+        dialect: Dialect,
+        mut splitter: Splitter,
+        record: &mut Record,
+    ) -> io::Result<Option<usize>> {
+        let Some(separator) = dialect.separator else { return Ok(None) };
+        let (mut count, mut bytes) = (1, 0);
+        while splitter.is_open {
+            if count == MAX_LINES_PER_ROW || !self.load(at + count)? {
+                return Ok(None);
+            }
+            let line = &self.ahead[at + count];
+            bytes += line.len();
+            splitter.feed(line, record);
+            if splitter.has_stray_quote || bytes > MAX_ROW_BYTES {
+                return Ok(None);
+            }
+            count += 1;
+        }
+        let Some((_, width)) = dialect.header.filter(|(line, _)| *line < record.line) else {
+            return Ok(Some(count));
+        };
+        // Two stray marks in one column enclose the rows between them, and leave a well-formed row.
+        let is_row = |text: &str| text.matches(separator).count() + 1 >= width;
+        let encloses_row = record.cells.iter().any(|cell| cell.contains('\n') && is_row(cell));
+        let rows = self.ahead.range(at..at + count).filter(|line| is_row(line)).count();
+        let is_swallowed = encloses_row && rows > 1;
+        Ok((!is_swallowed && record.cells.len() >= width).then_some(count))
+    }
+
+    /// Loads lines up to this index, and returns whether the text has that many.
+    fn load(&mut self, index: usize) -> io::Result<bool> {
+        while self.ahead.len() <= index {
+            match self.read_line()? {
+                Some(line) => self.ahead.push_back(line),
+                None => return Ok(false),
+            }
+        }
+        Ok(true)
+    }
+
+    fn read_line(&mut self) -> io::Result<Option<String>> {
+        let mut line = String::new();
+        loop {
+            let rest = &self.text[self.start..];
+            let end = rest.bytes().position(|byte| byte == b'\n' || byte == b'\r');
+            let length = end.unwrap_or(rest.len());
+            if line.len() <= MAX_ROW_BYTES {
+                line.push_str(&rest[..length]);
+            }
+            self.start += length;
+            // A carriage return at the end of a piece may be followed by a line feed in the next.
+            let rest = &rest[length..];
+            if end.is_some() && (rest != "\r" || self.is_at_end) {
+                self.start += if rest.starts_with("\r\n") { 2 } else { 1 };
+                return Ok(Some(line));
+            }
+            if self.is_at_end {
+                // DOS programs end a file with Ctrl-Z.
+                return Ok((!line.is_empty() && line != "\u{1a}").then_some(line));
+            }
+            self.text.drain(..self.start);
+            self.start = 0;
+            let state = self.chunks.append_to(&mut self.text)?;
+            self.is_at_end = state != Decoded::More;
+            if state == Decoded::Invalid || (self.is_at_end && self.chunks.position != self.size) {
+                return Err(io::Error::other("it changed while it was being read"));
+            }
+        }
+    }
+}
+
+/// Splits the lines of one row into cells.
+struct Splitter {
+    separator: Option<char>,
+    /// The quoted cell so far.
+    cell: String,
+    /// Whether the last line ended inside quotation marks.
+    is_open: bool,
+    /// Whether a cell from an earlier line was closed in the middle of a text.
+    has_stray_quote: bool,
+}
+
+impl Splitter {
+    const fn new(separator: Option<char>) -> Self {
+        Self { separator, cell: String::new(), is_open: false, has_stray_quote: false }
+    }
+
+    fn feed(&mut self, mut line: &str, record: &mut Record) {
+        let mut is_continued = self.is_open;
+        if is_continued {
+            self.cell.push('\n');
+        }
+        loop {
+            if !self.is_open
+                && let Some(quoted) = line.trim_start_matches(' ').strip_prefix('"')
+            {
+                (self.is_open, line) = (true, quoted);
+            }
+            let is_quoted = self.is_open;
+            if is_quoted {
+                let Some(rest) = self.close(line) else { return };
+                line = rest;
+            }
+            let split = self.separator.and_then(|separator| line.split_once(separator));
+            let text = split.map_or(line, |(text, _)| text);
+            if is_quoted {
+                self.has_stray_quote |= is_continued && !text.trim().is_empty();
+                self.cell.push_str(text);
+                record.cells.push_field(&self.cell);
+                self.cell.clear();
+            } else {
+                record.cells.push_field(text);
+            }
+            let Some((_, rest)) = split else { return };
+            (line, is_continued) = (rest, false);
+        }
+    }
+
+    /// Adds quoted text to the cell, and returns what follows the closing mark.
+    fn close<'a>(&mut self, mut line: &'a str) -> Option<&'a str> {
+        while let Some((text, rest)) = line.split_once('"') {
+            self.cell.push_str(text);
+            let Some(rest) = rest.strip_prefix('"') else {
+                self.is_open = false;
+                return Some(rest);
+            };
+            self.cell.push('"');
+            line = rest;
+        }
+        self.cell.push_str(line);
+        None
+    }
+}

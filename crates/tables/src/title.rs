@@ -1,0 +1,213 @@
+//! What the title of a column says.
+
+use interlock_record::IdType;
+
+use crate::cell::clean;
+use crate::survey::Concern;
+
+/// Longer titles are cut.
+const MAX_TITLE_CHARS: usize = 100;
+
+/// Words for somebody other than the borrower.
+const OTHER_PEOPLE: &[&str] = &[
+    "担保",
+    "保证",
+    "联系人",
+    "紧急",
+    "配偶",
+    "共同",
+    "共借",
+    "经办",
+    "经理",
+    "推荐",
+    "亲属",
+    "家属",
+    "单位",
+    "公司",
+    "guarant",
+    "contact",
+    "emergency",
+    "spouse",
+    "coborrower",
+    "cosigner",
+    "agent",
+    "employer",
+    "referr",
+];
+/// Words for something that has not happened yet.
+const PLANNED: &[&str] = &[
+    "应还", "应结", "计划", "预计", "约定", "到期", "下次", "下期", "每月", "due", "next", "plan",
+    "schedul", "expect", "maturity",
+];
+/// Words for the end of a loan.
+const ENDED: &[&str] = &[
+    "结清", "还清", "还款", "已还", "实还", "清偿", "清贷", "核销", "销户", "注销", "结案", "终止",
+    "结束", "关闭", "repa", "settle", "payoff", "paid", "clos", "cleared", "terminat", "writeoff",
+];
+const DATE: &[&str] = &["日", "时间", "date", "time"];
+const STATUS: &[&str] =
+    &["状态", "五级分类", "还款情况", "结清情况", "是否逾期", "status", "loanstate"];
+/// Words for a quantity or a property, so not the thing itself.
+const PROPERTIES: &[&str] = &[
+    "金额",
+    "本金",
+    "利息",
+    "余额",
+    "期数",
+    "次数",
+    "天数",
+    "方式",
+    "类型",
+    "型号",
+    "品牌",
+    "地址",
+    "有效",
+    "归属",
+    "系统",
+    "婚姻",
+    "就业",
+    "居住",
+    "amount",
+    "amt",
+    "balance",
+    "principal",
+    "interest",
+    "method",
+    "type",
+    "model",
+    "brand",
+    "address",
+    "expir",
+    "marital",
+    "employment",
+];
+/// Words for dates that are often empty and do not end a loan.
+const OTHER_DATES: &[&str] = &[
+    "生", "申请", "放款", "逾期", "更新", "修改", "创建", "注册", "登录", "审", "催", "birth",
+    "appl", "updat", "modif", "creat", "regist", "login", "approv",
+];
+const IDENTIFIERS: [(IdType, &[&str]); 7] = [
+    (IdType::ResidencePermit, &["永居证", "永久居留", "residencepermit"]),
+    (
+        IdType::IdNumber,
+        &["身份证", "身份号", "证件号", "idcard", "idnumber", "nationalid", "certno", "sfzh"],
+    ),
+    (IdType::Phone, &["手机", "电话", "phone", "mobile"]),
+    (IdType::BankCard, &["卡号", "银行卡", "bankcard", "cardno", "cardnumber"]),
+    (
+        IdType::Device,
+        &["设备号", "设备id", "设备指纹", "设备标识", "deviceid", "imei", "oaid", "idfa"],
+    ),
+    (IdType::Passport, &["护照", "passport"]),
+    (IdType::TravelPermit, &["通行证", "回乡证", "台胞证", "travelpermit"]),
+];
+
+/// A title, and the plainer titles that it may stand for.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Title {
+    /// As it is shown.
+    pub text: String,
+    /// Folded: the whole title first, then the title without its notes.
+    pub readings: Vec<String>,
+}
+
+impl Title {
+    /// A title with any stars, bracketed notes, or a translation after a slash or a line break.
+    pub(crate) fn new(cell: &str) -> Self {
+        let text: String = clean(cell).chars().take(MAX_TITLE_CHARS).collect();
+        let (mut base, mut note, mut depth, mut is_past_base) =
+            (String::new(), String::new(), 0_u32, false);
+        for letter in text.chars() {
+            depth += u32::from("([【<".contains(letter));
+            is_past_base |= depth == 0 && (letter == '\n' || (letter == '/' && !text.is_ascii()));
+            if depth > 0 || is_past_base { &mut note } else { &mut base }.push(letter);
+            depth = depth.saturating_sub(u32::from(")]】>".contains(letter)));
+        }
+        let (base, note) = (folded(&base), folded(&note));
+        let mut readings = vec![folded(&text)];
+        // A value such as "imei(861)" is not a title with a note.
+        let is_code = text.bytes().all(|byte| byte.is_ascii_graphic())
+            && note.contains(|it: char| it.is_ascii_digit());
+        if !note.is_empty() && !is_code {
+            readings.push(format!("{note}{base}"));
+            readings.extend((!changes_meaning(&note, &base)).then_some(base));
+        }
+        Self { text: text.split_whitespace().collect::<Vec<_>>().join(" "), readings }
+    }
+
+    /// This title below another in a header of two rows.
+    pub(crate) fn below(&self, group: &Self) -> Self {
+        let mut readings = vec![format!("{}{}", group.whole(), self.whole())];
+        if !changes_meaning(group.whole(), self.whole()) {
+            readings.extend(self.readings.iter().cloned());
+        }
+        Self { text: format!("{} {}", group.text, self.text), readings }
+    }
+
+    /// The whole title, folded.
+    pub(crate) fn whole(&self) -> &str {
+        self.readings.first().map_or("", String::as_str)
+    }
+
+    /// Whether it is about somebody other than the borrower.
+    pub(crate) fn is_about_others(&self) -> bool {
+        has(self.whole(), OTHER_PEOPLE)
+    }
+}
+
+/// A title in lower case, without spaces and punctuation.
+pub(crate) fn folded(title: &str) -> String {
+    clean(title)
+        .chars()
+        .filter(|letter| letter.is_alphanumeric())
+        .flat_map(char::to_lowercase)
+        .collect()
+}
+
+/// What a column that is not read seems to hold, by its title.
+pub(crate) fn concern(title: &str) -> Option<Concern> {
+    let title = folded(title);
+    if has(&title, PROPERTIES) {
+        return None;
+    }
+    if has(&title, STATUS) {
+        return Some(Concern::Status);
+    }
+    if has(&title, ENDED) && !has(&title, PLANNED) {
+        if is_date(&title) {
+            return Some(Concern::RepaymentDate);
+        }
+        let is_yes_or_no =
+            has(&title, &["是否", "标志", "标识", "标记", "flag"]) || title.starts_with("is");
+        let is_bare =
+            ["结清", "已结清", "还清", "已还清", "repaid", "settled", "closed", "paid", "paidoff"];
+        if is_yes_or_no || is_bare.contains(&title.as_str()) {
+            return Some(Concern::Status);
+        }
+    }
+    let found = IDENTIFIERS.iter().find(|(_, words)| has(&title, words));
+    found.map(|(id_type, _)| Concern::Identifier(*id_type))
+}
+
+/// Whether the dates under a title are known not to be those of repayments.
+pub(crate) fn names_other_date(title: &str) -> bool {
+    let title = folded(title);
+    has(&title, OTHER_DATES) || has(&title, PLANNED) || has(&title, PROPERTIES)
+}
+
+/// Whether a note makes another column of a title: "phone (spouse)", "date (repaid)".
+fn changes_meaning(note: &str, base: &str) -> bool {
+    let is_added = |words| has(note, words) && !has(base, words);
+    is_added(OTHER_PEOPLE) || (is_date(base) && (is_added(PLANNED) || is_added(ENDED)))
+}
+
+fn is_date(title: &str) -> bool {
+    has(title, DATE)
+        || ["edat", "idat", "edon", "idon", "dt"].iter().any(|end| title.ends_with(end))
+}
+
+fn has(title: &str, words: &[&str]) -> bool {
+    // "overdue" is not "due".
+    let title = title.replace("overdue", "逾期");
+    words.iter().any(|word| title.contains(word))
+}

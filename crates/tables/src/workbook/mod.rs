@@ -1,0 +1,93 @@
+//! Workbooks as people see them: the cells of each sheet as text.
+//!
+//! Calamine reads the values. It does not report hidden rows, uncalculated formulas or the number
+//! formats of XLS files, so `xlsx` and `xls` read those from the file themselves.
+
+mod display;
+mod xls;
+mod xlsx;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use calamine::Dimensions;
+
+pub(crate) use self::xls::read as read_xls;
+pub(crate) use self::xlsx::read as read_xlsx;
+use crate::cell::{column_letters, is_blank};
+use crate::limits::{MAX_COLUMNS, MAX_UNPACKED_BYTES, MAX_WORKBOOK_CELLS};
+use crate::source::Record;
+
+/// A worksheet.
+pub(crate) struct Sheet {
+    pub name: String,
+    pub is_hidden: bool,
+    /// The rows that are not empty.
+    pub rows: Vec<Record>,
+    /// The line and name of the first cell beyond the last column that is read.
+    pub stray: Option<(u64, String)>,
+}
+
+/// A row and a column, from 0.
+type Position = (u32, u32);
+
+/// Collects the cells of a workbook, one sheet after the other.
+#[derive(Default)]
+struct Grid {
+    rows: BTreeMap<u32, Vec<String>>,
+    stray: Option<(u64, String)>,
+    /// The cells of all sheets so far.
+    cells: usize,
+    /// Shared strings and merged cells repeat text, so a small file can hold a great deal.
+    bytes: u64,
+}
+
+impl Grid {
+    fn set(&mut self, (row, column): Position, text: String) -> Result<(), String> {
+        if is_blank(&text) {
+            return Ok(());
+        }
+        let (line, column) = (u64::from(row) + 1, column as usize);
+        if column >= MAX_COLUMNS {
+            self.stray.get_or_insert_with(|| (line, format!("{}{line}", column_letters(column))));
+            return Ok(());
+        }
+        let cells = self.rows.entry(row).or_default();
+        self.cells += (column + 1).saturating_sub(cells.len());
+        self.bytes += text.len() as u64;
+        if self.cells > MAX_WORKBOOK_CELLS || self.bytes > MAX_UNPACKED_BYTES {
+            return Err(format!(
+                "expected a workbook of at most {MAX_WORKBOOK_CELLS} cells and 1 GiB of text: save the table as CSV, or split it"
+            ));
+        }
+        cells.resize(cells.len().max(column + 1), String::new());
+        cells[column] = text;
+        Ok(())
+    }
+
+    /// Gives each non-empty row of a merged range the value that it shows.
+    fn merge(
+        &mut self,
+        Dimensions { start: (top, column), end: (bottom, _) }: Dimensions,
+    ) -> Result<(), String> {
+        let first = self.rows.get(&top).and_then(|cells| cells.get(column as usize));
+        let Some(text) = first.filter(|_| top < bottom).cloned() else { return Ok(()) };
+        let below: Vec<u32> = self.rows.range(top + 1..=bottom).map(|(row, _)| *row).collect();
+        below.into_iter().try_for_each(|row| self.set((row, column), text.clone()))
+    }
+
+    /// Ends the current sheet.
+    fn take_sheet(&mut self, sheet: &calamine::Sheet, hidden_rows: &BTreeSet<u32>) -> Sheet {
+        let rows = std::mem::take(&mut self.rows).into_iter().map(|(row, cells)| Record {
+            line: u64::from(row) + 1,
+            cells: cells.into(),
+            is_hidden: hidden_rows.contains(&row),
+            fault: None,
+        });
+        Sheet {
+            name: sheet.name.clone(),
+            is_hidden: sheet.visible != calamine::SheetVisible::Visible,
+            rows: rows.collect(),
+            stray: self.stray.take(),
+        }
+    }
+}

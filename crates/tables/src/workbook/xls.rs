@@ -1,0 +1,206 @@
+//! XLS workbooks. Records are named as in Microsoft's specification, MS-XLS.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::error::Error;
+use std::io::{Cursor, Read as _};
+
+use calamine::{Reader as _, SheetType, Xls};
+
+use super::{Grid, Position, Sheet, display};
+use crate::cell::NOT_CALCULATED;
+
+type Fallible<T> = Result<T, Box<dyn Error>>;
+
+const FORMULA: u16 = 0x0006;
+const EOF: u16 = 0x000a;
+const FILE_PASS: u16 = 0x002f;
+const BOUND_SHEET: u16 = 0x0085;
+const MUL_RK: u16 = 0x00bd;
+const R_STRING: u16 = 0x00d6;
+const XF: u16 = 0x00e0;
+const LABEL_SST: u16 = 0x00fd;
+const RECALC_ID: u16 = 0x01c1;
+const DIMENSIONS: u16 = 0x0200;
+const NUMBER: u16 = 0x0203;
+const LABEL: u16 = 0x0204;
+const BOOL_ERR: u16 = 0x0205;
+const ROW: u16 = 0x0208;
+const RK: u16 = 0x027e;
+const FORMAT: u16 = 0x041e;
+const BOF: u16 = 0x0809;
+
+/// The version in the BOF record of Excel 97 to 2003.
+const BIFF8: u16 = 0x0600;
+const COLUMNS: u16 = 256;
+
+const DAMAGED: &str = "it is damaged";
+const ENCRYPTED: &str = "it has a password: save it without one";
+
+/// Reads all worksheets.
+///
+/// # Errors
+/// When the workbook is damaged, encrypted, too old or too large.
+pub(crate) fn read(bytes: &[u8]) -> Result<Vec<Sheet>, String> {
+    // Calamine indexes into records without checking their lengths.
+    let sheets = std::panic::catch_unwind(|| sheets(bytes)).unwrap_or_else(|_| Err(DAMAGED.into()));
+    sheets.map_err(|error| format!("cannot read this XLS or encrypted workbook: {error}"))
+}
+
+fn sheets(bytes: &[u8]) -> Fallible<Vec<Sheet>> {
+    let stream = stream(bytes)?;
+    let globals = Globals::read(&stream)?;
+    let views = globals.offsets.iter().map(|offset| View::read(stream.get(*offset..)?));
+    let views: Vec<View> = views.collect::<Option<_>>().ok_or(DAMAGED)?;
+    let mut workbook = Xls::new(Cursor::new(bytes))?;
+    let (mut grid, mut sheets) = (Grid::default(), Vec::new());
+    for (sheet, view) in workbook.sheets_metadata().to_vec().into_iter().zip(views) {
+        if sheet.typ != SheetType::WorkSheet {
+            continue;
+        }
+        let range = workbook.worksheet_range(&sheet.name)?;
+        let (top, left) = range.start().unwrap_or_default();
+        for (row, column, value) in range.used_cells() {
+            let position = (top + u32::try_from(row)?, left + u32::try_from(column)?);
+            let format = view.styles.get(&position).and_then(|style| globals.format(*style));
+            grid.set(position, display::text(value.clone(), format))?;
+        }
+        for position in view.empty_formulas.into_iter().filter(|_| !globals.is_calculated) {
+            grid.set(position, NOT_CALCULATED.to_owned())?;
+        }
+        for merged in workbook.merge_cells_by_sheet_name(&sheet.name)? {
+            grid.merge(merged)?;
+        }
+        sheets.push(grid.take_sheet(&sheet, &view.hidden_rows));
+    }
+    Ok(sheets)
+}
+
+/// The workbook's records, out of the compound file.
+fn stream(bytes: &[u8]) -> Fallible<Vec<u8>> {
+    let mut file = cfb::CompoundFile::open(Cursor::new(bytes))?;
+    if file.exists("EncryptedPackage") {
+        return Err(ENCRYPTED.into());
+    }
+    if !file.exists("Workbook") {
+        return Err("it is not from Excel 97 or later: save it as XLSX".into());
+    }
+    let mut stream = Vec::new();
+    file.open_stream("Workbook")?.take(bytes.len() as u64).read_to_end(&mut stream)?;
+    Ok(stream)
+}
+
+/// The settings of the whole workbook.
+#[derive(Default)]
+struct Globals {
+    /// Where each sheet begins in the stream.
+    offsets: Vec<usize>,
+    /// The id of each style's number format.
+    styles: Vec<u16>,
+    formats: BTreeMap<u16, String>,
+    /// Whether a spreadsheet saved it. Libraries that cannot calculate give formulas an empty value.
+    is_calculated: bool,
+}
+
+impl Globals {
+    fn read(stream: &[u8]) -> Result<Self, &'static str> {
+        let mut globals = Self::default();
+        for (kind, data) in records(stream).ok_or(DAMAGED)? {
+            let word = |at| word(data, at).ok_or(DAMAGED);
+            match kind {
+                BOF if word(0)? != BIFF8 => {
+                    return Err("it is older than Excel 97: save it as XLSX");
+                }
+                FILE_PASS => return Err(ENCRYPTED),
+                BOUND_SHEET => {
+                    globals.offsets.push(usize::from(word(2)?) << 16 | usize::from(word(0)?));
+                }
+                XF => globals.styles.push(word(2)?),
+                FORMAT => globals.formats.extend(Some(word(0)?).zip(format_code(data))),
+                RECALC_ID => globals.is_calculated = true,
+                _ => {}
+            }
+        }
+        Ok(globals)
+    }
+
+    fn format(&self, style: u16) -> Option<&str> {
+        self.formats.get(self.styles.get(usize::from(style))?).map(String::as_str)
+    }
+}
+
+/// The text of a Format record, in Latin-1 or UTF-16.
+fn format_code(data: &[u8]) -> Option<String> {
+    let (is_wide, text) = (data.get(4)? & 1 == 1, data.get(5..)?);
+    Some(if is_wide {
+        encoding_rs::UTF_16LE.decode_without_bom_handling(text).0.into_owned()
+    } else {
+        text.iter().copied().map(char::from).collect()
+    })
+}
+
+/// What a sheet shows besides its values.
+#[derive(Default)]
+struct View {
+    hidden_rows: BTreeSet<u32>,
+    /// The style of each number.
+    styles: BTreeMap<Position, u16>,
+    /// Formulas whose value is the empty text.
+    empty_formulas: Vec<Position>,
+}
+
+impl View {
+    /// Gives nothing if the sheet is damaged. Calamine allocates for whatever size a sheet claims,
+    /// so that is checked here.
+    fn read(stream: &[u8]) -> Option<Self> {
+        const HIDDEN: u16 = 0x20;
+        const EMPTY_TEXT: u16 = 3;
+        let mut view = Self::default();
+        for (kind, data) in records(stream)? {
+            let word = |at| word(data, at);
+            let position = || Some((word(0)?.into(), word(2).filter(|it| *it < COLUMNS)?.into()));
+            match kind {
+                DIMENSIONS if word(6)? > 1 || word(10)? > COLUMNS + 1 => return None,
+                ROW if word(12)? & HIDDEN != 0 => _ = view.hidden_rows.insert(word(0)?.into()),
+                NUMBER | RK | FORMULA => {
+                    view.styles.insert(position()?, word(4)?);
+                    if kind == FORMULA && word(12)? == u16::MAX && word(6)? & 0xff == EMPTY_TEXT {
+                        view.empty_formulas.push(position()?);
+                    }
+                }
+                MUL_RK => {
+                    let (row, first): Position = position()?;
+                    for (column, cell) in (first..).zip(data[4..].chunks_exact(6)) {
+                        view.styles.insert((row, column), self::word(cell, 0)?);
+                    }
+                }
+                LABEL | LABEL_SST | R_STRING | BOOL_ERR => _ = position()?,
+                _ => {}
+            }
+        }
+        Some(view)
+    }
+}
+
+/// The type and data of each record up to the end of a sheet, without those of its charts.
+fn records(mut stream: &[u8]) -> Option<Vec<(u16, &[u8])>> {
+    let (mut records, mut depth) = (Vec::new(), 0_u32);
+    loop {
+        let (kind, length) = (word(stream, 0)?, word(stream, 2)?);
+        let (data, rest) = stream[4..].split_at_checked(length.into())?;
+        stream = rest;
+        depth += u32::from(kind == BOF);
+        if depth == 1 {
+            records.push((kind, data));
+        }
+        if kind == EOF {
+            depth = depth.checked_sub(1)?;
+            if depth == 0 {
+                return Some(records);
+            }
+        }
+    }
+}
+
+fn word(data: &[u8], at: usize) -> Option<u16> {
+    data.get(at..)?.first_chunk().copied().map(u16::from_le_bytes)
+}

@@ -6,9 +6,9 @@ use interlock_client::Borrower;
 use interlock_client::view::SubjectView;
 use interlock_wire::v1;
 
-use super::SubjectArgs;
 use super::connect::warn_once;
 use super::subjects::EXPECTED;
+use super::{Named, SubjectArgs};
 use crate::exit::{Failure, say};
 
 /// The person that a command is about.
@@ -59,11 +59,14 @@ impl BorrowerArgs {
     /// [`Failure`] when stdin cannot be read, or nobody is named.
     pub(crate) fn applicant(&self) -> anyhow::Result<(v1::Applicant, Vec<String>)> {
         let named = if self.customer.is_some() { Vec::new() } else { self.subjects.some()? };
-        let (identifiers, labels) = named.into_iter().map(|it| (it.subject, it.label)).unzip();
-        Ok((
-            v1::Applicant { identifiers, customer: self.customer.clone().unwrap_or_default() },
-            labels,
-        ))
+        Ok(self.applicant_of(&named))
+    }
+
+    /// The same for identifiers that have been read.
+    pub(crate) fn applicant_of(&self, named: &[Named]) -> (v1::Applicant, Vec<String>) {
+        let (identifiers, labels) =
+            named.iter().map(|it| (it.subject.clone(), it.label.clone())).unzip();
+        (v1::Applicant { identifiers, customer: self.customer.clone().unwrap_or_default() }, labels)
     }
 }
 

@@ -2,14 +2,13 @@
 
 mod act;
 mod borrower;
-mod columns;
 mod connect;
+mod list;
 mod own_flag;
 mod person;
 mod purpose;
 mod readiness;
 mod refusal;
-mod refused_cell;
 mod subjects;
 mod usual;
 mod write;
@@ -22,15 +21,14 @@ use interlock_record::Span;
 
 pub(crate) use act::{ActArgs, ActFields};
 pub(crate) use borrower::{BorrowerArgs, label, report_problems, warn_of_gap};
-pub(crate) use columns::{PASSPORT_COUNTRY_COLUMN, identifier_columns, row_identifiers};
 pub(crate) use connect::{connect, next_message};
+pub(crate) use list::{ListArgs, Origin};
 pub(crate) use own_flag::own_flag;
 pub(crate) use person::{OptionalPersonArgs, PersonArgs};
 pub(crate) use purpose::PurposeArgs;
 pub(crate) use readiness::ReadinessArgs;
 pub(crate) use refusal::{with_advice, write_failure};
-pub(crate) use refused_cell::refused_cell;
-pub(crate) use subjects::{Named, SubjectArgs};
+pub(crate) use subjects::{Named, SubjectArgs, Subjects};
 pub(crate) use usual::{ask_by_default, is_found_unnamed};
 pub(crate) use write::{OverQuota, WriteArgs, id_bytes, show_written};
 

@@ -1,19 +1,13 @@
 //! Borrowers on the command line: by raw identifier, which only this member's own node sees, or by
 //! tag.
 
-use std::path::Path;
-
 use clap::Args;
 use interlock_client::{MAX_SUBJECTS, identifier};
-use interlock_engine::text::FileError;
 use interlock_record::{IdType, NEWEST_RULES, SubjectTag, normalise};
-use interlock_sim::events::FLAG_COLUMNS;
-use interlock_tables::{Column, List, RoundedNumbers, plain_number, read_list};
 use interlock_wire::v1::{self, subject::By};
 
-use super::columns::identifier_column;
+use super::list::{ListArgs, ListUse, Origin};
 use crate::exit::Failure;
-use crate::file::read_bytes;
 
 /// Where a value is this, the values are read from stdin, one a line.
 const STDIN: &str = "-";
@@ -22,7 +16,7 @@ const STDIN: &str = "-";
 #[derive(Debug, Clone, Args)]
 pub(crate) struct SubjectArgs {
     /// A resident identity number (18 digits, or the old 15); - reads stdin, either one number per
-    /// line or a table (CSV or XLSX), which keeps them out of the shell history and the process
+    /// line or a table (CSV or Excel), which keeps them out of the shell history and the process
     /// list.
     #[arg(long, value_name = "NUMBER", allow_hyphen_values = true, help_heading = "Subject")]
     id_number: Vec<String>,
@@ -62,8 +56,18 @@ pub(crate) struct Named {
     pub subject: v1::Subject,
     /// What kind of identifier it is, unless it is a tag.
     pub id_type: Option<IdType>,
-    /// Which of the arguments it is: "phone 2".
+    /// Which of the arguments it is: "phone 2", or "phone on line 3" in a list with gaps.
     pub label: String,
+    /// Where it is on stdin, if it comes from there.
+    pub origin: Option<Origin>,
+}
+
+/// The subjects of a command.
+#[derive(Debug, Default)]
+pub(crate) struct Subjects {
+    pub named: Vec<Named>,
+    /// Whether rows on stdin were refused; they have been reported.
+    pub has_refused: bool,
 }
 
 impl SubjectArgs {
@@ -72,25 +76,28 @@ impl SubjectArgs {
     /// # Errors
     /// [`Failure`] when there are too many, or when stdin does not give them.
     pub(crate) fn any(&self) -> anyhow::Result<Vec<Named>> {
-        self.read(&[])
+        Ok(self.read(ListUse::Other)?.named)
     }
 
     /// The subjects of flags, at least one. A table that says what its flags are would be half read, and is refused.
     ///
     /// # Errors
     /// [`Failure`] as for [`Self::some`].
-    pub(crate) fn flagged(&self) -> anyhow::Result<Vec<Named>> {
-        const CASE: Column = Column {
-            name: "case_ref",
-            titles: &["case", "案件编号", "案件号", "案号"],
-            is_required: false,
-        };
-        let unused: Vec<Column> = FLAG_COLUMNS.into_iter().chain([CASE]).collect();
-        some(self.read(&unused)?)
+    pub(crate) fn flagged(&self, list: &ListArgs) -> anyhow::Result<Vec<Named>> {
+        some(self.read(ListUse::Flags(list))?.named)
     }
 
-    fn read(&self, unused: &[Column]) -> anyhow::Result<Vec<Named>> {
-        let mut named = Vec::new();
+    /// The subjects of a look-up, at least one.
+    ///
+    /// # Errors
+    /// [`Failure`] as for [`Self::some`].
+    pub(crate) fn looked_up(&self, list: &ListArgs) -> anyhow::Result<Subjects> {
+        let Subjects { named, has_refused } = self.read(ListUse::Lookup(list))?;
+        Ok(Subjects { named: some(named)?, has_refused })
+    }
+
+    fn read(&self, list: ListUse<'_>) -> anyhow::Result<Subjects> {
+        let (mut named, mut has_refused) = (Vec::new(), false);
         let mut stdin_read = false;
         for (name, id_type, values) in [
             ("id-number", IdType::IdNumber, &self.id_number),
@@ -101,23 +108,50 @@ impl SubjectArgs {
             ("travel-permit", IdType::TravelPermit, &self.travel_permit),
             ("residence-permit", IdType::ResidencePermit, &self.residence_permit),
         ] {
-            let values = expand(id_type, values, unused, &mut stdin_read)?;
-            named.extend((1u32..).zip(values).map(|(number, value)| Named {
-                subject: identifier(id_type, value),
-                id_type: Some(id_type),
-                label: format!("{name} {number}"),
-            }));
+            let mut number = 0_u32;
+            let mut add = |value, origin: Option<Origin>, place: Option<String>| {
+                number += 1;
+                let label = format!("{name} {}", place.unwrap_or_else(|| number.to_string()));
+                named.push(Named {
+                    subject: identifier(id_type, value),
+                    id_type: Some(id_type),
+                    label,
+                    origin,
+                });
+            };
+            for value in values {
+                if value != STDIN {
+                    add(value.clone(), None, None);
+                    continue;
+                }
+                if std::mem::replace(&mut stdin_read, true) {
+                    return Err(
+                        Failure::usage("expected - once: stdin can be read only once").into()
+                    );
+                }
+                let listed = list.read(id_type)?;
+                has_refused = listed.has_refused;
+                for (origin, value) in listed.values {
+                    let place = listed.has_gaps.then(|| format!("on {origin}"));
+                    add(value, Some(origin), place);
+                }
+            }
+        }
+        if !stdin_read && list.args().is_some_and(ListArgs::is_given) {
+            let message = "expected - as an identifier: the options for tables apply to stdin";
+            return Err(Failure::usage(message).into());
         }
         named.extend((1u32..).zip(&self.tag).map(|(number, tag)| Named {
             subject: v1::Subject { by: Some(By::Tag(tag.as_bytes().to_vec())) },
             id_type: None,
             label: format!("tag {number}"),
+            origin: None,
         }));
         if named.len() > MAX_SUBJECTS {
             let message = format!("expected at most {MAX_SUBJECTS} subjects, got {}", named.len());
             return Err(Failure::usage(message).into());
         }
-        Ok(named)
+        Ok(Subjects { named, has_refused })
     }
 
     /// The subjects, at least one.
@@ -174,54 +208,6 @@ fn some(named: Vec<Named>) -> anyhow::Result<Vec<Named>> {
 }
 
 pub(super) const EXPECTED: &str = "expected a subject: --id-number, --phone, --bank-card, --device, --passport, --travel-permit, --residence-permit or --tag";
-
-/// The values, with those of stdin in place of `-`.
-fn expand(
-    id_type: IdType,
-    values: &[String],
-    unused: &[Column],
-    stdin_read: &mut bool,
-) -> anyhow::Result<Vec<String>> {
-    let mut expanded = Vec::new();
-    for value in values {
-        if value != STDIN {
-            expanded.push(value.clone());
-            continue;
-        }
-        if std::mem::replace(stdin_read, true) {
-            return Err(Failure::usage("expected - once: stdin can be read only once").into());
-        }
-        let list =
-            read_list("stdin", read_bytes(Path::new(STDIN))?, identifier_column(id_type), unused)?;
-        if list.is_empty() {
-            let message = format!("expected a {id_type} in stdin, got none");
-            return Err(Failure::usage(message).into());
-        }
-        if id_type == IdType::IdNumber {
-            refuse_rounded(&list)?;
-        }
-        let is_number = id_type != IdType::Device;
-        let plain = |value| if is_number { plain_number(value) } else { value };
-        expanded.extend(list.into_iter().map(|(_, value)| plain(value)));
-    }
-    Ok(expanded)
-}
-
-/// # Errors
-/// When a spreadsheet has rounded identity numbers.
-fn refuse_rounded(list: &List) -> Result<(), FileError> {
-    let mut numbers = RoundedNumbers::default();
-    for (line, number) in list {
-        numbers.count(*line, number);
-    }
-    match numbers.found() {
-        Some((line, message)) => {
-            let line = u32::try_from(line).unwrap_or(u32::MAX);
-            Err(FileError { file: "stdin".to_owned(), line, message })
-        }
-        None => Ok(()),
-    }
-}
 
 #[cfg(test)]
 mod tests {

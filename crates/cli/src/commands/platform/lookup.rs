@@ -3,17 +3,23 @@
 use std::fmt;
 
 use clap::Args;
-use interlock_client::view::{ApplicantView, FreshnessView, Hint, SubjectView, Term};
+use interlock_client::view::{ApplicantView, Attributes, FreshnessView, Hint, SubjectView, Term};
 use interlock_record::Measure;
 use interlock_wire::v1;
 use serde::Serialize;
 
-use crate::client::{BorrowerArgs, NodeArgs, PurposeArgs, ReadinessArgs, label, report_problems};
+use crate::client::{
+    BorrowerArgs, ListArgs, NodeArgs, Origin, PurposeArgs, ReadinessArgs, Subjects, label,
+    report_problems,
+};
 use crate::exit::Exit;
 use crate::output::Output;
 use crate::table::Table;
 use crate::term::term;
 use crate::view::{Render, short, time_or_dash};
+
+pub(super) const NO_ATTRIBUTES: &str =
+    "warning: attributes are missing; they need an identity document and a node that supports them";
 
 /// Look up which measure to apply to borrowers now.
 ///
@@ -37,6 +43,11 @@ pub(crate) struct Lookup {
     /// Exit with code 1 if the measure to apply to any borrower is at least this severe.
     #[arg(long, value_name = "MEASURE", ignore_case = true, value_parser = term::<Measure>())]
     at_least: Option<Measure>,
+    /// Also return scorecard attributes, which need an identity document.
+    #[arg(long)]
+    attributes: bool,
+    #[command(flatten)]
+    list: ListArgs,
     #[command(flatten)]
     why: PurposeArgs,
     #[command(flatten)]
@@ -66,6 +77,8 @@ struct PersonView {
     complete: bool,
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     verify_identity: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    attributes: Option<Box<Attributes>>,
 }
 
 #[derive(Debug, Serialize)]
@@ -73,37 +86,71 @@ struct Row {
     /// Which of the arguments it is.
     argument: String,
     #[serde(flatten)]
+    origin: Option<Origin>,
+    #[serde(flatten)]
     decision: SubjectView,
 }
 
 impl Lookup {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let (applicant, labels) = self.subjects.applicant()?;
         let is_customer = self.subjects.customer.is_some();
+        let Subjects { named, has_refused } = if is_customer {
+            Subjects::default()
+        } else {
+            self.subjects.subjects.looked_up(&self.list)?
+        };
+        let (applicant, labels) = self.subjects.applicant_of(&named);
         let (subjects, applicants) = if self.person || is_customer {
             (Vec::new(), vec![applicant])
         } else {
             (applicant.identifiers, Vec::new())
         };
         let PurposeArgs { purpose, consent } = self.why;
-        let request =
-            v1::LookupRequest { subjects, applicants, partial: !is_customer, purpose, consent };
+        let request = v1::LookupRequest {
+            subjects,
+            applicants,
+            partial: !is_customer,
+            purpose,
+            consent,
+            attributes: self.attributes,
+        };
         let node = self.node.connect().await?;
         let response = node.lookup(request).await?;
         self.readiness.check(&response.freshness)?;
         let (person, decisions) = match response.applicants.into_iter().next() {
-            Some(ApplicantView { apply, decided_by, identifiers, complete, verify_identity }) => {
+            Some(ApplicantView {
+                apply,
+                decided_by,
+                identifiers,
+                complete,
+                verify_identity,
+                attributes,
+            }) => {
+                let complete = complete && !has_refused;
                 let decided_by = decided_by.map(|index| label(&labels, index));
-                (Some(PersonView { apply, decided_by, complete, verify_identity }), identifiers)
+                (
+                    Some(PersonView { apply, decided_by, complete, verify_identity, attributes }),
+                    identifiers,
+                )
             }
             None => (None, response.decisions),
         };
+        let of_person = person.iter().map(|it| it.attributes.is_some());
+        let of_subjects =
+            decisions.iter().filter(|_| person.is_none()).map(|it| it.attributes.is_some());
+        if self.attributes && !of_person.chain(of_subjects).all(|is_given| is_given) {
+            crate::exit::say(NO_ATTRIBUTES);
+        }
         let found =
             self.at_least.is_some_and(|at_least| decisions.iter().any(|it| it.apply >= at_least));
-        let is_complete = report_problems(&labels, &decisions);
+        let is_complete = report_problems(&labels, &decisions) && !has_refused;
         let understood = decisions.into_iter().enumerate().filter(|(_, it)| !it.subject.is_empty());
         let rows = understood
-            .map(|(index, decision)| Row { argument: label(&labels, index), decision })
+            .map(|(index, decision)| Row {
+                argument: label(&labels, index),
+                origin: named.get(index).and_then(|it| it.origin.clone()),
+                decision,
+            })
             .collect();
         let freshness = response.freshness;
         output.result(&Answer { person, decisions: rows, freshness, cursor: response.cursor })?;
@@ -119,7 +166,7 @@ impl fmt::Display for Answer {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let titles = ["SUBJECT", "TAG", "APPLY", "ANNOUNCED", "IN FORCE", "OWN", "SINCE", "UNTIL"];
         let mut table = Table::new(&titles);
-        for Row { argument, decision } in &self.decisions {
+        for Row { argument, decision, .. } in &self.decisions {
             let SubjectView { subject, apply, consortium, own, .. } = decision;
             table.row([
                 argument.clone(),
@@ -140,6 +187,14 @@ impl fmt::Display for Answer {
         }
         for row in self.decisions.iter().filter(|row| row.decision.verify_identity) {
             writeln!(f, "{}: {}", row.argument, Hint::VerifyIdentity)?;
+        }
+        let of_person = self.person.iter().map(|it| ("the person", &it.attributes));
+        let of_subjects =
+            self.decisions.iter().map(|it| (it.argument.as_str(), &it.decision.attributes));
+        for (whose, attributes) in of_person.chain(of_subjects) {
+            if let Some(attributes) = attributes {
+                writeln!(f, "\nattributes of {whose}:\n{}\n", attributes.shown())?;
+            }
         }
         write!(f, "{}", self.freshness.shown())
     }

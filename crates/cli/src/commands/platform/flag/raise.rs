@@ -5,7 +5,7 @@ use interlock_client::Client;
 use interlock_record::{Digest, IdType, Measure, Reason, Severity, StatementId};
 use interlock_wire::v1;
 
-use crate::client::{Named, OverQuota, SubjectArgs, WriteArgs, id_bytes};
+use crate::client::{ListArgs, Named, OverQuota, SubjectArgs, WriteArgs, id_bytes};
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
 use crate::term::{term, wire};
@@ -71,12 +71,14 @@ pub(crate) struct Raise {
     #[arg(long, value_name = "hold|refuse", default_value = "hold")]
     over_quota: OverQuota,
     #[command(flatten)]
+    list: ListArgs,
+    #[command(flatten)]
     write: WriteArgs,
 }
 
 impl Raise {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let subjects = self.subjects.flagged()?;
+        let subjects = self.subjects.flagged(&self.list)?;
         if self.id_type.is_none() && subjects.iter().any(|named| named.id_type.is_none()) {
             return Err(
                 Failure::usage("expected --id-type with --tag: a tag does not show it").into()

@@ -291,6 +291,16 @@ impl Charter {
             .chain(previous.feeds().filter(|feed| self.feed(*feed).is_none()).map(|feed| (feed, 0)))
     }
 
+    /// A policy as this version would hold it: with its groups, peers and `release_k`.
+    pub fn adopt(&self, mut policy: Policy) -> Policy {
+        policy.groups.clone_from(&self.policy.groups);
+        policy.release_k = self.release_k;
+        if policy.peers.is_empty() {
+            policy.peers = self.active().map(|(member, _)| member).collect();
+        }
+        policy
+    }
+
     /// Every feed, retired ones included.
     pub fn feeds(&self) -> impl Iterator<Item = FeedId> {
         self.members.iter().flat_map(|(member, state)| {

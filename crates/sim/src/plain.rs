@@ -52,6 +52,7 @@ pub(crate) fn flag_saying(said: FlagContent, position: Position) -> Flag {
         origin: Origin::FirstHand,
         hold: Hold::Free,
         withdrawn_at: None,
+        retracted_at: None,
     }
 }
 

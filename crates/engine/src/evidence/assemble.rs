@@ -6,7 +6,8 @@ use interlock_record::mutants::{Mutant, mutated};
 use interlock_record::{FeedId, MemberId, Recall, Statement, StatementId, Time};
 
 use super::{
-    Activity, Cure, Dispute, Evidence, Flag, Ground, Hold, Ids, Origin, Receipt, Resolve, recalls,
+    Activity, Cure, Dispute, Evidence, Flag, Ground, Hold, Ids, Origin, Receipt, Resolve,
+    Withdrawal, recalls,
 };
 use crate::ledger::rows::Placed;
 
@@ -42,6 +43,8 @@ pub fn assemble(statements: &[Placed]) -> (Evidence, Ids<StatementId>) {
     for placed in statements {
         if let Statement::Flag(flag) = &placed.statement {
             ids.flags.push(placed.id);
+            let Withdrawal { withdrawn_at, retracted_at } =
+                references.taken_back(placed, Some(flag));
             evidence.flags.push(Flag {
                 position: placed.position,
                 id_type: flag.id_type,
@@ -62,7 +65,8 @@ pub fn assemble(statements: &[Placed]) -> (Evidence, Ids<StatementId>) {
                 } else {
                     Hold::Free
                 },
-                withdrawn_at: references.taken_back(placed, Some(flag)),
+                withdrawn_at,
+                retracted_at,
             });
         }
     }
@@ -73,13 +77,15 @@ pub fn assemble(statements: &[Placed]) -> (Evidence, Ids<StatementId>) {
             if let Statement::Activity(activity) = &placed.statement {
                 places.insert(placed.id, Target::Activity(ids.activities.len()));
                 ids.activities.push(placed.id);
+                let Withdrawal { withdrawn_at, retracted_at } = references.taken_back(placed, None);
                 evidence.activities.push(Activity {
                     position: placed.position,
                     id_type: activity.id_type,
                     kind: activity.kind,
                     observed_at: activity.observed_at,
                     journey: activity.journey.clone(),
-                    withdrawn_at: references.taken_back(placed, None),
+                    withdrawn_at,
+                    retracted_at,
                     disputes: Vec::new(),
                     answers: Vec::new(),
                 });
@@ -101,7 +107,7 @@ fn add(
     let position = placed.position;
     match &placed.statement {
         Statement::Cure(cure) => {
-            let withdrawn_at = references.taken_back(placed, None);
+            let withdrawn_at = references.taken_back(placed, None).withdrawn_at;
             let case = cure.case_ref.clone();
             evidence.cures.push(Cure { position, kind: cure.kind, case, withdrawn_at });
         }
@@ -171,15 +177,19 @@ impl<'a> References<'a> {
     }
 
     /// When its issuer first withdrew the statement or, where it is a flag, recalled it.
-    fn taken_back(&self, target: &Placed, flag: Option<&interlock_record::Flag>) -> Option<Time> {
+    fn taken_back(&self, target: &Placed, flag: Option<&interlock_record::Flag>) -> Withdrawal {
         let at = target.position;
         let by_issuer = |placed: &&&Placed| {
             placed.position.member == at.member
                 && (placed.position.feed == at.feed
                     || !mutated(Mutant::WithdrawalOfOtherFeedIgnored))
         };
-        let withdrawn = self.withdrawals.get(&target.id).into_iter().flatten();
-        let withdrawn = withdrawn.filter(by_issuer).map(|placed| placed.position.time).min();
+        let mut found = Withdrawal::default();
+        for placed in self.withdrawals.get(&target.id).into_iter().flatten().filter(by_issuer) {
+            if let Statement::Withdraw(withdraw) = &placed.statement {
+                found.add(placed.position.time, Some(withdraw.cause));
+            }
+        }
         let recalled = flag.and_then(|flag| {
             let version = flag.rule_version.as_deref();
             let later = self.recalls.partition_point(|(_, placed)| placed.position <= at);
@@ -189,7 +199,10 @@ impl<'a> References<'a> {
             });
             first.map(|(_, placed)| placed.position.time)
         });
-        withdrawn.into_iter().chain(recalled).min()
+        if let Some(at) = recalled {
+            found.add(at, None);
+        }
+        found
     }
 
     /// Who released the flag's record, and when.

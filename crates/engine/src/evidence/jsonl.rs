@@ -2,6 +2,7 @@
 //!
 //! What is wrong is refused with file and line. What its issuer may not say is inert, and left out.
 
+mod assembly;
 mod fields;
 mod inert;
 mod lines;
@@ -9,14 +10,14 @@ mod lines;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use interlock_record::{FeedNumber, MemberId, Position, Recall, Time};
+use interlock_record::{FeedNumber, MemberId, Position, Time};
 
-use super::{
-    Activity, Cure, Dispute, Evidence, Flag, Ground, Hold, Ids, Receipt, Resolve, recalls,
-};
+use super::{Evidence, Ids};
 use crate::text::FileError;
+use assembly::Assembly;
+pub use fields::time_with_offset;
 pub use inert::InertLine;
-use lines::{ActivityLine, FlagLine, Kind, Line};
+use lines::{Kind, Line};
 
 /// The longest line of an evidence file, in bytes.
 pub const MAX_LINE_BYTES: usize = 64 * 1_024;
@@ -88,7 +89,7 @@ impl EvidenceFile {
             line: number,
             message,
         };
-        let mut lines = Vec::new();
+        let mut lines = Vec::with_capacity(text.lines().filter(|it| !it.is_empty()).count());
         let mut named = BTreeMap::new();
         for (number, line) in (1u32..).zip(text.lines()) {
             if line.trim().is_empty() {
@@ -120,7 +121,7 @@ impl EvidenceFile {
     fn check_references(&self) -> Result<(), (u32, String)> {
         for line in &self.lines {
             let (field, id, expected) = match &line.kind {
-                Kind::Withdraw { target } => ("target", target, Expected::Withdrawable),
+                Kind::Withdraw { target, .. } => ("target", target, Expected::Withdrawable),
                 Kind::Dispute { flag, .. } | Kind::Resolve { flag, .. } => {
                     ("flag", flag, Expected::FlagOrActivity)
                 }
@@ -143,221 +144,28 @@ impl EvidenceFile {
 
     /// The evidence on every subject that the file names, lines of non-members left out.
     pub fn subjects(&self, members: &BTreeSet<MemberId>) -> BTreeMap<String, SubjectEvidence> {
-        Assembly::new(self, members).subjects()
+        let subjects = self.each_subject(members);
+        subjects.map(|(subject, evidence)| (subject.to_owned(), evidence)).collect()
     }
 
-    fn flag(&self, id: &str) -> Option<(usize, &FlagLine)> {
-        let Some(Named::Flag(index)) = self.named.get(id) else { return None };
-        match &self.lines[*index].kind {
-            Kind::Flag(flag) => Some((*index, flag)),
-            _ => None,
-        }
-    }
-}
-
-/// The file's lines by members, in the order of statements.
-struct Assembly<'a> {
-    file: &'a EvidenceFile,
-    /// Index into the file's lines, and where that line stands.
-    ordered: Vec<(usize, Position)>,
-    /// Earliest withdrawal of each line, by its index.
-    withdrawn: BTreeMap<usize, Time>,
-    releases: BTreeMap<usize, Vec<(Time, MemberId)>>,
-    recalls: Vec<(Position, &'a Recall)>,
-}
-
-impl<'a> Assembly<'a> {
-    fn new(file: &'a EvidenceFile, members: &BTreeSet<MemberId>) -> Self {
-        let mut ordered: Vec<(usize, Position)> = (0..file.lines.len())
-            .filter(|index| members.contains(&file.lines[*index].issuer))
-            .map(|index| (index, file.lines[index].position()))
-            .collect();
-        ordered.sort_unstable_by_key(|(_, position)| *position);
-        let mut assembly = Self {
-            file,
-            ordered,
-            withdrawn: BTreeMap::new(),
-            releases: BTreeMap::new(),
-            recalls: Vec::new(),
-        };
-        assembly.collect_references();
-        assembly
+    /// The same in byte order, one subject at a time.
+    pub fn each_subject<'a>(
+        &'a self,
+        members: &'a BTreeSet<MemberId>,
+    ) -> impl Iterator<Item = (&'a str, SubjectEvidence)> {
+        Assembly::new(self, members)
     }
 
-    fn collect_references(&mut self) {
-        for (index, position) in &self.ordered {
-            let line = &self.file.lines[*index];
-            match &line.kind {
-                Kind::Withdraw { target } => {
-                    let Some(Named::Flag(target) | Named::Cure(target) | Named::Activity(target)) =
-                        self.file.named.get(target)
-                    else {
-                        continue;
-                    };
-                    if self.file.lines[*target].issuer == line.issuer {
-                        let at = self.withdrawn.entry(*target).or_insert(line.time);
-                        *at = line.time.min(*at);
-                    }
-                }
-                Kind::Recall(recall) => self.recalls.push((*position, recall)),
-                Kind::Release { flag } => {
-                    if let Some((target, _)) = self.file.flag(flag) {
-                        let releases = self.releases.entry(target).or_default();
-                        releases.push((line.time, line.issuer));
-                    }
-                }
-                _ => {}
-            }
-        }
+    /// The time of the earliest line.
+    pub fn first_time(&self) -> Option<Time> {
+        self.lines.iter().map(|line| line.time).min()
     }
 
-    fn subjects(&self) -> BTreeMap<String, SubjectEvidence> {
-        let mut subjects: BTreeMap<String, SubjectEvidence> = BTreeMap::new();
-        // Inert lines name subjects too: nothing is known of them, and that is an answer.
-        for line in &self.file.lines {
-            if let Kind::Flag(FlagLine { subject, .. })
-            | Kind::Activity(ActivityLine { subject, .. })
-            | Kind::Cure { subject, .. }
-            | Kind::Receipt { subject, .. } = &line.kind
-            {
-                subjects.entry(subject.clone()).or_default();
-            }
-        }
-        let mut places: BTreeMap<&str, usize> = BTreeMap::new();
-        for (index, position) in &self.ordered {
-            match &self.file.lines[*index].kind {
-                Kind::Flag(flag) => {
-                    let subject = subjects.entry(flag.subject.clone()).or_default();
-                    places.insert(&flag.id, subject.ids.flags.len());
-                    subject.ids.flags.push(flag.id.clone());
-                    subject.evidence.flags.push(self.flag(*index, *position, flag));
-                }
-                Kind::Activity(activity) => {
-                    let subject = subjects.entry(activity.subject.clone()).or_default();
-                    places.insert(&activity.id, subject.ids.activities.len());
-                    subject.ids.activities.push(activity.id.clone());
-                    subject.evidence.activities.push(self.activity(*index, *position, activity));
-                }
-                _ => {}
-            }
-        }
-        for (index, position) in &self.ordered {
-            self.add(*index, *position, &places, &mut subjects);
-        }
-        subjects
-    }
-
-    fn flag(&self, index: usize, position: Position, flag: &FlagLine) -> Flag {
-        let recalled = self.recalls.iter().filter(|(at, recall)| {
-            at.member == position.member
-                && *at > position
-                && recalls(recall, position.time, flag.reason, flag.rule_version.as_deref())
-        });
-        let withdrawn = self.withdrawn.get(&index).copied();
-        Flag {
-            position,
-            id_type: flag.id_type,
-            reason: flag.reason,
-            case: flag.case.clone(),
-            severity: flag.severity,
-            confidence: flag.confidence,
-            applied_measure: flag.applied_measure,
-            observed_at: flag.observed_at,
-            expires_at: flag.expires_at,
-            origin: flag.origin,
-            hold: if flag.held {
-                Hold::Held(self.releases.get(&index).cloned().unwrap_or_default())
-            } else {
-                Hold::Free
-            },
-            withdrawn_at: recalled.map(|(at, _)| at.time).chain(withdrawn).min(),
-        }
-    }
-
-    /// The activity, of which disputes and answers are added later.
-    fn activity(&self, index: usize, position: Position, activity: &ActivityLine) -> Activity {
-        Activity {
-            position,
-            id_type: activity.id_type,
-            kind: activity.kind,
-            observed_at: activity.observed_at,
-            journey: activity.journey.clone(),
-            withdrawn_at: self.withdrawn.get(&index).copied(),
-            disputes: Vec::new(),
-            answers: Vec::new(),
-        }
-    }
-
-    /// The activity of this id in its subject's evidence, where the id is an activity's, and its issuer.
-    fn activity_named<'b>(
-        &self,
-        id: &str,
-        places: &BTreeMap<&str, usize>,
-        subjects: &'b mut BTreeMap<String, SubjectEvidence>,
-    ) -> Option<&'b mut Activity> {
-        let Named::Activity(line) = self.file.named.get(id)? else { return None };
-        let Kind::Activity(activity) = &self.file.lines[*line].kind else { return None };
-        let place = places.get(id)?;
-        subjects.get_mut(&activity.subject)?.evidence.activities.get_mut(*place)
-    }
-
-    /// Adds a line other than a flag's to its subject's evidence.
-    fn add(
-        &self,
-        index: usize,
-        position: Position,
-        places: &BTreeMap<&str, usize>,
-        subjects: &mut BTreeMap<String, SubjectEvidence>,
-    ) {
-        match &self.file.lines[index].kind {
-            Kind::Dispute { flag, ground, .. } => {
-                if let Some(activity) = self.activity_named(flag, places, subjects) {
-                    activity.disputes.push(position);
-                    return;
-                }
-                let Some(place) = places.get(flag.as_str()) else { return };
-                let Some((_, flag)) = self.file.flag(flag) else { return };
-                let dispute = Dispute { position, flag: *place, ground: *ground };
-                subjects.entry(flag.subject.clone()).or_default().evidence.disputes.push(dispute);
-            }
-            Kind::Resolve { flag, outcome } => {
-                if let Some(activity) = self.activity_named(flag, places, subjects) {
-                    if activity.position.member == position.member {
-                        activity.answers.push((position, *outcome));
-                    }
-                    return;
-                }
-                let Some(place) = places.get(flag.as_str()) else { return };
-                let Some((line, flag)) = self.file.flag(flag) else { return };
-                if self.file.lines[line].issuer == position.member {
-                    let resolve = Resolve { position, flag: *place, outcome: *outcome };
-                    let subject = subjects.entry(flag.subject.clone()).or_default();
-                    subject.evidence.resolves.push(resolve);
-                }
-            }
-            Kind::Cure { subject, kind, case, .. } => {
-                let withdrawn_at = self.withdrawn.get(&index).copied();
-                let cure = Cure { position, kind: *kind, case: case.clone(), withdrawn_at };
-                subjects.entry(subject.clone()).or_default().evidence.cures.push(cure);
-            }
-            Kind::Receipt { subject, measure, caused_by } => {
-                let of_subject = |id: &String| {
-                    let (_, flag) = self.file.flag(id)?;
-                    (flag.subject == *subject).then(|| places.get(id.as_str()).copied())?
-                };
-                let ground = if caused_by.is_empty() {
-                    Ground::Unnamed
-                } else {
-                    Ground::Flags(caused_by.iter().filter_map(of_subject).collect())
-                };
-                let receipt = Receipt { position, measure: *measure, ground };
-                subjects.entry(subject.clone()).or_default().evidence.receipts.push(receipt);
-            }
-            Kind::Flag(_)
-            | Kind::Activity(_)
-            | Kind::Withdraw { .. }
-            | Kind::Recall(_)
-            | Kind::Release { .. } => {}
+    /// The index of the flag, cure or activity with this id.
+    fn index_of(&self, id: &str) -> Option<usize> {
+        match self.named.get(id)? {
+            Named::Flag(index) | Named::Cure(index) | Named::Activity(index) => Some(*index),
+            Named::Dispute => None,
         }
     }
 }

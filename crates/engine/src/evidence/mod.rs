@@ -7,7 +7,7 @@ pub mod jsonl;
 pub use assemble::assemble;
 use interlock_record::{
     ActivityKind, CureKind, DisputeGround, IdType, Measure, MemberId, Outcome, Position, Reason,
-    Recall, Severity, Time,
+    Recall, Severity, Time, WithdrawCause,
 };
 
 /// Everything known about one subject. Every list is in the order of statements.
@@ -69,6 +69,8 @@ pub struct Flag {
     pub hold: Hold,
     /// When its issuer first withdrew or recalled it.
     pub withdrawn_at: Option<Time>,
+    /// When its issuer first recalled it, or withdrew it as untrue.
+    pub retracted_at: Option<Time>,
 }
 
 /// Where a flag comes from.
@@ -140,6 +142,8 @@ pub struct Activity {
     pub journey: Option<String>,
     /// When its issuer first withdrew it.
     pub withdrawn_at: Option<Time>,
+    /// When its issuer first withdrew it as untrue.
+    pub retracted_at: Option<Time>,
     /// The disputes that name it.
     pub disputes: Vec<Position>,
     /// Its issuer's answers.
@@ -165,6 +169,32 @@ pub enum Ground {
     /// It named flags: the receipt counts while one of them is live. Indices into
     /// [`Evidence::flags`] of those that are known.
     Flags(Vec<usize>),
+}
+
+/// Whether a withdrawal says that its target was untrue, and not merely that it is over.
+const fn retracts(cause: WithdrawCause) -> bool {
+    matches!(
+        cause,
+        WithdrawCause::Error | WithdrawCause::SystemFault | WithdrawCause::DisputeUpheld
+    )
+}
+
+/// When a statement was first withdrawn, and first retracted.
+#[derive(Debug, Clone, Copy, Default)]
+struct Withdrawal {
+    withdrawn_at: Option<Time>,
+    retracted_at: Option<Time>,
+}
+
+impl Withdrawal {
+    /// Adds a withdrawal with its cause, or a recall.
+    fn add(&mut self, at: Time, cause: Option<WithdrawCause>) {
+        let earliest = |known: Option<Time>| Some(known.map_or(at, |known| known.min(at)));
+        self.withdrawn_at = earliest(self.withdrawn_at);
+        if cause.is_none_or(retracts) {
+            self.retracted_at = earliest(self.retracted_at);
+        }
+    }
 }
 
 /// Whether `recall` names a flag of its issuer with this time, reason and rule version. That the

@@ -229,6 +229,23 @@ impl<'a> Activities<'a> {
         ActivityCounts { lenders, within, loans }
     }
 
+    /// The lenders with an activity observed `within` this time, including ones that have ended since.
+    pub(super) fn lenders_within(&self, kind: ActivityKind, within: Span, at: Time) -> u64 {
+        let policies = self.setting.policies;
+        let (policy, mut lenders) = (policies.at(at), LenderCount::default());
+        for activity in self.known.iter().filter(|it| it.kind == kind) {
+            let untrue_from = [disproved_at(policies, activity), activity.retracted_at];
+            if activity.position.time <= at
+                && at.since(activity.observed_at) < within
+                && policy.trust_in(activity.position.member) > 0
+                && untrue_from.into_iter().flatten().all(|from| at < from)
+            {
+                lenders.add(activity, policy);
+            }
+        }
+        lenders.lenders.len().min(lenders.groups.len()) as u64
+    }
+
     /// For each activity, whether it counts neither at `at` nor later, whatever is said after `at`.
     pub(super) fn over_at(&self, at: Time) -> Vec<bool> {
         let is_over = |(activity, end): (&Activity, &Option<Time>)| {
@@ -258,14 +275,18 @@ fn lender<'a>(activity: &'a Activity, policy: &Policy) -> Lender<'a> {
 
 /// When an activity ends: withdrawn, or settled by a dispute.
 fn end(policies: &Schedule, activity: &Activity) -> Option<Time> {
-    let settled = match dispute_of(policies, activity) {
-        Some(ActivityDispute {
-            answer: Some((at, Outcome::Upheld | Outcome::Corrected)), ..
-        }) => Some(at),
-        Some(ActivityDispute { answer: None, deadline, .. }) => Some(deadline),
-        Some(_) | None => None,
-    };
-    settled.into_iter().chain(activity.withdrawn_at).min()
+    disproved_at(policies, activity).into_iter().chain(activity.withdrawn_at).min()
+}
+
+/// When a dispute ends an activity.
+fn disproved_at(policies: &Schedule, activity: &Activity) -> Option<Time> {
+    match dispute_of(policies, activity)? {
+        ActivityDispute { answer: Some((at, Outcome::Upheld | Outcome::Corrected)), .. } => {
+            Some(at)
+        }
+        ActivityDispute { answer: None, deadline, .. } => Some(deadline),
+        ActivityDispute { .. } => None,
+    }
 }
 
 /// How many lenders have seen a subject at `at`.

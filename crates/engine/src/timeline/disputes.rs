@@ -157,7 +157,7 @@ impl<'a> FlagDispute<'a> {
     }
 
     /// When it ends a flag in its scope, by being upheld or by lapsing.
-    pub(super) fn ends(&self, flag: &Flag) -> Option<Time> {
+    pub fn ends(&self, flag: &Flag) -> Option<Time> {
         let ends = match self.answer {
             Some(answer) => answer.outcome == Outcome::Upheld && answer.position > flag.position,
             None => self.deadline >= flag.position.time,

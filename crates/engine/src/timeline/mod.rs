@@ -4,8 +4,10 @@
 //! `reach` sees at a glance where nothing can come of the flags; `fate` finds out when each flag begins,
 //! ends and is disputed; `weigh` what it weighs at an instant; `tally` adds up and asks the rules; `walk` goes
 //! from instant to instant; `activities` counts lenders; `combine` puts the two together.
+//! `attributes` summarises the same evidence for scorecards.
 
 mod activities;
+mod attributes;
 mod combine;
 mod disputes;
 mod explain;
@@ -25,6 +27,7 @@ pub use activities::{
     ActivityAccount, ActivityCounts, ActivityDispute, activity_counts, dispute_of,
     may_dispute_activity,
 };
+pub use attributes::{Attributes, Coverage, LenderWindow, OverdueWindow, attributes};
 pub use disputes::{
     ClosedDispute, DisputeScope, DisputeState, Disputes, FlagDispute, closed_disputes,
     dispute_state,

@@ -2,6 +2,7 @@
 //! the transitions that come of it (day, measure, the flags that brought it about).
 
 mod activities;
+mod attributes;
 mod cases;
 mod scopes;
 mod story;

@@ -276,6 +276,7 @@ impl Lending<'_> {
             observed_at: now,
             journey,
             withdrawn_at: ends,
+            retracted_at: None,
             disputes: Vec::new(),
             answers: Vec::new(),
         };

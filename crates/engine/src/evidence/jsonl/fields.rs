@@ -3,6 +3,7 @@
 use std::fmt::{self, Display};
 use std::str::FromStr;
 
+use interlock_record::{BadTime, Time};
 use serde::de::{Deserialize, Deserializer, MapAccess, Visitor};
 use serde_json::Value;
 
@@ -132,6 +133,10 @@ impl Field {
         self.text()?.parse().map_err(|error| self.error(error))
     }
 
+    pub(super) fn time(&self) -> Taken<Time> {
+        time_with_offset(self.text()?).map_err(|error| self.error(error))
+    }
+
     pub(super) fn boolean(&self) -> Taken<bool> {
         self.value.as_bool().ok_or_else(|| self.unexpected("true or false"))
     }
@@ -155,4 +160,23 @@ impl Field {
         }
         values.iter().map(|value| Field { name: self.name, value: value.clone() }.name()).collect()
     }
+}
+
+/// Reads an RFC 3339 time that ends in `Z` or in an offset such as `+08:00`.
+///
+/// # Errors
+/// [`BadTime`].
+pub fn time_with_offset(text: &str) -> Result<Time, BadTime> {
+    let shifted = || {
+        let (local, offset) = text.split_at_checked(text.len().checked_sub("+08:00".len())?)?;
+        let &[sign @ (b'+' | b'-'), h1, h2, b':', m1, m2] = offset.as_bytes() else { return None };
+        let number = |tens: u8, ones: u8| {
+            Some(i64::from(char::from(tens).to_digit(10)? * 10 + char::from(ones).to_digit(10)?))
+        };
+        let hours = number(h1, h2).filter(|it| *it < 24)?;
+        let micros = (hours * 60 + number(m1, m2).filter(|it| *it < 60)?) * 60_000_000;
+        let local: Time = format!("{local}Z").parse().ok()?;
+        Time::from_micros(local.micros() + if sign == b'+' { -micros } else { micros })
+    };
+    text.parse().or_else(|error| shifted().ok_or(error))
 }

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use interlock_record::MemberId;
 
+use super::EvidenceFile;
 use super::lines::Kind;
-use super::{EvidenceFile, Named};
 
 /// A line that is left out, and why.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -32,17 +32,12 @@ impl EvidenceFile {
 
     fn not_entitled(&self, issuer: MemberId, kind: &Kind) -> Option<String> {
         let (id, is_for_issuer, may) = match kind {
-            Kind::Withdraw { target } => (target, true, "only its issuer withdraws it"),
+            Kind::Withdraw { target, .. } => (target, true, "only its issuer withdraws it"),
             Kind::Resolve { flag, .. } => (flag, true, "only its issuer answers a dispute of it"),
             Kind::Release { flag } => (flag, false, "only others release it"),
             _ => return None,
         };
-        let (Named::Flag(index) | Named::Cure(index) | Named::Activity(index)) =
-            self.named.get(id)?
-        else {
-            return None;
-        };
-        let of = self.lines[*index].issuer;
+        let of = self.lines[self.index_of(id)?].issuer;
         ((of == issuer) != is_for_issuer).then(|| format!("{id:?} is {of}'s, and {may}"))
     }
 }

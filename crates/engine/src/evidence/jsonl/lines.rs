@@ -23,7 +23,7 @@ pub(super) struct Line {
 #[derive(Debug, Clone)]
 pub(super) enum Kind {
     Flag(FlagLine),
-    Withdraw { target: String },
+    Withdraw { target: String, cause: WithdrawCause },
     Recall(Recall),
     Dispute { id: String, flag: String, ground: Option<DisputeGround> },
     Resolve { flag: String, outcome: Outcome },
@@ -85,7 +85,7 @@ pub(super) fn line(number: u32, text: &str) -> Taken<Line> {
         other => return Err(format!("\"kind\": expected one of {KINDS}, got {}", quoted(other))),
     };
     let issuer = fields.require("issuer")?.parse()?;
-    let time = fields.require("time")?.parse()?;
+    let time = fields.require("time")?.time()?;
     let kind = read(&mut fields, time)?;
     fields.finish(&name)?;
     Ok(Line { number, issuer, time, kind })
@@ -94,7 +94,7 @@ pub(super) fn line(number: u32, text: &str) -> Taken<Line> {
 /// When the line's issuer saw what it says: at its own time, unless it says otherwise.
 fn observed_at(fields: &mut Fields, kind: &str, time: Time) -> Taken<Time> {
     let Some(field) = fields.optional("observed_at") else { return Ok(time) };
-    let observed_at = field.parse()?;
+    let observed_at = field.time()?;
     if observed_at > time {
         return Err(field.error(format!(
             "expected a time not after the {kind}'s own, {time}, got {observed_at}"
@@ -127,7 +127,7 @@ fn flag(fields: &mut Fields, time: Time) -> Taken<Kind> {
         confidence: fields.require("confidence")?.whole(1, 100)?,
         applied_measure: fields.require("applied_measure")?.parse()?,
         observed_at,
-        expires_at: fields.optional("expires_at").map(|field| field.parse()).transpose()?,
+        expires_at: fields.optional("expires_at").map(|field| field.time()).transpose()?,
         rule_version: fields.optional("rule_version").map(|field| field.name()).transpose()?,
         origin: match derived_from {
             Some(flags) if !flags.is_empty() => Origin::Echo,
@@ -138,13 +138,13 @@ fn flag(fields: &mut Fields, time: Time) -> Taken<Kind> {
 }
 
 fn withdraw(fields: &mut Fields, _: Time) -> Taken<Kind> {
-    fields.require("cause")?.parse::<WithdrawCause>()?;
-    Ok(Kind::Withdraw { target: fields.require("target")?.name()? })
+    let cause = fields.require("cause")?.parse()?;
+    Ok(Kind::Withdraw { target: fields.require("target")?.name()?, cause })
 }
 
 fn recall(fields: &mut Fields, _: Time) -> Taken<Kind> {
-    let from = fields.require("from")?.nullable().map(|field| field.parse()).transpose()?;
-    let to = fields.require("to")?.nullable().map(|field| field.parse()).transpose()?;
+    let from = fields.require("from")?.nullable().map(|field| field.time()).transpose()?;
+    let to = fields.require("to")?.nullable().map(|field| field.time()).transpose()?;
     let reason = fields.require("reason")?.nullable().map(|f| f.parse::<Reason>()).transpose()?;
     let rule_version =
         fields.require("rule_version")?.nullable().map(|field| field.name()).transpose()?;

@@ -48,7 +48,7 @@ fn mistakes_in_a_flag_are_told_with_their_line() {
         (flag("\"acme\"", "\"a b\""), "\"issuer\": expected a member id"),
         (flag("\"s1\"", "\"\""), "\"subject\": expected a text of 1 to 256 bytes, got \"\""),
         (flag("00:00Z", "00:00"), "\"time\": expected a time like"),
-        (flag("00:00Z", "00:00+08:00"), "\"time\": expected a time like"),
+        (flag("00:00Z", "00:00+24:00"), "\"time\": expected a time like"),
         (flag("00:00Z", "00:00.1234567Z"), "\"time\": expected a time like"),
         (flag("01-01T", "02-30T"), "\"time\": expected a time like"),
         (flag("\"flag\"", "\"flags\""), "\"kind\": expected one of flag, withdraw, recall"),
@@ -314,4 +314,15 @@ fn an_activity_is_withdrawn_disputed_and_answered_by_name() {
     let release = r#"{"kind":"release","flag":"a1","issuer":"beta","time":"2026-01-03T00:00:00Z"}"#;
     let error = EvidenceFile::parse("e.jsonl", &format!("{text}\n{release}")).expect_err("no flag");
     assert!(error.to_string().contains("expected the id of a flag in this file"), "{error}");
+}
+
+#[test]
+fn a_time_may_have_an_offset() {
+    let expected = "2026-01-01T00:00:00.5Z".parse();
+    for text in ["2026-01-01T08:00:00.5+08:00", "2025-12-31T20:30:00.5-03:30"] {
+        assert_eq!(time_with_offset(text), expected, "{text}");
+    }
+    for text in ["2026-01-01T08:00:00", "2026-01-01T08:00:00+0800", "时间时间"] {
+        assert!(time_with_offset(text).is_err(), "{text}");
+    }
 }

@@ -45,6 +45,7 @@ fn flag(number: u8, micros: u32, severity: Severity, confidence: u8) -> Flag {
         origin: Origin::FirstHand,
         hold: Hold::Free,
         withdrawn_at: None,
+        retracted_at: None,
     }
 }
 

@@ -2,8 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use interlock_engine::evidence::jsonl::time_with_offset;
 use interlock_engine::evidence::jsonl::{EvidenceFile, InertLine};
-use interlock_record::{MemberId, Span, Time};
+use interlock_record::{MemberId, Span};
 use serde::Deserialize;
 use serde_json::value::RawValue;
 use serde_json::{Map, Value};
@@ -87,7 +88,7 @@ fn each(entry: &str) -> Result<Vec<String>, String> {
         for key in ["time", "observed_at", "expires_at"] {
             if let Some(Value::String(time)) = object.get_mut(key)
                 // What is no time is refused by the engine's reader.
-                && let Ok(at) = time.parse::<Time>()
+                && let Ok(at) = time_with_offset(time)
             {
                 *time = at.plus(every).to_string();
             }

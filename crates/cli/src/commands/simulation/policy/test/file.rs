@@ -71,6 +71,7 @@ struct WrittenCase<'a> {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct WrittenExpectation {
+    #[serde(deserialize_with = "time")]
     at: Time,
     at_least: Option<Measure>,
     at_most: Option<Measure>,
@@ -80,6 +81,11 @@ struct WrittenExpectation {
     view: Option<String>,
     #[serde(default)]
     effective: bool,
+}
+
+fn time<'de, D: serde::Deserializer<'de>>(from: D) -> Result<Time, D::Error> {
+    let text = String::deserialize(from)?;
+    interlock_engine::evidence::jsonl::time_with_offset(&text).map_err(serde::de::Error::custom)
 }
 
 /// Reads a file of cases. `file` is its name, for errors only. The members are `members`, or in each case whoever issued

@@ -1,0 +1,219 @@
+//! Scorecard attributes: counts over a person's evidence, as defined in docs/reference/attributes.md.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use interlock_record::{ActivityKind, Measure, MemberId, Reason, Severity, Span, Time};
+use serde::Serialize;
+
+use super::activities::Activities;
+use super::fate::{Identity, identity};
+use super::tally::{Peers, Tally};
+use super::weigh::Scales;
+use super::{Setting, Standing};
+use crate::evidence::{Evidence, Flag, Origin};
+
+const MONTH: Span = Span::from_days(30);
+const DAY: Span = Span::from_days(1);
+const OVERDUE_MONTHS: [u16; 4] = [3, 6, 12, 24];
+const APPLIED_DAYS: [u16; 4] = [1, 7, 30, 60];
+const GRANTED_DAYS: [u16; 3] = [30, 90, 360];
+
+/// What is known about one person at one instant. Lenders are groups of members.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
+pub struct Attributes {
+    /// The risk points under the tag that has the most.
+    pub risk_points: u64,
+    /// The lenders that report arrears now.
+    pub overdue_lenders: u32,
+    /// The worst severity of those reports.
+    pub worst_severity: Option<Severity>,
+    /// The lenders that suspect fraud now.
+    pub fraud_lenders: u32,
+    /// The open disputes of flags.
+    pub open_disputes: u32,
+    /// Whether a victim marker is in force.
+    pub victim_marker: bool,
+    /// The running loans.
+    pub running_loans: u32,
+    /// The whole days since arrears were last observed; `None` if they never were.
+    pub days_since_overdue: Option<u32>,
+    /// Past and present arrears, the shortest window first.
+    pub overdue: Vec<OverdueWindow>,
+    /// The lenders applied to.
+    pub applied: Vec<LenderWindow>,
+    /// The lenders that granted a loan, whether or not it still runs.
+    pub granted: Vec<LenderWindow>,
+}
+
+/// The arrears observed in the last months of 30 days.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+pub struct OverdueWindow {
+    /// The length of the window.
+    pub months: u32,
+    /// The lenders that reported arrears.
+    pub lenders: u32,
+    /// The months with such a report.
+    pub overdue_months: u32,
+    /// The worst severity.
+    pub worst_severity: Option<Severity>,
+    /// Whether the window is longer than the available history.
+    pub partial: bool,
+}
+
+/// The lenders with an activity in the last days.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+pub struct LenderWindow {
+    /// The length of the window.
+    pub days: u32,
+    /// The lenders.
+    pub lenders: u32,
+    /// Whether the window is longer than the available history.
+    pub partial: bool,
+}
+
+/// Since when evidence is available. [`Time::MAX`] means that there is none.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Coverage {
+    /// For flags.
+    pub flags: Time,
+    /// For applications and loans.
+    pub activities: Time,
+}
+
+/// The attributes of the person who has these tags, from what had been reported by `at`. Statements
+/// about identifiers other than identity documents are ignored.
+pub fn attributes(
+    setting: &Setting<'_>,
+    tags: &[&Evidence],
+    coverage: Coverage,
+    at: Time,
+) -> Attributes {
+    let mut found = Findings::default();
+    for evidence in tags {
+        found.add_tag(&Scales::new(setting, evidence), at);
+    }
+    let of_documents =
+        tags.iter().flat_map(|it| &it.activities).filter(|it| it.id_type.is_document());
+    let merged = Evidence { activities: of_documents.cloned().collect(), ..Evidence::default() };
+    let activities = Activities::new(setting, &merged);
+    let lenders = |kind, days: u16| {
+        let within = Span::from_days(days);
+        LenderWindow {
+            days: days.into(),
+            lenders: count(activities.lenders_within(kind, within, at)),
+            partial: at.since(coverage.activities) < within,
+        }
+    };
+    let overdue = |months: u16| {
+        let within = Span::from_days(months * 30);
+        let reports = || found.history.iter().filter(|it| it.age < within);
+        OverdueWindow {
+            months: months.into(),
+            lenders: distinct(reports().map(|it| it.group)),
+            overdue_months: distinct(reports().map(|it| it.age.micros() / MONTH.micros())),
+            worst_severity: reports().map(|it| it.severity).max(),
+            partial: at.since(coverage.flags) < within,
+        }
+    };
+    let current = || found.history.iter().filter(|it| it.is_current);
+    let youngest = found.history.iter().map(|it| it.age).min();
+    Attributes {
+        risk_points: found.points,
+        overdue_lenders: distinct(current().map(|it| it.group)),
+        worst_severity: current().map(|it| it.severity).max(),
+        fraud_lenders: count(found.fraud.len()),
+        open_disputes: found.disputes.values().sum(),
+        victim_marker: found.is_victim,
+        running_loans: count(activities.counts(at).loans),
+        days_since_overdue: youngest.map(|age| count(age.micros() / DAY.micros())),
+        overdue: OVERDUE_MONTHS.map(overdue).into(),
+        applied: APPLIED_DAYS.map(|days| lenders(ActivityKind::Applied, days)).into(),
+        granted: GRANTED_DAYS.map(|days| lenders(ActivityKind::Granted, days)).into(),
+    }
+}
+
+/// What the flags under all tags say.
+#[derive(Default)]
+struct Findings {
+    points: u64,
+    history: Vec<Arrears>,
+    fraud: BTreeSet<MemberId>,
+    /// The most open under one tag, because a dispute is repeated under a loan's other tags.
+    disputes: BTreeMap<Identity, u32>,
+    is_victim: bool,
+}
+
+/// One true report of arrears.
+struct Arrears {
+    group: MemberId,
+    severity: Severity,
+    age: Span,
+    is_current: bool,
+}
+
+impl Findings {
+    fn add_tag(&mut self, scales: &Scales<'_>, at: Time) {
+        let (policy, flags) = (scales.setting.policies.at(at), &scales.evidence.flags);
+        let mut tally = Tally::default();
+        for (index, flag) in flags.iter().enumerate().filter(|(_, it)| it.id_type.is_document()) {
+            let group = policy.group_of(flag.position.member);
+            let weight = scales.is_live(index, at).then(|| scales.weigh(index, at));
+            let is_current =
+                weight.is_some_and(|it| it.standing == Standing::Counts && it.factors.cured == 100);
+            match (flag.reason, weight) {
+                (Reason::IdentityTheftVictim, Some(weight)) => self.is_victim |= weight.points > 0,
+                (_, Some(weight)) => tally.add(group, flag, &weight),
+                (_, None) => {}
+            }
+            if flag.reason == Reason::Overdue && is_history(scales, index, at) {
+                let age = at.since(flag.observed_at);
+                self.history.push(Arrears { group, severity: flag.severity, age, is_current });
+            } else if flag.reason == Reason::FraudSuspected
+                && is_current
+                && is_history(scales, index, at)
+            {
+                self.fraud.insert(group);
+            }
+        }
+        let peers = Peers::at(scales, policy, at);
+        self.points = self.points.max(tally.sum(policy, Measure::Observe, &peers).points);
+
+        let mut open = BTreeMap::new();
+        let disputes = scales.fates.disputes.all().filter(|it| it.is_open(at));
+        for flag in
+            disputes.map(|it| &flags[it.opened_by.flag]).filter(|it| it.id_type.is_document())
+        {
+            *open.entry(identity(flag)).or_insert(0) += 1;
+        }
+        for (identity, open) in open {
+            let known = self.disputes.entry(identity).or_default();
+            *known = open.max(*known);
+        }
+    }
+}
+
+/// Whether a flag had counted by `at`, and nothing had put it in doubt. It may have ended since.
+fn is_history(scales: &Scales<'_>, index: usize, at: Time) -> bool {
+    let (flag, fate): (&Flag, _) = (&scales.evidence.flags[index], &scales.fates.flags[index]);
+    let (policy, disputes) = (scales.setting.policies.at(at), &scales.fates.disputes);
+    let mut untrue_from =
+        disputes.covering(flag).filter_map(|it| it.ends(flag)).chain(flag.retracted_at);
+    fate.counts_from.is_some_and(|from| from <= at)
+        && flag.origin == Origin::FirstHand
+        && !fate.settled
+        && policy.trust_in(flag.position.member) > 0
+        && policy.reasons.get(&flag.reason).is_some_and(|it| it.propagates)
+        && untrue_from.all(|from| at < from)
+        && disputes.open_for(flag, at).is_none()
+}
+
+fn distinct<T: Ord>(values: impl Iterator<Item = T>) -> u32 {
+    let mut values: Vec<T> = values.collect();
+    values.sort_unstable();
+    values.dedup();
+    count(values.len())
+}
+
+fn count(number: impl TryInto<u32>) -> u32 {
+    number.try_into().unwrap_or(u32::MAX)
+}

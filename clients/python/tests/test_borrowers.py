@@ -20,6 +20,7 @@ from interlock_client import (
     InEffect,
     InterlockError,
     Measure,
+    OverdueWindow,
     Reason,
     Refused,
     Severity,
@@ -93,3 +94,18 @@ def test_a_reference_and_identifiers_name_the_same_person(consortium: Consortium
     assert not cured.nothing_matched
     assert client.lookup_applicant(customer).apply == Measure.NONE
     client.remove_customers([customer.reference])
+
+
+def test_attributes_remember_repaid_arrears(consortium: Consortium) -> None:
+    client = consortium.clients["lender-2"]
+    person = id_number("110101199003070150")
+    client.raise_flags([Flag(person, Reason.OVERDUE, Severity.HIGH, 100, Measure.REVIEW, case_ref="L-1")])
+    client.raise_cure(person, CureKind.REPAID, case_ref="L-1")
+    assert client.lookup_applicant(person).attributes is None
+    found = client.check_application(person, "A-1", attributes=True).attributes
+    assert found is not None
+    assert (found.overdue_lenders, found.worst_severity, found.days_since_overdue) == (0, Severity.UNSPECIFIED, 0)
+    assert found.overdue[3] == OverdueWindow(lenders=1, overdue_months=1, worst_severity=Severity.HIGH, partial=True)
+    assert (found.applied[7].lenders, found.granted[30].lenders) == (1, 0)
+    assert client.lookup_applicant(person, attributes=True).attributes == found
+    assert [it.attributes for it in client.lookup_subjects([person, device("d")], attributes=True)] == [found, None]

@@ -2,6 +2,7 @@
 //! subjects that the node has (`fill`) and on such that it has not, while flags come in, and in every way in which a
 //! service can ask.
 
+mod attributes;
 mod json_client;
 mod own_node;
 mod ways;
@@ -94,6 +95,7 @@ impl Lookup {
             spans.push(ask(&mut client, subjects).await?.0);
         }
         rows.push(Row::spans(format!("by identifier, {BATCH} a call"), spans).over(empty));
+        rows.extend(attributes::rows(&mut client, self.calls).await?);
         let empty_rate = empty_rate(&channel, tags.len()).await?;
         rows.push(many_callers(&channel, &tags).await?.over(empty_rate).aim("0.8"));
         rows.extend(ways::rows(&node, &channel, (empty, empty_rate), &tags).await?);

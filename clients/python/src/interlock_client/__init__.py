@@ -2,6 +2,7 @@
 
 from .activities import Activity, ActivityCounts, ApplicationAnswer, ClosedActivities, DisputedActivities
 from .aio import AsyncClient
+from .attributes import Attributes, LenderWindow, OverdueWindow
 from .calls import Fallback
 from .changes import Change, Ending
 from .client import Client
@@ -62,6 +63,7 @@ __all__ = [
     "ApplicationAnswer",
     "AppliedBecause",
     "AsyncClient",
+    "Attributes",
     "Borrower",
     "Change",
     "Client",
@@ -95,6 +97,7 @@ __all__ = [
     "InterlockError",
     "KnownCustomer",
     "KnownFlag",
+    "LenderWindow",
     "Loan",
     "LoanOutcome",
     "LoanReport",
@@ -112,6 +115,7 @@ __all__ = [
     "Notice",
     "Outcome",
     "OverQuota",
+    "OverdueWindow",
     "Readiness",
     "Reason",
     "Refused",

@@ -106,6 +106,7 @@ class Activities(Statements[Result], Generic[Result, ApplicationResult, ClosedRe
         purpose: str = "",
         consent: str = "",
         partial: bool = True,
+        attributes: bool = False,
         deadline: float | None = None,
         on_unavailable: Measure | None = None,
     ) -> ApplicationResult:
@@ -130,11 +131,12 @@ class Activities(Statements[Result], Generic[Result, ApplicationResult, ClosedRe
             consent=consent,
             partial=partial,
             allow_unrecorded=True,
+            attributes=attributes,
         )
         if observed_at is not None:
             request.observed_at.FromMicroseconds(to_micros(observed_at))
         lookup = platform_pb2.LookupRequest(
-            applicants=[request.applicant], purpose=purpose, consent=consent, partial=partial
+            applicants=[request.applicant], purpose=purpose, consent=consent, partial=partial, attributes=attributes
         )
         substitute = Substitute(lookup, _looked_up)
         question = Question(methods.CHECK_APPLICATION, request, _application_answer, _fall_back, substitute)

@@ -8,6 +8,7 @@ from datetime import datetime, timedelta
 from typing import Any, Generic, TypeVar
 
 from . import methods
+from .attributes import Attributes, read_attributes
 from .calls import Calls, Fallback, Question
 from .errors import Refused
 from .readiness import Readiness, readiness_of
@@ -61,6 +62,7 @@ class SubjectAnswer(_WithReadiness):
     details: decision_pb2.SubjectDecision | None = field(default=None, repr=False)
     warning: str = ""
     verify_identity: bool = False
+    attributes: Attributes | None = field(default=None, repr=False)
 
     @property
     def apply(self) -> Measure:
@@ -82,6 +84,7 @@ class ApplicantAnswer(_WithReadiness):
     identifiers: tuple[SubjectAnswer, ...] = ()
     fallback: Fallback | None = None
     freshness: Freshness | None = None
+    attributes: Attributes | None = field(default=None, repr=False)
 
     @property
     def verify_identity(self) -> bool:
@@ -103,6 +106,8 @@ class Lookups(Calls, Generic[ApplicantResult, SubjectsResult]):
 
     If the node cannot be reached, is too slow or too busy, the answer is `on_unavailable`, after at most `deadline`
     seconds. By default both are the client's.
+
+    With `attributes`, answers about identity documents carry scorecard attributes. Older nodes return none.
     """
 
     def lookup_applicant(
@@ -112,6 +117,7 @@ class Lookups(Calls, Generic[ApplicantResult, SubjectsResult]):
         purpose: str = "",
         consent: str = "",
         partial: bool = False,
+        attributes: bool = False,
         deadline: float | None = None,
         on_unavailable: Measure | None = None,
     ) -> ApplicantResult:
@@ -119,7 +125,11 @@ class Lookups(Calls, Generic[ApplicantResult, SubjectsResult]):
         incomplete instead of refused.
         """
         request = platform_pb2.LookupRequest(
-            applicants=[applicant_message(identifiers)], purpose=purpose, consent=consent, partial=partial
+            applicants=[applicant_message(identifiers)],
+            purpose=purpose,
+            consent=consent,
+            partial=partial,
+            attributes=attributes,
         )
 
         def fall_back(measure: Measure, why: Fallback) -> ApplicantAnswer:
@@ -136,12 +146,15 @@ class Lookups(Calls, Generic[ApplicantResult, SubjectsResult]):
         purpose: str = "",
         consent: str = "",
         partial: bool = False,
+        attributes: bool = False,
         deadline: float | None = None,
         on_unavailable: Measure | None = None,
     ) -> SubjectsResult:
         """Looks up to 1,000 identifiers up, each for itself."""
         messages = [subject_message(subject) for subject in subjects]
-        request = platform_pb2.LookupRequest(subjects=messages, purpose=purpose, consent=consent, partial=partial)
+        request = platform_pb2.LookupRequest(
+            subjects=messages, purpose=purpose, consent=consent, partial=partial, attributes=attributes
+        )
 
         def fall_back(measure: Measure, why: Fallback) -> list[SubjectAnswer]:
             return [SubjectAnswer(measure, fallback=why) for _ in messages]
@@ -162,6 +175,7 @@ def decision_fields(
         "complete": decision.complete,
         "identifiers": tuple(subject_answer(identifier, known) for identifier in decision.identifiers),
         "freshness": known,
+        "attributes": read_attributes(decision),
     }
 
 
@@ -187,6 +201,7 @@ def subject_answer(decision: decision_pb2.SubjectDecision, freshness: Freshness)
         details=decision,
         warning=decision.warning,
         verify_identity=decision.verify_identity,
+        attributes=read_attributes(decision),
     )
 
 

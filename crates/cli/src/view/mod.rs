@@ -2,6 +2,7 @@
 
 mod activity;
 mod arithmetic;
+mod attributes;
 mod clock;
 mod decision;
 mod operator;

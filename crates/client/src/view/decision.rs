@@ -6,8 +6,8 @@ use serde::Serialize;
 
 use super::clock::ClockView;
 use super::{
-    AppliedBecause, DecisionChange, DiagnosticView, EndedBecause, ReadinessView, Scope, Term, ids,
-    time,
+    AppliedBecause, Attributes, DecisionChange, DiagnosticView, EndedBecause, ReadinessView, Scope,
+    Term, ids, time,
 };
 
 /// A measure, announced and in force.
@@ -67,6 +67,9 @@ pub struct SubjectView {
     /// Whether a victim marker requires an identity check before lending.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub verify_identity: bool,
+    /// The scorecard attributes, if they were requested and there is an identity document.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub attributes: Option<Box<Attributes>>,
 }
 
 /// A customer of this platform, and what to enforce for him.
@@ -222,6 +225,7 @@ impl From<v1::SubjectDecision> for SubjectView {
                 .then(|| Term::from_wire(decision.would_apply)),
             simulated: decision.simulated,
             verify_identity: decision.verify_identity,
+            attributes: decision.attributes.map(|it| Box::new((*it).into())),
             apply: Term::from_wire(decision.apply),
             consortium: decision.consortium.unwrap_or_default().into(),
             own: decision.own.unwrap_or_default().into(),

@@ -4,7 +4,7 @@ use interlock_record::{Measure, hex};
 use interlock_wire::v1;
 use serde::Serialize;
 
-use super::{FreshnessView, SeenView, SubjectView, Term};
+use super::{Attributes, FreshnessView, SeenView, SubjectView, Term};
 
 /// The answer to a look-up.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -33,6 +33,9 @@ pub struct ApplicantView {
     /// Whether a victim marker requires an identity check before lending.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub verify_identity: bool,
+    /// The scorecard attributes, if they were requested and there is an identity document.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub attributes: Option<Box<Attributes>>,
 }
 
 /// The answer to an application check.
@@ -73,6 +76,7 @@ impl From<v1::ApplicantDecision> for ApplicantView {
             identifiers: answer.identifiers.into_iter().map(Into::into).collect(),
             complete: answer.complete,
             verify_identity: answer.verify_identity,
+            attributes: answer.attributes.map(|it| Box::new(it.into())),
         }
     }
 }
@@ -86,6 +90,7 @@ impl From<v1::CheckApplicationResponse> for ApplicationView {
                 identifiers: answer.identifiers.into_iter().map(Into::into).collect(),
                 complete: answer.complete,
                 verify_identity: answer.verify_identity,
+                attributes: answer.attributes.map(|it| Box::new(it.into())),
             },
             seen: answer.counts.unwrap_or_default().into(),
             activity: hex(&answer.activity),

@@ -4,6 +4,7 @@
 //! [`Borrower`]s: every identifier, under every pepper. [`Services::decide`] gives their measures.
 
 mod applicant;
+mod attributes;
 mod decision;
 mod identifier;
 mod names;
@@ -23,6 +24,7 @@ use tonic::Status;
 use zeroize::Zeroize as _;
 
 pub(super) use self::applicant::Applicant;
+pub use self::attributes::FirstRecord;
 pub(super) use self::decision::{PersonDecision, Timing};
 pub(super) use self::names::Names;
 pub(super) use self::resolver::{Resolver, Usage};

@@ -4,10 +4,11 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use interlock_engine::ledger::{Column, Ledger as _, LedgerFault};
+use interlock_engine::ledger::{Column, Ledger, LedgerFault, Row};
 use interlock_engine::local::Profile;
 use interlock_engine::replica::Input;
 use interlock_record::{SubjectTag, Time};
+use interlock_store::Store;
 use interlock_wire::{Violations, v1};
 use tonic::Status;
 
@@ -21,13 +22,28 @@ use super::super::{Cursor, Services, read_store, responses};
 /// calls.
 const MAX_INLINE: usize = 16;
 
-/// A row cannot be read from memory. Reading it from disk also reports any fault.
-struct CacheMiss;
+/// The most bytes of evidence that are evaluated on the task itself.
+const MAX_INLINE_BYTES: usize = 8 * 1_024;
 
-impl From<LedgerFault> for CacheMiss {
-    fn from(_: LedgerFault) -> Self {
-        Self
+/// The store's small rows that are in memory. Reading anything else fails.
+struct Cached<'a>(&'a Store);
+
+impl Ledger for Cached<'_> {
+    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerFault> {
+        let row = self.0.cached_many(column, &[key])?.and_then(|mut rows| rows.pop());
+        let is_small =
+            |bytes: &Vec<u8>| column != Column::Evidence || bytes.len() <= MAX_INLINE_BYTES;
+        row.filter(|row| row.as_ref().is_none_or(is_small)).ok_or_else(cache_miss)
     }
+
+    fn range(&self, _: Column, _: &[u8], _: &[u8], _: usize) -> Result<Vec<Row>, LedgerFault> {
+        Err(cache_miss())
+    }
+}
+
+/// A row cannot be read from memory. Reading it from disk also reports any fault.
+fn cache_miss() -> LedgerFault {
+    LedgerFault::Storage("the row is not cached".into())
 }
 
 /// The people of a request: one for each subject, then the applicants.
@@ -77,22 +93,32 @@ impl Services {
         let tags: Vec<SubjectTag> = people.iter().flat_map(|it| it.borrower.tags()).collect();
         self.sandbox.disturb(tags.iter().copied()).await?;
         let logged = self.log_lookup(&resolver, (request.purpose, request.consent), &people)?;
-        let epoch = resolver.epoch;
-        let cached = |column, key: &[u8]| {
-            self.store.cached_many(column, &[key])?.and_then(|mut rows| rows.pop()).ok_or(CacheMiss)
+        let (epoch, attributes) = (resolver.epoch, request.attributes);
+        let from_memory = || {
+            let cached = Cached(&self.store);
+            let evidence = attributes.then_some::<&dyn Ledger>(&cached);
+            self.look_up(&|column, key| cached.get(column, key), evidence, &people, epoch, at)
         };
         let mut answers = if tags.len() <= MAX_INLINE
-            && let Ok(answers) = self.look_up(&cached, &people, epoch, at)
+            && let Ok(answers) = from_memory()
         {
             answers
         } else {
             let this = self.clone();
-            read_store(move || this.look_up_on_disk(&tags, &people, epoch, at)).await?
+            read_store(move || {
+                let evidence = attributes.then_some::<&dyn Ledger>(&this.store);
+                this.look_up_on_disk(&tags, evidence, &people, epoch, at)
+            })
+            .await?
         };
         logged.answered(at, answers.iter().flat_map(|it| &it.identifiers).map(|it| it.apply));
         let applicants = answers.split_off(request.subjects.len());
+        let decisions = answers.into_iter().filter_map(|mut it| {
+            let attributes = it.attributes.map(Box::new);
+            Some(v1::SubjectDecision { attributes, ..it.identifiers.pop()? })
+        });
         Ok(v1::LookupResponse {
-            decisions: answers.into_iter().filter_map(|mut it| it.identifiers.pop()).collect(),
+            decisions: decisions.collect(),
             applicants,
             freshness: Some(freshness),
             cursor: Cursor::new(&self.store, journal).to_string(),
@@ -120,13 +146,15 @@ impl Services {
         answer
     }
 
-    fn look_up<E: From<LedgerFault>>(
+    /// With `evidence`, the answers have attributes from it.
+    fn look_up(
         &self,
-        get: &impl Fn(Column, &[u8]) -> Result<Option<Vec<u8>>, E>,
+        get: &impl Fn(Column, &[u8]) -> Result<Option<Vec<u8>>, LedgerFault>,
+        evidence: Option<&dyn Ledger>,
         people: &[Applicant],
         epoch: u32,
         at: Time,
-    ) -> Result<Vec<v1::ApplicantDecision>, E> {
+    ) -> Result<Vec<v1::ApplicantDecision>, LedgerFault> {
         let answers = people.iter().map(|person| {
             let borrower = &person.borrower;
             let mut profile = Profile::read_with(
@@ -135,7 +163,11 @@ impl Services {
                 borrower.customer.as_deref(),
                 epoch,
             )?;
-            Ok(self.answer_applicant(person, &mut profile, Timing::InForce, at))
+            let mut answer = self.answer_applicant(person, &mut profile, Timing::InForce, at);
+            if let Some(ledger) = evidence {
+                answer.attributes = self.attributes(ledger, &profile, at)?;
+            }
+            Ok(answer)
         });
         answers.collect()
     }
@@ -144,6 +176,7 @@ impl Services {
     fn look_up_on_disk(
         &self,
         tags: &[SubjectTag],
+        evidence: Option<&dyn Ledger>,
         people: &[Applicant],
         epoch: u32,
         at: Time,
@@ -157,6 +190,6 @@ impl Services {
             (Column::Local, Some(index)) => Ok(locals[*index].clone()),
             _ => self.store.get(column, key),
         };
-        self.look_up(&get, people, epoch, at)
+        self.look_up(&get, evidence, people, epoch, at)
     }
 }

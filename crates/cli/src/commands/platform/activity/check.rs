@@ -3,11 +3,14 @@
 use std::fmt;
 
 use clap::Args;
-use interlock_client::view::{ApplicantView, ApplicationView, FreshnessView, Hint, SeenView, Term};
+use interlock_client::view::{
+    ApplicantView, ApplicationView, Attributes, FreshnessView, Hint, SeenView, Term,
+};
 use interlock_record::{IdType, Measure};
 use interlock_wire::v1;
 use serde::Serialize;
 
+use super::super::lookup::NO_ATTRIBUTES;
 use crate::client::{BorrowerArgs, NodeArgs, PurposeArgs, ReadinessArgs, label, report_problems};
 use crate::exit::{Exit, say};
 use crate::output::Output;
@@ -46,6 +49,9 @@ pub(crate) struct Check {
     /// Answer even if the node cannot record the application now.
     #[arg(long)]
     allow_unrecorded: bool,
+    /// Also return scorecard attributes, which need an identity document.
+    #[arg(long)]
+    attributes: bool,
     #[command(flatten)]
     why: PurposeArgs,
     #[command(flatten)]
@@ -65,6 +71,8 @@ struct Answer {
     complete: bool,
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     verify_identity: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    attributes: Option<Box<Attributes>>,
     /// The recorded application; empty in simulated mode.
     activity: String,
     /// Whether it had been recorded before.
@@ -79,6 +87,7 @@ impl Check {
         let request = v1::CheckApplicationRequest {
             applicant: Some(applicant),
             partial: true,
+            attributes: self.attributes,
             allow_unrecorded: self.allow_unrecorded,
             id_type: self.id_type.map_or(0, wire),
             case_ref: self.case_ref,
@@ -104,7 +113,11 @@ impl Check {
             ));
         }
         let is_well_formed = report_problems(&labels, &applicant.identifiers);
-        let ApplicantView { apply, decided_by, complete, verify_identity, .. } = applicant;
+        let ApplicantView { apply, decided_by, complete, verify_identity, attributes, .. } =
+            applicant;
+        if self.attributes && attributes.is_none() {
+            say(NO_ATTRIBUTES);
+        }
         let is_grave = self.at_least.is_some_and(|least| apply >= least);
         let decided_by = decided_by.map(|index| label(&labels, index));
         output.result(&Answer {
@@ -113,6 +126,7 @@ impl Check {
             seen,
             complete,
             verify_identity,
+            attributes,
             activity,
             known,
             recorded,
@@ -136,6 +150,9 @@ impl fmt::Display for Answer {
         }
         if !self.complete {
             writeln!(f, "not everything could be looked up: the measure may be too mild")?;
+        }
+        if let Some(attributes) = &self.attributes {
+            writeln!(f, "\n{}", attributes.shown())?;
         }
         write!(f, "\n{}", self.freshness.shown())
     }

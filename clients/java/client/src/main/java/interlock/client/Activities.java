@@ -33,6 +33,7 @@ final class Activities {
         application.request().toBuilder()
             .setPurpose(options.purpose)
             .setConsent(options.consent)
+            .setAttributes(options.attributes)
             .setAllowUnrecorded(!options.throwsWhenUnavailable)
             .build();
     return new ApplicationCheck(node, lookups, request, options).run();

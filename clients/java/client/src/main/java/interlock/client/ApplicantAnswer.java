@@ -70,6 +70,16 @@ public class ApplicantAnswer {
     return identifiers.stream().anyMatch(SubjectAnswer::verifyIdentity);
   }
 
+  /**
+   * The scorecard attributes. Empty without {@link LookupOptions#attributes}, without an identity
+   * document, or if the node is older or gave no answer.
+   */
+  public Optional<Attributes> attributes() {
+    return decision.hasAttributes()
+        ? Optional.of(new Attributes(decision.getAttributes()))
+        : Optional.empty();
+  }
+
   /** One for each identifier; none if the node gave no answer. */
   public List<SubjectAnswer> identifiers() {
     return Collections.unmodifiableList(identifiers);

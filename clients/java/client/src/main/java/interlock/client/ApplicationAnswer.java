@@ -50,6 +50,9 @@ public final class ApplicationAnswer extends ApplicantAnswer {
     if (response.hasDecidedBy()) {
       decision.setDecidedBy(response.getDecidedBy());
     }
+    if (response.hasAttributes()) {
+      decision.setAttributes(response.getAttributes());
+    }
     return decision.build();
   }
 

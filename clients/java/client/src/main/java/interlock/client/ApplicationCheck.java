@@ -100,6 +100,7 @@ final class ApplicationCheck {
           LookupRequest.newBuilder()
               .addApplicants(request.getApplicant())
               .setPartial(request.getPartial())
+              .setAttributes(request.getAttributes())
               .setPurpose(request.getPurpose())
               .setConsent(request.getConsent())
               .build();

@@ -10,6 +10,7 @@ public final class LookupOptions {
   final Measure onUnavailable;
   final boolean throwsWhenUnavailable;
   final boolean partial;
+  final boolean attributes;
 
   private LookupOptions(
       String purpose,
@@ -17,18 +18,20 @@ public final class LookupOptions {
       Duration deadline,
       Measure onUnavailable,
       boolean throwsWhenUnavailable,
-      boolean partial) {
+      boolean partial,
+      boolean attributes) {
     this.purpose = purpose;
     this.consent = consent;
     this.deadline = deadline;
     this.onUnavailable = onUnavailable;
     this.throwsWhenUnavailable = throwsWhenUnavailable;
     this.partial = partial;
+    this.attributes = attributes;
   }
 
   /** Those of the client. */
   public static LookupOptions defaults() {
-    return new LookupOptions("", "", null, null, false, false);
+    return new LookupOptions("", "", null, null, false, false, false);
   }
 
   /**
@@ -37,24 +40,24 @@ public final class LookupOptions {
    */
   public LookupOptions purpose(String purpose) {
     return new LookupOptions(
-        purpose, consent, deadline, onUnavailable, throwsWhenUnavailable, partial);
+        purpose, consent, deadline, onUnavailable, throwsWhenUnavailable, partial, attributes);
   }
 
   /** The platform's own reference of the borrower's consent, for the same log. */
   public LookupOptions consent(String consent) {
     return new LookupOptions(
-        purpose, consent, deadline, onUnavailable, throwsWhenUnavailable, partial);
+        purpose, consent, deadline, onUnavailable, throwsWhenUnavailable, partial, attributes);
   }
 
   /** How long to wait for an answer, in place of the client's deadline. */
   public LookupOptions deadline(Duration deadline) {
     return new LookupOptions(
-        purpose, consent, deadline, onUnavailable, throwsWhenUnavailable, partial);
+        purpose, consent, deadline, onUnavailable, throwsWhenUnavailable, partial, attributes);
   }
 
   /** What to answer when the node cannot be reached, is too slow or too busy. */
   public LookupOptions onUnavailable(Measure measure) {
-    return new LookupOptions(purpose, consent, deadline, measure, false, partial);
+    return new LookupOptions(purpose, consent, deadline, measure, false, partial, attributes);
   }
 
   /**
@@ -62,7 +65,7 @@ public final class LookupOptions {
    * application check then also throws if it cannot be recorded.
    */
   public LookupOptions throwWhenUnavailable() {
-    return new LookupOptions(purpose, consent, deadline, null, true, partial);
+    return new LookupOptions(purpose, consent, deadline, null, true, partial, attributes);
   }
 
   /**
@@ -72,6 +75,12 @@ public final class LookupOptions {
    */
   public LookupOptions partial() {
     return new LookupOptions(
-        purpose, consent, deadline, onUnavailable, throwsWhenUnavailable, true);
+        purpose, consent, deadline, onUnavailable, throwsWhenUnavailable, true, attributes);
+  }
+
+  /** Requests scorecard {@link Attributes}. */
+  public LookupOptions attributes() {
+    return new LookupOptions(
+        purpose, consent, deadline, onUnavailable, throwsWhenUnavailable, partial, true);
   }
 }

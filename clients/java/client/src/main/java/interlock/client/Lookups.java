@@ -91,6 +91,7 @@ final class Lookups {
             .setPurpose(options.purpose)
             .setConsent(options.consent)
             .setPartial(options.partial)
+            .setAttributes(options.attributes)
             .build();
     Measure stated = stated(options);
     return ask(question, deadline(options))

@@ -60,6 +60,16 @@ public final class SubjectAnswer {
     return decision.getVerifyIdentity();
   }
 
+  /**
+   * The scorecard attributes. Empty without {@link LookupOptions#attributes}, without an identity
+   * document, or if the node is older or gave no answer.
+   */
+  public Optional<Attributes> attributes() {
+    return decision.hasAttributes()
+        ? Optional.of(new Attributes(decision.getAttributes()))
+        : Optional.empty();
+  }
+
   /** Why it is that measure. */
   public AppliedBecause because() {
     return Wire.because(decision.getAppliedBecause());

@@ -250,6 +250,23 @@ class NodeTest {
   }
 
   @Test
+  void attributesCountArrearsAndApplications() {
+    Subject person = Subject.idNumber("110101199003070150");
+    one.raiseFlag(Flag.on(person, Reason.OVERDUE, Severity.HIGH, 100, Measure.REVIEW));
+    assertFalse(one.lookupApplicant(person).attributes().isPresent());
+    LookupOptions options = LookupOptions.defaults().attributes().purpose("loan application");
+    Attributes found =
+        one.checkApplication(Application.of("A-1", List.of(person)), options).attributes().get();
+    assertEquals(Severity.HIGH, found.overdue(12).worstSeverity().get());
+    assertTrue(found.overdue(12).isPartial());
+    assertEquals(1, found.applied(7).lenders());
+    assertEquals(0, found.granted(30).lenders());
+    assertThrows(IllegalArgumentException.class, () -> found.overdue(5));
+    assertEquals(
+        1, one.lookupApplicant(List.of(person), options).attributes().get().overdueLenders());
+  }
+
+  @Test
   void aReferenceAndIdentifiersNameTheSamePerson() {
     Subject device = Subject.device("dev-8");
     List<Subject> identifiers = List.of(device, Subject.idNumber("110101199003070134"));

@@ -1,0 +1,70 @@
+//! Scorecard attributes for a person, over all of their identity documents.
+
+use std::sync::{Mutex, PoisonError};
+use std::time::Duration;
+
+use interlock_engine::charter::Charters;
+use interlock_engine::ledger::{Ledger, LedgerFault};
+use interlock_engine::local::Profile;
+use interlock_engine::replica::{record_at, subject_evidence};
+use interlock_engine::timeline::{Coverage, Setting, View, attributes};
+use interlock_record::Time;
+use interlock_wire::v1;
+use tokio::time::Instant;
+
+use super::super::Services;
+
+/// How long the time of the first record is cached. It changes only while a new node catches up.
+const FIRST_RECORD_TTL: Duration = Duration::from_secs(60);
+
+/// The time of the consortium's earliest record, and when that was read.
+#[derive(Debug, Default)]
+pub struct FirstRecord(Mutex<Option<(Time, Instant)>>);
+
+impl FirstRecord {
+    /// [`Time::MAX`] while there is no record.
+    fn time(&self, ledger: &dyn Ledger, charters: &Charters) -> Result<Time, LedgerFault> {
+        let cache = || self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some((time, _)) = cache().filter(|(_, read)| read.elapsed() < FIRST_RECORD_TTL) {
+            return Ok(time);
+        }
+        let mut first = None;
+        for feed in charters.newest().feeds() {
+            if let Some(row) = record_at(ledger, feed, 1)? {
+                first = first.into_iter().chain([row.verified()?.header().time]).min();
+            }
+        }
+        *cache() = first.map(|time| (time, Instant::now()));
+        Ok(first.unwrap_or(Time::MAX))
+    }
+}
+
+impl Services {
+    /// `None` if no identifier can be an identity document: zeros would look like a clean record.
+    pub(in crate::services) fn attributes(
+        &self,
+        ledger: &dyn Ledger,
+        profile: &Profile,
+        at: Time,
+    ) -> Result<Option<v1::Attributes>, LedgerFault> {
+        let charters = self.charters.now();
+        let documents =
+            profile.identifiers.iter().filter(|it| it.id_type.is_none() || it.is_document());
+        let read = |tag| Ok(subject_evidence(ledger, &charters, tag)?.evidence);
+        let tags = documents.flat_map(|it| it.all.iter().copied());
+        let evidence = tags.map(read).collect::<Result<Vec<_>, LedgerFault>>()?;
+        if evidence.is_empty() {
+            return Ok(None);
+        }
+        let first = self.first_record.time(ledger, &charters)?;
+        let with_activities = charters.chain().iter().find(|it| it.rules >= 2);
+        let coverage = Coverage {
+            flags: first.max(at.minus(charters.limits_at(at).retention)),
+            activities: with_activities
+                .map_or(Time::MAX, |it| it.effective_from.unwrap_or(first).max(first)),
+        };
+        let (policies, members) = (charters.policies(), charters.member_ids());
+        let setting = Setting { policies, members, view: View::Consortium };
+        Ok(Some(attributes(&setting, &evidence.iter().collect::<Vec<_>>(), coverage, at).into()))
+    }
+}

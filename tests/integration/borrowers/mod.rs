@@ -5,6 +5,7 @@ mod people;
 mod released;
 mod requests;
 mod rotation;
+mod scorecard;
 
 use interlock_wire::v1::{self, Measure};
 use serde_json::Value;

@@ -13,6 +13,7 @@ use interlock_record::{FeedHead, FeedId, FeedNumber, MemberId};
 use interlock_wire::v1::governance_server::Governance;
 use interlock_wire::{Violations, charter_signature, refusal, timestamp, v1};
 use tokio_stream::Stream;
+use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Code, Request as Call, Response, Status};
 
 use super::{Reply, Services, decode_row, not_queued, person, read_store, requests};
@@ -97,6 +98,15 @@ impl Governance for Services {
             statements: it.statements.into_iter().map(|(kind, n)| (kind.to_owned(), n)).collect(),
         });
         Ok(Response::new(v1::ListVoidedRecordsResponse { records: records.collect(), more }))
+    }
+
+    type PreviewPolicyStream = ReceiverStream<Result<v1::PreviewPolicyResponse, Status>>;
+
+    async fn preview_policy(
+        &self,
+        call: Call<v1::PreviewPolicyRequest>,
+    ) -> Reply<Self::PreviewPolicyStream> {
+        self.policy_preview(&call.get_ref().policy).map(Response::new)
     }
 
     async fn list_forks(&self, _: Call<v1::ListForksRequest>) -> Reply<v1::ListForksResponse> {

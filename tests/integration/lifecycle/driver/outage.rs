@@ -52,7 +52,8 @@ impl Driver<'_> {
     pub(super) async fn end_outage(&mut self, lender: Lender) -> tonic::Result<()> {
         self.cluster.revive(lender).await;
         let applicants = PEOPLE.map(|person| self.applicant(lender, person)).into();
-        let request = v1::LookupRequest { applicants, partial: true, ..Default::default() };
+        let request =
+            v1::LookupRequest { applicants, partial: true, attributes: true, ..Default::default() };
         let first = soon("the node is ready", async {
             loop {
                 let answer = self.platform(lender).lookup(request.clone()).await?.into_inner();

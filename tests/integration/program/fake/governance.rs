@@ -64,6 +64,15 @@ impl Governance for Service {
         Err(Status::unimplemented("not in this fake"))
     }
 
+    type PreviewPolicyStream = Watching<v1::PreviewPolicyResponse>;
+
+    async fn preview_policy(
+        &self,
+        _: Request<v1::PreviewPolicyRequest>,
+    ) -> Answer<Self::PreviewPolicyStream> {
+        Err(Status::unimplemented("not in this fake"))
+    }
+
     async fn list_forks(&self, _: Request<v1::ListForksRequest>) -> Answer<v1::ListForksResponse> {
         Err(Status::unimplemented("not in this fake"))
     }

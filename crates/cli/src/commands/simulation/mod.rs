@@ -15,7 +15,7 @@ use crate::output::Output;
 /// Commands that simulate, in the order of `interlock --help`.
 #[derive(Debug, Subcommand)]
 pub(crate) enum SimulationCommand {
-    /// Check a policy, evaluate it on an evidence file, or print a sample.
+    /// Check, test, back-test or preview a policy, or print a sample.
     #[command(subcommand)]
     Policy(policy::PolicyCommand),
     /// Generate an event file for `interlock replay`.

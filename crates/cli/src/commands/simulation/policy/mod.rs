@@ -1,7 +1,9 @@
 //! `interlock policy`: a policy tried without a network.
 
+mod backtest;
 mod check;
 mod eval;
+mod preview;
 pub(in crate::commands) mod show;
 mod test;
 
@@ -17,6 +19,8 @@ pub(crate) enum PolicyCommand {
     Check(check::Check),
     Eval(eval::Eval),
     Test(test::Test),
+    Backtest(backtest::BacktestCommand),
+    Preview(preview::Preview),
     Show(show::Show),
 }
 
@@ -26,6 +30,8 @@ impl PolicyCommand {
             Self::Check(check) => check.run(output),
             Self::Eval(eval) => eval.run(output),
             Self::Test(test) => test.run(output),
+            Self::Backtest(backtest) => backtest.run(output),
+            Self::Preview(preview) => crate::cli::block_on(preview.run(output)),
             Self::Show(show) => show.run(output),
         }
     }

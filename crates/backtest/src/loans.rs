@@ -1,0 +1,125 @@
+//! The table of past loans with their outcomes.
+
+use std::io::{Read, Seek};
+
+use interlock_engine::local::ID_PREFERENCE;
+use interlock_record::{IdType, NEWEST_RULES, Time, normalise};
+use interlock_tables::{Column, FileErrors, Mistakes, Options, Outcome, Row, Table, UtcOffset};
+
+use crate::Money;
+
+const SUBJECT: usize = 0;
+const APPLIED_AT: usize = 1;
+const AMOUNT: usize = 2;
+const OUTCOME: usize = 3;
+
+const COLUMNS: [Column; 4] = [
+    Column {
+        name: "subject",
+        titles: &["idnumber", "身份证号", "身份证号码", "证件号码", "borrower", "借款人"],
+        is_required: true,
+    },
+    Column {
+        name: "applied_at",
+        titles: &["applicationdate", "申请日期", "申请时间", "进件日期", "date", "日期"],
+        is_required: true,
+    },
+    Column {
+        name: "amount",
+        titles: &["loanamount", "放款金额", "借款金额", "贷款金额", "金额"],
+        is_required: true,
+    },
+    Column {
+        name: "outcome", titles: &["result", "表现", "结果", "好坏"], is_required: true
+    },
+];
+
+/// Digits are not accepted, because scorecards disagree on whether 1 is good or bad.
+const BAD: [&str; 6] = ["bad", "default", "defaulted", "坏", "违约", "坏账"];
+const GOOD: [&str; 5] = ["good", "repaid", "好", "正常", "结清"];
+
+/// Past loans, in the order of their file.
+#[derive(Debug, Default)]
+pub struct Loans {
+    pub(crate) all: Vec<Loan>,
+    /// The rows that were not read, other than titles and totals, and why.
+    pub warnings: Vec<String>,
+}
+
+#[derive(Debug)]
+pub(crate) struct Loan {
+    pub subject: Box<str>,
+    pub applied_at: Time,
+    pub amount: Money,
+    pub is_bad: bool,
+}
+
+impl Loans {
+    /// Reads a table. Times without an offset are at `offset`.
+    ///
+    /// # Errors
+    /// When any row cannot be read: leaving rows out would bias the result.
+    pub fn read(
+        file: &str,
+        source: impl Read + Seek + Send + 'static,
+        offset: UtcOffset,
+    ) -> Result<Self, FileErrors> {
+        let mut table = Table::open(file, source, &COLUMNS, &Options::default())?;
+        let (mut all, mut mistakes) = (Vec::new(), Mistakes::new(file));
+        while let Some(entry) = table.next_entry()? {
+            match entry.outcome {
+                Outcome::Data => match Loan::read(&entry.row, offset) {
+                    Ok(loan) => all.push(loan),
+                    Err(message) => mistakes.add(entry.row.line, message),
+                },
+                Outcome::Refused(message) => mistakes.add(entry.row.line, message),
+                Outcome::Skipped(_) => {}
+            }
+        }
+        let summary = table.summary();
+        if let Some(error) = summary.rounded.into_iter().next() {
+            return Err(error.into());
+        }
+        if summary.data == 0 {
+            mistakes.add(1, "expected loans below the header, got none");
+        }
+        mistakes.or(Self { all, warnings: summary.gaps })
+    }
+
+    /// Spells identifiers as [`MonthlyLists`](crate::MonthlyLists) does.
+    pub fn normalise_subjects(&mut self) {
+        for loan in &mut self.all {
+            if let Some(subject) =
+                ID_PREFERENCE.into_iter().find_map(|it| subject_of(it, &loan.subject).ok())
+            {
+                loan.subject = subject.into();
+            }
+        }
+    }
+}
+
+/// The normalised form of an identifier.
+pub(crate) fn subject_of(id_type: IdType, value: &str) -> Result<String, String> {
+    let normalised = normalise(id_type, value, NEWEST_RULES).map_err(|error| error.to_string())?;
+    Ok(normalised.reveal().to_owned())
+}
+
+impl Loan {
+    fn read(row: &Row<'_>, offset: UtcOffset) -> Result<Self, String> {
+        let (amount, outcome) = (row.required(AMOUNT)?, row.required(OUTCOME)?.to_lowercase());
+        if !BAD.iter().chain(&GOOD).any(|it| *it == outcome) {
+            return Err(format!("outcome: expected good or bad, got {outcome:?}"));
+        }
+        Ok(Self {
+            subject: row.value(SUBJECT)?.ok_or("subject: expected a borrower, got none")?.into(),
+            applied_at: row
+                .moment(APPLIED_AT, offset)?
+                .ok_or("applied_at: expected a date, got none")?
+                .at,
+            amount: Money::parse(&amount).ok_or_else(|| {
+                format!("amount: expected a number such as 1234.50, got {amount:?}")
+            })?,
+            is_bad: BAD.contains(&outcome.as_str()),
+        })
+    }
+}

@@ -1,0 +1,97 @@
+//! One CSV row for each loan, for fitting a scorecard. All attributes are numbers.
+
+use std::io;
+
+use interlock_engine::timeline::Attributes;
+use interlock_record::Severity;
+
+use crate::loans::Loan;
+use crate::score::Score;
+
+/// Writes the rows below their header.
+pub(crate) struct Writer<W: io::Write> {
+    csv: csv::Writer<W>,
+    has_comparison: bool,
+}
+
+impl<W: io::Write> Writer<W> {
+    /// Writes the header, with the columns that `example` has.
+    pub(crate) fn new(mut out: W, example: &Attributes, has_comparison: bool) -> io::Result<Self> {
+        // Excel needs the byte-order mark to recognise UTF-8.
+        out.write_all("\u{feff}".as_bytes())?;
+        let mut titles =
+            ["subject", "applied_at", "amount", "outcome", "measure"].map(str::to_owned).to_vec();
+        titles.extend(has_comparison.then(|| "compare_measure".to_owned()));
+        visit(example, |name, window, _| {
+            titles.push(window.map_or_else(
+                || name.to_owned(),
+                |(length, unit)| format!("{name}_{length}{unit}"),
+            ));
+        });
+        let mut csv = csv::Writer::from_writer(out);
+        csv.write_record(titles)?;
+        Ok(Self { csv, has_comparison })
+    }
+
+    /// `cells` are from [`cells`].
+    pub(crate) fn write(&mut self, loan: &Loan, score: Score, cells: &str) -> io::Result<()> {
+        let is_formula = loan.subject.starts_with(['=', '+', '-', '@', '＝', '＋', '－', '＠']);
+        let subject = format!("{}{}", if is_formula { "'" } else { "" }, loan.subject);
+        let (applied_at, amount) = (loan.applied_at.to_string(), loan.amount.to_string());
+        let first = [
+            subject.as_str(),
+            &applied_at,
+            &amount,
+            if loan.is_bad { "bad" } else { "good" },
+            score.measure.name(),
+        ];
+        let compared = self.has_comparison.then(|| score.compared.name());
+        Ok(self
+            .csv
+            .write_record(first.into_iter().chain(compared).chain(cells.split_terminator(',')))?)
+    }
+
+    pub(crate) fn finish(mut self) -> io::Result<()> {
+        self.csv.flush()
+    }
+}
+
+/// The values of the attributes, each followed by a comma.
+pub(crate) fn cells(attributes: &Attributes) -> String {
+    let mut text = String::new();
+    visit(attributes, |_, _, value| {
+        text.extend(value.map(|it| it.to_string()));
+        text.push(',');
+    });
+    text
+}
+
+/// Calls `column` with each attribute's name, window and value.
+fn visit(it: &Attributes, mut column: impl FnMut(&str, Option<(u32, char)>, Option<u64>)) {
+    let severity = |it: Option<Severity>| it.map_or(0, |it| u32::from(it.number()));
+    column("risk_points", None, Some(it.risk_points));
+    column("days_since_overdue", None, it.days_since_overdue.map(u64::from));
+    let mut count = |name, window, value: u32| column(name, window, Some(value.into()));
+    count("overdue_lenders", None, it.overdue_lenders);
+    count("worst_severity", None, severity(it.worst_severity));
+    count("fraud_lenders", None, it.fraud_lenders);
+    count("open_disputes", None, it.open_disputes);
+    count("victim_marker", None, it.victim_marker.into());
+    count("running_loans", None, it.running_loans);
+    for overdue in &it.overdue {
+        let window = Some((overdue.months, 'm'));
+        count("overdue_lenders", window, overdue.lenders);
+        count("overdue_months", window, overdue.overdue_months);
+        count("worst_severity", window, severity(overdue.worst_severity));
+        count("overdue_partial", window, overdue.partial.into());
+    }
+    for (names, windows) in [
+        (["applied_lenders", "applied_partial"], &it.applied),
+        (["granted_lenders", "granted_partial"], &it.granted),
+    ] {
+        for window in windows {
+            count(names[0], Some((window.days, 'd')), window.lenders);
+            count(names[1], Some((window.days, 'd')), window.partial.into());
+        }
+    }
+}

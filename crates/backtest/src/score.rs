@@ -1,0 +1,246 @@
+//! Decides on each loan with what was known at its application, and sums up.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+
+use interlock_engine::evidence::{Evidence, Flag};
+use interlock_engine::policy::Schedule;
+use interlock_engine::timeline::{Coverage, Setting, View, attributes, timeline};
+use interlock_record::{CureKind, Measure, MemberId, Reason, Time};
+use serde::Serialize;
+
+use crate::ranking::{Tally, ratio};
+use crate::{Loans, Money, MonthlyLists, Ranking, rows};
+
+/// A back-test in progress.
+#[derive(Debug)]
+pub struct Backtest<'a> {
+    loans: &'a Loans,
+    policy: Setting<'a>,
+    compared: Option<Setting<'a>>,
+    /// The indices of the loans, by subject.
+    by_subject: Vec<usize>,
+    scores: Vec<Score>,
+    /// If rows are wanted: when the evidence begins, and each loan's attributes as cells.
+    attributes: Option<(Coverage, Vec<Box<str>>)>,
+}
+
+/// What was known about one loan's borrower.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Score {
+    pub measure: Measure,
+    pub compared: Measure,
+    listing: Listing,
+}
+
+/// What a plain blacklist would have said.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Listing {
+    /// The evidence never names the borrower.
+    Unknown,
+    Unflagged,
+    Repaid,
+    Flagged,
+}
+
+/// The result of a back-test.
+#[derive(Debug, Clone, PartialEq, Serialize)]
+pub struct Summary {
+    /// All loans.
+    pub loans: u64,
+    /// The bad ones.
+    pub bad: u64,
+    /// Their share.
+    pub bad_rate: f64,
+    /// The loans whose borrower the evidence names at any time.
+    pub loans_with_evidence: u64,
+    /// The policy's measures.
+    #[serde(flatten)]
+    pub policy: Ranking,
+    /// A list of everyone with a flag that was not retracted.
+    pub blacklist_ever_flagged: Ranking,
+    /// A list of everyone with a flag that was neither withdrawn nor repaid.
+    pub blacklist_uncured_flag: Ranking,
+    /// The second policy's measures.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub compare: Option<Ranking>,
+    /// The loans on which the two policies differ.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub moves: Vec<Move>,
+}
+
+/// The loans that get one measure from the first policy, and another from the second.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct Move {
+    /// The first policy's measure.
+    pub from: Measure,
+    /// The second policy's.
+    pub to: Measure,
+    /// The loans.
+    pub loans: u64,
+    /// The bad ones.
+    pub bad: u64,
+    /// Their amount.
+    pub bad_amount: Money,
+    /// The amount of the good ones.
+    pub good_amount: Money,
+}
+
+impl<'a> Backtest<'a> {
+    /// Begins with no evidence on anybody.
+    pub fn new(
+        loans: &'a Loans,
+        members: &'a BTreeSet<MemberId>,
+        policy: &'a Schedule,
+        compared: Option<&'a Schedule>,
+    ) -> Self {
+        let setting = |policies| Setting { policies, members, view: View::Consortium };
+        let mut by_subject: Vec<usize> = (0..loans.all.len()).collect();
+        by_subject.sort_unstable_by_key(|index| &loans.all[*index].subject);
+        let unknown =
+            Score { measure: Measure::None, compared: Measure::None, listing: Listing::Unknown };
+        Self {
+            loans,
+            policy: setting(policy),
+            compared: compared.map(setting),
+            by_subject,
+            scores: vec![unknown; loans.all.len()],
+            attributes: None,
+        }
+    }
+
+    /// Also computes attributes for [`Self::write_rows`]. Call it before adding evidence.
+    pub fn keep_attributes(&mut self, coverage: Coverage) {
+        self.attributes = Some((coverage, vec![Box::default(); self.scores.len()]));
+    }
+
+    /// Scores a subject's loans. Its evidence may go on after their applications.
+    pub fn add(&mut self, subject: &str, evidence: &Evidence) {
+        self.score(subject, evidence, evidence);
+    }
+
+    /// Scores the loans of everyone in the lists.
+    pub fn add_lists(&mut self, lists: &MonthlyLists) {
+        for (subject, evidence) in lists.each_subject() {
+            let second = self.compared.as_ref().map(|it| evidence(it.policies)).unwrap_or_default();
+            self.score(subject, &evidence(self.policy.policies), &second);
+        }
+    }
+
+    fn score(&mut self, subject: &str, evidence: &Evidence, for_compared: &Evidence) {
+        let subject_of = |index: usize| &*self.loans.all[index].subject;
+        let rest =
+            &self.by_subject[self.by_subject.partition_point(|it| subject_of(*it) < subject)..];
+        let indices = &rest[..rest.iter().take_while(|it| subject_of(**it) == subject).count()];
+        if indices.is_empty() {
+            return;
+        }
+        let first = timeline(&self.policy, evidence);
+        let second =
+            self.compared.as_ref().map(|it| timeline(it, for_compared)).unwrap_or_default();
+        for index in indices {
+            let at = self.loans.all[*index].applied_at;
+            let listings = evidence.flags.iter().map(|flag| listing(evidence, flag, at));
+            let listing = listings.max().unwrap_or(Listing::Unflagged);
+            self.scores[*index] =
+                Score { measure: first.announced(at), compared: second.announced(at), listing };
+            if let Some((coverage, cells)) = &mut self.attributes {
+                cells[*index] =
+                    rows::cells(&attributes(&self.policy, &[evidence], *coverage, at)).into();
+            }
+        }
+    }
+
+    /// Writes each loan with its measures and attributes as CSV, in the order of their file.
+    ///
+    /// # Errors
+    /// Those of `out`.
+    pub fn write_rows(&self, out: impl io::Write) -> io::Result<()> {
+        let Some((coverage, cells)) = &self.attributes else { return Ok(()) };
+        let of_nobody = |at| attributes(&self.policy, &[], *coverage, at);
+        let mut writer = rows::Writer::new(out, &of_nobody(Time::MIN), self.compared.is_some())?;
+        for ((loan, score), cells) in self.loans.all.iter().zip(&self.scores).zip(cells) {
+            if cells.is_empty() {
+                writer.write(loan, *score, &rows::cells(&of_nobody(loan.applied_at)))?;
+            } else {
+                writer.write(loan, *score, cells)?;
+            }
+        }
+        writer.finish()
+    }
+
+    /// The result so far.
+    pub fn summary(&self) -> Summary {
+        let by_measure = |measure: fn(&Score) -> Measure| {
+            let tallies = self.tally(measure).into_iter().map(|(measure, it)| (measure.name(), it));
+            Ranking::of(&tallies.collect::<Vec<_>>())
+        };
+        let blacklist = |from: Listing| {
+            let tallies = self.tally(|it| it.listing >= from).into_iter();
+            let named =
+                tallies.map(|(is_listed, it)| (if is_listed { "LISTED" } else { "NONE" }, it));
+            Ranking::of(&named.collect::<Vec<_>>())
+        };
+        let pairs = self.tally(|it| (it.measure, it.compared)).into_iter();
+        let moves = pairs.filter(|((from, to), _)| self.compared.is_some() && from != to);
+        let all = self.tally(|_| ()).remove(&()).unwrap_or_default();
+        Summary {
+            loans: all.loans(),
+            bad: all.bad,
+            bad_rate: ratio(all.bad.into(), all.loans().into()).unwrap_or_default(),
+            loans_with_evidence: self
+                .scores
+                .iter()
+                .filter(|it| it.listing != Listing::Unknown)
+                .count() as u64,
+            policy: by_measure(|it| it.measure),
+            blacklist_ever_flagged: blacklist(Listing::Repaid),
+            blacklist_uncured_flag: blacklist(Listing::Flagged),
+            compare: self.compared.is_some().then(|| by_measure(|it| it.compared)),
+            moves: moves
+                .map(|((from, to), it)| Move {
+                    from,
+                    to,
+                    loans: it.loans(),
+                    bad: it.bad,
+                    bad_amount: it.bad_amount,
+                    good_amount: it.good_amount,
+                })
+                .collect(),
+        }
+    }
+
+    fn tally<K: Ord>(&self, class: impl Fn(&Score) -> K) -> BTreeMap<K, Tally> {
+        let mut tallies = BTreeMap::<K, Tally>::new();
+        for (loan, score) in self.loans.all.iter().zip(&self.scores) {
+            tallies.entry(class(score)).or_default().add(loan.is_bad, loan.amount);
+        }
+        tallies
+    }
+}
+
+/// A blacklist knows no policy: no ageing, trust, disputes or breaker.
+fn listing(evidence: &Evidence, flag: &Flag, at: Time) -> Listing {
+    let has_come = |time: Option<Time>| time.is_some_and(|it| it <= at);
+    if at < flag.position.time
+        || has_come(flag.retracted_at)
+        || flag.reason == Reason::IdentityTheftVictim
+    {
+        return Listing::Unflagged;
+    }
+    let is_repaid = evidence.cures.iter().any(|cure| {
+        (cure.kind, cure.position.member, flag.reason)
+            == (CureKind::Repaid, flag.position.member, Reason::Overdue)
+            && (cure.case.is_none() || cure.case == flag.case)
+            && flag.position < cure.position
+            && cure.position.time <= at
+            && !has_come(cure.withdrawn_at)
+    });
+    // Withdrawing a case's latest flag ends the earlier ones, which it had replaced.
+    let is_withdrawn = evidence.flags.iter().any(|it| {
+        (it.position.member, it.reason, &it.case) == (flag.position.member, flag.reason, &flag.case)
+            && it.position >= flag.position
+            && has_come(it.withdrawn_at)
+    });
+    if is_repaid || is_withdrawn { Listing::Repaid } else { Listing::Flagged }
+}

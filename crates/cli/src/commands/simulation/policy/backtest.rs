@@ -1,0 +1,268 @@
+//! `interlock policy backtest`.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+use std::io::{BufWriter, Cursor, Write as _};
+use std::path::{Path, PathBuf};
+
+use anyhow::Context as _;
+use clap::Args;
+use interlock_backtest::{Backtest, ListsBuilder, Loans, MonthlyLists, Ranking, Summary, html};
+use interlock_engine::evidence::jsonl::{EvidenceFile, InertLine};
+use interlock_engine::policy::Schedule;
+use interlock_engine::timeline::Coverage;
+use interlock_i18n::Language;
+use interlock_import::loans::{LoanList, Options};
+use interlock_import::{Map, Source as ListSource};
+use interlock_record::{Measure, MemberId, Time};
+use interlock_tables::{Mistakes, UtcOffset, moment};
+use serde::Serialize;
+
+use super::eval::{read_policy, schedule};
+use crate::commands::platform::import::{failure, remarks};
+use crate::exit::{Exit, Failure, say};
+use crate::file::{read_bytes, read_text};
+use crate::language;
+use crate::output::{Output, counted};
+use crate::secret::create_private_file;
+use crate::table::Table;
+use crate::term::term;
+
+/// Show what a policy would have said about past loans. Needs no node.
+///
+/// Each loan gets the measure announced at its application, from what had been reported by then.
+/// The result is compared with the loans' outcomes and with a plain blacklist.
+#[derive(Debug, Args)]
+#[command(after_help = "\
+Example:
+  interlock policy backtest --policy policy.toml --evidence evidence.jsonl.gz --loans loans.csv \\
+      --html report.html")]
+pub(crate) struct BacktestCommand {
+    /// A policy file. Each one after the first needs the time at which it takes effect.
+    #[arg(long = "policy", value_name = "FILE[@TIME]", required = true)]
+    policies: Vec<String>,
+    /// An evidence file, optionally gzipped. Or, repeated, each lender's loan list as of a date, such
+    /// as acme@2026-01-31=january.xlsx.
+    #[arg(long, value_name = "[LENDER@DATE=]FILE", required = true)]
+    evidence: Vec<String>,
+    /// A table of past loans with the columns `subject`, `applied_at`, `amount` and `outcome` (good or bad).
+    #[arg(long, value_name = "FILE")]
+    loans: PathBuf,
+    /// The map file for a lender's lists, as for `loan import`.
+    #[arg(long = "map", value_name = "LENDER=FILE")]
+    maps: Vec<String>,
+    /// The measure that lenders applied to overdue loans whose rows give none.
+    #[arg(long, value_name = "MEASURE", ignore_case = true, value_parser = term::<Measure>())]
+    applied_measure: Option<Measure>,
+    /// A second policy to compare with.
+    #[arg(long, value_name = "FILE")]
+    compare: Option<PathBuf>,
+    /// Write a self-contained report with charts to this new file.
+    #[arg(long, value_name = "FILE")]
+    html: Option<PathBuf>,
+    /// The language of that report. Default: that of the environment.
+    #[arg(long, value_parser = language::parser(), requires = "html")]
+    lang: Option<Language>,
+    /// Write each loan with its measure and attributes to this new CSV file.
+    #[arg(long, value_name = "FILE")]
+    rows: Option<PathBuf>,
+    /// The UTC offset of times in tables that have none.
+    #[arg(long, value_name = "OFFSET", default_value = "+08:00", allow_hyphen_values = true)]
+    utc_offset: UtcOffset,
+}
+
+enum Source {
+    File(EvidenceFile),
+    Lists(MonthlyLists),
+}
+
+#[derive(Debug, Serialize)]
+struct Report(Summary);
+
+impl BacktestCommand {
+    pub(super) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+        if let Some(path) = self.html.iter().chain(&self.rows).find(|it| it.exists()) {
+            return Err(Failure::bad_input(format!("{} already exists", path.display())).into());
+        }
+        let policy = schedule(&self.policies)?;
+        let compared =
+            self.compare.as_deref().map(read_policy).transpose()?.map(Schedule::constant);
+        let source = self.source()?;
+        let name = self.loans.display().to_string();
+        let mut loans = Loans::read(&name, Cursor::new(read_bytes(&self.loans)?), self.utc_offset)?;
+        loans.warnings.iter().for_each(|it| say(&format!("warning: {name}: {it}")));
+        let (members, since): (BTreeSet<MemberId>, _) = match &source {
+            Source::File(file) => (file.issuers(), file.first_time()),
+            Source::Lists(lists) => {
+                loans.normalise_subjects();
+                (lists.lenders(), lists.first_time())
+            }
+        };
+        let mut backtest = Backtest::new(&loans, &members, &policy, compared.as_ref());
+        if self.rows.is_some() {
+            let flags = since.unwrap_or(Time::MAX);
+            let activities = if matches!(source, Source::File(_)) { flags } else { Time::MAX };
+            backtest.keep_attributes(Coverage { flags, activities });
+        }
+        match &source {
+            Source::File(file) => {
+                for InertLine { number, why } in file.inert_lines(&members) {
+                    say(&format!("{}:{number}: this line has no effect: {why}", self.evidence[0]));
+                }
+                file.each_subject(&members)
+                    .for_each(|(subject, it)| backtest.add(subject, &it.evidence));
+            }
+            Source::Lists(lists) => backtest.add_lists(lists),
+        }
+        let summary = backtest.summary();
+        if summary.loans_with_evidence == 0 {
+            say(
+                "warning: the evidence names none of the loans' subjects: do both files spell them alike?",
+            );
+        }
+        if let Some(path) = &self.rows {
+            let written = backtest.write_rows(BufWriter::new(create_private_file(path)?));
+            written.with_context(|| format!("cannot write {}", path.display()))?;
+        }
+        if let Some(path) = &self.html {
+            let second = self.compare.as_ref().map(|it| it.display().to_string());
+            let language = self.lang.unwrap_or_else(language::of_environment);
+            let page = html(&summary, (&self.policies.join(", "), second.as_deref()), language);
+            let written = create_private_file(path)?.write_all(page.as_bytes());
+            written.with_context(|| format!("cannot write {}", path.display()))?;
+        }
+        output.result(&Report(summary))?;
+        Ok(Exit::Done)
+    }
+
+    fn source(&self) -> anyhow::Result<Source> {
+        if let [file] = &self.evidence[..]
+            && (!file.contains('=') || Path::new(file).exists())
+        {
+            if !self.maps.is_empty() || self.applied_measure.is_some() {
+                return Err(
+                    Failure::usage("--map and --applied-measure apply only to loan lists").into()
+                );
+            }
+            return Ok(Source::File(EvidenceFile::parse(file, &read_text(Path::new(file))?)?));
+        }
+        let (mut lists, maps) = (ListsBuilder::default(), self.maps()?);
+        for argument in &self.evidence {
+            let usage =
+                |what: &dyn fmt::Display| Failure::usage(format!("--evidence {argument}: {what}"));
+            let parts = argument
+                .split_once('=')
+                .and_then(|(name, file)| Some((name.split_once('@')?, file)));
+            let ((lender, date), file) = parts.ok_or_else(|| {
+                usage(&"expected one evidence file, or LENDER@DATE=FILE for each list")
+            })?;
+            let lender: MemberId = lender.parse().map_err(|error| usage(&error))?;
+            let mut map = maps.get(&lender).cloned().unwrap_or_default();
+            let as_of = moment(date, *map.time_zone.get_or_insert(self.utc_offset))
+                .map_err(|error| usage(&error))?
+                .at;
+            let options = Options {
+                as_of,
+                applied_measure: self.applied_measure,
+                record_activity: false,
+                correction: false,
+                rule_version: String::new(),
+            };
+            let source = ListSource::bytes(file, read_bytes(Path::new(file))?);
+            let list = LoanList::read(source, &map, options, &|_| ()).map_err(failure)?;
+            list.input.check_columns().map_err(failure)?;
+            for remark in remarks(&list.input) {
+                say(&remark);
+            }
+            let mut refused = Mistakes::new(file);
+            lists.add((lender, as_of), list.states(), &mut refused);
+            if let Err(rows) = refused.or(()) {
+                say(&format!(
+                    "{rows}\nwarning: {file}: these rows are left out, as an import would refuse them"
+                ));
+            }
+        }
+        let lists = lists.finish();
+        if let Some(lender) = maps.keys().find(|it| !lists.lenders().contains(it)) {
+            return Err(Failure::usage(format!("--map: {lender} has no list")).into());
+        }
+        if lists.repeated > 0 {
+            let loans = counted(lists.repeated, "loan");
+            return Err(Failure::bad_input(format!(
+                "lists with the same lender and date repeat {loans}"
+            ))
+            .into());
+        }
+        if lists.missing > 0 {
+            let loans = counted(lists.missing, "overdue loan");
+            say(&format!(
+                "warning: missing from the lender's next list, and not treated as repaid: {loans}"
+            ));
+        }
+        Ok(Source::Lists(lists))
+    }
+
+    fn maps(&self) -> anyhow::Result<BTreeMap<MemberId, Map>> {
+        let read = |argument: &String| {
+            let parts = argument
+                .split_once('=')
+                .and_then(|(lender, file)| Some((lender.parse().ok()?, file)));
+            let (lender, file) = parts
+                .ok_or_else(|| Failure::usage(format!("--map {argument}: expected LENDER=FILE")))?;
+            Ok((lender, Map::parse(file, &read_text(Path::new(file))?).map_err(failure)?))
+        };
+        self.maps.iter().map(read).collect()
+    }
+}
+
+impl fmt::Display for Report {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let summary = &self.0;
+        let Summary { bad, loans_with_evidence, .. } = summary;
+        let (loans, rate) = (counted(summary.loans, "loan"), summary.bad_rate * 100.0);
+        writeln!(f, "{loans}, {bad} bad ({rate:.1}%), {loans_with_evidence} with evidence")?;
+        ranking(f, "policy", &summary.policy)?;
+        if let Some(compared) = &summary.compare {
+            ranking(f, "second policy", compared)?;
+            let titles = ["FIRST", "SECOND", "LOANS", "BAD", "BAD AMOUNT", "GOOD AMOUNT"];
+            let mut table = Table::new(&titles).right(&titles[2..]).indented(2);
+            for it in &summary.moves {
+                let [from, to] = [it.from, it.to].map(|it| it.to_string());
+                let [bad, good] =
+                    [it.bad_amount, it.good_amount].map(interlock_backtest::Money::grouped);
+                table.row([from, to, it.loans.to_string(), it.bad.to_string(), bad, good]);
+            }
+            if table.is_empty() {
+                writeln!(f, "\nthe policies agree on every loan")?;
+            } else {
+                writeln!(f, "\nwhere they differ:\n{table}")?;
+            }
+        }
+        ranking(f, "blacklist of all ever flagged", &summary.blacklist_ever_flagged)?;
+        ranking(f, "blacklist until repaid", &summary.blacklist_uncured_flag)?;
+        write!(
+            f,
+            "\nLoans caught and affected, and their amounts, include the more severe measures."
+        )
+    }
+}
+
+fn ranking(f: &mut fmt::Formatter<'_>, name: &str, ranking: &Ranking) -> fmt::Result {
+    match ranking.auc.zip(ranking.ks) {
+        Some((auc, ks)) => writeln!(f, "\n{name}: AUC {auc:.3}, KS {ks:.3}")?,
+        None => writeln!(f, "\n{name}: AUC and KS need both good and bad loans")?,
+    }
+    let titles = [
+        "MEASURE",
+        "LOANS",
+        "BAD RATE",
+        "LIFT",
+        "BAD CAUGHT",
+        "BAD AMOUNT",
+        "GOOD AFFECTED",
+        "GOOD AMOUNT",
+    ];
+    let mut table = Table::new(&titles).right(&titles[1..]).indented(2);
+    ranking.by_measure.iter().for_each(|band| table.row(band.cells()));
+    writeln!(f, "{table}")
+}

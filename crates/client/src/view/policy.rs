@@ -1,0 +1,53 @@
+//! The effect of a proposed policy.
+
+use interlock_record::{Measure, Time};
+use interlock_wire::v1;
+use serde::Serialize;
+
+use super::{ReadinessView, Term, time};
+
+/// How the consortium's measures would change under a proposed policy.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct PolicyPreviewView {
+    /// When the policy was assumed to take effect.
+    pub at: Option<Time>,
+    /// The subjects that were evaluated.
+    pub subjects: u64,
+    /// The moves of all borrowers, by tag. NONE to NONE is omitted.
+    pub borrowers: Vec<MoveView>,
+    /// The moves of this member's customers.
+    pub customers: Vec<MoveView>,
+    /// Whether the node's evidence can be relied on.
+    pub readiness: ReadinessView,
+}
+
+/// Those who go from one measure to another, or keep theirs.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct MoveView {
+    /// The measure under the current policy.
+    pub from: Term<Measure>,
+    /// The measure under the proposed one.
+    pub to: Term<Measure>,
+    /// How many they are.
+    pub count: u64,
+    /// A few tags or customer references.
+    pub examples: Vec<String>,
+}
+
+impl From<v1::PreviewPolicyResponse> for PolicyPreviewView {
+    fn from(last: v1::PreviewPolicyResponse) -> Self {
+        let view = |v1::PolicyMove { from, to, count, examples }| MoveView {
+            from: Term::from_wire(from),
+            to: Term::from_wire(to),
+            count,
+            examples,
+        };
+        Self {
+            at: time(last.at),
+            subjects: last.subjects,
+            borrowers: last.borrowers.into_iter().map(view).collect(),
+            customers: last.customers.into_iter().map(view).collect(),
+            readiness: last.readiness.unwrap_or_default().into(),
+        }
+    }
+}

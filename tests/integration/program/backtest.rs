@@ -1,0 +1,146 @@
+//! `interlock policy backtest`.
+
+use std::fmt::Write as _;
+use std::fs;
+
+use serde_json::{Value, json};
+use tempfile::TempDir;
+
+use super::{ProgramExit, command};
+
+const SAMPLES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../node-config");
+const ANN: &str = "11010519491231002X";
+const BOB: &str = "932682198501010017";
+
+fn directory(files: &[(&str, &str)]) -> TempDir {
+    let directory = TempDir::new().expect("a temporary directory");
+    fs::copy(format!("{SAMPLES}/policy.toml"), directory.path().join("p.toml")).expect("a copy");
+    for (name, text) in files {
+        fs::write(directory.path().join(name), text).expect("the directory is writable");
+    }
+    directory
+}
+
+fn backtest(directory: &TempDir, arguments: &str) -> ProgramExit {
+    let arguments = format!("policy backtest --policy p.toml --loans loans.csv {arguments}");
+    let words: Vec<_> = arguments.split_whitespace().collect();
+    command(&words).current_dir(directory).output().expect("the program starts").into()
+}
+
+/// One column of the file that `--rows rows.csv` wrote.
+fn column(directory: &TempDir, title: &str) -> Vec<String> {
+    let text = fs::read_to_string(directory.path().join("rows.csv")).expect("rows were written");
+    let mut rows = text.trim_start_matches('\u{feff}').lines().map(|it| it.split(','));
+    let index = rows.next().and_then(|mut it| it.position(|it| it == title)).expect("a column");
+    rows.map(|mut it| it.nth(index).expect("a cell").to_owned()).collect()
+}
+
+/// Ann is late in January and repays in February. Bob's flag is a mistake, withdrawn in February.
+fn evidence() -> String {
+    let flag = |id: &str, severity: &str| {
+        json!({"kind": "flag", "id": id, "subject": id, "reason": "OVERDUE", "severity": severity,
+               "confidence": 100, "applied_measure": "LOCK"})
+    };
+    let lines = [
+        ("01-10", flag("ann", "CRITICAL")),
+        ("01-10", flag("bob", "MEDIUM")),
+        ("02-10", json!({"kind": "cure", "id": "c", "subject": "ann", "cure": "REPAID"})),
+        ("02-10", json!({"kind": "withdraw", "target": "bob", "cause": "ERROR"})),
+    ];
+    lines.into_iter().fold(String::new(), |mut text, (day, mut line)| {
+        (line["issuer"], line["time"]) = (json!("acme"), json!(format!("2026-{day}T00:00:00Z")));
+        writeln!(text, "{line}").expect("a string");
+        text
+    })
+}
+
+const LOANS: &str = "subject,applied_at,amount,outcome
+ann,2026-01-05,100,good
+ann,2026-01-20,200.50,bad
+ann,2026-02-20,400,bad
+bob,2026-01-20,800,good
+bob,2026-02-20,1600,good
+=cy,2026-02-20,3200,good
+";
+
+#[test]
+fn each_loan_sees_only_what_was_known_at_its_application() {
+    let directory = directory(&[("e.jsonl", &evidence()), ("loans.csv", LOANS)]);
+    let done = backtest(&directory, "--evidence e.jsonl --rows rows.csv -o json");
+    let result: Value = serde_json::from_str(done.ended(0)).expect("JSON");
+    let measures = ["NONE", "REDUCE_LIMIT", "NONE", "OBSERVE", "NONE", "NONE"];
+    assert_eq!(column(&directory, "measure"), measures);
+    assert_eq!(column(&directory, "worst_severity"), ["0", "4", "0", "2", "0", "0"]);
+    assert_eq!(column(&directory, "worst_severity_3m"), ["0", "4", "4", "2", "0", "0"]);
+    assert_eq!(column(&directory, "subject")[5], "'=cy");
+
+    // Of eight pairs of a bad and a good loan, four are in order, and three are tied.
+    assert_eq!((&result["auc"], &result["ks"]), (&json!(0.6875), &json!(0.5)));
+    assert_eq!(result["blacklist_ever_flagged"]["auc"], 0.875);
+    assert_eq!(result["blacklist_uncured_flag"]["auc"], 0.625);
+    let observe = &result["by_measure"][1];
+    assert_eq!(observe["bad_amount_at_or_above"], 200.5);
+    assert_eq!(observe["good_amount_at_or_above"], 800);
+    assert_eq!(result["by_measure"][2]["lift"], 3.0);
+}
+
+#[test]
+fn a_report_compares_two_policies_and_overwrites_nothing() {
+    let directory = directory(&[("e.jsonl", &evidence()), ("loans.csv", LOANS)]);
+    let policy = fs::read_to_string(directory.path().join("p.toml")).expect("the policy");
+    let milder = policy.replace("\npoints = 20 ", "\npoints = 30 ");
+    fs::write(directory.path().join("<b>.toml"), milder).expect("the directory is writable");
+    let arguments = "--evidence e.jsonl --compare <b>.toml --html r.html --lang en -o json";
+    let result: Value =
+        serde_json::from_str(backtest(&directory, arguments).ended(0)).expect("JSON");
+    let moved = json!({"from": "OBSERVE", "to": "NONE", "loans": 1, "bad": 0, "bad_amount": 0, "good_amount": 800});
+    assert_eq!(result["moves"], json!([moved]));
+    let page = fs::read_to_string(directory.path().join("r.html")).expect("a report");
+    assert!(
+        page.contains("<svg") && page.contains("0.750") && !page.contains("<b>.toml"),
+        "{page}"
+    );
+    backtest(&directory, arguments).failed(3, "r.html already exists");
+}
+
+#[test]
+fn monthly_lists_become_flags_and_cures() {
+    let list = |rows: &[String]| format!("借据号,身份证号,状态,逾期天数\n{}\n", rows.join("\n"));
+    let (ann, small_x) = (ANN, ANN.to_lowercase());
+    let loans = format!(
+        "身份证号,申请日期,金额,结果\n{small_x},2026-01-15,1,好\n{ann},2026-02-02,1,坏\n{ann},2026-03-02,1,坏\n{BOB},2026-03-02,1,好\n"
+    );
+    let directory = directory(&[
+        ("a1.csv", &list(&[format!("L1,{ann},逾期,95"), format!("L2,{BOB},逾期,65")])),
+        ("a2.csv", &list(&[format!("L1,{ann},结清,0")])),
+        ("b1.csv", &list(&[format!("L1,{small_x},逾期,61")])),
+        ("loans.csv", &loans),
+    ]);
+    let lists = "--evidence acme@2026-02-28=a2.csv --evidence acme@2026-01-31=a1.csv --evidence bolt@2026-01-31=b1.csv";
+    let done = backtest(&directory, &format!("{lists} --applied-measure LOCK --rows rows.csv"));
+    assert_eq!(done.code, Some(0), "{done:?}");
+    assert_eq!(column(&directory, "measure"), ["NONE", "LOCK", "REVIEW", "REVIEW"]);
+    assert_eq!(column(&directory, "overdue_lenders_3m"), ["0", "2", "2", "1"]);
+    assert!(done.stderr.contains("not treated as repaid"), "{done:?}");
+}
+
+#[test]
+fn an_unreadable_loan_stops_the_run() {
+    let loans = LOANS.replace("400,bad", "400,1");
+    let directory = directory(&[("e.jsonl", &evidence()), ("loans.csv", &loans)]);
+    backtest(&directory, "--evidence e.jsonl")
+        .failed(3, "loans.csv:4: outcome: expected good or bad");
+}
+
+#[test]
+fn the_guide_shows_the_result_of_the_example() {
+    let example =
+        |name| fs::read_to_string(format!("{SAMPLES}/backtest/{name}")).expect("a sample");
+    let (evidence, loans) = (example("evidence.jsonl"), example("loans.csv"));
+    let directory = directory(&[("e.jsonl", &evidence), ("loans.csv", &loans)]);
+    let done = backtest(&directory, "--evidence e.jsonl");
+    let guide =
+        fs::read_to_string(format!("{SAMPLES}/../docs/guides/backtest.md")).expect("the guide");
+    let (policy, _) = done.ended(0).split_once("\n\nblacklist").expect("a blacklist");
+    assert!(guide.contains(policy), "{policy}");
+}

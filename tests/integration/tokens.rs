@@ -28,6 +28,7 @@ const MAY: [(&str, &[&str]); 7] = [
             "Customers/AddCustomers",
             "Customers/RemoveCustomers",
             "Customers/ListCustomers",
+            "Customers/PreviewCustomers",
         ],
     ),
     (

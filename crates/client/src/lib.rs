@@ -46,7 +46,7 @@ pub use methods::{
     KnownRules, MAX_SUBJECTS, RecallPreview, Restore, RestoreCounts, identifier, random_key,
 };
 pub use paging::{Paged, Pages};
-pub use rpc::Rpc;
+pub use rpc::{PreviewLoans, Rpc};
 
 #[cfg(test)]
 mod tests;

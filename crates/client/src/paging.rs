@@ -50,6 +50,13 @@ macro_rules! paged {
 paged!(page_token = next_page_token: GetFlagsRequest, ListFlagsRequest, ListCustomersRequest, ListHeldRequest);
 paged!(page = next_page: ListQueueRequest, ListLocalRequest, ListDisputesRequest);
 
+impl Paged for v1::ListActivityRequest {
+    fn after(&self, page: &v1::ListActivityResponse) -> Option<Self> {
+        let page_token = page.next_page_token.clone();
+        (!page_token.is_empty()).then_some(Self { page_token })
+    }
+}
+
 impl Paged for v1::ExplainRequest {
     /// Pins the instant, so that all pages describe the same decision.
     fn after(&self, page: &v1::ExplainResponse) -> Option<Self> {

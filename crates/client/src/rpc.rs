@@ -10,6 +10,7 @@ use interlock_wire::v1::loans_client::LoansClient;
 use interlock_wire::v1::operator_client::OperatorClient;
 use interlock_wire::v1::platform_client::PlatformClient;
 use interlock_wire::v1::proof_client::ProofClient;
+use interlock_wire::v1::reports_client::ReportsClient;
 use interlock_wire::v1::review_client::ReviewClient;
 use interlock_wire::v1::stepping_client::SteppingClient;
 use tonic::{Response, Status, Streaming};
@@ -72,11 +73,14 @@ rpcs! {
         => |it| it.activities.iter().all(|item| item.borrower.is_some());
     ActivitiesClient.dispute_activity(DisputeActivityRequest) -> v1::DisputeActivityResponse
         => |it| it.borrower.is_some();
+    ActivitiesClient.preview_activity(PreviewActivityRequest) -> v1::PreviewActivityResponse;
+    ActivitiesClient.list_activity(ListActivityRequest) -> v1::ListActivityResponse;
     // Each attempt makes the node read its whole store.
     BackupClient.make_backup(MakeBackupRequest) -> Streaming<v1::MakeBackupResponse>, retried = false;
     CustomersClient.add_customers(AddCustomersRequest) -> v1::AddCustomersResponse;
     CustomersClient.remove_customers(RemoveCustomersRequest) -> v1::RemoveCustomersResponse;
     CustomersClient.list_customers(ListCustomersRequest) -> v1::ListCustomersResponse;
+    CustomersClient.preview_customers(PreviewCustomersRequest) -> v1::PreviewCustomersResponse;
     GovernanceClient.apply_charter(ApplyCharterRequest) -> v1::ApplyCharterResponse;
     GovernanceClient.list_charters(ListChartersRequest) -> Streaming<v1::SignedCharter>;
     GovernanceClient.release(ReleaseRequest) -> v1::PublishResponse;
@@ -84,6 +88,7 @@ rpcs! {
     GovernanceClient.erase(EraseRequest) -> v1::PublishResponse;
     GovernanceClient.list_forks(ListForksRequest) -> v1::ListForksResponse;
     GovernanceClient.list_voided_records(ListVoidedRecordsRequest) -> v1::ListVoidedRecordsResponse;
+    GovernanceClient.preview_policy(PreviewPolicyRequest) -> Streaming<v1::PreviewPolicyResponse>;
     LoansClient.report_loans(ReportLoansRequest) -> v1::ReportLoansResponse;
     LoansClient.get_loans(GetLoansRequest) -> v1::GetLoansResponse;
     OperatorClient.get_status(GetStatusRequest) -> v1::GetStatusResponse;
@@ -114,6 +119,11 @@ rpcs! {
     ProofClient.export_decision(ExportDecisionRequest) -> Streaming<v1::ExportDecisionResponse>
         => |it| it.borrower.is_some();
     ProofClient.replay_log(ReplayLogRequest) -> v1::ReplayLogResponse;
+    ReportsClient.export_decisions(ExportDecisionsRequest) -> Streaming<v1::ExportResponse>;
+    ReportsClient.export_flags(ExportFlagsRequest) -> Streaming<v1::ExportResponse>;
+    ReportsClient.export_audit(ExportAuditRequest) -> Streaming<v1::ExportResponse>;
+    ReportsClient.report_person(ReportPersonRequest) -> Streaming<v1::ReportPersonResponse>;
+    ReportsClient.report_month(ReportMonthRequest) -> Streaming<v1::ReportMonthResponse>;
     ReviewClient.list_queue(ListQueueRequest) -> v1::ListQueueResponse;
     ReviewClient.confirm(ConfirmRequest) -> v1::ActResponse
         => |it| it.borrower.is_some();
@@ -150,9 +160,9 @@ impl Rpc for PreviewRecall {
     }
 }
 
-/// `PreviewLoans` shares its request type with `ReportLoans`.
+/// A request for `PreviewLoans`, which shares its message type with `ReportLoans`.
 #[derive(Debug, Clone)]
-pub(crate) struct PreviewLoans(pub(crate) v1::ReportLoansRequest);
+pub struct PreviewLoans(pub v1::ReportLoansRequest);
 
 impl Rpc for PreviewLoans {
     type Response = v1::ReportLoansResponse;

@@ -77,8 +77,9 @@ pub use loans::StoredLoan;
 pub use not_signing::NotSigning;
 pub use preview::{RecallPreview, preview_recall, recall_statements};
 pub use publish::{
-    EvidenceReader, MAX_SIMULATED_FLAGS, OwnActivity, Shortfall, Start, activities_of_case,
-    case_number, is_case, notice_ref, own_case_number,
+    ActivityChange, ActivityPreview, ActivityPreviewer, ActivityState, EvidenceReader,
+    MAX_SIMULATED_FLAGS, OwnActivity, Shortfall, Start, activities_of_case, case_number, is_case,
+    notice_ref, numbered_activities, own_case_number,
 };
 pub use start::{OpenError, Opening};
 pub use voided::{MAX_VOIDED_RECORDS, VoidedRecord, voided_records};

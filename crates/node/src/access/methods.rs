@@ -36,11 +36,14 @@ const METHODS: &[(&str, Callers)] = &[
     ("/interlock.v1.Customers/AddCustomers", Callers::Roles(&[Role::Watch])),
     ("/interlock.v1.Customers/RemoveCustomers", Callers::Roles(&[Role::Watch])),
     ("/interlock.v1.Customers/ListCustomers", Callers::Roles(&[Role::Watch])),
+    ("/interlock.v1.Customers/PreviewCustomers", Callers::Roles(&[Role::Watch])),
     // It writes, and answers like a look-up.
     ("/interlock.v1.Activities/CheckApplication", Callers::Roles(&[Role::Apply])),
     ("/interlock.v1.Activities/RecordActivity", Callers::Roles(&[Role::Apply])),
     ("/interlock.v1.Activities/CloseActivity", Callers::Roles(&[Role::Apply])),
     ("/interlock.v1.Activities/DisputeActivity", Callers::Roles(&[Role::Dispute])),
+    ("/interlock.v1.Activities/PreviewActivity", Callers::Roles(&[Role::Apply])),
+    ("/interlock.v1.Activities/ListActivity", Callers::Roles(&[Role::Apply])),
     ("/interlock.v1.Loans/ReportLoans", Callers::Roles(&[Role::Flag])),
     ("/interlock.v1.Loans/PreviewLoans", Callers::Roles(&[Role::Flag])),
     ("/interlock.v1.Loans/GetLoans", Callers::Roles(&[Role::Flag])),
@@ -57,6 +60,7 @@ const METHODS: &[(&str, Callers)] = &[
     ("/interlock.v1.Governance/Erase", Callers::Roles(&[Role::Govern])),
     ("/interlock.v1.Governance/ListForks", Callers::Roles(&[Role::Govern, Role::Operate])),
     ("/interlock.v1.Governance/ListVoidedRecords", Callers::Roles(&[Role::Govern, Role::Operate])),
+    ("/interlock.v1.Governance/PreviewPolicy", Callers::Roles(&[Role::Govern, Role::Review])),
     ("/interlock.v1.Review/ListQueue", Callers::Roles(&[Role::Review])),
     ("/interlock.v1.Review/Confirm", Callers::Roles(&[Role::Review])),
     ("/interlock.v1.Review/Refuse", Callers::Roles(&[Role::Review])),
@@ -68,6 +72,12 @@ const METHODS: &[(&str, Callers)] = &[
     ("/interlock.v1.Review/ListAudit", Callers::Roles(&[Role::Review])),
     ("/interlock.v1.Review/AnswerBrake", Callers::Roles(&[Role::Review])),
     ("/interlock.v1.Review/ListLookups", Callers::Roles(&[Role::Review])),
+    // An export needs the role that can already list the same rows.
+    ("/interlock.v1.Reports/ExportDecisions", Callers::Roles(&[Role::Watch])),
+    ("/interlock.v1.Reports/ExportFlags", Callers::Roles(&[Role::Flag])),
+    ("/interlock.v1.Reports/ExportAudit", Callers::Roles(&[Role::Review])),
+    ("/interlock.v1.Reports/ReportPerson", Callers::Roles(&[Role::Review])),
+    ("/interlock.v1.Reports/ReportMonth", Callers::Roles(&[Role::Review])),
     ("/interlock.v1.Backup/MakeBackup", Callers::Roles(&[Role::Operate])),
     ("/interlock.v1.Proof/ExportDecision", Callers::Roles(&[Role::Review, Role::Disclose])),
     ("/interlock.v1.Proof/ReplayLog", Callers::Roles(&[Role::Operate])),
@@ -93,7 +103,7 @@ pub(super) fn method(path: &str) -> Option<(&'static str, Callers)> {
 }
 
 /// The methods whose answers are streams, which may last.
-const STREAMS: [&str; 9] = [
+const STREAMS: [&str; 15] = [
     WATCH_DECISIONS,
     WATCH_JOURNAL,
     "/interlock.v1.Platform/PreviewRecall",
@@ -101,8 +111,14 @@ const STREAMS: [&str; 9] = [
     "/interlock.v1.Review/ListLookups",
     "/interlock.v1.Operator/ListFlagTimes",
     "/interlock.v1.Governance/ListCharters",
+    "/interlock.v1.Governance/PreviewPolicy",
     "/interlock.v1.Backup/MakeBackup",
     "/interlock.v1.Proof/ExportDecision",
+    "/interlock.v1.Reports/ExportDecisions",
+    "/interlock.v1.Reports/ExportFlags",
+    "/interlock.v1.Reports/ExportAudit",
+    "/interlock.v1.Reports/ReportPerson",
+    "/interlock.v1.Reports/ReportMonth",
 ];
 
 /// Whether the method answers with a stream.

@@ -2,7 +2,9 @@
 
 mod check;
 mod drafts;
+mod list;
 mod own;
+mod preview;
 
 use interlock_engine::ledger::LedgerFault;
 use interlock_engine::local::Mode;
@@ -96,6 +98,20 @@ impl Activities for Services {
         let repeated = published.filter(|published| published.repeated == Repeated::Yes);
         let unknown = repeated.map_or(unknown, |first| first.unknown);
         Ok(Response::new(v1::CloseActivityResponse { closed, unknown }))
+    }
+
+    async fn preview_activity(
+        &self,
+        call: Call<v1::PreviewActivityRequest>,
+    ) -> Reply<v1::PreviewActivityResponse> {
+        Ok(Response::new(self.preview_changes(call.into_inner()).await?))
+    }
+
+    async fn list_activity(
+        &self,
+        call: Call<v1::ListActivityRequest>,
+    ) -> Reply<v1::ListActivityResponse> {
+        Ok(Response::new(self.list_own_activity(&call.into_inner().page_token).await?))
     }
 
     async fn dispute_activity(

@@ -1,5 +1,7 @@
 //! The service for this member's own customers.
 
+mod preview;
+
 use std::collections::BTreeSet;
 
 use interlock_engine::ledger::rows::{CustomerRow, StoredRow as _};
@@ -10,8 +12,9 @@ use interlock_engine::replica::{CustomerDraft, CustomersChange, CustomersChanged
 use interlock_record::{Time, hex, unhex};
 use interlock_wire::v1::customers_server::Customers;
 use interlock_wire::{Violations, sentence_and_code, v1};
-use tonic::{Request as Call, Response};
+use tonic::{Request as Call, Response, Status};
 
+use self::preview::NewCustomer;
 use super::borrower::{Borrower, Names, Resolver, Timing, wipe_identifiers};
 use super::diagnostics::InvalidItem;
 use super::requests::{page_limit, reference_format};
@@ -33,39 +36,8 @@ impl Customers for Services {
     ) -> Reply<v1::AddCustomersResponse> {
         Caller::require()?;
         let mut request = call.into_inner();
-        let mut violations = Violations::default();
-        let count = request.customers.len();
-        if count == 0 || count > MAX_CUSTOMERS {
-            let message = format!("expected 1 to {MAX_CUSTOMERS} customers, got {count}");
-            violations.add("customers", message);
-            let all = request.customers.iter_mut().flat_map(|customer| &mut customer.identifiers);
-            wipe_identifiers(all);
-            return violations.finish(None).map_err(|e| *e);
-        }
-        let identifiers = request.customers.iter().flat_map(|customer| &customer.identifiers);
-        let names = Names::default().subjects(identifiers);
-        let resolver = self.resolver(names).await?;
-        let (mut drafts, mut refused) = (Vec::with_capacity(count), Vec::new());
-        for (index, customer) in (0..).zip(&mut request.customers) {
-            let mut of_customer = Violations::default();
-            let field = format!("customers[{index}]");
-            let draft = customer_draft(&resolver, &field, customer, &mut of_customer);
-            match of_customer.finish(draft) {
-                Ok(draft) => drafts.push(draft),
-                Err(status) if request.partial => {
-                    let (why, why_diagnostic) = sentence_and_code(Some(&InvalidItem(status)));
-                    refused.push(v1::RefusedCustomer { index, why, why_diagnostic });
-                }
-                Err(status) => {
-                    let all = request.customers.iter_mut();
-                    wipe_identifiers(all.flat_map(|customer| &mut customer.identifiers));
-                    return Err(*status);
-                }
-            }
-        }
-        let groups = drafts.iter().map(|draft| &draft.group).filter(|group| !group.is_empty());
-        let unknown = groups.filter(|group| !self.settings.groups.contains_key(*group));
-        let groups_without_limit = unknown.cloned().collect::<BTreeSet<_>>().into_iter().collect();
+        let (customers, answer) = self.read_customers(&mut request, 0).await?;
+        let drafts: Vec<_> = customers.into_iter().map(|it| it.draft).collect();
         let changed = if drafts.is_empty() {
             CustomersChanged::default()
         } else {
@@ -74,13 +46,20 @@ impl Customers for Services {
             self.writer.change_customers(change).await.map_err(not_queued)?
         };
         let CustomersChanged { added, changed, unchanged, .. } = changed;
-        Ok(Response::new(v1::AddCustomersResponse {
-            added,
-            changed,
-            unchanged,
-            refused,
-            groups_without_limit,
-        }))
+        Ok(Response::new(v1::AddCustomersResponse { added, changed, unchanged, ..answer }))
+    }
+
+    async fn preview_customers(
+        &self,
+        call: Call<v1::PreviewCustomersRequest>,
+    ) -> Reply<v1::PreviewCustomersResponse> {
+        let v1::PreviewCustomersRequest { add, remove } = call.into_inner();
+        let mut request = v1::AddCustomersRequest { customers: add, partial: true };
+        let (customers, answer) = self.read_customers(&mut request, remove.len()).await?;
+        let this = self.clone();
+        let preview =
+            read_store(move || this.preview_customer_changes(answer, &customers, &remove));
+        Ok(Response::new(preview.await?))
     }
 
     async fn remove_customers(
@@ -133,7 +112,7 @@ fn customer_draft(
     field: &str,
     customer: &mut v1::Customer,
     violations: &mut Violations,
-) -> Option<CustomerDraft> {
+) -> Option<(CustomerDraft, Borrower)> {
     if customer.reference.is_empty() {
         violations.add(format!("{field}.reference"), "required, but not given");
     }
@@ -154,11 +133,11 @@ fn customer_draft(
         );
         violations.add(format!("{field}.group"), expected);
     }
-    let (_, identifiers) = read?;
+    let (borrower, identifiers) = read?;
     let epoch =
         identifiers.iter().filter_map(|it| it.tags.last()).map(|(epoch, _)| *epoch).min()?;
     let (reference, group) = (customer.reference.clone(), customer.group.clone());
-    Some(CustomerDraft { reference, group, identifiers, epoch })
+    Some((CustomerDraft { reference, group, identifiers, epoch }, borrower))
 }
 
 fn known(reference: &str, row: CustomerRow) -> v1::KnownCustomer {
@@ -166,6 +145,51 @@ fn known(reference: &str, row: CustomerRow) -> v1::KnownCustomer {
 }
 
 impl Services {
+    /// The valid customers of a request that also has `others` items, and its answer without the counts.
+    async fn read_customers(
+        &self,
+        request: &mut v1::AddCustomersRequest,
+        others: usize,
+    ) -> Result<(Vec<NewCustomer>, v1::AddCustomersResponse), Status> {
+        let mut violations = Violations::default();
+        let count = request.customers.len() + others;
+        if count == 0 || count > MAX_CUSTOMERS {
+            let message = format!("expected 1 to {MAX_CUSTOMERS} customers, got {count}");
+            violations.add("customers", message);
+            let all = request.customers.iter_mut().flat_map(|customer| &mut customer.identifiers);
+            wipe_identifiers(all);
+            return violations.finish(None).map_err(|e| *e);
+        }
+        let identifiers = request.customers.iter().flat_map(|customer| &customer.identifiers);
+        let names = Names::default().subjects(identifiers);
+        let resolver = self.resolver(names).await?;
+        let (mut customers, mut refused) = (Vec::with_capacity(count), Vec::new());
+        for (index, customer) in (0..).zip(&mut request.customers) {
+            let mut of_customer = Violations::default();
+            let field = format!("customers[{index}]");
+            let draft = customer_draft(&resolver, &field, customer, &mut of_customer);
+            match of_customer.finish(draft) {
+                Ok((draft, borrower)) => customers.push(NewCustomer { index, draft, borrower }),
+                Err(status) if request.partial => {
+                    let (why, why_diagnostic) = sentence_and_code(Some(&InvalidItem(status)));
+                    refused.push(v1::RefusedCustomer { index, why, why_diagnostic });
+                }
+                Err(status) => {
+                    let all = request.customers.iter_mut();
+                    wipe_identifiers(all.flat_map(|customer| &mut customer.identifiers));
+                    return Err(*status);
+                }
+            }
+        }
+        let groups = customers.iter().map(|it| &it.draft.group).filter(|group| !group.is_empty());
+        let unknown = groups.filter(|group| !self.settings.groups.contains_key(*group));
+        let groups_without_limit = unknown.cloned().collect::<BTreeSet<_>>().into_iter().collect();
+        Ok((
+            customers,
+            v1::AddCustomersResponse { refused, groups_without_limit, ..Default::default() },
+        ))
+    }
+
     fn customers_after(
         &self,
         after: &[u8],

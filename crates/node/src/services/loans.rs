@@ -4,7 +4,7 @@ mod outcome;
 mod report;
 
 use interlock_engine::ledger::LedgerFault;
-use interlock_engine::ledger::rows::measure;
+use interlock_engine::ledger::rows::{LoanRow, measure};
 use interlock_engine::replica::{LoanBatch, LoansReported, StoredLoan};
 use interlock_record::Time;
 use interlock_wire::v1::loans_server::Loans;
@@ -85,6 +85,7 @@ impl Services {
             reports,
             within_quota: request.over_quota() == v1::OverQuota::Refuse,
             is_preview: action == Action::Preview,
+            ignores_quota: request.ignore_quota,
             seed: random_seed()?,
         };
         let answer = self.writer.report_loans(batch).await.map_err(not_queued)?;
@@ -100,7 +101,12 @@ impl Services {
         for outcome in outcomes.iter_mut().filter(|_| measures_hidden) {
             (outcome.before, outcome.after) = Default::default();
         }
-        Ok(v1::ReportLoansResponse { outcomes, sequence, measures_hidden })
+        // The reports are stored by now, so a node that is shutting down must still answer.
+        let (feed, quota) = match self.quota().await {
+            Ok(quota) => (self.feed.to_string(), quota),
+            Err(_) => (String::new(), None),
+        };
+        Ok(v1::ReportLoansResponse { outcomes, sequence, measures_hidden, feed, quota })
     }
 
     fn check_may_report(&self) -> Result<(), Status> {
@@ -120,28 +126,37 @@ impl Services {
         Ok(())
     }
 
-    fn loan(&self, loan: String) -> Result<Option<v1::Loan>, LedgerFault> {
+    pub(super) fn loan(&self, loan: String) -> Result<Option<v1::Loan>, LedgerFault> {
         let charters = self.charters.now();
         let reader = self.evidence_reader(&charters);
         let Some(StoredLoan { row, identifier, flag, is_running }) = reader.loan(&loan)? else {
             return Ok(None);
         };
-        let time = |micros| Time::from_micros(micros).map(timestamp);
         let id_type = identifier.as_ref().and_then(|it| it.id_type);
         Ok(Some(v1::Loan {
             loan,
+            subject: identifier.map(|it| it.current.0.to_vec()).unwrap_or_default(),
+            id_type: id_type.map(v1::IdType::from).unwrap_or_default().into(),
+            running: is_running,
+            flag: self.flags_by_id(flag.as_slice())?.pop(),
+            ..self.loan_of_row(&row)
+        }))
+    }
+
+    /// The fields of a loan that do not depend on its number or its borrower.
+    pub(super) fn loan_of_row(&self, row: &LoanRow) -> v1::Loan {
+        let time = |micros| Time::from_micros(micros).map(timestamp);
+        let retention = self.charters.now().limits_at(self.now()).retention;
+        v1::Loan {
             status: row.latest.status,
             as_of: time(row.latest.as_of),
             days_overdue: row.latest.days_overdue,
             applied_measure: responses::measure_number(measure(row.latest.applied_measure)),
-            subject: identifier.map(|it| it.current.0.to_vec()).unwrap_or_default(),
-            id_type: id_type.map(v1::IdType::from).unwrap_or_default().into(),
             granted_at: row.grant.and_then(|grant| time(grant.granted_at)),
-            running: is_running,
-            flag: self.flags_by_id(flag.as_slice())?.pop(),
             reported_at: time(row.reported_at),
-            expires_at: Some(timestamp(row.expires_at(charters.limits_at(reader.now).retention))),
-        }))
+            expires_at: Some(timestamp(row.expires_at(retention))),
+            ..Default::default()
+        }
     }
 }
 

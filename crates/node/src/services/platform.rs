@@ -403,7 +403,7 @@ impl Services {
     }
 
     /// How much of its quota this node's feed has used.
-    async fn quota(&self) -> Result<Option<v1::QuotaUse>, Status> {
+    pub(super) async fn quota(&self) -> Result<Option<v1::QuotaUse>, Status> {
         let report = self.writer.report().await.map_err(|_| shutting_down())?;
         Ok(report.quota.map(responses::quota_use))
     }

@@ -65,7 +65,8 @@ pub(crate) fn overdue(days: u32, as_of: i64) -> LoanReport {
 }
 
 pub(crate) fn batch(reports: Vec<LoanReport>) -> LoanBatch {
-    LoanBatch { reports, within_quota: false, is_preview: false, seed: Seed::new([3; 32]) }
+    let seed = Seed::new([3; 32]);
+    LoanBatch { reports, within_quota: false, is_preview: false, ignores_quota: false, seed }
 }
 
 pub(crate) fn reported(step: Step) -> Result<LoansReported, PublishRefused> {

@@ -15,6 +15,8 @@ pub struct LoanBatch {
     pub within_quota: bool,
     /// Whether to return the outcomes without writing.
     pub is_preview: bool,
+    /// Whether a preview assumes that the quota has room for every flag.
+    pub ignores_quota: bool,
     /// The source of salts and content ids.
     pub seed: Seed,
 }

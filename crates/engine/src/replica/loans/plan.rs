@@ -72,7 +72,11 @@ pub(super) fn plan(
             grants: Vec::new(),
         },
         planned: BTreeMap::new(),
-        quota: feeds.quota_left(reader.now),
+        quota: if batch.is_preview && batch.ignores_quota {
+            u64::MAX
+        } else {
+            feeds.quota_left(reader.now)
+        },
         flags: 0,
         statements: feeds.statements_today(reader.now),
     };

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use chacha20::cipher::{KeyIvInit as _, StreamCipher as _};
 use chacha20::{ChaCha20, Nonce};
 use interlock_record::{
-    Activity, Entry, SALT_BYTES, Statement, StatementId, VerifiedRecord, statement_id,
+    Activity, Entry, MemberId, SALT_BYTES, Statement, StatementId, VerifiedRecord, statement_id,
 };
 
 use crate::ledger::rows::{IndexRow, LocalRow};
@@ -132,12 +132,46 @@ pub fn own_case_number(
     }
 }
 
+/// The activities in one of this member's records whose case numbers this node has, with those numbers.
+///
+/// # Errors
+/// [`LedgerFault`].
+pub fn numbered_activities(
+    ledger: &dyn Ledger,
+    record: &VerifiedRecord,
+) -> Result<Vec<(Activity, String)>, LedgerFault> {
+    let (feed, mut found) = (record.header().feed, Vec::new());
+    let index = row::<IndexRow>(ledger, &index_key(feed, record.header().sequence))?;
+    let Some(IndexRow { arrival, .. }) = index else { return Ok(found) };
+    for (index, entry) in (0..).zip(&record.signed().body) {
+        if let Entry::Kept { salt, .. } = entry
+            && let Some(Statement::Activity(activity)) =
+                entry.statement().and_then(Statement::reread)
+            && let key = target_key(statement_id(&record.id(), index), arrival, index)
+            && let Some(note) = ledger.get(Column::Targets, &key)?
+            && let Some(case) = opened(&note, salt, feed.member, &activity)
+        {
+            found.push((activity, case));
+        }
+    }
+    Ok(found)
+}
+
 fn activity_number(
     known: &KnownStatement,
     salt: &[u8; SALT_BYTES],
     activity: &Activity,
 ) -> Option<String> {
-    let case = String::from_utf8(sealed(salt, &known.value)).ok()?;
-    let digest = activity_case(known.record.header().feed.member, activity.subject, &case);
+    opened(&known.value, salt, known.record.header().feed.member, activity)
+}
+
+fn opened(
+    note: &[u8],
+    salt: &[u8; SALT_BYTES],
+    member: MemberId,
+    activity: &Activity,
+) -> Option<String> {
+    let case = String::from_utf8(sealed(salt, note)).ok()?;
+    let digest = activity_case(member, activity.subject, &case);
     (activity.case_ref.as_ref() == Some(&digest)).then_some(case)
 }

@@ -23,6 +23,7 @@ use crate::replica::work::Work;
 
 mod activities;
 mod activity_cases;
+mod activity_preview;
 mod attestation;
 mod cases;
 mod check;
@@ -43,7 +44,8 @@ mod skip;
 
 pub use activities::{OwnActivity, activities_of_case};
 pub(crate) use activity_cases::keep_known_case;
-pub use activity_cases::own_case_number;
+pub use activity_cases::{numbered_activities, own_case_number};
+pub use activity_preview::{ActivityChange, ActivityPreview, ActivityPreviewer, ActivityState};
 pub(crate) use cases::is_signed_case;
 pub use cases::{case_number, is_case, notice_ref};
 pub(crate) use fan_out::{FanOut, withdrawal};

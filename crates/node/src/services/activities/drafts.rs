@@ -54,7 +54,7 @@ pub(super) fn statements(
     }
 }
 
-fn activity(
+pub(super) fn activity(
     resolver: &Resolver,
     index: usize,
     draft: &mut v1::ActivityDraft,

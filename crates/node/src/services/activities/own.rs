@@ -11,9 +11,9 @@ use super::drafts::{MAX_ACTIVITIES, optional_kind};
 
 /// Which of this member's applications and loans is meant.
 pub(super) struct OwnCase {
-    borrower: Borrower,
-    kind: Option<ActivityKind>,
-    case_ref: String,
+    pub borrower: Borrower,
+    pub kind: Option<ActivityKind>,
+    pub case_ref: String,
 }
 
 impl OwnCase {
@@ -37,7 +37,7 @@ impl OwnCase {
         read.into_iter().collect()
     }
 
-    fn read(
+    pub(super) fn read(
         resolver: &Resolver,
         index: u32,
         case: &mut v1::ActivityCase,

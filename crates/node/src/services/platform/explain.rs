@@ -85,7 +85,7 @@ impl Services {
     }
 
     /// The account of every flag in the consortium's decision, with the deadline of its dispute.
-    pub(super) fn flag_accounts(
+    pub(in crate::services) fn flag_accounts(
         &self,
         known: &SubjectEvidence,
         at: Time,
@@ -109,10 +109,13 @@ impl Services {
             return Ok(());
         }
         let mut known = BTreeMap::new();
-        for flag in flags.iter_mut().filter(|flag| flag.issuer == self.me.as_str()) {
+        // Opening a number reads a whole record, and it is sealed under the case's latest flag.
+        for flag in flags.iter_mut().rev().filter(|flag| flag.issuer == self.me.as_str()) {
             let Some(id) = StatementId::from_slice(&flag.statement) else { continue };
             flag.notice_ref = notice_ref(&self.store, &local, id)?.unwrap_or_default();
-            if let Some(case) = case_number(&self.store, &local, (id, &flag.case_ref))? {
+            if !known.contains_key(&flag.case_ref)
+                && let Some(case) = case_number(&self.store, &local, (id, &flag.case_ref))?
+            {
                 known.insert(flag.case_ref.clone(), case);
             }
         }

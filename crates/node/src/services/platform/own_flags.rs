@@ -21,7 +21,14 @@ use super::super::{Services, decode_row};
 /// How many statements a search for a case number reads at once: half a second.
 const STATEMENTS_SEARCHED: u64 = 200_000;
 
-type AccountsBySubject = BTreeMap<SubjectTag, Vec<v1::FlagAccount>>;
+type AccountsBySubject = BTreeMap<SubjectTag, Accounts>;
+
+/// The accounts of all flags on a subject.
+struct Accounts {
+    flags: Vec<v1::FlagAccount>,
+    /// Whether their case numbers have been opened, which costs more than everything else.
+    has_cases: bool,
+}
 
 /// Which flags to list.
 pub(super) struct OwnFlags {
@@ -114,7 +121,8 @@ impl Services {
                 .collect();
             flags.reverse();
             for (place, id, of) in flags {
-                let account = self.account(id, of, &mut accounts)?;
+                let is_listed = |it: &v1::FlagAccount| !asked.live_only || is_live(it);
+                let account = self.account(id, of, is_listed, &mut accounts)?;
                 if account.is_some_and(|account| !listed.add(asked, place, account)) {
                     return Ok(());
                 }
@@ -133,27 +141,34 @@ impl Services {
         let mut found = Vec::new();
         for id in ids {
             let Some(subject) = subject_of(&self.store, *id)? else { continue };
-            let account = self.account(*id, subject, &mut accounts)?;
+            let account = self.account(*id, subject, |_| true, &mut accounts)?;
             found.extend(account.filter(|flag| flag.issuer == self.me.as_str()).cloned());
         }
         Ok(found)
     }
 
-    /// The account of a flag on a subject, whose accounts are made once.
+    /// The account of a flag if it passes `filter`. Each subject's accounts are made once.
     fn account<'a>(
         &self,
         id: StatementId,
         subject: SubjectTag,
+        filter: impl Fn(&v1::FlagAccount) -> bool,
         known: &'a mut AccountsBySubject,
     ) -> Result<Option<&'a v1::FlagAccount>, LedgerFault> {
         let accounts = match known.entry(subject) {
             btree_map::Entry::Occupied(entry) => entry.into_mut(),
             btree_map::Entry::Vacant(entry) => {
                 let evidence = subject_evidence(&self.store, &self.charters.now(), subject)?;
-                entry.insert(self.accounts(subject, &evidence)?)
+                let (flags, _) = self.flag_accounts(&evidence, self.now());
+                entry.insert(Accounts { flags, has_cases: false })
             }
         };
-        Ok(accounts.iter().find(|account| account.statement == id.0))
+        let found = accounts.flags.iter().position(|it| it.statement == id.0 && filter(it));
+        if found.is_some() && !accounts.has_cases {
+            self.show_cases(subject, &mut accounts.flags)?;
+            accounts.has_cases = true;
+        }
+        Ok(found.map(|index| &accounts.flags[index]))
     }
 
     /// The accounts of all flags on a subject, with this member's case numbers.

@@ -99,7 +99,11 @@ struct Reported {
 impl Report {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let loans = vec![self.item()?];
-        let request = v1::ReportLoansRequest { loans, over_quota: self.over_quota.wire() };
+        let request = v1::ReportLoansRequest {
+            loans,
+            over_quota: self.over_quota.wire(),
+            ignore_quota: false,
+        };
         let node = self.node.connect().await?;
         let outcomes = if self.dry_run {
             node.preview_loans(request).await

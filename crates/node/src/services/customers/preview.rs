@@ -1,0 +1,95 @@
+//! Previews changes to this member's customers.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use interlock_engine::ledger::rows::{CustomerRow, MembershipRow};
+use interlock_engine::ledger::{Ledger as _, LedgerFault, customer_key};
+use interlock_engine::local::Profile;
+use interlock_engine::replica::CustomerDraft;
+use interlock_record::SubjectTag;
+use interlock_wire::v1;
+
+use super::super::Services;
+use super::super::borrower::{Borrower, Timing};
+
+/// A valid customer of a request.
+pub(super) struct NewCustomer {
+    /// Its index in the request.
+    pub index: u32,
+    pub draft: CustomerDraft,
+    pub borrower: Borrower,
+}
+
+impl Services {
+    /// Completes `add`, which has the refusals. Blocks.
+    pub(super) fn preview_customer_changes(
+        &self,
+        mut add: v1::AddCustomersResponse,
+        customers: &[NewCustomer],
+        remove: &[String],
+    ) -> Result<v1::PreviewCustomersResponse, LedgerFault> {
+        let (mut unchanged, mut moves) = (Vec::new(), BTreeMap::new());
+        let applied = |reference| Ok(self.customer_decision(reference, self.now())?.0.apply);
+        for reference in remove {
+            *moves.entry((applied(reference)?, 0)).or_default() += 1;
+        }
+        for NewCustomer { index, draft, borrower } in customers {
+            let tags = draft.identifiers.iter().flat_map(|it| &it.tags).map(|(_, tag)| *tag);
+            let tags: BTreeSet<SubjectTag> = tags.collect();
+            let row = CustomerRow {
+                group: draft.group.clone(),
+                tags: tags.iter().map(|tag| tag.0.to_vec()).collect(),
+                epoch: draft.epoch,
+                ..CustomerRow::default()
+            };
+            let before = match self.customer(&draft.reference)? {
+                Some(it)
+                    if (&it.group, &it.tags, it.epoch) == (&row.group, &row.tags, row.epoch) =>
+                {
+                    add.unchanged += 1;
+                    unchanged.push(*index);
+                    continue;
+                }
+                Some(_) => {
+                    add.changed += 1;
+                    applied(&draft.reference)?
+                }
+                None => {
+                    add.added += 1;
+                    0
+                }
+            };
+            let after = self.applied_as_customer(&draft.reference, row, borrower)?;
+            *moves.entry((before, after)).or_default() += 1;
+        }
+        let moves = moves.into_iter().filter(|((from, to), _)| from != to);
+        let changes = moves.map(|((from, to), subjects)| v1::MeasureChange { from, to, subjects });
+        Ok(v1::PreviewCustomersResponse { add: Some(add), unchanged, changes: changes.collect() })
+    }
+
+    /// The measure to enforce once `row` has replaced the customer's registration.
+    fn applied_as_customer(
+        &self,
+        reference: &str,
+        row: CustomerRow,
+        borrower: &Borrower,
+    ) -> Result<i32, LedgerFault> {
+        let replaced = customer_key(reference);
+        let get = |column, key: &[u8]| {
+            if key == replaced { Ok(None) } else { self.store.get(column, key) }
+        };
+        let mut profile = Profile::read_with(&get, &borrower.identifiers, None, self.epoch())?;
+        // A reference stands only for its own account's identifiers.
+        profile.tags.retain(|rows| rows.identifier < borrower.identifiers.len());
+        if profile.tags.iter().all(|rows| rows.decision.is_none() && rows.local.is_none()) {
+            return Ok(0);
+        }
+        let membership =
+            MembershipRow { reference: reference.to_owned(), group: row.group.clone() };
+        for rows in &mut profile.tags {
+            rows.local.get_or_insert_default().customers.push(membership.clone());
+        }
+        profile.customers.insert(membership.reference, row);
+        Ok(self.decide(borrower, &profile, Timing::InForce, self.now()).apply())
+    }
+}

@@ -11,7 +11,7 @@ use interlock_tables::{MAX_BYTES, decode};
 use crate::exit::Failure;
 
 /// How a gzip file begins.
-const GZIP_MAGIC: [u8; 2] = [0x1f, 0x8b];
+pub(crate) const GZIP_MAGIC: [u8; 2] = [0x1f, 0x8b];
 
 /// The contents of a file, or of stdin for `-`, gzipped or not.
 ///

@@ -34,8 +34,7 @@ sections! {
     WHO_MAY_CALL = "reference/api.md", "Authentication and roles";
     SIGNER = "guides/signer.md", "Set it up";
     INSTALL = "running.md", "Install";
-    RECORD_LOANS = "guides/activity.md", "Record loans";
-    CUSTOMERS = "guides/customers.md", "Register your customers";
+    IMPORT_COLUMNS = "guides/importing.md", "Columns";
 }
 
 impl Section {

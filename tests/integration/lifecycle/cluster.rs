@@ -112,7 +112,7 @@ impl<'a> Cluster<'a> {
         self.write("charter.toml", charter.to_string());
     }
 
-    fn write(&self, file: &str, text: String) {
+    pub(super) fn write(&self, file: &str, text: String) {
         std::fs::write(self.dir.path().join(file), text).expect("the directory is writable");
     }
 

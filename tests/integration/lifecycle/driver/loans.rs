@@ -28,6 +28,31 @@ pub(super) fn status_fields(status: Status) -> (LoanStatus, u32) {
     }
 }
 
+/// The table and the options with which `loan import` sends exactly this report, if there are any.
+fn as_table(report: &v1::LoanReport) -> Option<(String, String)> {
+    let status = report.status().as_str_name().trim_start_matches("LOAN_STATUS_");
+    let has_ended = matches!(status, "SETTLED" | "SOLD" | "REPORTED_IN_ERROR");
+    let identifiers = &report.borrower.as_ref()?.identifiers;
+    if report.new_facts || identifiers.is_empty() || (report.record_activity && has_ended) {
+        return None;
+    }
+    let mut header = "loan,status,days_overdue,granted_at".to_owned();
+    let mut row = format!("{},{status},{},{}", report.loan, report.days_overdue, timestamp(0));
+    for identifier in identifiers {
+        let Some(v1::identifier::By::Value(value)) = &identifier.by else { return None };
+        header = format!(
+            "{header},{}",
+            identifier.id_type().as_str_name().trim_start_matches("ID_TYPE_")
+        );
+        row = format!("{row},{value}");
+    }
+    let activity = if report.record_activity { "--record-activity" } else { "" };
+    let correction = if report.correction { "--correction" } else { "" };
+    let options =
+        format!("--as-of {} --applied-measure LOCK {activity} {correction}", report.as_of?);
+    Some((format!("{header}\n{row}\n"), options))
+}
+
 impl Driver<'_> {
     pub(super) async fn report(&mut self, loan: Loan) -> tonic::Result<Answer> {
         let report = self.model.sent.expect("the operation sends a report");
@@ -35,10 +60,35 @@ impl Driver<'_> {
             if self.op == Op::OmitDate(loan) { UNSET_TIME } else { timestamp(report.as_of) };
         match report.api {
             Api::Reports => {
-                Ok(self.report_loans(loan.0, vec![self.item(loan, report, as_of)]).await?[0])
+                let item = self.item(loan, report, as_of);
+                if loan.0 == Lender::Acme && self.import(loan.0, &item).await? {
+                    return Ok(Answer::Done);
+                }
+                Ok(self.report_loans(loan.0, vec![item]).await?[0])
             }
             Api::Statements => self.derive_statements(loan, report, as_of).await,
         }
+    }
+
+    /// Sends a report with `loan import`, if the node would apply it and a file can express it.
+    async fn import(&self, lender: Lender, item: &v1::LoanReport) -> tonic::Result<bool> {
+        let Some((table, options)) = as_table(item) else { return Ok(false) };
+        let request = v1::ReportLoansRequest { loans: vec![item.clone()], ..Default::default() };
+        let preview = LoansClient::new(self.cluster.channel(lender)).preview_loans(request).await?;
+        if preview.get_ref().outcomes[0].result() != LoanResult::Applied
+            || matches!(self.op, Op::Retry(..) | Op::Contradict(..))
+        {
+            return Ok(false);
+        }
+        self.cluster.write("loans.csv", table);
+        let imported = self.cluster.cli(lender, &format!("loan import loans.csv {options}"))?;
+        self.compare(
+            Check::Answer,
+            "the imported rows",
+            &imported["rows"]["applied"].as_u64(),
+            &Some(1),
+        );
+        Ok(true)
     }
 
     pub(super) async fn report_batch(&self, lender: Lender) -> tonic::Result<()> {

@@ -7,6 +7,7 @@ mod demo;
 mod dev;
 mod dispute;
 mod flag;
+pub(super) mod import;
 mod loan;
 mod lookup;
 mod protect;

@@ -5,7 +5,9 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use interlock_engine::charter::{BORROWER_CONTACT_RULES, Charter};
+use interlock_import::loans::hourly_quota;
 use interlock_record::{MemberId, PublicKey, SigningKey};
+use interlock_tables::MAX_ROWS;
 
 use super::configuration::Configuration;
 use super::files::NodeFiles;
@@ -47,6 +49,10 @@ pub(super) struct MemberArgs {
     /// accept them.
     #[arg(long, value_name = "FLAGS/WINDOW", default_value = "500/1h")]
     quota: QuotaLine,
+    /// The number of loans in the member's monthly overdue list. Raises the default quota so that
+    /// importing the list takes a day.
+    #[arg(long, value_name = "LOANS", conflicts_with = "quota", value_parser = clap::value_parser!(u64).range(1..=MAX_ROWS))]
+    monthly_list: Option<u64>,
     /// A public governance key generated elsewhere (`interlock keygen --governance`). Default:
     /// generate a key in the directory `governance`.
     #[arg(long, value_name = "FILE")]
@@ -135,7 +141,8 @@ impl MemberArgs {
         if charter.is_none_or(|charter| charter.rules >= BORROWER_CONTACT_RULES) {
             line.borrower_contact = local_contact.take();
         }
-        line.set_quota(self.quota);
+        let flags = self.quota.flags.max(self.monthly_list.map_or(0, hourly_quota));
+        line.set_quota(QuotaLine { flags, ..self.quota });
         Ok(NewMember { line, files, governance, local_contact, keys, owner })
     }
 }

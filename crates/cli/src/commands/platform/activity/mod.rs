@@ -3,7 +3,6 @@
 mod check;
 mod close;
 mod dispute;
-mod file;
 mod import;
 mod record;
 

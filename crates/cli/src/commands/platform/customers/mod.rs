@@ -1,6 +1,5 @@
 //! `interlock customers`: who this platform's own customers are, so that decisions come with its own references.
 
-mod file;
 mod import;
 mod list;
 mod remove;

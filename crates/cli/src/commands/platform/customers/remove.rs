@@ -3,9 +3,9 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_import::customers::remove;
 use serde::Serialize;
 
-use super::import::remove;
 use crate::client::NodeArgs;
 use crate::exit::Exit;
 use crate::output::{Output, counted};

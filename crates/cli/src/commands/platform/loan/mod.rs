@@ -1,5 +1,6 @@
 //! `interlock loan`: reporting the state of this member's loans.
 
+mod import;
 mod report;
 mod show;
 
@@ -12,6 +13,7 @@ use crate::output::Output;
 #[derive(Debug, Subcommand)]
 pub(crate) enum LoanCommand {
     Report(Box<report::Report>),
+    Import(import::Import),
     Show(show::Show),
 }
 
@@ -19,6 +21,7 @@ impl LoanCommand {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         match self {
             Self::Report(command) => command.run(output).await,
+            Self::Import(command) => command.run(output).await,
             Self::Show(command) => command.run(output).await,
         }
     }

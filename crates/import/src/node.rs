@@ -1,7 +1,30 @@
-//! What a node says of a line of a file, in the words of the file.
+//! What all imports need for calling a node: batch sizes, older nodes, and refusals in the file's terms.
 
+use interlock_client::Error;
 use interlock_client::view::DiagnosticView;
 use interlock_wire::v1::DiagnosticCode;
+use tonic::Code;
+
+/// The most items of one call.
+pub(crate) const MAX_BATCH: usize = 1_000;
+pub(crate) const NO_PREVIEW: &str =
+    "the node is too old to preview this import, so the plan counts every row as a change";
+
+/// The answer to a call, or `None` from a node that lacks the method.
+pub(crate) fn if_supported<T>(answer: Result<T, Error>) -> Result<Option<T>, Error> {
+    match answer {
+        Err(error) if error.code() == Some(Code::Unimplemented) => Ok(None),
+        answer => answer.map(Some),
+    }
+}
+
+/// Checks that a response has an item for each of the request's, so that no row is left unaccounted for.
+pub(crate) fn one_each<T>(items: Vec<T>, sent: usize) -> Result<Vec<T>, Error> {
+    if items.len() == sent {
+        return Ok(items);
+    }
+    Err(Error::InvalidResponse(format!("the node answered {} of {sent} items", items.len())))
+}
 
 /// An invalid field of a request.
 struct Violation<'a> {

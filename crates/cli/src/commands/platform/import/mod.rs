@@ -1,0 +1,243 @@
+//! What the import commands share: options, files, the progress bar and the prompt.
+
+mod view;
+
+use std::fmt::Display;
+use std::fs::{self, File};
+use std::io::{self, BufWriter, IsTerminal as _, Write};
+use std::os::unix::fs::{FileExt as _, MetadataExt as _};
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use anyhow::Context as _;
+use clap::Args;
+use indicatif::{ProgressBar, ProgressStyle};
+use interlock_import::{Error, Input, Map, Measures, Progress, Source, Stage};
+use serde::Serialize;
+use tempfile::NamedTempFile;
+
+pub(in crate::commands) use self::view::remarks;
+use self::view::{Outcome, PlanView};
+use crate::consent::Consent;
+use crate::exit::{Exit, Failure, say};
+use crate::file::{GZIP_MAGIC, directory_of, read_bytes, read_text};
+use crate::manual;
+use crate::output::Output;
+use crate::screen;
+
+/// The options of every import.
+#[derive(Debug, Args)]
+pub(super) struct ImportArgs {
+    /// The table: CSV, XLSX or XLS, optionally gzipped; - reads stdin.
+    #[arg(value_name = "FILE")]
+    file: PathBuf,
+    /// A TOML file that states columns, ignored columns, status values, sheets and the time zone.
+    #[arg(long, value_name = "FILE")]
+    map: Option<PathBuf>,
+    /// Write how the table was read to this file, for --map.
+    #[arg(long, value_name = "FILE")]
+    write_map: Option<PathBuf>,
+    /// Write the refused rows to this CSV file, to correct and import again.
+    #[arg(long, value_name = "FILE")]
+    refused: Option<PathBuf>,
+    /// Show the plan and change nothing.
+    #[arg(long)]
+    pub(super) dry_run: bool,
+    #[command(flatten)]
+    consent: Consent,
+}
+
+/// A planned or finished import.
+pub(super) struct Summary<'a, C> {
+    pub input: &'a Input,
+    pub measures: Option<&'a Measures>,
+    /// What is particular to the command.
+    pub changes: C,
+}
+
+/// A progress bar on stderr, drawn only on a terminal.
+pub(super) struct Bar(ProgressBar);
+
+impl ImportArgs {
+    /// Opens the table and reads the map, after checking that the output files can be written.
+    pub(super) fn open(&self) -> anyhow::Result<(Source, Map)> {
+        for (option, path) in [("--write-map", &self.write_map), ("--refused", &self.refused)] {
+            let Some(path) = path else { continue };
+            let is_map = option == "--refused"
+                && self.map.iter().chain(&self.write_map).any(|it| is_same(it, path));
+            if is_map || is_same(path, &self.file) {
+                return Err(Failure::usage(format!(
+                    "{option} would overwrite the table or its map"
+                ))
+                .into());
+            }
+            beside(path)?;
+        }
+        let map = match &self.map {
+            Some(path) => {
+                Map::parse(&path.display().to_string(), &read_text(path)?).map_err(failure)?
+            }
+            None => Map::default(),
+        };
+        let name = self.file.display().to_string();
+        let source = match streamable(&self.file) {
+            Some(file) => Source::file(name, file),
+            None => Source::bytes(name, read_bytes(&self.file)?),
+        };
+        Ok((source, map))
+    }
+
+    /// Writes the map, and stops at a suspicious unread column.
+    pub(super) fn check(&self, input: &Input) -> anyhow::Result<()> {
+        if let Some(path) = &self.write_map {
+            replace(path, |out| Ok(out.write_all(input.next_map().as_bytes())?))?;
+        }
+        input.check_columns().map_err(|mut error| {
+            if let Error::File(errors) = &mut error
+                && let Some(last) = errors.listed.last_mut()
+            {
+                last.message += ". --write-map FILE drafts a map, and --map FILE uses it";
+            }
+            failure(error)
+        })
+    }
+
+    /// Shows the plan to a person at a terminal, and asks before a change.
+    pub(super) async fn confirm(
+        &self,
+        plan: &Summary<'_, impl Display>,
+        is_empty: bool,
+    ) -> Result<(), Failure> {
+        if is_empty || !self.consent.is_asked() {
+            return Ok(());
+        }
+        let notes = remarks(plan.input).join("\n");
+        self.consent.ask(format!("{}\n{notes}", PlanView(plan)).trim_end()).await
+    }
+
+    /// Prints a plan or a result, writes the refused rows, and returns the exit code that they call for.
+    pub(super) fn finish(
+        &self,
+        output: &mut Output,
+        summary: &Summary<'_, impl Display + Serialize>,
+    ) -> anyhow::Result<Exit> {
+        let (input, counts) = (summary.input, summary.input.rows.counts());
+        for column in input.unread_columns() {
+            say(&format!(
+                "column {column:?} is not read: for the names of columns see {}",
+                manual::IMPORT_COLUMNS
+            ));
+        }
+        for line in remarks(input) {
+            say(&line);
+        }
+        if output.is_json() {
+            output.json(&Outcome::of(summary, self.dry_run))?;
+        } else if self.dry_run {
+            output.line(format_args!("{}\nDry run: nothing was changed.", PlanView(summary)))?;
+        } else {
+            output.line(&summary.changes)?;
+            // The released commands wrote one line to a pipe.
+            if screen::is_for_people() {
+                output.line(view::rows(counts))?;
+            } else if counts.skipped + counts.refused > 0 {
+                say(&view::rows(counts));
+            }
+        }
+        output.flush()?;
+        match &self.refused {
+            Some(path) => replace(path, |out| input.write_refused(out).map_err(failure))?,
+            None if counts.refused > 0 => {
+                say("--refused FILE saves the refused rows for correction");
+            }
+            None => {}
+        }
+        Ok(if counts.refused > 0 { Exit::Refused } else { Exit::Done })
+    }
+}
+
+/// The error with the advice and exit code of the command line.
+pub(in crate::commands) fn failure(error: Error) -> anyhow::Error {
+    let advice = match error {
+        Error::File(errors) => return errors.into(),
+        Error::Node(error) => return error.into(),
+        Error::Write(error) => return error.into(),
+        Error::InvalidDate(why) => return Failure::usage(format!("--as-of: {why}")).into(),
+        Error::KindNeeded(_) => ": add --kind APPLIED or --kind GRANTED".to_owned(),
+        Error::MeasureNeeded => {
+            ": add --applied-measure MEASURE, or a column applied_measure".to_owned()
+        }
+        Error::TooManyRemovals { missing, .. } => {
+            format!(". If that is right, add --remove-at-most {missing}")
+        }
+    };
+    Failure::bad_input(format!("{error}{advice}")).into()
+}
+
+impl Bar {
+    pub(super) fn new() -> Self {
+        if !io::stderr().is_terminal() {
+            return Self(ProgressBar::hidden());
+        }
+        let style = ProgressStyle::with_template("{msg:8} {wide_bar} {percent:>3}% {eta:>4}");
+        let bar = ProgressBar::new(1).with_style(style.expect("the template is valid"));
+        bar.enable_steady_tick(Duration::from_millis(200));
+        Self(bar)
+    }
+
+    /// A callback that moves the bar, and removes it when dropped.
+    pub(super) fn callback(self) -> impl Fn(Progress) + Sync {
+        move |progress| self.show(progress)
+    }
+
+    fn show(&self, Progress { stage, done, total }: Progress) {
+        self.0.set_message(match stage {
+            Stage::Reading => "reading",
+            Stage::Planning => "planning",
+            Stage::Applying => "applying",
+        });
+        self.0.set_length(total);
+        self.0.set_position(done);
+    }
+}
+
+impl Drop for Bar {
+    fn drop(&mut self) {
+        self.0.finish_and_clear();
+    }
+}
+
+/// A regular file that is not gzipped, and so need not be held in memory.
+fn streamable(path: &Path) -> Option<File> {
+    if path.as_os_str() == "-" || !path.is_file() {
+        return None;
+    }
+    let (file, mut start) = (File::open(path).ok()?, [0; 2]);
+    file.read_exact_at(&mut start, 0).ok()?;
+    (start != GZIP_MAGIC).then_some(file)
+}
+
+fn is_same(one: &Path, other: &Path) -> bool {
+    let identity = |path| fs::metadata(path).ok().map(|it| (it.dev(), it.ino()));
+    one == other || (identity(one).is_some() && identity(one) == identity(other))
+}
+
+/// A temporary file with mode 600 that can replace `path`.
+fn beside(path: &Path) -> anyhow::Result<NamedTempFile> {
+    if path.exists() && !path.is_file() {
+        return Err(Failure::usage(format!("{} is not a regular file", path.display())).into());
+    }
+    NamedTempFile::new_in(directory_of(path))
+        .with_context(|| format!("cannot write {}", path.display()))
+}
+
+fn replace(
+    path: &Path,
+    write: impl FnOnce(&mut dyn Write) -> anyhow::Result<()>,
+) -> anyhow::Result<()> {
+    let mut out = BufWriter::new(beside(path)?);
+    write(&mut out)?;
+    let written = out.into_inner().map_err(io::IntoInnerError::into_error);
+    let kept = written.and_then(|file| file.persist(path).map_err(|it| it.error));
+    kept.map(drop).with_context(|| format!("cannot write {}", path.display()))
+}

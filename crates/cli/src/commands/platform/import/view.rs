@@ -1,0 +1,190 @@
+//! An import's plan and result, as text and as JSON.
+
+use std::fmt;
+
+use interlock_import::{Counts, Fate, Input, Measures, Remark};
+use serde::Serialize;
+
+use super::Summary;
+use crate::output::{counted, printable};
+use crate::times::localised;
+
+/// How many refused rows, and how many other causes, are named in text. JSON has all.
+const MAX_NAMED: usize = 20;
+/// How many further lines are listed after a cause.
+const MAX_LINES: usize = 8;
+
+/// The JSON of every import.
+#[derive(Serialize)]
+pub(super) struct Outcome<'a, C> {
+    #[serde(flatten)]
+    changes: &'a C,
+    refused: u64,
+    columns_unread: Vec<&'a str>,
+    dry_run: bool,
+    rows: Counts,
+    remarks: Vec<Remark<'a>>,
+    measures: Option<&'a Measures>,
+    warnings: &'a [String],
+    file: FileView<'a>,
+}
+
+#[derive(Serialize)]
+struct FileView<'a> {
+    format: String,
+    encoding: Option<&'a str>,
+    separator: Option<char>,
+    time_zone: String,
+    sheets: Vec<SheetView<'a>>,
+    gaps: &'a [String],
+}
+
+#[derive(Serialize)]
+struct SheetView<'a> {
+    name: Option<&'a str>,
+    read: bool,
+    header_line: Option<u64>,
+    columns: Vec<ColumnView<'a>>,
+}
+
+#[derive(Serialize)]
+struct ColumnView<'a> {
+    title: &'a str,
+    read_as: Option<&'a str>,
+}
+
+/// How the file was read, and what would change.
+pub(super) struct PlanView<'a, C>(pub &'a Summary<'a, C>);
+
+impl<'a, C> Outcome<'a, C> {
+    pub(super) fn of(
+        Summary { input, measures, changes }: &'a Summary<'a, C>,
+        dry_run: bool,
+    ) -> Self {
+        let rows = input.rows.counts();
+        Self {
+            changes,
+            refused: rows.refused,
+            columns_unread: input.unread_columns().collect(),
+            dry_run,
+            rows,
+            remarks: input.rows.remarks(),
+            measures: *measures,
+            warnings: &input.warnings,
+            file: FileView::of(input),
+        }
+    }
+}
+
+impl<'a> FileView<'a> {
+    fn of(input: &'a Input) -> Self {
+        let sheets = input.layout.sheets.iter().map(|sheet| {
+            let read =
+                sheet.columns.iter().map(|(title, name)| ColumnView { title, read_as: Some(name) });
+            let unread = sheet.unread.iter().map(|title| ColumnView { title, read_as: None });
+            SheetView {
+                name: sheet.name.as_deref(),
+                read: sheet.is_read,
+                header_line: sheet.header_line,
+                columns: read.chain(unread).collect(),
+            }
+        });
+        Self {
+            format: input.layout.format.to_string(),
+            encoding: input.layout.encoding,
+            separator: input.layout.separator,
+            time_zone: input.map().offset().to_string(),
+            sheets: sheets.collect(),
+            gaps: &input.gaps,
+        }
+    }
+}
+
+impl<C: fmt::Display> fmt::Display for PlanView<'_, C> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Summary { input, measures, changes } = self.0;
+        let FileView { format, encoding, separator, time_zone, sheets, gaps } = FileView::of(input);
+        let encoding = encoding.map(|it| format!(", {it}")).unwrap_or_default();
+        let separator = separator.map(|it| format!(", separated by {it:?}")).unwrap_or_default();
+        writeln!(
+            f,
+            "File: {} ({format}{encoding}{separator}), dates in UTC{time_zone}",
+            printable(input.name())
+        )?;
+        for SheetView { name, read, columns, .. } in sheets {
+            if let Some(name) = name {
+                writeln!(f, "  sheet {name:?}{}", if read { "" } else { ": not read" })?;
+            }
+            for ColumnView { title, read_as } in columns.iter().filter(|_| read) {
+                writeln!(f, "    {} -> {}", printable(title), read_as.unwrap_or("not read"))?;
+            }
+        }
+        for gap in gaps {
+            writeln!(f, "  incomplete: {}", printable(gap))?;
+        }
+        writeln!(f, "{}\nPlan: {changes}", rows(input.rows.counts()))?;
+        let Some(measures) = measures else {
+            return write!(
+                f,
+                "Measures: unknown; the node is too old, or the token may not look borrowers up"
+            );
+        };
+        write!(
+            f,
+            "Measures: rise for {}, fall for {}",
+            counted(measures.rise(), "borrower"),
+            measures.fall()
+        )?;
+        measures.moves().try_for_each(|(from, to, count)| write!(f, "\n  {from} -> {to}: {count}"))
+    }
+}
+
+pub(super) fn rows(Counts { total, applied, unchanged, skipped, refused }: Counts) -> String {
+    format!(
+        "Rows: {total} = {applied} applied + {unchanged} unchanged + {skipped} skipped + {refused} refused"
+    )
+}
+
+/// Skipped rows and warnings by cause, then each refused row, then the warnings about the whole import.
+pub(in crate::commands) fn remarks(input: &Input) -> Vec<String> {
+    let has_sheets = input.layout.sheets.len() > 1;
+    let place = |sheet: Option<&str>, line: u32| match sheet.filter(|_| has_sheets) {
+        Some(sheet) => format!("{}:{line}: sheet {sheet:?}", input.name()),
+        None => format!("{}:{line}", input.name()),
+    };
+    let (refused, others): (Vec<_>, Vec<_>) =
+        input.rows.remarks().into_iter().partition(|it| it.fate == Fate::Refused);
+    let mut text = Vec::new();
+    for Remark { fate, cause, sheet, lines } in others.iter().take(MAX_NAMED) {
+        let label = if *fate == Fate::Skipped { "skipped" } else { "warning" };
+        text.push(format!("{}: {label}: {cause}{}", place(*sheet, lines[0]), also(&lines[1..])));
+    }
+    let mut unnamed: usize = others.iter().skip(MAX_NAMED).map(|it| it.lines.len()).sum();
+    let first = refused.iter().flat_map(|it| {
+        it.lines.iter().take(MAX_NAMED).map(move |line| (it.sheet, *line, it.cause))
+    });
+    let mut first: Vec<_> = first.collect();
+    first.sort_unstable();
+    text.extend(first.iter().take(MAX_NAMED).map(|(sheet, line, cause)| {
+        format!(
+            "{}: {cause}",
+            place(sheet.filter(|it| !cause.contains(&format!("sheet {it:?}"))), *line)
+        )
+    }));
+    unnamed += refused.iter().map(|it| it.lines.len()).sum::<usize>().saturating_sub(MAX_NAMED);
+    if unnamed > 0 {
+        text.push(format!("and {unnamed} more; -o json lists every row"));
+    }
+    text.extend(input.warnings.iter().map(|warning| format!("warning: {warning}")));
+    text.iter().map(|line| printable(&localised(line))).collect()
+}
+
+fn also(lines: &[u32]) -> String {
+    let listed: Vec<_> = lines.iter().take(MAX_LINES).map(u32::to_string).collect();
+    match lines.len() {
+        0 => String::new(),
+        1 => format!(" (also line {})", listed[0]),
+        2..=MAX_LINES => format!(" (also lines {})", listed.join(", ")),
+        count => format!(" (also lines {} and {} more)", listed.join(", "), count - MAX_LINES),
+    }
+}

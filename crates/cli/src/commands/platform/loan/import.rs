@@ -1,0 +1,202 @@
+//! `interlock loan import`.
+
+use std::fmt;
+
+use clap::Args;
+use interlock_client::Client;
+use interlock_import::loans::{Changes, LoanList, Options, Plan, Quota, Remaining};
+use interlock_record::{Measure, Span, Time};
+use interlock_tables::moment;
+use serde::Serialize;
+
+use super::super::import::{Bar, ImportArgs, Summary, failure};
+use crate::client::{NodeArgs, duration};
+use crate::clock::now;
+use crate::exit::{Exit, Failure, say};
+use crate::output::{Output, counted, printable};
+use crate::term::term;
+use crate::times::LocalTime;
+
+/// How many missing loans are named in text. JSON has all.
+const MAX_NAMED: usize = 20;
+/// The shortest and longest pause between attempts. Room can appear earlier than estimated.
+const PAUSES: (Span, Span) = (Span::from_millis(200), Span::from_secs(60));
+
+/// Report a list of loans, such as the monthly overdue list.
+///
+/// Each row has this platform's loan number, a borrower identifier, and the days overdue, a status
+/// or both. Repayments are sent first, then changes by severity, then renewals, and a fifth of the
+/// quota stays free. Flagged loans that are missing from the list are shown and left as they are.
+///
+/// Exits with code 1 if loans still wait for the quota, or if a flag or cure does not count. To
+/// continue, run the same command again.
+#[derive(Debug, Args)]
+#[command(after_help = "\
+Example:
+  interlock loan import overdue.xlsx --as-of 2026-11-30 --applied-measure FREEZE --dry-run
+  interlock loan import overdue.xlsx --as-of 2026-11-30 --applied-measure FREEZE --wait")]
+pub(crate) struct Import {
+    #[command(flatten)]
+    table: ImportArgs,
+    /// The date of the list, such as 2026-11-30, optionally with a time. Like the dates in the file,
+    /// it is in the map's time zone, or in China time.
+    #[arg(long, value_name = "DATE")]
+    as_of: String,
+    /// The measure that this member applied to overdue loans whose rows give none.
+    #[arg(long, value_name = "MEASURE", ignore_case = true, value_parser = term::<Measure>())]
+    applied_measure: Option<Measure>,
+    /// Let other members count the running loans; needs their loan dates.
+    #[arg(long)]
+    record_activity: bool,
+    /// Replace different reports with the same --as-of.
+    #[arg(long)]
+    correction: bool,
+    /// A label for the flags, by which they can be recalled.
+    #[arg(long, value_name = "TEXT")]
+    rule_version: Option<String>,
+    /// Keep running until the quota has had room for the whole list.
+    #[arg(long)]
+    wait: bool,
+    #[command(flatten)]
+    node: NodeArgs,
+}
+
+#[derive(Debug, Serialize)]
+struct Imported<'a> {
+    as_of: Time,
+    /// The whole list in a plan, and what was sent in a result.
+    #[serde(flatten)]
+    changes: Changes,
+    not_in_effect: u64,
+    missing: &'a [String],
+    quota: Option<Quota>,
+    remaining: Option<Remaining>,
+    /// The command that proposes a sufficient quota.
+    propose: Option<String>,
+}
+
+impl Import {
+    pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+        let (source, map) = self.table.open()?;
+        let as_of = moment(&self.as_of, map.offset())
+            .map_err(|it| Failure::usage(format!("--as-of: {it}")))?;
+        let as_of = as_of.at;
+        let options = Options {
+            as_of,
+            applied_measure: self.applied_measure,
+            record_activity: self.record_activity,
+            correction: self.correction,
+            rule_version: self.rule_version.clone().unwrap_or_default(),
+        };
+        let list =
+            LoanList::read(source, &map, options, &Bar::new().callback()).map_err(failure)?;
+        self.table.check(&list.input)?;
+        let node = self.node.connect().await?;
+        let mut plan = list.plan(&node, now(), &Bar::new().callback()).await.map_err(failure)?;
+        if self.table.dry_run {
+            return self.table.finish(output, &summary(&plan, as_of, plan.planned));
+        }
+        self.table
+            .confirm(&summary(&plan, as_of, plan.planned), plan.planned == Changes::default())
+            .await?;
+        plan.apply(&node, now(), &Bar::new().callback()).await.map_err(failure)?;
+        if self.wait {
+            wait(&mut plan, &node).await?;
+        }
+        let exit = self.table.finish(output, &summary(&plan, as_of, plan.sent))?;
+        let is_incomplete = plan.remaining.is_some() || plan.not_in_effect > 0;
+        Ok(if exit == Exit::Done && is_incomplete { Exit::No } else { exit })
+    }
+}
+
+/// Applies the plan whenever there may be room, also across restarts of the node.
+async fn wait(plan: &mut Plan, node: &Client) -> anyhow::Result<()> {
+    let mut told = None;
+    while let Some(Remaining { loans, next_at, done_at }) = plan.remaining {
+        if told.replace(loans) != Some(loans) {
+            say(&format!(
+                "waiting for room for {}, until about {}",
+                counted(loans, "loan"),
+                LocalTime(done_at)
+            ));
+        }
+        let pause = duration(next_at.since(now())) / 10;
+        tokio::time::sleep(pause.clamp(duration(PAUSES.0), duration(PAUSES.1))).await;
+        match plan.apply(node, now(), &|_| ()).await {
+            Err(interlock_import::Error::Node(error)) if error.is_unavailable() => {
+                say(&format!("warning: {error}; trying again"));
+                tokio::time::sleep(duration(PAUSES.1) / 10).await;
+            }
+            result => result.map_err(failure)?,
+        }
+    }
+    Ok(())
+}
+
+fn summary(plan: &Plan, as_of: Time, changes: Changes) -> Summary<'_, Imported<'_>> {
+    let Plan { input, measures, missing, quota, feed, remaining, not_in_effect, .. } = plan;
+    let propose =
+        |flags| format!("interlock charter propose --quota {feed}={flags}/1h --out next.toml");
+    let changes = Imported {
+        as_of,
+        changes,
+        not_in_effect: *not_in_effect,
+        missing,
+        quota: *quota,
+        remaining: *remaining,
+        propose: plan.quota_to_propose().map(propose),
+    };
+    Summary { input, measures: measures.as_ref(), changes }
+}
+
+impl fmt::Display for Imported<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Changes { repayments, others, changes, renewals } = self.changes;
+        write!(
+            f,
+            "{}, {}, {} and {} without a flag, as of {}",
+            counted(repayments, "repayment"),
+            counted(changes, "new or changed flag"),
+            counted(renewals, "renewal"),
+            counted(others, "report"),
+            LocalTime(self.as_of)
+        )?;
+        if self.not_in_effect > 0 {
+            write!(f, "; {} not in effect", self.not_in_effect)?;
+        }
+        if !self.missing.is_empty() {
+            let named: Vec<_> =
+                self.missing.iter().take(MAX_NAMED).map(|it| printable(it)).collect();
+            let more =
+                if self.missing.len() > MAX_NAMED { ", ... (-o json lists all)" } else { "" };
+            let count = counted(self.missing.len(), "flagged loan");
+            write!(
+                f,
+                "\nMissing from the list, and not treated as repaid: {count}: {}{more}",
+                named.join(", ")
+            )?;
+        }
+        if let Some(quota @ Quota { flags, window, used }) = self.quota {
+            write!(
+                f,
+                "\nQuota: {used} of {flags} flags per {window} are used; imports stop at {}",
+                quota.share()
+            )?;
+        }
+        if let Some(Remaining { loans, next_at, done_at }) = self.remaining {
+            write!(
+                f,
+                "\nRemaining: {}. More will fit by {}, and all by {}: run this command again, or add --wait",
+                counted(loans, "loan"),
+                LocalTime(next_at),
+                LocalTime(done_at)
+            )?;
+        }
+        match &self.propose {
+            Some(command) => {
+                write!(f, "\nThis list takes more than a day. To raise the quota: {command}")
+            }
+            None => Ok(()),
+        }
+    }
+}

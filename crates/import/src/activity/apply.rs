@@ -1,0 +1,139 @@
+//! Records and closes what a plan has selected.
+
+use interlock_client::term::wire;
+use interlock_client::view::DiagnosticView;
+use interlock_client::{Client, Rpc};
+use interlock_record::{MAX_STATEMENTS, WithdrawCause};
+use interlock_wire::v1::{self, StatementEffect};
+use tonic::Code;
+
+use super::{Changes, NO_MATCH, Plan};
+use crate::items::ItemId;
+use crate::node::{MAX_BATCH, one_each};
+use crate::progress::Meter;
+use crate::{Error, Fate, OnProgress, Stage};
+
+/// How many new rows one call records. They fit one record, by which an undo recognises the call.
+/// The number is prime, so that a book of a round size does not end with a full call.
+pub(super) const NEW_PER_CALL: usize = 251;
+const _: () = assert!(NEW_PER_CALL <= MAX_STATEMENTS);
+
+impl Plan {
+    /// Records the running rows, and then closes the ended ones.
+    ///
+    /// # Errors
+    /// [`Error::Node`].
+    pub async fn apply(&mut self, node: &Client, progress: OnProgress<'_>) -> Result<(), Error> {
+        self.changes =
+            Changes { too_old: self.changes.too_old, known: self.repeats, ..Changes::default() };
+        let mut selected = std::mem::take(&mut self.selected);
+        // Known rows are sent too: a node that was restored from a backup recovers their numbers.
+        selected.retain(|id| match self.fate(*id) {
+            Fate::Applied => true,
+            Fate::Unchanged | Fate::Skipped => self.end(*id).is_none(),
+            Fate::Refused => false,
+        });
+        let step = |id: &ItemId| (self.end(*id), self.fate(*id) == Fate::Applied);
+        selected.sort_by_key(|id| (step(id).0.map(WithdrawCause::number), step(id).1));
+        let steps: Vec<_> =
+            selected.chunk_by(|a, b| step(a) == step(b)).map(|ids| (step(&ids[0]), ids)).collect();
+        let mut meter = Meter::start(Stage::Applying, selected.len(), progress);
+        for ((end, is_new), ids) in steps {
+            for batch in ids.chunks(if end.is_none() && is_new { NEW_PER_CALL } else { MAX_BATCH })
+            {
+                let mut pending = vec![batch];
+                while let Some(part) = pending.pop() {
+                    match end {
+                        None => self.record(node, part, &mut pending).await?,
+                        Some(cause) => self.close(node, part, cause, &mut pending).await?,
+                    }
+                }
+                meter.advance(batch.len());
+            }
+        }
+        Ok(())
+    }
+
+    async fn record<'a>(
+        &mut self,
+        node: &Client,
+        batch: &'a [ItemId],
+        pending: &mut Vec<&'a [ItemId]>,
+    ) -> Result<(), Error> {
+        let activities = batch.iter().map(|id| self.draft(*id)).collect();
+        let request = v1::RecordActivityRequest { activities, partial: true, ..Default::default() };
+        let Some(answer) = self.send(node, &request, batch, pending).await? else { return Ok(()) };
+        if answer.simulated {
+            for id in batch {
+                self.set(*id, Fate::Skipped, "a node in simulated mode records no activity");
+            }
+            return Ok(());
+        }
+        for (&id, outcome) in batch.iter().zip(one_each(answer.outcomes, batch.len())?) {
+            match outcome.effect() {
+                StatementEffect::Refused => {
+                    let diagnostic = DiagnosticView::from_wire(outcome.why_diagnostic);
+                    self.refuse(id, &outcome.why, diagnostic.as_ref());
+                }
+                StatementEffect::NoEffect => {
+                    self.changes.known += 1;
+                    if self.fate(id) == Fate::Applied {
+                        self.set(id, Fate::Unchanged, "");
+                    }
+                }
+                StatementEffect::Inert => {
+                    self.changes.recorded += 1;
+                    self.set(id, Fate::Applied, &outcome.why);
+                }
+                _ => {
+                    self.changes.recorded += 1;
+                    self.input.rows.confirm(self.items.get(id).row, Fate::Applied, "");
+                }
+            }
+        }
+        Ok(())
+    }
+
+    async fn close<'a>(
+        &mut self,
+        node: &Client,
+        batch: &'a [ItemId],
+        cause: WithdrawCause,
+        pending: &mut Vec<&'a [ItemId]>,
+    ) -> Result<(), Error> {
+        let activities = batch.iter().map(|id| self.case(*id)).collect();
+        let request =
+            v1::CloseActivityRequest { activities, cause: wire(cause), ..Default::default() };
+        let Some(answer) = self.send(node, &request, batch, pending).await? else { return Ok(()) };
+        self.changes.closed += u64::from(answer.closed);
+        for id in answer.unknown.iter().filter_map(|index| batch.get(*index as usize)) {
+            self.set(*id, Fate::Skipped, &format!("{NO_MATCH}, or was closed before"));
+        }
+        Ok(())
+    }
+
+    /// Sends a batch. One that is refused for an invalid row is halved until that row is alone.
+    async fn send<'a, Q: Rpc>(
+        &mut self,
+        node: &Client,
+        request: &Q,
+        batch: &'a [ItemId],
+        pending: &mut Vec<&'a [ItemId]>,
+    ) -> Result<Option<Q::Response>, Error> {
+        match node.call(request).await {
+            Ok(answer) => return Ok(Some(answer)),
+            Err(interlock_client::Error::Refused { refusal, .. })
+                if refusal.code == Code::InvalidArgument =>
+            {
+                if let [id] = batch {
+                    self.refuse(*id, &refusal.message, refusal.diagnostic.as_ref());
+                } else {
+                    let (first, second) = batch.split_at(batch.len() / 2);
+                    pending.extend([second, first]);
+                }
+            }
+            Err(error) => return Err(error.into()),
+        }
+        Ok(None)
+    }
+}

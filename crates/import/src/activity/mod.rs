@@ -1,0 +1,242 @@
+//! Imports a loan book or a list of applications as activity, and undoes such an import.
+
+mod apply;
+mod preview;
+mod read;
+mod undo;
+
+use std::collections::BTreeSet;
+
+use interlock_client::term::wire;
+use interlock_client::{Borrower, Client};
+use interlock_engine::replica::activity_kept;
+use interlock_record::{ActivityKind, Time, WithdrawCause};
+use interlock_wire::{timestamp, v1};
+use serde::Serialize;
+use tonic::Code;
+
+pub(crate) use self::read::CONTRACT_COLUMN;
+use self::read::{Activity, ActivityReader};
+use crate::items::{ItemId, Items};
+use crate::status::Statuses;
+use crate::{Error, Fate, Input, Map, Measures, OnProgress, Source};
+
+const NO_DATE: &str = "expected the day of the loan or application (observed_at, 放款日期)";
+const IN_DOUBT: &str = "not ended, because a row that was not read may be about the same loan";
+const NO_MATCH: &str =
+    "it has ended, but matches no loan recorded for this borrower under this number";
+const OTHER_BORROWER: &str = "its number also stands under another borrower or identifier";
+
+/// A loan book or a list of applications that has been read.
+#[derive(Debug)]
+pub struct Book {
+    /// The file.
+    pub input: Input,
+    items: Items<Activity>,
+    now: Time,
+}
+
+/// Numbers of applications and loans.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
+pub struct Changes {
+    /// Newly recorded.
+    pub recorded: u64,
+    /// Recorded before.
+    pub known: u64,
+    /// Too old to count, and so not recorded.
+    pub too_old: u64,
+    /// Ended, or withdrawn by an undo.
+    pub closed: u64,
+}
+
+/// What importing a book, or undoing that, would change.
+#[derive(Debug)]
+pub struct Plan {
+    /// The file.
+    pub input: Input,
+    /// The planned changes; after [`Self::apply`], the actual ones.
+    pub changes: Changes,
+    /// How the announced measures change; `None` if the node cannot or may not tell.
+    pub measures: Option<Measures>,
+    items: Items<Activity>,
+    /// The items to send, in file order.
+    selected: Vec<ItemId>,
+    /// Running rows that repeat an earlier one.
+    repeats: u64,
+    /// Whether the node accepts several documents for one borrower.
+    has_borrowers: bool,
+}
+
+impl Book {
+    /// Reads a file. `kind` is for rows that have none; without it they are loans, unless the
+    /// titles suggest applications. A loan whose repayment date is after `now` still runs.
+    ///
+    /// # Errors
+    /// [`Error::File`] or [`Error::KindNeeded`].
+    pub fn read(
+        source: Source,
+        map: &Map,
+        kind: Option<ActivityKind>,
+        now: Time,
+        progress: OnProgress<'_>,
+    ) -> Result<Self, Error> {
+        let mut reader =
+            ActivityReader { kind, offset: map.offset(), now, statuses: Statuses::new(map) };
+        let (mut input, items) = Input::read(source, map, &mut reader, progress)?;
+        input.statuses = reader.statuses.seen;
+        Ok(Self { input, items, now })
+    }
+
+    /// Asks the node what would change.
+    ///
+    /// # Errors
+    /// [`Error::File`] for a suspicious unread column, or [`Error::Node`].
+    pub async fn plan(self, node: &Client, progress: OnProgress<'_>) -> Result<Plan, Error> {
+        let now = self.now;
+        let mut plan = Plan::new(self, node).await?;
+        plan.refuse_disagreements();
+        plan.leave_out_unusable(now);
+        plan.select();
+        plan.preview(node, progress).await?;
+        plan.find_other_borrowers(node).await?;
+        Ok(plan)
+    }
+}
+
+impl Plan {
+    async fn new(Book { mut input, items, .. }: Book, node: &Client) -> Result<Self, Error> {
+        input.check_columns()?;
+        let mut has_borrowers = true;
+        if items.ids().any(|id| items.text(id).identifiers.len() > 1) {
+            // Every node refuses this empty request, and the refusal shows whether it knows borrowers.
+            let case =
+                v1::ActivityCase { borrower: Some(v1::Borrower::default()), ..Default::default() };
+            match node
+                .call(&v1::CloseActivityRequest { activities: vec![case], ..Default::default() })
+                .await
+            {
+                Err(error @ interlock_client::Error::Unsupported { .. }) => {
+                    input.warnings.push(format!(
+                        "only the preferred document of each line is used, because {error}"
+                    ));
+                    has_borrowers = false;
+                }
+                Err(error) if error.code() != Some(Code::InvalidArgument) => {
+                    return Err(error.into());
+                }
+                _ => {}
+            }
+        }
+        let (changes, measures) = (Changes::default(), Some(Measures::default()));
+        Ok(Self {
+            input,
+            changes,
+            measures,
+            items,
+            selected: Vec::new(),
+            repeats: 0,
+            has_borrowers,
+        })
+    }
+
+    /// Refuses all rows of a loan if they disagree on whether it runs, as a table of instalments does.
+    fn refuse_disagreements(&mut self) {
+        let Self { items, input, .. } = self;
+        for group in items.groups().filter(|group| group.len() > 1) {
+            for kind in ActivityKind::ALL {
+                let same: Vec<_> =
+                    group.iter().copied().filter(|id| items.get(*id).data.kind == *kind).collect();
+                if same
+                    .windows(2)
+                    .any(|two| items.get(two[0]).data.end != items.get(two[1]).data.end)
+                {
+                    let rows = input.rows.name(items.rows(&same));
+                    let cause = format!(
+                        "{rows} disagree on whether this loan has ended: keep one row per loan"
+                    );
+                    items.rows(&same).for_each(|row| input.rows.set(row, Fate::Refused, &cause));
+                }
+            }
+        }
+    }
+
+    fn leave_out_unusable(&mut self, now: Time) {
+        for id in self.items.ids() {
+            let Activity { kind, observed_at, end, .. } = self.items.get(id).data;
+            match end {
+                _ if self.fate(id) != Fate::Applied => {}
+                Some(_) if self.input.is_in_doubt(self.items.key(id)) => {
+                    self.set(id, Fate::Refused, IN_DOUBT);
+                }
+                // Counted from today, an old loan would speak against its borrower.
+                None if observed_at == Time::MIN => self.set(id, Fate::Refused, NO_DATE),
+                None if observed_at.plus(activity_kept(kind)) <= now => {
+                    self.changes.too_old += 1;
+                    self.set(id, Fate::Skipped, "too old to count");
+                }
+                _ => {}
+            }
+        }
+    }
+
+    /// Selects one of the remaining rows for each loan and borrower.
+    fn select(&mut self) {
+        let Self { items, input: Input { rows, .. }, selected, .. } = self;
+        for group in items.groups() {
+            let mut seen = BTreeSet::new();
+            for &id in group {
+                let item = items.get(id);
+                if rows.fate(item.row) != Fate::Applied {
+                    continue;
+                }
+                if group.len() > 1 {
+                    let kind = item.data.kind.number();
+                    if !seen.insert((kind, items.text(id).borrower())) {
+                        self.repeats += u64::from(item.data.end.is_none());
+                        rows.set(item.row, Fate::Skipped, "it repeats an earlier row");
+                        continue;
+                    }
+                    if seen.iter().filter(|it| it.0 == kind).nth(1).is_some() {
+                        rows.set(
+                            item.row,
+                            Fate::Applied,
+                            &format!("{OTHER_BORROWER} in this file"),
+                        );
+                    }
+                }
+                selected.push(id);
+            }
+        }
+        selected.sort_unstable();
+    }
+
+    fn fate(&self, id: ItemId) -> Fate {
+        self.input.rows.fate(self.items.get(id).row)
+    }
+
+    fn set(&mut self, id: ItemId, fate: Fate, cause: &str) {
+        self.input.rows.set(self.items.get(id).row, fate, cause);
+    }
+
+    fn end(&self, id: ItemId) -> Option<WithdrawCause> {
+        self.items.get(id).data.end
+    }
+
+    fn case(&self, id: ItemId) -> v1::ActivityCase {
+        let text = self.items.text(id);
+        let subjects = text.subjects().take(if self.has_borrowers { usize::MAX } else { 1 });
+        let (subject, borrower) = Borrower::new(subjects).into_fields();
+        v1::ActivityCase {
+            subject,
+            borrower,
+            kind: wire(self.items.get(id).data.kind),
+            case_ref: text.key,
+        }
+    }
+
+    fn draft(&self, id: ItemId) -> v1::ActivityDraft {
+        let v1::ActivityCase { subject, kind, case_ref, borrower } = self.case(id);
+        let observed_at = Some(timestamp(self.items.get(id).data.observed_at));
+        v1::ActivityDraft { subject, kind, observed_at, case_ref, borrower, ..Default::default() }
+    }
+}

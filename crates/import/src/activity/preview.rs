@@ -1,0 +1,138 @@
+//! Compares a book with what the node has recorded.
+
+use interlock_client::Client;
+use interlock_client::term::wire;
+use interlock_client::view::DiagnosticView;
+use interlock_record::hex;
+use interlock_wire::v1::{self, ActivityState, subject::By};
+
+use super::{NO_MATCH, OTHER_BORROWER, Plan};
+use crate::items::ItemId;
+use crate::node::{MAX_BATCH, NO_PREVIEW, if_supported, one_each, refused_cell};
+use crate::progress::Meter;
+use crate::{Error, Fate, OnProgress, Stage};
+
+pub(super) const STAYS_ENDED: &str = "it was repaid or successfully disputed before, and stays ended. If a repaid loan runs again, \
+    use `interlock loan report` with --status CURRENT, a current --as-of and --record-activity";
+
+impl Plan {
+    /// Gives each selected row its fate, and counts the changes.
+    pub(super) async fn preview(
+        &mut self,
+        node: &Client,
+        progress: OnProgress<'_>,
+    ) -> Result<(), Error> {
+        let mut meter = Meter::start(Stage::Planning, self.selected.len(), progress);
+        self.changes.known = self.repeats;
+        for mut batch in self.items.batches_by_borrower(self.selected.iter().copied()) {
+            batch.sort_by_key(|id| self.end(*id).is_some());
+            let Some(previews) = self.ask(node, &batch).await? else {
+                let closed = self.selected.iter().filter(|id| self.end(**id).is_some()).count();
+                self.changes.closed = closed as u64;
+                self.changes.recorded = (self.selected.len() - closed) as u64;
+                self.measures = None;
+                self.input.warnings.push(NO_PREVIEW.to_owned());
+                return Ok(());
+            };
+            let moved = batch.iter().zip(&previews).filter(|(_, it)| it.before != it.after);
+            if let Some(measures) = &mut self.measures {
+                measures.add_steps(
+                    moved.map(|(id, it)| (self.items.text(*id).borrower(), it.before, it.after)),
+                );
+            }
+            for (id, preview) in batch.iter().zip(previews) {
+                self.note(*id, preview);
+            }
+            meter.advance(batch.len());
+        }
+        Ok(())
+    }
+
+    /// Previews a batch whose running items come first. An older node gives `None`.
+    pub(super) async fn ask(
+        &mut self,
+        node: &Client,
+        batch: &[ItemId],
+    ) -> Result<Option<Vec<v1::ActivityPreview>>, Error> {
+        let (running, ended) = batch.split_at(batch.partition_point(|id| self.end(*id).is_none()));
+        let request = v1::PreviewActivityRequest {
+            record: running.iter().map(|id| self.draft(*id)).collect(),
+            close: ended.iter().map(|id| self.case(*id)).collect(),
+        };
+        let Some(answer) = if_supported(node.call(&request).await)? else { return Ok(None) };
+        if answer.measures_hidden {
+            self.measures = None;
+        }
+        Ok(Some(one_each(answer.previews, batch.len())?))
+    }
+
+    fn note(&mut self, id: ItemId, preview: v1::ActivityPreview) {
+        let state = preview.state();
+        self.items.data_mut(id).is_unknown = state == ActivityState::Unknown;
+        match (self.end(id), state) {
+            (_, ActivityState::Unspecified) => {
+                let diagnostic = DiagnosticView::from_wire(preview.why_diagnostic);
+                self.refuse(id, &preview.why, diagnostic.as_ref());
+            }
+            (None, ActivityState::Unknown | ActivityState::Withdrawn) => self.changes.recorded += 1,
+            (None, ActivityState::Open) => {
+                self.changes.known += 1;
+                self.set(id, Fate::Unchanged, "");
+            }
+            (None, ActivityState::Ended) => {
+                self.changes.known += 1;
+                self.set(id, Fate::Skipped, STAYS_ENDED);
+            }
+            (Some(_), ActivityState::Open) => self.changes.closed += 1,
+            (Some(_), ActivityState::Unknown) => self.set(id, Fate::Skipped, NO_MATCH),
+            (Some(_), ActivityState::Ended | ActivityState::Withdrawn) => {
+                self.set(id, Fate::Unchanged, "");
+            }
+        }
+    }
+
+    pub(super) fn refuse(&mut self, id: ItemId, why: &str, diagnostic: Option<&DiagnosticView>) {
+        let cause = refused_cell(why, diagnostic, |column| match column {
+            "case_ref" => Some(self.items.key(id).to_owned()),
+            "observed_at" => Some(self.items.get(id).data.observed_at.to_string()),
+            _ => None,
+        });
+        self.set(id, Fate::Refused, &cause);
+    }
+
+    /// Warns of numbers that are new for their row's borrower, but open under another tag.
+    pub(super) async fn find_other_borrowers(&mut self, node: &Client) -> Result<(), Error> {
+        if !self.selected.iter().any(|id| self.items.get(*id).data.is_unknown) {
+            return Ok(());
+        }
+        let mut pages = node.pages(v1::ListActivityRequest::default());
+        while let Some(page) = pages.next().await? {
+            let mut matches = Vec::new();
+            for case in page.activities {
+                let same = self.items.find(&case.case_ref).iter().filter(|id| {
+                    let data = self.items.get(**id).data;
+                    data.is_unknown && wire(data.kind) == case.kind
+                });
+                // One warning is enough where many borrowers share a number.
+                matches.extend(same.copied().next().map(|id| (id, case)));
+            }
+            for batch in matches.chunks(MAX_BATCH) {
+                let close = batch.iter().map(|(_, case)| case.clone()).collect();
+                let answer =
+                    node.call(&v1::PreviewActivityRequest { record: Vec::new(), close }).await?;
+                for ((id, case), preview) in batch.iter().zip(answer.previews) {
+                    if preview.state() == ActivityState::Open
+                        && let Some(v1::Subject { by: Some(By::Tag(tag)) }) = &case.subject
+                    {
+                        let (tag, number) = (hex(tag), &case.case_ref);
+                        let cause = format!(
+                            "{OTHER_BORROWER}, where it keeps counting. If that is a mistake, run `interlock activity close --tag {tag} --case-ref {number:?} --cause ERROR`"
+                        );
+                        self.set(*id, self.fate(*id), &cause);
+                    }
+                }
+            }
+        }
+        Ok(())
+    }
+}

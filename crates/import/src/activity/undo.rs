@@ -1,0 +1,123 @@
+//! Plans the withdrawal of what an import recorded.
+//!
+//! The node stores no trace of an import, but each application or loan has the time of its record.
+//! An import sends its new rows in file order, and every call but the last fills one record. So the
+//! latest import is the latest record, and the full records that lead up to it.
+
+use std::collections::BTreeMap;
+
+use interlock_client::Client;
+use interlock_client::view::DiagnosticView;
+use interlock_record::{Span, Time, WithdrawCause};
+use interlock_wire::time;
+use interlock_wire::v1::ActivityState;
+
+use super::apply::NEW_PER_CALL;
+use super::preview::STAYS_ENDED;
+use super::{Book, Plan};
+use crate::items::ItemId;
+use crate::node::MAX_BATCH;
+use crate::progress::Meter;
+use crate::{Error, Fate, OnProgress, Stage};
+
+/// The longest pause between two calls of one import.
+const MAX_PAUSE: Span = Span::from_secs(60);
+
+/// The items of the file that one record has.
+#[derive(Debug, Clone, Copy)]
+struct Recorded {
+    count: usize,
+    first: ItemId,
+    last: ItemId,
+}
+
+impl Book {
+    /// Plans to withdraw, as mistakes, the file's rows that were recorded at or after `since`. By
+    /// default these are the rows that the latest import added.
+    ///
+    /// # Errors
+    /// [`Error::File`] for a suspicious unread column, or [`Error::Node`].
+    pub async fn plan_undo(
+        mut self,
+        node: &Client,
+        since: Option<Time>,
+        progress: OnProgress<'_>,
+    ) -> Result<Plan, Error> {
+        for id in self.items.ids() {
+            self.items.data_mut(id).end = Some(WithdrawCause::Error);
+        }
+        let mut plan = Plan::new(self, node).await?;
+        plan.select();
+        if plan.skip_earlier_imports(node, since, progress).await? {
+            let mut selected = std::mem::take(&mut plan.selected);
+            selected.retain(|id| plan.fate(*id) == Fate::Applied);
+            plan.selected = selected;
+        } else {
+            let warning = "the node cannot tell which import recorded a row, so all of the file's rows are withdrawn";
+            plan.input.warnings.push(warning.to_owned());
+        }
+        plan.preview(node, progress).await?;
+        Ok(plan)
+    }
+}
+
+impl Plan {
+    /// Leaves only the rows to withdraw as applied. Returns false for a node that is too old to tell.
+    async fn skip_earlier_imports(
+        &mut self,
+        node: &Client,
+        since: Option<Time>,
+        progress: OnProgress<'_>,
+    ) -> Result<bool, Error> {
+        let mut meter = Meter::start(Stage::Planning, self.selected.len(), progress);
+        let (mut records, mut open) = (BTreeMap::<Time, Recorded>::new(), Vec::new());
+        for batch in self.selected.clone().chunks(MAX_BATCH) {
+            let Some(previews) = self.ask(node, batch).await? else { return Ok(false) };
+            for (&id, preview) in batch.iter().zip(previews) {
+                let at = preview.recorded_at.and_then(|at| time(&at).ok());
+                if let Some(at) = at {
+                    let record =
+                        records.entry(at).or_insert(Recorded { count: 0, first: id, last: id });
+                    (record.count, record.last) = (record.count + 1, id);
+                }
+                match preview.state() {
+                    ActivityState::Open => open.push((id, at)),
+                    ActivityState::Ended => self.set(id, Fate::Skipped, STAYS_ENDED),
+                    ActivityState::Withdrawn => self.set(id, Fate::Unchanged, ""),
+                    ActivityState::Unknown => self.set(id, Fate::Skipped, "it is not recorded"),
+                    ActivityState::Unspecified => {
+                        let diagnostic = DiagnosticView::from_wire(preview.why_diagnostic);
+                        self.refuse(id, &preview.why, diagnostic.as_ref());
+                    }
+                }
+            }
+            meter.advance(batch.len());
+        }
+        let since = since.or_else(|| start_of_latest_import(&records));
+        open.retain(|(_, at)| *at < since);
+        if let Some(earliest) = open.iter().filter_map(|(_, at)| *at).min() {
+            let cause = format!(
+                "an earlier import recorded it. To withdraw it too, add --since {earliest}"
+            );
+            for (id, _) in open {
+                self.set(id, Fate::Skipped, &cause);
+            }
+        }
+        Ok(true)
+    }
+}
+
+fn start_of_latest_import(records: &BTreeMap<Time, Recorded>) -> Option<Time> {
+    let mut records = records.iter().rev();
+    let mut start = records.next()?;
+    for (at, record) in records {
+        if record.count < NEW_PER_CALL
+            || record.last > start.1.first
+            || start.0.since(*at) > MAX_PAUSE
+        {
+            break;
+        }
+        start = (at, record);
+    }
+    Some(*start.0)
+}

@@ -1,0 +1,278 @@
+//! Imports a member's customer list.
+
+mod read;
+
+use std::collections::BTreeSet;
+
+use interlock_client::Client;
+use interlock_client::view::DiagnosticView;
+use interlock_wire::v1;
+use serde::Serialize;
+
+use self::read::{CustomerReader, merge, refusal};
+use crate::items::{ItemId, Items};
+use crate::node::{MAX_BATCH, NO_PREVIEW, if_supported, refused_cell};
+use crate::progress::Meter;
+use crate::{Error, Fate, Input, Map, Measures, OnProgress, Source, Stage};
+
+/// The page size when reading the registered customers.
+const CUSTOMERS_PER_PAGE: u32 = 10_000;
+
+/// A customer list that has been read.
+#[derive(Debug)]
+pub struct CustomerList {
+    /// The file.
+    pub input: Input,
+    items: Items<()>,
+}
+
+/// What happens to registered customers who are not in the file.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Others {
+    /// They stay.
+    Keep,
+    /// They are removed, if every row of the file was read and accepted.
+    Remove {
+        /// The import stops if there are more. Default: a tenth of the registered customers, plus ten.
+        at_most: Option<usize>,
+    },
+}
+
+/// Numbers of customers.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
+pub struct Changes {
+    /// Not registered before.
+    pub added: u32,
+    /// Registered with other identifiers or another group.
+    pub changed: u32,
+    /// Already registered exactly so.
+    pub unchanged: u32,
+    /// Removed because they are not in the file.
+    pub removed: u32,
+    /// Not in the file, but kept because it was not read completely.
+    pub not_removed: u32,
+    /// Groups of the file for which the node's configuration has no limit.
+    pub groups_without_limit: BTreeSet<String>,
+}
+
+/// What importing a customer list would change.
+#[derive(Debug)]
+pub struct Plan {
+    /// The file.
+    pub input: Input,
+    /// The planned changes; after [`Self::apply`], the actual ones.
+    pub changes: Changes,
+    /// How the measures to enforce on customers change; `None` if the node cannot tell.
+    pub measures: Option<Measures>,
+    items: Items<()>,
+    /// The first row of each customer to send.
+    customers: Vec<ItemId>,
+    removals: Vec<String>,
+}
+
+impl CustomerList {
+    /// Reads a file. Rows with the same reference are one customer.
+    ///
+    /// # Errors
+    /// [`Error::File`].
+    pub fn read(source: Source, map: &Map, progress: OnProgress<'_>) -> Result<Self, Error> {
+        let (mut input, items) = Input::read(source, map, &mut CustomerReader, progress)?;
+        for group in items.groups() {
+            let key = items.key(group[0]);
+            // Importing the remaining rows would drop the identifiers of the others.
+            let problem = if input.has_unread_row(key) {
+                Some("another row of this customer is refused or hidden".to_owned())
+            } else if group.len() > 1 {
+                merge(&items, group)
+                    .err()
+                    .map(|it| format!("{} {it}", input.rows.name(items.rows(group))))
+            } else {
+                None
+            };
+            if let Some(cause) = problem.map(|it| refusal(key, &it)) {
+                items.rows(group).for_each(|row| input.rows.set(row, Fate::Refused, &cause));
+            }
+        }
+        Ok(Self { input, items })
+    }
+
+    /// Asks the node what would change.
+    ///
+    /// # Errors
+    /// [`Error::File`] for a suspicious unread column, [`Error::TooManyRemovals`] or [`Error::Node`].
+    pub async fn plan(
+        self,
+        node: &Client,
+        others: Others,
+        progress: OnProgress<'_>,
+    ) -> Result<Plan, Error> {
+        let Self { input, items } = self;
+        input.check_columns()?;
+        let firsts = items.groups().map(|group| group[0]);
+        let mut customers: Vec<_> =
+            firsts.filter(|id| input.rows.fate(items.get(*id).row) != Fate::Refused).collect();
+        customers.sort_unstable();
+        let (changes, measures) = (Changes::default(), Some(Measures::default()));
+        let mut plan =
+            Plan { input, changes, measures, items, customers: Vec::new(), removals: Vec::new() };
+        let mut meter = Meter::start(Stage::Planning, customers.len(), progress);
+        for batch in customers.chunks(MAX_BATCH) {
+            let request =
+                v1::PreviewCustomersRequest { add: plan.batch(batch), remove: Vec::new() };
+            let Some(preview) = plan.preview(node, &request).await? else {
+                plan.changes.changed = u32::try_from(customers.len()).unwrap_or(u32::MAX);
+                break;
+            };
+            for id in preview.unchanged.iter().filter_map(|index| batch.get(*index as usize)) {
+                plan.set(*id, Fate::Unchanged, "");
+            }
+            plan.count(batch, preview.add.unwrap_or_default());
+            meter.advance(batch.len());
+        }
+        customers.retain(|id| plan.input.rows.fate(plan.items.get(*id).row) != Fate::Refused);
+        plan.customers = customers;
+        if let Others::Remove { at_most } = others {
+            plan.plan_removals(node, at_most).await?;
+        }
+        Ok(plan)
+    }
+}
+
+impl Plan {
+    /// Adds and changes the customers, and then removes the others.
+    ///
+    /// # Errors
+    /// [`Error::Node`].
+    pub async fn apply(&mut self, node: &Client, progress: OnProgress<'_>) -> Result<(), Error> {
+        self.changes = Changes { not_removed: self.changes.not_removed, ..Changes::default() };
+        let (customers, removals) =
+            (std::mem::take(&mut self.customers), std::mem::take(&mut self.removals));
+        let mut meter = Meter::start(Stage::Applying, customers.len() + removals.len(), progress);
+        // Unchanged customers are sent too: that completes registrations made by older versions.
+        for batch in customers.chunks(MAX_BATCH) {
+            let request = v1::AddCustomersRequest { customers: self.batch(batch), partial: true };
+            let answer = node.call(&request).await?;
+            if answer.added + answer.changed == 0 {
+                for id in batch {
+                    self.set(*id, Fate::Unchanged, "");
+                }
+            }
+            self.count(batch, answer);
+            meter.advance(batch.len());
+        }
+        if !self.withholds(removals.len()) {
+            self.changes.removed = remove(node, &removals).await?;
+        }
+        Ok(())
+    }
+
+    async fn plan_removals(&mut self, node: &Client, at_most: Option<usize>) -> Result<(), Error> {
+        let request =
+            v1::ListCustomersRequest { page_size: CUSTOMERS_PER_PAGE, ..Default::default() };
+        let (mut pages, mut known, mut missing) = (node.pages(request), 0, Vec::new());
+        while let Some(page) = pages.next().await? {
+            known += page.customers.len();
+            let references = page.customers.into_iter().map(|customer| customer.reference);
+            missing.extend(
+                references
+                    .filter(|it| self.items.find(it).is_empty() && !self.input.has_unread_row(it)),
+            );
+        }
+        if self.withholds(missing.len()) {
+            return Ok(());
+        }
+        if missing.len() > at_most.unwrap_or(known / 10 + 10) {
+            return Err(Error::TooManyRemovals { missing: missing.len(), known });
+        }
+        for batch in missing.chunks(MAX_BATCH) {
+            let request = v1::PreviewCustomersRequest { add: Vec::new(), remove: batch.to_vec() };
+            self.preview(node, &request).await?;
+        }
+        self.changes.removed = u32::try_from(missing.len()).unwrap_or(u32::MAX);
+        self.removals = missing;
+        Ok(())
+    }
+
+    /// Whether the missing customers stay, because they may be in a part of the file that was not read.
+    fn withholds(&mut self, missing: usize) -> bool {
+        let refused =
+            (self.input.rows.counts().refused > 0).then(|| "some rows are refused".to_owned());
+        let Some(gap) = self.input.gaps.first().cloned().or(refused).filter(|_| missing > 0) else {
+            return false;
+        };
+        self.changes.not_removed = u32::try_from(missing).unwrap_or(u32::MAX);
+        self.input.warnings.push(format!(
+            "nobody is removed, because the file was not read completely: {gap}. Customers not found in it: {missing}"
+        ));
+        true
+    }
+
+    async fn preview(
+        &mut self,
+        node: &Client,
+        request: &v1::PreviewCustomersRequest,
+    ) -> Result<Option<v1::PreviewCustomersResponse>, Error> {
+        let Some(measures) = &mut self.measures else { return Ok(None) };
+        let preview = if_supported(node.call(request).await)?;
+        if let Some(preview) = &preview {
+            preview.changes.iter().for_each(|it| measures.add(it.from, it.to, it.subjects));
+        } else {
+            self.measures = None;
+            self.input.warnings.push(NO_PREVIEW.to_owned());
+        }
+        Ok(preview)
+    }
+
+    fn batch(&self, firsts: &[ItemId]) -> Vec<v1::Customer> {
+        let customer = |id: &ItemId| {
+            let text = merge(&self.items, self.items.find(self.items.key(*id))).unwrap_or_default();
+            v1::Customer {
+                identifiers: text.subjects().collect(),
+                reference: text.key,
+                group: text.note,
+            }
+        };
+        firsts.iter().map(customer).collect()
+    }
+
+    fn count(&mut self, batch: &[ItemId], answer: v1::AddCustomersResponse) {
+        self.changes.added += answer.added;
+        self.changes.changed += answer.changed;
+        self.changes.unchanged += answer.unchanged;
+        self.changes.groups_without_limit.extend(answer.groups_without_limit);
+        for v1::RefusedCustomer { index, why, why_diagnostic } in answer.refused {
+            let Some(id) = batch.get(index as usize) else { continue };
+            let (text, diagnostic) =
+                (self.items.text(*id), DiagnosticView::from_wire(why_diagnostic));
+            let why = refused_cell(&why, diagnostic.as_ref(), |it| {
+                (it == "group").then(|| text.note.clone())
+            });
+            let is_sensitive =
+                diagnostic.is_some_and(|it| it.code == v1::DiagnosticCode::ContainsIdentifier);
+            self.set(
+                *id,
+                Fate::Refused,
+                &if is_sensitive { why } else { refusal(&text.key, &why) },
+            );
+        }
+    }
+
+    /// Sets the fate of all rows of a customer.
+    fn set(&mut self, first: ItemId, fate: Fate, cause: &str) {
+        let rows = self.items.rows(self.items.find(self.items.key(first)));
+        rows.for_each(|row| self.input.rows.set(row, fate, cause));
+    }
+}
+
+/// Removes customers, and returns how many of them were registered.
+///
+/// # Errors
+/// When a call fails.
+pub async fn remove(node: &Client, references: &[String]) -> Result<u32, interlock_client::Error> {
+    let mut removed = 0;
+    for batch in references.chunks(MAX_BATCH) {
+        removed +=
+            node.call(&v1::RemoveCustomersRequest { references: batch.to_vec() }).await?.removed;
+    }
+    Ok(removed)
+}

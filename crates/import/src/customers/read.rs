@@ -1,0 +1,105 @@
+//! The columns of a customer list, and what its rows mean.
+
+use interlock_record::has_id_number;
+use interlock_tables::{Column, Row, identifier_columns};
+
+use crate::input::{Reader, Unusable};
+use crate::items::{ItemId, Items, Text};
+
+/// Far more than the node accepts. It bounds the work on a reference that many rows share.
+const MAX_IDENTIFIERS: usize = 64;
+
+const REFERENCE: usize = 0;
+const GROUP: usize = 1;
+const COLUMNS: [Column; 2] = [
+    Column {
+        name: "reference",
+        titles: &[
+            "customerid",
+            "customerno",
+            "customernumber",
+            "客户号",
+            "客户编号",
+            "客户id",
+            "ref",
+            "userid",
+            "用户id",
+            "用户编号",
+            "customer",
+        ],
+        is_required: true,
+    },
+    Column {
+        name: "group",
+        titles: &["customergroup", "客户分组", "分组", "segment", "客群"],
+        is_required: false,
+    },
+];
+
+pub(super) struct CustomerReader;
+
+impl Reader for CustomerReader {
+    type Data = ();
+    const ROWS: &'static str = "customers";
+
+    fn columns(&self) -> Vec<Column> {
+        COLUMNS.into_iter().chain(identifier_columns()).collect()
+    }
+
+    fn key(&self, row: &Row<'_>) -> Option<String> {
+        row.value(REFERENCE).ok().flatten()
+    }
+
+    fn read(&mut self, row: &Row<'_>) -> Result<(Text, ()), Unusable> {
+        let key = row
+            .value(REFERENCE)?
+            .ok_or("reference: expected a value, got an empty cell or a placeholder")?;
+        let refuse = |why: String| refusal(&key, &why);
+        let identifiers = row.identifiers().map_err(refuse)?;
+        if identifiers.is_empty() {
+            let why = "expected an identity number, phone, bank card, device, passport or permit, got empty cells or placeholders only";
+            return Err(refusal(&key, why).into());
+        }
+        let note = group(row).map_err(refuse)?;
+        Ok((Text { key, note, identifiers }, ()))
+    }
+}
+
+/// A word such as `none` is a placeholder elsewhere, but can be the name of a group.
+fn group(row: &Row<'_>) -> Result<String, String> {
+    let text = row.text(GROUP)?.unwrap_or_default().to_lowercase();
+    let is_name = text != "null" && text.bytes().all(|byte| byte.is_ascii_alphanumeric());
+    Ok(if is_name || row.value(GROUP)?.is_some() { text } else { String::new() })
+}
+
+/// One customer from all of their rows, or what is wrong with these rows.
+pub(super) fn merge(items: &Items<()>, rows: &[ItemId]) -> Result<Text, &'static str> {
+    let mut customer = items.text(rows[0]);
+    for Text { note, identifiers, .. } in rows[1..].iter().map(|id| items.text(*id)) {
+        if note != customer.note {
+            return Err("give different groups");
+        }
+        for identifier in identifiers {
+            if !customer.identifiers.contains(&identifier) {
+                customer.identifiers.push(identifier);
+            }
+        }
+        if customer.identifiers.len() > MAX_IDENTIFIERS {
+            return Err("have too many identifiers for one person");
+        }
+    }
+    Ok(customer)
+}
+
+/// A cause with the customer's reference, unless that may be an identifier.
+pub(super) fn refusal(reference: &str, why: &str) -> String {
+    const PHONE_DIGITS: usize = 11;
+    let digits = reference.bytes().filter(u8::is_ascii_digit).count();
+    if has_id_number(reference)
+        || digits >= PHONE_DIGITS
+        || reference.len() > interlock_record::MAX_CASE_REF_BYTES
+    {
+        return why.to_owned();
+    }
+    format!("customer {reference}: {why}")
+}

@@ -1,0 +1,54 @@
+//! Why an import stopped.
+
+use std::io;
+
+use interlock_engine::text::FileError;
+use interlock_tables::FileErrors;
+
+/// Why an import stopped. A problem with single rows is not an error: see [`Rows`](crate::Rows).
+#[derive(Debug, thiserror::Error)]
+pub enum Error {
+    /// The file or the map is unusable. Nothing changed.
+    #[error(transparent)]
+    File(#[from] FileErrors),
+    /// The file looks like a list of applications, and no kind was given. Nothing changed.
+    #[error(
+        "column {0:?} suggests applications, but the file does not say whether they became loans"
+    )]
+    KindNeeded(String),
+    /// A loan is in arrears, and neither the file nor the caller gives a measure. Nothing changed.
+    #[error("the file does not say which measure you applied to overdue loans")]
+    MeasureNeeded,
+    /// The node does not accept the date of a list of loans. Nothing changed.
+    #[error("the date of the list is not accepted: {0}")]
+    InvalidDate(String),
+    /// More customers would be removed than allowed. Nothing changed.
+    #[error(
+        "{missing} of {known} customers are not in the file, and their measures would be lifted: nothing was done"
+    )]
+    TooManyRemovals {
+        /// How many would be removed.
+        missing: usize,
+        /// How many are registered.
+        known: usize,
+    },
+    /// A call failed. While applying, earlier calls have taken effect.
+    #[error(transparent)]
+    Node(#[from] interlock_client::Error),
+    /// The refused rows could not be written.
+    #[error(transparent)]
+    Write(#[from] io::Error),
+}
+
+impl Error {
+    pub(crate) fn at(file: &str, line: u64, message: impl Into<String>) -> Self {
+        let line = u32::try_from(line).unwrap_or(u32::MAX);
+        FileError { file: file.to_owned(), line, message: message.into() }.into()
+    }
+}
+
+impl From<FileError> for Error {
+    fn from(error: FileError) -> Self {
+        Self::File(error.into())
+    }
+}

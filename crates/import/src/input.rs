@@ -1,0 +1,329 @@
+//! Reads a file once, and accounts for its rows and columns. What a row means is up to the caller.
+
+use std::collections::{BTreeMap, HashSet};
+use std::fmt::{self, Write as _};
+use std::fs::File;
+use std::io::{Cursor, Seek as _};
+use std::sync::Arc;
+
+use interlock_tables::{
+    Column, Entry, Layout, Mistakes, Outcome, Remedy, Row, Skip, Summary, Table,
+};
+
+use crate::items::{Items, Text, hash};
+use crate::refused::ADDED_TITLES;
+use crate::{Error, Fate, Map, OnProgress, Progress, Rows, Stage, Status};
+
+/// How many cells of unread rows are remembered. Beyond that, any key may be among them.
+const MAX_MENTIONS: usize = 1_000_000;
+const ROWS_PER_PROGRESS: u32 = 1_024;
+
+/// A table that can be read more than once.
+pub struct Source {
+    name: String,
+    content: Content,
+}
+
+enum Content {
+    File(File),
+    Bytes(SharedBytes),
+}
+
+#[derive(Clone)]
+struct SharedBytes(Arc<Vec<u8>>);
+
+/// A file that has been read.
+#[derive(Debug)]
+pub struct Input {
+    /// The fate of every row. Planning and applying update it.
+    pub rows: Rows,
+    /// The format, the sheets and the columns.
+    pub layout: Layout,
+    /// Why the file was not read completely; empty if it was.
+    pub gaps: Vec<String>,
+    /// Warnings about the import as a whole.
+    pub warnings: Vec<String>,
+    pub(crate) source: Source,
+    pub(crate) map: Map,
+    pub(crate) columns: Vec<Column>,
+    /// The different headers of the sheets that were read.
+    pub(crate) headers: Vec<Vec<String>>,
+    pub(crate) statuses: BTreeMap<String, Option<Status>>,
+    summary: Summary,
+    /// The keys of refused and hidden rows.
+    unread_keys: HashSet<u64>,
+    /// All cells of rows whose key is uncertain.
+    mentions: HashSet<u64>,
+}
+
+/// One kind of table.
+pub(crate) trait Reader {
+    /// What a row says besides its [`Text`].
+    type Data;
+    /// What the rows are, in the plural.
+    const ROWS: &'static str;
+
+    fn columns(&self) -> Vec<Column>;
+    /// The customer reference or loan number, even of a row that is otherwise unusable.
+    fn key(&self, row: &Row<'_>) -> Option<String>;
+    fn read(&mut self, row: &Row<'_>) -> Result<(Text, Self::Data), Unusable>;
+}
+
+/// Why a row is not imported.
+pub(crate) enum Unusable {
+    Skipped(&'static str),
+    Refused(String),
+    /// The whole import cannot go on.
+    Stop(Error),
+}
+
+impl<T: Into<String>> From<T> for Unusable {
+    fn from(cause: T) -> Self {
+        Self::Refused(cause.into())
+    }
+}
+
+impl Source {
+    /// A regular file, which is streamed; `name` is for messages.
+    pub fn file(name: impl Into<String>, file: File) -> Self {
+        Self { name: name.into(), content: Content::File(file) }
+    }
+
+    /// The bytes of a file, such as an upload.
+    pub fn bytes(name: impl Into<String>, bytes: Vec<u8>) -> Self {
+        Self { name: name.into(), content: Content::Bytes(SharedBytes(Arc::new(bytes))) }
+    }
+
+    pub(crate) fn open<'a>(&self, columns: &'a [Column], map: &Map) -> Result<Table<'a>, Error> {
+        let mut options = map.options();
+        options.ignored.extend(ADDED_TITLES.map(str::to_owned));
+        let opened = match &self.content {
+            Content::Bytes(bytes) => {
+                Table::open(&self.name, Cursor::new(bytes.clone()), columns, &options)
+            }
+            Content::File(file) => {
+                let again = file.try_clone().and_then(|mut it| it.rewind().map(|()| it));
+                let file = again.map_err(|error| Error::at(&self.name, 1, error.to_string()))?;
+                Table::open(&self.name, file, columns, &options)
+            }
+        };
+        opened.map_err(|mut problem| {
+            problem.error.message += match problem.remedy {
+                Some(Remedy::ChooseSheet) => "; a map file chooses sheets with sheets = [\"NAME\"]",
+                Some(Remedy::MapColumn) => "; a map file assigns titles under [columns]",
+                None => "",
+            };
+            problem.error.into()
+        })
+    }
+}
+
+impl Input {
+    pub(crate) fn read<R: Reader>(
+        source: Source,
+        map: &Map,
+        reader: &mut R,
+        progress: OnProgress<'_>,
+    ) -> Result<(Self, Items<R::Data>), Error> {
+        let columns = reader.columns();
+        let mut table = source.open(&columns, map)?;
+        let mut input = Self {
+            rows: Rows::default(),
+            layout: table.layout().clone(),
+            gaps: Vec::new(),
+            warnings: Vec::new(),
+            source,
+            map: map.clone(),
+            columns: columns.clone(),
+            headers: Vec::new(),
+            statuses: BTreeMap::new(),
+            summary: table.summary(),
+            unread_keys: HashSet::new(),
+            mentions: HashSet::new(),
+        };
+        let (mut items, mut count) = (Items::new(), 0);
+        while let Some(entry) = table.next_entry()? {
+            input.add(entry, reader, &mut items)?;
+            count += 1;
+            if count % ROWS_PER_PROGRESS == 0 {
+                let (done, total) = table.progress();
+                progress(Progress { stage: Stage::Reading, done, total });
+            }
+        }
+        input.summary = table.summary();
+        input.layout = table.layout().clone();
+        input.finish(R::ROWS)?;
+        items.index();
+        Ok((input, items))
+    }
+
+    fn add<R: Reader>(
+        &mut self,
+        Entry { row, outcome }: Entry<'_>,
+        reader: &mut R,
+        items: &mut Items<R::Data>,
+    ) -> Result<(), Error> {
+        if outcome == Outcome::Skipped(Skip::Header) {
+            return Ok(());
+        }
+        let id = self.rows.push(row.sheet, row.line);
+        if !matches!(outcome, Outcome::Skipped(_))
+            && !self.headers.iter().any(|it| it == row.titles())
+        {
+            self.headers.push(row.titles().to_vec());
+        }
+        let read = match outcome {
+            Outcome::Data => {
+                reader.read(&row).and_then(|(text, data)| Ok(items.push(id, &text, data)?))
+            }
+            Outcome::Refused(cause) => {
+                self.note_mentions(&row);
+                Err(cause.into())
+            }
+            Outcome::Skipped(skip) => {
+                match skip {
+                    Skip::Hidden => self.unread_keys.extend(reader.key(&row).as_deref().map(hash)),
+                    Skip::OtherSheet if self.map.sheets.is_empty() => self.note_mentions(&row),
+                    _ => {}
+                }
+                self.rows.set(id, Fate::Skipped, &skip.to_string());
+                Ok(())
+            }
+        };
+        match read {
+            Ok(()) => {}
+            Err(Unusable::Skipped(cause)) => self.rows.set(id, Fate::Skipped, cause),
+            Err(Unusable::Refused(cause)) => {
+                self.unread_keys.extend(reader.key(&row).as_deref().map(hash));
+                self.rows.set(id, Fate::Refused, &cause);
+            }
+            Err(Unusable::Stop(error)) => return Err(error),
+        }
+        Ok(())
+    }
+
+    fn note_mentions(&mut self, row: &Row<'_>) {
+        // An unclosed quotation mark leaves whole lines in one cell.
+        let parts = row.cells().flat_map(|cell| cell.split([',', ';', '\t', '|', '\n', '"']));
+        let room = MAX_MENTIONS.saturating_sub(self.mentions.len());
+        self.mentions.extend(parts.take(room).map(|part| hash(part.trim())));
+    }
+
+    fn finish(&mut self, rows: &str) -> Result<(), Error> {
+        let mut mistakes = Mistakes::new(self.name());
+        for error in &self.summary.rounded {
+            mistakes.add(error.line.into(), &error.message);
+        }
+        self.gaps.clone_from(&self.summary.gaps);
+        if self.summary.data + self.summary.refused == 0 {
+            let gaps = self.gaps.iter().fold(String::new(), |text, gap| text + "; " + gap);
+            mistakes.add(1, format!("expected {rows} below the header, got none{gaps}"));
+        }
+        if self.gaps.is_empty() {
+            self.mentions.clear();
+        }
+        if self.is_refused_rows() {
+            self.gaps.push("it has only the refused rows of another file".to_owned());
+        }
+        Ok(mistakes.or(())?)
+    }
+
+    /// The file's name.
+    pub fn name(&self) -> &str {
+        &self.source.name
+    }
+
+    /// The map with which it was read.
+    pub const fn map(&self) -> &Map {
+        &self.map
+    }
+
+    /// The titles of the columns that were neither read nor ignored.
+    pub fn unread_columns(&self) -> impl Iterator<Item = &str> {
+        self.summary.unread.iter().map(|column| column.title.as_str())
+    }
+
+    /// A map that reads next month's file in the same way. Undecided columns and values are comments.
+    pub fn next_map(&self) -> String {
+        let mut map = self.map.clone();
+        let sheets = || self.layout.sheets.iter().filter(|sheet| sheet.is_read);
+        // A sheet that is not read may hold data, and only a person can rule that out.
+        if self.layout.sheets.len() > 1 && self.gaps.is_empty() {
+            map.sheets = sheets().filter_map(|sheet| sheet.name.clone()).collect();
+        }
+        let columns = sheets().flat_map(|sheet| &sheet.columns);
+        map.columns.extend(columns.map(|(title, name)| (title.clone(), (*name).to_owned())));
+        map.status.extend(self.statuses.iter().filter_map(|(it, to)| Some((it.clone(), (*to)?))));
+        let mut text = format!("# Columns: {}.\n", self.column_names());
+        let quoted = |text: &str| toml::Value::from(text).to_string().replace('\n', " ");
+        for (column, concern) in self.summary.concerns() {
+            let title = quoted(&column.title);
+            let _ = writeln!(
+                text,
+                "# To do: {title} looks like {concern}. Add it to [columns] or to ignore."
+            );
+        }
+        // Ignoring a column unasked would hide it in a month in which its values matter.
+        let harmless = self.summary.unread.iter().filter(|column| column.concern.is_none());
+        let harmless: Vec<_> = harmless.map(|column| quoted(&column.title)).collect();
+        if !harmless.is_empty() {
+            let _ = writeln!(text, "# Not read; can be added to ignore: {}", harmless.join(", "));
+        }
+        text += &toml::to_string(&map).unwrap_or_default();
+        for (value, _) in self.statuses.iter().filter(|(_, status)| status.is_none()) {
+            let choices = "RUNNING, CURRENT, OVERDUE, SETTLED, WRITTEN_OFF, SOLD or SKIP";
+            let _ = writeln!(text, "# {} = \"\" # To do: {choices}", quoted(value));
+        }
+        text
+    }
+
+    /// Checks that no unread column could change the meaning of the rows. Planning does this too.
+    ///
+    /// # Errors
+    /// [`Error::File`], with one message per column.
+    pub fn check_columns(&self) -> Result<(), Error> {
+        let mut mistakes = Mistakes::new(self.name());
+        let line = self.layout.sheets.iter().find_map(|it| it.header_line).unwrap_or(1);
+        for (column, concern) in self.summary.concerns() {
+            let title = &column.title;
+            mistakes.add(
+                line,
+                format!("column {title:?} is not read, but looks like {concern}: assign it under [columns] in a map file, or add ignore = [{title:?}]"),
+            );
+        }
+        Ok(mistakes.or(())?)
+    }
+
+    fn column_names(&self) -> String {
+        self.columns.iter().map(|column| column.name).collect::<Vec<_>>().join(", ")
+    }
+
+    pub(crate) fn is_refused_rows(&self) -> bool {
+        self.headers.iter().flatten().any(|title| title == ADDED_TITLES[1])
+    }
+
+    /// Whether a refused or hidden row has this key.
+    pub(crate) fn has_unread_row(&self, key: &str) -> bool {
+        !self.unread_keys.is_empty() && self.unread_keys.contains(&hash(key))
+    }
+
+    /// Whether any part of the file that was not read may be about this key.
+    pub(crate) fn is_in_doubt(&self, key: &str) -> bool {
+        self.has_unread_row(key)
+            || self.mentions.len() >= MAX_MENTIONS
+            || (!self.mentions.is_empty() && self.mentions.contains(&hash(key)))
+    }
+}
+
+impl AsRef<[u8]> for SharedBytes {
+    fn as_ref(&self) -> &[u8] {
+        &self.0
+    }
+}
+
+/// Omits the content, which has identifiers.
+impl fmt::Debug for Source {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Source").field("name", &self.name).finish_non_exhaustive()
+    }
+}

@@ -1,0 +1,35 @@
+//! Imports a lender's tables into its node, in three steps.
+//!
+//! 1. **Read** a [`Source`] with a [`Map`]. This needs no node, and gives an [`Input`] that accounts
+//!    for every row and column.
+//! 2. **Plan**: ask the node what would change. Nothing is written.
+//! 3. **Apply** the plan. After an error, importing the same file again is safe.
+//!
+//! [`customers`], [`activity`] and [`loans`] each have these steps. Reading blocks the thread. The
+//! crate prints nothing and reads neither the environment nor a clock.
+
+mod error;
+mod input;
+mod items;
+mod map;
+mod measures;
+mod node;
+mod progress;
+mod refused;
+mod rows;
+mod status;
+
+pub mod activity;
+pub mod customers;
+pub mod loans;
+
+pub use error::Error;
+pub use input::{Input, Source};
+pub use map::Map;
+pub use measures::Measures;
+pub use progress::{OnProgress, Progress, Stage};
+pub use rows::{Counts, Fate, Remark, Rows};
+pub use status::Status;
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,147 @@
+//! Sends a plan's reports as far as the quota allows.
+
+use interlock_client::{Client, PreviewLoans};
+use interlock_record::Time;
+use interlock_wire::time;
+use interlock_wire::v1::{self, DiagnosticCode, LoanResult};
+
+use super::plan::code;
+use super::{Plan, Quota, Remaining};
+use crate::items::ItemId;
+use crate::node::{MAX_BATCH, one_each};
+use crate::progress::Meter;
+use crate::status::DAY;
+use crate::{Error, Fate, OnProgress, Stage};
+
+const WAITING: &str = "waiting for room in the quota or the daily limit";
+
+impl Plan {
+    /// Sends what fits now: repayments, then changes by severity, then renewals. A fifth of the
+    /// quota stays free. While [`Self::remaining`] is set, call this again later, or import the
+    /// same file again.
+    ///
+    /// # Errors
+    /// [`Error::Node`].
+    pub async fn apply(
+        &mut self,
+        node: &Client,
+        now: Time,
+        progress: OnProgress<'_>,
+    ) -> Result<(), Error> {
+        if let Some(first) = self.queue.first() {
+            // Other flags may have been raised, or have left the window, since the last answer.
+            let answer = node.call(&PreviewLoans(self.request([first.id].into_iter()))).await?;
+            self.update_quota(&answer);
+        }
+        let mut meter = Meter::start(Stage::Applying, self.queue.len(), progress);
+        let (mut postponed, mut room_at) = (Vec::new(), None);
+        let result = loop {
+            let batch: Vec<_> = self.queue[..self.fitting_of(MAX_BATCH)].to_vec();
+            if batch.is_empty() {
+                break Ok(());
+            }
+            let outcomes = match self.send(node, batch.iter().map(|it| it.id)).await {
+                Ok(outcomes) => outcomes,
+                Err(error) => break Err(error),
+            };
+            self.queue.drain(..batch.len());
+            meter.advance(batch.len());
+            let mut is_full = false;
+            for (queued, outcome) in batch.into_iter().zip(outcomes) {
+                let at = match (outcome.result(), code(&outcome)) {
+                    (LoanResult::Refused, DiagnosticCode::OverQuotaRefused) => {
+                        is_full = true;
+                        outcome.room_at.and_then(|at| time(&at).ok())
+                    }
+                    (LoanResult::Refused, DiagnosticCode::OverDailyLimit) => next_midnight(now),
+                    _ => None,
+                };
+                if at.is_some() {
+                    room_at = room_at.max(at);
+                    postponed.push(queued);
+                    continue;
+                }
+                self.note(queued.id, &outcome);
+                let is_applied =
+                    self.input.rows.fate(self.items.get(queued.id).row) == Fate::Applied;
+                *self.sent.of(queued.class) += u64::from(is_applied);
+                self.not_in_effect += u64::from(matches!(
+                    outcome.result(),
+                    LoanResult::Held | LoanResult::NotInEffect
+                ));
+            }
+            if is_full {
+                break Ok(());
+            }
+        };
+        self.queue.splice(..0, postponed);
+        self.defer(0, now, room_at);
+        result
+    }
+
+    async fn send(
+        &mut self,
+        node: &Client,
+        ids: impl Iterator<Item = ItemId>,
+    ) -> Result<Vec<v1::LoanOutcome>, Error> {
+        let request = v1::ReportLoansRequest {
+            over_quota: v1::OverQuota::Refuse.into(),
+            ..self.request(ids)
+        };
+        let answer = node.call(&request).await?;
+        self.update_quota(&answer);
+        Ok(one_each(answer.outcomes, request.loans.len())?)
+    }
+
+    pub(super) fn update_quota(&mut self, answer: &v1::ReportLoansResponse) {
+        // A node that is shutting down omits both.
+        if !answer.feed.is_empty() {
+            (self.feed, self.quota) = (answer.feed.clone(), answer.quota.map(Quota::from_wire));
+        }
+    }
+
+    /// How many reports at the front of the queue fit now.
+    pub(super) fn fitting(&self) -> usize {
+        self.fitting_of(usize::MAX)
+    }
+
+    fn fitting_of(&self, most: usize) -> usize {
+        let (mut flags, queue) = (0, self.queue.iter().take(most));
+        let fits = |flags: u64, own: u8| {
+            // A report with more flags than the whole share would otherwise wait forever.
+            self.quota
+                .is_none_or(|it| flags <= it.room() || (it.used == 0 && flags == u64::from(own)))
+        };
+        queue
+            .take_while(|it| {
+                flags += u64::from(it.flags);
+                fits(flags, it.flags)
+            })
+            .count()
+    }
+
+    /// Marks the queue from `first` on as waiting. `room_at` is set if the node has refused something until then.
+    pub(super) fn defer(&mut self, first: usize, now: Time, room_at: Option<Time>) {
+        let waiting = &self.queue[first..];
+        for queued in waiting {
+            let row = self.items.get(queued.id).row;
+            // The plan's warning about a row is worth more than the reminder that it waits.
+            let warning = self.input.rows.cause(row).filter(|it| !it.starts_with(WAITING));
+            match warning.map(|it| format!("{WAITING}; {it}")) {
+                Some(cause) => self.input.rows.set(row, Fate::Skipped, &cause),
+                None => self.input.rows.confirm(row, Fate::Skipped, WAITING),
+            }
+        }
+        let flags = waiting.iter().map(|it| u64::from(it.flags)).sum();
+        let by = |flags| self.quota.map_or(now, |it| it.fits_by(flags, now));
+        let next_at = room_at.unwrap_or_else(|| by(1));
+        let remaining =
+            Remaining { loans: waiting.len() as u64, next_at, done_at: by(flags).max(next_at) };
+        self.remaining = (!waiting.is_empty()).then_some(remaining);
+    }
+}
+
+/// Daily limits are counted in UTC.
+fn next_midnight(now: Time) -> Option<Time> {
+    Time::from_micros((now.micros().div_euclid(DAY.micros()) + 1) * DAY.micros())
+}

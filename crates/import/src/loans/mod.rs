@@ -1,0 +1,200 @@
+//! Imports a list of loans, such as the monthly overdue list, as loan reports.
+
+mod apply;
+mod plan;
+mod quota;
+mod read;
+mod standing;
+mod states;
+
+use interlock_client::Borrower;
+use interlock_client::term::wire;
+use interlock_record::{Measure, Time};
+use interlock_wire::{timestamp, v1};
+use serde::Serialize;
+
+pub use self::quota::{Quota, hourly_quota};
+use self::read::{Loan, LoanReader};
+pub use self::states::LoanState;
+use crate::items::{ItemId, Items};
+use crate::status::Statuses;
+use crate::{Error, Fate, Input, Map, Measures, OnProgress, Source};
+
+const IN_DOUBT: &str = "a row that was not read may be about the same loan";
+
+/// What holds for all rows.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Options {
+    /// When the loans were in the listed state.
+    pub as_of: Time,
+    /// The measure that this member applied to loans in arrears whose rows give none.
+    pub applied_measure: Option<Measure>,
+    /// Whether other members should count the running loans. It needs their loan dates.
+    pub record_activity: bool,
+    /// Whether the list replaces different reports with the same `as_of`.
+    pub correction: bool,
+    /// A label for the flags, by which they can be recalled; may be empty.
+    pub rule_version: String,
+}
+
+/// A list of loans that has been read.
+#[derive(Debug)]
+pub struct LoanList {
+    /// The file.
+    pub input: Input,
+    items: Items<Loan>,
+    options: Options,
+}
+
+/// Numbers of loans, in the order in which they are sent.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
+pub struct Changes {
+    /// Repaid, caught up or withdrawn, so that a flag or an activity is lowered or ended.
+    pub repayments: u64,
+    /// Stored without a new flag, and without ending anything.
+    pub others: u64,
+    /// Newly flagged, or flagged with another severity or applied measure.
+    pub changes: u64,
+    /// Flagged as before, with a later date.
+    pub renewals: u64,
+}
+
+/// What has to wait for the quota or the daily limit.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+pub struct Remaining {
+    /// How many loans.
+    pub loans: u64,
+    /// By when there is room for more of them, if no other flags are raised.
+    pub next_at: Time,
+    /// By when all of them will have fitted, if the import continues whenever there is room.
+    pub done_at: Time,
+}
+
+/// What importing a list of loans would change.
+#[derive(Debug)]
+pub struct Plan {
+    /// The file.
+    pub input: Input,
+    /// The changes of the whole list, including those that have to wait.
+    pub planned: Changes,
+    /// The changes that [`Self::apply`] has made.
+    pub sent: Changes,
+    /// How the announced measures change once the whole list is sent; `None` if the node cannot or may not tell.
+    pub measures: Option<Measures>,
+    /// Loans with an unpaid OVERDUE flag that are not in the list. They are left as they are.
+    pub missing: Vec<String>,
+    /// The quota; `None` if there is none, or the node does not tell.
+    pub quota: Option<Quota>,
+    /// The node's feed, as `MEMBER/NUMBER`; empty if the node does not tell.
+    pub feed: String,
+    /// What does not fit now.
+    pub remaining: Option<Remaining>,
+    /// How many stored reports have a flag or cure that does not count.
+    pub not_in_effect: u64,
+    items: Items<Loan>,
+    options: Options,
+    /// What is still to be sent, in order.
+    queue: Vec<Queued>,
+}
+
+/// A report to send. The order of the fields is the order of sending.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Queued {
+    class: Class,
+    severity: std::cmp::Reverse<i32>,
+    id: ItemId,
+    /// How much of the quota it needs.
+    flags: u8,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Class {
+    Repayment,
+    Other,
+    Change,
+    Renewal,
+}
+
+impl LoanList {
+    /// Reads a file.
+    ///
+    /// # Errors
+    /// [`Error::File`] or [`Error::MeasureNeeded`].
+    pub fn read(
+        source: Source,
+        map: &Map,
+        options: Options,
+        progress: OnProgress<'_>,
+    ) -> Result<Self, Error> {
+        let mut reader =
+            LoanReader { options: &options, offset: map.offset(), statuses: Statuses::new(map) };
+        let (mut input, items) = Input::read(source, map, &mut reader, progress)?;
+        input.statuses = reader.statuses.seen;
+        for group in items.groups() {
+            let (key, first) = (items.key(group[0]), items.get(group[0]).data);
+            let facts = |id: ItemId| (items.get(id).data, items.text(id).borrower());
+            let refusal = if group[1..].iter().any(|id| facts(*id) != facts(group[0])) {
+                let rows = input.rows.name(items.rows(group));
+                format!("{rows} disagree on this loan's state or borrower: keep one row per loan")
+            } else if input.has_unread_row(key)
+                || (!first.is_in_arrears() && input.is_in_doubt(key))
+            {
+                IN_DOUBT.to_owned()
+            } else {
+                items.rows(&group[1..]).for_each(|row| {
+                    input.rows.set(row, Fate::Skipped, "it repeats an earlier row");
+                });
+                continue;
+            };
+            items.rows(group).for_each(|row| input.rows.set(row, Fate::Refused, &refusal));
+        }
+        Ok(Self { input, items, options })
+    }
+}
+
+impl Changes {
+    const fn of(&mut self, class: Class) -> &mut u64 {
+        match class {
+            Class::Repayment => &mut self.repayments,
+            Class::Other => &mut self.others,
+            Class::Change => &mut self.changes,
+            Class::Renewal => &mut self.renewals,
+        }
+    }
+}
+
+impl Plan {
+    /// The hourly quota to propose, if the list takes more than a day at the current one.
+    pub fn quota_to_propose(&self) -> Option<u64> {
+        let in_arrears =
+            self.items.groups().filter(|it| self.items.get(it[0]).data.is_in_arrears());
+        let loans = in_arrears.count() as u64;
+        let is_slow = self.remaining.is_some() && self.quota?.is_too_small_for(loans);
+        is_slow.then(|| hourly_quota(loans))
+    }
+
+    fn request(&self, ids: impl Iterator<Item = ItemId>) -> v1::ReportLoansRequest {
+        let report = |id| {
+            let (text, loan) = (self.items.text(id), self.items.get(id).data);
+            v1::LoanReport {
+                borrower: Some(Borrower::new(text.subjects()).into()),
+                loan: text.key,
+                as_of: Some(timestamp(self.options.as_of)),
+                status: loan.status.into(),
+                days_overdue: loan.days_overdue.into(),
+                applied_measure: loan.applied_measure.map(wire),
+                record_activity: loan.granted_at.is_some(),
+                granted_at: loan.granted_at.map(timestamp),
+                correction: self.options.correction,
+                new_facts: false,
+                notice_ref: text.note,
+                rule_version: self.options.rule_version.clone(),
+            }
+        };
+        v1::ReportLoansRequest { loans: ids.map(report).collect(), ..Default::default() }
+    }
+
+    fn set(&mut self, id: ItemId, fate: Fate, cause: &str) {
+        self.input.rows.set(self.items.get(id).row, fate, cause);
+    }
+}

@@ -1,0 +1,59 @@
+//! How much of a feed's flag quota an import may use, and which quota a monthly list needs.
+
+use interlock_record::{Span, Time};
+use interlock_wire::v1;
+use serde::Serialize;
+
+use crate::status::DAY;
+
+/// An import leaves one part in this many free, for urgent flags.
+const PARTS: u64 = 5;
+const HOURS_PER_DAY: u64 = 24;
+
+/// A feed's quota and its use.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+pub struct Quota {
+    /// The flags allowed per window.
+    pub flags: u64,
+    /// The length of the window.
+    pub window: Span,
+    /// The flags raised in the current window.
+    pub used: u64,
+}
+
+/// The flags per hour with which importing a list of this many overdue loans takes a day.
+pub const fn hourly_quota(loans: u64) -> u64 {
+    loans.div_ceil(HOURS_PER_DAY).saturating_mul(PARTS).div_ceil(PARTS - 1)
+}
+
+impl Quota {
+    pub(super) fn from_wire(quota: v1::QuotaUse) -> Self {
+        let window = i64::try_from(quota.window_micros).ok().and_then(Span::from_micros);
+        Self { flags: quota.flags, window: window.unwrap_or(Span::MAX), used: quota.used }
+    }
+
+    /// The most flags in a window up to which an import sends.
+    pub fn share(self) -> u64 {
+        (self.flags - self.flags.div_ceil(PARTS)).max(1)
+    }
+
+    /// How many flags an import may send now.
+    pub fn room(self) -> u64 {
+        self.share().saturating_sub(self.used)
+    }
+
+    /// By when this many flags beyond the current room will have fitted, if no others are raised.
+    pub(super) fn fits_by(self, flags: u64, now: Time) -> Time {
+        now.plus(self.time_for(flags))
+    }
+
+    /// Whether a list of this many overdue loans takes more than a day.
+    pub(super) fn is_too_small_for(self, loans: u64) -> bool {
+        self.time_for(loans.saturating_sub(self.share())) > DAY
+    }
+
+    fn time_for(self, flags: u64) -> Span {
+        let windows = i64::try_from(flags.div_ceil(self.share())).unwrap_or(i64::MAX);
+        Span::from_micros(self.window.micros().saturating_mul(windows)).unwrap_or(Span::MAX)
+    }
+}

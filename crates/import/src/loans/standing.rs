@@ -1,0 +1,86 @@
+//! The member's unpaid OVERDUE flags: what a list renews, and what it leaves out.
+
+use std::collections::BTreeMap;
+
+use interlock_client::{Client, Error};
+use interlock_record::Time;
+use interlock_wire::{time, v1};
+
+use crate::node::MAX_BATCH;
+
+/// The latest live, unpaid OVERDUE flag of each loan.
+#[derive(Default)]
+pub(super) struct StandingFlags(BTreeMap<String, Flag>);
+
+struct Flag {
+    severity: i32,
+    applied_measure: i32,
+    observed_at: Option<Time>,
+}
+
+impl StandingFlags {
+    pub(super) async fn read(node: &Client) -> Result<Self, Error> {
+        const UNCURED_PERCENT: u32 = 100;
+        let request = v1::ListFlagsRequest {
+            live_only: true,
+            all_feeds: true,
+            limit: 1_000,
+            ..Default::default()
+        };
+        let (mut pages, mut flags) = (node.pages(request), BTreeMap::new());
+        while let Some(page) = pages.next().await? {
+            for flag in page.flags {
+                if flag.reason() == v1::Reason::Overdue
+                    && flag.standing() != v1::Standing::Echo
+                    && flag.cured >= UNCURED_PERCENT
+                    && !flag.case_ref.is_empty()
+                {
+                    let v1::FlagAccount { severity, applied_measure, .. } = flag;
+                    let observed_at = flag.observed_at.and_then(|at| time(&at).ok());
+                    flags.entry(flag.case_ref).or_insert(Flag {
+                        severity,
+                        applied_measure,
+                        observed_at,
+                    });
+                }
+            }
+        }
+        Ok(Self(flags))
+    }
+
+    pub(super) fn has(&self, loan: &str) -> bool {
+        self.0.contains_key(loan)
+    }
+
+    /// Whether a new flag would only repeat the loan's flag with a later date.
+    pub(super) fn is_renewal(&self, loan: &str, severity: i32, applied_measure: i32) -> bool {
+        self.0
+            .get(loan)
+            .is_some_and(|it| (it.severity, it.applied_measure) == (severity, applied_measure))
+    }
+
+    /// The flagged loans that a list as of this time should have, but `is_listed` denies.
+    pub(super) async fn missing(
+        self,
+        node: &Client,
+        as_of: Time,
+        is_listed: impl Fn(&str) -> bool,
+    ) -> Result<Vec<String>, Error> {
+        let absent = self
+            .0
+            .into_iter()
+            .filter(|(loan, flag)| flag.observed_at < Some(as_of) && !is_listed(loan));
+        let absent: Vec<String> = absent.map(|(loan, _)| loan).collect();
+        let mut missing = Vec::new();
+        for batch in absent.chunks(MAX_BATCH) {
+            // A sold loan keeps its flag, and is rightly absent.
+            let stored = node.call(&v1::GetLoansRequest { loans: batch.to_vec() }).await?.loans;
+            let sold: Vec<_> =
+                stored.iter().filter(|it| it.status() == v1::LoanStatus::Sold).collect();
+            missing.extend(
+                batch.iter().filter(|loan| sold.iter().all(|it| it.loan != **loan)).cloned(),
+            );
+        }
+        Ok(missing)
+    }
+}

@@ -1,0 +1,64 @@
+//! How a plan moves borrowers between measures.
+
+use std::collections::BTreeMap;
+
+use interlock_client::term::Term;
+use interlock_record::Measure;
+use serde::ser::SerializeStruct as _;
+use serde::{Serialize, Serializer};
+
+/// How many borrowers move from each measure to each other.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Measures(BTreeMap<(i32, i32), u64>);
+
+#[derive(Serialize)]
+struct Move {
+    from: Term<Measure>,
+    to: Term<Measure>,
+    borrowers: u64,
+}
+
+impl Measures {
+    /// How many borrowers get a more severe measure.
+    pub fn rise(&self) -> u64 {
+        self.0.iter().filter(|((from, to), _)| from < to).map(|(_, count)| count).sum()
+    }
+
+    /// How many borrowers get a milder measure.
+    pub fn fall(&self) -> u64 {
+        self.0.values().sum::<u64>() - self.rise()
+    }
+
+    /// Each move as the measure before, the measure after and the number of borrowers.
+    pub fn moves(&self) -> impl Iterator<Item = (Term<Measure>, Term<Measure>, u64)> {
+        self.0.iter().map(|((from, to), n)| (Term::from_wire(*from), Term::from_wire(*to), *n))
+    }
+
+    pub(crate) fn add(&mut self, from: i32, to: i32, borrowers: u64) {
+        if from != to {
+            *self.0.entry((from, to)).or_default() += borrowers;
+        }
+    }
+
+    /// Adds the steps of one preview, in its order. A borrower with several steps counts once.
+    pub(crate) fn add_steps<B: Ord>(&mut self, steps: impl IntoIterator<Item = (B, i32, i32)>) {
+        let mut borrowers = BTreeMap::new();
+        for (borrower, before, after) in steps {
+            borrowers.entry(borrower).or_insert((before, after)).1 = after;
+        }
+        for (from, to) in borrowers.into_values() {
+            self.add(from, to, 1);
+        }
+    }
+}
+
+impl Serialize for Measures {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let moves = self.moves().map(|(from, to, borrowers)| Move { from, to, borrowers });
+        let mut fields = serializer.serialize_struct("Measures", 3)?;
+        fields.serialize_field("rise", &self.rise())?;
+        fields.serialize_field("fall", &self.fall())?;
+        fields.serialize_field("moves", &moves.collect::<Vec<_>>())?;
+        fields.end()
+    }
+}

@@ -1,0 +1,193 @@
+//! Tests of reading, which needs no node.
+
+use interlock_record::{ActivityKind, IdType, Measure, Time};
+
+use crate::activity::Book;
+use crate::customers::CustomerList;
+use crate::items::{Items, Text};
+use crate::loans::{LoanList, Options, Quota, hourly_quota};
+use crate::{Error, Fate, Input, Map, Measures, Source};
+
+const ID: &str = "11010519491231002X";
+
+fn source(text: &str) -> Source {
+    Source::bytes("f.csv", text.replace("ID", ID).into_bytes())
+}
+
+fn now() -> Time {
+    "2026-05-31T16:00:00Z".parse().expect("a time")
+}
+
+fn loans(text: &str, map: &Map) -> Result<Input, Error> {
+    let options = Options {
+        as_of: now(),
+        applied_measure: Some(Measure::Lock),
+        record_activity: false,
+        correction: false,
+        rule_version: String::new(),
+    };
+    LoanList::read(source(text), map, options, &|_| ()).map(|list| list.input)
+}
+
+fn customers(text: &str) -> Input {
+    CustomerList::read(source(text), &Map::default(), &|_| ()).expect("a table").input
+}
+
+fn refused_lines(input: &Input) -> Vec<u32> {
+    let refused = input.rows.remarks().into_iter().filter(|it| it.fate == Fate::Refused);
+    let mut lines: Vec<_> = refused.flat_map(|it| it.lines).collect();
+    lines.sort_unstable();
+    lines
+}
+
+#[test]
+fn a_loan_row_is_refused_unless_its_cells_agree() {
+    // Status, days overdue, repayment date, and a part of the cause.
+    for (cells, cause) in [
+        ("逾期,35,", ""),
+        (",35天,0000-00-00", ""),
+        ("Past Due,35,1970-01-01 08:00:00", ""),
+        ("M3+,100,未结清", ""),
+        ("未结清,0,", ""),
+        (",,2026-06-01 15:00", ""),
+        ("已核销,,", ""),
+        ("拒绝,,", "not a loan"),
+        (",,", "expected the days overdue"),
+        ("NULL,-,", "expected the days overdue"),
+        (",,2026-06-02", "expected the days overdue"),
+        ("逾期,0,", "days overdue are 0"),
+        ("正常,3,", "has days overdue"),
+        ("逾期,-3,", "whole number"),
+        ("逾期,3,2026-05-01", "has a repayment date"),
+        ("结清,,2026-07-01", "has not been reached"),
+        (",,2025-12-01", "before the loan date"),
+        ("closed,,", "\"closed\" is unknown"),
+        ("ID,3,", "the value is unknown"),
+    ] {
+        let text = format!(
+            "借据号,身份证号,放款日期,贷款状态,逾期天数,结清日期\nL-1,ID,2026-01-05,{cells}\n"
+        );
+        let input = loans(&text, &Map::default()).expect(cells);
+        let got = input.rows.cause(0).unwrap_or_default();
+        assert!(got.contains(cause) && got.is_empty() == cause.is_empty(), "{cells}: {got}");
+    }
+}
+
+#[test]
+fn rows_of_one_loan_must_agree_and_be_readable() {
+    let text = "loan,id_number,days_overdue,remark\n\
+        A,ID,0,\nA,ID,30,\nB,ID,9,\nB,ID,9,\nC,ID,0,\nC,ID,soon,\nD,ID,0,\nx,D,ID,30,shifted\nE,ID,0,\n";
+    let input = loans(text, &Map::default()).expect("a table");
+    assert_eq!(refused_lines(&input), [2, 3, 6, 7, 8, 9]);
+    let counts = input.rows.counts();
+    assert_eq!((counts.total, counts.applied, counts.skipped), (9, 2, 1));
+}
+
+#[test]
+fn a_customer_is_imported_with_all_rows_or_none() {
+    let text = "reference,group,phone\n,a,13912345678\nC-1,a,\nC-1,a,13912345678\n\
+        C-2,a,13912345678\nC-2,b,13900139000\nC-3,a,13912345678\nC-3,A,13900139000\n";
+    assert_eq!(refused_lines(&customers(text)), [2, 3, 4, 5, 6]);
+}
+
+#[test]
+fn applications_are_not_taken_for_loans() {
+    let read = |header: &str, kind| {
+        let text = format!("{header},身份证号\nS-1,2026-05-01,ID\n");
+        Book::read(source(&text), &Map::default(), kind, now(), &|_| ())
+    };
+    for header in ["申请编号,申请时间", "订单号,application date", "application id,date"]
+    {
+        assert!(matches!(read(header, None), Err(Error::KindNeeded(_))), "{header}");
+        assert!(read(header, Some(ActivityKind::Applied)).is_ok(), "{header}");
+    }
+    for header in ["借据号,申请日期", "申请编号,放款日期", "case_ref,date"] {
+        assert!(read(header, None).is_ok(), "{header}");
+    }
+}
+
+#[test]
+fn a_suspicious_column_stops_the_import_until_the_map_decides() {
+    let text = "借据号,身份证号,逾期天数,是否结清,产品\nL-1,ID,0,是,A\nL-2,ID,5,否,A\n";
+    let first = loans(text, &Map::default()).expect("a table");
+    assert!(first.check_columns().is_err_and(|it| it.to_string().contains("是否结清")));
+    let draft = Map::parse("map", &first.next_map()).expect("the draft is a map");
+    assert!(loans(text, &draft).expect("a table").check_columns().is_err(), "nobody has decided");
+
+    let decided = "time_zone = 'Asia/Shanghai'\n[columns]\n'是否结清' = 'status'\n[status]\n'是' = 'SETTLED'\n'否' = 'RUNNING'";
+    let second = loans(text, &Map::parse("map", decided).expect("a map")).expect("a table");
+    let next = Map::parse("map", &second.next_map()).expect("the draft is a map");
+    let third = loans(text, &next).expect("a table");
+    assert!(third.check_columns().is_ok() && third.unread_columns().eq(["产品"]));
+    assert_eq!((third.rows.counts().applied, third.next_map()), (2, second.next_map()));
+}
+
+#[test]
+fn a_mistake_in_a_map_is_named_by_line() {
+    for (text, expected) in [
+        ("\nignored = []", "map:2: unknown field"),
+        ("[status]\nx = 'PAID'", "map:2: unknown variant"),
+        ("time_zone = 'Europe/Paris'", "daylight saving"),
+        ("[columns]\n状态 = 'status'", "quotation marks"),
+        ("ignore = 'a'\n[columns]\na = 'status'", "both mapped and ignored"),
+    ] {
+        let error = Map::parse("map", text).expect_err(text).to_string();
+        assert!(error.contains(expected), "{error}");
+    }
+}
+
+#[test]
+fn refused_rows_stay_text_and_can_be_imported_again() {
+    let text = "loan,id_number,days_overdue,remark\nL-1,ID,3,\n007,ID,soon,=1+1\nL-3,ID,3,a,b\n";
+    let written = |input: Input| {
+        let mut bytes = Vec::new();
+        input.write_refused(&mut bytes).expect("memory is writable");
+        String::from_utf8(bytes).expect("UTF-8")
+    };
+    let first = written(loans(text, &Map::default()).expect("a table"));
+    assert!(first.starts_with(
+        "\u{feff}loan,id_number,days_overdue,remark,refused_line,refused_because\r\n"
+    ));
+    assert!(first.contains(&format!("\r\n007\t,{ID}\t,soon,'=1+1,3,")), "{first}");
+    let corrected = loans(&first.replacen("soon", "4", 1), &Map::default()).expect("a table");
+    assert_eq!((corrected.rows.counts().applied, refused_lines(&corrected)), (1, vec![3]));
+    assert_eq!(written(corrected).matches("refused_because").count(), 1);
+}
+
+#[test]
+fn packed_rows_come_back_unchanged_and_are_found_by_key() {
+    let mut items = Items::new();
+    let text = |row: u32| Text {
+        key: format!("借-{}", row % 1_000),
+        note: "n".repeat(row as usize % 500),
+        identifiers: vec![
+            (IdType::IdNumber, ID.to_owned()),
+            (IdType::Phone, row.to_string()),
+            (IdType::Device, format!("d{row}")),
+        ],
+    };
+    for row in 0..5_000 {
+        items.push(row, &text(row), ()).expect("it fits");
+    }
+    items.index();
+    assert!(items.ids().all(|id| format!("{:?}", items.text(id)) == format!("{:?}", text(id))));
+    assert_eq!(items.find("借-7"), [7, 1_007, 2_007, 3_007, 4_007]);
+    assert_eq!((items.find("借").len(), items.groups().count()), (0, 1_000));
+}
+
+#[test]
+fn a_borrower_with_several_loans_moves_once() {
+    let mut measures = Measures::default();
+    measures.add_steps([("a", 0, 2), ("b", 3, 0), ("a", 2, 5), ("c", 0, 2), ("c", 2, 0)]);
+    assert_eq!((measures.rise(), measures.fall()), (1, 1));
+}
+
+#[test]
+fn the_sized_quota_fits_a_list_into_a_day_with_a_fifth_free() {
+    assert_eq!(hourly_quota(20_000), 1_043);
+    for loans in (1..100_000).step_by(97) {
+        let flags = hourly_quota(loans);
+        let quota = Quota { flags, window: "1h".parse().expect("a span"), used: 0 };
+        assert!(quota.share() * 24 >= loans && quota.share() * 5 <= flags * 4, "{loans}");
+    }
+}

@@ -1,0 +1,229 @@
+//! The import commands against real nodes: plans, row accounting, undo and the quota.
+
+use std::fmt::Write as _;
+use std::os::unix::fs::PermissionsExt as _;
+
+use serde_json::{Value, json};
+
+use crate::consortium::{Consortium, run};
+use crate::governed::{CommandOutput, said, say, word};
+use crate::node::Node;
+
+const POLICY: &str = include_str!("../../node-config/policy.toml");
+const LIST: &str = "loan import --applied-measure LOCK --as-of";
+
+/// A valid identity number.
+fn person(number: usize) -> String {
+    const WEIGHTS: [usize; 17] = [7, 9, 10, 5, 8, 4, 2, 1, 6, 3, 7, 9, 10, 5, 8, 4, 2];
+    let digits = format!("9901011980010{}{:03}", number / 1_000 + 1, number % 1_000);
+    let sum: usize =
+        digits.bytes().zip(WEIGHTS).map(|(it, weight)| usize::from(it - b'0') * weight).sum();
+    format!("{digits}{}", char::from(b"10X98765432"[sum % 11]))
+}
+
+/// The date so many days ago.
+fn day(ago: i64) -> String {
+    (jiff::Timestamp::now() - jiff::SignedDuration::from_hours(24 * ago)).strftime("%F").to_string()
+}
+
+/// Imports a table in which `#1` stands for the first person, and `@9` for nine days ago.
+fn import(node: &Node, command: &str, table: &str) -> CommandOutput {
+    let cell = |cell: &str| match cell.split_at_checked(1) {
+        Some(("#", number)) => person(number.parse().expect("a number")),
+        Some(("@", ago)) => day(ago.parse().expect("a number")),
+        _ => cell.to_owned(),
+    };
+    let lines =
+        table.lines().map(|line| line.split(',').map(cell).collect::<Vec<_>>().join(",") + "\n");
+    let path = node.path("table.csv");
+    std::fs::write(&path, lines.collect::<String>()).expect("the directory is writable");
+    let words: Vec<String> = command.split(' ').map(cell).collect();
+    say(&words
+        .iter()
+        .map(String::as_str)
+        .chain([word(&path), "--node", &node.api()])
+        .collect::<Vec<_>>())
+}
+
+/// The exit code, and the applied, unchanged, skipped and refused rows.
+fn rows(output: &CommandOutput) -> (i32, [u64; 4]) {
+    let count = |name| output.json["rows"][name].as_u64().unwrap_or_else(|| panic!("{output:?}"));
+    let counts = ["applied", "unchanged", "skipped", "refused"].map(count);
+    assert_eq!(counts.iter().sum::<u64>(), count("total"));
+    (output.code.expect("it exited"), counts)
+}
+
+fn moves(output: &CommandOutput) -> [&Value; 2] {
+    ["rise", "fall"].map(|name| &output.json["measures"][name])
+}
+
+fn running(node: &Node, number: usize) -> Value {
+    let words = ["activity", "check", "--id-number", &person(number), "--case-ref", "x"];
+    said(&[&words[..], &["--node", &node.api()]].concat())["seen"]["loans"].clone()
+}
+
+async fn with_quota(quota: &str) -> Consortium {
+    Consortium::found_fully(&["acme"], POLICY, "", |_, _| format!(",quota={quota}")).run(1).await
+}
+
+#[tokio::test]
+async fn a_monthly_list_is_planned_applied_and_leaves_missing_loans_alone() {
+    let consortium = with_quota("500/1h").await;
+    let acme = &consortium.nodes[0];
+    let header = "借据号,身份证号,贷款状态,逾期天数\n";
+    let first =
+        format!("{header}A,#1,逾期,95\nB,#2,逾期,95\nC,#3,逾期,95\nD,#3,逾期,95\nE,#4,逾期,95\n");
+    let plan = import(acme, &format!("{LIST} @31 --dry-run"), &first);
+    assert_eq!((rows(&plan), moves(&plan)), ((0, [5, 0, 0, 0]), [&json!(4), &json!(0)]));
+    assert_eq!(rows(&import(acme, &format!("{LIST} @31"), &first)), (0, [5, 0, 0, 0]));
+    assert_eq!(rows(&import(acme, &format!("{LIST} @31"), &first)), (0, [0, 5, 0, 0]));
+
+    let second = format!(
+        "{header}A,#1,已结清,\nC,#3,逾期,125\nD,#5,逾期,125\nE,#4,已转让,\nF,#6,结清,0\n合计,,,\n"
+    );
+    let done = import(acme, &format!("{LIST} @2"), &second);
+    assert_eq!((rows(&done), moves(&done)), ((0, [5, 0, 1, 0]), [&json!(1), &json!(1)]));
+    let sent = ["repayments", "changes", "renewals", "others"].map(|name| &done.json[name]);
+    assert_eq!((json!(sent), &done.json["missing"]), (json!([1, 1, 1, 2]), &json!(["B"])));
+    for warning in
+        [":4: warning: this loan was reported for another", ":6: warning: it is repaid, but"]
+    {
+        assert!(done.stderr.contains(warning), "{done:?}");
+    }
+    assert_eq!(
+        said(&["loan", "show", "B", "--node", &acme.api()])["loans"][0]["status"],
+        "OVERDUE"
+    );
+    let third = import(acme, &format!("{LIST} @1 --dry-run"), &format!("{header}C,#3,逾期,126\n"));
+    assert_eq!(third.json["missing"], json!(["B", "D"]), "neither the repaid nor the sold loan");
+    assert_eq!(
+        rows(&import(acme, &format!("{LIST} @20"), &format!("{header}A,#1,逾期,99\n"))),
+        (0, [0, 0, 1, 0])
+    );
+}
+
+#[tokio::test]
+async fn the_most_urgent_reports_go_first_and_a_fifth_of_the_quota_stays_free() {
+    let consortium = with_quota("5/12h").await;
+    let acme = &consortium.nodes[0];
+    import(acme, &format!("{LIST} @31"), "loan,id_number,dpd\nrenewed,#1,200\nrepaid,#2,40\n");
+    let mut list = "loan,id_number,dpd\nrenewed,#1,230\n".to_owned();
+    for number in 10..20 {
+        writeln!(list, "mild{number},#{number},5").expect("a string");
+    }
+    list += "medium,#3,40\nsevere,#4,200\nrepaid,#2,0\n";
+    let plan = import(acme, &format!("{LIST} @1 --dry-run"), &list);
+    let done = import(acme, &format!("{LIST} @1"), &list);
+    assert_eq!((rows(&plan), rows(&done)), ((0, [3, 0, 11, 0]), (1, [3, 0, 11, 0])));
+    assert_eq!(done.json["remarks"][0]["lines"], json!((2..=12).collect::<Vec<_>>()));
+    assert_eq!(
+        (&done.json["quota"]["used"], &done.json["remaining"]["loans"]),
+        (&json!(4), &json!(11))
+    );
+    assert!(plan.json["propose"].as_str().is_some_and(|it| it.contains("--quota acme/1=")));
+    assert_eq!(rows(&import(acme, &format!("{LIST} @1"), &list)), (1, [0, 3, 11, 0]));
+}
+
+#[tokio::test]
+async fn waiting_sends_the_whole_list_without_a_held_record() {
+    let consortium = with_quota("3/300ms").await;
+    let acme = &consortium.nodes[0];
+    let list = "loan,id_number,dpd\nA,#1,40\nB,#2,40\nC,#3,40\nD,#4,40\nE,#5,40\n";
+    assert_eq!(rows(&import(acme, &format!("{LIST} @1 --wait"), list)), (0, [5, 0, 0, 0]));
+    assert_eq!(acme.status().await.held_records, 0);
+}
+
+#[tokio::test]
+async fn a_loan_book_ends_only_what_it_clearly_says_has_ended() {
+    let consortium = with_quota("500/1h").await;
+    let acme = &consortium.nodes[0];
+    let book = |rows: &str| {
+        import(acme, "activity import", &format!("借据号,身份证号,放款日期,结清日期\n{rows}"))
+    };
+    assert_eq!(
+        rows(&book("A,#1,@50,\nB,#2,@50,\nC,#3,@50,\nD,#4,@50,\nE,#5,@50,\n")),
+        (0, [5, 0, 0, 0])
+    );
+    let done = book(
+        "A,#1,@50,1970-01-01 08:00:00\nB,#2,@50,@9\nB,#2,@50,\nC,#3,@50,@9\nD,#4,@50,@9\nD,#4,soon,\nE,#6,@50,\nF,#7,@50,@9\n",
+    );
+    assert_eq!(rows(&done), (5, [2, 1, 1, 4]));
+    for remark in
+        [":8: warning: its number also stands under", ":9: skipped: it has ended, but matches no"]
+    {
+        assert!(done.stderr.contains(remark), "{done:?}");
+    }
+    assert_eq!(json!([1, 2, 3, 4].map(|it| running(acme, it))), json!([1, 1, 0, 1]));
+
+    assert!(book("C,#3,@50,\n").stderr.contains("stays ended"));
+    let advice = format!(
+        "loan report C --id-number {} --status CURRENT --as-of 0s --record-activity --granted-at 50d --node {}",
+        person(3),
+        acme.api()
+    );
+    said(&advice.split(' ').collect::<Vec<_>>());
+    assert_eq!(running(acme, 3), 1);
+}
+
+#[tokio::test]
+async fn an_undo_withdraws_only_what_the_latest_import_added() {
+    let consortium = with_quota("500/1h").await;
+    let acme = &consortium.nodes[0];
+    let book = |loans| {
+        (0..loans).fold("loan no,id_number,loan date\n".to_owned(), |text, it| {
+            text + &format!("L{it},#{it},@50\n")
+        })
+    };
+    import(acme, "activity import", &book(300));
+    import(acme, "activity import", &book(600));
+    assert_eq!(rows(&import(acme, "activity import --undo", &book(600))), (0, [300, 0, 300, 0]));
+    assert_eq!(rows(&import(acme, "activity import --undo", &book(600))), (0, [0, 300, 300, 0]));
+    assert_eq!(json!([299, 300].map(|it| running(acme, it))), json!([1, 0]));
+    assert_eq!(
+        rows(&import(acme, "activity import --undo --since 1h", &book(600))),
+        (0, [300, 300, 0, 0])
+    );
+}
+
+#[tokio::test]
+async fn nobody_is_removed_until_the_whole_customer_list_is_accepted() {
+    let consortium = with_quota("500/1h").await;
+    let acme = &consortium.nodes[0];
+    import(acme, &format!("{LIST} @1"), "loan,id_number,dpd\nA,#3,95\n");
+    let replace = "customers import --remove-others";
+    assert_eq!(
+        rows(&import(acme, replace, "reference,id_number,remark\n1,#1,\n2,#2,\n3,#3,\n")),
+        (0, [3, 0, 0, 0])
+    );
+    let refused = acme.path("refused.csv");
+    let broken = "reference,id_number,remark\n1,#1,\n2,#2,a,b\n";
+    let done = import(acme, &format!("{replace} --refused {}", word(&refused)), broken);
+    assert_eq!(
+        (rows(&done), &done.json["removed"], &done.json["not_removed"]),
+        ((5, [0, 1, 0, 1]), &json!(0), &json!(1))
+    );
+    assert_eq!(
+        std::fs::metadata(&refused).expect("it was written").permissions().mode() & 0o777,
+        0o600
+    );
+    let corrected = std::fs::read_to_string(&refused).expect("UTF-8").replace(",b\r", "\r");
+    let again = import(acme, replace, &corrected);
+    assert_eq!((rows(&again).1, &again.json["removed"]), ([0, 1, 0, 0], &json!(0)));
+
+    let complete = "reference,id_number\n1,#1\n2,#2\n";
+    assert_eq!(import(acme, &format!("{replace} --dry-run"), complete).json["removed"], 1);
+    assert_eq!(import(acme, replace, complete).json["removed"], 1);
+}
+
+#[test]
+fn init_sizes_the_quota_for_the_monthly_list() {
+    for (loans, quota) in [("20000", "1043/1h"), ("100", "500/1h")] {
+        let parent = tempfile::tempdir().expect("a temporary directory");
+        let dir = parent.path().join("acme");
+        let words =
+            ["init", "--consortium", "north", "--member", "acme", "--address", "127.0.0.1:7101"];
+        run(&[&words[..], &["--dir", word(&dir), "--monthly-list", loans]].concat());
+        let shown = run(&["charter", "show", word(&dir.join("charter.json"))]);
+        assert!(shown.contains(quota), "{shown}");
+    }
+}

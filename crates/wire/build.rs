@@ -15,6 +15,7 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
         "interlock/v1/customers.proto",
         "interlock/v1/activity.proto",
         "interlock/v1/loans.proto",
+        "interlock/v1/export.proto",
         "interlock/peer/v1/peer.proto",
     ];
     let root = "../../proto";
@@ -22,6 +23,7 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     let descriptors = protox::compile(files, [root])?;
     let out = PathBuf::from(std::env::var("OUT_DIR")?).join("interlock.binpb");
     std::fs::write(out, prost::Message::encode_to_vec(&descriptors))?;
-    tonic_prost_build::configure().btree_map(".").compile_fds(descriptors)?;
+    let rare = ".interlock.v1.SubjectDecision.attributes";
+    tonic_prost_build::configure().btree_map(".").boxed(rare).compile_fds(descriptors)?;
     Ok(())
 }

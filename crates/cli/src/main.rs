@@ -15,6 +15,7 @@ mod consent;
 mod file;
 mod founding;
 mod manual;
+mod private_file;
 mod screen;
 mod secret;
 mod service;

@@ -1,6 +1,6 @@
 ### All translated text, in Fluent syntax (https://projectfluent.org). Every language has the same
-### entries in the same order: letters to borrowers, shared terms, explanations for staff, node
-### diagnostics, doctor, the demo.
+### entries in the same order: letters to borrowers, shared terms, explanations for staff, reports,
+### node diagnostics, doctor, the demo.
 ###
 ### To review or change the wording:
 ### - Edit the text after "=" or after a [VARIANT]. Lines that start with "#" are comments.
@@ -487,6 +487,289 @@ degraded_reason =
 explain_clock_warning = this node's clock is wrong ({ $state }: { $problem }): a measure may be missing, or may have ended
 explain_note_incomplete = This result may be incomplete: { $problem }.
 
+## Reports: shared terms
+##
+## The pages of `interlock report`. Borrowers and auditors read them, so English uses plain words
+## instead of API names. Times are in the node's time zone.
+
+report_measure =
+    { $measure ->
+        [NONE] No restriction
+        [OBSERVE] Monitoring
+        [REVIEW] Ask for proof
+        [REDUCE_LIMIT] Reduced limit
+        [ZERO_LIMIT] Zero limit
+        [FREEZE] No new drawdown
+        [LOCK] No credit
+        [CLOSE] Account closed
+       *[other] { $measure }
+    }
+report_reason =
+    { $reason ->
+        [OVERDUE] Overdue payment
+        [MULTI_PLATFORM_BORROWING] Borrowing from many lenders
+        [ABNORMAL_OPERATION] Unusual account activity
+        [FRAUD_SUSPECTED] Suspicious application, please verify
+        [IDENTITY_STALE] Outdated identity details
+        [INCOME_INSUFFICIENT] Insufficient income
+        [POLICY_CHANGE] Change of lender's rules
+        [SYSTEM_FAULT] Lender's system fault
+        [IDENTITY_THEFT_VICTIM] Identity theft protection
+        [OTHER] Other reason
+       *[other] { $reason }
+    }
+report_severity =
+    { $severity ->
+        [LOW] Low
+        [MEDIUM] Medium
+        [HIGH] High
+        [CRITICAL] Critical
+       *[other] { $severity }
+    }
+report_taken_back =
+    { $because ->
+        [MISTAKE] Withdrawn as a mistake
+        [UPHELD] Dispute upheld
+        [UNANSWERED] Lapsed: dispute not answered
+        [REPAID] Withdrawn after repayment
+        [WITHDRAWN] Withdrawn
+       *[other] { $because }
+    }
+report_dispute_result =
+    { $result ->
+        [OPEN] Awaiting answer
+        [UPHELD] Upheld
+        [CORRECTED] Corrected
+        [REJECTED] Rejected
+        [LAPSED] Not answered in time
+       *[other] { $result }
+    }
+report_ground =
+    { $ground ->
+        [NOT_MINE] Ground: not the borrower's
+        [REPAID] Ground: already repaid
+        [WRONG_DETAILS] Ground: wrong details
+       *[OTHER] Ground: other
+    }
+# The kind of an audit entry.
+report_act =
+    { $act ->
+        [CONFIRMED] Measure approved
+        [REFUSED] Measure not approved
+        [EXEMPTED] Eased here only
+        [OVERRIDDEN] Set by hand
+        [LIFTED] Manual action cancelled
+        [BRAKE_LET_THROUGH] Measures approved in bulk
+        [BRAKE_KEPT_BACK] Measures refused in bulk
+        [DISPUTE] Dispute opened
+        [RESOLVE] Dispute answered
+        [WITHDRAW] Record withdrawn
+        [ERASE] Record erased
+        [FLAG] Flag raised
+        [EXPORT] Proof exported
+        [REPORT] Personal report made
+       *[other] { $act }
+    }
+report_disputed_activities = Applications and loans: { $count }
+report_case_note = Ref. { $case }
+report_unnamed_lender = Another lender
+report_none = None.
+report_made_at = { $time } (all times are in { $zone })
+# $warning is the entry `degraded`.
+report_warning = Warning: { $warning }.
+report_data_lost = This node has lost recent data, for example through a restore from backup. Customers, loans, manual actions and history may be missing.
+report_simulated = This node is in simulated mode and enforces no measures.
+
+## Reports: labels and column titles
+
+report_lender = Lender
+report_made = Generated
+report_period = Period
+report_contact = Contact
+report_customer = Customer reference
+report_identifiers = Identifiers searched
+report_identifier = Identifier
+report_enforced = Enforced here
+report_would_enforce = Simulated, not enforced
+report_consortium = Consortium's decision
+report_since = Since
+report_next_change = Next change
+report_reasons = Main reasons
+report_protection = Identity theft protection
+report_time = Time
+report_reported = Reported
+report_reason_title = Reason
+report_measure_title = Measure
+report_lender_measure = Lender's measure
+report_state = Status
+report_points = Risk points
+report_content = Content
+report_case = Reference
+report_as_of = As of
+report_kept_until = Kept until
+report_closed = Closed
+report_opened = Opened
+report_respondent = To be answered by
+report_about = Disputed record
+report_deadline = Deadline
+report_result = Result
+report_change_scope = Kind
+report_from = Before
+report_to = After
+report_action = Action
+report_by = By
+report_why = Reason given
+report_audit_number = Audit entry
+report_caller = Account
+report_purpose = Purpose
+report_consent = Consent
+report_answer = Answer
+report_total = Total
+report_imposed = Imposed
+report_eased = Eased
+report_lifted = Lifted
+report_corrected = Lifted
+report_time_to_lift = Time to lift
+report_worst_measure = Most severe measure meanwhile
+report_disputes = Disputes
+report_scope = What this report does not contain
+
+## Reports: one person
+##
+## In the order of the page. The warnings come first, and only if they apply.
+
+report_person_title = Personal data report
+report_customer_group =
+    { KNOWN($group) ->
+        [yes] { $customer } (group { $group })
+       *[no] { $customer }
+    }
+report_id_type =
+    { $id_type ->
+        [ID_NUMBER] ID number
+        [PHONE] Phone
+        [BANK_CARD] Bank card
+        [DEVICE] Device
+        [PASSPORT] Passport
+        [TRAVEL_PERMIT] Travel permit
+        [RESIDENCE_PERMIT] Residence permit
+        [TAG] Unknown type
+       *[other] { $id_type }
+    }
+# For a person with several identifiers of one type.
+report_numbered = { $name } { $number }
+report_identifier_tag = { $identifier } (tag { $tag })
+report_no_lookup_log = This node keeps no look-up log, so the report cannot show who looked this person up.
+report_lookup_log_incomplete = Parts of the look-up log are damaged or could not be written. Some look-ups may be missing.
+report_tags_missing = Some records may be missing: the node lacks one of the keys that tags are made with, or the customer has not been imported since the key changed.
+report_given_by_tag = The person was named by a tag. Records from before or after a key change may be missing; search by identity document to find them.
+report_no_document = No identity document was given. Loans, customer details and records that are filed under one may be missing.
+report_shared_identifier = Some entries are not filed under an identity document. Phones, cards and devices can be shared, so those entries may concern someone else.
+report_status = Current status
+report_because =
+    { $because ->
+        [DECIDED] Decided automatically
+        [CONFIRMED] Decided automatically and approved by staff
+        [WAITS] A more severe measure awaits approval
+        [REFUSED] A more severe measure was not approved
+        [EXEMPTED] Eased here only
+        [OVERRIDDEN] Set by hand
+        [SIMULATED] Simulated mode
+        [GROUP] Limited for this customer group
+       *[other] { $because }
+    }
+report_next_measure = { $measure } from { $date }, unless something new is reported
+report_until = until { $date }
+report_flags = Flags from all lenders
+report_flags_note = Risk points are each flag's weight today: more points mean more risk. They are not a credit score.
+report_observed = observed { $date }
+report_flag_weight = { $severity } severity; reporter's certainty { $percent }%
+report_standing =
+    { $standing ->
+        [COUNTS] Active
+        [DISPUTED] Under dispute
+        [CURED] Repaid or resolved
+        [NOT_YET] Not yet active
+        [EXPIRED] Expired
+        [TAKEN_BACK] Withdrawn
+        [REPLACED] Replaced by a later flag
+        [SETTLED] Not counted: settled by a dispute
+        [ECHO] Not counted: based on other flags
+        [HELD] Not counted: over the lender's quota
+        [REASON_UNNAMED] Not counted under the policy
+        [NOT_PROPAGATED] Counts only at that lender
+        [SIMULATED] Simulated, never shared
+       *[other] { $standing }
+    }
+report_follow_ups = Repayments, verifications and measures reported by lenders
+report_cure =
+    { $kind ->
+        [REPAID] Repaid
+        [IDENTITY_VERIFIED] Identity verified
+        [INCOME_VERIFIED] Income verified
+        [OTHER] Other improvement
+       *[other] { $kind }
+    }
+report_receipt = Measure applied: { $measure }
+report_withdrawn = withdrawn on { $date }
+report_loans = Loans at this lender
+report_loan_unnumbered = Number not stored
+report_granted = granted { $date }
+report_loan_status =
+    { $status ->
+        [CURRENT] Up to date
+        [OVERDUE] Overdue
+        [SETTLED] Settled
+        [WRITTEN_OFF] Written off
+        [SOLD] Sold
+        [REPORTED_IN_ERROR] Reported in error
+       *[other] { $status }
+    }
+report_overdue = { $days } past due
+report_activities = Applications and loans shared by this lender
+report_other_activities = Other lenders' records are only counted, including closed ones. Applications: { $applications }. Loans: { $loans }.
+report_activity =
+    { $kind ->
+        [APPLIED] Application
+        [GRANTED] Loan granted
+       *[other] { $kind }
+    }
+report_changes = History of measures
+report_actions = Manual actions and other audited operations
+report_lookups = Look-ups at this lender
+report_lookups_since = The log begins on { $date }. Making this report counts as a look-up.
+report_scope_identifiers = Names and identity numbers, which the node never stores, and records under identifiers that are not listed above.
+report_scope_other_lenders = Where else the person applied or borrowed, and other lenders' look-ups and manual actions. Each lender can report on its own.
+report_scope_erased = Records that were erased, or deleted at the end of their retention period.
+report_scope_loans = Loan amounts, contracts and other data in the lender's own systems.
+report_scope_void = Stored statements that are void and affect no decision: { $count }.
+
+## Reports: one month
+##
+## In the order of the page.
+
+report_month_title = Monthly report { $month }
+report_days = { $from } to { $to }
+report_month_running = The month is not over yet. The figures are provisional.
+report_flags_raised = Flags raised
+report_measures_imposed = Measures imposed
+report_mistakes = Mistakes lifted
+report_median_to_lift = Median time to lift
+report_disputes_received = Disputes received
+report_deadlines_missed = Deadlines missed
+report_flags_raised_note = This lender's flags by severity, including renewals and those withdrawn since. Repayments reported: { $repayments }.
+report_measures = Measures enforced here
+report_measures_note = Changes are counted per identifier, whichever lender's records caused them. "Eased" means replaced by a milder measure. Customers are those registered today.
+report_of_customers = { $title }, customers
+report_manual_actions = Manual actions
+report_mistakes_note = Cases whose flags were withdrawn or recalled as wrong, or ended by an upheld dispute. The time runs from the first such flag.
+report_mistakes_cut = Only the slowest { $listed } of { $total } are listed.
+report_tag = Tag { $tag }
+report_dispute_counts = For this lender to answer: { $received } received, { $upheld } upheld, { $corrected } corrected, { $rejected } rejected, { $lapsed } not answered in time, and { $open } open at the end of the period.
+report_disputes_note = Forwarded to other lenders: { $forwarded }. The table includes disputes carried over from earlier months, and shows today's result.
+report_month_scope_erased = Flags, mistakes and disputes whose records have been erased. Make the report before erasing mistakes.
+report_month_scope_own = Other lenders' flags and mistakes, and simulated flags.
+
 ## Node diagnostics
 ##
 ## What a node reports about its clock, signing and connections, named after the codes in
@@ -801,3 +1084,27 @@ demo_locks =
         [one] { $count } lock
        *[other] { $count } locks
     }
+
+## The back-test report
+
+backtest_title = Policy back-test
+backtest_policy = Policy
+backtest_compared = Second policy
+backtest_ever_flagged = Blacklist: ever flagged
+backtest_uncured_flag = Blacklist: until repaid
+backtest_listed = listed
+backtest_measure = Measure
+backtest_loans = Loans
+backtest_bad = Bad loans
+backtest_with_evidence = Loans with evidence
+backtest_bad_rate = Bad rate
+backtest_lift = Lift
+backtest_bad_caught = Bad loans caught
+backtest_good_hit = Good loans affected
+backtest_bad_amount = Bad amount
+backtest_good_amount = Good amount
+backtest_moves = Where the second policy differs
+backtest_bars = Bad rate by measure at the time of application
+backtest_curves = Each point is a cut-off. A curve nearer the top left corner ranks risk better.
+backtest_note_columns = Loans caught and affected, and their amounts, include all more severe measures. Amounts are those lent, not losses.
+backtest_note_bias = Each loan is judged by what had been reported when it was applied for. Declined applications have no outcome, so the results hold only for loans that were granted.

@@ -1,6 +1,6 @@
 ### All translated text, in Fluent syntax (https://projectfluent.org). Every language has the same
-### entries in the same order: letters to borrowers, shared terms, explanations for staff, node
-### diagnostics, doctor, the demo.
+### entries in the same order: letters to borrowers, shared terms, explanations for staff, reports,
+### node diagnostics, doctor, the demo.
 ###
 ### To review or change the wording:
 ### - Edit the text after "=" or after a [VARIANT]. Lines that start with "#" are comments.
@@ -464,6 +464,289 @@ degraded_reason =
 explain_clock_warning = 本节点时钟有误（{ $state }: { $problem }）：可能缺少某项措施，或某项措施已经结束
 explain_note_incomplete = 结果可能不完整：{ $problem }。
 
+## Reports: shared terms
+##
+## The pages of `interlock report`. Borrowers and auditors read them, so English uses plain words
+## instead of API names. Times are in the node's time zone.
+
+report_measure =
+    { $measure ->
+        [NONE] 无限制
+        [OBSERVE] 观察
+        [REVIEW] 补充证明
+        [REDUCE_LIMIT] 降额
+        [ZERO_LIMIT] 额度清零
+        [FREEZE] 暂停提款
+        [LOCK] 锁定
+        [CLOSE] 关闭
+       *[other] { $measure }
+    }
+report_reason =
+    { $reason ->
+        [OVERDUE] 还款逾期
+        [MULTI_PLATFORM_BORROWING] 多头借贷
+        [ABNORMAL_OPERATION] 账户操作异常
+        [FRAUD_SUSPECTED] 可疑申请，需核实
+        [IDENTITY_STALE] 身份信息过期
+        [INCOME_INSUFFICIENT] 收入不足
+        [POLICY_CHANGE] 规则调整
+        [SYSTEM_FAULT] 系统故障
+        [IDENTITY_THEFT_VICTIM] 身份冒用保护
+        [OTHER] 其他原因
+       *[other] { $reason }
+    }
+report_severity =
+    { $severity ->
+        [LOW] 低
+        [MEDIUM] 中
+        [HIGH] 高
+        [CRITICAL] 极高
+       *[other] { $severity }
+    }
+report_taken_back =
+    { $because ->
+        [MISTAKE] 标记有误，已撤回
+        [UPHELD] 异议成立，已撤销
+        [UNANSWERED] 异议超期未答复，已失效
+        [REPAID] 已还款，已撤回
+        [WITHDRAWN] 已撤回
+       *[other] { $because }
+    }
+report_dispute_result =
+    { $result ->
+        [OPEN] 待答复
+        [UPHELD] 异议成立
+        [CORRECTED] 已更正
+        [REJECTED] 异议不成立
+        [LAPSED] 超期未答复
+       *[other] { $result }
+    }
+report_ground =
+    { $ground ->
+        [NOT_MINE] 理由：非本人办理
+        [REPAID] 理由：已还款
+        [WRONG_DETAILS] 理由：信息有误
+       *[OTHER] 理由：其他
+    }
+# The kind of an audit entry.
+report_act =
+    { $act ->
+        [CONFIRMED] 确认措施
+        [REFUSED] 不予确认
+        [EXEMPTED] 本机构放宽
+        [OVERRIDDEN] 人工调整
+        [LIFTED] 撤销人工处理
+        [BRAKE_LET_THROUGH] 批量确认措施
+        [BRAKE_KEPT_BACK] 批量不予确认
+        [DISPUTE] 提出异议
+        [RESOLVE] 答复异议
+        [WITHDRAW] 撤回记录
+        [ERASE] 删除记录
+        [FLAG] 报送标记
+        [EXPORT] 导出决定凭证
+        [REPORT] 生成个人信息报告
+       *[other] { $act }
+    }
+report_disputed_activities = 申请或借款记录 { $count } 条
+report_case_note = 业务编号 { $case }
+report_unnamed_lender = 其他机构
+report_none = 无记录。
+report_made_at = { $time }（本报告时区：{ $zone }）
+# $warning is the entry `degraded`.
+report_warning = 注意：{ $warning }。
+report_data_lost = 本节点丢失过近期数据（例如曾从备份恢复），客户、借款、人工处理和历史记录可能不全。
+report_simulated = 本节点处于试运行，不执行任何措施。
+
+## Reports: labels and column titles
+
+report_lender = 机构
+report_made = 生成时间
+report_period = 统计期间
+report_contact = 联系方式
+report_customer = 客户编号
+report_identifiers = 查询的标识
+report_identifier = 标识
+report_enforced = 本机构执行
+report_would_enforce = 试运行，未执行
+report_consortium = 联盟决定
+report_since = 起始时间
+report_next_change = 预计变化
+report_reasons = 主要原因
+report_protection = 身份冒用保护
+report_time = 时间
+report_reported = 报送时间
+report_reason_title = 原因
+report_measure_title = 措施
+report_lender_measure = 该机构的措施
+report_state = 状态
+report_points = 风险分
+report_content = 内容
+report_case = 业务编号
+report_as_of = 数据截至
+report_kept_until = 保存至
+report_closed = 结束时间
+report_opened = 提出时间
+report_respondent = 答复机构
+report_about = 涉及记录
+report_deadline = 答复期限
+report_result = 处理结果
+report_change_scope = 类别
+report_from = 原措施
+report_to = 新措施
+report_action = 操作
+report_by = 操作人
+report_why = 说明
+report_audit_number = 审计序号
+report_caller = 查询账号
+report_purpose = 查询用途
+report_consent = 授权编号
+report_answer = 查询结果
+report_total = 合计
+report_imposed = 采取
+report_eased = 减轻
+report_lifted = 解除
+report_corrected = 纠正时间
+report_time_to_lift = 纠正用时
+report_worst_measure = 期间最重措施
+report_disputes = 异议
+report_scope = 本报告不包含的内容
+
+## Reports: one person
+##
+## In the order of the page. The warnings come first, and only if they apply.
+
+report_person_title = 个人信息报告
+report_customer_group =
+    { KNOWN($group) ->
+        [yes] { $customer }（分组：{ $group }）
+       *[no] { $customer }
+    }
+report_id_type =
+    { $id_type ->
+        [ID_NUMBER] 身份证号
+        [PHONE] 手机号
+        [BANK_CARD] 银行卡
+        [DEVICE] 设备
+        [PASSPORT] 护照
+        [TRAVEL_PERMIT] 通行证
+        [RESIDENCE_PERMIT] 永久居留证
+        [TAG] 类型未知
+       *[other] { $id_type }
+    }
+# For a person with several identifiers of one type.
+report_numbered = { $name } { $number }
+report_identifier_tag = { $identifier }（标识码 { $tag }）
+report_no_lookup_log = 本节点未开启查询日志，无法列出此人被查询的记录。
+report_lookup_log_incomplete = 查询日志有部分损坏或未能写入，查询记录可能不全。
+report_tags_missing = 记录可能不全：本节点缺少生成标识码所需的某个密钥，或密钥轮换后尚未重新导入该客户。
+report_given_by_tag = 本次按标识码查询，密钥轮换前后的记录可能不全；请改用证件号码查询。
+report_no_document = 本次查询未提供身份证件，登记在证件名下的借款、客户信息和其他记录可能未列入。
+report_shared_identifier = 部分记录并非登记在身份证件名下。手机号、银行卡和设备可能多人共用，这些记录可能涉及他人。
+report_status = 当前状态
+report_because =
+    { $because ->
+        [DECIDED] 系统自动决定
+        [CONFIRMED] 系统自动决定，已人工确认
+        [WAITS] 更重的措施待人工确认
+        [REFUSED] 更重的措施未获人工确认
+        [EXEMPTED] 本机构放宽
+        [OVERRIDDEN] 人工调整
+        [SIMULATED] 试运行
+        [GROUP] 已按客户分组放宽
+       *[other] { $because }
+    }
+report_next_measure = 如无新的报送记录，{ $date } 起调整为“{ $measure }”
+report_until = 有效期至 { $date }
+report_flags = 各机构报送的标记
+report_flags_note = 风险分是各项标记目前的权重，越高表示风险越大，并非信用评分。
+report_observed = 发生于 { $date }
+report_flag_weight = 程度：{ $severity }；机构把握 { $percent }%
+report_standing =
+    { $standing ->
+        [COUNTS] 有效
+        [DISPUTED] 异议处理中
+        [CURED] 已还款或已核实
+        [NOT_YET] 尚未生效
+        [EXPIRED] 已过期
+        [TAKEN_BACK] 已撤回
+        [REPLACED] 已被新标记取代
+        [SETTLED] 不计分：异议已有结论
+        [ECHO] 不计分：转引其他标记
+        [HELD] 不计分：超出配额，暂扣
+        [REASON_UNNAMED] 按策略不计分
+        [NOT_PROPAGATED] 仅在该机构计分
+        [SIMULATED] 试运行，未对外共享
+       *[other] { $standing }
+    }
+report_follow_ups = 各机构报送的还款、核实及执行情况
+report_cure =
+    { $kind ->
+        [REPAID] 已还款
+        [IDENTITY_VERIFIED] 身份已核实
+        [INCOME_VERIFIED] 收入已核实
+        [OTHER] 其他好转情况
+       *[other] { $kind }
+    }
+report_receipt = 已执行措施：{ $measure }
+report_withdrawn = 已于 { $date } 撤回
+report_loans = 在本机构的借款
+report_loan_unnumbered = 未保存编号
+report_granted = 放款日 { $date }
+report_loan_status =
+    { $status ->
+        [CURRENT] 正常
+        [OVERDUE] 逾期
+        [SETTLED] 已结清
+        [WRITTEN_OFF] 已核销
+        [SOLD] 已转让
+        [REPORTED_IN_ERROR] 误报
+       *[other] { $status }
+    }
+report_overdue = 逾期 { $days }
+report_activities = 本机构共享的申请和放款记录
+report_other_activities = 其他机构的记录只列数量（含已结束的）：申请 { $applications } 次，放款 { $loans } 笔。
+report_activity =
+    { $kind ->
+        [APPLIED] 申请
+        [GRANTED] 放款
+       *[other] { $kind }
+    }
+report_changes = 措施变化记录
+report_actions = 人工处理及其他操作记录
+report_lookups = 本机构的查询记录
+report_lookups_since = 查询日志始于 { $date }。生成本报告也计为一次查询。
+report_scope_identifiers = 姓名和证件号码（本节点从不保存），以及上述标识以外的其他标识下的记录。
+report_scope_other_lenders = 此人在其他哪些机构申请或借款，以及其他机构的查询和人工处理记录。此类信息请向相应机构查询。
+report_scope_erased = 已删除或已过保存期限的记录。
+report_scope_loans = 借款金额、合同等保存在本机构业务系统中的信息。
+report_scope_void = 已作废、不影响任何决定的记录 { $count } 条。
+
+## Reports: one month
+##
+## In the order of the page.
+
+report_month_title = 月度报告（{ $month }）
+report_days = { $from } 至 { $to }
+report_month_running = 本月尚未结束，数据截至生成时间。
+report_flags_raised = 报送的标记
+report_measures_imposed = 采取的措施
+report_mistakes = 纠正的误报
+report_median_to_lift = 纠正用时中位数
+report_disputes_received = 收到的异议
+report_deadlines_missed = 超期未答复
+report_flags_raised_note = 本机构报送的标记，按程度分列，含续报和此后撤回的标记。本月另报送还款 { $repayments } 笔。
+report_measures = 本机构执行的措施
+report_measures_note = 按标识统计变化次数，包括由其他机构的记录引起的变化。“减轻”指转为较轻的措施；“客户”指目前已登记的本机构客户。
+report_of_customers = 其中客户：{ $title }
+report_manual_actions = 人工处理
+report_mistakes_note = 因报送有误而撤回，或因异议成立而撤销的标记，按业务计数。用时自其中最早的标记报送时起算。
+report_mistakes_cut = 共 { $total } 笔，仅列出用时最长的 { $listed } 笔。
+report_tag = 标识码 { $tag }
+report_dispute_counts = 应由本机构答复的异议：本月收到 { $received } 件；成立 { $upheld } 件，更正 { $corrected } 件，不成立 { $rejected } 件，超期未答复 { $lapsed } 件；期末待答复 { $open } 件。
+report_disputes_note = 转交其他机构 { $forwarded } 件。下表含往月结转的异议，处理结果截至生成时间。
+report_month_scope_erased = 记录已删除的标记、误报和异议。如需删除误报，请先生成报告。
+report_month_scope_own = 其他机构的标记和误报，以及试运行的标记。
+
 ## Node diagnostics
 ##
 ## What a node reports about its clock, signing and connections, named after the codes in
@@ -756,3 +1039,27 @@ demo_replay_agreed = { $seconds } 秒内处理 { $reports }，每秒 { $rate } �
 demo_replay_disagreed = 处理 { $reports }，但各机构的决定不一致
 demo_reports = { $count } 条报告
 demo_locks = 锁定 { $count } 次
+
+## The back-test report
+
+backtest_title = 规则回溯测试
+backtest_policy = 当前规则
+backtest_compared = 对比规则
+backtest_ever_flagged = 黑名单：曾被报送
+backtest_uncured_flag = 黑名单：还清即移除
+backtest_listed = 在名单内
+backtest_measure = 措施
+backtest_loans = 贷款笔数
+backtest_bad = 坏账笔数
+backtest_with_evidence = 有报送记录的笔数
+backtest_bad_rate = 坏账率
+backtest_lift = 提升度
+backtest_bad_caught = 命中坏账
+backtest_good_hit = 误伤正常贷款
+backtest_bad_amount = 坏账金额
+backtest_good_amount = 正常贷款金额
+backtest_moves = 两套规则结论不同的贷款
+backtest_bars = 按申请时的措施统计的坏账率
+backtest_curves = 每个点代表一个拒绝阈值。曲线越靠近左上角，区分风险的能力越强。
+backtest_note_columns = 命中和误伤的笔数及金额为该措施及更严格措施的累计值。金额为放款金额，并非损失金额。
+backtest_note_bias = 每笔贷款只依据申请时已报送的记录判断。被拒绝的申请没有表现结果，因此结论仅适用于已放款的贷款。

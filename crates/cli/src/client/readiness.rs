@@ -1,7 +1,8 @@
 //! What commands do about an answer from a degraded node.
 
 use clap::Args;
-use interlock_client::view::FreshnessView;
+use interlock_client::view::{FreshnessView, ReadinessView};
+use interlock_report::Source;
 
 use crate::exit::{Exit, Failure, say};
 
@@ -15,7 +16,22 @@ pub(crate) struct ReadinessArgs {
 impl ReadinessArgs {
     /// Warns or fails unless the node was ready.
     pub(crate) fn check(&self, freshness: &FreshnessView) -> Result<(), Failure> {
-        match (&freshness.readiness, self.require_ready) {
+        self.check_verdict(freshness.readiness.as_ref())
+    }
+
+    /// The same for an export or a report, which also suffers if the node has lost data.
+    pub(crate) fn check_source(&self, source: &Source) -> Result<(), Failure> {
+        if source.data_lost {
+            say(
+                "warning: the node has lost recent data, so rows may be missing: see `interlock status`",
+            );
+        }
+        self.check_verdict(Some(&source.readiness))
+    }
+
+    /// The same for a verdict, which an older node does not give.
+    pub(crate) fn check_verdict(&self, verdict: Option<&ReadinessView>) -> Result<(), Failure> {
+        match (verdict, self.require_ready) {
             (Some(verdict), _) if verdict.ready => {}
             (Some(verdict), false) => say(&format!("warning: {verdict}")),
             (Some(verdict), true) => {

@@ -12,6 +12,7 @@ use interlock_wire::v1::loans_server::LoansServer;
 use interlock_wire::v1::operator_server::OperatorServer;
 use interlock_wire::v1::platform_server::PlatformServer;
 use interlock_wire::v1::proof_server::ProofServer;
+use interlock_wire::v1::reports_server::ReportsServer;
 use interlock_wire::v1::review_server::ReviewServer;
 use interlock_wire::v1::stepping_server::SteppingServer;
 use tokio::net::UnixListener;
@@ -114,6 +115,7 @@ async fn routes(services: &Services, listeners: &mut JoinSet<()>) -> anyhow::Res
         .add_service(OperatorServer::new(services.clone()))
         .add_service(GovernanceServer::new(services.clone()))
         .add_service(ReviewServer::new(services.clone()))
+        .add_service(ReportsServer::new(services.clone()))
         .add_service(BackupServer::new(services.clone()))
         .add_service(ProofServer::new(services.clone()))
         .add_service(AccessServer::new(Tokens::new(

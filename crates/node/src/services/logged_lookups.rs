@@ -151,7 +151,7 @@ async fn send(
 }
 
 /// Reads files on a thread that may wait for the disk.
-async fn read<T: Send + 'static>(
+pub(super) async fn read<T: Send + 'static>(
     work: impl FnOnce() -> std::io::Result<T> + Send + 'static,
 ) -> Result<T, Status> {
     let read = read_for_stream(move || Ok::<_, LedgerFault>(work())).await?;
@@ -165,7 +165,7 @@ async fn read<T: Send + 'static>(
     })
 }
 
-fn logged_lookup(at: Time, line: &LogLine<'_>) -> v1::LoggedLookup {
+pub(super) fn logged_lookup(at: Time, line: &LogLine<'_>) -> v1::LoggedLookup {
     let apply = line.apply.parse::<Measure>().unwrap_or(Measure::None);
     v1::LoggedLookup {
         at: Some(timestamp(at)),

@@ -18,7 +18,9 @@ mod outcomes;
 mod person;
 mod place_token;
 mod platform;
+mod preview_policy;
 mod proof;
+mod reports;
 mod requests;
 mod responses;
 mod review;
@@ -54,6 +56,7 @@ use crate::threads::run_blocking;
 use crate::writer::{NotQueued, WriterGone, WriterHandle};
 
 pub(crate) use access::Tokens;
+pub use borrower::FirstRecord;
 pub use journal_stream::{BadCursor, Cursor, RecentPages};
 pub use responses::OwnViews;
 pub(crate) use stepping::Stepper;
@@ -97,6 +100,8 @@ pub struct Services {
     pub views: Arc<OwnViews>,
     /// What those who follow the journal have read last.
     pub recent_pages: Arc<RecentPages>,
+    /// When the consortium's history begins.
+    pub first_record: Arc<FirstRecord>,
     /// The clock.
     pub clock: Clock,
     /// Whether this member's flags need the reference of a notice to the borrower.

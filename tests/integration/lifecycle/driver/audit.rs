@@ -3,13 +3,16 @@
 use interlock_wire::v1;
 use interlock_wire::v1::review_client::ReviewClient;
 
-use super::{Answer, Check, Driver, Op};
+use super::{Answer, Check, Driver, Lender, Op};
 
 impl Driver<'_> {
     pub(super) async fn check_audit(&self, answer: Answer) -> tonic::Result<()> {
         let (lender, act) = match (self.op, answer) {
             _ if self.cluster.target.is_released => return Ok(()),
-            (Op::Prove(at, _), _) => (at, "EXPORT"),
+            (Op::Prove(at, who), _) => {
+                self.check_last_audit_entry(at, "EXPORT").await?;
+                return self.check_reports(at, who).await;
+            }
             (Op::Dispute(_, at), Answer::Done)
             | (Op::DisputeActivity(at, _), Answer::Disputed(1..)) => (at, "DISPUTE"),
             (Op::Resolve(loan, _) | Op::ResolveActivity(loan, _), Answer::Done) => {
@@ -18,6 +21,14 @@ impl Driver<'_> {
             (Op::Recall(at), _) => (at, "RECALL"),
             _ => return Ok(()),
         };
+        self.check_last_audit_entry(lender, act).await
+    }
+
+    pub(super) async fn check_last_audit_entry(
+        &self,
+        lender: Lender,
+        act: &str,
+    ) -> tonic::Result<()> {
         let request = v1::ListAuditRequest { from: 1, limit: 1_000 };
         let log = ReviewClient::new(self.cluster.channel(lender)).list_audit(request).await?;
         let last = log.get_ref().entries.last().map(|entry| &*entry.act);

@@ -1,11 +1,13 @@
 //! Runs a history on a cluster and on the model, and compares them after every operation.
 
+mod attributes;
 mod audit;
 mod books;
 mod loans;
 mod notice;
 mod outage;
 mod people;
+mod reports;
 mod restore;
 mod stream;
 mod views;

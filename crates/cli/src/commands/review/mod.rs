@@ -4,10 +4,12 @@ mod audit;
 mod decision;
 mod exempt;
 mod explain;
+mod export;
 mod lift;
 mod lookup_log;
 mod r#override;
 mod queue;
+mod report;
 
 use clap::Subcommand;
 
@@ -30,6 +32,12 @@ pub(crate) enum ReviewerCommand {
     /// Export or verify the proof of a decision.
     #[command(subcommand)]
     Decision(decision::DecisionCommand),
+    /// Export decisions, flags or the audit log as CSV or JSON Lines.
+    #[command(subcommand)]
+    Export(export::ExportCommand),
+    /// Write a printable report on a borrower or a month.
+    #[command(subcommand)]
+    Report(report::ReportCommand),
 }
 
 impl ReviewerCommand {
@@ -43,6 +51,8 @@ impl ReviewerCommand {
             Self::Audit(command) => block_on(command.run(output)),
             Self::LookupLog(command) => block_on(command.run(output)),
             Self::Decision(command) => block_on(command.run(output)),
+            Self::Export(command) => block_on(command.run(output)),
+            Self::Report(command) => block_on(command.run(output)),
         }
     }
 }

@@ -50,7 +50,7 @@ impl Services {
     }
 
     /// What the member may show to a person, over all of their tags. Blocks.
-    pub(super) fn borrower_part(
+    pub(in crate::services) fn borrower_part(
         &self,
         person: &PersonDecision<'_>,
         all: &PersonEvidence,

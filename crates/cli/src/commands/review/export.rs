@@ -1,0 +1,185 @@
+//! `interlock export`.
+
+use std::fmt;
+use std::io::{self, BufWriter};
+use std::path::{Path, PathBuf};
+
+use anyhow::Context as _;
+use clap::{Args, Subcommand, ValueEnum};
+use interlock_report::Source;
+use interlock_report::export::{Export, ExportError, Format, MAX_EXCEL_ROWS, Request};
+use interlock_wire::{timestamp, v1};
+use prost_types::Timestamp;
+use serde::Serialize;
+
+use crate::client::{NodeArgs, OptionalPersonArgs, ReadinessArgs};
+use crate::exit::{Exit, Failure, say};
+use crate::output::{Output, counted};
+use crate::private_file::PrivateFile;
+use crate::times::{self, Moment};
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum ExportCommand {
+    /// Export the current decisions: one row for each tag with a measure, or for each customer.
+    #[command(after_help = "\
+Example:
+  interlock export decisions --customers --out customers.csv
+  interlock export decisions -o json > decisions.jsonl")]
+    Decisions {
+        /// One row for every registered customer, with the measure over all of their identifiers.
+        #[arg(long)]
+        customers: bool,
+        #[command(flatten)]
+        common: ExportArgs,
+    },
+    /// Export this member's flags, and what became of them.
+    #[command(after_help = "\
+Example:
+  interlock export flags --from 2026-01-01 --to 2026-03-31 --out flags.csv")]
+    Flags {
+        #[command(flatten)]
+        period: PeriodArgs,
+        #[command(flatten)]
+        common: ExportArgs,
+    },
+    /// Export the audit log.
+    #[command(after_help = "\
+Example:
+  interlock export audit --out audit.csv --by li.na --why \"annual audit\"")]
+    Audit {
+        #[command(flatten)]
+        period: PeriodArgs,
+        #[command(flatten)]
+        common: ExportArgs,
+    },
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct PeriodArgs {
+    /// Only rows from this time on.
+    #[arg(long, value_name = "TIME", value_parser = times::since)]
+    from: Option<Moment>,
+    /// Only rows before this time. A date includes that day.
+    #[arg(long, value_name = "TIME", value_parser = times::before)]
+    to: Option<Moment>,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct ExportArgs {
+    /// Output file, which must not exist. Default: stdout.
+    #[arg(long, value_name = "FILE")]
+    out: Option<PathBuf>,
+    /// The format of the rows. Default: by the file's extension, otherwise csv, or jsonl with -o json.
+    #[arg(long = "format", value_name = "FORMAT", value_enum)]
+    row_format: Option<RowFormat>,
+    #[command(flatten)]
+    readiness: ReadinessArgs,
+    #[command(flatten)]
+    person: OptionalPersonArgs,
+    #[command(flatten)]
+    node: NodeArgs,
+}
+
+#[derive(Debug, Clone, Copy, ValueEnum)]
+enum RowFormat {
+    Csv,
+    Jsonl,
+}
+
+#[derive(Debug, Serialize)]
+struct Exported<'a> {
+    file: String,
+    rows: u64,
+    #[serde(flatten)]
+    source: &'a Source,
+}
+
+impl ExportCommand {
+    pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+        let (Self::Decisions { common, .. }
+        | Self::Flags { common, .. }
+        | Self::Audit { common, .. }) = &self;
+        let (by, why) = common.person.clone().into_fields();
+        let request = match &self {
+            &Self::Decisions { customers, .. } => {
+                Request::Decisions(v1::ExportDecisionsRequest { customers, by, why })
+            }
+            Self::Flags { period, .. } => {
+                let (from, to) = period.bounds()?;
+                Request::Flags(v1::ExportFlagsRequest { from, to, by, why })
+            }
+            Self::Audit { period, .. } => {
+                let (from, to) = period.bounds()?;
+                Request::Audit(v1::ExportAuditRequest { from, to, by, why })
+            }
+        };
+        common.export(request, output).await
+    }
+}
+
+impl PeriodArgs {
+    fn bounds(&self) -> Result<(Option<Timestamp>, Option<Timestamp>), Failure> {
+        let from = self.from.map(|from| from.come("--from")).transpose()?;
+        Ok((from.map(timestamp), self.to.map(|to| timestamp(to.time()))))
+    }
+}
+
+impl ExportArgs {
+    async fn export(&self, request: Request, output: &mut Output) -> anyhow::Result<Exit> {
+        let path = self.out.as_deref().filter(|path| *path != "-");
+        let format = self.format(path, output)?;
+        let file = path.map(PrivateFile::create).transpose()?;
+        let node = self.node.connect().await?;
+        let mut export = Export::start(&node, request).await.map_err(Failure::from)?;
+        let was_ready = export.source().readiness.ready;
+        self.readiness.check_source(export.source())?;
+        let written = match &file {
+            Some(file) => export.write(format, BufWriter::new(file.file())).await,
+            None => export.write(format, BufWriter::new(io::stdout())).await,
+        };
+        let rows = match written {
+            Ok(rows) => rows,
+            Err(ExportError::Node(error)) => {
+                return Err(Failure::from(error)).context("the export is incomplete");
+            }
+            Err(ExportError::Write(error)) => {
+                let failure = file.as_ref().map(PrivateFile::failure);
+                return Err(error)
+                    .context(failure.unwrap_or_else(|| "cannot write to stdout".into()));
+            }
+        };
+        if was_ready {
+            self.readiness.check_verdict(Some(&export.source().readiness))?;
+        }
+        if format == Format::Csv && rows > MAX_EXCEL_ROWS {
+            say(&format!(
+                "warning: Excel reads only the first {MAX_EXCEL_ROWS} of these {rows} rows"
+            ));
+        }
+        if let Some(file) = file {
+            let file = file.finish()?.display().to_string();
+            output.result(&Exported { file, rows, source: export.source() })?;
+        }
+        Ok(Exit::Done)
+    }
+
+    fn format(&self, path: Option<&Path>, output: &Output) -> Result<Format, Failure> {
+        let extension = path.and_then(Path::extension).map(std::ffi::OsStr::to_ascii_lowercase);
+        match (self.row_format, extension.as_ref().and_then(|it| it.to_str())) {
+            (_, Some("xls" | "xlsx")) => {
+                Err(Failure::usage("--out: workbooks are not written; Excel opens a .csv file"))
+            }
+            (Some(RowFormat::Csv), _) | (None, Some("csv")) => Ok(Format::Csv),
+            (Some(RowFormat::Jsonl), _) | (None, Some("jsonl" | "ndjson" | "json")) => {
+                Ok(Format::JsonLines)
+            }
+            (None, _) => Ok(if output.is_json() { Format::JsonLines } else { Format::Csv }),
+        }
+    }
+}
+
+impl fmt::Display for Exported<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "wrote {} to {}", counted(self.rows, "row"), self.file)
+    }
+}

@@ -1,0 +1,59 @@
+//! Output files with personal data: readable by their owner only, and visible only once complete.
+
+use std::fs::File;
+use std::io::ErrorKind;
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context as _, bail};
+use tempfile::NamedTempFile;
+
+use crate::file::directory_of;
+
+/// A file under a temporary name, with mode 600. Dropping it removes it.
+#[derive(Debug)]
+pub(crate) struct PrivateFile {
+    path: PathBuf,
+    partial: NamedTempFile,
+}
+
+impl PrivateFile {
+    /// # Errors
+    /// When `path` exists, or its directory cannot be written.
+    pub(crate) fn create(path: &Path) -> anyhow::Result<Self> {
+        match path.symlink_metadata() {
+            Err(error) if error.kind() == ErrorKind::NotFound => {}
+            Err(error) => return Err(error).with_context(|| cannot_write(path)),
+            Ok(_) => bail!("{}: it already exists", cannot_write(path)),
+        }
+        let partial = tempfile::Builder::new()
+            .prefix(".interlock-")
+            .suffix(".partial")
+            .tempfile_in(directory_of(path))
+            .with_context(|| cannot_write(path))?;
+        Ok(Self { path: path.to_owned(), partial })
+    }
+
+    pub(crate) fn file(&self) -> &File {
+        self.partial.as_file()
+    }
+
+    /// The context for an error in writing.
+    pub(crate) fn failure(&self) -> String {
+        cannot_write(&self.path)
+    }
+
+    /// Syncs the file and gives it its name, which is returned.
+    ///
+    /// # Errors
+    /// When the disk fails, or the name has been taken meanwhile.
+    pub(crate) fn finish(self) -> anyhow::Result<PathBuf> {
+        let failure = self.failure();
+        self.file().sync_all().context(failure.clone())?;
+        self.partial.persist_noclobber(&self.path).map_err(|it| it.error).context(failure)?;
+        Ok(self.path)
+    }
+}
+
+fn cannot_write(path: &Path) -> String {
+    format!("cannot write {}", path.display())
+}

@@ -1,0 +1,129 @@
+//! The rows of the exports.
+
+use interlock_engine::ledger::rows::{DecisionRow, LocalRow};
+use interlock_engine::ledger::{CUSTOMERS, Column, LedgerFault, reference_of_key};
+use interlock_record::SubjectTag;
+use interlock_wire::{time, v1};
+use prost_types::Timestamp;
+use tonic::Status;
+
+use super::super::borrower::{Borrower, PersonEvidence, Timing};
+use super::super::review::audit_entry;
+use super::super::{Services, SubjectScan, decode_row, responses};
+use super::Period;
+use super::scan::{ROWS_PER_STEP, Scanner, chunked};
+
+type Part = v1::ExportResponse;
+
+pub(super) async fn decisions(scanner: Scanner<Part>) -> Result<Part, Status> {
+    let scan = SubjectScan::new(&scanner.services.store, Column::Decisions, ROWS_PER_STEP);
+    let sent = scanner.rows(scan, (), |services, (), rows| {
+        let mut found = Vec::new();
+        for (key, value) in rows {
+            if let Some(subject) = SubjectTag::from_slice(key) {
+                found.extend(services.exported_decision(subject, &decode_row(value)?)?);
+            }
+        }
+        Ok(chunked(found, |part: &mut Part| &mut part.decisions))
+    });
+    sent.await.map(|()| Part::default())
+}
+
+pub(super) async fn customers(scanner: Scanner<Part>) -> Result<Part, Status> {
+    let scan = SubjectScan::from(&scanner.services.store, Column::Local, CUSTOMERS, ROWS_PER_STEP);
+    let sent = scanner.rows(scan, (), |services, (), rows| {
+        let mut found = Vec::new();
+        for reference in rows.iter().filter_map(|(key, _)| reference_of_key(key)) {
+            found.extend(services.exported_customer(reference)?);
+        }
+        Ok(chunked(found, |part: &mut Part| &mut part.decisions))
+    });
+    sent.await.map(|()| Part::default())
+}
+
+pub(super) async fn flags(scanner: Scanner<Part>, period: Period) -> Result<Part, Status> {
+    let scan = SubjectScan::new(&scanner.services.store, Column::Evidence, ROWS_PER_STEP);
+    let sent = scanner.rows(scan, period, |services, period, rows| {
+        let mut found = Vec::new();
+        for subject in services.involving_me(rows) {
+            let (subject, known) = subject?;
+            let customers = services.references(subject)?;
+            let own = services.flag_histories(subject, &known)?.into_iter().filter(|history| {
+                history.flag.as_ref().is_some_and(|flag| {
+                    flag.issuer == services.me.as_str() && is_within(flag.time.as_ref(), *period)
+                })
+            });
+            found.extend(own.map(|flag| v1::FlagHistory { customers: customers.clone(), ..flag }));
+        }
+        Ok(chunked(found, |part: &mut Part| &mut part.flags))
+    });
+    sent.await.map(|_| Part::default())
+}
+
+pub(super) async fn audit(scanner: Scanner<Part>, period: Period) -> Result<Part, Status> {
+    let scan = SubjectScan::new(&scanner.services.store, Column::Audit, ROWS_PER_STEP);
+    let sent = scanner.rows(scan, period, |_, period, rows| {
+        let entries = rows.iter().map(|(key, value)| audit_entry(key, value));
+        let found = entries.filter(|entry| is_within(entry.at.as_ref(), *period));
+        Ok(chunked(found.collect(), |part: &mut Part| &mut part.audit))
+    });
+    sent.await.map(|_| Part::default())
+}
+
+/// A damaged row has no time. No filter hides it.
+fn is_within(at: Option<&Timestamp>, period: Period) -> bool {
+    at.and_then(|at| time(at).ok()).is_none_or(|at| period.contains(at))
+}
+
+/// Removes the evidence, which may be other members' applications and loans.
+fn without_evidence(mut decision: v1::SubjectDecision) -> v1::SubjectDecision {
+    for scope in decision.consortium.iter_mut().chain(&mut decision.own) {
+        (scope.because, scope.activities) = Default::default();
+    }
+    decision
+}
+
+impl Services {
+    /// `None` if no measure is announced or in force on the tag.
+    fn exported_decision(
+        &self,
+        subject: SubjectTag,
+        row: &DecisionRow,
+    ) -> Result<Option<v1::SubjectDecision>, LedgerFault> {
+        let (at, local) = (self.now(), self.row::<LocalRow>(subject)?);
+        let mut decision =
+            responses::subject_decision(&self.own_view(), subject, Some(row), local.as_ref(), at);
+        let mut scopes = decision.consortium.iter().chain(&decision.own);
+        if decision.would_apply.max(decision.apply) == 0
+            && scopes.all(|scope| scope.announced.max(scope.effective) == 0)
+        {
+            return Ok(None);
+        }
+        for customer in local.iter().flat_map(|local| &local.customers) {
+            decision.customers.push(self.customer_decision(&customer.reference, at)?.0);
+        }
+        Ok(Some(without_evidence(decision)))
+    }
+
+    /// `None` if the customer was removed during the scan.
+    fn exported_customer(
+        &self,
+        reference: &str,
+    ) -> Result<Option<v1::SubjectDecision>, LedgerFault> {
+        let borrower = Borrower::of_customer(reference);
+        let profile = self.profile(&borrower)?;
+        if profile.tags.is_empty() {
+            return Ok(None);
+        }
+        let person = self.decide(&borrower, &profile, Timing::InForce, self.now());
+        let (_, decision) = person.overall(&PersonEvidence::new());
+        let customers = vec![person.of_customer(reference, self.epoch())];
+        Ok(Some(without_evidence(v1::SubjectDecision { customers, ..decision })))
+    }
+
+    /// The references of the customers registered with a tag.
+    pub(super) fn references(&self, subject: SubjectTag) -> Result<Vec<String>, LedgerFault> {
+        let local = self.row::<LocalRow>(subject)?.unwrap_or_default();
+        Ok(local.customers.into_iter().map(|customer| customer.reference).collect())
+    }
+}

@@ -1,0 +1,214 @@
+//! What became of the flags and disputes on one subject.
+
+use std::collections::BTreeMap;
+
+use interlock_engine::evidence::{Activity, recalls};
+use interlock_engine::ledger::{LedgerFault, Row, evidence_of};
+use interlock_engine::replica::{SubjectEvidence, own_case_number, subject_evidence};
+use interlock_engine::timeline::{Disputes, dispute_of};
+use interlock_record::{
+    DisputeGround, MemberId, Outcome, Statement, StatementId, SubjectTag, Time, WithdrawCause,
+};
+use interlock_wire::{timestamp, v1};
+
+use super::super::Services;
+
+/// When and why a flag was taken back.
+pub(super) type TakenBack = (Time, v1::EndedBecause);
+
+/// The course of a dispute.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Course {
+    pub since: Time,
+    deadline: Time,
+    /// When it closed, and the answer unless it lapsed.
+    pub closed: Option<(Time, Option<Outcome>)>,
+}
+
+impl Course {
+    fn new(since: Time, deadline: Time, answer: Option<(Time, Outcome)>, now: Time) -> Self {
+        let answered = answer.map(|(at, outcome)| (at, Some(outcome)));
+        Self { since, deadline, closed: answered.or((deadline <= now).then_some((deadline, None))) }
+    }
+
+    fn history(self, subject: SubjectTag, ground: Option<DisputeGround>) -> v1::DisputeHistory {
+        let outcome = self.closed.and_then(|(_, outcome)| outcome);
+        v1::DisputeHistory {
+            subject: subject.0.to_vec(),
+            ground: ground.map_or(0, |ground| ground.number().into()),
+            since: Some(timestamp(self.since)),
+            deadline: Some(timestamp(self.deadline)),
+            closed_at: self.closed.map(|(at, _)| timestamp(at)),
+            outcome: outcome.map_or(0, |outcome| outcome.number().into()),
+            ..Default::default()
+        }
+    }
+}
+
+const fn ended_by(cause: WithdrawCause) -> v1::EndedBecause {
+    match cause {
+        WithdrawCause::Error | WithdrawCause::SystemFault => v1::EndedBecause::Mistake,
+        WithdrawCause::DisputeUpheld => v1::EndedBecause::Upheld,
+        WithdrawCause::Repaid => v1::EndedBecause::Repaid,
+        WithdrawCause::ExpiredEarly | WithdrawCause::Other => v1::EndedBecause::Withdrawn,
+    }
+}
+
+/// The first withdrawal or recall of a flag, given as an index into the evidence.
+fn withdrawal(known: &SubjectEvidence, index: usize) -> Option<TakenBack> {
+    let (flag, id) = (&known.evidence.flags[index], known.ids.flags[index]);
+    let at = flag.withdrawn_at?;
+    let placed = known.statements.binary_search_by_key(&flag.position, |it| it.position).ok()?;
+    let rule_version = match &known.statements[placed].statement {
+        Statement::Flag(flag) => flag.rule_version.as_deref(),
+        _ => None,
+    };
+    let start = known.statements.partition_point(|it| it.position.time < at);
+    let then = known.statements[start..].iter().take_while(|it| it.position.time == at);
+    let mut by_issuer = then.filter(|it| it.position.member == flag.position.member);
+    let cause = by_issuer.find_map(|placed| match &placed.statement {
+        Statement::Withdraw(withdraw) if withdraw.statement == id => Some(withdraw.cause),
+        Statement::Recall(recall) => {
+            recalls(recall, flag.position.time, flag.reason, rule_version).then_some(recall.cause)
+        }
+        _ => None,
+    });
+    Some((at, cause.map_or(v1::EndedBecause::Withdrawn, ended_by)))
+}
+
+fn ground_of(known: &SubjectEvidence, disputed: StatementId) -> Option<DisputeGround> {
+    known.statements.iter().find_map(|placed| match &placed.statement {
+        Statement::Dispute(dispute) if dispute.flag == disputed => dispute.ground,
+        _ => None,
+    })
+}
+
+impl Services {
+    pub(super) fn member_name(&self, member: MemberId) -> String {
+        let charters = self.charters.now();
+        charters
+            .newest()
+            .members
+            .get(&member)
+            .map_or_else(|| member.to_string(), |it| it.name.clone())
+    }
+
+    /// The subjects in these evidence rows on which this member has made a statement.
+    pub(super) fn involving_me(
+        &self,
+        rows: &[Row],
+    ) -> impl Iterator<Item = Result<(SubjectTag, SubjectEvidence), LedgerFault>> {
+        let charters = self.charters.now();
+        let read = move |subject| {
+            let stored = evidence_of(&self.store, subject)?.unwrap_or_default();
+            if stored.statements.iter().all(|row| row.position.member != self.me) {
+                return Ok(None);
+            }
+            Ok(Some((subject, subject_evidence(&self.store, &charters, subject)?)))
+        };
+        rows.iter().filter_map(move |(key, _)| read(SubjectTag::from_slice(key)?).transpose())
+    }
+
+    /// For each flag in the evidence, what first took it back.
+    pub(super) fn taken_back(&self, known: &SubjectEvidence) -> Vec<Option<TakenBack>> {
+        let (disputes, now) =
+            (Disputes::new(self.charters.now().policies(), &known.evidence), self.now());
+        let first = |(index, flag)| {
+            let by_dispute = disputes.covering(flag).filter_map(|dispute| {
+                let at = dispute.ends(flag)?;
+                match dispute.answer {
+                    Some(_) => Some((at, v1::EndedBecause::Upheld)),
+                    None => (at <= now).then_some((at, v1::EndedBecause::Unanswered)),
+                }
+            });
+            by_dispute.chain(withdrawal(known, index)).min_by_key(|(at, _)| *at)
+        };
+        known.evidence.flags.iter().enumerate().map(first).collect()
+    }
+
+    /// Every member's flags on a subject. Blocks.
+    pub(super) fn flag_histories(
+        &self,
+        subject: SubjectTag,
+        known: &SubjectEvidence,
+    ) -> Result<Vec<v1::FlagHistory>, LedgerFault> {
+        let (mut accounts, _) = self.flag_accounts(known, self.now());
+        self.show_cases(subject, &mut accounts)?;
+        let flags = known.evidence.flags.iter().zip(accounts).zip(self.taken_back(known));
+        let histories = flags.map(|((flag, mut account), taken_back)| {
+            if flag.position.member != self.me {
+                // It is only a digest.
+                account.case_ref.clear();
+            }
+            v1::FlagHistory {
+                flag: Some(account),
+                issuer_name: self.member_name(flag.position.member),
+                taken_back_at: taken_back.map(|(at, _)| timestamp(at)),
+                taken_back_because: taken_back.map_or(0, |(_, because)| because.into()),
+                ..Default::default()
+            }
+        });
+        Ok(histories.collect())
+    }
+
+    /// Every dispute on a subject. Blocks.
+    pub(super) fn dispute_histories(
+        &self,
+        subject: SubjectTag,
+        known: &SubjectEvidence,
+    ) -> Result<Vec<(Course, v1::DisputeHistory)>, LedgerFault> {
+        let mut all = self.activity_dispute_histories(subject, known)?;
+        for dispute in Disputes::new(self.charters.now().policies(), &known.evidence).all() {
+            let flag = &known.evidence.flags[dispute.opened_by.flag];
+            let answer = dispute.answer.map(|it| (it.position.time, it.outcome));
+            let course = Course::new(dispute.since(), dispute.deadline, answer, self.now());
+            let history = v1::DisputeHistory {
+                issuer_name: self.member_name(flag.position.member),
+                own: flag.position.member == self.me,
+                opened_here: dispute.statements().any(|it| it.position.member == self.me),
+                reason: v1::Reason::from(flag.reason).into(),
+                case_ref: self.own_case(known, dispute.opened_by.flag)?,
+                ..course.history(subject, dispute.statements().find_map(|it| it.ground))
+            };
+            all.push((course, history));
+        }
+        Ok(all)
+    }
+
+    /// Disputes of applications and loans. Those of other members are only counted: one entry stands
+    /// for all that were opened together and have the same result.
+    fn activity_dispute_histories(
+        &self,
+        subject: SubjectTag,
+        known: &SubjectEvidence,
+    ) -> Result<Vec<(Course, v1::DisputeHistory)>, LedgerFault> {
+        let (mut own, mut others) = (Vec::new(), BTreeMap::new());
+        for (activity, id) in known.evidence.activities.iter().zip(&known.ids.activities) {
+            let Some(course) = self.activity_course(activity) else { continue };
+            let opened_here = activity.disputes.iter().any(|it| it.member == self.me);
+            let mut history = course.history(subject, ground_of(known, *id));
+            history.opened_here = opened_here;
+            if activity.position.member == self.me {
+                history.issuer_name = self.member_name(self.me);
+                history.case_ref = own_case_number(&self.store, *id)?.unwrap_or_default();
+                own.push((course, v1::DisputeHistory { own: true, activities: 1, ..history }));
+                continue;
+            }
+            let key = (course.since, course.closed.map(|(_, outcome)| outcome), opened_here);
+            let (last, group) = others.entry(key).or_insert((course, history));
+            group.activities += 1;
+            last.closed = last.closed.max(course.closed);
+            group.closed_at = last.closed.map(|(at, _)| timestamp(at));
+        }
+        own.extend(others.into_values());
+        Ok(own)
+    }
+
+    fn activity_course(&self, activity: &Activity) -> Option<Course> {
+        let dispute = dispute_of(self.charters.now().policies(), activity)?;
+        // A withdrawal leaves the issuer nothing to answer.
+        let withdrawn = activity.withdrawn_at.filter(|at| *at < dispute.deadline);
+        let corrected = withdrawn.map(|at| (at.max(dispute.since), Outcome::Corrected));
+        Some(Course::new(dispute.since, dispute.deadline, dispute.answer.or(corrected), self.now()))
+    }
+}

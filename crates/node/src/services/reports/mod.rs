@@ -1,0 +1,159 @@
+//! The service for exports and reports. Each call is audited, and then scans the store in small
+//! steps, so that it holds neither a thread nor much memory while the client reads.
+
+mod export;
+mod history;
+mod month;
+mod person;
+mod scan;
+
+use std::iter::once;
+
+use interlock_engine::local::Person;
+use interlock_record::Time;
+use interlock_wire::v1::reports_server::Reports;
+use interlock_wire::{Violations, v1};
+use prost_types::Timestamp;
+use tokio_stream::wrappers::ReceiverStream;
+use tonic::{Request as Call, Response, Status};
+
+use self::month::Month;
+use super::borrower::{Names, Usage};
+use super::person::{audit, or_account, origin};
+use super::{Reply, Services, read_store, requests};
+use crate::access::Caller;
+
+type Parts<M> = ReceiverStream<Result<M, Status>>;
+
+/// A span of time that includes `from` and excludes `to`.
+#[derive(Debug, Clone, Copy)]
+struct Period {
+    from: Time,
+    to: Time,
+}
+
+#[tonic::async_trait]
+impl Reports for Services {
+    type ExportDecisionsStream = Parts<v1::ExportResponse>;
+    type ExportFlagsStream = Parts<v1::ExportResponse>;
+    type ExportAuditStream = Parts<v1::ExportResponse>;
+    type ReportPersonStream = Parts<v1::ReportPersonResponse>;
+    type ReportMonthStream = Parts<v1::ReportMonthResponse>;
+
+    async fn export_decisions(
+        &self,
+        call: Call<v1::ExportDecisionsRequest>,
+    ) -> Reply<Self::ExportDecisionsStream> {
+        let v1::ExportDecisionsRequest { customers, by, why } = call.get_ref();
+        let requester = or_account(by, why, &origin(&call)?)?;
+        let detail = if *customers { "decisions on customers" } else { "decisions" };
+        self.audit_export(requester, detail.to_owned()).await?;
+        Ok(if *customers {
+            self.respond(export::customers)
+        } else {
+            self.respond(export::decisions)
+        })
+    }
+
+    async fn export_flags(
+        &self,
+        call: Call<v1::ExportFlagsRequest>,
+    ) -> Reply<Self::ExportFlagsStream> {
+        let v1::ExportFlagsRequest { from, to, by, why } = call.get_ref();
+        let requester = or_account(by, why, &origin(&call)?)?;
+        let period = Period::read(from.as_ref(), to.as_ref())?;
+        self.audit_export(requester, period.describe("flags")).await?;
+        Ok(self.respond(move |scanner| export::flags(scanner, period)))
+    }
+
+    async fn export_audit(
+        &self,
+        call: Call<v1::ExportAuditRequest>,
+    ) -> Reply<Self::ExportAuditStream> {
+        let v1::ExportAuditRequest { from, to, by, why } = call.get_ref();
+        let requester = or_account(by, why, &origin(&call)?)?;
+        let period = Period::read(from.as_ref(), to.as_ref())?;
+        self.audit_export(requester, period.describe("audit log")).await?;
+        Ok(self.respond(move |scanner| export::audit(scanner, period)))
+    }
+
+    async fn report_person(
+        &self,
+        call: Call<v1::ReportPersonRequest>,
+    ) -> Reply<Self::ReportPersonStream> {
+        let origin = origin(&call)?;
+        let mut request = call.into_inner();
+        let resolver = self.resolver(Names::of(None, request.borrower.as_ref())).await?;
+        let mut violations = Violations::default();
+        let borrower =
+            resolver.borrower("borrower", request.borrower.as_mut(), Usage::Read, &mut violations);
+        let borrower = violations.finish(borrower).map_err(|e| *e)?;
+        let requester = or_account(&request.by, &request.why, &origin)?;
+        let texts = (request.purpose, request.consent);
+        self.check_lookup_texts(&resolver, &texts, &[])?;
+        let subject = borrower.preferred().current;
+        let logged = self.lookup_log.begin(&Caller::require()?, texts, once(Some(subject)))?;
+        let this = self.clone();
+        let file = read_store(move || this.person_file(borrower)).await?;
+        audit(&self.writer, requester, "REPORT", Some(subject), "person".to_owned()).await?;
+        logged.answered(self.now(), once(file.apply()));
+        Ok(self.respond(move |scanner| person::send(scanner, file)))
+    }
+
+    async fn report_month(
+        &self,
+        call: Call<v1::ReportMonthRequest>,
+    ) -> Reply<Self::ReportMonthStream> {
+        let v1::ReportMonthRequest { month, by, why } = call.get_ref();
+        let requester = or_account(by, why, &origin(&call)?)?;
+        let mut violations = Violations::default();
+        let month = violations.check("month", Month::read(month, &self.time_zone, self.now()));
+        let Month { name, period } = violations.finish(month).map_err(|e| *e)?;
+        audit(&self.writer, requester, "REPORT", None, format!("month {name}")).await?;
+        Ok(self.respond(move |scanner| month::send(scanner, period)))
+    }
+}
+
+impl Services {
+    async fn audit_export(&self, requester: Person, detail: String) -> Result<(), Status> {
+        audit(&self.writer, requester, "EXPORT", None, detail).await
+    }
+
+    fn respond<M, F>(
+        &self,
+        task: impl FnOnce(scan::Scanner<M>) -> F + Send + 'static,
+    ) -> Response<Parts<M>>
+    where
+        M: scan::Part,
+        F: Future<Output = Result<M, Status>> + Send,
+    {
+        Response::new(scan::start(self.clone(), task))
+    }
+}
+
+impl Period {
+    fn read(from: Option<&Timestamp>, to: Option<&Timestamp>) -> Result<Self, Status> {
+        let mut violations = Violations::default();
+        let from = requests::optional_time("from", from, &mut violations);
+        let to = requests::optional_time("to", to, &mut violations);
+        let period = from.zip(to).map(|(from, to)| Self {
+            from: from.unwrap_or(Time::MIN),
+            to: to.unwrap_or(Time::MAX),
+        });
+        if period.is_some_and(|period| period.to <= period.from) {
+            violations.add("to", "expected a time after `from`");
+        }
+        violations.finish(period).map_err(|e| *e)
+    }
+
+    fn contains(self, at: Time) -> bool {
+        (self.from..self.to).contains(&at)
+    }
+
+    /// The detail of the audit entry for an export of `what`.
+    fn describe(self, what: &str) -> String {
+        let from = (self.from > Time::MIN).then(|| format!(" from {}", self.from));
+        let to = (self.to < Time::MAX).then(|| format!(" to {}", self.to));
+        format!("{what}{}{}", from.unwrap_or_default(), to.unwrap_or_default())
+    }
+}

@@ -1,0 +1,223 @@
+//! The data of a monthly report. Flags, mistakes and disputes come from the evidence; measures and
+//! manual actions from the journal.
+
+use std::collections::BTreeMap;
+
+use interlock_engine::ledger::rows::measure;
+use interlock_engine::ledger::{Column, LedgerFault, Row, decision_of};
+use interlock_engine::replica::{JournalEntry, JournalEvent, LocalEvent, SubjectEvidence};
+use interlock_record::{CureKind, Measure, Reason, Severity, SubjectTag, Time};
+use interlock_wire::{timestamp, v1};
+use jiff::civil::Date;
+use jiff::tz::TimeZone;
+use tonic::Status;
+
+use super::super::journal_stream::last_before;
+use super::super::responses::measure_number;
+use super::super::{Services, SubjectScan};
+use super::Period;
+use super::scan::{Found, ROWS_PER_STEP, Scanner, chunked};
+
+type Part = v1::ReportMonthResponse;
+type Changes = BTreeMap<(Measure, Measure), u64>;
+
+/// A calendar month in the node's time zone.
+pub(super) struct Month {
+    /// As `2026-03`.
+    pub name: String,
+    pub period: Period,
+}
+
+impl Month {
+    pub(super) fn read(text: &str, zone: &TimeZone, now: Time) -> Result<Self, &'static str> {
+        let start = |day: Date| {
+            Time::from_micros(day.to_zoned(zone.clone()).ok()?.timestamp().as_microsecond())
+        };
+        let first = format!("{text}-01").parse::<Date>().ok().filter(|_| text.len() == 7);
+        let period = first.and_then(|first| {
+            Some(Period { from: start(first)?, to: start(first.last_of_month().tomorrow().ok()?)? })
+        });
+        let period = period.ok_or("expected a month such as 2026-03")?;
+        if now < period.from {
+            return Err("expected a month that has begun");
+        }
+        Ok(Self { name: text.to_owned(), period })
+    }
+}
+
+struct Tally {
+    period: Period,
+    flags: BTreeMap<(Reason, Severity), u64>,
+    repayments: u64,
+    changes: Changes,
+    customer_changes: Changes,
+    actions: BTreeMap<String, u64>,
+}
+
+pub(super) async fn send(scanner: Scanner<Part>, period: Period) -> Result<Part, Status> {
+    let services = &scanner.services;
+    let tally = Tally {
+        period,
+        flags: BTreeMap::new(),
+        repayments: 0,
+        changes: Changes::new(),
+        customer_changes: Changes::new(),
+        actions: BTreeMap::new(),
+    };
+    let scan = SubjectScan::new(&services.store, Column::Evidence, ROWS_PER_STEP);
+    let tally = scanner.rows(scan, tally, read_evidence).await?;
+    // Read to the end: after the clock was set back, later entries can belong to the month.
+    let first = last_before(services, period.from).await? + 1;
+    let end = *services.writer.watch_journal().borrow() + 1;
+    let tally = scanner.journal(first..end, tally, read_entries).await?;
+    Ok(Part { totals: Some(tally.into()), ..Part::default() })
+}
+
+fn read_evidence(services: &Services, tally: &mut Tally, rows: &[Row]) -> Found<Part> {
+    let period = tally.period;
+    let (mut mistakes, mut disputes) = (Vec::new(), Vec::new());
+    for subject in services.involving_me(rows) {
+        let (subject, known) = subject?;
+        let counts =
+            |at: interlock_record::Position| at.member == services.me && period.contains(at.time);
+        for flag in known.evidence.flags.iter().filter(|flag| counts(flag.position)) {
+            *tally.flags.entry((flag.reason, flag.severity)).or_default() += 1;
+        }
+        for cure in &known.evidence.cures {
+            tally.repayments += u64::from(cure.kind == CureKind::Repaid && counts(cure.position));
+        }
+        mistakes.extend(services.mistakes(subject, &known, period)?);
+        for (course, dispute) in services.dispute_histories(subject, &known)? {
+            let was_open =
+                course.since < period.to && course.closed.is_none_or(|(at, _)| period.from <= at);
+            if was_open && (dispute.own || dispute.opened_here) {
+                disputes.push(dispute);
+            }
+        }
+    }
+    let mut parts = chunked(mistakes, |part: &mut Part| &mut part.mistakes);
+    parts.extend(chunked(disputes, |part: &mut Part| &mut part.disputes));
+    Ok(parts)
+}
+
+fn read_entries(services: &Services, tally: &mut Tally, entries: &[JournalEntry]) -> Found<Part> {
+    let period = tally.period;
+    for entry in entries.iter().filter(|entry| period.contains(entry.recorded_at)) {
+        match &entry.event {
+            JournalEvent::Local(LocalEvent::Applied { subject, from, to, .. }) if from != to => {
+                *tally.changes.entry((*from, *to)).or_default() += 1;
+                if !services.references(*subject)?.is_empty() {
+                    *tally.customer_changes.entry((*from, *to)).or_default() += 1;
+                }
+            }
+            JournalEvent::Local(LocalEvent::Acted { act, .. }) => {
+                *tally.actions.entry((*act).to_owned()).or_default() += 1;
+            }
+            _ => {}
+        }
+    }
+    Ok(Vec::new())
+}
+
+impl Services {
+    /// This member's mistakes on a subject that were lifted in `period`. Flags of one case that were
+    /// taken back together are one mistake.
+    fn mistakes(
+        &self,
+        subject: SubjectTag,
+        known: &SubjectEvidence,
+        period: Period,
+    ) -> Result<Vec<v1::Mistake>, LedgerFault> {
+        let mut cases = BTreeMap::new();
+        let flags = known.evidence.flags.iter().zip(self.taken_back(known)).enumerate();
+        for (index, (flag, taken_back)) in flags {
+            if let Some((at, because @ (v1::EndedBecause::Mistake | v1::EndedBecause::Upheld))) =
+                taken_back
+                && flag.position.member == self.me
+                && period.contains(at)
+            {
+                let case = cases.entry((at, flag.reason, &flag.case, because));
+                case.or_insert((flag.position.time, index)).1 = index;
+            }
+        }
+        let mistakes = cases.into_iter().map(|((lifted, reason, _, because), (raised, latest))| {
+            Ok(v1::Mistake {
+                subject: subject.0.to_vec(),
+                reason: v1::Reason::from(reason).into(),
+                case_ref: self.own_case(known, latest)?,
+                raised_at: Some(timestamp(raised)),
+                lifted_at: Some(timestamp(lifted)),
+                because: because.into(),
+                measure: measure_number(self.worst_measure(subject, raised, lifted)?),
+            })
+        });
+        mistakes.collect()
+    }
+
+    /// The consortium's most severe measure in force from `from` to `to`.
+    fn worst_measure(
+        &self,
+        subject: SubjectTag,
+        from: Time,
+        to: Time,
+    ) -> Result<Measure, LedgerFault> {
+        let scope =
+            decision_of(&self.store, subject)?.and_then(|row| row.consortium).unwrap_or_default();
+        let during =
+            scope.effective.iter().filter(|it| (from.micros()..to.micros()).contains(&it.at));
+        Ok(during.map(|step| measure(step.measure)).fold(scope.in_force(from), Measure::max))
+    }
+}
+
+impl From<Tally> for v1::MonthTotals {
+    fn from(tally: Tally) -> Self {
+        let changes = |counts: Changes| {
+            let changes = counts.into_iter().map(|((from, to), subjects)| v1::MeasureChange {
+                from: measure_number(from),
+                to: measure_number(to),
+                subjects,
+            });
+            changes.collect()
+        };
+        let flags = tally.flags.into_iter().map(|((reason, severity), flags)| v1::FlagCount {
+            reason: v1::Reason::from(reason).into(),
+            severity: v1::Severity::from(severity).into(),
+            flags,
+        });
+        Self {
+            from: Some(timestamp(tally.period.from)),
+            to: Some(timestamp(tally.period.to)),
+            flags: flags.collect(),
+            repayments: tally.repayments,
+            changes: changes(tally.changes),
+            customer_changes: changes(tally.customer_changes),
+            actions: tally.actions,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_month_is_that_of_the_time_zone_and_must_have_begun() {
+        let now = "2026-12-31T16:00:00Z".parse().expect("a time");
+        let read = |text, zone| {
+            let month = Month::read(text, &TimeZone::get(zone).expect("a time zone"), now);
+            month.map(|Month { period, .. }| format!("{} {}", period.from, period.to)).ok()
+        };
+        for (text, zone, expected) in [
+            ("2026-12", "Asia/Shanghai", Some("2026-11-30T16:00:00Z 2026-12-31T16:00:00Z")),
+            ("2026-03", "Europe/Berlin", Some("2026-02-28T23:00:00Z 2026-03-31T22:00:00Z")),
+            ("2027-01", "Asia/Shanghai", Some("2026-12-31T16:00:00Z 2027-01-31T16:00:00Z")),
+            ("2027-01", "UTC", None),
+            ("2026-13", "UTC", None),
+            ("2026-03-01T00", "UTC", None),
+            ("9999-12", "UTC", None),
+            ("", "UTC", None),
+        ] {
+            assert_eq!(read(text, zone).as_deref(), expected, "{text} in {zone}");
+        }
+    }
+}

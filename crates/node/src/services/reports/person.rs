@@ -1,0 +1,328 @@
+//! Everything on one person. Rows under the person's tags are read at once. Loans, the journal, the
+//! audit log and the look-up log have no index by person, and are scanned.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
+
+use interlock_engine::evidence::assemble;
+use interlock_engine::ledger::rows::{LoanIdentifierRow, LoanRow, StatementRow};
+use interlock_engine::ledger::{Column, LOANS, LedgerFault, Row, evidence_of, loan_key};
+use interlock_engine::local::{IdentifierTags, Profile, TagRows};
+use interlock_engine::replica::{
+    JournalEntry, JournalEvent, LocalEvent, SubjectEvidence, own_case_number,
+};
+use interlock_record::{ActivityKind, IdType, MemberId, SubjectTag, Time};
+use interlock_wire::{timestamp, v1};
+use prost_types::Timestamp;
+use tonic::Status;
+
+use super::super::borrower::{Borrower, PersonEvidence, Timing};
+use super::super::logged_lookups::{logged_lookup, read};
+use super::super::responses::{because, measure_number};
+use super::super::review::audit_entry;
+use super::super::{Services, SubjectScan, decode_row};
+use super::scan::{Found, ROWS_PER_STEP, Scanner, chunked};
+use crate::lookup_log::{LogQuery, LogReader};
+
+type Part = v1::ReportPersonResponse;
+
+/// The rows under a person's tags, and what the scans need to recognise the person's other rows.
+pub(super) struct PersonFile {
+    found: Part,
+    search: Search,
+}
+
+#[derive(Default)]
+struct Search {
+    tags: BTreeSet<SubjectTag>,
+    /// Case numbers, by the key that a loan with that number has.
+    loan_numbers: BTreeMap<Vec<u8>, String>,
+    /// The measure and end of manual actions, by their audit numbers.
+    actions: BTreeMap<u64, (i32, Option<Timestamp>)>,
+}
+
+impl PersonFile {
+    /// The measure to enforce, as the API numbers it.
+    pub(super) fn apply(&self) -> i32 {
+        let decision = self.found.state.as_ref().and_then(|state| state.decision.as_ref());
+        decision.map_or(0, |decision| decision.apply)
+    }
+}
+
+pub(super) async fn send(scanner: Scanner<Part>, file: PersonFile) -> Result<Part, Status> {
+    let PersonFile { found, search } = file;
+    scanner.send([Part { state: found.state, ..Part::default() }]).await?;
+    scanner.send(chunked(found.flags, |part: &mut Part| &mut part.flags)).await?;
+    scanner.send(chunked(found.disputes, |part: &mut Part| &mut part.disputes)).await?;
+    scanner.send(chunked(found.follow_ups, |part: &mut Part| &mut part.follow_ups)).await?;
+    scanner.send(chunked(found.activities, |part: &mut Part| &mut part.activities)).await?;
+
+    let Services { store, writer, lookup_log, .. } = &scanner.services;
+    let loans = SubjectScan::from(store, Column::Retention, LOANS, ROWS_PER_STEP);
+    let search = scanner.rows(loans, search, read_loans).await?;
+    let end = *writer.watch_journal().borrow() + 1;
+    let search = scanner.journal(1..end, search, read_changes).await?;
+    let audit = SubjectScan::new(store, Column::Audit, ROWS_PER_STEP);
+    let search = scanner.rows(audit, search, read_actions).await?;
+    let lookup_coverage = match lookup_log.directory() {
+        Some(directory) => Some(send_lookups(&scanner, directory, search.tags).await?),
+        None => None,
+    };
+    Ok(Part { lookup_coverage, ..Part::default() })
+}
+
+fn read_loans(services: &Services, search: &mut Search, rows: &[Row]) -> Found<Part> {
+    let mut loans = Vec::new();
+    for (key, value) in rows.iter().filter(|(key, _)| key.starts_with(LOANS)) {
+        let row: LoanRow = decode_row(value)?;
+        let Some((subject, id_type)) = search.borrower_of(&row) else { continue };
+        let loan = match search.loan_numbers.get(key) {
+            Some(number) => services.loan(number.clone())?,
+            None => Some(services.loan_of_row(&row)),
+        };
+        let id_type = id_type.map(v1::IdType::from).unwrap_or_default().into();
+        loans.extend(loan.map(|loan| v1::Loan { subject: subject.0.to_vec(), id_type, ..loan }));
+    }
+    Ok(chunked(loans, |part: &mut Part| &mut part.loans))
+}
+
+#[allow(clippy::unnecessary_wraps, reason = "the signature is the scanner's")]
+fn read_changes(_: &Services, search: &mut Search, entries: &[JournalEntry]) -> Found<Part> {
+    use v1::{DecisionChange as Change, Scope};
+    let mut changes = Vec::new();
+    for entry in entries {
+        let (change, scope, why, (subject, from, to, at)) = match &entry.event {
+            JournalEvent::Effective(it) if !it.own => {
+                (Change::Effective, Scope::Consortium, None, (it.subject, it.from, it.to, it.at))
+            }
+            &JournalEvent::Local(LocalEvent::Applied { subject, from, to, at, because }) => {
+                (Change::Applied, Scope::Local, Some(because), (subject, from, to, at))
+            }
+            &JournalEvent::Local(LocalEvent::Simulated { subject, from, to, at }) => {
+                (Change::Simulated, Scope::Local, None, (subject, from, to, at))
+            }
+            JournalEvent::Local(LocalEvent::Acted { subject, measure, until, audit, .. })
+                if search.tags.contains(subject) =>
+            {
+                search.actions.insert(*audit, (measure_number(*measure), until.map(timestamp)));
+                continue;
+            }
+            _ => continue,
+        };
+        if search.tags.contains(&subject) {
+            changes.push(v1::DecisionEvent {
+                number: entry.number,
+                recorded_at: Some(timestamp(entry.recorded_at)),
+                change: change.into(),
+                scope: scope.into(),
+                subject: subject.0.to_vec(),
+                from: measure_number(from),
+                to: measure_number(to),
+                at: Some(timestamp(at)),
+                applied_because: why.map(because).unwrap_or_default().into(),
+                simulated: entry.simulated,
+                ..Default::default()
+            });
+        }
+    }
+    Ok(chunked(changes, |part: &mut Part| &mut part.changes))
+}
+
+#[allow(clippy::unnecessary_wraps, reason = "the signature is the scanner's")]
+fn read_actions(_: &Services, search: &mut Search, rows: &[Row]) -> Found<Part> {
+    let actions = rows.iter().filter_map(|(key, value)| {
+        let entry = audit_entry(key, value);
+        let terms = search.actions.get(&entry.number);
+        let subject = SubjectTag::from_slice(&entry.subject);
+        let is_about = terms.is_some() || subject.is_some_and(|tag| search.tags.contains(&tag));
+        is_about.then(|| v1::PersonAction {
+            measure: terms.map(|(measure, _)| *measure),
+            until: terms.and_then(|(_, until)| *until),
+            entry: Some(entry),
+        })
+    });
+    Ok(chunked(actions.collect(), |part: &mut Part| &mut part.actions))
+}
+
+async fn send_lookups(
+    scanner: &Scanner<Part>,
+    directory: PathBuf,
+    tags: BTreeSet<SubjectTag>,
+) -> Result<v1::LookupCoverage, Status> {
+    let log = &scanner.services.lookup_log;
+    log.flush().await;
+    let (mut reader, since) = read(move || {
+        let query = |subjects| LogQuery { from: Time::MIN, to: Time::MAX, subjects };
+        let (mut anyone, mut since) =
+            (LogReader::open(directory.clone(), query(Vec::new()))?, None);
+        while since.is_none() && anyone.next(|at, _| since = since.or(Some(at)))? {}
+        Ok((LogReader::open(directory, query(tags.into_iter().collect()))?, since))
+    })
+    .await?;
+    let mut more = true;
+    while more {
+        let lookups;
+        (reader, lookups, more) = read(move || {
+            let mut lookups = Vec::new();
+            let more = reader.next(|at, line| lookups.push(logged_lookup(at, &line)))?;
+            Ok((reader, lookups, more))
+        })
+        .await?;
+        scanner.send([Part { lookups, ..Part::default() }]).await?;
+    }
+    let incomplete = !reader.damaged().is_empty() || log.state().missing > 0;
+    Ok(v1::LookupCoverage { since: since.map(timestamp), incomplete })
+}
+
+impl Search {
+    /// The identifier that makes a loan the person's. If the loan names an identity document, a
+    /// shared phone, card or device does not.
+    fn borrower_of(&self, loan: &LoanRow) -> Option<(SubjectTag, Option<IdType>)> {
+        let id_type = |it: &LoanIdentifierRow| IdType::from_number(it.id_type);
+        let is_document = |it: &LoanIdentifierRow| id_type(it).is_some_and(IdType::is_document);
+        let has_document = loan.identifiers.iter().any(is_document);
+        loan.identifiers.iter().filter(|it| is_document(it) == has_document).find_map(|it| {
+            let mut tags = it.tags.iter().filter_map(|tag| SubjectTag::from_slice(tag));
+            Some((tags.find(|tag| self.tags.contains(tag))?, id_type(it)))
+        })
+    }
+}
+
+impl Services {
+    /// Reads the rows under a person's tags. Blocks.
+    pub(super) fn person_file(&self, mut borrower: Borrower) -> Result<PersonFile, LedgerFault> {
+        // A reference stands for one account, and its documents for all of the person's accounts.
+        if borrower.identifiers.iter().any(IdentifierTags::is_document) {
+            borrower.customer = None;
+        }
+        let profile = self.profile(&borrower)?;
+        let (all, at) = (self.evidence(&profile)?, self.now());
+        let person = self.decide(&borrower, &profile, Timing::InForce, at);
+        let (_, decision) = person.overall(&all);
+        let count = |kind| {
+            let activities = all.values().flat_map(|known| &known.evidence.activities);
+            number(activities.filter(|it| it.kind == kind && it.position.member != self.me).count())
+        };
+        let state = v1::PersonState {
+            identifiers: searched(&borrower, &profile),
+            customers: profile
+                .customers
+                .keys()
+                .map(|it| person.of_customer(it, self.epoch()))
+                .collect(),
+            borrower: Some(self.borrower_part(&person, &all, &decision, at)?),
+            decision: Some(decision),
+            other_applications: count(ActivityKind::Applied),
+            other_loans: count(ActivityKind::Granted),
+            void_statements: self.void_statements(&all)?,
+        };
+        let mut found =
+            Part { state: Some(state), follow_ups: self.follow_ups(&all), ..Part::default() };
+        for (subject, known) in &all {
+            found.flags.extend(self.flag_histories(*subject, known)?);
+            found
+                .disputes
+                .extend(self.dispute_histories(*subject, known)?.into_iter().map(|it| it.1));
+            found.activities.extend(self.recorded_activities(*subject, known)?);
+        }
+        for rows in &profile.tags {
+            found.flags.extend(self.simulated_flags(rows)?);
+        }
+        let flags = found.flags.iter().filter_map(|history| history.flag.as_ref());
+        let cases =
+            flags.map(|it| &it.case_ref).chain(found.activities.iter().map(|it| &it.case_ref));
+        let search = Search {
+            tags: profile.subjects(),
+            loan_numbers: cases.map(|case| (loan_key(case), case.clone())).collect(),
+            // An answer to the brake applies to the person without naming them.
+            actions: person.actions().iter().map(|it| (it.audit, (it.measure, it.until))).collect(),
+        };
+        Ok(PersonFile { found, search })
+    }
+
+    fn void_statements(&self, all: &PersonEvidence) -> Result<u32, LedgerFault> {
+        let mut count = 0;
+        for (subject, known) in all {
+            let stored = evidence_of(&self.store, *subject)?.unwrap_or_default().statements;
+            let kept = stored.iter().filter(|row| !row.erased).count();
+            count += kept.saturating_sub(known.statements.len());
+        }
+        Ok(number(count))
+    }
+
+    fn follow_ups(&self, all: &PersonEvidence) -> Vec<v1::FollowUp> {
+        let flags = all.values().flat_map(|known| &known.evidence.flags);
+        let named: BTreeSet<MemberId> =
+            flags.map(|it| it.position.member).chain([self.me]).collect();
+        let mut found = Vec::new();
+        for (subject, known) in all {
+            let cures = known.evidence.cures.iter().map(|it| {
+                let kind = v1::follow_up::Kind::Cure(v1::CureKind::from(it.kind).into());
+                (it.position, kind, it.withdrawn_at)
+            });
+            let receipts = known.evidence.receipts.iter().map(|it| {
+                (it.position, v1::follow_up::Kind::Receipt(measure_number(it.measure)), None)
+            });
+            found.extend(cures.chain(receipts).map(|(position, kind, withdrawn_at)| {
+                let issuer = named.get(&position.member);
+                v1::FollowUp {
+                    subject: subject.0.to_vec(),
+                    issuer_name: issuer.map(|it| self.member_name(*it)).unwrap_or_default(),
+                    at: Some(timestamp(position.time)),
+                    kind: Some(kind),
+                    withdrawn_at: withdrawn_at.map(timestamp),
+                }
+            }));
+        }
+        found
+    }
+
+    fn recorded_activities(
+        &self,
+        subject: SubjectTag,
+        known: &SubjectEvidence,
+    ) -> Result<Vec<v1::RecordedActivity>, LedgerFault> {
+        let activities = known.evidence.activities.iter().zip(&known.ids.activities);
+        let own = activities.filter(|(it, _)| it.position.member == self.me).map(|(it, id)| {
+            Ok(v1::RecordedActivity {
+                subject: subject.0.to_vec(),
+                kind: v1::ActivityKind::from(it.kind).into(),
+                case_ref: own_case_number(&self.store, *id)?.unwrap_or_default(),
+                observed_at: Some(timestamp(it.observed_at)),
+                closed_at: it.withdrawn_at.map(timestamp),
+            })
+        });
+        own.collect()
+    }
+
+    fn simulated_flags(&self, rows: &TagRows) -> Result<Vec<v1::FlagHistory>, LedgerFault> {
+        let stored = rows.local.iter().flat_map(|local| &local.simulated_flags);
+        let statements =
+            stored.map(|bytes| StatementRow::from_bytes(Column::Local, bytes)?.placed());
+        let statements = statements.collect::<Result<Vec<_>, _>>()?;
+        let (evidence, ids) = assemble(&statements);
+        let mut flags =
+            self.flag_histories(rows.tag, &SubjectEvidence { statements, evidence, ids })?;
+        for history in &mut flags {
+            history.simulated = true;
+            if let Some(flag) = &mut history.flag {
+                (flag.standing, flag.points, flag.supports) = Default::default();
+            }
+        }
+        Ok(flags)
+    }
+}
+
+fn searched(borrower: &Borrower, profile: &Profile) -> Vec<v1::SearchedIdentifier> {
+    let identifiers =
+        profile.identifiers.iter().enumerate().map(|(index, it)| v1::SearchedIdentifier {
+            id_type: it.id_type.map(v1::IdType::from).unwrap_or_default().into(),
+            tags: it.all.iter().map(|tag| tag.0.to_vec()).collect(),
+            by_tag: borrower.by_tag && index < profile.given && it.all.len() == 1,
+        });
+    identifiers.collect()
+}
+
+fn number(count: usize) -> u32 {
+    u32::try_from(count).unwrap_or(u32::MAX)
+}

@@ -1,0 +1,187 @@
+//! Runs a long read in steps, and sends what each step finds.
+
+use std::ops::Range;
+use std::time::Duration;
+
+use interlock_engine::ledger::{LedgerFault, Row};
+use interlock_engine::local::Mode;
+use interlock_engine::replica::{EntryFilter, JournalEntry, read_journal};
+use interlock_record::Time;
+use interlock_wire::v1;
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+use tokio::time::Instant;
+use tonic::Status;
+
+use super::super::journal_stream::{MessageSender, stream};
+use super::super::{Services, SubjectScan, read_for_stream, shutting_down};
+use super::Parts;
+
+/// The rows or journal entries that one step reads.
+pub(super) const ROWS_PER_STEP: usize = 512;
+/// The most list items in one message.
+const MAX_ITEMS: usize = 256;
+/// The most messages that are queued for a client.
+const MAX_QUEUED: usize = 4;
+/// A search that finds nothing sends an empty message this often, so that clients do not time out.
+const KEEP_ALIVE: Duration = Duration::from_millis(250);
+
+/// One message of a response.
+pub(super) trait Part: Default + Send + 'static {
+    /// The fields `source` and `last`.
+    fn frame(&mut self) -> (&mut Option<v1::ReportSource>, &mut bool);
+}
+
+macro_rules! parts {
+    ($($message:ident),+) => {$(
+        impl Part for v1::$message {
+            fn frame(&mut self) -> (&mut Option<v1::ReportSource>, &mut bool) {
+                (&mut self.source, &mut self.last)
+            }
+        }
+    )+};
+}
+
+parts!(ExportResponse, ReportPersonResponse, ReportMonthResponse);
+
+/// The messages that a step has produced.
+pub(super) type Found<M> = Result<Vec<M>, LedgerFault>;
+
+/// Reads the store for one client.
+pub(super) struct Scanner<M> {
+    pub services: Services,
+    sender: MessageSender<M>,
+}
+
+/// Sends the first message, then those of `task`, then the one it returns as the last.
+pub(super) fn start<M, F>(
+    services: Services,
+    task: impl FnOnce(Scanner<M>) -> F + Send + 'static,
+) -> Parts<M>
+where
+    M: Part,
+    F: Future<Output = Result<M, Status>> + Send,
+{
+    stream(MAX_QUEUED, async move |sender| {
+        let scanner = || Scanner { services: services.clone(), sender: sender.clone() };
+        let send_all = async {
+            let mut first = M::default();
+            *first.frame().0 = Some(services.report_source());
+            scanner().send([first]).await?;
+            let mut last = task(scanner()).await?;
+            let (source, is_last) = last.frame();
+            (*source, *is_last) = (Some(services.report_source()), true);
+            scanner().send([last]).await
+        };
+        tokio::select! {
+            sent = send_all => sent.err(),
+            () = sender.closed() => None,
+            () = services.shutdown.begun() => Some(shutting_down()),
+        }
+    })
+}
+
+/// Splits a list into messages.
+pub(super) fn chunked<T, M: Default>(items: Vec<T>, list: fn(&mut M) -> &mut Vec<T>) -> Vec<M> {
+    let mut items = items.into_iter().peekable();
+    let mut messages = Vec::new();
+    while items.peek().is_some() {
+        let mut message = M::default();
+        list(&mut message).extend(items.by_ref().take(MAX_ITEMS));
+        messages.push(message);
+    }
+    messages
+}
+
+impl<M: Part> Scanner<M> {
+    pub(super) async fn send(&self, messages: impl IntoIterator<Item = M>) -> Result<(), Status> {
+        for message in messages {
+            let sent = self.sender.send(Ok(message)).await;
+            sent.map_err(|_| Status::cancelled("the client has gone"))?;
+        }
+        Ok(())
+    }
+
+    /// Repeats `step` on a blocking thread until it returns `None`.
+    pub(super) async fn repeat<S: Send + 'static>(
+        &self,
+        mut state: S,
+        step: impl Fn(&Services, &mut S) -> Option<Found<M>> + Copy + Send + 'static,
+    ) -> Result<S, Status> {
+        let mut sent_at = Instant::now();
+        loop {
+            let (services, found);
+            services = self.services.clone();
+            (state, found) = read_for_stream(move || {
+                let found = step(&services, &mut state).transpose()?;
+                Ok((state, found))
+            })
+            .await?;
+            let Some(mut messages) = found else { return Ok(state) };
+            if messages.is_empty() && sent_at.elapsed() >= KEEP_ALIVE {
+                messages.push(M::default());
+            }
+            if !messages.is_empty() {
+                self.send(messages).await?;
+                sent_at = Instant::now();
+            }
+        }
+    }
+
+    /// Passes all rows of a scan to `read`.
+    pub(super) async fn rows<S: Send + 'static>(
+        &self,
+        scan: SubjectScan,
+        state: S,
+        read: fn(&Services, &mut S, &[Row]) -> Found<M>,
+    ) -> Result<S, Status> {
+        let scanned = self.repeat((scan, state), move |services, (scan, state)| {
+            Some(scan.next().transpose()?.and_then(|rows| read(services, state, &rows)))
+        });
+        Ok(scanned.await?.1)
+    }
+
+    /// Passes the journal entries with these numbers to `read`, except accepted statements.
+    pub(super) async fn journal<S: Send + 'static>(
+        &self,
+        numbers: Range<u64>,
+        state: S,
+        read: fn(&Services, &mut S, &[JournalEntry]) -> Found<M>,
+    ) -> Result<S, Status> {
+        let scanned = self.repeat((numbers, state), move |services, (left, state)| {
+            if left.is_empty() {
+                return None;
+            }
+            let page =
+                read_journal(&services.store, left.start, ROWS_PER_STEP, EntryFilter::Changes);
+            Some(page.and_then(|mut page| {
+                page.entries.retain(|entry| left.contains(&entry.number));
+                left.start = if page.through < left.start { left.end } else { page.through + 1 };
+                read(services, state, &page.entries)
+            }))
+        });
+        Ok(scanned.await?.1)
+    }
+}
+
+impl Services {
+    fn report_source(&self) -> v1::ReportSource {
+        let (now, freshness) = self.freshness();
+        v1::ReportSource {
+            member: self.me.to_string(),
+            member_name: self.member_name(self.me),
+            time_zone: zone_name(&self.time_zone, now),
+            as_of: freshness.as_of,
+            readiness: freshness.readiness,
+            data_lost: self.writer.last_report().loss.is_some(),
+            simulated: self.settings.mode == Mode::Simulated,
+        }
+    }
+}
+
+/// A zone's name, or its current offset: a copied `/etc/localtime` has no name.
+fn zone_name(zone: &TimeZone, now: Time) -> String {
+    let now = Timestamp::from_microsecond(now.micros()).unwrap_or(Timestamp::MAX);
+    let offset = || now.to_zoned(zone.clone()).strftime("UTC%:z").to_string();
+    zone.iana_name().map_or_else(offset, str::to_owned)
+}

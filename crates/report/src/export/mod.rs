@@ -1,0 +1,146 @@
+//! Exports of decisions, flags and the audit log, written row by row as they arrive.
+
+mod columns;
+mod spreadsheet;
+
+use std::io::{self, Write};
+
+use interlock_client::{Client, Error, v1};
+use serde::{Serialize, Serializer};
+
+use self::columns::{AUDIT, CUSTOMERS, Column, DECISIONS, FLAGS, FlagRow};
+use self::spreadsheet::Spreadsheet;
+use crate::Source;
+use crate::source::Parts;
+
+/// The most data rows that Excel reads; it drops the rest.
+pub const MAX_EXCEL_ROWS: u64 = 1_048_575;
+
+/// What to export.
+#[derive(Debug, Clone)]
+pub enum Request {
+    /// Current decisions, by tag or by customer.
+    Decisions(v1::ExportDecisionsRequest),
+    /// This member's flags.
+    Flags(v1::ExportFlagsRequest),
+    /// The audit log.
+    Audit(v1::ExportAuditRequest),
+}
+
+/// How rows are written. Both formats have the same field names.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Format {
+    /// CSV for spreadsheets, with times in the node's time zone.
+    Csv,
+    /// One JSON object per line, with exact text and times in UTC.
+    JsonLines,
+}
+
+/// Why an export is incomplete. Discard what was written.
+#[derive(Debug, thiserror::Error)]
+pub enum ExportError {
+    /// The node or the connection failed.
+    #[error(transparent)]
+    Node(#[from] Error),
+    /// The output failed.
+    #[error(transparent)]
+    Write(#[from] io::Error),
+}
+
+/// An export that the node has audited and started.
+#[derive(Debug)]
+pub struct Export {
+    request: Request,
+    parts: Parts<v1::ExportResponse>,
+}
+
+impl Export {
+    /// Starts an export.
+    ///
+    /// # Errors
+    /// When the node cannot be reached or refuses.
+    pub async fn start(client: &Client, request: Request) -> Result<Self, Error> {
+        let parts = match &request {
+            Request::Decisions(request) => Parts::open(client, request).await,
+            Request::Flags(request) => Parts::open(client, request).await,
+            Request::Audit(request) => Parts::open(client, request).await,
+        }?;
+        Ok(Self { request, parts })
+    }
+
+    /// The node and its state. Check it again after [`Self::write`]: the node may have become degraded.
+    pub const fn source(&self) -> &Source {
+        &self.parts.source
+    }
+
+    /// Writes all rows, and returns their number. Only one message is in memory at a time.
+    ///
+    /// # Errors
+    /// [`ExportError`].
+    pub async fn write(&mut self, format: Format, out: impl Write) -> Result<u64, ExportError> {
+        match &self.request {
+            Request::Decisions(request) => {
+                let columns = if request.customers { CUSTOMERS } else { DECISIONS };
+                self.write_rows(format, out, columns, |part| part.decisions).await
+            }
+            Request::Flags(_) => {
+                self.write_rows::<_, FlagRow>(format, out, FLAGS, |part| part.flags).await
+            }
+            Request::Audit(_) => self.write_rows(format, out, AUDIT, |part| part.audit).await,
+        }
+    }
+
+    async fn write_rows<M, R: From<M>>(
+        &mut self,
+        format: Format,
+        mut out: impl Write,
+        columns: &[Column<R>],
+        items: fn(v1::ExportResponse) -> Vec<M>,
+    ) -> Result<u64, ExportError> {
+        let source = self.source().clone();
+        let mut sink = match format {
+            Format::Csv => {
+                let titles = columns.iter().map(|(title, _)| *title);
+                Sink::Csv(Box::new(Spreadsheet::new(&mut out, titles, &source)?))
+            }
+            Format::JsonLines => Sink::JsonLines(&mut out),
+        };
+        let mut count = 0;
+        while let Some(part) = self.parts.next().await? {
+            for row in items(part).into_iter().map(R::from) {
+                sink.write(columns, &row)?;
+                count += 1;
+            }
+        }
+        match sink {
+            Sink::Csv(mut sheet) => sheet.flush(),
+            Sink::JsonLines(out) => out.flush(),
+        }?;
+        Ok(count)
+    }
+}
+
+enum Sink<'a, W: Write> {
+    Csv(Box<Spreadsheet<'a, W>>),
+    JsonLines(W),
+}
+
+impl<W: Write> Sink<'_, W> {
+    fn write<R>(&mut self, columns: &[Column<R>], row: &R) -> io::Result<()> {
+        match self {
+            Self::Csv(sheet) => sheet.write(columns.iter().map(|(_, value)| value(row))),
+            Self::JsonLines(out) => {
+                serde_json::to_writer(&mut *out, &Object(columns, row))?;
+                out.write_all(b"\n")
+            }
+        }
+    }
+}
+
+struct Object<'a, R>(&'a [Column<R>], &'a R);
+
+impl<R> Serialize for Object<'_, R> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_map(self.0.iter().map(|(name, value)| (name, value(self.1))))
+    }
+}

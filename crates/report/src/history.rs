@@ -1,0 +1,123 @@
+//! Flags and disputes with what became of them.
+
+use interlock_client::view::{EndedBecause, FlagView, Term, time};
+use interlock_client::{Reason, Time, v1};
+use interlock_record::{DisputeGround, Outcome, hex};
+use serde::{Serialize, Serializer};
+
+/// A flag and what became of it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct FlagHistory {
+    /// The flag.
+    #[serde(flatten)]
+    pub flag: FlagView,
+    /// Its issuer's name.
+    pub issuer_name: String,
+    /// This member's reference of the notice to the borrower.
+    pub notice_ref: String,
+    /// When it was withdrawn or recalled, or ended by a dispute.
+    pub taken_back_at: Option<Time>,
+    /// Why.
+    pub taken_back_because: Option<EndedBecause>,
+    /// Whether it was only simulated at this node.
+    pub simulated: bool,
+}
+
+/// A dispute from its opening to its end.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct Dispute {
+    /// The subject's tag.
+    pub subject: String,
+    /// Who must answer; empty for other lenders' applications and loans.
+    pub issuer_name: String,
+    /// Whether this member must answer.
+    pub own: bool,
+    /// Whether this member opened it.
+    pub opened_here: bool,
+    /// The disputed flag's reason; `None` for applications and loans.
+    pub reason: Option<Term<Reason>>,
+    /// How many applications and loans it stands for.
+    pub activities: u32,
+    /// The case number, if it is this member's.
+    pub case_ref: String,
+    /// What the borrower says is wrong.
+    pub ground: Option<Term<DisputeGround>>,
+    /// When it opened.
+    pub since: Option<Time>,
+    /// When the answer is or was due.
+    pub deadline: Option<Time>,
+    /// When it closed.
+    pub closed_at: Option<Time>,
+    /// Its state now.
+    pub result: DisputeResult,
+}
+
+/// The state of a dispute. In JSON: `OPEN`, `LAPSED`, or the name of the answer.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum DisputeResult {
+    /// The answer is still due.
+    Open,
+    /// The deadline passed without an answer.
+    Lapsed,
+    /// It was answered in time.
+    Answered(Term<Outcome>),
+}
+
+impl std::fmt::Display for DisputeResult {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            Self::Open => f.write_str("OPEN"),
+            Self::Lapsed => f.write_str("LAPSED"),
+            Self::Answered(outcome) => outcome.fmt(f),
+        }
+    }
+}
+
+impl Serialize for DisputeResult {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_str(self)
+    }
+}
+
+/// A term of a field in which 0 means "not given".
+pub(crate) fn optional_term<T: interlock_client::term::Vocabulary>(number: i32) -> Option<Term<T>> {
+    (number != 0).then(|| Term::from_wire(number))
+}
+
+impl From<v1::FlagHistory> for FlagHistory {
+    fn from(history: v1::FlagHistory) -> Self {
+        let taken_back_because = history.taken_back_at.map(|_| history.taken_back_because().into());
+        let flag = history.flag.unwrap_or_default();
+        Self {
+            notice_ref: flag.notice_ref.clone(),
+            flag: flag.into(),
+            issuer_name: history.issuer_name,
+            taken_back_at: time(history.taken_back_at),
+            taken_back_because,
+            simulated: history.simulated,
+        }
+    }
+}
+
+impl From<v1::DisputeHistory> for Dispute {
+    fn from(dispute: v1::DisputeHistory) -> Self {
+        Self {
+            subject: hex(&dispute.subject),
+            issuer_name: dispute.issuer_name,
+            own: dispute.own,
+            opened_here: dispute.opened_here,
+            reason: optional_term(dispute.reason),
+            activities: dispute.activities,
+            case_ref: dispute.case_ref,
+            ground: optional_term(dispute.ground),
+            since: time(dispute.since),
+            deadline: time(dispute.deadline),
+            closed_at: time(dispute.closed_at),
+            result: match (optional_term(dispute.outcome), dispute.closed_at) {
+                (Some(outcome), _) => DisputeResult::Answered(outcome),
+                (None, Some(_)) => DisputeResult::Lapsed,
+                (None, None) => DisputeResult::Open,
+            },
+        }
+    }
+}

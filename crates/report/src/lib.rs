@@ -1,0 +1,16 @@
+//! Printable HTML reports, and exports as CSV or JSON Lines.
+//!
+//! Templates are in `templates/`. They are compiled, and escape every value. The crate prints
+//! nothing and reads no environment: language and time zone are arguments.
+
+pub mod export;
+pub mod history;
+pub mod month;
+pub mod person;
+
+mod document;
+mod page;
+mod source;
+
+pub use page::page;
+pub use source::Source;

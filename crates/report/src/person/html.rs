@@ -1,0 +1,336 @@
+//! The person report as a page: the current measure first, then each kind of record.
+
+use interlock_client::view::{AppliedBecause, DecisionChange, LoanView, Standing, Term};
+use interlock_client::{ActivityKind, Language, Measure, Time};
+use interlock_i18n::{Message, msg};
+
+use super::{Action, FollowUp, Limitation, PersonReport};
+use crate::document::{Cell, Document, Section, case, date, duration, short};
+use crate::history::FlagHistory;
+
+/// What the audit log has, in English, if the caller gave no reason.
+const NO_REASON: &str = "(no reason given)";
+
+impl PersonReport {
+    /// A self-contained, printable HTML document.
+    pub fn html(&self, language: Language) -> String {
+        let mut document = Document::new(&self.source, language);
+        document.facts.extend(self.identity());
+        document.warnings.extend(self.limitations.iter().map(|it| it.message()));
+        document.sections = vec![
+            self.status(),
+            self.flags_section(),
+            self.follow_ups_section(),
+            self.loans_section(),
+            self.activities_section(),
+            self.disputes_section(),
+            self.changes_section(),
+            self.actions_section(),
+            self.lookups_section(),
+            self.scope_section(),
+        ];
+        document.page(&msg!(report_person_title))
+    }
+
+    fn identity(&self) -> Vec<(Message, Cell)> {
+        let identifiers = self.identifiers.iter().enumerate().map(|(index, it)| {
+            let tag = it.tags.last().map_or("", |tag| short(tag));
+            msg!(report_identifier_tag, identifier = self.identifier_name(index), tag)
+        });
+        let customers = self.customers.iter().map(|it| {
+            let group = (!it.group.is_empty()).then_some(&it.group);
+            msg!(report_customer_group, customer = it.reference, group)
+        });
+        let contact = Some(&self.borrower.contact).filter(|contact| !contact.is_empty());
+        present([
+            (msg!(report_contact), contact.map(|contact| Cell::text(contact))),
+            (msg!(report_customer), listed(customers)),
+            (msg!(report_identifiers), listed(identifiers)),
+        ])
+    }
+
+    fn status(&self) -> Section {
+        let (part, consortium) = (&self.borrower, &self.decision.consortium);
+        let is_restricted = part.measure != Measure::None;
+        let how = msg!(report_because, because = part.because);
+        let is_automatic = part.because == AppliedBecause::Decided;
+        let measure =
+            Cell::measure(part.measure).note((is_restricted || !is_automatic).then_some(how));
+        let next = part.lasting_change.as_ref().and_then(|next| {
+            let measure = msg!(report_measure, measure = next.measure);
+            Some(msg!(report_next_measure, date = self.date(next.at?), measure))
+        });
+        let reasons = part.reasons.iter().map(|it| msg!(report_reason, reason = it.reason));
+        let reasons = reasons.chain(self.activity_rules.iter().map(|rule| {
+            let period = duration(rule.within.micros().unsigned_abs() / 1_000_000);
+            let lenders = msg!(lenders, count = rule.counted);
+            if rule.kind == ActivityKind::Granted {
+                msg!(explain_reason_loans, period, lenders)
+            } else {
+                msg!(explain_reason_applications, period, lenders)
+            }
+        }));
+        let protection = part.protection.as_ref().and_then(|it| it.until);
+        let protection = protection.map(|until| msg!(report_until, date = self.date(until)));
+        let facts = present([
+            (msg!(report_enforced), Some(measure)),
+            (
+                msg!(report_since),
+                part.since.filter(|_| is_restricted).map(|at| self.time(Some(at))),
+            ),
+            (msg!(report_next_change), next.map(Cell::words)),
+            (msg!(report_reasons), listed(reasons)),
+            (msg!(report_consortium), Some(Cell::measure(consortium.effective))),
+            (msg!(report_protection), protection.map(Cell::words)),
+        ]);
+        Section::facts(msg!(report_status), facts)
+    }
+
+    fn flags_section(&self) -> Section {
+        Section::table(
+            msg!(report_flags),
+            &self.flags,
+            &[
+                (msg!(report_reported), &|it| {
+                    let observed = it.flag.observed_at.map(|at| self.date(at));
+                    self.time(it.flag.time).note(observed.map(|date| msg!(report_observed, date)))
+                }),
+                (msg!(report_lender), &|it| {
+                    Cell::text(&it.issuer_name).note(case(&it.flag.case_ref))
+                }),
+                (msg!(report_reason_title), &|it| {
+                    let severity = msg!(report_severity, severity = it.flag.severity);
+                    Cell::words(msg!(report_reason, reason = it.flag.reason)).note(msg!(
+                        report_flag_weight,
+                        severity,
+                        percent = it.flag.confidence
+                    ))
+                }),
+                (msg!(report_identifier), &|it| self.identifier(&it.flag.subject)),
+                (msg!(report_lender_measure), &|it| Cell::measure(it.flag.applied_measure)),
+                (msg!(report_state), &|it| self.flag_state(it)),
+                (msg!(report_points), &|it| Cell::number(it.flag.points)),
+            ],
+        )
+        .note((!self.flags.is_empty()).then(|| msg!(report_flags_note)))
+    }
+
+    fn flag_state(&self, history: &FlagHistory) -> Cell {
+        let flag = &history.flag;
+        if let Some(because) = history.taken_back_because {
+            let day = history.taken_back_at.map(|at| Message::verbatim(self.date(at)));
+            return Cell::words(msg!(report_taken_back, because)).note(day);
+        }
+        let standing = match flag.standing {
+            _ if history.simulated => "SIMULATED",
+            Standing::Counts if flag.cured == 0 => "CURED",
+            Standing::Counts if flag.disputed_since.is_some() => "DISPUTED",
+            standing => standing.name(),
+        };
+        let expiry = flag.expires_at.map(|at| msg!(report_until, date = self.date(at)));
+        Cell::words(msg!(report_standing, standing)).note(expiry)
+    }
+
+    fn follow_ups_section(&self) -> Section {
+        let content = |it: &FollowUp| {
+            let cure = it.cure.map(|kind| msg!(report_cure, kind));
+            let measure = it.receipt.map(|measure| msg!(report_measure, measure));
+            let text = cure.or(measure.map(|measure| msg!(report_receipt, measure)));
+            let withdrawn = it.withdrawn_at.map(|at| msg!(report_withdrawn, date = self.date(at)));
+            text.map_or_else(|| Cell::text(""), Cell::words).note(withdrawn)
+        };
+        Section::table(
+            msg!(report_follow_ups),
+            &self.follow_ups,
+            &[
+                (msg!(report_reported), &|it| self.time(it.at)),
+                (msg!(report_lender), &|it| Cell::lender(&it.issuer_name)),
+                (msg!(report_content), &content),
+                (msg!(report_identifier), &|it| self.identifier(&it.subject)),
+            ],
+        )
+    }
+
+    fn loans_section(&self) -> Section {
+        let number = |it: &LoanView| match it.loan.as_str() {
+            "" => Cell::words(msg!(report_loan_unnumbered)),
+            number => Cell::text(number),
+        };
+        Section::table(
+            msg!(report_loans),
+            &self.loans,
+            &[
+                (msg!(report_case), &|it| {
+                    let granted = it.granted_at.map(|at| self.date(at));
+                    number(it).note(granted.map(|date| msg!(report_granted, date)))
+                }),
+                (msg!(report_state), &|it| {
+                    let overdue = msg!(report_overdue, days = msg!(days, count = it.days_overdue));
+                    Cell::words(msg!(report_loan_status, status = it.status))
+                        .note((it.days_overdue > 0).then_some(overdue))
+                }),
+                (msg!(report_as_of), &|it| self.time(it.as_of)),
+                (msg!(report_lender_measure), &|it| Cell::measure(it.applied_measure)),
+                (msg!(report_identifier), &|it| {
+                    self.identifier(it.subject.as_deref().unwrap_or(""))
+                }),
+                (msg!(report_kept_until), &|it| self.time(it.expires_at)),
+            ],
+        )
+    }
+
+    fn activities_section(&self) -> Section {
+        let (applications, loans) = (self.other_applications, self.other_loans);
+        Section::table(
+            msg!(report_activities),
+            &self.activities,
+            &[
+                (msg!(report_time), &|it| self.time(it.observed_at)),
+                (msg!(report_content), &|it| Cell::words(msg!(report_activity, kind = it.kind))),
+                (msg!(report_case), &|it| Cell::text(&it.case_ref)),
+                (msg!(report_identifier), &|it| self.identifier(&it.subject)),
+                (msg!(report_closed), &|it| self.time(it.closed_at)),
+            ],
+        )
+        .note(msg!(report_other_activities, applications, loans))
+    }
+
+    fn disputes_section(&self) -> Section {
+        Section::table(
+            msg!(report_disputes),
+            &self.disputes,
+            &[
+                (msg!(report_opened), &|it| self.time(it.since)),
+                (msg!(report_respondent), &|it| Cell::lender(&it.issuer_name)),
+                (msg!(report_about), &Cell::disputed),
+                (msg!(report_identifier), &|it| self.identifier(&it.subject)),
+                (msg!(report_deadline), &|it| self.time(it.deadline)),
+                (msg!(report_result), &|it| Cell::dispute_result(&self.source, it)),
+            ],
+        )
+    }
+
+    fn changes_section(&self) -> Section {
+        Section::table(
+            msg!(report_changes),
+            &self.changes,
+            &[
+                (msg!(report_time), &|it| self.time(it.at)),
+                (msg!(report_change_scope), &|it| match it.change {
+                    DecisionChange::Applied => Cell::words(msg!(report_enforced))
+                        .note(it.applied_because.map(|because| msg!(report_because, because))),
+                    DecisionChange::Simulated => Cell::words(msg!(report_would_enforce)),
+                    _ => Cell::words(msg!(report_consortium)),
+                }),
+                (msg!(report_from), &|it| Cell::measure(it.from)),
+                (msg!(report_to), &|it| Cell::measure(it.to)),
+                (msg!(report_identifier), &|it| self.identifier(&it.subject)),
+            ],
+        )
+    }
+
+    fn actions_section(&self) -> Section {
+        let action = |it: &Action| {
+            Cell::words(msg!(report_act, act = it.entry.act))
+                .note(it.measure.map(|measure| msg!(report_measure, measure)))
+                .note(it.until.map(|at| msg!(report_until, date = self.date(at))))
+        };
+        Section::table(
+            msg!(report_actions),
+            &self.actions,
+            &[
+                (msg!(report_time), &|it| self.time(it.entry.at)),
+                (msg!(report_action), &action),
+                (msg!(report_by), &|it| Cell::text(&it.entry.by)),
+                (msg!(report_why), &|it| match it.entry.why.as_str() {
+                    NO_REASON => Cell::text(""),
+                    why => Cell::text(why),
+                }),
+                (msg!(report_identifier), &|it| {
+                    self.identifier(it.entry.subject.as_deref().unwrap_or(""))
+                }),
+                (msg!(report_audit_number), &|it| Cell::number(it.entry.number)),
+            ],
+        )
+    }
+
+    fn lookups_section(&self) -> Section {
+        if self.limitations.contains(&Limitation::LookupLogOff) {
+            return Section::list(msg!(report_lookups), Vec::new())
+                .note(msg!(report_no_lookup_log));
+        }
+        Section::table(
+            msg!(report_lookups),
+            &self.lookups,
+            &[
+                (msg!(report_time), &|it| self.time(it.at)),
+                (msg!(report_caller), &|it| Cell::text(&it.caller)),
+                (msg!(report_purpose), &|it| Cell::text(&it.purpose)),
+                (msg!(report_consent), &|it| Cell::text(&it.consent)),
+                (msg!(report_identifier), &|it| self.identifier(&it.subject)),
+                (msg!(report_answer), &|it| Cell::measure(it.apply)),
+            ],
+        )
+        .note(self.lookups_since.map(|at| msg!(report_lookups_since, date = self.date(at))))
+    }
+
+    fn scope_section(&self) -> Section {
+        let mut items = vec![
+            msg!(report_scope_identifiers),
+            msg!(report_scope_other_lenders),
+            msg!(report_scope_erased),
+            msg!(report_scope_loans),
+        ];
+        let count = self.void_statements;
+        items.extend((count > 0).then(|| msg!(report_scope_void, count)));
+        Section::list(msg!(report_scope), items)
+    }
+
+    /// The name of the identifier that has a tag.
+    fn identifier(&self, tag: &str) -> Cell {
+        let index = self.identifiers.iter().position(|it| it.tags.iter().any(|own| own == tag));
+        index.map_or_else(|| Cell::text(""), |index| Cell::words(self.identifier_name(index)))
+    }
+
+    /// An identifier's type, with a number if the person has several of that type.
+    fn identifier_name(&self, index: usize) -> Message {
+        let id_type = self.identifiers[index].id_type;
+        let count = |end| self.identifiers[..end].iter().filter(|it| it.id_type == id_type).count();
+        let name = msg!(report_id_type, id_type = id_type.map_or("TAG".into(), Term::name));
+        if count(self.identifiers.len()) == 1 {
+            return name;
+        }
+        msg!(report_numbered, name, number = count(index + 1))
+    }
+
+    fn time(&self, at: Option<Time>) -> Cell {
+        Cell::time(&self.source, at)
+    }
+
+    fn date(&self, at: Time) -> String {
+        date(&self.source, at)
+    }
+}
+
+impl Limitation {
+    /// The limitation as a sentence.
+    pub fn message(self) -> Message {
+        match self {
+            Self::LookupLogOff => msg!(report_no_lookup_log),
+            Self::LookupLogIncomplete => msg!(report_lookup_log_incomplete),
+            Self::TagsMissing => msg!(report_tags_missing),
+            Self::GivenByTag => msg!(report_given_by_tag),
+            Self::NoDocument => msg!(report_no_document),
+            Self::SharedIdentifier => msg!(report_shared_identifier),
+        }
+    }
+}
+
+fn listed(items: impl Iterator<Item = Message>) -> Option<Cell> {
+    Message::list(items, msg!(separator_semicolon)).map(Cell::words)
+}
+
+/// The facts that have a value.
+fn present<const N: usize>(facts: [(Message, Option<Cell>); N]) -> Vec<(Message, Cell)> {
+    facts.into_iter().filter_map(|(label, value)| Some((label, value?))).collect()
+}

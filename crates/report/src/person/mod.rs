@@ -1,0 +1,164 @@
+//! Everything that a node holds on one borrower, for an access request (PIPL article 45).
+
+mod entries;
+mod html;
+
+use interlock_client::view::{
+    ActivityView, BorrowerView, CustomerDecisionView, EventView, LoanView, SubjectView, Term, time,
+};
+use interlock_client::{Client, Error, IdType, Time, v1};
+use serde::Serialize;
+
+pub use self::entries::{Action, Activity, FollowUp, Identifier, Lookup};
+use crate::Source;
+use crate::history::{Dispute, FlagHistory};
+use crate::source::{Parts, required};
+
+/// The report on one person. Every list is in order of time.
+#[derive(Debug, Clone, Serialize)]
+pub struct PersonReport {
+    /// The node and its state.
+    #[serde(flatten)]
+    pub source: Source,
+    /// The identifiers that were searched.
+    pub identifiers: Vec<Identifier>,
+    /// The person's registrations as a customer.
+    pub customers: Vec<CustomerDecisionView>,
+    /// The decision, as in a look-up.
+    pub decision: SubjectView,
+    /// Its reasons and dates, as in a notice.
+    pub borrower: BorrowerView,
+    /// The rules on applications and loans that trigger the measure.
+    pub activity_rules: Vec<ActivityView>,
+    /// All members' flags.
+    pub flags: Vec<FlagHistory>,
+    /// Cures and receipts.
+    pub follow_ups: Vec<FollowUp>,
+    /// This member's loan reports. A loan's number is empty if the node has only its hash.
+    pub loans: Vec<LoanView>,
+    /// The applications and loans that this member has shared.
+    pub activities: Vec<Activity>,
+    /// How many applications other lenders have recorded.
+    pub other_applications: u32,
+    /// How many loans other lenders have recorded.
+    pub other_loans: u32,
+    /// Open and closed disputes.
+    pub disputes: Vec<Dispute>,
+    /// Changes of the consortium's measure and of the one enforced here.
+    pub changes: Vec<EventView>,
+    /// Audit entries, including manual actions.
+    pub actions: Vec<Action>,
+    /// Look-ups at this node.
+    pub lookups: Vec<Lookup>,
+    /// The time of the look-up log's oldest entry on anyone.
+    pub lookups_since: Option<Time>,
+    /// How many stored statements are not listed because they are void.
+    pub void_statements: u32,
+    /// What this particular report may lack.
+    pub limitations: Vec<Limitation>,
+}
+
+/// A reason why a report may be incomplete, or may include another person's data.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "SCREAMING_SNAKE_CASE")]
+pub enum Limitation {
+    /// The node keeps no look-up log.
+    LookupLogOff,
+    /// Parts of the look-up log are damaged or were never written.
+    LookupLogIncomplete,
+    /// The node lacks a pepper, or the customer was registered without the current one.
+    TagsMissing,
+    /// An identifier was given as a tag, which covers one pepper only.
+    GivenByTag,
+    /// No identity document is known, so the customer's other identifiers and loans were not found.
+    NoDocument,
+    /// Some entries are on a phone, card or device, which other people may use too.
+    SharedIdentifier,
+}
+
+impl PersonReport {
+    /// Asks the node, which audits the request and logs it as a look-up.
+    ///
+    /// # Errors
+    /// When the node cannot be reached or refuses, or its response breaks off.
+    pub async fn fetch(client: &Client, request: &v1::ReportPersonRequest) -> Result<Self, Error> {
+        let mut parts = Parts::open(client, request).await?;
+        let mut all = v1::ReportPersonResponse::default();
+        while let Some(part) = parts.next().await? {
+            all.state = all.state.or(part.state);
+            all.lookup_coverage = all.lookup_coverage.or(part.lookup_coverage);
+            all.flags.extend(part.flags);
+            all.disputes.extend(part.disputes);
+            all.follow_ups.extend(part.follow_ups);
+            all.activities.extend(part.activities);
+            all.loans.extend(part.loans);
+            all.changes.extend(part.changes);
+            all.actions.extend(part.actions);
+            all.lookups.extend(part.lookups);
+        }
+        Self::new(parts.source, all)
+    }
+
+    fn new(source: Source, all: v1::ReportPersonResponse) -> Result<Self, Error> {
+        let state = required(all.state, "state")?;
+        let borrower = required(state.borrower, "reasons")?;
+        let mut report = Self {
+            source,
+            identifiers: state.identifiers.into_iter().map(Into::into).collect(),
+            customers: state.customers.into_iter().map(Into::into).collect(),
+            decision: required(state.decision, "decision")?.into(),
+            activity_rules: borrower.activities.iter().copied().map(Into::into).collect(),
+            borrower: borrower.into(),
+            flags: sorted(all.flags, |it: &FlagHistory| it.flag.time),
+            follow_ups: sorted(all.follow_ups, |it: &FollowUp| it.at),
+            loans: sorted(all.loans, |it: &LoanView| it.as_of),
+            activities: sorted(all.activities, |it: &Activity| it.observed_at),
+            other_applications: state.other_applications,
+            other_loans: state.other_loans,
+            disputes: sorted(all.disputes, |it: &Dispute| it.since),
+            changes: sorted(all.changes, |it: &EventView| it.at),
+            actions: all.actions.into_iter().map(Into::into).collect(),
+            lookups: sorted(all.lookups, |it: &Lookup| it.at),
+            lookups_since: all.lookup_coverage.and_then(|log| time(log.since)),
+            void_statements: state.void_statements,
+            limitations: Vec::new(),
+        };
+        report.limitations = report.find_limitations(all.lookup_coverage);
+        Ok(report)
+    }
+
+    fn find_limitations(&self, log: Option<v1::LookupCoverage>) -> Vec<Limitation> {
+        let id_type = |it: &Identifier| it.id_type.and_then(Term::known);
+        let is_document = |it: &Identifier| id_type(it).is_some_and(IdType::is_document);
+        let shared = self.identifiers.iter().filter(|it| id_type(it).is_some() && !is_document(it));
+        let is_shared = |tag: &String| shared.clone().any(|it| it.tags.contains(tag));
+        let found = [
+            (Limitation::LookupLogOff, log.is_none()),
+            (Limitation::LookupLogIncomplete, log.is_some_and(|log| log.incomplete)),
+            (Limitation::TagsMissing, !self.decision.warning.is_empty()),
+            (Limitation::GivenByTag, self.identifiers.iter().any(|it| it.by_tag)),
+            (Limitation::NoDocument, !self.identifiers.iter().any(is_document)),
+            (Limitation::SharedIdentifier, self.subjects().any(is_shared)),
+        ];
+        found
+            .into_iter()
+            .filter_map(|(limitation, applies)| applies.then_some(limitation))
+            .collect()
+    }
+
+    /// The tag of every entry. Disputes and changes follow from other entries.
+    fn subjects(&self) -> impl Iterator<Item = &String> {
+        (self.flags.iter().map(|it| &it.flag.subject))
+            .chain(self.follow_ups.iter().map(|it| &it.subject))
+            .chain(self.loans.iter().filter_map(|it| it.subject.as_ref()))
+            .chain(self.activities.iter().map(|it| &it.subject))
+            .chain(self.actions.iter().filter_map(|it| it.entry.subject.as_ref()))
+            .chain(self.lookups.iter().map(|it| &it.subject))
+    }
+}
+
+fn sorted<M, V: From<M>>(messages: Vec<M>, time: fn(&V) -> Option<Time>) -> Vec<V> {
+    let mut views: Vec<V> = messages.into_iter().map(V::from).collect();
+    views.sort_by_key(time);
+    views
+}

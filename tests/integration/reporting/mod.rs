@@ -1,0 +1,54 @@
+//! `interlock export` and `interlock report`.
+
+mod exports;
+mod month;
+mod person;
+
+use serde_json::Value;
+
+use crate::auditing::cli;
+use crate::consortium::Consortium;
+use crate::node::Node;
+
+const POLICY: &str = include_str!("../../../node-config/policy.toml");
+const ANN: &str = "--id-number 11010519491231002X";
+const BOB: &str = "--id-number 999999199001010016";
+
+/// A consortium with the sample policy, in China's time zone.
+fn found(members: &[&str]) -> Consortium {
+    let config = "seen_every = \"36500d\"\ntime_zone = \"Asia/Shanghai\"\n";
+    Consortium::found_fully(members, POLICY, config, |_, _| String::new())
+}
+
+#[track_caller]
+fn text(node: &Node, line: &str) -> String {
+    cli(node, "", line).expect(line)
+}
+
+#[track_caller]
+fn json(node: &Node, line: &str) -> Value {
+    serde_json::from_str(&text(node, &format!("-o json {line}"))).expect(line)
+}
+
+/// Raises an OVERDUE flag, and returns its id.
+#[track_caller]
+fn flag(node: &Node, who: &str, severity: &str, case: &str) -> String {
+    let line = format!(
+        "flag raise {who} --reason OVERDUE --severity {severity} --case-ref={case} \
+         --confidence 100 --applied-measure LOCK"
+    );
+    json(node, &line)["statements"][0].as_str().expect("an id").to_owned()
+}
+
+#[track_caller]
+fn register(node: &Node, rows: &str) {
+    let table = format!("reference,id_number,phone\n{rows}");
+    std::fs::write(node.path("customers.csv"), table).expect("the directory is ours");
+    text(node, "customers import customers.csv");
+}
+
+/// The given fields of each item of a list.
+fn fields(list: &Value, names: &[&str]) -> Value {
+    let items = list.as_array().expect("a list").iter();
+    items.map(|item| names.iter().map(|name| item[name].clone()).collect::<Value>()).collect()
+}

@@ -79,7 +79,7 @@ pub enum Error {
         /// Why there is no confirmation.
         cause: Box<Self>,
     },
-    /// A recall preview ended before its summary, with this status if any. Nothing changed.
+    /// A preview ended before its summary, with this status if any. Nothing changed.
     #[error("the preview broke off{}", .0.as_ref().map(|status| format!(": {status}")).unwrap_or_default())]
     IncompletePreview(Option<Box<Status>>),
     /// The node is too old for the request. Nothing changed.

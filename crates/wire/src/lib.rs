@@ -1,6 +1,7 @@
 //! The protocols between processes: the generated gRPC types with their conversion to and from the
 //! types of the engine, and the protocol of external signers.
 
+mod attributes;
 mod diagnostic;
 mod generated;
 mod peer_frames;

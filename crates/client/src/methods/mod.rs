@@ -4,6 +4,7 @@ mod disputes;
 mod loans;
 mod operator;
 mod platform;
+mod policy;
 mod recall;
 mod review;
 mod voided;

@@ -15,6 +15,7 @@ mod notice;
 mod operator;
 mod pages;
 mod peers;
+mod policy;
 mod publish;
 mod readiness;
 mod recall;
@@ -42,6 +43,7 @@ pub use enums::{
     StatementEffect, Withholding,
 };
 pub use hint::Hint;
+pub use interlock_engine::timeline::{Attributes, LenderWindow, OverdueWindow};
 pub use loan::{DerivedView, LoanOutcomeView, LoanView};
 pub use lookup::{ApplicantView, ApplicationView, LookupView};
 pub use notice::{
@@ -54,6 +56,7 @@ pub use pages::{
     QueuePage,
 };
 pub use peers::{PeerView, PeersView, RefusalView};
+pub use policy::{MoveView, PolicyPreviewView};
 pub use publish::{OutcomeView, PublishView, QuotaView};
 pub use readiness::ReadinessView;
 pub use recall::{ChangeView, RecallView};

@@ -217,6 +217,7 @@ pub(super) fn applicant_decision(identifiers: Vec<v1::SubjectDecision>) -> v1::A
             .all(|decision| !decision.subject.is_empty() && decision.warning.is_empty())
             && identifiers.iter().any(|decision| decision.problem.is_empty()),
         identifiers,
+        attributes: None,
     }
 }
 

@@ -87,6 +87,7 @@ impl StoppedNode {
             sandbox: Arc::default(),
             views: Arc::default(),
             recent_pages: Arc::default(),
+            first_record: Arc::default(),
             needs_notice: false,
             restrict_lender_names: false,
             started_at: clock.now(),

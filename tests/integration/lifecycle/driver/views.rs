@@ -15,13 +15,17 @@ impl Driver<'_> {
         lender: Lender,
     ) -> tonic::Result<Vec<v1::ApplicantDecision>> {
         let applicants = PEOPLE.map(|person| self.applicant(lender, person)).into();
-        let request = v1::LookupRequest { applicants, partial: true, ..Default::default() };
+        let request =
+            v1::LookupRequest { applicants, partial: true, attributes: true, ..Default::default() };
         Ok(self.platform(lender).lookup(request).await?.into_inner().applicants)
     }
 
     pub(super) async fn check_views(&mut self, lender: Lender) -> tonic::Result<()> {
         for (person, decision) in PEOPLE.into_iter().zip(self.look_up(lender).await?) {
             let is_unchanged = self.check_lookup(lender, person, &decision);
+            if !self.cluster.target.is_released {
+                self.check_attributes(lender, person, decision.attributes.as_ref());
+            }
             let is_bystander = self
                 .op
                 .loan()
@@ -42,6 +46,9 @@ impl Driver<'_> {
             if self.op.is_maintenance() && document_suffices {
                 self.check_new_watch(lender, person).await?;
             }
+        }
+        if lender == Lender::Acme && self.op.is_maintenance() && !self.cluster.target.is_released {
+            self.check_policy_preview(lender).await?;
         }
         Ok(())
     }

@@ -131,12 +131,22 @@ impl Services {
         let this = self.clone();
         let (decision, mut counts) = read_store(move || {
             let mut profile = this.profile(&applicant.borrower)?;
-            let decision = this.answer_applicant(&applicant, &mut profile, Timing::Announced, at);
+            let mut decision =
+                this.answer_applicant(&applicant, &mut profile, Timing::Announced, at);
+            if request.attributes {
+                decision.attributes = this.attributes(&this.store, &profile, at)?;
+            }
             Ok((decision, this.activity_counts(&profile, subject, at)?))
         })
         .await?;
-        let v1::ApplicantDecision { apply, decided_by, identifiers, complete, verify_identity } =
-            decision;
+        let v1::ApplicantDecision {
+            apply,
+            decided_by,
+            identifiers,
+            complete,
+            verify_identity,
+            attributes,
+        } = decision;
         logged.answered(at, identifiers.iter().map(|decision| decision.apply));
         // A simulated node records nothing, and counts the application for this answer only.
         counts.lenders += u32::from(is_simulated);
@@ -148,6 +158,7 @@ impl Services {
             identifiers,
             complete,
             verify_identity,
+            attributes,
             freshness,
             ..answer
         })

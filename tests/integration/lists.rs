@@ -53,6 +53,6 @@ async fn every_row_of_a_list_is_used_or_named() {
     assert!(flagged.stderr.contains("skipped line 3: not selected"), "{flagged:?}");
 
     let mistyped = call(node, &FLAG.replace("device", "phone"), "19900000001\n199\n");
-    assert_eq!(mistyped.code, Some(3), "{mistyped:?}");
+    assert_eq!(mistyped.code, Some(5), "{mistyped:?}");
     assert!(mistyped.stderr.starts_with("stdin:2: "), "{mistyped:?}");
 }

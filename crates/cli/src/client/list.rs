@@ -12,7 +12,7 @@ use interlock_tables::{
     Remedy, Skip, Summary, read_list,
 };
 
-use crate::exit::{Failure, say};
+use crate::exit::{Exit, Failure, say};
 use crate::file::read_bytes;
 use crate::output::counted;
 
@@ -114,6 +114,7 @@ impl<'a> ListUse<'a> {
         self.check_columns(id_type, &list.summary)?;
         let (mut listed, mut mistakes) = (Listed::default(), Mistakes::new(FILE));
         let mut skipped = BTreeMap::<_, Vec<u64>>::new();
+        let mut has_malformed = false;
         for ListRow { sheet, line, value } in list.rows {
             let on_sheet =
                 sheet.as_ref().map(|name| format!("sheet {name:?}: ")).unwrap_or_default();
@@ -129,7 +130,10 @@ impl<'a> ListUse<'a> {
                 ListValue::Identifier(raw) if matches!(self, Self::Flags(_)) => {
                     match normalise(id_type, &raw, NEWEST_RULES) {
                         Ok(_) => ListValue::Identifier(raw),
-                        Err(error) => ListValue::Refused(error.to_string()),
+                        Err(error) => {
+                            has_malformed = true;
+                            ListValue::Refused(error.to_string())
+                        }
                     }
                 }
                 other => other,
@@ -166,6 +170,11 @@ impl<'a> ListUse<'a> {
             Err(refused) if matches!(self, Self::Lookup(_)) && !listed.values.is_empty() => {
                 refused.to_string().lines().for_each(say);
                 Ok(Listed { has_refused: true, ..listed })
+            }
+            // The exit code is that of the node's refusal, on which scripts rely.
+            Err(refused) if has_malformed => {
+                refused.to_string().lines().for_each(say);
+                Err(Failure::new(Exit::Refused, "nobody was flagged").into())
             }
             Err(refused) => Err(refused.into()),
         }

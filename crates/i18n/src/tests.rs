@@ -109,11 +109,10 @@ fn every_key_is_used() {
 #[test]
 fn only_input_synonyms_are_chinese_outside_the_catalogue() {
     let synonyms = [
-        "activity/file.rs",
-        "activity/import.rs",
-        "client/columns.rs",
-        "client/subjects.rs",
-        "customers/file.rs",
+        "backtest/src/loans.rs",
+        "backtest/src/money.rs",
+        "client/list.rs",
+        "import/src",
         "sim/src/delinquency.rs",
         "sim/src/events/read.rs",
         "tables/src",

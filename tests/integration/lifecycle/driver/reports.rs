@@ -8,6 +8,7 @@ use tonic::Streaming;
 
 use super::Driver;
 use super::books::time;
+use super::stream::SENTINEL;
 use super::views::counts_as_arrears;
 use crate::lifecycle::cast::{Lender, PEOPLE, Person};
 use crate::lifecycle::history::Status;
@@ -77,7 +78,8 @@ impl Driver<'_> {
         let request = v1::ExportDecisionsRequest { customers: true, ..Default::default() };
         let parts = all(client.export_decisions(request).await?).await?;
         let rows = parts.iter().flat_map(|it| &it.decisions);
-        let got: Vec<_> = rows.map(|it| (&*it.customers[0].reference, it.apply())).collect();
+        let mut got: Vec<_> = rows.map(|it| (&*it.customers[0].reference, it.apply())).collect();
+        got.retain(|(reference, _)| *reference != SENTINEL);
         let decisions = PEOPLE.into_iter().zip(self.look_up(lender).await?);
         let customers = decisions.filter(|(person, _)| self.is_customer(lender, *person));
         let mut expected: Vec<_> =

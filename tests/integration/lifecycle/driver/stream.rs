@@ -14,7 +14,7 @@ use crate::lifecycle::violation::Check;
 use crate::soon;
 
 /// An extra customer. The stream is ordered, so an event about it shows that no earlier one is pending.
-const SENTINEL: &str = "sentinel";
+pub(super) const SENTINEL: &str = "sentinel";
 const SENTINEL_TAG: [u8; 32] = [7; 32];
 
 #[derive(Default)]

@@ -52,6 +52,9 @@ async fn every_row_of_a_list_is_used_or_named() {
     assert_eq!(flagged.json["statements"].as_array().map(Vec::len), Some(1), "{flagged:?}");
     assert!(flagged.stderr.contains("skipped line 3: not selected"), "{flagged:?}");
 
+    let current = call(node, FLAG, "device,days overdue\nd-3,0\nd-4,70\n");
+    assert!(current.code == Some(3) && current.stderr.contains("is 0 in some"), "{current:?}");
+
     let mistyped = call(node, &FLAG.replace("device", "phone"), "19900000001\n199\n");
     assert_eq!(mistyped.code, Some(5), "{mistyped:?}");
     assert!(mistyped.stderr.starts_with("stdin:2: "), "{mistyped:?}");

@@ -42,7 +42,7 @@ const QUOTES: [(&str, &str); 6] =
 /// A cell's text: no white space or invisible characters around it, full-width letters, digits and
 /// punctuation as ASCII, no quotation marks around it, and none of the apostrophe, backtick and
 /// `="..."` that keep a spreadsheet from rounding a number.
-pub(crate) fn clean(text: &str) -> Cow<'_, str> {
+pub fn clean(text: &str) -> Cow<'_, str> {
     let text = trim(text);
     if text.is_ascii() {
         return Cow::Borrowed(unwrap(text));

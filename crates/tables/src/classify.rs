@@ -129,7 +129,20 @@ pub(crate) fn classify(record: &Record, header: &Header, matcher: &Matcher<'_>) 
     } else {
         total_or_note(record, header, matcher.columns)
     };
+    if skip.is_some() && record.cells.iter().any(|cell| names_several_pages(&clean(cell))) {
+        return Outcome::Refused("this is one page of several, so rows may be missing".to_owned());
+    }
     skip.map_or(Outcome::Data, Outcome::Skipped)
+}
+
+/// Whether a footer says something like "page 1 of 3".
+fn names_several_pages(cell: &str) -> bool {
+    let text = cell.to_lowercase().replace(' ', "");
+    let is_several = |digits: &str| digits.parse::<u32>().is_ok_and(|pages| pages > 1);
+    let is_other = |letter: char| !letter.is_ascii_digit();
+    let chinese = text.rsplit_once('页').and_then(|(before, _)| before.rsplit(is_other).next());
+    let english = text.split_once("page").and_then(|(_, after)| after.split_once("of"));
+    chinese.or(english.and_then(|(_, pages)| pages.split(is_other).next())).is_some_and(is_several)
 }
 
 /// Whether a row repeats the header, in either language, or only adds subtitles to unread columns.

@@ -27,7 +27,7 @@ mod text;
 mod title;
 mod workbook;
 
-pub use cell::{plain_number, whole_number};
+pub use cell::{clean, plain_number, whole_number};
 pub use classify::{Outcome, Skip};
 pub use decode::{BadText, decode};
 pub use header::Column;

@@ -41,9 +41,10 @@ const ENDED: [&str; 22] = [
     "cancelled",
     "rejected",
 ];
-/// The same as part of a short remark.
-const ENDED_PHRASES: [&str; 8] =
-    ["已结清", "已还清", "已经还清", "提前结清", "正常结清", "逾期结清", "已核销", "已销户"];
+/// The same as part of a short remark, unless it has one of the words of [`NOT_YET`].
+const ENDED_PHRASES: [&str; 6] = ["结清", "还清", "核销", "销户", "已回款", "已还完"];
+const NOT_YET: [&str; 12] =
+    ["未", "没", "不", "无", "待", "将", "拟", "承诺", "预计", "计划", "申请", "要求"];
 
 /// What reading a file has shown.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -83,6 +84,8 @@ pub struct Unread {
     pub outranked_by: Option<String>,
     /// What it seems to hold, by its title or its values. An empty column holds nothing.
     pub concern: Option<Concern>,
+    /// Whether it seems to hold days overdue or amounts owed, and some are zero.
+    pub has_zero_arrears: bool,
 }
 
 /// What an unread column seems to hold.
@@ -124,6 +127,7 @@ pub(crate) struct Survey {
 struct Values {
     has_empty: bool,
     has_ended: bool,
+    has_zero: bool,
     /// These counts are of the first values only.
     sampled: u64,
     dates: u64,
@@ -164,6 +168,7 @@ impl Survey {
             title: header.name(*place),
             outranked_by: header.outranked.get(place).map(|read| header.name(*read)),
             concern: values.concern(&header.titles[*place]),
+            has_zero_arrears: values.has_zero && title::names_arrears(&header.titles[*place]),
         })
     }
 
@@ -190,7 +195,10 @@ impl Values {
         }
         self.has_ended |= text.len() <= MAX_STATUS_BYTES
             && (ENDED.iter().any(|word| text.eq_ignore_ascii_case(word))
-                || (!text.is_ascii() && ENDED_PHRASES.iter().any(|phrase| text.contains(phrase))));
+                || (!text.is_ascii()
+                    && ENDED_PHRASES.iter().any(|phrase| text.contains(phrase))
+                    && !NOT_YET.iter().any(|word| text.contains(word))));
+        self.has_zero |= text.starts_with('0') && text.parse::<f64>().is_ok_and(|it| it == 0.0);
         if is_sampled {
             self.sampled += 1;
             // Here such a number is more likely an amount than a spreadsheet's number of days.

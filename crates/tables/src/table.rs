@@ -203,7 +203,10 @@ impl<'a> Table<'a> {
             }
             for unread in survey.unread(&part.header) {
                 match summary.unread.iter_mut().find(|it| it.title == unread.title) {
-                    Some(same) => same.concern = same.concern.or(unread.concern),
+                    Some(same) => {
+                        same.concern = same.concern.or(unread.concern);
+                        same.has_zero_arrears |= unread.has_zero_arrears;
+                    }
                     None => summary.unread.push(unread),
                 }
             }

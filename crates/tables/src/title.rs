@@ -44,6 +44,15 @@ const ENDED: &[&str] = &[
     "结清", "还清", "还款", "已还", "实还", "清偿", "清贷", "核销", "销户", "注销", "结案", "终止",
     "结束", "关闭", "repa", "settle", "payoff", "paid", "clos", "cleared", "terminat", "writeoff",
 ];
+/// Words for another period, an extreme or another unit.
+const OTHER_MEASURES: &[&str] = &[
+    "历史", "最高", "最大", "最长", "累计", "上月", "上期", "max", "worst", "histor",
+    "last", "previous", "cumul", "month", "week",
+];
+/// What a note may say without changing the meaning of a title.
+const HARMLESS: &str = "必填项 必填 选填 可选 可为空 必须 唯一 主键 文本 格式 数字 整数 年月日 例如 示例 如 \
+    借款人 本人 客户 当前 自然日 天 日 位 元 required optional mandatory unique format text digits \
+    borrower customer current days day yyyy mm dd hh ss utc eg";
 const DATE: &[&str] = &["日", "时间", "date", "time"];
 const STATUS: &[&str] =
     &["状态", "五级分类", "还款情况", "结清情况", "是否逾期", "status", "loanstate"];
@@ -130,7 +139,9 @@ impl Title {
             && note.contains(|it: char| it.is_ascii_digit());
         if !note.is_empty() && !is_code {
             readings.push(format!("{note}{base}"));
-            readings.extend((!changes_meaning(&note, &base)).then_some(base));
+            readings.extend(
+                (is_harmless(&note, &base) && !changes_meaning(&note, &base)).then_some(base),
+            );
         }
         Self { text: text.split_whitespace().collect::<Vec<_>>().join(" "), readings }
     }
@@ -195,10 +206,27 @@ pub(crate) fn names_other_date(title: &str) -> bool {
     has(&title, OTHER_DATES) || has(&title, PLANNED) || has(&title, PROPERTIES)
 }
 
+/// Whether a title is that of days overdue or of an amount owed.
+pub(crate) fn names_arrears(title: &str) -> bool {
+    let words =
+        ["逾期", "欠", "余额", "剩余", "dpd", "pastdue", "arrears", "balance", "outstanding"];
+    let title = folded(title);
+    has(&title, &words) && !has(&title, &["息", "费", "interest", "fee"])
+}
+
 /// Whether a note makes another column of a title: "phone (spouse)", "date (repaid)".
 fn changes_meaning(note: &str, base: &str) -> bool {
     let is_added = |words| has(note, words) && !has(base, words);
-    is_added(OTHER_PEOPLE) || (is_date(base) && (is_added(PLANNED) || is_added(ENDED)))
+    is_added(OTHER_PEOPLE)
+        || is_added(OTHER_MEASURES)
+        || (is_date(base) && (is_added(PLANNED) || is_added(ENDED)))
+}
+
+/// Whether a note only says how to fill the column in, or is in another script, as a translation is.
+fn is_harmless(note: &str, base: &str) -> bool {
+    let mut rest = HARMLESS.split(' ').fold(note.to_owned(), |rest, word| rest.replace(word, ""));
+    rest.retain(char::is_alphabetic);
+    rest.chars().all(|letter| letter.is_ascii() != base.is_ascii())
 }
 
 fn is_date(title: &str) -> bool {

@@ -197,6 +197,10 @@ impl<'a> ListUse<'a> {
         for error in &summary.rounded {
             mistakes.add(error.line.into(), &error.message);
         }
+        let zeros = summary.unread.iter().filter(|it| it.has_zero_arrears && it.concern.is_none());
+        for title in zeros.filter(|_| matches!(self, Self::Flags(_))).map(|it| &it.title) {
+            mistakes.add(1, format!("column {title:?} is not read, and is 0 in some rows: use `loan import`, or flag all with --ignore-column {title:?}"));
+        }
         for (unread, concern) in summary.concerns() {
             let title = &unread.title;
             let problem = format!("column {title:?} is not read, and seems to hold {concern}");

@@ -46,6 +46,13 @@ impl Schedule {
         Ok(self)
     }
 
+    /// The same schedule without the policies that start at or after `time`.
+    #[must_use]
+    pub fn before(mut self, time: Time) -> Self {
+        self.later.retain(|(from, _)| *from < time);
+        self
+    }
+
     /// The same schedule with every policy changed by `change`.
     #[must_use]
     pub fn map(&self, change: impl Fn(&Policy) -> Policy) -> Self {

@@ -9,7 +9,7 @@ use interlock_engine::ledger::{Column, LedgerFault};
 use interlock_engine::policy::{Policy, Schedule};
 use interlock_engine::replica::subject_evidence;
 use interlock_engine::timeline::{Setting, View, timeline};
-use interlock_record::{Measure, Span, SubjectTag, Time};
+use interlock_record::{Measure, SubjectTag, Time};
 use interlock_wire::{Violations, timestamp, v1};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::Status;
@@ -45,17 +45,15 @@ impl Services {
         policy: &str,
     ) -> Result<ReceiverStream<Result<Message, Status>>, Status> {
         let (shows_examples, charters) = (Caller::require()?.may_look_up(), self.charters.now());
-        // A version cannot take effect before its predecessor.
-        let pending = charters.policies().switches().last().map(|it| it.plus(Span::from_millis(1)));
-        let at = self.now().max(pending.unwrap_or(Time::MIN));
+        let at = self.now();
         let mut violations = Violations::default();
         let policy = violations.check("policy", Policy::from_toml("policy", policy));
         if policy.as_ref().is_some_and(|it| !it.groups.is_empty()) {
             violations
                 .add("policy", "groups: expected none, because the charter's members name theirs");
         }
-        let proposed =
-            policy.map(|it| charters.policies().clone().then(at, charters.newest().adopt(it)));
+        let proposed = policy
+            .map(|it| charters.policies().clone().before(at).then(at, charters.newest().adopt(it)));
         let proposed = proposed.and_then(|it| violations.check("policy", it));
         let preview = Preview {
             proposed: violations.finish(proposed).map_err(|e| *e)?,

@@ -1,8 +1,10 @@
 //! Evidence from lenders' past loan lists, as if each had been imported on its date.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
 
 use interlock_engine::evidence::{Cure, Evidence, Flag, Hold, Origin};
+use interlock_engine::local::ID_PREFERENCE;
 use interlock_engine::policy::Schedule;
 use interlock_import::loans::LoanState;
 use interlock_record::{CureKind, IdType, Measure, MemberId, Position, Reason, Severity, Time};
@@ -33,6 +35,8 @@ pub struct MonthlyLists {
 struct Report {
     subject: Box<str>,
     id_type: IdType,
+    /// Hashes of all identifiers.
+    identifiers: Vec<u64>,
     lender: MemberId,
     loan: Box<str>,
     as_of: Time,
@@ -53,10 +57,14 @@ impl ListsBuilder {
     ) {
         self.dates.entry(lender).or_default().insert(as_of);
         for LoanState { line, loan, borrower, status, days_overdue, applied_measure } in loans {
-            match subject_of(borrower.0, &borrower.1) {
+            let Some((id_type, preferred)) = borrower.first() else { continue };
+            let valid = borrower.iter().filter_map(|(id_type, it)| subject_of(*id_type, it).ok());
+            let hasher = BuildHasherDefault::<DefaultHasher>::new();
+            match subject_of(*id_type, preferred) {
                 Ok(subject) => self.reports.push(Report {
                     subject: subject.into(),
-                    id_type: borrower.0,
+                    id_type: *id_type,
+                    identifiers: valid.map(|it| hasher.hash_one(it)).collect(),
                     lender,
                     loan: loan.into(),
                     as_of,
@@ -76,6 +84,7 @@ impl ListsBuilder {
         let (mut missing, mut repeated) = (0, 0);
         reports.sort_by(|a, b| (a.lender, &a.loan, a.as_of).cmp(&(b.lender, &b.loan, b.as_of)));
         for loan in reports.chunk_by_mut(|a, b| (a.lender, &a.loan) == (b.lender, &b.loan)) {
+            keep_borrower(loan);
             for index in (0..loan.len()).rev() {
                 let (it, next) = (&loan[index], loan.get(index + 1));
                 let next_date = dates[&it.lender].iter().find(|date| **date > it.as_of).copied();
@@ -86,7 +95,7 @@ impl ListsBuilder {
                 repeated += u64::from(next.is_some_and(|next| next.as_of == it.as_of));
                 loan[index].retracted_at = next.and_then(|next| {
                     let retracts =
-                        next.status == LoanStatus::ReportedInError || next.subject != it.subject;
+                        next.status == LoanStatus::ReportedInError || !next.has_borrower_of(it);
                     if retracts { Some(next.as_of) } else { next.retracted_at }
                 });
             }
@@ -103,6 +112,12 @@ impl MonthlyLists {
         self.dates.keys().copied().collect()
     }
 
+    /// The types of identifier that name borrowers, the preferred one first.
+    pub(crate) fn id_types(&self) -> Vec<IdType> {
+        let is_used = |id_type: &IdType| self.reports.iter().any(|it| it.id_type == *id_type);
+        ID_PREFERENCE.into_iter().filter(|it| it.is_document() || is_used(it)).collect()
+    }
+
     /// The date of the earliest list.
     pub fn first_time(&self) -> Option<Time> {
         self.dates.values().flatten().min().copied()
@@ -116,6 +131,33 @@ impl MonthlyLists {
         subjects.map(|reports| {
             (&*reports[0].subject, move |policies: &Schedule| evidence(reports, policies))
         })
+    }
+}
+
+/// A list that omits a loan's preferred identifier keeps its borrower, as on a node.
+fn keep_borrower(loan: &mut [Report]) {
+    let rank = |it: &Report| ID_PREFERENCE.iter().position(|id_type| *id_type == it.id_type);
+    for index in 1..loan.len() {
+        if let [.., earlier, it] = &mut loan[..=index]
+            && it.has_borrower_of(earlier)
+        {
+            it.identifiers.extend(&earlier.identifiers);
+            it.identifiers.sort_unstable();
+            it.identifiers.dedup();
+            if rank(earlier) < rank(it) {
+                (it.subject, it.id_type) = (earlier.subject.clone(), earlier.id_type);
+            }
+        }
+    }
+}
+
+impl Report {
+    /// A shared phone does not make two people with different documents one.
+    fn has_borrower_of(&self, other: &Self) -> bool {
+        if self.id_type == other.id_type {
+            return self.subject == other.subject;
+        }
+        self.identifiers.iter().any(|it| other.identifiers.contains(it))
     }
 }
 

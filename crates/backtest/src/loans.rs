@@ -2,11 +2,10 @@
 
 use std::io::{Read, Seek};
 
-use interlock_engine::local::ID_PREFERENCE;
 use interlock_record::{IdType, NEWEST_RULES, Time, normalise};
 use interlock_tables::{Column, FileErrors, Mistakes, Options, Outcome, Row, Table, UtcOffset};
 
-use crate::Money;
+use crate::{Money, MonthlyLists};
 
 const SUBJECT: usize = 0;
 const APPLIED_AT: usize = 1;
@@ -48,6 +47,7 @@ pub struct Loans {
 
 #[derive(Debug)]
 pub(crate) struct Loan {
+    line: u64,
     pub subject: Box<str>,
     pub applied_at: Time,
     pub amount: Money,
@@ -86,15 +86,26 @@ impl Loans {
         mistakes.or(Self { all, warnings: summary.gaps })
     }
 
-    /// Spells identifiers as [`MonthlyLists`](crate::MonthlyLists) does.
-    pub fn normalise_subjects(&mut self) {
+    /// Spells subjects as the lists do.
+    ///
+    /// # Errors
+    /// When one is not a valid identifier: it would pass for a borrower without evidence.
+    pub fn normalise_subjects(
+        &mut self,
+        file: &str,
+        lists: &MonthlyLists,
+    ) -> Result<(), FileErrors> {
+        let (id_types, mut mistakes) = (lists.id_types(), Mistakes::new(file));
         for loan in &mut self.all {
-            if let Some(subject) =
-                ID_PREFERENCE.into_iter().find_map(|it| subject_of(it, &loan.subject).ok())
-            {
-                loan.subject = subject.into();
+            match id_types.iter().find_map(|it| subject_of(*it, &loan.subject).ok()) {
+                Some(subject) => loan.subject = subject.into(),
+                None => mistakes.add(
+                    loan.line,
+                    "subject: expected a valid identifier of a type that the lists have",
+                ),
             }
         }
+        mistakes.or(())
     }
 }
 
@@ -110,8 +121,13 @@ impl Loan {
         if !BAD.iter().chain(&GOOD).any(|it| *it == outcome) {
             return Err(format!("outcome: expected good or bad, got {outcome:?}"));
         }
+        let subject = row.value(SUBJECT)?.ok_or("subject: expected a borrower, got none")?;
+        if subject.contains("**") {
+            return Err("subject: it is masked, so it would match no evidence".to_owned());
+        }
         Ok(Self {
-            subject: row.value(SUBJECT)?.ok_or("subject: expected a borrower, got none")?.into(),
+            line: row.line,
+            subject: subject.into(),
             applied_at: row
                 .moment(APPLIED_AT, offset)?
                 .ok_or("applied_at: expected a date, got none")?

@@ -1,5 +1,6 @@
 //! Decides on each loan with what was known at its application, and sums up.
 
+use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
@@ -7,6 +8,7 @@ use interlock_engine::evidence::{Evidence, Flag};
 use interlock_engine::policy::Schedule;
 use interlock_engine::timeline::{Coverage, Setting, View, attributes, timeline};
 use interlock_record::{CureKind, Measure, MemberId, Reason, Time};
+use interlock_tables::clean;
 use serde::Serialize;
 
 use crate::ranking::{Tally, ratio};
@@ -38,6 +40,8 @@ pub(crate) struct Score {
 enum Listing {
     /// The evidence never names the borrower.
     Unknown,
+    /// It names them only in other letter case.
+    OtherCase,
     Unflagged,
     Repaid,
     Flagged,
@@ -96,7 +100,9 @@ impl<'a> Backtest<'a> {
     ) -> Self {
         let setting = |policies| Setting { policies, members, view: View::Consortium };
         let mut by_subject: Vec<usize> = (0..loans.all.len()).collect();
-        by_subject.sort_unstable_by_key(|index| &loans.all[*index].subject);
+        by_subject.sort_unstable_by(|a, b| {
+            cmp_ignoring_case(&loans.all[*a].subject, &loans.all[*b].subject)
+        });
         let unknown =
             Score { measure: Measure::None, compared: Measure::None, listing: Listing::Unknown };
         Self {
@@ -129,9 +135,17 @@ impl<'a> Backtest<'a> {
 
     fn score(&mut self, subject: &str, evidence: &Evidence, for_compared: &Evidence) {
         let subject_of = |index: usize| &*self.loans.all[index].subject;
-        let rest =
-            &self.by_subject[self.by_subject.partition_point(|it| subject_of(*it) < subject)..];
-        let indices = &rest[..rest.iter().take_while(|it| subject_of(**it) == subject).count()];
+        // The table's cells have been cleaned in the same way.
+        let subject = clean(subject);
+        let order = |index: &usize| cmp_ignoring_case(subject_of(*index), &subject);
+        let rest = &self.by_subject[self.by_subject.partition_point(|it| order(it).is_lt())..];
+        let alike = rest.iter().take_while(|it| order(it).is_eq());
+        let (indices, others): (Vec<&usize>, Vec<_>) =
+            alike.partition(|it| subject_of(**it) == subject);
+        for index in others {
+            let listing = &mut self.scores[*index].listing;
+            *listing = Listing::OtherCase.max(*listing);
+        }
         if indices.is_empty() {
             return;
         }
@@ -169,6 +183,11 @@ impl<'a> Backtest<'a> {
         writer.finish()
     }
 
+    /// How many loans have no evidence, although a subject differs from theirs only in letter case.
+    pub fn near_misses(&self) -> usize {
+        self.scores.iter().filter(|it| it.listing == Listing::OtherCase).count()
+    }
+
     /// The result so far.
     pub fn summary(&self) -> Summary {
         let by_measure = |measure: fn(&Score) -> Measure| {
@@ -191,7 +210,7 @@ impl<'a> Backtest<'a> {
             loans_with_evidence: self
                 .scores
                 .iter()
-                .filter(|it| it.listing != Listing::Unknown)
+                .filter(|it| it.listing >= Listing::Unflagged)
                 .count() as u64,
             policy: by_measure(|it| it.measure),
             blacklist_ever_flagged: blacklist(Listing::Repaid),
@@ -217,6 +236,10 @@ impl<'a> Backtest<'a> {
         }
         tallies
     }
+}
+
+fn cmp_ignoring_case(a: &str, b: &str) -> Ordering {
+    a.bytes().map(|it| it.to_ascii_lowercase()).cmp(b.bytes().map(|it| it.to_ascii_lowercase()))
 }
 
 /// A blacklist knows no policy: no ageing, trust, disputes or breaker.

@@ -125,6 +125,25 @@ fn monthly_lists_become_flags_and_cures() {
 }
 
 #[test]
+fn no_spelling_of_a_borrower_passes_for_a_clean_record() {
+    let list = |id: &str| format!("loan,id_number,phone,dpd\nL1,{id},13912345678,95\n");
+    let loans = |id: &str| format!("subject,applied_at,amount,outcome\n{id},2026-03-02,1,bad\n");
+    let run = |subject: &str, arguments: &str| {
+        let (first, second, evidence) = (list(ANN), list(""), evidence());
+        let loans = loans(subject);
+        let files =
+            [("1.csv", &*first), ("2.csv", &second), ("e.jsonl", &evidence), ("loans.csv", &loans)];
+        backtest(&directory(&files), arguments)
+    };
+    let lists =
+        "--applied-measure LOCK --evidence a@2026-01-31=1.csv --evidence a@2026-02-28=2.csv";
+    assert!(run(ANN, lists).ended(0).contains("REDUCE_LIMIT"));
+    run(&ANN[1..], lists).failed(3, "loans.csv:2: subject: expected a valid identifier");
+    run("110105********002X", "--evidence e.jsonl").failed(3, "masked");
+    assert!(run("Ann", "--evidence e.jsonl").stderr.contains("letter case: 1 loan"));
+}
+
+#[test]
 fn an_unreadable_loan_stops_the_run() {
     let loans = LOANS.replace("400,bad", "400,1");
     let directory = directory(&[("e.jsonl", &evidence()), ("loans.csv", &loans)]);

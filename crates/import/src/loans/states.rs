@@ -12,8 +12,8 @@ pub struct LoanState {
     pub line: u64,
     /// The loan number.
     pub loan: String,
-    /// The borrower's preferred identifier, not validated.
-    pub borrower: (IdType, String),
+    /// The borrower's identifiers, the preferred one first. They are not validated.
+    pub borrower: Vec<(IdType, String)>,
     /// The status.
     pub status: LoanStatus,
     /// The days overdue.
@@ -30,7 +30,7 @@ impl LoanList {
             (self.input.rows.fate(item.row) == Fate::Applied).then_some(LoanState {
                 line: self.input.rows.line(item.row)?,
                 loan: text.key,
-                borrower: text.identifiers.into_iter().next()?,
+                borrower: text.identifiers,
                 status: item.data.status,
                 days_overdue: item.data.days_overdue,
                 applied_measure: item.data.applied_measure,

@@ -94,7 +94,7 @@ impl BacktestCommand {
         let (members, since): (BTreeSet<MemberId>, _) = match &source {
             Source::File(file) => (file.issuers(), file.first_time()),
             Source::Lists(lists) => {
-                loans.normalise_subjects();
+                loans.normalise_subjects(&name, lists)?;
                 (lists.lenders(), lists.first_time())
             }
         };
@@ -119,6 +119,12 @@ impl BacktestCommand {
             say(
                 "warning: the evidence names none of the loans' subjects: do both files spell them alike?",
             );
+        }
+        if let count @ 1.. = backtest.near_misses() {
+            let loans = counted(count, "loan");
+            say(&format!(
+                "warning: without evidence only because the subject differs in letter case: {loans}"
+            ));
         }
         if let Some(path) = &self.rows {
             let written = backtest.write_rows(BufWriter::new(create_private_file(path)?));
@@ -185,6 +191,10 @@ impl BacktestCommand {
         let lists = lists.finish();
         if let Some(lender) = maps.keys().find(|it| !lists.lenders().contains(it)) {
             return Err(Failure::usage(format!("--map: {lender} has no list")).into());
+        }
+        let folded = lists.lenders().into_iter().map(|it| it.to_string().to_lowercase());
+        if folded.collect::<BTreeSet<_>>().len() < lists.lenders().len() {
+            return Err(Failure::usage("--evidence: two lenders' names differ only in case").into());
         }
         if lists.repeated > 0 {
             let loans = counted(lists.repeated, "loan");

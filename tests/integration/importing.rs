@@ -103,6 +103,15 @@ async fn a_monthly_list_is_planned_applied_and_leaves_missing_loans_alone() {
 }
 
 #[tokio::test]
+async fn a_correction_counts_the_former_borrower_and_names_the_loans_that_it_drops() {
+    let consortium = with_quota("500/1h").await;
+    let acme = &consortium.nodes[0];
+    import(acme, &format!("{LIST} @2"), "loan,id_number,dpd\nA,#1,95\nB,#2,95\n");
+    let done = import(acme, &format!("{LIST} @2 --correction"), "loan,id_number,dpd\nA,#3,95\n");
+    assert_eq!((moves(&done), &done.json["missing"]), ([&json!(1), &json!(1)], &json!(["B"])));
+}
+
+#[tokio::test]
 async fn the_most_urgent_reports_go_first_and_a_fifth_of_the_quota_stays_free() {
     let consortium = with_quota("5/12h").await;
     let acme = &consortium.nodes[0];

@@ -10,7 +10,7 @@ use interlock_tables::{
     Column, Entry, Layout, Mistakes, Outcome, Remedy, Row, Skip, Summary, Table,
 };
 
-use crate::items::{Items, Text, hash};
+use crate::items::{Identifier, Items, Text, hash};
 use crate::refused::ADDED_TITLES;
 use crate::{Error, Fate, Map, OnProgress, Progress, Rows, Stage, Status};
 
@@ -50,7 +50,7 @@ pub struct Input {
     pub(crate) headers: Vec<Vec<String>>,
     pub(crate) statuses: BTreeMap<String, Option<Status>>,
     summary: Summary,
-    /// The keys of refused and hidden rows.
+    /// The keys of refused and hidden rows, or their identifiers if they have no key.
     unread_keys: HashSet<u64>,
     /// All cells of rows whose key is uncertain.
     mentions: HashSet<u64>,
@@ -182,7 +182,7 @@ impl Input {
             }
             Outcome::Skipped(skip) => {
                 match skip {
-                    Skip::Hidden => self.unread_keys.extend(reader.key(&row).as_deref().map(hash)),
+                    Skip::Hidden => self.note_unread(reader.key(&row), &row),
                     Skip::OtherSheet if self.map.sheets.is_empty() => self.note_mentions(&row),
                     _ => {}
                 }
@@ -194,12 +194,22 @@ impl Input {
             Ok(()) => {}
             Err(Unusable::Skipped(cause)) => self.rows.set(id, Fate::Skipped, cause),
             Err(Unusable::Refused(cause)) => {
-                self.unread_keys.extend(reader.key(&row).as_deref().map(hash));
+                self.note_unread(reader.key(&row), &row);
                 self.rows.set(id, Fate::Refused, &cause);
             }
             Err(Unusable::Stop(error)) => return Err(error),
         }
         Ok(())
+    }
+
+    /// A row without a key may be about any loan of its borrower.
+    fn note_unread(&mut self, key: Option<String>, row: &Row<'_>) {
+        match key {
+            Some(key) => _ = self.unread_keys.insert(hash(key.as_str())),
+            None => {
+                self.unread_keys.extend(row.identifiers().iter().flatten().map(identifier_hash));
+            }
+        }
     }
 
     fn note_mentions(&mut self, row: &Row<'_>) {
@@ -218,9 +228,6 @@ impl Input {
         if self.summary.data + self.summary.refused == 0 {
             let gaps = self.gaps.iter().fold(String::new(), |text, gap| text + "; " + gap);
             mistakes.add(1, format!("expected {rows} below the header, got none{gaps}"));
-        }
-        if self.gaps.is_empty() {
-            self.mentions.clear();
         }
         if self.is_refused_rows() {
             self.gaps.push("it has only the refused rows of another file".to_owned());
@@ -307,12 +314,22 @@ impl Input {
         !self.unread_keys.is_empty() && self.unread_keys.contains(&hash(key))
     }
 
+    /// Whether a part of the file that was not read may contradict a row that ends a loan.
+    pub(crate) fn may_contradict(&self, text: &Text) -> bool {
+        self.is_in_doubt(&text.key)
+            || text.identifiers.iter().any(|it| self.unread_keys.contains(&identifier_hash(it)))
+    }
+
     /// Whether any part of the file that was not read may be about this key.
     pub(crate) fn is_in_doubt(&self, key: &str) -> bool {
         self.has_unread_row(key)
             || self.mentions.len() >= MAX_MENTIONS
             || (!self.mentions.is_empty() && self.mentions.contains(&hash(key)))
     }
+}
+
+fn identifier_hash((id_type, value): &Identifier) -> u64 {
+    hash(&(id_type.number(), value.to_ascii_uppercase()))
 }
 
 impl AsRef<[u8]> for SharedBytes {

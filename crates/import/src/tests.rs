@@ -84,6 +84,50 @@ fn rows_of_one_loan_must_agree_and_be_readable() {
 }
 
 #[test]
+fn a_row_without_a_number_keeps_its_borrowers_loans_from_ending() {
+    let text = "loan,id_number,days_overdue\nA,ID,0\n,ID,125\nB,932682198501010017,0\n";
+    assert_eq!(refused_lines(&loans(text, &Map::default()).expect("a table")), [2, 3]);
+}
+
+#[test]
+fn a_title_with_an_unknown_note_is_not_read() {
+    for (note, is_read) in [
+        ("天", true),
+        ("必填", true),
+        ("days overdue", true),
+        ("历史最高", false),
+        ("期", false),
+        ("上季末", false),
+        ("max ever", false),
+    ] {
+        let text = format!("借据号,身份证号,状态,逾期天数({note})\nA,ID,逾期,95\n");
+        let input = loans(&text, &Map::default()).expect(note);
+        assert_eq!(refused_lines(&input).is_empty(), is_read, "{note}");
+    }
+}
+
+#[test]
+fn a_remark_that_a_loan_is_repaid_stops_the_import() {
+    for (remark, stops) in
+        [("已于11月20日还清", true), ("承诺下周还清", false), ("尚未结清", false)]
+    {
+        let text = format!("借据号,身份证号,逾期天数,备注\nA,ID,95,{remark}\n");
+        let input = loans(&text, &Map::default()).expect(remark);
+        assert_eq!(input.check_columns().is_err(), stops, "{remark}");
+    }
+}
+
+#[test]
+fn one_page_of_several_is_not_a_complete_file() {
+    for (footer, is_complete) in
+        [("共 5 条，第 1/3 页", false), ("共 1 条，第 1/1 页", true), ("Total: page 2 of 3", false)]
+    {
+        let input = customers(&format!("客户号,身份证号\n1,ID\n{footer},\n"));
+        assert_eq!(input.gaps.is_empty(), is_complete, "{footer}");
+    }
+}
+
+#[test]
 fn a_customer_is_imported_with_all_rows_or_none() {
     let text = "reference,group,phone\n,a,13912345678\nC-1,a,\nC-1,a,13912345678\n\
         C-2,a,13912345678\nC-2,b,13900139000\nC-3,a,13912345678\nC-3,A,13900139000\n";

@@ -165,7 +165,7 @@ impl Plan {
             let Activity { kind, observed_at, end, .. } = self.items.get(id).data;
             match end {
                 _ if self.fate(id) != Fate::Applied => {}
-                Some(_) if self.input.is_in_doubt(self.items.key(id)) => {
+                Some(_) if self.input.may_contradict(&self.items.text(id)) => {
                     self.set(id, Fate::Refused, IN_DOUBT);
                 }
                 // Counted from today, an old loan would speak against its borrower.

@@ -137,7 +137,7 @@ impl LoanList {
                 let rows = input.rows.name(items.rows(group));
                 format!("{rows} disagree on this loan's state or borrower: keep one row per loan")
             } else if input.has_unread_row(key)
-                || (!first.is_in_arrears() && input.is_in_doubt(key))
+                || (!first.is_in_arrears() && input.may_contradict(&items.text(group[0])))
             {
                 IN_DOUBT.to_owned()
             } else {

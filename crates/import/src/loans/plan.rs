@@ -5,17 +5,17 @@ use std::cmp::Reverse;
 use interlock_client::term::wire;
 use interlock_client::view::DiagnosticView;
 use interlock_client::{Client, PreviewLoans};
-use interlock_record::Time;
+use interlock_record::{Span, Time};
 use interlock_wire::v1::{self, DerivedKind, DiagnosticCode, LoanResult, LoanStatus};
 
 use super::standing::StandingFlags;
-use super::{Changes, Class, LoanList, Plan, Queued};
+use super::{Changes, Class, LoanList, Options, Plan, Queued};
 use crate::items::ItemId;
 use crate::node::{one_each, refused_cell};
 use crate::progress::Meter;
 use crate::{Error, Fate, Measures, OnProgress, Stage};
 
-const OTHER_BORROWER: &str = "this loan was reported for another borrower before: everything about that person's loan is withdrawn as a mistake";
+const OTHER_BORROWER: &str = "this loan was reported for another borrower before: sending it withdraws everything about that person's loan as a mistake";
 const NO_MATCH: &str = "it is repaid, but matches no flag or running loan of this borrower";
 
 impl LoanList {
@@ -60,7 +60,10 @@ impl LoanList {
         if !plan.input.is_refused_rows() {
             let is_listed =
                 |loan: &str| !plan.items.find(loan).is_empty() || plan.input.is_in_doubt(loan);
-            plan.missing = standing.missing(node, plan.options.as_of, is_listed).await?;
+            // A correction also stands for the list that it replaces.
+            let Options { as_of, correction, .. } = plan.options;
+            let before = if correction { as_of.plus(Span::from_millis(1)) } else { as_of };
+            plan.missing = standing.missing(node, before, is_listed).await?;
         }
         plan.defer(plan.fitting(), now, None);
         Ok(plan)
@@ -99,6 +102,9 @@ impl Plan {
                 measures.add_steps(
                     moved.map(|(id, it)| (self.items.text(*id).borrower(), it.before, it.after)),
                 );
+                for outcome in &outcomes {
+                    measures.add(outcome.former_before, outcome.former_after, 1);
+                }
             }
             for (&id, outcome) in batch.iter().zip(outcomes) {
                 self.enqueue(id, &outcome);

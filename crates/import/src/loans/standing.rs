@@ -59,17 +59,17 @@ impl StandingFlags {
             .is_some_and(|it| (it.severity, it.applied_measure) == (severity, applied_measure))
     }
 
-    /// The flagged loans that a list as of this time should have, but `is_listed` denies.
+    /// The loans that were flagged before this time and are not listed.
     pub(super) async fn missing(
         self,
         node: &Client,
-        as_of: Time,
+        before: Time,
         is_listed: impl Fn(&str) -> bool,
     ) -> Result<Vec<String>, Error> {
         let absent = self
             .0
             .into_iter()
-            .filter(|(loan, flag)| flag.observed_at < Some(as_of) && !is_listed(loan));
+            .filter(|(loan, flag)| flag.observed_at < Some(before) && !is_listed(loan));
         let absent: Vec<String> = absent.map(|(loan, _)| loan).collect();
         let mut missing = Vec::new();
         for batch in absent.chunks(MAX_BATCH) {

@@ -100,6 +100,7 @@ impl Services {
         }
         for outcome in outcomes.iter_mut().filter(|_| measures_hidden) {
             (outcome.before, outcome.after) = Default::default();
+            (outcome.former_before, outcome.former_after) = Default::default();
         }
         // The reports are stored by now, so a node that is shutting down must still answer.
         let (feed, quota) = match self.quota().await {

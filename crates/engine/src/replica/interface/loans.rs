@@ -64,6 +64,8 @@ pub struct LoanOutcome {
     pub after: Measure,
     /// Whether the loan had been reported for a different borrower.
     pub borrower_corrected: bool,
+    /// In that case, the former borrower's measure before and after the report.
+    pub former: (Measure, Measure),
     /// For a repayment that matched no flag: this member's open cases that may be the same loan, because
     /// they are spelled almost alike or have no number.
     pub similar_cases: Vec<String>,

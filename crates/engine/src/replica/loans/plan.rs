@@ -59,6 +59,7 @@ pub(super) fn plan(
         before: Measure::None,
         after: Measure::None,
         borrower_corrected: false,
+        former: (Measure::None, Measure::None),
         similar_cases: Vec::new(),
     };
     let mut planner = Planner {
@@ -112,6 +113,8 @@ impl Planner<'_> {
         named.extend(self.batch.reports[report].borrower.iter().flat_map(|it| &it.all));
         let named = self.reader.history(named)?;
         let before = self.measure(&named);
+        let former = loan.borrower_corrected.then(|| self.reader.history(loan.retracted.clone()));
+        let former = former.transpose()?.map(|it| (self.measure(&it), it));
         let recorded = history.tags.iter().flat_map(|on| grants(&history, on, number));
         self.plan.grants.extend(recorded.map(|(id, _)| (id, report)));
         let mut derived = derive(number, &loan, &history);
@@ -153,7 +156,9 @@ impl Planner<'_> {
         }
         self.plan.outcomes[report].similar_cases = similar_cases(number, &loan.row, &history)?;
         if let Some(Ok(is_held)) = admitted {
+            let former = former.map(|(before, it)| (before, self.measure(&it)));
             let outcome = &mut self.plan.outcomes[report];
+            outcome.former = former.unwrap_or(outcome.former);
             outcome.statements.clone_from(&derived.statements);
             outcome.borrower_corrected = loan.borrower_corrected;
             self.finish_row(&mut loan.row, &derived, &history);

@@ -37,6 +37,8 @@ pub(super) fn of(outcome: LoanOutcome, gap: Option<&Gap>, groups: u32) -> v1::Lo
         before: measure_number(outcome.before),
         after: measure_number(outcome.after),
         borrower_corrected: outcome.borrower_corrected,
+        former_before: measure_number(outcome.former.0),
+        former_after: measure_number(outcome.former.1),
         room_at: match outcome.caveat {
             Some(LoanCaveat::OverQuota(at)) => at.map(timestamp),
             _ => None,

@@ -172,7 +172,8 @@ impl fmt::Display for Imported<'_> {
             let count = counted(self.missing.len(), "flagged loan");
             write!(
                 f,
-                "\nMissing from the list, and not treated as repaid: {count}: {}{more}",
+                "\nMissing from the list, and not treated as repaid: {count}: {}{more}\n\
+                 They stay flagged until you list them as SETTLED, CURRENT or REPORTED_IN_ERROR",
                 named.join(", ")
             )?;
         }

@@ -188,6 +188,7 @@ impl Values {
     fn add(&mut self, cell: &str) {
         let is_sampled = self.sampled < SAMPLE;
         let text = clean(cell);
+        self.has_zero |= text.starts_with('0') && text.parse::<f64>().is_ok_and(|it| it == 0.0);
         let may_be_date = is_sampled && self.dates == self.sampled;
         if is_placeholder(&text) || (may_be_date && is_no_date(&text)) {
             self.has_empty = true;
@@ -198,7 +199,6 @@ impl Values {
                 || (!text.is_ascii()
                     && ENDED_PHRASES.iter().any(|phrase| text.contains(phrase))
                     && !NOT_YET.iter().any(|word| text.contains(word))));
-        self.has_zero |= text.starts_with('0') && text.parse::<f64>().is_ok_and(|it| it == 0.0);
         if is_sampled {
             self.sampled += 1;
             // Here such a number is more likely an amount than a spreadsheet's number of days.

@@ -46,8 +46,8 @@ const ENDED: &[&str] = &[
 ];
 /// Words for another period, an extreme or another unit.
 const OTHER_MEASURES: &[&str] = &[
-    "历史", "最高", "最大", "最长", "累计", "上月", "上期", "max", "worst", "histor",
-    "last", "previous", "cumul", "month", "week",
+    "历史", "最高", "最大", "最长", "累计", "上月", "上期", "max", "worst", "histor", "last",
+    "previous", "cumul", "month", "week",
 ];
 /// What a note may say without changing the meaning of a title.
 const HARMLESS: &str = "必填项 必填 选填 可选 可为空 必须 唯一 主键 文本 格式 数字 整数 年月日 例如 示例 如 \

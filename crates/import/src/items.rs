@@ -151,10 +151,12 @@ impl<T> Items<T> {
 
     /// The items with this key, in file order.
     pub(crate) fn find(&self, key: &str) -> &[ItemId] {
-        let wanted = (short_hash(key.as_bytes()), key);
-        let of = |id: &ItemId| (self.get(*id).key_hash, self.key(*id));
-        let rest = &self.by_key[self.by_key.partition_point(|id| of(id) < wanted)..];
-        &rest[..rest.iter().take_while(|id| of(id) == wanted).count()]
+        let hash = short_hash(key.as_bytes());
+        // Reading a key is a cache miss, so it happens only if the hashes are equal.
+        let order =
+            |id: &ItemId| self.get(*id).key_hash.cmp(&hash).then_with(|| self.key(*id).cmp(key));
+        let rest = &self.by_key[self.by_key.partition_point(|id| order(id).is_lt())..];
+        &rest[..rest.iter().take_while(|id| order(id).is_eq()).count()]
     }
 
     /// Splits items into batches that keep each borrower's together, so that a preview sees their combined effect.

@@ -16,6 +16,8 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
         "interlock/v1/activity.proto",
         "interlock/v1/loans.proto",
         "interlock/v1/export.proto",
+        "interlock/v1/approval.proto",
+        "interlock/v1/casework.proto",
         "interlock/peer/v1/peer.proto",
     ];
     let root = "../../proto";

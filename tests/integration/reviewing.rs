@@ -48,8 +48,7 @@ fn overriding(tag: SubjectTag, until: Time) -> v1::OverrideRequest {
         until: Some(timestamp(until)),
         by: "li.na".to_owned(),
         why: "case 7".to_owned(),
-        idempotency_key: String::new(),
-        borrower: None,
+        ..Default::default()
     }
 }
 
@@ -228,8 +227,7 @@ async fn acts_that_are_not_right_are_refused_and_leave_nothing() {
         kind: v1::ActKind::Override.into(),
         by: "li.na".to_owned(),
         why: "case 7".to_owned(),
-        idempotency_key: String::new(),
-        borrower: None,
+        ..Default::default()
     };
     let status = acme.review().await.lift(lift.clone()).await.expect_err("there is none");
     assert_eq!(reason(&status), "NOTHING_TO_LIFT");
@@ -249,7 +247,7 @@ async fn acts_that_are_not_right_are_refused_and_leave_nothing() {
         (Code::FailedPrecondition, "NOT_PROPOSED")
     );
     for (limit, page) in [(101, String::new()), (0, "xyz".to_owned()), (0, "ab".repeat(129))] {
-        let request = v1::ListQueueRequest { limit, page };
+        let request = v1::ListQueueRequest { limit, page, ..Default::default() };
         let status = acme.review().await.list_queue(request).await.expect_err("no such page");
         assert_eq!(status.code(), Code::InvalidArgument);
     }
@@ -283,7 +281,7 @@ async fn acts_and_the_queue_come_in_pages_and_a_changed_log_is_noticed() {
             by: "li.na".to_owned(),
             why: "case 7".to_owned(),
             idempotency_key: format!("key {number}"),
-            borrower: None,
+            ..Default::default()
         };
         let again = request.clone();
         acme.review().await.exempt(request).await.expect("it may");

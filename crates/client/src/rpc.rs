@@ -3,7 +3,9 @@
 use interlock_wire::v1;
 use interlock_wire::v1::access_client::AccessClient;
 use interlock_wire::v1::activities_client::ActivitiesClient;
+use interlock_wire::v1::approvals_client::ApprovalsClient;
 use interlock_wire::v1::backup_client::BackupClient;
+use interlock_wire::v1::casework_client::CaseworkClient;
 use interlock_wire::v1::customers_client::CustomersClient;
 use interlock_wire::v1::governance_client::GovernanceClient;
 use interlock_wire::v1::loans_client::LoansClient;
@@ -75,8 +77,18 @@ rpcs! {
         => |it| it.borrower.is_some();
     ActivitiesClient.preview_activity(PreviewActivityRequest) -> v1::PreviewActivityResponse;
     ActivitiesClient.list_activity(ListActivityRequest) -> v1::ListActivityResponse;
+    ApprovalsClient.list_approvals(ListApprovalsRequest) -> v1::ListApprovalsResponse;
+    ApprovalsClient.approve(ApproveRequest) -> v1::ActResponse;
+    ApprovalsClient.reject(RejectRequest) -> v1::ActResponse;
     // Each attempt makes the node read its whole store.
     BackupClient.make_backup(MakeBackupRequest) -> Streaming<v1::MakeBackupResponse>, retried = false;
+    CaseworkClient.get_caller(GetCallerRequest) -> v1::GetCallerResponse;
+    CaseworkClient.get_overview(GetOverviewRequest) -> v1::GetOverviewResponse;
+    CaseworkClient.find_borrower(FindBorrowerRequest) -> v1::FindBorrowerResponse;
+    CaseworkClient.get_case(GetCaseRequest) -> v1::GetCaseResponse;
+    CaseworkClient.preview_action(PreviewActionRequest) -> v1::PreviewActionResponse;
+    CaseworkClient.mark_remedied(MarkRemediedRequest) -> v1::MarkRemediedResponse, retried = false;
+    CaseworkClient.list_members(ListMembersRequest) -> v1::ListMembersResponse;
     CustomersClient.add_customers(AddCustomersRequest) -> v1::AddCustomersResponse;
     CustomersClient.remove_customers(RemoveCustomersRequest) -> v1::RemoveCustomersResponse;
     CustomersClient.list_customers(ListCustomersRequest) -> v1::ListCustomersResponse;

@@ -132,7 +132,8 @@ impl Client {
         let Some(Timestamp { seconds, nanos: 0 }) = seen.filter(|_| !subject.is_empty()) else {
             return Ok(seen);
         };
-        let mut pages = self.pages(v1::ListQueueRequest { limit: QUEUE_PAGE, page: String::new() });
+        let mut pages =
+            self.pages(v1::ListQueueRequest { limit: QUEUE_PAGE, ..Default::default() });
         while let Some(page) = pages.next().await? {
             if let Some(item) = page.items.into_iter().find(|item| item.subject == subject) {
                 return Ok(item.since.filter(|since| since.seconds == seconds).or(seen));

@@ -36,7 +36,16 @@ impl Exempt {
         let (greatest, until) = (wire(self.greatest), Some(timestamp(self.until.told("--until"))));
         let request = |fields| {
             let ActFields { subject, borrower, by, why, idempotency_key } = fields;
-            v1::ExemptRequest { subject, greatest, until, by, why, idempotency_key, borrower }
+            v1::ExemptRequest {
+                subject,
+                greatest,
+                until,
+                by,
+                why,
+                idempotency_key,
+                borrower,
+                if_unchanged_since: None,
+            }
         };
         self.act.act(output, request, Client::exempt).await
     }

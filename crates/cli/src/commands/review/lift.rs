@@ -38,7 +38,15 @@ impl Lift {
         };
         let request = |fields| {
             let ActFields { subject, borrower, by, why, idempotency_key } = fields;
-            v1::LiftRequest { subject, kind: kind.into(), by, why, idempotency_key, borrower }
+            v1::LiftRequest {
+                subject,
+                kind: kind.into(),
+                by,
+                why,
+                idempotency_key,
+                borrower,
+                if_unchanged_since: None,
+            }
         };
         self.act.act(output, request, Client::lift).await
     }

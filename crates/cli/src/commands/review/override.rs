@@ -37,7 +37,16 @@ impl Override {
         let (measure, until) = (wire(self.measure), Some(timestamp(self.until.told("--until"))));
         let request = |fields| {
             let ActFields { subject, borrower, by, why, idempotency_key } = fields;
-            v1::OverrideRequest { subject, measure, until, by, why, idempotency_key, borrower }
+            v1::OverrideRequest {
+                subject,
+                measure,
+                until,
+                by,
+                why,
+                idempotency_key,
+                borrower,
+                if_unchanged_since: None,
+            }
         };
         self.act.act(output, request, Client::override_measure).await
     }

@@ -32,7 +32,8 @@ pub(crate) struct List {
 impl List {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let PageArgs { limit, page } = self.part;
-        let request = v1::ListDisputesRequest { own_only: self.own, limit, page };
+        let request =
+            v1::ListDisputesRequest { own_only: self.own, limit, page, ..Default::default() };
         let node = self.node.connect().await?;
         let page = node.list_disputes(request).await?;
         output.result(&page.shown())?;

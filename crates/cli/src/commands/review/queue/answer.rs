@@ -54,7 +54,16 @@ impl Confirm {
         let (measure, since) = (wire(measure), since.map(|since| timestamp(since.time())));
         let request = |fields| {
             let ActFields { subject, borrower, by, why, idempotency_key } = fields;
-            v1::ConfirmRequest { subject, measure, since, by, why, idempotency_key, borrower }
+            v1::ConfirmRequest {
+                subject,
+                measure,
+                since,
+                by,
+                why,
+                idempotency_key,
+                borrower,
+                if_unchanged_since: None,
+            }
         };
         act.act(output, request, Client::confirm).await
     }
@@ -66,7 +75,16 @@ impl Refuse {
         let (measure, since) = (wire(measure), since.map(|since| timestamp(since.time())));
         let request = |fields| {
             let ActFields { subject, borrower, by, why, idempotency_key } = fields;
-            v1::RefuseRequest { subject, measure, since, by, why, idempotency_key, borrower }
+            v1::RefuseRequest {
+                subject,
+                measure,
+                since,
+                by,
+                why,
+                idempotency_key,
+                borrower,
+                if_unchanged_since: None,
+            }
         };
         act.act(output, request, Client::refuse).await
     }

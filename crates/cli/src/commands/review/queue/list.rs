@@ -30,7 +30,8 @@ pub(crate) struct List {
 
 impl List {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let request = v1::ListQueueRequest { limit: self.limit, page: self.page };
+        let request =
+            v1::ListQueueRequest { limit: self.limit, page: self.page, ..Default::default() };
         let node = self.node.connect().await?;
         output.result(&node.list_queue(request).await?.shown())?;
         Ok(Exit::Done)

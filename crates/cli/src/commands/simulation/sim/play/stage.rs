@@ -155,12 +155,19 @@ async fn answered(node: &Client, answer: &Answer) -> Result<(), Error> {
             by,
             why,
             idempotency_key,
-            borrower: None,
+            ..Default::default()
         };
         node.call(&request).await.map(drop)
     } else {
-        let request =
-            v1::RefuseRequest { subject, measure, since, by, why, idempotency_key, borrower: None };
+        let request = v1::RefuseRequest {
+            subject,
+            measure,
+            since,
+            by,
+            why,
+            idempotency_key,
+            ..Default::default()
+        };
         node.call(&request).await.map(drop)
     }
 }

@@ -68,6 +68,17 @@ impl Client {
         }
     }
 
+    /// A client that connects with its first call, for servers that may start before the node.
+    ///
+    /// # Errors
+    /// When the token or the certificates are unusable.
+    pub fn connect_lazy(address: &NodeAddress, options: Options) -> Result<Self, Error> {
+        let Options { token, ca_pem, timeout, on_warning } = options;
+        let endpoint = address.endpoint(ca_pem.as_deref())?.connect_timeout(CONNECT_LIMIT);
+        let (token, connection) = (Bearer::new(address, token.as_deref())?, endpoint.connect_lazy());
+        Ok(Self { address: address.clone(), connection, token, timeout, on_warning })
+    }
+
     /// A client that calls with another token over the same connection.
     ///
     /// # Errors

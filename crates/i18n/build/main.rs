@@ -2,21 +2,31 @@
 
 mod check;
 
+use std::collections::BTreeMap;
 use std::error::Error;
 use std::fmt::Write as _;
-use std::path::Path;
+use std::path::PathBuf;
 use std::{env, fs};
 
 fn main() -> Result<(), Box<dyn Error>> {
     println!("cargo::rerun-if-changed=catalogue");
-    let mut catalogues = Vec::new();
-    for entry in fs::read_dir("catalogue")? {
+    let out = PathBuf::from(env::var("OUT_DIR")?);
+    // A language's files are `LANGUAGE.ftl` and `console/TOPIC.LANGUAGE.ftl`.
+    let mut languages = BTreeMap::<String, String>::new();
+    for entry in fs::read_dir("catalogue")?.chain(fs::read_dir("catalogue/console")?) {
         let path = entry?.path();
-        if path.extension().is_some_and(|extension| extension == "ftl") {
-            catalogues.push((path.display().to_string(), fs::read_to_string(path)?));
+        let name = path.display().to_string();
+        if let Some(language) = name.strip_suffix(".ftl").and_then(|it| it.rsplit(['.', '/']).next()) {
+            let text = fs::read_to_string(&path)?;
+            // Checked alone first, so that a syntax error names its file and line.
+            check::signatures(&[(name.clone(), text.clone())])?;
+            writeln!(languages.entry(format!("{language}.ftl")).or_default(), "{text}")?;
         }
     }
-    catalogues.sort();
+    let catalogues = Vec::from_iter(languages);
+    for (file, text) in &catalogues {
+        fs::write(out.join(file), text)?;
+    }
 
     let mut code = String::new();
     for (key, arguments) in check::signatures(&catalogues)? {
@@ -29,5 +39,5 @@ fn main() -> Result<(), Box<dyn Error>> {
         let body = format!("Message::entry({key:?}, vec![{values}])");
         writeln!(code, "impl {key} {{ pub fn message(self) -> Message {{ {body} }} }}")?;
     }
-    Ok(fs::write(Path::new(&env::var("OUT_DIR")?).join("keys.rs"), code)?)
+    Ok(fs::write(out.join("keys.rs"), code)?)
 }

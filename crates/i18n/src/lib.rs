@@ -1,5 +1,6 @@
 //! The languages, and the catalogue of all translated text: letters to borrowers, explanations for
-//! staff, `interlock doctor` and `interlock demo`. Logs, help and input synonyms are not in it.
+//! staff, the console, `interlock doctor` and `interlock demo`. Logs, help and input synonyms are
+//! not in it.
 //!
 //! [`msg!`] names a message and its arguments; [`Message::text`] renders it in a [`Language`]. The
 //! crate reads no environment and has no current language.
@@ -14,7 +15,7 @@
 //!
 //! # Adding a message
 //!
-//! Add it to every [Fluent](https://projectfluent.org) file in `catalogue/`. The build fails if the
+//! Add it in every language to the [Fluent](https://projectfluent.org) files in `catalogue/`. The build fails if the
 //! languages differ in keys, variables or variants, or if a caller's arguments do not match. The
 //! way a message uses a variable determines its [type](argument).
 

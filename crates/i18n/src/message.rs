@@ -59,6 +59,12 @@ impl Message {
     }
 }
 
+impl AsRef<Self> for Message {
+    fn as_ref(&self) -> &Self {
+        self
+    }
+}
+
 fn render(key: &str, arguments: &[(&'static str, Value)], language: Language) -> String {
     let bundle = language.bundle();
     let pattern = bundle.get_message(key).and_then(|message| message.value());

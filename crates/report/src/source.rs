@@ -89,6 +89,11 @@ impl<M: Part> Parts<M> {
 }
 
 impl Source {
+    /// The node's time zone.
+    pub const fn zone(&self) -> &TimeZone {
+        &self.zone
+    }
+
     /// A time in the node's time zone, in a `strftime` format.
     pub(crate) fn local(&self, at: Time, format: &str) -> String {
         match jiff::Timestamp::from_microsecond(at.micros()) {

@@ -1,0 +1,88 @@
+// Progressive enhancement: live regions, copying, printing and busy forms. Pages work without it.
+
+/** The live regions whose last refresh failed. @type {Set<HTMLElement>} */
+const failing = new Set();
+
+/**
+ * Replaces a region's content, keeping the focus and open details. Elements with a new id get the class `new`.
+ * @param {HTMLElement} region
+ * @param {string} html
+ */
+function replace(region, html) {
+  const focused = region.contains(document.activeElement) ? document.activeElement?.id : undefined;
+  const before = new Map(Array.from(region.querySelectorAll("[id]"), (element) => [element.id, element]));
+  region.innerHTML = html;
+  for (const element of region.querySelectorAll("[id]")) {
+    const old = before.get(element.id);
+    if (!old) element.classList.add("new");
+    if (old instanceof HTMLDetailsElement && element instanceof HTMLDetailsElement) element.open = old.open;
+  }
+  if (focused) document.getElementById(focused)?.focus({ preventScroll: true });
+}
+
+/**
+ * Keeps a region equal to the fragment at `data-live`. The response header `x-location` leaves the page.
+ * @param {HTMLElement} region
+ */
+async function follow(region) {
+  let shown;
+  for (;;) {
+    await new Promise((resolve) => setTimeout(resolve, Number(region.dataset.interval ?? 1000)));
+    // The status is checked in hidden tabs too, so that they leave when the session ends.
+    if (document.hidden && region.id !== "status") continue;
+    try {
+      const options = { headers: { "x-live": "1" }, signal: AbortSignal.timeout(15000) };
+      const response = await fetch(region.dataset.live ?? "", options);
+      const elsewhere = response.status === 401 ? "/sign-in?ended" : response.headers.get("x-location");
+      if (elsewhere) return location.replace(elsewhere);
+      if (!response.ok) throw new Error(response.statusText);
+      const html = await response.text();
+      if (html !== shown) replace(region, html);
+      shown = html;
+      failing.delete(region);
+    } catch {
+      failing.add(region);
+    }
+    region.classList.toggle("stale", failing.has(region));
+    document.getElementById("offline")?.toggleAttribute("hidden", failing.size === 0);
+  }
+}
+
+/**
+ * Copies the element named by `data-copy`, or selects it if the browser refuses.
+ * @param {HTMLElement} button
+ */
+async function copy(button) {
+  const source = document.getElementById(button.dataset.copy ?? "");
+  if (!source) return;
+  try {
+    await navigator.clipboard.writeText(source.textContent ?? "");
+    button.textContent = button.dataset.done ?? "";
+  } catch {
+    getSelection()?.selectAllChildren(source);
+  }
+}
+
+for (const region of document.querySelectorAll("[data-live]")) {
+  if (region instanceof HTMLElement) void follow(region);
+}
+
+document.addEventListener("click", (event) => {
+  const button = event.target instanceof Element ? event.target.closest("button") : null;
+  if (button?.dataset.copy) void copy(button);
+  if (button?.hasAttribute("data-print")) print();
+});
+
+// A form is sent once. One that downloads a file or opens a tab stays on the page, so it is left alone.
+document.addEventListener("submit", (event) => {
+  const form = event.target;
+  if (!(form instanceof HTMLFormElement) || form.target || form.hasAttribute("data-download")) return;
+  if (form.ariaBusy === "true") return event.preventDefault();
+  form.ariaBusy = "true";
+  event.submitter?.classList.add("busy");
+});
+
+addEventListener("pageshow", () => {
+  for (const form of document.forms) form.ariaBusy = null;
+  for (const button of document.querySelectorAll(".busy")) button.classList.remove("busy");
+});

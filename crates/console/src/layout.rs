@@ -1,0 +1,135 @@
+//! The frame around every page: navigation, the node's state, and the result of the last action.
+
+use std::sync::Mutex;
+
+use askama::Template;
+use axum::response::{Html, IntoResponse as _, Redirect, Response};
+use interlock_client::v1::Role;
+use interlock_i18n::{Language, Message, msg};
+
+use crate::session::lock;
+use crate::staff::Staff;
+use crate::{assets, filters};
+
+/// An entry of the navigation.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Section {
+    /// For pages that belong to none.
+    None,
+    Today,
+    Borrower,
+    Queues,
+    Import,
+    Consortium,
+    Policy,
+    Reports,
+}
+
+impl Section {
+    const ALL: [Self; 7] = [
+        Self::Today,
+        Self::Borrower,
+        Self::Queues,
+        Self::Import,
+        Self::Consortium,
+        Self::Policy,
+        Self::Reports,
+    ];
+
+    /// The roles of which a person needs one. Empty: it is open to everybody.
+    pub(crate) const fn roles(self) -> &'static [Role] {
+        match self {
+            Self::None | Self::Today => &[],
+            Self::Borrower => &[Role::Lookup, Role::Review],
+            Self::Queues => &[Role::Review, Role::Dispute],
+            Self::Import => &[Role::Flag, Role::Watch, Role::Apply],
+            Self::Consortium => &[Role::Operate, Role::Govern],
+            Self::Policy => &[Role::Review, Role::Govern, Role::Operate],
+            Self::Reports => &[Role::Review, Role::Watch, Role::Flag],
+        }
+    }
+
+    const fn path(self) -> &'static str {
+        match self {
+            Self::None | Self::Today => "/",
+            Self::Borrower => "/borrower",
+            Self::Queues => "/queues",
+            Self::Import => "/import",
+            Self::Consortium => "/consortium",
+            Self::Policy => "/policy",
+            Self::Reports => "/reports",
+        }
+    }
+
+    pub(crate) fn title(self) -> Message {
+        match self {
+            Self::None | Self::Today => msg!(ui_nav_today),
+            Self::Borrower => msg!(ui_nav_borrower),
+            Self::Queues => msg!(ui_nav_queues),
+            Self::Import => msg!(ui_nav_import),
+            Self::Consortium => msg!(ui_nav_consortium),
+            Self::Policy => msg!(ui_nav_policy),
+            Self::Reports => msg!(ui_nav_reports),
+        }
+    }
+}
+
+/// How a notice looks.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Tone {
+    Done,
+    Warning,
+}
+
+/// The notice for the session's next page.
+#[derive(Default)]
+struct Flash(Mutex<Option<(Tone, Message)>>);
+
+#[derive(Template)]
+#[template(path = "layout.html")]
+struct Layout<'a> {
+    staff: &'a Staff,
+    language: Language,
+    current: Section,
+    sections: Vec<Section>,
+    title: &'a Message,
+    status: Status<'a>,
+    flash: Option<(Tone, Message)>,
+    body: String,
+}
+
+/// The banners about the node's state.
+#[derive(Template)]
+#[template(path = "status.html")]
+pub(crate) struct Status<'a> {
+    pub staff: &'a Staff,
+}
+
+impl Staff {
+    /// A whole page. `body` has the `h1`.
+    pub(crate) fn page(&self, section: Section, title: &Message, body: &impl Template) -> Response {
+        let is_open = |section: &Section| section.roles().is_empty() || self.may(section.roles());
+        let layout = Layout {
+            staff: self,
+            language: self.locale.language,
+            current: section,
+            sections: Section::ALL.into_iter().filter(is_open).collect(),
+            title,
+            status: Status { staff: self },
+            flash: lock(&self.session.state::<Flash>().0).take(),
+            body: self.locale.render(body),
+        };
+        self.fragment(&layout)
+    }
+
+    /// A part of a page, for a live region.
+    pub(crate) fn fragment(&self, body: &impl Template) -> Response {
+        Html(self.locale.render(body)).into_response()
+    }
+
+    /// Goes to another page, which shows `notice` once.
+    pub(crate) fn redirect(&self, path: &str, tone: Tone, notice: Message) -> Response {
+        *lock(&self.session.state::<Flash>().0) = Some((tone, notice));
+        Redirect::to(path).into_response()
+    }
+}

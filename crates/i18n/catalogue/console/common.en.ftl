@@ -1,0 +1,96 @@
+## The frame of every page
+
+ui_language_tag = en
+ui_language_name = English
+# These two are strftime formats.
+ui_format_date = %-d %b %Y
+ui_format_time = %-d %b %Y, %H:%M
+ui_skip = Skip to content
+ui_nav = Main
+ui_nav_today = Today
+ui_nav_borrower = Borrower
+ui_nav_queues = Queues
+ui_nav_import = Import
+ui_nav_consortium = Consortium
+ui_nav_policy = Policy
+ui_nav_reports = Reports
+ui_sign_out = Sign out
+ui_footer = Interlock · Times are in { $zone }
+ui_offline = The connection is lost, so this page may be out of date. Trying again…
+ui_degraded = The node is degraded, so answers may be wrong.
+ui_degraded_reason =
+    { $reason ->
+        [BEHIND] It has not caught up with the other members.
+        [ISOLATED] It cannot reach any other member.
+        [CLOCK] Its clock is wrong or unconfirmed.
+        [DISK] Its disk is full.
+        [MISSING_PEPPER] It lacks a key that it needs to recognise people.
+        [MISSING_CONTENT] It is still fetching records.
+        [UNREADABLE_CHARTER] It needs an upgrade.
+        [REMOVED] Other members no longer serve it.
+       *[other] Reason: { $reason }.
+    }
+ui_degraded_advice = Do not send letters, and tell your administrator.
+
+## Shared terms
+
+ui_measure =
+    { $measure ->
+        [NONE] No restriction
+        [OBSERVE] Monitoring
+        [REVIEW] Ask for proof
+        [REDUCE_LIMIT] Reduced limit
+        [ZERO_LIMIT] Zero limit
+        [FREEZE] No new drawdown
+        [LOCK] Locked
+        [CLOSE] Account closed
+       *[other] { $measure }
+    }
+
+## Signing in
+
+ui_sign_in = Sign in
+ui_sign_in_title = Sign in to Interlock
+ui_sign_in_token = Access token
+ui_sign_in_hint = Use the personal token from your administrator. Your look-ups and actions are recorded under its name.
+ui_sign_in_ended = Your session has ended. Please sign in again.
+ui_sign_in_refused = This token is not valid. It may be mistyped, expired or revoked.
+ui_sign_in_too_many = Too many failed attempts. Try again in { $minutes } minutes.
+ui_sign_in_open_api = This node does not use tokens, so the console cannot tell who you are. Ask your administrator to set api.tokens.
+
+## Errors
+
+ui_wrong_host = The console does not answer under this address. Use its public URL.
+ui_wrong_origin = This request did not come from the console, so nothing was done.
+ui_problem = That did not work
+ui_problem_forbidden = Your role does not allow this
+ui_problem_forbidden_advice = Nothing was changed. If you need this for your work, ask your administrator.
+ui_problem_not_found = This page is not available
+ui_problem_not_found_advice = Links to borrowers work only in the session that opened them. Search again, or go back to the start.
+ui_problem_too_large = What you sent is too large. Nothing was changed.
+ui_problem_bad_request = The form was incomplete. Nothing was changed. Go back and try again.
+ui_node_unreachable = The node is not answering
+ui_retry = Try again
+ui_home = Go to Today
+ui_error_unavailable = The node is not available at the moment. Try again shortly, and tell your administrator if this continues.
+ui_error_unconfirmed = The node did not confirm this action, so it may or may not have happened. Submit it again: it will not be done twice.
+ui_error_old_node = The node is too old for the console. Ask your administrator to upgrade it.
+# $reason is an API error reason, and $detail the node's message in English.
+ui_error_refused =
+    { $reason ->
+        [MISSING_ROLE] Your role does not allow this.
+        [ACTION_CONFLICT] Somebody else has acted on this borrower since you opened the page. Nothing was changed. Check the borrower again first.
+        [NOT_PROPOSED] This measure no longer awaits approval. Nothing was changed.
+        [ANOTHER_PROPOSAL] The proposed measure has changed since you opened the page. Nothing was changed.
+        [NO_SUCH_DISPUTE] This dispute is no longer open, or the flag cannot be disputed again yet. Nothing was changed.
+        [NOTHING_TO_LIFT] There is nothing to end any more.
+        [NOT_BRAKED] The brake no longer holds any measures.
+        [UNTIL_PAST] The end date has already passed.
+        [NEEDS_RULES] The consortium's charter does not allow this yet.
+        [NOT_ENTITLED] Your institution is not entitled to do this to that record.
+        [TOO_MANY_CALLS] You are going faster than your token allows. Try again in a moment.
+        [OVERLOADED] The node is busy. Nothing was changed. Try again in a moment.
+        [DISK_FULL] The node's disk is full. Nothing was changed. Tell your administrator.
+        [LOOKUP_LOG_FULL] The look-up cannot be recorded, so it was not answered. Tell your administrator.
+       *[other] The node refused: { $detail }
+    }

@@ -3,7 +3,9 @@
 use std::io::{Read, Seek};
 
 use interlock_record::{IdType, NEWEST_RULES, Time, normalise};
-use interlock_tables::{Column, FileErrors, Mistakes, Options, Outcome, Row, Table, UtcOffset};
+use interlock_tables::{
+    Column, FileErrors, Mistakes, Options, Outcome, Row, Table, UtcOffset, is_masked,
+};
 
 use crate::{Money, MonthlyLists};
 
@@ -122,7 +124,7 @@ impl Loan {
             return Err(format!("outcome: expected good or bad, got {outcome:?}"));
         }
         let subject = row.value(SUBJECT)?.ok_or("subject: expected a borrower, got none")?;
-        if subject.contains("**") {
+        if is_masked(&subject) {
             return Err("subject: it is masked, so it would match no evidence".to_owned());
         }
         Ok(Self {

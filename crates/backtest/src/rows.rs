@@ -4,6 +4,7 @@ use std::io;
 
 use interlock_engine::timeline::Attributes;
 use interlock_record::Severity;
+use interlock_tables::starts_formula;
 
 use crate::loans::Loan;
 use crate::score::Score;
@@ -35,7 +36,7 @@ impl<W: io::Write> Writer<W> {
 
     /// `cells` are from [`cells`].
     pub(crate) fn write(&mut self, loan: &Loan, score: Score, cells: &str) -> io::Result<()> {
-        let is_formula = loan.subject.starts_with(['=', '+', '-', '@', '＝', '＋', '－', '＠']);
+        let is_formula = starts_formula(&loan.subject);
         let subject = format!("{}{}", if is_formula { "'" } else { "" }, loan.subject);
         let (applied_at, amount) = (loan.applied_at.to_string(), loan.amount.to_string());
         let first = [

@@ -3,31 +3,39 @@
 use std::collections::{BTreeMap, HashSet};
 use std::fmt::{self, Write as _};
 use std::fs::File;
-use std::io::{Cursor, Seek as _};
+use std::io::{Cursor, Read, Seek};
 use std::sync::Arc;
 
 use interlock_tables::{
-    Column, Entry, Layout, Mistakes, Outcome, Remedy, Row, Skip, Summary, Table,
+    Column, Entry, Layout, Limits, Mistakes, Options, Outcome, Outline, Remedy, Row, Skip, Summary,
+    Table,
 };
 
 use crate::items::{Identifier, Items, Text, hash};
 use crate::refused::ADDED_TITLES;
-use crate::{Error, Fate, Map, OnProgress, Progress, Rows, Stage, Status};
+use crate::{Error, Fate, Kind, Map, OnProgress, Progress, Rows, Stage, Status};
 
 /// How many cells of unread rows are remembered. Beyond that, any key may be among them.
 const MAX_MENTIONS: usize = 1_000_000;
 const ROWS_PER_PROGRESS: u32 = 1_024;
 
-/// A table that can be read more than once.
+/// A table that can be read more than once. Clones share the content, and a file's position.
+#[derive(Clone)]
 pub struct Source {
     name: String,
     content: Content,
+    limits: Limits,
 }
 
+#[derive(Clone)]
 enum Content {
-    File(File),
+    File(Arc<File>),
     Bytes(SharedBytes),
 }
+
+trait Stream: Read + Seek + Send {}
+
+impl<T: Read + Seek + Send> Stream for T {}
 
 #[derive(Clone)]
 struct SharedBytes(Arc<Vec<u8>>);
@@ -62,8 +70,8 @@ pub(crate) trait Reader {
     type Data;
     /// What the rows are, in the plural.
     const ROWS: &'static str;
+    const KIND: Kind;
 
-    fn columns(&self) -> Vec<Column>;
     /// The customer reference or loan number, even of a row that is otherwise unusable.
     fn key(&self, row: &Row<'_>) -> Option<String>;
     fn read(&mut self, row: &Row<'_>) -> Result<(Text, Self::Data), Unusable>;
@@ -86,27 +94,30 @@ impl<T: Into<String>> From<T> for Unusable {
 impl Source {
     /// A regular file, which is streamed; `name` is for messages.
     pub fn file(name: impl Into<String>, file: File) -> Self {
-        Self { name: name.into(), content: Content::File(file) }
+        Self {
+            name: name.into(),
+            content: Content::File(Arc::new(file)),
+            limits: Limits::default(),
+        }
     }
 
     /// The bytes of a file, such as an upload.
     pub fn bytes(name: impl Into<String>, bytes: Vec<u8>) -> Self {
-        Self { name: name.into(), content: Content::Bytes(SharedBytes(Arc::new(bytes))) }
+        Self {
+            name: name.into(),
+            content: Content::Bytes(SharedBytes(Arc::new(bytes))),
+            limits: Limits::default(),
+        }
+    }
+
+    /// The same table with other limits on its size.
+    #[must_use]
+    pub fn with_limits(self, limits: Limits) -> Self {
+        Self { limits, ..self }
     }
 
     pub(crate) fn open<'a>(&self, columns: &'a [Column], map: &Map) -> Result<Table<'a>, Error> {
-        let mut options = map.options();
-        options.ignored.extend(ADDED_TITLES.map(str::to_owned));
-        let opened = match &self.content {
-            Content::Bytes(bytes) => {
-                Table::open(&self.name, Cursor::new(bytes.clone()), columns, &options)
-            }
-            Content::File(file) => {
-                let again = file.try_clone().and_then(|mut it| it.rewind().map(|()| it));
-                let file = again.map_err(|error| Error::at(&self.name, 1, error.to_string()))?;
-                Table::open(&self.name, file, columns, &options)
-            }
-        };
+        let opened = Table::open(&self.name, self.stream()?, columns, &self.options(map));
         opened.map_err(|mut problem| {
             problem.error.message += match problem.remedy {
                 Some(Remedy::ChooseSheet) => "; a map file chooses sheets with sheets = [\"NAME\"]",
@@ -114,6 +125,31 @@ impl Source {
                 None => "",
             };
             problem.error.into()
+        })
+    }
+
+    pub(crate) fn outline<'a>(
+        &self,
+        columns: &'a [Column],
+        map: &Map,
+    ) -> Result<Outline<'a>, Error> {
+        Outline::open(&self.name, self.stream()?, columns, &self.options(map))
+            .map_err(|problem| problem.error.into())
+    }
+
+    fn options(&self, map: &Map) -> Options {
+        let mut options = Options { limits: self.limits, ..map.options() };
+        options.ignored.extend(ADDED_TITLES.map(str::to_owned));
+        options
+    }
+
+    fn stream(&self) -> Result<Box<dyn Stream>, Error> {
+        Ok(match &self.content {
+            Content::Bytes(bytes) => Box::new(Cursor::new(bytes.clone())),
+            Content::File(file) => {
+                let again = file.try_clone().and_then(|mut it| it.rewind().map(|()| it));
+                Box::new(again.map_err(|error| Error::at(&self.name, 1, error.to_string()))?)
+            }
         })
     }
 }
@@ -125,7 +161,7 @@ impl Input {
         reader: &mut R,
         progress: OnProgress<'_>,
     ) -> Result<(Self, Items<R::Data>), Error> {
-        let columns = reader.columns();
+        let columns = R::KIND.columns();
         let mut table = source.open(&columns, map)?;
         let mut input = Self {
             rows: Rows::default(),

@@ -5,11 +5,15 @@
 //! 2. **Plan**: ask the node what would change. Nothing is written.
 //! 3. **Apply** the plan. After an error, importing the same file again is safe.
 //!
+//! An [`Inspection`] shows beforehand how a file would be read, so that a person can correct the map.
+//!
 //! [`customers`], [`activity`] and [`loans`] each have these steps. Reading blocks the thread. The
 //! crate prints nothing and reads neither the environment nor a clock.
 
+mod columns;
 mod error;
 mod input;
+mod inspect;
 mod items;
 mod map;
 mod measures;
@@ -25,6 +29,7 @@ pub mod loans;
 
 pub use error::Error;
 pub use input::{Input, Source};
+pub use inspect::{InspectedColumn, Inspection, Kind};
 pub use map::Map;
 pub use measures::Measures;
 pub use progress::{OnProgress, Progress, Stage};

@@ -63,6 +63,7 @@ impl Map {
             titles: self.columns.clone().into_iter().collect(),
             ignored: self.ignore.clone(),
             hidden_rows: if self.read_hidden_rows { HiddenRows::Read } else { HiddenRows::Skip },
+            ..Options::default()
         }
     }
 }

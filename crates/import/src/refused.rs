@@ -4,7 +4,7 @@ use std::borrow::Cow;
 use std::io::{self, Write};
 
 use csv::{Terminator, WriterBuilder};
-use interlock_tables::{Outcome, Skip};
+use interlock_tables::{Outcome, Skip, starts_formula};
 
 use crate::{Error, Fate, Input};
 
@@ -20,7 +20,19 @@ impl Input {
     ///
     /// # Errors
     /// [`Error::Write`], or [`Error::File`] if the source has changed since it was read.
-    pub fn write_refused(&self, mut out: impl Write) -> Result<(), Error> {
+    pub fn write_refused(&self, out: impl Write) -> Result<(), Error> {
+        self.write_refused_with(out, str::to_owned)
+    }
+
+    /// As [`Self::write_refused`], with each cause reworded.
+    ///
+    /// # Errors
+    /// As [`Self::write_refused`].
+    pub fn write_refused_with(
+        &self,
+        mut out: impl Write,
+        reword: impl Fn(&str) -> String,
+    ) -> Result<(), Error> {
         out.write_all(BYTE_ORDER_MARK.as_bytes())?;
         let mut csv =
             WriterBuilder::new().flexible(true).terminator(Terminator::CRLF).from_writer(out);
@@ -54,7 +66,8 @@ impl Input {
                 let line = row.sheet.map_or_else(String::new, |it| format!("{it}!"))
                     + &row.line.to_string();
                 let mut cells = vec![""; titles.len()];
-                cells.extend([line.as_str(), self.rows.cause(id).unwrap_or_default()]);
+                let cause = reword(self.rows.cause(id).unwrap_or_default());
+                cells.extend([line.as_str(), cause.as_str()]);
                 for (index, cell) in row.cells().enumerate() {
                     match places.get(index) {
                         Some(Some(place)) => cells[*place] = cell,
@@ -94,7 +107,7 @@ fn as_text(cell: &str) -> Cow<'_, str> {
     let is_plain_number = cell.len() <= MAX_PLAIN_DIGITS
         && cell.bytes().all(|byte| byte.is_ascii_digit())
         && (cell == "0" || !cell.starts_with('0'));
-    if cell.starts_with(['=', '+', '-', '@', '＝', '＋', '－', '＠']) {
+    if starts_formula(cell) {
         format!("'{cell}").into()
     } else if cell.starts_with(|it: char| it.is_ascii_digit()) && !is_plain_number {
         format!("{cell}\t").into()

@@ -1,7 +1,8 @@
 //! Flags and disputes with what became of them.
 
-use interlock_client::view::{EndedBecause, FlagView, Term, time};
+use interlock_client::view::{EndedBecause, FlagView, Standing, Term, time};
 use interlock_client::{Reason, Time, v1};
+use interlock_i18n::{Message, msg};
 use interlock_record::{DisputeGround, Outcome, hex};
 use serde::{Serialize, Serializer};
 
@@ -76,6 +77,19 @@ impl std::fmt::Display for DisputeResult {
 impl Serialize for DisputeResult {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_str(self)
+    }
+}
+
+impl FlagHistory {
+    /// Whether the flag counts, or why not, in plain words.
+    pub fn state(&self) -> Message {
+        let standing = match self.flag.standing {
+            _ if self.simulated => "SIMULATED",
+            Standing::Counts if self.flag.cured == 0 => "CURED",
+            Standing::Counts if self.flag.disputed_since.is_some() => "DISPUTED",
+            standing => standing.name(),
+        };
+        msg!(report_standing, standing)
     }
 }
 

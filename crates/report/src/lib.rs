@@ -12,5 +12,5 @@ mod document;
 mod page;
 mod source;
 
-pub use page::page;
+pub use page::{STYLE, page};
 pub use source::Source;

@@ -5,6 +5,9 @@ use std::fmt::Display;
 use askama::Template;
 use interlock_i18n::Language;
 
+/// The content of every report's only `<style>` element, for a Content Security Policy's hash.
+pub const STYLE: &str = include_str!("../templates/page.css");
+
 #[derive(Template)]
 #[template(path = "page.html")]
 struct Page<'a> {

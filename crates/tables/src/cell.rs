@@ -70,6 +70,12 @@ fn unwrap(mut text: &str) -> &str {
     }
 }
 
+/// Whether a spreadsheet would take a cell for a formula. East Asian versions of Excel also accept
+/// the full-width signs.
+pub fn starts_formula(text: &str) -> bool {
+    text.starts_with(['=', '+', '-', '@', '＝', '＋', '－', '＠'])
+}
+
 /// Whether a raw cell shows nothing.
 pub(crate) fn is_blank(text: &str) -> bool {
     !text.starts_with(char::is_alphanumeric) && clean(text).is_empty()

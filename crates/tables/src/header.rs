@@ -217,7 +217,7 @@ impl<'a> Matcher<'a> {
     }
 
     /// For each column, the places that could be it, the best first.
-    fn candidates(&self, titles: &[Title]) -> Vec<Vec<(Rank, usize)>> {
+    pub(crate) fn candidates(&self, titles: &[Title]) -> Vec<Vec<(Rank, usize)>> {
         let mut candidates = vec![Vec::new(); self.columns.len()];
         for (place, title) in titles.iter().enumerate() {
             let is_it = |name: &str| is_named(place, title.whole(), &folded(name));

@@ -219,27 +219,34 @@ impl Row<'_> {
     }
 }
 
+/// Whether characters of a number have been replaced to hide it. A hash is not masked.
+pub fn is_masked(value: &str) -> bool {
+    value.contains(['*', '●', '•', '×'])
+        || (["xxxx", "XXXX", "####"].iter().any(|it| value.contains(it)) && !is_hashed(value))
+}
+
+fn is_hashed(value: &str) -> bool {
+    /// MD5, SHA-1, SHA-256 or SM3, and SHA-512, in hexadecimal digits.
+    const DIGEST_LENGTHS: [usize; 4] = [32, 40, 64, 128];
+    let is_hex =
+        DIGEST_LENGTHS.contains(&value.len()) && value.bytes().all(|it| it.is_ascii_hexdigit());
+    is_hex || (value.len() >= 24 && value.ends_with('='))
+}
+
 /// Why a value is only what is left of an identifier.
 fn unusable(id_type: IdType, value: &str) -> Option<&'static str> {
     const MASKED: &str =
         "this value is masked, and the whole identifier is needed: export it without masking";
-    /// MD5, SHA-1, SHA-256 or SM3, and SHA-512, in hexadecimal digits.
-    const DIGEST_LENGTHS: [usize; 4] = [32, 40, 64, 128];
     if id_type == IdType::Device {
         return value.contains("***").then_some(MASKED);
     }
-    let is_hex =
-        DIGEST_LENGTHS.contains(&value.len()) && value.bytes().all(|it| it.is_ascii_hexdigit());
-    let is_base64 = value.len() >= 24 && value.ends_with('=');
     // Shorter cards end in zeros by chance; they are judged as a column.
     let is_long_card = id_type == IdType::BankCard && value.len() >= 18;
-    if is_hex || is_base64 {
+    if is_hashed(value) {
         Some(
             "this value is hashed or encrypted, and the identifier itself is needed: export it as plain text",
         )
-    } else if value.contains(['*', '●', '•', '×'])
-        || ["xxxx", "XXXX", "####"].iter().any(|it| value.contains(it))
-    {
+    } else if is_masked(value) {
         Some(MASKED)
     } else if is_long_card && ends_in_zeros(value) && !has_card_check_digit(value) {
         Some(

@@ -4,6 +4,7 @@ use std::fmt;
 
 use interlock_engine::text::FileError;
 
+use crate::limits::Limits;
 use crate::mistakes::{FileErrors, error};
 
 /// The user's choices where a file does not speak for itself.
@@ -19,6 +20,8 @@ pub struct Options {
     pub ignored: Vec<String>,
     /// Whether hidden rows count.
     pub hidden_rows: HiddenRows,
+    /// How large the file may be.
+    pub limits: Limits,
 }
 
 /// What happens to the hidden and filtered rows of a workbook.

@@ -14,9 +14,11 @@ mod identifiers;
 mod layout;
 mod limits;
 mod list;
+mod mask;
 mod mistakes;
 mod moment;
 mod open;
+mod outline;
 mod rounded;
 mod row;
 mod source;
@@ -27,19 +29,21 @@ mod text;
 mod title;
 mod workbook;
 
-pub use cell::{clean, plain_number, whole_number};
+pub use cell::{clean, plain_number, starts_formula, whole_number};
 pub use classify::{Outcome, Skip};
 pub use decode::{BadText, decode};
 pub use header::Column;
-pub use identifiers::{PASSPORT_COUNTRY_COLUMN, identifier_column, identifier_columns};
+pub use identifiers::{PASSPORT_COUNTRY_COLUMN, identifier_column, identifier_columns, is_masked};
 pub use layout::{Format, HiddenRows, Layout, OpenError, Options, Remedy, SheetLayout};
 pub use limits::{
-    MAX_BYTES, MAX_CELL_BYTES, MAX_COLUMNS, MAX_ROW_BYTES, MAX_ROWS, MAX_UNPACKED_BYTES,
+    Limits, MAX_BYTES, MAX_CELL_BYTES, MAX_COLUMNS, MAX_ROW_BYTES, MAX_ROWS, MAX_UNPACKED_BYTES,
     MAX_WORKBOOK_CELLS,
 };
 pub use list::{List, ListOptions, ListRow, ListValue, read_list};
+pub use mask::{mask, mask_identifiers};
 pub use mistakes::{FileErrors, Mistakes};
 pub use moment::{Moment, MomentError, UtcOffset, moment, month};
+pub use outline::{ColumnOutline, Outline, SheetOutline};
 pub use rounded::RoundedNumbers;
 pub use row::Row;
 pub use survey::{Concern, Summary, Unread};

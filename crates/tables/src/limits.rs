@@ -15,5 +15,36 @@ pub const MAX_ROW_BYTES: usize = 1 << 20;
 /// The longest cell of a column that is read, in bytes.
 pub const MAX_CELL_BYTES: usize = 1_024;
 
+/// The limits that a caller can lower, for files from people whom it trusts less.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Limits {
+    /// See [`MAX_BYTES`].
+    pub bytes: u64,
+    /// See [`MAX_UNPACKED_BYTES`].
+    pub unpacked_bytes: u64,
+    /// See [`MAX_ROWS`].
+    pub rows: u64,
+    /// See [`MAX_WORKBOOK_CELLS`].
+    pub workbook_cells: usize,
+}
+
+impl Default for Limits {
+    fn default() -> Self {
+        Self {
+            bytes: MAX_BYTES,
+            unpacked_bytes: MAX_UNPACKED_BYTES,
+            rows: MAX_ROWS,
+            workbook_cells: MAX_WORKBOOK_CELLS,
+        }
+    }
+}
+
+/// A limit in bytes, for messages.
+pub(crate) fn size(bytes: u64) -> String {
+    let mut units = [(30, "GiB"), (20, "MiB")].into_iter();
+    let (shift, unit) = units.find(|it| bytes.trailing_zeros() >= it.0).unwrap_or((0, "bytes"));
+    format!("{} {unit}", bytes >> shift)
+}
+
 /// How many rows are searched for the header.
 pub(crate) const MAX_HEAD_ROWS: usize = 50;

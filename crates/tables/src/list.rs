@@ -90,8 +90,9 @@ pub fn read_list(
             .collect(),
         ignored: options.ignored.iter().chain(filtered).cloned().collect(),
         hidden_rows: options.hidden_rows,
+        ..Options::default()
     };
-    let content = source::open(file, Cursor::new(bytes))?;
+    let content = source::open(file, Cursor::new(bytes), table_options.limits)?;
     let mut table = Table::open_as(file, content, &columns, &table_options, Shape::TableOrList)?;
     for header in table.headers() {
         if let Some(message) = objection(header, unused.len(), options) {

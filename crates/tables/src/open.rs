@@ -11,7 +11,7 @@ use crate::text::{Dialect, Lines};
 use crate::workbook::Sheet;
 
 /// What may be between the cells of a text file, the usual first. Hive writes U+0001.
-const SEPARATORS: [char; 6] = [',', ';', '\t', '|', '，', '\u{1}'];
+pub(crate) const SEPARATORS: [char; 6] = [',', ';', '\t', '|', '，', '\u{1}'];
 
 /// What a file is expected to be.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

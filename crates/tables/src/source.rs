@@ -8,7 +8,7 @@ use zip::ZipArchive;
 
 use crate::decode::{BadText, Rewind, detect};
 use crate::layout::{Format, OpenError};
-use crate::limits::{MAX_BYTES, MAX_UNPACKED_BYTES};
+use crate::limits::{Limits, size};
 use crate::text::Lines;
 use crate::workbook::{self, Sheet};
 
@@ -109,8 +109,9 @@ impl From<zip::result::ZipError> for Unreadable {
 pub(crate) fn open(
     file: &str,
     source: impl Read + Seek + Send + 'static,
+    limits: Limits,
 ) -> Result<Content, OpenError> {
-    content(Box::new(source), Format::Csv).map_err(|unreadable| match unreadable {
+    content(Box::new(source), Format::Csv, limits).map_err(|unreadable| match unreadable {
         Unreadable::Io(error) => OpenError::new(file, 1, format!("cannot read the file: {error}")),
         Unreadable::Text(bad) => OpenError::new(file, bad.line, bad.message),
         Unreadable::Other(message) => OpenError::new(file, 1, message),
@@ -118,10 +119,15 @@ pub(crate) fn open(
 }
 
 /// `as_text` is the format if the source is text, and so tells whether it came out of an archive.
-fn content(mut source: Box<dyn Source>, as_text: Format) -> Result<Content, Unreadable> {
+fn content(
+    mut source: Box<dyn Source>,
+    as_text: Format,
+    limits: Limits,
+) -> Result<Content, Unreadable> {
     const MAGIC_BYTES: u64 = 16;
-    let too_large = || Unreadable::Other("expected at most 2 GiB: split the file".to_owned());
-    if source.seek(io::SeekFrom::End(0))? > MAX_BYTES {
+    let too_large =
+        || Unreadable::Other(format!("expected at most {}: split the file", size(limits.bytes)));
+    if source.seek(io::SeekFrom::End(0))? > limits.bytes {
         return Err(too_large());
     }
     let mut input = Input { source, is_gzip: false };
@@ -131,16 +137,16 @@ fn content(mut source: Box<dyn Source>, as_text: Format) -> Result<Content, Unre
         return Err(other_format(name));
     }
     if magic.starts_with(ZIP_MAGIC) || magic.starts_with(COMPOUND_MAGIC) {
-        let bytes = input.first(MAX_UNPACKED_BYTES + 1)?;
-        check_unpacked(bytes.len() as u64)?;
+        let bytes = input.first(limits.unpacked_bytes + 1)?;
+        check_unpacked(bytes.len() as u64, limits)?;
         if magic.starts_with(ZIP_MAGIC) {
-            return archive(&bytes, as_text);
+            return archive(&bytes, as_text, limits);
         }
-        let sheets = workbook::read_xls(&bytes).map_err(Unreadable::Other)?;
+        let sheets = workbook::read_xls(&bytes, limits).map_err(Unreadable::Other)?;
         return Ok(Content::Workbook(Format::Xls, sheets));
     }
-    let size = io::copy(&mut input.restart()?.take(MAX_BYTES + 1), &mut io::sink())?;
-    if size > MAX_BYTES {
+    let size = io::copy(&mut input.restart()?.take(limits.bytes + 1), &mut io::sink())?;
+    if size > limits.bytes {
         return Err(too_large());
     }
     let encoding = detect(&mut input)?.map_err(Unreadable::Text)?;
@@ -152,13 +158,13 @@ fn content(mut source: Box<dyn Source>, as_text: Format) -> Result<Content, Unre
 }
 
 /// An XLSX workbook, or the one file of a zip archive.
-fn archive(bytes: &[u8], as_text: Format) -> Result<Content, Unreadable> {
+fn archive(bytes: &[u8], as_text: Format, limits: Limits) -> Result<Content, Unreadable> {
     let mut zip = ZipArchive::new(Cursor::new(bytes))?;
     if let Some((_, name)) = OTHER_ARCHIVES.iter().find(|it| zip.index_for_name(it.0).is_some()) {
         return Err(other_format(name));
     }
     let declared = zip.decompressed_size().unwrap_or_default();
-    check_unpacked(u64::try_from(declared).unwrap_or(u64::MAX))?;
+    check_unpacked(u64::try_from(declared).unwrap_or(u64::MAX), limits)?;
     // The declared sizes may be wrong, so the content is measured before anything is held.
     let (mut size, mut files, mut is_workbook) = (0, Vec::new(), false);
     for index in 0..zip.len() {
@@ -168,18 +174,18 @@ fn archive(bytes: &[u8], as_text: Format) -> Result<Content, Unreadable> {
         if !entry.is_dir() && !name.starts_with("__MACOSX/") && !name.ends_with(".DS_Store") {
             files.push(index);
         }
-        size += io::copy(&mut entry.take(MAX_UNPACKED_BYTES + 1 - size), &mut io::sink())?;
-        check_unpacked(size)?;
+        size += io::copy(&mut entry.take(limits.unpacked_bytes + 1 - size), &mut io::sink())?;
+        check_unpacked(size, limits)?;
     }
     if is_workbook {
-        let sheets = workbook::read_xlsx(bytes).map_err(Unreadable::Other)?;
+        let sheets = workbook::read_xlsx(bytes, limits).map_err(Unreadable::Other)?;
         return Ok(Content::Workbook(Format::Xlsx, sheets));
     }
     match files[..] {
         [index] if as_text != Format::ZippedCsv => {
             let mut inner = Vec::new();
             zip.by_index(index)?.read_to_end(&mut inner)?;
-            content(Box::new(Cursor::new(inner)), Format::ZippedCsv)
+            content(Box::new(Cursor::new(inner)), Format::ZippedCsv, limits)
         }
         _ => Err(Unreadable::Other(
             "expected one table, got a zip archive that holds something else or several files: unpack it"
@@ -188,10 +194,12 @@ fn archive(bytes: &[u8], as_text: Format) -> Result<Content, Unreadable> {
     }
 }
 
-fn check_unpacked(size: u64) -> Result<(), Unreadable> {
-    if size > MAX_UNPACKED_BYTES {
-        let message = "expected at most 1 GiB after unpacking: save the table as CSV, or split it";
-        return Err(Unreadable::Other(message.to_owned()));
+fn check_unpacked(bytes: u64, limits: Limits) -> Result<(), Unreadable> {
+    if bytes > limits.unpacked_bytes {
+        return Err(Unreadable::Other(format!(
+            "expected at most {} after unpacking: save the table as CSV, or split it",
+            size(limits.unpacked_bytes)
+        )));
     }
     Ok(())
 }

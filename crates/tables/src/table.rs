@@ -8,7 +8,6 @@ use crate::cell::is_blank;
 use crate::classify::{Outcome, Skip, classify, is_other_header};
 use crate::header::{Column, Header, Matcher};
 use crate::layout::{HiddenRows, Layout, OpenError, Options, SheetLayout};
-use crate::limits::MAX_ROWS;
 use crate::mistakes::error;
 use crate::open::{Opener, Part, Role, Rows, Shape};
 use crate::row::Row;
@@ -66,7 +65,8 @@ impl<'a> Table<'a> {
         columns: &'a [Column],
         options: &Options,
     ) -> Result<Self, OpenError> {
-        Self::open_as(file, source::open(file, source)?, columns, options, Shape::Table)
+        let content = source::open(file, source, options.limits)?;
+        Self::open_as(file, content, columns, options, Shape::Table)
     }
 
     pub(crate) fn open_as(
@@ -267,8 +267,9 @@ impl<'a> Table<'a> {
                     .map_err(|error| format!("cannot read the file: {error}"))?,
                 Rows::Sheet(rows) => rows.next().map(|record| self.record = record).is_some(),
             };
-            if has_row && self.counts.all() == MAX_ROWS {
-                return Err(format!("expected at most {MAX_ROWS} rows: split the file"));
+            let most = self.matcher.options.limits.rows;
+            if has_row && self.counts.all() == most {
+                return Err(format!("expected at most {most} rows: split the file"));
             }
             if has_row {
                 return Ok(true);

@@ -15,7 +15,7 @@ use interlock_wire::{timestamp, v1};
 use serde::Serialize;
 use tonic::Code;
 
-pub(crate) use self::read::CONTRACT_COLUMN;
+pub(crate) use self::read::COLUMNS;
 use self::read::{Activity, ActivityReader};
 use crate::items::{ItemId, Items};
 use crate::status::Statuses;
@@ -104,6 +104,11 @@ impl Book {
 }
 
 impl Plan {
+    /// Whether nothing would be recorded or ended.
+    pub const fn is_empty(&self) -> bool {
+        self.changes.recorded + self.changes.closed == 0
+    }
+
     async fn new(Book { mut input, items, .. }: Book, node: &Client) -> Result<Self, Error> {
         input.check_columns()?;
         let mut has_borrowers = true;

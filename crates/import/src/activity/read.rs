@@ -1,12 +1,13 @@
 //! The columns of a loan book or a list of applications, and what its rows mean.
 
 use interlock_record::{ActivityKind, NEWEST_RULES, Time, WithdrawCause, normalise};
-use interlock_tables::{Column, Row, UtcOffset, identifier_columns};
+use interlock_tables::{Column, Row, UtcOffset};
 
+use crate::columns::{CONTRACT_COLUMN, DATE_TITLES, LOAN_NUMBER_TITLES};
 use crate::input::{Reader, Unusable};
 use crate::items::{Identifier, Text, sort_by_preference};
 use crate::status::{CLOSED_AT_COLUMN, Ending, STATUS_COLUMN, Statuses, quoted};
-use crate::{Error, Status};
+use crate::{Error, Kind, Status};
 
 const CASE: usize = 0;
 const KIND: usize = 1;
@@ -17,58 +18,10 @@ const CONTRACT: usize = 5;
 const APPLICATION: usize = 6;
 const APPLIED_AT: usize = 7;
 
-/// One contract may have several loans, so its number only stands in for a missing loan number.
-pub(crate) const CONTRACT_COLUMN: Column = Column {
-    name: "contract_no",
-    titles: &["contractnumber", "贷款合同号", "合同号", "合同编号", "contract"],
-    is_required: false,
-};
-
-const COLUMNS: [Column; 8] = [
-    Column {
-        name: "case_ref",
-        titles: &[
-            "loanno",
-            "loannumber",
-            "loanid",
-            "借据号",
-            "借据编号",
-            "贷款编号",
-            "借款编号",
-            "loan",
-            "caseno",
-            "case",
-            "ordernumber",
-            "orderno",
-            "订单号",
-        ],
-        is_required: false,
-    },
+pub(crate) const COLUMNS: [Column; 8] = [
+    Column { name: "case_ref", titles: LOAN_NUMBER_TITLES, is_required: false },
     Column { name: "kind", titles: &["activity", "type", "类型"], is_required: false },
-    Column {
-        name: "observed_at",
-        titles: &[
-            "grantedat",
-            "granteddate",
-            "disbursedat",
-            "disbursementdate",
-            "loandate",
-            "放款日期",
-            "放款日",
-            "放款时间",
-            "发放日期",
-            "贷款发放日",
-            "借款日期",
-            "贷款日期",
-            "起息日",
-            "startdate",
-            "date",
-            "日期",
-            "time",
-            "时间",
-        ],
-        is_required: false,
-    },
+    Column { name: "observed_at", titles: DATE_TITLES, is_required: false },
     CLOSED_AT_COLUMN,
     STATUS_COLUMN,
     CONTRACT_COLUMN,
@@ -130,10 +83,7 @@ pub(super) struct ActivityReader {
 impl Reader for ActivityReader {
     type Data = Activity;
     const ROWS: &'static str = "loans or applications";
-
-    fn columns(&self) -> Vec<Column> {
-        COLUMNS.into_iter().chain(identifier_columns()).collect()
-    }
+    const KIND: Kind = Kind::Activity;
 
     fn key(&self, row: &Row<'_>) -> Option<String> {
         number(row, self.kind(row).unwrap_or(ActivityKind::Granted)).ok()

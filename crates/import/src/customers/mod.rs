@@ -9,6 +9,7 @@ use interlock_client::view::DiagnosticView;
 use interlock_wire::v1;
 use serde::Serialize;
 
+pub(crate) use self::read::COLUMNS;
 use self::read::{CustomerReader, merge, refusal};
 use crate::items::{ItemId, Items};
 use crate::node::{MAX_BATCH, NO_PREVIEW, if_supported, refused_cell};
@@ -139,6 +140,11 @@ impl CustomerList {
 }
 
 impl Plan {
+    /// Whether nobody would be added, changed or removed.
+    pub const fn is_empty(&self) -> bool {
+        self.changes.added + self.changes.changed + self.changes.removed == 0
+    }
+
     /// Adds and changes the customers, and then removes the others.
     ///
     /// # Errors

@@ -1,8 +1,9 @@
 //! The columns of a customer list, and what its rows mean.
 
 use interlock_record::has_id_number;
-use interlock_tables::{Column, Row, identifier_columns};
+use interlock_tables::{Column, Row};
 
+use crate::Kind;
 use crate::input::{Reader, Unusable};
 use crate::items::{ItemId, Items, Text};
 
@@ -11,7 +12,7 @@ const MAX_IDENTIFIERS: usize = 64;
 
 const REFERENCE: usize = 0;
 const GROUP: usize = 1;
-const COLUMNS: [Column; 2] = [
+pub(crate) const COLUMNS: [Column; 2] = [
     Column {
         name: "reference",
         titles: &[
@@ -41,10 +42,7 @@ pub(super) struct CustomerReader;
 impl Reader for CustomerReader {
     type Data = ();
     const ROWS: &'static str = "customers";
-
-    fn columns(&self) -> Vec<Column> {
-        COLUMNS.into_iter().chain(identifier_columns()).collect()
-    }
+    const KIND: Kind = Kind::Customers;
 
     fn key(&self, row: &Row<'_>) -> Option<String> {
         row.value(REFERENCE).ok().flatten()

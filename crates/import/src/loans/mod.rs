@@ -14,6 +14,7 @@ use interlock_wire::{timestamp, v1};
 use serde::Serialize;
 
 pub use self::quota::{Quota, hourly_quota};
+pub(crate) use self::read::COLUMNS;
 use self::read::{Loan, LoanReader};
 pub use self::states::LoanState;
 use crate::items::{ItemId, Items};
@@ -164,6 +165,16 @@ impl Changes {
 }
 
 impl Plan {
+    /// Whether nothing would be sent.
+    pub fn is_empty(&self) -> bool {
+        self.planned == Changes::default()
+    }
+
+    /// How many reports have not been sent yet.
+    pub const fn unsent(&self) -> usize {
+        self.queue.len()
+    }
+
     /// The hourly quota to propose, if the list takes more than a day at the current one.
     pub fn quota_to_propose(&self) -> Option<u64> {
         let in_arrears =

@@ -1,15 +1,15 @@
 //! The columns of a list of loans, and what its rows mean.
 
 use interlock_record::{Measure, Time};
-use interlock_tables::{Column, Row, UtcOffset, identifier_columns, term, whole_number};
+use interlock_tables::{Column, Row, UtcOffset, term, whole_number};
 use interlock_wire::v1::LoanStatus;
 
 use super::Options;
-use crate::activity::CONTRACT_COLUMN;
+use crate::columns::{CONTRACT_COLUMN, LOAN_DATE_TITLES, LOAN_NUMBER_TITLES};
 use crate::input::{Reader, Unusable};
 use crate::items::{Text, sort_by_preference};
 use crate::status::{CLOSED_AT_COLUMN, DAY, Ending, STATUS_COLUMN, Statuses, quoted};
-use crate::{Error, Status};
+use crate::{Error, Kind, Status};
 
 const LOAN: usize = 0;
 const STATUS: usize = 1;
@@ -21,26 +21,8 @@ const CONTRACT: usize = 6;
 const AS_OF: usize = 7;
 const NOTICE: usize = 8;
 
-const COLUMNS: [Column; 9] = [
-    Column {
-        name: "loan",
-        titles: &[
-            "caseref",
-            "loanno",
-            "loannumber",
-            "loanid",
-            "借据号",
-            "借据编号",
-            "贷款编号",
-            "借款编号",
-            "caseno",
-            "case",
-            "ordernumber",
-            "orderno",
-            "订单号",
-        ],
-        is_required: false,
-    },
+pub(crate) const COLUMNS: [Column; 9] = [
+    Column { name: "loan", titles: LOAN_NUMBER_TITLES, is_required: false },
     STATUS_COLUMN,
     Column {
         name: "days_overdue",
@@ -62,26 +44,7 @@ const COLUMNS: [Column; 9] = [
         is_required: false,
     },
     CLOSED_AT_COLUMN,
-    Column {
-        name: "granted_at",
-        titles: &[
-            "granteddate",
-            "disbursedat",
-            "disbursementdate",
-            "loandate",
-            "放款日期",
-            "放款日",
-            "放款时间",
-            "发放日期",
-            "贷款发放日",
-            "借款日期",
-            "贷款日期",
-            "起息日",
-            "startdate",
-            "observedat",
-        ],
-        is_required: false,
-    },
+    Column { name: "granted_at", titles: LOAN_DATE_TITLES, is_required: false },
     CONTRACT_COLUMN,
     Column {
         name: "as_of", titles: &["asofdate", "数据日期", "统计日期"], is_required: false
@@ -115,10 +78,7 @@ impl Loan {
 impl Reader for LoanReader<'_> {
     type Data = Loan;
     const ROWS: &'static str = "loans";
-
-    fn columns(&self) -> Vec<Column> {
-        COLUMNS.into_iter().chain(identifier_columns()).collect()
-    }
+    const KIND: Kind = Kind::Loans;
 
     fn key(&self, row: &Row<'_>) -> Option<String> {
         number(row).ok()

@@ -5,14 +5,13 @@ use std::borrow::Cow;
 use std::io::{self, Write};
 
 use csv::{QuoteStyle, Terminator, Writer, WriterBuilder};
+use interlock_tables::starts_formula;
 
 use super::columns::Value;
 use crate::Source;
 
 /// Without it, Excel reads the system's code page, which is GBK in China.
 const BYTE_ORDER_MARK: &str = "\u{feff}";
-/// East Asian versions of Excel also accept the full-width forms.
-const FORMULA_STARTS: [char; 8] = ['=', '+', '-', '@', '＝', '＋', '－', '＠'];
 const MONTHS: [&str; 12] = [
     "january",
     "february",
@@ -81,7 +80,7 @@ fn as_text(text: &str) -> Cow<'_, str> {
     let visible = text.trim_start_matches(|c: char| {
         c.is_whitespace() || c.is_control() || matches!(c, '\u{200b}'..='\u{200f}' | '\u{feff}')
     });
-    if visible.starts_with(FORMULA_STARTS) || text.starts_with(char::is_control) {
+    if starts_formula(visible) || text.starts_with(char::is_control) {
         format!("'{text}").into()
     } else if may_be_converted(visible.trim_end()) {
         format!("{text}\t").into()

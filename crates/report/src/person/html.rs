@@ -1,11 +1,12 @@
 //! The person report as a page: the current measure first, then each kind of record.
 
-use interlock_client::view::{AppliedBecause, DecisionChange, LoanView, Standing, Term};
-use interlock_client::{ActivityKind, Language, Measure, Time};
+use interlock_client::explanation::activity_reason;
+use interlock_client::view::{AppliedBecause, DecisionChange, LoanView, Term};
+use interlock_client::{Language, Measure, Time};
 use interlock_i18n::{Message, msg};
 
 use super::{Action, FollowUp, Limitation, PersonReport};
-use crate::document::{Cell, Document, Section, case, date, duration, short};
+use crate::document::{Cell, Document, Section, case, date, short};
 use crate::history::FlagHistory;
 
 /// What the audit log has, in English, if the caller gave no reason.
@@ -61,15 +62,7 @@ impl PersonReport {
             Some(msg!(report_next_measure, date = self.date(next.at?), measure))
         });
         let reasons = part.reasons.iter().map(|it| msg!(report_reason, reason = it.reason));
-        let reasons = reasons.chain(self.activity_rules.iter().map(|rule| {
-            let period = duration(rule.within.micros().unsigned_abs() / 1_000_000);
-            let lenders = msg!(lenders, count = rule.counted);
-            if rule.kind == ActivityKind::Granted {
-                msg!(explain_reason_loans, period, lenders)
-            } else {
-                msg!(explain_reason_applications, period, lenders)
-            }
-        }));
+        let reasons = reasons.chain(self.activity_rules.iter().map(activity_reason));
         let protection = part.protection.as_ref().and_then(|it| it.until);
         let protection = protection.map(|until| msg!(report_until, date = self.date(until)));
         let facts = present([
@@ -121,14 +114,8 @@ impl PersonReport {
             let day = history.taken_back_at.map(|at| Message::verbatim(self.date(at)));
             return Cell::words(msg!(report_taken_back, because)).note(day);
         }
-        let standing = match flag.standing {
-            _ if history.simulated => "SIMULATED",
-            Standing::Counts if flag.cured == 0 => "CURED",
-            Standing::Counts if flag.disputed_since.is_some() => "DISPUTED",
-            standing => standing.name(),
-        };
         let expiry = flag.expires_at.map(|at| msg!(report_until, date = self.date(at)));
-        Cell::words(msg!(report_standing, standing)).note(expiry)
+        Cell::words(history.state()).note(expiry)
     }
 
     fn follow_ups_section(&self) -> Section {

@@ -14,7 +14,7 @@ use calamine::Dimensions;
 pub(crate) use self::xls::read as read_xls;
 pub(crate) use self::xlsx::read as read_xlsx;
 use crate::cell::{column_letters, is_blank};
-use crate::limits::{MAX_COLUMNS, MAX_UNPACKED_BYTES, MAX_WORKBOOK_CELLS};
+use crate::limits::{Limits, MAX_COLUMNS, size};
 use crate::source::Record;
 
 /// A worksheet.
@@ -39,6 +39,14 @@ struct Grid {
     cells: usize,
     /// Shared strings and merged cells repeat text, so a small file can hold a great deal.
     bytes: u64,
+    limits: Limits,
+}
+
+fn too_large(Limits { workbook_cells, unpacked_bytes, .. }: Limits) -> String {
+    format!(
+        "expected a workbook of at most {workbook_cells} cells and {} of text: save the table as CSV, or split it",
+        size(unpacked_bytes)
+    )
 }
 
 impl Grid {
@@ -54,10 +62,8 @@ impl Grid {
         let cells = self.rows.entry(row).or_default();
         self.cells += (column + 1).saturating_sub(cells.len());
         self.bytes += text.len() as u64;
-        if self.cells > MAX_WORKBOOK_CELLS || self.bytes > MAX_UNPACKED_BYTES {
-            return Err(format!(
-                "expected a workbook of at most {MAX_WORKBOOK_CELLS} cells and 1 GiB of text: save the table as CSV, or split it"
-            ));
+        if self.cells > self.limits.workbook_cells || self.bytes > self.limits.unpacked_bytes {
+            return Err(too_large(self.limits));
         }
         cells.resize(cells.len().max(column + 1), String::new());
         cells[column] = text;

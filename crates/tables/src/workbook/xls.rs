@@ -6,8 +6,9 @@ use std::io::{Cursor, Read as _};
 
 use calamine::{Reader as _, SheetType, Xls};
 
-use super::{Grid, Position, Sheet, display};
+use super::{Grid, Position, Sheet, display, too_large};
 use crate::cell::NOT_CALCULATED;
+use crate::limits::Limits;
 
 type Fallible<T> = Result<T, Box<dyn Error>>;
 
@@ -40,19 +41,25 @@ const ENCRYPTED: &str = "it has a password: save it without one";
 ///
 /// # Errors
 /// When the workbook is damaged, encrypted, too old or too large.
-pub(crate) fn read(bytes: &[u8]) -> Result<Vec<Sheet>, String> {
+pub(crate) fn read(bytes: &[u8], limits: Limits) -> Result<Vec<Sheet>, String> {
     // Calamine indexes into records without checking their lengths.
-    let sheets = std::panic::catch_unwind(|| sheets(bytes)).unwrap_or_else(|_| Err(DAMAGED.into()));
+    let sheets =
+        std::panic::catch_unwind(|| sheets(bytes, limits)).unwrap_or_else(|_| Err(DAMAGED.into()));
     sheets.map_err(|error| format!("cannot read this XLS or encrypted workbook: {error}"))
 }
 
-fn sheets(bytes: &[u8]) -> Fallible<Vec<Sheet>> {
+fn sheets(bytes: &[u8], limits: Limits) -> Fallible<Vec<Sheet>> {
     let stream = stream(bytes)?;
     let globals = Globals::read(&stream)?;
     let views = globals.offsets.iter().map(|offset| View::read(stream.get(*offset..)?));
     let views: Vec<View> = views.collect::<Option<_>>().ok_or(DAMAGED)?;
+    // Calamine holds every sheet as a rectangle, however few of its cells are filled.
+    let area = |view: &View| (view.end.0 as usize + 1) * (view.end.1 as usize + 1);
+    if views.iter().map(area).sum::<usize>() > limits.workbook_cells {
+        return Err(too_large(limits).into());
+    }
     let mut workbook = Xls::new(Cursor::new(bytes))?;
-    let (mut grid, mut sheets) = (Grid::default(), Vec::new());
+    let (mut grid, mut sheets) = (Grid { limits, ..Grid::default() }, Vec::new());
     for (sheet, view) in workbook.sheets_metadata().to_vec().into_iter().zip(views) {
         if sheet.typ != SheetType::WorkSheet {
             continue;
@@ -146,6 +153,8 @@ struct View {
     styles: BTreeMap<Position, u16>,
     /// Formulas whose value is the empty text.
     empty_formulas: Vec<Position>,
+    /// The last row and the last column with a value.
+    end: Position,
 }
 
 impl View {
@@ -162,6 +171,7 @@ impl View {
                 DIMENSIONS if word(6)? > 1 || word(10)? > COLUMNS + 1 => return None,
                 ROW if word(12)? & HIDDEN != 0 => _ = view.hidden_rows.insert(word(0)?.into()),
                 NUMBER | RK | FORMULA => {
+                    view.include(position()?);
                     view.styles.insert(position()?, word(4)?);
                     if kind == FORMULA && word(12)? == u16::MAX && word(6)? & 0xff == EMPTY_TEXT {
                         view.empty_formulas.push(position()?);
@@ -170,14 +180,19 @@ impl View {
                 MUL_RK => {
                     let (row, first): Position = position()?;
                     for (column, cell) in (first..).zip(data[4..].chunks_exact(6)) {
+                        view.include((row, column));
                         view.styles.insert((row, column), self::word(cell, 0)?);
                     }
                 }
-                LABEL | LABEL_SST | R_STRING | BOOL_ERR => _ = position()?,
+                LABEL | LABEL_SST | R_STRING | BOOL_ERR => view.include(position()?),
                 _ => {}
             }
         }
         Some(view)
+    }
+
+    fn include(&mut self, (row, column): Position) {
+        self.end = (self.end.0.max(row), self.end.1.max(column));
     }
 }
 

@@ -10,6 +10,7 @@ use zip::ZipArchive;
 
 use super::{Grid, Position, Sheet, display};
 use crate::cell::NOT_CALCULATED;
+use crate::limits::Limits;
 
 type Archive<'a> = ZipArchive<Cursor<&'a [u8]>>;
 type Fallible<T> = Result<T, Box<dyn Error>>;
@@ -18,15 +19,15 @@ type Fallible<T> = Result<T, Box<dyn Error>>;
 ///
 /// # Errors
 /// When the workbook is damaged or too large.
-pub(crate) fn read(bytes: &[u8]) -> Result<Vec<Sheet>, String> {
-    sheets(bytes).map_err(|error| format!("cannot read this XLSX workbook: {error}"))
+pub(crate) fn read(bytes: &[u8], limits: Limits) -> Result<Vec<Sheet>, String> {
+    sheets(bytes, limits).map_err(|error| format!("cannot read this XLSX workbook: {error}"))
 }
 
-fn sheets(bytes: &[u8]) -> Fallible<Vec<Sheet>> {
+fn sheets(bytes: &[u8], limits: Limits) -> Fallible<Vec<Sheet>> {
     let mut zip = ZipArchive::new(Cursor::new(bytes))?;
     let index = Index::read(&mut zip)?;
     let mut workbook = Xlsx::new(Cursor::new(bytes))?;
-    let (mut grid, mut sheets) = (Grid::default(), Vec::new());
+    let (mut grid, mut sheets) = (Grid { limits, ..Grid::default() }, Vec::new());
     for sheet in workbook.sheets_metadata().to_vec() {
         if sheet.typ != SheetType::WorkSheet {
             continue;

@@ -2,6 +2,7 @@
 
 mod columns;
 mod lists;
+mod outline;
 mod strict;
 mod text;
 mod workbooks;

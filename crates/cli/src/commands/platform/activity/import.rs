@@ -70,9 +70,7 @@ impl Import {
         };
         let mut plan = plan.map_err(failure)?;
         if !self.table.dry_run {
-            self.table
-                .confirm(&summary(&plan), plan.changes.recorded + plan.changes.closed == 0)
-                .await?;
+            self.table.confirm(&summary(&plan), plan.is_empty()).await?;
             plan.apply(&node, &Bar::new().callback()).await.map_err(failure)?;
         }
         self.table.finish(output, &summary(&plan))

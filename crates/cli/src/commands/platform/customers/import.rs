@@ -59,8 +59,7 @@ impl Import {
         };
         let mut plan = list.plan(&node, others, &Bar::new().callback()).await.map_err(failure)?;
         if !self.table.dry_run {
-            let Changes { added, changed, removed, .. } = plan.changes;
-            self.table.confirm(&summary(&plan), added + changed + removed == 0).await?;
+            self.table.confirm(&summary(&plan), plan.is_empty()).await?;
             plan.apply(&node, &Bar::new().callback()).await.map_err(failure)?;
         }
         for group in &plan.changes.groups_without_limit {

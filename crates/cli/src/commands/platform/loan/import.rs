@@ -96,9 +96,7 @@ impl Import {
         if self.table.dry_run {
             return self.table.finish(output, &summary(&plan, as_of, plan.planned));
         }
-        self.table
-            .confirm(&summary(&plan, as_of, plan.planned), plan.planned == Changes::default())
-            .await?;
+        self.table.confirm(&summary(&plan, as_of, plan.planned), plan.is_empty()).await?;
         plan.apply(&node, now(), &Bar::new().callback()).await.map_err(failure)?;
         if self.wait {
             wait(&mut plan, &node).await?;

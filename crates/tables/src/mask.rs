@@ -1,0 +1,111 @@
+//! Hides identifiers in text from a file, whatever column they are in and whether they are valid.
+
+use std::ops::Range;
+
+use interlock_record::characters::{ascii_form, is_invisible};
+
+use crate::moment::{UtcOffset, moment};
+
+/// The fewest digits of a number that may be an identifier.
+const MIN_DIGITS: usize = 7;
+/// The fewest characters of a code that may be a device, however few digits it has.
+const MIN_CODE_CHARS: usize = 12;
+/// The most characters that stay visible at each end.
+const MAX_VISIBLE: usize = 3;
+
+/// A value that is known to be an identifier, with only its ends visible.
+pub fn mask(value: &str) -> String {
+    let letters: Vec<char> = value.chars().collect();
+    let visible = (letters.len() / 5).min(MAX_VISIBLE);
+    let (start, end) = (&letters[..visible], &letters[letters.len() - visible..]);
+    start.iter().chain(&['*'; 4]).chain(end).collect()
+}
+
+/// A text with everything masked that could be an identifier. Dates and amounts stay.
+pub fn mask_identifiers(text: &str) -> String {
+    let letters: Vec<char> = text.chars().filter(|it| !is_invisible(*it)).collect();
+    // One byte per letter, so that positions agree.
+    let narrow = letters.iter().map(|it| Some(ascii_form(*it)).filter(char::is_ascii));
+    let narrow: String = narrow.map(|it| it.unwrap_or('?')).collect();
+    let (mut masked, mut done) = (String::new(), 0);
+    for code in codes(&narrow).into_iter().filter(|it| may_identify(&narrow[it.clone()])) {
+        masked.extend(&letters[done..code.start]);
+        done = code.end;
+        masked += &mask(&narrow[code]);
+    }
+    masked.extend(&letters[done..]);
+    masked
+}
+
+/// Runs of words that have a digit or are hexadecimal, such as `138 1234 5678` or a UUID.
+fn codes(text: &str) -> Vec<Range<usize>> {
+    let (mut codes, mut start) = (Vec::<Range<usize>>::new(), 0);
+    for word in text.split(|it: char| !it.is_ascii_alphanumeric()) {
+        let end = start + word.len();
+        let is_hex = word.len() > 1 && word.bytes().all(|it| it.is_ascii_hexdigit());
+        if is_hex || word.bytes().any(|it| it.is_ascii_digit()) {
+            let is_joint = |gap: &str| {
+                matches!(gap, "," | ":" | "." | "_" | "/")
+                    || gap.trim_matches([' ', '-']).is_empty()
+            };
+            match codes.last_mut() {
+                Some(last) if is_joint(&text[last.end..start]) => last.end = end,
+                _ => codes.push(start..end),
+            }
+        }
+        start = end + 1;
+    }
+    codes
+}
+
+fn may_identify(code: &str) -> bool {
+    let count = |text: &str, is: fn(&u8) -> bool| text.bytes().filter(is).count();
+    let (digits, length) =
+        (count(code, u8::is_ascii_digit), count(code, u8::is_ascii_alphanumeric));
+    let is_passport = length == code.len() && length >= MIN_DIGITS && digits >= 5;
+    let is_date = (code.starts_with("20") || code.contains(['-', '/']))
+        && moment(code, UtcOffset::default()).is_ok();
+    let is_amount = code.rsplit_once('.').is_some_and(|(whole, cents)| {
+        cents.len() == 2 && digits == length && count(whole, u8::is_ascii_digit) <= MIN_DIGITS
+    });
+    (digits >= MIN_DIGITS || length >= MIN_CODE_CHARS || is_passport) && !is_date && !is_amount
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn identifiers_are_masked_however_they_are_written() {
+        for (text, expected) in [
+            ("999999199001010016", "999****016"),
+            ("备注：电话138 1234 5678，已联系", "备注：电话13****78，已联系"),
+            ("１３８１２３４５６７８", "13****78"),
+            ("1381234\u{200b}5678", "13****78"),
+            ("got \"13,812,345,678\"", "got \"13****78\""),
+            ("13812345678.00", "13****00"),
+            ("USA AB123456", "USA A****6"),
+            ("aa:bb:cc:dd:ee:0f", "aa:****:0f"),
+            ("list-13812345678.csv", "list-13****78.csv"),
+        ] {
+            assert_eq!(mask_identifiers(text), expected);
+        }
+        assert_eq!(mask("pad"), "****");
+    }
+
+    #[test]
+    fn other_values_stay() {
+        for text in [
+            "",
+            "逾期",
+            "45",
+            "L-1001",
+            "2026-11-30 09:00:00",
+            "20261130",
+            "120,000.00",
+            "a-2026-11.csv",
+        ] {
+            assert_eq!(mask_identifiers(text), text);
+        }
+    }
+}

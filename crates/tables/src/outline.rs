@@ -1,0 +1,121 @@
+//! The beginning of each sheet, for a person who checks how a file is read.
+
+use std::io::{Read, Seek};
+
+use crate::cell::{clean, is_blank};
+use crate::header::{Column, Header, Matcher, is_titles, score};
+use crate::layout::{OpenError, Options};
+use crate::limits::{MAX_COLUMNS, MAX_HEAD_ROWS};
+use crate::open::{SEPARATORS, Shape};
+use crate::source::{self, Content, Record};
+use crate::table::Table;
+use crate::title::Title;
+
+/// How many different values of a column are kept.
+const MAX_SAMPLES: usize = 3;
+
+/// A file's sheets, even if no table was found in them.
+pub struct Outline<'a> {
+    /// Every non-empty sheet. A text file has one.
+    pub sheets: Vec<SheetOutline>,
+    /// The table, or why the options do not suffice to read it.
+    pub table: Result<Table<'a>, OpenError>,
+}
+
+/// The beginning of a sheet.
+pub struct SheetOutline {
+    /// Its name; a text file has none.
+    pub name: Option<String>,
+    /// The columns below its most likely header; none if no row could be one.
+    pub columns: Vec<ColumnOutline>,
+}
+
+/// The beginning of a column.
+pub struct ColumnOutline {
+    /// Its name in [`Options::titles`] and [`Options::ignored`].
+    pub title: String,
+    /// The [`Column::name`] that it is read as, or would be.
+    pub read_as: Option<&'static str>,
+    /// Its first values. They may be identifiers.
+    pub samples: Vec<String>,
+}
+
+impl<'a> Outline<'a> {
+    /// Opens a file like [`Table::open`].
+    ///
+    /// # Errors
+    /// When the file is in another format, damaged or too large.
+    pub fn open(
+        file: &str,
+        source: impl Read + Seek + Send + 'static,
+        columns: &'a [Column],
+        options: &Options,
+    ) -> Result<Self, OpenError> {
+        let mut content = source::open(file, source, options.limits)?;
+        let matcher = Matcher::new(columns, options);
+        let sheets = match &mut content {
+            Content::Text(_, lines) => {
+                // Opening the table reports an unreadable or overly wide file.
+                let heads = SEPARATORS.iter().rev().filter_map(|it| lines.head(Some(*it)).ok());
+                let best = heads
+                    .filter(|head| head.iter().all(|row| row.cells.len() <= MAX_COLUMNS))
+                    .max_by_key(|head| (score(&matcher.find(head)), widest(head).map(width)));
+                vec![sheet(None, &best.unwrap_or_default(), &matcher)]
+            }
+            Content::Workbook(_, sheets) => {
+                let filled = sheets.iter().filter(|it| !it.rows.is_empty());
+                let outline = filled.map(|it| {
+                    let head = &it.rows[..it.rows.len().min(MAX_HEAD_ROWS)];
+                    sheet(Some(it.name.clone()), head, &matcher)
+                });
+                outline.collect()
+            }
+        };
+        Ok(Self { sheets, table: Table::open_as(file, content, columns, options, Shape::Table) })
+    }
+}
+
+fn sheet(name: Option<String>, head: &[Record], matcher: &Matcher<'_>) -> SheetOutline {
+    let header = matcher.find(head).unwrap_or_else(|failed| {
+        let named = head.iter().find(|row| failed.known > 0 && row.line == failed.line);
+        named.or_else(|| widest(head)).map(|row| draft(row, matcher)).unwrap_or_default()
+    });
+    let column = |place| {
+        let mut samples = Vec::new();
+        for row in head.iter().filter(|row| row.line > header.lines.1) {
+            let value = clean(row.cells.get(place).unwrap_or_default()).into_owned();
+            if samples.len() < MAX_SAMPLES && !value.is_empty() && !samples.contains(&value) {
+                samples.push(value);
+            }
+        }
+        let read = header.places.iter().position(|places| places.contains(&place));
+        let read_as = read.map(|index| matcher.columns[index].name);
+        let is_empty = header.titles[place].is_empty() && samples.is_empty();
+        (!is_empty).then(|| ColumnOutline { title: header.name(place), read_as, samples })
+    };
+    SheetOutline { name, columns: (0..header.titles.len()).filter_map(column).collect() }
+}
+
+/// A row as a header, although columns are missing or ambiguous.
+fn draft(row: &Record, matcher: &Matcher<'_>) -> Header {
+    let titles: Vec<Title> = row.cells.iter().map(Title::new).collect();
+    let places = matcher.candidates(&titles).into_iter().map(|candidates| {
+        let best = candidates.first().map(|(rank, _)| *rank);
+        candidates.into_iter().filter(|(rank, _)| Some(*rank) == best).map(|it| it.1).collect()
+    });
+    Header {
+        lines: (row.line, row.line),
+        places: places.collect(),
+        titles: titles.into_iter().map(|title| title.text).collect(),
+        ..Header::default()
+    }
+}
+
+/// The first of the widest rows that could be titles.
+fn widest(head: &[Record]) -> Option<&Record> {
+    head.iter().rev().filter(|row| is_titles(row)).max_by_key(|row| width(row))
+}
+
+fn width(row: &Record) -> usize {
+    row.cells.iter().filter(|cell| !is_blank(cell)).count()
+}

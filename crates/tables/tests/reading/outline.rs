@@ -1,0 +1,48 @@
+//! Outlines of files whose header is not understood, and lowered limits.
+
+use std::io::{Cursor, Write as _};
+
+use interlock_tables::{Limits, Options, Outline};
+use rust_xlsxwriter::Workbook;
+
+use super::{COLUMNS, try_read};
+
+/// Each column as `title=read_as samples`, and whether the table could be opened.
+fn outline(text: &str, options: &Options) -> (Vec<String>, bool) {
+    let outline = Outline::open("t", Cursor::new(text.to_owned()), &COLUMNS, options);
+    let outline = outline.expect("a text file");
+    let columns = outline.sheets[0].columns.iter().map(|column| {
+        format!("{}={} {}", column.title, column.read_as.unwrap_or("?"), column.samples.join("|"))
+    });
+    (columns.collect(), outline.table.is_ok())
+}
+
+#[test]
+fn an_outline_names_columns_so_that_options_can_correct_them() {
+    let text = "Monthly list\nno;x;x\nL1;a;1\nL2;a;2\n";
+    let (columns, is_open) = outline(text, &Options::default());
+    assert_eq!(columns, ["no=? L1|L2", "x (column B)=? a", "x (column C)=? 1|2"]);
+    assert!(!is_open);
+    let titles = vec![("x (column C)".to_owned(), "loan".to_owned())];
+    let (columns, is_open) = outline(text, &Options { titles, ..Options::default() });
+    assert_eq!((columns[2].as_str(), is_open), ("x (column C)=loan 1|2", true));
+    let (columns, is_open) = outline("loan,loan\n1,2\n", &Options::default());
+    assert_eq!(columns, ["loan (column A)=loan 1", "loan (column B)=loan 2"]);
+    assert!(!is_open);
+}
+
+#[test]
+fn lowered_limits_hold_after_unpacking() {
+    let limits = Limits { unpacked_bytes: 1 << 20, workbook_cells: 100, ..Limits::default() };
+    let refusal = |bytes: Vec<u8>| {
+        let read = try_read(bytes, &Options { limits, ..Options::default() });
+        read.expect_err("too large").error.message
+    };
+    let mut zip = zip::ZipWriter::new(Cursor::new(Vec::new()));
+    zip.start_file("a.csv", zip::write::SimpleFileOptions::default()).expect("in memory");
+    zip.write_all(&vec![b'a'; 2 << 20]).expect("in memory");
+    assert!(refusal(zip.finish().expect("in memory").into_inner()).contains("at most 1 MiB"));
+    let mut workbook = Workbook::new();
+    workbook.add_worksheet().write(0, 100, "loan").expect("a valid cell");
+    assert!(refusal(workbook.save_to_buffer().expect("in memory")).contains("at most 100 cells"));
+}

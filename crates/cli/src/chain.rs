@@ -48,13 +48,10 @@ impl Chain {
         let first = signed
             .first()
             .ok_or_else(|| Failure::bad_input(format!("{name}: expected at least one charter")))?;
-        let mut charters = Charters::first(Charter::parse(name, &first.document)?);
-        for later in &signed[1..] {
-            let more = charters.with(name, later).map_err(|error| {
-                Failure::bad_input(format!("{name}: a charter version does not verify: {error}"))
-            })?;
-            charters = more.unwrap_or(charters);
-        }
+        let first = Charters::first(Charter::parse(name, &first.document)?);
+        let charters = first.with_all(name, &signed[1..]).map_err(|error| {
+            Failure::bad_input(format!("{name}: a charter version does not verify: {error}"))
+        })?;
         Ok(Self { charters, signed })
     }
 

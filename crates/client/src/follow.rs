@@ -51,6 +51,7 @@ impl Watch for WatchJournalRequest {
 
     fn resume_after(&mut self, message: &WatchJournalResponse) {
         self.cursor.clone_from(&message.cursor);
+        self.latest = 0;
     }
 }
 

@@ -2,12 +2,16 @@
 
 use std::collections::BTreeMap;
 
-use interlock_engine::charter::SignedCharter;
+use interlock_engine::charter::{Charter, Charters, SignedCharter};
+use interlock_record::FeedId;
 use interlock_wire::{charter_signature, v1};
 use tonic::Status;
 
-use crate::view::{HeldPage, PeersView, StatusView};
+use crate::view::{HeldPage, HeldView, PeersView, StatusView};
 use crate::{Client, Error};
+
+/// How many held records are requested at once when searching for one.
+const HELD_PAGE: u32 = 1_000;
 
 /// The newest charter rules that members' programs know, as a node has heard.
 #[derive(Debug, Clone, Default)]
@@ -41,6 +45,46 @@ impl Client {
     /// When the node refuses or is unavailable.
     pub async fn list_held(&self, request: v1::ListHeldRequest) -> Result<HeldPage, Error> {
         self.call(&request).await.map(Into::into)
+    }
+
+    /// Finds one record among those that the breaker holds.
+    ///
+    /// # Errors
+    /// When the node refuses or is unavailable.
+    pub async fn held_record(
+        &self,
+        feed: FeedId,
+        sequence: u64,
+    ) -> Result<Option<HeldView>, Error> {
+        let member = feed.member.to_string();
+        let mut pages =
+            self.pages(v1::ListHeldRequest { member, limit: HELD_PAGE, ..Default::default() });
+        while let Some(page) = pages.next().await? {
+            let mut records = page.records.into_iter();
+            if let Some(held) =
+                records.find(|it| (it.feed, it.sequence) == (feed.number.0, sequence))
+            {
+                return Ok(Some(held.into()));
+            }
+        }
+        Ok(None)
+    }
+
+    /// The node's charter versions, each verified against the one before it.
+    ///
+    /// # Errors
+    /// When the node refuses or is unavailable, or a version does not verify.
+    pub async fn verified_charters(&self) -> Result<Charters, Error> {
+        let name = format!("the charters of the node at {}", self.address());
+        let signed = self.charters().await?;
+        let Some((first, later)) = signed.split_first() else {
+            return Err(Error::InvalidResponse(format!("{name}: expected at least one")));
+        };
+        let first = Charter::parse(&name, &first.document)
+            .map_err(|error| Error::InvalidResponse(error.to_string()))?;
+        Charters::first(first)
+            .with_all(&name, later)
+            .map_err(|error| Error::InvalidResponse(format!("{name}: {error}")))
     }
 
     /// The newest charter rules that each member's program knows.

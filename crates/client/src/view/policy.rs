@@ -1,5 +1,7 @@
 //! The effect of a proposed policy.
 
+use std::cmp::Ordering;
+
 use interlock_record::{Measure, Time};
 use interlock_wire::v1;
 use serde::Serialize;
@@ -32,6 +34,30 @@ pub struct MoveView {
     pub count: u64,
     /// A few tags or customer references.
     pub examples: Vec<String>,
+}
+
+/// How many get a more severe measure, a milder one, or keep theirs.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct MoveTotals {
+    /// Those whose measure becomes more severe.
+    pub rise: u64,
+    /// Those whose measure becomes milder.
+    pub fall: u64,
+    /// Those who keep a measure other than NONE.
+    pub stay: u64,
+}
+
+impl MoveTotals {
+    /// Adds up `moves`.
+    pub fn of(moves: &[MoveView]) -> Self {
+        let count =
+            |order| moves.iter().filter(|it| it.to.cmp(&it.from) == order).map(|it| it.count).sum();
+        Self {
+            rise: count(Ordering::Greater),
+            fall: count(Ordering::Less),
+            stay: count(Ordering::Equal),
+        }
+    }
 }
 
 impl From<v1::PreviewPolicyResponse> for PolicyPreviewView {

@@ -55,6 +55,14 @@ impl Charters {
         Self { digest: digest(&known), known, chain, rivals: None, policies, members }
     }
 
+    /// Adds signed versions in order, skipping those that are known already.
+    ///
+    /// # Errors
+    /// As [`Self::with`].
+    pub fn with_all(self, file: &str, later: &[SignedCharter]) -> Result<Self, BadCharter> {
+        later.iter().try_fold(self, |known, signed| Ok(known.with(file, signed)?.unwrap_or(known)))
+    }
+
     /// Adds a signed version; returns the new chain, or none if the version is known already.
     ///
     /// # Errors

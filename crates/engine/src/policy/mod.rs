@@ -195,6 +195,12 @@ impl Policy {
         thresholds.rfind(|(_, from)| *from <= days).map(|(severity, _)| *severity)
     }
 
+    /// The first and last day overdue that `severity` stands for; `CRITICAL` has no last day.
+    pub fn overdue_range(&self, severity: Severity) -> (u32, Option<u32>) {
+        let index = usize::from(severity.number() - 1);
+        (self.overdue_days[index], self.overdue_days.get(index + 1).map(|next| next - 1))
+    }
+
     /// Whether a flag for `reason` whose ground was observed at `observed_at` has outlived its `max_life` at `at`.
     pub fn outlived(&self, reason: Reason, observed_at: Time, at: Time) -> bool {
         let reason = self.reasons.get(&reason);

@@ -325,6 +325,8 @@ fn days_overdue_map_to_severities() {
             assert_eq!(policy.overdue_severity(from - 1), below);
             below = Some(*severity);
             assert_eq!(policy.overdue_severity(from), below);
+            let (first, last) = policy.overdue_range(*severity);
+            assert_eq!((first, policy.overdue_severity(last.unwrap_or(u32::MAX))), (from, below));
         }
     }
 }

@@ -35,6 +35,10 @@ pub(super) async fn watch_journal(
         ("", Some(since)) => last_before(services, since).await?,
         (cursor, _) => Cursor::read(cursor, &services.store, end)?.number,
     };
+    let after = match request.latest {
+        0 => after,
+        latest => after.max(end.saturating_sub(latest.into())),
+    };
     let kinds = request.kinds;
     let is_statement = |kind: &String| kind.ends_with("_ACCEPTED") || kind == "STATEMENT_INERT";
     let entries = if kinds.is_empty() || kinds.iter().any(is_statement) {

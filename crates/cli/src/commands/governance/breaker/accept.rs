@@ -11,9 +11,6 @@ use crate::exit::{Exit, Failure};
 use crate::output::{Output, counted};
 use crate::term;
 
-/// How many held records are asked for at once.
-const PAGE: u32 = 1_000;
-
 /// Accept the flags of a held record: they count once enough groups have accepted them.
 ///
 /// First check that the burst of flags is legitimate: `interlock breaker list` shows the held
@@ -53,24 +50,16 @@ impl Accept {
     /// What the record holds, and how many groups have accepted it.
     async fn preview(&self) -> Result<String, Failure> {
         let node = self.write.connect().await?;
-        let member = self.feed.member.to_string();
-        let mut pages =
-            node.pages(v1::ListHeldRequest { member, limit: PAGE, ..Default::default() });
-        while let Some(held) = pages.next().await? {
-            let is_it = |record: &&v1::HeldRecord| {
-                (record.feed, record.sequence) == (self.feed.number.0, self.sequence)
-            };
-            if let Some(record) = held.records.iter().find(is_it) {
-                return Ok(format!(
-                    "Record {} of {} has {}. Of {} that must accept it, {} did.",
-                    self.sequence,
-                    self.feed,
-                    counted(record.flags, "flag"),
-                    counted(record.needed, "group"),
-                    record.released_by.len()
-                ));
-            }
-        }
-        Ok(format!("The breaker holds no record {} of {}.", self.sequence, self.feed))
+        Ok(match node.held_record(self.feed, self.sequence).await? {
+            Some(record) => format!(
+                "Record {} of {} has {}. Of {} that must accept it, {} did.",
+                self.sequence,
+                self.feed,
+                counted(record.flags, "flag"),
+                counted(record.needed, "group"),
+                record.released_by.len()
+            ),
+            None => format!("The breaker holds no record {} of {}.", self.sequence, self.feed),
+        })
     }
 }

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use indicatif::ProgressBar;
-use interlock_client::view::{MoveView, PolicyPreviewView};
+use interlock_client::view::{MoveTotals, MoveView, PolicyPreviewView};
 use interlock_engine::policy::Policy;
 
 use crate::client::NodeArgs;
@@ -69,11 +69,7 @@ fn moves(
     moves: &[MoveView],
     examples: usize,
 ) -> fmt::Result {
-    let count = |matches: fn(&MoveView) -> bool| {
-        moves.iter().filter(|it| matches(it)).map(|it| it.count).sum::<u64>()
-    };
-    let (rise, fall, stay) =
-        (count(|it| it.to > it.from), count(|it| it.to < it.from), count(|it| it.to == it.from));
+    let MoveTotals { rise, fall, stay } = MoveTotals::of(moves);
     write!(f, "\n\n{whose}: {rise} rise, {fall} fall, {stay} keep their measure")?;
     let mut table =
         Table::new(&["NOW", "PROPOSED", "COUNT", "FOR EXAMPLE"]).right(&["COUNT"]).indented(2);

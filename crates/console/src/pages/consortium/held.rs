@@ -1,0 +1,144 @@
+//! The records that the breaker holds, and accepting their flags.
+
+use std::collections::BTreeSet;
+
+use askama::Template;
+use axum::extract::{Form, Path};
+use interlock_client::v1::{self, Role};
+use interlock_client::view::HeldView;
+use interlock_engine::charter::Charter;
+use interlock_i18n::{Message, msg};
+use interlock_record::{FeedId, FeedNumber};
+use serde::Deserialize;
+
+use crate::layout::{Section, Tone};
+use crate::problem::{Page, Problem};
+use crate::staff::Staff;
+use crate::{filters, session, words};
+
+const PAGE_SIZE: u32 = 20;
+
+#[derive(Template)]
+#[template(path = "consortium/held.html")]
+pub(super) struct Held {
+    rows: Vec<Row>,
+    may_govern: bool,
+    is_first_page: bool,
+    next_page: String,
+}
+
+struct Row {
+    record: HeldView,
+    member: String,
+    accepted_by: Option<Message>,
+    /// How many more groups must accept it.
+    missing: usize,
+    standing: Standing,
+}
+
+/// What this member can do about a record.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Standing {
+    Open,
+    Counts,
+    OwnGroup,
+    AcceptedHere,
+}
+
+#[derive(Template)]
+#[template(path = "consortium/accept.html")]
+struct AcceptPage {
+    row: Row,
+    key: String,
+}
+
+#[derive(Deserialize)]
+pub(super) struct Acceptance {
+    /// Makes a repeated submission harmless.
+    key: String,
+}
+
+/// A record's member, feed and sequence number.
+type Place = Path<(String, u32, u64)>;
+
+impl Held {
+    pub(super) async fn load(
+        staff: &Staff,
+        charter: &Charter,
+        page_token: String,
+    ) -> Result<Self, Problem> {
+        let is_first_page = page_token.is_empty();
+        let request = v1::ListHeldRequest { limit: PAGE_SIZE, page_token, ..Default::default() };
+        let page = staff.client.list_held(request).await?;
+        Ok(Self {
+            rows: page.records.into_iter().map(|record| Row::new(staff, charter, record)).collect(),
+            may_govern: staff.may(&[Role::Govern]),
+            is_first_page,
+            next_page: page.next_page,
+        })
+    }
+}
+
+impl Row {
+    fn new(staff: &Staff, charter: &Charter, record: HeldView) -> Self {
+        let group = |member: &str| charter.group_of(member.parse().ok()?);
+        let issuer = record.feed.split('/').next().unwrap_or_default();
+        let mut groups: BTreeSet<_> = record.released_by.iter().map(|it| group(it)).collect();
+        groups.remove(&group(issuer));
+        let missing = (record.needed as usize).saturating_sub(groups.len());
+        let own = group(&staff.source.member);
+        let standing = match missing {
+            0 => Standing::Counts,
+            _ if own == group(issuer) => Standing::OwnGroup,
+            _ if groups.contains(&own) => Standing::AcceptedHere,
+            _ => Standing::Open,
+        };
+        let names = record.released_by.iter().map(|it| Message::verbatim(staff.member_name(it)));
+        let (member, accepted_by) = (staff.member_name(issuer).to_owned(), words::items(names));
+        Self { record, member, accepted_by, missing, standing }
+    }
+
+    async fn find(
+        staff: &Staff,
+        Path((member, number, sequence)): &Place,
+    ) -> Result<Self, Problem> {
+        staff.require(&[Role::Govern])?;
+        let member = member.parse().map_err(|_| Problem::NotFound)?;
+        let feed = FeedId { member, number: FeedNumber(*number) };
+        let client = &staff.client;
+        let (record, charters) =
+            tokio::try_join!(client.held_record(feed, *sequence), client.verified_charters())?;
+        Ok(Self::new(staff, charters.newest(), record.ok_or(Problem::NotFound)?))
+    }
+
+    /// Why this member cannot accept it.
+    fn obstacle(&self) -> Option<Message> {
+        match self.standing {
+            Standing::Open => None,
+            Standing::Counts => Some(msg!(ui_held_counts_already)),
+            Standing::OwnGroup => Some(msg!(ui_held_own)),
+            Standing::AcceptedHere => Some(msg!(ui_held_accepted_here)),
+        }
+    }
+}
+
+/// Says what accepting does.
+pub(super) async fn confirm(staff: Staff, place: Place) -> Page {
+    let page = AcceptPage { row: Row::find(&staff, &place).await?, key: session::secret() };
+    Ok(staff.page(Section::Consortium, &msg!(ui_held_accept), &page))
+}
+
+pub(super) async fn accept(staff: Staff, place: Place, Form(form): Form<Acceptance>) -> Page {
+    let row = Row::find(&staff, &place).await?;
+    if let Some(obstacle) = row.obstacle() {
+        return Ok(staff.redirect("/consortium", Tone::Warning, obstacle));
+    }
+    let Path((member, feed, sequence)) = place;
+    let request = v1::ReleaseRequest { member, feed, sequence, idempotency_key: form.key };
+    staff.client.release(request).await?;
+    let notice = match row.missing - 1 {
+        0 => msg!(ui_held_done_counts, member = row.member),
+        count => msg!(ui_held_done_waits, member = row.member, count),
+    };
+    Ok(staff.redirect("/consortium", Tone::Done, notice))
+}

@@ -1,0 +1,127 @@
+// The Consortium page: the live cascade, the members, and held flags.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { checkAllWidths, idNumber, navigating, signIn, startConsortium, subject } from "./harness/index.mjs";
+
+const HOSTILE = '</text><img src=x onerror="alert(1)">';
+const [acme, bolt, cedar, dune] = await startConsortium({
+  members: [
+    { id: "acme", name: "Acme Credit", quota: "100000/1h" },
+    { id: "bolt", name: "Bolt Finance" },
+    { id: "cedar", name: "Cedar Loans" },
+    { id: "dune", name: HOSTILE, quota: "1/1h" },
+  ],
+});
+const site = await acme.startConsole();
+const token = await acme.createToken("li");
+
+async function openConsortium(t, withToken = token, options = {}) {
+  const page = await signIn(t, site, withToken, options);
+  await page.goto("/consortium");
+  return page;
+}
+
+const latestLane = (page) => page.locator(".lane").first();
+const step = (page, text) => latestLane(page).getByRole("listitem").filter({ hasText: text });
+
+test("a lock appears and is lifted without reloading", async (t) => {
+  const page = await openConsortium(t);
+  await page.getByText("No recent flags or measures").waitFor();
+  page.on("framenavigated", () => assert.fail("the page was reloaded"));
+  const link = page.getByRole("link", { name: "Policy" });
+  await link.focus();
+
+  await bolt.flag(idNumber(1), { severity: "CRITICAL" });
+  await step(page, /Flagged\s*Bolt Finance/).waitFor();
+  const second = await cedar.flag(idNumber(1));
+  await step(page, /Corroborated\s*Cedar Loans/).waitFor();
+  await step(page, /Locked\s*announced .*in force \d/).waitFor();
+  await page.locator(".map .hub").getByText("Locked").waitFor();
+  assert.equal(await page.locator("#cascade").getByText("Receipt", { exact: true }).count(), 0);
+  await bolt.call("Platform/ReportReceipt", { subject: subject(idNumber(1)), measure: "MEASURE_LOCK" });
+  await step(page, /Receipt\s*Bolt Finance/).waitFor();
+
+  await cedar.call("Platform/Withdraw", { statement: second, cause: "WITHDRAW_CAUSE_ERROR" });
+  await step(page, /Withdrawn\s*Cedar Loans/).waitFor();
+  await step(page, /Lock lifted\s*Reduced limit/).waitFor();
+  await page.locator(".map .hub").getByText("Reduced limit").waitFor();
+  await page.locator(".members tr", { hasText: "Cedar Loans" }).getByText("1 (100%)").waitFor();
+
+  assert.ok(await link.evaluate((element) => element.matches(":focus")), "an update took the focus");
+  const html = await page.content();
+  assert.ok(!html.includes(idNumber(1)));
+  assert.doesNotMatch(html, /[0-9a-f]{64}/);
+  await checkAllWidths(page);
+});
+
+test("a new session sees the last steps, but not where somebody applied", async (t) => {
+  const activity = { subject: subject(idNumber(2)), kind: "ACTIVITY_KIND_APPLIED", caseRef: "A-1" };
+  await acme.call("Activities/RecordActivity", { activities: [activity] });
+  const page = await openConsortium(t, token, { language: "zh", javaScriptEnabled: false });
+  assert.equal(await step(page, "解除锁定").count(), 1);
+  assert.equal(await page.locator(".lane").count(), 1);
+});
+
+test("a held record is accepted, and its issuer's hostile name stays text", async (t) => {
+  await dune.flag(idNumber(3), { severity: "LOW" });
+  const page = await openConsortium(t);
+  await dune.flag(idNumber(4), { severity: "CRITICAL" });
+  await step(page, "Flag held").getByText(HOSTILE).waitFor();
+  await page.reload();
+  await page.locator("#held").getByText("Needs 2 more members").waitFor();
+  assert.equal(await page.locator("main img").count(), 0);
+  await checkAllWidths(page);
+
+  await navigating(page, () => page.getByRole("link", { name: "Accept held flags" }).click());
+  await page.getByText("One more independent member must also accept").waitFor();
+  await checkAllWidths(page);
+  await navigating(page, () => page.getByRole("button", { name: "Accept held flags" }).click());
+  await page.locator("#flash").getByText(`We have accepted the flags of ${HOSTILE}`).waitFor();
+  assert.equal(await page.getByRole("link", { name: "Accept held flags" }).count(), 0);
+  assert.equal(await acme.measure(idNumber(4)), "NONE");
+
+  const [{ member, feed, sequence }] = (await acme.call("Governance/ListHeld")).records;
+  await bolt.call("Governance/Release", { member, feed, sequence });
+  await acme.waitForMeasure(idNumber(4), "REDUCE_LIMIT");
+  await page.reload();
+  await page.locator("#held").getByText("Accepted: the flags count").waitFor();
+});
+
+test("each role sees what its calls allow", async (t) => {
+  const governor = await openConsortium(t, await acme.createToken("wang", ["govern"]));
+  assert.equal(await governor.locator("#cascade, .quota").count(), 0);
+  assert.equal(await governor.locator(".members tbody tr").count(), 4);
+  assert.equal((await governor.goto("/consortium/cascade")).status(), 403);
+
+  const operator = await openConsortium(t, await acme.createToken("zhao", ["operate"]));
+  assert.equal(await operator.locator("#cascade, .quota").count(), 2);
+  assert.equal((await operator.goto("/consortium/held/dune/1/2")).status(), 403);
+});
+
+test("a burst is summarised", async (t) => {
+  const page = await openConsortium(t);
+  await page.goto("/policy");
+  const draft = { reason: "REASON_OVERDUE", severity: "SEVERITY_LOW", confidence: 100, appliedMeasure: "MEASURE_OBSERVE" };
+  for (const first of [1000, 1700, 2400]) {
+    const flags = Array.from({ length: 700 }, (_, n) => ({ ...draft, subject: subject(idNumber(first + n)) }));
+    await acme.call("Platform/RaiseFlags", { flags });
+  }
+  await page.goto("/consortium");
+  await page.getByText(/events were skipped/).waitFor();
+  assert.equal(await page.locator(".lane").count(), 4);
+  await page.getByText("2,100 of 100,000 flags used").waitFor();
+});
+
+test("a lost member, a lost node and a revoked token show without reloading", async (t) => {
+  const page = await openConsortium(t, await acme.createToken("sun", ["operate"]));
+  await cedar.stop();
+  await page.locator(".members tr", { hasText: "Cedar Loans" }).getByText("Unreachable").waitFor();
+  await acme.stop();
+  await page.getByText("Not updating").waitFor();
+  await acme.start();
+  await page.getByText("Live", { exact: true }).waitFor();
+  await acme.cli(["token", "revoke", "sun"]);
+  await page.waitForURL(/sign-in/);
+});

@@ -34,6 +34,11 @@ pub fn report(services: &Services) -> impl Future<Output = ()> + Send + use<> {
     report_on(services.writer.clone(), services.disk.clone())
 }
 
+/// Tells the service manager that a process other than a node is ready.
+pub async fn ready() {
+    tell(vec![Message::Ready]).await;
+}
+
 /// Tells the service manager that the node stops.
 pub async fn stopping() {
     tell(vec![Message::Stopping, Message::Status("stops".to_owned())]).await;

@@ -43,13 +43,18 @@ pub(crate) async fn next_message<W: Watch>(
     }
 }
 
-pub(super) fn options(address: &NodeAddress, timeout: Duration) -> Result<Options, Failure> {
+/// The certificates that the environment trusts for this address.
+pub(super) fn ca_pem(address: &NodeAddress) -> Result<Option<Vec<u8>>, Failure> {
     let read = |file: PathBuf| {
         std::fs::read(&file).map_err(|error| {
             Failure::usage(format!("{CA_VARIABLE}: cannot read {}: {error}", file.display()))
         })
     };
-    let ca_pem = ca_file().filter(|_| address.is_tls()).map(read).transpose()?;
+    ca_file().filter(|_| address.is_tls()).map(read).transpose()
+}
+
+pub(super) fn options(address: &NodeAddress, timeout: Duration) -> Result<Options, Failure> {
+    let ca_pem = ca_pem(address)?;
     let token = env::var_os(TOKEN_VARIABLE).filter(|token| !token.is_empty());
     let token = token.map(|token| token.into_string().map_err(|_| Error::InvalidToken));
     Ok(Options { token: token.transpose()?, ca_pem, timeout, on_warning: Some(warn_once) })

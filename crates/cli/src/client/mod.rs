@@ -29,7 +29,7 @@ pub(crate) use purpose::PurposeArgs;
 pub(crate) use readiness::ReadinessArgs;
 pub(crate) use refusal::{with_advice, write_failure};
 pub(crate) use subjects::{Named, SubjectArgs, Subjects};
-pub(crate) use usual::{ask_by_default, is_found_unnamed};
+pub(crate) use usual::{ask_by_default, connect_anonymously, is_found_unnamed};
 pub(crate) use write::{OverQuota, WriteArgs, id_bytes, show_written};
 
 use crate::exit::Failure;

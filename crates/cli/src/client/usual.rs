@@ -5,9 +5,9 @@ use std::path::Path;
 use std::sync::OnceLock;
 use std::time::Duration;
 
-use interlock_client::{Client, Error, NodeAddress};
+use interlock_client::{Client, Error, NodeAddress, Options};
 
-use super::connect::options;
+use super::connect::{ca_pem, options};
 use crate::exit::{Exit, Failure};
 use crate::service;
 
@@ -46,6 +46,18 @@ pub(crate) fn is_found_unnamed(address: &str) -> bool {
 /// [`Failure`] when none answers.
 pub(super) async fn connect(timeout: Duration) -> Result<Client, Failure> {
     first_of([&format!("unix:{}", service::SOCKET), LOOPBACK], timeout).await
+}
+
+/// A client without a token that connects on first use. It never defaults to the service's socket,
+/// where a caller needs no token.
+///
+/// # Errors
+/// [`Failure`] when the environment is invalid.
+pub(crate) fn connect_anonymously(address: Option<NodeAddress>) -> Result<Client, Failure> {
+    let address = address.map_or_else(named, |address| Ok(Some(address)))?;
+    let address = address.map_or_else(|| LOOPBACK.parse(), Ok)?;
+    let options = Options { ca_pem: ca_pem(&address)?, ..Options::default() };
+    Ok(Client::connect_lazy(&address, options)?)
 }
 
 /// Reaches the first that answers: the service's socket may be there for others only.

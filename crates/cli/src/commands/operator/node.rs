@@ -164,7 +164,7 @@ pub(in crate::commands) fn log_to_stderr(level: &str) {
 
 /// Done once the process is asked to end. SIGHUP does not ask for that: it comes from a terminal
 /// that was closed, or from a script that rotates logs or wants a configuration read again.
-fn stop_signal() -> std::io::Result<impl Future<Output = ()>> {
+pub(in crate::commands) fn stop_signal() -> std::io::Result<impl Future<Output = ()>> {
     let mut terminate = signal(SignalKind::terminate())?;
     let mut interrupt = signal(SignalKind::interrupt())?;
     let mut hangup = signal(SignalKind::hangup())?;

@@ -1,6 +1,7 @@
 //! What people do about single borrowers, and how decisions are explained and proven.
 
 mod audit;
+mod console;
 mod decision;
 mod exempt;
 mod explain;
@@ -20,6 +21,7 @@ use crate::output::Output;
 /// Commands of reviewers, in the order of `interlock --help`.
 #[derive(Debug, Subcommand)]
 pub(crate) enum ReviewerCommand {
+    Console(console::Console),
     Explain(explain::Explain),
     /// List, confirm or refuse measures that are awaiting approval.
     #[command(subcommand)]
@@ -43,6 +45,7 @@ pub(crate) enum ReviewerCommand {
 impl ReviewerCommand {
     pub(crate) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         match self {
+            Self::Console(command) => command.run(output),
             Self::Explain(command) => block_on(command.run(output)),
             Self::Review(command) => block_on(command.run(output)),
             Self::Exempt(command) => block_on(command.run(output)),

@@ -1,0 +1,137 @@
+//! `interlock console`: the web console, in a process of its own.
+
+use std::fmt;
+use std::net::SocketAddr;
+use std::path::PathBuf;
+
+use anyhow::Context as _;
+use clap::Args;
+use interlock_client::NodeAddress;
+use interlock_console::{Config, Error, Transport};
+use interlock_i18n::Language;
+use interlock_node::{hardening, open_files, service_manager};
+use interlock_record::Span;
+use serde::Serialize;
+
+use crate::client::{NODE_OPTION, connect_anonymously, duration};
+use crate::commands::operator::node::{log_to_stderr, stop_signal};
+use crate::exit::{Exit, Failure};
+use crate::language;
+use crate::output::Output;
+
+/// Serve the web console for staff, until SIGTERM or Ctrl-C.
+///
+/// People sign in with their own API tokens. The console has no token and stores no data, and it
+/// starts even if the node is unavailable. Off loopback, it needs TLS or --behind-proxy.
+#[derive(Debug, Args)]
+#[command(after_help = "\
+Example:
+  interlock console
+  interlock console --listen 0.0.0.0:8443 --public-url https://risk.acme.example:8443 \\
+      --tls-certificate console.crt --tls-key console.key
+  interlock console --behind-proxy --public-url https://risk.acme.example
+
+JSON: {\"url\",\"node\"}")]
+pub(crate) struct Console {
+    #[arg(long = NODE_OPTION, value_name = "ADDR", help = NODE_HELP)]
+    node: Option<NodeAddress>,
+    /// The address to listen on; port 0 picks a free port.
+    #[arg(long, value_name = "ADDR", default_value = "127.0.0.1:7300")]
+    listen: SocketAddr,
+    /// The URL that people open. Requests for any other host are refused. Default: from --listen.
+    #[arg(long, value_name = "URL")]
+    public_url: Option<String>,
+    /// Serve HTTPS with this certificate chain, in PEM format.
+    #[arg(long, value_name = "FILE", requires = "tls_key")]
+    tls_certificate: Option<PathBuf>,
+    /// The certificate's private key, in PEM format.
+    #[arg(long, value_name = "FILE", requires = "tls_certificate")]
+    tls_key: Option<PathBuf>,
+    /// Serve plain HTTP to a reverse proxy that terminates TLS for --public-url.
+    #[arg(long, requires = "public_url", conflicts_with = "tls_certificate")]
+    behind_proxy: bool,
+    /// Sign people out after this long without activity.
+    #[arg(long, value_name = "DURATION", default_value = "15m", value_parser = idle_timeout)]
+    idle_timeout: Span,
+    /// The language until a person chooses one. Default: the browser's.
+    #[arg(long, value_name = "LANG", value_parser = language::parser())]
+    lang: Option<Language>,
+}
+
+const NODE_HELP: &str =
+    "The node's API. Default: INTERLOCK_NODE if set, otherwise http://127.0.0.1:7200";
+
+/// Printed once the console listens.
+#[derive(Debug, Serialize)]
+struct Listening {
+    url: String,
+    node: String,
+}
+
+impl Console {
+    pub(super) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+        log_to_stderr("info");
+        hardening::guard_panic_messages();
+        if let Err(error) = open_files::raise_limit() {
+            tracing::warn!(%error, "cannot raise the limit of open files");
+        }
+        let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
+        runtime.context("cannot start the console's threads")?.block_on(self.serve(output))
+    }
+
+    async fn serve(self, output: &mut Output) -> anyhow::Result<Exit> {
+        let signals = stop_signal().context("cannot wait for signals")?;
+        let client = connect_anonymously(self.node.clone())?;
+        let node = client.address().to_string();
+        let console = interlock_console::Console::bind(client, self.config()).await;
+        let console = console.map_err(start_failure)?;
+        output.result(&Listening { url: console.url().to_owned(), node })?;
+        output.flush()?;
+        service_manager::ready().await;
+        let stop = async {
+            signals.await;
+            service_manager::stopping().await;
+        };
+        console.serve(stop).await?;
+        Ok(Exit::Done)
+    }
+
+    fn config(self) -> Config {
+        let transport = match self.tls_certificate.zip(self.tls_key) {
+            Some((certificate, key)) => Transport::Tls { certificate, key },
+            None if self.behind_proxy => Transport::Proxy,
+            None => Transport::Plain,
+        };
+        Config {
+            listen: self.listen,
+            public_url: self.public_url,
+            transport,
+            idle_timeout: duration(self.idle_timeout),
+            language: self.lang,
+        }
+    }
+}
+
+fn idle_timeout(text: &str) -> Result<Span, String> {
+    let span = text.parse::<Span>().map_err(|error| error.to_string())?;
+    if span < Span::from_secs(1) { Err("expected at least 1s".to_owned()) } else { Ok(span) }
+}
+
+fn start_failure(error: Error) -> anyhow::Error {
+    let (exit, advice) = match &error {
+        Error::Unencrypted(_) => {
+            (Exit::Usage, ": use --tls-certificate and --tls-key, or --behind-proxy")
+        }
+        Error::NoPublicUrl => (Exit::Usage, ": use --public-url"),
+        Error::InvalidPublicUrl { .. } => (Exit::Usage, ""),
+        Error::Certificate(_) => (Exit::BadInput, ""),
+        Error::Listen(..) => (Exit::Failed, ""),
+    };
+    Failure::new(exit, format!("{error}{advice}")).into()
+}
+
+impl fmt::Display for Listening {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "The console is at {}, for the node at {}.", self.url, self.node)
+    }
+}

@@ -202,7 +202,9 @@ async fn a_kept_sandbox_goes_on_as_it_was() {
     first.end().await;
 
     let again = Sandbox::start(&["--dir", &home, "-o", "json"]).await;
-    assert_eq!(again.facts(), facts);
+    for key in ["address", "token", "socket", "identifiers"] {
+        assert_eq!(again.facts()[key], facts[key]);
+    }
     let found = Api::of(&facts).await.lookup(row(&facts, "dev-locked")).await.expect("an answer");
     assert_eq!(found[0].apply(), Measure::Lock);
     again.end().await;
@@ -218,6 +220,17 @@ async fn a_kept_sandbox_goes_on_as_it_was() {
         let said = String::from_utf8(refused.stderr).expect("text");
         assert!(!refused.status.success() && said.contains(expected), "{said}");
     }
+}
+
+#[tokio::test]
+async fn the_console_link_signs_in() {
+    let sandbox = Sandbox::start(&["--listen", &reserve_address(), "-o", "json"]).await;
+    let link = sandbox.facts()["console"].as_str().expect("text").to_owned();
+    // An empty --cookie keeps cookies across redirects.
+    let page = Command::new("curl").args(["-fsSL", "--cookie", "", &link]).output();
+    let page = String::from_utf8(page.expect("curl is installed").stdout).expect("text");
+    assert!(page.contains("Sandbox Lender") && page.contains("/sign-out"), "{page}");
+    sandbox.end().await;
 }
 
 /// The manual's commands with what they print there, in their order.
@@ -248,7 +261,7 @@ fn constant(line: &str) -> String {
         let is_time = bare.len() > 19 && bare.as_bytes()[4] == b'-' && bare.as_bytes()[10] == b'T';
         let is_hash = bare.len() >= 12 && bare.bytes().all(|byte| byte.is_ascii_hexdigit());
         let varies = is_time || (is_hash && !bare.starts_with("999999"));
-        let is_secret = bare.starts_with("ilk_") || bare.starts_with("unix:");
+        let is_secret = ["ilk_", "unix:", "/sign-in/"].iter().any(|part| bare.contains(part));
         if varies || is_secret { "*".to_owned() } else { word.to_owned() }
     };
     line.split_whitespace().map(word).collect::<Vec<_>>().join(" ")

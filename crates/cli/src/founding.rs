@@ -1,6 +1,7 @@
 //! What it takes to found a consortium on this machine: the program itself, started anew as its members would, and
 //! addresses on loopback.
 
+pub(crate) mod console;
 pub(crate) mod nodes;
 
 use std::net::{Ipv4Addr, TcpListener};

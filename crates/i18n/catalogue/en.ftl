@@ -559,6 +559,11 @@ report_act =
         [EXEMPTED] Eased here only
         [OVERRIDDEN] Set by hand
         [LIFTED] Manual action cancelled
+        [APPROVAL_REQUESTED] Approval requested
+        [APPROVAL_GRANTED] Request approved
+        [APPROVAL_REJECTED] Request rejected
+        [APPROVAL_EXPIRED] Request expired
+        [APPROVAL_BYPASSED] Emergency action without a second person
         [BRAKE_LET_THROUGH] Measures approved in bulk
         [BRAKE_KEPT_BACK] Measures refused in bulk
         [DISPUTE] Dispute opened
@@ -568,6 +573,7 @@ report_act =
         [FLAG] Flag raised
         [EXPORT] Proof exported
         [REPORT] Personal report made
+        [REMEDIED] Wrongful measure remedied
        *[other] { $act }
     }
 report_disputed_activities = Applications and loans: { $count }
@@ -1084,6 +1090,35 @@ demo_locks =
         [one] { $count } lock
        *[other] { $count } locks
     }
+
+## The output and the invented data of `interlock demo --console`.
+
+demo_console_preparing = Playing three months of synthetic borrowers through five lenders' nodes...
+demo_console_links = Open a link to sign in. Use a private window to be two people at once.
+demo_console_examples = Borrowers to search for:
+demo_console_end = The Consortium page shows a new lock every 20 seconds. Ctrl-C stops the demo and deletes its data.
+demo_lender_1 = Larkspur Credit
+demo_lender_2 = Bluefinch Finance
+demo_lender_3 = Tidewell Loans
+demo_lender_4 = Dunmere Microcredit
+demo_lender_5 = Oriel Instalments
+demo_staff = { $lender }, { $role }
+demo_staff_reviewer = reviewer
+demo_staff_colleague = second reviewer
+demo_staff_clerk = clerk who can only look up
+demo_staff_outsider = reviewer at another lender
+demo_example_locked = locked after months of arrears at several lenders
+demo_example_wrongful = was locked by mistake
+demo_example_queued = in the review queue
+demo_example_disputed = disputes another lender's flag
+demo_example_victim = a victim of identity theft
+demo_why_dispute = The customer called and sent supporting documents
+demo_why_resolve = Checked against the contract and the repayment records
+demo_why_confirm = No answer to three calls, and no recent income
+demo_why_exempt = In hospital; a repayment plan is agreed
+demo_why_approve = Checked the documents
+demo_why_override = Sent receipts for both loans; the lenders have not updated their reports
+demo_why_protect = Reported a stolen ID card, with a police receipt
 
 ## The back-test report
 

@@ -536,6 +536,11 @@ report_act =
         [EXEMPTED] 本机构放宽
         [OVERRIDDEN] 人工调整
         [LIFTED] 撤销人工处理
+        [APPROVAL_REQUESTED] 提交复核
+        [APPROVAL_GRANTED] 复核通过
+        [APPROVAL_REJECTED] 复核驳回
+        [APPROVAL_EXPIRED] 复核申请已过期
+        [APPROVAL_BYPASSED] 紧急操作，未经双人复核
         [BRAKE_LET_THROUGH] 批量确认措施
         [BRAKE_KEPT_BACK] 批量不予确认
         [DISPUTE] 提出异议
@@ -545,6 +550,7 @@ report_act =
         [FLAG] 报送标记
         [EXPORT] 导出决定凭证
         [REPORT] 生成个人信息报告
+        [REMEDIED] 误处置已补救
        *[other] { $act }
     }
 report_disputed_activities = 申请或借款记录 { $count } 条
@@ -1039,6 +1045,35 @@ demo_replay_agreed = { $seconds } 秒内处理 { $reports }，每秒 { $rate } �
 demo_replay_disagreed = 处理 { $reports }，但各机构的决定不一致
 demo_reports = { $count } 条报告
 demo_locks = 锁定 { $count } 次
+
+## The output and the invented data of `interlock demo --console`.
+
+demo_console_preparing = 正在五家机构的节点上回放虚构借款人三个月的情况……
+demo_console_links = 打开链接即可登录。如需同时以两人身份登录，请使用无痕窗口。
+demo_console_examples = 可以查询这些借款人：
+demo_console_end = “联盟”页面每 20 秒出现一次新的锁定。按 Ctrl-C 结束演示并删除数据。
+demo_lender_1 = 云杉信贷
+demo_lender_2 = 青禾消费金融
+demo_lender_3 = 汀澜小贷
+demo_lender_4 = 远岫金融
+demo_lender_5 = 白鹭分期
+demo_staff = { $lender }，{ $role }
+demo_staff_reviewer = 审核员
+demo_staff_colleague = 另一位审核员
+demo_staff_clerk = 客服，仅可查询
+demo_staff_outsider = 其他机构的审核员
+demo_example_locked = 在多家机构逾期数月，已锁定
+demo_example_wrongful = 曾被误锁
+demo_example_queued = 待人工确认
+demo_example_disputed = 对其他机构的标记提出了异议
+demo_example_victim = 身份被冒用
+demo_why_dispute = 客户来电，并提交了证明材料
+demo_why_resolve = 已核对合同和还款流水
+demo_why_confirm = 三次致电未接通，近期无收入
+demo_why_exempt = 客户住院，已约定还款计划
+demo_why_approve = 已复核相关材料
+demo_why_override = 两笔贷款均已提供结清凭证，对方机构尚未更新
+demo_why_protect = 客户身份证被盗，已提供报案回执
 
 ## The back-test report
 

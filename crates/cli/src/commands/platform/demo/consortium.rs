@@ -9,7 +9,6 @@ use interlock_node::{Config, Materials};
 use tempfile::TempDir;
 use tokio::time::{Instant, sleep};
 
-use crate::commands::simulation::policy::show::Sample;
 use crate::founding::nodes::Nodes;
 use crate::founding::{free_ports, host, interlock};
 
@@ -20,51 +19,79 @@ pub(super) const LENDERS: [&str; 5] = ["lender-1", "lender-2", "lender-3", "lend
 const START_LIMIT: Duration = Duration::from_secs(60);
 const POLL: Duration = Duration::from_millis(20);
 
-/// Five lenders, each with a node.
+/// A piece of text for each of [`LENDERS`].
+pub(super) type PerLender = [String; LENDERS.len()];
+
+/// The files of five lenders.
 pub(super) struct Consortium {
-    pub nodes: Nodes,
-    pub members: Members,
+    directory: TempDir,
 }
 
 /// The ways to their nodes.
 pub(super) struct Members {
-    directory: TempDir,
+    directory: PathBuf,
     /// In the order of [`LENDERS`].
     pub clients: Vec<Client>,
 }
 
 impl Consortium {
-    /// Founds it, and waits until all nodes are connected and sign.
-    pub(super) async fn found() -> anyhow::Result<Self> {
+    /// Founds it. `terms` are appended to each `--member` of `charter init`.
+    pub(super) async fn found(policy_text: &str, terms: &PerLender) -> anyhow::Result<Self> {
         let directory = tempfile::Builder::new().prefix("interlock-demo-").tempdir();
         let directory = directory.context("cannot make a directory for the demo")?;
         let path = |name: &str| directory.path().join(name).display().to_string();
         let (pepper, policy, charter) =
             (path("pepper.key"), path("policy.toml"), path("charter.toml"));
         interlock(&["keygen", "--pepper", &pepper]).await?;
-        std::fs::write(&policy, Sample::Automatic.text())?;
+        std::fs::write(&policy, policy_text)?;
         let mut words = vec!["charter", "init", "--name", "demo", "--policy", &policy];
         words.extend(["--pepper", &pepper, "--out", &charter]);
         let mut lines = Vec::new();
-        for (member, port) in LENDERS.into_iter().zip(free_ports(5)?) {
+        for ((member, port), terms) in LENDERS.into_iter().zip(free_ports(5)?).zip(terms) {
             let key = interlock(&["keygen", "--out", &path(member)]).await?;
-            lines.push(format!("{member}={}:{port}={}", host(), key.trim()));
+            lines.push(format!("{member}={}:{port}={}{terms}", host(), key.trim()));
         }
         words.extend(lines.iter().flat_map(|line| ["--member", line.as_str()]));
         interlock(&words).await?;
-        let materials = |member: &'static str| -> anyhow::Result<(&'static str, Materials)> {
-            let config = directory.path().join(member).join("node.toml");
-            std::fs::write(
-                &config,
-                format!(
-                    "charter = \"../charter.toml\"\nmember = \"{member}\"\nfeed_key = \"feed.key\"\npepper = \"../pepper.key\"\ndata = \"data\"\n[api]\nsocket = \"api.sock\"\n"
-                ),
-            )?;
-            Ok((member, Config::load_file(&config)?.materials()?))
+        Ok(Self { directory })
+    }
+
+    /// Starts the nodes with these further `settings`, does `work` once they are connected, and
+    /// stops them. Returns `None` if `stop` completes first.
+    pub(super) async fn run<T>(
+        &self,
+        settings: &PerLender,
+        stop: impl Future<Output = ()>,
+        work: impl AsyncFnOnce(&Members) -> anyhow::Result<T>,
+    ) -> anyhow::Result<Option<T>> {
+        let members = LENDERS.into_iter().zip(settings);
+        let materials =
+            members.map(|(member, settings)| Ok((member, self.materials(member, settings)?)));
+        let mut nodes = Nodes::start(materials.collect::<anyhow::Result<_>>()?);
+        let ended = tokio::select! {
+            biased;
+            () = stop => Ok(None),
+            error = nodes.failed() => Err(error),
+            done = async { work(&self.connect().await?).await } => done.map(Some),
         };
-        let materials = LENDERS.into_iter().map(materials).collect::<anyhow::Result<Vec<_>>>()?;
-        let nodes = Nodes::start(materials);
-        let mut members = Members { directory, clients: Vec::new() };
+        nodes.stop().await;
+        ended
+    }
+
+    fn materials(&self, member: &str, settings: &str) -> anyhow::Result<Materials> {
+        let config = self.directory.path().join(member).join("node.toml");
+        std::fs::write(
+            &config,
+            format!(
+                "charter = \"../charter.toml\"\nmember = \"{member}\"\nfeed_key = \"feed.key\"\npepper = \"../pepper.key\"\ndata = \"data\"\napi.socket = \"api.sock\"\n{settings}"
+            ),
+        )?;
+        Config::load_file(&config)?.materials()
+    }
+
+    /// Waits until all nodes are connected and sign.
+    async fn connect(&self) -> anyhow::Result<Members> {
+        let mut members = Members { directory: self.directory.path().into(), clients: Vec::new() };
         let give_up = Instant::now() + START_LIMIT;
         for member in LENDERS {
             let address = members.address(member).parse()?;
@@ -78,7 +105,7 @@ impl Consortium {
             };
             members.clients.push(client);
         }
-        Ok(Self { nodes, members })
+        Ok(members)
     }
 }
 
@@ -97,6 +124,6 @@ impl Members {
 
     /// A file that goes with the demo.
     pub(super) fn path(&self, name: &str) -> PathBuf {
-        self.directory.path().join(name)
+        self.directory.join(name)
     }
 }

@@ -1,5 +1,6 @@
 //! `interlock demo`: a collective lock and its end, told to somebody who lends money.
 
+mod console;
 mod consortium;
 mod population;
 mod story;
@@ -11,10 +12,11 @@ use clap::Args;
 use interlock_i18n::Language;
 use interlock_node::{hardening, open_files};
 
-use self::consortium::Consortium;
+use self::consortium::{Consortium, Members, PerLender};
 use self::story::Story;
 use super::dev::stop_signal;
 use crate::commands::operator::node::log_to_stderr;
+use crate::commands::simulation::policy::show::Sample;
 use crate::exit::Exit;
 use crate::language;
 use crate::output::Output;
@@ -27,7 +29,12 @@ use crate::output::Output;
 #[command(after_help = "\
 Example:
   interlock demo
-  interlock demo --lang zh --borrowers 0")]
+  interlock demo --lang zh --borrowers 0
+  interlock demo --console
+
+JSON, with --console:
+  {\"sign_in\":[{\"name\",\"member\",\"about\",\"token\",\"link\"}],
+  \"examples\":[{\"search\",\"about\"}]}")]
 pub(crate) struct Demo {
     /// Language of the demo. Default: from LANG.
     #[arg(long, value_name = "LANG", value_parser = language::parser())]
@@ -38,6 +45,10 @@ pub(crate) struct Demo {
     /// Random seed for the synthetic borrowers.
     #[arg(long, value_name = "SEED", default_value_t = 1)]
     seed: u64,
+    /// Instead, fill the consortium with synthetic borrowers, disputes and reviews, and serve the
+    /// web console until Ctrl-C.
+    #[arg(long, conflicts_with = "borrowers")]
+    console: bool,
 }
 
 impl Demo {
@@ -51,24 +62,28 @@ impl Demo {
 
     async fn show(self, output: &mut Output) -> anyhow::Result<Exit> {
         let mut stop = pin!(stop_signal().context("cannot wait for signals")?);
-        let mut consortium = tokio::select! {
+        let language = self.lang.unwrap_or_else(language::of_environment);
+        if self.console {
+            console::run(language, self.seed, stop, output).await?;
+            return Ok(Exit::Done);
+        }
+        let defaults = PerLender::default();
+        let consortium = tokio::select! {
             biased;
             () = &mut stop => return Ok(Exit::Interrupted),
-            founded = Consortium::found() => founded?,
+            founded = Consortium::found(Sample::Automatic.text(), &defaults) => founded?,
         };
-        let ended = tokio::select! {
-            biased;
-            () = &mut stop => Ok(Exit::Interrupted),
-            error = consortium.nodes.failed() => Err(error),
-            told = self.tell(&consortium.members, output) => told.map(|()| Exit::Done),
-        };
-        // The directory goes after the nodes.
-        consortium.nodes.stop().await;
-        ended
+        let tell = async |members: &Members| self.tell(members, language, output).await;
+        let told = consortium.run(&defaults, stop, tell).await?;
+        Ok(told.map_or(Exit::Interrupted, |()| Exit::Done))
     }
 
-    async fn tell(&self, members: &consortium::Members, output: &mut Output) -> anyhow::Result<()> {
-        let language = self.lang.unwrap_or_else(language::of_environment);
+    async fn tell(
+        &self,
+        members: &Members,
+        language: Language,
+        output: &mut Output,
+    ) -> anyhow::Result<()> {
         let mut story = Story::begin(members, language, output).await?;
         story.tell().await?;
         if self.borrowers > 0 {

@@ -119,6 +119,11 @@ impl Home {
         format!("unix:{}", self.directory.join(member).join("api.sock").display())
     }
 
+    /// The API of the developer's node.
+    pub(super) fn url(&self) -> String {
+        format!("http://{}", self.listen)
+    }
+
     /// Whether it is there again at the next start.
     pub(super) const fn is_kept(&self) -> bool {
         self.temporary.is_none()

@@ -19,6 +19,7 @@ use tokio::signal::unix::{SignalKind, signal};
 
 use crate::commands::operator::node::log_to_stderr;
 use crate::exit::Exit;
+use crate::founding::console;
 use crate::output::Output;
 use home::Home;
 use lenders::Lenders;
@@ -26,8 +27,9 @@ use report::Report;
 
 /// Start a sandbox: your own node, simulated lenders, identifiers with fixed outcomes.
 ///
-/// Prints the API address, a token, the test identifiers and commands to try. All data is
-/// synthetic; the simulated lenders are real nodes in this process. Stop it with Ctrl-C.
+/// Prints the API address, a token, a sign-in link for the web console, the test identifiers and
+/// commands to try. All data is synthetic; the simulated lenders are real nodes in this process.
+/// Stop it with Ctrl-C.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -35,7 +37,7 @@ Example:
   interlock dev --dir sandbox                   # keeps its data and token across restarts
   interlock dev --listen 127.0.0.1:0 -o json    # for tests: any free port, with JSON output
 
-JSON: {\"address\",\"token\",\"socket\",
+JSON: {\"address\",\"token\",\"socket\",\"console\",
   \"identifiers\":[{\"device\",\"id_number\",\"phone\",\"passport\",\"outcome\"}]}")]
 pub(crate) struct Dev {
     /// Loopback address for the API; port 0 picks a free port. Default: the address last used with
@@ -83,20 +85,21 @@ async fn simulate(home: &Home, output: &mut Output) -> anyhow::Error {
         let lenders = Lenders::connect(home).await?;
         lenders.record_activities().await?;
         let alternating = lenders.raise_flags().await?;
-        let report = Report::new(home, &lenders, nodes::token(home).await?);
+        let console = console::bind(&home.url(), None).await?;
+        let report = Report::new(home, &lenders, nodes::token(home).await?, &console);
         // Later the developer may have changed them.
         if home.is_new {
             lenders.wait_for_measures(home).await?;
         }
         output.result(&report)?;
         output.flush()?;
-        anyhow::Ok((lenders, alternating))
+        anyhow::Ok((lenders, alternating, console))
     };
     match begin.await {
-        Ok((lenders, alternating)) => {
-            lenders.go_on(alternating).await;
-            anyhow!("the simulated lenders have ended")
-        }
+        Ok((lenders, alternating, console)) => tokio::select! {
+            () = lenders.go_on(alternating) => anyhow!("the simulated lenders have ended"),
+            error = console::serve(console) => error,
+        },
         Err(error) => error,
     }
 }

@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use interlock_console::Console;
 use serde::Serialize;
 
 use super::home::{Home, OWN_MEMBER};
@@ -24,15 +25,18 @@ pub(super) struct Report {
     token: String,
     /// As `--node` takes it.
     socket: String,
+    /// A sign-in link, valid until the sandbox stops.
+    console: String,
     identifiers: Vec<Identifiers>,
     #[serde(skip)]
     is_kept: bool,
 }
 
 impl Report {
-    pub(super) fn new(home: &Home, lenders: &Lenders, token: String) -> Self {
+    pub(super) fn new(home: &Home, lenders: &Lenders, token: String, console: &Console) -> Self {
         Self {
-            address: format!("http://{}", home.listen),
+            address: home.url(),
+            console: console.sign_in_link(&token),
             token,
             socket: home.address(OWN_MEMBER),
             identifiers: lenders.identifiers.clone(),
@@ -43,11 +47,12 @@ impl Report {
 
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { address, token, socket, identifiers, is_kept } = self;
+        let Self { address, token, socket, console, identifiers, is_kept } = self;
         writeln!(f, "The sandbox is ready: your own node and simulated lenders.")?;
         writeln!(f, "  address  {address}")?;
         writeln!(f, "  token    {token}")?;
-        writeln!(f, "  socket   {socket}  (needs no token)\n")?;
+        writeln!(f, "  socket   {socket}  (needs no token)")?;
+        writeln!(f, "  console  {console}\n")?;
         let mut table =
             Table::new(&["DEVICE", "IDENTITY NUMBER", "PHONE", "WHAT HAPPENS"]).indented(2);
         for Identifiers { device, id_number, phone, outcome, .. } in identifiers {
@@ -62,7 +67,7 @@ impl fmt::Display for Report {
         writeln!(f, "interlock lookup --device dev-locked{node}")?;
         writeln!(
             f,
-            "curl {address}/interlock.v1.Platform/Lookup {HEADERS} \\\n    -d '{QUESTION}'\n"
+            "curl {address}/interlock.v1.Platform/Lookup {HEADERS} \\\n    -d '{QUESTION}'"
         )?;
         let end = if *is_kept { "keeps everything" } else { "removes everything" };
         write!(f, "Ctrl-C ends it and {end}.")

@@ -1,0 +1,121 @@
+//! What happens to the synthetic borrowers, as a table.
+
+use interlock_i18n::{Message, msg};
+use interlock_wire::v1::{DisputeGround, LoanStatus, Outcome, Reason, Severity};
+
+use self::Event::{Apply, Confirm, Dispute, Exempt, Flag, Loan, Override, Protect, Resolve};
+use self::Party::{A, B, C, Last, Own};
+
+/// Borrowers with the same story.
+pub(super) struct Cohort {
+    pub people: usize,
+    /// Each story but the first is moved up to this many days further into the past.
+    pub spread_days: u16,
+    /// Days ago, who, and what.
+    pub steps: &'static [(u16, Party, Event)],
+    /// If the first borrower is suggested as a search: what it shows.
+    pub example: Option<fn() -> Message>,
+}
+
+/// A lender's part in a story.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Party {
+    /// The first lender, whose customers all borrowers are.
+    Own,
+    /// Three of the others, which differ from one borrower to the next.
+    A,
+    B,
+    C,
+    /// The lender with the small quota.
+    Last,
+}
+
+/// What a lender does about a borrower.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Event {
+    /// Reports its loan, with the days overdue.
+    Loan(LoanStatus, u32),
+    Flag(Reason, Severity),
+    /// Records an application.
+    Apply,
+    /// Disputes that party's latest flag.
+    Dispute(Party, DisputeGround),
+    /// Answers the dispute of its own flag.
+    Resolve(Outcome),
+    /// Confirms the FREEZE in its review queue.
+    Confirm,
+    Exempt,
+    /// Requests an override that lifts the lock, and leaves it awaiting approval.
+    Override,
+    Protect,
+}
+
+const fn overdue(days: u32) -> Event {
+    Loan(LoanStatus::Overdue, days)
+}
+
+const CURRENT: Event = Loan(LoanStatus::Current, 0);
+const FRAUD: Event = Flag(Reason::FraudSuspected, Severity::High);
+
+const fn cohort(people: usize, spread_days: u16, steps: &'static [(u16, Party, Event)]) -> Cohort {
+    Cohort { people, spread_days, steps, example: None }
+}
+
+impl Cohort {
+    const fn showing(self, about: fn() -> Message) -> Self {
+        Self { example: Some(about), ..self }
+    }
+}
+
+/// The last cohort has a clean record.
+#[rustfmt::skip]
+pub(super) const COHORTS: &[Cohort] = &[
+    // Locked: months of growing arrears at three lenders.
+    cohort(2, 6, &[
+        (72, A, overdue(31)), (42, A, overdue(61)), (34, B, overdue(33)), (20, Own, overdue(8)),
+        (12, A, overdue(91)), (6, B, overdue(61)), (4, C, Apply), (2, Own, Apply),
+    ]).showing(|| msg!(demo_example_locked)),
+    cohort(16, 13, &[(16, A, overdue(64)), (1, B, overdue(95))]),
+    cohort(8, 13, &[(9, Own, overdue(92)), (1, A, FRAUD)]),
+    // Locked, then repaid.
+    cohort(14, 10, &[
+        (12, A, overdue(63)), (5, B, overdue(97)), (1, B, Loan(LoanStatus::Settled, 0)),
+    ]),
+    // Locked by mistake.
+    cohort(3, 9, &[
+        (9, A, overdue(66)), (4, B, overdue(120)), (1, B, Loan(LoanStatus::ReportedInError, 0)),
+    ]).showing(|| msg!(demo_example_wrongful)),
+    // In the review queue, or confirmed.
+    cohort(14, 6, &[(9, A, overdue(62)), (1, B, overdue(70))]).showing(|| msg!(demo_example_queued)),
+    cohort(8, 4, &[(6, Own, overdue(65)), (1, A, FRAUD)]),
+    cohort(5, 3, &[(2, A, Flag(Reason::AbnormalOperation, Severity::High)), (1, B, FRAUD)]),
+    cohort(4, 8, &[(9, A, overdue(62)), (3, B, overdue(70)), (2, Own, Confirm)]),
+    // Disputes that the first lender must answer, that it waits for, and that are closed.
+    cohort(3, 17, &[(6, Own, overdue(63)), (1, A, Dispute(Own, DisputeGround::Repaid))]),
+    cohort(1, 0, &[(24, Own, overdue(94)), (18, B, Dispute(Own, DisputeGround::WrongDetails))]),
+    cohort(2, 9, &[(8, Own, FRAUD), (3, A, Dispute(Own, DisputeGround::NotMine))]),
+    cohort(5, 12, &[(9, A, overdue(75)), (2, Own, Dispute(A, DisputeGround::Repaid))])
+        .showing(|| msg!(demo_example_disputed)),
+    cohort(2, 9, &[
+        (12, A, overdue(93)), (9, Own, Dispute(A, DisputeGround::NotMine)),
+        (5, A, Resolve(Outcome::Upheld)),
+    ]),
+    cohort(3, 9, &[
+        (12, A, overdue(68)), (9, Own, Dispute(A, DisputeGround::Repaid)),
+        (5, A, Resolve(Outcome::Rejected)),
+    ]),
+    // Manual actions.
+    cohort(2, 5, &[(9, A, overdue(96)), (3, Own, Exempt)]),
+    cohort(2, 0, &[(16, A, overdue(64)), (5, B, overdue(95)), (0, Own, Override)]),
+    cohort(2, 5, &[(6, A, FRAUD), (4, Own, Protect)]).showing(|| msg!(demo_example_victim)),
+    // Milder cases.
+    cohort(18, 3, &[(1, Own, overdue(12))]),
+    cohort(12, 3, &[(1, Own, overdue(37))]),
+    cohort(8, 9, &[(12, Own, overdue(34)), (2, Own, CURRENT)]),
+    cohort(6, 9, &[(2, A, Flag(Reason::MultiPlatformBorrowing, Severity::Medium))]),
+    cohort(4, 9, &[(3, Own, Flag(Reason::IdentityStale, Severity::Medium))]),
+    cohort(8, 2, &[(3, A, Apply), (2, B, Apply), (2, C, Apply), (1, Own, Apply)]),
+    // A burst of flags, which the breaker holds.
+    cohort(48, 0, &[(0, Last, overdue(92))]),
+    cohort(200, 0, &[]),
+];

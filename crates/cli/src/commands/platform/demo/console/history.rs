@@ -1,0 +1,304 @@
+//! Plays the cohorts' stories through the nodes, one lender's day at a time.
+
+use std::collections::BTreeMap;
+
+use anyhow::{Context as _, ensure};
+use interlock_client::{Client, timestamp};
+use interlock_i18n::{Language, msg};
+use interlock_record::{Span, Time};
+use interlock_trials::dice::Dice;
+use interlock_wire::v1::{self, DerivedKind, LoanResult, LoanStatus, Measure};
+use tokio::task::JoinSet;
+
+use super::TIME_ZONE;
+use super::cohorts::{Event, Party};
+use super::people::{self, Person};
+use super::staff::Staff;
+use crate::clock::now;
+use crate::commands::platform::demo::consortium::{LENDERS, Members};
+
+/// When the consortium starts, in days ago: before every step of every cohort.
+const FIRST_DAY: u16 = 90;
+/// When the first lender reports the loans that have no story, in days ago.
+const PORTFOLIO_DAY: u16 = 1;
+/// How long exemptions and overrides last.
+const ACTION_TERM: Span = Span::from_days(30);
+
+/// Events, each with the index of its person.
+type Batch = Vec<(usize, Event)>;
+
+/// The synthetic borrowers, and how far their stories have got.
+pub(super) struct History {
+    people: Vec<Person>,
+    language: Language,
+    dice: Dice,
+    /// The start of today in [`TIME_ZONE`].
+    midnight: Time,
+    /// The latest flag, by person and lender.
+    flags: BTreeMap<(usize, usize), Vec<u8>>,
+}
+
+impl History {
+    pub(super) fn new(language: Language, seed: u64, now: Time) -> anyhow::Result<Self> {
+        let today = jiff::Timestamp::from_microsecond(now.micros())?.in_tz(TIME_ZONE)?;
+        let midnight = Time::from_micros(today.start_of_day()?.timestamp().as_microsecond());
+        let midnight = midnight.context("the clock is out of range")?;
+        let mut dice = Dice::new(seed);
+        let people = people::generate(&mut dice);
+        Ok(Self { people, language, dice, midnight, flags: BTreeMap::new() })
+    }
+
+    pub(super) const fn start(&self) -> Time {
+        self.midnight.minus(Span::from_days(FIRST_DAY))
+    }
+
+    pub(super) fn people(&self) -> &[Person] {
+        &self.people
+    }
+
+    /// Plays everything before today, and leaves the stepped clocks at the present.
+    pub(super) async fn play_past(
+        &mut self,
+        members: &Members,
+        staff: &Staff,
+    ) -> anyhow::Result<()> {
+        let customers = self.people.iter().map(Person::customer).collect();
+        members.clients[0].call(&v1::AddCustomersRequest { customers, partial: false }).await?;
+        let mut written = None;
+        for day in (1..FIRST_DAY).rev() {
+            for (lender, batch) in self.batches(day) {
+                // The lenders take turns, 90 minutes each, from nine o'clock.
+                let seconds = 9 * 3_600 + 5_400 * lender as u64 + self.dice.below(5_400);
+                let at = self.midnight.minus(Span::from_days(day));
+                let at = at.plus(Span::from_secs(seconds.try_into()?));
+                step(members, at, written.take()).await?;
+                let sequence = self.play(members, staff, (lender, at), &batch).await?;
+                let member = LENDERS[lender].to_owned();
+                written = (sequence > 0).then_some(v1::KnownRecord { member, feed: 1, sequence });
+            }
+        }
+        step(members, now(), written).await
+    }
+
+    pub(super) async fn play_today(
+        &mut self,
+        members: &Members,
+        staff: &Staff,
+    ) -> anyhow::Result<()> {
+        for (lender, batch) in self.batches(0) {
+            self.play(members, staff, (lender, now()), &batch).await?;
+        }
+        Ok(())
+    }
+
+    /// What each lender does so many days ago.
+    fn batches(&self, day: u16) -> BTreeMap<usize, Batch> {
+        let mut batches = BTreeMap::<usize, Batch>::new();
+        for (index, person) in self.people.iter().enumerate() {
+            let steps = person.cohort.steps;
+            for (_, party, event) in steps.iter().filter(|step| step.0 + person.shift_days == day) {
+                batches.entry(person.lender(*party)).or_default().push((index, *event));
+            }
+            let is_own_loan = |step: &_| matches!(step, (_, Party::Own, Event::Loan(..)));
+            if day == PORTFOLIO_DAY && !steps.iter().any(is_own_loan) {
+                batches.entry(0).or_default().push((index, Event::Loan(LoanStatus::Current, 0)));
+            }
+        }
+        batches
+    }
+
+    /// Returns the sequence number of the last record written, or 0.
+    async fn play(
+        &mut self,
+        members: &Members,
+        staff: &Staff,
+        (lender, at): (usize, Time),
+        batch: &Batch,
+    ) -> anyhow::Result<u64> {
+        let mut client = members.clients[lender].clone();
+        if lender == staff.colleague.lender {
+            client = client.with_token(&staff.colleague.token)?;
+        }
+        let mut sequence = self.report_loans(&client, (lender, at), batch).await?;
+        for &(person, event) in batch {
+            let acted = match event {
+                Event::Confirm | Event::Exempt | Event::Override => {
+                    self.review(&client, staff, at, person, event).await.map(|()| 0)
+                }
+                _ => self.publish(&client, lender, person, event).await,
+            };
+            let acted = acted.with_context(|| format!("{}: {event:?}", LENDERS[lender]))?;
+            sequence = sequence.max(acted);
+        }
+        Ok(sequence)
+    }
+
+    async fn report_loans(
+        &mut self,
+        client: &Client,
+        (lender, at): (usize, Time),
+        batch: &Batch,
+    ) -> anyhow::Result<u64> {
+        let report = |&(index, event): &(usize, Event)| {
+            let Event::Loan(status, days_overdue) = event else { return None };
+            let person = &self.people[index];
+            let applied = if days_overdue < 60 { Measure::Freeze } else { Measure::Lock };
+            let report = v1::LoanReport {
+                loan: person.loan(lender),
+                borrower: Some(person.borrower()),
+                as_of: Some(timestamp(at)),
+                status: status.into(),
+                days_overdue,
+                record_activity: true,
+                granted_at: Some(timestamp(self.start().minus(person.loan_age(lender)))),
+                applied_measure: (days_overdue > 0).then_some(applied.into()),
+                ..Default::default()
+            };
+            Some((index, report))
+        };
+        let (people, loans): (Vec<_>, Vec<_>) = batch.iter().filter_map(report).unzip();
+        if loans.is_empty() {
+            return Ok(0);
+        }
+        let reported = client.call(&v1::ReportLoansRequest { loans, ..Default::default() }).await?;
+        for (person, outcome) in people.into_iter().zip(reported.outcomes) {
+            ensure!(outcome.result() != LoanResult::Refused, "a loan was refused: {}", outcome.why);
+            let flag = outcome.statements.into_iter().find(|it| it.kind() == DerivedKind::Flag);
+            self.flags.extend(flag.map(|flag| ((person, lender), flag.statement)));
+        }
+        Ok(reported.sequence)
+    }
+
+    /// Publishes the statement behind an event, and returns its record's sequence number.
+    async fn publish(
+        &mut self,
+        client: &Client,
+        lender: usize,
+        index: usize,
+        event: Event,
+    ) -> anyhow::Result<u64> {
+        let person = &self.people[index];
+        let flag_of = |lender| self.flags.get(&(index, lender)).cloned().context("no such flag");
+        let (borrower, why) = (Some(person.borrower()), self.reason(event));
+        // At the first lender, the token names the person.
+        let by = if lender == 0 { String::new() } else { "risk team".to_owned() };
+        let published = match event {
+            Event::Loan(..) | Event::Confirm | Event::Exempt | Event::Override => return Ok(0),
+            Event::Flag(reason, severity) => {
+                let flags = vec![v1::FlagDraft {
+                    subject: Some(person.subject()),
+                    reason: reason.into(),
+                    severity: severity.into(),
+                    confidence: 90,
+                    applied_measure: Measure::Lock.into(),
+                    case_ref: person.loan(lender),
+                    ..Default::default()
+                }];
+                let request = v1::RaiseFlagsRequest { flags, ..Default::default() };
+                let mut raised = client.call(&request).await?;
+                self.flags.extend(raised.statements.pop().map(|flag| ((index, lender), flag)));
+                raised
+            }
+            Event::Apply => {
+                let activities = vec![v1::ActivityDraft {
+                    subject: Some(person.subject()),
+                    kind: v1::ActivityKind::Applied.into(),
+                    case_ref: person.loan(lender).replace("LN", "AP"),
+                    ..Default::default()
+                }];
+                client.call(&v1::RecordActivityRequest { activities, ..Default::default() }).await?
+            }
+            Event::Dispute(party, ground) => {
+                let (flag, ground) = (flag_of(person.lender(party))?, ground.into());
+                let request = v1::OpenDisputeRequest {
+                    flag,
+                    by,
+                    why,
+                    borrower,
+                    ground,
+                    ..Default::default()
+                };
+                client.call(&request).await?
+            }
+            Event::Resolve(outcome) => {
+                let (flag, outcome) = (flag_of(lender)?, outcome.into());
+                let request =
+                    v1::ResolveDisputeRequest { flag, outcome, by, why, ..Default::default() };
+                client.call(&request).await?
+            }
+            Event::Protect => {
+                client.call(&v1::ProtectRequest { borrower, by, why, ..Default::default() }).await?
+            }
+        };
+        Ok(published.sequence)
+    }
+
+    /// Takes a manual action, which stays at the first lender.
+    async fn review(
+        &self,
+        client: &Client,
+        staff: &Staff,
+        at: Time,
+        index: usize,
+        event: Event,
+    ) -> anyhow::Result<()> {
+        let person = &self.people[index];
+        let (borrower, why) = (Some(person.borrower()), self.reason(event));
+        let until = Some(timestamp(at.plus(ACTION_TERM)));
+        let done = match event {
+            Event::Confirm => {
+                let measure = Measure::Freeze.into();
+                let request = v1::ConfirmRequest { borrower, measure, why, ..Default::default() };
+                client.call(&request).await
+            }
+            Event::Exempt => {
+                let greatest = Measure::Observe.into();
+                let request =
+                    v1::ExemptRequest { borrower, greatest, until, why, ..Default::default() };
+                client.call(&request).await
+            }
+            _ => {
+                let measure = Measure::Review.into();
+                let request =
+                    v1::OverrideRequest { borrower, measure, until, why, ..Default::default() };
+                client.call(&request).await
+            }
+        };
+        let Err(error) = done else { return Ok(()) };
+        let id = error.pending_approval().ok_or(error)?;
+        if event == Event::Exempt {
+            let why = msg!(demo_why_approve).text(self.language);
+            let approver = client.with_token(&staff.reviewer.token)?;
+            approver.call(&v1::ApproveRequest { id, why, ..Default::default() }).await?;
+        }
+        Ok(())
+    }
+
+    /// The reason for the audit log.
+    fn reason(&self, event: Event) -> String {
+        let why = match event {
+            Event::Dispute(..) => msg!(demo_why_dispute),
+            Event::Resolve(_) => msg!(demo_why_resolve),
+            Event::Confirm => msg!(demo_why_confirm),
+            Event::Exempt => msg!(demo_why_exempt),
+            Event::Override => msg!(demo_why_override),
+            Event::Protect => msg!(demo_why_protect),
+            Event::Loan(..) | Event::Flag(..) | Event::Apply => return String::new(),
+        };
+        why.text(self.language)
+    }
+}
+
+/// Moves all clocks to `to`, once every node has the record that was written last.
+async fn step(members: &Members, to: Time, written: Option<v1::KnownRecord>) -> anyhow::Result<()> {
+    let request = v1::StepRequest { to: Some(timestamp(to)), after: written.into_iter().collect() };
+    let mut steps = JoinSet::new();
+    for client in &members.clients {
+        let (client, request) = (client.clone(), request.clone());
+        steps.spawn(async move { client.call(&request).await });
+    }
+    while let Some(stepped) = steps.join_next().await {
+        stepped??;
+    }
+    Ok(())
+}

@@ -1,0 +1,125 @@
+//! `interlock demo --console`: a consortium with a past, and web consoles to explore it.
+//!
+//! The nodes run twice. First their clocks are stepped through the past months, so that timelines,
+//! deadlines and daily counts are real. Then they restart on the system clock.
+
+mod cohorts;
+mod history;
+mod people;
+mod report;
+mod staff;
+mod trickle;
+
+use std::convert::Infallible;
+
+use interlock_i18n::{Language, msg};
+use interlock_record::Time;
+
+use self::history::History;
+use self::report::Report;
+use self::staff::Staff;
+use super::consortium::{Consortium, LENDERS, Members, PerLender};
+use crate::clock::now;
+use crate::commands::simulation::policy::show::Sample;
+use crate::founding::console;
+use crate::output::Output;
+
+/// The time zone of all lenders.
+const TIME_ZONE: &str = "Asia/Shanghai";
+/// Added to the sample policy, so that there is a review queue while locks remain automatic.
+const MANUAL_MEASURES: &str =
+    "[measure.ZERO_LIMIT]\nconfirm = \"manual\"\n[measure.FREEZE]\nconfirm = \"manual\"\n";
+/// Each lender's quota. The last one exceeds it today.
+const QUOTAS: [&str; LENDERS.len()] = ["500/1h", "500/1h", "300/1h", "300/1h", "40/1d"];
+/// An interval that turns a periodic task off.
+const NEVER: &str = "36500d";
+
+/// Runs until `stop` completes.
+pub(super) async fn run(
+    language: Language,
+    seed: u64,
+    mut stop: impl Future<Output = ()> + Unpin,
+    output: &mut Output,
+) -> anyhow::Result<()> {
+    if !output.is_json() {
+        output.line(msg!(demo_console_preparing).text(language))?;
+        output.flush()?;
+    }
+    let (policy, terms) = (Sample::Automatic.text().to_owned() + MANUAL_MEASURES, terms(language));
+    let consortium = tokio::select! {
+        biased;
+        () = &mut stop => return Ok(()),
+        founded = Consortium::found(&policy, &terms) => founded?,
+    };
+    let mut history = History::new(language, seed, now())?;
+    let stepped = settings(&stepped_clock(history.start()));
+    let past = async |members: &Members| {
+        let staff = Staff::create(members).await?;
+        history.play_past(members, &staff).await?;
+        Ok(staff)
+    };
+    let Some(staff) = consortium.run(&stepped, &mut stop, past).await? else { return Ok(()) };
+    let present = async |members: &Members| {
+        history.play_today(members, &staff).await?;
+        serve(members, &staff, &history, language, output).await
+    };
+    consortium.run(&settings(""), stop, present).await.map(drop)
+}
+
+/// Serves the consoles of the first two lenders.
+async fn serve(
+    members: &Members,
+    staff: &Staff,
+    history: &History,
+    language: Language,
+    output: &mut Output,
+) -> anyhow::Result<Infallible> {
+    let bind = async |lender| console::bind(&members.address(lender), Some(language)).await;
+    let consoles = [bind(LENDERS[0]).await?, bind(LENDERS[1]).await?];
+    output.result(&Report::new(staff, &consoles, history.people(), language))?;
+    output.flush()?;
+    let [first, second] = consoles;
+    tokio::select! {
+        error = console::serve(first) => Err(error),
+        error = console::serve(second) => Err(error),
+        never = trickle::run(members, history.people()) => Ok(never),
+    }
+}
+
+/// An invented name.
+fn lender_name(lender: usize, language: Language) -> String {
+    let names = [
+        msg!(demo_lender_1),
+        msg!(demo_lender_2),
+        msg!(demo_lender_3),
+        msg!(demo_lender_4),
+        msg!(demo_lender_5),
+    ];
+    names[lender].text(language)
+}
+
+fn terms(language: Language) -> PerLender {
+    std::array::from_fn(|lender| {
+        let (name, quota) = (lender_name(lender, language), QUOTAS[lender]);
+        let english = lender_name(lender, Language::English).to_lowercase();
+        let domain = format!("{}.example", english.replace(' ', "-"));
+        format!(
+            ",name={name},contact=risk@{domain},borrower_contact=service@{domain},quota={quota}"
+        )
+    })
+}
+
+fn settings(clock: &str) -> PerLender {
+    std::array::from_fn(|_| {
+        format!(
+            "time_zone = \"{TIME_ZONE}\"\napi.tokens = \"tokens.toml\"\nlookups.log = \"lookups\"\nlocal.four_eyes = true\n{clock}"
+        )
+    })
+}
+
+/// Periodic tasks would run for every simulated minute, so they are off.
+fn stepped_clock(start: Time) -> String {
+    format!(
+        "clock.stands_at = \"{start}\"\nseen_every = \"{NEVER}\"\nretention_every = \"{NEVER}\"\n"
+    )
+}

@@ -19,7 +19,14 @@ use crate::process::reserve_address;
 const MAY: [(&str, &[&str]); 7] = [
     (
         "lookup",
-        &["Platform/Lookup", "Platform/StreamLookup", "Platform/Explain", "Platform/GetNotice"],
+        &[
+            "Platform/Lookup",
+            "Platform/StreamLookup",
+            "Platform/Explain",
+            "Platform/GetNotice",
+            "Casework/FindBorrower",
+            "Casework/GetCase",
+        ],
     ),
     (
         "watch",
@@ -45,7 +52,15 @@ const MAY: [(&str, &[&str]); 7] = [
             "Platform/GetFlags",
         ],
     ),
-    ("dispute", &["Platform/OpenDispute", "Platform/ResolveDispute", "Review/ListDisputes"]),
+    (
+        "dispute",
+        &[
+            "Platform/OpenDispute",
+            "Platform/ResolveDispute",
+            "Review/ListDisputes",
+            "Casework/GetOverview",
+        ],
+    ),
     (
         "review",
         &[
@@ -64,6 +79,14 @@ const MAY: [(&str, &[&str]); 7] = [
             "Review/ListAudit",
             "Review/AnswerBrake",
             "Review/ListLookups",
+            "Casework/FindBorrower",
+            "Casework/GetCase",
+            "Casework/GetOverview",
+            "Casework/MarkRemedied",
+            "Approvals/ListApprovals",
+            "Approvals/Approve",
+            "Approvals/Reject",
+            "Governance/ListCharters",
             "Proof/ExportDecision",
         ],
     ),
@@ -75,6 +98,7 @@ const MAY: [(&str, &[&str]); 7] = [
             "Governance/Release",
             "Governance/ListHeld",
             "Governance/Erase",
+            "Casework/ListMembers",
             "Governance/ListForks",
             "Governance/ListVoidedRecords",
         ],
@@ -92,6 +116,7 @@ const MAY: [(&str, &[&str]); 7] = [
             "Governance/ListHeld",
             "Governance/ListForks",
             "Governance/ListVoidedRecords",
+            "Casework/ListMembers",
             "Backup/MakeBackup",
             "Proof/ReplayLog",
             "Stepping/Step",

@@ -32,6 +32,8 @@ pub(crate) enum Exit {
     TimedOut = 7,
     /// Anything else.
     Failed = 8,
+    /// The action is not in force: it waits for a second person.
+    Pending = 9,
 }
 
 /// The exit codes, for the end of `interlock --help`.
@@ -58,7 +60,8 @@ Exit codes:
   5  the node rejected the request, or some of its rows or flags
   6  interrupted, or a confirmation prompt was declined
   7  timed out while waiting for a condition
-  8  any other error, such as a file that cannot be written";
+  8  any other error, such as a file that cannot be written
+  9  the action is not in force yet: it waits for approval by a second person";
 
 impl From<Exit> for ExitCode {
     fn from(exit: Exit) -> Self {
@@ -192,7 +195,7 @@ mod tests {
 
     #[test]
     fn every_exit_is_in_the_help() {
-        for code in 0..=Exit::Failed as u8 {
+        for code in 0..=Exit::Pending as u8 {
             assert!(HELP.contains(&format!("\n  {code}  ")), "{code} must be explained");
         }
     }

@@ -110,6 +110,8 @@ pub struct Refusal {
     pub diagnostic: Option<DiagnosticView>,
     /// How long the node asks the caller to wait before retrying.
     pub retry_after: Option<Duration>,
+    /// The id of the request for approval that it is about.
+    pub approval: Option<u64>,
 }
 
 impl Error {
@@ -146,6 +148,11 @@ impl Error {
         self.refusal()?.reason.as_ref()
     }
 
+    /// The id of the request, if the action is not in force because it waits for a second person.
+    pub fn pending_approval(&self) -> Option<u64> {
+        self.refusal()?.approval.filter(|_| self.reason() == Some(&ErrorReason::ApprovalPending))
+    }
+
     /// Whether the node was unreachable, too slow or temporarily unable to serve the request.
     pub const fn is_unavailable(&self) -> bool {
         matches!(
@@ -178,6 +185,7 @@ impl From<&Status> for Refusal {
                 .collect(),
             diagnostic: DiagnosticView::from_wire(interlock_wire::first_violation(status)),
             retry_after: interlock_wire::retry_delay(status),
+            approval: interlock_wire::approval_id(status),
         }
     }
 }

@@ -223,6 +223,10 @@ impl Config {
         self.keyholder()?;
         PassphraseSource::try_from(self.passphrase.clone())?;
         self.api.check()?;
+        ensure!(
+            !self.local.four_eyes || self.api.tokens.is_some(),
+            "local.four_eyes: expected api.tokens as well: without tokens, the node cannot tell two people apart"
+        );
         self.time_zone()?;
         let is_line =
             |text: &str| (1..=256).contains(&text.trim().len()) && !text.contains(char::is_control);

@@ -18,7 +18,7 @@ use std::path::Path;
 use std::sync::{Arc, RwLock};
 
 use interlock_engine::ledger::{
-    BASE_FORMAT, Changes, Column, Ledger, LedgerFault, MetaKey, NEWEST_FORMAT, Row,
+    BASE_FORMAT, Changes, Column, Layers, Ledger, LedgerFault, MetaKey, NEWEST_FORMAT, Row,
 };
 use interlock_record::ConsortiumId;
 use rocksdb::{
@@ -59,6 +59,8 @@ pub struct Store {
     /// Locked for reading by backups, which read old versions of rows, and for writing by whatever
     /// destroys them.
     snapshots: Arc<RwLock<()>>,
+    /// See [`Self::with_changes`].
+    preview: Option<Arc<Layers<Self>>>,
 }
 
 /// The length of a store's random id.
@@ -84,7 +86,8 @@ impl Store {
         options.create_missing_column_families(true);
         options.set_max_total_wal_size(MAX_WAL_BYTES);
         let db = DB::open_cf_descriptors(&options, path, columns).map_err(failed)?;
-        let mut store = Self { db: Arc::new(db), id: fresh_id, snapshots: Arc::default() };
+        let mut store =
+            Self { db: Arc::new(db), id: fresh_id, snapshots: Arc::default(), preview: None };
         store.check_format(path)?;
         Ok(store)
     }
@@ -143,6 +146,14 @@ impl Store {
         self.id
     }
 
+    /// A view for previews, in which reads by key and by range see `changes` as if they were committed.
+    #[must_use]
+    pub fn with_changes(&self, changes: Changes) -> Self {
+        let mut layers = Layers::new(self.clone());
+        layers.push(Arc::new(changes));
+        Self { preview: Some(Arc::new(layers)), ..self.clone() }
+    }
+
     /// Commits changes: all or none, and on disk when this returns.
     ///
     /// # Errors
@@ -176,6 +187,9 @@ impl Store {
         column: Column,
         keys: &[&[u8]],
     ) -> Result<Vec<Option<Vec<u8>>>, LedgerFault> {
+        if let Some(layers) = &self.preview {
+            return keys.iter().map(|key| layers.get(column, key)).collect();
+        }
         let column = self.handle(column);
         self.db
             .multi_get_cf(keys.iter().map(|key| (column, *key)))
@@ -194,6 +208,9 @@ impl Store {
         column: Column,
         keys: &[&[u8]],
     ) -> Result<Option<Vec<Option<Vec<u8>>>>, LedgerFault> {
+        if self.preview.is_some() {
+            return Ok(None);
+        }
         let column = self.handle(column);
         let mut options = ReadOptions::default();
         options.set_read_tier(ReadTier::BlockCache);
@@ -286,6 +303,9 @@ fn fault(error: rocksdb::Error) -> LedgerFault {
 
 impl Ledger for Store {
     fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerFault> {
+        if let Some(layers) = &self.preview {
+            return layers.get(column, key);
+        }
         self.db.get_cf(self.handle(column), key).map_err(fault)
     }
 
@@ -296,6 +316,9 @@ impl Ledger for Store {
         to: &[u8],
         most: usize,
     ) -> Result<Vec<Row>, LedgerFault> {
+        if let Some(layers) = &self.preview {
+            return layers.range(column, from, to, most);
+        }
         if from >= to {
             return Ok(Vec::new());
         }

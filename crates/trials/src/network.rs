@@ -357,6 +357,7 @@ impl Network {
             | Effect::CharterUnreadable(_)
             | Effect::Destroy(_)
             | Effect::LocalDone { .. }
+            | Effect::Previewed { .. }
             | Effect::BrakeAnswered { .. }
             | Effect::LoansReported { .. }
             | Effect::CustomersChanged { .. }

@@ -22,6 +22,9 @@ const PUSHBACK: &str = "grpc-retry-pushback-ms";
 /// The key in `ErrorInfo.metadata` for the first violation's code. The other keys are its arguments.
 const CODE_KEY: &str = "code";
 
+/// The key in `ErrorInfo.metadata` for the id of a request for approval.
+const APPROVAL_KEY: &str = "approval";
+
 /// The longest time that a library should hold a call back.
 const MAX_PUSHBACK: Duration = Duration::from_secs(30);
 
@@ -44,6 +47,21 @@ const VIOLATION_OVERHEAD: usize = 12;
 /// A status with a stable reason.
 pub fn refusal(code: Code, reason: &str, message: impl Display) -> Status {
     status(code, message, ErrorDetails::with_error_info(reason, DOMAIN, HashMap::new()))
+}
+
+/// A status for an action that was not performed because of the request for approval `id`.
+pub fn refusal_for_approval(reason: &str, message: impl Display, id: u64) -> Status {
+    let metadata = HashMap::from([(APPROVAL_KEY.to_owned(), id.to_string())]);
+    status(
+        Code::FailedPrecondition,
+        message,
+        ErrorDetails::with_error_info(reason, DOMAIN, metadata),
+    )
+}
+
+/// The id in a status from [`refusal_for_approval`].
+pub fn approval_id(status: &Status) -> Option<u64> {
+    status.get_details_error_info()?.metadata.get(APPROVAL_KEY)?.parse().ok()
 }
 
 /// A status with a stable reason that tells the caller to send the same request again after `delay`.

@@ -10,6 +10,12 @@ use crate::times::localised;
 
 impl From<Error> for Failure {
     fn from(error: Error) -> Self {
+        if let Some(id) = error.pending_approval() {
+            let text = format!(
+                "not in force yet: request {id} waits for a second person, who runs `interlock review approve {id}` [APPROVAL_PENDING]"
+            );
+            return Self::new(Exit::Pending, text);
+        }
         let exit = if error.is_unavailable() { Exit::Unreachable } else { Exit::Refused };
         match &error {
             Error::InvalidAddress(_) => Self::usage(error.to_string()),

@@ -7,7 +7,9 @@ use interlock_wire::v1::subject::By;
 use prost_types::Timestamp;
 
 use super::write::ensure_key;
-use crate::view::{ActView, AuditPage, AuditVerdict, DisputePage, LocalPage, QueuePage};
+use crate::view::{
+    ActView, ApprovalPage, AuditPage, AuditVerdict, DisputePage, LocalPage, QueuePage,
+};
 use crate::{Client, Error};
 
 /// The page size when searching the review queue.
@@ -16,11 +18,31 @@ const QUEUE_PAGE: u32 = 100;
 const CHUNK: u32 = 1_000;
 
 impl Client {
-    /// Lists one page of the measures that await approval.
+    /// Lists one page of the measures that await approval. Only the last page can be empty.
+    ///
+    /// # Errors
+    /// When the node refuses, is unavailable or is too old for the filters.
+    pub async fn list_queue(&self, mut request: v1::ListQueueRequest) -> Result<QueuePage, Error> {
+        loop {
+            let page = self.call(&request).await?;
+            if (request.measure.is_some() || request.customers_only) && !page.knows_filters {
+                return Err(self.filters_unsupported());
+            }
+            if !page.items.is_empty() || page.next_page.is_empty() {
+                return Ok(page.into());
+            }
+            request.page = page.next_page;
+        }
+    }
+
+    /// Lists one page of the manual actions that wait for a second person.
     ///
     /// # Errors
     /// When the node refuses or is unavailable.
-    pub async fn list_queue(&self, request: v1::ListQueueRequest) -> Result<QueuePage, Error> {
+    pub async fn list_approvals(
+        &self,
+        request: v1::ListApprovalsRequest,
+    ) -> Result<ApprovalPage, Error> {
         self.call(&request).await.map(Into::into)
     }
 
@@ -36,15 +58,29 @@ impl Client {
         Ok(page.into())
     }
 
-    /// Lists one page of the open disputes.
+    /// Lists one page of the open disputes. Only the last page can be empty.
     ///
     /// # Errors
-    /// When the node refuses or is unavailable.
+    /// When the node refuses, is unavailable or is too old for the filters.
     pub async fn list_disputes(
         &self,
-        request: v1::ListDisputesRequest,
+        mut request: v1::ListDisputesRequest,
     ) -> Result<DisputePage, Error> {
-        self.call(&request).await.map(Into::into)
+        let is_filtered = request.others_only || request.reason != 0 || !request.flag.is_empty();
+        loop {
+            let page = self.call(&request).await?;
+            if is_filtered && !page.knows_filters {
+                return Err(self.filters_unsupported());
+            }
+            if !page.disputes.is_empty() || page.next_page.is_empty() {
+                return Ok(page.into());
+            }
+            request.page = page.next_page;
+        }
+    }
+
+    fn filters_unsupported(&self) -> Error {
+        Error::Unsupported { address: self.address().clone(), feature: "filtering this list" }
     }
 
     /// Lists one page of the audit log.

@@ -60,6 +60,10 @@ writes! {
     override_measure(OverrideRequest) -> ActView;
     /// Ends a manual action.
     lift(LiftRequest) -> ActView;
+    /// Performs a manual action that waits for a second person.
+    approve(ApproveRequest) -> ActView;
+    /// Discards a manual action that waits for a second person.
+    reject(RejectRequest) -> ActView;
     /// Ends applications or loans.
     close_activity(CloseActivityRequest) -> v1::CloseActivityResponse;
     /// Approves or refuses every measure that the brake holds.

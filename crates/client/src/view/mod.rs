@@ -3,12 +3,14 @@
 
 mod account;
 mod activity;
+mod approval;
 mod arithmetic;
 mod clock;
 mod decision;
 mod diagnostic;
 mod enums;
 mod hint;
+mod journal;
 mod loan;
 mod lookup;
 mod notice;
@@ -30,6 +32,7 @@ use prost_types::Timestamp;
 pub use crate::term::Term;
 pub use account::Account;
 pub use activity::{ActivityView, SeenView};
+pub use approval::{ApprovalPage, ApprovalView};
 pub use arithmetic::{Amounts, FlagView, MeasureView, RuleView};
 pub use clock::ClockView;
 pub use decision::{
@@ -44,6 +47,10 @@ pub use enums::{
 };
 pub use hint::Hint;
 pub use interlock_engine::timeline::{Attributes, LenderWindow, OverdueWindow};
+pub use journal::{
+    AcceptedView, AppliedView, JournalEntryView, JournalEventView, MeasureChangeView, RecordView,
+    StatementKind,
+};
 pub use loan::{DerivedView, LoanOutcomeView, LoanView};
 pub use lookup::{ApplicantView, ApplicationView, LookupView};
 pub use notice::{
@@ -56,7 +63,7 @@ pub use pages::{
     QueuePage,
 };
 pub use peers::{PeerView, PeersView, RefusalView};
-pub use policy::{MoveView, PolicyPreviewView};
+pub use policy::{MoveTotals, MoveView, PolicyPreviewView};
 pub use publish::{OutcomeView, PublishView, QuotaView};
 pub use readiness::ReadinessView;
 pub use recall::{ChangeView, RecallView};

@@ -170,6 +170,14 @@ pub fn braked_key(subject: SubjectTag) -> Vec<u8> {
     [BRAKED, subject.as_bytes()].concat()
 }
 
+/// The key prefix of requests for approval in the column `meta`, where older programs ignore them.
+pub const APPROVALS: &[u8] = b"approval/";
+
+/// A request for approval, by its id.
+pub fn approval_key(id: u64) -> Vec<u8> {
+    [APPROVALS, &id.to_be_bytes()].concat()
+}
+
 /// The key prefix of loan rows. In the column `retention` they sort after every feed.
 pub const LOANS: &[u8] = &[0xff, 1];
 /// The key prefix of their tombstones. The content id follows, and the value is the row's key.

@@ -1,6 +1,7 @@
 //! The rows of the ledger's columns. They are protobuf, so that later versions can add fields,
 //! except for those written for every statement, which are more compact.
 
+mod approvals;
 mod compact;
 mod customers;
 mod decisions;
@@ -14,6 +15,7 @@ mod upkeep;
 
 use prost::Message;
 
+pub use approvals::{ApprovalRow, UnapprovedRow};
 pub use customers::{
     BrakeAnswerRow, BrakeRow, CustomerCountsRow, CustomerRow, IdentifierRow, MembershipRow,
 };
@@ -83,6 +85,7 @@ stored! {
     CustomerRow => Local,
     CustomerCountsRow => Meta,
     BrakeRow => Meta,
+    ApprovalRow => Meta,
     QueueRow => Queue,
     DisputeRow => Disputes,
     AuditHeadRow => Meta,

@@ -2,7 +2,7 @@
 
 use interlock_record::{Measure, SubjectTag, Time};
 
-use super::IdentifierTags;
+use super::{IdentifierTags, MAX_PENDING_APPROVALS};
 use crate::ledger::rows::{ActRow, LocalRow};
 
 /// A person's act on a subject.
@@ -134,7 +134,7 @@ pub struct LocalDone {
     pub repeated: crate::replica::Repeated,
 }
 
-/// Why an act was refused. Nothing has changed.
+/// Why an act was not performed. Nothing has changed, except that [`Self::Pending`] has stored a request.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum LocalRefused {
     /// The measure does not wait for a person.
@@ -181,4 +181,41 @@ pub enum LocalRefused {
     /// The key was used for another request.
     #[error("the idempotency key was used for another request")]
     KeyReused,
+    /// The action is stored under this id, and waits for a second person.
+    #[error("not in force yet: request {0} waits for approval by a second person")]
+    Pending(u64),
+    /// A retry of an action whose request was rejected.
+    #[error("request {0} was rejected")]
+    Rejected(u64),
+    /// A retry of an action whose request was not answered in time.
+    #[error("request {0} expired without approval")]
+    Expired(u64),
+    /// There is no such request to answer.
+    #[error(
+        "request {0} is not pending: it was approved or rejected, has expired, or never existed"
+    )]
+    NotPending(u64),
+    /// The approver's token has the same name as the requester's.
+    #[error("request {0} was made with this token: a second person must approve it")]
+    OwnRequest(u64),
+    /// The limit of pending requests is reached.
+    #[error(
+        "{MAX_PENDING_APPROVALS} requests already wait for approval: approve or reject some first"
+    )]
+    TooManyPending,
+    /// Another manual action was taken on the person in the meantime.
+    #[error(
+        "{by} has acted on this person in the meantime ({act}, audit entry {audit}): review the case again"
+    )]
+    Conflict {
+        /// The number of its audit entry.
+        audit: u64,
+        /// Who took it.
+        by: String,
+        /// Its name in the audit log.
+        act: String,
+    },
+    /// The caller's view is too old to be checked for conflicts.
+    #[error("too much has happened since audit entry {0}: review the case again")]
+    Outdated(u64),
 }

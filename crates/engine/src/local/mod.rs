@@ -6,6 +6,7 @@
 
 mod act;
 mod apply;
+mod approval;
 mod audit;
 mod borrower;
 mod identifier;
@@ -17,6 +18,7 @@ mod since;
 
 pub use act::{Act, ActKind, ActTarget, LocalDone, LocalRefused};
 pub use apply::{Applied, Because, Ground, LEAST_BRAKED, MAX_OVERRIDE, Proposal};
+pub use approval::{APPROVAL_LIFETIME, MAX_PENDING_APPROVALS};
 pub use audit::{AuditBroken, AuditChain, AuditEntry, AuditHead, append_audit};
 pub use borrower::{MAX_PRINCIPAL_REASONS, PrincipalReason, Reports, TagReports};
 pub use identifier::{ID_PREFERENCE, IdentifierTags};

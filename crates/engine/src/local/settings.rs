@@ -22,6 +22,8 @@ pub struct LocalSettings {
     pub groups: BTreeMap<String, Measure>,
     /// When measures that come to many customers at once wait for a person; none: never.
     pub brake: Option<BrakeSettings>,
+    /// Whether manual actions that can impose or lift FREEZE or more wait for a second person.
+    pub four_eyes: bool,
 }
 
 /// How many customers may come to FREEZE or more at once.

@@ -15,7 +15,7 @@ use crate::replica::interface::{Drafted, MAX_FLAGS_ON_SUBJECT_A_DAY, PublishRefu
 const REMEMBERED_FROM: usize = 16;
 
 /// How many flags a feed has raised today on the subjects of which much is known.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub(crate) struct FlagsToday {
     /// Whether there is no limit.
     pub is_unlimited: bool,

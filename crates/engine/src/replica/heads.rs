@@ -16,7 +16,7 @@ use crate::replica::interface::{HeadClaim, SignedHead};
 type Voids = BTreeMap<FeedId, u64>;
 
 /// The head of every feed that has a record.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub(crate) struct Heads {
     feeds: BTreeMap<FeedId, FeedHead>,
     /// The digest of the heads, computed on first use.

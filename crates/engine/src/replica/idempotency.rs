@@ -23,12 +23,16 @@ impl PriorRequest {
         for key in request.key_digests.iter().chain([&request.key]) {
             match draft.row::<RequestRow>(key.as_bytes())? {
                 None => {}
-                Some(done) if request.matches(&done.digest) => return Ok(Self::Done(done)),
+                Some(done) if request.matches(digest_of(&done)) => return Ok(Self::Done(done)),
                 Some(_) => return Ok(Self::KeyReused),
             }
         }
         Ok(Self::None)
     }
+}
+
+fn digest_of(row: &RequestRow) -> &[u8] {
+    row.unapproved.as_ref().map_or(&row.digest, |unapproved| &unapproved.digest)
 }
 
 /// Stores the result of a request under its key.
@@ -43,6 +47,7 @@ pub(crate) fn remember(request: Option<Request>, published: &Published, draft: &
             outcomes: outcomes.filter_map(|(index, outcome)| outcome.row(index)).collect(),
             has_outcomes: !published.outcomes.is_empty(),
             unknown: published.unknown.clone(),
+            unapproved: None,
         };
         draft.put(request.stored_key().into(), &row);
     }

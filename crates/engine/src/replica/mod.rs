@@ -12,6 +12,7 @@ mod clock;
 mod customers;
 mod daily_limit;
 mod decide;
+mod dry_run;
 mod ending;
 mod erasure;
 mod forks;
@@ -62,12 +63,13 @@ pub use index::{
 };
 pub(crate) use index::{check_eligibility, disputes_counted_before};
 pub use interface::{
-    BrakeAnswered, BrakeState, CharterClaim, CustomerDraft, CustomerIdentifier, CustomersChange,
-    CustomersChanged, Destruction, Drafted, Effect, EndCause, Ending, Extent, HeadClaim, Input,
-    LoanBatch, LoanCaveat, LoanOutcome, LoanReport, LoanResult, LoansReported,
-    MAX_FLAGS_ON_SUBJECT_A_DAY, MissingHead, NoEffect, OBSERVED_WHEN_SIGNED, PublishRefused,
-    Published, PullEnd, PullRange, QuotaUse, REQUEST_MARK_BYTES, Repeated, Request, RetentionMark,
-    Seed, SignedHead, StatementOutcome, Step, Terms,
+    ActRequest, Action, BrakeAnswered, BrakeState, CharterClaim, CustomerDraft, CustomerIdentifier,
+    CustomersChange, CustomersChanged, Destruction, Drafted, Effect, EndCause, Ending, Extent,
+    HeadClaim, Input, LoanBatch, LoanCaveat, LoanOutcome, LoanReport, LoanResult, LoansReported,
+    MAX_FLAGS_ON_SUBJECT_A_DAY, MissingHead, NoEffect, OBSERVED_WHEN_SIGNED, Preview,
+    PreviewRequest, PreviewResult, PublishRefused, Published, PullEnd, PullRange, QuotaUse,
+    REQUEST_MARK_BYTES, Repeated, Request, RetentionMark, Seed, SignedHead, StatementOutcome, Step,
+    Terms,
 };
 pub use journal::{
     DecidedMeasure, DisputeEnd, EntryFilter, JournalEntry, JournalEvent, JournalPage, LocalEvent,
@@ -94,7 +96,7 @@ use crate::ledger::rows::CountersRow;
 use crate::ledger::{Changes, Ledger, LedgerFault, MetaKey};
 use crate::local::{AuditEntry, append_audit};
 use accept::Feeds;
-use acts::{ActRequest, BrakeAnswerRequest};
+use acts::{ApprovalExpiry, BrakeAnswerRequest};
 use clock::StepTime;
 use customers::CustomersRequest;
 use decide::{Decisions, MeasureCounts, RevisitCause};
@@ -113,6 +115,7 @@ pub struct Replica {
     /// The last charter version that was checked for voiding this member's records.
     checked_charter: Arc<Charter>,
     returned: ReturnedRecords,
+    approval_expiry: ApprovalExpiry,
     counters: CountersRow,
 }
 
@@ -121,7 +124,8 @@ pub struct Replica {
 struct Requests {
     publish: Vec<PublishRequest>,
     loans: Vec<(u64, LoanBatch)>,
-    acts: Vec<ActRequest>,
+    acts: Vec<(u64, ActRequest)>,
+    previews: Vec<(u64, PreviewRequest)>,
     brake_answers: Vec<BrakeAnswerRequest>,
     customers: Vec<CustomersRequest>,
     looked_up: BTreeSet<SubjectTag>,
@@ -161,9 +165,9 @@ impl Replica {
         }
         self.check_charter(&mut work)?;
         self.feeds.recheck_clock(clock);
-        let Requests { publish, loans, acts, brake_answers, customers, looked_up, ticks } =
+        let Requests { publish, loans, acts, previews, brake_answers, customers, looked_up, ticks } =
             requests;
-        let Self { feeds, decisions, publisher, returned, loss, .. } = self;
+        let Self { feeds, decisions, publisher, returned, loss, approval_expiry, .. } = self;
         returned.note(own, feeds.heads.sequence(feeds.own), &mut work);
         if own == 0 && feeds.heads.sequence(feeds.own) > 0 && !publisher.gate.is_head_confirmed() {
             loss.note_reinstallation(&mut work);
@@ -201,7 +205,7 @@ impl Replica {
         for subject in looked_up {
             customers::note_lookup(subject, decisions, feeds, &mut work)?;
         }
-        acts::perform_all(acts, decisions, feeds, &mut work)?;
+        acts::perform_all(acts, approval_expiry, decisions, feeds, &mut work)?;
         for answer in brake_answers {
             let ticket = answer.ticket;
             let result = acts::answer_brake(answer, decisions, &mut work)?;
@@ -216,6 +220,7 @@ impl Replica {
         feeds.pull_missing(&mut work);
         erasure::number_destructions(&mut work)?;
         feeds.clock.save(now, work.counters.journal, &mut work.draft);
+        self.answer_previews(previews, &mut work)?;
         let (changes, effects, signed) = self.finish(before, work);
         Ok(Step { changes, effects, journal: self.counters.journal, signed })
     }
@@ -249,9 +254,8 @@ impl Replica {
                 publisher.note_attestation(ticket, &statements, person, work)?;
                 requests.publish.push(PublishRequest { ticket, drafts: statements, request });
             }
-            Input::Local { ticket, target, act, person, request } => {
-                requests.acts.push(ActRequest { ticket, target, act, person, request });
-            }
+            Input::Local { ticket, request } => requests.acts.push((ticket, request)),
+            Input::Preview { ticket, request } => requests.previews.push((ticket, request)),
             Input::AnswerBrake { ticket, lets_through, person, request } => {
                 let answer = BrakeAnswerRequest { ticket, lets_through, person, request };
                 requests.brake_answers.push(answer);

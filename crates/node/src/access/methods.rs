@@ -7,6 +7,8 @@ use interlock_wire::v1::Role;
 pub(crate) enum Callers {
     /// Whoever reaches the API, without a token.
     Anybody,
+    /// Any valid token.
+    AnyToken,
     /// A token with one of these roles.
     Roles(&'static [Role]),
     /// The node's own system user.
@@ -54,7 +56,10 @@ const METHODS: &[(&str, Callers)] = &[
     ("/interlock.v1.Operator/AcknowledgeLoss", Callers::Roles(&[Role::Operate])),
     ("/interlock.v1.Operator/ConfirmClock", Callers::Roles(&[Role::Operate])),
     ("/interlock.v1.Governance/ApplyCharter", Callers::Roles(&[Role::Govern])),
-    ("/interlock.v1.Governance/ListCharters", Callers::Roles(&[Role::Govern, Role::Operate])),
+    (
+        "/interlock.v1.Governance/ListCharters",
+        Callers::Roles(&[Role::Govern, Role::Operate, Role::Review]),
+    ),
     ("/interlock.v1.Governance/Release", Callers::Roles(&[Role::Govern])),
     ("/interlock.v1.Governance/ListHeld", Callers::Roles(&[Role::Govern, Role::Operate])),
     ("/interlock.v1.Governance/Erase", Callers::Roles(&[Role::Govern])),
@@ -72,12 +77,26 @@ const METHODS: &[(&str, Callers)] = &[
     ("/interlock.v1.Review/ListAudit", Callers::Roles(&[Role::Review])),
     ("/interlock.v1.Review/AnswerBrake", Callers::Roles(&[Role::Review])),
     ("/interlock.v1.Review/ListLookups", Callers::Roles(&[Role::Review])),
+    ("/interlock.v1.Approvals/ListApprovals", Callers::Roles(&[Role::Review])),
+    ("/interlock.v1.Approvals/Approve", Callers::Roles(&[Role::Review])),
+    ("/interlock.v1.Approvals/Reject", Callers::Roles(&[Role::Review])),
+    // It also requires the role of the previewed action.
+    (
+        "/interlock.v1.Casework/PreviewAction",
+        Callers::Roles(&[Role::Review, Role::Dispute, Role::Flag]),
+    ),
     // An export needs the role that can already list the same rows.
     ("/interlock.v1.Reports/ExportDecisions", Callers::Roles(&[Role::Watch])),
     ("/interlock.v1.Reports/ExportFlags", Callers::Roles(&[Role::Flag])),
     ("/interlock.v1.Reports/ExportAudit", Callers::Roles(&[Role::Review])),
     ("/interlock.v1.Reports/ReportPerson", Callers::Roles(&[Role::Review])),
     ("/interlock.v1.Reports/ReportMonth", Callers::Roles(&[Role::Review])),
+    ("/interlock.v1.Casework/GetCaller", Callers::AnyToken),
+    ("/interlock.v1.Casework/GetOverview", Callers::Roles(&[Role::Review, Role::Dispute])),
+    ("/interlock.v1.Casework/FindBorrower", Callers::Roles(&[Role::Lookup, Role::Review])),
+    ("/interlock.v1.Casework/GetCase", Callers::Roles(&[Role::Lookup, Role::Review])),
+    ("/interlock.v1.Casework/MarkRemedied", Callers::Roles(&[Role::Review])),
+    ("/interlock.v1.Casework/ListMembers", Callers::Roles(&[Role::Operate, Role::Govern])),
     ("/interlock.v1.Backup/MakeBackup", Callers::Roles(&[Role::Operate])),
     ("/interlock.v1.Proof/ExportDecision", Callers::Roles(&[Role::Review, Role::Disclose])),
     ("/interlock.v1.Proof/ReplayLog", Callers::Roles(&[Role::Operate])),

@@ -113,7 +113,8 @@ impl Access {
                 let why = "only the node's own system user may call it, at the Unix socket and without a token: see --node and INTERLOCK_TOKEN";
                 return Err(refusal(Code::PermissionDenied, "OWNER_ONLY", why));
             }
-            Callers::Roles(roles) => roles,
+            Callers::AnyToken => None,
+            Callers::Roles(roles) => Some(roles),
         };
         let Some(given) = headers.get(AUTHORIZATION) else {
             if at_socket {
@@ -137,7 +138,7 @@ impl Access {
             return Err(refusal(Code::Unauthenticated, "BAD_TOKEN", why));
         };
         call.token.clone_from(&token.shown.name);
-        if !token.has_any(roles) {
+        if let Some(roles) = roles.filter(|roles| !token.has_any(roles)) {
             return Err(lacks_role(path, roles, &token));
         }
         take_call(&token)?;
@@ -165,6 +166,16 @@ pub(crate) fn take_call(token: &Token) -> Result<(), Status> {
 /// Who may call the method at this path; `None`: there is no such method.
 pub(crate) fn callers(path: &str) -> Option<Callers> {
     method(path).map(|(_, callers)| callers)
+}
+
+/// Refuses a caller who may not call the method at this path.
+///
+/// # Errors
+/// The status that the call itself would get.
+pub(crate) fn require_role_of(path: &str, caller: &Caller) -> Result<(), Status> {
+    let Some(Callers::Roles(roles)) = callers(path) else { return Err(Status::unimplemented("")) };
+    let denied = caller.token().filter(|token| !token.has_any(roles));
+    denied.map_or(Ok(()), |token| Err(lacks_role(path, roles, token)))
 }
 
 /// A role as people write it.

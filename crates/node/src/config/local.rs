@@ -24,6 +24,8 @@ pub struct LocalConfig {
     pub simulated_reasons: Vec<Reason>,
     /// Whether flags of this member need the reference of the notice that the borrower got.
     pub require_notice: bool,
+    /// Whether overrides and exemptions wait for approval by a second token.
+    pub four_eyes: bool,
     /// The greatest measure for the customers of a group.
     pub groups: BTreeMap<String, Measure>,
 }
@@ -72,6 +74,7 @@ impl LocalConfig {
             simulated_reasons: self.simulated_reasons.iter().copied().collect(),
             groups: self.groups.clone(),
             brake: None,
+            four_eyes: self.four_eyes,
         })
     }
 }

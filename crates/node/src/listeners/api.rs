@@ -5,7 +5,9 @@ use std::sync::Arc;
 use anyhow::Context as _;
 use interlock_wire::v1::access_server::AccessServer;
 use interlock_wire::v1::activities_server::ActivitiesServer;
+use interlock_wire::v1::approvals_server::ApprovalsServer;
 use interlock_wire::v1::backup_server::BackupServer;
+use interlock_wire::v1::casework_server::CaseworkServer;
 use interlock_wire::v1::customers_server::CustomersServer;
 use interlock_wire::v1::governance_server::GovernanceServer;
 use interlock_wire::v1::loans_server::LoansServer;
@@ -115,7 +117,9 @@ async fn routes(services: &Services, listeners: &mut JoinSet<()>) -> anyhow::Res
         .add_service(OperatorServer::new(services.clone()))
         .add_service(GovernanceServer::new(services.clone()))
         .add_service(ReviewServer::new(services.clone()))
+        .add_service(ApprovalsServer::new(services.clone()))
         .add_service(ReportsServer::new(services.clone()))
+        .add_service(CaseworkServer::new(services.clone()))
         .add_service(BackupServer::new(services.clone()))
         .add_service(ProofServer::new(services.clone()))
         .add_service(AccessServer::new(Tokens::new(

@@ -110,7 +110,7 @@ impl Source {
         let (timers_due, backlog, store_bytes, certificate_ends) = run_blocking(move || {
             let due = store.range(Column::Timers, &[], &timers_through(at), MAX_DUE_COUNTED)?;
             let ends = certificate.and_then(|certificate| certificate.ends_at());
-            anyhow::Ok((due.len(), ReviewBacklog::read(&store)?, bytes_in(&data)?, ends))
+            anyhow::Ok((due.len(), ReviewBacklog::read(&store, at)?, bytes_in(&data)?, ends))
         })
         .await??;
         let members = expected_peers(&report).map(|peer| peer.member);
@@ -287,11 +287,13 @@ impl Scrape {
 
     /// What somebody has to do by hand.
     fn people(&self, to: &mut MetricsBuilder) {
-        let ReviewBacklog { waiting, oldest, disputes, deadline } = self.backlog;
+        let ReviewBacklog { waiting, oldest, disputes, deadline, approvals } = self.backlog;
         let help = "People whose measure awaits approval, including braked ones, up to 10,000";
         to.gauge("review_waiting", help, whole(waiting));
         let help = "When the oldest pending approval was queued; absent if none";
         to.moment("review_oldest_timestamp_seconds", help, oldest);
+        let help = "Overrides, exemptions and lifts that wait for a second person";
+        to.gauge("approvals_pending", help, whole(approvals));
         let help = "Open disputes that this member must answer, counted up to 10,000";
         to.gauge("disputes_to_answer", help, whole(disputes));
         to.moment(

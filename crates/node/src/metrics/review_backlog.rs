@@ -1,6 +1,6 @@
 //! What waits for this member's people: measures to confirm, and disputes to answer.
 
-use interlock_engine::ledger::rows::{DisputeRow, StoredRow as _};
+use interlock_engine::ledger::rows::{ApprovalRow, DisputeRow, StoredRow as _};
 use interlock_engine::ledger::{Column, DisputeOf, Ledger as _, LedgerFault, timer_of_key};
 use interlock_record::Time;
 use interlock_store::Store;
@@ -19,11 +19,13 @@ pub(super) struct ReviewBacklog {
     pub disputes: usize,
     /// The first deadline among them.
     pub deadline: Option<Time>,
+    /// How many manual actions wait for a second person.
+    pub approvals: usize,
 }
 
 impl ReviewBacklog {
     /// Reads it. Both columns are in the order of time, so their first rows are the oldest and the most urgent.
-    pub(super) fn read(store: &Store) -> Result<Self, LedgerFault> {
+    pub(super) fn read(store: &Store, now: Time) -> Result<Self, LedgerFault> {
         let queue = store.range_from(Column::Queue, &[], MAX_BACKLOG_COUNTED)?;
         let oldest = queue.first().and_then(|(key, _)| timer_of_key(key));
         let after_own = [DisputeOf::Others as u8];
@@ -34,6 +36,7 @@ impl ReviewBacklog {
             oldest: oldest.map(|(since, _)| since),
             disputes: disputes.len(),
             deadline: first.and_then(|row| Time::from_micros(row.deadline)),
+            approvals: ApprovalRow::pending(store, now)?.len(),
         })
     }
 }

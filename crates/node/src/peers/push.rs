@@ -306,6 +306,7 @@ impl PeerEffects {
             Effect::Published { .. }
             | Effect::CharterApplied { .. }
             | Effect::LocalDone { .. }
+            | Effect::Previewed { .. }
             | Effect::BrakeAnswered { .. }
             | Effect::LoansReported { .. }
             | Effect::CustomersChanged { .. }

@@ -15,12 +15,14 @@ use super::Verdict;
 use crate::shutdown::Shutdown;
 
 /// The services that answer about borrowers. Their health follows `/readyz`.
-pub(crate) const BORROWER_SERVICES: [&str; 6] = [
+pub(crate) const BORROWER_SERVICES: [&str; 8] = [
     "interlock.v1.Platform",
     "interlock.v1.Customers",
     "interlock.v1.Activities",
     "interlock.v1.Loans",
     "interlock.v1.Review",
+    "interlock.v1.Approvals",
+    "interlock.v1.Casework",
     "interlock.v1.Proof",
 ];
 /// The services that operators need to repair a node. They are healthy while it runs.

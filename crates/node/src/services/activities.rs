@@ -19,7 +19,7 @@ use tonic::{Code, Request as Call, Response, Status};
 
 use self::drafts::{optional_kind, statements};
 use self::own::OwnCase;
-use super::borrower::{Borrower, Names, Usage};
+use super::borrower::{Borrower, Names, Resolver, Usage};
 use super::requests::Draft;
 use super::{Reply, Services, person, read_store};
 
@@ -120,34 +120,8 @@ impl Activities for Services {
     ) -> Reply<v1::DisputeActivityResponse> {
         let origin = person::origin(&call)?;
         let mut request = call.into_inner();
-        let names = Names::of(request.subject.as_ref(), request.borrower.as_ref());
-        let resolver = self.resolver(names).await?;
-        let mut violations = Violations::default();
-        resolver.check_key(&request.idempotency_key, &mut violations);
-        let fields = (request.subject.as_mut(), request.borrower.as_mut());
-        let borrower = resolver.either("", fields, Usage::Write, &mut violations);
-        let kind = optional_kind("kind", request.kind, &mut violations);
-        let ground = super::disputes::ground(request.ground, &mut violations);
-        let (borrower, kind) = violations.finish(borrower.zip(kind)).map_err(|e| *e)?;
-        need_rules(resolver.rules)?;
+        let (resolver, _, disputes) = self.activity_disputes(&mut request).await?;
         let person = Some(person::or_account(&request.by, &request.why, &origin)?);
-        let (this, at) = (self.clone(), self.now());
-        let disputes = read_store(move || {
-            let borrower = this.expand(borrower)?;
-            let mut disputes = Vec::new();
-            for tag in borrower.tags() {
-                for flag in this.undisputed(tag, kind, at)? {
-                    let statement = Statement::Dispute(Dispute { flag, ground });
-                    disputes.push(Draft::new(
-                        disputes.len(),
-                        statement,
-                        borrower.identifiers.clone(),
-                    ));
-                }
-            }
-            Ok(disputes)
-        });
-        let disputes = disputes.await?;
         let key = std::mem::take(&mut request.idempotency_key);
         let asked = resolver.idempotency("DisputeActivity", key, &request);
         let published = self.publish_some(asked, disputes, person).await?;
@@ -200,6 +174,41 @@ impl Services {
     /// When something was observed at the latest that is recorded now: other clocks may be a little ahead.
     pub(super) fn latest_observation(&self) -> Time {
         self.now().plus(self.charters.now().newest().limits.max_clock_skew)
+    }
+
+    /// Validates a request, and returns its borrower and the disputes to write.
+    pub(super) async fn activity_disputes(
+        &self,
+        request: &mut v1::DisputeActivityRequest,
+    ) -> Result<(Resolver, Borrower, Vec<Draft>), Status> {
+        let names = Names::of(request.subject.as_ref(), request.borrower.as_ref());
+        let resolver = self.resolver(names).await?;
+        let mut violations = Violations::default();
+        resolver.check_key(&request.idempotency_key, &mut violations);
+        let fields = (request.subject.as_mut(), request.borrower.as_mut());
+        let borrower = resolver.either("", fields, Usage::Write, &mut violations);
+        let kind = optional_kind("kind", request.kind, &mut violations);
+        let ground = super::disputes::ground(request.ground, &mut violations);
+        let (borrower, kind) = violations.finish(borrower.zip(kind)).map_err(|e| *e)?;
+        need_rules(resolver.rules)?;
+        let (this, at) = (self.clone(), self.now());
+        let disputes = read_store(move || {
+            let borrower = this.expand(borrower)?;
+            let mut disputes = Vec::new();
+            for tag in borrower.tags() {
+                for flag in this.undisputed(tag, kind, at)? {
+                    let statement = Statement::Dispute(Dispute { flag, ground });
+                    disputes.push(Draft::new(
+                        disputes.len(),
+                        statement,
+                        borrower.identifiers.clone(),
+                    ));
+                }
+            }
+            Ok((borrower, disputes))
+        });
+        let (borrower, disputes) = disputes.await?;
+        Ok((resolver, borrower, disputes))
     }
 
     /// The applications and loans of a subject that still count and to which nobody has objected.

@@ -4,8 +4,10 @@
 
 mod access;
 mod activities;
+mod approvals;
 mod backup;
 mod borrower;
+mod casework;
 mod customers;
 mod diagnostics;
 mod disputes;
@@ -18,6 +20,7 @@ mod outcomes;
 mod person;
 mod place_token;
 mod platform;
+mod preview_action;
 mod preview_policy;
 mod proof;
 mod reports;
@@ -102,6 +105,8 @@ pub struct Services {
     pub recent_pages: Arc<RecentPages>,
     /// When the consortium's history begins.
     pub first_record: Arc<FirstRecord>,
+    /// In-memory summaries of the journal and the audit log.
+    pub(crate) summaries: Arc<casework::Summaries>,
     /// The clock.
     pub clock: Clock,
     /// Whether this member's flags need the reference of a notice to the borrower.

@@ -30,6 +30,11 @@ impl Origin {
         self.caller.token().map_or(self.uid.is_some(), |token| token.has_any(&[role]))
     }
 
+    /// The name of the caller's token.
+    pub(super) fn token_name(&self) -> Option<String> {
+        self.caller.name().map(str::to_owned)
+    }
+
     /// The caller's token, or else its system user.
     pub(super) fn account(&self) -> Person {
         let name = self.caller.name().map(str::to_owned).or_else(|| self.uid.map(user_name));

@@ -7,7 +7,7 @@ mod lookup;
 mod notice;
 mod own_flags;
 mod preview_recall;
-mod protect;
+pub(super) mod protect;
 mod stream_lookup;
 mod watch_customers;
 mod watch_decisions;
@@ -26,6 +26,7 @@ use prost::Message;
 use tokio_stream::Stream;
 use tonic::{Request as Call, Response, Status, Streaming};
 
+pub(super) use self::borrower_part::remove_reporters;
 use self::own_flags::OwnFlags;
 use self::stream_lookup::LookupAnswers;
 use super::borrower::{Names, Usage};
@@ -187,7 +188,7 @@ impl Platform for Services {
         let mut answer = read_store(move || this.explanation(&borrower, at, (after, size))).await?;
         logged.answered(self.now(), answer.decision.iter().map(|decision| decision.apply));
         answer.freshness = Some(freshness);
-        answer.borrower.iter_mut().for_each(borrower_part::remove_reporters);
+        answer.borrower.iter_mut().for_each(remove_reporters);
         Ok(Response::new(answer))
     }
 
@@ -329,7 +330,16 @@ impl Services {
         statements: Vec<Draft>,
         person: Option<Person>,
     ) -> Reply<v1::PublishResponse> {
-        let mut published = self.write(request, &statements, person).await?;
+        let published = self.write(request, &statements, person).await?;
+        self.publish_response(statements, published).await
+    }
+
+    /// The answer to a write, with what became of each statement.
+    pub(super) async fn publish_response(
+        &self,
+        statements: Vec<Draft>,
+        mut published: Published,
+    ) -> Reply<v1::PublishResponse> {
         // Copies on the borrower's other tags are not the caller's concern.
         published.statements.truncate(statements.len());
         published.outcomes.truncate(statements.len());
@@ -370,22 +380,31 @@ impl Services {
         statements: &[Draft],
         person: Option<Person>,
     ) -> Result<Published, Status> {
+        let statements = self.salted(request.as_ref(), statements)?;
+        let request = PublishRequest { statements, request, person };
+        let published = self.writer.publish(request).await.map_err(not_queued)?;
+        published.map_err(|refused| responses::publish_refused(&refused, self.now()))
+    }
+
+    /// Adds salts to statements, if the node can write at all.
+    pub(super) fn salted(
+        &self,
+        request: Option<&Request>,
+        statements: &[Draft],
+    ) -> Result<Vec<Drafted>, Status> {
         Caller::require()?;
         self.disk.check()?;
         self.readiness.check_charter()?;
         let mut seed = random_seed()?;
         let drafted = |Draft { index, statement, terms, notice, borrower }: &Draft| {
             let place = u32::try_from(*index).unwrap_or(u32::MAX);
-            let salt = self.salts.salt(request.as_ref(), place)?;
+            let salt = self.salts.salt(request, place)?;
             let (notice, borrower) = (notice.clone(), borrower.clone());
             let (terms, seed) = (*terms, Some(seed.split()));
             Ok(Drafted { salt, statement: statement.clone(), terms, notice, borrower, seed })
         };
         let drafts = statements.iter().map(drafted).collect::<std::io::Result<_>>();
-        let drafts = drafts.map_err(|error| no_randomness(&error))?;
-        let request = PublishRequest { statements: drafts, request, person };
-        let published = self.writer.publish(request).await.map_err(not_queued)?;
-        published.map_err(|refused| responses::publish_refused(&refused, self.now()))
+        drafts.map_err(|error| no_randomness(&error))
     }
 
     /// Writes statements that the node has worked out from a request. None: there was nothing to write, and no idempotency

@@ -18,7 +18,9 @@ use interlock_engine::timeline::{
     ActivityAccount, ActivityCounts, FlagAccount, MeasureAccount, Standing,
 };
 use interlock_record::{Measure, Span, Statement, SubjectTag, Time};
-use interlock_wire::{refusal, refusal_for_now, sentence_and_code, timestamp, v1};
+use interlock_wire::{
+    refusal, refusal_for_approval, refusal_for_now, sentence_and_code, timestamp, v1,
+};
 use tonic::{Code, Status};
 
 use super::diagnostics::SubjectError;
@@ -436,6 +438,17 @@ pub(super) fn act_refused(refused: &LocalRefused) -> Status {
         LocalRefused::OverrideTooGrave => (Code::InvalidArgument, "OVERRIDE_TOO_GRAVE"),
         LocalRefused::NotBraked => (Code::FailedPrecondition, "NOT_BRAKED"),
         LocalRefused::KeyReused => (Code::AlreadyExists, "IDEMPOTENCY_KEY_REUSED"),
+        LocalRefused::Pending(id) => return refusal_for_approval("APPROVAL_PENDING", refused, *id),
+        LocalRefused::Rejected(id) => {
+            return refusal_for_approval("APPROVAL_REJECTED", refused, *id);
+        }
+        LocalRefused::Expired(id) => return refusal_for_approval("APPROVAL_EXPIRED", refused, *id),
+        LocalRefused::NotPending(_) => (Code::NotFound, "NOT_PENDING"),
+        LocalRefused::OwnRequest(_) => (Code::PermissionDenied, "OWN_REQUEST"),
+        LocalRefused::TooManyPending => (Code::FailedPrecondition, "TOO_MANY_APPROVALS"),
+        LocalRefused::Conflict { .. } | LocalRefused::Outdated(_) => {
+            (Code::FailedPrecondition, "ACTION_CONFLICT")
+        }
     };
     refusal(code, reason, refused)
 }

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use interlock_engine::replica::{CustomersChanged, Effect};
+use interlock_engine::replica::{CustomersChanged, Effect, Preview};
 use tokio::sync::{oneshot, watch};
 
 use super::queue::ReportCaller;
@@ -32,6 +32,7 @@ pub(super) enum Action {
     ReplyToPublish(Option<oneshot::Sender<PublishResult>>, PublishResult),
     ReplyToCharter(Option<oneshot::Sender<CharterResult>>, CharterResult),
     ReplyToAct(Option<oneshot::Sender<ActResult>>, ActResult),
+    ReplyToPreview(Option<oneshot::Sender<Preview>>, Preview),
     ReplyToBrakeAnswer(Option<oneshot::Sender<BrakeResult>>, BrakeResult),
     ReplyToCustomers(Option<oneshot::Sender<CustomersChanged>>, CustomersChanged),
     ReplyToLoans(Option<oneshot::Sender<LoansResult>>, LoansResult),
@@ -57,6 +58,7 @@ impl EffectRunner {
                 Action::ReplyToPublish(caller, result) => reply(caller, result),
                 Action::ReplyToCharter(caller, result) => reply(caller, result),
                 Action::ReplyToAct(caller, result) => reply(caller, result),
+                Action::ReplyToPreview(caller, preview) => reply(caller, preview),
                 Action::ReplyToBrakeAnswer(caller, result) => reply(caller, result),
                 Action::ReplyToCustomers(caller, result) => reply(caller, result),
                 Action::ReplyToLoans(caller, result) => reply(caller, result),

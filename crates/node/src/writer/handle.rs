@@ -4,10 +4,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use interlock_engine::charter::{BadCharter, SignedCharter};
-use interlock_engine::local::{Act, ActTarget, LocalDone, LocalRefused, Person};
+use interlock_engine::local::{LocalDone, LocalRefused, Person};
 use interlock_engine::replica::{
-    BrakeAnswered, CustomersChange, CustomersChanged, Drafted, Input, LoanBatch, LoansReported,
-    PublishRefused, Published, Request,
+    ActRequest, BrakeAnswered, CustomersChange, CustomersChanged, Drafted, Input, LoanBatch,
+    LoansReported, Preview, PreviewRequest, PublishRefused, Published, Request,
 };
 use interlock_record::Time;
 use tokio::sync::mpsc::error::TrySendError;
@@ -43,6 +43,7 @@ pub(super) enum Command {
     Publish(PublishRequest, oneshot::Sender<PublishResult>),
     ApplyCharter(SignedCharter, oneshot::Sender<CharterResult>),
     Act(ActRequest, oneshot::Sender<ActResult>),
+    Preview(PreviewRequest, oneshot::Sender<Preview>),
     AnswerBrake(BrakeAnswerRequest, oneshot::Sender<BrakeResult>),
     Customers(CustomersChange, oneshot::Sender<CustomersChanged>),
     Loans(LoanBatch, oneshot::Sender<LoansResult>),
@@ -72,7 +73,9 @@ impl Command {
     fn is_by_person(&self) -> bool {
         match self {
             Self::Publish(request, _) => request.person.as_ref().is_some_and(Person::gave_reason),
-            Self::ApplyCharter(..) | Self::Act(..) | Self::AnswerBrake(..) => true,
+            Self::ApplyCharter(..) | Self::Act(..) | Self::Preview(..) | Self::AnswerBrake(..) => {
+                true
+            }
             _ => false,
         }
     }
@@ -84,6 +87,7 @@ impl Command {
             Self::Publish(_, caller) => caller.is_closed(),
             Self::ApplyCharter(_, caller) => caller.is_closed(),
             Self::Act(_, caller) => caller.is_closed(),
+            Self::Preview(_, caller) => caller.is_closed(),
             Self::AnswerBrake(_, caller) => caller.is_closed(),
             Self::Loans(_, caller) => caller.is_closed(),
             Self::Customers(_, caller) => caller.is_closed(),
@@ -101,19 +105,6 @@ pub struct PublishRequest {
     pub request: Option<Request>,
     /// Who asks for it and why, for the audit log.
     pub person: Option<Person>,
-}
-
-/// A person's act on a subject, on this member's node only.
-#[derive(Debug)]
-pub struct ActRequest {
-    /// Whom it is about.
-    pub target: ActTarget,
-    /// What to do.
-    pub act: Act,
-    /// Who does it and why.
-    pub person: Person,
-    /// The idempotency key, and a digest of the API's request.
-    pub request: Option<Request>,
 }
 
 /// A person's answer to the brake.
@@ -209,6 +200,14 @@ impl WriterHandle {
     /// [`NotQueued`]; a refusal by the replica is in the inner result.
     pub async fn act(&self, request: ActRequest) -> Result<ActResult, NotQueued> {
         self.write(|reply| Command::Act(request, reply)).await
+    }
+
+    /// Returns what a write would do, without committing it.
+    ///
+    /// # Errors
+    /// [`NotQueued`]; a refusal by the replica is part of the preview.
+    pub async fn preview(&self, request: PreviewRequest) -> Result<Preview, NotQueued> {
+        self.write(|reply| Command::Preview(request, reply)).await
     }
 
     /// Answers the brake. The answer is on disk when this returns `Ok(Ok(_))`.

@@ -21,7 +21,7 @@ use anyhow::Context as _;
 use interlock_engine::ledger::rows::CountersRow;
 use interlock_engine::ledger::{Column, timer_of_key};
 use interlock_engine::replica::{
-    BrakeState, CustomersChanged, Drafted, Effect, Input, MissingHead, Replica, Seed, Step,
+    BrakeState, CustomersChanged, Drafted, Effect, Input, MissingHead, Preview, Replica, Seed, Step,
 };
 use interlock_record::{Span, Time};
 use interlock_store::Store;
@@ -46,7 +46,7 @@ pub use backlog::{MAX_WAIT, Overloaded};
 use commit::{CommitPipeline, StoreDisk};
 use handle::Command;
 pub use handle::{
-    ActRequest, ActResult, BrakeAnswerRequest, BrakeResult, CharterResult, LoansResult, NotQueued,
+    ActResult, BrakeAnswerRequest, BrakeResult, CharterResult, LoansResult, NotQueued,
     PendingCommit, PublishRequest, PublishResult, WriterGone, WriterHandle,
 };
 pub use progress::Progress;
@@ -167,6 +167,7 @@ pub fn spawn(
             publish_callers: HashMap::new(),
             charter_callers: HashMap::new(),
             act_callers: HashMap::new(),
+            preview_callers: HashMap::new(),
             brake_callers: HashMap::new(),
             customers_callers: HashMap::new(),
             loans_callers: HashMap::new(),
@@ -199,6 +200,7 @@ struct Writer {
     publish_callers: HashMap<u64, oneshot::Sender<PublishResult>>,
     charter_callers: HashMap<u64, oneshot::Sender<CharterResult>>,
     act_callers: HashMap<u64, oneshot::Sender<ActResult>>,
+    preview_callers: HashMap<u64, oneshot::Sender<Preview>>,
     brake_callers: HashMap<u64, oneshot::Sender<BrakeResult>>,
     customers_callers: HashMap<u64, oneshot::Sender<CustomersChanged>>,
     loans_callers: HashMap<u64, oneshot::Sender<LoansResult>>,
@@ -276,10 +278,15 @@ impl Writer {
                     Some(person) => Input::Attested { ticket, statements, request, person },
                 });
             }
-            Command::Act(ActRequest { target, act, person, request }, caller) => {
+            Command::Act(request, caller) => {
                 let ticket = self.next_ticket();
                 self.act_callers.insert(ticket, caller);
-                batch.inputs.push(Input::Local { ticket, target, act, person, request });
+                batch.inputs.push(Input::Local { ticket, request });
+            }
+            Command::Preview(request, caller) => {
+                let ticket = self.next_ticket();
+                self.preview_callers.insert(ticket, caller);
+                batch.inputs.push(Input::Preview { ticket, request });
             }
             Command::AnswerBrake(answer, caller) => {
                 let ticket = self.next_ticket();
@@ -396,6 +403,9 @@ impl Writer {
             }
             Effect::LocalDone { ticket, result } => {
                 Action::ReplyToAct(self.act_callers.remove(&ticket), result)
+            }
+            Effect::Previewed { ticket, preview } => {
+                Action::ReplyToPreview(self.preview_callers.remove(&ticket), preview)
             }
             Effect::BrakeAnswered { ticket, result } => {
                 Action::ReplyToBrakeAnswer(self.brake_callers.remove(&ticket), result)

@@ -3,7 +3,7 @@
 use interlock_engine::ledger::rows::{DecisionRow, LocalRow, StoredRow, measure};
 use interlock_engine::ledger::{Ledger as _, evidence_of};
 use interlock_engine::local::Act;
-use interlock_engine::replica::{ClockSample, Input, Start};
+use interlock_engine::replica::{ActRequest, ClockSample, Input, Start};
 use interlock_record::{Measure, Span};
 use interlock_trials::consortium::{Consortium, Shape, feed, member};
 use interlock_trials::random_statements::subject;
@@ -34,7 +34,7 @@ fn act(lone: &mut Lone, act: Act) {
     let target = subject(1).into();
     lone.step(
         lone.now,
-        vec![Input::Local { ticket: 1, target, act, person: person(), request: None }],
+        vec![Input::Local { ticket: 1, request: ActRequest::new(target, act, person()) }],
     );
 }
 

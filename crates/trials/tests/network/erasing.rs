@@ -3,7 +3,9 @@
 use interlock_engine::ledger::rows::LogRow;
 use interlock_engine::ledger::{Column, Ledger as _};
 use interlock_engine::local::Act;
-use interlock_engine::replica::{Effect, Input, JournalEvent, record_at, subject_evidence};
+use interlock_engine::replica::{
+    ActRequest, Effect, Input, JournalEvent, record_at, subject_evidence,
+};
 use interlock_record::{
     Dispute, Erase, EraseGround, Measure, Seen, SeenHead, Span, Statement, StatementId, SubjectTag,
     VerifiedRecord, Withdraw, WithdrawCause,
@@ -275,13 +277,7 @@ fn what_people_did_about_a_subject_outlives_what_was_said_of_it() {
     let subject = SubjectTag([1; 32]);
     lone.step(
         at(1_000),
-        vec![Input::Local {
-            ticket: 1,
-            target: subject.into(),
-            act,
-            person: person(),
-            request: None,
-        }],
+        vec![Input::Local { ticket: 1, request: ActRequest::new(subject.into(), act, person()) }],
     );
     let erased = signers[0].sign(at(11_000), &[erase(id(&record, 0))]);
     lone.take(at(11_000), &[&erased]);

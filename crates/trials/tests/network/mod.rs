@@ -9,6 +9,7 @@
 mod activities;
 mod agreement;
 mod amending;
+mod approvals;
 mod both_final;
 mod careful;
 mod cases;

@@ -5,7 +5,9 @@ use interlock_engine::ledger::{Column, Ledger as _, MetaKey, timer_of_key};
 use interlock_engine::local::{
     Act, ActKind, AuditChain, AuditHead, Because, LocalDone, LocalRefused, Person,
 };
-use interlock_engine::replica::{Effect, Input, JournalEvent, LocalEvent, Repeated, Request, Step};
+use interlock_engine::replica::{
+    ActRequest, Effect, Input, JournalEvent, LocalEvent, Repeated, Request, Step,
+};
 use interlock_record::{Digest, Measure, Time};
 use interlock_trials::checks::{count, journal, journal_is_true};
 use interlock_trials::consortium::{Consortium, POLICY, Shape, feed};
@@ -32,7 +34,8 @@ pub(crate) fn person() -> Person {
 }
 
 fn ask(number: u8, act: Act, request: Option<Request>) -> Input {
-    Input::Local { ticket: 9, target: subject(number).into(), act, person: person(), request }
+    let request = ActRequest { request, ..ActRequest::new(subject(number).into(), act, person()) };
+    Input::Local { ticket: 9, request }
 }
 
 fn answer(step: &Step) -> Result<LocalDone, LocalRefused> {

@@ -2,6 +2,7 @@
 
 use interlock_wire::v1::activities_client::ActivitiesClient;
 use interlock_wire::v1::loans_client::LoansClient;
+use interlock_wire::v1::preview_action_request::Action;
 use interlock_wire::v1::{self, LoanResult, LoanStatus, Measure, WithdrawCause};
 use prost_types::Timestamp;
 use tonic::Code;
@@ -268,7 +269,17 @@ impl Driver<'_> {
             let (flag, borrower) = (flag.statement, Some(self.borrower(at, person)));
             self.disputed_flags.insert((loan, person), flag.clone());
             let request = v1::OpenDisputeRequest { flag, borrower, ..Default::default() };
-            answer = match self.platform(at).open_dispute(request).await {
+            let preview = self.preview(at, person, Action::OpenDispute(request.clone())).await;
+            let response = self.platform(at).open_dispute(request).await;
+            let codes = (
+                preview.as_ref().err().map(tonic::Status::code),
+                response.as_ref().err().map(tonic::Status::code),
+            );
+            if !self.cluster.target.is_released {
+                self.compare(Check::ActionPreview, "the error", &codes.0, &codes.1);
+            }
+            self.check_preview(preview.unwrap_or_default()).await?;
+            answer = match response {
                 Err(status) if status.code() == Code::FailedPrecondition => Answer::Refused,
                 response => answer_of(response?.get_ref()),
             };
@@ -292,7 +303,10 @@ impl Driver<'_> {
         let kind = v1::ActivityKind::Granted.into();
         let request = v1::DisputeActivityRequest { subject, borrower, kind, ..Default::default() };
         let mut client = ActivitiesClient::new(self.cluster.channel(at));
-        Ok(Answer::Disputed(client.dispute_activity(request).await?.get_ref().disputed))
+        let preview = self.preview(at, person, Action::DisputeActivity(request.clone())).await?;
+        let disputed = client.dispute_activity(request).await?.get_ref().disputed;
+        self.check_preview(preview).await?;
+        Ok(Answer::Disputed(disputed))
     }
 
     pub(super) async fn resolve_activity(
@@ -317,6 +331,10 @@ impl Driver<'_> {
     ) -> tonic::Result<Answer> {
         let request =
             v1::ResolveDisputeRequest { flag, outcome: outcome.into(), ..Default::default() };
-        Ok(answer_of(self.platform(loan.0).resolve_dispute(request).await?.get_ref()))
+        let action = Action::ResolveDispute(request.clone());
+        let preview = self.preview(loan.0, self.model.borrower(loan), action).await?;
+        let response = self.platform(loan.0).resolve_dispute(request).await?;
+        self.check_preview(preview).await?;
+        Ok(answer_of(response.get_ref()))
     }
 }

@@ -3,10 +3,12 @@
 mod attributes;
 mod audit;
 mod books;
+mod casework;
 mod loans;
 mod notice;
 mod outage;
 mod people;
+mod previews;
 mod reports;
 mod restore;
 mod stream;
@@ -99,7 +101,9 @@ impl Driver<'_> {
         }
         self.cluster.step(self.model.now, &[]).await?;
         let down = self.begin_outage();
+        let preview = self.preview_manual_action().await?;
         let answer = self.perform().await?;
+        self.check_preview(preview).await?;
         self.check_audit(answer).await?;
         if let Some(lender) = down {
             self.end_outage(lender).await?;
@@ -113,7 +117,11 @@ impl Driver<'_> {
             if self.op.loan().is_none_or(|loan| loan.0 == lender) {
                 self.check_books(lender).await?;
             }
+            let before = PEOPLE.map(|person| self.applied.get(&(lender, person)).copied());
             self.check_views(lender).await?;
+            if !self.cluster.target.is_released {
+                self.check_casework(lender, before).await?;
+            }
             self.check_stream(lender).await?;
         }
         Ok(())

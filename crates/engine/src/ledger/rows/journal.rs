@@ -102,6 +102,9 @@ pub struct RequestRow {
     /// What it named that this node did not know, by its place there.
     #[prost(uint32, repeated, tag = "7")]
     pub unknown: Vec<u32>,
+    /// Set in place of `digest` while a manual action has not been approved.
+    #[prost(message, optional, tag = "8")]
+    pub unapproved: Option<super::UnapprovedRow>,
 }
 
 /// What became of a statement of a request.

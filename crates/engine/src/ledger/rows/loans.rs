@@ -1,7 +1,9 @@
 //! The reported state of this member's loans. Times are in µs.
 
-use interlock_record::{Span, StatementId, Time};
+use interlock_record::{IdType, Span, StatementId, SubjectTag, Time};
 use prost::{Enumeration, Message};
+
+use crate::local::IdentifierTags;
 
 /// The status of a loan. The numbers are those of the API.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Enumeration)]
@@ -132,6 +134,25 @@ pub struct LoanIdentifierRow {
     /// The index of the tag that was current when the identifier was last given.
     #[prost(uint32, tag = "3")]
     pub current: u32,
+}
+
+impl LoanIdentifierRow {
+    pub(crate) fn identifier(&self) -> Option<IdentifierTags> {
+        let all: Vec<_> = self.tags.iter().filter_map(|tag| SubjectTag::from_slice(tag)).collect();
+        let current = *all.get(self.current as usize)?;
+        Some(IdentifierTags { id_type: IdType::from_number(self.id_type), current, all })
+    }
+}
+
+impl From<&IdentifierTags> for LoanIdentifierRow {
+    fn from(identifier: &IdentifierTags) -> Self {
+        let current = identifier.all.iter().position(|tag| *tag == identifier.current);
+        Self {
+            id_type: identifier.id_type.map_or(0, |it| it.number().into()),
+            tags: identifier.all.iter().map(|tag| tag.0.to_vec()).collect(),
+            current: current.and_then(|index| index.try_into().ok()).unwrap_or_default(),
+        }
+    }
 }
 
 impl LoanRow {

@@ -91,6 +91,29 @@ impl Feeds {
         })
     }
 
+    /// A throwaway copy with enough state to accept this node's next records.
+    pub(crate) fn for_preview(&self, ledger: &dyn Ledger) -> Result<Self, LedgerFault> {
+        let mut clock = ClockCheck::read(ledger)?;
+        clock.switch_off();
+        clock.is_start_forced = true;
+        Ok(Self {
+            own: self.own,
+            charters: self.charters.clone(),
+            unsaved: Vec::new(),
+            unreadable: None,
+            heads: self.heads.clone(),
+            volumes: self.volumes.of_feed(self.own),
+            deferred: BTreeMap::new(),
+            early: EarlyRecords::default(),
+            forks: Forks::default(),
+            gossip: Gossip::new(self.charters.newest(), self.own),
+            erasures: Erasures::default(),
+            holes: HoleSearch::default(),
+            clock,
+            own_flags: self.own_flags.clone(),
+        })
+    }
+
     /// How many statements lack their content, which other members are asked for.
     pub(crate) fn missing_statements(&self) -> u64 {
         self.holes.count()

@@ -33,6 +33,14 @@ impl Volumes {
         Ok(volumes)
     }
 
+    /// A copy of one feed's volumes.
+    pub(super) fn of_feed(&self, feed: FeedId) -> Self {
+        Self {
+            windows: self.windows.get(&feed).map(|it| (feed, it.clone())).into_iter().collect(),
+            days: self.days.get(&feed).map(|it| (feed, *it)).into_iter().collect(),
+        }
+    }
+
     /// Restores a feed's window and day as of its record `sequence`.
     pub(super) fn fill(
         &mut self,

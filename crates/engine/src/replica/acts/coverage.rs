@@ -24,7 +24,7 @@ pub(super) struct Coverage {
     /// The tag, if the caller named nothing else.
     bare_tag: Option<SubjectTag>,
     /// Whether an identifier can have several tags under this charter.
-    has_other_tags: bool,
+    pub has_other_tags: bool,
 }
 
 impl Coverage {

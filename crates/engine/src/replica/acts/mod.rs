@@ -1,16 +1,24 @@
 //! Acts of this member's people: confirmations, overrides, exemptions. Every act is one commit: its
 //! state, its journal entry, its entry in the audit log.
 
+mod approvals;
 mod brake;
+mod conflict;
 mod coverage;
 
+pub(crate) use approvals::ApprovalExpiry;
 pub(crate) use brake::{BrakeAnswerRequest, answer_brake};
 
+use std::collections::BTreeSet;
+
 use interlock_record::{Measure, SubjectTag, Time};
+use prost::Message as _;
 
 use self::coverage::{Changes, Coverage};
-use crate::ledger::rows::{ActRow, DecisionRow, LocalRow, ScopeRow};
-use crate::ledger::{Column, Draft, LedgerFault, MetaKey};
+use crate::ledger::rows::{
+    ActRow, AuditRow, DecisionRow, LocalRow, RequestRow, ScopeRow, SealedRow,
+};
+use crate::ledger::{Column, Draft, LedgerFault, MetaKey, number_key};
 use crate::local::{
     Act, ActKind, ActTarget, AuditEntry, Ground, LocalDone, LocalRefused, MAX_OVERRIDE, Person,
     append_audit,
@@ -19,99 +27,169 @@ use crate::policy::Schedule;
 use crate::replica::accept::Feeds;
 use crate::replica::decide::Decisions;
 use crate::replica::idempotency::{PriorRequest, remember};
-use crate::replica::interface::{Effect, Published, Repeated, Request};
+use crate::replica::interface::{ActRequest, Action, Effect, Published, Repeated};
 use crate::replica::journal::{JournalEvent, LocalEvent};
 use crate::replica::work::Work;
 
-/// A person's request to act on a subject.
-pub(crate) struct ActRequest {
-    pub ticket: u64,
-    pub target: ActTarget,
-    pub act: Act,
-    pub person: Person,
-    pub request: Option<Request>,
-}
+type Performed = Result<LocalDone, LocalRefused>;
 
-/// Performs the requested acts, in order.
+/// Expires requests for approval, then performs the requested acts in order.
 pub(crate) fn perform_all(
-    acts: Vec<ActRequest>,
+    acts: Vec<(u64, ActRequest)>,
+    expiry: &mut ApprovalExpiry,
     decisions: &mut Decisions,
     feeds: &Feeds,
     work: &mut Work<'_>,
 ) -> Result<(), LedgerFault> {
-    for act in acts {
-        let ticket = act.ticket;
+    expiry.run(work)?;
+    for (ticket, act) in acts {
         let result = perform(act, decisions, feeds, work)?;
+        if matches!(result, Err(LocalRefused::Pending(_))) {
+            *expiry = ApprovalExpiry::default();
+        }
         work.effects.push(Effect::LocalDone { ticket, result });
     }
     Ok(())
 }
 
-fn perform(
+/// Performs one request, once for each idempotency key.
+pub(crate) fn perform(
     request: ActRequest,
     decisions: &mut Decisions,
     feeds: &Feeds,
     work: &mut Work<'_>,
-) -> Result<Result<LocalDone, LocalRefused>, LedgerFault> {
-    let ActRequest { target, act, person, request, .. } = request;
-    let subject = target.identifiers[0].current;
+) -> Result<Performed, LedgerFault> {
+    let ActRequest { action, person, token, request } = request;
     match PriorRequest::of(request.as_ref(), &work.draft)? {
         PriorRequest::None => {}
-        PriorRequest::Done(done) => {
-            let applied = applied_to(&work.draft, subject)?;
-            let repeated = Repeated::Yes;
-            return Ok(Ok(LocalDone { audit: done.sequence, applied, repeated }));
+        PriorRequest::Done(RequestRow { unapproved: Some(unapproved), .. }) => {
+            return Ok(Err(approvals::state(&unapproved, work)?));
+        }
+        PriorRequest::Done(RequestRow { sequence: audit, .. }) => {
+            let subject = read_audit(&work.draft, audit)?.and_then(|entry| entry.subject());
+            let applied = subject.map_or(Ok(Measure::None), |it| applied_to(&work.draft, it))?;
+            return Ok(Ok(LocalDone { audit, applied, repeated: Repeated::Yes }));
         }
         PriorRequest::KeyReused => return Ok(Err(LocalRefused::KeyReused)),
     }
-    let audit = audit_after(&work.draft)?;
-    let row = ActRow {
+    let performed = match action {
+        Action::Take { target, act, unchanged_since } => {
+            let coverage = Coverage::read(&target, &act, &feeds.charters, work)?;
+            if let Some(seen) = unchanged_since
+                && let Some(refused) = conflict::since(seen, &coverage.profile, work)?
+            {
+                return Ok(Err(refused));
+            }
+            let checked =
+                match Checked::of((target, act, person), coverage, decisions, feeds, work)? {
+                    Ok(checked) => checked,
+                    Err(refused) => return Ok(Err(refused)),
+                };
+            match (decisions.settings.four_eyes && approvals::is_needed(&checked, work)?, token) {
+                (false, _) => Ok(checked.apply(decisions, feeds, work)?),
+                (true, None) => Ok(approvals::bypass(&checked, decisions, feeds, work)?),
+                (true, Some(token)) => {
+                    return Ok(Err(approvals::request(&checked, token, request, work)?));
+                }
+            }
+        }
+        Action::Approve(id) => {
+            approvals::approve(id, (&person, token.as_deref()), decisions, feeds, work)?
+        }
+        Action::Reject(id) => approvals::reject(id, &person, work)?,
+    };
+    if let Ok(LocalDone { audit, .. }) = performed {
+        let done = Published {
+            statements: Vec::new(),
+            outcomes: Vec::new(),
+            unknown: Vec::new(),
+            time: work.now,
+            sequence: audit,
+            repeated: Repeated::No,
+        };
+        remember(request, &done, &mut work.draft);
+    }
+    Ok(performed)
+}
+
+/// A valid action that has not been applied. Its rows carry the next audit number, so nothing may be
+/// audited in between.
+struct Checked {
+    target: ActTarget,
+    act: Act,
+    person: Person,
+    coverage: Coverage,
+    terms: ActTerms,
+    changes: Changes,
+}
+
+impl Checked {
+    fn of(
+        (target, act, person): (ActTarget, Act, Person),
+        coverage: Coverage,
+        decisions: &mut Decisions,
+        feeds: &Feeds,
+        work: &Work<'_>,
+    ) -> Result<Result<Self, LocalRefused>, LedgerFault> {
+        let policies = decisions.own_policies(&feeds.charters);
+        let planned = plan(&act, &authored(&person, work)?, &coverage, &policies, work)?;
+        Ok(planned.map(|(terms, changes)| Self { target, act, person, coverage, terms, changes }))
+    }
+
+    /// The tag that the audit log and the journal name.
+    fn subject(&self) -> SubjectTag {
+        let named = self.target.identifiers[0].current;
+        self.changes.keys().copied().min_by_key(|tag| *tag != named).unwrap_or(named)
+    }
+
+    /// The person's tags, and any others that the action changes.
+    fn subjects(&self) -> BTreeSet<SubjectTag> {
+        self.coverage.profile.subjects().into_iter().chain(self.changes.keys().copied()).collect()
+    }
+
+    fn apply(
+        &self,
+        decisions: &mut Decisions,
+        feeds: &Feeds,
+        work: &mut Work<'_>,
+    ) -> Result<LocalDone, LedgerFault> {
+        let (act, subject) = (self.act.name(), self.subject());
+        let detail = detail(&self.act, self.terms);
+        let entry = AuditEntry { person: &self.person, act, subject: Some(subject), detail };
+        let audit = append_audit(&mut work.draft, work.now, entry)?;
+        for (tag, local) in &self.changes {
+            if *local == LocalRow::default() {
+                work.draft.remove(Column::Local, tag.0.to_vec());
+            } else {
+                work.draft.put(tag.0.to_vec(), local);
+            }
+        }
+        approvals::supersede(&self.subjects(), audit, work)?;
+        let ActTerms { measure, until, .. } = self.terms;
+        work.events.push(JournalEvent::Local(LocalEvent::Acted {
+            act,
+            subject,
+            measure,
+            until,
+            audit,
+        }));
+        work.write_events();
+        for tag in self.changes.keys() {
+            decisions.redecide(*tag, &feeds.charters, &feeds.heads, work)?;
+        }
+        Ok(LocalDone { audit, applied: applied_to(&work.draft, subject)?, repeated: Repeated::No })
+    }
+}
+
+/// A row with the author, the time and the next audit number.
+fn authored(person: &Person, work: &Work<'_>) -> Result<ActRow, LedgerFault> {
+    Ok(ActRow {
         at: work.now.micros(),
         by: person.by().to_owned(),
         why: person.why().to_owned(),
-        audit,
+        audit: audit_after(&work.draft)?,
         ..ActRow::default()
-    };
-    let policies = decisions.own_policies(&feeds.charters);
-    let coverage = Coverage::read(&target, &act, &feeds.charters, work)?;
-    let (terms, changes) = match plan(&act, &row, &coverage, &policies, work)? {
-        Ok(planned) => planned,
-        Err(refused) => return Ok(Err(refused)),
-    };
-    let ActTerms { measure, until, .. } = terms;
-    let subject = changes.keys().copied().min_by_key(|tag| *tag != subject).unwrap_or(subject);
-    let detail = detail(&act, terms);
-    let entry = AuditEntry { person: &person, act: act.name(), subject: Some(subject), detail };
-    append_audit(&mut work.draft, work.now, entry)?;
-    for (tag, local) in &changes {
-        if *local == LocalRow::default() {
-            work.draft.remove(Column::Local, tag.0.to_vec());
-        } else {
-            work.draft.put(tag.0.to_vec(), local);
-        }
-    }
-    work.events.push(JournalEvent::Local(LocalEvent::Acted {
-        act: act.name(),
-        subject,
-        measure,
-        until,
-        audit,
-    }));
-    let done = Published {
-        statements: Vec::new(),
-        outcomes: Vec::new(),
-        unknown: Vec::new(),
-        time: work.now,
-        sequence: audit,
-        repeated: Repeated::No,
-    };
-    remember(request, &done, &mut work.draft);
-    work.write_events();
-    for tag in changes.into_keys() {
-        decisions.redecide(tag, &feeds.charters, &feeds.heads, work)?;
-    }
-    let applied = applied_to(&work.draft, subject)?;
-    Ok(Ok(LocalDone { audit, applied, repeated: Repeated::No }))
+    })
 }
 
 /// An action's terms and the rows that it changes, or why it is refused.
@@ -257,6 +335,11 @@ fn detail(act: &Act, terms: ActTerms) -> String {
 fn audit_after(draft: &Draft<'_>) -> Result<u64, LedgerFault> {
     let head = draft.row(MetaKey::AuditHead.bytes())?;
     Ok(crate::local::AuditHead::of_row(head.as_ref()).number + 1)
+}
+
+fn read_audit(draft: &Draft<'_>, number: u64) -> Result<Option<AuditRow>, LedgerFault> {
+    let sealed = draft.row::<SealedRow>(&number_key(number))?;
+    Ok(sealed.and_then(|sealed| AuditRow::decode(sealed.entry.as_slice()).ok()))
 }
 
 fn applied_to(draft: &Draft<'_>, subject: SubjectTag) -> Result<Measure, LedgerFault> {

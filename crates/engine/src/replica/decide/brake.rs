@@ -19,7 +19,7 @@ use crate::replica::work::Work;
 pub(super) const WHILE_BRAKED: Measure = Measure::Review;
 
 /// The brake's state. A restart begins with an empty window.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub(crate) struct Brake {
     pub row: BrakeRow,
     /// When customers came to such a measure, by time.

@@ -63,7 +63,7 @@ struct Combined {
 }
 
 /// The charter's policies with this member's overlay, cached until the charter changes.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub(super) struct OwnPolicies(Option<(Digest, Arc<Schedule>)>);
 
 impl Decisions {

@@ -103,6 +103,19 @@ impl Decisions {
         })
     }
 
+    /// A throwaway copy that decides alike.
+    pub(crate) fn for_preview(&self) -> Self {
+        Self {
+            settings: self.settings.clone(),
+            own_policies: self.own_policies.clone(),
+            checkpoints: Checkpoints::default(),
+            brake: self.brake.clone(),
+            customers: self.customers.clone(),
+            touched_customers: BTreeSet::new(),
+            ..*self
+        }
+    }
+
     /// Whether the platform has named its customers.
     pub(crate) fn has_customers(&self) -> bool {
         !self.customers.by_epoch.is_empty()

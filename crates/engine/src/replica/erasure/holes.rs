@@ -45,7 +45,7 @@ pub(crate) fn holes_of(
 }
 
 /// Asks for one hole after the other, and then for the first again: what nobody has any more keeps nothing else waiting.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(crate) struct HoleSearch {
     /// From which key on it goes on.
     next: Vec<u8>,

@@ -36,7 +36,7 @@ pub(crate) use retention::{advance_mark, rewind_mark};
 const MAX_ERASED_A_STEP: usize = 64;
 
 /// Erasures whose content is not destroyed yet.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(crate) struct Erasures {
     /// The statements to erase.
     pending: BTreeSet<StatementId>,

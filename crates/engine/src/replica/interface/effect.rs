@@ -8,6 +8,7 @@ use interlock_record::{FeedId, MemberId, SignedHeader};
 use crate::charter::{BadCharter, Charters, UnreadableCharter};
 use crate::ledger::Changes;
 use crate::local::{LocalDone, LocalRefused};
+use crate::replica::interface::actions::Preview;
 use crate::replica::interface::claims::{CharterClaim, Extent, HeadClaim, PullRange, SignedHead};
 use crate::replica::interface::customers::{BrakeAnswered, CustomersChanged};
 use crate::replica::interface::loans::LoansReported;
@@ -30,6 +31,13 @@ pub enum Effect {
         ticket: u64,
         /// The result.
         result: Result<LocalDone, LocalRefused>,
+    },
+    /// Answer a request for a preview.
+    Previewed {
+        /// The caller.
+        ticket: u64,
+        /// What the write would do.
+        preview: Preview,
     },
     /// Answer a person who answered the brake.
     BrakeAnswered {

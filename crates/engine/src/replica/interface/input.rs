@@ -5,8 +5,9 @@ use interlock_record::{
 };
 
 use crate::charter::SignedCharter;
-use crate::local::{Act, ActTarget, Person};
+use crate::local::Person;
 use crate::replica::clock::ClockSample;
+use crate::replica::interface::actions::{ActRequest, PreviewRequest};
 use crate::replica::interface::claims::{CharterClaim, Extent, HeadClaim};
 use crate::replica::interface::customers::CustomersChange;
 use crate::replica::interface::loans::LoanBatch;
@@ -99,14 +100,15 @@ pub enum Input {
     Local {
         /// Names the caller; comes back in [`Effect::LocalDone`](crate::replica::Effect::LocalDone).
         ticket: u64,
-        /// Whom it is about.
-        target: ActTarget,
-        /// What.
-        act: Act,
-        /// Who and why.
-        person: Person,
-        /// What makes a second try the same act.
-        request: Option<Request>,
+        /// The action and its author.
+        request: ActRequest,
+    },
+    /// Asks what a write would do.
+    Preview {
+        /// Names the caller; comes back in [`Effect::Previewed`](crate::replica::Effect::Previewed).
+        ticket: u64,
+        /// The write.
+        request: PreviewRequest,
     },
     /// A person answers the brake: for all measures that wait because of it.
     AnswerBrake {

@@ -1,5 +1,6 @@
 //! The replica's interface: inputs, outputs, and the values in them. No logic.
 
+mod actions;
 mod claims;
 mod customers;
 mod effect;
@@ -10,6 +11,7 @@ mod outcome;
 mod publishing;
 mod upkeep;
 
+pub use actions::{ActRequest, Action, Preview, PreviewRequest, PreviewResult};
 pub use claims::{CharterClaim, Extent, HeadClaim, MissingHead, PullRange, SignedHead};
 pub use customers::{
     BrakeAnswered, BrakeState, CustomerDraft, CustomerIdentifier, CustomersChange, CustomersChanged,

@@ -191,22 +191,13 @@ impl MergedLoan {
 
     /// The merged row with its identifiers.
     pub(super) fn to_row(&self) -> LoanRow {
-        let identifiers = self.borrower.iter().map(|it| LoanIdentifierRow {
-            id_type: it.id_type.map_or(0, |id_type| id_type.number().into()),
-            tags: it.all.iter().map(|tag| tag.0.to_vec()).collect(),
-            current: (0..).zip(&it.all).find(|(_, tag)| **tag == it.current).map_or(0, |it| it.0),
-        });
+        let identifiers = self.borrower.iter().map(LoanIdentifierRow::from);
         LoanRow { identifiers: identifiers.collect(), ..self.row.clone() }
     }
 }
 
 pub(super) fn borrower_of(row: &LoanRow) -> Vec<IdentifierTags> {
-    let identifiers = row.identifiers.iter().filter_map(|it| {
-        let all: Vec<_> = it.tags.iter().filter_map(|tag| SubjectTag::from_slice(tag)).collect();
-        let current = *all.get(it.current as usize)?;
-        Some(IdentifierTags { id_type: IdType::from_number(it.id_type), current, all })
-    });
-    identifiers.collect()
+    row.identifiers.iter().filter_map(LoanIdentifierRow::identifier).collect()
 }
 
 pub(super) fn time(micros: i64) -> Time {

@@ -11,6 +11,7 @@ use crate::ledger::{Ledger, LedgerFault, MetaKey, row};
 use crate::local::LocalSettings;
 use crate::replica::Replica;
 use crate::replica::accept::{Feeds, corrupt_charter, signed_charters};
+use crate::replica::acts::ApprovalExpiry;
 use crate::replica::decide::Decisions;
 use crate::replica::loss::Loss;
 use crate::replica::publish::{Publisher, SigningGate, Start};
@@ -114,7 +115,16 @@ impl Replica {
         let (publisher, loss) = (Publisher::new(signer, gate), Loss::read(ledger)?);
         let returned = ReturnedRecords::read(ledger)?;
         let checked_charter = feeds.charters.newest().clone();
-        Ok(Self { feeds, decisions, publisher, loss, checked_charter, returned, counters })
+        Ok(Self {
+            feeds,
+            decisions,
+            publisher,
+            loss,
+            checked_charter,
+            returned,
+            approval_expiry: ApprovalExpiry::default(),
+            counters,
+        })
     }
 
     /// The same replica, which goes by its clock whatever others say: for clocks that are stepped from

@@ -34,7 +34,7 @@ use super::{Services, read_store, responses, warning};
 /// The most subjects of one request.
 pub(super) const MAX_SUBJECTS: usize = 1_000;
 /// The most identifiers of one person.
-const MAX_IDENTIFIERS: usize = 16;
+pub(super) const MAX_IDENTIFIERS: usize = 16;
 
 /// The evidence under each of a person's tags.
 pub(super) type PersonEvidence = BTreeMap<SubjectTag, SubjectEvidence>;

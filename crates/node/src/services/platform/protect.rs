@@ -26,21 +26,8 @@ impl Services {
         mut request: v1::ProtectRequest,
         origin: &person::Origin,
     ) -> Reply<v1::PublishResponse> {
-        let resolver = self.resolver(Names::of(None, request.borrower.as_ref())).await?;
-        let mut violations = Violations::default();
-        resolver.check_key(&request.idempotency_key, &mut violations);
-        let usage = if request.end { Usage::Write } else { Usage::Record };
-        let borrower =
-            resolver.borrower("borrower", request.borrower.as_mut(), usage, &mut violations);
-        let borrower = self.with_customer(violations.finish(borrower).map_err(|e| *e)?).await?;
+        let (resolver, _, drafts) = self.protection(&mut request).await?;
         let person = Some(person::or_account(&request.by, &request.why, origin)?);
-        let drafts = if request.end {
-            let this = self.clone();
-            read_store(move || this.marker_withdrawals(&borrower)).await?
-        } else {
-            self.require_markers(&resolver)?;
-            markers(borrower.identifiers, Digest(random().map_err(|error| no_randomness(&error))?))
-        };
         let key = std::mem::take(&mut request.idempotency_key);
         let request = resolver.idempotency("Protect", key, &request);
         if !drafts.is_empty() {
@@ -63,11 +50,30 @@ impl Services {
                 ..Default::default()
             }));
         }
-        Err(refusal(
-            Code::NotFound,
-            "NOTHING_TO_LIFT",
-            "this member has no victim marker on the borrower; only the member that raised one can end it",
-        ))
+        Err(no_marker())
+    }
+
+    /// Validates a request, and returns its borrower and the statements to write.
+    pub(in crate::services) async fn protection(
+        &self,
+        request: &mut v1::ProtectRequest,
+    ) -> Result<(Resolver, Borrower, Vec<Draft>), Status> {
+        let resolver = self.resolver(Names::of(None, request.borrower.as_ref())).await?;
+        let mut violations = Violations::default();
+        resolver.check_key(&request.idempotency_key, &mut violations);
+        let usage = if request.end { Usage::Write } else { Usage::Record };
+        let borrower =
+            resolver.borrower("borrower", request.borrower.as_mut(), usage, &mut violations);
+        let borrower = self.with_customer(violations.finish(borrower).map_err(|e| *e)?).await?;
+        let drafts = if request.end {
+            let (this, borrower) = (self.clone(), borrower.clone());
+            read_store(move || this.marker_withdrawals(&borrower)).await?
+        } else {
+            self.require_markers(&resolver)?;
+            let call = Digest(random().map_err(|error| no_randomness(&error))?);
+            markers(borrower.identifiers.clone(), call)
+        };
+        Ok((resolver, borrower, drafts))
     }
 
     /// Refuses a marker that would protect nobody.
@@ -153,6 +159,12 @@ impl Services {
             .map(|(.., tag)| *tag)
             .collect())
     }
+}
+
+/// The status for ending a protection that does not exist.
+pub(in crate::services) fn no_marker() -> Status {
+    let why = "this member has no victim marker on the borrower; only the member that raised one can end it";
+    refusal(Code::NotFound, "NOTHING_TO_LIFT", why)
 }
 
 /// One marker for each identity document, since an impostor may present any of them. Several

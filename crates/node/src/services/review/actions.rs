@@ -1,90 +1,193 @@
 //! What all manual actions have in common: whom they are about, who takes them, and the answer.
 
-use interlock_engine::local::{Act, ActTarget, IdentifierTags};
-use interlock_engine::replica::Repeated;
-use interlock_wire::{Violations, v1};
+use interlock_engine::local::{Act, ActKind, ActTarget, IdentifierTags};
+use interlock_engine::replica::{ActRequest, Action, Repeated};
+use interlock_record::{Measure, Time};
+use interlock_wire::{Violations, time, v1};
 use prost::Message;
-use tonic::Response;
+use prost_types::Timestamp;
+use tonic::{Request as Call, Response, Status};
 
-use super::super::borrower::{Names, Timing};
-use super::super::{Reply, Services, not_queued, person, read_store, responses};
-use crate::writer::ActRequest;
+use super::super::borrower::{Borrower, Names, Resolver, Timing};
+use super::super::{Reply, Services, not_queued, person, read_store, requests, responses};
 
 /// The fields that the request of every manual action has.
-pub(super) struct Common<'a> {
+pub(in crate::services) struct Common<'a> {
     subject: &'a [u8],
     borrower: Option<&'a mut v1::Borrower>,
     by: &'a str,
     why: &'a str,
     key: &'a str,
+    unchanged_since: Option<u64>,
 }
 
 /// The request of a manual action.
-pub(super) trait ActionRequest: Message {
+pub(in crate::services) trait ActionRequest: Message {
     fn common(&mut self) -> Common<'_>;
+    fn act(&self, violations: &mut Violations) -> Option<Act>;
 }
 
 macro_rules! action_requests {
-    ($($request:ident),+) => {$(
+    ($($request:ident => $read:ident),+ $(,)?) => {$(
         impl ActionRequest for v1::$request {
             fn common(&mut self) -> Common<'_> {
+                let unchanged_since = self.if_unchanged_since;
                 let Self { subject, borrower, by, why, idempotency_key: key, .. } = self;
-                Common { subject, borrower: borrower.as_mut(), by, why, key }
+                Common { subject, borrower: borrower.as_mut(), by, why, key, unchanged_since }
+            }
+
+            fn act(&self, violations: &mut Violations) -> Option<Act> {
+                $read(self, violations)
             }
         }
     )+};
 }
 
-action_requests!(ConfirmRequest, RefuseRequest, ExemptRequest, OverrideRequest, LiftRequest);
+action_requests! {
+    ConfirmRequest => confirmation,
+    RefuseRequest => refusal,
+    ExemptRequest => exemption,
+    OverrideRequest => overriding,
+    LiftRequest => lift,
+}
 
 impl Services {
-    /// Performs the action that `read` finds in a request, once for each idempotency key.
-    pub(super) async fn act<R: ActionRequest>(
+    /// Performs a manual action, once for each idempotency key.
+    pub(super) async fn act(
         &self,
         method: &str,
-        mut request: R,
-        origin: &person::Origin,
-        read: impl FnOnce(&R, &mut Violations) -> Option<Act>,
+        call: Call<impl ActionRequest>,
     ) -> Reply<v1::ActResponse> {
+        let origin = person::origin(&call)?;
+        let mut request = call.into_inner();
         let mut violations = Violations::default();
-        let Common { subject, borrower, key, .. } = request.common();
-        let resolver = self.resolver(Names::of_tag(subject, borrower.as_deref())).await?;
-        resolver.check_key(key, &mut violations);
-        let borrower = resolver.tag_or_borrower(subject, borrower, &mut violations);
-        let act = read(&request, &mut violations);
+        let (resolver, read) = self.read_action(&mut request, &mut violations).await?;
         let Common { by, why, key, .. } = request.common();
-        let person = person::required(by, why, origin, &mut violations);
-        let ((mut borrower, act), person) =
-            violations.finish(borrower.zip(act).zip(person)).map_err(|e| *e)?;
+        resolver.check_key(key, &mut violations);
+        let person = person::required(by, why, &origin, &mut violations);
+        let ((borrower, action), person) = violations.finish(read.zip(person)).map_err(|e| *e)?;
         let request = resolver.idempotency(method, key.to_owned(), &request);
+        self.submit(borrower, ActRequest { action, person, token: origin.token_name(), request })
+            .await
+    }
+
+    /// Validates the person and the terms of a manual action.
+    pub(in crate::services) async fn read_action(
+        &self,
+        request: &mut impl ActionRequest,
+        violations: &mut Violations,
+    ) -> Result<(Resolver, Option<(Borrower, Action)>), Status> {
+        let Common { subject, borrower, unchanged_since, .. } = request.common();
+        let resolver = self.resolver(Names::of_tag(subject, borrower.as_deref())).await?;
+        let borrower = resolver.tag_or_borrower(subject, borrower, violations);
+        let Some((borrower, act)) = borrower.zip(request.act(violations)) else {
+            return Ok((resolver, None));
+        };
         let target = ActTarget {
             identifiers: borrower.identifiers.clone(),
             customer: borrower.customer.clone(),
         };
-        // The answer must show what applies again under every identifier that the action covered.
-        if let (&Act::Lift(kind), false) = (&act, borrower.by_tag) {
+        let borrower = self.affected_by(&act, borrower).await?;
+        Ok((resolver, Some((borrower, Action::Take { target, act, unchanged_since }))))
+    }
+
+    /// After a lift, the answer must show what applies again under every identifier that was covered.
+    pub(in crate::services) async fn affected_by(
+        &self,
+        act: &Act,
+        mut borrower: Borrower,
+    ) -> Result<Borrower, Status> {
+        if let (&Act::Lift(kind), false) = (act, borrower.by_tag) {
             let (this, named) = (self.clone(), borrower.clone());
             let covered = read_store(move || Ok(this.profile(&named)?.also_covered(kind))).await?;
             borrower
                 .identifiers
                 .extend(covered.into_iter().map(|tag| IdentifierTags::of_tag(tag, None)));
         }
-        let done = self
-            .writer
-            .act(ActRequest { target, act, person, request })
-            .await
-            .map_err(not_queued)?;
+        Ok(borrower)
+    }
+
+    /// Hands a request to the writer, and answers with the borrower's new decision.
+    pub(in crate::services) async fn submit(
+        &self,
+        borrower: Borrower,
+        request: ActRequest,
+    ) -> Reply<v1::ActResponse> {
+        let done = self.writer.act(request).await.map_err(not_queued)?;
         let done = done.map_err(|refused| responses::act_refused(&refused))?;
-        let this = self.clone();
-        let decision = read_store(move || {
-            let profile = this.profile(&borrower)?;
-            let person = this.decide(&borrower, &profile, Timing::InForce, this.now());
-            Ok(person.overall(&this.evidence(&profile)?).1)
-        });
         Ok(Response::new(v1::ActResponse {
             audit: done.audit,
-            decision: Some(decision.await?),
+            decision: Some(self.decision_on(borrower, self.now()).await?),
             repeated_request: done.repeated == Repeated::Yes,
         }))
+    }
+
+    /// A person's overall decision.
+    pub(in crate::services) async fn decision_on(
+        &self,
+        borrower: Borrower,
+        at: Time,
+    ) -> Result<v1::SubjectDecision, Status> {
+        let this = self.clone();
+        read_store(move || {
+            let profile = this.profile(&borrower)?;
+            let person = this.decide(&borrower, &profile, Timing::InForce, at);
+            Ok(person.overall(&this.evidence(&profile)?).1)
+        })
+        .await
+    }
+}
+
+fn confirmation(request: &v1::ConfirmRequest, violations: &mut Violations) -> Option<Act> {
+    let (measure, seen_since) = seen(request.measure, request.since.as_ref(), violations)?;
+    Some(Act::Confirm { measure, seen_since })
+}
+
+fn refusal(request: &v1::RefuseRequest, violations: &mut Violations) -> Option<Act> {
+    let (measure, seen_since) = seen(request.measure, request.since.as_ref(), violations)?;
+    Some(Act::Refuse { measure, seen_since })
+}
+
+fn exemption(request: &v1::ExemptRequest, violations: &mut Violations) -> Option<Act> {
+    let greatest = requests::measure("greatest".into(), request.greatest, violations);
+    let until = required_time("until", request.until.as_ref(), violations);
+    Some(Act::Exempt { greatest: greatest?, until: until? })
+}
+
+fn overriding(request: &v1::OverrideRequest, violations: &mut Violations) -> Option<Act> {
+    let measure = requests::measure("measure".into(), request.measure, violations);
+    let until = required_time("until", request.until.as_ref(), violations);
+    Some(Act::Override { measure: measure?, until: until? })
+}
+
+fn lift(request: &v1::LiftRequest, violations: &mut Violations) -> Option<Act> {
+    let kind = match request.kind() {
+        v1::ActKind::Exemption => Ok(ActKind::Exemption),
+        v1::ActKind::Override => Ok(ActKind::Override),
+        v1::ActKind::Confirmation => Ok(ActKind::Confirmation),
+        v1::ActKind::Refusal => Ok(ActKind::Refusal),
+        v1::ActKind::Unspecified => Err("expected a kind of act"),
+    };
+    violations.check("kind", kind).map(Act::Lift)
+}
+
+/// What a person saw who confirms or refuses: the measure, and since when it was announced.
+fn seen(
+    measure: i32,
+    since: Option<&Timestamp>,
+    violations: &mut Violations,
+) -> Option<(Measure, Option<Time>)> {
+    let measure = requests::measure("measure".into(), measure, violations);
+    let since = requests::optional_time("since", since, violations);
+    Some((measure?, since?))
+}
+
+fn required_time(field: &str, at: Option<&Timestamp>, violations: &mut Violations) -> Option<Time> {
+    match at {
+        None => {
+            violations.add(field, "required, but not given");
+            None
+        }
+        Some(at) => violations.check(field, time(at)),
     }
 }

@@ -1,7 +1,7 @@
 //! Pages of lists: their size, and the key at which the next one begins.
 
 use interlock_engine::ledger::rows::LocalRow;
-use interlock_engine::ledger::{KEYS_END, LedgerFault, Row};
+use interlock_engine::ledger::{Column, KEYS_END, Ledger, LedgerFault, Row};
 use interlock_record::{Measure, SubjectTag, hex, unhex};
 use interlock_wire::{Violations, v1};
 use tonic::Status;
@@ -12,10 +12,10 @@ use super::super::{decode_row, responses};
 /// A page of the queue: each item comes with its flags.
 pub(super) const QUEUE_PAGE: PageSize = (50, 100);
 /// Any other page.
-pub(super) const ANY_PAGE: PageSize = (100, 1_000);
+pub(in crate::services) const ANY_PAGE: PageSize = (100, 1_000);
 /// The most flags of one item of the queue.
 const MAX_ITEM_FLAGS: usize = 16;
-/// The most rows that are read for one page of acts.
+/// The most rows that are read for one page.
 pub(super) const MAX_SCANNED: usize = 4_096;
 
 /// The size of a page, and the key from which to read it.
@@ -40,9 +40,29 @@ pub(super) fn page(
     violations.finish(from.map(|from| (limit, from)))
 }
 
-/// The `next_page` of a response; empty if this page is not full.
-pub(super) fn next_page(last: Option<&Vec<u8>>, got: usize, limit: usize) -> String {
-    last.filter(|_| got == limit).map(|key| hex(key)).unwrap_or_default()
+/// Up to `limit` rows from a key range that `select` accepts, and the `next_page`. After
+/// [`MAX_SCANNED`] rows the page ends, even if it is empty.
+pub(super) fn filtered_page<T>(
+    ledger: &dyn Ledger,
+    (column, from, to): (Column, &[u8], &[u8]),
+    limit: usize,
+    select: impl Fn(&[u8], &[u8]) -> Result<Option<T>, LedgerFault>,
+) -> Result<(Vec<T>, String), LedgerFault> {
+    let (mut selected, mut from, mut scanned) = (Vec::new(), from.to_vec(), 0);
+    // Without a filter, the first read fills the page.
+    for count in [limit, MAX_SCANNED.saturating_sub(limit)] {
+        let rows = ledger.range(column, &from, to, count)?;
+        for (key, value) in &rows {
+            selected.extend(select(key, value)?);
+            scanned += 1;
+            if selected.len() == limit || scanned == MAX_SCANNED {
+                return Ok((selected, hex(key)));
+            }
+        }
+        let Some((last, _)) = rows.last().filter(|_| rows.len() == count) else { break };
+        from = [last.as_slice(), &[0]].concat();
+    }
+    Ok((selected, String::new()))
 }
 
 /// A page of acts from rows of which many may have no act.
@@ -96,8 +116,48 @@ mod tests {
         assert!(from(&"ab".repeat(KEYS_END.len())).is_some());
         assert_eq!(from(&"ab".repeat(KEYS_END.len() + 1)), None);
         assert_eq!(from("no page"), None);
-        assert_eq!(next_page(Some(&vec![0xab]), 5, 5), "ab");
-        assert_eq!(next_page(Some(&vec![0xab]), 4, 5), "");
+    }
+
+    /// A column whose keys are the numbers below this one.
+    struct Numbers(u16);
+
+    impl Ledger for Numbers {
+        fn get(&self, _: Column, _: &[u8]) -> Result<Option<Vec<u8>>, LedgerFault> {
+            Ok(None)
+        }
+
+        fn range(
+            &self,
+            _: Column,
+            from: &[u8],
+            _: &[u8],
+            most: usize,
+        ) -> Result<Vec<Row>, LedgerFault> {
+            let rows = (0..self.0).map(|number| (number.to_be_bytes().to_vec(), Vec::new()));
+            Ok(rows.filter(|(key, _)| key.as_slice() >= from).take(most).collect())
+        }
+    }
+
+    #[test]
+    fn filtered_pages_are_bounded_and_miss_nothing() {
+        let pages = |rows: u16, step: u16| {
+            let select = |key: &[u8], _: &[u8]| {
+                let number = u16::from_be_bytes([key[0], key[1]]);
+                Ok(number.is_multiple_of(step).then_some(number))
+            };
+            let (mut all, mut next) = (Vec::new(), String::new());
+            while all.is_empty() || !next.is_empty() {
+                let (limit, from) = page(2, &next, ANY_PAGE).expect("a valid page");
+                let range = (Column::Queue, from.as_slice(), &KEYS_END[..]);
+                let found;
+                (found, next) = filtered_page(&Numbers(rows), range, limit, select).expect("rows");
+                all.push(found);
+            }
+            all
+        };
+        assert_eq!(pages(3, 1), [vec![0, 1], vec![2]]);
+        assert_eq!(pages(20, 7), [vec![0, 7], vec![14]]);
+        assert_eq!(pages(10_000, 9_000), [vec![0], vec![], vec![9_000]]);
     }
 
     #[test]

@@ -1,6 +1,7 @@
 //! `interlock review`: measures that wait for a person, and what people did.
 
 mod answer;
+mod approvals;
 mod brake;
 mod list;
 mod local;
@@ -18,6 +19,9 @@ pub(crate) enum ReviewCommand {
     Refuse(answer::Refuse),
     Brake(brake::Brake),
     Local(local::Local),
+    Approvals(approvals::Approvals),
+    Approve(approvals::Approve),
+    Reject(approvals::Reject),
 }
 
 impl ReviewCommand {
@@ -28,6 +32,9 @@ impl ReviewCommand {
             Self::Refuse(refuse) => refuse.run(output).await,
             Self::Brake(brake) => brake.run(output).await,
             Self::Local(local) => local.run(output).await,
+            Self::Approvals(list) => list.run(output).await,
+            Self::Approve(approve) => approve.run(output).await,
+            Self::Reject(reject) => reject.run(output).await,
         }
     }
 }

@@ -1,0 +1,257 @@
+//! Four eyes: which manual actions need a second person, and the life of a request for approval.
+
+use std::collections::BTreeSet;
+
+use interlock_record::{Measure, SubjectTag, Time};
+
+use super::coverage::Coverage;
+use super::{Checked, Performed, applied_to, authored, conflict, detail, read_audit};
+use crate::ledger::rows::{
+    ApprovalRow, CustomerRow, DecisionRow, LocalRow, RequestRow, UnapprovedRow, measure,
+};
+use crate::ledger::{Column, LedgerFault, approval_key, customer_key};
+use crate::local::{
+    APPROVAL_LIFETIME, Act, ActKind, AuditEntry, LocalDone, LocalRefused, MAX_PENDING_APPROVALS,
+    Person, append_audit,
+};
+use crate::replica::accept::Feeds;
+use crate::replica::decide::Decisions;
+use crate::replica::interface::{Repeated, Request};
+use crate::replica::work::Work;
+
+/// The mildest measure that one person may not impose or lift alone.
+const LEAST_GUARDED: Measure = Measure::Freeze;
+
+/// Removes expired requests.
+#[derive(Debug, Default)]
+pub(crate) struct ApprovalExpiry {
+    /// No request expires before this time, µs; `None` until the ledger has been read.
+    next: Option<i64>,
+}
+
+impl ApprovalExpiry {
+    pub(super) fn run(&mut self, work: &mut Work<'_>) -> Result<(), LedgerFault> {
+        let horizon = work.horizon();
+        if self.next.is_some_and(|next| horizon.micros() < next) {
+            return Ok(());
+        }
+        let (mut next, node) = (i64::MAX, Person::account("(node)".to_owned(), None));
+        for row in ApprovalRow::stored(&work.draft)? {
+            if row.is_expired(horizon) {
+                close(&row, "APPROVAL_EXPIRED", &node, work)?;
+            } else {
+                next = next.min(row.expires_at);
+            }
+        }
+        self.next = Some(next);
+        Ok(())
+    }
+}
+
+/// Whether an action can impose, lift or bring back FREEZE or more.
+pub(super) fn is_needed(checked: &Checked, work: &Work<'_>) -> Result<bool, LedgerFault> {
+    match checked.act {
+        // Even a mild one on a clean record would suppress a lock that arrives later.
+        Act::Exempt { .. } | Act::Override { .. } => Ok(true),
+        // After a pepper rotation, the action may cover tags that are unknown here.
+        Act::Lift(ActKind::Exemption | ActKind::Override) => {
+            Ok(checked.coverage.has_other_tags || involves_guarded(checked, work)?)
+        }
+        Act::Lift(_) | Act::Confirm { .. } | Act::Refuse { .. } => Ok(false),
+    }
+}
+
+/// Whether FREEZE or more is set by an override, announced or scheduled, on any tag that the action may cover.
+fn involves_guarded(checked: &Checked, work: &Work<'_>) -> Result<bool, LedgerFault> {
+    let mut tags = checked.subjects();
+    for member in checked.changes.values().flat_map(|local| &local.customers) {
+        let customer = work.draft.row::<CustomerRow>(&customer_key(&member.reference))?;
+        tags.extend(customer.iter().flat_map(CustomerRow::subjects));
+    }
+    for tag in tags {
+        let overriding = work.draft.row::<LocalRow>(&tag.0)?.and_then(|local| local.overriding);
+        let decided = work.draft.row::<DecisionRow>(&tag.0)?.unwrap_or_default();
+        let scope = decided.own.or(decided.consortium).unwrap_or_default();
+        let later = scope.transitions.iter().filter(|step| step.at > work.now.micros());
+        let mut measures = later
+            .map(|step| measure(step.to))
+            .chain([scope.announced(work.now), scope.in_force(work.now)])
+            .chain(overriding.map(|act| act.measure()));
+        if measures.any(|measure| measure >= LEAST_GUARDED) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+/// Stores a request for approval in place of performing the action.
+pub(super) fn request(
+    checked: &Checked,
+    token: String,
+    request: Option<Request>,
+    work: &mut Work<'_>,
+) -> Result<LocalRefused, LedgerFault> {
+    if ApprovalRow::pending(&work.draft, work.now)?.len() >= MAX_PENDING_APPROVALS {
+        return Ok(LocalRefused::TooManyPending);
+    }
+    let Checked { target, act, person, terms, .. } = checked;
+    let end = work.now.plus(APPROVAL_LIFETIME).min(terms.until.unwrap_or(Time::MAX));
+    let row = ApprovalRow {
+        terms: terms.fill(&authored(person, work)?),
+        is_override: matches!(act, Act::Override { .. } | Act::Lift(ActKind::Override)),
+        is_lift: matches!(act, Act::Lift(_)),
+        identifiers: target.identifiers.iter().map(Into::into).collect(),
+        customer: target.customer.clone(),
+        tags: checked.subjects().iter().map(|tag| tag.0.to_vec()).collect(),
+        token,
+        uid: person.uid(),
+        expires_at: end.micros(),
+        request_key: request.as_ref().map(|request| request.stored_key().to_owned()),
+        superseded_by: None,
+    };
+    let (subject, detail) =
+        (Some(checked.subject()), format!("{} {}", act.name(), detail(act, *terms)));
+    let entry = AuditEntry { person, act: "APPROVAL_REQUESTED", subject, detail };
+    let id = append_audit(&mut work.draft, work.now, entry)?;
+    work.draft.put(approval_key(id), &row);
+    if let Some(request) = request {
+        let unapproved =
+            UnapprovedRow { id, digest: request.digest.0.to_vec(), is_rejected: false };
+        let stored = RequestRow { unapproved: Some(unapproved), ..RequestRow::default() };
+        work.draft.put(request.stored_key().into(), &stored);
+    }
+    Ok(LocalRefused::Pending(id))
+}
+
+/// The answer to a retry of an action that has not been approved.
+pub(super) fn state(row: &UnapprovedRow, work: &Work<'_>) -> Result<LocalRefused, LedgerFault> {
+    Ok(match ApprovalRow::find(&work.draft, row.id, work.now)? {
+        Some(_) => LocalRefused::Pending(row.id),
+        None if row.is_rejected => LocalRefused::Rejected(row.id),
+        None => LocalRefused::Expired(row.id),
+    })
+}
+
+/// Performs the action of a caller without a token, and audits the exception.
+pub(super) fn bypass(
+    checked: &Checked,
+    decisions: &mut Decisions,
+    feeds: &Feeds,
+    work: &mut Work<'_>,
+) -> Result<LocalDone, LedgerFault> {
+    let done = checked.apply(decisions, feeds, work)?;
+    audit_bypass(&checked.person, checked.subject(), done.audit, work)?;
+    Ok(done)
+}
+
+/// Performs a pending action in the requester's name, after checking it again.
+pub(super) fn approve(
+    id: u64,
+    (approver, token): (&Person, Option<&str>),
+    decisions: &mut Decisions,
+    feeds: &Feeds,
+    work: &mut Work<'_>,
+) -> Result<Performed, LedgerFault> {
+    let Some(row) = ApprovalRow::find(&work.draft, id, work.now)? else {
+        return Ok(Err(LocalRefused::NotPending(id)));
+    };
+    // By name, which survives re-creating the token.
+    if token == Some(row.token.as_str()) {
+        return Ok(Err(LocalRefused::OwnRequest(id)));
+    }
+    let (target, act) = (row.target(), row.act());
+    let coverage = Coverage::read(&target, &act, &feeds.charters, work)?;
+    let stored = conflict::latest_stored(&coverage.profile).filter(|audit| *audit > id);
+    if let Some(audit) = row.superseded_by.max(stored) {
+        return Ok(Err(conflict::with(audit, work)?));
+    }
+    let checked =
+        match Checked::of((target, act, row.requester()), coverage, decisions, feeds, work)? {
+            Ok(checked) => checked,
+            Err(refused) => return Ok(Err(refused)),
+        };
+    let done = checked.apply(decisions, feeds, work)?;
+    close(&row, "APPROVAL_GRANTED", approver, work)?;
+    // Without a token, nothing shows that the approver is a second person.
+    if token.is_none() && decisions.settings.four_eyes {
+        audit_bypass(approver, checked.subject(), done.audit, work)?;
+    }
+    update_request(&row, work, |unapproved| RequestRow {
+        digest: unapproved.digest,
+        sequence: done.audit,
+        ..RequestRow::default()
+    })?;
+    Ok(Ok(done))
+}
+
+/// Discards a pending action.
+pub(super) fn reject(
+    id: u64,
+    person: &Person,
+    work: &mut Work<'_>,
+) -> Result<Performed, LedgerFault> {
+    let Some(row) = ApprovalRow::find(&work.draft, id, work.now)? else {
+        return Ok(Err(LocalRefused::NotPending(id)));
+    };
+    let audit = close(&row, "APPROVAL_REJECTED", person, work)?;
+    update_request(&row, work, |unapproved| RequestRow {
+        unapproved: Some(UnapprovedRow { is_rejected: true, ..unapproved }),
+        ..RequestRow::default()
+    })?;
+    let applied = applied_to(&work.draft, row.target().identifiers[0].current)?;
+    Ok(Ok(LocalDone { audit, applied, repeated: Repeated::No }))
+}
+
+/// Marks the requests on any of these tags as overtaken by the action with this audit number.
+pub(super) fn supersede(
+    tags: &BTreeSet<SubjectTag>,
+    audit: u64,
+    work: &mut Work<'_>,
+) -> Result<(), LedgerFault> {
+    for row in ApprovalRow::stored(&work.draft)? {
+        if row.subjects().any(|tag| tags.contains(&tag)) {
+            work.draft
+                .put(approval_key(row.id()), &ApprovalRow { superseded_by: Some(audit), ..row });
+        }
+    }
+    Ok(())
+}
+
+/// Removes a request, and returns the number of the audit entry that says why.
+fn close(
+    row: &ApprovalRow,
+    act: &str,
+    person: &Person,
+    work: &mut Work<'_>,
+) -> Result<u64, LedgerFault> {
+    work.draft.remove(Column::Meta, approval_key(row.id()));
+    let requested = read_audit(&work.draft, row.id())?.unwrap_or_default();
+    let detail = format!("request {}, {}", row.id(), requested.detail);
+    let entry = AuditEntry { person, act, subject: requested.subject(), detail };
+    append_audit(&mut work.draft, work.now, entry)
+}
+
+fn audit_bypass(
+    person: &Person,
+    subject: SubjectTag,
+    audit: u64,
+    work: &mut Work<'_>,
+) -> Result<(), LedgerFault> {
+    let detail = format!("entry {audit}, without a second token");
+    let entry = AuditEntry { person, act: "APPROVAL_BYPASSED", subject: Some(subject), detail };
+    append_audit(&mut work.draft, work.now, entry).map(drop)
+}
+
+/// Changes what a retry with the requester's idempotency key is told.
+fn update_request(
+    row: &ApprovalRow,
+    work: &mut Work<'_>,
+    answer: impl FnOnce(UnapprovedRow) -> RequestRow,
+) -> Result<(), LedgerFault> {
+    let Some(key) = &row.request_key else { return Ok(()) };
+    let stored = work.draft.row::<RequestRow>(key.as_bytes())?;
+    if let Some(unapproved) = stored.and_then(|stored| stored.unapproved) {
+        work.draft.put(key.as_bytes().to_vec(), &answer(unapproved));
+    }
+    Ok(())
+}

@@ -1,0 +1,73 @@
+//! Requests for manual actions, and previews.
+
+use crate::ledger::Changes;
+use crate::local::{Act, ActTarget, LocalDone, LocalRefused, Person};
+use crate::replica::interface::publishing::{Drafted, PublishRefused, Published, Request};
+
+/// A manual action, or an answer to a request for approval.
+#[derive(Debug)]
+pub struct ActRequest {
+    /// What to do.
+    pub action: Action,
+    /// Who does it and why.
+    pub person: Person,
+    /// The name of the caller's token. A caller without one needs no approval.
+    pub token: Option<String>,
+    /// The idempotency key, and a digest of the API's request.
+    pub request: Option<Request>,
+}
+
+impl ActRequest {
+    /// An unconditional action by a caller without a token.
+    pub const fn new(target: ActTarget, act: Act, person: Person) -> Self {
+        let action = Action::Take { target, act, unchanged_since: None };
+        Self { action, person, token: None, request: None }
+    }
+}
+
+/// What an [`ActRequest`] asks for.
+#[derive(Debug)]
+pub enum Action {
+    /// Takes a manual action, or requests approval where that is needed.
+    Take {
+        /// Whom it is about.
+        target: ActTarget,
+        /// The action.
+        act: Act,
+        /// Refuses it if the person has a manual action with a later audit number.
+        unchanged_since: Option<u64>,
+    },
+    /// Performs the pending request with this id.
+    Approve(u64),
+    /// Discards it.
+    Reject(u64),
+}
+
+/// A write to try without committing it.
+#[derive(Debug)]
+pub enum PreviewRequest {
+    /// A manual action.
+    Act(Box<ActRequest>),
+    /// Statements to publish.
+    Publish(Vec<Drafted>),
+}
+
+/// What a write would do.
+#[derive(Debug)]
+pub struct Preview {
+    /// The answer that it would get.
+    pub result: PreviewResult,
+    /// The rows that it would change. They must never be committed.
+    pub changes: Changes,
+}
+
+/// The answer to a previewed write.
+#[derive(Debug)]
+pub enum PreviewResult {
+    /// The action would be performed or refused.
+    Act(Result<LocalDone, LocalRefused>),
+    /// The action would wait for a second person. The changes are those after approval.
+    NeedsApproval,
+    /// The statements would be published or refused.
+    Publish(Result<Published, PublishRefused>),
+}

@@ -1,0 +1,211 @@
+//! `PreviewAction`. The request is validated like the real call, the engine runs it without committing,
+//! and the usual read paths answer from the store with those changes on top.
+
+use interlock_engine::ledger::{Column, Ledger as _};
+use interlock_engine::replica::{
+    ActRequest, Action, Preview, PreviewRequest, PreviewResult, Published, subject_of,
+};
+use interlock_record::{Statement, SubjectTag};
+use interlock_wire::v1::preview_action_request::Action as Asked;
+use interlock_wire::{Violations, v1};
+use tonic::{Request as Call, Response, Status};
+
+use super::borrower::{Borrower, Names, Usage};
+use super::person::{self, Origin};
+use super::platform::protect::no_marker;
+use super::requests::{self, Draft};
+use super::review::actions::ActionRequest;
+use super::{Reply, Services, not_queued, read_store, responses};
+use crate::access::{Caller, require_role_of};
+
+/// A validated action.
+struct Write {
+    request: PreviewRequest,
+    /// The statements in `request`, if it publishes any.
+    drafts: Vec<Draft>,
+    /// The person that it names; `None` if it names an unknown statement.
+    borrower: Option<Borrower>,
+}
+
+impl Services {
+    /// Returns what an action would change, or the error with which it would fail.
+    pub(super) async fn action_preview(
+        &self,
+        call: Call<v1::PreviewActionRequest>,
+    ) -> Reply<v1::PreviewActionResponse> {
+        let (caller, origin) = (Caller::require()?, person::origin(&call)?);
+        let v1::PreviewActionRequest { mut borrower, action } = call.into_inner();
+        let mut violations = Violations::default();
+        let shown = match borrower.as_mut() {
+            None => None,
+            named => self.resolve((None, named), Usage::Read, &mut violations).await?,
+        };
+        let action = violations.check("action", action.ok_or("required, but not given"));
+        let action = violations.finish(action).map_err(|e| *e)?;
+        require_role_of(method(&action), &caller)?;
+        let Write { request, drafts, borrower } =
+            Box::pin(self.read_write(action, &origin)).await?;
+        let Preview { result, changes } = self.writer.preview(request).await.map_err(not_queued)?;
+        let after = Self { store: self.store.with_changes(changes), ..self.clone() };
+        let (now, mut response) = (self.now(), v1::PreviewActionResponse::default());
+        let mut then = now;
+        match result {
+            PreviewResult::NeedsApproval => response.needs_approval = true,
+            PreviewResult::Act(done) => _ = done.map_err(|it| responses::act_refused(&it))?,
+            // There is no activity left to dispute, which is not an error.
+            PreviewResult::Publish(_) if drafts.is_empty() => {}
+            PreviewResult::Publish(published) => {
+                let published = published.map_err(|it| responses::publish_refused(&it, now))?;
+                then = now.max(published.time);
+                response.outcomes = after.previewed_outcomes(drafts, published).await?;
+            }
+        }
+        if let Some(borrower) = shown.or(borrower).filter(|_| caller.may_look_up()) {
+            let logged = self.log_explanation(borrower.preferred().current)?;
+            let before = self.decision_on(borrower.clone(), now).await?;
+            logged.answered(now, std::iter::once(before.apply));
+            response.before = Some(before);
+            response.after = Some(after.decision_on(borrower, then).await?);
+        }
+        Ok(Response::new(response))
+    }
+
+    async fn previewed_outcomes(
+        &self,
+        drafts: Vec<Draft>,
+        published: Published,
+    ) -> Result<Vec<v1::StatementOutcome>, Status> {
+        let statements: Vec<Statement> = drafts.iter().map(|it| it.statement.clone()).collect();
+        let all = self.publish_response(drafts, published).await?.into_inner();
+        if !matches!(statements[..], [Statement::Dispute(_) | Statement::Resolve(_), ..]) {
+            return Ok(all.outcomes);
+        }
+        let mut outcomes = Vec::new();
+        for ((statement, id), outcome) in
+            statements.into_iter().zip(all.statements).zip(all.outcomes)
+        {
+            let one = v1::PublishResponse {
+                statements: vec![id],
+                outcomes: vec![outcome],
+                ..Default::default()
+            };
+            let one = self.with_dispute_outcome(statement, Response::new(one)).await?;
+            outcomes.extend(one.into_inner().outcomes);
+        }
+        Ok(outcomes)
+    }
+
+    async fn read_write(&self, action: Asked, origin: &Origin) -> Result<Write, Status> {
+        let (statement, borrower) = match action {
+            Asked::Confirm(request) => return self.manual_write(request, origin).await,
+            Asked::Refuse(request) => return self.manual_write(request, origin).await,
+            Asked::Exempt(request) => return self.manual_write(request, origin).await,
+            Asked::Override(request) => return self.manual_write(request, origin).await,
+            Asked::Lift(request) => return self.manual_write(request, origin).await,
+            Asked::Approve(v1::ApproveRequest { id, .. }) => {
+                let borrower = self.borrower_of_approval(id).await?;
+                // Without the token, so that the requester can see the effect too.
+                return Ok(Write::manual(Action::Approve(id), borrower, origin, None));
+            }
+            Asked::Protect(mut request) => {
+                request.idempotency_key.clear();
+                let (_, borrower, drafts) = self.protection(&mut request).await?;
+                if drafts.is_empty() {
+                    return Err(no_marker());
+                }
+                return self.signed_write(drafts, Some(borrower));
+            }
+            Asked::DisputeActivity(mut request) => {
+                request.idempotency_key.clear();
+                let (_, borrower, drafts) = self.activity_disputes(&mut request).await?;
+                return self.signed_write(drafts, Some(borrower));
+            }
+            Asked::OpenDispute(mut request) => {
+                request.idempotency_key.clear();
+                let resolver = self.resolver(Names::of(None, request.borrower.as_ref())).await?;
+                let (dispute, named) =
+                    requests::dispute(&resolver, &mut request).map_err(|e| *e)?;
+                let borrower = match named {
+                    Some(named) => Some(self.disputant(&dispute, named).await?),
+                    None => None,
+                };
+                (dispute, borrower)
+            }
+            Asked::ResolveDispute(mut request) => {
+                request.idempotency_key.clear();
+                (requests::resolve(&request).map_err(|e| *e)?, None)
+            }
+            Asked::Withdraw(mut request) => {
+                request.idempotency_key.clear();
+                (requests::withdraw(&request).map_err(|e| *e)?, None)
+            }
+        };
+        let identifiers = borrower.as_ref().map(|it| it.identifiers.clone()).unwrap_or_default();
+        let borrower = match borrower {
+            None => self.subject_of_target(&statement).await?.map(Borrower::of_tag),
+            named => named,
+        };
+        self.signed_write(vec![Draft::new(0, statement, identifiers)], borrower)
+    }
+
+    async fn manual_write(
+        &self,
+        mut request: impl ActionRequest,
+        origin: &Origin,
+    ) -> Result<Write, Status> {
+        let mut violations = Violations::default();
+        let (_, read) = self.read_action(&mut request, &mut violations).await?;
+        let (borrower, action) = violations.finish(read).map_err(|e| *e)?;
+        Ok(Write::manual(action, borrower, origin, origin.token_name()))
+    }
+
+    fn signed_write(
+        &self,
+        drafts: Vec<Draft>,
+        borrower: Option<Borrower>,
+    ) -> Result<Write, Status> {
+        Ok(Write {
+            request: PreviewRequest::Publish(self.salted(None, &drafts)?),
+            drafts,
+            borrower,
+        })
+    }
+
+    /// The subject of the real or simulated flag that a statement names.
+    async fn subject_of_target(&self, statement: &Statement) -> Result<Option<SubjectTag>, Status> {
+        let (store, Some(id)) = (self.store.clone(), statement.target()) else { return Ok(None) };
+        read_store(move || match store.get(Column::Simulated, &id.0)? {
+            Some(tag) => Ok(SubjectTag::from_slice(&tag)),
+            None => subject_of(&store, id),
+        })
+        .await
+    }
+}
+
+impl Write {
+    fn manual(action: Action, borrower: Borrower, origin: &Origin, token: Option<String>) -> Self {
+        let request = ActRequest { action, person: origin.account(), token, request: None };
+        Self {
+            request: PreviewRequest::Act(Box::new(request)),
+            drafts: Vec::new(),
+            borrower: Some(borrower),
+        }
+    }
+}
+
+/// The path of the call that would perform an action.
+const fn method(action: &Asked) -> &'static str {
+    match action {
+        Asked::Confirm(_) => "/interlock.v1.Review/Confirm",
+        Asked::Refuse(_) => "/interlock.v1.Review/Refuse",
+        Asked::Exempt(_) => "/interlock.v1.Review/Exempt",
+        Asked::Override(_) => "/interlock.v1.Review/Override",
+        Asked::Lift(_) => "/interlock.v1.Review/Lift",
+        Asked::Approve(_) => "/interlock.v1.Approvals/Approve",
+        Asked::OpenDispute(_) => "/interlock.v1.Platform/OpenDispute",
+        Asked::ResolveDispute(_) => "/interlock.v1.Platform/ResolveDispute",
+        Asked::DisputeActivity(_) => "/interlock.v1.Activities/DisputeActivity",
+        Asked::Protect(_) => "/interlock.v1.Platform/Protect",
+        Asked::Withdraw(_) => "/interlock.v1.Platform/Withdraw",
+    }
+}

@@ -1,0 +1,94 @@
+//! Compares the preview of each action with what the action then does.
+
+use interlock_wire::v1::casework_client::CaseworkClient;
+use interlock_wire::v1::preview_action_request::Action;
+use interlock_wire::v1::{self, ActKind};
+
+use super::Driver;
+use crate::lifecycle::cast::{Identifier, Lender, Person};
+use crate::lifecycle::cluster::timestamp;
+use crate::lifecycle::history::Op;
+use crate::lifecycle::model::ACTION_LIFE;
+use crate::lifecycle::violation::Check;
+
+/// The decision that a lender's node expects for a person.
+pub(super) struct Preview(Lender, Person, v1::SubjectDecision);
+
+impl Driver<'_> {
+    /// Previews the current operation, if it is a manual action or a victim marker.
+    pub(super) async fn preview_manual_action(&self) -> tonic::Result<Option<Preview>> {
+        let (Op::Protect(at, who)
+        | Op::Unprotect(at, who)
+        | Op::Override(at, who, _)
+        | Op::Exempt(at, who, _)
+        | Op::LiftOverride(at, who)
+        | Op::LiftExemption(at, who)) = self.op
+        else {
+            return Ok(None);
+        };
+        // As on the command line.
+        let identifiers = if self.is_customer(at, who) {
+            vec![self.document(at, who).message()]
+        } else {
+            who.documents(self.model.spelling(at)).map(Identifier::message).into()
+        };
+        let borrower = Some(v1::Borrower { identifiers, customer: String::new() });
+        let until = Some(timestamp(self.model.now + ACTION_LIFE));
+        let action = match self.op {
+            Op::Override(.., to) => Action::Override(v1::OverrideRequest {
+                borrower,
+                measure: to.into(),
+                until,
+                ..Default::default()
+            }),
+            Op::Exempt(.., to) => Action::Exempt(v1::ExemptRequest {
+                borrower,
+                greatest: to.into(),
+                until,
+                ..Default::default()
+            }),
+            Op::LiftOverride(..) | Op::LiftExemption(..) => {
+                let is_override = matches!(self.op, Op::LiftOverride(..));
+                let kind = if is_override { ActKind::Override } else { ActKind::Exemption };
+                Action::Lift(v1::LiftRequest { borrower, kind: kind.into(), ..Default::default() })
+            }
+            op => Action::Protect(v1::ProtectRequest {
+                borrower,
+                end: matches!(op, Op::Unprotect(..)),
+                ..Default::default()
+            }),
+        };
+        self.preview(at, who, action).await
+    }
+
+    pub(super) async fn preview(
+        &self,
+        lender: Lender,
+        person: Person,
+        action: Action,
+    ) -> tonic::Result<Option<Preview>> {
+        if self.cluster.target.is_released {
+            return Ok(None);
+        }
+        let borrower = Some(self.borrower(lender, person));
+        let request = v1::PreviewActionRequest { borrower, action: Some(action) };
+        let response =
+            CaseworkClient::new(self.cluster.channel(lender)).preview_action(request).await?;
+        Ok(Some(Preview(lender, person, response.into_inner().after.unwrap_or_default())))
+    }
+
+    pub(super) async fn check_preview(&self, preview: Option<Preview>) -> tonic::Result<()> {
+        let Some(Preview(lender, person, expected)) = preview else { return Ok(()) };
+        // While the clock stands still, records are dated microseconds ahead of it.
+        let at = Some(prost_types::Timestamp { nanos: 1_000_000, ..timestamp(self.model.now) });
+        let borrower = Some(self.borrower(lender, person));
+        let request = v1::ExplainRequest { borrower, at, ..Default::default() };
+        let got =
+            self.platform(lender).explain(request).await?.into_inner().decision.unwrap_or_default();
+        let summary = |it: v1::SubjectDecision| {
+            (it.apply(), it.verify_identity, it.own.map_or(0, |own| own.announced))
+        };
+        self.compare(Check::ActionPreview, "the decision", &summary(got), &summary(expected));
+        Ok(())
+    }
+}

@@ -1,0 +1,272 @@
+//! Rewords why a file or a row is not accepted.
+//!
+//! The libraries and the node give English sentences, which name options of the command line. The
+//! common ones are recognised here by a phrase; any other is shown as it is, with identifiers masked.
+
+use interlock_i18n::{Message, msg};
+use interlock_import::{Error, Kind};
+use interlock_tables::mask_identifiers;
+
+use super::check::shown;
+use super::field;
+
+/// Variants of `import_cause`, each with the phrases that mean it. The first match counts.
+const PHRASES: &[(&str, &[&str])] = &[
+    // These are shown in other ways.
+    ("", &["nobody is removed", "row is refused", "rows are refused"]),
+    ("", &["row is hidden or", "rows are hidden or"]),
+    ("TOO_MANY_ROWS", &[" rows: split the file"]),
+    ("TOO_LARGE", &[": split the file", "as CSV, or split it"]),
+    ("OTHER_FORMAT", &["expected CSV, XLSX or XLS", "got a zip archive"]),
+    ("PASSWORD", &["it has a password"]),
+    ("DAMAGED", &["cannot read th", "is damaged, incomplete"]),
+    ("ENCODING", &["save the file again as UTF-8"]),
+    ("NO_ROWS", &["below the header, got none", "no visible sheet"]),
+    ("WHICH_SHEET", &["expected one sheet with"]),
+    ("DUPLICATE_COLUMN", &["expected one column"]),
+    ("NO_HEADER", &["expected a header with", "expected a column"]),
+    ("MISSPELT", &["did you mean"]),
+    ("ROUNDED", &["a spreadsheet has rounded"]),
+    ("MASKED", &["this value is masked"]),
+    ("HASHED", &["this value is hashed"]),
+    ("FORMULA", &["this formula has never", "a spreadsheet shows an error"]),
+    ("CHECK_DIGIT", &["the check digit does not"]),
+    ("LENGTH", &["got a length of"]),
+    ("CHARACTER", &["is something else"]),
+    ("BIRTH_DATE", &["the birth date in it"]),
+    ("IMPOSSIBLE", &["no such number can exist"]),
+    ("COUNTRY", &["which country issued it"]),
+    ("PLACEHOLDER", &["this is a placeholder"]),
+    ("HAS_IDENTIFIER", &["expected no identifier", "got an identifier"]),
+    ("NO_IDENTIFIER", &["expected an identity number"]),
+    ("NO_NUMBER", &["expected the number of the loan"]),
+    ("EMPTY", &["expected a value, got an empty"]),
+    ("NO_DAYS", &["expected the days overdue"]),
+    ("BAD_DAYS", &["a whole number of days"]),
+    ("NO_DATE", &["expected the day of the loan", "expected the loan date"]),
+    ("BAD_DATE", &["expected a time like", "expected the year first", "is no day or time"]),
+    ("OTHER_DATE", &["more than a day away"]),
+    ("BAD_STATUS", &["under [status]"]),
+    ("BAD_KIND", &["expected APPLIED or GRANTED"]),
+    ("BAD_MEASURE", &["expected a measure such as", "required for an overdue"]),
+    ("STATUS_AND_DAYS", &["the days overdue are 0", "but has days overdue"]),
+    ("STATUS_AND_DATE", &["the status says that the loan"]),
+    ("REPAID_EARLY", &["is before the loan date"]),
+    ("DISAGREE", &["keep one row per loan"]),
+    ("IN_DOUBT", &["may be about the same loan", "another row of this customer"]),
+    ("GROUPS", &["give different groups"]),
+    ("FIELDS", &["fields as in the header"]),
+    ("QUOTE", &["a quotation mark"]),
+    ("OTHER_SHEET", &["may hold rows of the table"]),
+    ("REPEATED", &["it repeats an earlier row"]),
+    ("NOT_A_LOAN", &["it is not a loan"]),
+    ("HIDDEN", &["hidden or filtered out"]),
+    ("UNREAD_SHEET", &["on a sheet that is not read"]),
+    ("TOO_OLD", &["too old to count", "as_of is too long ago"]),
+    ("NO_MATCH", &["but matches no"]),
+    ("FLAGGED_ELSEWHERE", &["is flagged for another borrower"]),
+    ("BORROWER_CHANGED", &["reported for another borrower before"]),
+    ("OTHER_BORROWER", &["also stands under another borrower"]),
+    ("STAYS_ENDED", &["and stays ended"]),
+    ("CONFLICT", &["with the same as_of is stored"]),
+    ("SUPERSEDED", &["a later report is stored"]),
+    ("UPHELD", &["was upheld at"]),
+    ("FLAG_ENDED", &["not flagged again"]),
+    ("REPAID_LATER", &["was reported as repaid at"]),
+    ("NO_WEIGHT", &["no weight", "applied no measure", "applied none"]),
+    ("SIMULATED", &["is simulated", "in simulated mode"]),
+    ("ONLY_REFUSED", &["only the refused rows"]),
+    ("OLD_NODE", &["too old to preview"]),
+];
+/// Whole causes of rows that are not data.
+const NOT_DATA: [&str; 3] = ["above the header", "a total", "a note"];
+/// It may be followed by a warning about the same row.
+const WAITING: &str = "waiting for room in the quota or the daily limit";
+/// Causes that begin with the title of a column in the file.
+const OF_TITLES: [&str; 4] = ["ROUNDED", "MASKED", "HASHED", "FORMULA"];
+
+/// A cause without what is particular to one row, so that rows can be grouped by it.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Cause {
+    Known(&'static str, Place),
+    Waiting(Option<Box<Self>>),
+    Other(String),
+}
+
+/// The column that a cause is about.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Place {
+    Row,
+    Field(&'static str),
+    Title(String),
+}
+
+/// Why a whole file is not accepted.
+pub(super) fn of_file(error: &Error) -> Vec<Message> {
+    let Error::File(errors) = error else {
+        return vec![msg!(ui_import_problem, problem = "FAILED")];
+    };
+    errors.listed.iter().map(|it| Cause::of(&it.message).message()).collect()
+}
+
+impl Cause {
+    pub(super) fn of(text: &str) -> Self {
+        if let Some(rest) = text.strip_prefix(WAITING) {
+            return Self::Waiting(rest.strip_prefix("; ").map(|it| Box::new(Self::of(it))));
+        }
+        if NOT_DATA.contains(&text) {
+            return Self::Known("NOT_DATA", Place::Row);
+        }
+        // The summary of an empty file also lists its gaps.
+        let text = text.split_inclusive("got none").next().unwrap_or(text);
+        let found = PHRASES.iter().find_map(|(code, phrases)| {
+            phrases.iter().find_map(|phrase| Some((*code, text.find(phrase)?)))
+        });
+        match found {
+            Some((code, at)) => Self::Known(code, Place::of(code, &text[..at])),
+            None => Self::Other(mask_identifiers(text)),
+        }
+    }
+
+    /// Whether a note on the whole file says something that its rows and figures do not.
+    pub(super) fn is_news(&self) -> bool {
+        !matches!(self, Self::Known("", _))
+    }
+
+    pub(super) const fn is_waiting(&self) -> bool {
+        matches!(self, Self::Waiting(_))
+    }
+
+    pub(super) fn message(&self) -> Message {
+        match self {
+            Self::Known(cause, place) => {
+                let value = msg!(ui_import_cause, cause);
+                match place {
+                    Place::Row => value,
+                    Place::Field(name) => msg!(ui_import_pair, name = field(name), value),
+                    Place::Title(name) => msg!(ui_import_pair, name, value),
+                }
+            }
+            Self::Waiting(warning) => {
+                let warning = warning.as_ref().map(|it| it.message());
+                msg!(ui_import_waiting, warning)
+            }
+            Self::Other(text) => Message::verbatim(text),
+        }
+    }
+}
+
+impl Place {
+    /// `before` is what precedes the phrase, such as `customer C-1: PHONE: expected 11 digits, `.
+    fn of(code: &str, before: &str) -> Self {
+        let Some((labels, _)) = before.rsplit_once(": ") else { return Self::Row };
+        let mut columns =
+            [Kind::Loans, Kind::Customers, Kind::Activity].into_iter().flat_map(Kind::columns);
+        match columns.find(|it| labels.split(": ").any(|label| label.eq_ignore_ascii_case(it.name)))
+        {
+            Some(column) => Self::Field(column.name),
+            None if OF_TITLES.contains(&code) => {
+                let title = labels.split(": ").find(|it| !it.starts_with("customer "));
+                title.map_or(Self::Row, |title| Self::Title(shown(title)))
+            }
+            None => Self::Row,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use interlock_client::{IdType, Language, Measure};
+    use interlock_import::loans::{LoanList, Options};
+    use interlock_import::{Map, Source};
+    use interlock_record::{NEWEST_RULES, normalise};
+
+    use super::*;
+
+    const ID: &str = "999999199001010016";
+
+    fn code(text: &str) -> &'static str {
+        match Cause::of(text) {
+            Cause::Known(code, _) => code,
+            other => panic!("not recognised: {other:?}"),
+        }
+    }
+
+    fn read(text: String) -> Result<LoanList, Error> {
+        let options = Options {
+            as_of: "2026-11-30T00:00:00Z".parse().expect("a time"),
+            applied_measure: Some(Measure::Freeze),
+            record_activity: false,
+            correction: false,
+            rule_version: String::new(),
+        };
+        LoanList::read(Source::bytes("t", text.into()), &Map::default(), options, &|_| ())
+    }
+
+    #[test]
+    fn the_readers_causes_for_rows_are_recognised() {
+        for (rows, expected) in [
+            (",ID,,5,", "NO_NUMBER"),
+            ("L,,,5,", "NO_IDENTIFIER"),
+            ("L,9999**0016,,5,", "MASKED"),
+            ("L,9.99E+17,,5,", "ROUNDED"),
+            ("L,#N/A,,5,", "FORMULA"),
+            ("L,ID,,,", "NO_DAYS"),
+            ("L,ID,,five,", "BAD_DAYS"),
+            ("L,ID,odd,5,", "BAD_STATUS"),
+            ("L,ID,settled,5,", "STATUS_AND_DAYS"),
+            ("L,ID,overdue,0,", "STATUS_AND_DAYS"),
+            ("L,ID,overdue,5,2026-01-01", "STATUS_AND_DATE"),
+            ("L,ID,,0,01/02/2026", "BAD_DATE"),
+            ("L,ID,,0,2026-02-31", "BAD_DATE"),
+            ("L,ID,,0,ID", "HAS_IDENTIFIER"),
+            ("L,ID,rejected,,", "NOT_A_LOAN"),
+            ("L,ID,,5", "FIELDS"),
+            ("L,ID,,5,\nL,ID,,6,", "DISAGREE"),
+            ("L,ID,,5,\nL,ID,,5,", "REPEATED"),
+            ("L,ID,,5,\nL,ID,,x,", "IN_DOUBT"),
+            ("L,ID,,5,\n合计,,,,", "NOT_DATA"),
+        ] {
+            let text = format!("loan,id_number,status,dpd,closed_at\n{}\n", rows.replace("ID", ID));
+            let list = read(text).expect("a table");
+            assert_eq!(code(list.input.rows.remarks()[0].cause), expected, "{rows}");
+        }
+    }
+
+    #[test]
+    fn the_readers_causes_for_files_are_recognised() {
+        for (text, expected) in [
+            ("%PDF-1.7", "OTHER_FORMAT"),
+            ("PK\x03\x04", "DAMAGED"),
+            ("loan,dpd\n", "NO_ROWS"),
+            ("x,y\n1,2\n", "NO_HEADER"),
+            ("loan,loan\n1,2\n", "DUPLICATE_COLUMN"),
+            ("loan,stauts\n1,2\n", "MISSPELT"),
+        ] {
+            let error = read(text.to_owned()).expect_err("no table");
+            assert_eq!(code(&error.to_string()), expected, "{text}");
+        }
+    }
+
+    #[test]
+    fn invalid_identifiers_are_described_in_chinese_with_their_column() {
+        for (value, expected) in [
+            ("999999199001010017", "校验位"),
+            ("99999919900101", "位数"),
+            ("99999919900101a016", "无效字符"),
+        ] {
+            let error = normalise(IdType::IdNumber, value, NEWEST_RULES).expect_err("invalid");
+            let text =
+                Cause::of(&format!("customer C-1: {error}")).message().text(Language::Chinese);
+            assert!(text.starts_with("身份证号：") && text.contains(expected), "{text}");
+        }
+    }
+
+    #[test]
+    fn every_code_has_a_wording_and_other_causes_are_masked() {
+        for (cause, _) in PHRASES.iter().filter(|(code, _)| !code.is_empty()) {
+            assert!(!msg!(ui_import_cause, cause).text(Language::Chinese).is_ascii(), "{cause}");
+        }
+        assert_eq!(Cause::of(&format!("odd {ID}")), Cause::Other("odd 999****016".to_owned()));
+    }
+}

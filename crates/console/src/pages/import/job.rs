@@ -1,0 +1,264 @@
+//! One upload's state, and the background work that moves it on.
+//!
+//! Each task runs on a blocking thread, since planning also sorts and hashes whole files.
+
+use std::sync::{Arc, Mutex};
+use std::time::{Duration, Instant};
+
+use interlock_client::{Client, Time};
+use interlock_i18n::{Message, msg};
+use interlock_import::{Error, Input, Inspection, Kind, Map, Progress, Source};
+use interlock_record::Span;
+use tokio::runtime::Handle;
+use tokio::sync::watch;
+
+use super::answers::{self, Fields, Trouble};
+use super::plan::{Plan, Request};
+use super::summary::Summary;
+use super::{Shared, causes};
+use crate::pages::download::Reservation;
+use crate::session::{lock, secret};
+use crate::staff::Staff;
+
+/// An older plan is made again instead of being applied, since the node's state has moved on.
+const MAX_PLAN_AGE: Duration = Duration::from_secs(15 * 60);
+
+/// A file that a person has uploaded.
+pub(super) struct Upload {
+    pub id: String,
+    pub kind: Kind,
+    /// The file's name, with identifiers masked.
+    pub name: String,
+    source: Source,
+    shared: Shared,
+    state: watch::Sender<State>,
+    /// The latest plan. A task holds the lock while it runs, so async code must not wait for it.
+    plan: Mutex<Option<(Plan, Reservation)>>,
+    /// Closed when the upload is discarded or its session ends.
+    is_wanted: watch::Receiver<()>,
+    _memory: Reservation,
+}
+
+/// What the pages show.
+#[derive(Clone)]
+pub(super) struct State {
+    /// Counts the tasks. A form is accepted only with the version that it was rendered from.
+    pub version: u64,
+    pub stage: Stage,
+    pub map: Arc<Map>,
+    pub inspection: Arc<Inspection>,
+    /// The form as it was last sent.
+    pub answers: Arc<Fields>,
+}
+
+#[derive(Clone)]
+pub(super) enum Stage {
+    Working(Progress),
+    /// No map can make the file readable.
+    Unusable(Vec<Message>),
+    Checking(Option<Trouble>),
+    /// With the time of the plan.
+    Planned(Arc<Summary>, Instant),
+    /// Completely, or until the quota or an error stopped it.
+    Applied(Arc<Summary>),
+}
+
+pub(super) enum Task {
+    Inspect,
+    /// Takes the form of the check page, and then plans or inspects.
+    Submit(Fields),
+    /// Plans with the map and answers as they are.
+    Plan,
+    Apply,
+}
+
+/// The form was rendered from an earlier state, and was not carried out.
+pub(super) struct Outdated;
+
+/// What a task needs of the person, without keeping their session alive.
+struct Caller {
+    client: Client,
+    /// The node's time when the task began.
+    began: (Time, Instant),
+}
+
+impl Upload {
+    pub(super) fn new(
+        shared: Shared,
+        kind: Kind,
+        name: String,
+        source: Source,
+        memory: Reservation,
+        is_wanted: watch::Receiver<()>,
+    ) -> Arc<Self> {
+        let state = watch::Sender::new(State {
+            version: 0,
+            stage: Stage::Checking(None),
+            map: Arc::default(),
+            inspection: Arc::default(),
+            answers: Arc::default(),
+        });
+        let (id, plan) = (secret(), Mutex::default());
+        Arc::new(Self { id, kind, name, source, shared, state, plan, is_wanted, _memory: memory })
+    }
+
+    pub(super) fn path(&self) -> String {
+        format!("/import/{}", self.id)
+    }
+
+    pub(super) fn state(&self) -> State {
+        self.state.borrow().clone()
+    }
+
+    /// Starts a task, unless another has started since `version`, as with a double click.
+    pub(super) fn start(
+        self: &Arc<Self>,
+        staff: &Staff,
+        version: u64,
+        task: Task,
+    ) -> Result<(), Outdated> {
+        let (mut started, mut result) = (None, Ok(()));
+        self.state.send_modify(|state| (started, result) = state.begin(version, task));
+        let Some(task) = started else { return result };
+        let caller =
+            Caller { client: staff.client.clone(), began: (staff.source.as_of, Instant::now()) };
+        let (upload, worker) = (self.clone(), self.clone());
+        tokio::spawn(async move {
+            let stage = tokio::task::spawn_blocking(move || worker.run(&task, &caller)).await;
+            let stage = stage.ok().flatten().unwrap_or_else(|| {
+                Stage::Unusable(vec![msg!(ui_import_problem, problem = "FAILED")])
+            });
+            upload.state.send_modify(|state| state.stage = stage);
+        });
+        result
+    }
+
+    /// Waits until no task runs, but no longer than `patience`.
+    pub(super) async fn settle(&self, patience: Duration) {
+        let mut state = self.state.subscribe();
+        let idle = state.wait_for(|state| !matches!(state.stage, Stage::Working(_)));
+        drop(tokio::time::timeout(patience, idle).await);
+    }
+
+    /// Reads the file of the latest plan; `None` if there is none, or a task is using it.
+    pub(super) fn with_input<T>(&self, read: impl FnOnce(&Input) -> T) -> Option<T> {
+        self.plan.try_lock().ok()?.as_ref().map(|(plan, _)| read(plan.input()))
+    }
+
+    /// The next stage, or `None` if nobody wants the upload any more.
+    fn run(&self, task: &Task, caller: &Caller) -> Option<Stage> {
+        let (mut plan, mut is_wanted) = (lock(&self.plan), self.is_wanted.clone());
+        let work = async {
+            if let (Task::Apply, Some((plan, _))) = (task, &mut *plan) {
+                return self.apply(plan, caller).await;
+            }
+            *plan = None;
+            match self.prepare(task, caller).await {
+                Ok(new) => {
+                    let summary = Summary::planned(&plan.insert(new).0);
+                    Stage::Planned(Arc::new(summary), Instant::now())
+                }
+                Err(stage) => stage,
+            }
+        };
+        Handle::current().block_on(async {
+            tokio::select! {
+                biased;
+                _ = is_wanted.changed() => None,
+                stage = work => Some(stage),
+            }
+        })
+    }
+
+    /// Goes as far towards a plan as the task, the map and the answers allow.
+    async fn prepare(&self, task: &Task, caller: &Caller) -> Result<(Plan, Reservation), Stage> {
+        let parser = self.shared.parsers.acquire().await;
+        let State { map, answers, inspection: before, .. } = self.state();
+        let inspection = Inspection::read(&self.source, self.kind, &map).map(Arc::new);
+        let inspection = inspection.map_err(|error| Stage::Unusable(causes::of_file(&error)))?;
+        self.state.send_modify(|state| state.inspection = inspection.clone());
+        let ask = |trouble| Stage::Checking(Some(trouble));
+        if matches!(task, Task::Inspect) || inspection.needs_decisions() {
+            return Err(Stage::Checking(None));
+        }
+        let mut statuses = inspection.statuses.iter();
+        if statuses.any(|(word, meaning)| meaning.is_none() && !before.statuses.contains_key(word))
+        {
+            return Err(ask(Trouble::Answer("NEW_STATUSES")));
+        }
+        let request = answers::request(self.kind, &answers, &map).map_err(ask)?;
+        let bytes = usize::try_from(inspection.plan_bytes).unwrap_or(usize::MAX);
+        let memory = self.shared.memory.reserve(bytes).ok_or_else(|| ask(Trouble::Busy))?;
+        let progress = |progress| self.report(progress);
+        let failed = |error: Error| ask(error.into());
+        let read = Request::read(request, self.source.clone(), &map, caller.now(), &progress);
+        drop(parser);
+        let plan = read.map_err(failed)?.plan(&caller.client, caller.now(), &progress).await;
+        Ok((plan.map_err(failed)?, memory))
+    }
+
+    async fn apply(&self, plan: &mut Plan, caller: &Caller) -> Stage {
+        let result = plan.apply(&caller.client, caller.now(), &|it| self.report(it)).await;
+        let (done, total) = match self.state.borrow().stage {
+            Stage::Working(Progress { done, total, .. }) => (done, total),
+            _ => (0, 0),
+        };
+        Stage::Applied(Arc::new(match result {
+            Ok(()) => Summary::applied(plan),
+            Err(error) => {
+                tracing::warn!(%error, done, total, "an import was interrupted");
+                Summary::interrupted(plan, &error.into(), done, total)
+            }
+        }))
+    }
+
+    fn report(&self, progress: Progress) {
+        self.state.send_modify(|state| state.stage = Stage::Working(progress));
+    }
+}
+
+impl State {
+    /// Returns the task to run, if any, and whether the person gets what they asked for.
+    fn begin(&mut self, version: u64, task: Task) -> (Option<Task>, Result<(), Outdated>) {
+        let (task, result) = match (task, &self.stage) {
+            (Task::Apply, Stage::Applied(_)) | (_, Stage::Working(_)) => {
+                return (None, Ok(()));
+            }
+            _ if version != self.version => return (None, Err(Outdated)),
+            (Task::Apply, Stage::Planned(_, at)) if at.elapsed() < MAX_PLAN_AGE => {
+                (Task::Apply, Ok(()))
+            }
+            (Task::Apply, _) => (Task::Plan, Err(Outdated)),
+            (Task::Submit(fields), _) => {
+                let map = answers::map(&fields, &self.map, &self.inspection);
+                self.answers = Arc::new(fields);
+                match map {
+                    Ok(map) => {
+                        let is_reread = map.sheets != self.map.sheets || self.answers.has("reread");
+                        self.map = Arc::new(map);
+                        (if is_reread { Task::Inspect } else { Task::Plan }, Ok(()))
+                    }
+                    Err(trouble) => {
+                        self.stage = Stage::Checking(Some(trouble));
+                        return (None, Ok(()));
+                    }
+                }
+            }
+            (task, _) => (task, Ok(())),
+        };
+        let stage = match task {
+            Task::Apply => interlock_import::Stage::Applying,
+            _ => interlock_import::Stage::Reading,
+        };
+        self.stage = Stage::Working(Progress { stage, done: 0, total: 0 });
+        self.version += 1;
+        (Some(task), result)
+    }
+}
+
+impl Caller {
+    fn now(&self) -> Time {
+        let elapsed = i64::try_from(self.began.1.elapsed().as_micros()).ok();
+        self.began.0.plus(elapsed.and_then(Span::from_micros).unwrap_or(Span::MAX))
+    }
+}

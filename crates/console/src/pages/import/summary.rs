@@ -1,0 +1,307 @@
+//! The page of a plan, and of its result.
+
+use std::collections::BTreeMap;
+
+use askama::Template;
+use interlock_client::Measure;
+use interlock_client::view::Term;
+use interlock_i18n::{Message, msg};
+use interlock_import::loans::{self, Quota, Remaining};
+use interlock_import::{Counts, Fate, Input, Kind, Measures, activity, customers};
+use interlock_record::Span;
+
+use super::answers::Trouble;
+use super::causes::Cause;
+use super::check::shown;
+use super::field;
+use super::job::{State, Upload};
+use super::plan::Plan;
+use crate::staff::Staff;
+use crate::{filters, words};
+
+/// How many different reasons are listed.
+const MAX_REMARKS: usize = 50;
+/// How many lines are named for one reason.
+const MAX_LINES: usize = 8;
+/// How many loans or groups are named in a notice.
+const MAX_NAMED: usize = 50;
+
+/// What a plan would do, or has done.
+#[derive(Default)]
+pub(super) struct Summary {
+    pub counts: Counts,
+    is_plan: bool,
+    is_empty: bool,
+    figures: Vec<(&'static str, u64)>,
+    measures: Option<Measures>,
+    quota: Option<Quota>,
+    remaining: Option<Remaining>,
+    /// Why applying stopped, and what is left.
+    interruption: Vec<Message>,
+    /// Each with the items that it is about.
+    warnings: Vec<(Message, Option<Message>)>,
+    remarks: Vec<Remark>,
+    /// The number of rows whose remarks are not listed.
+    unlisted: usize,
+}
+
+struct Remark {
+    fate: &'static str,
+    cause: Message,
+    rows: usize,
+    lines: String,
+}
+
+#[derive(Template)]
+#[template(path = "import/summary.html")]
+struct SummaryPage<'a> {
+    path: String,
+    version: u64,
+    summary: &'a Summary,
+    /// What has to wait for the quota, and until when.
+    waiting: Vec<Message>,
+    moves: Vec<(Term<Measure>, Term<Measure>, u64)>,
+    settings: Vec<(Message, Message)>,
+}
+
+pub(super) fn render(staff: &Staff, upload: &Upload, state: &State, summary: &Summary) -> String {
+    let waiting = summary.remaining.iter().flat_map(|&Remaining { loans, next_at, done_at }| {
+        let [next, done] = [next_at, done_at].map(|at| staff.locale.time(at));
+        let left = if summary.is_plan {
+            msg!(ui_import_will_remain, count = loans)
+        } else {
+            msg!(ui_import_remains, count = loans)
+        };
+        [left, msg!(ui_import_room, next, done)]
+    });
+    staff.locale.render(&SummaryPage {
+        path: upload.path(),
+        version: state.version,
+        summary,
+        waiting: waiting.collect(),
+        moves: summary.measures.iter().flat_map(Measures::moves).collect(),
+        settings: settings(upload.kind, state),
+    })
+}
+
+impl Summary {
+    pub(super) fn planned(plan: &Plan) -> Self {
+        let mut summary = Self { is_plan: true, ..Self::default() };
+        summary.describe(plan);
+        summary
+    }
+
+    pub(super) fn applied(plan: &Plan) -> Self {
+        let mut summary = Self::default();
+        summary.describe(plan);
+        summary
+    }
+
+    /// `done` and `total` are the last progress.
+    pub(super) fn interrupted(plan: &Plan, trouble: &Trouble, done: u64, total: u64) -> Self {
+        let left = match plan {
+            Plan::Loans(plan) => plan.unsent() as u64,
+            _ => total - done,
+        };
+        let left = match left {
+            0 => msg!(ui_import_interrupted_kept),
+            count => msg!(ui_import_interrupted, count),
+        };
+        let mut summary = Self::applied(plan);
+        // The rest waits for the node, not for the quota.
+        summary.remarks.retain(|remark| remark.fate == "REFUSED");
+        Self {
+            interruption: vec![trouble.message(), left],
+            remaining: None,
+            unlisted: 0,
+            ..summary
+        }
+    }
+
+    pub(super) const fn is_finished(&self) -> bool {
+        self.remaining.is_none() && self.interruption.is_empty()
+    }
+
+    fn describe(&mut self, plan: &Plan) {
+        match plan {
+            Plan::Loans(plan) => self.loans(plan),
+            Plan::Customers(plan) => self.customers(plan),
+            Plan::Activity(plan) => self.activity(plan),
+        }
+        let input = plan.input();
+        let notes = input.gaps.iter().chain(&input.warnings).map(|it| Cause::of(it));
+        self.warnings.extend(notes.filter(Cause::is_news).map(|it| (it.message(), None)));
+        self.counts = input.rows.counts();
+        self.remarks = remarks(input);
+        let unlisted = self.remarks.drain(self.remarks.len().min(MAX_REMARKS)..);
+        self.unlisted = unlisted.map(|remark| remark.rows).sum();
+    }
+
+    fn loans(&mut self, plan: &loans::Plan) {
+        let loans::Changes { repayments, others, changes, renewals } =
+            if self.is_plan { plan.planned } else { plan.sent };
+        self.figures = vec![
+            ("CHANGES", changes),
+            ("RENEWALS", renewals),
+            ("REPAYMENTS", repayments),
+            ("OTHERS", others),
+        ];
+        (self.is_empty, self.measures) = (plan.is_empty(), plan.measures.clone());
+        (self.quota, self.remaining) = (plan.quota, plan.remaining);
+        if let Some(flags) = plan.quota_to_propose() {
+            self.warnings.push((msg!(ui_import_slow, flags), None));
+        }
+        if plan.not_in_effect > 0 {
+            self.warnings.push((msg!(ui_import_not_in_effect, count = plan.not_in_effect), None));
+        }
+        if !plan.missing.is_empty() {
+            let count = plan.missing.len();
+            self.warnings.push((msg!(ui_import_missing, count), named(plan.missing.iter())));
+        }
+    }
+
+    fn customers(&mut self, plan: &customers::Plan) {
+        let customers::Changes { added, changed, unchanged, removed, not_removed, .. } =
+            plan.changes;
+        let figures = [
+            ("ADDED", added),
+            ("CHANGED", changed),
+            ("UNCHANGED", unchanged),
+            ("REMOVED", removed),
+        ];
+        self.figures = figures.map(|(name, count)| (name, count.into())).into();
+        (self.is_empty, self.measures) = (plan.is_empty(), plan.measures.clone());
+        if not_removed > 0 {
+            self.warnings.push((msg!(ui_import_not_removed, count = not_removed), None));
+        }
+        if let Some(groups) = named(plan.changes.groups_without_limit.iter()) {
+            self.warnings.push((msg!(ui_import_group_without_limit, groups), None));
+        }
+    }
+
+    fn activity(&mut self, plan: &activity::Plan) {
+        let activity::Changes { recorded, known, too_old, closed } = plan.changes;
+        self.figures = vec![
+            ("RECORDED", recorded),
+            ("KNOWN", known),
+            ("CLOSED", closed),
+            ("TOO_OLD", too_old),
+        ];
+        (self.is_empty, self.measures) = (plan.is_empty(), plan.measures.clone());
+    }
+
+    fn title(&self) -> Message {
+        match self {
+            Self { is_plan: true, is_empty: true, .. } => msg!(ui_import_plan_empty),
+            Self { is_plan: true, .. } => msg!(ui_import_plan_title),
+            _ if !self.is_finished() => msg!(ui_import_partly_title),
+            _ if self.counts.refused > 0 => msg!(ui_import_done_refused),
+            _ => msg!(ui_import_done_title),
+        }
+    }
+
+    fn rows(&self) -> Message {
+        let Counts { total, applied, unchanged, skipped, refused } = self.counts;
+        let [total, applied, unchanged, skipped, refused] =
+            [total, applied, unchanged, skipped, refused].map(words::number);
+        msg!(ui_import_counts, total, applied, unchanged, skipped, refused)
+    }
+
+    fn effect(&self) -> Message {
+        match self.measures.as_ref().map(|it| (it.rise(), it.fall())) {
+            None => msg!(ui_import_effect_unknown),
+            Some((0, 0)) => msg!(ui_import_effect_none),
+            Some((rise, fall)) => msg!(ui_import_effect_summary, rise, fall),
+        }
+    }
+
+    fn quota(&self) -> Option<Message> {
+        let quota @ Quota { flags, window, used } = self.quota?;
+        Some(msg!(ui_import_quota, used, flags, window = duration(window), share = quota.share()))
+    }
+}
+
+/// The rows that share a fate and a reason: refused ones first, then the most frequent.
+fn remarks(input: &Input) -> Vec<Remark> {
+    const FATES: [&str; 4] = ["REFUSED", "WARNING", "WAITING", "SKIPPED"];
+    let has_sheets = input.layout.sheets.len() > 1;
+    let mut groups = BTreeMap::<_, Vec<u32>>::new();
+    for remark in input.rows.remarks() {
+        let cause = Cause::of(remark.cause);
+        let rank = match remark.fate {
+            Fate::Refused => 0,
+            Fate::Applied | Fate::Unchanged => 1,
+            Fate::Skipped if cause.is_waiting() => 2,
+            Fate::Skipped => 3,
+        };
+        let sheet = remark.sheet.filter(|_| has_sheets);
+        groups.entry((rank, cause, sheet)).or_default().extend(remark.lines);
+    }
+    let mut groups: Vec<_> = groups.into_iter().collect();
+    groups.sort_by_key(|((rank, ..), lines)| (*rank, usize::MAX - lines.len()));
+    let remark = |((rank, cause, sheet), mut lines): ((usize, Cause, Option<&str>), Vec<u32>)| {
+        lines.sort_unstable();
+        let first: Vec<_> = lines.iter().take(MAX_LINES).map(u32::to_string).collect();
+        let sheet = sheet.map(|name| shown(name) + ": ").unwrap_or_default();
+        let more = if lines.len() > MAX_LINES { ", …" } else { "" };
+        Remark {
+            fate: FATES[rank],
+            cause: cause.message(),
+            rows: lines.len(),
+            lines: format!("{sheet}{}{more}", first.join(", ")),
+        }
+    };
+    groups.into_iter().map(remark).collect()
+}
+
+/// The answers and the columns that the plan rests on.
+fn settings(kind: Kind, State { answers, inspection, map, .. }: &State) -> Vec<(Message, Message)> {
+    let text = |name| Message::verbatim(answers.get(name));
+    let mut settings = Vec::new();
+    match kind {
+        Kind::Loans => {
+            settings.push((msg!(ui_import_as_of), text("as_of")));
+            let measure = match answers.get("measure").parse::<Measure>() {
+                Ok(measure) => words::measure(measure),
+                Err(_) => msg!(ui_import_measure_in_file),
+            };
+            settings.push((field("applied_measure"), measure));
+            let ticked = [
+                ("correction", msg!(ui_import_correction)),
+                ("record_activity", msg!(ui_import_record_activity)),
+            ];
+            let ticked = ticked.into_iter().filter(|(name, _)| answers.has(name));
+            settings.extend(ticked.map(|(_, label)| (msg!(ui_import_option), label)));
+            settings.extend(answers.has("label").then(|| (msg!(ui_import_label), text("label"))));
+        }
+        Kind::Customers if answers.get("others") == "remove" => {
+            settings.push((msg!(ui_import_complete), msg!(ui_import_others_remove)));
+        }
+        Kind::Customers => settings.push((msg!(ui_import_complete), msg!(ui_import_others_keep))),
+        Kind::Activity => {
+            let kind = msg!(ui_import_activity, kind = answers.get("activity"));
+            settings.push((field("kind"), kind));
+        }
+    }
+    settings.push((msg!(ui_import_zone), Message::verbatim(format!("UTC{}", map.offset()))));
+    for column in &inspection.columns {
+        let title = || Message::verbatim(format!("“{}”", shown(&column.title)));
+        settings.extend(column.read_as.map(|name| (field(name), title())));
+    }
+    settings
+}
+
+/// Loan numbers or groups that the node has accepted, and so are no identifiers.
+fn named<'a>(names: impl ExactSizeIterator<Item = &'a String>) -> Option<Message> {
+    let count = names.len().saturating_sub(MAX_NAMED);
+    let items = words::items(names.take(MAX_NAMED).map(Message::verbatim))?;
+    Some(if count == 0 { items } else { msg!(ui_import_and_more, items, count) })
+}
+
+fn duration(span: Span) -> Message {
+    match span.micros() / 1_000_000 {
+        seconds if seconds % 3_600 == 0 => msg!(hours, count = seconds / 3_600),
+        seconds if seconds % 60 == 0 => msg!(minutes, count = seconds / 60),
+        count => msg!(seconds, count),
+    }
+}

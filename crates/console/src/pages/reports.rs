@@ -1,0 +1,243 @@
+//! Reports: the monthly report, the report on one person, and exports.
+
+use std::io::ErrorKind;
+
+use askama::Template;
+use axum::extract::{Path, State};
+use axum::http::StatusCode;
+use axum::http::header::CONTENT_SECURITY_POLICY;
+use axum::response::{Html, IntoResponse as _, Response};
+use axum::routing::{get, post};
+use axum::{Form, Router};
+use base64::prelude::{BASE64_STANDARD, Engine as _};
+use interlock_client::v1::{self, Role};
+use interlock_client::{Error, Time, timestamp};
+use interlock_i18n::{Message, msg};
+use interlock_report::export::{Export, ExportError, Format, MAX_EXCEL_ROWS, Request};
+use interlock_report::month::MonthReport;
+use interlock_report::person::PersonReport;
+use jiff::ToSpan as _;
+use jiff::civil::{Date, DateTime};
+use serde::Deserialize;
+use sha2::{Digest as _, Sha256};
+
+use super::borrower::subject::Subject;
+use super::download::{CSV, Download, MIB, Memory};
+use crate::filters;
+use crate::layout::Section;
+use crate::problem::{Page, Problem};
+use crate::staff::Staff;
+
+const MAX_EXPORT_BYTES: usize = 256 * MIB;
+/// The memory for all exports that are being made or sent.
+const MAX_MEMORY_BYTES: usize = 2 * MAX_EXPORT_BYTES;
+/// How many months are offered.
+const MONTHS: usize = 60;
+const EXPORTS: [(&str, Role); 4] = [
+    ("CUSTOMERS", Role::Watch),
+    ("DECISIONS", Role::Watch),
+    ("FLAGS", Role::Flag),
+    ("AUDIT", Role::Review),
+];
+
+#[derive(Template)]
+#[template(path = "reports/reports.html")]
+struct ReportsPage<'a> {
+    /// Empty unless the person may see monthly reports and the logs.
+    months: Vec<(String, Message)>,
+    exports: Vec<&'static str>,
+    form: &'a ExportForm,
+    problem: Option<Message>,
+}
+
+#[derive(Deserialize)]
+struct MonthForm {
+    month: String,
+    why: String,
+}
+
+#[derive(Deserialize)]
+struct PersonForm {
+    why: String,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct ExportForm {
+    what: String,
+    from: String,
+    to: String,
+    format: String,
+    why: String,
+}
+
+/// Why nothing is sent.
+enum Failure {
+    /// A variant of `reports_problem`.
+    Form(&'static str),
+    Page(Problem),
+}
+
+pub(super) fn routes() -> Router {
+    Router::new()
+        .route("/reports", get(index))
+        .route("/reports/month", post(month))
+        .route("/reports/export", post(export))
+        .route("/borrower/{handle}/report", post(person))
+        .with_state(Memory::new(MAX_MEMORY_BYTES))
+}
+
+/// The instant of a time in the member's zone.
+pub(super) fn instant(staff: &Staff, at: DateTime) -> Option<Time> {
+    Time::from_micros(staff.locale.zone.to_timestamp(at).ok()?.as_microsecond())
+}
+
+/// The node's date in the member's zone.
+pub(super) fn today(staff: &Staff) -> Date {
+    staff.locale.zoned(staff.source.as_of).map_or(Date::MAX, |now| now.date())
+}
+
+async fn index(staff: Staff) -> Page {
+    staff.require(Section::Reports.roles())?;
+    Ok(page(&staff, &ExportForm::default(), None))
+}
+
+async fn month(staff: Staff, Form(MonthForm { month, why }): Form<MonthForm>) -> Page {
+    let request = v1::ReportMonthRequest { month, by: String::new(), why: reason(&why)? };
+    let report = MonthReport::fetch(&staff.client, &request).await.map_err(Failure::from)?;
+    Ok(document(report.html(staff.locale.language)))
+}
+
+async fn person(staff: Staff, Path(handle): Path<String>, Form(form): Form<PersonForm>) -> Page {
+    let subject = Subject::find(&staff, &handle)?;
+    let request = v1::ReportPersonRequest {
+        borrower: Some(subject.borrower.clone()),
+        purpose: subject.purpose.clone(),
+        consent: subject.consent.clone(),
+        by: String::new(),
+        why: reason(&form.why)?,
+    };
+    let report = PersonReport::fetch(&staff.client, &request).await.map_err(Failure::from)?;
+    Ok(document(report.html(staff.locale.language)))
+}
+
+async fn export(
+    staff: Staff,
+    State(memory): State<Memory>,
+    Form(mut form): Form<ExportForm>,
+) -> Page {
+    match download(&staff, &memory, &form).await {
+        Ok(response) => Ok(response),
+        Err(Failure::Page(problem)) => Err(problem),
+        Err(Failure::Form(problem)) => {
+            // The reason may have been refused for an identifier in it.
+            form.why = interlock_tables::mask_identifiers(&form.why);
+            let page = page(&staff, &form, Some(msg!(ui_reports_problem, problem)));
+            Ok((StatusCode::UNPROCESSABLE_ENTITY, page).into_response())
+        }
+    }
+}
+
+async fn download(staff: &Staff, memory: &Memory, form: &ExportForm) -> Result<Response, Failure> {
+    let (format, extension, content_type) = match form.format.as_str() {
+        "json" => (Format::JsonLines, "jsonl", "application/jsonl"),
+        _ => (Format::Csv, "csv", CSV),
+    };
+    let (name, request) = form.request(staff)?;
+    let mut export = Export::start(&staff.client, request).await?;
+    let mut file = Download::new(memory, MAX_EXPORT_BYTES);
+    let rows = export.write(format, &mut file).await.map_err(|error| match error {
+        ExportError::Node(error) => error.into(),
+        ExportError::Write(error) if error.kind() == ErrorKind::OutOfMemory => {
+            Failure::Form("BUSY")
+        }
+        ExportError::Write(_) => Failure::Form("TOO_LARGE"),
+    })?;
+    if format == Format::Csv && rows > MAX_EXCEL_ROWS {
+        return Err(Failure::Form("TOO_MANY_ROWS"));
+    }
+    // Unlike a page, a file has no banner.
+    let source = export.source();
+    let caveat =
+        if source.readiness.ready && !source.data_lost { "" } else { "-may-be-incomplete" };
+    Ok(file.send(&format!("{name}-{}{caveat}.{extension}", today(staff)), content_type))
+}
+
+fn page(staff: &Staff, form: &ExportForm, problem: Option<Message>) -> Response {
+    let count = if staff.may(&[Role::Review]) { MONTHS } else { 0 };
+    let months = today(staff).first_of_month().series(-1.month()).take(count).enumerate();
+    let months = months.map(|(age, first)| {
+        let month =
+            first.strftime(&msg!(ui_reports_format_month).text(staff.locale.language)).to_string();
+        let label =
+            if age == 0 { msg!(ui_reports_month_running, month) } else { Message::verbatim(month) };
+        (first.strftime("%Y-%m").to_string(), label)
+    });
+    let exports = EXPORTS.into_iter().filter(|(_, role)| staff.may(&[*role])).map(|it| it.0);
+    let page = ReportsPage { months: months.collect(), exports: exports.collect(), form, problem };
+    staff.page(Section::Reports, &Section::Reports.title(), &page)
+}
+
+/// A report, with a policy that allows its own style and nothing else.
+fn document(html: String) -> Response {
+    let hash = BASE64_STANDARD.encode(Sha256::digest(interlock_report::STYLE));
+    let policy = format!(
+        "default-src 'none'; style-src 'sha256-{hash}'; form-action 'none'; base-uri 'none'; frame-ancestors 'none'"
+    );
+    ([(CONTENT_SECURITY_POLICY, policy)], Html(html)).into_response()
+}
+
+/// The node would accept an empty reason.
+fn reason(why: &str) -> Result<String, Failure> {
+    Some(why.trim().to_owned()).filter(|why| !why.is_empty()).ok_or(Failure::Form("WHY"))
+}
+
+impl ExportForm {
+    /// The name of the file, and the request.
+    fn request(&self, staff: &Staff) -> Result<(&'static str, Request), Failure> {
+        let (by, why) = (String::new(), reason(&self.why)?);
+        let bound = |text: &str, days_later: i32| {
+            let day = text.parse::<Date>().and_then(|day| day.checked_add(days_later.days()));
+            match day.ok().and_then(|day| instant(staff, day.into())) {
+                None if !text.is_empty() => Err(Failure::Form("PERIOD")),
+                at => Ok(at),
+            }
+        };
+        let (from, to) = (bound(&self.from, 0)?, bound(&self.to, 1)?);
+        if from.zip(to).is_some_and(|(from, to)| from >= to) {
+            return Err(Failure::Form("PERIOD"));
+        }
+        let (from, to) = (from.map(timestamp), to.map(timestamp));
+        Ok(match self.what.as_str() {
+            "FLAGS" => ("flags", Request::Flags(v1::ExportFlagsRequest { from, to, by, why })),
+            "AUDIT" => ("audit-log", Request::Audit(v1::ExportAuditRequest { from, to, by, why })),
+            what @ ("CUSTOMERS" | "DECISIONS") => {
+                let customers = what == "CUSTOMERS";
+                let name = if customers { "customers" } else { "decisions" };
+                (name, Request::Decisions(v1::ExportDecisionsRequest { customers, by, why }))
+            }
+            _ => return Err(Failure::Page(Problem::NotFound)),
+        })
+    }
+}
+
+impl From<Error> for Failure {
+    fn from(error: Error) -> Self {
+        let mut violations = error.refusal().into_iter().flat_map(|it| &it.violations);
+        if violations.any(|(field, _)| field == "why") {
+            return Self::Form("WHY");
+        }
+        Self::Page(error.into())
+    }
+}
+
+impl From<Failure> for Problem {
+    fn from(failure: Failure) -> Self {
+        match failure {
+            Failure::Form(problem) => {
+                Self::Other(StatusCode::UNPROCESSABLE_ENTITY, msg!(ui_reports_problem, problem))
+            }
+            Failure::Page(problem) => problem,
+        }
+    }
+}

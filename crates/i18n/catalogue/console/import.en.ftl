@@ -1,0 +1,336 @@
+## Import: choosing a file
+
+ui_import_title = Import
+ui_import_lead = Nothing changes until you have checked the columns, seen the plan and applied it.
+ui_import_kind_question = What does the file list?
+ui_import_kind =
+    { $kind ->
+        [LOANS] Overdue list
+        [CUSTOMERS] Customer list
+        [ACTIVITY] Loan book or applications
+       *[other] { $kind }
+    }
+ui_import_kind_hint =
+    { $kind ->
+        [LOANS] The state of your loans on one date. Overdue loans are flagged, and repaid ones are cleared. Needs a loan number, an identifier, and days overdue or a status.
+        [CUSTOMERS] Your customers, so that staff can find them by reference. Needs a customer reference and an identifier.
+        [ACTIVITY] Who has applied or borrowed, so that borrowing from many lenders is noticed. Needs a number, an identifier and a date.
+       *[other] { $kind }
+    }
+ui_import_file = File
+ui_import_file_hint = CSV (UTF-8, GBK or UTF-16), XLSX or XLS, up to { $mib } MB and { $rows } rows. It stays in memory only, until you sign out.
+ui_import_upload = Upload and check
+ui_import_uploads = Your uploads
+ui_import_state =
+    { $state ->
+        [CHECK] To be checked
+        [PLANNED] Ready to apply
+        [WORKING] In progress
+        [DONE] Imported
+        [PARTLY] Not finished
+        [UNUSABLE] Unreadable
+       *[other] { $state }
+    }
+ui_import_resume_title = If an import was interrupted
+ui_import_resume_hint = Upload the same file again, and give the same answers. The plan shows what remains, and nothing is imported twice.
+ui_import_discard = Discard file
+ui_import_refusal_missing = Choose what the file lists, and a file that is not empty.
+ui_import_refusal_too_large = The file is larger than { $mib } MB. Split it, and import the parts one after another.
+ui_import_refusal_too_many = You already have { $most } unfinished uploads. Discard one first.
+ui_import_refusal_busy = The console has no room for this file at the moment. Discard files that you no longer need, or try again later.
+ui_import_refusal_broken = The upload did not arrive completely. Try again.
+ui_import_refusal_gone = That upload is no longer here: it was discarded, you signed out, or the console restarted. Rows that were already imported are kept. Upload the file again with the same answers, and the plan will show what remains.
+
+## Import: checking the columns
+
+ui_import_steps = Steps
+ui_import_step_check = Check
+ui_import_step_plan = Plan
+ui_import_step_apply = Apply
+ui_import_rows =
+    { $count ->
+        [one] { $count } row
+       *[other] { $count } rows
+    }
+ui_import_sheets = Sheets to read
+ui_import_sheets_button = Read only these sheets
+ui_import_columns = Columns
+ui_import_columns_hint = Check what each column is read as. Identifiers are masked here, and imported in full.
+ui_import_column_title = Column in the file
+ui_import_column_samples = First values
+ui_import_column_read_as = Read as
+ui_import_column_empty = empty
+ui_import_choose = Choose…
+ui_import_not_read = Do not read
+ui_import_field =
+    { $field ->
+        [LOAN] Loan number
+        [CASE_REF] Loan number
+        [CONTRACT_NO] Contract number
+        [APPLICATION_NO] Application number
+        [STATUS] Loan status
+        [DAYS_OVERDUE] Days overdue
+        [APPLIED_MEASURE] Measure you applied
+        [CLOSED_AT] Repayment date
+        [GRANTED_AT] Loan date
+        [OBSERVED_AT] Loan date
+        [APPLICATION_DATE] Application date
+        [AS_OF] Date of the list
+        [NOTICE_REF] Notice reference
+        [KIND] Application or loan
+        [REFERENCE] Customer reference
+        [GROUP] Customer group
+        [ID_NUMBER] ID number
+        [PHONE] Phone
+        [BANK_CARD] Bank card
+        [DEVICE] Device
+        [PASSPORT] Passport
+        [PASSPORT_COUNTRY] Passport country
+        [TRAVEL_PERMIT] Travel permit
+        [RESIDENCE_PERMIT] Residence permit
+       *[other] { $field }
+    }
+ui_import_concern = Looks like: { $field }. Choose what it is, or not to read it.
+ui_import_statuses = Status words
+ui_import_statuses_hint = Rows with a status that you leave open are refused.
+ui_import_status_word = In the file
+ui_import_status_meaning = Means
+ui_import_status =
+    { $status ->
+        [RUNNING] Not repaid yet
+        [CURRENT] Current
+        [OVERDUE] Overdue
+        [SETTLED] Repaid in full
+        [WRITTEN_OFF] Written off
+        [SOLD] Sold
+        [REPORTED_IN_ERROR] Reported in error
+        [SKIP] Not a loan: skip the row
+       *[other] { $status }
+    }
+ui_import_questions = About this file
+ui_import_as_of = Date of the list
+ui_import_as_of_hint = The day on which the loans were in this state. To continue an import, give the same date.
+ui_import_measure = Measure that you applied to overdue loans
+ui_import_measure_hint = It is shared with each flag, and holds for rows that name none.
+ui_import_measure_in_file = As stated in each row
+ui_import_correction = This list corrects an earlier one with the same date
+ui_import_record_activity = Let other members count the running loans (needs loan dates)
+ui_import_others = Is this your complete customer list?
+ui_import_others_keep = No: add and update these customers, and keep all others
+ui_import_others_remove = Yes: also remove customers who are not in the file
+ui_import_removals_confirm = Yes, up to { $count } customers may be removed
+ui_import_activity_kind = What are the rows, unless a column says so?
+ui_import_hidden_rows = Also read hidden and filtered rows
+ui_import_activity =
+    { $kind ->
+        [GRANTED] Loans that were granted
+        [APPLIED] Applications
+       *[other] { $kind }
+    }
+ui_import_needs = Choose the column with: { $fields }.
+ui_import_or = { " or " }
+ui_import_more = More options (dates in UTC{ $zone })
+ui_import_zone = Time zone of the dates
+ui_import_zone_hint = As an offset from UTC. +08:00 is China time.
+ui_import_label = Label for the flags
+ui_import_label_hint = Optional. Flags with the same label can be recalled together.
+ui_import_show_plan = Show the plan
+ui_import_problem =
+    { $problem ->
+        [UNDECIDED] Some columns could change what the rows mean. Decide on the highlighted ones.
+        [NEW_STATUSES] Check the status words of the column that you chose.
+        [DATE] Enter the date of the list.
+        [INVALID_DATE] The date of the list is not accepted. It cannot be in the future.
+        [MEASURE] The file has overdue loans. Choose the measure that you applied to them.
+        [OTHERS] Say whether this is your complete customer list.
+        [KIND] Say whether the rows are loans or applications.
+        [ZONE] Enter the time zone as an offset, such as +08:00.
+        [SHEETS] Choose at least one sheet.
+        [OUTDATED] The plan was out of date, so nothing was applied. Check this page before you go on.
+        [UNAVAILABLE] The node became unavailable.
+        [FAILED] The file could not be processed.
+       *[other] { $problem }
+    }
+ui_import_too_many_removals = { $missing } of your { $known } customers are not in the file, and their measures would be lifted. If that is right, confirm it below.
+ui_import_unusable = This file cannot be imported
+ui_import_another = Import another file
+
+## Import: progress, plan and result
+
+ui_import_stage =
+    { $stage ->
+        [READING] Reading the file…
+        [PLANNING] Working out what would change…
+        [APPLYING] Importing…
+       *[other] { $stage }
+    }
+ui_import_stage_hint = You can leave this page. The work goes on as long as you stay signed in.
+ui_import_refresh = Refresh
+ui_import_plan_title = What will change
+ui_import_plan_empty = There is nothing to change
+ui_import_plan_hint = Nothing has been changed yet.
+ui_import_done_title = Import finished
+ui_import_done_refused = Import finished, with refused rows
+ui_import_partly_title = The import is not finished
+ui_import_figure =
+    { $figure ->
+        [CHANGES] New or changed flags
+        [RENEWALS] Renewed flags
+        [REPAYMENTS] Repayments
+        [OTHERS] Recorded without a flag
+        [ADDED] New customers
+        [CHANGED] Updated customers
+        [UNCHANGED] Unchanged customers
+        [REMOVED] Removed customers
+        [RECORDED] Newly recorded
+        [KNOWN] Recorded before
+        [CLOSED] Ended
+        [TOO_OLD] Too old to count
+       *[other] { $figure }
+    }
+ui_import_counts = Rows: { $total }. { $applied } with changes, { $unchanged } unchanged, { $skipped } skipped or waiting, { $refused } refused.
+ui_import_effect = Effect on borrowers
+ui_import_effect_none = No borrower's measure changes.
+ui_import_effect_unknown = The effect on measures cannot be shown: your role may not look borrowers up, or the node is too old.
+ui_import_effect_summary = Borrowers with a stricter measure: { $rise }. With a milder one: { $fall }.
+ui_import_quota_label = Quota
+ui_import_quota = { $used } of { $flags } flags per { $window } are used. Imports stop at { $share }, to leave room for urgent flags.
+ui_import_will_remain =
+    { $count ->
+        [one] { $count } loan does not fit into the quota now, and will have to wait.
+       *[other] { $count } loans do not fit into the quota now, and will have to wait.
+    }
+ui_import_remains =
+    { $count ->
+        [one] { $count } loan remains, because the quota or the daily limit is used up.
+       *[other] { $count } loans remain, because the quota or the daily limit is used up.
+    }
+ui_import_room = There will be room for more by { $next }, and for all of them by { $done }.
+ui_import_slow = At this quota, the list takes more than a day. Ask your administrator to propose a quota of { $flags } flags per hour.
+ui_import_interrupted =
+    { $count ->
+        [one] { $count } entry remains to be sent. What was sent before is kept.
+       *[other] { $count } entries remain to be sent. What was sent before is kept.
+    }
+ui_import_interrupted_kept = What was sent before is kept.
+ui_import_borrowers =
+    { $count ->
+        [one] { $count } borrower
+       *[other] { $count } borrowers
+    }
+ui_import_option = Option
+ui_import_complete = Complete list
+ui_import_how_to_continue = Continue here, or upload the same file later with the same answers. Nothing is imported twice.
+ui_import_continue = Continue
+ui_import_not_in_effect =
+    { $count ->
+        [one] { $count } loan is recorded, but its flag or repayment does not count.
+       *[other] { $count } loans are recorded, but their flags or repayments do not count.
+    }
+ui_import_missing =
+    { $count ->
+        [one] { $count } flagged loan is missing from this list. It stays flagged until you list it as repaid, current or reported in error.
+       *[other] { $count } flagged loans are missing from this list. They stay flagged until you list them as repaid, current or reported in error.
+    }
+ui_import_and_more = { $items } and { $count } more
+ui_import_not_removed =
+    { $count ->
+        [one] { $count } customer is not in the file but stays, because some rows were refused or not read.
+       *[other] { $count } customers are not in the file but stay, because some rows were refused or not read.
+    }
+ui_import_group_without_limit = No limit is configured for these customer groups: { $groups }
+ui_import_remarks = Refused and skipped rows, and warnings
+ui_import_remark_fate = Result
+ui_import_remark_cause = Reason
+ui_import_remark_count = Rows
+ui_import_remark_lines = Lines
+ui_import_fate =
+    { $fate ->
+        [REFUSED] Refused
+        [SKIPPED] Skipped
+        [WAITING] Waiting
+        [WARNING] Warning
+       *[other] { $fate }
+    }
+ui_import_remarks_cut = Rows with other reasons: { $count }.
+ui_import_download_refused = Download refused rows
+ui_import_download_hint = Correct them in a spreadsheet, and import that file. It contains unmasked identifiers.
+ui_import_settings = How the file was read
+ui_import_pair = { $name }: { $value }
+ui_import_apply = Apply
+ui_import_back = Change columns or answers
+
+## Import: why a file or a row is not accepted
+
+ui_import_waiting =
+    { KNOWN($warning) ->
+        [yes] Waiting for room in the quota or the daily limit. { $warning }
+       *[no] Waiting for room in the quota or the daily limit.
+    }
+ui_import_cause =
+    { $cause ->
+        [TOO_LARGE] The table is too large once unpacked. Split it, or save it as CSV.
+        [TOO_MANY_ROWS] The table has too many rows. Split it.
+        [OTHER_FORMAT] This is not a CSV, XLSX or XLS file. Save or export the table in one of these formats.
+        [PASSWORD] The workbook has a password. Save it without one.
+        [DAMAGED] The file is damaged, encrypted or too old. Save it again as XLSX or CSV.
+        [ENCODING] The text encoding is unclear. Save the file again as “CSV UTF-8”.
+        [NO_ROWS] There are no rows below the column titles.
+        [WHICH_SHEET] Several sheets could hold this table. Choose the ones to read.
+        [DUPLICATE_COLUMN] Two columns are read as the same thing. Keep one of them.
+        [NO_HEADER] The column titles were not recognised. The table needs a row of titles; choose what each column is.
+        [MISSPELT] A column title may be misspelt. Choose what that column is.
+        [ROUNDED] A spreadsheet has rounded the number. Format the column as text, and copy the numbers from their source again.
+        [MASKED] The value is masked. Export it in full.
+        [HASHED] The value is hashed or encrypted. Export it as plain text.
+        [FORMULA] The cell holds an error or an uncalculated formula.
+        [CHECK_DIGIT] The check digit is wrong, so at least one digit is mistyped.
+        [LENGTH] The number has the wrong length.
+        [CHARACTER] The number contains an invalid character.
+        [BIRTH_DATE] The birth date in the number is impossible.
+        [IMPOSSIBLE] No such number can exist.
+        [COUNTRY] The issuing country is missing. Write it before the number, as in USA 123456789.
+        [PLACEHOLDER] This is a placeholder, not a real number. Leave the cell empty.
+        [HAS_IDENTIFIER] This column must not contain an ID, phone or card number.
+        [NO_IDENTIFIER] The ID number or another identifier is missing.
+        [NO_NUMBER] The loan number is missing.
+        [EMPTY] The value is missing.
+        [NO_DAYS] The days overdue are missing.
+        [BAD_DAYS] This must be a whole number of days.
+        [NO_DATE] The date of the loan or application is missing.
+        [BAD_DATE] This is not a valid date. Write it like 2026-01-05.
+        [OTHER_DATE] The row is dated more than a day away from the date that you gave.
+        [BAD_STATUS] The meaning of this status has not been chosen.
+        [BAD_KIND] This must say “application” or “loan”.
+        [BAD_MEASURE] An overdue loan needs a known measure, such as FREEZE or LOCK.
+        [STATUS_AND_DAYS] The status contradicts the days overdue.
+        [STATUS_AND_DATE] The status contradicts the repayment date.
+        [REPAID_EARLY] The repayment date is before the loan date.
+        [DISAGREE] Several rows about this loan disagree. Keep one row per loan.
+        [IN_DOUBT] A refused or unread row may be about the same loan or customer.
+        [GROUPS] This customer's rows name different groups.
+        [FIELDS] The row has more or fewer cells than there are titles.
+        [QUOTE] A cell has a line break, or a quotation mark that is not closed.
+        [OTHER_SHEET] A sheet that is not read may hold rows of the table.
+        [REPEATED] It repeats an earlier row.
+        [NOT_A_LOAN] Its status says that it is not a loan.
+        [NOT_DATA] A title, total or note.
+        [HIDDEN] Hidden or filtered out.
+        [UNREAD_SHEET] On a sheet that is not read.
+        [TOO_OLD] Too long ago to count.
+        [NO_MATCH] It has ended, but nothing is recorded for this borrower under this number.
+        [FLAGGED_ELSEWHERE] It is repaid, but this number is flagged for another borrower or identifier, and that flag stays.
+        [BORROWER_CHANGED] This loan was reported for another borrower before. That report is withdrawn as a mistake.
+        [OTHER_BORROWER] The same number is also recorded for another borrower or identifier.
+        [STAYS_ENDED] It was repaid or successfully disputed before, and stays ended.
+        [CONFLICT] A different report with the same date exists. Use a later date, or mark the list as a correction.
+        [SUPERSEDED] A report with a later date exists.
+        [UPHELD] Not flagged, because a dispute about this loan was upheld.
+        [FLAG_ENDED] Not flagged again, because its flag was withdrawn or has lapsed. Use a later date if it is still overdue.
+        [REPAID_LATER] Not flagged, because it was reported as repaid later.
+        [NO_WEIGHT] The flag supports no measure, because the policy gives it no weight or you applied none.
+        [SIMULATED] The node is in simulated mode, so this is not shared.
+        [ONLY_REFUSED] The file holds only the refused rows of another file.
+        [OLD_NODE] The node is too old to preview this import, so every row counts as a change.
+       *[other] { $cause }
+    }

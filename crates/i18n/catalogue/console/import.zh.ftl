@@ -1,0 +1,304 @@
+## Import: choosing a file
+
+ui_import_title = 导入
+ui_import_lead = 上传后先核对各列、预览结果，确认导入之前不会改动任何数据。
+ui_import_kind_question = 文件的内容是什么？
+ui_import_kind =
+    { $kind ->
+        [LOANS] 逾期名单
+        [CUSTOMERS] 客户名单
+        [ACTIVITY] 放款台账或申请记录
+       *[other] { $kind }
+    }
+ui_import_kind_hint =
+    { $kind ->
+        [LOANS] 借款在某一天的状态：逾期的报送标记，已还清的报送还款。需要借据号、证件号或手机号，以及逾期天数或贷款状态。
+        [CUSTOMERS] 登记本机构的客户，之后可按客户编号查找。需要客户编号，以及证件号或手机号。
+        [ACTIVITY] 谁申请过、谁借过款，用于识别多头借贷。需要借据号或申请编号、证件号或手机号，以及日期。
+       *[other] { $kind }
+    }
+ui_import_file = 文件
+ui_import_file_hint = 支持 CSV（UTF-8、GBK 或 UTF-16）、XLSX 和 XLS，最大 { $mib } MB、{ $rows } 行。文件只暂存在内存中，退出登录即清除。
+ui_import_upload = 上传并核对
+ui_import_uploads = 本次登录上传的文件
+ui_import_state =
+    { $state ->
+        [CHECK] 待核对
+        [PLANNED] 待导入
+        [WORKING] 处理中
+        [DONE] 已导入
+        [PARTLY] 未完成
+        [UNUSABLE] 无法读取
+       *[other] { $state }
+    }
+ui_import_resume_title = 导入中断了怎么办
+ui_import_resume_hint = 重新上传同一文件并填写相同的选项即可。预览中会显示还剩哪些，已导入的不会重复。
+ui_import_discard = 移除文件
+ui_import_refusal_missing = 请选择文件内容的类型，并选择一个非空的文件。
+ui_import_refusal_too_large = 文件超过 { $mib } MB。请拆分后逐个导入。
+ui_import_refusal_too_many = 您已有 { $most } 个未完成的文件，请先移除一个。
+ui_import_refusal_busy = 控制台暂时没有空间处理这个文件。请移除不再需要的文件，或稍后再试。
+ui_import_refusal_broken = 文件没有传完，请重新上传。
+ui_import_refusal_gone = 该文件已不在控制台中（已移除、已退出登录或控制台重启过）。已导入的行不受影响。请重新上传并填写相同的选项，预览中会显示还剩哪些。
+
+## Import: checking the columns
+
+ui_import_steps = 步骤
+ui_import_step_check = 核对
+ui_import_step_plan = 预览
+ui_import_step_apply = 导入
+ui_import_rows = { $count } 行
+ui_import_sheets = 要读取的工作表
+ui_import_sheets_button = 只读取勾选的工作表
+ui_import_columns = 各列的含义
+ui_import_columns_hint = 请核对每一列的含义。证件号、手机号等在此脱敏显示，导入时使用完整内容。
+ui_import_column_title = 文件中的列
+ui_import_column_samples = 示例
+ui_import_column_read_as = 读取为
+ui_import_column_empty = 空
+ui_import_choose = 请选择…
+ui_import_not_read = 不读取
+ui_import_field =
+    { $field ->
+        [LOAN] 借据号
+        [CASE_REF] 借据号
+        [CONTRACT_NO] 合同号
+        [APPLICATION_NO] 申请编号
+        [STATUS] 贷款状态
+        [DAYS_OVERDUE] 逾期天数
+        [APPLIED_MEASURE] 已采取的措施
+        [CLOSED_AT] 结清日期
+        [GRANTED_AT] 放款日期
+        [OBSERVED_AT] 放款日期
+        [APPLICATION_DATE] 申请日期
+        [AS_OF] 数据日期
+        [NOTICE_REF] 告知编号
+        [KIND] 类型（申请或放款）
+        [REFERENCE] 客户编号
+        [GROUP] 客户分组
+        [ID_NUMBER] 身份证号
+        [PHONE] 手机号
+        [BANK_CARD] 银行卡号
+        [DEVICE] 设备号
+        [PASSPORT] 护照号
+        [PASSPORT_COUNTRY] 护照签发国
+        [TRAVEL_PERMIT] 通行证号
+        [RESIDENCE_PERMIT] 永久居留证号
+       *[other] { $field }
+    }
+ui_import_concern = 这一列像是“{ $field }”，请指定含义或选择不读取。
+ui_import_statuses = 状态的含义
+ui_import_statuses_hint = 未指定含义的状态，所在的行将被退回。
+ui_import_status_word = 文件中的写法
+ui_import_status_meaning = 含义
+ui_import_status =
+    { $status ->
+        [RUNNING] 未结清
+        [CURRENT] 正常
+        [OVERDUE] 逾期
+        [SETTLED] 已结清
+        [WRITTEN_OFF] 已核销
+        [SOLD] 已转让
+        [REPORTED_IN_ERROR] 误报
+        [SKIP] 不是借款，跳过该行
+       *[other] { $status }
+    }
+ui_import_questions = 文件说明
+ui_import_as_of = 数据日期
+ui_import_as_of_hint = 名单反映的是哪一天的状态。继续之前的导入时，请填写同一日期。
+ui_import_measure = 本机构对逾期借款已采取的措施
+ui_import_measure_hint = 随标记一同报送，适用于未填写措施的行。
+ui_import_measure_in_file = 以文件中各行为准
+ui_import_correction = 本名单用于更正同一日期的旧名单
+ui_import_record_activity = 将未结清的借款计入多头借贷统计（需要放款日期）
+ui_import_others = 这是完整的客户名单吗？
+ui_import_others_keep = 不是：只新增和更新文件中的客户，其余保持不变
+ui_import_others_remove = 是：同时移除不在文件中的客户
+ui_import_removals_confirm = 确认最多可移除 { $count } 位客户
+ui_import_activity_kind = 未注明类型的行是什么记录？
+ui_import_hidden_rows = 同时读取隐藏和被筛选掉的行
+ui_import_activity =
+    { $kind ->
+        [GRANTED] 已放款的借款
+        [APPLIED] 借款申请
+       *[other] { $kind }
+    }
+ui_import_needs = 请指定哪一列是{ $fields }。
+ui_import_or = 或
+ui_import_more = 更多选项（时区 UTC{ $zone }）
+ui_import_zone = 日期所用的时区
+ui_import_zone_hint = 填写与 UTC 的时差，北京时间为 +08:00。
+ui_import_label = 标记的批次标签
+ui_import_label_hint = 选填。标签相同的标记可以一并召回。
+ui_import_show_plan = 预览结果
+ui_import_problem =
+    { $problem ->
+        [UNDECIDED] 有些列可能影响各行的含义，请先处理标出的列。
+        [NEW_STATUSES] 请核对所选状态列中各种写法的含义。
+        [DATE] 请填写数据日期。
+        [INVALID_DATE] 数据日期无效，不能晚于今天。
+        [MEASURE] 文件中有逾期借款，请选择本机构已采取的措施。
+        [OTHERS] 请选择这是不是完整的客户名单。
+        [KIND] 请选择这些行是放款还是申请。
+        [ZONE] 时区请按 +08:00 的格式填写。
+        [SHEETS] 请至少勾选一个工作表。
+        [OUTDATED] 刚才的预览已失效，因此没有导入。请核对本页后再继续。
+        [UNAVAILABLE] 节点暂时不可用。
+        [FAILED] 处理文件时出错。
+       *[other] { $problem }
+    }
+ui_import_too_many_removals = 本机构 { $known } 位客户中有 { $missing } 位不在文件中，移除后对他们的措施将被解除。如果属实，请在下方确认。
+ui_import_unusable = 无法导入这个文件
+ui_import_another = 导入其他文件
+
+## Import: progress, plan and result
+
+ui_import_stage =
+    { $stage ->
+        [READING] 正在读取文件…
+        [PLANNING] 正在计算导入的影响…
+        [APPLYING] 正在导入…
+       *[other] { $stage }
+    }
+ui_import_stage_hint = 可以离开本页。只要不退出登录，处理就会继续。
+ui_import_refresh = 刷新
+ui_import_plan_title = 导入后的变化
+ui_import_plan_empty = 没有需要导入的内容
+ui_import_plan_hint = 目前尚未改动任何数据。
+ui_import_done_title = 导入完成
+ui_import_done_refused = 导入完成，部分行被退回
+ui_import_partly_title = 导入尚未完成
+ui_import_figure =
+    { $figure ->
+        [CHANGES] 新增或变更标记
+        [RENEWALS] 续报标记
+        [REPAYMENTS] 还款
+        [OTHERS] 仅记录，不标记
+        [ADDED] 新增客户
+        [CHANGED] 更新客户
+        [UNCHANGED] 无变化的客户
+        [REMOVED] 移除客户
+        [RECORDED] 新增记录
+        [KNOWN] 此前已记录
+        [CLOSED] 已结束
+        [TOO_OLD] 时间过早，不计入
+       *[other] { $figure }
+    }
+ui_import_counts = 共 { $total } 行：有变化 { $applied } 行，无变化 { $unchanged } 行，跳过或等待 { $skipped } 行，退回 { $refused } 行。
+ui_import_effect = 对借款人的影响
+ui_import_effect_none = 没有借款人的措施会因此改变。
+ui_import_effect_unknown = 无法显示对措施的影响：您没有查询借款人的权限，或节点版本过旧。
+ui_import_effect_summary = { $rise } 人的措施加重，{ $fall } 人的措施减轻。
+ui_import_quota_label = 报送配额
+ui_import_quota = 每 { $window }可报送 { $flags } 条，已用 { $used } 条。导入最多用到 { $share } 条，其余留给紧急报送。
+ui_import_will_remain = 有 { $count } 笔借款超出当前配额，需要稍后继续导入。
+ui_import_remains = 配额或每日限额已用完，还剩 { $count } 笔借款未导入。
+ui_import_room = 预计 { $next } 起可以继续，{ $done } 可全部导入。
+ui_import_slow = 按当前配额，这份名单需要一天以上。可请管理员提议将配额调整为每小时 { $flags } 条。
+ui_import_interrupted = 还剩 { $count } 条未发送。已发送的部分不受影响。
+ui_import_interrupted_kept = 已发送的部分不受影响。
+ui_import_borrowers = { $count } 人
+ui_import_option = 选项
+ui_import_complete = 完整名单
+ui_import_how_to_continue = 可以在此继续，也可以稍后重新上传同一文件并填写相同的选项，不会重复导入。
+ui_import_continue = 继续导入
+ui_import_not_in_effect = 有 { $count } 笔借款已记录，但其标记或还款未生效。
+ui_import_missing = 有 { $count } 笔已标记的借款不在本名单中。在名单中列为已结清、正常或误报之前，标记将一直保留。
+ui_import_and_more = { $items } 等（另有 { $count } 项）
+ui_import_not_removed = 有 { $count } 位客户不在文件中，但因部分行被退回或未读取，本次不移除。
+ui_import_group_without_limit = 以下客户分组未配置措施上限：{ $groups }
+ui_import_remarks = 退回、跳过和需注意的行
+ui_import_remark_fate = 处理
+ui_import_remark_cause = 原因
+ui_import_remark_count = 行数
+ui_import_remark_lines = 行号
+ui_import_fate =
+    { $fate ->
+        [REFUSED] 退回
+        [SKIPPED] 跳过
+        [WAITING] 等待
+        [WARNING] 注意
+       *[other] { $fate }
+    }
+ui_import_remarks_cut = 另有 { $count } 行因其他原因未列出。
+ui_import_download_refused = 下载退回的行
+ui_import_download_hint = 在表格软件中改正后可直接导入。该文件含有未脱敏的证件号等信息，请妥善保管。
+ui_import_settings = 文件的读取方式
+ui_import_pair = { $name }：{ $value }
+ui_import_apply = 确认导入
+ui_import_back = 返回修改
+
+## Import: why a file or a row is not accepted
+
+ui_import_waiting =
+    { KNOWN($warning) ->
+        [yes] 等待配额或每日限额恢复。{ $warning }
+       *[no] 等待配额或每日限额恢复。
+    }
+ui_import_cause =
+    { $cause ->
+        [TOO_LARGE] 表格解压后过大。请拆分，或另存为 CSV。
+        [TOO_MANY_ROWS] 表格的行数超过上限，请拆分。
+        [OTHER_FORMAT] 这不是 CSV、XLSX 或 XLS 文件。请将表格另存或导出为其中一种格式。
+        [PASSWORD] 工作簿设有密码，请去掉密码后重新保存。
+        [DAMAGED] 文件已损坏、已加密或格式过旧。请重新保存为 XLSX 或 CSV。
+        [ENCODING] 无法确定文件的编码。请重新保存为“CSV UTF-8”。
+        [NO_ROWS] 表头下面没有数据。
+        [WHICH_SHEET] 有多个工作表可能包含数据，请勾选要读取的工作表。
+        [DUPLICATE_COLUMN] 有两列被读取为同一项内容，请只保留一列。
+        [NO_HEADER] 未能识别表头。表格需要有一行列名，请指定各列的含义。
+        [MISSPELT] 有一列的列名可能拼错了，请指定它的含义。
+        [ROUNDED] 号码被表格软件截断或变成了科学计数法。请将该列设为文本格式，再从原始数据重新导出。
+        [MASKED] 内容已脱敏，请导出完整号码。
+        [HASHED] 内容已加密或经过哈希处理，请导出明文。
+        [FORMULA] 单元格是错误值或尚未计算的公式。
+        [CHECK_DIGIT] 校验位不符，号码中至少有一位有误。
+        [LENGTH] 号码位数不对。
+        [CHARACTER] 号码中含有无效字符。
+        [BIRTH_DATE] 号码中的出生日期无效。
+        [IMPOSSIBLE] 不存在这样的号码。
+        [COUNTRY] 缺少签发国。请写在号码前，例如 USA 123456789。
+        [PLACEHOLDER] 这是占位号码，并非真实号码，请留空。
+        [HAS_IDENTIFIER] 这一列不能含有证件号、手机号或卡号。
+        [NO_IDENTIFIER] 缺少身份证号或其他身份标识。
+        [NO_NUMBER] 缺少借据号。
+        [EMPTY] 未填写。
+        [NO_DAYS] 缺少逾期天数。
+        [BAD_DAYS] 应为整数天数。
+        [NO_DATE] 缺少放款或申请日期。
+        [BAD_DATE] 日期无效，请按 2026-01-05 的格式填写。
+        [OTHER_DATE] 与所填的数据日期相差超过一天。
+        [BAD_STATUS] 尚未指定这种状态的含义。
+        [BAD_KIND] 应填写“申请”或“放款”。
+        [BAD_MEASURE] 逾期借款需要填写有效的措施，例如“暂停提款”或“锁定”。
+        [STATUS_AND_DAYS] 贷款状态与逾期天数矛盾。
+        [STATUS_AND_DATE] 贷款状态与结清日期矛盾。
+        [REPAID_EARLY] 结清日期早于放款日期。
+        [DISAGREE] 同一笔借款有多行且内容不一致，请每笔只保留一行。
+        [IN_DOUBT] 有被退回或未读取的行可能涉及同一笔借款或同一客户。
+        [GROUPS] 同一客户的各行分组不一致。
+        [FIELDS] 该行的列数与表头不一致。
+        [QUOTE] 单元格中有换行，或引号没有闭合。
+        [OTHER_SHEET] 未读取的工作表中可能也有数据。
+        [REPEATED] 与前面的行重复。
+        [NOT_A_LOAN] 状态表明这不是一笔借款。
+        [NOT_DATA] 标题、合计或备注行。
+        [HIDDEN] 该行已隐藏或被筛选掉。
+        [UNREAD_SHEET] 所在的工作表未读取。
+        [TOO_OLD] 时间过早，不再计入。
+        [NO_MATCH] 已结清，但该借款人名下没有这笔借款的记录。
+        [FLAGGED_ELSEWHERE] 已结清，但该借据号标记在另一借款人或另一证件名下，该标记不会解除。
+        [BORROWER_CHANGED] 这笔借款此前报送在另一借款人名下，原报送将作为误报撤回。
+        [OTHER_BORROWER] 同一编号也登记在另一借款人或另一证件名下。
+        [STAYS_ENDED] 此前已结清或异议成立，不会重新计入。
+        [CONFLICT] 同一数据日期已有不同的报送。请使用更晚的日期，或勾选“更正旧名单”。
+        [SUPERSEDED] 已有日期更晚的报送。
+        [UPHELD] 这笔借款的异议已成立，不再标记。
+        [FLAG_ENDED] 原标记已撤回或失效，不再重复标记。如仍逾期，请使用更晚的数据日期。
+        [REPAID_LATER] 这笔借款此后已报送结清，不再标记。
+        [NO_WEIGHT] 按现行策略该标记不计分，或本机构未采取措施，因此不会触发措施。
+        [SIMULATED] 节点处于试运行，不会实际报送。
+        [ONLY_REFUSED] 本文件只包含另一个文件中被退回的行。
+        [OLD_NODE] 节点版本过旧，无法预览，所有行都按有变化计算。
+       *[other] { $cause }
+    }

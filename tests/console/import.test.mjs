@@ -1,0 +1,217 @@
+// The Import page.
+
+import assert from "node:assert/strict";
+import { readFileSync, readdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { gzipSync } from "node:zlib";
+
+import {
+  checkAllWidths,
+  eventually,
+  idNumber,
+  navigating,
+  signIn,
+  startConsortium,
+  temporaryDirectory,
+} from "./harness/index.mjs";
+
+// Imports leave a fifth of a quota free, so Bolt can send four flags in each window.
+const [acme, bolt] = await startConsortium({ members: [{ id: "acme" }, { id: "bolt", quota: "5/4s" }] });
+const [site, boltSite] = await Promise.all([acme.startConsole(), bolt.startConsole()]);
+const token = await acme.createToken("li");
+const yesterday = new Date(Date.now() - 86_400_000).toISOString().slice(0, 10);
+
+const table = (header, count, row) => [header, ...Array.from({ length: count }, (_, n) => row(n)), ""].join("\r\n");
+const text = (page) => page.locator("main").innerText();
+const figures = async (page) => (await page.locator(".tile b").allInnerTexts()).join(" ");
+
+/** Node.js can only decode GBK, so this inverts its decoder. */
+function gbk(source) {
+  const [decoder, codes] = [new TextDecoder("gbk"), new Map()];
+  for (let lead = 0xa1; lead <= 0xf7; lead++) {
+    for (let trail = 0xa1; trail <= 0xfe; trail++) codes.set(decoder.decode(Uint8Array.of(lead, trail)), [lead, trail]);
+  }
+  return Buffer.from([...source].flatMap((letter) => codes.get(letter) ?? letter.charCodeAt(0)));
+}
+
+/** Presses a button, and waits until the work that it starts has ended. */
+async function press(page, name) {
+  const response = await navigating(page, () => page.getByRole("button", { name }).click());
+  await page.locator("main:not(:has(progress)) + footer").waitFor();
+  await page.waitForLoadState();
+  return response;
+}
+
+async function upload(page, kind, content, name = "list.csv") {
+  await page.goto("/import");
+  await page.locator(`input[value=${kind}]`).check();
+  const path = join(temporaryDirectory(), name);
+  writeFileSync(path, content);
+  await page.locator("#file").setInputFiles(path);
+  return press(page, /Upload|上传/);
+}
+
+async function planLoans(page) {
+  await page.locator("#as_of").fill(yesterday);
+  await page.locator("#measure").selectOption("FREEZE");
+  await press(page, /Show the plan|预览/);
+}
+
+async function planCustomers(page, others) {
+  await page.locator(`input[value=${others}]`).check();
+  await press(page, "Show the plan");
+}
+
+/** Posts a form of an upload's page, as that page would. */
+const post = (page, path, form) => page.request.post(path, { form, headers: { origin: new URL(page.url()).origin } });
+
+test("a GBK list is corrected and imported in Chinese, and its refused rows download", async (t) => {
+  const page = await signIn(t, site, token, { language: "zh" });
+  const mistyped = idNumber(4).slice(0, 17) + (idNumber(4).endsWith("0") ? "1" : "0");
+  const rows = [
+    "单据,身份证号,担保人证件,贷款状态,逾期天数,<i>备注</i>",
+    `G-1,${idNumber(1)},${idNumber(11)},逾期,95,电话138 0013 8123`,
+    `G-2,${idNumber(2)},${idNumber(12)},催收,40,`,
+    `G-3,${idNumber(3)},${idNumber(13)},正常,0,`,
+    `G-4,${mistyped},${idNumber(14)},逾期,10,=1+1`,
+  ];
+  const checkPage = async () => {
+    assert.doesNotMatch(await page.content(), /999999\d{6}|0013 8123|<i>|<b>x/);
+    await checkAllWidths(page);
+  };
+  await upload(page, "LOANS", gbk(rows.join("\r\n")), `<b>x ${idNumber(1)}.csv`);
+  assert.match(await text(page), /请指定哪一列是借据号[^]*GB[^]*<i>备注<\/i>/);
+  await checkPage();
+
+  assert.equal(await page.getByLabel("担保人证件").inputValue(), "", "a column of identifiers needs a decision");
+  await page.getByLabel("担保人证件").selectOption("ignore");
+  await page.getByLabel("单据").selectOption("loan");
+  await page.getByLabel("催收").selectOption("OVERDUE");
+  await planLoans(page);
+  assert.equal(await figures(page), "2 0 0 1");
+  assert.match(await text(page), /身份证号：校验位不符/);
+  await checkPage();
+  assert.deepEqual(await acme.call("Loans/GetLoans", { loans: ["G-1"] }).then((it) => it.loans ?? []), []);
+
+  await press(page, "确认导入");
+  assert.match(await text(page), /导入完成，部分行被退回/);
+  assert.equal((await acme.call("Loans/GetLoans", { loans: ["G-1", "G-2", "G-3", "G-4"] })).loans.length, 3);
+  await checkPage();
+
+  const [download] = await Promise.all([page.waitForEvent("download"), page.getByText("下载退回的行").click()]);
+  const refused = readFileSync(await download.path(), "utf8").trim().split("\r\n");
+  assert.equal(refused.length, 2);
+  assert.match(refused[1], new RegExp(`^G-4,${mistyped}.*,'=1\\+1,5,身份证号：校验位不符`));
+  assert.deepEqual(readdirSync(site.temporary), []);
+  assert.doesNotMatch(site.log, /999999\d{6}/);
+});
+
+test("the quota interrupts an import, and a second upload continues it", async (t) => {
+  const page = await signIn(t, boltSite, await bolt.createToken("wang", ["flag"]), { language: "en" });
+  const list = table("loan,id_number,dpd", 6, (n) => `Q-${n},${idNumber(100 + n)},45`);
+  await upload(page, "LOANS", list);
+  await planLoans(page);
+  assert.match(await text(page), /2 loans do not fit into the quota now/);
+  await press(page, "Apply");
+  assert.match(await text(page), /not finished[^]*2 loans remain/);
+  await checkAllWidths(page);
+
+  await page.goto("/import");
+  assert.equal(await page.locator("input[name=kind]").count(), 1, "the role allows loans only");
+  await eventually("the quota has room", async () => {
+    const borrower = { identifiers: [{ idType: "ID_TYPE_ID_NUMBER", value: idNumber(99) }] };
+    const loans = [{ loan: "probe", borrower, status: "LOAN_STATUS_CURRENT", asOf: `${yesterday}T00:00:00Z` }];
+    return !Number((await bolt.call("Loans/PreviewLoans", { loans })).quota.used ?? 0);
+  });
+  await upload(page, "LOANS", list);
+  await planLoans(page);
+  assert.match(await text(page), /2 with changes, 4 unchanged/);
+  await press(page, "Apply");
+  assert.match(await text(page), /Import finished/);
+});
+
+test("only the plan on the screen is applied, once, and many removals need a confirmation", async (t) => {
+  const page = await signIn(t, site, token, { language: "en" });
+  const customers = (count) => table("reference,id_number", count, (n) => `C-${n},${idNumber(200 + n)}`);
+  const registered = async () => (await acme.call("Customers/ListCustomers")).customers?.length ?? 0;
+  await upload(page, "CUSTOMERS", customers(30));
+  await planCustomers(page, "keep");
+  const version = await page.locator("[name=version]").inputValue();
+  await Promise.all([1, 2].map(() => post(page, `${page.url()}/apply`, { version })));
+  await eventually("the customers are imported", async () => (await registered()) === 30);
+  await page.reload();
+  await page.getByText("Import finished").waitFor();
+  assert.equal(await figures(page), "30 0 0 0");
+
+  await upload(page, "CUSTOMERS", customers(5));
+  await planCustomers(page, "keep");
+  const harmless = await page.locator("[name=version]").inputValue();
+  await navigating(page, () => page.getByText("Change columns or answers").click());
+  await planCustomers(page, "remove");
+  assert.match(await text(page), /25 of your 30 customers are not in the file/);
+  await page.getByLabel("up to 25 customers").check();
+  await press(page, "Show the plan");
+  assert.equal(await figures(page), "0 0 5 25");
+  assert.match(await (await post(page, `${page.url()}/apply`, { version: harmless })).text(), /out of date/);
+  assert.equal(await registered(), 30);
+  await press(page, "Apply");
+  assert.equal(await registered(), 5);
+});
+
+test("uploads are limited, and belong to one session", async (t) => {
+  const page = await signIn(t, site, token, { language: "en" });
+  assert.equal((await upload(page, "LOANS", Buffer.alloc(33 << 20, "a"))).status(), 413);
+  assert.match(await text(page), /larger than 32 MB/);
+  await upload(page, "LOANS", Buffer.concat(Array(100).fill(gzipSync(Buffer.alloc(1 << 20, "a")))));
+  assert.match(await text(page), /too large once unpacked/);
+  await checkAllWidths(page);
+
+  const list = `loan no,id_number,loan date\nA-1,${idNumber(300)},${yesterday}\n`;
+  for (let count = 0; count < 3; count++) await upload(page, "ACTIVITY", list);
+  const url = page.url();
+  assert.equal((await upload(page, "ACTIVITY", list)).status(), 429);
+  await checkAllWidths(page);
+
+  const other = await signIn(t, site, token, { language: "en" });
+  assert.equal((await other.goto(url)).status(), 404);
+  assert.match(await text(other), /Upload the file again/);
+  const clerk = await signIn(t, site, await acme.createToken("clerk", ["lookup"]), { language: "en" });
+  assert.equal((await clerk.goto("/import")).status(), 403);
+});
+
+test("an import that the node's restart interrupts says what remains, and continues", async (t) => {
+  const page = await signIn(t, site, token, { language: "en" });
+  const book = table("loan no,id_number,loan date", 3000, (n) => `B-${n},${idNumber(1000 + n)},${yesterday}`);
+  await upload(page, "ACTIVITY", book);
+  await page.locator("input[value=GRANTED]").check();
+  await press(page, "Show the plan");
+  const version = await page.locator("[name=version]").inputValue();
+  const applying = post(page, `${page.url()}/apply`, { version });
+  await eventually("the import has begun", async () => (await acme.call("Activities/ListActivity")).activities);
+  await acme.node.stop("SIGKILL");
+  await applying;
+  await eventually("the import has stopped", () => site.log.includes("import was interrupted"));
+  await acme.start();
+  await acme.ready();
+  await page.reload();
+  await page.locator(".tile").first().waitFor();
+  assert.match(await text(page), /entries remain to be sent/);
+  await checkAllWidths(page);
+  await press(page, "Continue");
+  await press(page, "Apply");
+  const [recorded, known] = (await figures(page)).replaceAll(",", "").split(" ").map(Number);
+  assert.ok(known > 0 && recorded + known === 3000, `${recorded} + ${known}`);
+});
+
+test("revoking the token stops its import", async (t) => {
+  const page = await signIn(t, boltSite, await bolt.createToken("leaver", ["watch"]), { language: "en" });
+  await upload(page, "CUSTOMERS", table("reference,id_number", 8000, (n) => `R-${n},${idNumber(10_000 + n)}`));
+  await planCustomers(page, "keep");
+  const version = await page.locator("[name=version]").inputValue();
+  await Promise.all([post(page, `${page.url()}/apply`, { version }), bolt.cli(["token", "revoke", "leaver"])]);
+  await page.goto("/import");
+  assert.match(page.url(), /sign-in/);
+  const registered = (await bolt.cli(["customers", "list"])).split("\n").length;
+  assert.ok(registered < 8000, String(registered));
+});

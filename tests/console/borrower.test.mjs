@@ -1,0 +1,220 @@
+// The Borrower page: searching, what it reveals, and the actions on it.
+
+import assert from "node:assert/strict";
+import { readFileSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+
+import {
+  checkAccessibility,
+  follow,
+  idNumber,
+  navigating,
+  navigationPaths,
+  search,
+  signIn,
+  startConsortium,
+  startSession,
+  subject,
+  submitAction,
+} from "./harness/index.mjs";
+
+const MARKUP = "<img src=x onerror=alert(1)>";
+const PHONE = "13912345678";
+
+const [acme, bolt] = await startConsortium({
+  members: [
+    { id: "acme", name: "Acme Credit", config: '[lookups]\nlog = "lookups"' },
+    { id: "bolt", name: "Bolt <b>Finance</b>" },
+  ],
+});
+const site = await acme.startConsole([], { RUST_LOG: "trace" });
+const reviewer = await acme.createToken("li");
+const clerk = await acme.createToken("chen", ["lookup"]);
+
+// Customer C-N has the loan L-N, which is overdue here and at the other member. That locks them.
+const locked = [1, 2, 3, 4];
+const phone = { identifier: { idType: "ID_TYPE_PHONE", value: PHONE } };
+await acme.call("Customers/AddCustomers", {
+  customers: locked.map((n) => ({
+    reference: `C-${n}`,
+    identifiers: [subject(idNumber(n)), ...(n === 1 ? [phone] : [])],
+  })),
+});
+await acme.call("Loans/ReportLoans", {
+  loans: locked.map((n) => ({
+    loan: `L-${n}`,
+    borrower: { customer: `C-${n}` },
+    asOf: new Date().toISOString(),
+    status: "LOAN_STATUS_OVERDUE",
+    daysOverdue: 65,
+    appliedMeasure: "MEASURE_LOCK",
+  })),
+});
+for (const n of locked) await bolt.flag(idNumber(n), { severity: "CRITICAL" });
+for (const n of locked) await acme.waitForMeasure(idNumber(n), "LOCK");
+
+const measure = (page) => page.locator("#measure").innerText();
+const action = (page, name) => page.locator(`a[href*="/action/${name}?"]`);
+
+test("an ID number, a customer reference and a loan number find the same answer", async (t) => {
+  const page = await signIn(t, site, clerk);
+  for (const text of [idNumber(1), "C-1", "L-1"]) {
+    await search(page, text);
+    assert.equal(await measure(page), "Locked", text);
+    assert.match(await page.locator("#answer").innerText(), /Since.*Until.*Why.*overdue/is);
+  }
+  assert.match(await page.locator("#letter").innerText(), /service@\w+\.example/);
+  assert.match(await acme.cli(["lookup-log"]), /chen.*Customer enquiry/);
+});
+
+test("a mistyped search is never answered with a clean record", async (t) => {
+  const page = await signIn(t, site, clerk);
+  const mistyped = idNumber(1).replace("1980", "1981");
+  for (const text of [mistyped, "C-404"]) {
+    await search(page, text);
+    assert.equal(await page.locator("#answer").count(), 0, text);
+    assert.match(await page.locator("#readings").getByRole("alert").innerText(), /Please/);
+  }
+  await checkAccessibility(page);
+  await search(page, idNumber(404));
+  assert.equal(await measure(page), "No restriction");
+});
+
+test("a look-up needs only the keyboard", async (t) => {
+  const page = await signIn(t, site, clerk);
+  const tabTo = async (selector) => {
+    for (let presses = 0; (await page.locator(`${selector}:focus`).count()) === 0; presses++) {
+      assert.ok(presses < 30, `Tab does not reach ${selector}`);
+      await page.keyboard.press("Tab");
+    }
+  };
+  await tabTo("#q");
+  await page.keyboard.type("C-1");
+  await tabTo("#purpose");
+  await page.keyboard.press("ArrowDown");
+  await tabTo("form[role=search] button");
+  await navigating(page, () => page.keyboard.press("Enter"));
+  assert.equal(await measure(page), "Locked");
+
+  await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
+  await tabTo("button[data-copy]");
+  await page.keyboard.press("Enter");
+  await page.getByRole("button", { name: "Copied" }).waitFor();
+  const copied = await page.evaluate(() => globalThis.navigator.clipboard.readText());
+  assert.equal(copied.trim(), (await page.locator("#letter").textContent()).trim());
+});
+
+test("a searched identifier is in no URL, cookie, page, log or file", async (t) => {
+  const page = await signIn(t, site, reviewer);
+  const mistyped = idNumber(1).replace("1980", "1981");
+  const traces = [];
+  page.on("request", (request) => traces.push(request.url()));
+  page.on("response", (response) => traces.push(JSON.stringify(response.headers())));
+  for (const text of [mistyped, PHONE, idNumber(1)]) {
+    await search(page, text);
+    traces.push(await page.content());
+  }
+  await follow(action(page, "exempt"));
+  traces.push(await page.content(), JSON.stringify(await page.context().storageState()), site.log, acme.node.log);
+  const files = readdirSync(acme.directory, { recursive: true, withFileTypes: true }).filter((it) => it.isFile());
+  traces.push(...files.map((file) => readFileSync(join(file.parentPath, file.name), "latin1")));
+  for (const identifier of [mistyped, PHONE, idNumber(1)]) {
+    assert.equal(traces.find((trace) => trace.includes(identifier))?.slice(0, 200), undefined);
+  }
+  assert.deepEqual(readdirSync(site.temporary), []);
+});
+
+test("the address of a borrower's page is useless in another session", async (t) => {
+  const page = await signIn(t, site, reviewer);
+  await search(page, "C-1");
+  const other = await startSession(site, reviewer);
+  assert.equal((await other(new URL(page.url()).pathname)).status, 404);
+});
+
+test("a lookup token sees no action, and can change nothing", async (t) => {
+  const state = async () => [await acme.cli(["audit"]), (await acme.call("Platform/ListFlags")).flags];
+  const flag = Buffer.from(await acme.flag(idNumber(9)), "base64").toString("hex");
+  const before = await state();
+  const page = await signIn(t, site, clerk);
+  assert.deepEqual(await navigationPaths(page), ["/", "/borrower"]);
+  await search(page, "C-1");
+  assert.equal(await page.locator('a[href*="/action/"], main form[method=post]:not([role=search])').count(), 0);
+
+  const base = new URL(page.url()).pathname;
+  const tasks = ["exempt", "override", "end-exemption", "end-override", "protect", "end-protection", "dispute-activity"];
+  const paths = [
+    ...tasks.map((name) => `${base}/action/${name}`),
+    ...["review", "approval", "remedy"].map((name) => `${base}/action/${name}?item=1`),
+    ...["dispute", "answer", "withdraw"].map((name) => `${base}/action/${name}?item=${flag}`),
+    `${base}/report`,
+    "/queues/brake",
+  ];
+  const form = { choice: "NONE", why: "Asked nicely", until: "2099-01-01", key: "k", count: "0" };
+  for (const path of paths) {
+    const response = await page.request.post(path, { form, headers: { origin: site.url } });
+    assert.equal(response.status(), 403, path);
+  }
+  for (const path of ["/queues", "/import", "/consortium", "/policy", "/reports"]) {
+    assert.equal((await page.request.get(path)).status(), 403, path);
+  }
+  assert.deepEqual(await state(), before);
+});
+
+test("an exemption shows its effect first, needs a reason, and can be ended", async (t) => {
+  const page = await signIn(t, site, reviewer);
+  await search(page, "C-2");
+  await follow(action(page, "exempt"));
+  assert.match(await page.locator("label:has([value=REVIEW]) .effect").innerText(), /Locked\s*→\s*Ask for proof/);
+  for (const why of [" ", `Her number is ${idNumber(2)}`]) {
+    assert.equal((await submitAction(page, "REVIEW", why)).status(), 422);
+  }
+  assert.equal(await acme.measure(idNumber(2)), "LOCK");
+
+  await submitAction(page, "REVIEW", MARKUP);
+  assert.equal(await measure(page), "Ask for proof");
+  assert.deepEqual([await acme.measure(idNumber(2)), await bolt.measure(idNumber(2))], ["REVIEW", "LOCK"]);
+  assert.ok((await page.locator("#history").innerText()).includes(MARKUP));
+  assert.ok((await page.locator("#flags").innerText()).includes("Bolt <b>Finance</b>"));
+
+  await follow(action(page, "end-exemption"));
+  await submitAction(page);
+  assert.equal(await measure(page), "Locked");
+});
+
+test("withdrawing an own flag lifts the lock everywhere, and leaves a measure to remedy", async (t) => {
+  const page = await signIn(t, site, reviewer);
+  await search(page, "L-3");
+  await follow(action(page, "withdraw"));
+  await submitAction(page, "ERROR");
+  assert.equal(await measure(page), "Reduced limit");
+  await bolt.waitForMeasure(idNumber(3), "REDUCE_LIMIT");
+
+  await page.goto("/");
+  await follow(page.locator("#wrongful").getByRole("link", { name: /C-3/ }));
+  await submitAction(page, undefined, "Apologised and restored the limit");
+  assert.equal(await page.locator("#wrongful").getByRole("link", { name: /C-3/ }).count(), 0);
+});
+
+test("protecting a victim asks every lender to verify identity", async (t) => {
+  const page = await signIn(t, site, reviewer);
+  await search(page, idNumber(5));
+  await follow(action(page, "protect"));
+  await submitAction(page);
+  assert.match(await page.locator("#answer").innerText(), /identity theft/);
+  await bolt.waitForMeasure(idNumber(5), "REVIEW");
+});
+
+test("a form that is sent twice acts once", async (t) => {
+  const page = await signIn(t, site, reviewer);
+  await search(page, "C-4");
+  await follow(action(page, "override"));
+  const value = (name) => page.locator(`#decision [name=${name}]`).inputValue();
+  const form = { choice: "OBSERVE", why: "Sent twice" };
+  for (const name of ["until", "key", "seen"]) form[name] = await value(name);
+  for (let times = 0; times < 2; times++) {
+    const response = await page.request.post(page.url(), { form, headers: { origin: site.url }, maxRedirects: 0 });
+    assert.equal(response.status(), 303);
+  }
+  assert.equal((await acme.cli(["audit"])).match(/Sent twice/g).length, 1);
+});

@@ -1,0 +1,170 @@
+// A consortium of real nodes, and consoles in front of them.
+
+import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { after } from "node:test";
+
+import { Server, eventually, interlock, reserveAddress, temporaryDirectory } from "./process.mjs";
+
+/** Every role that a token can have. */
+export const ALL_ROLES = ["lookup", "watch", "flag", "dispute", "review", "govern", "operate", "apply", "disclose"];
+
+const MEMBERS = [
+  { id: "acme", name: "Acme Credit" },
+  { id: "bolt", name: "Bolt Finance" },
+  { id: "cedar", name: "Cedar Loans" },
+];
+
+/**
+ * Founds a consortium, and returns its members once all of them are ready. Call it at the top level of a test file:
+ * everything stops after the file's last test.
+ *
+ * @param {object} [options]
+ * @param {object[]} [options.members] Each `{ id, name, quota, config }`; the last two override the options below.
+ * @param {string} [options.policy] The name of a sample policy, or a policy's text.
+ * @param {string} [options.quota] Such as "5/1h".
+ * @param {string} [options.config] TOML for node.toml: top-level keys first, then any tables but `[api]`.
+ * @returns {Promise<Member[]>}
+ */
+export async function startConsortium({ members = MEMBERS, policy = "automatic", quota, config = "" } = {}) {
+  const directory = temporaryDirectory();
+  const path = (name) => join(directory, name);
+  writeFileSync(path("policy.toml"), policy.includes("\n") ? policy : await interlock(["policy", "show", policy]));
+  await interlock(["keygen", "--pepper", path("pepper.key")]);
+  const describe = async (member) => {
+    const key = (await interlock(["keygen", "--out", path(member.id)])).trim();
+    const limit = member.quota ?? quota;
+    const terms = [`name=${member.name ?? member.id}`, `borrower_contact=service@${member.id}.example`];
+    if (limit) terms.push(`quota=${limit}`);
+    return `--member=${member.id}=${reserveAddress()}=${key},${terms.join(",")}`;
+  };
+  await interlock([
+    ...["charter", "init", "--name", "north", "--policy", path("policy.toml"), "--pepper", path("pepper.key")],
+    ...["--out", path("charter.toml"), ...(await Promise.all(members.map(describe)))],
+  ]);
+  const started = members.map((member) => new Member(path(member.id), { config, ...member }));
+  after(() => Promise.all(started.map((member) => member.close())));
+  await Promise.all(started.map((member) => member.start()));
+  await Promise.all(started.map((member) => member.ready()));
+  return started;
+}
+
+/** A member and its node. */
+class Member {
+  /** The node's process; `node.log` is its log. */
+  node;
+  #consoles = [];
+  #backendToken;
+
+  constructor(directory, { id, name, config }) {
+    Object.assign(this, { id, name, directory });
+    /** The API's URL. Calls need a token. */
+    this.address = `http://${reserveAddress()}`;
+    const lines = [
+      `member = "${id}"`,
+      'charter = "../charter.toml"\npepper = "../pepper.key"\nfeed_key = "feed.key"\ndata = "data"',
+      'time_zone = "Asia/Shanghai"',
+      config,
+      `[api]\nsocket = "api.sock"\ntokens = "tokens.toml"\nlisten = "${new URL(this.address).host}"`,
+    ];
+    writeFileSync(join(directory, "node.toml"), lines.join("\n"));
+  }
+
+  /** Starts the node, also after `stop`. */
+  async start() {
+    this.node = new Server(["node", "run", "--config", join(this.directory, "node.toml")]);
+    await this.node.waitFor(`${this.id} listens`, () => this.node.log.includes(": ready member="));
+    this.#backendToken ??= await this.createToken("backend");
+  }
+
+  /** Waits until the node signs and is not degraded. */
+  ready() {
+    return this.node.waitFor(`${this.id} is ready`, async () => {
+      const [probe, status] = await Promise.all([fetch(`${this.address}/readyz`), this.call("Operator/GetStatus")]);
+      return probe.ok && !status.notSigning;
+    });
+  }
+
+  /** Stops the node. Its consoles keep running. */
+  stop() {
+    return this.node.stop();
+  }
+
+  /** Stops the node and its consoles. */
+  close() {
+    return Promise.all([this.node, ...this.#consoles].map((server) => server?.stop("SIGKILL")));
+  }
+
+  /** Runs a command as the socket's owner, and returns its stdout. Throws if it fails. */
+  cli(args, options) {
+    return interlock([...args, "--node", `unix:${join(this.directory, "api.sock")}`], options);
+  }
+
+  /** Creates a token, and returns its text. */
+  async createToken(name, roles = ALL_ROLES) {
+    const created = await this.cli(["token", "create", "--name", name, "--role", roles.join(","), "-o", "json"]);
+    return created.match(/ilk_\w+/)[0];
+  }
+
+  /** Calls the JSON API, as in `call("Platform/Lookup", { ... })`. The default token has every role. */
+  async call(method, request = {}, token = this.#backendToken) {
+    const response = await fetch(`${this.address}/interlock.v1.${method}`, {
+      method: "POST",
+      headers: { authorization: `Bearer ${token}`, "content-type": "application/json" },
+      body: JSON.stringify(request),
+    });
+    const text = await response.text();
+    assert.ok(response.ok, `${method} at ${this.id}: ${text}`);
+    return JSON.parse(text);
+  }
+
+  /** Flags an ID number, and returns the flag's id in base64. Other fields go into the `FlagDraft`. */
+  async flag(idNumber, { reason = "OVERDUE", severity = "HIGH", ...draft } = {}) {
+    const flag = {
+      subject: subject(idNumber),
+      reason: `REASON_${reason}`,
+      severity: `SEVERITY_${severity}`,
+      confidence: 100,
+      appliedMeasure: "MEASURE_LOCK",
+      ...draft,
+    };
+    return (await this.call("Platform/RaiseFlags", { flags: [flag] })).statements[0];
+  }
+
+  /** The measure that this member enforces on an ID number, such as "LOCK". */
+  async measure(idNumber) {
+    const { decisions } = await this.call("Platform/Lookup", { subjects: [subject(idNumber)], purpose: "test" });
+    return (decisions[0].apply ?? "MEASURE_NONE").replace("MEASURE_", "");
+  }
+
+  /** Waits until this member enforces that measure. */
+  waitForMeasure(idNumber, measure) {
+    return eventually(`${this.id} enforces ${measure}`, async () => (await this.measure(idNumber)) === measure);
+  }
+
+  /**
+   * Starts `interlock console` with further arguments. The result is a `Server` that also has `url` (without a final
+   * slash), `listen` and `temporary`, its TMPDIR.
+   */
+  async startConsole(args = [], env = {}) {
+    const [listen, temporary] = [reserveAddress(), temporaryDirectory()];
+    const command = ["console", "--node", this.address, "--listen", listen, "-o", "json", ...args];
+    const server = new Server(command, { TMPDIR: temporary, ...env });
+    this.#consoles.push(server);
+    const { url } = await server.report();
+    return Object.assign(server, { url: url.replace(/\/$/, ""), listen, temporary });
+  }
+}
+
+/** An ID number as the API's `Subject`. */
+export const subject = (idNumber) => ({ identifier: { idType: "ID_TYPE_ID_NUMBER", value: idNumber } });
+
+/** The nth of a million valid ID numbers that nobody can have: region 999999 does not exist. */
+export function idNumber(n) {
+  const born = new Date(Date.UTC(1980, 0, 1 + Math.floor(n / 1000))).toISOString().slice(0, 10).replaceAll("-", "");
+  const digits = `999999${born}${String(n % 1000).padStart(3, "0")}`;
+  // ISO 7064, MOD 11-2.
+  const sum = [...digits].reduce((total, digit) => ((total + Number(digit)) * 2) % 11, 0);
+  return digits + "10X98765432"[sum];
+}

@@ -1,0 +1,7 @@
+// Everything that a browser test needs.
+
+export { LANGUAGES, WIDTHS, chooseLanguage, follow, navigating, navigationPaths, search } from "./chromium.mjs";
+export { ALL_ROLES, idNumber, startConsortium, subject } from "./consortium.mjs";
+export { request, startSession } from "./http.mjs";
+export { checkAccessibility, checkAllWidths, openPage, signIn, submitAction } from "./pages.mjs";
+export { Server, eventually, interlock, reserveAddress, temporaryDirectory, tryInterlock } from "./process.mjs";

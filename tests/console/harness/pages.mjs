@@ -1,0 +1,58 @@
+// Browser pages for tests.
+
+import assert from "node:assert/strict";
+import { after } from "node:test";
+
+import { WIDTHS, accessibilityFindings, follow, horizontalOverflow, launch, navigating, newPage } from "./chromium.mjs";
+
+let browser;
+after(async () => (await browser)?.close());
+
+/**
+ * Opens a page for a console, without signing in. The test `t` fails on a script error, a violation of the Content
+ * Security Policy, or a request to another origin. Options: `language`, `width`, and those of Playwright's `newContext`.
+ */
+export async function openPage(t, site, options) {
+  browser ??= launch();
+  const page = await newPage(await browser, site.url, options);
+  t.after(async () => {
+    await page.context().close();
+    assert.deepEqual(page.problems, []);
+  });
+  return page;
+}
+
+/** Like `openPage`, and signs in with the token. */
+export async function signIn(t, site, token, options) {
+  const page = await openPage(t, site, options);
+  await page.goto("/");
+  await page.locator("input[name=token]").fill(token);
+  await navigating(page, () => page.keyboard.press("Enter"));
+  assert.equal(await page.locator("input[name=token]").count(), 0, "the token was refused");
+  return page;
+}
+
+/** Fills in an action's form and submits it with its first button. Returns the response. */
+export async function submitAction(page, choice, why = "Checked the documents") {
+  if (choice) await page.locator(`#decision input[value=${choice}]`).check();
+  await page.locator("#why").fill(why);
+  return follow(page.locator("#decision button").first());
+}
+
+/** Fails on a serious or critical finding of axe-core, or if the page scrolls horizontally. */
+export async function checkAccessibility(page) {
+  const where = `${page.url()} at ${page.viewportSize().width} px`;
+  const serious = (await accessibilityFindings(page)).filter(({ impact }) => ["serious", "critical"].includes(impact));
+  assert.ok(serious.length === 0, `${where}:\n${serious.map(({ text }) => text).join("\n")}`);
+  assert.equal(await horizontalOverflow(page), 0, `${where} scrolls horizontally`);
+}
+
+/** Runs `checkAccessibility` at every width. */
+export async function checkAllWidths(page) {
+  const before = page.viewportSize();
+  for (const width of WIDTHS) {
+    await page.setViewportSize({ ...before, width });
+    await checkAccessibility(page);
+  }
+  await page.setViewportSize(before);
+}

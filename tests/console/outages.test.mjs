@@ -1,0 +1,42 @@
+// What staff see while their node is degraded or unreachable.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { checkAllWidths, navigating, navigationPaths, request, signIn, startConsortium } from "./harness/index.mjs";
+
+const [acme, ...others] = await startConsortium();
+const site = await acme.startConsole();
+const token = await acme.createToken("li");
+
+test("a degraded node shows a banner on every page", async (t) => {
+  const page = await signIn(t, site, token);
+  const banner = page.locator("#degraded");
+  assert.equal(await banner.count(), 0);
+  await Promise.all(others.map((member) => member.stop()));
+  // It appears without reloading.
+  await banner.getByText("It cannot reach any other member").waitFor();
+  await checkAllWidths(page);
+  for (const path of [...(await navigationPaths(page)), "/nothing"]) {
+    await page.goto(path);
+    assert.ok(await banner.isVisible(), path);
+  }
+});
+
+test("a session survives an outage of the node, and says so meanwhile", async (t) => {
+  const page = await signIn(t, site, token);
+  await acme.stop();
+  assert.equal((await page.goto("/queues")).status(), 503);
+  await page.getByRole("heading", { name: "The node is not answering" }).waitFor();
+  await checkAllWidths(page);
+
+  const late = await acme.startConsole();
+  const refused = await request(late, "/sign-in", { form: { token } });
+  assert.equal(refused.status, 503);
+  assert.match(refused.body, /The node is not available/);
+
+  await acme.start();
+  const retried = await navigating(page, () => page.getByRole("link", { name: "Try again" }).click());
+  assert.equal(retried.status(), 200);
+  assert.equal((await request(late, "/sign-in", { form: { token } })).status, 303);
+});

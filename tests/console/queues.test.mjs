@@ -1,0 +1,150 @@
+// Reviews, disputes and approvals, with several people at work.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import {
+  checkAccessibility,
+  eventually,
+  follow,
+  idNumber,
+  search,
+  signIn,
+  startConsortium,
+  subject,
+  submitAction,
+} from "./harness/index.mjs";
+
+const [acme, bolt] = await startConsortium({
+  members: [
+    { id: "acme", name: "Acme Credit", config: "[local]\nfour_eyes = true" },
+    { id: "bolt", name: "Bolt Finance" },
+  ],
+  policy: "reviewed",
+});
+const [site, boltSite] = await Promise.all([acme.startConsole(), bolt.startConsole()]);
+const [li, wang] = [await acme.createToken("li"), await acme.createToken("wang")];
+
+// Customers C-1 to C-30 await approval: a LOCK for the last two, and a FREEZE for the others.
+const queued = Array.from({ length: 30 }, (_, index) => index + 1);
+await acme.call("Customers/AddCustomers", {
+  customers: queued.map((n) => ({ reference: `C-${n}`, identifiers: [subject(idNumber(n))] })),
+});
+for (const n of queued) {
+  await acme.flag(idNumber(n));
+  await bolt.flag(idNumber(n), { severity: n > 28 ? "CRITICAL" : "HIGH" });
+}
+await acme.waitForMeasure(idNumber(30), "REDUCE_LIMIT");
+await eventually("all measures are in force", async () => {
+  const { items } = await acme.call("Review/ListQueue");
+  return items.length === queued.length && items.every((item) => item.effective === item.measure);
+});
+
+const rows = (page) => page.locator("table.queue tbody th").allInnerTexts();
+const action = (page, name) => page.locator(`a[href*="/action/${name}?"]`);
+/** The number of the customer whom the page is about. */
+const customer = async (page) => Number((await page.locator("#answer .subject").innerText()).match(/C-(\d+)/)[1]);
+
+test("the queue is paged and filtered", async (t) => {
+  const page = await signIn(t, site, li);
+  await page.goto("/queues");
+  const first = await rows(page);
+  await follow(page.locator("a[rel=next]"));
+  assert.deepEqual([...first, ...(await rows(page))].sort(), queued.map((n) => `Customer C-${n}`).sort());
+  await page.locator("#only").selectOption("LOCK");
+  await follow(page.getByRole("button", { name: "Filter" }));
+  assert.deepEqual(await rows(page), ["Customer C-29", "Customer C-30"]);
+});
+
+test("submit and next works through the queue, and passes over a colleague's item", async (t) => {
+  const [page, colleague] = [await signIn(t, site, li), await signIn(t, site, wang)];
+  for (const each of [colleague, page]) {
+    await each.goto("/queues");
+    await follow(each.getByRole("link", { name: "Work through the queue" }));
+  }
+  const seen = [await customer(colleague), await customer(page)];
+  await submitAction(page, "YES");
+  seen.push(await customer(page));
+  await submitAction(page, "NO");
+  seen.push(await customer(page));
+  await follow(page.getByRole("link", { name: "Skip", exact: true }));
+  seen.push(await customer(page));
+  assert.equal(new Set(seen).size, 5, `${seen}`);
+  assert.equal(await acme.measure(idNumber(seen[1])), "FREEZE");
+  assert.equal(await acme.measure(idNumber(seen[2])), "REDUCE_LIMIT");
+  assert.equal((await acme.call("Review/ListQueue")).items.length, queued.length - 2);
+});
+
+test("two people on one item do not overwrite each other", async (t) => {
+  const [first, second] = [await signIn(t, site, li), await signIn(t, site, wang)];
+  for (const page of [first, second]) {
+    await search(page, "C-20");
+    await follow(action(page, "review"));
+  }
+  await second.getByText("li opened this item").waitFor();
+  await submitAction(first, "YES");
+  assert.equal((await submitAction(second, "NO")).status(), 409);
+  await second.locator("#closed").waitFor();
+  await checkAccessibility(second);
+  assert.equal(await acme.measure(idNumber(20)), "FREEZE");
+});
+
+test("a form is refused if a colleague has acted on the borrower since it was opened", async (t) => {
+  const [first, second] = [await signIn(t, site, li), await signIn(t, site, wang)];
+  for (const [page, name] of [[first, "review"], [second, "exempt"]]) {
+    await search(page, "C-21");
+    await follow(action(page, name));
+  }
+  await submitAction(first, "YES");
+  assert.equal((await submitAction(second, "NONE")).status(), 409);
+  assert.match(await second.locator("#error").innerText(), /Somebody else has acted/);
+  assert.deepEqual((await acme.call("Approvals/ListApprovals")).approvals ?? [], []);
+});
+
+test("a second person approves an override, and the first cannot", async (t) => {
+  const [requester, approver] = [await signIn(t, site, li), await signIn(t, site, wang)];
+  await search(requester, idNumber(100));
+  await follow(action(requester, "override"));
+  assert.match(await requester.locator("label:has([value=LOCK])").innerText(), /Needs a second person/);
+  await submitAction(requester, "LOCK", "Court order");
+  assert.match(await requester.locator("#flash").innerText(), /Not in effect yet/);
+
+  await follow(action(requester, "approval"));
+  const offered = await requester.locator("#decision input[value=YES]:enabled").count();
+  const form = { choice: "YES", why: "It is urgent", key: "own" };
+  assert.equal((await requester.request.post(requester.url(), { form, headers: { origin: site.url } })).status(), 409);
+  assert.equal(await acme.measure(idNumber(100)), "NONE");
+
+  await approver.reload();
+  await follow(approver.locator("#approvals tbody a"));
+  assert.match(await approver.locator("#decision").innerText(), /li.*Court order/s);
+  await submitAction(approver, "YES");
+  assert.equal(await acme.measure(idNumber(100)), "LOCK");
+  assert.match(await acme.cli(["audit"]), /li.*APPROVAL_REQUESTED.*\n.*wang/);
+  assert.equal(offered, 0, "the requester is offered an approval that the node refuses");
+});
+
+test("a dispute is opened at one member and answered at another", async (t) => {
+  await bolt.flag(idNumber(200), { severity: "CRITICAL", caseRef: "B-200" });
+  await acme.waitForMeasure(idNumber(200), "REDUCE_LIMIT");
+  const opener = await signIn(t, site, await acme.createToken("chen", ["lookup", "dispute"]));
+  await search(opener, idNumber(200));
+  await follow(action(opener, "dispute"));
+  await submitAction(opener, "REPAID", "The customer has a receipt");
+  assert.match(await opener.locator("#answer").innerText(), /A dispute is open/);
+
+  const answerer = await signIn(t, boltSite, await bolt.createToken("zhao"));
+  await eventually("the dispute arrives", async () => {
+    await answerer.goto("/queues/disputes");
+    return (await rows(answerer)).length === 1;
+  });
+  await follow(answerer.locator("table.queue tbody a"));
+  assert.match(await answerer.locator("#decision").innerText(), /B-200.*It has been repaid/s);
+  await submitAction(answerer, "UPHELD", "The payment was booked late");
+  assert.deepEqual(await rows(answerer), []);
+
+  await acme.waitForMeasure(idNumber(200), "NONE");
+  await opener.reload();
+  assert.equal(await opener.locator("#measure").innerText(), "No restriction");
+  assert.match(await opener.locator("#history").innerText(), /Dispute closed/);
+});

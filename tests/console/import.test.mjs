@@ -1,7 +1,9 @@
 // The Import page.
 
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { readFileSync, readdirSync, writeFileSync } from "node:fs";
+import { connect, createServer } from "node:net";
 import { join } from "node:path";
 import { test } from "node:test";
 import { gzipSync } from "node:zlib";
@@ -18,13 +20,52 @@ import {
 
 // Imports leave a fifth of a quota free, so Bolt can send four flags in each window.
 const [acme, bolt] = await startConsortium({ members: [{ id: "acme" }, { id: "bolt", quota: "5/4s" }] });
-const [site, boltSite] = await Promise.all([acme.startConsole(), bolt.startConsole()]);
+const link = await pausableLink(acme.address);
+const site = await startConsoleAt(acme, link.address);
+const boltSite = await bolt.startConsole();
 const token = await acme.createToken("li");
 const yesterday = new Date(Date.now() - 86_400_000).toISOString().slice(0, 10);
 
 const table = (header, count, row) => [header, ...Array.from({ length: count }, (_, n) => row(n)), ""].join("\r\n");
 const text = (page) => page.locator("main").innerText();
 const figures = async (page) => (await page.locator(".tile b").allInnerTexts()).join(" ");
+
+/** A proxy to a node. `pauseAfter(bytes)` resolves once it holds back a request, and gives a function that resumes. */
+async function pausableLink(address) {
+  const { hostname, port } = new URL(address);
+  let pause;
+  const server = createServer((near) => {
+    const far = connect(Number(port), hostname);
+    for (const socket of [near, far]) socket.on("error", () => {}).on("close", () => [near, far].map((it) => it.destroy()));
+    far.pipe(near);
+    near.on("data", (chunk) => {
+      if (!pause || (pause.bytes -= chunk.length) > 0) return far.write(chunk);
+      near.pause();
+      pause.resolve(() => far.write(chunk, () => near.resume()));
+      pause = undefined;
+    });
+  });
+  await once(server.listen(0, "127.0.0.1").unref(), "listening");
+  const pauseAfter = (bytes) => new Promise((resolve) => (pause = { bytes, resolve }));
+  return { address: `http://127.0.0.1:${server.address().port}`, pauseAfter };
+}
+
+async function startConsoleAt(member, address) {
+  const own = member.address;
+  member.address = address;
+  return member.startConsole().finally(() => (member.address = own));
+}
+
+/** Applies the plan, runs `interrupt` once so many bytes have gone to the node, and waits until the import stops. */
+async function interruptApply(page, bytes, interrupt) {
+  const [paused, logged] = [link.pauseAfter(bytes), site.log.length];
+  const applying = post(page, `${page.url()}/apply`, { version: await page.locator("[name=version]").inputValue() });
+  const resume = await paused;
+  await interrupt();
+  resume();
+  await applying;
+  await eventually("the import has stopped", () => site.log.includes("import was interrupted", logged));
+}
 
 /** Node.js can only decode GBK, so this inverts its decoder. */
 function gbk(source) {
@@ -182,36 +223,28 @@ test("uploads are limited, and belong to one session", async (t) => {
 
 test("an import that the node's restart interrupts says what remains, and continues", async (t) => {
   const page = await signIn(t, site, token, { language: "en" });
-  const book = table("loan no,id_number,loan date", 3000, (n) => `B-${n},${idNumber(1000 + n)},${yesterday}`);
+  const book = table("loan no,id_number,loan date", 600, (n) => `B-${n},${idNumber(1000 + n)},${yesterday}`);
   await upload(page, "ACTIVITY", book);
   await page.locator("input[value=GRANTED]").check();
   await press(page, "Show the plan");
-  const version = await page.locator("[name=version]").inputValue();
-  const applying = post(page, `${page.url()}/apply`, { version });
-  await eventually("the import has begun", async () => (await acme.call("Activities/ListActivity")).activities);
-  await acme.node.stop("SIGKILL");
-  await applying;
-  await eventually("the import has stopped", () => site.log.includes("import was interrupted"));
+  await interruptApply(page, 17_000, () => acme.node.stop("SIGKILL"));
   await acme.start();
   await acme.ready();
   await page.reload();
-  await page.locator(".tile").first().waitFor();
-  assert.match(await text(page), /entries remain to be sent/);
+  assert.match(await text(page), /349 entries remain to be sent/);
   await checkAllWidths(page);
   await press(page, "Continue");
   await press(page, "Apply");
-  const [recorded, known] = (await figures(page)).replaceAll(",", "").split(" ").map(Number);
-  assert.ok(known > 0 && recorded + known === 3000, `${recorded} + ${known}`);
+  assert.equal(await figures(page), "349 251 0 0");
 });
 
 test("revoking the token stops its import", async (t) => {
-  const page = await signIn(t, boltSite, await bolt.createToken("leaver", ["watch"]), { language: "en" });
-  await upload(page, "CUSTOMERS", table("reference,id_number", 8000, (n) => `R-${n},${idNumber(10_000 + n)}`));
+  const page = await signIn(t, site, await acme.createToken("leaver", ["watch"]), { language: "en" });
+  await upload(page, "CUSTOMERS", table("reference,id_number", 2500, (n) => `R-${n},${idNumber(10_000 + n)}`));
   await planCustomers(page, "keep");
-  const version = await page.locator("[name=version]").inputValue();
-  await Promise.all([post(page, `${page.url()}/apply`, { version }), bolt.cli(["token", "revoke", "leaver"])]);
-  await page.goto("/import");
+  await interruptApply(page, 45_000, () => acme.cli(["token", "revoke", "leaver"]));
+  const imported = (await acme.cli(["customers", "list"])).match(/R-\d+/g).length;
+  assert.ok(imported < 2500, `${imported} customers`);
+  await page.reload();
   assert.match(page.url(), /sign-in/);
-  const registered = (await bolt.cli(["customers", "list"])).split("\n").length;
-  assert.ok(registered < 8000, String(registered));
 });

@@ -7,7 +7,7 @@ use interlock_engine::timeline::{
     DisputeScope, Disputes, FlagDispute, Setting, Standing, View, dispute_of, explain,
 };
 use interlock_record::{
-    Dispute, DisputeGround, Outcome, Position, Statement, StatementId, Time, hex,
+    Dispute, DisputeGround, Outcome, Position, Statement, StatementId, SubjectTag, Time, hex,
 };
 use interlock_wire::v1::{Diagnostic, DiagnosticCode as Code};
 use interlock_wire::{Diagnose, Violations, sentence_and_code, timestamp, v1};
@@ -152,7 +152,9 @@ impl Services {
         row: DisputeRow,
         at: Time,
     ) -> Result<v1::OpenDispute, LedgerFault> {
+        let customers = SubjectTag::from_slice(&row.subject).map(|it| self.references(it));
         let mut listed = v1::OpenDispute {
+            customers: customers.transpose()?.unwrap_or_default(),
             reason: i32::try_from(row.reason).unwrap_or(0),
             since: Time::from_micros(row.since).map(timestamp),
             deadline: Time::from_micros(row.deadline).map(timestamp),
@@ -206,7 +208,7 @@ impl Services {
     }
 
     /// The evidence on the subject of a statement; empty if that is unknown.
-    fn evidence_with(&self, id: StatementId) -> Result<SubjectEvidence, LedgerFault> {
+    pub(super) fn evidence_with(&self, id: StatementId) -> Result<SubjectEvidence, LedgerFault> {
         match subject_of(&self.store, id)? {
             Some(subject) => subject_evidence(&self.store, &self.charters.now(), subject),
             None => Ok(SubjectEvidence::default()),

@@ -4,6 +4,7 @@ use std::fmt;
 
 use clap::Args;
 use interlock_client::view::DisputePage;
+use interlock_record::{Reason, StatementId};
 use interlock_wire::v1;
 
 use super::other_cases_warning;
@@ -11,6 +12,7 @@ use crate::client::{NodeArgs, PageArgs};
 use crate::exit::{Exit, say};
 use crate::output::Output;
 use crate::table::Table;
+use crate::term::term;
 use crate::view::{Render, or_dash, short, time_or_dash};
 
 /// List open disputes: who must answer, and how much time is left. Those that this member must
@@ -23,6 +25,15 @@ pub(crate) struct List {
     /// Only disputes that this member must answer.
     #[arg(long)]
     own: bool,
+    /// Only disputes that other members must answer.
+    #[arg(long, conflicts_with = "own")]
+    others: bool,
+    /// Only disputes of flags with this reason.
+    #[arg(long, ignore_case = true, value_parser = term::<Reason>())]
+    reason: Option<Reason>,
+    /// Only the dispute that covers this flag, application or loan: 64 hexadecimal digits.
+    #[arg(long, value_name = "ID")]
+    flag: Option<StatementId>,
     #[command(flatten)]
     part: PageArgs,
     #[command(flatten)]
@@ -32,10 +43,21 @@ pub(crate) struct List {
 impl List {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let PageArgs { limit, page } = self.part;
-        let request =
-            v1::ListDisputesRequest { own_only: self.own, limit, page, ..Default::default() };
+        let request = v1::ListDisputesRequest {
+            own_only: self.own,
+            others_only: self.others,
+            reason: self.reason.map(v1::Reason::from).unwrap_or_default().into(),
+            flag: self.flag.map(|id| id.0.to_vec()).unwrap_or_default(),
+            limit,
+            page,
+        };
         let node = self.node.connect().await?;
         let page = node.list_disputes(request).await?;
+        let is_filtered = self.others || self.reason.is_some() || self.flag.is_some();
+        if is_filtered && page.disputes.is_empty() && !output.is_json() {
+            say("no open dispute matches");
+            return Ok(Exit::Done);
+        }
         output.result(&page.shown())?;
         if !output.is_json() {
             output.flush()?;

@@ -4,12 +4,14 @@ use std::fmt;
 
 use clap::Args;
 use interlock_client::view::QueuePage;
+use interlock_record::Measure;
 use interlock_wire::v1;
 
 use crate::client::NodeArgs;
-use crate::exit::Exit;
+use crate::exit::{Exit, say};
 use crate::output::Output;
 use crate::table::Table;
+use crate::term::term;
 use crate::view::{Render, time_or_dash};
 
 /// List announced measures that are awaiting approval, oldest first.
@@ -18,6 +20,12 @@ use crate::view::{Render, time_or_dash};
 Example:
   interlock review list --limit 20")]
 pub(crate) struct List {
+    /// Only this measure.
+    #[arg(long, value_name = "MEASURE", ignore_case = true, value_parser = term::<Measure>())]
+    measure: Option<Measure>,
+    /// Only measures on this member's registered customers.
+    #[arg(long)]
+    customers: bool,
     /// Maximum number of results.
     #[arg(long, value_name = "1..100", default_value_t = 50, value_parser = clap::value_parser!(u32).range(1..=100))]
     limit: u32,
@@ -30,10 +38,19 @@ pub(crate) struct List {
 
 impl List {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let request =
-            v1::ListQueueRequest { limit: self.limit, page: self.page, ..Default::default() };
-        let node = self.node.connect().await?;
-        output.result(&node.list_queue(request).await?.shown())?;
+        let request = v1::ListQueueRequest {
+            measure: self.measure.map(|it| v1::Measure::from(it).into()),
+            customers_only: self.customers,
+            limit: self.limit,
+            page: self.page,
+        };
+        let page = self.node.connect().await?.list_queue(request).await?;
+        if (self.measure.is_some() || self.customers) && page.items.is_empty() && !output.is_json()
+        {
+            say("no queued measure matches");
+        } else {
+            output.result(&page.shown())?;
+        }
         Ok(Exit::Done)
     }
 }

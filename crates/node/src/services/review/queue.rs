@@ -1,0 +1,110 @@
+//! Lists the review queue.
+
+use interlock_engine::ledger::rows::{DecisionRow, LocalRow, QueueRow, ScopeRow, measure};
+use interlock_engine::ledger::{
+    Column, KEYS_END, Ledger as _, LedgerFault, timer_key, timer_of_key,
+};
+use interlock_engine::replica::subject_evidence;
+use interlock_engine::timeline::{Setting, View, explain};
+use interlock_record::{Measure, SubjectTag, Time};
+use interlock_wire::{Violations, timestamp, v1};
+use tonic::Status;
+
+use super::super::borrower::{Borrower, Timing};
+use super::super::{Services, decode_row, read_store, requests, responses};
+use super::pages::{QUEUE_PAGE, filtered_page, page, weightiest};
+
+impl Services {
+    pub(super) async fn queue(
+        &self,
+        request: &v1::ListQueueRequest,
+    ) -> Result<v1::ListQueueResponse, Status> {
+        let (limit, from) = page(request.limit, &request.page, QUEUE_PAGE).map_err(|e| *e)?;
+        let mut violations = Violations::default();
+        let only =
+            request.measure.and_then(|it| requests::measure("measure".into(), it, &mut violations));
+        violations.finish(Some(())).map_err(|e| *e)?;
+        let (this, customers_only) = (self.clone(), request.customers_only);
+        read_store(move || {
+            let at = this.now();
+            let select = |key: &[u8], value: &[u8]| {
+                let Some((since, subject)) = timer_of_key(key) else { return Ok(None) };
+                let measure = measure(decode_row::<QueueRow>(value)?.measure);
+                let matches = only.is_none_or(|only| only == measure)
+                    && !(customers_only && this.references(subject)?.is_empty());
+                Ok(matches.then_some((subject, measure, since)))
+            };
+            let (rows, next_page) =
+                filtered_page(&this.store, (Column::Queue, &from, &KEYS_END), limit, select)?;
+            let mut items = Vec::with_capacity(rows.len());
+            for (subject, measure, since) in rows {
+                items.extend(this.queue_item(subject, measure, since, at)?);
+            }
+            let as_of = Some(timestamp(at));
+            Ok(v1::ListQueueResponse { items, next_page, as_of, knows_filters: true })
+        })
+        .await
+    }
+
+    /// A subject's item in the queue, if it has one. Blocks.
+    pub(in crate::services) fn queue_item_of(
+        &self,
+        subject: SubjectTag,
+        at: Time,
+    ) -> Result<Option<v1::QueueItem>, LedgerFault> {
+        let queued = self.row::<LocalRow>(subject)?.and_then(|local| local.queued);
+        let Some(since) = queued.and_then(Time::from_micros) else { return Ok(None) };
+        let Some(row) = self.store.get(Column::Queue, &timer_key(since, subject))? else {
+            return Ok(None);
+        };
+        self.queue_item(subject, measure(decode_row::<QueueRow>(&row)?.measure), since, at)
+    }
+
+    /// `None` if manual actions have settled the measure for every customer with this tag.
+    fn queue_item(
+        &self,
+        subject: SubjectTag,
+        measure: Measure,
+        since: Time,
+        at: Time,
+    ) -> Result<Option<v1::QueueItem>, LedgerFault> {
+        let charters = self.charters.now();
+        let known = subject_evidence(&self.store, &charters, subject)?;
+        let decided = self.row::<DecisionRow>(subject)?.unwrap_or_default();
+        let local = self.row::<LocalRow>(subject)?.unwrap_or_default();
+        let scope: ScopeRow = decided.own.or(decided.consortium).unwrap_or_default();
+        let view = self.own_view();
+        let members = charters.member_ids();
+        let setting = Setting { policies: &view.policies, members, view: View::Member(self.me) };
+        let explanation = explain(&setting, &known.evidence, at);
+        let mut flags = responses::flag_accounts(&known, &explanation.flags);
+        self.show_cases(subject, &mut flags)?;
+        let (flags, flag_count) = weightiest(flags, measure);
+        let mut people: Vec<Borrower> =
+            local.customers.iter().map(|it| Borrower::of_customer(&it.reference)).collect();
+        if people.is_empty() {
+            people.push(Borrower::of_tag(subject));
+        }
+        let (mut customers, mut apply) = (Vec::new(), 0);
+        let mut waits = local.stranger_waits || local.customers.is_empty();
+        for borrower in &people {
+            let profile = self.profile(borrower)?;
+            let person = self.decide(borrower, &profile, Timing::InForce, at);
+            waits |= person.waiting().any(|tag| tag.rows.tag == subject);
+            apply = apply.max(person.apply());
+            customers
+                .extend(borrower.customer.as_ref().map(|it| person.of_customer(it, self.epoch())));
+        }
+        Ok(waits.then(|| v1::QueueItem {
+            subject: subject.0.to_vec(),
+            measure: responses::measure_number(measure),
+            since: Some(timestamp(since)),
+            effective: responses::measure_number(scope.in_force(at)),
+            apply,
+            flags,
+            flag_count,
+            customers,
+            braked: local.braked.is_some(),
+        }))
+    }
+}

@@ -119,6 +119,7 @@ pub async fn run(
         views: Arc::default(),
         recent_pages: Arc::default(),
         first_record: Arc::default(),
+        summaries: Arc::default(),
         clock: clock.clone(),
         needs_notice: config.local.require_notice,
         restrict_lender_names: config.api.restrict_lender_names,

@@ -61,9 +61,14 @@ impl Caller {
 
     /// Whether the caller may see decisions on borrowers.
     pub(crate) fn may_look_up(&self) -> bool {
+        self.has_any(&[Role::Lookup, Role::Review])
+    }
+
+    /// Whether the caller has one of these roles.
+    pub(crate) fn has_any(&self, roles: &[Role]) -> bool {
         match self {
             Self::Anonymous | Self::Owner => true,
-            Self::Token(token) => token.has_any(&[Role::Lookup, Role::Review]),
+            Self::Token(token) => token.has_any(roles),
             Self::Guest => false,
         }
     }

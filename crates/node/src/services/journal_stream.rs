@@ -7,6 +7,7 @@ use std::fmt;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
+use interlock_engine::ledger::LedgerFault;
 use interlock_engine::replica::{EntryFilter, JournalEntry, JournalPage, ending_of, read_journal};
 use interlock_record::{Time, hex, unhex};
 use interlock_store::{STORE_ID_BYTES, Store};
@@ -187,21 +188,27 @@ where
 
 /// The number of the last entry that was written before `since`; 0: there is none.
 pub(super) async fn last_before(services: &Services, since: Time) -> Result<u64, Status> {
-    let (mut before, mut end) = (0, *services.writer.watch_journal().borrow());
-    let store = services.store.clone();
-    read_store_in(turn(&STREAMS).await, move || {
-        while before < end {
-            let middle = before + (end - before).div_ceil(2);
-            let page = read_journal(&store, middle, 1, EntryFilter::All)?;
-            if page.entries.first().is_some_and(|entry| entry.recorded_at < since) {
-                before = middle;
-            } else {
-                end = middle - 1;
-            }
+    let (store, end) = (services.store.clone(), *services.writer.watch_journal().borrow());
+    read_store_in(turn(&STREAMS).await, move || last_recorded_before(&store, since, end)).await
+}
+
+/// As [`last_before`], among the entries up to `end`. Blocks.
+pub(super) fn last_recorded_before(
+    store: &Store,
+    since: Time,
+    mut end: u64,
+) -> Result<u64, LedgerFault> {
+    let mut before = 0;
+    while before < end {
+        let middle = before + (end - before).div_ceil(2);
+        let page = read_journal(store, middle, 1, EntryFilter::All)?;
+        if page.entries.first().is_some_and(|entry| entry.recorded_at < since) {
+            before = middle;
+        } else {
+            end = middle - 1;
         }
-        Ok(before)
-    })
-    .await
+    }
+    Ok(before)
 }
 
 /// The entries from number `from` on.

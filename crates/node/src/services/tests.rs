@@ -88,6 +88,7 @@ impl StoppedNode {
             views: Arc::default(),
             recent_pages: Arc::default(),
             first_record: Arc::default(),
+            summaries: Arc::default(),
             needs_notice: false,
             restrict_lender_names: false,
             started_at: clock.now(),

@@ -34,13 +34,13 @@ impl DecisionRow {
     const MAX_APPLIED_BEFORE: usize = 8;
 
     /// The recorded changes of the applied measure, the oldest first.
-    pub(crate) fn applied_changes(&self) -> impl DoubleEndedIterator<Item = EffectiveRow> {
+    pub fn applied_changes(&self) -> impl DoubleEndedIterator<Item = EffectiveRow> {
         let current = self.applied_since.map(|at| EffectiveRow { at, measure: self.applied });
         self.applied_before.iter().copied().chain(current)
     }
 
     /// The measure recorded for `at`; NONE before the first recorded change.
-    pub(crate) fn applied_at(&self, at: Time) -> Measure {
+    pub fn applied_at(&self, at: Time) -> Measure {
         let change = self.applied_changes().rfind(|change| change.at <= at.micros());
         change.map_or(Measure::None, |change| measure(change.measure))
     }

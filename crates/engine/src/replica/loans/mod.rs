@@ -40,6 +40,13 @@ pub struct StoredLoan {
     pub is_running: bool,
 }
 
+impl StoredLoan {
+    /// All of the borrower's identifiers, the preferred one first.
+    pub fn identifiers(&self) -> Vec<IdentifierTags> {
+        borrower_of(&self.row)
+    }
+}
+
 impl EvidenceReader<'_> {
     /// The loan with this number, unless it was never reported or has expired.
     ///

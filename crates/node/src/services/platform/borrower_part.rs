@@ -223,7 +223,7 @@ pub(super) fn ends_protection(row: &DecisionRow, ending: &v1::Ending) -> bool {
 }
 
 /// Removes the names that only a notice gives.
-pub(super) fn remove_reporters(part: &mut v1::BorrowerPart) {
+pub(in crate::services) fn remove_reporters(part: &mut v1::BorrowerPart) {
     part.reasons.iter_mut().for_each(|reason| reason.reporters.clear());
     part.disputes.iter_mut().for_each(|dispute| dispute.reporter = None);
     part.protection.iter_mut().for_each(|protection| protection.reporters.clear());

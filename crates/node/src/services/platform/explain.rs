@@ -17,7 +17,7 @@ use super::borrower_part::{ends_protection, explains_start};
 impl Services {
     /// Everything that led to the decision for a person at `at`: the flags under all tags, and the
     /// arithmetic of the deciding one.
-    pub(super) fn explanation(
+    pub(in crate::services) fn explanation(
         &self,
         asked: &Borrower,
         at: Time,

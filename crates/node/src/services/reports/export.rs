@@ -122,7 +122,10 @@ impl Services {
     }
 
     /// The references of the customers registered with a tag.
-    pub(super) fn references(&self, subject: SubjectTag) -> Result<Vec<String>, LedgerFault> {
+    pub(in crate::services) fn references(
+        &self,
+        subject: SubjectTag,
+    ) -> Result<Vec<String>, LedgerFault> {
         let local = self.row::<LocalRow>(subject)?.unwrap_or_default();
         Ok(local.customers.into_iter().map(|customer| customer.reference).collect())
     }

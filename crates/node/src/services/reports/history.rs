@@ -110,7 +110,10 @@ impl Services {
     }
 
     /// For each flag in the evidence, what first took it back.
-    pub(super) fn taken_back(&self, known: &SubjectEvidence) -> Vec<Option<TakenBack>> {
+    pub(in crate::services) fn taken_back(
+        &self,
+        known: &SubjectEvidence,
+    ) -> Vec<Option<TakenBack>> {
         let (disputes, now) =
             (Disputes::new(self.charters.now().policies(), &known.evidence), self.now());
         let first = |(index, flag)| {

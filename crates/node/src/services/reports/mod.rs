@@ -18,6 +18,7 @@ use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request as Call, Response, Status};
 
 use self::month::Month;
+pub(super) use self::person::Search;
 use super::borrower::{Names, Usage};
 use super::person::{audit, or_account, origin};
 use super::{Reply, Services, read_store, requests};

@@ -6,7 +6,9 @@ use std::path::PathBuf;
 
 use interlock_engine::evidence::assemble;
 use interlock_engine::ledger::rows::{LoanIdentifierRow, LoanRow, StatementRow};
-use interlock_engine::ledger::{Column, LOANS, LedgerFault, Row, evidence_of, loan_key};
+use interlock_engine::ledger::{
+    Column, LOANS, Ledger as _, LedgerFault, Row, evidence_of, loan_key,
+};
 use interlock_engine::local::{IdentifierTags, Profile, TagRows};
 use interlock_engine::replica::{
     JournalEntry, JournalEvent, LocalEvent, SubjectEvidence, own_case_number,
@@ -16,7 +18,7 @@ use interlock_wire::{timestamp, v1};
 use prost_types::Timestamp;
 use tonic::Status;
 
-use super::super::borrower::{Borrower, PersonEvidence, Timing};
+use super::super::borrower::{Borrower, PersonDecision, PersonEvidence, Timing};
 use super::super::logged_lookups::{logged_lookup, read};
 use super::super::responses::{because, measure_number};
 use super::super::review::audit_entry;
@@ -32,13 +34,13 @@ pub(super) struct PersonFile {
     search: Search,
 }
 
-#[derive(Default)]
-struct Search {
-    tags: BTreeSet<SubjectTag>,
+/// Recognises a person's loans and audit entries.
+pub(in crate::services) struct Search {
+    pub tags: BTreeSet<SubjectTag>,
     /// Case numbers, by the key that a loan with that number has.
     loan_numbers: BTreeMap<Vec<u8>, String>,
     /// The measure and end of manual actions, by their audit numbers.
-    actions: BTreeMap<u64, (i32, Option<Timestamp>)>,
+    pub actions: BTreeMap<u64, (i32, Option<Timestamp>)>,
 }
 
 impl PersonFile {
@@ -74,14 +76,7 @@ pub(super) async fn send(scanner: Scanner<Part>, file: PersonFile) -> Result<Par
 fn read_loans(services: &Services, search: &mut Search, rows: &[Row]) -> Found<Part> {
     let mut loans = Vec::new();
     for (key, value) in rows.iter().filter(|(key, _)| key.starts_with(LOANS)) {
-        let row: LoanRow = decode_row(value)?;
-        let Some((subject, id_type)) = search.borrower_of(&row) else { continue };
-        let loan = match search.loan_numbers.get(key) {
-            Some(number) => services.loan(number.clone())?,
-            None => Some(services.loan_of_row(&row)),
-        };
-        let id_type = id_type.map(v1::IdType::from).unwrap_or_default().into();
-        loans.extend(loan.map(|loan| v1::Loan { subject: subject.0.to_vec(), id_type, ..loan }));
+        loans.extend(search.loan(services, key, value)?);
     }
     Ok(chunked(loans, |part: &mut Part| &mut part.loans))
 }
@@ -130,17 +125,7 @@ fn read_changes(_: &Services, search: &mut Search, entries: &[JournalEntry]) -> 
 
 #[allow(clippy::unnecessary_wraps, reason = "the signature is the scanner's")]
 fn read_actions(_: &Services, search: &mut Search, rows: &[Row]) -> Found<Part> {
-    let actions = rows.iter().filter_map(|(key, value)| {
-        let entry = audit_entry(key, value);
-        let terms = search.actions.get(&entry.number);
-        let subject = SubjectTag::from_slice(&entry.subject);
-        let is_about = terms.is_some() || subject.is_some_and(|tag| search.tags.contains(&tag));
-        is_about.then(|| v1::PersonAction {
-            measure: terms.map(|(measure, _)| *measure),
-            until: terms.and_then(|(_, until)| *until),
-            entry: Some(entry),
-        })
-    });
+    let actions = rows.iter().filter_map(|(key, value)| search.action(audit_entry(key, value)));
     Ok(chunked(actions.collect(), |part: &mut Part| &mut part.actions))
 }
 
@@ -175,6 +160,48 @@ async fn send_lookups(
 }
 
 impl Search {
+    /// An audit entry, if it is about the person.
+    pub(in crate::services) fn action(&self, entry: v1::AuditEntry) -> Option<v1::PersonAction> {
+        let terms = self.actions.get(&entry.number);
+        let subject = SubjectTag::from_slice(&entry.subject);
+        let is_about = terms.is_some() || subject.is_some_and(|tag| self.tags.contains(&tag));
+        is_about.then(|| v1::PersonAction {
+            measure: terms.map(|(measure, _)| *measure),
+            until: terms.and_then(|(_, until)| *until),
+            entry: Some(entry),
+        })
+    }
+
+    /// At most `limit` of the loans whose numbers are in a flag or an activity. Blocks.
+    pub(in crate::services) fn numbered_loans(
+        &self,
+        services: &Services,
+        limit: usize,
+    ) -> Result<Vec<v1::Loan>, LedgerFault> {
+        let read = |key: &Vec<u8>| match services.store.get(Column::Retention, key)? {
+            Some(value) => self.loan(services, key, &value),
+            None => Ok(None),
+        };
+        self.loan_numbers.keys().filter_map(|key| read(key).transpose()).take(limit).collect()
+    }
+
+    /// The loan in a row, if it is the person's.
+    fn loan(
+        &self,
+        services: &Services,
+        key: &[u8],
+        value: &[u8],
+    ) -> Result<Option<v1::Loan>, LedgerFault> {
+        let row: LoanRow = decode_row(value)?;
+        let Some((subject, id_type)) = self.borrower_of(&row) else { return Ok(None) };
+        let loan = match self.loan_numbers.get(key) {
+            Some(number) => services.loan(number.clone())?,
+            None => Some(services.loan_of_row(&row)),
+        };
+        let id_type = id_type.map(v1::IdType::from).unwrap_or_default().into();
+        Ok(loan.map(|loan| v1::Loan { subject: subject.0.to_vec(), id_type, ..loan }))
+    }
+
     /// The identifier that makes a loan the person's. If the loan names an identity document, a
     /// shared phone, card or device does not.
     fn borrower_of(&self, loan: &LoanRow) -> Option<(SubjectTag, Option<IdType>)> {
@@ -216,9 +243,19 @@ impl Services {
             other_loans: count(ActivityKind::Granted),
             void_statements: self.void_statements(&all)?,
         };
-        let mut found =
-            Part { state: Some(state), follow_ups: self.follow_ups(&all), ..Part::default() };
-        for (subject, known) in &all {
+        let (found, search) = self.person_history(&profile, &person, &all)?;
+        Ok(PersonFile { found: Part { state: Some(state), ..found }, search })
+    }
+
+    /// A person's flags, disputes, follow-ups and activities. Blocks.
+    pub(in crate::services) fn person_history(
+        &self,
+        profile: &Profile,
+        person: &PersonDecision<'_>,
+        all: &PersonEvidence,
+    ) -> Result<(Part, Search), LedgerFault> {
+        let mut found = Part { follow_ups: self.follow_ups(all), ..Part::default() };
+        for (subject, known) in all {
             found.flags.extend(self.flag_histories(*subject, known)?);
             found
                 .disputes
@@ -237,7 +274,7 @@ impl Services {
             // An answer to the brake applies to the person without naming them.
             actions: person.actions().iter().map(|it| (it.audit, (it.measure, it.until))).collect(),
         };
-        Ok(PersonFile { found, search })
+        Ok((found, search))
     }
 
     fn void_statements(&self, all: &PersonEvidence) -> Result<u32, LedgerFault> {

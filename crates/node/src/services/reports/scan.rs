@@ -165,7 +165,7 @@ impl<M: Part> Scanner<M> {
 }
 
 impl Services {
-    fn report_source(&self) -> v1::ReportSource {
+    pub(in crate::services) fn report_source(&self) -> v1::ReportSource {
         let (now, freshness) = self.freshness();
         v1::ReportSource {
             member: self.me.to_string(),

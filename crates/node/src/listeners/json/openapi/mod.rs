@@ -89,6 +89,9 @@ fn security(callers: Callers) -> (String, Vec<Value>) {
                 "Only for the node's own system user, at the Unix socket and without a token.";
             (who.to_owned(), Vec::new())
         }
+        Callers::AnyToken => {
+            ("Needs a token with any role.".to_owned(), vec![json!({ "token": [] })])
+        }
         Callers::Roles(roles) => {
             let names: Vec<String> = roles.iter().copied().map(role_name).collect();
             let who = format!("Needs a token with the role {}.", names.join(" or "));

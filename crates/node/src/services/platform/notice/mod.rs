@@ -265,7 +265,7 @@ fn text(part: &v1::BorrowerPart, language: Language, time_zone: &TimeZone) -> St
 
 impl Services {
     /// What the borrower may be told at `at`.
-    pub(super) fn notice(
+    pub(in crate::services) fn notice(
         &self,
         asked: &Borrower,
         at: Time,

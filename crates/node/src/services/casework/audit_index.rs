@@ -1,0 +1,75 @@
+//! Finds audit entries by subject, and knows which wrongful measures are marked as remedied.
+
+use std::collections::{BTreeSet, VecDeque};
+
+use interlock_engine::ledger::{Column, Ledger as _, LedgerFault, number_key};
+use interlock_record::{Measure, SubjectTag, Time};
+
+use super::super::Services;
+use super::super::review::audit_entry;
+use super::follower::{Progress, ROWS_PER_STEP, Summary, WINDOW};
+
+/// The audit log's name for `MarkRemedied`.
+pub(super) const REMEDIED: &str = "REMEDIED";
+/// The most entries that are indexed, at 16 bytes each. Older ones are dropped.
+const MAX_INDEXED: usize = 1 << 20;
+
+#[derive(Debug, Default)]
+pub(super) struct AuditIndex {
+    /// The number of the last entry read.
+    last: u64,
+    /// The subject's prefix and the number of each entry that has a subject, oldest first.
+    entries: VecDeque<(u64, u64)>,
+    /// Whether entries were dropped.
+    pub is_truncated: bool,
+    /// The end and subject of each remedied measure. Unlike journal numbers, they survive a restore.
+    remedied: BTreeSet<(Time, SubjectTag)>,
+}
+
+impl AuditIndex {
+    /// The numbers of the entries that may be about these tags, latest first.
+    pub(super) fn candidates(&self, tags: &BTreeSet<SubjectTag>) -> impl Iterator<Item = u64> {
+        let prefixes: Vec<u64> = tags.iter().copied().map(prefix).collect();
+        let entries = self.entries.iter().rev();
+        entries.filter(move |(it, _)| prefixes.contains(it)).map(|(_, number)| *number)
+    }
+
+    pub(super) fn is_remedied(&self, subject: SubjectTag, ended: Time) -> bool {
+        self.remedied.contains(&(ended, subject))
+    }
+}
+
+/// The detail of a [`REMEDIED`] entry. The index reads the time back from its last word.
+pub(super) fn remedy_detail(measure: Measure, ended: Time) -> String {
+    format!("{measure} that ended at {ended}")
+}
+
+impl Summary for AuditIndex {
+    fn step(&mut self, services: &Services) -> Result<Progress, LedgerFault> {
+        let from = number_key(self.last + 1);
+        let rows = services.store.range_from(Column::Audit, &from, ROWS_PER_STEP)?;
+        for (key, value) in &rows {
+            let entry = audit_entry(key, value);
+            self.last = self.last.max(entry.number);
+            let Some(subject) = SubjectTag::from_slice(&entry.subject) else { continue };
+            if self.entries.len() == MAX_INDEXED {
+                self.entries.pop_front();
+                self.is_truncated = true;
+            }
+            self.entries.push_back((prefix(subject), entry.number));
+            if entry.act == REMEDIED {
+                let ended = entry.detail.rsplit(' ').next().and_then(|word| word.parse().ok());
+                self.remedied.extend(ended.map(|ended| (ended, subject)));
+            }
+        }
+        let start = services.now().minus(WINDOW);
+        while self.remedied.first().is_some_and(|(ended, _)| *ended < start) {
+            self.remedied.pop_first();
+        }
+        Ok(if rows.len() < ROWS_PER_STEP { Progress::CaughtUp } else { Progress::Behind })
+    }
+}
+
+fn prefix(tag: SubjectTag) -> u64 {
+    u64::from_be_bytes(*tag.0.first_chunk().expect("a tag has 32 bytes"))
+}

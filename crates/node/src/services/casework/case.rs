@@ -1,0 +1,203 @@
+//! Finding a person, and reading their case.
+
+use std::collections::BTreeSet;
+use std::iter::once;
+
+use interlock_engine::ledger::{Column, Ledger as _, LedgerFault, number_key};
+use interlock_engine::local::Profile;
+use interlock_i18n::Language;
+use interlock_record::{Measure, SubjectTag, Time};
+use interlock_wire::v1::Role;
+use interlock_wire::{Violations, timestamp, v1};
+use tonic::Status;
+use zeroize::Zeroizing;
+
+use super::super::borrower::{Borrower, MAX_IDENTIFIERS, Names, Timing, Usage};
+use super::super::platform::remove_reporters;
+use super::super::reports::Search;
+use super::super::responses::measure_number;
+use super::super::review::audit_entry;
+use super::super::{Services, read_store};
+use super::follower::Progress;
+use crate::access::Caller;
+
+/// The most entries in each list of a case.
+const MAX_LISTED: usize = 500;
+/// The audit log's names for manual actions on one person.
+const MANUAL_ACTIONS: [&str; 5] = ["CONFIRMED", "REFUSED", "EXEMPTED", "OVERRIDDEN", "LIFTED"];
+
+impl Services {
+    /// `reference` is whatever staff typed, so it may be an identifier.
+    pub(super) async fn find_reference(
+        &self,
+        reference: Zeroizing<String>,
+    ) -> Result<v1::FindBorrowerResponse, Status> {
+        let mut violations = Violations::default();
+        if reference.is_empty() {
+            violations.add("reference", "required, but not given");
+        }
+        violations.finish(Some(())).map_err(|e| *e)?;
+        let this = self.clone();
+        read_store(move || {
+            Ok(v1::FindBorrowerResponse {
+                customer: this.customer(&reference)?.map(|_| by_customer(&reference)),
+                loan: this.borrower_of_loan(&reference)?,
+            })
+        })
+        .await
+    }
+
+    /// Prefers the registered customer, whose tags follow a pepper rotation.
+    fn borrower_of_loan(&self, number: &str) -> Result<Option<v1::Borrower>, LedgerFault> {
+        let charters = self.charters.now();
+        let Some(loan) = self.evidence_reader(&charters).loan(number)? else { return Ok(None) };
+        let identifiers = loan.identifiers();
+        let profile = Profile::read(&self.store, &identifiers, None, self.epoch())?;
+        let whole = profile.customers.iter().find(|(_, customer)| {
+            profile.identifiers.iter().all(|it| it.all.iter().any(|tag| customer.has(*tag)))
+        });
+        if let Some((reference, _)) = whole {
+            return Ok(Some(by_customer(reference)));
+        }
+        let current = identifiers.iter().map(|it| (it.id_type, it.current));
+        let others = identifiers.iter().flat_map(|it| {
+            it.all.iter().rev().filter(|tag| **tag != it.current).map(|tag| (it.id_type, *tag))
+        });
+        let tags =
+            current.chain(others).take(MAX_IDENTIFIERS).map(|(id_type, tag)| v1::Identifier {
+                id_type: id_type.map(v1::IdType::from).unwrap_or_default().into(),
+                by: Some(v1::identifier::By::Tag(tag.0.to_vec())),
+            });
+        let borrower = v1::Borrower { identifiers: tags.collect(), ..Default::default() };
+        Ok((!borrower.identifiers.is_empty()).then_some(borrower))
+    }
+
+    pub(super) async fn case(
+        &self,
+        mut request: v1::GetCaseRequest,
+    ) -> Result<v1::GetCaseResponse, Status> {
+        let caller = Caller::require()?;
+        let resolver = self.resolver(Names::of(None, request.borrower.as_ref())).await?;
+        let mut violations = Violations::default();
+        let borrower =
+            resolver.borrower("borrower", request.borrower.as_mut(), Usage::Read, &mut violations);
+        let language = Some(&request.notice_language).filter(|code| !code.is_empty());
+        let language = language.map(|code| code.parse::<Language>()).transpose();
+        let language = violations.check("notice_language", language);
+        let (borrower, language) = violations.finish(borrower.zip(language)).map_err(|e| *e)?;
+        let texts = (request.purpose, request.consent);
+        self.check_lookup_texts(&resolver, &texts, self.lookup_log.required())?;
+        let tags: Vec<SubjectTag> = borrower.tags().collect();
+        self.sandbox.disturb(tags.iter().copied()).await?;
+        let logged =
+            self.lookup_log.begin(&caller, texts, once(Some(borrower.preferred().current)))?;
+        let ((at, freshness), this) = (self.freshness(), self.clone());
+        let may_review = caller.has_any(&[Role::Review]);
+        let read = read_store(move || {
+            let (mut case, search) = this.read_case(&borrower, at)?;
+            case.notice = language.map(|it| this.notice(&borrower, at, it)).transpose()?;
+            if may_review {
+                case.approvals = this.approvals_of(&borrower, caller.name())?;
+            }
+            Ok((case, search))
+        });
+        let (mut case, search) = read.await?;
+        if may_review {
+            case = self.with_review_part(case, search, at).await?;
+        }
+        if let Some(explanation) = &mut case.explanation {
+            explanation.freshness = Some(freshness);
+            logged.answered(at, explanation.decision.iter().map(|decision| decision.apply));
+        }
+        Ok(case)
+    }
+
+    /// The part of a case that every caller sees. Blocks.
+    fn read_case(
+        &self,
+        borrower: &Borrower,
+        at: Time,
+    ) -> Result<(v1::GetCaseResponse, Search), LedgerFault> {
+        // Read first: an action that is committed meanwhile must count as unseen.
+        let audit_head = self.audit_head()?.number;
+        let mut explanation = self.explanation(borrower, at, (None, MAX_LISTED))?;
+        explanation.borrower.iter_mut().for_each(remove_reporters);
+        let profile = self.profile(borrower)?;
+        let person = self.decide(borrower, &profile, Timing::InForce, at);
+        if let Some(decision) = &mut explanation.decision {
+            decision.attributes = self.attributes(&self.store, &profile, at)?.map(Box::new);
+            let references = profile.customers.keys();
+            decision.customers =
+                references.map(|it| person.of_customer(it, self.epoch())).collect();
+        }
+        let (found, search) = self.person_history(&profile, &person, &self.evidence(&profile)?)?;
+        let mut case = v1::GetCaseResponse {
+            explanation: Some(explanation),
+            flags: found.flags,
+            disputes: found.disputes,
+            follow_ups: found.follow_ups,
+            activities: found.activities,
+            loans: search.numbered_loans(self, MAX_LISTED + 1)?,
+            audit_head,
+            overdue_days: self.charters.now().policy_at(at).overdue_days.to_vec(),
+            ..Default::default()
+        };
+        case.truncated = keep_latest(&mut case.flags, |it| it.flag.as_ref()?.time)
+            | keep_latest(&mut case.disputes, |it| it.since)
+            | keep_latest(&mut case.follow_ups, |it| it.at)
+            | keep_latest(&mut case.activities, |it| it.observed_at)
+            | keep_latest(&mut case.loans, |it| it.reported_at);
+        Ok((case, search))
+    }
+
+    /// Adds the audit entries and the queued measures.
+    async fn with_review_part(
+        &self,
+        mut case: v1::GetCaseResponse,
+        search: Search,
+        at: Time,
+    ) -> Result<v1::GetCaseResponse, Status> {
+        let (index, progress) = self.summaries.audit.read(self).await?;
+        let this = self.clone();
+        let mut numbers: BTreeSet<u64> =
+            index.candidates(&search.tags).take(MAX_LISTED + 1).collect();
+        case.truncated |= index.is_truncated || progress == Progress::Behind;
+        drop(index);
+        numbers.extend(search.actions.keys());
+        read_store(move || {
+            for key in numbers.into_iter().map(number_key) {
+                let entry = this.store.get(Column::Audit, &key)?.map(|it| audit_entry(&key, &it));
+                case.actions.extend(entry.and_then(|it| search.action(it)).map(with_terms));
+            }
+            case.truncated |= keep_latest(&mut case.actions, |it| it.entry.as_ref()?.at);
+            for tag in &search.tags {
+                case.queued.extend(this.queue_item_of(*tag, at)?);
+            }
+            Ok(case)
+        })
+        .await
+    }
+}
+
+fn by_customer(reference: &str) -> v1::Borrower {
+    v1::Borrower { customer: reference.to_owned(), ..Default::default() }
+}
+
+/// Sorts a list by time and cuts it to [`MAX_LISTED`]. Returns whether it was longer.
+fn keep_latest<T>(list: &mut Vec<T>, time: fn(&T) -> Option<prost_types::Timestamp>) -> bool {
+    list.sort_by_key(|item| time(item).map(|at| (at.seconds, at.nanos)));
+    list.drain(..list.len().saturating_sub(MAX_LISTED)).count() > 0
+}
+
+/// Fills in the measure and end of a manual action from its detail, such as `at most REVIEW until
+/// TIME`. Once the action has ended, only the journal has them otherwise.
+fn with_terms(mut action: v1::PersonAction) -> v1::PersonAction {
+    if let Some(entry) = action.entry.as_ref().filter(|it| MANUAL_ACTIONS.contains(&&*it.act)) {
+        let words = entry.detail.split([' ', ',']);
+        let measure = words.clone().find_map(|word| word.parse::<Measure>().ok());
+        let until = words.skip_while(|word| *word != "until").nth(1);
+        action.measure = measure.map(measure_number);
+        action.until = until.and_then(|word| word.parse().ok()).map(timestamp);
+    }
+    action
+}

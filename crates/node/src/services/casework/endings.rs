@@ -1,0 +1,251 @@
+//! Follows the measures that this member enforces: the locks of each day, and the restrictions on
+//! customers that rested on a mistake.
+//!
+//! A measure can end before the mistake is established, as when a dispute caps it or staff exempt
+//! the customer. Such an ending is judged again whenever its subject's decision or disputes change.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+use interlock_engine::ledger::rows::{DecisionRow, measure};
+use interlock_engine::ledger::{LedgerFault, decision_of};
+use interlock_engine::replica::{
+    EndCause, Ending, EntryFilter, JournalEntry, JournalEvent, LocalEvent, ending, subject_evidence,
+};
+use interlock_record::{Measure, StatementId, SubjectTag, Time};
+use interlock_wire::v1;
+use jiff::civil::Date;
+
+use super::super::Services;
+use super::super::borrower::Borrower;
+use super::follower::{JournalCursor, Progress, Summary, WINDOW};
+
+/// How many days of locks are counted, including today.
+pub(super) const DAYS: u8 = 14;
+/// The mildest measure that takes credit away.
+const MILDEST_RESTRICTION: Measure = Measure::ReduceLimit;
+/// The most wrongful measures that are kept, and the most subjects with an undecided ending.
+const MAX_KEPT: usize = 200_000;
+
+#[derive(Debug, Default)]
+pub(super) struct Endings {
+    cursor: JournalCursor,
+    /// The day on which old entries were last dropped.
+    pruned: Option<Date>,
+    /// The counts by day, without `start`.
+    pub days: BTreeMap<Date, v1::LockDay>,
+    /// By journal number.
+    pub wrongful: BTreeMap<u64, Wrongful>,
+    /// The entry of `wrongful` for the time of a correction and the first customer. One correction
+    /// can end measures on several tags, or in several steps, and needs one remedy.
+    by_correction: BTreeMap<(Time, String), u64>,
+    /// Endings that may still turn out to be wrongful.
+    undecided: BTreeMap<SubjectTag, Vec<Lifted>>,
+    /// When the latest measure ended that was not kept for lack of room.
+    pub overflowed_at: Option<Time>,
+}
+
+/// A restriction that was enforced here, and was lifted or eased.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Lifted {
+    /// The journal entry.
+    pub number: u64,
+    pub subject: SubjectTag,
+    pub measure: Measure,
+    pub at: Time,
+    /// The day under which it is counted, if it ended a lock.
+    lock_day: Option<Date>,
+}
+
+/// A customer's restriction that rested on a mistake.
+#[derive(Debug)]
+pub(super) struct Wrongful {
+    pub lifted: Lifted,
+    pub ending: Ending,
+    pub customers: Vec<String>,
+}
+
+enum Verdict {
+    Justified,
+    Undecided,
+    /// With the time at which the flag was taken back.
+    Wrongful(Ending, Time),
+}
+
+impl Summary for Endings {
+    fn step(&mut self, services: &Services) -> Result<Progress, LedgerFault> {
+        let first_day = self.prune(services);
+        let (entries, progress) = self.cursor.next(services, EntryFilter::Changes)?;
+        for entry in &entries {
+            self.read(services, entry, first_day)?;
+        }
+        Ok(progress)
+    }
+}
+
+impl Endings {
+    /// Drops what is too old, once a day. Returns the first day that is counted.
+    fn prune(&mut self, services: &Services) -> Date {
+        let now = services.now();
+        let first_day = services.date_of(now).saturating_sub(jiff::Span::new().days(DAYS - 1));
+        if self.pruned.replace(first_day) != Some(first_day) {
+            let start = now.minus(WINDOW);
+            self.days.retain(|day, _| *day >= first_day);
+            self.wrongful.retain(|_, it| it.lifted.at >= start);
+            self.by_correction.retain(|_, number| self.wrongful.contains_key(number));
+            self.undecided.retain(|_, all| {
+                all.retain(|it| it.at >= start);
+                !all.is_empty()
+            });
+            self.overflowed_at = self.overflowed_at.filter(|at| *at >= start);
+        }
+        first_day
+    }
+
+    fn read(
+        &mut self,
+        services: &Services,
+        entry: &JournalEntry,
+        first_day: Date,
+    ) -> Result<(), LedgerFault> {
+        let changed = match &entry.event {
+            &JournalEvent::Local(LocalEvent::Applied { subject, from, to, at, .. }) => {
+                let day = services.date_of(entry.recorded_at);
+                let crosses = (from >= Measure::Lock) != (to >= Measure::Lock);
+                let lock_day = (crosses && day >= first_day).then_some(day);
+                if let Some(counts) = lock_day.map(|day| self.days.entry(day).or_default()) {
+                    *if to > from { &mut counts.begun } else { &mut counts.lifted } += 1;
+                }
+                if to < from
+                    && from >= MILDEST_RESTRICTION
+                    && (lock_day.is_some() || !services.references(subject)?.is_empty())
+                {
+                    let number = entry.number;
+                    self.judge(services, Lifted { number, subject, measure: from, at, lock_day })?;
+                }
+                return Ok(());
+            }
+            JournalEvent::Announced(decided) | JournalEvent::Revised { decided, .. } => {
+                decided.subject
+            }
+            JournalEvent::Local(LocalEvent::DisputeClosed { subject, .. }) => *subject,
+            _ => return Ok(()),
+        };
+        let undecided = self.undecided.remove(&changed).unwrap_or_default();
+        undecided.into_iter().try_for_each(|lifted| self.judge(services, lifted))
+    }
+
+    fn judge(&mut self, services: &Services, lifted: Lifted) -> Result<(), LedgerFault> {
+        match services.verdict(&lifted)? {
+            Verdict::Justified => {}
+            Verdict::Undecided if self.undecided.len() >= MAX_KEPT => self.overflow(lifted),
+            Verdict::Undecided => self.undecided.entry(lifted.subject).or_default().push(lifted),
+            Verdict::Wrongful(ending, corrected_at) => {
+                if let Some(counts) = lifted.lock_day.and_then(|day| self.days.get_mut(&day)) {
+                    counts.lifted_as_wrong += 1;
+                }
+                let customers = services.relieved_customers(&lifted)?;
+                self.add(Wrongful { lifted, ending, customers }, corrected_at);
+            }
+        }
+        Ok(())
+    }
+
+    /// Keeps the most severe measure of a correction, and of those the first.
+    fn add(&mut self, wrongful: Wrongful, corrected_at: Time) {
+        let Some(first) = wrongful.customers.first() else { return };
+        let key = (corrected_at, first.clone());
+        let rank = |it: &Wrongful| (it.lifted.measure, Reverse(it.lifted.number));
+        match self.by_correction.get(&key).and_then(|number| self.wrongful.get(number)) {
+            Some(known) if rank(known) > rank(&wrongful) => return,
+            Some(&Wrongful { lifted, .. }) => _ = self.wrongful.remove(&lifted.number),
+            None if self.wrongful.len() >= MAX_KEPT => return self.overflow(wrongful.lifted),
+            None => {}
+        }
+        self.by_correction.insert(key, wrongful.lifted.number);
+        self.wrongful.insert(wrongful.lifted.number, wrongful);
+    }
+
+    fn overflow(&mut self, lifted: Lifted) {
+        if self.overflowed_at.replace(lifted.at).is_none() {
+            tracing::warn!(limit = MAX_KEPT, "too many ended measures: the overview is incomplete");
+        }
+    }
+}
+
+impl Services {
+    /// Whether a measure rested on a mistake, by what is known now. Blocks.
+    fn verdict(&self, lifted: &Lifted) -> Result<Verdict, LedgerFault> {
+        let &Lifted { subject, measure: from, at, .. } = lifted;
+        let Some(row) = decision_of(&self.store, subject)? else { return Ok(Verdict::Justified) };
+        let since = enforced_since(&row, lifted);
+        let Some(decided_at) = decided_end(&row, lifted, since) else {
+            return Ok(Verdict::Justified);
+        };
+        if decided_at > self.now() {
+            return Ok(Verdict::Undecided);
+        }
+        let found = ending(&self.store, &self.charters.now(), (subject, &row), (from, decided_at))?;
+        let Some(found) = found else { return Ok(Verdict::Justified) };
+        let (cause, corrected_at) = match (found.cause, found.flag) {
+            (cause @ (EndCause::Mistake | EndCause::Upheld), _) => (cause, decided_at),
+            (EndCause::Disputed | EndCause::Recalled, Some(flag)) => {
+                match self.flag_taken_back(subject, flag)? {
+                    Some((at, v1::EndedBecause::Mistake)) => (EndCause::Mistake, at),
+                    Some((at, v1::EndedBecause::Upheld)) => (EndCause::Upheld, at),
+                    Some(_) => return Ok(Verdict::Justified),
+                    None => return Ok(Verdict::Undecided),
+                }
+            }
+            _ => return Ok(Verdict::Justified),
+        };
+        let since = since.or(found.since.filter(|since| *since < at));
+        Ok(Verdict::Wrongful(Ending { cause, since, ..found }, corrected_at))
+    }
+
+    fn flag_taken_back(
+        &self,
+        subject: SubjectTag,
+        flag: StatementId,
+    ) -> Result<Option<(Time, v1::EndedBecause)>, LedgerFault> {
+        let known = subject_evidence(&self.store, &self.charters.now(), subject)?;
+        let index = known.ids.flags.iter().position(|id| *id == flag);
+        Ok(index.and_then(|index| self.taken_back(&known)[index]))
+    }
+
+    /// The subject's customers, except those whom another identifier kept under the measure.
+    fn relieved_customers(&self, lifted: &Lifted) -> Result<Vec<String>, LedgerFault> {
+        let mut relieved = Vec::new();
+        for reference in self.references(lifted.subject)? {
+            let profile = self.profile(&Borrower::of_customer(&reference))?;
+            let others = profile.tags.iter().filter(|rows| rows.tag != lifted.subject);
+            let mut decisions = others.filter_map(|rows| rows.decision.as_ref());
+            if decisions.all(|row| row.applied_at(lifted.at) < lifted.measure) {
+                relieved.push(reference);
+            }
+        }
+        Ok(relieved)
+    }
+}
+
+/// Since when the measure or a more severe one had been enforced, if the row still knows.
+fn enforced_since(row: &DecisionRow, lifted: &Lifted) -> Option<Time> {
+    let before = row.applied_changes().rev().skip_while(|it| it.at >= lifted.at.micros());
+    let first = before.take_while(|it| measure(it.measure) >= lifted.measure).last()?;
+    Time::from_micros(first.at)
+}
+
+/// When the decision fell below the measure, or will: later than `lifted.at` if staff lifted it
+/// first. `None` if the decision did not call for the measure, as with an override.
+fn decided_end(row: &DecisionRow, lifted: &Lifted, since: Option<Time>) -> Option<Time> {
+    let scope = row.own.as_ref().or(row.consortium.as_ref())?;
+    let steps = scope.transitions.iter();
+    let falls =
+        steps.filter(|it| measure(it.from) >= lifted.measure && lifted.measure > measure(it.to));
+    let mut times = falls.filter_map(|it| Time::from_micros(it.at));
+    if scope.announced(lifted.at) >= lifted.measure {
+        Some(times.find(|at| *at > lifted.at).unwrap_or(Time::MAX))
+    } else {
+        times.rfind(|at| (since.unwrap_or(lifted.at)..=lifted.at).contains(at))
+    }
+}

@@ -1,0 +1,205 @@
+//! Counts each member's flags and what became of them. Applications and loans are never counted:
+//! their issuers are confidential.
+
+use std::collections::{BTreeMap, VecDeque};
+
+use interlock_engine::ledger::LedgerFault;
+use interlock_engine::replica::{
+    EntryFilter, JournalEntry, JournalEvent, SubjectEvidence, read_journal, record_at,
+    subject_evidence,
+};
+use interlock_engine::timeline::Disputes;
+use interlock_record::{
+    Entry, FeedId, MemberId, Outcome, Span, Statement, StatementId, SubjectTag, Time, WithdrawCause,
+};
+use interlock_wire::{timestamp, v1};
+use jiff::civil::Date;
+use tonic::Status;
+
+use super::super::journal_stream::last_recorded_before;
+use super::super::{Services, read_store};
+use super::follower::{JournalCursor, Progress, Summary, WINDOW};
+
+/// A flag can be journaled before its own time if its issuer's clock is ahead.
+const CLOCK_ALLOWANCE: Span = Span::from_days(1);
+
+#[derive(Debug, Default)]
+pub(super) struct MemberTally {
+    cursor: JournalCursor,
+    /// By the day on which this node accepted the statement.
+    counts: BTreeMap<(Date, MemberId), Counts>,
+    /// The main cursor waits for these, so there are at most as many as one step reads.
+    recalls: VecDeque<RecallScan>,
+}
+
+#[derive(Debug, Clone, Copy, Default)]
+struct Counts {
+    flags: u64,
+    mistakes: u64,
+    disputes: u64,
+    upheld: u64,
+}
+
+/// A search for the flags that a recall took back as mistakes. The journal does not list them.
+#[derive(Debug)]
+struct RecallScan {
+    cursor: JournalCursor,
+    /// The recall's journal number.
+    end: u64,
+    day: Date,
+    member: MemberId,
+    time: Time,
+}
+
+impl Summary for MemberTally {
+    fn step(&mut self, services: &Services) -> Result<Progress, LedgerFault> {
+        if let Some(recall) = self.recalls.pop_front() {
+            self.scan_recall(services, recall)?;
+            return Ok(Progress::Behind);
+        }
+        let (entries, progress) = self.cursor.next(services, EntryFilter::All)?;
+        for entry in &entries {
+            self.read(services, entry)?;
+        }
+        let first_day = services.date_of(services.now().minus(WINDOW));
+        while self.counts.first_key_value().is_some_and(|((day, _), _)| *day < first_day) {
+            self.counts.pop_first();
+        }
+        Ok(if self.recalls.is_empty() { progress } else { Progress::Behind })
+    }
+}
+
+impl MemberTally {
+    fn of(&mut self, day: Date, member: MemberId) -> &mut Counts {
+        self.counts.entry((day, member)).or_default()
+    }
+
+    fn read(&mut self, services: &Services, entry: &JournalEntry) -> Result<(), LedgerFault> {
+        let JournalEvent::Statement { kind, id, subject, feed, sequence, place } = entry.event
+        else {
+            return Ok(());
+        };
+        let day = services.date_of(entry.recorded_at);
+        match kind {
+            "flag" => self.of(day, feed.member).flags += 1,
+            "withdraw" | "dispute" | "resolve" => {
+                self.count_reaction(services, &services.evidence_around(id, subject)?, id, day);
+            }
+            "recall" => {
+                let place = (feed, sequence, place.index);
+                let Some((from, time)) = services.recall_of_mistakes(place)? else { return Ok(()) };
+                let before = last_recorded_before(&services.store, from, entry.number)?;
+                let (cursor, end) = (JournalCursor::after(before), entry.number);
+                self.recalls.push_back(RecallScan { cursor, end, day, member: feed.member, time });
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// Counts a withdrawal, dispute or answer for the issuer of its flag, if it took effect.
+    fn count_reaction(
+        &mut self,
+        services: &Services,
+        known: &SubjectEvidence,
+        id: StatementId,
+        day: Date,
+    ) {
+        let Some(placed) = known.statements.iter().find(|it| it.id == id) else { return };
+        let target = placed.statement.target();
+        let Some(index) = known.ids.flags.iter().position(|it| Some(*it) == target) else { return };
+        let (position, charters) = (placed.position, services.charters.now());
+        let disputes = Disputes::new(charters.policies(), &known.evidence);
+        let counts = self.of(day, known.evidence.flags[index].position.member);
+        if matches!(placed.statement, Statement::Withdraw(_)) {
+            let taken_back = services.taken_back(known)[index];
+            counts.mistakes +=
+                u64::from(taken_back == Some((position.time, v1::EndedBecause::Mistake)));
+        }
+        for dispute in disputes.all() {
+            counts.disputes += u64::from(dispute.opened_by.position == position);
+            let answer = dispute.answer.filter(|it| it.position == position);
+            counts.upheld += u64::from(answer.is_some_and(|it| it.outcome != Outcome::Rejected));
+        }
+    }
+
+    fn scan_recall(
+        &mut self,
+        services: &Services,
+        mut scan: RecallScan,
+    ) -> Result<(), LedgerFault> {
+        let (entries, progress) = scan.cursor.next(services, EntryFilter::All)?;
+        for entry in entries.iter().filter(|entry| entry.number < scan.end) {
+            if let JournalEvent::Statement { kind: "flag", id, subject, feed, .. } = entry.event
+                && feed.member == scan.member
+            {
+                let known = services.evidence_around(id, subject)?;
+                let mut flags = known.ids.flags.iter().zip(services.taken_back(&known));
+                let recalled = (&id, Some((scan.time, v1::EndedBecause::Mistake)));
+                self.of(scan.day, scan.member).mistakes +=
+                    u64::from(flags.any(|it| it == recalled));
+            }
+        }
+        if progress == Progress::Behind && entries.last().is_some_and(|it| it.number < scan.end) {
+            self.recalls.push_front(scan);
+        }
+        Ok(())
+    }
+}
+
+impl Services {
+    pub(super) async fn member_records(&self) -> Result<v1::ListMembersResponse, Status> {
+        let store = self.store.clone();
+        let first = read_store(move || read_journal(&store, 1, 1, EntryFilter::All)).await?;
+        let now = self.now();
+        let since = first.entries.first().map_or(now, |it| it.recorded_at).max(now.minus(WINDOW));
+        let charters = self.charters.now();
+        let records = charters.newest().members.iter().map(|(id, member)| {
+            let (name, group) = (member.name.clone(), member.group.clone());
+            (*id, v1::MemberRecord { member: id.to_string(), name, group, ..Default::default() })
+        });
+        let mut records: BTreeMap<_, _> = records.collect();
+        let (tally, progress) = self.summaries.members.read(self).await?;
+        for ((_, member), counts) in &tally.counts {
+            let Some(record) = records.get_mut(member) else { continue };
+            record.flags += counts.flags;
+            record.mistakes += counts.mistakes;
+            record.disputes += counts.disputes;
+            record.upheld += counts.upheld;
+        }
+        Ok(v1::ListMembersResponse {
+            members: records.into_values().collect(),
+            since: Some(timestamp(since)),
+            counting: progress == Progress::Behind,
+        })
+    }
+
+    /// The evidence on a statement's subject; empty if that is unknown.
+    fn evidence_around(
+        &self,
+        id: StatementId,
+        subject: Option<SubjectTag>,
+    ) -> Result<SubjectEvidence, LedgerFault> {
+        match subject {
+            Some(subject) => subject_evidence(&self.store, &self.charters.now(), subject),
+            None => self.evidence_with(id),
+        }
+    }
+
+    /// For a recall of mistakes: the time of the earliest flag that is searched, and its own time.
+    fn recall_of_mistakes(
+        &self,
+        (feed, sequence, index): (FeedId, u64, u32),
+    ) -> Result<Option<(Time, Time)>, LedgerFault> {
+        let Some(row) = record_at(&self.store, feed, sequence)? else { return Ok(None) };
+        let record = row.verified()?;
+        let bytes = record.signed().body.get(index as usize).and_then(Entry::statement);
+        let Some(Statement::Recall(recall)) = bytes.and_then(Statement::reread) else {
+            return Ok(None);
+        };
+        let time = record.header().time;
+        let from = recall.from.unwrap_or(Time::MIN).max(time.minus(WINDOW));
+        let is_mistake = matches!(recall.cause, WithdrawCause::Error | WithdrawCause::SystemFault);
+        Ok(is_mistake.then_some((from.minus(CLOCK_ALLOWANCE), time)))
+    }
+}

@@ -1,0 +1,87 @@
+//! The service for staff tools such as the console. No call scans the borrowers or the journal:
+//! figures over time come from in-memory summaries that follow the store.
+
+mod audit_index;
+mod case;
+mod endings;
+mod follower;
+mod members;
+mod overview;
+
+use interlock_wire::v1;
+use interlock_wire::v1::casework_server::Casework;
+use tonic::{Request as Call, Response};
+
+use self::audit_index::AuditIndex;
+use self::endings::Endings;
+use self::follower::Follower;
+use self::members::MemberTally;
+use super::{Reply, Services, person};
+use crate::access::Caller;
+use crate::lookup_log::RequiredField;
+
+/// The summaries behind the service. Each stays empty until a call needs it.
+#[derive(Default)]
+pub(crate) struct Summaries {
+    audit: Follower<AuditIndex>,
+    endings: Follower<Endings>,
+    members: Follower<MemberTally>,
+    /// Held from checking that a measure has no remedy until its mark is on disk.
+    marking: tokio::sync::Mutex<()>,
+}
+
+#[tonic::async_trait]
+impl Casework for Services {
+    async fn get_caller(&self, _: Call<v1::GetCallerRequest>) -> Reply<v1::GetCallerResponse> {
+        let (caller, charters) = (Caller::require()?, self.charters.now());
+        let members = charters.newest().members.iter();
+        Ok(Response::new(v1::GetCallerResponse {
+            token: caller.token().map(|token| token.shown.clone()),
+            source: Some(self.report_source()),
+            member_names: members.map(|(id, it)| (id.to_string(), it.name.clone())).collect(),
+            four_eyes: self.four_eyes(),
+            consent_required: self.lookup_log.required().contains(&RequiredField::Consent),
+            lookups_logged: self.lookup_log.is_on(),
+        }))
+    }
+
+    async fn get_overview(
+        &self,
+        _: Call<v1::GetOverviewRequest>,
+    ) -> Reply<v1::GetOverviewResponse> {
+        self.overview().await.map(Response::new)
+    }
+
+    async fn find_borrower(
+        &self,
+        call: Call<v1::FindBorrowerRequest>,
+    ) -> Reply<v1::FindBorrowerResponse> {
+        self.find_reference(call.into_inner().reference.into()).await.map(Response::new)
+    }
+
+    async fn get_case(&self, call: Call<v1::GetCaseRequest>) -> Reply<v1::GetCaseResponse> {
+        self.case(call.into_inner()).await.map(Response::new)
+    }
+
+    async fn preview_action(
+        &self,
+        call: Call<v1::PreviewActionRequest>,
+    ) -> Reply<v1::PreviewActionResponse> {
+        self.action_preview(call).await
+    }
+
+    async fn mark_remedied(
+        &self,
+        call: Call<v1::MarkRemediedRequest>,
+    ) -> Reply<v1::MarkRemediedResponse> {
+        self.record_remedy(call.get_ref(), &person::origin(&call)?).await?;
+        Ok(Response::new(v1::MarkRemediedResponse {}))
+    }
+
+    async fn list_members(
+        &self,
+        _: Call<v1::ListMembersRequest>,
+    ) -> Reply<v1::ListMembersResponse> {
+        self.member_records().await.map(Response::new)
+    }
+}

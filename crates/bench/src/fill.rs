@@ -9,7 +9,7 @@ use anyhow::{Context as _, bail};
 use clap::Args;
 use interlock_engine::replica::{Drafted, Effect, Input, Opening, Replica, Start};
 use interlock_node::config::{Config, Materials};
-use interlock_record::{ConsortiumId, Flag, IdType, Measure, Statement, normalise, tag};
+use interlock_record::{ConsortiumId, Flag, IdType, Measure, Severity, Statement, normalise, tag};
 use interlock_store::Store;
 use interlock_trials::random_statements::hard_flag;
 
@@ -29,6 +29,9 @@ pub(crate) struct Fill {
     /// How many subjects, each with one flag.
     #[arg(long)]
     subjects: u64,
+    /// How many of them, the first ones, get a CRITICAL flag instead of a HIGH one.
+    #[arg(long, default_value_t = 0)]
+    critical: u64,
 }
 
 /// The identifier of a subject that `fill` makes up.
@@ -38,14 +41,18 @@ pub(crate) fn identifier(number: u64) -> String {
 
 impl Fill {
     pub(crate) fn run(self) -> anyhow::Result<()> {
-        fill(&self.config, 0..self.subjects)?;
+        fill(&self.config, 0..self.subjects, self.critical)?;
         Ok(())
     }
 }
 
 /// Has the node of a configuration flag subjects, each once; gives the records that came of it, as they
-/// are sent.
-pub(crate) fn fill(config: &Path, subjects: Range<u64>) -> anyhow::Result<Vec<Vec<u8>>> {
+/// are sent. Subjects with a number below `critical` get a CRITICAL flag.
+pub(crate) fn fill(
+    config: &Path,
+    subjects: Range<u64>,
+    critical: u64,
+) -> anyhow::Result<Vec<Vec<u8>>> {
     let materials = Config::load_file(config)?.materials()?;
     let pepper = materials.peppers.of(materials.first.pepper_epoch).cloned();
     let pepper = pepper.context("expected the charter's pepper")?;
@@ -60,6 +67,7 @@ pub(crate) fn fill(config: &Path, subjects: Range<u64>) -> anyhow::Result<Vec<Ve
             let id = normalise(IdType::Device, &identifier(number), 1)?;
             let flag = Flag {
                 id_type: IdType::Device,
+                severity: if number < critical { Severity::Critical } else { Severity::High },
                 confidence: 90,
                 applied_measure: Measure::Freeze,
                 ..hard_flag(tag(&pepper, &id), now)

@@ -54,7 +54,7 @@ impl Heal {
         let mut steps: Vec<Frames> = Vec::new();
         let (mut done, mut records, mut bytes) = (0, 0, 0);
         for missing in self.missing {
-            for record in fill(&self.from, done..missing)? {
+            for record in fill(&self.from, done..missing, 0)? {
                 records += 1;
                 bytes += record.len();
                 match steps.last_mut() {
@@ -196,7 +196,7 @@ async fn pass_on(
 }
 
 /// A node's process, which ends with the bench.
-pub(crate) struct Process(Child);
+pub(crate) struct Process(pub(crate) Child);
 
 impl Process {
     pub(crate) fn start(interlock: &Path, config: &Path) -> anyhow::Result<Self> {

@@ -4,7 +4,6 @@
 
 mod attributes;
 mod json_client;
-mod own_node;
 mod ways;
 
 use std::path::PathBuf;
@@ -18,10 +17,10 @@ use interlock_wire::v1::{self, subject::By};
 use tokio::sync::watch;
 use tonic::transport::Channel;
 
-use self::own_node::OwnNode;
 use crate::api::{connect, device, fresh_name, hard_flag, raise};
 use crate::fill::identifier;
 use crate::floor;
+use crate::own_node::OwnNode;
 use crate::samples::Row;
 
 /// How many flags a call raises where flags come in meanwhile.
@@ -62,7 +61,8 @@ pub(crate) struct Lookup {
 impl Lookup {
     pub(crate) async fn run(self) -> anyhow::Result<Vec<Row>> {
         ensure!(self.subjects > 0, "expected subjects in the store: see fill");
-        let node = OwnNode::start(&self.interlock, &self.config, self.port).await?;
+        let node =
+            OwnNode::start(&self.interlock, &self.config, self.port, v1::Role::Lookup).await?;
         let channel = connect(&node.url()).await?;
         let mut dice = Dice::new(7);
         let mut tags = Vec::new();

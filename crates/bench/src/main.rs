@@ -7,6 +7,7 @@
 mod api;
 mod apply;
 mod callers;
+mod console;
 mod disk;
 mod fill;
 mod floor;
@@ -16,6 +17,7 @@ mod heal;
 mod ingest;
 mod loans;
 mod lookup;
+mod own_node;
 mod population;
 mod proof;
 mod propagation;
@@ -73,6 +75,8 @@ enum Bench {
     Loans(loans::Loans),
     /// Subjects looked up, by tag and by identifier.
     Lookup(lookup::Lookup),
+    /// The web console's pages, on a node with many borrowers and a long queue.
+    Console(console::Console),
     /// Events to those who follow.
     Follow(follow::Follow),
     /// Puts subjects into the store of a node that does not run: no bench by itself.
@@ -97,6 +101,7 @@ async fn main() -> anyhow::Result<()> {
         Bench::Loans(bench) => bench.run().await?,
         Bench::Apply(bench) => bench.run().await?,
         Bench::Lookup(bench) => bench.run().await?,
+        Bench::Console(bench) => bench.run().await?,
         Bench::Follow(bench) => bench.run().await?,
         Bench::Fill(fill) => return fill.run(),
         Bench::Sim(bench) => bench.run()?,

@@ -14,9 +14,9 @@ use tonic::metadata::{Ascii, MetadataValue};
 use tonic::transport::Channel;
 
 use super::json_client::JsonClient;
-use super::own_node::OwnNode;
 use super::{CALLERS, by_tag, empty_rate};
 use crate::floor;
+use crate::own_node::OwnNode;
 use crate::samples::Row;
 
 /// How many questions of a busy service wait at once.

@@ -17,7 +17,7 @@ use crate::heal::Process;
 /// How long the node may take until it signs.
 const PATIENCE: Duration = Duration::from_secs(120);
 
-pub(super) struct OwnNode {
+pub(crate) struct OwnNode {
     /// Its Unix socket.
     pub socket: PathBuf,
     address: String,
@@ -28,8 +28,13 @@ pub(super) struct OwnNode {
 }
 
 impl OwnNode {
-    /// Starts the node that `config` is for; beside its socket it listens at `port`.
-    pub(super) async fn start(interlock: &Path, config: &Path, port: u16) -> anyhow::Result<Self> {
+    /// Starts the node that `config` is for; beside its socket it listens at `port`. The token has `role`.
+    pub(crate) async fn start(
+        interlock: &Path,
+        config: &Path,
+        port: u16,
+        role: Role,
+    ) -> anyhow::Result<Self> {
         let home = config.parent().context("expected a configuration in a directory")?;
         let key = KeyPair::generate()?;
         let certificate = CertificateParams::new(vec!["127.0.0.1".to_owned()])?;
@@ -48,7 +53,7 @@ impl OwnNode {
         let socket = home.join("interlock.sock");
         let begun = Instant::now();
         let token = loop {
-            match new_token(&socket).await {
+            match new_token(&socket, role).await {
                 Ok(token) => break token,
                 Err(error) if begun.elapsed() > PATIENCE => {
                     let log = std::fs::read_to_string(with_tls.with_extension("log"))?;
@@ -62,27 +67,27 @@ impl OwnNode {
     }
 
     /// The socket as clients name it.
-    pub(super) fn url(&self) -> String {
+    pub(crate) fn url(&self) -> String {
         format!("unix:{}", self.socket.display())
     }
 
     /// A connection with TLS.
-    pub(super) async fn encrypted(&self) -> anyhow::Result<Channel> {
+    pub(crate) async fn encrypted(&self) -> anyhow::Result<Channel> {
         let trusted = Certificate::from_pem(&self.certificate);
         let tls = ClientTlsConfig::new().ca_certificate(trusted);
         Ok(Endpoint::from_shared(self.address.clone())?.tls_config(tls)?.connect().await?)
     }
 }
 
-/// A token that may look subjects up, once the node signs.
-async fn new_token(socket: &Path) -> anyhow::Result<MetadataValue<Ascii>> {
+/// A token with one role, once the node signs.
+async fn new_token(socket: &Path, role: Role) -> anyhow::Result<MetadataValue<Ascii>> {
     let channel = connect(&format!("unix:{}", socket.display())).await?;
     let status = OperatorClient::new(channel.clone()).get_status(GetStatusRequest {}).await?;
     let why = status.into_inner().not_signing;
     ensure!(why.is_empty(), "the node does not sign: {why}");
     let asked = CreateTokenRequest {
         name: "bench".to_owned(),
-        roles: vec![Role::Lookup.into()],
+        roles: vec![role.into()],
         ..Default::default()
     };
     let created = AccessClient::new(channel).create_token(asked).await?.into_inner();

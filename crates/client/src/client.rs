@@ -75,7 +75,8 @@ impl Client {
     pub fn connect_lazy(address: &NodeAddress, options: Options) -> Result<Self, Error> {
         let Options { token, ca_pem, timeout, on_warning } = options;
         let endpoint = address.endpoint(ca_pem.as_deref())?.connect_timeout(CONNECT_LIMIT);
-        let (token, connection) = (Bearer::new(address, token.as_deref())?, endpoint.connect_lazy());
+        let (token, connection) =
+            (Bearer::new(address, token.as_deref())?, endpoint.connect_lazy());
         Ok(Self { address: address.clone(), connection, token, timeout, on_warning })
     }
 

@@ -63,7 +63,10 @@ impl Config {
         let hosts = match &self.public_url {
             Some(url) => vec![host_of(url, scheme)?],
             None if is_loopback && self.transport != Transport::Proxy => {
-                vec![SocketAddr::new(self.listen.ip(), port).to_string(), format!("localhost:{port}")]
+                vec![
+                    SocketAddr::new(self.listen.ip(), port).to_string(),
+                    format!("localhost:{port}"),
+                ]
             }
             None => return Err(Error::NoPublicUrl),
         };
@@ -147,7 +150,8 @@ mod tests {
         let own = proxied(Some("https://A.example:443/")).expect("an origin");
         assert_eq!((&*own.url, &*own.cookie), ("https://a.example", "__Host-interlock_session"));
         assert!(own.has_origin("https://a.example") && own.has_host("a.example:443"));
-        for origin in ["null", "http://a.example", "https://a.example:8443", "https://a.example.x"] {
+        for origin in ["null", "http://a.example", "https://a.example:8443", "https://a.example.x"]
+        {
             assert!(!own.has_origin(origin), "{origin}");
         }
     }

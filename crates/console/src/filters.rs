@@ -68,19 +68,14 @@ pub fn time<T: MaybeTime>(at: T, values: &dyn Values) -> Result<String> {
 /// A whole number with thousands separators.
 #[filter_fn]
 pub fn number<T: Display>(number: T, _: &dyn Values) -> Result<String> {
-    let mut text = number.to_string();
-    let first = usize::from(text.starts_with('-'));
-    for at in (first + 1..text.len()).rev().skip(2).step_by(3) {
-        text.insert(at, ',');
-    }
-    Ok(text)
+    Ok(crate::words::number(number))
 }
 
 /// A measure's name in its colour. The input is a `Measure` or a `Term<Measure>`.
 #[filter_fn]
 pub fn pill<T: Display>(measure: T, values: &dyn Values) -> Result<Safe<String>> {
     let name = msg!(ui_measure, measure).text(locale(values)?.language);
-    let [class, name] =
-        [measure.to_string(), name].map(|text| askama::filters::escape(text, askama::filters::Html));
+    let [class, name] = [measure.to_string(), name]
+        .map(|text| askama::filters::escape(text, askama::filters::Html));
     Ok(Safe(format!(r#"<span class="pill m-{}">{}</span>"#, class?, name?)))
 }

@@ -18,6 +18,7 @@ mod server;
 mod session;
 mod sign_in;
 mod staff;
+mod words;
 
 pub use config::{Config, Transport};
 pub use server::{Console, Error};

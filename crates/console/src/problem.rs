@@ -4,6 +4,7 @@ use askama::Template;
 use axum::http::StatusCode;
 use axum::http::header::CONTENT_TYPE;
 use axum::response::{IntoResponse, Response};
+use interlock_client::view::ErrorReason;
 use interlock_client::{Error, diagnostic};
 use interlock_i18n::{Message, msg};
 use tonic::Code;
@@ -76,7 +77,7 @@ impl Problem {
     fn status(&self) -> StatusCode {
         match self {
             Self::Node(error) if error.is_unavailable() => StatusCode::SERVICE_UNAVAILABLE,
-            Self::Node(error) => match error.reason().map(|reason| reason.name()) {
+            Self::Node(error) => match error.reason().map(ErrorReason::name) {
                 Some("MISSING_ROLE") => StatusCode::FORBIDDEN,
                 _ if matches!(error.code(), None | Some(Code::Internal)) => StatusCode::BAD_GATEWAY,
                 _ => StatusCode::UNPROCESSABLE_ENTITY,

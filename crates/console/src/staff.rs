@@ -24,6 +24,7 @@ const LIVE_HEADER: &str = "x-live";
 
 /// The person behind a request, as the node described them a moment ago.
 #[derive(Clone)]
+#[allow(clippy::struct_excessive_bools, reason = "independent facts about the node")]
 pub(crate) struct Staff {
     pub session: Arc<Session>,
     /// Calls the node with the person's token.
@@ -95,7 +96,11 @@ pub(crate) async fn admit(
 ) -> Response {
     let is_live = request.headers().contains_key(LIVE_HEADER);
     let sign_in = |path| {
-        if is_live { StatusCode::UNAUTHORIZED.into_response() } else { Redirect::to(path).into_response() }
+        if is_live {
+            StatusCode::UNAUTHORIZED.into_response()
+        } else {
+            Redirect::to(path).into_response()
+        }
     };
     let Some(secret) = guard::cookie(request.headers(), &app.site.cookie) else {
         return sign_in("/sign-in");
@@ -122,7 +127,11 @@ pub(crate) async fn admit(
     };
     if let Some(error) = failure {
         staff.is_node_reachable = !error.is_unavailable();
-        return if is_live { StatusCode::SERVICE_UNAVAILABLE.into_response() } else { Problem::Node(error).page(&staff) };
+        return if is_live {
+            StatusCode::SERVICE_UNAVAILABLE.into_response()
+        } else {
+            Problem::Node(error).page(&staff)
+        };
     }
     request.extensions_mut().insert(staff.clone());
     let mut response = next.run(request).await;

@@ -16,7 +16,9 @@ fn main() -> Result<(), Box<dyn Error>> {
     for entry in fs::read_dir("catalogue")?.chain(fs::read_dir("catalogue/console")?) {
         let path = entry?.path();
         let name = path.display().to_string();
-        if let Some(language) = name.strip_suffix(".ftl").and_then(|it| it.rsplit(['.', '/']).next()) {
+        if let Some(language) =
+            name.strip_suffix(".ftl").and_then(|it| it.rsplit(['.', '/']).next())
+        {
             let text = fs::read_to_string(&path)?;
             // Checked alone first, so that a syntax error names its file and line.
             check::signatures(&[(name.clone(), text.clone())])?;

@@ -36,10 +36,12 @@ impl Language {
 
     /// The embedded catalogue, parsed on first use.
     pub(crate) fn bundle(self) -> &'static Bundle {
-        static CHINESE: LazyLock<Bundle> =
-            LazyLock::new(|| Language::Chinese.load(include_str!(concat!(env!("OUT_DIR"), "/zh.ftl"))));
-        static ENGLISH: LazyLock<Bundle> =
-            LazyLock::new(|| Language::English.load(include_str!(concat!(env!("OUT_DIR"), "/en.ftl"))));
+        static CHINESE: LazyLock<Bundle> = LazyLock::new(|| {
+            Language::Chinese.load(include_str!(concat!(env!("OUT_DIR"), "/zh.ftl")))
+        });
+        static ENGLISH: LazyLock<Bundle> = LazyLock::new(|| {
+            Language::English.load(include_str!(concat!(env!("OUT_DIR"), "/en.ftl")))
+        });
         match self {
             Self::Chinese => &CHINESE,
             Self::English => &ENGLISH,

@@ -85,7 +85,8 @@ fn sources() -> Vec<(PathBuf, String)> {
         if path.is_dir() {
             let entries = fs::read_dir(path).expect("a readable directory");
             pending.extend(entries.map(|entry| entry.expect("a readable entry").path()));
-        } else if path.extension().is_some_and(|extension| extension == "rs" || extension == "html") {
+        } else if path.extension().is_some_and(|extension| extension == "rs" || extension == "html")
+        {
             let text = fs::read_to_string(&path).expect("a readable file");
             let lines = text.lines().map(str::trim).take_while(|line| *line != "mod tests {");
             sources.push((path, lines.filter(|line| !line.starts_with("//")).collect()));
@@ -99,8 +100,10 @@ fn every_key_is_used() {
     let sources = sources();
     let calls = sources.iter().flat_map(|(_, code)| code.split("msg!(").skip(1));
     let used: BTreeSet<&str> = calls.filter_map(|call| call.split([',', ')']).next()).collect();
-    let files =
-        catalogues(include_str!(concat!(env!("OUT_DIR"), "/en.ftl")), include_str!(concat!(env!("OUT_DIR"), "/zh.ftl")));
+    let files = catalogues(
+        include_str!(concat!(env!("OUT_DIR"), "/en.ftl")),
+        include_str!(concat!(env!("OUT_DIR"), "/zh.ftl")),
+    );
     let keys = check::signatures(&files).expect("the build script accepted them").into_keys();
     let unused: Vec<&str> = keys.filter(|key| !used.contains(key)).collect();
     assert!(unused.is_empty(), "remove from the catalogue: {unused:?}");

@@ -9,6 +9,7 @@ use interlock_record::{Measure, Span, Time};
 use jiff::Timestamp;
 pub use jiff::tz::TimeZone;
 
+pub use self::summary::activity_reason;
 use crate::view::{Account, Term};
 
 /// An [`Account`] as sentences and tables.
@@ -146,7 +147,7 @@ fn name(measure: Term<Measure>) -> Message {
 }
 
 /// A duration in the largest unit that divides it.
-fn duration(span: Span) -> Message {
+pub fn duration(span: Span) -> Message {
     match (span.micros() / 1_000_000, span.micros() % 1_000_000) {
         (0, 0) => msg!(seconds, count = 0),
         (seconds, 0) if seconds % 86_400 == 0 => msg!(days, count = seconds / 86_400),

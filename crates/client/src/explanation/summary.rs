@@ -61,7 +61,7 @@ impl Writer<'_> {
         let reported = borrower.reasons.iter().map(|principal| self.reported(principal.reason));
         // Only rules that would trigger the measure on their own.
         let met = activities.iter().filter(|it| it.until.is_some() && it.measure >= decision.apply);
-        let mut reasons: Vec<Message> = reported.chain(met.map(borrowing)).collect();
+        let mut reasons: Vec<Message> = reported.chain(met.map(activity_reason)).collect();
         let last = reasons.pop()?;
         Some(msg!(explain_reasons, others = Message::list(reasons, msg!(separator_reasons)), last))
     }
@@ -167,7 +167,8 @@ impl Writer<'_> {
     }
 }
 
-fn borrowing(rule: &ActivityView) -> Message {
+/// A rule on applications or loans that is met, as a reason.
+pub fn activity_reason(rule: &ActivityView) -> Message {
     let (period, lenders) = (duration(rule.within), msg!(lenders, count = rule.counted));
     if rule.kind == ActivityKind::Granted {
         msg!(explain_reason_loans, period, lenders)

@@ -79,7 +79,12 @@ ui_error_old_node = The node is too old for the console. Ask your administrator 
 ui_error_refused =
     { $reason ->
         [MISSING_ROLE] Your role does not allow this.
-        [ACTION_CONFLICT] Somebody else has acted on this borrower since you opened the page. Nothing was changed. Check the borrower again first.
+        [ACTION_CONFLICT] Somebody else has acted on this borrower in the meantime. Nothing was changed. Check what applies now before you decide again.
+        [OWN_REQUEST] A second person must approve your request.
+        [APPROVAL_EXPIRED] This request has expired. Nothing was changed.
+        [APPROVAL_REJECTED] This request was not approved. Nothing was changed.
+        [TOO_MANY_APPROVALS] Too many requests await a second person. Decide some of them first.
+        [IDEMPOTENCY_KEY_REUSED] This form has already been submitted. Open it again for a further action.
         [NOT_PROPOSED] This measure no longer awaits approval. Nothing was changed.
         [ANOTHER_PROPOSAL] The proposed measure has changed since you opened the page. Nothing was changed.
         [NO_SUCH_DISPUTE] This dispute is no longer open, or the flag cannot be disputed again yet. Nothing was changed.

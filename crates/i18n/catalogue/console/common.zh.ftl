@@ -79,7 +79,12 @@ ui_error_old_node = 节点版本过旧，无法使用控制台。请联系管理
 ui_error_refused =
     { $reason ->
         [MISSING_ROLE] 您的角色无权进行此操作。
-        [ACTION_CONFLICT] 您打开页面后，已有其他人处理了该借款人。本次未作任何更改，请先重新查看。
+        [ACTION_CONFLICT] 在此期间已有其他人处理了该借款人。本次未作任何更改，请先查看当前情况再作决定。
+        [OWN_REQUEST] 您的申请须由另一人批准。
+        [APPROVAL_EXPIRED] 该申请已过期，未作任何更改。
+        [APPROVAL_REJECTED] 该申请未获批准，未作任何更改。
+        [TOO_MANY_APPROVALS] 待复核的申请过多，请先处理一部分。
+        [IDEMPOTENCY_KEY_REUSED] 此表单已提交过。如需再次操作，请重新打开。
         [NOT_PROPOSED] 该措施已不再等待确认，未作任何更改。
         [ANOTHER_PROPOSAL] 您打开页面后，拟采取的措施已变化。未作任何更改。
         [NO_SUCH_DISPUTE] 该异议已结束，或暂不能再次提出异议。未作任何更改。

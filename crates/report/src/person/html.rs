@@ -10,7 +10,7 @@ use crate::document::{Cell, Document, Section, case, date, short};
 use crate::history::FlagHistory;
 
 /// What the audit log has, in English, if the caller gave no reason.
-const NO_REASON: &str = "(no reason given)";
+pub const NO_REASON: &str = "(no reason given)";
 
 impl PersonReport {
     /// A self-contained, printable HTML document.

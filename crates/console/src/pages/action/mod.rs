@@ -1,0 +1,281 @@
+//! One form for every action: its choices, each with its effect, and a reason.
+
+mod effect;
+mod item;
+mod task;
+
+use askama::Template;
+use axum::extract::{Path, Query};
+use axum::http::StatusCode;
+use axum::response::IntoResponse as _;
+use axum::routing::get;
+use axum::{Extension, Form, Router};
+use interlock_client::{Error, Time};
+use interlock_engine::local::{MAX_WHY_BYTES, identifier_in};
+use interlock_i18n::{Message, msg};
+use interlock_record::Span;
+use jiff::civil::Date;
+use serde::Deserialize;
+
+use self::effect::Effect;
+use self::item::Facts;
+pub(crate) use self::item::{disputed, requested};
+pub(crate) use self::task::Task;
+use self::task::{Choice, Terms, YES};
+use super::borrower::answer::Answer;
+use super::borrower::case::Case;
+use super::borrower::flags::Flags;
+use super::borrower::subject::{self, Subject};
+use super::queues::{Claims, Position};
+use crate::filters;
+use crate::layout::Section;
+use crate::problem::{self, Page, Problem};
+use crate::session::secret;
+use crate::staff::Staff;
+
+/// The end date that the form suggests.
+const SUGGESTED_PERIOD: Span = Span::from_days(30);
+
+pub(super) fn routes() -> Router {
+    Router::new().route("/borrower/{handle}/action/{name}", get(show).post(submit))
+}
+
+#[derive(Deserialize)]
+struct Target {
+    #[serde(default)]
+    item: String,
+}
+
+/// The form's fields.
+#[derive(Deserialize)]
+struct Entries {
+    #[serde(default)]
+    choice: String,
+    #[serde(default)]
+    why: String,
+    #[serde(default)]
+    until: String,
+    /// The latest audit entry when the form was opened.
+    seen: Option<u64>,
+    /// The idempotency key, so that a form that is sent twice acts once.
+    key: String,
+    /// Set by "submit and next".
+    next: Option<String>,
+}
+
+/// A task on a person, read afresh for each request.
+struct Work {
+    staff: Staff,
+    task: Task,
+    subject: std::sync::Arc<Subject>,
+    /// The path of the Borrower page.
+    page: String,
+    /// `None` if the roles allow no look-ups.
+    case: Option<Case>,
+    /// `None` if the item is no longer open.
+    facts: Option<Facts>,
+    position: Position,
+}
+
+#[derive(Template)]
+#[template(path = "action/page.html")]
+struct ActionPage<'a> {
+    work: &'a Work,
+    entries: &'a Entries,
+    /// Each choice with its effect, or why the node would refuse it.
+    choices: Vec<(Choice, Result<Effect, Message>)>,
+    /// Whether all choices have the same effect, which is then shown once.
+    has_one_effect: bool,
+    /// Whether every choice needs a second person, which is then said once.
+    needs_approval: bool,
+    context: Option<(Answer<'a>, Flags<'a>)>,
+    /// The colleague who has this item open.
+    claimed_by: Option<String>,
+    error: Option<Message>,
+    earliest_end: String,
+}
+
+type Address = (Path<(String, String)>, Query<Target>, Query<Position>);
+
+async fn show(staff: Staff, address: Address, Extension(claims): Extension<Claims>) -> Page {
+    let work = Work::open(staff, address).await?;
+    work.form(&work.blank(), None, claims.claim(&work.staff, &work.task)).await
+}
+
+async fn submit(staff: Staff, address: Address, Form(entries): Form<Entries>) -> Page {
+    let work = Work::open(staff, address).await?;
+    let refuse = async |status: StatusCode, error| {
+        Ok((status, work.form(&entries, Some(error), None).await?).into_response())
+    };
+    if work.facts.is_none() {
+        return refuse(StatusCode::CONFLICT, msg!(ui_action_not_sent)).await;
+    }
+    let choices = work.task.choices();
+    let Some(choice) = choices.iter().find(|choice| choice.value == entries.choice) else {
+        return refuse(StatusCode::UNPROCESSABLE_ENTITY, msg!(ui_action_needs_choice)).await;
+    };
+    let (why, until) = match (reason(&entries.why), work.end(&entries.until)) {
+        (Ok(why), Ok(until)) => (why, until),
+        (Err(error), _) | (_, Err(error)) => {
+            return refuse(StatusCode::UNPROCESSABLE_ENTITY, error).await;
+        }
+    };
+    let terms = Terms { seen: entries.seen, why: &why, key: &entries.key, ..work.terms(until) };
+    let (tone, result) = match work.task.request(choice, &terms).send(&work.staff).await {
+        Ok(done) => done,
+        // The new form shows the colleague's action, and needs a new choice to overrule it.
+        Err(error) if error.reason().is_some_and(|it| it.name() == "ACTION_CONFLICT") => {
+            let entries = Entries { why: entries.why.clone(), ..work.blank() };
+            let form = work.form(&entries, Some(problem::describe(&error)), None).await?;
+            return Ok((StatusCode::CONFLICT, form).into_response());
+        }
+        Err(error) => return refuse(StatusCode::CONFLICT, problem::describe(&error)).await,
+    };
+    let path = match entries.next.and(work.position.next_path()) {
+        Some(next) => next,
+        None => work.back(),
+    };
+    let notice = msg!(ui_done, subject = work.subject.label, result);
+    Ok(work.staff.redirect(&path, tone, notice))
+}
+
+/// A reason as one line. The node checks it too, but answers only in English.
+pub(crate) fn reason(text: &str) -> Result<String, Message> {
+    let why = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    if why.is_empty() {
+        Err(msg!(ui_action_needs_reason))
+    } else if why.len() > MAX_WHY_BYTES {
+        Err(msg!(ui_action_reason_too_long))
+    } else if identifier_in(&why).is_some() {
+        Err(msg!(ui_action_reason_has_identifier))
+    } else {
+        Ok(why)
+    }
+}
+
+impl Work {
+    async fn open(staff: Staff, (path, target, position): Address) -> Result<Self, Problem> {
+        let Path((handle, name)) = path;
+        let task = Task::parse(&name, &target.item).ok_or(Problem::NotFound)?;
+        staff.require(&[task.role()])?;
+        let subject = Subject::find(&staff, &handle)?;
+        let case = if staff.may(Section::Borrower.roles()) {
+            Some(Case::get(&staff, &subject, staff.locale.language).await?)
+        } else {
+            None
+        };
+        let facts = item::facts(&staff, &task, case.as_ref()).await?;
+        Ok(Self {
+            staff,
+            task,
+            subject,
+            page: subject::path(&handle),
+            case,
+            facts,
+            position: position.0,
+        })
+    }
+
+    fn blank(&self) -> Entries {
+        Entries {
+            choice: String::new(),
+            why: String::new(),
+            until: self.day(SUGGESTED_PERIOD),
+            seen: self.case.as_ref().map(|case| case.audit_head),
+            key: secret(),
+            next: None,
+        }
+    }
+
+    async fn form(
+        &self,
+        entries: &Entries,
+        error: Option<Message>,
+        claimed_by: Option<String>,
+    ) -> Page {
+        let choices = if self.facts.is_some() { self.previews().await? } else { Vec::new() };
+        let page = ActionPage {
+            work: self,
+            entries,
+            has_one_effect: choices.len() == 1
+                || (self.task.is_dispute()
+                    && choices.windows(2).all(|pair| pair[0].1 == pair[1].1)),
+            needs_approval: !choices.is_empty()
+                && choices.iter().all(|(_, it)| it.as_ref().is_ok_and(|it| it.needs_approval)),
+            choices,
+            context: self.case.as_ref().map(|case| {
+                (Answer::new(&self.staff, &self.subject, case), Flags::new(&self.staff, case, None))
+            }),
+            claimed_by,
+            error,
+            earliest_end: self.day(Span::from_days(1)),
+        };
+        let section =
+            if self.position.list_path().is_some() { Section::Queues } else { Section::Borrower };
+        Ok(self.staff.page(section, &msg!(ui_task, task = self.task.code()), &page))
+    }
+
+    async fn previews(&self) -> Result<Vec<(Choice, Result<Effect, Message>)>, Error> {
+        let terms = self.terms(Some(self.staff.source.as_of.plus(SUGGESTED_PERIOD)));
+        let mut choices = Vec::new();
+        for choice in self.task.choices() {
+            if self.task.is_dispute() && choice.value == YES && !choices.is_empty() {
+                continue;
+            }
+            if choice.value == YES && self.is_own_request() {
+                choices.push((
+                    choice,
+                    Err(msg!(ui_error_refused, reason = "OWN_REQUEST", detail = "")),
+                ));
+                continue;
+            }
+            let request = self.task.request(&choice, &terms);
+            match request.preview(&self.staff, &self.subject.borrower).await {
+                Err(error) if error.is_unavailable() => return Err(error),
+                // The charter is too old for this option, such as a dispute's ground.
+                Err(error)
+                    if choice.value != YES
+                        && error.reason().is_some_and(|it| it.name() == "NEEDS_RULES") => {}
+                effect => choices.push((choice, effect.map_err(|error| problem::describe(&error)))),
+            }
+        }
+        Ok(choices)
+    }
+
+    fn is_own_request(&self) -> bool {
+        let mut approvals = self.case.iter().flat_map(|case| &case.approvals);
+        approvals.any(|it| it.own && self.task == Task::Approval(it.id))
+    }
+
+    fn terms(&self, until: Option<Time>) -> Terms<'_> {
+        let queued = self.case.as_ref().and_then(|case| case.queued(&self.task));
+        Terms { borrower: &self.subject.borrower, queued, until, seen: None, why: "", key: "" }
+    }
+
+    /// The member's calendar day after this period, as a date field has it.
+    fn day(&self, period: Span) -> String {
+        let at = self.staff.locale.zoned(self.staff.source.as_of.plus(period));
+        at.map(|at| at.date().to_string()).unwrap_or_default()
+    }
+
+    /// The start of the chosen day in the member's time zone, if the task has an end.
+    fn end(&self, day: &str) -> Result<Option<Time>, Message> {
+        if !self.task.has_end_date() {
+            return Ok(None);
+        }
+        let start =
+            day.parse::<Date>().and_then(|day| day.to_zoned(self.staff.locale.zone.clone()));
+        let end = start.ok().and_then(|at| Time::from_micros(at.timestamp().as_microsecond()));
+        end.filter(|end| *end > self.staff.source.as_of)
+            .map(Some)
+            .ok_or_else(|| msg!(ui_action_needs_end))
+    }
+
+    /// Where the form leads when it is sent or cancelled.
+    fn back(&self) -> String {
+        self.position.list_path().unwrap_or_else(|| match (&self.task, &self.case) {
+            (Task::Remedy(_), _) | (_, None) => "/".to_owned(),
+            _ => self.page.clone(),
+        })
+    }
+}

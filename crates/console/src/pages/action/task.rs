@@ -1,0 +1,308 @@
+//! The actions that staff can take, the choices that each offers, and the request behind a choice.
+
+use std::hash::{DefaultHasher, Hash as _, Hasher as _};
+
+use interlock_client::term::{Vocabulary, wire};
+use interlock_client::v1::preview_action_request::Action;
+use interlock_client::v1::{self, Role};
+use interlock_client::{Measure, Time, timestamp};
+use interlock_i18n::{Message, msg};
+use interlock_record::{DisputeGround, Outcome, WithdrawCause, unhex};
+
+/// The choice that agrees to a task.
+pub(super) const YES: &str = "YES";
+/// The choice that declines a review or an approval.
+pub(super) const NO: &str = "NO";
+
+/// An action, and the item that it is about.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum Task {
+    /// Confirm or refuse a queued measure; see [`Self::review`].
+    Review(u64),
+    /// Approve or reject a colleague's request.
+    Approval(u64),
+    Exempt,
+    Override,
+    EndExemption,
+    EndOverride,
+    Protect,
+    EndProtection,
+    /// Dispute a flag, given by its id.
+    Dispute(String),
+    DisputeActivity,
+    /// Answer the dispute of a flag.
+    Answer(String),
+    Withdraw(String),
+    /// Mark a wrongful measure as remedied.
+    Remedy(u64),
+}
+
+/// One option of a task.
+pub(super) struct Choice {
+    pub value: &'static str,
+    pub label: Message,
+    /// The number of the measure, ground, outcome or cause that it stands for.
+    number: i32,
+}
+
+/// A request that a choice sends.
+pub(super) enum Request {
+    /// One whose effect the node can preview.
+    Action(Action),
+    Reject(v1::RejectRequest),
+    Remedy(v1::MarkRemediedRequest),
+}
+
+/// What a request consists of, besides its task and choice.
+pub(super) struct Terms<'a> {
+    pub borrower: &'a v1::Borrower,
+    /// The item of a review.
+    pub queued: Option<&'a v1::QueueItem>,
+    pub until: Option<Time>,
+    /// The latest audit entry when the form was opened.
+    pub seen: Option<u64>,
+    pub why: &'a str,
+    pub key: &'a str,
+}
+
+impl Task {
+    /// The review of a queue item. Its id changes with the proposal, and does not reveal the tag.
+    pub(crate) fn review(item: &v1::QueueItem) -> Self {
+        let mut hasher = DefaultHasher::new();
+        (&item.subject, item.measure, item.since).hash(&mut hasher);
+        Self::Review(hasher.finish())
+    }
+
+    /// The inverse of [`Self::path`].
+    pub(crate) fn parse(name: &str, item: &str) -> Option<Self> {
+        let flag = || unhex(item).filter(|id| id.len() == 32).map(|_| item.to_owned());
+        Some(match name {
+            "review" => Self::Review(item.parse().ok()?),
+            "approval" => Self::Approval(item.parse().ok().filter(|id| *id > 0)?),
+            "exempt" => Self::Exempt,
+            "override" => Self::Override,
+            "end-exemption" => Self::EndExemption,
+            "end-override" => Self::EndOverride,
+            "protect" => Self::Protect,
+            "end-protection" => Self::EndProtection,
+            "dispute" => Self::Dispute(flag()?),
+            "dispute-activity" => Self::DisputeActivity,
+            "answer" => Self::Answer(flag()?),
+            "withdraw" => Self::Withdraw(flag()?),
+            "remedy" => Self::Remedy(item.parse().ok()?),
+            _ => return None,
+        })
+    }
+
+    /// The task's path below a Borrower page.
+    pub(crate) fn path(&self, page: &str) -> String {
+        format!("{page}/action/{}?item={}", self.name(), self.item())
+    }
+
+    pub(super) fn name(&self) -> String {
+        self.code().to_lowercase().replace('_', "-")
+    }
+
+    pub(super) fn item(&self) -> String {
+        match self {
+            Self::Review(id) | Self::Approval(id) | Self::Remedy(id) => id.to_string(),
+            Self::Dispute(flag) | Self::Answer(flag) | Self::Withdraw(flag) => flag.clone(),
+            _ => String::new(),
+        }
+    }
+
+    /// Its variant in the catalogue.
+    pub(crate) const fn code(&self) -> &'static str {
+        match self {
+            Self::Review(_) => "REVIEW",
+            Self::Approval(_) => "APPROVAL",
+            Self::Exempt => "EXEMPT",
+            Self::Override => "OVERRIDE",
+            Self::EndExemption => "END_EXEMPTION",
+            Self::EndOverride => "END_OVERRIDE",
+            Self::Protect => "PROTECT",
+            Self::EndProtection => "END_PROTECTION",
+            Self::Dispute(_) => "DISPUTE",
+            Self::DisputeActivity => "DISPUTE_ACTIVITY",
+            Self::Answer(_) => "ANSWER",
+            Self::Withdraw(_) => "WITHDRAW",
+            Self::Remedy(_) => "REMEDY",
+        }
+    }
+
+    pub(crate) const fn role(&self) -> Role {
+        match self {
+            Self::Protect | Self::EndProtection | Self::Withdraw(_) => Role::Flag,
+            Self::Dispute(_) | Self::DisputeActivity | Self::Answer(_) => Role::Dispute,
+            _ => Role::Review,
+        }
+    }
+
+    pub(super) const fn has_end_date(&self) -> bool {
+        matches!(self, Self::Exempt | Self::Override)
+    }
+
+    pub(super) const fn is_dispute(&self) -> bool {
+        matches!(self, Self::Dispute(_) | Self::DisputeActivity)
+    }
+
+    /// A dispute's last choice has no ground, for charters that cannot record one.
+    pub(super) fn choices(&self) -> Vec<Choice> {
+        let plain = |value, label| Choice { value, label, number: 0 };
+        let yes = plain(YES, msg!(ui_task_submit, task = self.code()));
+        let measures = |up_to: Measure| {
+            let measures = Measure::ALL.iter().copied().filter(move |it| *it <= up_to);
+            terms(measures, |measure| msg!(ui_measure, measure))
+        };
+        match self {
+            Self::Review(_) | Self::Approval(_) => {
+                let label = |choice| msg!(ui_choice_decide, choice);
+                vec![plain(YES, label(YES)), plain(NO, label(NO))]
+            }
+            Self::Exempt => measures(Measure::Freeze),
+            Self::Override => measures(Measure::Lock),
+            Self::Dispute(_) | Self::DisputeActivity => {
+                let grounds = DisputeGround::ALL.iter().copied();
+                terms(grounds, |ground| msg!(ui_choice_ground, ground))
+                    .into_iter()
+                    .chain([yes])
+                    .collect()
+            }
+            Self::Answer(_) => {
+                terms(Outcome::ALL.iter().copied(), |outcome| msg!(ui_choice_outcome, outcome))
+            }
+            Self::Withdraw(_) => {
+                let causes = [WithdrawCause::Error, WithdrawCause::Repaid, WithdrawCause::Other];
+                terms(causes.into_iter(), |cause| msg!(ui_choice_cause, cause))
+            }
+            _ => vec![yes],
+        }
+    }
+
+    pub(super) fn request(&self, choice: &Choice, terms: &Terms<'_>) -> Request {
+        let (borrower, number) = (Some(terms.borrower.clone()), choice.number);
+        let (by, why, idempotency_key) =
+            (String::new(), terms.why.to_owned(), terms.key.to_owned());
+        let (subject, until, if_unchanged_since) =
+            (Vec::new(), terms.until.map(timestamp), terms.seen);
+        let id = |flag: &str| unhex(flag).unwrap_or_default();
+        Request::Action(match self {
+            Self::Review(_) => {
+                let v1::QueueItem { subject, measure, since, .. } =
+                    terms.queued.cloned().unwrap_or_default();
+                let borrower = None;
+                if choice.value == YES {
+                    Action::Confirm(v1::ConfirmRequest {
+                        subject,
+                        measure,
+                        since,
+                        by,
+                        why,
+                        idempotency_key,
+                        borrower,
+                        if_unchanged_since,
+                    })
+                } else {
+                    Action::Refuse(v1::RefuseRequest {
+                        subject,
+                        measure,
+                        since,
+                        by,
+                        why,
+                        idempotency_key,
+                        borrower,
+                        if_unchanged_since,
+                    })
+                }
+            }
+            &Self::Approval(id) if choice.value == YES => {
+                Action::Approve(v1::ApproveRequest { id, by, why, idempotency_key })
+            }
+            &Self::Approval(id) => {
+                return Request::Reject(v1::RejectRequest { id, by, why, idempotency_key });
+            }
+            &Self::Remedy(id) => return Request::Remedy(v1::MarkRemediedRequest { id, by, why }),
+            Self::Exempt => Action::Exempt(v1::ExemptRequest {
+                subject,
+                greatest: number,
+                until,
+                by,
+                why,
+                idempotency_key,
+                borrower,
+                if_unchanged_since,
+            }),
+            Self::Override => Action::Override(v1::OverrideRequest {
+                subject,
+                measure: number,
+                until,
+                by,
+                why,
+                idempotency_key,
+                borrower,
+                if_unchanged_since,
+            }),
+            Self::EndExemption | Self::EndOverride => {
+                let kind = if *self == Self::EndOverride {
+                    v1::ActKind::Override
+                } else {
+                    v1::ActKind::Exemption
+                }
+                .into();
+                Action::Lift(v1::LiftRequest {
+                    subject,
+                    kind,
+                    by,
+                    why,
+                    idempotency_key,
+                    borrower,
+                    if_unchanged_since,
+                })
+            }
+            Self::Protect | Self::EndProtection => Action::Protect(v1::ProtectRequest {
+                borrower,
+                end: *self == Self::EndProtection,
+                idempotency_key,
+                by,
+                why,
+            }),
+            Self::Dispute(flag) => Action::OpenDispute(v1::OpenDisputeRequest {
+                flag: id(flag),
+                idempotency_key,
+                by,
+                why,
+                borrower,
+                ground: number,
+            }),
+            Self::DisputeActivity => Action::DisputeActivity(v1::DisputeActivityRequest {
+                idempotency_key,
+                by,
+                why,
+                borrower,
+                ground: number,
+                ..Default::default()
+            }),
+            Self::Answer(flag) => Action::ResolveDispute(v1::ResolveDisputeRequest {
+                flag: id(flag),
+                outcome: number,
+                idempotency_key,
+                by,
+                why,
+            }),
+            Self::Withdraw(flag) => Action::Withdraw(v1::WithdrawRequest {
+                statement: id(flag),
+                cause: number,
+                idempotency_key,
+                by,
+                why,
+            }),
+        })
+    }
+}
+
+fn terms<T: Vocabulary>(
+    terms: impl Iterator<Item = T>,
+    label: impl Fn(&str) -> Message,
+) -> Vec<Choice> {
+    terms.map(|it| Choice { value: it.name(), label: label(it.name()), number: wire(it) }).collect()
+}

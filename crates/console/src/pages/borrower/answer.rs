@@ -1,0 +1,148 @@
+//! The answer that comes first: which measure, since when, until when and why.
+
+use askama::Template;
+use interlock_client::explanation::activity_reason;
+use interlock_client::view::{AppliedBecause, Term};
+use interlock_client::{Measure, Time, diagnostic};
+use interlock_i18n::{Message, msg};
+
+use super::case::Case;
+use super::subject::{Subject, masked};
+use crate::filters;
+use crate::staff::Staff;
+
+#[derive(Template)]
+#[template(path = "borrower/answer.html")]
+pub(crate) struct Answer<'a> {
+    staff: &'a Staff,
+    subject: &'a Subject,
+    /// The customers whom the search found, if it was not for one.
+    customers: Option<Message>,
+    measure: Term<Measure>,
+    since: Option<Time>,
+    until: Option<(Message, Option<Message>)>,
+    /// Each reason, and who reported it.
+    reasons: Vec<(Message, Option<Message>)>,
+    /// How the measure came about, and what could change it.
+    notes: Vec<Message>,
+    /// What the clerk must not overlook, with a path to follow.
+    warnings: Vec<(Message, Option<String>)>,
+}
+
+impl<'a> Answer<'a> {
+    pub(crate) fn new(staff: &'a Staff, subject: &'a Subject, case: &Case) -> Self {
+        let measure = case.account.decision.apply;
+        let is_restricted = measure != Measure::None;
+        let references = case.account.decision.customers.iter().map(|it| masked(&it.reference));
+        let references = Message::list(references.map(Message::verbatim), msg!(separator_items));
+        let customers = references.map(|reference| msg!(ui_subject_customer, reference));
+        let text = |message: &Message| message.text(staff.locale.language);
+        Self {
+            staff,
+            subject,
+            customers: customers.filter(|it| text(it) != text(&subject.label)),
+            measure,
+            since: case.account.borrower.since.filter(|_| is_restricted),
+            until: is_restricted.then(|| until(staff, case)),
+            reasons: if is_restricted { reasons(case) } else { Vec::new() },
+            notes: notes(staff, case),
+            warnings: warnings(staff, subject, case),
+        }
+    }
+}
+
+/// When the measure ends, and what follows.
+fn until(staff: &Staff, case: &Case) -> (Message, Option<Message>) {
+    let part = &case.account.borrower;
+    let Some(end) = part.until else { return (msg!(ui_answer_no_end), None) };
+    let next = part.next_measure.map(|measure| msg!(ui_measure, measure));
+    (Message::verbatim(staff.locale.time(end)), next.map(|measure| msg!(ui_answer_then, measure)))
+}
+
+fn reasons(case: &Case) -> Vec<(Message, Option<Message>)> {
+    let account = &case.account;
+    if account.decision.because == AppliedBecause::Overridden {
+        return vec![(msg!(report_because, because = account.decision.because), None)];
+    }
+    let reported = case.notice.view.reasons.iter().map(|principal| {
+        let names = principal.reporters.iter().map(|it| Message::verbatim(&it.name));
+        (
+            msg!(report_reason, reason = principal.reason),
+            Message::list(names, msg!(separator_items)),
+        )
+    });
+    let borrowing = case.activity_rules.iter().map(|rule| {
+        (msg!(report_reason, reason = "MULTI_PLATFORM_BORROWING"), Some(activity_reason(rule)))
+    });
+    reported.chain(borrowing).collect()
+}
+
+fn notes(staff: &Staff, case: &Case) -> Vec<Message> {
+    let (decision, part) = (&case.account.decision, &case.account.borrower);
+    let name = |measure: Term<Measure>| msg!(ui_measure, measure);
+    let mut notes = Vec::new();
+    if case.flags.is_empty() && decision.apply == Measure::None {
+        notes.push(msg!(ui_answer_no_flags));
+    }
+    notes.extend(case.account.local.iter().map(|action| {
+        let until = action.until.map(|at| staff.locale.time(at));
+        let (kind, measure) = (action.kind, name(action.measure));
+        let action_text = msg!(ui_manual_action, kind, measure);
+        msg!(ui_answer_manual, action = action_text, until, by = action.by, why = action.why)
+    }));
+    if decision.consortium.effective != decision.apply {
+        let cause = msg!(ui_answer_differs_because, because = decision.because);
+        notes.push(msg!(ui_answer_differs, measure = name(decision.consortium.effective), cause));
+    }
+    if let Some(at) =
+        decision.own.effective_until.filter(|_| decision.own.announced > decision.own.effective)
+    {
+        let (measure, time) = (name(decision.own.announced), staff.locale.time(at));
+        notes.push(msg!(ui_answer_announced, measure, time));
+    }
+    notes.extend(part.ended.as_ref().and_then(|ended| {
+        let cause = msg!(explain_end_cause, cause = ended.because);
+        let date = staff.locale.date(ended.at?);
+        Some(msg!(ui_answer_ended, measure = name(ended.measure), date, cause))
+    }));
+    if part.disputes.iter().any(|dispute| dispute.closed_at.is_none()) {
+        notes.push(msg!(ui_answer_disputed));
+    }
+    notes.extend(part.repayment_helps.then(|| msg!(ui_answer_repayment_helps)));
+    notes
+}
+
+fn warnings(staff: &Staff, subject: &Subject, case: &Case) -> Vec<(Message, Option<String>)> {
+    let decision = &case.account.decision;
+    let mut warnings = Vec::new();
+    let problems = [
+        (&decision.problem, &decision.problem_diagnostic),
+        (&decision.warning, &decision.warning_diagnostic),
+    ];
+    for (text, code) in problems.into_iter().filter(|(text, _)| !text.is_empty()) {
+        let problem = code.as_ref().and_then(diagnostic::message);
+        let problem = problem.unwrap_or_else(|| Message::verbatim(text));
+        warnings.push((msg!(explain_note_incomplete, problem), None));
+    }
+    warnings.extend(decision.verify_identity.then(|| (msg!(ui_answer_verify_identity), None)));
+    // One identifier does not cover a customer's others, which may have a more severe measure.
+    for customer in decision.customers.iter().filter(|it| it.apply != decision.apply) {
+        let reference = masked(&customer.reference);
+        let whole = Subject {
+            borrower: interlock_client::Borrower::customer(&customer.reference).into(),
+            label: msg!(ui_subject_customer, reference),
+            purpose: subject.purpose.clone(),
+            consent: subject.consent.clone(),
+        };
+        let measure = msg!(ui_measure, measure = customer.apply);
+        warnings.push((
+            msg!(ui_answer_customer_differs, reference, measure),
+            Some(whole.remember(staff)),
+        ));
+    }
+    let shared = case.notice.view.reasons.iter().flat_map(|it| &it.shared_id_types).next();
+    warnings.extend(shared.filter(|_| decision.apply != Measure::None).map(|id_type| {
+        (msg!(ui_answer_shared, identifier = msg!(notice_identifier, id_type)), None)
+    }));
+    warnings
+}

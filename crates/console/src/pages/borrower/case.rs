@@ -1,0 +1,113 @@
+//! Everything that the node returns on one person, as typed views.
+
+use interlock_client::view::{Account, ActivityView, FlagView, LoanView, Notice, Standing, Term};
+use interlock_client::{Error, Language, Reason, Severity, v1};
+use interlock_i18n::{Message, msg};
+use interlock_report::history::{Dispute, FlagHistory};
+use interlock_report::person::{Action, Activity, FollowUp};
+
+use super::subject::Subject;
+use crate::pages::action::Task;
+use crate::staff::Staff;
+
+pub(crate) struct Case {
+    pub account: Account,
+    pub notice: Notice,
+    /// The rules on applications and loans that trigger the measure.
+    pub activity_rules: Vec<ActivityView>,
+    pub flags: Vec<FlagHistory>,
+    pub disputes: Vec<Dispute>,
+    pub follow_ups: Vec<FollowUp>,
+    pub loans: Vec<LoanView>,
+    pub activities: Vec<Activity>,
+    pub actions: Vec<Action>,
+    pub queued: Vec<v1::QueueItem>,
+    pub approvals: Vec<v1::Approval>,
+    pub audit_head: u64,
+    pub truncated: bool,
+    overdue_days: Vec<u32>,
+}
+
+impl Case {
+    /// Looks the person up, which the node logs. `letter` is the language of the notice.
+    pub(crate) async fn get(
+        staff: &Staff,
+        subject: &Subject,
+        letter: Language,
+    ) -> Result<Self, Error> {
+        let request = v1::GetCaseRequest {
+            borrower: Some(subject.borrower.clone()),
+            purpose: subject.purpose.clone(),
+            consent: subject.consent.clone(),
+            notice_language: letter.code().to_owned(),
+        };
+        let case = staff.client.call(&request).await?;
+        // A default in place of a missing part would read as "no restriction".
+        let (Some(explanation), Some(notice)) = (case.explanation, case.notice) else {
+            return Err(Error::InvalidResponse("the case has no decision".to_owned()));
+        };
+        let rules = explanation.borrower.as_ref().map(|part| part.activities.clone());
+        Ok(Self {
+            account: explanation.into(),
+            notice: notice.into(),
+            activity_rules: views(rules.unwrap_or_default()),
+            flags: views(case.flags),
+            disputes: views(case.disputes),
+            follow_ups: views(case.follow_ups),
+            loans: views(case.loans),
+            activities: views(case.activities),
+            actions: views(case.actions),
+            queued: case.queued,
+            approvals: case.approvals,
+            audit_head: case.audit_head,
+            truncated: case.truncated,
+            overdue_days: case.overdue_days,
+        })
+    }
+
+    /// The flags that have not ended, with the most points first.
+    pub(crate) fn open_flags(&self) -> Vec<&FlagHistory> {
+        let has_ended = |it: &FlagHistory| {
+            it.taken_back_at.is_some()
+                || matches!(
+                    it.flag.standing,
+                    Standing::Expired
+                        | Standing::TakenBack
+                        | Standing::Replaced
+                        | Standing::Settled
+                )
+        };
+        let mut flags: Vec<_> = self.flags.iter().filter(|it| !has_ended(it)).collect();
+        flags.sort_by_key(|it| std::cmp::Reverse((it.flag.points, it.flag.time)));
+        flags
+    }
+
+    pub(crate) fn flag(&self, id: &str) -> Option<&FlagHistory> {
+        self.flags.iter().find(|it| it.flag.statement == id)
+    }
+
+    /// The queued measure that a task is the review of.
+    pub(crate) fn queued(&self, task: &Task) -> Option<&v1::QueueItem> {
+        self.queued.iter().find(|item| Task::review(item) == *task)
+    }
+
+    /// A flag's severity. For arrears it is a range of days, since flags do not carry the exact number.
+    pub(crate) fn severity(&self, flag: &FlagView) -> Message {
+        let index = Severity::ALL.iter().position(|it| Term::Known(*it) == flag.severity);
+        let days = index.filter(|_| flag.reason == Reason::Overdue).and_then(|index| {
+            Some((self.overdue_days.get(index)?, self.overdue_days.get(index + 1)))
+        });
+        match days {
+            Some((from, next)) => {
+                msg!(ui_flag_days, from, to = next.map(|it| it.saturating_sub(1)))
+            }
+            None => {
+                msg!(ui_flag_severity, severity = msg!(report_severity, severity = flag.severity))
+            }
+        }
+    }
+}
+
+fn views<T, V: From<T>>(items: Vec<T>) -> Vec<V> {
+    items.into_iter().map(V::from).collect()
+}

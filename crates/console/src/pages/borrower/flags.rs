@@ -1,0 +1,63 @@
+//! The flags that have not ended, with what staff can do about each.
+
+use askama::Template;
+use interlock_client::Reason;
+use interlock_client::v1::Role;
+use interlock_client::view::FlagView;
+use interlock_i18n::{Message, msg};
+use interlock_report::history::FlagHistory;
+
+use super::case::Case;
+use crate::filters;
+use crate::pages::action::Task;
+use crate::pages::borrower::subject::masked;
+use crate::staff::Staff;
+
+#[derive(Template)]
+#[template(path = "borrower/flags.html")]
+pub(crate) struct Flags<'a> {
+    rows: Vec<Row<'a>>,
+    has_actions: bool,
+}
+
+struct Row<'a> {
+    history: &'a FlagHistory,
+    severity: Message,
+    /// This member's loan number or other reference, if the flag is its own.
+    own_case: Option<String>,
+    actions: Vec<(Message, String)>,
+}
+
+impl<'a> Flags<'a> {
+    /// With `page`, the path of the Borrower page, rows link to their actions.
+    pub(crate) fn new(staff: &Staff, case: &'a Case, page: Option<&str>) -> Self {
+        let row = |history: &'a FlagHistory| Row {
+            history,
+            severity: case.severity(&history.flag),
+            own_case: own_case(staff, &history.flag),
+            actions: page.map(|page| actions(staff, case, &history.flag, page)).unwrap_or_default(),
+        };
+        let rows: Vec<_> = case.open_flags().into_iter().map(row).collect();
+        Self { has_actions: rows.iter().any(|row| !row.actions.is_empty()), rows }
+    }
+}
+
+/// Other members' flags carry only a digest of their reference.
+pub(crate) fn own_case(staff: &Staff, flag: &FlagView) -> Option<String> {
+    let is_readable = !flag.case_ref.is_empty() && !flag.case_ref.starts_with("sha256:");
+    (flag.issuer == staff.source.member && is_readable).then(|| masked(&flag.case_ref))
+}
+
+fn actions(staff: &Staff, case: &Case, flag: &FlagView, page: &str) -> Vec<(Message, String)> {
+    let (id, is_own) = (|| flag.statement.clone(), flag.issuer == staff.source.member);
+    let may_dispute = staff.may(&[Role::Dispute]);
+    let tasks = [
+        (may_dispute && case.account.borrower.disputable_flags.contains(&flag.statement))
+            .then(|| (msg!(ui_flag_dispute), Task::Dispute(id()))),
+        (may_dispute && is_own && flag.disputed_since.is_some())
+            .then(|| (msg!(ui_flag_answer), Task::Answer(id()))),
+        (staff.may(&[Role::Flag]) && is_own && flag.reason != Reason::IdentityTheftVictim)
+            .then(|| (msg!(ui_flag_withdraw), Task::Withdraw(id()))),
+    ];
+    tasks.into_iter().flatten().map(|(label, task)| (label, task.path(page))).collect()
+}

@@ -1,0 +1,148 @@
+//! One history of everything that happened to a person, the latest first.
+
+use askama::Template;
+use interlock_client::view::Term;
+use interlock_client::{Measure, Time};
+use interlock_i18n::{Message, msg};
+use interlock_report::history::DisputeResult;
+
+use super::case::Case;
+use super::flags::own_case;
+use crate::filters;
+use crate::pages::borrower::subject::masked;
+use crate::staff::Staff;
+
+/// Older events are folded away.
+const OPEN_EVENTS: usize = 8;
+/// What the audit log has if the caller gave no reason.
+const NO_REASON: &str = "(no reason given)";
+
+#[derive(Template)]
+#[template(path = "borrower/history.html")]
+pub(super) struct History {
+    recent: Vec<Event>,
+    older: Vec<Event>,
+    truncated: bool,
+}
+
+struct Event {
+    at: Option<Time>,
+    /// The class of its marker.
+    kind: &'static str,
+    title: Message,
+    measure: Option<Term<Measure>>,
+    details: Vec<Message>,
+}
+
+impl History {
+    pub(super) fn new(staff: &Staff, case: &Case) -> Self {
+        let mut events = flags(staff, case);
+        events.extend(disputes(case).chain(reports(case)).chain(actions(staff, case)));
+        // Pushed last, so that a decision is listed above the statement that caused it.
+        let decided = case.account.transitions.iter().filter(|it| it.at <= case.account.at);
+        events.extend(decided.map(|change| Event {
+            measure: Some(change.to),
+            ..Event::new(change.at, "decision", msg!(report_consortium), [])
+        }));
+        events.sort_by_key(|event| event.at);
+        events.reverse();
+        let older = events.split_off(events.len().min(OPEN_EVENTS));
+        Self { recent: events, older, truncated: case.truncated }
+    }
+}
+
+impl Event {
+    fn new<const N: usize>(
+        at: Option<Time>,
+        kind: &'static str,
+        title: Message,
+        details: [Option<Message>; N],
+    ) -> Self {
+        Self { at, kind, title, measure: None, details: details.into_iter().flatten().collect() }
+    }
+
+    fn detail(&self) -> Option<Message> {
+        Message::list(self.details.clone(), Message::verbatim(" · "))
+    }
+}
+
+fn lender(name: &str) -> Message {
+    if name.is_empty() { msg!(report_unnamed_lender) } else { Message::verbatim(name) }
+}
+
+fn reference(text: &str) -> Option<Message> {
+    (!text.is_empty()).then(|| msg!(report_case_note, case = masked(text)))
+}
+
+fn flags(staff: &Staff, case: &Case) -> Vec<Event> {
+    let mut events = Vec::new();
+    for history in &case.flags {
+        let (flag, name) = (&history.flag, lender(&history.issuer_name));
+        let reason = msg!(report_reason, reason = flag.reason);
+        let own = own_case(staff, flag).as_deref().and_then(reference);
+        let details = [Some(name.clone()), Some(case.severity(flag)), own.clone()];
+        events.push(Event::new(flag.time, "flag", msg!(ui_history_flagged, reason), details));
+        events.extend(history.taken_back_because.map(|because| {
+            let title = msg!(report_taken_back, because);
+            Event::new(history.taken_back_at, "relief", title, [Some(name), Some(reason), own])
+        }));
+    }
+    events
+}
+
+fn disputes(case: &Case) -> impl Iterator<Item = Event> {
+    case.disputes.iter().flat_map(|dispute| {
+        let about = match dispute.reason {
+            Some(reason) => msg!(report_reason, reason),
+            None => msg!(report_disputed_activities, count = dispute.activities),
+        };
+        let (name, about) = (Some(lender(&dispute.issuer_name)), Some(about));
+        let ground = dispute.ground.map(|ground| msg!(report_ground, ground));
+        let details = [name.clone(), about.clone(), reference(&dispute.case_ref), ground];
+        let opened = Event::new(dispute.since, "dispute", msg!(ui_history_disputed), details);
+        let closed = (dispute.result != DisputeResult::Open).then(|| {
+            let result = msg!(report_dispute_result, result = dispute.result);
+            Event::new(
+                dispute.closed_at,
+                "dispute",
+                msg!(ui_history_answered, result),
+                [name, about],
+            )
+        });
+        [opened].into_iter().chain(closed)
+    })
+}
+
+/// Repayments, verifications, receipts, and this member's applications and loans.
+fn reports(case: &Case) -> impl Iterator<Item = Event> {
+    let follow_ups = case.follow_ups.iter().flat_map(|it| {
+        let name = Some(lender(&it.issuer_name));
+        let Some(kind) = it.cure else {
+            let event = Event::new(it.at, "other", msg!(ui_history_receipt), [name]);
+            return vec![Event { measure: it.receipt, ..event }];
+        };
+        let cure = msg!(report_cure, kind);
+        let withdrawn = it.withdrawn_at.map(|at| {
+            Event::new(Some(at), "flag", msg!(ui_history_cure_withdrawn, cure), [name.clone()])
+        });
+        [Event::new(it.at, "relief", cure, [name])].into_iter().chain(withdrawn).collect()
+    });
+    let activities = case.activities.iter().map(|it| {
+        let details = [Some(msg!(ui_own_member)), reference(&it.case_ref)];
+        Event::new(it.observed_at, "other", msg!(report_activity, kind = it.kind), details)
+    });
+    follow_ups.chain(activities)
+}
+
+fn actions(staff: &Staff, case: &Case) -> impl Iterator<Item = Event> {
+    case.actions.iter().map(|action| {
+        let entry = &action.entry;
+        let details = [
+            Some(Message::verbatim(&entry.by)),
+            action.until.map(|at| msg!(report_until, date = staff.locale.time(at))),
+            (entry.why != NO_REASON).then(|| msg!(ui_quote, text = entry.why)),
+        ];
+        let event = Event::new(entry.at, "staff", msg!(report_act, act = entry.act), details);
+        Event { measure: action.measure, ..event }
+    })
+}

@@ -1,0 +1,135 @@
+//! The Borrower page: the answer first, then the evidence, the letter and what staff can do.
+
+pub(crate) mod answer;
+pub(crate) mod case;
+pub(crate) mod flags;
+mod history;
+pub(crate) mod search;
+pub(crate) mod subject;
+mod timeline;
+
+use askama::Template;
+use axum::Router;
+use axum::extract::{Path, Query};
+use axum::routing::get;
+use interlock_client::explanation::{Body, ColumnKind, Explanation, Topic};
+use interlock_client::v1::Role;
+use interlock_client::view::{ActKind, Term};
+use interlock_client::{Language, Measure};
+use interlock_i18n::{Message, msg};
+use serde::Deserialize;
+
+use self::answer::Answer;
+use self::case::Case;
+use self::flags::Flags;
+use self::history::History;
+use self::search::SearchForm;
+use self::subject::{Subject, masked};
+use self::timeline::Timeline;
+use super::action::{self, Task};
+use crate::filters;
+use crate::layout::Section;
+use crate::problem::Page;
+use crate::staff::Staff;
+
+pub(super) fn routes() -> Router {
+    Router::new()
+        .route("/borrower", get(search::form).post(search::submit))
+        .route("/borrower/{handle}", get(show))
+}
+
+#[derive(Deserialize)]
+struct Options {
+    /// The language of the letter, if it is not the reader's.
+    letter: Option<String>,
+}
+
+#[derive(Template)]
+#[template(path = "borrower/page.html")]
+struct BorrowerPage<'a> {
+    staff: &'a Staff,
+    path: &'a str,
+    case: &'a Case,
+    search: SearchForm<'a>,
+    answer: Answer<'a>,
+    /// What waits for somebody's decision, with the path to it.
+    waiting: Vec<(Message, String)>,
+    flags: Flags<'a>,
+    timeline: Option<Timeline>,
+    history: History,
+    tasks: Vec<Task>,
+    letter: Language,
+    explanation: Explanation,
+}
+
+async fn show(staff: Staff, Path(handle): Path<String>, Query(options): Query<Options>) -> Page {
+    staff.require(Section::Borrower.roles())?;
+    let (subject, path) = (Subject::find(&staff, &handle)?, subject::path(&handle));
+    let letter = options.letter.and_then(|code| code.parse().ok()).unwrap_or(staff.locale.language);
+    let case = Case::get(&staff, &subject, letter).await?;
+    let mut search = SearchForm::new(&staff);
+    search.autofocus = false;
+    let mut explanation =
+        Explanation::new(&case.account, staff.locale.language, &staff.locale.zone);
+    explanation.sections.retain(|it| !matches!(it.topic, Topic::Changes | Topic::Actions));
+    let page = BorrowerPage {
+        staff: &staff,
+        path: &path,
+        case: &case,
+        search,
+        answer: Answer::new(&staff, &subject, &case),
+        waiting: waiting(&staff, &case, &path),
+        flags: Flags::new(&staff, &case, Some(&path)),
+        timeline: Timeline::new(&staff, &case),
+        history: History::new(&staff, &case),
+        tasks: tasks(&staff, &case),
+        letter,
+        explanation,
+    };
+    // The title has no label, because browsers keep titles in their history.
+    Ok(staff.page(Section::Borrower, &Section::Borrower.title(), &page))
+}
+
+fn waiting(staff: &Staff, case: &Case, page: &str) -> Vec<(Message, String)> {
+    let queued = case.queued.iter().map(|item| {
+        let measure = msg!(ui_measure, measure = Term::<Measure>::from_wire(item.measure));
+        (msg!(ui_waiting_review, measure), Task::review(item).path(page))
+    });
+    let approvals = case.approvals.iter().map(|approval| {
+        let (action, by) = (action::requested(staff, approval), &approval.requested_by);
+        (msg!(ui_waiting_approval, action, by), Task::Approval(approval.id).path(page))
+    });
+    queued.chain(approvals).collect()
+}
+
+/// The actions on the whole person that the roles allow.
+fn tasks(staff: &Staff, case: &Case) -> Vec<Task> {
+    let has = |kind| case.account.local.iter().any(|action| action.kind == kind);
+    let has_own_marker = case.open_flags().iter().any(|it| {
+        it.flag.issuer == staff.source.member
+            && it.flag.reason == interlock_client::Reason::IdentityTheftVictim
+    });
+    let tasks = [
+        (Task::Exempt, true),
+        (Task::EndExemption, has(ActKind::Exemption)),
+        (Task::Override, true),
+        (Task::EndOverride, has(ActKind::Override)),
+        (Task::Protect, true),
+        (Task::EndProtection, has_own_marker),
+        (Task::DisputeActivity, case.account.borrower.disputable_activities > 0),
+    ];
+    let offered = tasks.into_iter().filter(|(task, applies)| *applies && staff.may(&[task.role()]));
+    offered.map(|(task, _)| task).collect()
+}
+
+impl BorrowerPage<'_> {
+    fn letter_tag(&self) -> String {
+        msg!(ui_language_tag).text(self.letter)
+    }
+
+    /// A letter from a degraded node, or one that misses some of the person's tags, may be wrong.
+    fn is_letter_reliable(&self) -> bool {
+        let notice = &self.case.notice;
+        notice.warning.is_empty() && notice.readiness.as_ref().is_some_and(|it| it.ready)
+    }
+}

@@ -1,0 +1,200 @@
+//! One search box for identifiers, customer references and loan numbers.
+//!
+//! Any text is a valid device identifier, and an unknown one has no restriction. So a search goes
+//! straight to an answer only if the text has exactly one certain reading, and otherwise asks.
+
+use std::sync::Mutex;
+
+use askama::Template;
+use axum::Form;
+use axum::http::StatusCode;
+use axum::response::{IntoResponse as _, Redirect};
+use interlock_client::{Borrower, IdType, identifier, v1};
+use interlock_engine::local::identifier_in;
+use interlock_i18n::{Message, msg};
+use interlock_record::{IdentifierError, Normalised, normalise};
+use interlock_tables::mask;
+use serde::Deserialize;
+
+use super::subject::{Subject, masked};
+use crate::filters;
+use crate::layout::Section;
+use crate::problem::Page;
+use crate::session::lock;
+use crate::staff::Staff;
+
+/// The longest customer reference, loan number and consent reference.
+const MAX_REFERENCE_BYTES: usize = 128;
+
+#[derive(Deserialize)]
+pub(super) struct Query {
+    q: String,
+    purpose: String,
+    #[serde(default)]
+    consent: String,
+}
+
+/// The purpose of the session's last search, which the next one offers.
+#[derive(Default)]
+struct LastPurpose(Mutex<String>);
+
+/// The search form.
+#[derive(Template)]
+#[template(path = "borrower/search_form.html")]
+pub(crate) struct SearchForm<'a> {
+    staff: &'a Staff,
+    purpose: String,
+    pub autofocus: bool,
+}
+
+#[derive(Template)]
+#[template(path = "borrower/search.html")]
+struct SearchPage<'a> {
+    form: SearchForm<'a>,
+    problem: Option<Message>,
+    /// The readings to choose from, with their paths.
+    readings: Vec<(Message, String)>,
+}
+
+impl<'a> SearchForm<'a> {
+    const PURPOSES: [&'static str; 4] = ["ENQUIRY", "APPLICATION", "COMPLAINT", "COMPLIANCE"];
+
+    pub(crate) fn new(staff: &'a Staff) -> Self {
+        let purpose = lock(&staff.session.state::<LastPurpose>().0).clone();
+        Self { staff, purpose, autofocus: true }
+    }
+}
+
+pub(super) async fn form(staff: Staff) -> Page {
+    staff.require(Section::Borrower.roles())?;
+    let page = SearchPage { form: SearchForm::new(&staff), problem: None, readings: Vec::new() };
+    Ok(staff.page(Section::Borrower, &Section::Borrower.title(), &page))
+}
+
+pub(super) async fn submit(staff: Staff, Form(query): Form<Query>) -> Page {
+    staff.require(Section::Borrower.roles())?;
+    let ask = |status, problem, readings| {
+        let page = SearchPage { form: SearchForm::new(&staff), problem: Some(problem), readings };
+        Ok((status, staff.page(Section::Borrower, &Section::Borrower.title(), &page))
+            .into_response())
+    };
+    let (text, consent) = (query.q.trim(), query.consent.trim());
+    if let Some(problem) = check(&staff, text, &query.purpose, consent) {
+        return ask(StatusCode::UNPROCESSABLE_ENTITY, problem, Vec::new());
+    }
+    lock(&staff.session.state::<LastPurpose>().0).clone_from(&query.purpose);
+    let purpose = msg!(ui_purpose, purpose = query.purpose).text(staff.locale.language);
+    let link = |(label, borrower): (Message, v1::Borrower)| {
+        let (purpose, consent) = (purpose.clone(), consent.to_owned());
+        (label.clone(), Subject { borrower, label, purpose, consent }.remember(&staff))
+    };
+    let by_identifier = |id: &Normalised| {
+        let id_type = msg!(report_id_type, id_type = id.id_type());
+        let label = msg!(ui_subject_identifier, id_type, value = mask(text));
+        (label, Borrower::from(identifier(id.id_type(), text)).into())
+    };
+
+    let own = staff.client.call(&v1::FindBorrowerRequest { reference: text.to_owned() }).await?;
+    let (reference, identifiers) = (masked(text), Readings::of(text));
+    let certain = [
+        own.customer.map(|borrower| (msg!(ui_subject_customer, reference), borrower)),
+        own.loan.map(|borrower| (msg!(ui_subject_loan, reference), borrower)),
+        identifiers.certain.as_ref().map(by_identifier),
+    ];
+    let certain: Vec<_> = certain.into_iter().flatten().map(link).collect();
+    match &certain[..] {
+        [(_, path)] => Ok(Redirect::to(path).into_response()),
+        [] => {
+            let problem = if identifiers.is_mistyped_id {
+                msg!(ui_search_mistyped, value = mask(text))
+            } else {
+                msg!(ui_search_no_match, value = mask(text))
+            };
+            let readings = identifiers.possible.iter().map(by_identifier).map(link).collect();
+            ask(StatusCode::OK, problem, readings)
+        }
+        _ => ask(StatusCode::OK, msg!(ui_search_ambiguous), certain),
+    }
+}
+
+fn check(staff: &Staff, text: &str, purpose: &str, consent: &str) -> Option<Message> {
+    if text.is_empty() || text.len() > MAX_REFERENCE_BYTES {
+        Some(msg!(ui_search_invalid))
+    } else if !SearchForm::PURPOSES.contains(&purpose) {
+        Some(msg!(ui_search_needs_purpose))
+    } else if (staff.consent_required && consent.is_empty())
+        || consent.len() > MAX_REFERENCE_BYTES
+        || identifier_in(consent).is_some()
+    {
+        Some(msg!(ui_search_needs_consent))
+    } else {
+        None
+    }
+}
+
+/// The identifiers that a text can be.
+struct Readings {
+    /// An ID number, mobile number or bank card, which other text hardly ever is by accident.
+    certain: Option<Normalised>,
+    possible: Vec<Normalised>,
+    /// Whether it has the form of an ID number, but a wrong check digit or date.
+    is_mistyped_id: bool,
+}
+
+impl Readings {
+    fn of(text: &str) -> Self {
+        let read = |id_type| normalise(id_type, text, u32::MAX);
+        let has_id_length = text.chars().filter(|it| it.is_alphanumeric()).count() == 18;
+        let is_mistyped_id = has_id_length
+            && matches!(
+                read(IdType::IdNumber),
+                Err(IdentifierError::CheckDigit { .. } | IdentifierError::Date { .. })
+            );
+        let certain = identifier_in(text).filter(|_| !is_mistyped_id);
+        let possible = IdType::ALL
+            .iter()
+            .filter_map(|id_type| read(*id_type).ok().filter(|id| id.id_type() == *id_type));
+        Self {
+            certain: certain.and_then(|it| read(it).ok()),
+            possible: possible.collect(),
+            is_mistyped_id,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn certain(text: &str) -> Option<IdType> {
+        Readings::of(text).certain.as_ref().map(Normalised::id_type)
+    }
+
+    #[test]
+    fn identifiers_are_recognised_as_people_type_them() {
+        for text in
+            ["11010519491231002X", "110105 19491231 002x", "１１０１０５１９４９１２３１００２Ｘ"]
+        {
+            assert_eq!(certain(text), Some(IdType::IdNumber), "{text}");
+        }
+        for text in ["13912345678", "+86 139-1234-5678"] {
+            assert_eq!(certain(text), Some(IdType::Phone), "{text}");
+        }
+        for text in ["C-1001", "USA 910239248", "dev-7", "L-13912345678"] {
+            assert_eq!(certain(text), None, "{text}");
+        }
+    }
+
+    #[test]
+    fn a_mistyped_id_number_is_never_answered_as_something_else() {
+        // It begins like a UnionPay card, so some of the typing errors are valid card numbers.
+        let valid = (0..10).map(|digit| format!("62010219900307123{digit}"));
+        let valid = valid.into_iter().find(|it| certain(it) == Some(IdType::IdNumber));
+        let valid = valid.expect("one check digit fits");
+        for (at, digit) in (0..18).flat_map(|at| ('0'..='9').map(move |digit| (at, digit))) {
+            let mut typed = valid.clone();
+            typed.replace_range(at..=at, &digit.to_string());
+            assert!(typed == valid || certain(&typed).is_none(), "digit {at} as {digit}");
+        }
+    }
+}

@@ -1,0 +1,101 @@
+//! The people whom a session has opened. URLs name them by random handles, never by identifiers.
+
+use std::collections::VecDeque;
+use std::sync::{Arc, Mutex};
+
+use interlock_client::v1::{self, identifier::By};
+use interlock_engine::local::identifier_in;
+use interlock_i18n::{Message, msg};
+use interlock_record::hex;
+use interlock_tables::mask;
+
+use crate::problem::Problem;
+use crate::session::{lock, secret};
+use crate::staff::Staff;
+
+/// A session forgets its least recently listed subjects beyond this number.
+const MAX_SUBJECTS: usize = 2_000;
+/// What the look-up log has as consent when staff open an item of their own queues.
+const INTERNAL_CONSENT: &str = "none: internal review";
+
+/// A person, and why they are looked up. It has no `Debug`, since it may hold a raw identifier.
+#[derive(PartialEq)]
+pub(crate) struct Subject {
+    pub borrower: v1::Borrower,
+    /// The person's name on screen, with identifiers masked.
+    pub label: Message,
+    pub purpose: String,
+    pub consent: String,
+}
+
+#[derive(Default)]
+struct Subjects(Mutex<VecDeque<(String, Arc<Subject>)>>);
+
+impl Subject {
+    /// The person behind an item of a work list.
+    pub(crate) fn listed(
+        staff: &Staff,
+        borrower: v1::Borrower,
+        customers: &[String],
+        purpose: &Message,
+    ) -> Self {
+        let tag = borrower.identifiers.iter().find_map(|identifier| match &identifier.by {
+            Some(By::Tag(tag)) => tag.get(..3).map(hex),
+            _ => None,
+        });
+        let references = customers.iter().map(|it| Message::verbatim(masked(it)));
+        let label = match Message::list(references, msg!(separator_items)) {
+            Some(reference) => msg!(ui_subject_customer, reference),
+            None => msg!(ui_subject_unknown, code = tag.unwrap_or_default().to_uppercase()),
+        };
+        let consent = if staff.consent_required { INTERNAL_CONSENT } else { "" }.to_owned();
+        Self { borrower, label, purpose: purpose.text(staff.locale.language), consent }
+    }
+
+    /// The same for an item that is about a tag. A single customer stands for all of their identifiers.
+    pub(crate) fn of_tag(
+        staff: &Staff,
+        tag: &[u8],
+        customers: &[String],
+        purpose: &Message,
+    ) -> Self {
+        let borrower = if let [customer] = customers {
+            v1::Borrower { customer: customer.clone(), ..Default::default() }
+        } else {
+            let identifier = v1::Identifier { id_type: 0, by: Some(By::Tag(tag.to_vec())) };
+            v1::Borrower { identifiers: vec![identifier], ..Default::default() }
+        };
+        Self::listed(staff, borrower, customers, purpose)
+    }
+
+    /// Keeps the subject in the session, and returns the path of its page.
+    pub(crate) fn remember(self, staff: &Staff) -> String {
+        let subjects = staff.session.state::<Subjects>();
+        let mut subjects = lock(&subjects.0);
+        let known = subjects.iter().position(|(_, subject)| **subject == self);
+        let entry = known.and_then(|at| subjects.remove(at));
+        let entry = entry.unwrap_or_else(|| (secret(), Arc::new(self)));
+        let path = path(&entry.0);
+        subjects.push_front(entry);
+        subjects.truncate(MAX_SUBJECTS);
+        path
+    }
+
+    /// The subject with a handle from this session.
+    pub(crate) fn find(staff: &Staff, handle: &str) -> Result<Arc<Self>, Problem> {
+        let subjects = staff.session.state::<Subjects>();
+        let subjects = lock(&subjects.0);
+        let found = subjects.iter().find(|(known, _)| known == handle);
+        found.map(|(_, subject)| subject.clone()).ok_or(Problem::NotFound)
+    }
+}
+
+/// The path of the Borrower page for a handle.
+pub(crate) fn path(handle: &str) -> String {
+    format!("/borrower/{handle}")
+}
+
+/// A customer reference or loan number for the screen. Some lenders use identifiers as references.
+pub(crate) fn masked(reference: &str) -> String {
+    if identifier_in(reference).is_some() { mask(reference) } else { reference.to_owned() }
+}

@@ -1,0 +1,157 @@
+## Searching
+
+ui_search_title = Find a borrower
+ui_search_label = Who is it about?
+ui_search_placeholder = ID number, phone, customer reference or loan number
+ui_search_choose = Choose a purpose
+ui_search_consent = Consent reference
+ui_search_submit = Look up
+ui_search_hint = You can also enter a bank card, passport, permit or device. Names cannot be searched, because they are never stored.
+ui_search_logged = Every look-up is recorded with your name and its purpose.
+ui_search_invalid = Enter one identifier, customer reference or loan number.
+ui_search_needs_purpose = Choose the purpose of this look-up.
+ui_search_needs_consent = Enter the reference of the borrower's consent. It must be short, and must not contain an ID, phone or card number.
+ui_search_mistyped = { $value } is not a valid ID number: at least one digit is wrong. Please ask for it again.
+ui_search_no_match = No customer or loan has the reference { $value }, and it is not an ID number, mobile number or bank card. Please check it.
+ui_search_ambiguous = This can mean more than one thing.
+ui_search_as = If it is right, look it up as
+# Purposes are written to the look-up log, and must not exceed 64 bytes.
+ui_purpose =
+    { $purpose ->
+        [ENQUIRY] Customer enquiry
+        [APPLICATION] Loan application
+        [COMPLAINT] Dispute or complaint
+       *[COMPLIANCE] Risk or compliance check
+    }
+ui_purpose_review = Review of a proposed measure
+ui_purpose_dispute = Answering a dispute
+ui_purpose_approval = Second approval
+ui_purpose_remedy = Remedy of a wrongful measure
+
+## Naming a person
+
+ui_subject_customer = Customer { $reference }
+ui_subject_loan = Borrower of loan { $reference }
+ui_subject_identifier = { $id_type } { $value }
+# For a person who is not a registered customer.
+ui_subject_unknown = Borrower #{ $code }
+ui_own_member = Our institution
+ui_quote = “{ $text }”
+
+## The answer
+
+ui_answer_logged = Look-up recorded
+ui_answer_meaning =
+    { $measure ->
+        [NONE] No measure applies to this person.
+        [OBSERVE] Nothing is restricted, but the account is watched more closely.
+        [REVIEW] Ask for more proof before lending.
+        [REDUCE_LIMIT] The credit limit is lowered.
+        [ZERO_LIMIT] The credit limit is zero.
+        [FREEZE] No new money can be drawn.
+        [LOCK] No credit can be given.
+        [CLOSE] The account is to be closed.
+       *[other] Ask your administrator to upgrade the console.
+    }
+ui_answer_until = Until
+ui_answer_no_end = No end date
+ui_answer_then = then: { $measure }
+ui_answer_why = Why
+ui_answer_no_flags = No lender has flagged this person.
+ui_manual_action =
+    { $kind ->
+        [EXEMPTION] Ease here only, to at most “{ $measure }”
+        [OVERRIDE] Set by hand to “{ $measure }”
+        [CONFIRMATION] “{ $measure }” approved
+       *[REFUSAL] “{ $measure }” not approved
+    }
+ui_answer_manual =
+    { KNOWN($until) ->
+        [yes] { $action }, until { $until } ({ $by }: “{ $why }”).
+       *[no] { $action } ({ $by }: “{ $why }”).
+    }
+ui_answer_differs = The consortium's decision is “{ $measure }”. { $cause }
+ui_answer_differs_because =
+    { $because ->
+        [WAITS] Here it awaits approval.
+        [REFUSED] Here it was not approved.
+        [EXEMPTED] It is eased here only.
+        [OVERRIDDEN] Here the measure is set by hand.
+        [SIMULATED] This node only simulates, and enforces nothing.
+        [GROUP] This customer's group has a lower maximum.
+       *[other] Our own rules or unshared flags lead to a different measure.
+    }
+ui_answer_announced = “{ $measure }” has been announced, and takes effect on { $time }.
+ui_answer_ended = “{ $measure }” ended on { $date }, because { $cause }.
+ui_answer_disputed = A dispute is open. The end date assumes that it is not answered, so it may change.
+ui_answer_repayment_helps = Repaying the overdue loans would ease or lift this measure.
+ui_answer_verify_identity = This person has reported identity theft. Verify who you are dealing with before you lend or disclose anything.
+ui_answer_customer_differs = This identifier belongs to customer { $reference }, for whom “{ $measure }” applies over all of their identifiers.
+ui_answer_open_customer = Open the customer
+ui_answer_shared = Some of the evidence is on a { $identifier }, which somebody else may have used.
+ui_waiting_review = “{ $measure }” is proposed and awaits approval.
+ui_waiting_approval = Not in effect until a second person approves: { $action }. Requested by { $by }.
+ui_waiting_open = Decide
+
+## Flags, loans and the letter
+
+ui_flags_none = There are no current flags.
+ui_flag_days =
+    { KNOWN($to) ->
+        [yes] { $from }–{ $to } days overdue
+       *[no] { $from } or more days overdue
+    }
+ui_flag_severity = { $severity } severity
+ui_flag_certainty = reporter's certainty { $percent }%
+ui_flag_deadline = answer due
+ui_flag_dispute = Dispute
+ui_flag_answer = Answer
+ui_flag_withdraw = Withdraw
+ui_loan_number = Loan number
+ui_letter = What to tell the customer
+ui_letter_in =
+    { $language ->
+        [ZH] Show in Chinese
+       *[EN] Show in English
+    }
+ui_letter_unreliable = Do not send this letter now: the node's data may be incomplete.
+ui_copy = Copy
+ui_copied = Copied
+ui_print = Print
+ui_actions = What you can do
+ui_calculation = How this was calculated
+ui_person_report_open = Open the report
+
+## Timeline and history
+
+ui_timeline = Past and planned measures
+ui_timeline_now = Now
+ui_timeline_planned = planned
+ui_timeline_hint = The bar shows the consortium's decision, and dots show flags. Paler measures are planned, unless something new is reported. What we enforce can be milder, for example until it is approved.
+ui_history = History
+ui_history_none = Nothing has happened yet.
+ui_history_older = Earlier events ({ $count })
+ui_history_truncated = The oldest events may be missing here. The personal data report has all of them.
+ui_history_flagged = Flagged: { $reason }
+ui_history_disputed = Disputed
+ui_history_answered = Dispute closed: { $result }
+ui_history_receipt = A lender reported its measure
+ui_history_cure_withdrawn = Report withdrawn: { $cure }
+
+## Attributes
+
+ui_attributes = Across all lenders
+ui_attributes_none = These figures need an identity document. Search by ID number or customer reference.
+ui_attribute_running_loans = Running loans
+ui_attribute_overdue_lenders = Lenders with arrears
+ui_attribute_fraud_lenders = Lenders asking to verify
+ui_attribute_open_disputes = Open disputes
+ui_attribute_days_since_overdue = Days since last arrears
+ui_attribute_lenders =
+    { $kind ->
+        [APPLIED] Lenders applied to, within
+       *[GRANTED] Lenders that lent, within
+    }
+ui_attribute_overdue_months = Months in arrears, within
+ui_months = { $count } months
+ui_attribute_hint = Only counts are shared, never which lenders. “+” means that the records do not reach back that far.

@@ -1,0 +1,157 @@
+## Searching
+
+ui_search_title = 查询借款人
+ui_search_label = 查询对象
+ui_search_placeholder = 身份证号、手机号、客户编号或借据号
+ui_search_choose = 请选择用途
+ui_search_consent = 授权书编号
+ui_search_submit = 查询
+ui_search_hint = 也可输入银行卡号、护照号、通行证号或设备号。系统不保存姓名，因此不能按姓名查询。
+ui_search_logged = 每次查询都会记录查询人和用途。
+ui_search_invalid = 请输入一个证件号码、客户编号或借据号。
+ui_search_needs_purpose = 请选择本次查询的用途。
+ui_search_needs_consent = 请输入借款人的授权书编号。编号不宜过长，且不得包含身份证号、手机号或银行卡号。
+ui_search_mistyped = { $value } 不是有效的身份证号，至少有一位数字有误。请重新核对。
+ui_search_no_match = 没有编号为 { $value } 的客户或借据，它也不是身份证号、手机号或银行卡号。请核对。
+ui_search_ambiguous = 该号码有多种可能。
+ui_search_as = 如确认无误，请选择查询方式
+# Purposes are written to the look-up log, and must not exceed 64 bytes.
+ui_purpose =
+    { $purpose ->
+        [ENQUIRY] 客户咨询
+        [APPLICATION] 贷款审批
+        [COMPLAINT] 异议或投诉
+       *[COMPLIANCE] 风险或合规核查
+    }
+ui_purpose_review = 措施人工确认
+ui_purpose_dispute = 异议处理
+ui_purpose_approval = 双人复核
+ui_purpose_remedy = 误判弥补
+
+## Naming a person
+
+ui_subject_customer = 客户 { $reference }
+ui_subject_loan = 借据 { $reference } 的借款人
+ui_subject_identifier = { $id_type } { $value }
+# For a person who is not a registered customer.
+ui_subject_unknown = 借款人 #{ $code }
+ui_own_member = 本机构
+ui_quote = “{ $text }”
+
+## The answer
+
+ui_answer_logged = 查询已留痕
+ui_answer_meaning =
+    { $measure ->
+        [NONE] 目前没有任何限制措施。
+        [OBSERVE] 不受限制，但账户受到更密切的关注。
+        [REVIEW] 放款前须补充证明材料。
+        [REDUCE_LIMIT] 授信额度已降低。
+        [ZERO_LIMIT] 授信额度已降为零。
+        [FREEZE] 暂不能新增提款。
+        [LOCK] 目前不能提供任何授信。
+        [CLOSE] 账户应予关闭。
+       *[other] 请联系管理员升级控制台。
+    }
+ui_answer_until = 持续至
+ui_answer_no_end = 暂无结束日期
+ui_answer_then = 之后转为：{ $measure }
+ui_answer_why = 原因
+ui_answer_no_flags = 没有任何机构标记过此人。
+ui_manual_action =
+    { $kind ->
+        [EXEMPTION] 本机构放宽：至多“{ $measure }”
+        [OVERRIDE] 人工调整为“{ $measure }”
+        [CONFIRMATION] 已确认“{ $measure }”
+       *[REFUSAL] 未批准“{ $measure }”
+    }
+ui_answer_manual =
+    { KNOWN($until) ->
+        [yes] { $action }，至 { $until }（{ $by }：“{ $why }”）。
+       *[no] { $action }（{ $by }：“{ $why }”）。
+    }
+ui_answer_differs = 联盟决定为“{ $measure }”。{ $cause }
+ui_answer_differs_because =
+    { $because ->
+        [WAITS] 本机构尚待人工确认。
+        [REFUSED] 本机构未予批准。
+        [EXEMPTED] 仅本机构放宽。
+        [OVERRIDDEN] 本机构已人工调整。
+        [SIMULATED] 本节点处于模拟模式，不执行任何措施。
+        [GROUP] 该客户所在分组设有措施上限。
+       *[other] 因本机构的规则或未共享的标记，执行的措施有所不同。
+    }
+ui_answer_announced = “{ $measure }”已预告，将于 { $time } 生效。
+ui_answer_ended = “{ $measure }”已于 { $date }结束：{ $cause }。
+ui_answer_disputed = 有异议尚待答复。结束日期按异议逾期未答复推算，可能变化。
+ui_answer_repayment_helps = 还清逾期借款后，此措施可减轻或解除。
+ui_answer_verify_identity = 此人已申报身份被冒用。放款或告知信息前，请先核实对方身份。
+ui_answer_customer_differs = 此号码属于客户 { $reference }。综合其全部证件和号码，该客户的措施为“{ $measure }”。
+ui_answer_open_customer = 查看该客户
+ui_answer_shared = 部分依据来自{ $identifier }，可能由他人使用过。
+ui_waiting_review = 拟采取“{ $measure }”，待人工确认。
+ui_waiting_approval = 待第二人批准，尚未生效：{ $action }。申请人：{ $by }。
+ui_waiting_open = 处理
+
+## Flags, loans and the letter
+
+ui_flags_none = 目前没有有效标记。
+ui_flag_days =
+    { KNOWN($to) ->
+        [yes] 逾期 { $from }–{ $to } 天
+       *[no] 逾期 { $from } 天及以上
+    }
+ui_flag_severity = 严重程度：{ $severity }
+ui_flag_certainty = 机构把握 { $percent }%
+ui_flag_deadline = 答复期限
+ui_flag_dispute = 提出异议
+ui_flag_answer = 答复异议
+ui_flag_withdraw = 撤回
+ui_loan_number = 借据号
+ui_letter = 可以告诉客户
+ui_letter_in =
+    { $language ->
+        [ZH] 显示中文版
+       *[EN] 显示英文版
+    }
+ui_letter_unreliable = 节点数据可能不完整，请暂勿发出此告知函。
+ui_copy = 复制
+ui_copied = 已复制
+ui_print = 打印
+ui_actions = 处理
+ui_calculation = 计算明细
+ui_person_report_open = 打开报告
+
+## Timeline and history
+
+ui_timeline = 措施时间线
+ui_timeline_now = 现在
+ui_timeline_planned = 预计
+ui_timeline_hint = 色条为联盟决定，圆点为标记。浅色部分为预计措施，如有新情况会随之变化。本机构执行的措施可能较轻，例如尚待人工确认时。
+ui_history = 全部记录
+ui_history_none = 暂无记录。
+ui_history_older = 更早的记录（{ $count }）
+ui_history_truncated = 此处可能未列出最早的记录，完整内容见个人信息报告。
+ui_history_flagged = 标记：{ $reason }
+ui_history_disputed = 异议开始
+ui_history_answered = 异议结束：{ $result }
+ui_history_receipt = 机构回报已执行的措施
+ui_history_cure_withdrawn = 已撤回：{ $cure }
+
+## Attributes
+
+ui_attributes = 跨机构概况
+ui_attributes_none = 这些数据需要身份证件。请按身份证号或客户编号查询。
+ui_attribute_running_loans = 在贷笔数
+ui_attribute_overdue_lenders = 逾期机构数
+ui_attribute_fraud_lenders = 提示需核实的机构数
+ui_attribute_open_disputes = 未结异议
+ui_attribute_days_since_overdue = 距最近逾期天数
+ui_attribute_lenders =
+    { $kind ->
+        [APPLIED] 申请机构数
+       *[GRANTED] 放款机构数
+    }
+ui_attribute_overdue_months = 逾期月份数
+ui_months = { $count } 个月
+ui_attribute_hint = 只显示数量，不显示机构。“+”表示记录未覆盖整个期间。

@@ -1,0 +1,213 @@
+## Actions
+
+ui_task =
+    { $task ->
+        [REVIEW] Review a proposed measure
+        [APPROVAL] Approve a colleague's request
+        [EXEMPT] Ease here only
+        [OVERRIDE] Set by hand
+        [END_EXEMPTION] Stop easing
+        [END_OVERRIDE] Cancel the manual setting
+        [PROTECT] Protect a victim of identity theft
+        [END_PROTECTION] End identity theft protection
+        [DISPUTE] Dispute a flag
+        [DISPUTE_ACTIVITY] Dispute applications and loans
+        [ANSWER] Answer a dispute
+        [WITHDRAW] Withdraw our flag
+       *[REMEDY] Record a remedy
+    }
+# Under the action's name on the Borrower page.
+ui_task_summary =
+    { $task ->
+        [EXEMPT] Cap the measure for a while. Other lenders are not affected.
+        [OVERRIDE] Replace the measure for a while. Other lenders are not affected.
+        [PROTECT] All lenders will verify identity before they lend.
+        [END_PROTECTION] Withdraw the protection that we asked for.
+        [DISPUTE_ACTIVITY] The lenders that recorded them must answer.
+       *[other] Return to the measure that is decided automatically.
+    }
+ui_task_explanation =
+    { $task ->
+        [REVIEW] This measure is enforced here only if somebody approves it. Your decision does not affect other lenders.
+        [APPROVAL] This request takes effect only if a second person approves it.
+        [EXEMPT] Until the end date, nothing more severe than your choice is enforced here, even if new flags arrive. No debt is forgiven, and other lenders are not affected.
+        [OVERRIDE] Until the end date, exactly your choice is enforced here, whatever the consortium decides. Other lenders are not affected.
+        [PROTECT] Do this at the victim's own request. It accuses nobody, and removes no flags: dispute those separately.
+        [END_PROTECTION] This withdraws our institution's protection. Protection that other lenders asked for remains.
+        [DISPUTE] The lender must answer by a deadline, or its flag lapses everywhere. Meanwhile the flag counts for less.
+        [DISPUTE_ACTIVITY] This disputes all applications and loans that are counted for this person. Those that their lenders do not confirm in time stop counting.
+        [ANSWER] The borrower disputes one of our records. Your answer applies at every lender. Without one by the deadline, the record lapses.
+        [WITHDRAW] The flag stops counting at every lender. Correct your loan system too, or its next report may raise the flag again.
+        [REMEDY] We restricted this customer because of a mistake. Restore what they lost, tell them, and record it here.
+       *[other] The measure that is decided automatically applies again.
+    }
+ui_task_question =
+    { $task ->
+        [EXEMPT] Most severe measure allowed
+        [OVERRIDE] Measure to enforce
+        [DISPUTE] What does the borrower say?
+        [DISPUTE_ACTIVITY] What does the borrower say?
+        [WITHDRAW] Why does it end?
+       *[other] Your decision
+    }
+ui_task_submit =
+    { $task ->
+        [DISPUTE] Open the dispute
+        [DISPUTE_ACTIVITY] Open the dispute
+        [WITHDRAW] Withdraw the flag
+       *[other] Submit
+    }
+ui_choice_decide =
+    { $choice ->
+        [YES] Approve
+       *[NO] Do not approve
+    }
+ui_choice_ground =
+    { $ground ->
+        [NOT_MINE] It is not theirs
+        [REPAID] It has been repaid
+        [WRONG_DETAILS] The details are wrong
+       *[other] Something else
+    }
+ui_choice_outcome =
+    { $outcome ->
+        [UPHELD] The borrower is right: the record ends
+        [REJECTED] Our record is right: it counts in full again
+       *[CORRECTED] We have already corrected it: what remains counts
+    }
+ui_choice_cause =
+    { $cause ->
+        [ERROR] It was our mistake
+        [REPAID] The debt has been repaid
+       *[other] It no longer applies for another reason
+    }
+ui_effect_same = Here, unchanged:
+ui_effect_here = Here:
+ui_effect_everywhere = Consortium:
+ui_effect_later = Changes again on { $time }, when the notice period ends.
+ui_effect_verify_identity =
+    { $state ->
+        [ON] Every lender will be asked to verify identity.
+       *[OFF] Lenders will no longer be asked to verify identity.
+    }
+ui_effect_needs_approval = Needs a second person
+ui_effect_held = Our quota is used up, so this counts only once other lenders accept it.
+# $why may be the node's message in English.
+ui_effect_none = No effect: { $why }
+ui_action_full_case = Full history and letter
+ui_action_claimed = { $name } opened this item a few minutes ago and may be working on it.
+ui_action_end = End date
+ui_action_end_hint = It ends at the start of that day.
+ui_action_reason = Reason
+ui_action_remedy = What was done for the customer?
+ui_action_reason_hint = It stays in the audit log permanently. Do not include ID, phone or card numbers.
+ui_action_submit_next = Submit and next
+ui_action_skip = Skip
+ui_cancel = Cancel
+ui_back = Back
+ui_action_closed = This item is no longer open.
+ui_action_closed_advice = Somebody has dealt with it, or it has changed or lapsed.
+ui_action_not_sent = This item had already been closed, so this submission changed nothing.
+ui_action_needs_choice = Choose one of the options.
+ui_action_needs_reason = Give a reason.
+ui_action_reason_too_long = The reason is too long. Shorten it to 500 letters or 170 Chinese characters.
+ui_action_reason_has_identifier = The reason contains an ID, phone or card number. Remove or shorten it.
+ui_action_needs_end = Choose an end date after today.
+# $subject names the person, and $result is one of the entries below.
+ui_done = { $subject }: { $result }
+ui_done_acted = Done. The measure here is now “{ $measure }”.
+ui_done_published = Done. The other lenders are being told.
+ui_done_pending = Not in effect yet. A second person must approve it.
+ui_done_rejected = The request was not approved, and nothing has changed.
+ui_done_recorded = Recorded in the audit log.
+ui_done_simulated = This was only simulated here. No other lender is told.
+ui_done_activities =
+    { KNOWN($refused) ->
+        [yes] Records disputed: { $count }. Another { $refused } exceed our daily limit: dispute them again tomorrow.
+       *[no] Records disputed: { $count }.
+    }
+
+## Queues
+
+ui_queue =
+    { $queue ->
+        [REVIEWS] Awaiting approval
+        [DISPUTES] Disputes
+       *[APPROVALS] Second approvals
+    }
+ui_queue_about =
+    { $queue ->
+        [REVIEWS] Proposed measure and reasons
+        [DISPUTES] Disputed record
+       *[APPROVALS] Request
+    }
+ui_queue_time =
+    { $queue ->
+        [REVIEWS] Waiting since
+        [DISPUTES] Deadline
+       *[APPROVALS] Requested
+    }
+ui_queue_empty =
+    { $queue ->
+        [REVIEWS] No measures await approval.
+        [DISPUTES] No disputes need our answer.
+       *[APPROVALS] No requests await a second person.
+    }
+ui_queue_none_yet = There is nothing to show in this part of the queue, but it continues.
+ui_queue_proposed = Proposed measure
+ui_queue_since = Waiting since
+ui_queue_braked = Held by the brake
+ui_queue_start = Work through the queue
+ui_queue_next_item = Next item
+ui_queue_first_page = First page
+ui_queue_next_page = Next page
+ui_filter = Filter
+ui_filter_all = All
+ui_filter_customers = Our customers only
+ui_filter_others = Other lenders
+ui_filter_no_match = Nothing matches these filters.
+ui_dispute_activity = An application or loan
+ui_dispute_ground = The borrower says
+ui_dispute_other_cases = Upholding it also ends
+ui_dispute_left = { $period } left
+ui_approval_action = Request
+ui_approval_by = Requested by
+ui_approval_request = { $action } until { $until }
+ui_approval_detail = { $by }: “{ $why }”
+ui_approval_own = Your request
+ui_brake = Measures held by the brake: { $count }
+ui_brake_explanation = Unusually many customers were restricted at once, so further measures wait. Decide them one by one below, or all at once here.
+ui_brake_choice =
+    { $choice ->
+        [YES] Enforce all { $count } here
+       *[NO] Enforce none of the { $count }
+    }
+ui_brake_changed = The number of held measures has changed, so nothing was done. Please check again.
+ui_brake_done = Done. People affected: { $count }.
+
+## Today
+
+ui_today_ready = The node is ready
+ui_today_degraded = The node is degraded
+ui_today_disputes = Disputes to answer
+ui_today_other_disputes = Disputes at other lenders
+ui_today_list =
+    { $queue ->
+        [REVIEWS] Awaiting approval, oldest first
+        [DISPUTES] Disputes, by deadline
+       *[APPROVALS] Awaiting a second person
+    }
+ui_today_all = Show all
+ui_today_nothing = Your role has no work lists. Choose a page above.
+ui_today_counting = The node is still counting recent locks and wrongful measures.
+ui_today_locks = Locks
+ui_today_begun = Begun today
+ui_today_lifted = Lifted today
+ui_today_lifted_as_wrong = Lifted because of a mistake: { $count }
+ui_today_chart = Locks begun and lifted on each of the last { $count } days
+ui_today_day = { $date }: { $begun } begun, { $lifted } lifted
+ui_today_wrongful = Wrongful measures to remedy
+ui_today_wrongful_hint = These customers were restricted because of a mistake. The oldest come first.
+ui_today_wrongful_ended = Ended on { $date }: { $cause }.
+ui_today_no_wrongful = No customer is waiting for a remedy.
+ui_today_more = Show more

@@ -1,0 +1,213 @@
+## Actions
+
+ui_task =
+    { $task ->
+        [REVIEW] 确认拟采取的措施
+        [APPROVAL] 复核同事的申请
+        [EXEMPT] 本机构放宽
+        [OVERRIDE] 人工调整
+        [END_EXEMPTION] 取消放宽
+        [END_OVERRIDE] 取消人工调整
+        [PROTECT] 保护身份被冒用者
+        [END_PROTECTION] 结束身份保护
+        [DISPUTE] 提出异议
+        [DISPUTE_ACTIVITY] 对申请和借款记录提出异议
+        [ANSWER] 答复异议
+        [WITHDRAW] 撤回本机构的标记
+       *[REMEDY] 登记弥补情况
+    }
+# Under the action's name on the Borrower page.
+ui_task_summary =
+    { $task ->
+        [EXEMPT] 在一段时间内为措施设上限，不影响其他机构。
+        [OVERRIDE] 在一段时间内指定措施，不影响其他机构。
+        [PROTECT] 所有机构放款前都须核实身份。
+        [END_PROTECTION] 撤回本机构发起的保护。
+        [DISPUTE_ACTIVITY] 登记这些记录的机构须作答复。
+       *[other] 恢复为自动决定的措施。
+    }
+ui_task_explanation =
+    { $task ->
+        [REVIEW] 此措施须经人工确认后才在本机构执行。您的决定不影响其他机构。
+        [APPROVAL] 此申请须经第二人批准后才生效。
+        [EXEMPT] 截止日期前，即使出现新标记，本机构执行的措施也不会重于您的选择。这不是债务减免，也不影响其他机构。
+        [OVERRIDE] 截止日期前，无论联盟如何决定，本机构都执行您选择的措施。不影响其他机构。
+        [PROTECT] 应本人请求办理。这不是指控，也不会撤销已有标记；如标记有误，请另行提出异议。
+        [END_PROTECTION] 将撤回本机构发起的保护。其他机构发起的保护不受影响。
+        [DISPUTE] 标记机构须在期限内答复，否则该标记在所有机构失效。答复前，该标记的影响会降低。
+        [DISPUTE_ACTIVITY] 将对此人名下所有被计入的申请和借款提出异议。未获登记机构按期确认的记录不再计入。
+        [ANSWER] 借款人对本机构的记录提出异议。您的答复对所有机构生效；逾期未答复，该记录即失效。
+        [WITHDRAW] 撤回后，该标记在所有机构均不再计入。请同时更正贷款系统，否则下次报送可能再次标记。
+        [REMEDY] 该客户曾因错误记录受到限制。请恢复其权益、告知本人，并在此登记。
+       *[other] 将恢复执行自动决定的措施。
+    }
+ui_task_question =
+    { $task ->
+        [EXEMPT] 措施上限
+        [OVERRIDE] 执行的措施
+        [DISPUTE] 借款人的理由
+        [DISPUTE_ACTIVITY] 借款人的理由
+        [WITHDRAW] 撤回原因
+       *[other] 您的决定
+    }
+ui_task_submit =
+    { $task ->
+        [DISPUTE] 提交异议
+        [DISPUTE_ACTIVITY] 提交异议
+        [WITHDRAW] 撤回标记
+       *[other] 提交
+    }
+ui_choice_decide =
+    { $choice ->
+        [YES] 批准
+       *[NO] 不批准
+    }
+ui_choice_ground =
+    { $ground ->
+        [NOT_MINE] 非本人
+        [REPAID] 已还清
+        [WRONG_DETAILS] 信息有误
+       *[other] 其他
+    }
+ui_choice_outcome =
+    { $outcome ->
+        [UPHELD] 异议成立：撤销该记录
+        [REJECTED] 异议不成立：恢复计入
+       *[CORRECTED] 已更正：更正后的记录继续计入
+    }
+ui_choice_cause =
+    { $cause ->
+        [ERROR] 本机构标记有误
+        [REPAID] 欠款已还清
+       *[other] 因其他原因不再适用
+    }
+ui_effect_same = 本机构不变：
+ui_effect_here = 本机构：
+ui_effect_everywhere = 联盟决定：
+ui_effect_later = 预告期于 { $time } 结束，届时措施随之变化。
+ui_effect_verify_identity =
+    { $state ->
+        [ON] 所有机构都会收到核实身份的提示。
+       *[OFF] 各机构不再收到核实身份的提示。
+    }
+ui_effect_needs_approval = 需第二人批准
+ui_effect_held = 本机构的标记配额已用完，须经其他机构接受后才生效。
+# $why may be the node's message in English.
+ui_effect_none = 不产生效果：{ $why }
+ui_action_full_case = 查看全部记录和告知函
+ui_action_claimed = { $name } 几分钟前打开了此项，可能正在处理。
+ui_action_end = 截止日期
+ui_action_end_hint = 于当日 0 点结束。
+ui_action_reason = 理由
+ui_action_remedy = 已为客户做了什么
+ui_action_reason_hint = 将永久保存在审计日志中。请勿填写身份证号、手机号或银行卡号。
+ui_action_submit_next = 提交并处理下一项
+ui_action_skip = 跳过
+ui_cancel = 取消
+ui_back = 返回
+ui_action_closed = 此项已不再待处理。
+ui_action_closed_advice = 可能已由他人处理，或已变化、已过期。
+ui_action_not_sent = 此项此前已结束，本次提交未作任何更改。
+ui_action_needs_choice = 请选择一项。
+ui_action_needs_reason = 请填写理由。
+ui_action_reason_too_long = 理由过长，请缩短至 170 个汉字以内。
+ui_action_reason_has_identifier = 理由中含有身份证号、手机号或银行卡号，请删除或缩写。
+ui_action_needs_end = 请选择今天之后的截止日期。
+# $subject names the person, and $result is one of the entries below.
+ui_done = { $subject }：{ $result }
+ui_done_acted = 已完成。本机构现执行“{ $measure }”。
+ui_done_published = 已完成，正在通知其他机构。
+ui_done_pending = 尚未生效，须经第二人批准。
+ui_done_rejected = 申请未获批准，措施不变。
+ui_done_recorded = 已记入审计日志。
+ui_done_simulated = 仅在本节点模拟，未通知其他机构。
+ui_done_activities =
+    { KNOWN($refused) ->
+        [yes] 已对 { $count } 条记录提出异议。另有 { $refused } 条超出本机构每日上限，请明天再次提交。
+       *[no] 已对 { $count } 条记录提出异议。
+    }
+
+## Queues
+
+ui_queue =
+    { $queue ->
+        [REVIEWS] 待人工确认
+        [DISPUTES] 异议
+       *[APPROVALS] 待复核
+    }
+ui_queue_about =
+    { $queue ->
+        [REVIEWS] 拟采取的措施及原因
+        [DISPUTES] 异议对象
+       *[APPROVALS] 申请内容
+    }
+ui_queue_time =
+    { $queue ->
+        [REVIEWS] 等待起始
+        [DISPUTES] 答复期限
+       *[APPROVALS] 申请时间
+    }
+ui_queue_empty =
+    { $queue ->
+        [REVIEWS] 没有待确认的措施。
+        [DISPUTES] 没有待答复的异议。
+       *[APPROVALS] 没有待复核的申请。
+    }
+ui_queue_none_yet = 队列的这一部分没有可显示的事项，后面还有更多。
+ui_queue_proposed = 拟采取的措施
+ui_queue_since = 等待起始
+ui_queue_braked = 批量暂缓
+ui_queue_start = 开始逐项处理
+ui_queue_next_item = 下一项
+ui_queue_first_page = 第一页
+ui_queue_next_page = 下一页
+ui_filter = 筛选
+ui_filter_all = 全部
+ui_filter_customers = 仅本机构客户
+ui_filter_others = 其他机构
+ui_filter_no_match = 没有符合筛选条件的事项。
+ui_dispute_activity = 申请或借款记录
+ui_dispute_ground = 借款人称
+ui_dispute_other_cases = 异议成立将同时撤销
+ui_dispute_left = 还剩 { $period }
+ui_approval_action = 申请内容
+ui_approval_by = 申请人
+ui_approval_request = { $action }，至 { $until }
+ui_approval_detail = { $by }：“{ $why }”
+ui_approval_own = 您的申请
+ui_brake = { $count } 项措施被批量暂缓
+ui_brake_explanation = 短时间内受限的客户异常增多，后续措施已暂缓。可在下方逐项处理，也可在此一并处理。
+ui_brake_choice =
+    { $choice ->
+        [YES] 在本机构执行全部 { $count } 项
+       *[NO] 全部 { $count } 项均不执行
+    }
+ui_brake_changed = 被暂缓的措施数量已变化，未执行任何操作。请重新查看。
+ui_brake_done = 已完成，涉及 { $count } 人。
+
+## Today
+
+ui_today_ready = 节点正常
+ui_today_degraded = 节点异常
+ui_today_disputes = 待答复的异议
+ui_today_other_disputes = 待其他机构答复的异议
+ui_today_list =
+    { $queue ->
+        [REVIEWS] 待人工确认（最早的在前）
+        [DISPUTES] 异议（按答复期限）
+       *[APPROVALS] 待第二人批准
+    }
+ui_today_all = 查看全部
+ui_today_nothing = 您的角色没有待办事项，请在上方选择页面。
+ui_today_counting = 节点仍在统计近期的锁定和误判情况。
+ui_today_locks = 锁定情况
+ui_today_begun = 今日新增
+ui_today_lifted = 今日解除
+ui_today_lifted_as_wrong = 其中 { $count } 例因误标解除
+ui_today_chart = 近 { $count } 天每日新增和解除的锁定
+ui_today_day = { $date }：新增 { $begun }，解除 { $lifted }
+ui_today_wrongful = 需要弥补
+ui_today_wrongful_hint = 以下客户曾因错误记录受到限制，最早的在前。
+ui_today_wrongful_ended = { $date }结束：{ $cause }。
+ui_today_no_wrongful = 没有需要弥补的客户。
+ui_today_more = 显示更多

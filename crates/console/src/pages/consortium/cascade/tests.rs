@@ -78,7 +78,9 @@ fn each_measure_is_one_step_from_announcement_to_effect() {
 #[test]
 fn an_affiliate_or_a_flag_that_does_not_count_corroborates_nothing() {
     let mut journal = Journal::new();
-    ["acme", "acme-cash", "bolt"].into_iter().for_each(|member| journal.flag(member));
+    for member in ["acme", "acme-cash", "bolt"] {
+        journal.flag(member);
+    }
     journal.add(JournalEventView::Held(record("bolt")));
     journal.add(JournalEventView::Announced(change(Nothing, Lock, &["acme", "acme-cash"])));
     assert_eq!(journal.steps(), "Flag, Flag, held, LOCK?");

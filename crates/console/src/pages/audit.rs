@@ -9,6 +9,7 @@ use interlock_client::view::{AuditVerdict, AuditView, Term, time};
 use interlock_client::{Measure, Time, timestamp};
 use interlock_i18n::{Message, msg};
 use interlock_record::hex;
+use interlock_report::person::NO_REASON;
 use jiff::civil::{self, Date};
 use serde::Deserialize;
 use tonic::Code;
@@ -130,7 +131,10 @@ impl AuditPage {
 }
 
 impl Entry {
-    fn new(view: AuditView) -> Self {
+    fn new(mut view: AuditView) -> Self {
+        if view.why == NO_REASON {
+            view.why.clear();
+        }
         let act = match (view.act.as_str(), &view.subject) {
             ("EXPORT", None) => "EXPORT_DATA",
             ("REPORT", None) => "REPORT_MONTH",

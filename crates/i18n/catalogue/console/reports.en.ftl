@@ -11,7 +11,6 @@ ui_reports_month = Month
 ui_reports_month_running = { $month } (so far)
 ui_reports_open = Open report
 ui_reports_export_title = Export data
-ui_reports_export_what = What to export
 ui_reports_export =
     { $what ->
         [CUSTOMERS] Measures by customer

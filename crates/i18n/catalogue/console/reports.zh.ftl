@@ -11,7 +11,6 @@ ui_reports_month = 月份
 ui_reports_month_running = { $month }（截至目前）
 ui_reports_open = 打开报告
 ui_reports_export_title = 导出数据
-ui_reports_export_what = 导出内容
 ui_reports_export =
     { $what ->
         [CUSTOMERS] 客户的现行措施

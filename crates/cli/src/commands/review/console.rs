@@ -84,7 +84,7 @@ impl Console {
         let client = connect_anonymously(self.node.clone())?;
         let node = client.address().to_string();
         let console = interlock_console::Console::bind(client, self.config()).await;
-        let console = console.map_err(start_failure)?;
+        let console = console.map_err(|error| start_failure(&error))?;
         output.result(&Listening { url: console.url().to_owned(), node })?;
         output.flush()?;
         service_manager::ready().await;
@@ -117,8 +117,8 @@ fn idle_timeout(text: &str) -> Result<Span, String> {
     if span < Span::from_secs(1) { Err("expected at least 1s".to_owned()) } else { Ok(span) }
 }
 
-fn start_failure(error: Error) -> anyhow::Error {
-    let (exit, advice) = match &error {
+fn start_failure(error: &Error) -> anyhow::Error {
+    let (exit, advice) = match error {
         Error::Unencrypted(_) => {
             (Exit::Usage, ": use --tls-certificate and --tls-key, or --behind-proxy")
         }

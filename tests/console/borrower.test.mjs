@@ -142,7 +142,7 @@ test("a lookup token sees no action, and can change nothing", async (t) => {
   assert.equal(await page.locator('a[href*="/action/"], main form[method=post]:not([role=search])').count(), 0);
 
   const base = new URL(page.url()).pathname;
-  const tasks = ["exempt", "override", "end-exemption", "end-override", "protect", "end-protection", "dispute-activity"];
+  const tasks = "exempt override end-exemption end-override protect end-protection dispute-activity".split(" ");
   const paths = [
     ...tasks.map((name) => `${base}/action/${name}`),
     ...["review", "approval", "remedy"].map((name) => `${base}/action/${name}?item=1`),

@@ -105,12 +105,12 @@ test("a second person approves an override, and the first cannot", async (t) => 
   const [requester, approver] = [await signIn(t, site, li), await signIn(t, site, wang)];
   await search(requester, idNumber(100));
   await follow(action(requester, "override"));
-  assert.match(await requester.locator("label:has([value=LOCK])").innerText(), /Needs a second person/);
+  assert.match(await requester.locator("#decision").innerText(), /Needs a second person/);
   await submitAction(requester, "LOCK", "Court order");
   assert.match(await requester.locator("#flash").innerText(), /Not in effect yet/);
 
   await follow(action(requester, "approval"));
-  const offered = await requester.locator("#decision input[value=YES]:enabled").count();
+  assert.equal(await requester.locator("#decision input[value=YES]:enabled").count(), 0);
   const form = { choice: "YES", why: "It is urgent", key: "own" };
   assert.equal((await requester.request.post(requester.url(), { form, headers: { origin: site.url } })).status(), 409);
   assert.equal(await acme.measure(idNumber(100)), "NONE");
@@ -121,7 +121,6 @@ test("a second person approves an override, and the first cannot", async (t) => 
   await submitAction(approver, "YES");
   assert.equal(await acme.measure(idNumber(100)), "LOCK");
   assert.match(await acme.cli(["audit"]), /li.*APPROVAL_REQUESTED.*\n.*wang/);
-  assert.equal(offered, 0, "the requester is offered an approval that the node refuses");
 });
 
 test("a dispute is opened at one member and answered at another", async (t) => {

@@ -10,7 +10,7 @@ after(async () => (await browser)?.close());
 
 /**
  * Opens a page for a console, without signing in. The test `t` fails on a script error, a violation of the Content
- * Security Policy, or a request to another origin. Options: `language`, `width`, and those of Playwright's `newContext`.
+ * Security Policy, or a request to another origin. The options are those of `newPage`.
  */
 export async function openPage(t, site, options) {
   browser ??= launch();

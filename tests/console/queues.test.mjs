@@ -120,7 +120,7 @@ test("a second person approves an override, and the first cannot", async (t) => 
   assert.match(await approver.locator("#decision").innerText(), /li.*Court order/s);
   await submitAction(approver, "YES");
   assert.equal(await acme.measure(idNumber(100)), "LOCK");
-  assert.match(await acme.cli(["audit"]), /li.*APPROVAL_REQUESTED.*\n.*wang/);
+  assert.match(await acme.cli(["audit"]), /li +- +APPROVAL_REQUESTED.*wang +- +APPROVAL_GRANTED/s);
 });
 
 test("a dispute is opened at one member and answered at another", async (t) => {

@@ -227,12 +227,12 @@ async fn the_command_line_never_reports_a_pending_action_as_done() {
             String::from_utf8_lossy(&[ended.stdout, ended.stderr].concat()).into_owned(),
         )
     };
-    let exempt = format!("exempt --tag {} --greatest REVIEW --until 30d --by a --why b", tag(1));
+    let exempt = format!("exempt --tag {} --greatest FREEZE --until 30d --by a --why b", tag(1));
     for (id, answer, left) in [(3, "reject", false), (5, "approve", true)] {
         let (code, said) = cli(&li, &exempt);
         assert!(code == Some(9) && said.contains(&format!("review approve {id}")), "{said}");
         let (_, listed) = cli(&wang, "review approvals");
-        assert!(listed.contains("EXEMPTION REVIEW") && listed.contains("li: a"), "{listed}");
+        assert!(listed.contains("EXEMPTION FREEZE") && listed.contains("li: a"), "{listed}");
         let (code, said) = cli(&wang, &format!("review {answer} {id} --by c --why d"));
         assert_eq!(code, Some(0), "{said}");
         assert_eq!(cli(&wang, "review local").1.contains("EXEMPTION"), left);

@@ -13,6 +13,9 @@ pub const MAX_OVERRIDE: Measure = Measure::Lock;
 /// The mildest measure that the brake makes wait.
 pub const LEAST_BRAKED: Measure = Measure::Freeze;
 
+/// The mildest measure that one person may not impose or lift alone, where four eyes are required.
+pub(crate) const LEAST_GUARDED: Measure = Measure::Freeze;
+
 /// Everything that determines what is applied to a subject.
 #[derive(Debug, Clone, Copy)]
 pub struct Ground<'a> {
@@ -104,17 +107,19 @@ impl Ground<'_> {
     }
 
     fn combine(&self, in_force: Measure, at: Time) -> Applied {
-        if let Some(act) = in_force_at(self.local.overriding.as_ref(), at) {
+        let decided = self.decided(in_force, at);
+        if let Some(act) = holding(self.local.overriding.as_ref(), decided.measure, at) {
             let measure = act.measure().min(MAX_OVERRIDE);
             return Applied { measure, because: Because::Overridden };
         }
-        let decided = self.decided(in_force, at);
-        self.limit(at).filter(|limit| limit.measure < decided.measure).unwrap_or(decided)
+        self.limit(decided.measure, at)
+            .filter(|limit| limit.measure < decided.measure)
+            .unwrap_or(decided)
     }
 
-    /// The greatest measure that an exemption or the customers' groups allow at `at`.
-    fn limit(&self, at: Time) -> Option<Applied> {
-        let exemption = in_force_at(self.local.exemption.as_ref(), at);
+    /// The greatest measure that an exemption or the customers' groups allow of `decided` at `at`.
+    fn limit(&self, decided: Measure, at: Time) -> Option<Applied> {
+        let exemption = holding(self.local.exemption.as_ref(), decided, at);
         let exemption = exemption.map(|act| (act.measure(), Because::Exempted));
         let group = self.local.group_limit.map(|limit| (measure(limit), Because::Group));
         let limits = exemption.into_iter().chain(group);
@@ -177,8 +182,8 @@ impl Ground<'_> {
     pub fn proposal(&self, at: Time) -> Option<Proposal> {
         let latest = self.scope.latest(at)?;
         let measure = to(latest);
-        let settled = in_force_at(self.local.overriding.as_ref(), at).is_some()
-            || self.limit(at).is_some_and(|limit| limit.measure < measure)
+        let settled = holding(self.local.overriding.as_ref(), measure, at).is_some()
+            || self.limit(measure, at).is_some_and(|limit| limit.measure < measure)
             || self.refusal(measure, at).is_some();
         (!settled && self.needs_person(measure, at))
             .then(|| Time::from_micros(latest.at))
@@ -226,8 +231,9 @@ fn to(step: &TransitionRow) -> Measure {
     measure(step.to)
 }
 
-fn in_force_at(act: Option<&ActRow>, at: Time) -> Option<&ActRow> {
-    act.filter(|act| act.holds(at))
+/// An exemption or override, if it is in force and does not give way to the decided measure.
+fn holding(act: Option<&ActRow>, decided: Measure, at: Time) -> Option<&ActRow> {
+    act.filter(|act| act.holds(at) && !(act.yields && decided >= LEAST_GUARDED))
 }
 
 /// The measures from `measure` down.

@@ -17,6 +17,7 @@ mod settings;
 mod since;
 
 pub use act::{Act, ActKind, ActTarget, LocalDone, LocalRefused};
+pub(crate) use apply::LEAST_GUARDED;
 pub use apply::{Applied, Because, Ground, LEAST_BRAKED, MAX_OVERRIDE, Proposal};
 pub use approval::{APPROVAL_LIFETIME, MAX_PENDING_APPROVALS};
 pub use audit::{AuditBroken, AuditChain, AuditEntry, AuditHead, append_audit};

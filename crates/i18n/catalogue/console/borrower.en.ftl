@@ -70,6 +70,7 @@ ui_answer_manual =
         [yes] { $action }, until { $until } ({ $by }: “{ $why }”).
        *[no] { $action } ({ $by }: “{ $why }”).
     }
+ui_answer_yields = That action had no second approval, so it does not hold against this measure.
 ui_answer_differs = The consortium's decision is “{ $measure }”. { $cause }
 ui_answer_differs_because =
     { $because ->

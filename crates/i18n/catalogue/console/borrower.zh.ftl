@@ -70,6 +70,7 @@ ui_answer_manual =
         [yes] { $action }，至 { $until }（{ $by }：“{ $why }”）。
        *[no] { $action }（{ $by }：“{ $why }”）。
     }
+ui_answer_yields = 该操作未经第二人批准，因此对当前措施不适用。
 ui_answer_differs = 联盟决定为“{ $measure }”。{ $cause }
 ui_answer_differs_because =
     { $because ->

@@ -96,6 +96,7 @@ ui_effect_held = Our quota is used up, so this counts only once other lenders ac
 ui_effect_none = No effect: { $why }
 ui_action_full_case = Full history and letter
 ui_action_claimed = { $name } opened this item a few minutes ago and may be working on it.
+ui_action_yields = A choice that needs no second person does not hold against “No new drawdown” or a more severe measure that comes later.
 ui_action_end = End date
 ui_action_end_hint = It ends at the start of that day.
 ui_action_reason = Reason

@@ -96,6 +96,7 @@ ui_effect_held = 本机构的标记配额已用完，须经其他机构接受后
 ui_effect_none = 不产生效果：{ $why }
 ui_action_full_case = 查看全部记录和告知函
 ui_action_claimed = { $name } 几分钟前打开了此项，可能正在处理。
+ui_action_yields = 未经第二人批准的选择，在日后出现“暂停提款”或更严厉的措施时不再适用。
 ui_action_end = 截止日期
 ui_action_end_hint = 于当日 0 点结束。
 ui_action_reason = 理由

@@ -10,12 +10,13 @@ use interlock_trials::checks::count;
 use interlock_trials::consortium::{Consortium, Shape, feed};
 use interlock_trials::random_statements::subject;
 
-use crate::network::people::person;
+use crate::network::people::{journal_lines, person, reviewed};
 use crate::network::simulating::set;
-use crate::network::world::{Lone, at};
+use crate::network::world::{Lone, RawSigner, at, flag};
 
 fn replica() -> Lone {
-    let mut lone = Lone::new(Consortium::new(&Shape::default()), feed(3, 1));
+    let policy = &reviewed();
+    let mut lone = Lone::new(Consortium::new(&Shape { policy, ..Shape::default() }), feed(3, 1));
     set(&mut lone, LocalSettings { four_eyes: true, ..LocalSettings::default() });
     lone.replica = lone.replica.without_clock_check();
     lone
@@ -91,4 +92,31 @@ fn pending_requests_are_limited() {
         results[MAX_PENDING_APPROVALS - 1..],
         [Err(last), Err(LocalRefused::TooManyPending)]
     );
+}
+
+#[test]
+fn a_mild_action_needs_no_approval_but_cannot_prevent_a_later_lock() {
+    let (measure, until) = (Measure::None, at(60_000));
+    for act in [Act::Override { measure, until }, Act::Exempt { greatest: measure, until }] {
+        let mut lone = replica();
+        let mild = || ActRequest {
+            token: Some("li".to_owned()),
+            ..ActRequest::new(subject(1).into(), act.clone(), person())
+        };
+        send(&mut lone, at(0), vec![mild()])[0].as_ref().expect("one person suffices");
+        let consortium = lone.consortium.clone();
+        for (member, ms) in [(0, 0), (1, 3_000)] {
+            let mut signer = RawSigner::new(&consortium, feed(member, 1));
+            lone.take(at(ms), &[&signer.sign(at(ms), &[flag(1, at(ms))])]);
+            lone.tick(at(ms + 2_000));
+        }
+        // The first flag alone would have brought REVIEW.
+        assert_eq!(
+            journal_lines(&lone)[1..],
+            ["proposed LOCK at 3", "applied NONE>FREEZE at 5 WAITS"]
+        );
+        assert_eq!(send(&mut lone, at(6_000), vec![mild()]), [Err(LocalRefused::Pending(2))]);
+        let approved = send(&mut lone, at(6_000), vec![answer(Action::Approve(2))]);
+        assert_eq!(approved[0].as_ref().map(|done| done.applied), Ok(Measure::None));
+    }
 }

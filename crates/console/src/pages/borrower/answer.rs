@@ -2,7 +2,7 @@
 
 use askama::Template;
 use interlock_client::explanation::activity_reason;
-use interlock_client::view::{AppliedBecause, Term};
+use interlock_client::view::{ActKind, AppliedBecause, Term};
 use interlock_client::{Measure, Time, diagnostic};
 use interlock_i18n::{Message, msg};
 
@@ -90,6 +90,12 @@ fn notes(staff: &Staff, case: &Case) -> Vec<Message> {
         let action_text = msg!(ui_manual_action, kind, measure);
         msg!(ui_answer_manual, action = action_text, until, by = action.by, why = action.why)
     }));
+    let has_yielded = case.account.local.iter().any(|action| {
+        matches!(action.kind, ActKind::Exemption | ActKind::Override)
+            && action.measure < decision.apply
+            && decision.because != AppliedBecause::Overridden
+    });
+    notes.extend(has_yielded.then(|| msg!(ui_answer_yields)));
     if decision.consortium.effective != decision.apply {
         let cause = msg!(ui_answer_differs_because, because = decision.because);
         notes.push(msg!(ui_answer_differs, measure = name(decision.consortium.effective), cause));

@@ -165,6 +165,9 @@ pub struct ActRow {
     /// Whether it has ended by an unconfirmed clock, and is kept only in case that clock is wrong.
     #[prost(bool, tag = "80")]
     pub ended: bool,
+    /// Whether it gives way to FREEZE or more, because four eyes were required and it had only two.
+    #[prost(bool, tag = "90")]
+    pub yields: bool,
 }
 
 impl ActRow {

@@ -2,25 +2,22 @@
 
 use std::collections::BTreeSet;
 
-use interlock_record::{Measure, SubjectTag, Time};
+use interlock_record::{SubjectTag, Time};
 
 use super::coverage::Coverage;
-use super::{Checked, Performed, applied_to, authored, conflict, detail, read_audit};
+use super::{Checked, Performed, applied_to, audit_after, authored, conflict, detail, read_audit};
 use crate::ledger::rows::{
     ApprovalRow, CustomerRow, DecisionRow, LocalRow, RequestRow, UnapprovedRow, measure,
 };
 use crate::ledger::{Column, LedgerFault, approval_key, customer_key};
 use crate::local::{
-    APPROVAL_LIFETIME, Act, ActKind, AuditEntry, LocalDone, LocalRefused, MAX_PENDING_APPROVALS,
-    Person, append_audit,
+    APPROVAL_LIFETIME, Act, ActKind, AuditEntry, LEAST_GUARDED, LocalDone, LocalRefused,
+    MAX_PENDING_APPROVALS, Person, append_audit,
 };
 use crate::replica::accept::Feeds;
 use crate::replica::decide::Decisions;
 use crate::replica::interface::{Repeated, Request};
 use crate::replica::work::Work;
-
-/// The mildest measure that one person may not impose or lift alone.
-const LEAST_GUARDED: Measure = Measure::Freeze;
 
 /// Removes expired requests.
 #[derive(Debug, Default)]
@@ -51,10 +48,13 @@ impl ApprovalExpiry {
 /// Whether an action can impose, lift or bring back FREEZE or more.
 pub(super) fn is_needed(checked: &Checked, work: &Work<'_>) -> Result<bool, LedgerFault> {
     match checked.act {
-        // Even a mild one on a clean record would suppress a lock that arrives later.
-        Act::Exempt { .. } | Act::Override { .. } => Ok(true),
+        Act::Exempt { .. } | Act::Override { .. } if checked.terms.measure >= LEAST_GUARDED => {
+            Ok(true)
+        }
         // After a pepper rotation, the action may cover tags that are unknown here.
-        Act::Lift(ActKind::Exemption | ActKind::Override) => {
+        Act::Exempt { .. }
+        | Act::Override { .. }
+        | Act::Lift(ActKind::Exemption | ActKind::Override) => {
             Ok(checked.coverage.has_other_tags || involves_guarded(checked, work)?)
         }
         Act::Lift(_) | Act::Confirm { .. } | Act::Refuse { .. } => Ok(false),
@@ -82,6 +82,22 @@ fn involves_guarded(checked: &Checked, work: &Work<'_>) -> Result<bool, LedgerFa
         }
     }
     Ok(false)
+}
+
+/// Performs an action that needs no approval. An exemption or override then gives way to a lock that
+/// arrives later, or one person could prevent it in advance.
+pub(super) fn perform_alone(
+    mut checked: Checked,
+    decisions: &mut Decisions,
+    feeds: &Feeds,
+    work: &mut Work<'_>,
+) -> Result<LocalDone, LedgerFault> {
+    let audit = audit_after(&work.draft)?;
+    for local in checked.changes.values_mut() {
+        let acts = local.exemption.iter_mut().chain(&mut local.overriding);
+        acts.filter(|act| act.audit == audit).for_each(|act| act.yields = true);
+    }
+    checked.apply(decisions, feeds, work)
 }
 
 /// Stores a request for approval in place of performing the action.

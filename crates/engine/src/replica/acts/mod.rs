@@ -85,7 +85,11 @@ pub(crate) fn perform(
                     Ok(checked) => checked,
                     Err(refused) => return Ok(Err(refused)),
                 };
-            match (decisions.settings.four_eyes && approvals::is_needed(&checked, work)?, token) {
+            let four_eyes = decisions.settings.four_eyes;
+            match (four_eyes && approvals::is_needed(&checked, work)?, token) {
+                (false, _) if four_eyes => {
+                    Ok(approvals::perform_alone(checked, decisions, feeds, work)?)
+                }
                 (false, _) => Ok(checked.apply(decisions, feeds, work)?),
                 (true, None) => Ok(approvals::bypass(&checked, decisions, feeds, work)?),
                 (true, Some(token)) => {

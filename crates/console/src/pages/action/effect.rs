@@ -7,7 +7,7 @@ use interlock_client::view::{
 use interlock_client::{Error, Measure, diagnostic, v1};
 use interlock_i18n::{Message, msg};
 
-use super::task::Request;
+use super::request::Request;
 use crate::layout::Tone;
 use crate::staff::Staff;
 
@@ -30,7 +30,7 @@ impl Request {
     ) -> Result<Effect, Error> {
         let Self::Action(action) = self else { return Ok(Effect::default()) };
         let request =
-            v1::PreviewActionRequest { borrower: Some(borrower.clone()), action: Some(action) };
+            v1::PreviewActionRequest { borrower: Some(borrower.clone()), action: Some(*action) };
         let preview = staff.client.call(&request).await?;
         let outcomes = preview.outcomes.into_iter().map(OutcomeView::from);
         let mut effect = Effect {
@@ -64,7 +64,7 @@ impl Request {
             Self::Reject(request) => {
                 client.call(&request).await.map(|_| (Tone::Done, msg!(ui_done_rejected)))
             }
-            Self::Action(action) => match action {
+            Self::Action(action) => match *action {
                 Action::Confirm(request) => client.confirm(request).await.map(|it| acted(&it)),
                 Action::Refuse(request) => client.refuse(request).await.map(|it| acted(&it)),
                 Action::Exempt(request) => client.exempt(request).await.map(|it| acted(&it)),

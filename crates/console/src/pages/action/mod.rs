@@ -2,6 +2,7 @@
 
 mod effect;
 mod item;
+mod request;
 mod task;
 
 use askama::Template;
@@ -20,8 +21,9 @@ use serde::Deserialize;
 use self::effect::Effect;
 use self::item::Facts;
 pub(crate) use self::item::{disputed, requested};
+use self::request::{Request, Terms};
 pub(crate) use self::task::Task;
-use self::task::{Choice, Terms, YES};
+use self::task::{Choice, YES};
 use super::borrower::answer::Answer;
 use super::borrower::case::Case;
 use super::borrower::flags::Flags;
@@ -121,7 +123,7 @@ async fn submit(staff: Staff, address: Address, Form(entries): Form<Entries>) ->
         }
     };
     let terms = Terms { seen: entries.seen, why: &why, key: &entries.key, ..work.terms(until) };
-    let (tone, result) = match work.task.request(choice, &terms).send(&work.staff).await {
+    let (tone, result) = match Request::new(&work.task, choice, &terms).send(&work.staff).await {
         Ok(done) => done,
         // The new form shows the colleague's action, and needs a new choice to overrule it.
         Err(error) if error.reason().is_some_and(|it| it.name() == "ACTION_CONFLICT") => {
@@ -229,7 +231,7 @@ impl Work {
                 ));
                 continue;
             }
-            let request = self.task.request(&choice, &terms);
+            let request = Request::new(&self.task, &choice, &terms);
             match request.preview(&self.staff, &self.subject.borrower).await {
                 Err(error) if error.is_unavailable() => return Err(error),
                 // The charter is too old for this option, such as a dispute's ground.

@@ -1,11 +1,10 @@
-//! The actions that staff can take, the choices that each offers, and the request behind a choice.
+//! The actions that staff can take, and the choices that each offers.
 
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 
+use interlock_client::Measure;
 use interlock_client::term::{Vocabulary, wire};
-use interlock_client::v1::preview_action_request::Action;
 use interlock_client::v1::{self, Role};
-use interlock_client::{Measure, Time, timestamp};
 use interlock_i18n::{Message, msg};
 use interlock_record::{DisputeGround, Outcome, WithdrawCause, unhex};
 
@@ -42,27 +41,7 @@ pub(super) struct Choice {
     pub value: &'static str,
     pub label: Message,
     /// The number of the measure, ground, outcome or cause that it stands for.
-    number: i32,
-}
-
-/// A request that a choice sends.
-pub(super) enum Request {
-    /// One whose effect the node can preview.
-    Action(Action),
-    Reject(v1::RejectRequest),
-    Remedy(v1::MarkRemediedRequest),
-}
-
-/// What a request consists of, besides its task and choice.
-pub(super) struct Terms<'a> {
-    pub borrower: &'a v1::Borrower,
-    /// The item of a review.
-    pub queued: Option<&'a v1::QueueItem>,
-    pub until: Option<Time>,
-    /// The latest audit entry when the form was opened.
-    pub seen: Option<u64>,
-    pub why: &'a str,
-    pub key: &'a str,
+    pub number: i32,
 }
 
 impl Task {
@@ -177,126 +156,6 @@ impl Task {
             }
             _ => vec![yes],
         }
-    }
-
-    pub(super) fn request(&self, choice: &Choice, terms: &Terms<'_>) -> Request {
-        let (borrower, number) = (Some(terms.borrower.clone()), choice.number);
-        let (by, why, idempotency_key) =
-            (String::new(), terms.why.to_owned(), terms.key.to_owned());
-        let (subject, until, if_unchanged_since) =
-            (Vec::new(), terms.until.map(timestamp), terms.seen);
-        let id = |flag: &str| unhex(flag).unwrap_or_default();
-        Request::Action(match self {
-            Self::Review(_) => {
-                let v1::QueueItem { subject, measure, since, .. } =
-                    terms.queued.cloned().unwrap_or_default();
-                let borrower = None;
-                if choice.value == YES {
-                    Action::Confirm(v1::ConfirmRequest {
-                        subject,
-                        measure,
-                        since,
-                        by,
-                        why,
-                        idempotency_key,
-                        borrower,
-                        if_unchanged_since,
-                    })
-                } else {
-                    Action::Refuse(v1::RefuseRequest {
-                        subject,
-                        measure,
-                        since,
-                        by,
-                        why,
-                        idempotency_key,
-                        borrower,
-                        if_unchanged_since,
-                    })
-                }
-            }
-            &Self::Approval(id) if choice.value == YES => {
-                Action::Approve(v1::ApproveRequest { id, by, why, idempotency_key })
-            }
-            &Self::Approval(id) => {
-                return Request::Reject(v1::RejectRequest { id, by, why, idempotency_key });
-            }
-            &Self::Remedy(id) => return Request::Remedy(v1::MarkRemediedRequest { id, by, why }),
-            Self::Exempt => Action::Exempt(v1::ExemptRequest {
-                subject,
-                greatest: number,
-                until,
-                by,
-                why,
-                idempotency_key,
-                borrower,
-                if_unchanged_since,
-            }),
-            Self::Override => Action::Override(v1::OverrideRequest {
-                subject,
-                measure: number,
-                until,
-                by,
-                why,
-                idempotency_key,
-                borrower,
-                if_unchanged_since,
-            }),
-            Self::EndExemption | Self::EndOverride => {
-                let kind = if *self == Self::EndOverride {
-                    v1::ActKind::Override
-                } else {
-                    v1::ActKind::Exemption
-                }
-                .into();
-                Action::Lift(v1::LiftRequest {
-                    subject,
-                    kind,
-                    by,
-                    why,
-                    idempotency_key,
-                    borrower,
-                    if_unchanged_since,
-                })
-            }
-            Self::Protect | Self::EndProtection => Action::Protect(v1::ProtectRequest {
-                borrower,
-                end: *self == Self::EndProtection,
-                idempotency_key,
-                by,
-                why,
-            }),
-            Self::Dispute(flag) => Action::OpenDispute(v1::OpenDisputeRequest {
-                flag: id(flag),
-                idempotency_key,
-                by,
-                why,
-                borrower,
-                ground: number,
-            }),
-            Self::DisputeActivity => Action::DisputeActivity(v1::DisputeActivityRequest {
-                idempotency_key,
-                by,
-                why,
-                borrower,
-                ground: number,
-                ..Default::default()
-            }),
-            Self::Answer(flag) => Action::ResolveDispute(v1::ResolveDisputeRequest {
-                flag: id(flag),
-                outcome: number,
-                idempotency_key,
-                by,
-                why,
-            }),
-            Self::Withdraw(flag) => Action::Withdraw(v1::WithdrawRequest {
-                statement: id(flag),
-                cause: number,
-                idempotency_key,
-                by,
-                why,
-            }),
-        })
     }
 }
 

@@ -5,6 +5,7 @@ use interlock_client::view::Term;
 use interlock_client::{Measure, Time};
 use interlock_i18n::{Message, msg};
 use interlock_report::history::DisputeResult;
+use interlock_report::person::NO_REASON;
 
 use super::case::Case;
 use super::flags::own_case;
@@ -14,8 +15,6 @@ use crate::staff::Staff;
 
 /// Older events are folded away.
 const OPEN_EVENTS: usize = 8;
-/// What the audit log has if the caller gave no reason.
-const NO_REASON: &str = "(no reason given)";
 
 #[derive(Template)]
 #[template(path = "borrower/history.html")]

@@ -188,9 +188,9 @@ mod tests {
     #[test]
     fn a_mistyped_id_number_is_never_answered_as_something_else() {
         // It begins like a UnionPay card, so some of the typing errors are valid card numbers.
-        let valid = (0..10).map(|digit| format!("62010219900307123{digit}"));
-        let valid = valid.into_iter().find(|it| certain(it) == Some(IdType::IdNumber));
-        let valid = valid.expect("one check digit fits");
+        let numbers = (1_230..1_250).map(|end| format!("62010219900307{end}"));
+        let valid = numbers.into_iter().find(|it| certain(it) == Some(IdType::IdNumber));
+        let valid = valid.expect("a check digit fits");
         for (at, digit) in (0..18).flat_map(|at| ('0'..='9').map(move |digit| (at, digit))) {
             let mut typed = valid.clone();
             typed.replace_range(at..=at, &digit.to_string());

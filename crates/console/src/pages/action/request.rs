@@ -1,0 +1,109 @@
+//! The API request behind a task's choice. The preview and the submission use the same one.
+
+use interlock_client::v1::preview_action_request::Action;
+use interlock_client::{Time, timestamp, v1};
+use interlock_record::unhex;
+
+use super::task::{Choice, Task, YES};
+
+/// A request that a choice sends.
+pub(super) enum Request {
+    /// One whose effect the node can preview.
+    Action(Box<Action>),
+    Reject(v1::RejectRequest),
+    Remedy(v1::MarkRemediedRequest),
+}
+
+/// What a request consists of, besides its task and choice.
+pub(super) struct Terms<'a> {
+    pub borrower: &'a v1::Borrower,
+    /// The item of a review.
+    pub queued: Option<&'a v1::QueueItem>,
+    pub until: Option<Time>,
+    /// The latest audit entry when the form was opened.
+    pub seen: Option<u64>,
+    pub why: &'a str,
+    pub key: &'a str,
+}
+
+impl Request {
+    pub(super) fn new(task: &Task, choice: &Choice, terms: &Terms<'_>) -> Self {
+        // Every request has a reason and a key. `by` stays empty, so the node names the token.
+        macro_rules! request {
+            ($name:ident { $($field:ident $(: $value:expr)?),* $(,)? }) => {
+                v1::$name {
+                    $($field $(: $value)?,)*
+                    why: terms.why.to_owned(),
+                    idempotency_key: terms.key.to_owned(),
+                    ..Default::default()
+                }
+            };
+        }
+        let (borrower, number) = (Some(terms.borrower.clone()), choice.number);
+        let (until, if_unchanged_since) = (terms.until.map(timestamp), terms.seen);
+        let v1::QueueItem { subject, measure, since, .. } =
+            terms.queued.cloned().unwrap_or_default();
+        let flag = unhex(&task.item()).unwrap_or_default();
+        let is_yes = choice.value == YES;
+        let action = match *task {
+            Task::Review(_) if is_yes => Action::Confirm(request!(ConfirmRequest {
+                subject,
+                measure,
+                since,
+                if_unchanged_since
+            })),
+            Task::Review(_) => Action::Refuse(request!(RefuseRequest {
+                subject,
+                measure,
+                since,
+                if_unchanged_since
+            })),
+            Task::Approval(id) if is_yes => Action::Approve(request!(ApproveRequest { id })),
+            Task::Approval(id) => return Self::Reject(request!(RejectRequest { id })),
+            Task::Remedy(id) => {
+                let why = terms.why.to_owned();
+                return Self::Remedy(v1::MarkRemediedRequest { id, by: String::new(), why });
+            }
+            Task::Exempt => Action::Exempt(request!(ExemptRequest {
+                borrower,
+                greatest: number,
+                until,
+                if_unchanged_since
+            })),
+            Task::Override => Action::Override(request!(OverrideRequest {
+                borrower,
+                measure: number,
+                until,
+                if_unchanged_since
+            })),
+            Task::EndExemption => Action::Lift(request!(LiftRequest {
+                borrower,
+                kind: v1::ActKind::Exemption.into(),
+                if_unchanged_since
+            })),
+            Task::EndOverride => Action::Lift(request!(LiftRequest {
+                borrower,
+                kind: v1::ActKind::Override.into(),
+                if_unchanged_since
+            })),
+            Task::Protect => Action::Protect(request!(ProtectRequest { borrower })),
+            Task::EndProtection => {
+                Action::Protect(request!(ProtectRequest { borrower, end: true }))
+            }
+            Task::Dispute(_) => {
+                Action::OpenDispute(request!(OpenDisputeRequest { flag, borrower, ground: number }))
+            }
+            Task::DisputeActivity => Action::DisputeActivity(request!(DisputeActivityRequest {
+                borrower,
+                ground: number
+            })),
+            Task::Answer(_) => {
+                Action::ResolveDispute(request!(ResolveDisputeRequest { flag, outcome: number }))
+            }
+            Task::Withdraw(_) => {
+                Action::Withdraw(request!(WithdrawRequest { statement: flag, cause: number }))
+            }
+        };
+        Self::Action(Box::new(action))
+    }
+}

@@ -81,6 +81,26 @@ test("a mistyped search is never answered with a clean record", async (t) => {
   assert.equal(await measure(page), "No restriction");
 });
 
+test("a phone leads to its customer, and never passes for the whole person", async (t) => {
+  const page = await signIn(t, site, reviewer);
+  await search(page, PHONE);
+  assert.equal(await page.locator("#answer").count(), 0);
+  await follow(page.getByRole("link", { name: "Customer C-1: Locked" }));
+  assert.equal(await measure(page), "Locked");
+  await search(page, PHONE);
+  await follow(page.getByRole("link", { name: "by itself" }));
+  assert.match(await page.locator("#answer").innerText(), /cover only this phone.*customer C-1.*Locked/s);
+  assert.equal(await action(page, "protect").count(), 0);
+});
+
+test("previews are logged with the look-up's purpose", async (t) => {
+  const page = await signIn(t, site, await acme.createToken("zhou"));
+  await search(page, "C-1");
+  await follow(action(page, "override"));
+  const lines = (await acme.cli(["lookup-log"])).split("\n").filter((line) => line.includes("zhou"));
+  assert.ok(lines.length > 2 && lines.every((line) => line.includes("Customer enquiry")), lines.join("\n"));
+});
+
 test("a look-up needs only the keyboard", async (t) => {
   const page = await signIn(t, site, clerk);
   const tabTo = async (selector) => {

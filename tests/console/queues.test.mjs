@@ -89,6 +89,17 @@ test("two people on one item do not overwrite each other", async (t) => {
   assert.equal(await acme.measure(idNumber(20)), "FREEZE");
 });
 
+test("a refusal can be undone, which queues the measure again", async (t) => {
+  const page = await signIn(t, site, li);
+  await search(page, "C-22");
+  await follow(action(page, "review"));
+  await submitAction(page, "NO");
+  assert.equal(await action(page, "review").count(), 0);
+  await follow(action(page, "end-refusal"));
+  await submitAction(page);
+  assert.equal(await action(page, "review").count(), 1);
+});
+
 test("a form is refused if a colleague has acted on the borrower since it was opened", async (t) => {
   const [first, second] = [await signIn(t, site, li), await signIn(t, site, wang)];
   for (const [page, name] of [[first, "review"], [second, "exempt"]]) {
@@ -139,6 +150,10 @@ test("a dispute is opened at one member and answered at another", async (t) => {
   });
   await follow(answerer.locator("table.queue tbody a"));
   assert.match(await answerer.locator("#decision").innerText(), /B-200.*It has been repaid/s);
+  // A rejection restores the measure after the notice delay, and nothing has been corrected yet.
+  const rejection = await answerer.locator("label:has(input[value=REJECTED])").innerText();
+  assert.match(rejection, /Here: Ask for proof → Reduced limit.*notice period/s);
+  assert.ok(await answerer.locator("input[value=CORRECTED]").isDisabled());
   await submitAction(answerer, "UPHELD", "The payment was booked late");
   assert.deepEqual(await rows(answerer), []);
 

@@ -61,6 +61,11 @@ async fn start() -> Consortium {
     acme.forced = true;
     acme.start();
     acme.answers().await;
+    register(acme).await;
+    consortium
+}
+
+async fn register(acme: &Node) {
     let raw = |id_type: v1::IdType, value: &str| v1::Subject {
         by: Some(v1::subject::By::Identifier(v1::RawIdentifier {
             id_type: id_type.into(),
@@ -71,7 +76,6 @@ async fn start() -> Consortium {
     let customer = v1::Customer { reference: "C-1".to_owned(), identifiers, group: String::new() };
     let request = v1::AddCustomersRequest { customers: vec![customer], partial: false };
     owner(acme).call(&request).await.expect("a valid customer");
-    consortium
 }
 
 fn customer() -> v1::Borrower {
@@ -172,11 +176,30 @@ async fn one_token_cannot_change_a_lock_under_any_name() {
 
     wang.approve(approval(ids[0])).await.expect("a second person");
     assert_eq!(applied(&li).await, Measure::None);
+    let listed = li.list_approvals(v1::ListApprovalsRequest::default()).await.expect("it answers");
+    assert!(listed.approvals.is_empty(), "{:?}", listed.approvals);
     for id in &ids[1..] {
         assert_eq!(reason(wang.approve(approval(*id)).await), ErrorReason::ActionConflict);
     }
     // Nothing severe is left to lift or to bring back.
     li.lift(lifting(customer())).await.expect("one person suffices");
+}
+
+#[tokio::test]
+async fn an_unapproved_override_does_not_replace_a_lock_when_identifiers_are_linked_later() {
+    let consortium = start().await;
+    let acme = &consortium.nodes[0];
+    let (li, wang) = (staff(acme, "li", "review"), staff(acme, "wang", "review"));
+    let removal = v1::RemoveCustomersRequest { references: vec!["C-1".to_owned()] };
+    owner(acme).call(&removal).await.expect("a customer");
+    let lock = overriding(by(v1::IdType::Phone, PHONE), Measure::Lock);
+    wang.approve(approval(pending(li.override_measure(lock).await)))
+        .await
+        .expect("a second person");
+    let clear = overriding(by(v1::IdType::IdNumber, ID_NUMBER), Measure::None);
+    li.override_measure(clear).await.expect("nothing severe is known of the document");
+    register(acme).await;
+    assert_eq!(applied(&li).await, Measure::Lock);
 }
 
 #[tokio::test]

@@ -18,7 +18,9 @@ fn borrower() -> v1::Borrower {
 }
 
 async fn preview(client: &Client, action: &Action) -> Result<v1::PreviewActionResponse, Error> {
-    client.call(&v1::PreviewActionRequest { borrower: None, action: Some(action.clone()) }).await
+    client
+        .call(&v1::PreviewActionRequest { action: Some(action.clone()), ..Default::default() })
+        .await
 }
 
 async fn perform(client: &Client, action: &Action) -> Result<Vec<v1::StatementOutcome>, Error> {

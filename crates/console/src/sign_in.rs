@@ -6,9 +6,10 @@ use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use askama::Template;
-use axum::extract::{ConnectInfo, Path, Query, State};
+use axum::extract::{ConnectInfo, Path, Query, Request, State};
 use axum::http::header::SET_COOKIE;
 use axum::http::{HeaderMap, StatusCode};
+use axum::middleware::{Next, from_fn};
 use axum::response::{Html, IntoResponse as _, Redirect, Response};
 use axum::routing::{get, post};
 use axum::{Form, Router};
@@ -29,6 +30,7 @@ const MAX_FAILURES: u32 = 10;
 const ATTEMPT_WINDOW: Duration = Duration::from_secs(5 * 60);
 /// Beyond this many addresses with failures, new ones share one allowance.
 const MAX_ADDRESSES: usize = 10_000;
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
 
 pub(crate) fn routes() -> Router<Arc<App>> {
     Router::new()
@@ -36,6 +38,13 @@ pub(crate) fn routes() -> Router<Arc<App>> {
         .route("/sign-in/{link}", get(follow_link))
         .route("/sign-out", post(sign_out))
         .route("/language", post(choose_language))
+        .layer(from_fn(within_deadline))
+}
+
+/// Keeps a client without a session from holding a connection by sending its form slowly.
+async fn within_deadline(request: Request, next: Next) -> Response {
+    let response = tokio::time::timeout(REQUEST_TIMEOUT, next.run(request)).await;
+    response.unwrap_or_else(|_| StatusCode::REQUEST_TIMEOUT.into_response())
 }
 
 /// The tokens behind sign-in links.

@@ -10,6 +10,7 @@ use axum::middleware::Next;
 use axum::response::{IntoResponse as _, Redirect, Response};
 use interlock_client::v1::{self, Role};
 use interlock_client::{Client, Error};
+use interlock_i18n::msg;
 use interlock_report::Source;
 use tonic::Code;
 
@@ -130,7 +131,9 @@ pub(crate) async fn admit(
         return if is_live {
             StatusCode::SERVICE_UNAVAILABLE.into_response()
         } else {
-            Problem::Node(error).page(&staff)
+            let is_lost_form = staff.path.is_none() && error.is_unavailable();
+            let lost = Problem::Other(StatusCode::SERVICE_UNAVAILABLE, msg!(ui_error_not_sent));
+            if is_lost_form { lost } else { Problem::Node(error) }.page(&staff)
         };
     }
     request.extensions_mut().insert(staff.clone());

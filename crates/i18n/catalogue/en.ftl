@@ -570,7 +570,7 @@ report_act =
         [RESOLVE] Dispute answered
         [WITHDRAW] Record withdrawn
         [ERASE] Record erased
-        [FLAG] Flag raised
+        [FLAG] Identity theft protection requested
         [EXPORT] Proof exported
         [REPORT] Personal report made
         [REMEDIED] Wrongful measure remedied

@@ -547,7 +547,7 @@ report_act =
         [RESOLVE] 答复异议
         [WITHDRAW] 撤回记录
         [ERASE] 删除记录
-        [FLAG] 报送标记
+        [FLAG] 申请身份保护
         [EXPORT] 导出决定凭证
         [REPORT] 生成个人信息报告
         [REMEDIED] 误处置已补救

@@ -126,7 +126,8 @@ async fn a_case_agrees_with_the_report_and_is_logged_once() {
     assert!(case.queued.iter().any(|it| it.measure() == Measure::Lock), "{:?}", case.queued);
     assert_eq!(case.loans.iter().map(|it| &it.loan).collect::<Vec<_>>(), ["L-1"]);
     assert_eq!((limited.actions.len(), limited.queued.len()), (0, 0));
-    assert_eq!((&limited.flags, &limited.loans), (&case.flags, &case.loans));
+    assert_eq!(limited.flags, case.flags);
+    assert!(limited.loans.is_empty() && limited.activities.is_empty());
 
     let request = v1::ReportPersonRequest { borrower: Some(ann()), ..Default::default() };
     let mut reports = ReportsClient::new(acme.node().channel().await.expect("it answers"));

@@ -152,12 +152,13 @@ impl Writer<'_> {
     }
 
     fn actions(&self) -> Option<(Message, Body)> {
-        let event = |LocalActView { kind, measure, at, until, by, why, audit }: &LocalActView| {
-            let action = msg!(explain_action_kind, kind, measure = name(*measure));
-            let until = until.map(|until| self.minute(until));
-            let text = msg!(explain_action, action, until, by, why, entry = audit);
-            (self.minute_or_dash(*at), text.text(self.language))
-        };
+        let event =
+            |LocalActView { kind, measure, at, until, by, why, audit, .. }: &LocalActView| {
+                let action = msg!(explain_action_kind, kind, measure = name(*measure));
+                let until = until.map(|until| self.minute(until));
+                let text = msg!(explain_action, action, until, by, why, entry = audit);
+                (self.minute_or_dash(*at), text.text(self.language))
+            };
         let events: Vec<_> = self.account.local.iter().map(event).collect();
         (!events.is_empty()).then(|| (msg!(explain_actions), Body::Events(events)))
     }

@@ -68,6 +68,9 @@ pub struct LocalActView {
     pub why: String,
     /// The number of its audit log entry.
     pub audit: u64,
+    /// Whether it gives way to FREEZE or more, because it had no second approval.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub yields: bool,
 }
 
 /// An open dispute.
@@ -192,6 +195,7 @@ impl From<v1::LocalAct> for LocalActView {
             by: act.by,
             why: act.why,
             audit: act.audit,
+            yields: act.yields,
         }
     }
 }

@@ -1,18 +1,18 @@
 //! The pages. All of them need a session.
 
+mod action;
 mod audit;
+mod borrower;
+mod consortium;
 mod download;
 mod import;
-mod reports;
-mod action;
-mod borrower;
-mod queues;
-mod today;
-mod consortium;
 mod policy;
+mod queues;
+mod reports;
+mod today;
 
-use axum::{Extension, Router};
 use axum::routing::get;
+use axum::{Extension, Router};
 
 use crate::layout::Status;
 use crate::problem::Problem;

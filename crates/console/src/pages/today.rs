@@ -7,7 +7,7 @@ use interlock_i18n::{Message, msg};
 
 use super::action::Task;
 use super::borrower::search::SearchForm;
-use super::borrower::subject::Subject;
+use super::borrower::subject::{Subject, by_tag};
 use super::queues::{self, List, Position, Queue};
 use crate::filters;
 use crate::layout::Section;
@@ -89,7 +89,9 @@ pub(super) async fn show(staff: Staff) -> Page {
 fn wrongful(staff: &Staff, measures: &[v1::WrongfulMeasure]) -> Vec<Wrongful> {
     let row = |measure: &v1::WrongfulMeasure| {
         let purpose = msg!(ui_purpose_remedy);
-        let subject = Subject::of_tag(staff, &measure.subject, &measure.customers, &purpose);
+        // By tag, since the customer may have been removed.
+        let subject =
+            Subject::listed(staff, by_tag(&measure.subject), &measure.customers, &purpose);
         Wrongful {
             label: subject.label.clone(),
             ending: measure.ending.clone().unwrap_or_default().into(),

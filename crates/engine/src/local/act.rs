@@ -119,7 +119,7 @@ impl Act {
     }
 
     /// The names of all acts.
-    pub(crate) const NAMES: [&'static str; 5] =
+    pub const NAMES: [&'static str; 5] =
         ["CONFIRMED", "REFUSED", "EXEMPTED", "OVERRIDDEN", "LIFTED"];
 }
 

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{IdType, SubjectTag};
 
-use super::{ActKind, IdentifierTags, LocalSettings};
+use super::{ActKind, IdentifierTags, LEAST_GUARDED, LocalSettings};
 use crate::ledger::rows::{
     ActRow, CustomerRow, DecisionRow, IdentifierRow, LocalRow, ScopeRow, StoredRow,
 };
@@ -136,8 +136,13 @@ impl Profile {
     /// The latest exemption or override that covers a tag for this person, and a tag that stores it.
     pub fn action(&self, kind: ActKind, target: &TagRows) -> Option<(SubjectTag, &ActRow)> {
         let covering = self.actions(kind).filter(|(source, act)| self.covers(source, act, target));
-        let latest =
-            covering.max_by_key(|(source, act)| (!act.ended, act.audit, source.tag == target.tag));
+        let rank =
+            |(source, act): &(&TagRows, &ActRow)| (!act.ended, act.audit, source.tag == target.tag);
+        let (yielding, firm): (Vec<_>, Vec<_>) = covering.partition(|(_, act)| act.yields);
+        let firm = firm.into_iter().max_by_key(rank);
+        // One person's action does not replace an approved lock, even if identifiers are linked afterwards.
+        let is_guarded = firm.is_some_and(|(_, act)| !act.ended && act.measure() >= LEAST_GUARDED);
+        let latest = yielding.into_iter().filter(|_| !is_guarded).chain(firm).max_by_key(rank);
         latest.map(|(source, act)| (source.tag, act))
     }
 

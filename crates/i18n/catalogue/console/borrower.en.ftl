@@ -14,7 +14,10 @@ ui_search_needs_consent = Enter the reference of the borrower's consent. It must
 ui_search_mistyped = { $value } is not a valid ID number: at least one digit is wrong. Please ask for it again.
 ui_search_no_match = No customer or loan has the reference { $value }, and it is not an ID number, mobile number or bank card. Please check it.
 ui_search_ambiguous = This can mean more than one thing.
-ui_search_as = If it is right, look it up as
+ui_search_registered = { $identifier } does not identify a person by itself, but it is registered to these customers. Ask the caller who they are.
+ui_search_customer = { $customer }: { $measure }
+ui_search_only = { $identifier } by itself
+ui_search_as = Continue with
 # Purposes are written to the look-up log, and must not exceed 64 bytes.
 ui_purpose =
     { $purpose ->
@@ -31,6 +34,11 @@ ui_purpose_remedy = Remedy of a wrongful measure
 ## Naming a person
 
 ui_subject_customer = Customer { $reference }
+ui_subject_of_customer =
+    { KNOWN($id_type) ->
+        [yes] { $id_type } of customer { $reference }
+       *[no] Customer { $reference }
+    }
 ui_subject_loan = Borrower of loan { $reference }
 ui_subject_identifier = { $id_type } { $value }
 # For a person who is not a registered customer.
@@ -43,7 +51,7 @@ ui_quote = “{ $text }”
 ui_answer_logged = Look-up recorded
 ui_answer_meaning =
     { $measure ->
-        [NONE] No measure applies to this person.
+        [NONE] No measure applies.
         [OBSERVE] Nothing is restricted, but the account is watched more closely.
         [REVIEW] Ask for more proof before lending.
         [REDUCE_LIMIT] The credit limit is lowered.
@@ -70,7 +78,7 @@ ui_answer_manual =
         [yes] { $action }, until { $until } ({ $by }: “{ $why }”).
        *[no] { $action } ({ $by }: “{ $why }”).
     }
-ui_answer_yields = That action had no second approval, so it does not hold against this measure.
+ui_answer_yields = That action had no second approval, so it does not hold against “No new drawdown” or a more severe measure.
 ui_answer_differs = The consortium's decision is “{ $measure }”. { $cause }
 ui_answer_differs_because =
     { $because ->
@@ -89,6 +97,7 @@ ui_answer_repayment_helps = Repaying the overdue loans would ease or lift this m
 ui_answer_verify_identity = This person has reported identity theft. Verify who you are dealing with before you lend or disclose anything.
 ui_answer_customer_differs = This identifier belongs to customer { $reference }, for whom “{ $measure }” applies over all of their identifiers.
 ui_answer_open_customer = Open the customer
+ui_answer_only_identifier = This answer, the letter and any action cover only this { $identifier }. The person may have a measure under their identity document: search by ID number to be sure.
 ui_answer_shared = Some of the evidence is on a { $identifier }, which somebody else may have used.
 ui_waiting_review = “{ $measure }” is proposed and awaits approval.
 ui_waiting_approval = Not in effect until a second person approves: { $action }. Requested by { $by }.
@@ -125,10 +134,10 @@ ui_person_report_open = Open the report
 
 ## Timeline and history
 
-ui_timeline = Past and planned measures
+ui_timeline = The consortium's decision, past and planned
 ui_timeline_now = Now
 ui_timeline_planned = planned
-ui_timeline_hint = The bar shows the consortium's decision, and dots show flags. Paler measures are planned, unless something new is reported. What we enforce can be milder, for example until it is approved.
+ui_timeline_hint = Dots show flags. Paler measures are planned, unless something new is reported. What we enforce can be milder, for example until it is approved.
 ui_history = History
 ui_history_none = Nothing has happened yet.
 ui_history_older = Earlier events ({ $count })

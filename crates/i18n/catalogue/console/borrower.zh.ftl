@@ -4,17 +4,20 @@ ui_search_title = 查询借款人
 ui_search_label = 查询对象
 ui_search_placeholder = 身份证号、手机号、客户编号或借据号
 ui_search_choose = 请选择用途
-ui_search_consent = 授权书编号
+ui_search_consent = 授权编号
 ui_search_submit = 查询
 ui_search_hint = 也可输入银行卡号、护照号、通行证号或设备号。系统不保存姓名，因此不能按姓名查询。
 ui_search_logged = 每次查询都会记录查询人和用途。
 ui_search_invalid = 请输入一个证件号码、客户编号或借据号。
 ui_search_needs_purpose = 请选择本次查询的用途。
-ui_search_needs_consent = 请输入借款人的授权书编号。编号不宜过长，且不得包含身份证号、手机号或银行卡号。
+ui_search_needs_consent = 请输入借款人的授权编号。编号不宜过长，且不得包含身份证号、手机号或银行卡号。
 ui_search_mistyped = { $value } 不是有效的身份证号，至少有一位数字有误。请重新核对。
 ui_search_no_match = 没有编号为 { $value } 的客户或借据，它也不是身份证号、手机号或银行卡号。请核对。
 ui_search_ambiguous = 该号码有多种可能。
-ui_search_as = 如确认无误，请选择查询方式
+ui_search_registered = 仅凭{ $identifier } 不能确定身份，但它登记在以下客户名下。请先核实对方是谁。
+ui_search_customer = { $customer }：{ $measure }
+ui_search_only = 仅查{ $identifier }
+ui_search_as = 请选择查询对象
 # Purposes are written to the look-up log, and must not exceed 64 bytes.
 ui_purpose =
     { $purpose ->
@@ -25,12 +28,17 @@ ui_purpose =
     }
 ui_purpose_review = 措施人工确认
 ui_purpose_dispute = 异议处理
-ui_purpose_approval = 双人复核
+ui_purpose_approval = 第二人批准
 ui_purpose_remedy = 误判弥补
 
 ## Naming a person
 
 ui_subject_customer = 客户 { $reference }
+ui_subject_of_customer =
+    { KNOWN($id_type) ->
+        [yes] 客户 { $reference } 的{ $id_type }
+       *[no] 客户 { $reference }
+    }
 ui_subject_loan = 借据 { $reference } 的借款人
 ui_subject_identifier = { $id_type } { $value }
 # For a person who is not a registered customer.
@@ -70,7 +78,7 @@ ui_answer_manual =
         [yes] { $action }，至 { $until }（{ $by }：“{ $why }”）。
        *[no] { $action }（{ $by }：“{ $why }”）。
     }
-ui_answer_yields = 该操作未经第二人批准，因此对当前措施不适用。
+ui_answer_yields = 该操作未经第二人批准，因此在出现“暂停提款”或更严厉的措施时不适用。
 ui_answer_differs = 联盟决定为“{ $measure }”。{ $cause }
 ui_answer_differs_because =
     { $because ->
@@ -89,6 +97,7 @@ ui_answer_repayment_helps = 还清逾期借款后，此措施可减轻或解除�
 ui_answer_verify_identity = 此人已申报身份被冒用。放款或告知信息前，请先核实对方身份。
 ui_answer_customer_differs = 此号码属于客户 { $reference }。综合其全部证件和号码，该客户的措施为“{ $measure }”。
 ui_answer_open_customer = 查看该客户
+ui_answer_only_identifier = 此结果、告知函和各项操作仅针对该{ $identifier }。此人的身份证件名下可能另有措施，请再按身份证号查询。
 ui_answer_shared = 部分依据来自{ $identifier }，可能由他人使用过。
 ui_waiting_review = 拟采取“{ $measure }”，待人工确认。
 ui_waiting_approval = 待第二人批准，尚未生效：{ $action }。申请人：{ $by }。
@@ -125,10 +134,10 @@ ui_person_report_open = 打开报告
 
 ## Timeline and history
 
-ui_timeline = 措施时间线
+ui_timeline = 联盟决定的时间线
 ui_timeline_now = 现在
 ui_timeline_planned = 预计
-ui_timeline_hint = 色条为联盟决定，圆点为标记。浅色部分为预计措施，如有新情况会随之变化。本机构执行的措施可能较轻，例如尚待人工确认时。
+ui_timeline_hint = 圆点为标记。浅色部分为预计措施，如有新情况会随之变化。本机构执行的措施可能较轻，例如尚待人工确认时。
 ui_history = 全部记录
 ui_history_none = 暂无记录。
 ui_history_older = 更早的记录（{ $count }）

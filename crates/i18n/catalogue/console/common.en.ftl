@@ -73,6 +73,7 @@ ui_node_unreachable = The node is not answering
 ui_retry = Try again
 ui_home = Go to Today
 ui_error_unavailable = The node is not available at the moment. Try again shortly, and tell your administrator if this continues.
+ui_error_not_sent = The node is not available, so nothing was done. Reload this page shortly to send the form again.
 ui_error_unconfirmed = The node did not confirm this action, so it may or may not have happened. Submit it again: it will not be done twice.
 ui_error_old_node = The node is too old for the console. Ask your administrator to upgrade it.
 # $reason is an API error reason, and $detail the node's message in English.

@@ -73,6 +73,7 @@ ui_node_unreachable = 节点无响应
 ui_retry = 重试
 ui_home = 返回首页
 ui_error_unavailable = 节点暂时不可用。请稍后重试；如持续出现，请通知管理员。
+ui_error_not_sent = 节点暂时不可用，未执行任何操作。请稍后刷新本页以重新提交。
 ui_error_unconfirmed = 节点未确认此操作，可能已执行，也可能未执行。请再次提交，不会重复执行。
 ui_error_old_node = 节点版本过旧，无法使用控制台。请联系管理员升级。
 # $reason is an API error reason, and $detail the node's message in English.
@@ -83,7 +84,7 @@ ui_error_refused =
         [OWN_REQUEST] 您的申请须由另一人批准。
         [APPROVAL_EXPIRED] 该申请已过期，未作任何更改。
         [APPROVAL_REJECTED] 该申请未获批准，未作任何更改。
-        [TOO_MANY_APPROVALS] 待复核的申请过多，请先处理一部分。
+        [TOO_MANY_APPROVALS] 待第二人批准的申请过多，请先处理一部分。
         [IDEMPOTENCY_KEY_REUSED] 此表单已提交过。如需再次操作，请重新打开。
         [NOT_PROPOSED] 该措施已不再等待确认，未作任何更改。
         [ANOTHER_PROPOSAL] 您打开页面后，拟采取的措施已变化。未作任何更改。

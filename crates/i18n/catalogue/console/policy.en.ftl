@@ -2,7 +2,7 @@
 
 ui_policy_lead = Members’ flags carry risk points. Enough points from enough independent lenders trigger a measure, the same at every member. Points fade with time.
 ui_policy_version =
-    Charter version { $version }{ KNOWN($since) ->
+    From charter version { $version }{ KNOWN($since) ->
         [yes] , in force since { $since }
        *[no] , in force since the consortium was founded
     }

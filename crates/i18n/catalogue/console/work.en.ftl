@@ -3,11 +3,13 @@
 ui_task =
     { $task ->
         [REVIEW] Review a proposed measure
-        [APPROVAL] Approve a colleague's request
+        [APPROVAL] Second approval
         [EXEMPT] Ease here only
         [OVERRIDE] Set by hand
         [END_EXEMPTION] Stop easing
         [END_OVERRIDE] Cancel the manual setting
+        [END_CONFIRMATION] Undo the approval
+        [END_REFUSAL] Undo the refusal
         [PROTECT] Protect a victim of identity theft
         [END_PROTECTION] End identity theft protection
         [DISPUTE] Dispute a flag
@@ -21,6 +23,8 @@ ui_task_summary =
     { $task ->
         [EXEMPT] Cap the measure for a while. Other lenders are not affected.
         [OVERRIDE] Replace the measure for a while. Other lenders are not affected.
+        [END_CONFIRMATION] The measure awaits approval again.
+        [END_REFUSAL] The measure awaits approval again.
         [PROTECT] All lenders will verify identity before they lend.
         [END_PROTECTION] Withdraw the protection that we asked for.
         [DISPUTE_ACTIVITY] The lenders that recorded them must answer.
@@ -30,8 +34,10 @@ ui_task_explanation =
     { $task ->
         [REVIEW] This measure is enforced here only if somebody approves it. Your decision does not affect other lenders.
         [APPROVAL] This request takes effect only if a second person approves it.
-        [EXEMPT] Until the end date, nothing more severe than your choice is enforced here, even if new flags arrive. No debt is forgiven, and other lenders are not affected.
-        [OVERRIDE] Until the end date, exactly your choice is enforced here, whatever the consortium decides. Other lenders are not affected.
+        [EXEMPT] Until the end date, nothing more severe than your choice is enforced here. No debt is forgiven, and other lenders are not affected.
+        [OVERRIDE] Until the end date, your choice is enforced here in place of the consortium's decision. Other lenders are not affected.
+        [END_CONFIRMATION] The measure awaits approval again.
+        [END_REFUSAL] The measure awaits approval again.
         [PROTECT] Do this at the victim's own request. It accuses nobody, and removes no flags: dispute those separately.
         [END_PROTECTION] This withdraws our institution's protection. Protection that other lenders asked for remains.
         [DISPUTE] The lender must answer by a deadline, or its flag lapses everywhere. Meanwhile the flag counts for less.
@@ -62,6 +68,8 @@ ui_choice_decide =
         [YES] Approve
        *[NO] Do not approve
     }
+ui_choice_withdraw_request = Withdraw my request
+ui_choice_not_corrected = The flag has not changed since the dispute. First withdraw it, or report the loan correctly.
 ui_choice_ground =
     { $ground ->
         [NOT_MINE] It is not theirs
@@ -84,7 +92,7 @@ ui_choice_cause =
 ui_effect_same = Here, unchanged:
 ui_effect_here = Here:
 ui_effect_everywhere = Consortium:
-ui_effect_later = Changes again on { $time }, when the notice period ends.
+ui_effect_later = From { $time }, when the notice period ends. Until then: “{ $measure }”.
 ui_effect_verify_identity =
     { $state ->
         [ON] Every lender will be asked to verify identity.
@@ -116,8 +124,8 @@ ui_action_reason_has_identifier = The reason contains an ID, phone or card numbe
 ui_action_needs_end = Choose an end date after today.
 # $subject names the person, and $result is one of the entries below.
 ui_done = { $subject }: { $result }
-ui_done_acted = Done. The measure here is now “{ $measure }”.
-ui_done_published = Done. The other lenders are being told.
+ui_done_acted = Done. The measure here is “{ $measure }”.
+ui_done_published = Done. It goes to every lender that can be reached, and to the others later.
 ui_done_pending = Not in effect yet. A second person must approve it.
 ui_done_rejected = The request was not approved, and nothing has changed.
 ui_done_recorded = Recorded in the audit log.
@@ -177,7 +185,7 @@ ui_approval_request = { $action } until { $until }
 ui_approval_detail = { $by }: “{ $why }”
 ui_approval_own = Your request
 ui_brake = Measures held by the brake: { $count }
-ui_brake_explanation = Unusually many customers were restricted at once, so further measures wait. Decide them one by one below, or all at once here.
+ui_brake_explanation = Unusually many customers were restricted at once, so further measures wait. Decide them one by one below, or all at once here. Enforcing all also suspends the brake for one period.
 ui_brake_choice =
     { $choice ->
         [YES] Enforce all { $count } here

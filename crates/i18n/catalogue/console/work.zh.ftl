@@ -3,11 +3,13 @@
 ui_task =
     { $task ->
         [REVIEW] 确认拟采取的措施
-        [APPROVAL] 复核同事的申请
+        [APPROVAL] 第二人批准
         [EXEMPT] 本机构放宽
         [OVERRIDE] 人工调整
         [END_EXEMPTION] 取消放宽
         [END_OVERRIDE] 取消人工调整
+        [END_CONFIRMATION] 撤销确认
+        [END_REFUSAL] 撤销不批准的决定
         [PROTECT] 保护身份被冒用者
         [END_PROTECTION] 结束身份保护
         [DISPUTE] 提出异议
@@ -21,6 +23,8 @@ ui_task_summary =
     { $task ->
         [EXEMPT] 在一段时间内为措施设上限，不影响其他机构。
         [OVERRIDE] 在一段时间内指定措施，不影响其他机构。
+        [END_CONFIRMATION] 该措施将重新等待人工确认。
+        [END_REFUSAL] 该措施将重新等待人工确认。
         [PROTECT] 所有机构放款前都须核实身份。
         [END_PROTECTION] 撤回本机构发起的保护。
         [DISPUTE_ACTIVITY] 登记这些记录的机构须作答复。
@@ -30,8 +34,10 @@ ui_task_explanation =
     { $task ->
         [REVIEW] 此措施须经人工确认后才在本机构执行。您的决定不影响其他机构。
         [APPROVAL] 此申请须经第二人批准后才生效。
-        [EXEMPT] 截止日期前，即使出现新标记，本机构执行的措施也不会重于您的选择。这不是债务减免，也不影响其他机构。
-        [OVERRIDE] 截止日期前，无论联盟如何决定，本机构都执行您选择的措施。不影响其他机构。
+        [EXEMPT] 截止日期前，本机构执行的措施不会重于您的选择。这不是债务减免，也不影响其他机构。
+        [OVERRIDE] 截止日期前，本机构以您选择的措施代替联盟决定。不影响其他机构。
+        [END_CONFIRMATION] 该措施将重新等待人工确认。
+        [END_REFUSAL] 该措施将重新等待人工确认。
         [PROTECT] 应本人请求办理。这不是指控，也不会撤销已有标记；如标记有误，请另行提出异议。
         [END_PROTECTION] 将撤回本机构发起的保护。其他机构发起的保护不受影响。
         [DISPUTE] 标记机构须在期限内答复，否则该标记在所有机构失效。答复前，该标记的影响会降低。
@@ -62,6 +68,8 @@ ui_choice_decide =
         [YES] 批准
        *[NO] 不批准
     }
+ui_choice_withdraw_request = 撤回我的申请
+ui_choice_not_corrected = 异议提出后，该标记尚未更正。请先撤回标记，或重新正确报送该笔借款。
 ui_choice_ground =
     { $ground ->
         [NOT_MINE] 非本人
@@ -84,7 +92,7 @@ ui_choice_cause =
 ui_effect_same = 本机构不变：
 ui_effect_here = 本机构：
 ui_effect_everywhere = 联盟决定：
-ui_effect_later = 预告期于 { $time } 结束，届时措施随之变化。
+ui_effect_later = 于 { $time } 预告期结束时生效，此前为“{ $measure }”。
 ui_effect_verify_identity =
     { $state ->
         [ON] 所有机构都会收到核实身份的提示。
@@ -116,8 +124,8 @@ ui_action_reason_has_identifier = 理由中含有身份证号、手机号或银�
 ui_action_needs_end = 请选择今天之后的截止日期。
 # $subject names the person, and $result is one of the entries below.
 ui_done = { $subject }：{ $result }
-ui_done_acted = 已完成。本机构现执行“{ $measure }”。
-ui_done_published = 已完成，正在通知其他机构。
+ui_done_acted = 已完成。本机构当前执行“{ $measure }”。
+ui_done_published = 已完成，将发送给各机构；暂时无法连接的机构稍后补发。
 ui_done_pending = 尚未生效，须经第二人批准。
 ui_done_rejected = 申请未获批准，措施不变。
 ui_done_recorded = 已记入审计日志。
@@ -134,7 +142,7 @@ ui_queue =
     { $queue ->
         [REVIEWS] 待人工确认
         [DISPUTES] 异议
-       *[APPROVALS] 待复核
+       *[APPROVALS] 待第二人批准
     }
 ui_queue_about =
     { $queue ->
@@ -152,7 +160,7 @@ ui_queue_empty =
     { $queue ->
         [REVIEWS] 没有待确认的措施。
         [DISPUTES] 没有待答复的异议。
-       *[APPROVALS] 没有待复核的申请。
+       *[APPROVALS] 没有待第二人批准的申请。
     }
 ui_queue_none_yet = 队列的这一部分没有可显示的事项，后面还有更多。
 ui_queue_proposed = 拟采取的措施
@@ -177,7 +185,7 @@ ui_approval_request = { $action }，至 { $until }
 ui_approval_detail = { $by }：“{ $why }”
 ui_approval_own = 您的申请
 ui_brake = { $count } 项措施被批量暂缓
-ui_brake_explanation = 短时间内受限的客户异常增多，后续措施已暂缓。可在下方逐项处理，也可在此一并处理。
+ui_brake_explanation = 短时间内受限的客户异常增多，后续措施已暂缓。可在下方逐项处理，也可在此一并处理。全部执行后，批量暂缓会停用一个周期。
 ui_brake_choice =
     { $choice ->
         [YES] 在本机构执行全部 { $count } 项

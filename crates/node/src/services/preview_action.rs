@@ -7,7 +7,7 @@ use interlock_engine::replica::{
 };
 use interlock_record::{Statement, SubjectTag};
 use interlock_wire::v1::preview_action_request::Action as Asked;
-use interlock_wire::{Violations, v1};
+use interlock_wire::{Violations, time, v1};
 use tonic::{Request as Call, Response, Status};
 
 use super::borrower::{Borrower, Names, Usage};
@@ -34,7 +34,9 @@ impl Services {
         call: Call<v1::PreviewActionRequest>,
     ) -> Reply<v1::PreviewActionResponse> {
         let (caller, origin) = (Caller::require()?, person::origin(&call)?);
-        let v1::PreviewActionRequest { mut borrower, action } = call.into_inner();
+        let v1::PreviewActionRequest { mut borrower, action, purpose, consent } = call.into_inner();
+        let texts = (purpose, consent);
+        self.check_lookup_texts(&self.resolver(Names::default()).await?, &texts, &[])?;
         let mut violations = Violations::default();
         let shown = match borrower.as_mut() {
             None => None,
@@ -61,11 +63,17 @@ impl Services {
             }
         }
         if let Some(borrower) = shown.or(borrower).filter(|_| caller.may_look_up()) {
-            let logged = self.log_explanation(borrower.preferred().current)?;
+            let subject = std::iter::once(Some(borrower.preferred().current));
+            let logged = self.lookup_log.begin(&caller, texts, subject)?;
             let before = self.decision_on(borrower.clone(), now).await?;
             logged.answered(now, std::iter::once(before.apply));
             response.before = Some(before);
-            response.after = Some(after.decision_on(borrower, then).await?);
+            let decision = after.decision_on(borrower.clone(), then).await?;
+            let delayed = decision.own.as_ref().filter(|it| it.announced > it.effective);
+            if let Some(at) = delayed.and_then(|it| time(it.effective_until.as_ref()?).ok()) {
+                response.after_notice = Some(after.decision_on(borrower, at).await?);
+            }
+            response.after = Some(decision);
         }
         Ok(Response::new(response))
     }

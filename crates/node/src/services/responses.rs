@@ -393,6 +393,7 @@ fn local_act(kind: ActKind, row: &ActRow) -> v1::LocalAct {
         by: row.by.clone(),
         why: row.why.clone(),
         audit: row.audit,
+        yields: row.yields,
     }
 }
 

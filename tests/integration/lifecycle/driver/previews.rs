@@ -71,7 +71,8 @@ impl Driver<'_> {
             return Ok(None);
         }
         let borrower = Some(self.borrower(lender, person));
-        let request = v1::PreviewActionRequest { borrower, action: Some(action) };
+        let request =
+            v1::PreviewActionRequest { borrower, action: Some(action), ..Default::default() };
         let response =
             CaseworkClient::new(self.cluster.channel(lender)).preview_action(request).await?;
         Ok(Some(Preview(lender, person, response.into_inner().after.unwrap_or_default())))

@@ -9,6 +9,7 @@ use interlock_i18n::{Message, msg};
 
 use super::request::Request;
 use crate::layout::Tone;
+use crate::pages::borrower::subject::Subject;
 use crate::staff::Staff;
 
 /// What a choice would change.
@@ -23,14 +24,14 @@ pub(super) struct Effect {
 }
 
 impl Request {
-    pub(super) async fn preview(
-        self,
-        staff: &Staff,
-        borrower: &v1::Borrower,
-    ) -> Result<Effect, Error> {
+    pub(super) async fn preview(self, staff: &Staff, subject: &Subject) -> Result<Effect, Error> {
         let Self::Action(action) = self else { return Ok(Effect::default()) };
-        let request =
-            v1::PreviewActionRequest { borrower: Some(borrower.clone()), action: Some(*action) };
+        let request = v1::PreviewActionRequest {
+            borrower: Some(subject.borrower.clone()),
+            purpose: subject.purpose.clone(),
+            consent: subject.consent.clone(),
+            action: Some(*action),
+        };
         let preview = staff.client.call(&request).await?;
         let outcomes = preview.outcomes.into_iter().map(OutcomeView::from);
         let mut effect = Effect {
@@ -40,14 +41,13 @@ impl Request {
         };
         let Some((before, after)) = preview.before.zip(preview.after) else { return Ok(effect) };
         let (before, after) = (SubjectView::from(before), SubjectView::from(after));
-        effect.here = Some((before.apply, after.apply));
+        let later = preview.after_notice.map(SubjectView::from).filter(|it| it.apply > after.apply);
+        effect.here = Some((before.apply, later.as_ref().map_or(after.apply, |it| it.apply)));
         effect.everywhere = Some((before.consortium.announced, after.consortium.announced))
             .filter(|(before, after)| before != after);
-        // A measure that is announced takes effect after its notice delay.
-        if let Some(at) = after.apply_until.filter(|at| {
-            after.own.announced > after.own.effective && Some(*at) == after.own.effective_until
-        }) {
-            effect.notes.push(msg!(ui_effect_later, time = staff.locale.time(at)));
+        if let Some(at) = later.and(after.own.effective_until) {
+            let measure = msg!(ui_measure, measure = after.apply);
+            effect.notes.push(msg!(ui_effect_later, measure, time = staff.locale.time(at)));
         }
         if before.verify_identity != after.verify_identity {
             let state = if after.verify_identity { "ON" } else { "OFF" };

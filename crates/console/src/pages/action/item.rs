@@ -1,6 +1,6 @@
 //! The item that a task is about, as the node has it now.
 
-use interlock_client::view::{ActKind, DisputeView, Term, time};
+use interlock_client::view::{ActKind, DisputeView, EndingView, Term, time};
 use interlock_client::{Error, Measure, v1};
 use interlock_i18n::{Message, msg};
 use interlock_record::unhex;
@@ -39,6 +39,10 @@ pub(super) async fn facts(
             }
             found.map(|it| dispute(staff, &it.into()))
         }
+        Task::Remedy(id) => {
+            let open = staff.client.call(&v1::GetOverviewRequest {}).await?.wrongful;
+            open.into_iter().find(|it| it.id == *id).map(|it| wrongful(staff, it))
+        }
         _ => Some(Vec::new()),
     })
 }
@@ -53,6 +57,11 @@ pub(crate) fn requested(staff: &Staff, approval: &v1::Approval) -> Message {
     let measure = msg!(ui_measure, measure = Term::<Measure>::from_wire(approval.measure));
     let until = time(approval.until).map(|at| staff.locale.date(at)).unwrap_or_default();
     msg!(ui_approval_request, action = msg!(ui_manual_action, kind, measure), until)
+}
+
+/// A sentence on a request that awaits approval.
+pub(crate) fn awaiting(staff: &Staff, approval: &v1::Approval) -> Message {
+    msg!(ui_waiting_approval, action = requested(staff, approval), by = approval.requested_by)
 }
 
 fn at(staff: &Staff, at: Option<interlock_client::Time>) -> Message {
@@ -70,6 +79,18 @@ fn approval(staff: &Staff, approval: &v1::Approval) -> Facts {
         (msg!(ui_approval_by), Message::verbatim(&approval.requested_by)),
         (msg!(report_why), msg!(ui_quote, text = approval.why)),
         (msg!(report_deadline), at(staff, time(approval.expires_at))),
+    ]
+}
+
+fn wrongful(staff: &Staff, measure: v1::WrongfulMeasure) -> Facts {
+    let ending = EndingView::from(measure.ending.unwrap_or_default());
+    let customers = measure.customers.iter().map(|it| masked(it)).collect::<Vec<_>>().join(", ");
+    vec![
+        (msg!(report_customer), Message::verbatim(customers)),
+        (msg!(report_measure_title), msg!(ui_measure, measure = ending.measure)),
+        (msg!(report_since), at(staff, ending.since)),
+        (msg!(report_lifted), at(staff, ending.at)),
+        (msg!(ui_answer_why), msg!(explain_end_cause, cause = ending.because)),
     ]
 }
 

@@ -14,13 +14,14 @@ use axum::{Extension, Form, Router};
 use interlock_client::{Error, Time};
 use interlock_engine::local::{MAX_WHY_BYTES, identifier_in};
 use interlock_i18n::{Message, msg};
-use interlock_record::Span;
+use interlock_record::{Outcome, Span};
+use interlock_tables::mask_identifiers;
 use jiff::civil::Date;
 use serde::Deserialize;
 
 use self::effect::Effect;
 use self::item::Facts;
-pub(crate) use self::item::{disputed, requested};
+pub(crate) use self::item::{awaiting, disputed, requested};
 use self::request::{Request, Terms};
 pub(crate) use self::task::Task;
 use self::task::{Choice, YES};
@@ -93,6 +94,8 @@ struct ActionPage<'a> {
     context: Option<(Answer<'a>, Flags<'a>)>,
     /// The colleague who has this item open.
     claimed_by: Option<String>,
+    /// Other requests on this person that await approval.
+    requests: Vec<Message>,
     error: Option<Message>,
     earliest_end: String,
 }
@@ -196,6 +199,8 @@ impl Work {
         claimed_by: Option<String>,
     ) -> Page {
         let choices = if self.facts.is_some() { self.previews().await? } else { Vec::new() };
+        let requests = self.case.iter().flat_map(|case| &case.approvals);
+        let requests = requests.filter(|it| self.task != Task::Approval(it.id));
         let page = ActionPage {
             work: self,
             entries,
@@ -209,6 +214,7 @@ impl Work {
                 (Answer::new(&self.staff, &self.subject, case), Flags::new(&self.staff, case, None))
             }),
             claimed_by,
+            requests: requests.map(|approval| awaiting(&self.staff, approval)).collect(),
             error,
             earliest_end: self.day(Span::from_days(1)),
         };
@@ -220,19 +226,24 @@ impl Work {
     async fn previews(&self) -> Result<Vec<(Choice, Result<Effect, Message>)>, Error> {
         let terms = self.terms(Some(self.staff.source.as_of.plus(SUGGESTED_PERIOD)));
         let mut choices = Vec::new();
-        for choice in self.task.choices() {
+        for mut choice in self.task.choices() {
             if self.task.is_dispute() && choice.value == YES && !choices.is_empty() {
                 continue;
             }
-            if choice.value == YES && self.is_own_request() {
-                choices.push((
-                    choice,
-                    Err(msg!(ui_error_refused, reason = "OWN_REQUEST", detail = "")),
-                ));
+            if choice.value == Outcome::Corrected.name() && self.is_uncorrected() {
+                choices.push((choice, Err(msg!(ui_choice_not_corrected))));
                 continue;
             }
+            if self.is_own_request() {
+                if choice.value == YES {
+                    let refusal = msg!(ui_error_refused, reason = "OWN_REQUEST", detail = "");
+                    choices.push((choice, Err(refusal)));
+                    continue;
+                }
+                choice.label = msg!(ui_choice_withdraw_request);
+            }
             let request = Request::new(&self.task, &choice, &terms);
-            match request.preview(&self.staff, &self.subject.borrower).await {
+            match request.preview(&self.staff, &self.subject).await {
                 Err(error) if error.is_unavailable() => return Err(error),
                 // The charter is too old for this option, such as a dispute's ground.
                 Err(error)
@@ -242,6 +253,15 @@ impl Work {
             }
         }
         Ok(choices)
+    }
+
+    /// Whether the disputed flag still stands as it was. The node would accept "corrected" all the same.
+    fn is_uncorrected(&self) -> bool {
+        let (Task::Answer(id), Some(case)) = (&self.task, &self.case) else { return false };
+        let mut open = case.open_flags().into_iter().map(|history| &history.flag);
+        open.any(|flag| {
+            flag.statement == *id && flag.cured == 100 && flag.time <= flag.disputed_since
+        })
     }
 
     fn is_own_request(&self) -> bool {
@@ -279,5 +299,13 @@ impl Work {
             (Task::Remedy(_), _) | (_, None) => "/".to_owned(),
             _ => self.page.clone(),
         })
+    }
+}
+
+impl ActionPage<'_> {
+    /// The reason that was entered. One that was refused for its identifier comes back masked.
+    fn why(&self) -> String {
+        let why = &self.entries.why;
+        if identifier_in(why).is_some() { mask_identifiers(why) } else { why.clone() }
     }
 }

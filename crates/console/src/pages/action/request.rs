@@ -45,6 +45,10 @@ impl Request {
             terms.queued.cloned().unwrap_or_default();
         let flag = unhex(&task.item()).unwrap_or_default();
         let is_yes = choice.value == YES;
+        let lift = |kind: v1::ActKind| {
+            let (borrower, kind) = (borrower.clone(), kind.into());
+            Action::Lift(request!(LiftRequest { borrower, kind, if_unchanged_since }))
+        };
         let action = match *task {
             Task::Review(_) if is_yes => Action::Confirm(request!(ConfirmRequest {
                 subject,
@@ -76,16 +80,10 @@ impl Request {
                 until,
                 if_unchanged_since
             })),
-            Task::EndExemption => Action::Lift(request!(LiftRequest {
-                borrower,
-                kind: v1::ActKind::Exemption.into(),
-                if_unchanged_since
-            })),
-            Task::EndOverride => Action::Lift(request!(LiftRequest {
-                borrower,
-                kind: v1::ActKind::Override.into(),
-                if_unchanged_since
-            })),
+            Task::EndExemption => lift(v1::ActKind::Exemption),
+            Task::EndOverride => lift(v1::ActKind::Override),
+            Task::EndConfirmation => lift(v1::ActKind::Confirmation),
+            Task::EndRefusal => lift(v1::ActKind::Refusal),
             Task::Protect => Action::Protect(request!(ProtectRequest { borrower })),
             Task::EndProtection => {
                 Action::Protect(request!(ProtectRequest { borrower, end: true }))

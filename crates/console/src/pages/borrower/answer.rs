@@ -2,7 +2,7 @@
 
 use askama::Template;
 use interlock_client::explanation::activity_reason;
-use interlock_client::view::{ActKind, AppliedBecause, Term};
+use interlock_client::view::{AppliedBecause, EndedBecause, Term};
 use interlock_client::{Measure, Time, diagnostic};
 use interlock_i18n::{Message, msg};
 
@@ -40,12 +40,15 @@ impl<'a> Answer<'a> {
         Self {
             staff,
             subject,
-            customers: customers.filter(|it| text(it) != text(&subject.label)),
+            customers: customers.filter(|it| {
+                subject.borrower.customer.is_empty()
+                    && !text(&subject.label).to_lowercase().contains(&text(it).to_lowercase())
+            }),
             measure,
             since: case.account.borrower.since.filter(|_| is_restricted),
             until: is_restricted.then(|| until(staff, case)),
             reasons: if is_restricted { reasons(case) } else { Vec::new() },
-            notes: notes(staff, case),
+            notes: notes(staff, subject, case),
             warnings: warnings(staff, subject, case),
         }
     }
@@ -77,11 +80,15 @@ fn reasons(case: &Case) -> Vec<(Message, Option<Message>)> {
     reported.chain(borrowing).collect()
 }
 
-fn notes(staff: &Staff, case: &Case) -> Vec<Message> {
+fn notes(staff: &Staff, subject: &Subject, case: &Case) -> Vec<Message> {
     let (decision, part) = (&case.account.decision, &case.account.borrower);
     let name = |measure: Term<Measure>| msg!(ui_measure, measure);
     let mut notes = Vec::new();
-    if case.flags.is_empty() && decision.apply == Measure::None {
+    if case.flags.is_empty()
+        && decision.apply == Measure::None
+        && subject.shared_type().is_none()
+        && decision.customers.iter().all(|it| it.apply == Measure::None)
+    {
         notes.push(msg!(ui_answer_no_flags));
     }
     notes.extend(case.account.local.iter().map(|action| {
@@ -90,12 +97,8 @@ fn notes(staff: &Staff, case: &Case) -> Vec<Message> {
         let action_text = msg!(ui_manual_action, kind, measure);
         msg!(ui_answer_manual, action = action_text, until, by = action.by, why = action.why)
     }));
-    let has_yielded = case.account.local.iter().any(|action| {
-        matches!(action.kind, ActKind::Exemption | ActKind::Override)
-            && action.measure < decision.apply
-            && decision.because != AppliedBecause::Overridden
-    });
-    notes.extend(has_yielded.then(|| msg!(ui_answer_yields)));
+    let yields = case.account.local.iter().any(|action| action.yields);
+    notes.extend(yields.then(|| msg!(ui_answer_yields)));
     if decision.consortium.effective != decision.apply {
         let cause = msg!(ui_answer_differs_because, because = decision.because);
         notes.push(msg!(ui_answer_differs, measure = name(decision.consortium.effective), cause));
@@ -106,14 +109,15 @@ fn notes(staff: &Staff, case: &Case) -> Vec<Message> {
         let (measure, time) = (name(decision.own.announced), staff.locale.time(at));
         notes.push(msg!(ui_answer_announced, measure, time));
     }
-    notes.extend(part.ended.as_ref().and_then(|ended| {
+    let is_disputed = part.disputes.iter().any(|dispute| dispute.closed_at.is_none());
+    let ended =
+        part.ended.as_ref().filter(|it| is_disputed || it.because != EndedBecause::Disputed);
+    notes.extend(ended.and_then(|ended| {
         let cause = msg!(explain_end_cause, cause = ended.because);
         let date = staff.locale.date(ended.at?);
         Some(msg!(ui_answer_ended, measure = name(ended.measure), date, cause))
     }));
-    if part.disputes.iter().any(|dispute| dispute.closed_at.is_none()) {
-        notes.push(msg!(ui_answer_disputed));
-    }
+    notes.extend(is_disputed.then(|| msg!(ui_answer_disputed)));
     notes.extend(part.repayment_helps.then(|| msg!(ui_answer_repayment_helps)));
     notes
 }
@@ -131,15 +135,13 @@ fn warnings(staff: &Staff, subject: &Subject, case: &Case) -> Vec<(Message, Opti
         warnings.push((msg!(explain_note_incomplete, problem), None));
     }
     warnings.extend(decision.verify_identity.then(|| (msg!(ui_answer_verify_identity), None)));
+    warnings.extend(subject.shared_type().map(|id_type| {
+        (msg!(ui_answer_only_identifier, identifier = msg!(notice_identifier, id_type)), None)
+    }));
     // One identifier does not cover a customer's others, which may have a more severe measure.
     for customer in decision.customers.iter().filter(|it| it.apply != decision.apply) {
         let reference = masked(&customer.reference);
-        let whole = Subject {
-            borrower: interlock_client::Borrower::customer(&customer.reference).into(),
-            label: msg!(ui_subject_customer, reference),
-            purpose: subject.purpose.clone(),
-            consent: subject.consent.clone(),
-        };
+        let whole = subject.customer(&customer.reference);
         let measure = msg!(ui_measure, measure = customer.apply);
         warnings.push((
             msg!(ui_answer_customer_differs, reference, measure),
@@ -147,8 +149,10 @@ fn warnings(staff: &Staff, subject: &Subject, case: &Case) -> Vec<(Message, Opti
         ));
     }
     let shared = case.notice.view.reasons.iter().flat_map(|it| &it.shared_id_types).next();
-    warnings.extend(shared.filter(|_| decision.apply != Measure::None).map(|id_type| {
-        (msg!(ui_answer_shared, identifier = msg!(notice_identifier, id_type)), None)
-    }));
+    warnings.extend(
+        shared.filter(|_| decision.apply != Measure::None && subject.shared_type().is_none()).map(
+            |id_type| (msg!(ui_answer_shared, identifier = msg!(notice_identifier, id_type)), None),
+        ),
+    );
     warnings
 }

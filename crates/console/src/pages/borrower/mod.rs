@@ -42,6 +42,8 @@ pub(super) fn routes() -> Router {
 struct Options {
     /// The language of the letter, if it is not the reader's.
     letter: Option<String>,
+    /// Set to see a phone, card or device by itself, although customers are registered with it.
+    alone: Option<String>,
 }
 
 #[derive(Template)]
@@ -67,6 +69,10 @@ async fn show(staff: Staff, Path(handle): Path<String>, Query(options): Query<Op
     let (subject, path) = (Subject::find(&staff, &handle)?, subject::path(&handle));
     let letter = options.letter.and_then(|code| code.parse().ok()).unwrap_or(staff.locale.language);
     let case = Case::get(&staff, &subject, letter).await?;
+    let has_customers = !case.account.decision.customers.is_empty();
+    if subject.shared_type().is_some() && has_customers && options.alone.is_none() {
+        return Ok(search::choose_customer(&staff, &subject, &case, &path));
+    }
     let mut search = SearchForm::new(&staff);
     search.autofocus = false;
     let mut explanation =
@@ -82,7 +88,7 @@ async fn show(staff: Staff, Path(handle): Path<String>, Query(options): Query<Op
         flags: Flags::new(&staff, &case, Some(&path)),
         timeline: Timeline::new(&staff, &case),
         history: History::new(&staff, &case),
-        tasks: tasks(&staff, &case),
+        tasks: tasks(&staff, &subject, &case),
         letter,
         explanation,
     };
@@ -96,14 +102,13 @@ fn waiting(staff: &Staff, case: &Case, page: &str) -> Vec<(Message, String)> {
         (msg!(ui_waiting_review, measure), Task::review(item).path(page))
     });
     let approvals = case.approvals.iter().map(|approval| {
-        let (action, by) = (action::requested(staff, approval), &approval.requested_by);
-        (msg!(ui_waiting_approval, action, by), Task::Approval(approval.id).path(page))
+        (action::awaiting(staff, approval), Task::Approval(approval.id).path(page))
     });
     queued.chain(approvals).collect()
 }
 
 /// The actions on the whole person that the roles allow.
-fn tasks(staff: &Staff, case: &Case) -> Vec<Task> {
+fn tasks(staff: &Staff, subject: &Subject, case: &Case) -> Vec<Task> {
     let has = |kind| case.account.local.iter().any(|action| action.kind == kind);
     let has_own_marker = case.open_flags().iter().any(|it| {
         it.flag.issuer == staff.source.member
@@ -114,7 +119,10 @@ fn tasks(staff: &Staff, case: &Case) -> Vec<Task> {
         (Task::EndExemption, has(ActKind::Exemption)),
         (Task::Override, true),
         (Task::EndOverride, has(ActKind::Override)),
-        (Task::Protect, true),
+        (Task::EndConfirmation, has(ActKind::Confirmation)),
+        (Task::EndRefusal, has(ActKind::Refusal)),
+        // A marker on a phone would not stop a thief who uses the document with another one.
+        (Task::Protect, subject.shared_type().is_none()),
         (Task::EndProtection, has_own_marker),
         (Task::DisputeActivity, case.account.borrower.disputable_activities > 0),
     ];

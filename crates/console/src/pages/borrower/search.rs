@@ -8,14 +8,15 @@ use std::sync::Mutex;
 use askama::Template;
 use axum::Form;
 use axum::http::StatusCode;
-use axum::response::{IntoResponse as _, Redirect};
+use axum::response::{IntoResponse as _, Redirect, Response};
 use interlock_client::{Borrower, IdType, identifier, v1};
 use interlock_engine::local::identifier_in;
 use interlock_i18n::{Message, msg};
 use interlock_record::{IdentifierError, Normalised, normalise};
-use interlock_tables::mask;
+use interlock_tables::{mask, mask_identifiers};
 use serde::Deserialize;
 
+use super::case::Case;
 use super::subject::{Subject, masked};
 use crate::filters;
 use crate::layout::Section;
@@ -108,13 +109,34 @@ pub(super) async fn submit(staff: Staff, Form(query): Form<Query>) -> Page {
             let problem = if identifiers.is_mistyped_id {
                 msg!(ui_search_mistyped, value = mask(text))
             } else {
-                msg!(ui_search_no_match, value = mask(text))
+                msg!(ui_search_no_match, value = mask_identifiers(text))
             };
             let readings = identifiers.possible.iter().map(by_identifier).map(link).collect();
             ask(StatusCode::OK, problem, readings)
         }
         _ => ask(StatusCode::OK, msg!(ui_search_ambiguous), certain),
     }
+}
+
+/// Offers the customers behind a phone, card or device, whose own answer would miss their other identifiers.
+pub(super) fn choose_customer(
+    staff: &Staff,
+    subject: &Subject,
+    case: &Case,
+    path: &str,
+) -> Response {
+    let customers = case.account.decision.customers.iter().map(|it| {
+        let (whole, measure) =
+            (subject.customer(&it.reference), msg!(ui_measure, measure = it.apply));
+        (msg!(ui_search_customer, customer = whole.label, measure), whole.remember(staff))
+    });
+    let alone = (msg!(ui_search_only, identifier = subject.label), format!("{path}?alone"));
+    let page = SearchPage {
+        form: SearchForm::new(staff),
+        problem: Some(msg!(ui_search_registered, identifier = subject.label)),
+        readings: customers.chain([alone]).collect(),
+    };
+    staff.page(Section::Borrower, &Section::Borrower.title(), &page)
 }
 
 fn check(staff: &Staff, text: &str, purpose: &str, consent: &str) -> Option<Message> {

@@ -3,6 +3,8 @@
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex};
 
+use interlock_client::IdType;
+use interlock_client::term::from_wire;
 use interlock_client::v1::{self, identifier::By};
 use interlock_engine::local::identifier_in;
 use interlock_i18n::{Message, msg};
@@ -45,7 +47,16 @@ impl Subject {
         });
         let references = customers.iter().map(|it| Message::verbatim(masked(it)));
         let label = match Message::list(references, msg!(separator_items)) {
-            Some(reference) => msg!(ui_subject_customer, reference),
+            Some(reference) if !borrower.customer.is_empty() => {
+                msg!(ui_subject_customer, reference)
+            }
+            // An action on one identifier may not cover the whole customer.
+            Some(reference) => {
+                let id_type =
+                    borrower.identifiers.first().and_then(|it| from_wire::<IdType>(it.id_type));
+                let id_type = id_type.map(|id_type| msg!(report_id_type, id_type));
+                msg!(ui_subject_of_customer, id_type, reference)
+            }
             None => msg!(ui_subject_unknown, code = tag.unwrap_or_default().to_uppercase()),
         };
         let consent = if staff.consent_required { INTERNAL_CONSENT } else { "" }.to_owned();
@@ -59,13 +70,28 @@ impl Subject {
         customers: &[String],
         purpose: &Message,
     ) -> Self {
-        let borrower = if let [customer] = customers {
-            v1::Borrower { customer: customer.clone(), ..Default::default() }
-        } else {
-            let identifier = v1::Identifier { id_type: 0, by: Some(By::Tag(tag.to_vec())) };
-            v1::Borrower { identifiers: vec![identifier], ..Default::default() }
+        let borrower = match customers {
+            [customer] => v1::Borrower { customer: customer.clone(), ..Default::default() },
+            _ => by_tag(tag),
         };
         Self::listed(staff, borrower, customers, purpose)
+    }
+
+    /// A customer, looked up for the same purpose.
+    pub(crate) fn customer(&self, reference: &str) -> Self {
+        Self {
+            borrower: v1::Borrower { customer: reference.to_owned(), ..Default::default() },
+            label: msg!(ui_subject_customer, reference = masked(reference)),
+            purpose: self.purpose.clone(),
+            consent: self.consent.clone(),
+        }
+    }
+
+    /// The first identifier's type, if all are phones, cards or devices, which do not identify a person.
+    pub(crate) fn shared_type(&self) -> Option<IdType> {
+        let types = self.borrower.identifiers.iter().map(|it| from_wire::<IdType>(it.id_type));
+        let shared = types.map(|id_type| id_type.filter(|it| !it.is_document()));
+        shared.collect::<Option<Vec<_>>>()?.first().copied()
     }
 
     /// Keeps the subject in the session, and returns the path of its page.
@@ -90,12 +116,17 @@ impl Subject {
     }
 }
 
+pub(crate) fn by_tag(tag: &[u8]) -> v1::Borrower {
+    let identifier = v1::Identifier { id_type: 0, by: Some(By::Tag(tag.to_vec())) };
+    v1::Borrower { identifiers: vec![identifier], ..Default::default() }
+}
+
 /// The path of the Borrower page for a handle.
 pub(crate) fn path(handle: &str) -> String {
     format!("/borrower/{handle}")
 }
 
-/// A customer reference or loan number for the screen. Some lenders use identifiers as references.
+/// A customer reference or loan number for the screen. The node refuses only the borrower's own identifiers as references.
 pub(crate) fn masked(reference: &str) -> String {
     if identifier_in(reference).is_some() { mask(reference) } else { reference.to_owned() }
 }

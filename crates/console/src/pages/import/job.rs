@@ -87,14 +87,14 @@ impl Upload {
         shared: Shared,
         kind: Kind,
         name: String,
-        source: Source,
+        (source, map): (Source, Map),
         memory: Reservation,
         is_wanted: watch::Receiver<()>,
     ) -> Arc<Self> {
         let state = watch::Sender::new(State {
             version: 0,
             stage: Stage::Checking(None),
-            map: Arc::default(),
+            map: Arc::new(map),
             inspection: Arc::default(),
             answers: Arc::default(),
         });

@@ -133,7 +133,11 @@ async fn edit(staff: Staff, Path(id): Path<String>) -> Page {
 async fn progress(staff: Staff, Path(id): Path<String>) -> Response {
     let Ok(upload) = find(&staff, &id) else { return [("x-location", "/import")].into_response() };
     match upload.state().stage {
-        Stage::Working(progress) => staff.fragment(&Bar::new(progress)),
+        Stage::Working(progress) => {
+            // Or the idle timeout would end an import that somebody is watching.
+            staff.session.touch();
+            staff.fragment(&Bar::new(progress))
+        }
         _ => [("x-location", upload.path())].into_response(),
     }
 }

@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 
 use askama::Template;
 use interlock_client::Measure;
+use interlock_client::explanation::duration;
 use interlock_client::view::Term;
 use interlock_i18n::{Message, msg};
 use interlock_import::loans::{self, Quota, Remaining};
 use interlock_import::{Counts, Fate, Input, Kind, Measures, activity, customers};
-use interlock_record::Span;
 
 use super::answers::Trouble;
 use super::causes::Cause;
@@ -296,12 +296,4 @@ fn named<'a>(names: impl ExactSizeIterator<Item = &'a String>) -> Option<Message
     let count = names.len().saturating_sub(MAX_NAMED);
     let items = words::items(names.take(MAX_NAMED).map(Message::verbatim))?;
     Some(if count == 0 { items } else { msg!(ui_import_and_more, items, count) })
-}
-
-fn duration(span: Span) -> Message {
-    match span.micros() / 1_000_000 {
-        seconds if seconds % 3_600 == 0 => msg!(hours, count = seconds / 3_600),
-        seconds if seconds % 60 == 0 => msg!(minutes, count = seconds / 60),
-        count => msg!(seconds, count),
-    }
 }

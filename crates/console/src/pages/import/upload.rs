@@ -11,6 +11,7 @@ use axum::http::header::CONTENT_LENGTH;
 use axum::response::{IntoResponse as _, Redirect, Response};
 use interlock_client::v1::Role;
 use interlock_i18n::{Message, msg};
+use interlock_import::Map;
 use interlock_import::{Kind, Source};
 use interlock_tables::{Limits, mask_identifiers};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
@@ -106,7 +107,9 @@ pub(super) async fn receive(staff: Staff, State(shared): State<Shared>, request:
     staff.require(&[role])?;
     let (wanted, is_wanted) = watch::channel(());
     let source = Source::bytes("upload", bytes).with_limits(LIMITS);
-    let upload = Upload::new(shared, kind, name, source, memory, is_wanted);
+    let offset = staff.locale.zoned(staff.source.as_of).map(|now| now.strftime("%:z").to_string());
+    let map = Map { time_zone: offset.and_then(|it| it.parse().ok()), ..Map::default() };
+    let upload = Upload::new(shared, kind, name, (source, map), memory, is_wanted);
     lock(&uploads.held).push(Held { upload: upload.clone(), _slot: slot, _wanted: wanted });
     upload.start(&staff, 0, Task::Inspect).map_err(|_| Problem::NotFound)?;
     upload.settle(PATIENCE).await;

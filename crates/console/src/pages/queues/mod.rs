@@ -29,6 +29,8 @@ use crate::staff::Staff;
 const PAGE_SIZE: u32 = 25;
 /// How many pages "next" searches for an item that is free.
 const MAX_PAGES_SEARCHED: usize = 20;
+/// "Next" never searches further than this anyway.
+const MAX_SKIPPED: usize = MAX_PAGES_SEARCHED * PAGE_SIZE as usize;
 
 pub(super) fn routes() -> Router {
     let list = |queue| get(move |staff, position| show(staff, queue, position));
@@ -125,7 +127,8 @@ async fn next(
     let skipped = staff.session.state::<Skipped>();
     let skip =
         skip.and_then(|text| text.split_once(':').and_then(|(name, item)| Task::parse(name, item)));
-    lock(&skipped.0).extend(skip);
+    let has_room = lock(&skipped.0).len() < MAX_SKIPPED;
+    lock(&skipped.0).extend(skip.filter(|_| has_room));
     let mut position = start.clone();
     for _ in 0..MAX_PAGES_SEARCHED {
         let list = List::read(&staff, &position, PAGE_SIZE).await?;

@@ -67,13 +67,13 @@ impl ApprovalRow {
         Ok(row::<Self>(ledger, &approval_key(id))?.filter(|it| !it.is_expired(now)))
     }
 
-    /// The requests that are pending at `now`, the oldest first.
+    /// The requests that can still be approved at `now`, the oldest first.
     ///
     /// # Errors
     /// [`LedgerFault`].
     pub fn pending(ledger: &dyn Ledger, now: Time) -> Result<Vec<Self>, LedgerFault> {
         let mut rows = Self::stored(ledger)?;
-        rows.retain(|it| !it.is_expired(now));
+        rows.retain(|it| !it.is_expired(now) && it.superseded_by.is_none());
         Ok(rows)
     }
 

@@ -107,7 +107,7 @@ pub(super) fn request(
     request: Option<Request>,
     work: &mut Work<'_>,
 ) -> Result<LocalRefused, LedgerFault> {
-    if ApprovalRow::pending(&work.draft, work.now)?.len() >= MAX_PENDING_APPROVALS {
+    if ApprovalRow::stored(&work.draft)?.len() >= MAX_PENDING_APPROVALS {
         return Ok(LocalRefused::TooManyPending);
     }
     let Checked { target, act, person, terms, .. } = checked;
@@ -142,6 +142,7 @@ pub(super) fn request(
 /// The answer to a retry of an action that has not been approved.
 pub(super) fn state(row: &UnapprovedRow, work: &Work<'_>) -> Result<LocalRefused, LedgerFault> {
     Ok(match ApprovalRow::find(&work.draft, row.id, work.now)? {
+        Some(ApprovalRow { superseded_by: Some(audit), .. }) => conflict::with(audit, work)?,
         Some(_) => LocalRefused::Pending(row.id),
         None if row.is_rejected => LocalRefused::Rejected(row.id),
         None => LocalRefused::Expired(row.id),

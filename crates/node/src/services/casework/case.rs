@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::iter::once;
 
 use interlock_engine::ledger::{Column, Ledger as _, LedgerFault, number_key};
-use interlock_engine::local::Profile;
+use interlock_engine::local::{Act, Profile, TagRows};
 use interlock_i18n::Language;
 use interlock_record::{Measure, SubjectTag, Time};
 use interlock_wire::v1::Role;
@@ -23,8 +23,8 @@ use crate::access::Caller;
 
 /// The most entries in each list of a case.
 const MAX_LISTED: usize = 500;
-/// The audit log's names for manual actions on one person.
-const MANUAL_ACTIONS: [&str; 5] = ["CONFIRMED", "REFUSED", "EXEMPTED", "OVERRIDDEN", "LIFTED"];
+/// The most customers that are listed for a phone, card or device.
+const MAX_SHARING: usize = 16;
 
 impl Services {
     /// `reference` is whatever staff typed, so it may be an identifier.
@@ -96,6 +96,15 @@ impl Services {
         let read = read_store(move || {
             let (mut case, search) = this.read_case(&borrower, at)?;
             case.notice = language.map(|it| this.notice(&borrower, at, it)).transpose()?;
+            // A look-up alone tells how many applications and loans there are, but not which.
+            if !caller.has_any(&[Role::Review, Role::Flag]) {
+                case.loans.clear();
+            }
+            if !caller.has_any(&[Role::Review, Role::Apply]) {
+                case.activities.clear();
+                let of_activities = case.disputes.iter_mut().filter(|it| it.activities > 0);
+                of_activities.for_each(|it| it.case_ref.clear());
+            }
             if may_review {
                 case.approvals = this.approvals_of(&borrower, caller.name())?;
             }
@@ -129,6 +138,9 @@ impl Services {
             let references = profile.customers.keys();
             decision.customers =
                 references.map(|it| person.of_customer(it, self.epoch())).collect();
+            if decision.customers.is_empty() {
+                decision.customers = self.customers_sharing(&profile, at)?;
+            }
         }
         let (found, search) = self.person_history(&profile, &person, &self.evidence(&profile)?)?;
         let mut case = v1::GetCaseResponse {
@@ -148,6 +160,22 @@ impl Services {
             | keep_latest(&mut case.activities, |it| it.observed_at)
             | keep_latest(&mut case.loans, |it| it.reported_at);
         Ok((case, search))
+    }
+
+    /// The customers registered with identifiers that do not identify a person, each decided on all of their own.
+    fn customers_sharing(
+        &self,
+        profile: &Profile,
+        at: Time,
+    ) -> Result<Vec<v1::CustomerDecision>, LedgerFault> {
+        let references: BTreeSet<_> = profile.tags.iter().flat_map(TagRows::references).collect();
+        let decide = |reference: &String| {
+            let borrower = Borrower::of_customer(reference);
+            let profile = self.profile(&borrower)?;
+            let person = self.decide(&borrower, &profile, Timing::InForce, at);
+            Ok(person.of_customer(reference, self.epoch()))
+        };
+        references.into_iter().take(MAX_SHARING).map(decide).collect()
     }
 
     /// Adds the audit entries and the queued measures.
@@ -192,7 +220,7 @@ fn keep_latest<T>(list: &mut Vec<T>, time: fn(&T) -> Option<prost_types::Timesta
 /// Fills in the measure and end of a manual action from its detail, such as `at most REVIEW until
 /// TIME`. Once the action has ended, only the journal has them otherwise.
 fn with_terms(mut action: v1::PersonAction) -> v1::PersonAction {
-    if let Some(entry) = action.entry.as_ref().filter(|it| MANUAL_ACTIONS.contains(&&*it.act)) {
+    if let Some(entry) = action.entry.as_ref().filter(|it| Act::NAMES.contains(&&*it.act)) {
         let words = entry.detail.split([' ', ',']);
         let measure = words.clone().find_map(|word| word.parse::<Measure>().ok());
         let until = words.skip_while(|word| *word != "until").nth(1);

@@ -31,7 +31,11 @@ impl Services {
         }
         let this = self.clone();
         overview.queued = read_store(move || this.queue_length()).await?;
-        overview.braked = self.writer.last_report().brake.waiting.min(overview.queued);
+        // Staff answer the brake for this number of people, so it must be current.
+        if self.settings.brake.is_some() {
+            let report = self.writer.report().await.map_err(|_| shutting_down())?;
+            overview.braked = report.brake.waiting.min(overview.queued);
+        }
 
         let (endings, of_journal) = self.summaries.endings.read(self).await?;
         let (audit, of_audit) = self.summaries.audit.read(self).await?;

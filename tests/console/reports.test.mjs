@@ -68,6 +68,9 @@ test("both logs are paged without gaps", async (t) => {
   for (let n = 100; n < 155; n++) await acme.call("Review/Override", act(n));
   await page.goto("/audit");
   const numbers = async () => (await page.locator("summary").allInnerTexts()).map((it) => Number(it.slice(4)));
+  await navigating(page, () => page.locator("tbody a").first().click());
+  assert.match(await page.locator("#answer").innerText(), /compliance check.*Ask for proof.*Set by hand/s);
+  await page.goto("/audit");
   const newest = await numbers();
   await click(page, "Older");
   assert.deepEqual([...newest, ...(await numbers())], Array.from({ length: newest[0] }, (_, n) => newest[0] - n));

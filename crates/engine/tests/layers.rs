@@ -8,7 +8,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The parts, the lowest first: each may import those before it.
-const LAYERS: [&str; 27] = [
+const LAYERS: [&str; 28] = [
     "clock",
     "interface",
     "not_signing",
@@ -33,6 +33,7 @@ const LAYERS: [&str; 27] = [
     "acts",
     "publish",
     "loans",
+    "dry_run",
     "returned",
     "start",
     "view",

@@ -279,6 +279,7 @@ string_enum! {
     /// The stable reason of an error response; see `docs/reference/errors.md`.
     ErrorReason {
         ActionConflict = "ACTION_CONFLICT",
+        AlreadyRemedied = "ALREADY_REMEDIED",
         AnotherProposal = "ANOTHER_PROPOSAL",
         ApiIsOpen = "API_IS_OPEN",
         ApprovalExpired = "APPROVAL_EXPIRED",
@@ -331,6 +332,7 @@ string_enum! {
         ShuttingDown = "SHUTTING_DOWN",
         SignerFailed = "SIGNER_FAILED",
         SimulatedApart = "SIMULATED_APART",
+        StillCounting = "STILL_COUNTING",
         StoreFailed = "STORE_FAILED",
         TooMany = "TOO_MANY",
         TooManyActivities = "TOO_MANY_ACTIVITIES",
@@ -339,6 +341,7 @@ string_enum! {
         TooManyConnections = "TOO_MANY_CONNECTIONS",
         TooManyFlags = "TOO_MANY_FLAGS",
         TooManyStreams = "TOO_MANY_STREAMS",
+        UnknownMeasure = "UNKNOWN_MEASURE",
         UnknownPrevious = "UNKNOWN_PREVIOUS",
         UnknownStatement = "UNKNOWN_STATEMENT",
         UnknownToken = "UNKNOWN_TOKEN",

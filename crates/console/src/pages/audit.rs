@@ -8,12 +8,13 @@ use interlock_client::v1::{self, Role};
 use interlock_client::view::{AuditVerdict, AuditView, Term, time};
 use interlock_client::{Measure, Time, timestamp};
 use interlock_i18n::{Message, msg};
-use interlock_record::hex;
+use interlock_record::unhex;
 use interlock_report::person::NO_REASON;
 use jiff::civil::{self, Date};
 use serde::Deserialize;
 use tonic::Code;
 
+use super::borrower::subject::Subject;
 use super::reports::{instant, today};
 use crate::filters;
 use crate::layout::Section;
@@ -49,6 +50,7 @@ struct Entry {
     view: AuditView,
     act: Message,
     measure: Option<Measure>,
+    borrower: Option<(Message, String)>,
 }
 
 #[derive(Default, Deserialize)]
@@ -75,7 +77,7 @@ struct Lookup {
     caller: String,
     purpose: String,
     consent: String,
-    tag: String,
+    borrower: (Message, String),
     answer: Term<Measure>,
 }
 
@@ -91,7 +93,7 @@ async fn audit(staff: Staff, Query(query): Query<AuditQuery>) -> Page {
     let before = last.saturating_sub(size);
     let entries = list(before + 1, ENTRIES_PER_PAGE).await?.entries.into_iter().rev();
     let page = AuditPage {
-        entries: entries.filter(|it| it.number <= last).map(Entry::new).collect(),
+        entries: entries.filter(|it| it.number <= last).map(|it| Entry::new(&staff, it)).collect(),
         total,
         newer: (last < total).then(|| last + size),
         older: (before > 0).then_some(before),
@@ -131,7 +133,7 @@ impl AuditPage {
 }
 
 impl Entry {
-    fn new(mut view: AuditView) -> Self {
+    fn new(staff: &Staff, mut view: AuditView) -> Self {
         if view.why == NO_REASON {
             view.why.clear();
         }
@@ -144,7 +146,8 @@ impl Entry {
         let mut words = view.detail.split([' ', ',']).filter(|_| view.subject.is_some());
         let measure = words.find_map(|word| Measure::ALL.iter().find(|it| it.name() == word));
         let act = msg!(ui_audit_act, act, other = msg!(report_act, act));
-        Self { act, measure: measure.copied(), view }
+        let borrower = view.subject.as_deref().and_then(unhex).map(|tag| link(staff, &tag));
+        Self { act, measure: measure.copied(), borrower, view }
     }
 }
 
@@ -195,8 +198,14 @@ impl Lookup {
             caller: logged.caller,
             purpose: logged.purpose,
             consent: logged.consent,
-            tag: hex(&logged.subject),
+            borrower: link(staff, &logged.subject),
             answer: Term::from_wire(logged.apply),
         }
     }
+}
+
+/// The label and the page of the person whom an entry is about. Opening it is a look-up of its own.
+fn link(staff: &Staff, tag: &[u8]) -> (Message, String) {
+    let subject = Subject::of_tag(staff, tag, &[], &msg!(ui_purpose, purpose = "COMPLIANCE"));
+    (subject.label.clone(), subject.remember(staff))
 }

@@ -7,13 +7,14 @@ use interlock_record::SigningKey;
 
 use crate::ledger::LedgerFault;
 use crate::local::LocalRefused;
+use crate::replica::Replica;
+use crate::replica::acts;
 use crate::replica::decide::Decisions;
 use crate::replica::interface::{
     ActRequest, Action, Drafted, Effect, Preview, PreviewRequest, PreviewResult, PublishRefused,
 };
 use crate::replica::publish::{PublishRequest, Publisher, SigningGate, Start};
 use crate::replica::work::Work;
-use crate::replica::{Replica, acts};
 
 impl Replica {
     /// Previews each request separately, on top of the step's changes.

@@ -11,6 +11,7 @@ use axum::http::StatusCode;
 use axum::response::IntoResponse as _;
 use axum::routing::get;
 use axum::{Extension, Form, Router};
+use interlock_client::view::ErrorReason;
 use interlock_client::{Error, Time};
 use interlock_engine::local::{MAX_WHY_BYTES, identifier_in};
 use interlock_i18n::{Message, msg};
@@ -30,6 +31,7 @@ use super::borrower::case::Case;
 use super::borrower::flags::Flags;
 use super::borrower::subject::{self, Subject};
 use super::queues::{Claims, Position};
+use super::reports::instant;
 use crate::filters;
 use crate::layout::Section;
 use crate::problem::{self, Page, Problem};
@@ -129,7 +131,7 @@ async fn submit(staff: Staff, address: Address, Form(entries): Form<Entries>) ->
     let (tone, result) = match Request::new(&work.task, choice, &terms).send(&work.staff).await {
         Ok(done) => done,
         // The new form shows the colleague's action, and needs a new choice to overrule it.
-        Err(error) if error.reason().is_some_and(|it| it.name() == "ACTION_CONFLICT") => {
+        Err(error) if error.reason() == Some(&ErrorReason::ActionConflict) => {
             let entries = Entries { why: entries.why.clone(), ..work.blank() };
             let form = work.form(&entries, Some(problem::describe(&error)), None).await?;
             return Ok((StatusCode::CONFLICT, form).into_response());
@@ -247,8 +249,7 @@ impl Work {
                 Err(error) if error.is_unavailable() => return Err(error),
                 // The charter is too old for this option, such as a dispute's ground.
                 Err(error)
-                    if choice.value != YES
-                        && error.reason().is_some_and(|it| it.name() == "NEEDS_RULES") => {}
+                    if choice.value != YES && error.reason() == Some(&ErrorReason::NeedsRules) => {}
                 effect => choices.push((choice, effect.map_err(|error| problem::describe(&error)))),
             }
         }
@@ -285,9 +286,7 @@ impl Work {
         if !self.task.has_end_date() {
             return Ok(None);
         }
-        let start =
-            day.parse::<Date>().and_then(|day| day.to_zoned(self.staff.locale.zone.clone()));
-        let end = start.ok().and_then(|at| Time::from_micros(at.timestamp().as_microsecond()));
+        let end = day.parse::<Date>().ok().and_then(|day| instant(&self.staff, day.into()));
         end.filter(|end| *end > self.staff.source.as_of)
             .map(Some)
             .ok_or_else(|| msg!(ui_action_needs_end))

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import signal
 import subprocess
@@ -29,6 +30,8 @@ class Consortium:
         self.clients = {member: Client(self.target(member), deadline=10) for member in MEMBERS}
         for client in self.clients.values():
             client.lookup_subjects([device("any")], deadline=30)
+        # A node answers look-ups before it signs, and until then it records no application.
+        until(lambda: all(self._signs(member) for member in MEMBERS), "every node signs")
 
     def target(self, member: str) -> str:
         """Where the member's node listens."""
@@ -85,6 +88,9 @@ class Consortium:
             if answer.details.own.announced != answer.details.own.effective:
                 return None
         return [answer.apply for answer in answers]
+
+    def _signs(self, member: str) -> bool:
+        return not json.loads(self.command(member, "status", "-o", "json"))["not_signing"]
 
     def _found(self, port: int) -> None:
         """Has scripts/devnet make the keys and the charter, and stops the nodes that it starts."""

@@ -1,7 +1,7 @@
 //! The web console's pages, requested over HTTP from a real console in front of a real node.
 
 use std::io::{BufRead as _, BufReader};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
@@ -23,7 +23,7 @@ use tonic::transport::Channel;
 use crate::api::{connect, device};
 use crate::fill::identifier;
 use crate::heal::Process;
-use crate::own_node::OwnNode;
+use crate::own_node::{OwnNode, OwnNodeArgs};
 use crate::samples::Row;
 
 /// One in this many borrowers is a registered customer.
@@ -37,15 +37,8 @@ const AIM: &str = "p99 100 ms";
 /// The console's pages.
 #[derive(Debug, Args)]
 pub(crate) struct Console {
-    /// The node's configuration; the node must not be running.
-    #[arg(long, value_name = "FILE")]
-    config: PathBuf,
-    /// The program.
-    #[arg(long, value_name = "FILE")]
-    interlock: PathBuf,
-    /// A free loopback port for the node's API.
-    #[arg(long)]
-    port: u16,
+    #[command(flatten)]
+    node: OwnNodeArgs,
     /// How many borrowers `fill` has put into the store.
     #[arg(long)]
     subjects: u64,
@@ -60,11 +53,10 @@ pub(crate) struct Console {
 impl Console {
     pub(crate) async fn run(self) -> anyhow::Result<Vec<Row>> {
         ensure!((1..=self.subjects).contains(&self.queued), "expected 1 to --subjects queued");
-        let node =
-            OwnNode::start(&self.interlock, &self.config, self.port, v1::Role::Review).await?;
+        let node = OwnNode::start(&self.node, v1::Role::Review).await?;
         let channel = connect(&node.url()).await?;
         self.register_customers(channel.clone()).await?;
-        let (_console, host) = start(&self.interlock, &node, &self.config)?;
+        let (_console, host) = start(&self.node.interlock, &node, &self.node.config)?;
         let mut browser = Browser::connect(host).await?;
         let token = node.token.to_str()?.trim_start_matches("Bearer ");
         let started = Instant::now();

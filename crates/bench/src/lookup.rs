@@ -20,7 +20,7 @@ use tonic::transport::Channel;
 use crate::api::{connect, device, fresh_name, hard_flag, raise};
 use crate::fill::identifier;
 use crate::floor;
-use crate::own_node::OwnNode;
+use crate::own_node::{OwnNode, OwnNodeArgs};
 use crate::samples::Row;
 
 /// How many flags a call raises where flags come in meanwhile.
@@ -35,15 +35,8 @@ const CALLERS: usize = 16;
 /// Look-ups by tag and by identifier.
 #[derive(Debug, Args)]
 pub(crate) struct Lookup {
-    /// The node's configuration; it must not run.
-    #[arg(long, value_name = "FILE")]
-    config: PathBuf,
-    /// The program.
-    #[arg(long, value_name = "FILE")]
-    interlock: PathBuf,
-    /// At which port of loopback the node listens with TLS.
-    #[arg(long)]
-    port: u16,
+    #[command(flatten)]
+    node: OwnNodeArgs,
     /// How many subjects `fill` has put into its store.
     #[arg(long)]
     subjects: u64,
@@ -61,8 +54,7 @@ pub(crate) struct Lookup {
 impl Lookup {
     pub(crate) async fn run(self) -> anyhow::Result<Vec<Row>> {
         ensure!(self.subjects > 0, "expected subjects in the store: see fill");
-        let node =
-            OwnNode::start(&self.interlock, &self.config, self.port, v1::Role::Lookup).await?;
+        let node = OwnNode::start(&self.node, v1::Role::Lookup).await?;
         let channel = connect(&node.url()).await?;
         let mut dice = Dice::new(7);
         let mut tags = Vec::new();

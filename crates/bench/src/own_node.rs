@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, ensure};
+use clap::Args;
 use interlock_wire::v1::access_client::AccessClient;
 use interlock_wire::v1::operator_client::OperatorClient;
 use interlock_wire::v1::{CreateTokenRequest, GetStatusRequest, Role};
@@ -17,6 +18,20 @@ use crate::heal::Process;
 /// How long the node may take until it signs.
 const PATIENCE: Duration = Duration::from_secs(120);
 
+/// The node that a benchmark starts.
+#[derive(Debug, Args)]
+pub(crate) struct OwnNodeArgs {
+    /// The node's configuration; the node must not be running.
+    #[arg(long, value_name = "FILE")]
+    pub config: PathBuf,
+    /// The program.
+    #[arg(long, value_name = "FILE")]
+    pub interlock: PathBuf,
+    /// A free loopback port, at which the node listens with TLS.
+    #[arg(long)]
+    port: u16,
+}
+
 pub(crate) struct OwnNode {
     /// Its Unix socket.
     pub socket: PathBuf,
@@ -28,13 +43,9 @@ pub(crate) struct OwnNode {
 }
 
 impl OwnNode {
-    /// Starts the node that `config` is for; beside its socket it listens at `port`. The token has `role`.
-    pub(crate) async fn start(
-        interlock: &Path,
-        config: &Path,
-        port: u16,
-        role: Role,
-    ) -> anyhow::Result<Self> {
+    /// Starts the node, and creates a token with `role`.
+    pub(crate) async fn start(args: &OwnNodeArgs, role: Role) -> anyhow::Result<Self> {
+        let OwnNodeArgs { config, interlock, port } = args;
         let home = config.parent().context("expected a configuration in a directory")?;
         let key = KeyPair::generate()?;
         let certificate = CertificateParams::new(vec!["127.0.0.1".to_owned()])?;

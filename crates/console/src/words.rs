@@ -29,11 +29,3 @@ pub(crate) fn number(number: impl std::fmt::Display) -> String {
     }
     text
 }
-
-/// Thousandths as a percentage, without the sign.
-pub(crate) fn percent(permille: u64) -> String {
-    match permille % 10 {
-        0 => (permille / 10).to_string(),
-        tenths => format!("{}.{tenths}", permille / 10),
-    }
-}

@@ -9,6 +9,7 @@ use interlock_record::{Measure, Span, Time};
 use jiff::Timestamp;
 pub use jiff::tz::TimeZone;
 
+pub use self::sections::percent;
 pub use self::summary::activity_reason;
 use crate::view::{Account, Term};
 

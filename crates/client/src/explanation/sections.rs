@@ -45,19 +45,22 @@ impl Writer<'_> {
 
     fn flags(&self) -> (Message, Body) {
         let flags = &self.account.flags;
-        let has_cases = flags.iter().any(|flag| !case(flag).is_empty());
-        let rows = (1u32..).zip(flags).map(|(number, flag)| {
-            let observed = flag.observed_at.map(|at| self.local(at, "%Y-%m-%d"));
-            let mut row = vec![
-                (msg!(column_flag), Number, plain(&number)),
-                (msg!(column_lender), Text, plain(&flag.issuer)),
-                (msg!(column_reason), Text, msg!(reason, reason = flag.reason)),
-                (msg!(column_severity), Text, msg!(severity, severity = flag.severity)),
-                (msg!(column_observed), Text, plain(observed.as_deref().unwrap_or(ABSENT))),
-            ];
-            row.extend(has_cases.then(|| (msg!(column_case), Text, plain(case(flag)))));
-            row
-        });
+        let has_cases = flags.iter().any(|flag| flag.case_number().is_some());
+        let rows =
+            (1u32..).zip(flags).map(|(number, flag)| {
+                let observed = flag.observed_at.map(|at| self.local(at, "%Y-%m-%d"));
+                let mut row = vec![
+                    (msg!(column_flag), Number, plain(&number)),
+                    (msg!(column_lender), Text, plain(&flag.issuer)),
+                    (msg!(column_reason), Text, msg!(reason, reason = flag.reason)),
+                    (msg!(column_severity), Text, msg!(severity, severity = flag.severity)),
+                    (msg!(column_observed), Text, plain(observed.as_deref().unwrap_or(ABSENT))),
+                ];
+                row.extend(has_cases.then(|| {
+                    (msg!(column_case), Text, plain(flag.case_number().unwrap_or_default()))
+                }));
+                row
+            });
         match self.table(rows) {
             Some(table) => (msg!(explain_flags), table),
             None => (msg!(explain_no_flags), Body::Empty),
@@ -181,11 +184,6 @@ fn items(items: impl Iterator<Item = Message>) -> Message {
     Message::list(items, msg!(separator_items)).unwrap_or_else(|| plain(""))
 }
 
-/// The case number of this member's own flag. Other members' flags carry only a digest.
-fn case(flag: &FlagView) -> &str {
-    if flag.case_ref.starts_with("sha256:") { "" } else { &flag.case_ref }
-}
-
 /// The base points and the factors that change them, or why the flag does not count.
 fn calculation(flag: &FlagView) -> Message {
     let FlagView { standing, base, confidence, trust, decay, cured, .. } = *flag;
@@ -225,7 +223,8 @@ fn progress(current: u64, required: u64, format: fn(u64) -> String) -> Message {
     Message::verbatim(format!("{}/{}", format(current), format(required)))
 }
 
-fn percent(permille: u64) -> String {
+/// Thousandths as a percentage, such as `12.5%`.
+pub fn percent(permille: u64) -> String {
     match permille % 10 {
         0 => format!("{}%", permille / 10),
         tenth => format!("{}.{tenth}%", permille / 10),

@@ -56,6 +56,13 @@ pub struct FlagView {
     pub dispute_deadline: Option<Time>,
 }
 
+impl FlagView {
+    /// The case number, if there is one in clear text. Other members' flags carry only a digest.
+    pub fn case_number(&self) -> Option<&str> {
+        Some(self.case_ref.as_str()).filter(|it| !it.is_empty() && !it.starts_with("sha256:"))
+    }
+}
+
 /// What comes together for one measure.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct MeasureView {

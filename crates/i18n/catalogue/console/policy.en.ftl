@@ -23,14 +23,14 @@ ui_policy_needs_witnesses =
         [one] at least one witness
        *[other] at least { $count } independent witnesses
     }
-ui_policy_needs_peers = { $percent }% of peers enforcing it
+ui_policy_needs_peers = { $percent } of peers enforcing it
 ui_policy_below_points = fewer than { $points } points
 ui_policy_below_witnesses =
     { $count ->
         [one] no witness
        *[other] fewer than { $count } witnesses
     }
-ui_policy_below_peers = fewer than { $percent }% of peers
+ui_policy_below_peers = fewer than { $percent } of peers
 ui_policy_all_of = { " and " }
 ui_policy_any_of = { " or " }
 ui_policy_or = or { $text }

@@ -10,6 +10,7 @@ use crate::pages::borrower::case::Case;
 use crate::pages::borrower::flags::own_case;
 use crate::pages::borrower::subject::masked;
 use crate::staff::Staff;
+use crate::words;
 
 /// Labels and values that describe an item.
 pub(super) type Facts = Vec<(Message, Message)>;
@@ -119,7 +120,7 @@ fn dispute(staff: &Staff, dispute: &DisputeView) -> Facts {
         (msg!(ui_dispute_ground), dispute.ground.map(|ground| msg!(ui_choice_ground, ground))),
         (msg!(report_opened), Some(at(staff, dispute.since))),
         (msg!(report_deadline), Some(at(staff, dispute.deadline))),
-        (msg!(ui_dispute_other_cases), Message::list(others, msg!(separator_items))),
+        (msg!(ui_dispute_other_cases), words::items(others)),
     ];
     facts.into_iter().filter_map(|(label, value)| Some((label, value?))).collect()
 }

@@ -10,6 +10,7 @@ use super::case::Case;
 use super::subject::{Subject, masked};
 use crate::filters;
 use crate::staff::Staff;
+use crate::words;
 
 #[derive(Template)]
 #[template(path = "borrower/answer.html")]
@@ -34,7 +35,7 @@ impl<'a> Answer<'a> {
         let measure = case.account.decision.apply;
         let is_restricted = measure != Measure::None;
         let references = case.account.decision.customers.iter().map(|it| masked(&it.reference));
-        let references = Message::list(references.map(Message::verbatim), msg!(separator_items));
+        let references = words::items(references.map(Message::verbatim));
         let customers = references.map(|reference| msg!(ui_subject_customer, reference));
         let text = |message: &Message| message.text(staff.locale.language);
         Self {
@@ -69,10 +70,7 @@ fn reasons(case: &Case) -> Vec<(Message, Option<Message>)> {
     }
     let reported = case.notice.view.reasons.iter().map(|principal| {
         let names = principal.reporters.iter().map(|it| Message::verbatim(&it.name));
-        (
-            msg!(report_reason, reason = principal.reason),
-            Message::list(names, msg!(separator_items)),
-        )
+        (msg!(report_reason, reason = principal.reason), words::items(names))
     });
     let borrowing = case.activity_rules.iter().map(|rule| {
         (msg!(report_reason, reason = "MULTI_PLATFORM_BORROWING"), Some(activity_reason(rule)))

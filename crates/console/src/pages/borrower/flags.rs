@@ -42,10 +42,9 @@ impl<'a> Flags<'a> {
     }
 }
 
-/// Other members' flags carry only a digest of their reference.
+/// The reference of this member's own flag.
 pub(crate) fn own_case(staff: &Staff, flag: &FlagView) -> Option<String> {
-    let is_readable = !flag.case_ref.is_empty() && !flag.case_ref.starts_with("sha256:");
-    (flag.issuer == staff.source.member && is_readable).then(|| masked(&flag.case_ref))
+    flag.case_number().filter(|_| flag.issuer == staff.source.member).map(masked)
 }
 
 fn actions(staff: &Staff, case: &Case, flag: &FlagView, page: &str) -> Vec<(Message, String)> {

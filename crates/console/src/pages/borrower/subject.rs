@@ -3,9 +3,9 @@
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex};
 
-use interlock_client::IdType;
 use interlock_client::term::from_wire;
 use interlock_client::v1::{self, identifier::By};
+use interlock_client::{Borrower, IdType};
 use interlock_engine::local::identifier_in;
 use interlock_i18n::{Message, msg};
 use interlock_record::hex;
@@ -14,6 +14,7 @@ use interlock_tables::mask;
 use crate::problem::Problem;
 use crate::session::{lock, secret};
 use crate::staff::Staff;
+use crate::words;
 
 /// A session forgets its least recently listed subjects beyond this number.
 const MAX_SUBJECTS: usize = 2_000;
@@ -46,7 +47,7 @@ impl Subject {
             _ => None,
         });
         let references = customers.iter().map(|it| Message::verbatim(masked(it)));
-        let label = match Message::list(references, msg!(separator_items)) {
+        let label = match words::items(references) {
             Some(reference) if !borrower.customer.is_empty() => {
                 msg!(ui_subject_customer, reference)
             }
@@ -71,7 +72,7 @@ impl Subject {
         purpose: &Message,
     ) -> Self {
         let borrower = match customers {
-            [customer] => v1::Borrower { customer: customer.clone(), ..Default::default() },
+            [customer] => Borrower::customer(customer).into(),
             _ => by_tag(tag),
         };
         Self::listed(staff, borrower, customers, purpose)
@@ -80,7 +81,7 @@ impl Subject {
     /// A customer, looked up for the same purpose.
     pub(crate) fn customer(&self, reference: &str) -> Self {
         Self {
-            borrower: v1::Borrower { customer: reference.to_owned(), ..Default::default() },
+            borrower: Borrower::customer(reference).into(),
             label: msg!(ui_subject_customer, reference = masked(reference)),
             purpose: self.purpose.clone(),
             consent: self.consent.clone(),

@@ -1,7 +1,7 @@
 //! The members' connections and flag quality, and this member's quota.
 
 use askama::Template;
-use interlock_client::explanation::duration;
+use interlock_client::explanation::{duration, percent};
 use interlock_client::v1::{self, Role};
 use interlock_client::view::{PeerStanding, PeerView, QuotaView, time};
 use interlock_i18n::{Message, msg};
@@ -123,7 +123,7 @@ impl Row {
         // The share can exceed 100%, since a mistake may concern a flag from before the period.
         let figure = |count: u64| match (count * 1_000).checked_div(flags) {
             Some(share @ 1..=1_000) => {
-                format!("{} ({}%)", words::number(count), words::percent(share))
+                format!("{} ({})", words::number(count), percent(share))
             }
             _ => words::number(count),
         };

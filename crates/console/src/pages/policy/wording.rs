@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_client::explanation::duration;
+use interlock_client::explanation::{duration, percent};
 use interlock_engine::charter::{Charter, Limits};
 use interlock_engine::policy::{
     ActivityRule, Confirm, CurePolicy, CureScope, DecayStep, MeasurePolicy, PeerReceipts, Policy,
@@ -14,7 +14,7 @@ use interlock_i18n::{Message, msg};
 use interlock_record::{ActivityKind, CureKind, IdType, Measure, MemberId, Reason, Severity, Span};
 
 use super::table::{Row, Table};
-use crate::words::{self, items, percent};
+use crate::words::{self, items};
 
 /// Words `policy`, with the limits and members' names of `charter`.
 pub(super) fn tables(policy: &Policy, charter: &Charter) -> Vec<Table> {

@@ -17,6 +17,7 @@ use crate::pages::borrower::subject::{Subject, masked};
 use crate::problem::Problem;
 use crate::session::{lock, secret};
 use crate::staff::Staff;
+use crate::words;
 
 /// With a filter the node's pages may be short. One list reads at most this many of them.
 const MAX_READS: usize = 8;
@@ -120,10 +121,7 @@ impl Reader<'_> {
                 item.flags.iter().map(|it| self.staff.member_name(&it.issuer)).collect();
             Row {
                 measure: Some(Term::from_wire(item.measure)),
-                detail: Message::list(
-                    lenders.into_iter().map(Message::verbatim),
-                    msg!(separator_items),
-                ),
+                detail: words::items(lenders.into_iter().map(Message::verbatim)),
                 badge: item.braked.then(|| (msg!(ui_queue_braked), "warning")),
                 ..self.row(
                     subject,

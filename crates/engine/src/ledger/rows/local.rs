@@ -165,7 +165,7 @@ pub struct ActRow {
     /// Whether it has ended by an unconfirmed clock, and is kept only in case that clock is wrong.
     #[prost(bool, tag = "80")]
     pub ended: bool,
-    /// Whether it gives way to FREEZE or more, because four eyes were required and it had only two.
+    /// Whether it gives way to FREEZE or more, because it was taken without a second approval under four eyes.
     #[prost(bool, tag = "90")]
     pub yields: bool,
 }

@@ -5,10 +5,10 @@ use interlock_record::SubjectTag;
 use crate::ledger::rows::BrakeAnswerRow;
 use crate::ledger::{BRAKED, Column, Ledger as _, LedgerFault, MetaKey};
 use crate::local::{AuditEntry, LocalRefused, Person, append_audit};
-use crate::replica::acts::audit_after;
+use crate::replica::acts::{audit_after, remember_audited};
 use crate::replica::decide::Decisions;
-use crate::replica::idempotency::{PriorRequest, remember};
-use crate::replica::interface::{BrakeAnswered, Published, Repeated, Request};
+use crate::replica::idempotency::PriorRequest;
+use crate::replica::interface::{BrakeAnswered, Repeated, Request};
 use crate::replica::work::Work;
 
 /// A person's answer to the brake.
@@ -61,14 +61,6 @@ pub(crate) fn answer_brake(
         work.now,
         AuditEntry { person: &person, act, subject: None, detail },
     )?;
-    let done = Published {
-        statements: Vec::new(),
-        outcomes: Vec::new(),
-        unknown: Vec::new(),
-        time: work.now,
-        sequence: audit,
-        repeated: Repeated::No,
-    };
-    remember(request, &done, &mut work.draft);
+    remember_audited(request, audit, work);
     Ok(Ok(BrakeAnswered { audit, subjects, repeated: Repeated::No }))
 }

@@ -27,7 +27,7 @@ use crate::policy::Schedule;
 use crate::replica::accept::Feeds;
 use crate::replica::decide::Decisions;
 use crate::replica::idempotency::{PriorRequest, remember};
-use crate::replica::interface::{ActRequest, Action, Effect, Published, Repeated};
+use crate::replica::interface::{ActRequest, Action, Effect, Published, Repeated, Request};
 use crate::replica::journal::{JournalEvent, LocalEvent};
 use crate::replica::work::Work;
 
@@ -103,17 +103,22 @@ pub(crate) fn perform(
         Action::Reject(id) => approvals::reject(id, &person, work)?,
     };
     if let Ok(LocalDone { audit, .. }) = performed {
-        let done = Published {
-            statements: Vec::new(),
-            outcomes: Vec::new(),
-            unknown: Vec::new(),
-            time: work.now,
-            sequence: audit,
-            repeated: Repeated::No,
-        };
-        remember(request, &done, &mut work.draft);
+        remember_audited(request, audit, work);
     }
     Ok(performed)
+}
+
+/// Stores under a request's idempotency key that this audit entry records its result.
+fn remember_audited(request: Option<Request>, audit: u64, work: &mut Work<'_>) {
+    let done = Published {
+        statements: Vec::new(),
+        outcomes: Vec::new(),
+        unknown: Vec::new(),
+        time: work.now,
+        sequence: audit,
+        repeated: Repeated::No,
+    };
+    remember(request, &done, &mut work.draft);
 }
 
 /// A valid action that has not been applied. Its rows carry the next audit number, so nothing may be

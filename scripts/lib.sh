@@ -43,6 +43,31 @@ install_missing() {
     fi
 }
 
+# install_servers [PACKAGE]...: as install_missing, but does not start them. Debian does, unless policy-rc.d forbids it.
+install_servers() {
+    [ $# -gt 0 ] || return 0
+    command -v apt-get >/dev/null && [ "$(id -u)" = 0 ] || die "missing: $*. On Debian: sudo apt-get install $*"
+    say "installing $*"
+    local policy=/usr/sbin/policy-rc.d made=no code=0
+    [ -e "$policy" ] || { printf '#!/bin/sh\nexit 101\n' >"$policy"; chmod 755 "$policy"; made=yes; }
+    apt-get update -qq >&2 && DEBIAN_FRONTEND=noninteractive \
+        apt-get install -y -qq --no-install-recommends "$@" >&2 || code=$?
+    [ $made = no ] || rm -f "$policy"
+    [ $code = 0 ] || die "cannot install $*: install them by hand"
+}
+
+# The programs of the newest PostgreSQL, which Debian keeps out of PATH.
+postgres_bin() { compgen -G '/usr/lib/postgresql/*/bin' | sort -V | tail -n 1; }
+
+# Makes sure that PostgreSQL and HAProxy are there.
+need_cluster_servers() {
+    local missing=()
+    PATH=$PATH:/usr/sbin
+    [ -x "$(postgres_bin)/postgres" ] || missing+=(postgresql)
+    command -v haproxy >/dev/null || missing+=(haproxy)
+    install_servers "${missing[@]}"
+}
+
 # Installs cargo-deny beside what is built, where it is missing: about a minute on two cores, once.
 need_deny() {
     local tools=$CARGO_TARGET_DIR/tools version=0.20.2

@@ -18,7 +18,9 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
         "interlock/v1/export.proto",
         "interlock/v1/approval.proto",
         "interlock/v1/casework.proto",
+        "interlock/v1/cluster.proto",
         "interlock/peer/v1/peer.proto",
+        "interlock/cluster/v1/sibling.proto",
     ];
     let root = "../../proto";
     println!("cargo:rerun-if-changed={root}");

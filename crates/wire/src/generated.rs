@@ -11,5 +11,13 @@ pub mod peer {
     tonic::include_proto!("interlock.peer.v1");
 }
 
+/// The protocol between the nodes of a cluster. The nesting mirrors its package, whose generated code
+/// refers to the API's types by a relative path.
+pub mod cluster {
+    pub mod v1 {
+        tonic::include_proto!("interlock.cluster.v1");
+    }
+}
+
 /// All descriptors, for the reflection service.
 pub const DESCRIPTORS: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/interlock.binpb"));

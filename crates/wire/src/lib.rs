@@ -12,6 +12,7 @@ mod time;
 pub mod signer;
 
 pub use diagnostic::{Diagnose, WARNING_CODE_HEADER, WARNING_HEADER, sentence_and_code};
+pub use generated::cluster::v1 as sibling;
 pub use generated::{DESCRIPTORS, peer, v1};
 pub use peer_frames::{
     BadFrame, charter_claim, charter_signature, frame_times, frontier_heads, signed_header,

@@ -12,7 +12,8 @@ pub const NEWEST_FORMAT: u32 = BASE_FORMAT
     + Feature::DividedDecisions as u32
     + Feature::Customers as u32
     + Feature::Activities as u32
-    + Feature::Loans as u32;
+    + Feature::Loans as u32
+    + Feature::Replicated as u32;
 
 /// What some ledgers have, and programs before it cannot read. Its number is added to the version.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -30,6 +31,8 @@ pub enum Feature {
     Activities = 16,
     /// There are loan rows, which must be sealed in backups and must expire.
     Loans = 32,
+    /// The ledger is one of several copies, and must not be written to on its own. Its owner sets this.
+    Replicated = 64,
 }
 
 impl Feature {
@@ -37,15 +40,16 @@ impl Feature {
     pub const fn is_in(self, format: u32) -> bool {
         format.saturating_sub(BASE_FORMAT) & self as u32 != 0
     }
+
+    /// The version of such a ledger once it no longer has the feature.
+    pub const fn without(self, format: u32) -> u32 {
+        if self.is_in(format) { format - self as u32 } else { format }
+    }
 }
 
 /// The version for a backup of a ledger of this version.
 pub const fn format_of_backup(format: u32) -> u32 {
-    if Feature::DividedEvidence.is_in(format) {
-        format - Feature::DividedEvidence as u32
-    } else {
-        format
-    }
+    Feature::Replicated.without(Feature::DividedEvidence.without(format))
 }
 
 fn format_of(ledger: &dyn Ledger) -> Result<u32, LedgerFault> {

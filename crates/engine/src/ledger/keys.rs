@@ -41,6 +41,12 @@ pub enum MetaKey {
     Brake,
     /// An unconfirmed jump of the clock.
     Clock,
+    /// How far this copy has followed the log that it is replicated from.
+    Position,
+    /// What the copies share beside the ledger: the hashes of API tokens.
+    Tokens,
+    /// What the copies share beside the ledger: the secret for salts.
+    SaltSecret,
 }
 
 impl MetaKey {
@@ -62,6 +68,9 @@ impl MetaKey {
         Self::Customers,
         Self::Brake,
         Self::Clock,
+        Self::Position,
+        Self::Tokens,
+        Self::SaltSecret,
     ];
 
     /// The key of these bytes.
@@ -84,6 +93,9 @@ impl MetaKey {
             Self::Destroying => b"destroying",
             Self::Loss => b"loss",
             Self::Returned => b"returned",
+            Self::Position => b"position",
+            Self::Tokens => b"tokens",
+            Self::SaltSecret => b"salt-secret",
             Self::ShownHead => b"shown-head",
             Self::Customers => b"customers",
             Self::Brake => b"brake",

@@ -128,6 +128,11 @@ impl Column {
         Self::Retention,
     ];
 
+    /// The column with this name.
+    pub fn named(name: &str) -> Option<Self> {
+        Self::ALL.iter().copied().find(|column| column.name() == name)
+    }
+
     /// The column's name on disk.
     pub const fn name(self) -> &'static str {
         match self {

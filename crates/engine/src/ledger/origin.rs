@@ -74,9 +74,14 @@ impl MetaKey {
             | Self::Customers
             | Self::Clock
             | Self::Brake => true,
-            Self::StoreId | Self::Format | Self::Restore | Self::Destroying | Self::ShownHead => {
-                false
-            }
+            Self::StoreId
+            | Self::Format
+            | Self::Restore
+            | Self::Destroying
+            | Self::ShownHead
+            | Self::Position
+            | Self::Tokens
+            | Self::SaltSecret => false,
         }
     }
 }

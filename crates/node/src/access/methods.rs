@@ -55,6 +55,8 @@ const METHODS: &[(&str, Callers)] = &[
     ("/interlock.v1.Operator/ListFlagTimes", Callers::Roles(&[Role::Operate])),
     ("/interlock.v1.Operator/AcknowledgeLoss", Callers::Roles(&[Role::Operate])),
     ("/interlock.v1.Operator/ConfirmClock", Callers::Roles(&[Role::Operate])),
+    ("/interlock.v1.Cluster/GetClusterStatus", Callers::Roles(&[Role::Operate])),
+    ("/interlock.v1.Cluster/StepDown", Callers::Roles(&[Role::Operate])),
     ("/interlock.v1.Governance/ApplyCharter", Callers::Roles(&[Role::Govern])),
     (
         "/interlock.v1.Governance/ListCharters",

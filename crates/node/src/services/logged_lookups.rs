@@ -108,7 +108,7 @@ impl Services {
         let (query, log) = (LogQuery { from, to, subjects }, self.lookup_log.clone());
         Ok(stream(MAX_WAITING, async move |sender| {
             if filtered_by_borrower {
-                let first = v1::ListLookupsResponse { lookups: Vec::new(), filtered_by_borrower };
+                let first = v1::ListLookupsResponse { filtered_by_borrower, ..Default::default() };
                 sender.send(Ok(first)).await.ok()?;
             }
             log.flush().await;
@@ -133,7 +133,7 @@ async fn send(
             Ok((reader, lookups, more))
         })
         .await?;
-        let part = v1::ListLookupsResponse { lookups, filtered_by_borrower };
+        let part = v1::ListLookupsResponse { lookups, filtered_by_borrower, ..Default::default() };
         if !part.lookups.is_empty() && sender.send(Ok(part)).await.is_err() {
             return Ok(());
         }

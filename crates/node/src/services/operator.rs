@@ -85,6 +85,7 @@ impl Operator for Services {
                 .as_ref()
                 .map(responses::unreadable_charter),
             missing_statements: report.missing_statements,
+            cluster: None,
         }))
     }
 

@@ -37,6 +37,12 @@ pub enum Start {
         /// The latest record known so far, from the ledger or from a peer.
         head: SignedHead,
     },
+    /// It asks nobody, because its owner knows that the ledger has every record that ever left a
+    /// holder of the key.
+    Resumed {
+        /// The record that it signed last, as stored outside the ledger.
+        last_signed: Option<SignedHead>,
+    },
     /// It signs at once: the operator accepts the risk.
     Forced {
         /// Why, for the journal.
@@ -83,12 +89,13 @@ impl SigningGate {
         ledger: &dyn Ledger,
     ) -> Result<Self, LedgerFault> {
         let (groups, needed) = Self::groups_to_ask(charter, feeds.own);
+        let needed = if matches!(start, Start::Resumed { .. }) { 0 } else { needed };
         let unconfirmed =
             matches!(start, Start::Careful { last_signed: None } | Start::Unconfirmed { .. })
                 && !mutated(Mutant::OthersNotAsked);
         let (last_signed, forced) = match start {
             Start::Unconfirmed { head } => (Some(head), None),
-            Start::Careful { last_signed } => {
+            Start::Careful { last_signed } | Start::Resumed { last_signed } => {
                 (last_signed.filter(|_| !mutated(Mutant::LastSignedForgotten)), None)
             }
             Start::Forced { reason, last_signed } => (last_signed, Some(reason)),
@@ -138,7 +145,7 @@ impl SigningGate {
             }
         }
         self.groups = groups;
-        // A forced start waits for no answers.
+        // A forced or resumed start waits for no answers.
         self.needed = if self.needed == 0 { 0 } else { needed };
     }
 

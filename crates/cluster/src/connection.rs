@@ -1,0 +1,275 @@
+//! Connections to the writable primary: finding it, replacing them, and timing statements out.
+//!
+//! A statement that times out is never cancelled, because cancelling a commit that waits for a
+//! synchronous standby makes it visible without being replicated. Its connection is closed instead.
+
+use std::collections::BTreeMap;
+use std::future::poll_fn;
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+use std::sync::{Arc, PoisonError};
+use std::time::Duration;
+
+use tokio::net::{TcpStream, UnixStream, lookup_host};
+use tokio::runtime::Handle;
+use tokio::sync::Mutex;
+use tokio::task::{AbortHandle, JoinSet};
+use tokio::time::timeout;
+use tokio_postgres::types::ToSql;
+use tokio_postgres::{AsyncMessage, Client, Row, SimpleQueryMessage, Statement};
+
+use crate::Error;
+use crate::error::describe;
+use crate::settings::{Address, Server};
+use crate::socket::Socket;
+
+/// Bounds connecting to one server, including TLS and authentication. Also bounds a statement,
+/// unless its answer is still arriving.
+pub(crate) const TIMEOUT: Duration = Duration::from_secs(2);
+/// An answer counts as still arriving if this much of it came within [`TIMEOUT`].
+const MIN_PROGRESS_BYTES: usize = 64 << 10;
+/// How long a server or an address is tried alone before the next one is tried as well.
+const HEAD_START: Duration = Duration::from_millis(200);
+
+/// `lock_timeout` keeps sessions from piling up behind a commit that waits for a standby. The TCP
+/// settings end the sessions of unreachable nodes. The planner's settings keep a plan that was made
+/// for an empty log from scanning a long one.
+const SESSION: &str = "
+    SET default_transaction_isolation = 'read committed';
+    SET statement_timeout = 0;
+    SET lock_timeout = '1500ms';
+    SET client_min_messages = warning;
+    SET tcp_user_timeout = '10s';
+    SET tcp_keepalives_idle = 10;
+    SET tcp_keepalives_interval = 2;
+    SET plan_cache_mode = force_generic_plan;
+    SET enable_seqscan = off;
+    SET enable_bitmapscan = off;
+    SET jit = off;
+    SELECT pg_is_in_recovery() OR current_setting('transaction_read_only')::bool,
+        CASE WHEN current_setting('synchronous_commit') <> 'remote_apply'
+            THEN set_config('synchronous_commit', 'on', false) END";
+
+pub(crate) type Parameters<'a> = &'a [&'a (dyn ToSql + Sync)];
+
+/// The servers of one URL.
+pub(crate) struct Servers {
+    list: Vec<Arc<Server>>,
+    /// Runs all I/O, so that callers need only timers.
+    runtime: Handle,
+    /// The index of the server that was last found to be the primary.
+    primary: AtomicUsize,
+    /// Grows when the primary falls silent or changes. Older connections are not used again.
+    generation: AtomicUsize,
+}
+
+/// One connection, opened when it is first needed and again after a failure.
+pub(crate) struct Session {
+    servers: Arc<Servers>,
+    current: Mutex<Option<(usize, Arc<Connection>)>>,
+}
+
+struct Connection {
+    client: Client,
+    task: AbortHandle,
+    received_bytes: Arc<AtomicUsize>,
+    statements: std::sync::Mutex<BTreeMap<&'static str, Statement>>,
+}
+
+impl Servers {
+    pub(crate) fn new(list: Vec<Server>, runtime: Handle) -> Arc<Self> {
+        let list = list.into_iter().map(Arc::new).collect();
+        Arc::new(Self { list, runtime, primary: 0.into(), generation: 0.into() })
+    }
+
+    async fn connect(&self) -> Result<Connection, Error> {
+        let first = self.primary.load(Relaxed);
+        let attempts = (0..self.list.len()).map(|offset| {
+            let index = (first + offset) % self.list.len();
+            let server = Arc::clone(&self.list[index]);
+            async move {
+                let opened = timeout(TIMEOUT, Connection::open(&server)).await;
+                let opened = opened.unwrap_or_else(|_| Err(no_answer()));
+                opened.map(|it| (index, it)).map_err(|why| format!("{}: {why}", server.address))
+            }
+        });
+        let attempts = attempts.collect();
+        let (index, connection) =
+            race(&self.runtime, attempts).await.map_err(Error::Unavailable)?;
+        if self.primary.swap(index, Relaxed) != index {
+            self.generation.fetch_add(1, Relaxed);
+        }
+        Ok(connection)
+    }
+}
+
+impl Session {
+    pub(crate) fn new(servers: &Arc<Servers>) -> Self {
+        Self { servers: Arc::clone(servers), current: Mutex::new(None) }
+    }
+
+    /// Runs one statement in a transaction of its own, and returns once that has been committed.
+    /// After the first use on a connection, this takes one round trip.
+    pub(crate) async fn query(
+        &self,
+        sql: &'static str,
+        parameters: Parameters<'_>,
+    ) -> Result<Vec<Row>, Error> {
+        let connection = self.connection().await?;
+        self.supervise(&connection, connection.query(sql, parameters)).await
+    }
+
+    /// Runs several statements as one transaction, which is sent in one message.
+    pub(crate) async fn script(&self, sql: &str) -> Result<(), Error> {
+        let connection = self.connection().await?;
+        self.supervise(&connection, connection.client.batch_execute(sql)).await
+    }
+
+    /// Closes the connection, after the caller has given up on a statement.
+    pub(crate) fn disconnect(&self) {
+        if let Some((_, connection)) = self.current.try_lock().ok().and_then(|mut it| it.take()) {
+            connection.task.abort();
+        }
+    }
+
+    async fn connection(&self) -> Result<Arc<Connection>, Error> {
+        let waited = timeout(TIMEOUT, self.current.lock()).await;
+        let mut current = waited.map_err(|_| Error::Unavailable(no_answer()))?;
+        if let Some((generation, connection)) = &*current
+            && *generation == self.servers.generation.load(Relaxed)
+            && !connection.client.is_closed()
+        {
+            return Ok(Arc::clone(connection));
+        }
+        *current = None;
+        let connection = Arc::new(self.servers.connect().await?);
+        *current = Some((self.servers.generation.load(Relaxed), Arc::clone(&connection)));
+        Ok(connection)
+    }
+
+    async fn supervise<T>(
+        &self,
+        connection: &Arc<Connection>,
+        call: impl Future<Output = Result<T, tokio_postgres::Error>>,
+    ) -> Result<T, Error> {
+        let mut call = std::pin::pin!(call);
+        let error = loop {
+            let before = connection.received_bytes.load(Relaxed);
+            match timeout(TIMEOUT, &mut call).await {
+                Ok(Ok(answer)) => return Ok(answer),
+                Ok(Err(error)) => break Error::from_driver(&error),
+                Err(_) => {}
+            }
+            if connection.received_bytes.load(Relaxed).wrapping_sub(before) < MIN_PROGRESS_BYTES {
+                self.servers.generation.fetch_add(1, Relaxed);
+                connection.task.abort();
+                break Error::Unavailable(no_answer());
+            }
+        };
+        // The server may have become read-only, so the next call looks for the primary again.
+        if error != Error::NotInitialised
+            && let Ok(mut current) = self.current.try_lock()
+        {
+            current.take_if(|(_, it)| Arc::ptr_eq(it, connection));
+        }
+        Err(error)
+    }
+}
+
+impl Connection {
+    async fn open(server: &Server) -> Result<Self, String> {
+        let socket = dial(&server.address).await?;
+        let received_bytes = Arc::clone(&socket.received_bytes);
+        let connected = server.config.connect_raw(socket, server.tls.clone()).await;
+        let (client, mut driver) = connected.map_err(|error| describe(&error))?;
+        let task = tokio::spawn(async move {
+            while let Some(Ok(message)) = poll_fn(|cx| driver.poll_message(cx)).await {
+                // If an administrator cancels a commit's wait for the standby, the server warns
+                // and then reports success. Closing the connection fails the statement instead.
+                if matches!(&message, AsyncMessage::Notice(notice)
+                    if notice.routine() == Some("SyncRepWaitForLSN"))
+                {
+                    break;
+                }
+            }
+        });
+        let statements = std::sync::Mutex::default();
+        let this = Self { client, task: task.abort_handle(), received_bytes, statements };
+        let answer = this.client.simple_query(SESSION).await.map_err(|error| describe(&error))?;
+        let is_writable = answer.iter().any(
+            |message| matches!(message, SimpleQueryMessage::Row(row) if row.get(0) == Some("f")),
+        );
+        if is_writable { Ok(this) } else { Err("the server is read-only".to_owned()) }
+    }
+
+    async fn query(
+        &self,
+        sql: &'static str,
+        parameters: Parameters<'_>,
+    ) -> Result<Vec<Row>, tokio_postgres::Error> {
+        let statements = || self.statements.lock().unwrap_or_else(PoisonError::into_inner);
+        let prepared = statements().get(sql).cloned();
+        let statement = if let Some(statement) = prepared {
+            statement
+        } else {
+            let statement = self.client.prepare(sql).await?;
+            statements().insert(sql, statement.clone());
+            statement
+        };
+        self.client.query(&statement, parameters).await
+    }
+}
+
+impl Drop for Connection {
+    fn drop(&mut self) {
+        // The task would otherwise wait indefinitely for the answers of a frozen server.
+        self.task.abort();
+    }
+}
+
+async fn dial(address: &Address) -> Result<Socket, String> {
+    let text = |error: std::io::Error| error.to_string();
+    match address {
+        Address::Unix(path) => UnixStream::connect(path).await.map(Socket::new).map_err(text),
+        Address::Tcp(host, port) => {
+            let addresses = lookup_host((host.as_str(), *port)).await.map_err(text)?;
+            let attempts = addresses.map(|address| async move {
+                let stream = TcpStream::connect(address).await.map_err(text)?;
+                stream.set_nodelay(true).map_err(text)?;
+                Ok(Socket::new(stream))
+            });
+            let attempts = attempts.collect();
+            race(&Handle::current(), attempts).await
+        }
+    }
+}
+
+/// Returns the first success, or all errors. Each attempt starts when an earlier one fails, or
+/// [`HEAD_START`] after its predecessor.
+async fn race<T: Send + 'static>(
+    runtime: &Handle,
+    attempts: Vec<impl Future<Output = Result<T, String>> + Send + 'static>,
+) -> Result<T, String> {
+    let mut waiting = attempts.into_iter();
+    let mut running = JoinSet::new();
+    let mut errors = Vec::new();
+    loop {
+        if let Some(attempt) = waiting.next() {
+            running.spawn_on(attempt, runtime);
+        }
+        match timeout(HEAD_START, running.join_next()).await {
+            Ok(Some(Ok(Ok(winner)))) => return Ok(winner),
+            Ok(Some(Ok(Err(error)))) => errors.push(error),
+            Ok(Some(Err(error))) => errors.push(error.to_string()),
+            Ok(None) => break,
+            Err(_) => {}
+        }
+    }
+    // A stable message, so that callers can log it only when it changes.
+    errors.sort();
+    errors.dedup();
+    Err(errors.join("; "))
+}
+
+fn no_answer() -> String {
+    format!("no answer within {} s", TIMEOUT.as_secs())
+}

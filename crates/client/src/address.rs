@@ -3,6 +3,7 @@
 use std::fmt;
 use std::net::IpAddr;
 use std::str::FromStr;
+use std::time::Duration;
 
 use tonic::transport::{Certificate, ClientTlsConfig, Endpoint};
 
@@ -10,19 +11,51 @@ use crate::Error;
 
 /// How a certificate in a PEM file begins.
 const BEGIN: &[u8] = b"-----BEGIN CERTIFICATE-----";
+/// How long connecting may take.
+const CONNECT_LIMIT: Duration = Duration::from_secs(3);
+/// With several nodes, how long a connection with open calls may be silent before it is pinged.
+const PING_AFTER: Duration = Duration::from_secs(1);
+/// How long a node may take to answer that ping.
+const PING_LIMIT: Duration = Duration::from_secs(2);
 
-/// `http://HOST:PORT`, `https://HOST:PORT` or `unix:PATH`.
+/// `http://HOST:PORT`, `https://HOST:PORT` or `unix:PATH`; or several, separated by commas, for the
+/// nodes of one cluster. A comma in a socket's path is part of the path unless a scheme follows it.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct NodeAddress(String);
 
 impl NodeAddress {
-    /// Whether the connection uses TLS.
+    /// Whether the connection to any of the nodes uses TLS.
     pub fn is_tls(&self) -> bool {
-        self.0.starts_with("https://")
+        split(&self.0).any(|node| node.starts_with("https://"))
     }
 
-    /// The endpoint, trusting `ca_pem` or else the system's certificate authorities.
-    pub(crate) fn endpoint(&self, ca_pem: Option<&[u8]>) -> Result<Endpoint, Error> {
+    /// The address of each node.
+    pub fn nodes(&self) -> impl Iterator<Item = Self> {
+        split(&self.0).map(|node| Self(node.to_owned()))
+    }
+
+    /// Each node's endpoint. Only a client that can turn to another node looks for frozen ones.
+    pub(crate) fn endpoints(&self, ca_pem: Option<&[u8]>) -> Result<Vec<(Self, Endpoint)>, Error> {
+        let has_several = self.nodes().count() > 1;
+        let with_endpoint = |node: Self| {
+            let mut endpoint = node
+                .endpoint(ca_pem, has_several.then_some(CONNECT_LIMIT))?
+                .connect_timeout(CONNECT_LIMIT);
+            if has_several {
+                endpoint =
+                    endpoint.http2_keep_alive_interval(PING_AFTER).keep_alive_timeout(PING_LIMIT);
+            }
+            Ok((node, endpoint))
+        };
+        self.nodes().map(with_endpoint).collect()
+    }
+
+    /// One node's endpoint, trusting `ca_pem` or else the system's certificate authorities.
+    fn endpoint(
+        &self,
+        ca_pem: Option<&[u8]>,
+        handshake: Option<Duration>,
+    ) -> Result<Endpoint, Error> {
         let invalid = |_| Error::InvalidAddress(self.0.clone());
         let endpoint = Endpoint::from_shared(self.0.clone()).map_err(invalid)?;
         if !self.is_tls() {
@@ -35,10 +68,14 @@ impl NodeAddress {
             }
             Some(_) => return Err(Error::NoCertificates),
         };
+        let tls = match handshake {
+            Some(limit) => tls.timeout(limit),
+            None => tls,
+        };
         endpoint.tls_config(tls).map_err(|error| Error::Tls(error.to_string()))
     }
 
-    /// Whether others could read along on the way there.
+    /// Whether others could read along on the way to this one node.
     pub(crate) fn is_exposed(&self) -> bool {
         let Some(authority) = self.0.strip_prefix("http://") else { return false };
         let host = authority.rsplit_once(':').map_or(authority, |(host, _)| host);
@@ -51,23 +88,41 @@ impl FromStr for NodeAddress {
     type Err = Error;
 
     fn from_str(text: &str) -> Result<Self, Error> {
-        let right = if let Some(path) = text.strip_prefix("unix:") {
-            !path.trim_start_matches('/').is_empty()
-        } else if let Some(authority) =
-            text.strip_prefix("http://").or_else(|| text.strip_prefix("https://"))
-        {
-            let authority = authority.strip_suffix('/').unwrap_or(authority);
-            let port = authority.rsplit_once(':').map(|(host, port)| (host, port.parse::<u16>()));
-            matches!(port, Some((host, Ok(_))) if !host.is_empty() && !host.contains('/'))
-        } else {
-            false
-        };
-        if right && Endpoint::from_shared(text.to_owned()).is_ok() {
-            Ok(Self(text.to_owned()))
-        } else {
-            Err(Error::InvalidAddress(text.to_owned()))
+        match split(text).find(|node| !is_valid(node)) {
+            Some(node) => Err(Error::InvalidAddress(node.to_owned())),
+            None => Ok(Self(text.to_owned())),
         }
     }
+}
+
+/// Splits at each comma that a scheme follows, with or without spaces between them.
+fn split(text: &str) -> impl Iterator<Item = &str> {
+    let mut rest = Some(text);
+    std::iter::from_fn(move || {
+        let text = rest?;
+        let next = text.match_indices(',').find_map(|(comma, _)| {
+            let after = text[comma + 1..].trim_start();
+            let is_next = ["http://", "https://", "unix:"].iter().any(|it| after.starts_with(it));
+            is_next.then_some((&text[..comma], after))
+        });
+        rest = next.map(|(_, after)| after);
+        Some(next.map_or(text, |(node, _)| node))
+    })
+}
+
+fn is_valid(node: &str) -> bool {
+    let right = if let Some(path) = node.strip_prefix("unix:") {
+        !path.trim_start_matches('/').is_empty()
+    } else if let Some(authority) =
+        node.strip_prefix("http://").or_else(|| node.strip_prefix("https://"))
+    {
+        let authority = authority.strip_suffix('/').unwrap_or(authority);
+        let port = authority.rsplit_once(':').map(|(host, port)| (host, port.parse::<u16>()));
+        matches!(port, Some((host, Ok(_))) if !host.is_empty() && !host.contains(['/', ',']))
+    } else {
+        false
+    };
+    right && Endpoint::from_shared(node.to_owned()).is_ok()
 }
 
 impl fmt::Display for NodeAddress {
@@ -97,6 +152,15 @@ mod tests {
     }
 
     #[test]
+    fn a_list_is_split_only_before_a_scheme() {
+        let list: NodeAddress =
+            "unix:/a,b.sock,http://[::1]:1, https://h:2".parse().expect("a list");
+        let nodes: Vec<String> = list.nodes().map(|node| node.to_string()).collect();
+        assert_eq!(nodes, ["unix:/a,b.sock", "http://[::1]:1", "https://h:2"]);
+        assert!(list.is_tls());
+    }
+
+    #[test]
     fn addresses_are_http_or_unix() {
         for text in [
             "http://127.0.0.1:7100",
@@ -107,7 +171,7 @@ mod tests {
             "unix:/run/a.sock",
         ] {
             let address: NodeAddress = text.parse().expect(text);
-            assert!(address.endpoint(None).is_ok(), "{text}");
+            assert!(address.endpoints(None).is_ok(), "{text}");
         }
         for text in [
             "",
@@ -118,6 +182,11 @@ mod tests {
             "http://h:99999",
             "http://h:1/x",
             "unix:",
+            "http://h:1,",
+            ",http://h:1",
+            "http://h:1,i:2",
+            "http://h,i:2",
+            "http://h:1,http://i",
         ] {
             assert!(text.parse::<NodeAddress>().is_err(), "{text:?} must be refused");
         }

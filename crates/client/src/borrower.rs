@@ -101,7 +101,7 @@ impl Client {
     ) -> Result<Messages<v1::ListLookupsResponse>, Error> {
         let mut messages = self.stream(&request).await?;
         if request.borrower.is_some()
-            && !messages.next().await?.is_some_and(|first| first.filtered_by_borrower)
+            && !messages.peek().await?.is_some_and(|first| first.filtered_by_borrower)
         {
             return Err(self.borrowers_unsupported());
         }

@@ -1,18 +1,19 @@
 //! The connection to a node, with timeouts and retries.
 
 use std::fmt;
+use std::sync::Arc;
 use std::time::Duration;
 
 use interlock_wire::WARNING_HEADER;
-use tonic::{Response, Status, Streaming, transport};
+use tonic::transport::{self, Endpoint};
+use tonic::{Response, Status, Streaming};
 
 use crate::borrower::misses_subject;
 use crate::error::root_cause;
+use crate::nodes::Nodes;
 use crate::token::{Bearer, Channel};
 use crate::{Error, NodeAddress, Rpc};
 
-/// How long connecting may take.
-const CONNECT_LIMIT: Duration = Duration::from_secs(3);
 /// How often a call is made, the first time included.
 const MAX_ATTEMPTS: u32 = 4;
 /// The wait before the second attempt; it doubles with each.
@@ -29,19 +30,20 @@ pub struct Options {
     pub token: Option<String>,
     /// PEM certificates to trust for `https://`, in place of the system's.
     pub ca_pem: Option<Vec<u8>>,
-    /// How long one attempt of a call may take. Default: 10 seconds.
+    /// How long one attempt of a call may take, failover included. Default: 10 seconds.
     pub timeout: Duration,
     /// Called with the node's warning when a call did not cover all of a person's tags.
     pub on_warning: Option<fn(&str)>,
 }
 
-/// A connection to one node. It reconnects when needed. Clones are cheap and share the connection.
+/// A connection to one node, or to the nodes of one cluster. It reconnects when needed. Clones are
+/// cheap and share the connections.
 #[derive(Debug, Clone)]
 pub struct Client {
     address: NodeAddress,
-    connection: transport::Channel,
+    pub(crate) nodes: Arc<Nodes>,
     token: Bearer,
-    timeout: Duration,
+    pub(crate) timeout: Duration,
     on_warning: Option<fn(&str)>,
 }
 
@@ -50,21 +52,25 @@ pub struct Client {
 pub struct Messages<T> {
     client: Client,
     stream: Streaming<T>,
+    peeked: Option<T>,
 }
 
 impl Client {
-    /// Connects to the node at `address`.
+    /// Connects to the node at `address`, or to the first of several that answers.
     ///
     /// # Errors
     /// When the token or the certificates are unusable, or the connection fails.
     pub async fn connect(address: &NodeAddress, options: Options) -> Result<Self, Error> {
-        let endpoint = address.endpoint(options.ca_pem.as_deref())?.connect_timeout(CONNECT_LIMIT);
+        let mut endpoints = address.endpoints(options.ca_pem.as_deref())?;
+        if endpoints.len() > 1 {
+            let client = Self::lazy(address, endpoints, options)?;
+            return client.reach_any().await.map(|()| client);
+        }
         let token = Bearer::new(address, options.token.as_deref())?;
-        let address = address.clone();
-        let Options { timeout, on_warning, .. } = options;
+        let (node, endpoint) = endpoints.remove(0);
         match endpoint.connect().await {
-            Ok(connection) => Ok(Self { address, connection, token, timeout, on_warning }),
-            Err(error) => Err(Error::Connect { address, cause: root_cause(&error) }),
+            Ok(connection) => Ok(Self::new(address, vec![(node, connection)], token, options)),
+            Err(error) => Err(Error::Connect { address: node, cause: root_cause(&error) }),
         }
     }
 
@@ -73,11 +79,8 @@ impl Client {
     /// # Errors
     /// When the token or the certificates are unusable.
     pub fn connect_lazy(address: &NodeAddress, options: Options) -> Result<Self, Error> {
-        let Options { token, ca_pem, timeout, on_warning } = options;
-        let endpoint = address.endpoint(ca_pem.as_deref())?.connect_timeout(CONNECT_LIMIT);
-        let (token, connection) =
-            (Bearer::new(address, token.as_deref())?, endpoint.connect_lazy());
-        Ok(Self { address: address.clone(), connection, token, timeout, on_warning })
+        let endpoints = address.endpoints(options.ca_pem.as_deref())?;
+        Self::lazy(address, endpoints, options)
     }
 
     /// A client that calls with another token over the same connection.
@@ -88,7 +91,7 @@ impl Client {
         Ok(Self { token: Bearer::new(&self.address, Some(token))?, ..self.clone() })
     }
 
-    /// The node's address.
+    /// The address as given: one node's, or the whole list.
     pub const fn address(&self) -> &NodeAddress {
         &self.address
     }
@@ -99,15 +102,16 @@ impl Client {
     /// a delay of at most 10 seconds. A timeout is not retried. Give each write an idempotency key,
     /// or use the named methods, which add one.
     ///
+    /// With several addresses it tries the nodes until the timeout instead. A write without a key
+    /// is sent once, to a node that has just answered a health check.
+    ///
     /// # Errors
     /// When the node refuses or is unavailable.
     pub async fn call<Q: Rpc>(&self, request: &Q) -> Result<Q::Response, Error> {
         let attempts = if Q::RETRIED { MAX_ATTEMPTS } else { 1 };
-        // Boxed, because gRPC futures are large and callers nest several.
-        let attempt = || self.within_timeout(Box::pin(self.send(request.clone())));
         let mut back_off = FIRST_RETRY;
         for _ in 1..attempts {
-            let error = match attempt().await {
+            let error = match self.attempt(request).await {
                 Ok(response) => return Ok(response),
                 Err(error) if request.names_borrower() && misses_subject(&error) => {
                     return Err(self.borrowers_unsupported());
@@ -115,13 +119,14 @@ impl Client {
                 Err(error) => error,
             };
             let requested = error.refusal().and_then(|refusal| refusal.retry_after);
-            match requested.or_else(|| error.is_transient().then_some(back_off)) {
+            let is_retried = error.is_transient() && !self.has_several_nodes();
+            match requested.or_else(|| is_retried.then_some(back_off)) {
                 Some(delay) if delay <= MAX_RETRY => tokio::time::sleep(delay).await,
                 _ => return Err(error),
             }
             back_off *= 2;
         }
-        attempt().await
+        self.attempt(request).await
     }
 
     /// Opens a finite stream. For an endless one, see [`Self::follow`].
@@ -132,37 +137,60 @@ impl Client {
         &self,
         request: &impl Rpc<Response = Streaming<T>>,
     ) -> Result<Messages<T>, Error> {
-        Ok(Messages { stream: self.call(request).await?, client: self.clone() })
+        Ok(Messages { stream: self.call(request).await?, client: self.clone(), peeked: None })
     }
 
-    /// Makes one attempt, without a timeout.
-    pub(crate) async fn send<Q: Rpc>(&self, request: Q) -> Result<Q::Response, Status> {
-        let result = request.send(Channel::new(self.connection.clone(), self.token.clone())).await;
+    /// Makes one attempt at one node, without a timeout.
+    pub(crate) async fn send<Q: Rpc>(&self, node: usize, request: Q) -> Result<Q::Response, Error> {
+        let channel = Channel::new(self.nodes.connection(node), self.token.clone());
+        // Boxed, because gRPC futures are large and callers nest several.
+        let result = Box::pin(request.send(channel)).await;
         let headers = result.as_ref().map_or_else(Status::metadata, Response::metadata);
         if let Some((handler, warning)) = self.on_warning.zip(headers.get(WARNING_HEADER)) {
             handler(&String::from_utf8_lossy(warning.as_encoded_bytes()));
         }
-        result.map(Response::into_inner)
+        let error = |status| Error::from_status(self.nodes.address(node), &status);
+        result.map(Response::into_inner).map_err(error)
     }
 
     pub(crate) fn error(&self, status: &Status) -> Error {
         Error::from_status(&self.address, status)
     }
 
-    async fn within_timeout<T>(
-        &self,
-        call: impl Future<Output = Result<T, Status>>,
-    ) -> Result<T, Error> {
-        match tokio::time::timeout(self.timeout, call).await {
-            Ok(result) => result.map_err(|status| self.error(&status)),
-            Err(_) => Err(Error::TimedOut { address: self.address.clone(), timeout: self.timeout }),
-        }
+    pub(crate) fn timed_out(&self) -> Error {
+        Error::TimedOut { address: self.address.clone(), timeout: self.timeout }
     }
 
-    #[cfg(test)]
-    pub(crate) fn over(connection: transport::Channel, address: NodeAddress) -> Self {
-        let token = Bearer::new(&address, None).expect("no token is always valid");
-        Self { address, connection, token, timeout: DEFAULT_TIMEOUT, on_warning: None }
+    pub(crate) fn has_several_nodes(&self) -> bool {
+        self.nodes.count() > 1
+    }
+
+    async fn attempt<Q: Rpc>(&self, request: &Q) -> Result<Q::Response, Error> {
+        if self.has_several_nodes() {
+            return Ok(Box::pin(self.fail_over(request)).await?.1);
+        }
+        let sent = tokio::time::timeout(self.timeout, self.send(0, request.clone()));
+        sent.await.map_err(|_| self.timed_out())?
+    }
+
+    fn lazy(
+        address: &NodeAddress,
+        endpoints: Vec<(NodeAddress, Endpoint)>,
+        options: Options,
+    ) -> Result<Self, Error> {
+        let token = Bearer::new(address, options.token.as_deref())?;
+        let connections = endpoints.into_iter().map(|(node, it)| (node, it.connect_lazy()));
+        Ok(Self::new(address, connections.collect(), token, options))
+    }
+
+    pub(crate) fn new(
+        address: &NodeAddress,
+        connections: Vec<(NodeAddress, transport::Channel)>,
+        token: Bearer,
+        Options { timeout, on_warning, .. }: Options,
+    ) -> Self {
+        let nodes = Arc::new(Nodes::new(connections));
+        Self { address: address.clone(), nodes, token, timeout, on_warning }
     }
 }
 
@@ -172,7 +200,17 @@ impl<T> Messages<T> {
     /// # Errors
     /// When the stream breaks or stalls.
     pub async fn next(&mut self) -> Result<Option<T>, Error> {
-        self.client.within_timeout(self.stream.message()).await
+        if let Some(message) = self.peeked.take() {
+            return Ok(Some(message));
+        }
+        let next = tokio::time::timeout(self.client.timeout, self.stream.message()).await;
+        next.map_err(|_| self.client.timed_out())?.map_err(|status| self.client.error(&status))
+    }
+
+    /// The message that [`Self::next`] will return.
+    pub(crate) async fn peek(&mut self) -> Result<Option<&T>, Error> {
+        self.peeked = self.next().await?;
+        Ok(self.peeked.as_ref())
     }
 }
 

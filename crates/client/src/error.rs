@@ -209,6 +209,11 @@ impl fmt::Display for Refusal {
     }
 }
 
+/// As [`Error::is_transient`], before the status is classified.
+pub(crate) fn is_transient(status: &Status) -> bool {
+    status.source().is_some() || status.code() == Code::Unavailable
+}
+
 /// What lies at the bottom of an error.
 pub(crate) fn root_cause(error: &(dyn StdError + 'static)) -> String {
     let mut cause = error;

@@ -2,18 +2,24 @@
 
 use std::time::Duration;
 
+use interlock_wire::v1::watch_decisions_response::Kind;
 use interlock_wire::v1::{
     WatchDecisionsRequest, WatchDecisionsResponse, WatchJournalRequest, WatchJournalResponse,
     WatchStart,
 };
+use tokio::time::{Instant, timeout_at};
 use tonic::{Code, Streaming};
 
+use crate::failover::is_locally_degraded;
+use crate::nodes::AVOID_DEGRADED_STREAM;
 use crate::{Client, Error, NodeAddress, Rpc};
 
 /// The wait before the first attempt to come back; it doubles up to [`MAX_BACK_OFF`].
 const FIRST_BACK_OFF: Duration = Duration::from_millis(250);
 /// The longest wait between two attempts.
 const MAX_BACK_OFF: Duration = Duration::from_secs(5);
+/// With several nodes, how long a stream may be silent: three of the node's heartbeats.
+const MAX_SILENCE: Duration = Duration::from_secs(15);
 
 /// Where a watch of decisions begins.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -33,6 +39,16 @@ pub trait Watch: Rpc<Response = Streaming<<Self as Watch>::Message>> {
 
     /// From now on the stream begins after this message.
     fn resume_after(&mut self, message: &Self::Message);
+
+    /// Whether the node sends heartbeats from this message on.
+    fn starts_heartbeats(_message: &Self::Message) -> bool {
+        false
+    }
+
+    /// Whether the message says that the node is degraded, and another node might not be.
+    fn reports_degraded(_message: &Self::Message) -> bool {
+        false
+    }
 }
 
 impl Watch for WatchDecisionsRequest {
@@ -43,6 +59,14 @@ impl Watch for WatchDecisionsRequest {
         if !message.cursor.is_empty() {
             self.cursor.clone_from(&message.cursor);
         }
+    }
+
+    fn starts_heartbeats(message: &WatchDecisionsResponse) -> bool {
+        !message.cursor.is_empty()
+    }
+
+    fn reports_degraded(message: &WatchDecisionsResponse) -> bool {
+        matches!(&message.kind, Some(Kind::CaughtUp(it)) if is_locally_degraded(it.readiness.as_ref()))
     }
 }
 
@@ -71,6 +95,11 @@ pub struct Follower<W: Watch> {
     client: Client,
     request: W,
     stream: Option<Box<Streaming<W::Message>>>,
+    /// The node that serves the stream, or served it last.
+    node: usize,
+    heartbeat_due: Option<Instant>,
+    /// Whether the next read leaves a degraded node for a better one.
+    is_moving: bool,
 }
 
 /// What happened next on a followed stream.
@@ -78,7 +107,7 @@ pub struct Follower<W: Watch> {
 pub enum Followed<T> {
     /// A message arrived.
     Message(T),
-    /// The stream broke. The next read waits until the node is back.
+    /// The stream broke. The next read waits until the node is back, or another one answers.
     Disconnected,
     /// The stream is open again. Messages since the last cursor may be repeated.
     Reconnected,
@@ -86,20 +115,28 @@ pub enum Followed<T> {
 
 impl Client {
     /// Opens a stream of decisions or journal entries that resumes after its last cursor.
+    /// With several addresses it resumes on another node, also if its own node freezes.
     ///
     /// # Errors
     /// When the node refuses or is unavailable.
     pub async fn follow<W: Watch>(&self, request: W) -> Result<Follower<W>, Error> {
-        let mut follower = Follower { client: self.clone(), request, stream: None };
+        let mut follower = Follower {
+            client: self.clone(),
+            request,
+            stream: None,
+            node: 0,
+            heartbeat_due: None,
+            is_moving: false,
+        };
         follower.connect().await?;
         Ok(follower)
     }
 }
 
 impl<W: Watch> Follower<W> {
-    /// The node's address.
-    pub const fn address(&self) -> &NodeAddress {
-        self.client.address()
+    /// The address of the node that serves the stream, or served it last.
+    pub fn address(&self) -> &NodeAddress {
+        self.client.nodes.address(self.node)
     }
 
     /// The next message or change of the connection. Waits without a time limit. Cancel-safe.
@@ -107,26 +144,44 @@ impl<W: Watch> Follower<W> {
     /// # Errors
     /// When the node refuses to continue, for example because the cursor is too old.
     pub async fn next(&mut self) -> Result<Followed<W::Message>, Error> {
+        if std::mem::take(&mut self.is_moving) {
+            (self.stream, self.heartbeat_due) = (None, None);
+            return Ok(Followed::Disconnected);
+        }
         let Some(stream) = &mut self.stream else {
             self.reconnect().await?;
             return Ok(Followed::Reconnected);
         };
-        match stream.message().await.map_err(|status| self.client.error(&status)) {
+        let next = match self.heartbeat_due {
+            Some(due) => timeout_at(due, stream.message()).await.unwrap_or(Ok(None)),
+            None => stream.message().await,
+        };
+        match next.map_err(|status| Error::from_status(self.address(), &status)) {
             Ok(Some(message)) => {
+                if self.client.has_several_nodes() && W::starts_heartbeats(&message) {
+                    self.heartbeat_due = Some(Instant::now() + MAX_SILENCE);
+                }
+                self.is_moving = W::reports_degraded(&message)
+                    && self.client.nodes.leave_degraded(self.node, AVOID_DEGRADED_STREAM);
                 self.request.resume_after(&message);
                 Ok(Followed::Message(message))
             }
             Err(error) if !is_resumable(&error) => Err(error),
             Ok(None) | Err(_) => {
-                self.stream = None;
+                self.client.nodes.demote(self.node);
+                (self.stream, self.heartbeat_due) = (None, None);
                 Ok(Followed::Disconnected)
             }
         }
     }
 
     async fn connect(&mut self) -> Result<(), Error> {
-        let opened = self.client.send(self.request.clone()).await;
-        self.stream = Some(Box::new(opened.map_err(|status| self.client.error(&status))?));
+        let (node, stream) = if self.client.has_several_nodes() {
+            Box::pin(self.client.fail_over(&self.request)).await?
+        } else {
+            (0, self.client.send(0, self.request.clone()).await?)
+        };
+        (self.node, self.stream) = (node, Some(Box::new(stream)));
         Ok(())
     }
 
@@ -144,5 +199,7 @@ impl<W: Watch> Follower<W> {
 
 /// Whether the stream ended because the node is unavailable or shutting down.
 fn is_resumable(error: &Error) -> bool {
-    error.is_transient() || matches!(error.code(), Some(Code::Cancelled | Code::Aborted))
+    error.is_transient()
+        || matches!(error, Error::TimedOut { .. })
+        || matches!(error.code(), Some(Code::Cancelled | Code::Aborted))
 }

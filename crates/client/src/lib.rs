@@ -14,6 +14,7 @@
 //! - [`Client`]'s named methods take the API's requests ([`v1`]) and return typed [`view`]s.
 //! - [`Client::call`], [`Client::pages`] and [`Client::stream`] return the API's own messages.
 //! - [`Client::follow`] reads a stream across restarts of the node.
+//! - With several addresses in a [`NodeAddress`], calls and followers fail over between the nodes.
 //! - [`explanation::Explanation`] describes a decision for staff, in a language and time zone.
 //!
 //! The crate prints nothing and has no global state. Address, token, certificates, language and
@@ -23,8 +24,10 @@ mod address;
 mod borrower;
 mod client;
 mod error;
+mod failover;
 mod follow;
 mod methods;
+mod nodes;
 mod paging;
 mod rpc;
 mod token;

@@ -6,6 +6,7 @@ use interlock_wire::v1::activities_client::ActivitiesClient;
 use interlock_wire::v1::approvals_client::ApprovalsClient;
 use interlock_wire::v1::backup_client::BackupClient;
 use interlock_wire::v1::casework_client::CaseworkClient;
+use interlock_wire::v1::cluster_client::ClusterClient;
 use interlock_wire::v1::customers_client::CustomersClient;
 use interlock_wire::v1::governance_client::GovernanceClient;
 use interlock_wire::v1::loans_client::LoansClient;
@@ -17,6 +18,7 @@ use interlock_wire::v1::review_client::ReviewClient;
 use interlock_wire::v1::stepping_client::SteppingClient;
 use tonic::{Response, Status, Streaming};
 
+use crate::failover::is_locally_degraded;
 use crate::token::Channel;
 
 /// The largest answer, in bytes. A subject's whole history comes as one.
@@ -29,6 +31,22 @@ pub trait Rpc: Clone + Send + Sync {
 
     /// Whether the client repeats the call after a transient failure.
     const RETRIED: bool = true;
+
+    /// Whether the call is cheap and safe enough to run on several nodes at once.
+    #[doc(hidden)]
+    const HEDGED: bool = false;
+
+    /// Whether another node might give a better response.
+    #[doc(hidden)]
+    fn is_degraded(_response: &Self::Response) -> bool {
+        false
+    }
+
+    /// Whether this is a write whose idempotency key is empty.
+    #[doc(hidden)]
+    fn lacks_key(&self) -> bool {
+        false
+    }
 
     /// Whether the request names its people in a way that older nodes do not know.
     #[doc(hidden)]
@@ -44,10 +62,21 @@ pub trait Rpc: Clone + Send + Sync {
 }
 
 macro_rules! rpcs {
-    ($($client:ident.$method:ident($request:ident) -> $response:ty $(, retried = $retried:literal)? $(=> $names:expr)?;)+) => {$(
+    ($($client:ident.$method:ident($request:ident) -> $response:ty $(, retried = $retried:literal)?
+        $(, key = $key:ident)? $(, hedged = $freshness:ident)? $(=> $names:expr)?;)+) => {$(
         impl Rpc for v1::$request {
             type Response = $response;
             $(const RETRIED: bool = $retried;)?
+
+            $(const HEDGED: bool = true;
+
+            fn is_degraded(response: &Self::Response) -> bool {
+                is_locally_degraded(response.$freshness.as_ref().and_then(|it| it.readiness.as_ref()))
+            })?
+
+            $(fn lacks_key(&self) -> bool {
+                self.$key.is_empty()
+            })?
 
             $(fn names_borrower(&self) -> bool {
                 let names: fn(&Self) -> bool = $names;
@@ -67,19 +96,19 @@ rpcs! {
     AccessClient.create_token(CreateTokenRequest) -> v1::CreateTokenResponse, retried = false;
     AccessClient.list_tokens(ListTokensRequest) -> v1::ListTokensResponse;
     AccessClient.revoke_token(RevokeTokenRequest) -> v1::RevokeTokenResponse;
-    ActivitiesClient.check_application(CheckApplicationRequest) -> v1::CheckApplicationResponse
+    ActivitiesClient.check_application(CheckApplicationRequest) -> v1::CheckApplicationResponse, hedged = freshness
         => |it| it.applicant.as_ref().is_some_and(is_customer);
-    ActivitiesClient.record_activity(RecordActivityRequest) -> v1::PublishResponse
+    ActivitiesClient.record_activity(RecordActivityRequest) -> v1::PublishResponse, key = idempotency_key
         => |it| it.activities.iter().all(|item| item.borrower.is_some());
-    ActivitiesClient.close_activity(CloseActivityRequest) -> v1::CloseActivityResponse
+    ActivitiesClient.close_activity(CloseActivityRequest) -> v1::CloseActivityResponse, key = idempotency_key
         => |it| it.activities.iter().all(|item| item.borrower.is_some());
-    ActivitiesClient.dispute_activity(DisputeActivityRequest) -> v1::DisputeActivityResponse
+    ActivitiesClient.dispute_activity(DisputeActivityRequest) -> v1::DisputeActivityResponse, key = idempotency_key
         => |it| it.borrower.is_some();
     ActivitiesClient.preview_activity(PreviewActivityRequest) -> v1::PreviewActivityResponse;
     ActivitiesClient.list_activity(ListActivityRequest) -> v1::ListActivityResponse;
     ApprovalsClient.list_approvals(ListApprovalsRequest) -> v1::ListApprovalsResponse;
-    ApprovalsClient.approve(ApproveRequest) -> v1::ActResponse;
-    ApprovalsClient.reject(RejectRequest) -> v1::ActResponse;
+    ApprovalsClient.approve(ApproveRequest) -> v1::ActResponse, key = idempotency_key;
+    ApprovalsClient.reject(RejectRequest) -> v1::ActResponse, key = idempotency_key;
     // Each attempt makes the node read its whole store.
     BackupClient.make_backup(MakeBackupRequest) -> Streaming<v1::MakeBackupResponse>, retried = false;
     CaseworkClient.get_caller(GetCallerRequest) -> v1::GetCallerResponse;
@@ -89,15 +118,18 @@ rpcs! {
     CaseworkClient.preview_action(PreviewActionRequest) -> v1::PreviewActionResponse;
     CaseworkClient.mark_remedied(MarkRemediedRequest) -> v1::MarkRemediedResponse, retried = false;
     CaseworkClient.list_members(ListMembersRequest) -> v1::ListMembersResponse;
+    ClusterClient.get_cluster_status(GetClusterStatusRequest) -> v1::ClusterStatus;
+    // A second attempt would make the new leader hand over too.
+    ClusterClient.step_down(StepDownRequest) -> v1::ClusterStatus, retried = false;
     CustomersClient.add_customers(AddCustomersRequest) -> v1::AddCustomersResponse;
     CustomersClient.remove_customers(RemoveCustomersRequest) -> v1::RemoveCustomersResponse;
     CustomersClient.list_customers(ListCustomersRequest) -> v1::ListCustomersResponse;
     CustomersClient.preview_customers(PreviewCustomersRequest) -> v1::PreviewCustomersResponse;
     GovernanceClient.apply_charter(ApplyCharterRequest) -> v1::ApplyCharterResponse;
     GovernanceClient.list_charters(ListChartersRequest) -> Streaming<v1::SignedCharter>;
-    GovernanceClient.release(ReleaseRequest) -> v1::PublishResponse;
+    GovernanceClient.release(ReleaseRequest) -> v1::PublishResponse, key = idempotency_key;
     GovernanceClient.list_held(ListHeldRequest) -> v1::ListHeldResponse;
-    GovernanceClient.erase(EraseRequest) -> v1::PublishResponse;
+    GovernanceClient.erase(EraseRequest) -> v1::PublishResponse, key = idempotency_key;
     GovernanceClient.list_forks(ListForksRequest) -> v1::ListForksResponse;
     GovernanceClient.list_voided_records(ListVoidedRecordsRequest) -> v1::ListVoidedRecordsResponse;
     GovernanceClient.preview_policy(PreviewPolicyRequest) -> Streaming<v1::PreviewPolicyResponse>;
@@ -109,18 +141,18 @@ rpcs! {
     OperatorClient.list_flag_times(ListFlagTimesRequest) -> Streaming<v1::ListFlagTimesResponse>;
     OperatorClient.acknowledge_loss(AcknowledgeLossRequest) -> v1::AcknowledgeLossResponse;
     OperatorClient.confirm_clock(ConfirmClockRequest) -> v1::ConfirmClockResponse;
-    PlatformClient.raise_flags(RaiseFlagsRequest) -> v1::PublishResponse;
-    PlatformClient.withdraw(WithdrawRequest) -> v1::PublishResponse;
-    PlatformClient.recall(RecallRequest) -> v1::PublishResponse;
-    PlatformClient.open_dispute(OpenDisputeRequest) -> v1::PublishResponse;
-    PlatformClient.resolve_dispute(ResolveDisputeRequest) -> v1::PublishResponse;
-    PlatformClient.protect(ProtectRequest) -> v1::PublishResponse;
-    PlatformClient.raise_cure(RaiseCureRequest) -> v1::PublishResponse
+    PlatformClient.raise_flags(RaiseFlagsRequest) -> v1::PublishResponse, key = idempotency_key;
+    PlatformClient.withdraw(WithdrawRequest) -> v1::PublishResponse, key = idempotency_key;
+    PlatformClient.recall(RecallRequest) -> v1::PublishResponse, key = idempotency_key;
+    PlatformClient.open_dispute(OpenDisputeRequest) -> v1::PublishResponse, key = idempotency_key;
+    PlatformClient.resolve_dispute(ResolveDisputeRequest) -> v1::PublishResponse, key = idempotency_key;
+    PlatformClient.protect(ProtectRequest) -> v1::PublishResponse, key = idempotency_key;
+    PlatformClient.raise_cure(RaiseCureRequest) -> v1::PublishResponse, key = idempotency_key
         => |it| it.borrower.is_some();
-    PlatformClient.report_receipt(ReportReceiptRequest) -> v1::PublishResponse;
-    PlatformClient.lookup(LookupRequest) -> v1::LookupResponse
+    PlatformClient.report_receipt(ReportReceiptRequest) -> v1::PublishResponse, key = idempotency_key;
+    PlatformClient.lookup(LookupRequest) -> v1::LookupResponse, hedged = freshness
         => |it| it.subjects.is_empty() && it.applicants.iter().all(is_customer);
-    PlatformClient.explain(ExplainRequest) -> v1::ExplainResponse
+    PlatformClient.explain(ExplainRequest) -> v1::ExplainResponse, hedged = freshness
         => |it| it.borrower.is_some();
     PlatformClient.get_notice(GetNoticeRequest) -> v1::GetNoticeResponse
         => |it| it.borrower.is_some();
@@ -137,20 +169,20 @@ rpcs! {
     ReportsClient.report_person(ReportPersonRequest) -> Streaming<v1::ReportPersonResponse>;
     ReportsClient.report_month(ReportMonthRequest) -> Streaming<v1::ReportMonthResponse>;
     ReviewClient.list_queue(ListQueueRequest) -> v1::ListQueueResponse;
-    ReviewClient.confirm(ConfirmRequest) -> v1::ActResponse
+    ReviewClient.confirm(ConfirmRequest) -> v1::ActResponse, key = idempotency_key
         => |it| it.borrower.is_some();
-    ReviewClient.refuse(RefuseRequest) -> v1::ActResponse
+    ReviewClient.refuse(RefuseRequest) -> v1::ActResponse, key = idempotency_key
         => |it| it.borrower.is_some();
-    ReviewClient.exempt(ExemptRequest) -> v1::ActResponse
+    ReviewClient.exempt(ExemptRequest) -> v1::ActResponse, key = idempotency_key
         => |it| it.borrower.is_some();
-    ReviewClient.r#override(OverrideRequest) -> v1::ActResponse
+    ReviewClient.r#override(OverrideRequest) -> v1::ActResponse, key = idempotency_key
         => |it| it.borrower.is_some();
-    ReviewClient.lift(LiftRequest) -> v1::ActResponse
+    ReviewClient.lift(LiftRequest) -> v1::ActResponse, key = idempotency_key
         => |it| it.borrower.is_some();
     ReviewClient.list_local(ListLocalRequest) -> v1::ListLocalResponse;
     ReviewClient.list_disputes(ListDisputesRequest) -> v1::ListDisputesResponse;
     ReviewClient.list_audit(ListAuditRequest) -> v1::ListAuditResponse;
-    ReviewClient.answer_brake(AnswerBrakeRequest) -> v1::AnswerBrakeResponse;
+    ReviewClient.answer_brake(AnswerBrakeRequest) -> v1::AnswerBrakeResponse, key = idempotency_key;
     ReviewClient.list_lookups(ListLookupsRequest) -> Streaming<v1::ListLookupsResponse>;
     SteppingClient.step(StepRequest) -> v1::StepResponse;
 }

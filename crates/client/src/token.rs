@@ -15,11 +15,11 @@ pub(crate) type Channel = InterceptedService<tonic::transport::Channel, Bearer>;
 pub struct Bearer(Option<AsciiMetadataValue>);
 
 impl Bearer {
-    /// Checks that the token is well-formed and safe to send to `address`.
+    /// Checks that the token is well-formed and safe to send to every node of `address`.
     pub(crate) fn new(address: &NodeAddress, token: Option<&str>) -> Result<Self, Error> {
         let Some(token) = token else { return Ok(Self(None)) };
-        if address.is_exposed() {
-            return Err(Error::InsecureToken(address.clone()));
+        if let Some(exposed) = address.nodes().find(NodeAddress::is_exposed) {
+            return Err(Error::InsecureToken(exposed));
         }
         let mut header: AsciiMetadataValue =
             format!("Bearer {}", token.trim()).parse().map_err(|_| Error::InvalidToken)?;

@@ -482,6 +482,11 @@ degraded_reason =
         [MISSING_CONTENT] it is still fetching statements
         [UNREADABLE_CHARTER] it needs an upgrade to read the charter
         [REMOVED] its feed was retired or its member removed
+        [NO_DATABASE] it cannot reach its cluster's database
+        [REPLICATION_LAG] it may lack its cluster's latest writes
+        [NO_LEADER] its cluster has no leader
+        [DIVERGED] it cannot follow its cluster's log
+        [CONFIGURATION] its settings differ from the leader's
        *[other] a reason that this program does not know
     } ({ $reason })
 explain_clock_warning = this node's clock is wrong ({ $state }: { $problem }): a measure may be missing, or may have ended
@@ -666,7 +671,7 @@ report_id_type =
 report_numbered = { $name } { $number }
 report_identifier_tag = { $identifier } (tag { $tag })
 report_no_lookup_log = This node keeps no look-up log, so the report cannot show who looked this person up.
-report_lookup_log_incomplete = Parts of the look-up log are damaged or could not be written. Some look-ups may be missing.
+report_lookup_log_incomplete = Parts of the look-up log are damaged, unavailable or could not be written. Some look-ups may be missing.
 report_tags_missing = Some records may be missing: the node lacks one of the keys that tags are made with, or the customer has not been imported since the key changed.
 report_given_by_tag = The person was named by a tag. Records from before or after a key change may be missing; search by identity document to find them.
 report_no_document = No identity document was given. Loans, customer details and records that are filed under one may be missing.

@@ -459,6 +459,11 @@ degraded_reason =
         [MISSING_CONTENT] 仍在获取记录内容
         [UNREADABLE_CHARTER] 须升级后才能读取章程
         [REMOVED] 签名密钥已停用或本机构已退出联盟
+        [NO_DATABASE] 无法连接集群数据库
+        [REPLICATION_LAG] 可能缺少集群的最新写入
+        [NO_LEADER] 所在集群没有主节点
+        [DIVERGED] 无法跟随集群日志
+        [CONFIGURATION] 配置与主节点不一致
        *[other] 未知原因
     }（{ $reason }）
 explain_clock_warning = 本节点时钟有误（{ $state }: { $problem }）：可能缺少某项措施，或某项措施已经结束
@@ -643,7 +648,7 @@ report_id_type =
 report_numbered = { $name } { $number }
 report_identifier_tag = { $identifier }（标识码 { $tag }）
 report_no_lookup_log = 本节点未开启查询日志，无法列出此人被查询的记录。
-report_lookup_log_incomplete = 查询日志有部分损坏或未能写入，查询记录可能不全。
+report_lookup_log_incomplete = 查询日志有部分损坏、无法读取或未能写入，查询记录可能不全。
 report_tags_missing = 记录可能不全：本节点缺少生成标识码所需的某个密钥，或密钥轮换后尚未重新导入该客户。
 report_given_by_tag = 本次按标识码查询，密钥轮换前后的记录可能不全；请改用证件号码查询。
 report_no_document = 本次查询未提供身份证件，登记在证件名下的借款、客户信息和其他记录可能未列入。

@@ -31,12 +31,16 @@ pub(crate) async fn next_message<W: Watch>(
     follower: &mut Follower<W>,
 ) -> Result<W::Message, Failure> {
     loop {
+        let before = follower.address().clone();
         let next = follower.next().await?;
         let address = follower.address();
         say(&match next {
             Followed::Message(message) => return Ok(message),
             Followed::Disconnected => {
                 format!("interlock: lost the node at {address}, trying until it is back")
+            }
+            Followed::Reconnected if *address != before => {
+                format!("interlock: continuing with the node at {address}")
             }
             Followed::Reconnected => format!("interlock: the node at {address} is back"),
         });
@@ -61,7 +65,7 @@ pub(super) fn options(address: &NodeAddress, timeout: Duration) -> Result<Option
 }
 
 /// Prints a node's warning on stderr, unless an earlier call had the same one.
-pub(super) fn warn_once(warning: &str) {
+pub(crate) fn warn_once(warning: &str) {
     static PRINTED: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
     if PRINTED.lock().unwrap_or_else(PoisonError::into_inner).insert(warning.to_owned()) {
         say(&format!("warning: {warning}"));

@@ -21,7 +21,7 @@ use interlock_record::Span;
 
 pub(crate) use act::{ActArgs, ActFields};
 pub(crate) use borrower::{BorrowerArgs, label, report_problems, warn_of_gap};
-pub(crate) use connect::{connect, next_message};
+pub(crate) use connect::{connect, next_message, warn_once};
 pub(crate) use list::{ListArgs, Origin};
 pub(crate) use own_flag::own_flag;
 pub(crate) use person::{OptionalPersonArgs, PersonArgs};
@@ -38,7 +38,8 @@ use crate::exit::Failure;
 pub(crate) const NODE_OPTION: &str = "node";
 
 /// What the option's help says.
-const NODE_HELP: &str = "The node: http://HOST:PORT or unix:PATH. Default: INTERLOCK_NODE if set, then the local service \
+const NODE_HELP: &str = "The node: http://HOST:PORT or unix:PATH, or a comma-separated list of a cluster's nodes. \
+     Default: INTERLOCK_NODE if set, then the local service \
      (unix:/run/interlock/interlock.sock), then http://127.0.0.1:7200";
 
 /// Which part of a long list.

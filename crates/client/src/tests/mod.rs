@@ -1,5 +1,6 @@
 //! Retries, paging, following and recalls against a scripted node, on a paused clock.
 
+mod failover;
 mod node;
 
 use std::time::Duration;
@@ -83,6 +84,9 @@ fn a_token_is_neither_logged_nor_sent_unencrypted() {
     assert!(!format!("{options:?}").contains("secret"));
     let remote = "http://node.example:7200".parse().expect("an address");
     assert!(matches!(Bearer::new(&remote, Some("secret")), Err(Error::InsecureToken(_))));
+    let mixed = format!("https://node.example:7200,{remote}").parse().expect("a list");
+    let refused = Bearer::new(&mixed, Some("secret"));
+    assert!(matches!(refused, Err(Error::InsecureToken(exposed)) if exposed == remote));
 }
 
 #[tokio::test(start_paused = true)]

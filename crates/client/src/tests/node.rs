@@ -14,16 +14,20 @@ use tonic::body::Body;
 use tonic::codec::{Codec, DecodeBuf, Decoder, EncodeBuf, Encoder};
 use tonic::codegen::http;
 use tonic::server::Grpc;
-use tonic::transport::{Endpoint, Server};
+use tonic::transport::{Channel, Endpoint, Server};
 use tonic::{Request, Response, Status};
+use tonic_health::pb::HealthCheckResponse;
+use tonic_health::pb::health_check_response::ServingStatus;
 use tower::service_fn;
 
-use crate::Client;
+use crate::token::Bearer;
+use crate::{Client, NodeAddress, Options};
 
 /// The answer to one call.
 pub(super) enum Reply {
     Message(Vec<u8>),
     Error(Status),
+    /// While this is next, health checks get no answer either.
     Silence,
 }
 
@@ -53,9 +57,23 @@ pub(super) struct Node {
 }
 
 impl Node {
-    /// Starts a server that accepts one connection.
     pub(super) fn start(script: impl IntoIterator<Item = Reply>) -> (Self, Client) {
-        let script = Arc::new(Mutex::new(script.into_iter().collect()));
+        let ([node], client) = Self::cluster([script.into_iter().collect()]);
+        (node, client)
+    }
+
+    /// One server for each script, and a client with all their addresses.
+    pub(super) fn cluster<const N: usize>(scripts: [Vec<Reply>; N]) -> ([Self; N], Client) {
+        let address: NodeAddress = ["unix:test"; N].join(",").parse().expect("an address");
+        let served = scripts.map(Self::serve);
+        let connections = address.nodes().zip(served.iter().map(|it| it.1.clone())).collect();
+        let token = Bearer::new(&address, None).expect("no token is always valid");
+        (served.map(|it| it.0), Client::new(&address, connections, token, Options::default()))
+    }
+
+    /// Starts a server that accepts one connection.
+    fn serve(script: Vec<Reply>) -> (Self, Channel) {
+        let script = Arc::new(Mutex::new(script.into()));
         let node = Self { script, calls: Arc::default() };
         let (near, far) = tokio::io::duplex(1 << 20);
         let served = node.clone();
@@ -71,7 +89,7 @@ impl Node {
             service_fn(move |_| future::ready(near.take().ok_or("a second connection")));
         let channel =
             Endpoint::from_static("http://localhost").connect_with_connector_lazy(connector);
-        (node, Client::over(channel, "unix:test".parse().expect("an address")))
+        (node, channel)
     }
 
     pub(super) fn calls(&self) -> Vec<Call> {
@@ -83,6 +101,13 @@ impl Node {
         path: String,
         request: Request<Vec<u8>>,
     ) -> Result<Response<Vec<u8>>, Status> {
+        if path.starts_with("/grpc.health") {
+            if matches!(self.script.lock().expect("not poisoned").front(), Some(Reply::Silence)) {
+                future::pending::<()>().await;
+            }
+            let status = ServingStatus::Serving.into();
+            return Ok(Response::new(HealthCheckResponse { status }.encode_to_vec()));
+        }
         let header = request.metadata().get("authorization");
         let authorization = header.map(|value| value.to_str().expect("ASCII").to_owned());
         let call = Call { path, authorization, at: Instant::now(), body: request.into_inner() };

@@ -1,5 +1,7 @@
 //! The audit log and the look-up log.
 
+use std::collections::BTreeSet;
+
 use askama::Template;
 use axum::Router;
 use axum::extract::Query;
@@ -70,6 +72,7 @@ struct LookupsPage {
     has_more: bool,
     notice: Option<Message>,
     is_logged: bool,
+    missing_nodes: BTreeSet<String>,
 }
 
 struct Lookup {
@@ -115,8 +118,14 @@ async fn lookups(staff: Staff, Query(mut query): Query<LookupQuery>) -> Page {
     }
     query.page = query.page.min(MAX_LOOKUP_PAGES - 1);
     let (period, is_logged) = (query.period(&staff), staff.lookups_logged);
-    let mut page =
-        LookupsPage { query, lookups: Vec::new(), has_more: false, notice: None, is_logged };
+    let mut page = LookupsPage {
+        query,
+        lookups: Vec::new(),
+        has_more: false,
+        notice: None,
+        is_logged,
+        missing_nodes: BTreeSet::new(),
+    };
     match period {
         Some(period) if is_logged => page.read(&staff, period).await?,
         Some(_) => {}
@@ -160,6 +169,10 @@ impl LookupQuery {
 }
 
 impl LookupsPage {
+    fn warnings(&self) -> impl Iterator<Item = Message> {
+        self.missing_nodes.iter().map(|node| msg!(ui_lookups_missing, node = node.as_str()))
+    }
+
     /// Reads the stream only as far as the page needs.
     async fn read(&mut self, staff: &Staff, (from, to): (Time, Time)) -> Result<(), Problem> {
         let (from, to) = (Some(timestamp(from)), Some(timestamp(to)));
@@ -168,7 +181,10 @@ impl LookupsPage {
         let mut to_skip = self.query.page * LOOKUPS_PER_PAGE;
         while self.lookups.len() <= LOOKUPS_PER_PAGE {
             let part = match parts.next().await {
-                Ok(Some(part)) => part.lookups,
+                Ok(Some(part)) => {
+                    self.missing_nodes.extend(part.missing_nodes);
+                    part.lookups
+                }
                 Ok(None) => break,
                 Err(error) if error.code() == Some(Code::Internal) => {
                     self.notice = Some(msg!(ui_lookups_damaged));

@@ -28,6 +28,11 @@ ui_degraded_reason =
         [MISSING_CONTENT] It is still fetching records.
         [UNREADABLE_CHARTER] It needs an upgrade.
         [REMOVED] Other members no longer serve it.
+        [NO_DATABASE] It cannot reach its database.
+        [REPLICATION_LAG] It may lack the latest changes.
+        [NO_LEADER] Its cluster has no leader.
+        [DIVERGED] It cannot follow its cluster's log.
+        [CONFIGURATION] Its settings differ from those of its cluster's leader.
        *[other] Reason: { $reason }.
     }
 ui_degraded_advice = Do not send letters, and tell your administrator.

@@ -28,6 +28,11 @@ ui_degraded_reason =
         [MISSING_CONTENT] 仍在补取记录。
         [UNREADABLE_CHARTER] 需要升级。
         [REMOVED] 其他成员已不再向其同步。
+        [NO_DATABASE] 无法连接数据库。
+        [REPLICATION_LAG] 可能缺少最新的变更。
+        [NO_LEADER] 所在集群没有主节点。
+        [DIVERGED] 无法跟随集群日志。
+        [CONFIGURATION] 配置与集群主节点不一致。
        *[other] 原因：{ $reason }。
     }
 ui_degraded_advice = 请暂勿发出告知函，并通知管理员。

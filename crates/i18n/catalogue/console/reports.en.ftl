@@ -83,6 +83,7 @@ ui_lookups_show = Show
 ui_lookups_empty = Nobody was looked up in this period.
 ui_lookups_off = This node does not log look-ups. Your administrator can turn the log on.
 ui_lookups_damaged = Parts of the log are damaged, so this list may be incomplete.
+ui_lookups_missing = Node { $node } did not answer, so its look-ups are missing from this list.
 ui_lookups_cut = There are more look-ups. Choose a later time to see them.
 ui_lookups_invalid = Enter a valid day and time.
 ui_lookups_no_token = Without a token

@@ -83,6 +83,7 @@ ui_lookups_show = 查看
 ui_lookups_empty = 这段时间内没有查询记录。
 ui_lookups_off = 本节点未开启查询日志，可请管理员开启。
 ui_lookups_damaged = 部分日志已损坏，以下记录可能不全。
+ui_lookups_missing = 节点 { $node } 未响应，以下记录不含该节点的查询。
 ui_lookups_cut = 还有更多记录，请选择更晚的起始时间查看。
 ui_lookups_invalid = 请填写有效的日期和时间。
 ui_lookups_no_token = 未使用令牌

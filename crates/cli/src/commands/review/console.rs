@@ -59,7 +59,8 @@ pub(crate) struct Console {
 }
 
 const NODE_HELP: &str =
-    "The node's API. Default: INTERLOCK_NODE if set, otherwise http://127.0.0.1:7200";
+    "The node's API, or a comma-separated list of a cluster's nodes. \
+     Default: INTERLOCK_NODE if set, otherwise http://127.0.0.1:7200";
 
 /// Printed once the console listens.
 #[derive(Debug, Serialize)]

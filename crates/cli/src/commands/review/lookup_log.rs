@@ -8,7 +8,7 @@ use interlock_record::{Measure, hex};
 use interlock_wire::{timestamp, v1};
 use serde::Serialize;
 
-use crate::client::{BorrowerArgs, NodeArgs};
+use crate::client::{BorrowerArgs, NodeArgs, warn_once};
 use crate::exit::{Exit, say};
 use crate::output::{Output, printable};
 use crate::screen;
@@ -66,6 +66,10 @@ impl LookupLog {
         };
         let mut is_empty = true;
         while let Some(part) = parts.next().await? {
+            for node in &part.missing_nodes {
+                let node = printable(node);
+                warn_once(&format!("node {node} did not answer, so its look-ups are missing"));
+            }
             is_empty &= part.lookups.is_empty();
             for lookup in part.lookups {
                 output.result(&Row::from(lookup))?;

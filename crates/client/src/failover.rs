@@ -1,0 +1,205 @@
+//! One call through several nodes. A client with a single address does not come here.
+//!
+//! Cheap calls are hedged: if a node is slow, the next is asked too. Any other call runs on one
+//! node at a time. HTTP/2 pings end it if that node freezes, and a hedged health check finds the next.
+
+use std::future::poll_fn;
+use std::pin::Pin;
+use std::task::Poll;
+use std::time::Duration;
+
+use interlock_wire::v1::{self, DegradedReason};
+use tokio::time::{Instant, sleep_until, timeout_at};
+use tonic::{Response, Status};
+use tonic_health::pb::health_check_response::ServingStatus;
+use tonic_health::pb::health_client::HealthClient;
+use tonic_health::pb::{HealthCheckRequest, HealthCheckResponse};
+
+use crate::nodes::AVOID_DEGRADED;
+use crate::token::Channel;
+use crate::{Client, Error, Rpc};
+
+/// How long a hedged call waits before it asks another node. A standby needs 250 ms to answer an
+/// application check without its leader.
+const HEDGE_AFTER: Duration = Duration::from_millis(300);
+/// The wait once every node has failed; it doubles up to [`MAX_BACK_OFF`].
+const FIRST_BACK_OFF: Duration = Duration::from_millis(25);
+/// The longest wait between two attempts, and so the most that a write adds to an election.
+const MAX_BACK_OFF: Duration = Duration::from_millis(250);
+
+/// A response, and the node that gave it.
+type Answer<Q> = Result<(usize, <Q as Rpc>::Response), Error>;
+
+/// When a hedged call gives up before its deadline.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum GiveUp {
+    Never,
+    WhenAllFailed,
+}
+
+/// The standard health check, which needs no token and counts against no rate.
+#[derive(Clone)]
+struct Probe;
+
+impl Client {
+    /// Tries the nodes until one answers or the timeout has passed.
+    pub(crate) async fn fail_over<Q: Rpc>(&self, request: &Q) -> Answer<Q> {
+        let deadline = self.deadline();
+        if Q::HEDGED {
+            return self.hedge(request, deadline, GiveUp::Never).await;
+        }
+        let is_repeatable = Q::RETRIED && !request.lacks_key();
+        let mut node = if is_repeatable {
+            self.nodes.preferred()
+        } else {
+            self.find_node(deadline, GiveUp::Never).await?
+        };
+        let (mut failures, mut refusal) = (0, None);
+        loop {
+            let error = match timeout_at(deadline, self.send(node, request.clone())).await {
+                Ok(Ok(response)) => return Ok((node, response)),
+                Ok(Err(error)) if !error.is_transient() => return Err(error),
+                Ok(Err(error)) => error,
+                Err(_) => refusal.take().unwrap_or_else(|| self.timed_out()),
+            };
+            self.nodes.demote(node);
+            failures += 1;
+            let retry_at = Instant::now() + self.back_off(failures);
+            if !is_repeatable || retry_at >= deadline {
+                return Err(error);
+            }
+            sleep_until(retry_at).await;
+            match self.find_node(deadline, GiveUp::Never).await {
+                Ok(next) => node = next,
+                Err(_) => return Err(error),
+            }
+            refusal = error.refusal().is_some().then_some(error).or(refusal);
+        }
+    }
+
+    /// Checks that some node answers, and prefers it.
+    pub(crate) async fn reach_any(&self) -> Result<(), Error> {
+        let address = self.address().clone();
+        match self.find_node(self.deadline(), GiveUp::WhenAllFailed).await {
+            Err(Error::Disconnected { cause, .. }) => Err(Error::Connect { address, cause }),
+            result => result.map(drop),
+        }
+    }
+
+    async fn find_node(&self, deadline: Instant, give_up: GiveUp) -> Result<usize, Error> {
+        Ok(Box::pin(self.hedge(&Probe, deadline, give_up)).await?.0)
+    }
+
+    async fn hedge<Q: Rpc>(
+        &self,
+        request: &Q,
+        mut deadline: Instant,
+        give_up: GiveUp,
+    ) -> Answer<Q> {
+        let (nodes, delay) = (&self.nodes, HEDGE_AFTER.min(self.timeout / 3));
+        // In the order in which they started.
+        let mut running: Vec<(usize, _)> = Vec::new();
+        let (mut start_at, mut failures) = (Instant::now(), 0);
+        let (mut failure, mut degraded) = (None::<Error>, None);
+        loop {
+            if Instant::now() >= start_at
+                && let Some(node) = nodes.first_idle(|node| running.iter().any(|it| it.0 == node))
+            {
+                running.push((node, Box::pin(self.send(node, request.clone()))));
+                start_at = Instant::now() + delay;
+            }
+            let may_start = running.len() < nodes.count() && degraded.is_none();
+            let wake_at = if may_start { start_at.min(deadline) } else { deadline };
+            let Ok((position, result)) = timeout_at(wake_at, first_ready(&mut running)).await
+            else {
+                if wake_at < deadline {
+                    continue;
+                }
+                running.iter().rev().for_each(|(slow, _)| nodes.demote(*slow));
+                let failure = failure.filter(|it| it.refusal().is_some() || running.is_empty());
+                return degraded.ok_or_else(|| failure.unwrap_or_else(|| self.timed_out()));
+            };
+            let (node, _) = running.remove(position);
+            let result = match result {
+                Err(error) if error.is_transient() => {
+                    nodes.demote(node);
+                    failures += 1;
+                    let all_failed = failures >= nodes.count() && running.is_empty();
+                    if degraded.is_some() || (all_failed && give_up == GiveUp::WhenAllFailed) {
+                        return degraded.ok_or(error);
+                    }
+                    start_at = Instant::now() + self.back_off(failures);
+                    failure = failure.filter(|_| error.refusal().is_none()).or(Some(error));
+                    continue;
+                }
+                result => result,
+            };
+            running[..position].iter().rev().for_each(|(slow, _)| nodes.demote(*slow));
+            let response = match result {
+                Ok(response) => response,
+                Err(error) => return degraded.ok_or(error),
+            };
+            if !(Q::is_degraded(&response) && nodes.leave_degraded(node, AVOID_DEGRADED))
+                || degraded.is_some()
+            {
+                return Ok((node, response));
+            }
+            // One other node gets a short time to do better.
+            degraded = Some((node, response));
+            running.clear();
+            start_at = Instant::now();
+            deadline = deadline.min(start_at + delay);
+        }
+    }
+
+    fn deadline(&self) -> Instant {
+        // A caller may pass `Duration::MAX` for no limit.
+        Instant::now() + self.timeout.min(Duration::from_secs(u32::MAX.into()))
+    }
+
+    fn back_off(&self, failures: usize) -> Duration {
+        let doublings = failures.checked_sub(self.nodes.count());
+        doublings.map_or(Duration::ZERO, |n| MAX_BACK_OFF.min(FIRST_BACK_OFF * (1 << n.min(8))))
+    }
+}
+
+impl Rpc for Probe {
+    type Response = HealthCheckResponse;
+
+    fn is_degraded(response: &HealthCheckResponse) -> bool {
+        response.status() != ServingStatus::Serving
+    }
+
+    async fn send(self, channel: Channel) -> Result<Response<HealthCheckResponse>, Status> {
+        match HealthClient::new(channel).check(HealthCheckRequest::default()).await {
+            // A refusal also shows that the node is alive.
+            Err(status) if !crate::error::is_transient(&status) => {
+                Ok(Response::new(HealthCheckResponse::default()))
+            }
+            result => result,
+        }
+    }
+}
+
+/// Whether an answer is degraded for a reason that the member's other nodes may not share.
+pub(crate) fn is_locally_degraded(readiness: Option<&v1::Readiness>) -> bool {
+    use DegradedReason::{
+        Configuration, Disk, Diverged, MissingPepper, NoDatabase, ReplicationLag,
+    };
+    readiness.into_iter().flat_map(v1::Readiness::reasons).any(|it| {
+        matches!(it, NoDatabase | ReplicationLag | Diverged | Configuration | Disk | MissingPepper)
+    })
+}
+
+/// The position and output of the first attempt to finish. Never ready if there is none.
+async fn first_ready<F: Future>(running: &mut [(usize, Pin<Box<F>>)]) -> (usize, F::Output) {
+    poll_fn(|context| {
+        for (position, (_, attempt)) in running.iter_mut().enumerate() {
+            if let Poll::Ready(output) = attempt.as_mut().poll(context) {
+                return Poll::Ready((position, output));
+            }
+        }
+        Poll::Pending
+    })
+    .await
+}

@@ -4,6 +4,7 @@ mod activity;
 mod arithmetic;
 mod attributes;
 mod clock;
+mod cluster;
 mod decision;
 mod operator;
 mod peers;

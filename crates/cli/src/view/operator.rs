@@ -48,6 +48,9 @@ impl Render for StatusView {
             short(&self.consortium),
             self.charter_version
         )?;
+        if let Some(cluster) = &self.cluster {
+            super::cluster::write_summary(cluster, f)?;
+        }
         fmt_readiness(self, f)?;
         if self.api_is_open {
             writeln!(
@@ -119,8 +122,12 @@ impl Render for StatusView {
             .map(|at| format!("{} at {}", at.subjects, at.measure))
             .collect();
         let subjects = if subjects.is_empty() { "none".to_owned() } else { subjects.join(", ") };
-        writeln!(f, "subjects     {subjects}")?;
-        writeln!(f, "frontier     {}", short(&self.frontier_digest))?;
+        write!(f, "subjects     {subjects}")?;
+        if self.cluster.is_some() && self.frontier.is_empty() {
+            // Only the leader knows the heads.
+            return Ok(());
+        }
+        writeln!(f, "\nfrontier     {}", short(&self.frontier_digest))?;
         let mut table = Table::new(&["MEMBER", "FEED", "SEQUENCE", "HEAD", "TIME"])
             .right(&["FEED", "SEQUENCE"])
             .indented(2);

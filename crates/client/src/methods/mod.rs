@@ -1,5 +1,6 @@
 //! The client's named methods, by topic.
 
+mod cluster;
 mod disputes;
 mod loans;
 mod operator;

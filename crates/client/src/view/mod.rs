@@ -6,6 +6,7 @@ mod activity;
 mod approval;
 mod arithmetic;
 mod clock;
+mod cluster;
 mod decision;
 mod diagnostic;
 mod enums;
@@ -35,6 +36,7 @@ pub use activity::{ActivityView, SeenView};
 pub use approval::{ApprovalPage, ApprovalView};
 pub use arithmetic::{Amounts, FlagView, MeasureView, RuleView};
 pub use clock::ClockView;
+pub use cluster::{ClusterNodeView, ClusterView};
 pub use decision::{
     CustomerDecisionView, DecisionView, EndingView, EventView, FreshnessView, SubjectView,
     TransitionView, UnreadableCharterView,

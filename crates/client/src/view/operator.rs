@@ -5,6 +5,7 @@ use interlock_wire::v1;
 use serde::Serialize;
 
 use super::clock::ClockView;
+use super::cluster::ClusterView;
 use super::{
     DiagnosticView, DiskView, LossView, QuotaView, ReadinessView, Term, UnreadableCharterView, ids,
     some, time,
@@ -95,6 +96,9 @@ pub struct StatusView {
     pub unreadable_charter: Option<UnreadableCharterView>,
     /// Statements whose content the node lacks and fetches from other members.
     pub missing_statements: u64,
+    /// The node's cluster, if it is in one. Signing, quota, brake and heads are then the leader's.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cluster: Option<ClusterView>,
 }
 
 /// The customers that a node knows.
@@ -223,6 +227,7 @@ impl From<v1::GetStatusResponse> for StatusView {
             newest_rules: status.newest_rules.max(1),
             unreadable_charter: status.unreadable_charter.map(Into::into),
             missing_statements: status.missing_statements,
+            cluster: status.cluster.map(Into::into),
         }
     }
 }

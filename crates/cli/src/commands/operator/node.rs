@@ -9,7 +9,7 @@ use interlock_node::hardening;
 use interlock_node::open_files;
 use interlock_node::service_manager;
 use interlock_node::transport::Tcp;
-use interlock_node::{FirstSignature, StartFault};
+use interlock_node::{Config, FirstSignature, Materials, StartFault};
 use tokio::signal::unix::{SignalKind, signal};
 use tracing_subscriber::EnvFilter;
 use tracing_subscriber::filter::{FilterExt as _, filter_fn};
@@ -85,8 +85,7 @@ impl Run {
         if self.check {
             return check_files(self.config.path(), output);
         }
-        let config =
-            interlock_node::Config::load(self.config.path()).map_err(|error| bad_input(&error))?;
+        let config = Config::load(self.config.path()).map_err(|error| bad_input(&error))?;
         log_to_stderr("info");
         if !config.variables.is_empty() {
             tracing::info!(
@@ -96,11 +95,7 @@ impl Run {
         }
         let is_forced = self.force_sign.is_some();
         let first = self.force_sign.map_or(FirstSignature::Careful, FirstSignature::Forced);
-        harden(config.allow_core_dumps)?;
-        let materials = config.materials().map_err(|error| match StartFault::of(&error) {
-            Some(StartFault::Passing) => error,
-            Some(StartFault::Lasting) | None => bad_input(&error),
-        })?;
+        let materials = materials(config)?;
         let runtime = tokio::runtime::Builder::new_multi_thread()
             .enable_all()
             .build()
@@ -129,8 +124,17 @@ impl Run {
     }
 }
 
+/// Hardens this process, then reads the keys and the other files that the configuration names.
+pub(super) fn materials(config: Config) -> anyhow::Result<Materials> {
+    harden(config.allow_core_dumps)?;
+    config.materials().map_err(|error| match StartFault::of(&error) {
+        Some(StartFault::Passing) => error,
+        Some(StartFault::Lasting) | None => bad_input(&error),
+    })
+}
+
 /// The error of a start that fails until somebody has corrected a file, its owner or its mode.
-fn bad_input(error: &anyhow::Error) -> anyhow::Error {
+pub(super) fn bad_input(error: &anyhow::Error) -> anyhow::Error {
     Failure::bad_input(format!("{error:#}")).into()
 }
 

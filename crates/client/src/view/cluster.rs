@@ -1,0 +1,113 @@
+//! A member's cluster, as one of its nodes sees it.
+
+use std::time::Duration;
+
+use interlock_record::hex;
+use interlock_wire::v1;
+use serde::Serialize;
+
+use super::some;
+
+/// A node registers every second. After this long, it counts as absent.
+const ABSENT_AFTER: Duration = Duration::from_secs(10);
+
+/// A cluster's leadership, log and nodes.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct ClusterView {
+    /// The cluster's id.
+    pub id: String,
+    /// The name of the node that answered.
+    pub node: String,
+    /// Whether that node is the leader.
+    pub is_leader: bool,
+    /// The leader's name, if the node knows of one.
+    pub leader: Option<String>,
+    /// The latest term. It grows with each election.
+    pub term: u64,
+    /// The last step of the log that the node has applied.
+    pub applied_step: u64,
+    /// The last step that the node has seen in the database.
+    pub committed_step: u64,
+    /// How long ago the node last had all committed steps.
+    pub lag_micros: u64,
+    /// Why the database is unavailable, if it is.
+    pub database_error: Option<String>,
+    /// Whether the database waits for a standby before it acknowledges a commit, if known.
+    pub synchronous_replication: Option<bool>,
+    /// Why the node cannot follow the log, and what to do.
+    pub diverged: Option<String>,
+    /// Whether the node's settings differ from the leader's.
+    pub settings_differ: bool,
+    /// All nodes, as last read from the database.
+    pub nodes: Vec<ClusterNodeView>,
+}
+
+/// A node as it last registered in the database.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct ClusterNodeView {
+    /// Its name.
+    pub name: String,
+    /// Where the other nodes reach it.
+    pub address: String,
+    /// Its program's version.
+    pub version: String,
+    /// The last step that it had applied.
+    pub applied_step: u64,
+    /// Whether it could take over.
+    pub eligible: bool,
+    /// How long ago it registered.
+    pub last_seen_micros: u64,
+}
+
+impl ClusterView {
+    /// The running nodes that could take over from the leader.
+    pub fn eligible_standbys(&self) -> impl Iterator<Item = &ClusterNodeView> {
+        let standbys = self.nodes.iter().filter(|node| Some(&node.name) != self.leader.as_ref());
+        standbys.filter(|node| node.eligible && !node.is_absent())
+    }
+}
+
+impl ClusterNodeView {
+    /// Whether it has stopped, or cannot reach the database.
+    pub fn is_absent(&self) -> bool {
+        Duration::from_micros(self.last_seen_micros) >= ABSENT_AFTER
+    }
+}
+
+fn micros(duration: Option<prost_types::Duration>) -> u64 {
+    let duration = duration.and_then(|duration| Duration::try_from(duration).ok());
+    u64::try_from(duration.unwrap_or_default().as_micros()).unwrap_or(u64::MAX)
+}
+
+impl From<v1::ClusterStatus> for ClusterView {
+    fn from(status: v1::ClusterStatus) -> Self {
+        Self {
+            id: hex(&status.id),
+            node: status.node,
+            is_leader: status.is_leader,
+            leader: some(status.leader),
+            term: status.term,
+            applied_step: status.applied_step,
+            committed_step: status.committed_step,
+            lag_micros: micros(status.lag),
+            database_error: some(status.database_error),
+            synchronous_replication: status.synchronous_replication,
+            diverged: some(status.diverged),
+            settings_differ: status.settings_differ,
+            nodes: status.nodes.into_iter().map(Into::into).collect(),
+        }
+    }
+}
+
+impl From<v1::ClusterNode> for ClusterNodeView {
+    fn from(node: v1::ClusterNode) -> Self {
+        Self {
+            name: node.name,
+            address: node.address,
+            version: node.version,
+            applied_step: node.applied_step,
+            eligible: node.eligible,
+            last_seen_micros: micros(node.last_seen),
+        }
+    }
+}

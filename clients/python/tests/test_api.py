@@ -25,7 +25,7 @@ from interlock_client import (
     travel_permit,
 )
 from interlock_client._messages import enum_values
-from interlock_client.connection import connection
+from interlock_client.connection import connections
 
 PROTO_NAMES = {"DisputeOutcome": "Outcome", "Effect": "StatementEffect"}
 VOCABULARIES = terms.Term.__subclasses__()
@@ -59,22 +59,31 @@ def test_every_kind_of_identifier_can_be_named() -> None:
 def test_what_is_no_address_is_refused(target: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("INTERLOCK_NODE", "nonsense")
     with pytest.raises(ValueError, match="expected http://HOST:PORT"):
-        connection(target, None, None)
+        connections(target, None, None)
 
 
 def test_a_token_goes_only_where_nobody_reads_along() -> None:
     for target in ("http://127.0.0.1:7200", "http://[::1]:7200", "http://localhost:7200", "unix:/a.sock"):
-        assert connection(target, "ilk_1", None).metadata == (("authorization", "Bearer ilk_1"),)
+        assert connections(target, "ilk_1", None)[0].metadata == (("authorization", "Bearer ilk_1"),)
     for target in ("http://10.0.0.1:7200", "http://node.example:7200"):
-        assert connection(target, "", None).metadata == ()
+        assert connections(target, "", None)[0].metadata == ()
         with pytest.raises(ValueError, match="expected https://"):
-            connection(target, "ilk_1", None)
+            connections(target, "ilk_1", None)
+
+
+def test_each_address_of_a_list_is_checked() -> None:
+    expected = ["unix:/a,b.sock", "http://[::1]:1", "https://node.example:2"]
+    for targets in (expected, ",".join(expected), ", ".join(expected)):
+        assert [it.target for it in connections(targets, "ilk_1", None)] == expected
+    for wrong in ([], [""], "http://h:1,", "http://h:1,i:2", "https://h:1,http://node.example:2"):
+        with pytest.raises(ValueError, match="expected"):
+            connections(wrong, "ilk_1", None)
 
 
 def test_the_environment_is_that_of_the_command_line(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("INTERLOCK_NODE", "http://127.0.0.1:7300")
     monkeypatch.setenv("INTERLOCK_TOKEN", "ilk_2")
-    there = connection(None, None, None)
+    there = connections(None, None, None)[0]
     assert (there.address, there.metadata) == ("127.0.0.1:7300", (("authorization", "Bearer ilk_2"),))
 
 
@@ -97,9 +106,9 @@ def test_a_token_file_may_be_unusable_only_after_startup(tmp_path: Path) -> None
     file = tmp_path / "token"
     file.touch()
     with pytest.raises(ValueError, match="expected one token"):
-        connection("http://127.0.0.1:1", None, None, token_file=file)
+        connections("http://127.0.0.1:1", None, None, token_file=file)
     file.write_text("ilk_1")
-    rotating = connection("http://127.0.0.1:1", None, None, token_file=file)
+    rotating = connections("http://127.0.0.1:1", None, None, token_file=file)[0]
     for content in (b"", b"\xff"):
         file.write_bytes(content)
         assert rotating.metadata == (("authorization", "Bearer ilk_1"),)

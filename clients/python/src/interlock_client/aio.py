@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import time
 from collections.abc import AsyncIterator, Coroutine, Iterable, Sequence
+from contextlib import closing
 from pathlib import Path
 from types import TracebackType
 from typing import Any, Callable, TypeVar
@@ -14,13 +15,14 @@ from google.protobuf.message import Message
 
 from . import methods
 from .activities import Activities, ApplicationAnswer, ClosedActivities, DisputedActivities
-from .aio_lookup_stream import AsyncLookupStream
-from .calls import Question, Write, log_warnings
+from .aio_link import AsyncLink
+from .calls import Question, Write
 from .client import STREAM_AGAIN
-from .connection import connection
+from .connection import connections
 from .customers import AddedCustomers, KnownCustomer, add_request, batches, known, list_requests
-from .errors import InterlockError, Unavailable, from_rpc
+from .errors import InterlockError, Unavailable
 from .explanations import Dispute, Explanation, KnownFlag, Notice
+from .failover import Attempt, Failover, Ranking
 from .loans import Loan, LoanOutcome, Loans
 from .lookups import ApplicantAnswer, Lookups, SubjectAnswer
 from .queries import Queries
@@ -45,7 +47,7 @@ class AsyncClient(
 
     def __init__(
         self,
-        target: str | None = None,
+        target: str | Sequence[str] | None = None,
         *,
         token: str | TokenSource | None = None,
         token_file: str | Path | None = None,
@@ -56,13 +58,12 @@ class AsyncClient(
         write_deadline: float = 30.0,
         on_unavailable: Measure | None = None,
     ) -> None:
-        self._connection = connection(target, token, ca, token_file=token_file, cert=cert, key=key)
+        targets = connections(target, token, ca, token_file=token_file, cert=cert, key=key)
+        self._links = [AsyncLink(connection) for connection in targets]
+        self._ranking = Ranking(len(targets))
         self._deadline = deadline
         self._write_deadline = write_deadline
         self._on_unavailable = on_unavailable
-        self._channel: grpc.aio.Channel | None = None
-        self._calls: dict[str, Callable[..., Any]] = {}
-        self._stream = AsyncLookupStream(lambda questions: self.open_stream(methods.STREAM_LOOKUP, questions))
         self._no_stream_until = 0.0
 
     async def add_customers(self, customers: Iterable[Customer], *, partial: bool = False) -> AddedCustomers:
@@ -96,15 +97,12 @@ class AsyncClient(
 
     def open_stream(self, method: methods.Method[methods.Answer], request: Any) -> Any:
         """A call of gRPC whose answers are a stream."""
-        call = self._method(method, "stream_stream" if method is methods.STREAM_LOOKUP else "unary_stream")
-        return call(request, metadata=self._connection.metadata)
+        return self._links[self._ranking.best()].open_stream(method, request)
 
     async def close(self) -> None:
-        """Ends the connection. The next call opens another."""
-        await self._stream.close()
-        channel, self._channel, self._calls = self._channel, None, {}
-        if channel is not None:
-            await channel.close(None)
+        """Ends the connections. The next call opens new ones."""
+        for link in self._links:
+            await link.close()
 
     async def __aenter__(self) -> AsyncClient:
         return self
@@ -145,7 +143,9 @@ class AsyncClient(
     async def _ask(self, question: Question[Any], retry: Retry) -> Any:
         if question.method is methods.LOOKUP and time.monotonic() >= self._no_stream_until:
             try:
-                return await self._stream.ask(question.request, retry.remaining())
+                return await self._run(
+                    methods.LOOKUP, retry, lambda link, left: link.lookups.ask(question.request, left)
+                )
             except InterlockError as error:
                 if error.code is grpc.StatusCode.UNIMPLEMENTED or error.reason == "TOO_MANY_STREAMS":
                     self._no_stream_until = time.monotonic() + STREAM_AGAIN
@@ -202,29 +202,28 @@ class AsyncClient(
                 await asyncio.sleep(retry.wait_after(error))
 
     async def _try(self, method: methods.Method[methods.Answer], request: Message, retry: Retry) -> methods.Answer:
-        stub = self._method(method, "unary_unary")
-        try:
-            call = stub(request, timeout=retry.remaining(), metadata=self._connection.metadata)
-            answer: methods.Answer = await call
-        except grpc.RpcError as error:
-            raise from_rpc(error, method.path) from None
-        log_warnings(method, await call.initial_metadata())
-        return answer
+        return await self._run(method, retry, lambda link, left: link.call(method, request, left))
 
-    def _method(self, method: methods.Method[methods.Answer], kind: str) -> Callable[..., Any]:
-        if method.path not in self._calls:
-            if self._channel is None:
-                self._channel = _channel(self._connection)
-            make = getattr(self._channel, kind)
-            self._calls[method.path] = make(
-                method.path,
-                request_serializer=methods.serialize,
-                response_deserializer=method.answer.FromString,
-            )
-        return self._calls[method.path]
+    async def _run(
+        self,
+        method: methods.Method[methods.Answer],
+        retry: Retry,
+        attempt: Callable[[AsyncLink, float], Awaited[methods.Answer]],
+    ) -> methods.Answer:
+        if len(self._links) == 1:
+            return await attempt(self._links[0], retry.remaining())
 
+        def start(node: int, left: float) -> Attempt:
+            task = asyncio.create_task(attempt(self._links[node], left))
+            # Or asyncio would log the failure of an abandoned attempt.
+            task.add_done_callback(lambda done: done.cancelled() or done.exception())
+            return Attempt(task, task.cancel)
 
-def _channel(to: Any) -> grpc.aio.Channel:
-    if to.credentials is None:
-        return grpc.aio.insecure_channel(to.address, options=to.options)
-    return grpc.aio.secure_channel(to.address, to.credentials, options=to.options)
+        with closing(Failover(self._ranking, method, retry.remaining(), start)) as call:
+            while (seconds := call.advance()) is not None:
+                if call.futures:
+                    await asyncio.wait(call.futures, timeout=seconds, return_when=asyncio.FIRST_COMPLETED)
+                else:
+                    await asyncio.sleep(seconds)
+            answer: methods.Answer = call.answer
+            return answer

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-import threading
 import time
 from collections.abc import Iterable, Iterator, Sequence
+from concurrent import futures
+from contextlib import closing
 from pathlib import Path
 from types import TracebackType
 from typing import Any, Callable, TypeVar
@@ -14,20 +15,22 @@ from google.protobuf.message import Message
 
 from . import methods
 from .activities import Activities, ApplicationAnswer, ClosedActivities, DisputedActivities
-from .calls import Question, Write, log_warnings
-from .connection import connection
+from .calls import Question, Write
+from .connection import connections
 from .customers import AddedCustomers, KnownCustomer, add_request, batches, known, list_requests
-from .errors import InterlockError, Refused, Unavailable, from_rpc
+from .errors import InterlockError, Refused, Unavailable
 from .explanations import Dispute, Explanation, KnownFlag, Notice
+from .failover import Attempt, Failover, Ranking
+from .link import Link
 from .loans import Loan, LoanOutcome, Loans
-from .lookup_stream import LookupStream
 from .lookups import ApplicantAnswer, Lookups, SubjectAnswer
 from .queries import Queries
 from .retry import Retry
 from .subjects import Customer
 from .terms import Measure
 from .tokens import TokenSource
-from .v1 import customers_pb2, operator_pb2
+from .v1 import customers_pb2, operator_pb2, platform_pb2
+from .watch import Watch
 from .writing import Written
 
 Answer = TypeVar("Answer")
@@ -49,6 +52,8 @@ class Client(
     with the certificates to trust. By default they come from INTERLOCK_NODE, INTERLOCK_TOKEN and INTERLOCK_CA. Look-ups
     and checks of applications may take `deadline` seconds, and other calls `write_deadline`, with all their tries.
 
+    For a cluster, `target` is a list of its nodes or a comma-separated string. Calls fail over within their deadlines.
+
     `on_unavailable` is their answer if the node cannot be reached, is too slow or too busy; without it they raise
     `Unavailable`.
 
@@ -58,7 +63,7 @@ class Client(
 
     def __init__(
         self,
-        target: str | None = None,
+        target: str | Sequence[str] | None = None,
         *,
         token: str | TokenSource | None = None,
         token_file: str | Path | None = None,
@@ -69,14 +74,12 @@ class Client(
         write_deadline: float = 30.0,
         on_unavailable: Measure | None = None,
     ) -> None:
-        self._connection = connection(target, token, ca, token_file=token_file, cert=cert, key=key)
+        targets = connections(target, token, ca, token_file=token_file, cert=cert, key=key)
+        self._links = [Link(connection) for connection in targets]
+        self._ranking = Ranking(len(targets))
         self._deadline = deadline
         self._write_deadline = write_deadline
         self._on_unavailable = on_unavailable
-        self._lock = threading.Lock()
-        self._channel: grpc.Channel | None = None
-        self._calls: dict[str, Callable[..., Any]] = {}
-        self._stream = LookupStream(lambda questions: self.open_stream(methods.STREAM_LOOKUP, questions))
         self._no_stream_until = 0.0
 
     def add_customers(self, customers: Iterable[Customer], *, partial: bool = False) -> AddedCustomers:
@@ -118,18 +121,19 @@ class Client(
         """For followers of older nodes, whose heartbeats carry no verdict."""
         return self._try(methods.GET_STATUS, operator_pb2.GetStatusRequest(), Retry(5.0))
 
+    def _watch(self, request: platform_pb2.WatchDecisionsRequest) -> Watch:
+        """For followers."""
+        node = self._ranking.best()
+        return Watch(self._links[node].open_stream(methods.WATCH_DECISIONS, request), self._ranking, node)
+
     def open_stream(self, method: methods.Method[methods.Answer], request: Any) -> Any:
         """A call of gRPC whose answers are a stream."""
-        call = self._method(method, "stream_stream" if method is methods.STREAM_LOOKUP else "unary_stream")
-        return call(request, metadata=self._connection.metadata)
+        return self._links[self._ranking.best()].open_stream(method, request)
 
     def close(self) -> None:
-        """Ends the connection. The next call opens another."""
-        self._stream.close()
-        with self._lock:
-            channel, self._channel, self._calls = self._channel, None, {}
-        if channel is not None:
-            channel.close()
+        """Ends the connections. The next call opens new ones."""
+        for link in self._links:
+            link.close()
 
     def __enter__(self) -> Client:
         return self
@@ -168,7 +172,7 @@ class Client(
     def _ask(self, question: Question[Any], retry: Retry) -> Any:
         if question.method is methods.LOOKUP and time.monotonic() >= self._no_stream_until:
             try:
-                return self._stream.ask(question.request, retry.remaining())
+                return self._ask_stream(question.request, retry)
             except InterlockError as error:
                 if error.code is grpc.StatusCode.UNIMPLEMENTED or error.reason == "TOO_MANY_STREAMS":
                     self._no_stream_until = time.monotonic() + STREAM_AGAIN
@@ -225,30 +229,23 @@ class Client(
                 time.sleep(retry.wait_after(error))
 
     def _try(self, method: methods.Method[methods.Answer], request: Message, retry: Retry) -> methods.Answer:
-        stub: Any = self._method(method, "unary_unary")
-        answer: methods.Answer
-        try:
-            answer, call = stub.with_call(request, timeout=retry.remaining(), metadata=self._connection.metadata)
-        except grpc.RpcError as error:
-            raise from_rpc(error, method.path) from None
-        log_warnings(method, call.initial_metadata())
-        return answer
+        if len(self._links) == 1:
+            return self._links[0].call(method, request, retry.remaining())
+        return self._fail_over(method, retry, lambda node, left: self._links[node].start(method, request, left))
 
-    def _method(self, method: methods.Method[methods.Answer], kind: str) -> Callable[..., Any]:
-        with self._lock:
-            if method.path not in self._calls:
-                if self._channel is None:
-                    self._channel = _channel(self._connection)
-                make = getattr(self._channel, kind)
-                self._calls[method.path] = make(
-                    method.path,
-                    request_serializer=methods.serialize,
-                    response_deserializer=method.answer.FromString,
-                )
-            return self._calls[method.path]
+    def _ask_stream(self, request: platform_pb2.LookupRequest, retry: Retry) -> platform_pb2.LookupResponse:
+        if len(self._links) == 1:
+            return self._links[0].lookups.ask(request, retry.remaining())
+        return self._fail_over(methods.LOOKUP, retry, lambda node, _: self._links[node].lookups.start(request))
 
-
-def _channel(to: Any) -> grpc.Channel:
-    if to.credentials is None:
-        return grpc.insecure_channel(to.address, options=to.options)
-    return grpc.secure_channel(to.address, to.credentials, options=to.options)
+    def _fail_over(
+        self, method: methods.Method[methods.Answer], retry: Retry, start: Callable[[int, float], Attempt]
+    ) -> methods.Answer:
+        with closing(Failover(self._ranking, method, retry.remaining(), start)) as call:
+            while (seconds := call.advance()) is not None:
+                if call.futures:
+                    futures.wait(call.futures, seconds, futures.FIRST_COMPLETED)
+                else:
+                    time.sleep(seconds)
+            answer: methods.Answer = call.answer
+            return answer

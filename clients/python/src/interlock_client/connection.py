@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import ipaddress
 import os
+import re
 import ssl
-from dataclasses import dataclass
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
@@ -30,6 +32,15 @@ _OPTIONS: tuple[tuple[str, int | str], ...] = (
     # Each client has a connection of its own, and closes it alone.
     ("grpc.use_local_subchannel_pool", 1),
 )
+# With another node to turn to, a frozen one is given up after three seconds.
+_FAILOVER_OPTIONS = {
+    "grpc.min_reconnect_backoff_ms": 2_000,
+    "grpc.keepalive_time_ms": 1_000,
+    "grpc.keepalive_timeout_ms": 2_000,
+    "grpc.http2.ping_timeout_ms": 2_000,
+}
+# Any other comma is part of a socket's path.
+_SEPARATOR = re.compile(r",\s*(?=https?://|unix:)")
 
 
 @dataclass(frozen=True)
@@ -48,19 +59,31 @@ class Connection:
         return () if self.token is None else (("authorization", f"Bearer {self.token().strip()}"),)
 
 
-def connection(
-    target: str | None,
+def connections(
+    targets: str | Sequence[str] | None,
     token: str | TokenSource | None,
     ca: str | Path | None,
     *,
     token_file: str | Path | None = None,
     cert: str | Path | None = None,
     key: str | Path | None = None,
-) -> Connection:
-    """Reads an address as people write it. What is None comes from the environment, as for the command line."""
-    target = target or os.environ.get("INTERLOCK_NODE") or DEFAULT_TARGET
-    token = token_source(token, token_file)
+) -> list[Connection]:
+    """Reads a list of addresses, or a comma-separated string. What is None comes from the environment."""
+    if targets is None or isinstance(targets, str):
+        targets = _SEPARATOR.split(targets or os.environ.get("INTERLOCK_NODE") or DEFAULT_TARGET)
+    if not targets or not all(targets):
+        raise ValueError(f"expected one or more addresses, got {targets!r}")
+    source = token_source(token, token_file)
     ca = os.environ.get("INTERLOCK_CA") if ca is None else ca
+    found = [_connection(target, source, ca, cert, key) for target in targets]
+    if len(found) == 1:
+        return found
+    return [replace(it, options=tuple({**dict(it.options), **_FAILOVER_OPTIONS}.items())) for it in found]
+
+
+def _connection(
+    target: str, token: TokenSource | None, ca: str | Path | None, cert: str | Path | None, key: str | Path | None
+) -> Connection:
     scheme, _, rest = target.partition(":")
     options = _OPTIONS
     credentials = None
@@ -88,7 +111,9 @@ def connection(
 
 def _is_authority(rest: str) -> bool:
     host, _, port = rest[2:].removesuffix("/").rpartition(":") if rest.startswith("//") else ("", "", "")
-    return bool(host) and "/" not in host and port.isascii() and port.isdigit() and int(port) < 1 << 16
+    return (
+        bool(host) and "/" not in host and "," not in host and port.isascii() and port.isdigit() and int(port) < 1 << 16
+    )
 
 
 def _is_loopback(address: str) -> bool:

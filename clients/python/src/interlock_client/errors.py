@@ -132,6 +132,11 @@ def refusal(
     return kind(message, code=code, reason=reason, fields=fields, retry_after=retry_after)
 
 
+def is_node_failure(error: InterlockError) -> bool:
+    """Whether to try another node at once. A busy node asks the caller to wait instead."""
+    return isinstance(error, Unavailable) and error.reason not in _BUSY
+
+
 def from_rpc(error: Any, method: str = "this call") -> Refused | Unavailable:
     """The exception for an error of gRPC, with the details that the node sent."""
     if error.code() is grpc.StatusCode.UNIMPLEMENTED:

@@ -16,11 +16,10 @@ from typing import Any, Callable
 
 import grpc
 
-from . import methods
 from .changes import Change, Snapshot, event_changes
 from .client import Client
 from .database import Tables
-from .errors import InterlockError, Refused, Unavailable, from_rpc
+from .errors import InterlockError, Refused, Unavailable
 from .follower_status import FollowerStatus
 from .follower_store import FollowerStore, Overtaken
 from .mirror import MirrorRow
@@ -30,6 +29,7 @@ from .retry import Backoff
 from .terms import DegradedReason, Measure
 from .times import from_micros, to_micros
 from .v1 import platform_pb2
+from .watch import Watch
 
 LOG = logging.getLogger("interlock_client")
 
@@ -96,7 +96,7 @@ class Follower:
         self._forget_unknown = forget_unknown
         self._take_over = take_over
         self._stopping = threading.Event()
-        self._call: Any = None
+        self._watch: Watch | None = None
         self._must_compare = False
         self._outdated = 0
         self._may_ask_status = True
@@ -117,8 +117,8 @@ class Follower:
     def stop(self) -> None:
         """Ends it after the message that is at hand, and hands over to a standby."""
         self._stopping.set()
-        if self._call is not None:
-            self._call.cancel()
+        if self._watch is not None:
+            self._watch.close()
         if self._thread.is_alive() and threading.current_thread() is not self._thread:
             self._thread.join()
 
@@ -291,26 +291,23 @@ class Follower:
         store.write(before, after)
 
     def _messages(self, cursor: str) -> Any:
-        """The node's messages, each with the last time at which none waited to be read."""
+        """The node's messages, each with the last time at which none waited to be read. They end early if
+        the node is degraded and the client knows a better one.
+        """
         request = platform_pb2.WatchDecisionsRequest(cursor=cursor, customers=True)
         request.changes.append(_APPLIED)  # type: ignore[arg-type]
         self._client.check_customers()
-        call = self._call = self._client.open_stream(methods.WATCH_DECISIONS, request)
+        watch = self._watch = self._client._watch(request)  # noqa: SLF001
         arrived = from_micros(0)
         try:
-            while not self._stopping.is_set():
+            while not (self._stopping.is_set() or watch.should_move):
                 asked = time.monotonic()
-                message = next(call, None)
-                if message is None:
-                    ended = "the node has ended the stream"
-                    raise Unavailable(ended, code=grpc.StatusCode.UNAVAILABLE)
+                message = watch.next()
                 if time.monotonic() - asked > _WAITED:
                     arrived = datetime.now(timezone.utc)
                 yield message, arrived
-        except grpc.RpcError as error:
-            raise from_rpc(error) from None
         finally:
-            call.cancel()
+            watch.close()
 
     def _stand_by(self) -> None:
         """Waits until the other follower stops or is silent for a while. It writes at least every five seconds."""

@@ -13,6 +13,7 @@ from typing import Any, Callable
 import grpc
 
 from .errors import CODES, InterlockError, Unavailable, from_rpc, refusal
+from .failover import Attempt
 from .v1 import platform_pb2
 
 Questions = Iterator[platform_pb2.StreamLookupRequest]
@@ -105,6 +106,12 @@ class LookupStream:
             raise Unavailable(message, code=grpc.StatusCode.DEADLINE_EXCEEDED) from None
         finally:
             stream.forget(number)
+
+    def start(self, question: platform_pb2.LookupRequest) -> Attempt:
+        """Sends a question without waiting for its answer."""
+        number = next(self._numbers)
+        stream, answer = self._send(number, question)
+        return Attempt(answer, lambda: stream.forget(number))
 
     def _send(
         self, number: int, question: platform_pb2.LookupRequest

@@ -203,6 +203,11 @@ class DegradedReason(Term):
     MISSING_CONTENT = 6
     UNREADABLE_CHARTER = 7
     REMOVED = 8
+    NO_DATABASE = 9
+    REPLICATION_LAG = 10
+    NO_LEADER = 11
+    DIVERGED = 12
+    CONFIGURATION = 13
 
 
 class Standing(Term):

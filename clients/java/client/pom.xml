@@ -124,6 +124,7 @@
           <includes>
             <include>interlock/v1/activity.proto</include>
             <include>interlock/v1/borrower.proto</include>
+            <include>interlock/v1/cluster.proto</include>
             <include>interlock/v1/loans.proto</include>
             <include>interlock/v1/operator.proto</include>
             <include>interlock/v1/platform.proto</include>

@@ -1,6 +1,5 @@
 package interlock.client;
 
-import io.grpc.Channel;
 import io.grpc.ChannelCredentials;
 import io.grpc.ClientInterceptors;
 import io.grpc.Grpc;
@@ -17,6 +16,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.Paths;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -28,7 +29,7 @@ public final class ClientBuilder {
   /** An answer on a thousand subjects that many flags are about. */
   private static final int MAX_ANSWER_BYTES = 64 << 20;
 
-  private String target;
+  private List<String> targets;
   private Supplier<String> token;
   private Path authorities;
   private Path certificate;
@@ -38,7 +39,7 @@ public final class ClientBuilder {
   private Measure onUnavailable;
 
   ClientBuilder(Map<String, String> environment) {
-    target = environment.getOrDefault("INTERLOCK_NODE", "http://127.0.0.1:7200");
+    targets = Target.split(environment.getOrDefault("INTERLOCK_NODE", "http://127.0.0.1:7200"));
     String variable = environment.get("INTERLOCK_TOKEN");
     token = variable == null ? null : () -> variable;
     String file = environment.get("INTERLOCK_CA");
@@ -47,10 +48,18 @@ public final class ClientBuilder {
 
   /**
    * Where the node is: {@code https://HOST:PORT}, {@code http://127.0.0.1:PORT} or {@code
-   * unix:PATH}.
+   * unix:PATH}. Several, separated by commas, are {@link #targets}.
    */
   public ClientBuilder target(String target) {
-    this.target = target;
+    return targets(Target.split(target));
+  }
+
+  /** The nodes of one cluster. Calls and followers fail over between them. */
+  public ClientBuilder targets(List<String> targets) {
+    if (targets.isEmpty()) {
+      throw new IllegalArgumentException("expected at least one target");
+    }
+    this.targets = new ArrayList<>(targets);
     return this;
   }
 
@@ -116,8 +125,16 @@ public final class ClientBuilder {
 
   /** The client. It connects with its first call. */
   public InterlockClient build() {
-    Target place = Target.parse(target);
     ExecutorService executor = Executors.newCachedThreadPool(Threads.daemons("interlock-client"));
+    // All targets are checked before any channel exists that would have to be closed.
+    List<ManagedChannelBuilder<?>> builders = new ArrayList<>();
+    targets.forEach(target -> builders.add(channel(Target.parse(target), executor)));
+    List<ManagedChannel> connections = new ArrayList<>();
+    builders.forEach(builder -> connections.add(builder.build()));
+    return build(connections, executor);
+  }
+
+  private ManagedChannelBuilder<?> channel(Target place, ExecutorService executor) {
     ManagedChannelBuilder<?> channel = Grpc.newChannelBuilder(place.name, credentials(place));
     if (place.isSocket) {
       // A socket's path is no valid authority, and servers refuse it.
@@ -129,7 +146,7 @@ public final class ClientBuilder {
       // A proxy would not reach the node, and without TLS it would see tokens and identifiers.
       channel.proxyDetector(address -> null);
     }
-    channel
+    return channel
         .intercept(new WarningInterceptor())
         .executor(executor)
         .maxInboundMessageSize(MAX_ANSWER_BYTES)
@@ -137,15 +154,17 @@ public final class ClientBuilder {
         .keepAliveTime(10, TimeUnit.SECONDS)
         .keepAliveTimeout(5, TimeUnit.SECONDS)
         .userAgent("interlock-java");
-    return build(channel.build(), executor);
   }
 
-  InterlockClient build(ManagedChannel connection, ExecutorService executor) {
-    Channel channel =
-        token == null
-            ? connection
-            : ClientInterceptors.intercept(connection, new TokenInterceptor(token));
-    Node node = new Node(connection, channel, executor);
+  InterlockClient build(List<ManagedChannel> connections, ExecutorService executor) {
+    Node node =
+        new Node(
+            connections,
+            connection ->
+                token == null
+                    ? connection
+                    : ClientInterceptors.intercept(connection, new TokenInterceptor(token)),
+            executor);
     return new InterlockClient(node, deadline, writeDeadline, onUnavailable);
   }
 

@@ -11,6 +11,7 @@ import io.grpc.Status;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
@@ -22,12 +23,21 @@ final class DecisionWatch implements AutoCloseable {
    */
   private static final int AHEAD = 256;
 
+  /** For this long, a degraded node is not left for one that was degraded too. */
+  private static final Duration AVOID_DEGRADED = Duration.ofSeconds(30);
+
+  private final Ranking ranking;
+  private final Link link;
+  private final CompletableFuture<Void> open = new CompletableFuture<>();
   private final ClientCall<WatchDecisionsRequest, WatchDecisionsResponse> call;
   private final BlockingQueue<Arrival> arrivals = new LinkedBlockingQueue<>();
 
   /** {@code cursor} null: from the whole state on. */
   DecisionWatch(Node node, String cursor) {
-    call = node.channel().newCall(PlatformGrpc.getWatchDecisionsMethod(), CallOptions.DEFAULT);
+    ranking = node.ranking();
+    link = ranking.best();
+    open.whenComplete((none, error) -> end(error));
+    call = link.channel().newCall(PlatformGrpc.getWatchDecisionsMethod(), CallOptions.DEFAULT);
     call.start(new Listener(), new Metadata());
     call.request(AHEAD);
     call.sendMessage(
@@ -37,6 +47,9 @@ final class DecisionWatch implements AutoCloseable {
             .addChanges(DecisionChange.DECISION_CHANGE_APPLIED)
             .build());
     call.halfClose();
+    if (node.links().size() > 1) {
+      link.failIfFrozen(open);
+    }
   }
 
   /** A message, or the end of the stream. */
@@ -55,6 +68,7 @@ final class DecisionWatch implements AutoCloseable {
   Arrival next(Duration silence) throws InterruptedException {
     Arrival arrival = arrivals.poll(silence.toNanos(), TimeUnit.NANOSECONDS);
     if (arrival == null) {
+      ranking.demote(link);
       throw new UnavailableException(
           "DEADLINE_EXCEEDED",
           "the node has sent nothing for " + silence.getSeconds() + " s",
@@ -68,8 +82,26 @@ final class DecisionWatch implements AutoCloseable {
     return arrival;
   }
 
+  /** Whether the message says that the node is degraded, and a new watch would get a better one. */
+  boolean shouldMove(WatchDecisionsResponse message) {
+    return ranking.leaveIfDegraded(link, message.getCaughtUp().getReadiness(), AVOID_DEGRADED);
+  }
+
+  /** {@code error} is null if the follower has closed the stream. */
+  private void end(Throwable error) {
+    if (Errors.isNodeFailure(error)) {
+      ranking.demote(link);
+    }
+    InterlockException end =
+        error == null
+            ? new UnavailableException("CANCELLED", "the follower has gone", null, null)
+            : Errors.of(error);
+    arrivals.add(new Arrival(null, end));
+  }
+
   @Override
   public void close() {
+    open.complete(null);
     call.cancel("the follower has gone", null);
   }
 
@@ -85,7 +117,7 @@ final class DecisionWatch implements AutoCloseable {
           status.isOk()
               ? new UnavailableException("UNAVAILABLE", "the node has ended the stream", null, null)
               : Errors.of(status.asRuntimeException(trailers));
-      arrivals.add(new Arrival(null, end));
+      open.completeExceptionally(end);
     }
   }
 }

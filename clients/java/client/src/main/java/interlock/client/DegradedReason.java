@@ -18,6 +18,16 @@ public enum DegradedReason {
   UNREADABLE_CHARTER,
   /** Its feed was retired or its member was removed. */
   REMOVED,
+  /** It cannot reach its cluster's database. */
+  NO_DATABASE,
+  /** It could not confirm in time that it has its cluster's latest writes. */
+  REPLICATION_LAG,
+  /** Its cluster has no leader, so other members' records do not arrive. */
+  NO_LEADER,
+  /** It cannot follow its cluster's log. */
+  DIVERGED,
+  /** Its settings differ from those of its cluster's leader. */
+  CONFIGURATION,
   /** A reason that is newer than this client. */
   UNKNOWN
 }

@@ -42,6 +42,12 @@ final class Errors {
     return of(status, refused.getReason(), new ArrayList<>(), retryAfter, null);
   }
 
+  /** Whether to try another node at once. A busy node asks the caller to wait instead. */
+  static boolean isNodeFailure(Throwable error) {
+    return error instanceof UnavailableException
+        && !BUSY.contains(((UnavailableException) error).reason());
+  }
+
   private static InterlockException of(
       Status status,
       String reason,

@@ -145,12 +145,14 @@ public final class Follower implements AutoCloseable {
     String place = stored;
     Changes.Snapshot snapshot = cursor == null ? beginSnapshot() : null;
     boolean isCaughtUp = false;
+    boolean shouldMove = false;
     try (DecisionWatch opened = new DecisionWatch(node, cursor)) {
       watch = opened;
       monitor.onConnect();
-      while (!isClosing()) {
+      while (!isClosing() && !shouldMove) {
         DecisionWatch.Arrival arrival = opened.next(snapshot == null ? SILENCE : SILENCE_IN_STATE);
         WatchDecisionsResponse message = arrival.message;
+        shouldMove = opened.shouldMove(message);
         String next = message.getCursor();
         if (message.hasCaughtUp()) {
           monitor.onHeartbeat(message.getCaughtUp());

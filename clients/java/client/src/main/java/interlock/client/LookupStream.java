@@ -19,10 +19,12 @@ import java.util.concurrent.TimeUnit;
  */
 final class LookupStream {
   private final Node node;
+  private final Link link;
   private Stream current;
 
-  LookupStream(Node node) {
+  LookupStream(Node node, Link link) {
     this.node = node;
+    this.link = link;
   }
 
   CompletableFuture<LookupResponse> ask(LookupRequest question, Duration limit) {
@@ -42,7 +44,7 @@ final class LookupStream {
       LookupRequest question, CompletableFuture<LookupResponse> answer) {
     Stream stream = current == null ? new Stream() : current;
     if (current == null) {
-      stream.questions = PlatformGrpc.newStub(node.channel()).streamLookup(stream);
+      stream.questions = PlatformGrpc.newStub(link.channel()).streamLookup(stream);
       current = stream;
     }
     long id = ++stream.lastId;

@@ -7,7 +7,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +29,7 @@ final class Lookups {
   private final Node node;
   private final Duration deadline;
   private final Measure onUnavailable;
-  private final LookupStream stream;
+  private final Map<Link, LookupStream> streams = new HashMap<>();
   private volatile long singleSince;
   private volatile boolean isSingle;
 
@@ -36,7 +38,7 @@ final class Lookups {
     this.node = node;
     this.deadline = deadline;
     this.onUnavailable = onUnavailable;
-    this.stream = new LookupStream(node);
+    node.links().forEach(link -> streams.put(link, new LookupStream(node, link)));
   }
 
   /** One person. */
@@ -109,7 +111,14 @@ final class Lookups {
 
   /** Retries a question for {@code limit}. */
   CompletableFuture<LookupResponse> ask(LookupRequest question, Duration limit) {
-    return Retry.run(node.timer(), limit, left -> attempt(question, left));
+    return Retry.run(
+        node.timer(),
+        limit,
+        rest ->
+            node.run(
+                PlatformGrpc.getLookupMethod(),
+                rest,
+                (link, left) -> attempt(link, question, left)));
   }
 
   Duration deadline(LookupOptions options) {
@@ -124,13 +133,15 @@ final class Lookups {
     return options.onUnavailable == null ? onUnavailable : options.onUnavailable;
   }
 
-  private CompletableFuture<LookupResponse> attempt(LookupRequest question, Duration left) {
+  private CompletableFuture<LookupResponse> attempt(
+      Link link, LookupRequest question, Duration left) {
     boolean useStream = !isSingle || System.nanoTime() - singleSince > STREAM_RETRY_NANOS;
     if (!useStream || question.getSerializedSize() > MAX_STREAMED_BYTES) {
-      return node.call(PlatformGrpc.getLookupMethod(), question, left);
+      return link.call(PlatformGrpc.getLookupMethod(), question, left);
     }
     CompletableFuture<LookupResponse> answer = new CompletableFuture<>();
-    stream
+    streams
+        .get(link)
         .ask(question, left)
         .whenComplete(
             (value, error) -> {
@@ -140,7 +151,7 @@ final class Lookups {
               } else if (needsSingle(error)) {
                 // Composed, so that an exception from the token supplier reaches the caller.
                 CompletableFuture.completedFuture(question)
-                    .thenCompose(it -> node.call(PlatformGrpc.getLookupMethod(), it, left))
+                    .thenCompose(it -> link.call(PlatformGrpc.getLookupMethod(), it, left))
                     .whenComplete((single, failure) -> finish(answer, single, failure));
               } else {
                 answer.completeExceptionally(error);

@@ -2,6 +2,8 @@ package interlock.client;
 
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.util.Arrays;
+import java.util.List;
 
 /** Where a node's API is. */
 final class Target {
@@ -21,6 +23,11 @@ final class Target {
     this.isTls = isTls;
     this.isSocket = isSocket;
     this.isLoopback = isLoopback;
+  }
+
+  /** Splits at each comma that a scheme follows. Any other comma is part of a socket's path. */
+  static List<String> split(String text) {
+    return Arrays.asList(text.split(",\\s*(?=https?://|unix:)"));
   }
 
   static Target parse(String text) {

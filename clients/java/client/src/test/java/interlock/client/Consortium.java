@@ -150,7 +150,7 @@ public final class Consortium implements AutoCloseable {
     deleteAll(home(number).resolve("data"));
   }
 
-  private static void deleteAll(Path directory) throws IOException {
+  static void deleteAll(Path directory) throws IOException {
     try (Stream<Path> files = Files.walk(directory)) {
       files.sorted(Comparator.reverseOrder()).forEach(Consortium::delete);
     }

@@ -23,6 +23,7 @@ import interlock.v1.PlatformOuterClass.StateEnd;
 import interlock.v1.PlatformOuterClass.WatchDecisionsRequest;
 import interlock.v1.PlatformOuterClass.WatchDecisionsResponse;
 import io.grpc.BindableService;
+import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -73,9 +74,16 @@ final class FakeNode implements AutoCloseable {
   }
 
   InterlockClient client(ClientBuilder builder) {
-    return builder.build(
-        InProcessChannelBuilder.forName(name).build(),
-        Executors.newCachedThreadPool(Threads.daemons("test-client")));
+    return client(builder, this);
+  }
+
+  /** A client with the addresses of all these nodes. */
+  static InterlockClient client(ClientBuilder builder, FakeNode... nodes) {
+    List<ManagedChannel> channels = new ArrayList<>();
+    for (FakeNode node : nodes) {
+      channels.add(InProcessChannelBuilder.forName(node.name).build());
+    }
+    return builder.build(channels, Executors.newCachedThreadPool(Threads.daemons("test-client")));
   }
 
   static ClientBuilder builder() {

@@ -182,6 +182,14 @@ pub fn braked_key(subject: SubjectTag) -> Vec<u8> {
     [BRAKED, subject.as_bytes()].concat()
 }
 
+/// The key prefix of the brake's window in the column `meta`, where older programs ignore it.
+pub const BRAKE_WINDOW: &[u8] = b"brake/";
+
+/// The customers that the brake counted at one time.
+pub fn brake_window_key(at: Time) -> Vec<u8> {
+    [BRAKE_WINDOW, &ordered(at)].concat()
+}
+
 /// The key prefix of requests for approval in the column `meta`, where older programs ignore them.
 pub const APPROVALS: &[u8] = b"approval/";
 

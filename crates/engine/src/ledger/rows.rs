@@ -17,7 +17,8 @@ use prost::Message;
 
 pub use approvals::{ApprovalRow, UnapprovedRow};
 pub use customers::{
-    BrakeAnswerRow, BrakeRow, CustomerCountsRow, CustomerRow, IdentifierRow, MembershipRow,
+    BrakeAnswerRow, BrakeRow, BrakeWindowRow, CustomerCountsRow, CustomerRow, IdentifierRow,
+    MembershipRow,
 };
 pub use decisions::{DecisionRow, EarlierRow, EffectiveRow, ScopeRow, TransitionRow, measure};
 pub use evidence::{AwaitedRow, DisputeDayRow, ErasureRow, EvidenceRow, Placed, StatementRow};
@@ -85,6 +86,7 @@ stored! {
     CustomerRow => Local,
     CustomerCountsRow => Meta,
     BrakeRow => Meta,
+    BrakeWindowRow => Meta,
     ApprovalRow => Meta,
     QueueRow => Queue,
     DisputeRow => Disputes,

@@ -76,6 +76,7 @@ fn add(
         identifiers: identifiers.iter().map(|it| identifier_row(it, &tags)).collect(),
         applied: known.as_ref().and_then(|known| known.applied),
         last_change: known.as_ref().and_then(|known| known.last_change),
+        counted_at: known.as_ref().and_then(|known| known.counted_at),
     };
     if known.as_ref() == Some(&row) {
         changed.unchanged += 1;

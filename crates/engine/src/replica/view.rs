@@ -214,6 +214,7 @@ impl Replica {
     pub fn seen_due(&mut self, clock: Time, every: Span) -> Vec<Statement> {
         let now = self.time(clock);
         let feeds = &mut self.feeds;
+        feeds.forks.start_seen_timer(now);
         if !feeds.forks.is_seen_due(now, every) {
             return Vec::new();
         }

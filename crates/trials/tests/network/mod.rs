@@ -35,6 +35,7 @@ mod proving;
 mod publishing;
 mod rebuilding;
 mod recalling;
+mod resuming;
 mod retaining;
 mod returning;
 mod revisiting;

@@ -24,6 +24,9 @@ pub struct CustomerRow {
     /// The customer's measure and its start; `None` until a measure applies.
     #[prost(message, optional, tag = "60")]
     pub last_change: Option<super::EffectiveRow>,
+    /// The time at which the brake last counted the customer, µs.
+    #[prost(sint64, optional, tag = "70")]
+    pub counted_at: Option<i64>,
 }
 
 impl CustomerRow {
@@ -83,6 +86,17 @@ pub struct BrakeRow {
     /// A person's last answer.
     #[prost(message, optional, tag = "3")]
     pub answer: Option<BrakeAnswerRow>,
+}
+
+/// How many customers the brake counted at one time. It names nobody, so it can outlive them.
+#[derive(Clone, Copy, PartialEq, Eq, Message)]
+pub struct BrakeWindowRow {
+    /// When their measures came into force, µs.
+    #[prost(sint64, tag = "1")]
+    pub at: i64,
+    /// The number of customers.
+    #[prost(uint64, tag = "2")]
+    pub customers: u64,
 }
 
 /// A person's answer to the brake. It is for every measure that waited then.

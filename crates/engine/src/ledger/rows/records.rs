@@ -51,6 +51,12 @@ pub struct IndexRow {
     /// Its id, 32 bytes.
     #[prost(bytes = "vec", tag = "2")]
     pub id: Vec<u8>,
+    /// Its time, µs, so that a start need not read the record. Older programs did not write it.
+    #[prost(sint64, optional, tag = "3")]
+    pub time: Option<i64>,
+    /// Its number of flags, if `time` is set.
+    #[prost(uint32, tag = "4")]
+    pub flags: u32,
 }
 
 /// The head of a feed.

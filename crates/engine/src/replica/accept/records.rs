@@ -244,7 +244,8 @@ impl Feeds {
         let row = LogRow { record: bytes, received_at, held, day_before, journaled, earlier };
         work.draft.put(number_key(arrival), &row);
         let id = record.id().0.to_vec();
-        work.draft.put(index_key(feed, header.sequence), &IndexRow { arrival, id });
+        let index = IndexRow { arrival, id, time: Some(header.time.micros()), flags: header.flags };
+        work.draft.put(index_key(feed, header.sequence), &index);
         self.heads.set(feed, head);
         self.put_head(feed, work);
         self.gossip.head_moved(feed, work.now);

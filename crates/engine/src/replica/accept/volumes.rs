@@ -7,9 +7,13 @@ use interlock_record::{FeedId, Time, VerifiedRecord};
 
 use crate::breaker::Window;
 use crate::charter::{Charters, day_of};
-use crate::ledger::{Ledger, LedgerFault};
+use crate::ledger::rows::{IndexRow, LogRow, StoredRow as _};
+use crate::ledger::{Column, Ledger, LedgerFault, index_key, number_key, row};
 use crate::replica::heads::{Heads, record_at};
 use crate::replica::interface::QuotaUse;
+
+/// How many rows of the index are read at once.
+const INDEX_PAGE_ROWS: u64 = 256;
 
 /// Recent volumes of each feed.
 #[derive(Debug, Default)]
@@ -56,17 +60,7 @@ impl Volumes {
         let count = last.day_before + u64::from(header.statements);
         self.days.insert(feed, (day_of(header.time), count));
         let Some(keep) = charters.longest_reach(feed) else { return Ok(()) };
-        let start = header.time.minus(keep);
-        let mut window = Window::new();
-        for sequence in (1..=sequence).rev() {
-            let Some(record) = record_at(ledger, feed, sequence)? else { break };
-            let header = record.verified()?.header().clone();
-            if header.time <= start {
-                break;
-            }
-            window.push_front((header.time, u64::from(header.flags)));
-        }
-        self.windows.insert(feed, window);
+        self.windows.insert(feed, read_window(ledger, feed, sequence, header.time.minus(keep))?);
         Ok(())
     }
 
@@ -132,4 +126,38 @@ impl Volumes {
         };
         crate::breaker::holds(quota, keep, window, header.time, flags)
     }
+}
+
+/// The records of a feed that are later than `start`, up to the record `last`.
+fn read_window(
+    ledger: &dyn Ledger,
+    feed: FeedId,
+    mut last: u64,
+    start: Time,
+) -> Result<Window, LedgerFault> {
+    let mut window = Window::new();
+    while last > 0 {
+        let before = last.saturating_sub(INDEX_PAGE_ROWS);
+        let (from, to) = (index_key(feed, before + 1), index_key(feed, last + 1));
+        for (_, value) in ledger.range(Column::Index, &from, &to, usize::MAX)?.iter().rev() {
+            match time_and_flags(ledger, &IndexRow::decode(value)?)? {
+                Some((time, flags)) if time > start => window.push_front((time, flags.into())),
+                _ => return Ok(window),
+            }
+        }
+        last = before;
+    }
+    Ok(window)
+}
+
+fn time_and_flags(
+    ledger: &dyn Ledger,
+    index: &IndexRow,
+) -> Result<Option<(Time, u32)>, LedgerFault> {
+    if let Some(time) = index.time.and_then(Time::from_micros) {
+        return Ok(Some((time, index.flags)));
+    }
+    let Some(log) = row::<LogRow>(ledger, &number_key(index.arrival))? else { return Ok(None) };
+    let record = log.verified()?;
+    Ok(Some((record.header().time, record.header().flags)))
 }

@@ -67,6 +67,8 @@ pub(crate) struct ClockCheck {
     pub(crate) untimed: BTreeSet<MemberId>,
     pub(crate) untimed_groups: usize,
     pub(crate) is_start_forced: bool,
+    /// Whether the replica took over from one that ran on the same ledger.
+    pub(crate) is_resumed: bool,
     witnesses: Witnesses,
     jump: Option<JumpRow>,
     /// The value of `jump` in the ledger.
@@ -132,6 +134,7 @@ impl ClockCheck {
             untimed: BTreeSet::new(),
             untimed_groups: 0,
             is_start_forced: false,
+            is_resumed: false,
             witnesses: Witnesses::Peers,
             jump,
             saved_jump: jump,

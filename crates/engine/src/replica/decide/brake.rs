@@ -4,12 +4,17 @@
 //! The window goes by the times at which measures come into force, not by when this node hears of them: what a node
 //! catches up on after a pause counts in its own hour.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use interlock_record::{Measure, Span, SubjectTag, Time};
 
-use crate::ledger::rows::{ActRow, BrakeRow, LocalRow, ScopeRow};
-use crate::ledger::{Column, Ledger, LedgerFault, MetaKey, braked_key, row};
+use crate::ledger::rows::{
+    ActRow, BrakeRow, BrakeWindowRow, CustomerRow, LocalRow, ScopeRow, StoredRow as _,
+};
+use crate::ledger::{
+    BRAKE_WINDOW, Column, Ledger, LedgerFault, MetaKey, brake_window_key, braked_key, customer_key,
+    row,
+};
 use crate::local::{Applied, Because, BrakeSettings, LEAST_BRAKED};
 use crate::replica::interface::BrakeState;
 use crate::replica::journal::{JournalEvent, LocalEvent};
@@ -18,14 +23,12 @@ use crate::replica::work::Work;
 /// What is applied to somebody who waits, at least where it is decided: whatever was applied before stays.
 pub(super) const WHILE_BRAKED: Measure = Measure::Review;
 
-/// The brake's state. A restart begins with an empty window.
+/// The brake's state.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Brake {
     pub row: BrakeRow,
-    /// When customers came to such a measure, by time.
-    recent: BTreeSet<(Time, String)>,
-    /// The same by customer.
-    customers: BTreeMap<String, Time>,
+    /// How many customers came to such a measure at each time. Mirrors the ledger's rows.
+    window: BTreeMap<Time, u64>,
 }
 
 /// A subject whose measure has changed.
@@ -40,7 +43,12 @@ pub(super) struct Newly<'a> {
 impl Brake {
     pub(super) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerFault> {
         let row = row::<BrakeRow>(ledger, MetaKey::Brake.bytes())?.unwrap_or_default();
-        Ok(Self { row, ..Self::default() })
+        let mut window = BTreeMap::new();
+        for (_, value) in ledger.prefix(Column::Meta, BRAKE_WINDOW)? {
+            let BrakeWindowRow { at, customers } = BrakeWindowRow::decode(&value)?;
+            window.extend(Time::from_micros(at).map(|at| (at, customers)));
+        }
+        Ok(Self { row, window })
     }
 
     pub(crate) fn state(&self) -> BrakeState {
@@ -49,28 +57,37 @@ impl Brake {
     }
 
     /// Whether a measure that has newly come to a customer must wait.
-    pub(super) fn stops(&mut self, settings: Option<BrakeSettings>, newly: &Newly<'_>) -> bool {
-        let Newly { from, to, at, local, .. } = newly;
+    pub(super) fn stops(
+        &mut self,
+        settings: Option<BrakeSettings>,
+        newly: &Newly<'_>,
+        work: &mut Work<'_>,
+    ) -> Result<bool, LedgerFault> {
+        let &Newly { from, to, at, local } = newly;
         let (Some(BrakeSettings { customers, within }), Some(customer)) =
             (settings, local.customers.first())
         else {
-            return false;
+            return Ok(false);
         };
-        let is_newly = *from < LEAST_BRAKED && to.measure >= LEAST_BRAKED;
-        if !is_newly || to.because != Because::Decided || self.lets_through(within, *at) {
-            return false;
+        let is_newly = from < LEAST_BRAKED && to.measure >= LEAST_BRAKED;
+        if !is_newly || to.because != Because::Decided || self.lets_through(within, at) {
+            return Ok(false);
         }
+        let key = customer_key(&customer.reference);
+        let Some(known) = work.draft.row::<CustomerRow>(&key)? else { return Ok(false) };
+        let counted_at = known.counted_at.and_then(Time::from_micros);
         let begin = at.minus(within);
-        if self.customers.get(&customer.reference).is_some_and(|known| *known > begin) {
-            return false;
+        // A time in the future is left over from a wrong clock.
+        if counted_at.is_some_and(|counted| counted > begin && counted <= work.now) {
+            return Ok(false);
         }
-        let window = (begin, String::new())..=(*at, char::MAX.to_string());
-        let count = self.recent.range(window).count();
-        if count >= usize::try_from(customers).unwrap_or(usize::MAX) {
-            return true;
+        let count: u64 = self.window.range(begin..=at).map(|(_, count)| count).sum();
+        if count >= u64::from(customers) {
+            return Ok(true);
         }
-        self.note(&customer.reference, *at, within);
-        false
+        work.draft.put(key, &CustomerRow { counted_at: Some(at.micros()), ..known });
+        self.note(counted_at, at, within, work);
+        Ok(false)
     }
 
     /// Whether a person has let measures through, within the last window.
@@ -80,19 +97,29 @@ impl Brake {
         given.is_some_and(|given| at < given.plus(within))
     }
 
-    fn note(&mut self, reference: &str, at: Time, within: Span) {
-        if let Some(before) = self.customers.insert(reference.to_owned(), at) {
-            self.recent.remove(&(before, reference.to_owned()));
+    /// Counts a customer at `at` instead of `before`, and drops what has left the window.
+    fn note(&mut self, before: Option<Time>, at: Time, within: Span, work: &mut Work<'_>) {
+        if let Some((&before, &count)) = before.and_then(|it| self.window.get_key_value(&it)) {
+            self.set_count(before, count.saturating_sub(1), work);
         }
-        self.recent.insert((at, reference.to_owned()));
+        self.set_count(at, self.window.get(&at).unwrap_or(&0) + 1, work);
         // What is caught up on may be of some time before the latest.
-        let latest = self.recent.last().map_or(at, |(latest, _)| *latest);
+        let latest = self.window.range(..=work.now).next_back().map_or(at, |(latest, _)| *latest);
         let end = latest.minus(within).minus(within);
-        while let Some((oldest, _)) = self.recent.first()
-            && *oldest < end
-            && let Some((_, reference)) = self.recent.pop_first()
+        while let Some((&oldest, _)) = self.window.first_key_value()
+            && oldest < end
         {
-            self.customers.remove(&reference);
+            self.set_count(oldest, 0, work);
+        }
+    }
+
+    fn set_count(&mut self, at: Time, customers: u64, work: &mut Work<'_>) {
+        if customers == 0 {
+            self.window.remove(&at);
+            work.draft.remove(Column::Meta, brake_window_key(at));
+        } else {
+            self.window.insert(at, customers);
+            work.draft.put(brake_window_key(at), &BrakeWindowRow { at: at.micros(), customers });
         }
     }
 

@@ -138,7 +138,7 @@ impl Decisions {
         let last = combined.last_change.into_iter().chain(ended).max();
         let at = last.filter(|_| !at_once).unwrap_or(now);
         let newly = Newly { from, to: combined.applied, at, local: &local };
-        if self.brake.stops(self.settings.brake, &newly) {
+        if self.brake.stops(self.settings.brake, &newly, work)? {
             local.braked = Some(now.micros());
             local.while_braked = number(from.max(WHILE_BRAKED));
             combined = self.combined((scope, &policies), &local, now);

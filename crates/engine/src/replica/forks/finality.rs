@@ -15,6 +15,7 @@ use crate::charter::Charters;
 use crate::finality::{NamedHeights, last_counted, needed, witnesses};
 use crate::ledger::rows::{SeenMark, SeenRow, StoredRow};
 use crate::ledger::{Column, Draft, Ledger, LedgerFault, feed_key, feed_of_key, seen_key};
+use crate::replica::forks::unnamed::unnamed_feeds;
 use crate::replica::forks::{FeedBranches, Forks, RecordRef};
 use crate::replica::heads::{Heads, on_line, record_at};
 use crate::replica::interface::HeadClaim;
@@ -203,6 +204,25 @@ impl Forks {
         if kinds.iter().any(|kind| *kind != "seen") {
             self.finality.unnamed.insert(feed);
             self.finality.unnamed_since.get_or_insert(now);
+        }
+    }
+
+    /// Finds the heads that `member` had yet to name when it stopped. Returns since when.
+    pub(crate) fn restore_unnamed(
+        &mut self,
+        ledger: &dyn Ledger,
+        (charters, heads): (&Charters, &Heads),
+        member: MemberId,
+    ) -> Result<Option<Time>, LedgerFault> {
+        let unnamed = unnamed_feeds(ledger, charters, heads, member)?;
+        self.finality.unnamed.extend(unnamed.iter().map(|(feed, _)| *feed));
+        Ok(unnamed.iter().map(|(_, time)| *time).min())
+    }
+
+    /// Starts the wait for the next `Seen` statements, unless it has begun or nothing is unnamed.
+    pub(crate) fn start_seen_timer(&mut self, since: Time) {
+        if !self.finality.unnamed.is_empty() {
+            self.finality.unnamed_since.get_or_insert(since);
         }
     }
 

@@ -14,6 +14,7 @@ mod finality;
 mod fork_points;
 mod lineage;
 mod links;
+mod unnamed;
 mod wanted;
 
 pub(crate) use branches::FeedBranches;

@@ -77,8 +77,16 @@ impl Replica {
         if charters.feed(feed).is_none_or(|named| named.key != signer.public()) {
             return Err(OpenError::NotInCharter { feed });
         }
+        let is_resumed = matches!(start, Start::Resumed { .. });
         let signing = Signing { feed, signer, start };
         let mut replica = Self::resume(ledger, charters, unsaved, signing)?;
+        let Feeds { charters, heads, forks, clock, .. } = &mut replica.feeds;
+        clock.is_resumed = is_resumed;
+        let unnamed_since = forks.restore_unnamed(ledger, (charters, heads), feed.member)?;
+        // Otherwise frequent takeovers would postpone `Seen` statements indefinitely.
+        if let Some(since) = unnamed_since.filter(|_| is_resumed) {
+            forks.start_seen_timer(since);
+        }
         replica.checked_charter = stored;
         replica.publisher.restore_pending(&replica.feeds);
         Ok(replica)
@@ -136,10 +144,13 @@ impl Replica {
     }
 
     /// Tells when the node last ran, to detect a jump of the clock although the journal is empty.
+    /// After [`Start::Resumed`] it is the previous replica's last checked time, which also shows that
+    /// the time since the last journal entry was neither downtime nor a jump.
     #[must_use]
     pub fn with_last_run(mut self, at: Option<Time>) -> Self {
-        if let Some(at) = at.filter(|_| self.feeds.clock.reached == Time::MIN) {
-            self.feeds.clock.reached = at;
+        let clock = &mut self.feeds.clock;
+        if let Some(at) = at.filter(|_| clock.is_resumed || clock.reached == Time::MIN) {
+            clock.reached = clock.reached.max(at);
         }
         self
     }

@@ -2,6 +2,7 @@
 
 mod address;
 mod api;
+mod cluster;
 mod environment;
 mod files;
 mod keyholder;
@@ -24,6 +25,7 @@ pub use crate::lookup_log::LookupsConfig;
 
 pub use api::ApiConfig;
 pub(crate) use api::ApiTlsFiles;
+pub use cluster::{ClusterConfig, Reads};
 pub use environment::{DEFAULT_PATH, Environment};
 pub use files::{FileUse, UsedFile};
 pub use keyholder::SignerConfig;
@@ -93,6 +95,8 @@ pub struct Config {
     pub lookups: Option<LookupsConfig>,
     /// Where Prometheus reaches it; none: nowhere.
     pub metrics: Option<MetricsConfig>,
+    /// The member's other nodes and their database; none: this is its only node.
+    pub cluster: Option<ClusterConfig>,
     /// A clock that stands still until it is stepped from outside: for simulations and tests only,
     /// and refused if other members are on other machines. Default: the system's clock.
     pub clock: Option<ClockConfig>,
@@ -170,7 +174,16 @@ impl Config {
             self.last_signed =
                 self.feed_key.as_deref().unwrap_or(Path::new("")).with_file_name(name);
         }
+        let default_keys = self.last_signed.with_file_name("cluster.keys");
         let mut required = vec![&mut self.charter, &mut self.data, &mut self.last_signed];
+        if let Some(ClusterConfig { keys, password_file, ca_file, .. }) = &mut self.cluster {
+            if keys.as_os_str().is_empty() {
+                *keys = default_keys;
+            }
+            required.extend(
+                [Some(keys), password_file.as_mut(), ca_file.as_mut()].into_iter().flatten(),
+            );
+        }
         match &mut self.pepper {
             PepperFiles::One(file) => required.push(file),
             PepperFiles::Epochs(files) => required.extend(files.values_mut()),
@@ -223,6 +236,7 @@ impl Config {
         self.keyholder()?;
         PassphraseSource::try_from(self.passphrase.clone())?;
         self.api.check()?;
+        self.cluster.as_ref().map_or(Ok(()), |cluster| cluster.check(self))?;
         ensure!(
             !self.local.four_eyes || self.api.tokens.is_some(),
             "local.four_eyes: expected api.tokens as well: without tokens, the node cannot tell two people apart"

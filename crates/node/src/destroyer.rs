@@ -129,6 +129,11 @@ pub async fn destroy_forever(
     }
 }
 
+/// Destroys all content that was ever erased. Takes long.
+pub(crate) fn destroy_everything(store: &Store, keys: &ContentKeys) -> Result<(), StoreError> {
+    destroy(store, keys, &Pending { everything: true, ..Pending::default() })
+}
+
 fn destroy(store: &Store, keys: &ContentKeys, pending: &Pending) -> Result<(), StoreError> {
     store.destroy_loans(keys)?;
     // The keys first: from then on no backup that is made has the content.

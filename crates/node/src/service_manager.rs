@@ -8,11 +8,13 @@ use std::io;
 #[cfg(target_os = "linux")]
 use std::os::linux::net::SocketAddrExt as _;
 use std::os::unix::net::{SocketAddr, UnixDatagram};
+use std::sync::Arc;
 use std::time::Duration;
 
 use sd_notify::NotifyState;
 use tokio::time::Instant;
 
+use crate::cluster::Cluster;
 use crate::disk_space::{DiskState, DiskWatch};
 use crate::services::Services;
 use crate::threads::run_blocking;
@@ -31,7 +33,7 @@ const KEEP_ALIVES: u32 = 4;
 
 /// Tells the service manager that the node is ready, and then how it does, until it has ended.
 pub fn report(services: &Services) -> impl Future<Output = ()> + Send + use<> {
-    report_on(services.writer.clone(), services.disk.clone())
+    report_on(services.writer.clone(), services.disk.clone(), services.cluster.clone())
 }
 
 /// Tells the service manager that a process other than a node is ready.
@@ -53,7 +55,7 @@ enum Message {
     Stopping,
 }
 
-async fn report_on(writer: WriterHandle, disk: DiskWatch) {
+async fn report_on(writer: WriterHandle, disk: DiskWatch, cluster: Option<Arc<Cluster>>) {
     if std::env::var_os(SOCKET).is_none() {
         return;
     }
@@ -63,7 +65,14 @@ async fn report_on(writer: WriterHandle, disk: DiskWatch) {
     let mut last_status = String::new();
     let mut messages = vec![Message::Ready];
     while let Some(report) = writer.latest_report() {
-        let status = status_of(&report, disk.now().state);
+        let status = match cluster.as_ref().map(|cluster| (cluster.leading(), cluster.status())) {
+            None => status_of(&report, disk.now().state),
+            Some((Some(term), _)) => {
+                format!("leader; {}", status_of(&term.writer.last_report(), disk.now().state))
+            }
+            Some((None, status)) if status.leader.is_empty() => "standby; no leader".to_owned(),
+            Some((None, status)) => format!("standby; {:?} leads", status.leader),
+        };
         if status != last_status {
             messages.push(Message::Status(status.clone()));
             last_status = status;

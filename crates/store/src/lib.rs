@@ -13,6 +13,7 @@ mod open_files;
 mod private;
 mod purge;
 mod repair;
+mod replication;
 
 use std::path::Path;
 use std::sync::{Arc, RwLock};
@@ -33,6 +34,7 @@ pub use loss::LastCommit;
 pub use private::protect;
 pub use purge::Purged;
 pub use repair::{Checked, Repaired, check, repair, stored_charters};
+pub use replication::{RowChange, discard};
 
 /// The newest version of the format on disk that this program reads.
 ///

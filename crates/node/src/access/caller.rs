@@ -46,6 +46,12 @@ impl Caller {
         }
     }
 
+    /// Fails if the current caller's token has been revoked since the call was admitted.
+    pub(crate) fn check_revoked() -> Result<(), Status> {
+        let is_revoked = CALLER.try_with(|it| it.token().is_some_and(|token| token.is_revoked()));
+        if is_revoked.unwrap_or(false) { Err(super::bad_token()) } else { Ok(()) }
+    }
+
     /// The token that the caller presented.
     pub(crate) const fn token(&self) -> Option<&Arc<Token>> {
         match self {

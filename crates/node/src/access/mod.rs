@@ -4,6 +4,7 @@
 mod call_body;
 mod caller;
 mod counts;
+mod forwarded;
 mod methods;
 mod rate;
 mod tokens;
@@ -13,7 +14,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use hyper::HeaderMap;
-use hyper::header::AUTHORIZATION;
+use hyper::header::{AUTHORIZATION, HeaderValue};
 use interlock_record::Time;
 use interlock_wire::v1::Role;
 use interlock_wire::{refusal, refusal_for_now};
@@ -24,6 +25,7 @@ use crate::custody::SecretAccess;
 pub(crate) use call_body::CallBody;
 pub(crate) use caller::Caller;
 pub(crate) use counts::{CallCounts, CountedCall};
+pub(crate) use forwarded::SystemUser;
 pub(crate) use methods::Callers;
 use methods::{is_stream, method};
 pub(crate) use tokens::{OpenStream, Token, TokenError, TokenStore};
@@ -68,6 +70,12 @@ impl Access {
     /// The calls that have ended.
     pub(crate) fn counts(&self) -> &CallCounts {
         &self.counts
+    }
+
+    /// Whether a call has a token that this node does not know. In a cluster, it may be a new one.
+    pub(crate) fn has_unknown_token(&self, headers: &HeaderMap) -> bool {
+        let given = self.tokens.as_ref().zip(headers.get(AUTHORIZATION).and_then(bearer));
+        given.is_some_and(|(tokens, text)| tokens.find(text).is_none())
     }
 
     /// Whether a call may be answered. `at_socket`: it came through the Unix socket, which only the node's own
@@ -123,20 +131,14 @@ impl Access {
             let why = "expected a token: send the header `authorization: Bearer TOKEN`";
             return Err(refusal(Code::Unauthenticated, "NO_TOKEN", why));
         };
-        let text = given.to_str().ok().and_then(|given| {
-            let (scheme, text) = given.split_once(' ')?;
-            scheme.eq_ignore_ascii_case("bearer").then(|| text.trim())
-        });
+        let text = bearer(given);
         if text.is_none() {
             let why = "expected the header `authorization: Bearer TOKEN`, got another form";
             return Err(refusal(Code::Unauthenticated, "BAD_TOKEN", why));
         }
         let token = text.and_then(|text| tokens.find(text));
         let token = token.filter(|token| token.expires_at.is_none_or(|end| now < end));
-        let Some(token) = token else {
-            let why = "this token does not hold: it is unknown, revoked or expired";
-            return Err(refusal(Code::Unauthenticated, "BAD_TOKEN", why));
-        };
+        let token = token.ok_or_else(bad_token)?;
         call.token.clone_from(&token.shown.name);
         if let Some(roles) = roles.filter(|roles| !token.has_any(roles)) {
             return Err(lacks_role(path, roles, &token));
@@ -150,6 +152,17 @@ impl Access {
         })?;
         Ok((Caller::Token(token), stream))
     }
+}
+
+/// The token in an `authorization` header.
+fn bearer(header: &HeaderValue) -> Option<&str> {
+    let (scheme, text) = header.to_str().ok()?.split_once(' ')?;
+    scheme.eq_ignore_ascii_case("bearer").then(|| text.trim())
+}
+
+fn bad_token() -> Status {
+    let why = "this token does not hold: it is unknown, revoked or expired";
+    refusal(Code::Unauthenticated, "BAD_TOKEN", why)
 }
 
 /// Takes one of the calls that a token has a second.

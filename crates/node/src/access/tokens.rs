@@ -5,7 +5,7 @@ use std::fs::OpenOptions;
 use std::io::Write as _;
 use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicU32, Ordering};
+use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use anyhow::{Context as _, ensure};
@@ -56,6 +56,16 @@ struct TokenFile {
 const DISCLOSE: &str = "DISCLOSE";
 
 impl TokenRow {
+    /// Equality, but for the order of the roles, which the file does not keep.
+    fn is_same(&self, other: &Self) -> bool {
+        let sorted = |row: &Self| {
+            let mut row = row.clone();
+            row.roles.sort();
+            row
+        };
+        sorted(self) == sorted(other)
+    }
+
     fn disclose_line(&self) -> String {
         format!("#:grant {DISCLOSE} {} {}", self.name, self.id)
     }
@@ -131,6 +141,15 @@ impl Token {
         self.shown.roles().any(|role| roles.contains(&role))
     }
 
+    /// The hash of its text, by which every node of a cluster knows it.
+    pub(super) fn sha256(&self) -> &str {
+        &self.sha256
+    }
+
+    pub(super) fn is_revoked(&self) -> bool {
+        *self.revoked.borrow()
+    }
+
     /// Done once it is revoked.
     pub(crate) async fn revoked(&self) {
         // It cannot be dropped while it is borrowed.
@@ -169,12 +188,16 @@ pub(crate) enum TokenError {
     MayReturn(anyhow::Error),
 }
 
+type Tokens = BTreeMap<String, (TokenRow, Arc<Token>)>;
+
 /// All tokens of a node.
 #[derive(Debug)]
 pub(crate) struct TokenStore {
     file: PathBuf,
     /// By their names, with their rows.
-    tokens: Mutex<BTreeMap<String, (TokenRow, Arc<Token>)>>,
+    tokens: Mutex<Tokens>,
+    /// Grows with each token that is made or revoked here.
+    version: AtomicU64,
     /// Held while the file changes, which may take long; calls do not wait for it.
     writing: Mutex<()>,
 }
@@ -186,38 +209,58 @@ impl TokenStore {
     /// When it cannot be read, or is none of this version.
     pub(crate) fn open(file: &Path, access: SecretAccess) -> anyhow::Result<Self> {
         let wrong = || format!("the tokens in {}", file.display());
-        let content = match std::fs::read_to_string(file) {
+        let tokens = match std::fs::read_to_string(file) {
             Ok(text) => {
                 access.check(file).with_context(wrong)?;
-                TokenFile::parse(&text).with_context(wrong)?
+                read(&text).with_context(wrong)?
             }
-            Err(error) if error.kind() == std::io::ErrorKind::NotFound => {
-                TokenFile { version: VERSION, token: Vec::new() }
-            }
+            Err(error) if error.kind() == std::io::ErrorKind::NotFound => Tokens::new(),
             Err(error) => return Err(error).with_context(wrong),
         };
-        ensure!(
-            content.version == VERSION,
-            "{}: expected version {VERSION}, got {}: it was written by a newer program",
-            wrong(),
-            content.version
-        );
-        let mut tokens = BTreeMap::new();
-        for row in content.token {
-            let token = Token::new(&row).with_context(|| format!("{}: {}", wrong(), row.name))?;
-            let name = row.name.clone();
-            let before = tokens.insert(name.clone(), (row, Arc::new(token)));
-            ensure!(before.is_none(), "{}: there are two tokens {name:?}", wrong());
-        }
         let (tokens, writing) = (Mutex::new(tokens), Mutex::new(()));
-        Ok(Self { file: file.to_owned(), tokens, writing })
+        Ok(Self { file: file.to_owned(), tokens, version: AtomicU64::new(0), writing })
     }
 
     /// The token with this text.
     pub(crate) fn find(&self, text: &str) -> Option<Arc<Token>> {
-        let sha256 = hash(text);
+        self.find_by_hash(&hash(text))
+    }
+
+    pub(super) fn find_by_hash(&self, sha256: &str) -> Option<Arc<Token>> {
         let tokens = self.tokens.lock().unwrap_or_else(PoisonError::into_inner);
         tokens.values().map(|(_, token)| token).find(|token| token.sha256 == sha256).cloned()
+    }
+
+    /// Changes whenever a token is made or revoked at this node.
+    pub(crate) fn version(&self) -> u64 {
+        self.version.load(Ordering::SeqCst)
+    }
+
+    /// A version, and the text of a file that has at least its changes.
+    pub(crate) fn export(&self) -> anyhow::Result<(u64, String)> {
+        let version = self.version();
+        Ok((version, TokenFile { version: VERSION, token: self.rows() }.into_text()?))
+    }
+
+    /// Takes the tokens that another node has exported, and revokes all others. The inner error says
+    /// that they are in use but not in the file.
+    pub(crate) fn replace(&self, text: &str) -> anyhow::Result<anyhow::Result<()>> {
+        let mut new = read(text)?;
+        let _writing = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut tokens = self.tokens.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut has_changed = new.len() != tokens.len();
+        for (name, (row, token)) in std::mem::take(&mut *tokens) {
+            // One that stays keeps its rate and its open streams.
+            if let Some((_, kept)) = new.get_mut(&name).filter(|(other, _)| other.is_same(&row)) {
+                *kept = token;
+            } else {
+                token.revoked.send_replace(true);
+                has_changed = true;
+            }
+        }
+        *tokens = new;
+        drop(tokens);
+        Ok(if has_changed { self.write(self.rows()) } else { Ok(()) })
     }
 
     /// All tokens, by name.
@@ -260,6 +303,7 @@ impl TokenStore {
         self.write(rows).map_err(TokenError::File)?;
         let mut tokens = self.tokens.lock().unwrap_or_else(PoisonError::into_inner);
         tokens.insert(row.name.clone(), (row, Arc::new(token)));
+        self.version.fetch_add(1, Ordering::SeqCst);
         Ok((shown, text))
     }
 
@@ -272,6 +316,7 @@ impl TokenStore {
         let removed = self.tokens.lock().unwrap_or_else(PoisonError::into_inner).remove(name);
         let (_, token) = removed.ok_or_else(|| TokenError::Unknown(name.to_owned()))?;
         token.revoked.send_replace(true);
+        self.version.fetch_add(1, Ordering::SeqCst);
         self.write(self.rows()).map_err(TokenError::MayReturn)?;
         Ok(token.shown.clone())
     }
@@ -297,6 +342,24 @@ impl TokenStore {
         };
         write().with_context(|| format!("cannot write {}", self.file.display()))
     }
+}
+
+/// The tokens in the text of a file.
+fn read(text: &str) -> anyhow::Result<Tokens> {
+    let content = TokenFile::parse(text)?;
+    ensure!(
+        content.version == VERSION,
+        "expected version {VERSION}, got {}: it was written by a newer program",
+        content.version
+    );
+    let mut tokens = Tokens::new();
+    for row in content.token {
+        let token = Token::new(&row).with_context(|| row.name.clone())?;
+        let name = row.name.clone();
+        let before = tokens.insert(name.clone(), (row, Arc::new(token)));
+        ensure!(before.is_none(), "there are two tokens {name:?}");
+    }
+    Ok(tokens)
 }
 
 fn hash(text: &str) -> String {
@@ -366,8 +429,8 @@ mod tests {
         assert!(error.contains("chmod 600"), "{error}");
         let private = std::os::unix::fs::PermissionsExt::from_mode(0o600);
         std::fs::set_permissions(&file, private).expect("it is ours");
-        let error =
-            TokenStore::open(&file, SecretAccess::Owner).expect_err("a newer version").to_string();
+        let error = TokenStore::open(&file, SecretAccess::Owner).expect_err("a newer version");
+        let error = format!("{error:#}");
         assert!(error.contains("expected version 1, got 2"), "{error}");
     }
 }

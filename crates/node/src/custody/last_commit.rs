@@ -115,6 +115,11 @@ impl LastCommitFile {
         self.salts.clone()
     }
 
+    /// Takes the secret that all nodes of a cluster share.
+    pub(crate) fn set_salts(&mut self, salts: Salts) {
+        self.salts = salts;
+    }
+
     /// Notes what the store has. All of it must be on disk.
     ///
     /// # Errors

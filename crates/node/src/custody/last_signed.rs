@@ -167,6 +167,12 @@ impl LastSigned {
         Ok(())
     }
 
+    /// Remembers a record that another holder of the key has signed, unless a later one is known.
+    pub(crate) fn catch_up(&mut self, head: Option<SignedHead>) -> Result<(), LastSignedError> {
+        let known = self.head.map_or(0, |head| head.sequence);
+        head.filter(|head| head.sequence > known).map_or(Ok(()), |head| self.remember(head))
+    }
+
     /// If somebody has replaced or removed the file since it was opened, opens and locks what is there
     /// now: that is what a second process locks, and what the next start reads.
     fn open_replacement(&mut self) -> Result<(), LastSignedError> {

@@ -19,9 +19,7 @@ pub struct UnconfirmedMarker(PathBuf);
 impl UnconfirmedMarker {
     /// Finds the marker beside `last_signed`, or creates it if that file is empty.
     pub(crate) fn open(last_signed: &LastSigned) -> Result<Option<Self>, LastSignedError> {
-        let mut name = last_signed.path().as_os_str().to_owned();
-        name.push(".unconfirmed");
-        let path = PathBuf::from(name);
+        let path = path_beside(last_signed);
         let exists = if last_signed.head().is_none() {
             create(&path).map(|()| true)
         } else {
@@ -30,6 +28,20 @@ impl UnconfirmedMarker {
         match exists {
             Ok(exists) => Ok(exists.then_some(Self(path))),
             Err(error) => Err(LastSignedError::Io { path, error }),
+        }
+    }
+
+    /// Creates the marker, because another holder of the key may have signed later records.
+    pub(crate) fn set(last_signed: &LastSigned) -> Result<(), LastSignedError> {
+        let path = path_beside(last_signed);
+        create(&path).map_err(|error| LastSignedError::Io { path, error })
+    }
+
+    /// Removes the marker, if there is one.
+    pub(crate) fn clear(last_signed: &LastSigned) {
+        let path = path_beside(last_signed);
+        if path.exists() {
+            Self(path).remove();
         }
     }
 
@@ -43,6 +55,12 @@ impl UnconfirmedMarker {
             );
         }
     }
+}
+
+fn path_beside(last_signed: &LastSigned) -> PathBuf {
+    let mut name = last_signed.path().as_os_str().to_owned();
+    name.push(".unconfirmed");
+    name.into()
 }
 
 fn create(path: &Path) -> io::Result<()> {

@@ -8,6 +8,7 @@ use interlock_wire::v1::activities_server::ActivitiesServer;
 use interlock_wire::v1::approvals_server::ApprovalsServer;
 use interlock_wire::v1::backup_server::BackupServer;
 use interlock_wire::v1::casework_server::CaseworkServer;
+use interlock_wire::v1::cluster_server::ClusterServer;
 use interlock_wire::v1::customers_server::CustomersServer;
 use interlock_wire::v1::governance_server::GovernanceServer;
 use interlock_wire::v1::loans_server::LoansServer;
@@ -21,7 +22,7 @@ use tokio::net::UnixListener;
 use tokio::task::JoinSet;
 use tokio_stream::StreamExt as _;
 use tokio_stream::wrappers::UnixListenerStream;
-use tonic::service::Routes;
+use tonic::service::{Routes, RoutesBuilder};
 
 use super::connections::ApiListener;
 use super::counted_calls::Gate;
@@ -53,7 +54,12 @@ pub(super) async fn serve(
     let verdict: probes::VerdictSource = Arc::new(move || readiness.verdict());
     let api = |name, at_socket| ApiListener {
         name,
-        gate: Gate { access: services.access.clone(), clock: services.clock.clone(), at_socket },
+        gate: Gate {
+            access: services.access.clone(),
+            clock: services.clock.clone(),
+            cluster: services.cluster.clone(),
+            at_socket,
+        },
         routes: routes.clone(),
         verdict: verdict.clone(),
         most,
@@ -104,9 +110,22 @@ async fn routes(services: &Services, listeners: &mut JoinSet<()>) -> anyhow::Res
     ));
     listeners.spawn(readiness.publish(shutdown.clone()));
     listeners.spawn(watch_clock(writer, shutdown));
+    let mut routes = member_routes(services);
+    routes
+        .add_service(ClusterServer::new(services.clone()))
+        .add_service(health_service)
+        .add_service(reflection().build_v1()?)
+        // Many tools know nothing newer.
+        .add_service(reflection().build_v1alpha()?);
+    Ok(routes.routes())
+}
+
+/// The services that work on the member's data.
+pub(crate) fn member_routes(services: &Services) -> RoutesBuilder {
     let mut routes = Routes::builder();
     if let Some(clock) = services.clock.stepped() {
-        let stepper = Stepper::new(clock.clone(), services.writer.clone());
+        let stepper =
+            Stepper::new(clock.clone(), services.writer.clone(), services.cluster.is_some());
         routes.add_service(SteppingServer::new(stepper));
     }
     routes
@@ -126,12 +145,8 @@ async fn routes(services: &Services, listeners: &mut JoinSet<()>) -> anyhow::Res
             services.access.clone(),
             services.clock.clone(),
             services.writer.clone(),
-        )))
-        .add_service(health_service)
-        .add_service(reflection().build_v1()?)
-        // Many tools know nothing newer.
-        .add_service(reflection().build_v1alpha()?);
-    Ok(routes.routes())
+        )));
+    routes
 }
 
 /// What tools can ask about the services.

@@ -10,17 +10,22 @@ use tonic::Status;
 use tonic::body::Body;
 use tonic::service::Routes;
 use tower::Service;
+use tower::util::Either;
 
 use super::connections::Connection;
 use crate::access::{Access, CallBody, Caller};
 use crate::clock::Clock;
+use crate::cluster::{Cluster, router};
 use crate::services::warning;
+
+type Answer = Pin<Box<dyn Future<Output = Result<Response<Body>, Infallible>> + Send>>;
 
 /// Lets calls of one listener in.
 #[derive(Clone)]
 pub(super) struct Gate {
     pub access: Access,
     pub clock: Clock,
+    pub cluster: Option<Arc<Cluster>>,
     /// Whether it is the Unix socket, which only the node's own system user reaches.
     pub at_socket: bool,
 }
@@ -54,13 +59,31 @@ impl CountedCalls {
 impl Service<Request<Body>> for CountedCalls {
     type Response = Response<Body>;
     type Error = Infallible;
-    type Future = Pin<Box<dyn Future<Output = Result<Response<Body>, Infallible>> + Send>>;
+    type Future = Answer;
 
     fn poll_ready(&mut self, _: &mut Context<'_>) -> Poll<Result<(), Infallible>> {
         Poll::Ready(Ok(()))
     }
 
     fn call(&mut self, request: Request<Body>) -> Self::Future {
+        // Another node of the cluster may have made the token a moment ago.
+        if let Answers::Served(_, Gate { cluster: Some(cluster), access, .. }) = &self.answers
+            && access.has_unknown_token(request.headers())
+        {
+            let (cluster, mut this) = (cluster.clone(), self.clone());
+            return Box::pin(async move {
+                match cluster.require_current().await {
+                    Ok(()) => this.answer(request).await,
+                    Err(status) => Ok(status.into_http()),
+                }
+            });
+        }
+        self.answer(request)
+    }
+}
+
+impl CountedCalls {
+    fn answer(&mut self, request: Request<Body>) -> Answer {
         let (routes, gate) = match &mut self.answers {
             Answers::Served(routes, gate) => (routes, gate),
             Answers::Refused(status) => {
@@ -78,7 +101,18 @@ impl Service<Request<Body>> for CountedCalls {
         let is_guest = matches!(admitted.caller, Caller::Guest);
         let running = (!is_guest).then(|| self.connection.begin_call());
         let clock = gate.clock.clone();
-        let answer = admitted.caller.clone().scope(routes.call(request));
+        let answer = match gate.cluster.clone() {
+            None => Either::Left(routes.call(request)),
+            Some(cluster) => {
+                Either::Right(Box::pin(router::route(cluster, routes.clone(), request)))
+            }
+        };
+        let answer = admitted.caller.clone().scope(async {
+            match answer {
+                Either::Left(local) => local.await,
+                Either::Right(routed) => Ok(routed.await),
+            }
+        });
         Box::pin(async move {
             let (answer, warnings) = warning::collect(answer).await;
             // The call runs until the last byte of its answer has left, or the client has gone.

@@ -8,10 +8,13 @@ mod json;
 mod path_authority;
 mod peers;
 mod server;
+mod siblings;
 mod silent_stream;
 
+pub(crate) use api::member_routes;
 pub use encrypted::certificate_end;
 pub(crate) use encrypted::check_certificate;
+pub(crate) use siblings::open as open_siblings;
 
 use anyhow::Context as _;
 use tokio::task::JoinSet;
@@ -25,28 +28,35 @@ use crate::services::Services;
 use crate::shutdown::Shutdown;
 use crate::transport::{Network, Transport};
 
-/// Opens all listeners. Returns also where other members reach this node.
+/// Opens the listeners for the API and for metrics.
 ///
 /// # Errors
 /// When an address or a socket cannot be listened at.
-pub(crate) async fn open<N: Network>(
+pub(crate) async fn open_api(
     config: &Config,
-    transport: &Transport<N>,
+    network: &impl Network,
     services: &Services,
-    context: &PeerContext,
     mut source: metrics::Source,
-) -> anyhow::Result<(JoinSet<()>, String)> {
-    let mut listeners = JoinSet::new();
-    source.certificate =
-        api::serve(&config.api, &transport.network, services, &mut listeners).await?;
-    let configured = config.listen.as_deref();
-    let listen =
-        peers::serve(configured, transport, (context, &services.peppers), &mut listeners).await?;
+    listeners: &mut JoinSet<()>,
+) -> anyhow::Result<()> {
+    source.certificate = api::serve(&config.api, network, services, listeners).await?;
     if let Some(metrics) = &config.metrics {
-        let shutdown = &context.shutdown;
-        serve_metrics(metrics, &transport.network, source, shutdown, &mut listeners).await?;
+        serve_metrics(metrics, network, source, &services.shutdown, listeners).await?;
     }
-    Ok((listeners, listen))
+    Ok(())
+}
+
+/// Opens the listener for other members, and returns its address.
+///
+/// # Errors
+/// When the address cannot be listened at.
+pub(crate) async fn open_peers<N: Network>(
+    config: &Config,
+    (transport, context): &(Transport<N>, PeerContext),
+    services: &Services,
+    listeners: &mut JoinSet<()>,
+) -> anyhow::Result<String> {
+    peers::serve(config.listen.as_deref(), transport, (context, &services.peppers), listeners).await
 }
 
 /// Serves the metrics.

@@ -41,6 +41,23 @@ where
         + 'static,
     C::Future: Send,
 {
+    serve_with(builder(), stream, calls, close).await;
+}
+
+/// As [`serve_one`], with changes to the [`builder`].
+pub(super) async fn serve_with<S, C>(
+    builder: Builder<TokioExecutor>,
+    stream: S,
+    calls: C,
+    close: impl Future<Output = ()>,
+) where
+    S: AsyncRead + AsyncWrite + Connected + Unpin + Send + 'static,
+    C: Service<Request<Body>, Response = Response<Body>, Error = Infallible>
+        + Clone
+        + Send
+        + 'static,
+    C::Future: Send,
+{
     let peer = stream.connect_info();
     let service = service_fn(move |request: Request<Incoming>| {
         let mut request = request.map(Body::new);
@@ -54,7 +71,6 @@ where
             tokio::time::timeout(limit, response).await.unwrap_or_else(expired)
         }
     });
-    let builder = builder();
     let mut connection =
         pin!(builder.serve_connection(TokioIo::new(RefusesSilence::new(stream)), service));
     let ended = tokio::select! {
@@ -69,7 +85,7 @@ where
     }
 }
 
-fn builder() -> Builder<TokioExecutor> {
+pub(super) fn builder() -> Builder<TokioExecutor> {
     let mut builder = Builder::new(TokioExecutor::new());
     builder.http1().timer(HeaderTimer::default()).header_read_timeout(IDLE_TIMEOUT);
     builder

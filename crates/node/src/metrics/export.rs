@@ -2,56 +2,32 @@
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::time::Duration;
 
-use interlock_engine::ledger::{Column, Ledger as _, timers_through};
-use interlock_engine::replica::{PeerView, QuotaUse, WithholdingSign};
-use interlock_record::{Measure, MemberId, Time};
-use interlock_store::Store;
-use interlock_wire::v1::DegradedReason;
+use interlock_record::Time;
+use interlock_wire::v1::{ClusterStatus, DegradedReason};
 use prometheus_client::encoding::prometheus_text;
 
-use super::WriterMeters;
-use super::builder::{Labels, MetricsBuilder};
-use super::review_backlog::ReviewBacklog;
-use crate::access::Access;
-use crate::clock::Clock;
-use crate::disk_space::{DiskSpace, DiskState, DiskWatch};
+use super::builder::MetricsBuilder;
+use super::leader::LeaderScrape;
+use super::{WriterMeters, cluster};
+use crate::disk_space::{DiskSpace, DiskState};
 use crate::last_backup::EarlierBackup;
 use crate::listeners::ApiCertificate;
-use crate::lookup_log::{LookupLog, LookupLogState};
-use crate::peers::Links;
-use crate::peers::admission::AccountView;
-use crate::readiness::{Readiness, Verdict, reason_name};
+use crate::lookup_log::LookupLogState;
+use crate::readiness::{Verdict, reason_name};
 use crate::services::Services;
 use crate::threads::run_blocking;
-use crate::withholding::lag_seconds;
-use crate::writer::{Report, WriterHandle};
+use crate::writer::Report;
 
 /// Timers that are due are counted up to this.
 pub const MAX_DUE_COUNTED: usize = 10_000;
 
 /// Where the metrics come from.
-#[derive(Debug)]
 pub struct Source {
-    /// The writer.
-    pub writer: WriterHandle,
-    /// The writer's durations.
-    pub meters: WriterMeters,
-    /// The streams to and from peers.
-    pub links: Arc<Links>,
-    /// The store.
-    pub store: Store,
-    /// The room on the disk that holds the store.
-    pub disk: DiskWatch,
-    /// The calls of the API.
-    pub(crate) access: Access,
-    pub(crate) lookup_log: LookupLog,
-    pub(crate) readiness: Arc<Readiness>,
+    pub(super) services: Services,
+    meters: WriterMeters,
     /// Where the store is.
-    pub data: PathBuf,
-    /// The clock.
-    pub clock: Clock,
+    data: PathBuf,
     /// The certificate of the API's address, if that speaks TLS.
     pub(crate) certificate: Option<Arc<ApiCertificate>>,
     /// The last backup before this start.
@@ -62,40 +38,25 @@ pub struct Source {
 struct Scrape {
     report: Arc<Report>,
     verdict: Verdict,
-    accounts: Vec<(MemberId, AccountView)>,
-    refusals: Vec<(&'static str, u64)>,
     calls: Vec<((&'static str, String, &'static str), u64)>,
-    waiting: Vec<(MemberId, usize)>,
-    queued: usize,
-    expected_wait: Duration,
-    refused_writes: u64,
     lookup_log: LookupLogState,
-    timers_due: usize,
     store_bytes: u64,
     disk: DiskSpace,
-    backlog: ReviewBacklog,
     /// When the API's certificate ends.
     certificate_ends: Option<Time>,
     last_backup: Option<Time>,
-    at: Time,
+    /// `None` on a standby.
+    leader: Option<LeaderScrape>,
+    cluster: Option<ClusterStatus>,
 }
 
 impl Source {
     /// The metrics of a node with these services.
     pub(crate) fn of(services: &Services, meters: &WriterMeters, data: &Path) -> Self {
-        let Services { writer, links, store, disk, access, lookup_log, clock, .. } =
-            services.clone();
         Self {
-            writer,
+            services: services.clone(),
             meters: meters.clone(),
-            links,
-            store,
-            disk,
-            access,
-            lookup_log,
-            readiness: services.readiness.clone(),
             data: data.to_owned(),
-            clock,
             certificate: None,
             earlier_backup: EarlierBackup::default(),
         }
@@ -103,47 +64,40 @@ impl Source {
 
     /// The metrics as Prometheus reads them.
     pub(super) async fn text(&self) -> anyhow::Result<String> {
-        let report = self.writer.report().await?;
-        let at = report.clock.time(self.clock.now());
-        let (store, data) = (self.store.clone(), self.data.clone());
-        let certificate = self.certificate.clone();
-        let (timers_due, backlog, store_bytes, certificate_ends) = run_blocking(move || {
-            let due = store.range(Column::Timers, &[], &timers_through(at), MAX_DUE_COUNTED)?;
+        let Services { writer, access, lookup_log, readiness, disk, cluster, .. } = &self.services;
+        let leader = self.leader().await?;
+        let (data, certificate) = (self.data.clone(), self.certificate.clone());
+        let (store_bytes, certificate_ends) = run_blocking(move || {
             let ends = certificate.and_then(|certificate| certificate.ends_at());
-            anyhow::Ok((due.len(), ReviewBacklog::read(&store, at)?, bytes_in(&data)?, ends))
+            anyhow::Ok((bytes_in(&data)?, ends))
         })
         .await??;
-        let members = expected_peers(&report).map(|peer| peer.member);
+        let last_backup = access.counts().last_success("MakeBackup");
         let scrape = Scrape {
-            accounts: members.map(|member| (member, self.links.admission.view(member))).collect(),
-            refusals: self.links.refusals(),
-            calls: self.access.counts().all(),
-            waiting: self.links.waiting(),
-            queued: self.writer.queued(),
-            expected_wait: self.writer.expected_wait(),
-            refused_writes: self.writer.refused(),
-            lookup_log: self.lookup_log.state(),
-            report,
-            verdict: self.readiness.verdict(),
-            timers_due,
+            report: leader.as_ref().map_or_else(|| writer.last_report(), |it| it.report.clone()),
+            verdict: readiness.verdict(),
+            calls: access.counts().all(),
+            lookup_log: lookup_log.state(),
             store_bytes,
-            disk: self.disk.now(),
-            backlog,
+            disk: disk.now(),
             certificate_ends,
-            last_backup: self
-                .access
-                .counts()
-                .last_success("MakeBackup")
-                .or_else(|| self.earlier_backup.time()),
-            at,
+            last_backup: last_backup.or_else(|| self.earlier_backup.time()),
+            leader,
+            cluster: cluster.as_ref().map(|cluster| cluster.status()),
         };
         Ok(scrape.text(&self.meters)?)
     }
-}
 
-/// The members that the node waits for. One that has left must raise no alert for ever.
-fn expected_peers(report: &Report) -> impl Iterator<Item = &PeerView> {
-    report.peers.iter().filter(|peer| !peer.has_left)
+    async fn leader(&self) -> anyhow::Result<Option<LeaderScrape>> {
+        let Some(cluster) = &self.services.cluster else {
+            let report = self.services.writer.report().await?;
+            return LeaderScrape::read(&self.services, report).await.map(Some);
+        };
+        let Some(term) = cluster.leading() else { return Ok(None) };
+        // The term may have ended meanwhile, and its writer with it.
+        let Ok(report) = term.writer.report().await else { return Ok(None) };
+        LeaderScrape::read(&term, report).await.map(Some)
+    }
 }
 
 /// The size of the files in a directory, without those that are deleted meanwhile.
@@ -156,33 +110,17 @@ fn bytes_in(directory: &Path) -> std::io::Result<u64> {
     Ok(bytes)
 }
 
-fn whole(number: usize) -> u64 {
-    u64::try_from(number).unwrap_or(u64::MAX)
-}
-
-/// Microseconds as Prometheus wants them.
-#[allow(clippy::cast_precision_loss)]
-fn seconds(micros: i64) -> f64 {
-    micros as f64 / 1e6
-}
-
-fn peer(member: MemberId) -> Labels {
-    vec![("peer", member.to_string())]
-}
-
-fn peer_and(member: MemberId, label: &'static str, value: &str) -> Labels {
-    vec![("peer", member.to_string()), (label, value.to_owned())]
-}
-
 impl Scrape {
     fn text(&self, meters: &WriterMeters) -> Result<String, std::fmt::Error> {
         let mut builder = MetricsBuilder::new();
         self.readiness(&mut builder);
         self.node(&mut builder);
-        self.people(&mut builder);
-        self.peers(&mut builder);
-        self.budgets(&mut builder);
-        self.withholding(&mut builder);
+        if let Some(leader) = &self.leader {
+            leader.register(&mut builder);
+        }
+        if let Some(status) = &self.cluster {
+            cluster::register(status, &mut builder);
+        }
         let registry = &mut builder.registry;
         registry.register("writer_step_seconds", "Time to process a batch", meters.step.clone());
         let help = "Time to commit a batch, including fsync";
@@ -201,172 +139,32 @@ impl Scrape {
         to.gauges("degraded", "1 while the node is degraded for this reason", all);
     }
 
+    /// What is true of every node, also of a standby.
     fn node(&self, to: &mut MetricsBuilder) {
         let counters = self.report.counters;
         to.counter("records", "Records accepted", counters.arrivals);
         to.counter("statements", "Statements in accepted records", counters.statements);
         to.counter("journal_entries", "Entries in the journal", counters.journal);
-        to.counter("held_records", "Records that the breaker has held", counters.held);
-        let quota = self.report.quota;
-        if let Some(QuotaUse { flags, used, .. }) = quota {
-            let help = "Flags allowed per quota window; absent without a quota";
-            to.gauge("quota_flags", help, flags);
-            let help = "Flags raised in the quota window, including held flags";
-            to.gauge("quota_used_flags", help, used);
-        }
-        let help = "Known feed positions with two conflicting records";
-        to.counter("equivocations", help, counters.equivocations);
-        to.counter("late_records", "Records that arrived late", counters.late_records);
-        to.counter("late_bursts", "Bursts of late flags", counters.late_bursts);
-        let alarms = whole(self.report.late_feeds.len());
-        to.gauge("late_alarms", "Feeds with an active alarm for late flags", alarms);
-        let not_signing = u64::from(self.report.not_signing.is_some());
-        to.gauge("not_signing", "1 while the node cannot sign", not_signing);
-        let clock = self.report.clock;
-        let wrong = u64::from(clock.state.is_wrong());
-        to.gauge("clock_wrong", "1 while the node's clock is known to be wrong", wrong);
-        let help = "1 while the clock awaits confirmation after a jump or downtime";
-        to.gauge("clock_unconfirmed", help, u64::from(clock.jump.is_some()));
-        let ahead = clock.ahead.map(|ahead| (Labels::new(), seconds(ahead)));
-        let help = "How far the clock is ahead of the other groups' median; absent if unknown";
-        to.seconds("clock_offset", help, ahead.into_iter());
-        let subjects = (0u32..).zip(&self.report.subjects).filter_map(|(number, subjects)| {
-            Some((vec![("measure", Measure::from_number(number)?.to_string())], *subjects))
-        });
-        to.gauges("subjects", "Subjects at each announced measure", subjects);
         let customers = self.report.customers.values().sum();
         to.gauge("customers", "Registered customers", customers);
-        let help = "People whose measure the brake is holding for approval";
-        to.gauge("brake_waiting", help, self.report.brake.waiting);
-        let help = "Commands in the writer's queue, at most 8,192";
-        to.gauge("writer_waiting_commands", help, whole(self.queued));
-        let help = "Expected wait for a new write; writes are rejected above 5 seconds";
-        let wait = (Labels::new(), self.expected_wait.as_secs_f64());
-        to.seconds("writer_wait", help, std::iter::once(wait));
-        let help = "Writes rejected because the node was overloaded";
-        to.counter("writer_refused_writes", help, self.refused_writes);
         let LookupLogState { waiting, missing } = self.lookup_log;
         to.gauge("lookup_log_waiting", "Look-ups waiting to be logged, at most 200,000", waiting);
         to.counter("lookup_log_missing", "Answered look-ups that could not be logged", missing);
-        to.gauge("timers_due", "Overdue timers, counted up to 10,000", whole(self.timers_due));
         to.gauge("store_bytes", "Size of the store on disk", self.store_bytes);
-        self.loss(to);
         to.gauge("disk_free_bytes", "Free space on the store's disk", self.disk.free);
         to.gauge("disk_bytes", "Size of the store's disk", self.disk.total);
         let is_full = u64::from(self.disk.state == DiskState::Full);
         to.gauge("disk_full", "1 while the disk is too full to accept records", is_full);
-        let outdated = u64::from(self.report.unreadable_charter.is_some());
-        to.gauge("program_outdated", "1 while the charter needs a newer program", outdated);
-        let missing = self.report.missing_statements;
-        to.gauge("missing_statements", "Statements whose content is being fetched", missing);
-        let refusals = self.refusals.iter();
-        let refusals =
-            refusals.map(|(reason, count)| (vec![("reason", (*reason).to_owned())], *count));
-        to.counters("refusals", "Rejected connections, calls and messages", refusals);
         let calls = self.calls.iter().map(|((method, token, code), count)| {
             let labels = [("method", *method), ("token", token), ("code", *code)];
             (labels.map(|(name, value)| (name, value.to_owned())).to_vec(), *count)
         });
         let help = "Completed API calls, by token name (empty if none) and gRPC code";
         to.counters("api_calls", help, calls);
-    }
-
-    fn loss(&self, to: &mut MetricsBuilder) {
-        let lost = u64::from(self.report.loss.is_some());
-        to.gauge("store_lost_commits", "1 while a loss of commits is unacknowledged", lost);
-        let Some(loss) = self.report.loss else { return };
-        let help = "Start of the period whose commits are lost; absent if none or unknown";
-        let since = loss.since.and_then(Time::from_micros);
-        to.moment("store_loss_start_timestamp_seconds", help, since);
-        let help = "End of the period whose commits are lost; absent if none";
-        let until = Time::from_micros(loss.committed_at.unwrap_or(loss.found_at));
-        to.moment("store_loss_end_timestamp_seconds", help, until);
-        let kinds = loss.kinds().into_iter().map(|kind| (vec![("kind", kind)], 1));
-        to.gauges("store_lost_data", "1 for each kind of data that the loss may affect", kinds);
-    }
-
-    /// What somebody has to do by hand.
-    fn people(&self, to: &mut MetricsBuilder) {
-        let ReviewBacklog { waiting, oldest, disputes, deadline, approvals } = self.backlog;
-        let help = "People whose measure awaits approval, including braked ones, up to 10,000";
-        to.gauge("review_waiting", help, whole(waiting));
-        let help = "When the oldest pending approval was queued; absent if none";
-        to.moment("review_oldest_timestamp_seconds", help, oldest);
-        let help = "Overrides, exemptions and lifts that wait for a second person";
-        to.gauge("approvals_pending", help, whole(approvals));
-        let help = "Open disputes that this member must answer, counted up to 10,000";
-        to.gauge("disputes_to_answer", help, whole(disputes));
-        to.moment(
-            "dispute_deadline_timestamp_seconds",
-            "Earliest deadline for answering a dispute; absent if none",
-            deadline,
-        );
         let help = "Earliest expiry in the API's certificate chain; absent without TLS";
         to.moment("api_certificate_end_timestamp_seconds", help, self.certificate_ends);
         let help = "Time of the last backup; 0 if none since a week before the node started";
         to.moment("last_backup_timestamp_seconds", help, self.last_backup.or(Time::from_micros(0)));
-    }
-
-    fn peers(&self, to: &mut MetricsBuilder) {
-        let peers = || expected_peers(&self.report);
-        let clocks = self.report.clocks.iter();
-        let offsets = clocks.map(|(member, sample)| (peer(*member), seconds(-sample.ahead)));
-        let help = "How far the peer's clock is ahead of this node's";
-        to.seconds("peer_clock_offset", help, offsets);
-        let reached = peers().map(|view| (peer(view.member), u64::from(view.dialled)));
-        to.gauges("peer_reached", "1 while this node is connected to the peer", reached);
-        let heard = peers().map(|view| (peer(view.member), u64::from(view.heard)));
-        to.gauges("peer_heard", "1 while the peer is connected to this node", heard);
-        let behind = peers().map(|view| (peer(view.member), view.behind));
-        to.gauges("peer_behind_records", "Records that the peer has and this node lacks", behind);
-        let waits = |member| self.waiting.iter().find(|(of, _)| *of == member);
-        let waiting = peers().map(|view| {
-            (peer(view.member), waits(view.member).map_or(0, |(_, frames)| whole(*frames)))
-        });
-        to.gauges("peer_waiting_frames", "Messages queued for the peer, at most 1,024", waiting);
-    }
-
-    fn budgets(&self, to: &mut MetricsBuilder) {
-        let accounts = || self.accounts.iter();
-        let refusals = accounts().flat_map(|(member, account)| {
-            let refused = account.refused.iter();
-            refused.map(|(reason, count)| (peer_and(*member, "reason", reason), *count))
-        });
-        to.counters("peer_refusals", "Rejected messages from the peer", refusals);
-        let pauses = accounts().map(|(member, account)| (peer(*member), account.pauses));
-        to.counters("peer_pauses", "Times the peer was paused", pauses);
-        let shut_outs = accounts().map(|(member, account)| (peer(*member), account.shut_outs));
-        to.counters("peer_shut_outs", "Times the peer was banned", shut_outs);
-        let standing = accounts().flat_map(|(member, account)| {
-            ["OPEN", "PAUSED", "SHUT"].map(|standing| {
-                let is = u64::from(account.standing == standing);
-                (peer_and(*member, "standing", standing), is)
-            })
-        });
-        let help = "1 for the peer's state: OPEN, PAUSED or SHUT (banned)";
-        to.gauges("peer_standing", help, standing);
-    }
-
-    fn withholding(&self, to: &mut MetricsBuilder) {
-        let views = || self.report.withholding.iter();
-        let lag = views().map(|view| (peer(view.member), view.lag_records));
-        to.gauges("peer_lag_records", "Local records that the peer has not reported", lag);
-        let lag = views().map(|view| (peer(view.member), lag_seconds(view, self.at)));
-        let help = "How long the oldest record has gone unreported by the peer";
-        to.gauges("peer_lag_seconds", help, lag);
-        let undelivered = views().map(|view| (peer(view.member), view.undelivered));
-        let help = "Pulls that returned none of the records the peer advertised";
-        to.counters("peer_undelivered_pulls", help, undelivered);
-        let hidden = views().map(|view| (peer(view.member), whole(view.hidden.len())));
-        let help = "Feeds that two other members report and the peer never has";
-        to.gauges("peer_hidden_feeds", help, hidden);
-        let signs = views().flat_map(|view| {
-            WithholdingSign::ALL.map(|sign| {
-                let is = u64::from(view.signs.contains(&sign));
-                (peer_and(view.member, "sign", sign.name()), is)
-            })
-        });
-        to.gauges("peer_withholds", "1 for each sign that the peer withholds records", signs);
     }
 }
 

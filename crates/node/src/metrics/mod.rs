@@ -4,7 +4,9 @@
 //! subject. Everything except the writer's durations is read for each scrape.
 
 mod builder;
+mod cluster;
 mod export;
+mod leader;
 mod review_backlog;
 mod serve;
 

@@ -19,10 +19,12 @@ pub use self::sync::SyncStatus;
 pub(crate) use self::sync::{Observation, SyncTracker};
 use crate::charter_watch::CharterWatch;
 use crate::clock::Clock;
+use crate::cluster::{Cluster, Health};
 use crate::disk_space::DiskWatch;
 use crate::peers::Links;
 use crate::peppers::Peppers;
 use crate::shutdown::Shutdown;
+use crate::startup::WriterSide;
 use crate::writer::{Freshness, WriterHandle};
 
 /// How often the verdict is published to those who wait for it to change.
@@ -35,6 +37,8 @@ pub(crate) struct Verdict {
     pub reasons: Vec<DegradedReason>,
     /// Whether it is about to stop. Its answers are still right.
     pub is_draining: bool,
+    /// Its place in its cluster, if it is in one.
+    pub cluster: Option<Health>,
 }
 
 impl Verdict {
@@ -43,7 +47,15 @@ impl Verdict {
     pub(crate) fn accepts_traffic(&self) -> bool {
         let is_local =
             |reason: &_| matches!(reason, DegradedReason::Behind | DegradedReason::Clock);
-        !self.is_draining && !self.reasons.iter().any(is_local)
+        // In a cluster those two are the leader's, and so every node's.
+        let has_fault =
+            self.cluster.map_or_else(|| self.reasons.iter().any(is_local), |it| it.is_outpaced);
+        !self.is_draining && !has_fault
+    }
+
+    /// Whether other members should connect to this node.
+    pub(crate) fn is_leader(&self) -> bool {
+        self.cluster.is_none_or(|health| health.is_leader)
     }
 
     fn names(&self) -> Vec<&'static str> {
@@ -72,6 +84,7 @@ pub(crate) struct Readiness {
     disk: DiskWatch,
     links: Arc<Links>,
     clock: Clock,
+    cluster: Option<Arc<Cluster>>,
     /// The verdict as of its last change.
     pub published: watch::Sender<Verdict>,
 }
@@ -79,17 +92,21 @@ pub(crate) struct Readiness {
 impl Readiness {
     pub(crate) fn new(
         feed: FeedId,
-        writer: &WriterHandle,
-        charters: &CharterWatch,
+        side: WriterSide,
         disk: &DiskWatch,
         peppers: &Arc<Peppers>,
         clock: &Clock,
-        links: Arc<Links>,
+        cluster: Option<Arc<Cluster>>,
     ) -> Arc<Self> {
-        let (writer, charters, disk) = (writer.clone(), charters.clone(), disk.clone());
-        let (peppers, clock, published) =
-            (peppers.clone(), clock.clone(), watch::Sender::default());
-        Arc::new(Self { feed, writer, charters, peppers, disk, links, clock, published })
+        let WriterSide { writer, links, charters } = side;
+        let (disk, peppers, clock) = (disk.clone(), peppers.clone(), clock.clone());
+        let published = watch::Sender::default();
+        Arc::new(Self { feed, writer, charters, peppers, disk, links, clock, cluster, published })
+    }
+
+    /// The state that the verdict is on.
+    pub(crate) fn freshness(&self) -> Freshness {
+        self.writer.freshness()
     }
 
     /// The verdict now.
@@ -106,14 +123,16 @@ impl Readiness {
             || !self.peppers.missing_before(epoch, &charters).is_empty();
         let is_removed = charters.feed(self.feed).is_none_or(|feed| feed.last.is_some());
         let is_outdated = fresh.unreadable_charter.is_some();
-        let lacks_records =
-            fresh.sync.is_behind || fresh.lacks_own_records || self.suspects_old_charter(fresh);
+        let lacks_records = fresh.sync.is_behind
+            || fresh.lacks_own_records
+            || suspects_old_charter(fresh, &self.links);
         // These two never catch up, and say why instead.
         let is_behind = lacks_records && !is_removed && !is_outdated;
         let is_stalled = fresh.sync.checked_at.elapsed() > sync::MAX_LAG;
         // The writer notices a jump only at its next step.
         let moved = Duration::from_micros(now.micros().abs_diff(fresh.at.micros()));
-        let has_jumped = moved > sync::MAX_LAG && !is_stalled && self.clock.stepped().is_none();
+        let is_own_time = self.clock.stepped().is_none() && self.cluster.is_none();
+        let has_jumped = moved > sync::MAX_LAG && !is_stalled && is_own_time;
         // In a consortium of two, this would let one member degrade the other.
         let is_disputed = fresh.clock.state == ClockState::Uncertain
             && fresh
@@ -132,31 +151,10 @@ impl Readiness {
             (DegradedReason::UnreadableCharter, is_outdated),
             (DegradedReason::Removed, is_removed),
         ];
-        Verdict {
-            reasons: checks
-                .into_iter()
-                .filter_map(|(reason, fails)| fails.then_some(reason))
-                .collect(),
-            is_draining: self.published.borrow().is_draining,
-        }
-    }
-
-    /// A node that was reinstalled with an old charter file refuses its peers, and may think itself alone.
-    /// Such callers are not authenticated, so they count only against an empty store.
-    fn suspects_old_charter(&self, fresh: &Freshness) -> bool {
-        fresh.is_empty
-            && fresh.sync.is_unconfirmed
-            && self.links.refusals().iter().any(|(reason, _)| *reason == "STRANGER")
-    }
-
-    /// Refuses a write that could fork the feed of such a node.
-    pub(crate) fn check_charter(&self) -> Result<(), Status> {
-        if !self.suspects_old_charter(&self.writer.freshness()) {
-            return Ok(());
-        }
-        let why = "the store is empty, and feeds that the charter file does not name are connecting: \
-                   install a peer's `interlock charter export` and restart, or use --force-sign if the consortium is new";
-        Err(refusal(Code::Unavailable, "NOT_SIGNING", why))
+        let failed = checks.into_iter().filter_map(|(reason, fails)| fails.then_some(reason));
+        let mut reasons: Vec<_> = failed.collect();
+        let cluster = self.cluster.as_ref().map(|cluster| cluster.health(&mut reasons));
+        Verdict { reasons, is_draining: self.published.borrow().is_draining, cluster }
     }
 
     /// After `stop`, fails the probes for `delay` while the node still answers.
@@ -174,12 +172,33 @@ impl Readiness {
             let verdict = self.verdict();
             if self.published.borrow().reasons != verdict.reasons {
                 tracing::info!(degraded = ?verdict.names(), "readiness changed");
-                self.published.send_modify(|last| last.reasons = verdict.reasons);
             }
+            self.published.send_if_modified(|last| {
+                let verdict = Verdict { is_draining: last.is_draining, ..verdict };
+                std::mem::replace(last, verdict) != *last
+            });
             tokio::select! {
                 () = tokio::time::sleep(PUBLISH_INTERVAL) => {}
                 () = shutdown.begun() => return,
             }
         }
     }
+}
+
+/// A node that was reinstalled with an old charter file refuses its peers, and may think itself alone.
+/// Such callers are not authenticated, so they count only against an empty store.
+fn suspects_old_charter(fresh: &Freshness, links: &Links) -> bool {
+    fresh.is_empty
+        && fresh.sync.is_unconfirmed
+        && links.refusals().iter().any(|(reason, _)| *reason == "STRANGER")
+}
+
+/// Refuses a write that could fork the feed of such a node.
+pub(crate) fn check_charter(writer: &WriterHandle, links: &Links) -> Result<(), Status> {
+    if !suspects_old_charter(&writer.freshness(), links) {
+        return Ok(());
+    }
+    let why = "the store is empty, and feeds that the charter file does not name are connecting: \
+               install a peer's `interlock charter export` and restart, or use --force-sign if the consortium is new";
+    Err(refusal(Code::Unavailable, "NOT_SIGNING", why))
 }

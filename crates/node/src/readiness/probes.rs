@@ -1,4 +1,4 @@
-//! Probes for load balancers and orchestrators: `/healthz`, `/readyz` and gRPC health.
+//! Probes for load balancers and orchestrators: `/healthz`, `/readyz`, `/leader` and gRPC health.
 
 use std::sync::Arc;
 
@@ -26,11 +26,12 @@ pub(crate) const BORROWER_SERVICES: [&str; 8] = [
     "interlock.v1.Proof",
 ];
 /// The services that operators need to repair a node. They are healthy while it runs.
-pub(crate) const OPERATOR_SERVICES: [&str; 4] = [
+pub(crate) const OPERATOR_SERVICES: [&str; 5] = [
     "interlock.v1.Operator",
     "interlock.v1.Governance",
     "interlock.v1.Backup",
     "interlock.v1.Access",
+    "interlock.v1.Cluster",
 ];
 
 /// Returns the current verdict.
@@ -50,6 +51,10 @@ pub(crate) fn http(
             let body =
                 json!({ "ready": reasons.is_empty(), "reasons": reasons, "draining": draining });
             (verdict.accepts_traffic(), body)
+        }
+        (&Method::GET | &Method::HEAD, "/leader") => {
+            let is_leader = verdict().is_leader();
+            (is_leader, json!({ "leader": is_leader }))
         }
         _ => return None,
     };

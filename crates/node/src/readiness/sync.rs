@@ -47,6 +47,19 @@ pub struct SyncStatus {
     pub(super) checked_at: Instant,
 }
 
+impl SyncStatus {
+    /// No findings, as of `checked_at`.
+    pub(crate) const fn in_sync(checked_at: Instant) -> Self {
+        Self {
+            is_unconfirmed: false,
+            is_behind: false,
+            is_isolated: false,
+            lacks_content: false,
+            checked_at,
+        }
+    }
+}
+
 /// The catch-up after a start, a pause, or the loss of all peers.
 #[derive(Debug)]
 enum Phase {

@@ -14,6 +14,8 @@ use tonic::{Code, Request, Response, Status};
 
 use super::{Services, person};
 
+/// The name of a backup in the audit log.
+pub(crate) const BACKUP_ACT: &str = "BACKUP";
 /// The size of the pieces of the file that are sent, in bytes.
 const PIECE_BYTES: usize = 128 * 1_024;
 /// How many pieces are queued for the client.
@@ -34,7 +36,8 @@ impl Backup for Services {
     ) -> Result<Response<Self::MakeBackupStream>, Status> {
         // Audited first: a download that breaks off has disclosed data too.
         let person = person::origin(&call)?.account();
-        person::audit(&self.writer, person, "BACKUP", None, "download started".to_owned()).await?;
+        person::audit(&self.writer, person, BACKUP_ACT, None, "download started".to_owned())
+            .await?;
         let (sender, pieces) = mpsc::channel(MAX_WAITING);
         let (this, runtime) = (self.clone(), Handle::current());
         tokio::task::spawn_blocking(move || this.make_backup_now(&sender, &runtime));

@@ -138,6 +138,9 @@ where
     loop {
         // Read first, so that "ready" follows the entries that made it true.
         let verdict = services.readiness.verdict();
+        if verdict.cluster.is_some_and(|health| health.is_cut_off) {
+            return Some(crate::cluster::not_current());
+        }
         let end = *journal.borrow_and_update();
         while sent < end {
             let page = match next_page(services, sent + 1, entries).await {

@@ -79,7 +79,7 @@ impl Services {
         }
         if action == Action::Report {
             self.disk.check()?;
-            self.readiness.check_charter()?;
+            crate::readiness::check_charter(&self.writer, &self.links)?;
         }
         let batch = LoanBatch {
             reports,

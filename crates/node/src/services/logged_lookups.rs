@@ -1,19 +1,19 @@
 //! Which look-ups are logged, and `ListLookups`, which reads the log.
 
 use std::iter::once;
-use std::path::PathBuf;
 
-use interlock_engine::ledger::LedgerFault;
-use interlock_record::{Measure, SubjectTag, Time, unhex};
-use interlock_wire::{Violations, refusal, timestamp, v1};
+use interlock_record::{SubjectTag, Time};
+use interlock_wire::sibling::ReadLookupsRequest;
+use interlock_wire::{Violations, refusal, v1};
 use tokio_stream::Stream;
 use tonic::{Code, Status};
 
 use super::borrower::{Applicant, Names, Resolver};
 use super::journal_stream::{MAX_WAITING, MessageSender, stream};
-use super::{Services, read_for_stream, requests, responses};
+use super::merged_lookups::{MergedLookups, no_lookup_log};
+use super::{Services, requests};
 use crate::access::Caller;
-use crate::lookup_log::{LogLine, LogQuery, LogReader, PendingLookup, RequiredField};
+use crate::lookup_log::{PendingLookup, RequiredField};
 
 /// The longest text that says what a look-up is for, in bytes.
 const MAX_PURPOSE_BYTES: usize = 64;
@@ -96,83 +96,44 @@ impl Services {
         }
         let (from, to) = violations.finish(from.zip(to)).map_err(|e| *e)?;
         let subjects = match borrower {
-            Some(borrower) => self.with_customer(borrower).await?.tags().collect(),
+            Some(borrower) => {
+                self.with_customer(borrower).await?.tags().map(|tag| tag.0.to_vec()).collect()
+            }
             None => Vec::new(),
         };
-        let directory = self.lookup_log.directory().ok_or_else(|| {
-            let why =
-                "this node does not log look-ups: set `log` under [lookups] in its configuration";
-            refusal(Code::FailedPrecondition, "NO_LOOKUP_LOG", why)
-        })?;
-        let (from, to) = (from.unwrap_or(Time::MIN), to.unwrap_or(Time::MAX));
-        let (query, log) = (LogQuery { from, to, subjects }, self.lookup_log.clone());
+        let (from, to) = (from.map(Time::micros), to.map(Time::micros));
+        let request = ReadLookupsRequest { from, to, subjects, with_since: false };
+        let logs = self.merged_lookups(request).await?.ok_or_else(no_lookup_log)?;
         Ok(stream(MAX_WAITING, async move |sender| {
             if filtered_by_borrower {
                 let first = v1::ListLookupsResponse { filtered_by_borrower, ..Default::default() };
                 sender.send(Ok(first)).await.ok()?;
             }
-            log.flush().await;
-            send(directory, query, filtered_by_borrower, &sender).await.err()
+            send(logs, filtered_by_borrower, &sender).await.err()
         }))
     }
 }
 
 async fn send(
-    directory: PathBuf,
-    query: LogQuery,
+    mut logs: MergedLookups,
     filtered_by_borrower: bool,
     sender: &MessageSender<v1::ListLookupsResponse>,
 ) -> Result<(), Status> {
-    let mut reader = read(move || LogReader::open(directory, query)).await?;
     let mut more = true;
     while more {
-        let lookups;
-        (reader, lookups, more) = read(move || {
-            let mut lookups = Vec::new();
-            let more = reader.next(|at, line| lookups.push(logged_lookup(at, &line)))?;
-            Ok((reader, lookups, more))
-        })
-        .await?;
-        let part = v1::ListLookupsResponse { lookups, filtered_by_borrower, ..Default::default() };
-        if !part.lookups.is_empty() && sender.send(Ok(part)).await.is_err() {
+        let lookups = logs.next().await?;
+        more = lookups.is_some();
+        // Missing nodes are named at once, because a client may read only the first page.
+        let missing_nodes = std::mem::take(&mut logs.coverage.missing_nodes);
+        let lookups = lookups.unwrap_or_default();
+        let has_news = !lookups.is_empty() || !missing_nodes.is_empty();
+        let part = v1::ListLookupsResponse { lookups, filtered_by_borrower, missing_nodes };
+        if sender.is_closed() || (has_news && sender.send(Ok(part)).await.is_err()) {
             return Ok(());
         }
     }
-    match reader.damaged().first() {
-        None => Ok(()),
-        Some(first) => {
-            tracing::error!(damaged = ?reader.damaged(), "parts of the log of look-ups cannot be read");
-            let why = format!(
-                "all look-ups were sent but those in damaged parts of the log, first in {first}"
-            );
-            Err(refusal(Code::Internal, "STORE_FAILED", why))
-        }
-    }
-}
-
-/// Reads files on a thread that may wait for the disk.
-pub(super) async fn read<T: Send + 'static>(
-    work: impl FnOnce() -> std::io::Result<T> + Send + 'static,
-) -> Result<T, Status> {
-    let read = read_for_stream(move || Ok::<_, LedgerFault>(work())).await?;
-    read.map_err(|error| {
-        tracing::error!(%error, "cannot read the log of look-ups");
-        refusal(
-            Code::Internal,
-            "STORE_FAILED",
-            "the log of look-ups cannot be read, see the node's log",
-        )
-    })
-}
-
-pub(super) fn logged_lookup(at: Time, line: &LogLine<'_>) -> v1::LoggedLookup {
-    let apply = line.apply.parse::<Measure>().unwrap_or(Measure::None);
-    v1::LoggedLookup {
-        at: Some(timestamp(at)),
-        caller: line.caller.to_string(),
-        purpose: line.purpose.to_string(),
-        consent: line.consent.to_string(),
-        subject: unhex(&line.subject).unwrap_or_default(),
-        apply: responses::measure_number(apply),
-    }
+    let Some(first) = logs.damaged else { return Ok(()) };
+    let why =
+        format!("all look-ups were sent but those in damaged parts of the log, first in {first}");
+    Err(refusal(Code::Internal, "STORE_FAILED", why))
 }

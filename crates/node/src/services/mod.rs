@@ -8,6 +8,7 @@ mod approvals;
 mod backup;
 mod borrower;
 mod casework;
+mod cluster;
 mod customers;
 mod diagnostics;
 mod disputes;
@@ -15,6 +16,7 @@ mod governance;
 mod journal_stream;
 mod loans;
 mod logged_lookups;
+mod merged_lookups;
 mod operator;
 mod outcomes;
 mod person;
@@ -37,7 +39,7 @@ use interlock_engine::ledger::rows::StoredRow;
 use interlock_engine::ledger::{Column, Ledger as _, LedgerFault, Row};
 use interlock_engine::local::LocalSettings;
 use interlock_engine::replica::{EvidenceReader, Seed};
-use interlock_record::{FeedId, MemberId, Placeholders, SubjectTag, Time};
+use interlock_record::{FeedId, MemberId, Placeholders, Span, SubjectTag, Time};
 use interlock_store::{ContentKeys, Store};
 use interlock_wire::{refusal, refusal_for_now, v1};
 use jiff::tz::TimeZone;
@@ -47,6 +49,7 @@ use tonic::{Code, Response, Status};
 use crate::access::{Access, Caller};
 use crate::charter_watch::CharterWatch;
 use crate::clock::{Clock, random};
+use crate::cluster::{Cluster, no_leader};
 use crate::disk_space::DiskWatch;
 use crate::lookup_log::LookupLog;
 use crate::peers::Links;
@@ -59,6 +62,7 @@ use crate::threads::run_blocking;
 use crate::writer::{NotQueued, WriterGone, WriterHandle};
 
 pub(crate) use access::Tokens;
+pub(crate) use backup::BACKUP_ACT;
 pub use borrower::FirstRecord;
 pub use journal_stream::{BadCursor, Cursor, RecentPages};
 pub use responses::OwnViews;
@@ -85,6 +89,8 @@ pub struct Services {
     pub disk: DiskWatch,
     /// Whether the node's answers can be relied on.
     pub(crate) readiness: Arc<Readiness>,
+    /// The cluster that the node is in, if any.
+    pub(crate) cluster: Option<Arc<Cluster>>,
     /// Makes the salts of statements.
     pub salts: Salts,
     /// The log of look-ups.
@@ -123,6 +129,9 @@ pub struct Services {
     pub shutdown: Shutdown,
 }
 
+/// How far the time of an answer may be ahead of the leader's last step, if the brake is on.
+const MAX_UNBRAKED: Span = Span::from_secs(1);
+
 /// The result of a call.
 type Reply<T> = Result<Response<T>, Status>;
 
@@ -134,8 +143,12 @@ impl Services {
 
     /// The node's time, and the freshness of an answer that is read from the store after this call.
     fn freshness(&self) -> (Time, v1::Freshness) {
-        let mut fresh = self.writer.freshness();
-        let (now, verdict) = (fresh.clock.time(self.clock.now()), self.readiness.judge(&fresh));
+        let mut fresh = self.readiness.freshness();
+        let (mut now, verdict) = (fresh.clock.time(self.clock.now()), self.readiness.judge(&fresh));
+        // Only a leader works the brake. Without one, measures that fall due would pass it unchecked.
+        if self.cluster.is_some() && self.settings.brake.is_some() {
+            now = now.min(fresh.at.plus(MAX_UNBRAKED));
+        }
         // Released clients know only this list, and may tolerate some members in it.
         if !verdict.reasons.is_empty() {
             let charters = self.charters.now();
@@ -268,6 +281,7 @@ fn no_randomness(error: &std::io::Error) -> Status {
 fn not_queued(error: NotQueued) -> Status {
     match error {
         NotQueued::Gone(_) => shutting_down(),
+        NotQueued::NoLeader => no_leader(error),
         NotQueued::Overloaded(overloaded) => {
             refusal_for_now("OVERLOADED", overloaded, overloaded.retry_after)
         }

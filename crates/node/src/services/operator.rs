@@ -34,7 +34,7 @@ impl Operator for Services {
         let (not_signing, not_signing_diagnostic) = sentence_and_code(report.not_signing.as_ref());
         let (not_listening, not_listening_diagnostic) =
             sentence_and_code(self.links.not_listening().as_ref());
-        Ok(Response::new(v1::GetStatusResponse {
+        let own = v1::GetStatusResponse {
             member: self.me.to_string(),
             feed: self.feed.number.0,
             readiness: Some(self.readiness.verdict().into()),
@@ -86,7 +86,8 @@ impl Operator for Services {
                 .map(responses::unreadable_charter),
             missing_statements: report.missing_statements,
             cluster: None,
-        }))
+        };
+        Ok(Response::new(self.with_leaders_status(own).await))
     }
 
     async fn list_peers(&self, _: Request<v1::ListPeersRequest>) -> Reply<v1::ListPeersResponse> {

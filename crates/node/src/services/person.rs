@@ -9,12 +9,11 @@ use interlock_record::SubjectTag;
 use interlock_wire::Violations;
 use interlock_wire::v1::Role;
 use nix::unistd::User;
-use tonic::transport::server::UdsConnectInfo;
 use tonic::{Request, Status};
 
 use super::diagnostics::InvalidPerson;
 use super::shutting_down;
-use crate::access::Caller;
+use crate::access::{Caller, SystemUser};
 use crate::writer::WriterHandle;
 
 /// Where a call came from.
@@ -47,8 +46,8 @@ impl Origin {
 /// # Errors
 /// When the call has no authorised caller.
 pub(super) fn origin<T>(call: &Request<T>) -> Result<Origin, Status> {
-    let credentials = call.extensions().get::<UdsConnectInfo>().and_then(|info| info.peer_cred);
-    Ok(Origin { caller: Caller::require()?, uid: credentials.map(|peer| peer.uid()) })
+    let uid = SystemUser::of(call.extensions()).map(|SystemUser(uid)| uid);
+    Ok(Origin { caller: Caller::require()?, uid })
 }
 
 /// Who asks and why; both are required.

@@ -394,7 +394,7 @@ impl Services {
     ) -> Result<Vec<Drafted>, Status> {
         Caller::require()?;
         self.disk.check()?;
-        self.readiness.check_charter()?;
+        crate::readiness::check_charter(&self.writer, &self.links)?;
         let mut seed = random_seed()?;
         let drafted = |Draft { index, statement, terms, notice, borrower }: &Draft| {
             let place = u32::try_from(*index).unwrap_or(u32::MAX);

@@ -20,6 +20,8 @@ const MAX_AWAITED: usize = 1_024;
 pub(crate) struct Stepper {
     clock: Mutex<SteppedClock>,
     writer: WriterHandle,
+    /// Whether other nodes take their time from this one's commits.
+    has_standbys: bool,
 }
 
 #[tonic::async_trait]
@@ -44,8 +46,8 @@ impl Stepping for Stepper {
 }
 
 impl Stepper {
-    pub(crate) fn new(clock: SteppedClock, writer: WriterHandle) -> Self {
-        Self { clock: Mutex::new(clock), writer }
+    pub(crate) fn new(clock: SteppedClock, writer: WriterHandle, has_standbys: bool) -> Self {
+        Self { clock: Mutex::new(clock), writer, has_standbys }
     }
 
     /// Waits until the node has accepted these records.
@@ -74,6 +76,9 @@ impl Stepper {
             clock.move_to(due);
         }
         clock.move_to(to);
+        if self.has_standbys {
+            self.writer.next_report().await?;
+        }
         Ok(())
     }
 }

@@ -31,8 +31,11 @@ use crate::lookup_log::LookupLog;
 use crate::metrics::WriterMeters;
 use crate::peers::PeerEffects;
 use crate::peppers::Peppers;
+use crate::readiness::Readiness;
 use crate::salts::Salts;
 use crate::shutdown::Shutdown;
+use crate::startup::WriterSide;
+use crate::writer::commit::StoreDisk;
 use crate::writer::{self, MAX_QUEUED, WriterParts, WriterQueue};
 
 /// A node of which nothing runs.
@@ -60,16 +63,11 @@ impl StoppedNode {
         let (disk, _) = DiskWatch::begin(directory, &shutdown).expect("the system says it");
         let watched = CharterWatch::new(charter_receiver);
         let peppers = Arc::new(Peppers::new(BTreeMap::new()));
+        let side =
+            WriterSide { writer: writer.clone(), links: Arc::default(), charters: watched.clone() };
         let services = Services {
-            readiness: crate::readiness::Readiness::new(
-                feed,
-                &writer,
-                &watched,
-                &disk,
-                &peppers,
-                &clock,
-                Arc::default(),
-            ),
+            readiness: Readiness::new(feed, side, &disk, &peppers, &clock, None),
+            cluster: None,
             me: feed.member,
             feed,
             access: Access::open(None).expect("no file to read"),
@@ -107,18 +105,23 @@ impl StoppedNode {
         let Services { links, writer, store, clock, feed, shutdown, .. } = services;
         let last_signed = LastSigned::open(&directory.join("last-signed"), feed);
         let last_commit = LastCommitFile::open(&directory.join("last-commit"), clock.clone());
-        let parts = WriterParts {
-            peers: PeerEffects::new(links, writer, mpsc::channel(1).0, charters),
-            destructions: Destructions::default(),
-            unconfirmed: None,
+        let disk = StoreDisk {
+            store: store.clone(),
             last_signed: last_signed.expect("there is none yet").signed_by(signer),
             last_commit: last_commit.expect("there is none yet"),
+            meters: WriterMeters::default(),
+            progress: writer.progress().clone(),
+            shutdown,
+        };
+        let parts = WriterParts {
+            peers: PeerEffects::new(links, writer, mpsc::channel(1).0, charters),
+            destructions: Some(Destructions::default()),
+            unconfirmed: None,
             seen_every: SEEN_EVERY,
             meters: WriterMeters::default(),
             clock,
-            shutdown,
         };
-        let _ended = writer::spawn(replica, store, queue, parts).expect("it starts");
+        let _ended = writer::spawn(replica, store, disk, queue, parts).expect("it starts");
     }
 }
 

@@ -14,7 +14,7 @@ use tokio_rustls::client::TlsStream;
 use tonic::transport::{Channel, Endpoint, Uri};
 
 use super::closing::{Closing, OpenConnection};
-use super::http2::with_client_limits;
+use super::http2::{API_CONNECTION_WINDOW, with_client_limits};
 use super::listen::{HANDSHAKE_TIMEOUT, PeerConnection};
 use super::tls::HandshakeError;
 use super::tls::{ALPN, CALLBACK_ALPN, PeerVerifier, client_config};
@@ -23,6 +23,9 @@ use super::{Network, Transport};
 
 /// How long TCP may take to a member's address, look-up of the name included.
 pub const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// How long a node in the same network may take to connect, or to answer a ping.
+const NEARBY_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// rustls requires the name of a server. This one is neither sent nor read: the binding names the
 /// member.
@@ -110,6 +113,25 @@ impl<N: Network> Transport<N> {
     ) -> Result<PeerConnection<N::Stream>, DialError> {
         let (stream, peer) = self.connect(address, member, CALLBACK_ALPN).await?;
         Ok(PeerConnection::outbound(stream.into(), peer))
+    }
+
+    /// A channel to a nearby node of `member`, which connects whenever it has to. A call that fails
+    /// with a [`DialError`] as its cause has not been sent.
+    pub(crate) fn channel(&self, address: &str, member: MemberId) -> Channel {
+        let (transport, address) = (self.clone(), address.to_owned());
+        let connector = tower::service_fn(move |_: Uri| {
+            let (transport, address) = (transport.clone(), address.clone());
+            async move {
+                let connected = timeout(NEARBY_TIMEOUT, transport.connect(&address, member, ALPN));
+                let (stream, _) = connected.await.map_err(|_| HandshakeError::TimedOut)??;
+                Ok::<_, DialError>(TokioIo::new(stream))
+            }
+        });
+        with_client_limits(Endpoint::from_static(NO_ORIGIN))
+            .initial_connection_window_size(API_CONNECTION_WINDOW)
+            .http2_keep_alive_interval(NEARBY_TIMEOUT)
+            .keep_alive_timeout(NEARBY_TIMEOUT)
+            .connect_with_connector_lazy(connector)
     }
 
     async fn connect(

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use interlock_engine::replica::{CustomersChanged, Effect, Preview};
+use interlock_engine::replica::{CustomersChanged, Destruction, Effect, Preview};
 use tokio::sync::{oneshot, watch};
 
 use super::queue::ReportCaller;
@@ -13,7 +13,7 @@ use crate::destroyer::Destructions;
 use crate::peers::PeerEffects;
 
 /// What to do once a step is on disk.
-pub(super) struct AfterCommit {
+pub struct AfterCommit {
     /// Set in the step that confirms the head of this node's feed.
     pub(super) obsolete_marker: Option<UnconfirmedMarker>,
     pub(super) actions: Vec<Action>,
@@ -25,6 +25,24 @@ pub(super) struct AfterCommit {
     pub(super) report: Option<Arc<Report>>,
     /// Callers that wait for the report.
     pub(super) report_callers: Vec<ReportCaller>,
+}
+
+impl AfterCommit {
+    pub(crate) const fn freshness(&self) -> Option<&Freshness> {
+        self.freshness.as_ref()
+    }
+
+    pub(crate) const fn report(&self) -> Option<&Arc<Report>> {
+        self.report.as_ref()
+    }
+
+    /// What the step has erased.
+    pub(crate) fn destructions(&self) -> impl Iterator<Item = &Destruction> {
+        self.actions.iter().filter_map(|action| match action {
+            Action::Run(Effect::Destroy(destruction)) => Some(destruction),
+            _ => None,
+        })
+    }
 }
 
 /// An effect of the replica. One that is a result has its caller, unless nobody waits for it.
@@ -45,7 +63,7 @@ pub(super) struct EffectRunner {
     pub(super) freshness: watch::Sender<Freshness>,
     pub(super) report: watch::Sender<Arc<Report>>,
     pub(super) peers: PeerEffects,
-    pub(super) destructions: Destructions,
+    pub(super) destructions: Option<Destructions>,
 }
 
 impl EffectRunner {
@@ -62,7 +80,11 @@ impl EffectRunner {
                 Action::ReplyToBrakeAnswer(caller, result) => reply(caller, result),
                 Action::ReplyToCustomers(caller, result) => reply(caller, result),
                 Action::ReplyToLoans(caller, result) => reply(caller, result),
-                Action::Run(Effect::Destroy(destruction)) => self.destructions.add(destruction),
+                Action::Run(Effect::Destroy(destruction)) => {
+                    if let Some(destructions) = &self.destructions {
+                        destructions.add(destruction);
+                    }
+                }
                 Action::Run(effect) => self.peers.run(effect),
             }
         }

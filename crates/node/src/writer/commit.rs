@@ -29,14 +29,19 @@ const TRY_EVERY: Duration = Duration::from_millis(500);
 #[error("nothing is written any more")]
 pub struct WriterStopped;
 
-/// Where steps are committed.
-pub trait Disk: Send + 'static {
+/// Where steps are committed. `T` is what follows from a step.
+pub trait Disk<T>: Send + 'static {
     /// Writes a step's changes, all or none, and the head that was signed in it. Everything is on
     /// disk when this returns.
     ///
     /// # Errors
     /// When it is not. Nothing is written after that.
-    fn commit(&mut self, changes: &Changes, signed: Option<SignedHead>) -> anyhow::Result<()>;
+    fn commit(
+        &mut self,
+        changes: &Changes,
+        signed: Option<SignedHead>,
+        after: &T,
+    ) -> impl Future<Output = anyhow::Result<()>> + Send;
 
     /// How many steps may be uncommitted when the next one is taken: at most [`MAX_UNCOMMITTED`].
     fn max_uncommitted(&self) -> usize {
@@ -81,8 +86,13 @@ impl StoreDisk {
     }
 }
 
-impl Disk for StoreDisk {
-    fn commit(&mut self, changes: &Changes, signed: Option<SignedHead>) -> anyhow::Result<()> {
+impl<T: Sync> Disk<T> for StoreDisk {
+    async fn commit(
+        &mut self,
+        changes: &Changes,
+        signed: Option<SignedHead>,
+        _: &T,
+    ) -> anyhow::Result<()> {
         self.progress.note();
         if !changes.is_empty() {
             let begun = Instant::now();
@@ -131,7 +141,7 @@ pub struct CommitPipeline<L, T> {
 /// When the thread cannot be started.
 pub fn spawn<L: Ledger, T: Send + 'static>(
     ledger: L,
-    disk: impl Disk,
+    disk: impl Disk<T>,
     after_commit: impl FnMut(T) + Send + 'static,
 ) -> std::io::Result<(CommitPipeline<L, T>, CommitThreadResult)> {
     let (steps, uncommitted) = mpsc::channel(MAX_UNCOMMITTED);
@@ -143,13 +153,13 @@ pub fn spawn<L: Ledger, T: Send + 'static>(
 }
 
 async fn commit_steps<T>(
-    mut disk: impl Disk,
+    mut disk: impl Disk<T>,
     mut steps: mpsc::Receiver<Uncommitted<T>>,
     on_disk: mpsc::Sender<()>,
     mut after_commit: impl FnMut(T),
 ) -> anyhow::Result<()> {
     while let Some(Uncommitted { changes, signed, after }) = steps.recv().await {
-        disk.commit(&changes, signed)?;
+        disk.commit(&changes, signed, &after).await?;
         // First, since the next step may wait for it. The channel has room for every uncommitted
         // step, and is closed where the writer has ended.
         let _ = on_disk.try_send(());

@@ -132,6 +132,9 @@ pub enum NotQueued {
     /// It would have to wait for too long.
     #[error(transparent)]
     Overloaded(#[from] Overloaded),
+    /// The node is in a cluster, and the write has not reached its leader.
+    #[error("this node reaches no leader")]
+    NoLeader,
 }
 
 /// An input in the writer's queue whose changes are not on disk yet.
@@ -157,6 +160,8 @@ pub struct WriterHandle {
     pub(super) journal: watch::Receiver<u64>,
     pub(super) freshness: watch::Receiver<Freshness>,
     pub(super) report: watch::Receiver<Arc<Report>>,
+    /// See `mirror.rs`.
+    pub(super) is_mirror: bool,
 }
 
 impl WriterHandle {
@@ -290,6 +295,11 @@ impl WriterHandle {
         Some(self.report.borrow().clone())
     }
 
+    /// Whether it only shows what the writer of a cluster's leader has committed.
+    pub(crate) const fn is_mirror(&self) -> bool {
+        self.is_mirror
+    }
+
     /// Tells whether the writer gets on.
     pub const fn progress(&self) -> &Progress {
         &self.progress
@@ -362,6 +372,9 @@ impl WriterHandle {
         &self,
         command: impl FnOnce(oneshot::Sender<T>) -> Command,
     ) -> Result<T, NotQueued> {
+        if self.is_mirror {
+            return Err(NotQueued::NoLeader);
+        }
         let (reply, result) = oneshot::channel();
         let command = command(reply);
         let statements = command.statements();

@@ -9,6 +9,7 @@ mod after_commit;
 mod backlog;
 pub mod commit;
 mod handle;
+mod mirror;
 mod progress;
 mod queue;
 mod report;
@@ -29,26 +30,25 @@ use tokio::sync::{oneshot, watch};
 use tokio::time::Instant;
 
 use crate::clock::{Clock, random};
-use crate::custody::last_commit::LastCommitFile;
-use crate::custody::last_signed::LastSigned;
 use crate::custody::unconfirmed::UnconfirmedMarker;
 use crate::destroyer::Destructions;
 use crate::metrics::WriterMeters;
 use crate::peers::PeerEffects;
 use crate::readiness::SyncTracker;
-use crate::shutdown::Shutdown;
 use crate::threads;
 use crate::withholding::WithholdingLog;
 
-use after_commit::{Action, AfterCommit, EffectRunner};
+pub use after_commit::AfterCommit;
+use after_commit::{Action, EffectRunner};
 use backlog::{Backlog, Fill};
 pub use backlog::{MAX_WAIT, Overloaded};
-use commit::{CommitPipeline, StoreDisk};
+use commit::{CommitPipeline, Disk};
 use handle::Command;
 pub use handle::{
     ActResult, BrakeAnswerRequest, BrakeResult, CharterResult, LoansResult, NotQueued,
     PendingCommit, PublishRequest, PublishResult, WriterGone, WriterHandle,
 };
+pub(crate) use mirror::{Delegated, Mirror, MirrorQueue, mirror};
 pub use progress::Progress;
 use queue::{Batch, Queue};
 pub use queue::{MAX_BATCH, MAX_BATCH_STATEMENTS, MAX_QUEUED};
@@ -71,19 +71,18 @@ pub fn channel(replica: &Replica, clock: &Clock) -> (WriterHandle, WriterQueue) 
     let (freshness_sender, freshness) = watch::channel(Freshness::of(replica, sync.status(), time));
     let (report_sender, report) = watch::channel(Arc::new(Report::of(replica, None, at)));
     let backlog = Arc::new(Backlog::new());
-    let progress = Progress::default();
     let handle = WriterHandle {
         queue: sender,
         backlog: backlog.clone(),
-        progress: progress.clone(),
+        progress: Progress::default(),
         journal,
         freshness,
         report,
+        is_mirror: false,
     };
     let queue = WriterQueue {
         queue,
         backlog,
-        progress,
         journal: journal_sender,
         freshness: freshness_sender,
         report: report_sender,
@@ -96,7 +95,6 @@ pub fn channel(replica: &Replica, clock: &Clock) -> (WriterHandle, WriterQueue) 
 pub struct WriterQueue {
     queue: Queue,
     backlog: Arc<Backlog>,
-    progress: Progress,
     journal: watch::Sender<u64>,
     freshness: watch::Sender<Freshness>,
     report: watch::Sender<Arc<Report>>,
@@ -107,22 +105,16 @@ pub struct WriterQueue {
 pub struct WriterParts {
     /// Runs the replica's effects on peers.
     pub peers: PeerEffects,
-    /// Takes the rows that an erasure has overwritten.
-    pub destructions: Destructions,
-    /// Remembers which record was signed last.
-    pub last_signed: LastSigned,
+    /// Takes the rows that an erasure has overwritten, unless the disk sees to that.
+    pub destructions: Option<Destructions>,
     /// Removed once the replica has confirmed the head of its feed.
     pub unconfirmed: Option<UnconfirmedMarker>,
-    /// Remembers what the store had after its last commit.
-    pub last_commit: LastCommitFile,
     /// How often the node publishes which heads it has seen.
     pub seen_every: Span,
     /// Measures steps and commits.
     pub meters: WriterMeters,
     /// The clock.
     pub clock: Clock,
-    /// Tells when the node shuts down.
-    pub shutdown: Shutdown,
 }
 
 /// Starts the writer and the thread that commits. The receiver gets their end, which is an error if
@@ -133,31 +125,14 @@ pub struct WriterParts {
 pub fn spawn(
     mut replica: Replica,
     store: Store,
+    disk: impl Disk<AfterCommit>,
     queue: WriterQueue,
     parts: WriterParts,
 ) -> std::io::Result<oneshot::Receiver<anyhow::Result<()>>> {
     replica.set_seed(Seed::new(random()?));
-    let WriterParts {
-        peers,
-        destructions,
-        last_signed,
-        unconfirmed,
-        last_commit,
-        seen_every,
-        meters,
-        clock,
-        shutdown,
-    } = parts;
-    let WriterQueue { queue, backlog, progress, journal, freshness, report, sync } = queue;
+    let WriterParts { peers, destructions, unconfirmed, seen_every, meters, clock } = parts;
+    let WriterQueue { queue, backlog, journal, freshness, report, sync } = queue;
     let mut effects = EffectRunner { journal, freshness, report, peers, destructions };
-    let disk = StoreDisk {
-        store: store.clone(),
-        last_signed,
-        last_commit,
-        meters: meters.clone(),
-        progress,
-        shutdown,
-    };
     let (pipeline, commits) = commit::spawn(store, disk, move |after| effects.run(after))?;
     threads::spawn_thread("writer", async move {
         let due = replica.next_due(pipeline.ledger())?;
@@ -373,7 +348,7 @@ impl Writer {
             obsolete_marker: self.unconfirmed.take_if(|_| self.replica.is_head_confirmed()),
             actions: effects.into_iter().map(|effect| self.with_caller(effect)).collect(),
             journal,
-            freshness: (ticks || !changes.is_empty())
+            freshness: (ticks || reports || !changes.is_empty())
                 .then(|| Freshness::of(&self.replica, self.sync.status(), at)),
             committed,
             report: reports.then(|| Arc::new(Report::of(&self.replica, self.due, clock))),

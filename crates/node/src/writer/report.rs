@@ -3,12 +3,14 @@
 use std::collections::BTreeMap;
 
 use interlock_engine::charter::UnreadableCharter;
-use interlock_engine::ledger::rows::{CountersRow, LossRow};
+use interlock_engine::ledger::MetaKey;
+use interlock_engine::ledger::rows::{CountersRow, LossRow, MeasureCountsRow, StoredRow};
 use interlock_engine::replica::{
     BrakeState, ClockSample, ClockStatus, MissingHead, NotSigning, PeerView, QuotaUse, Replica,
     Withholding,
 };
-use interlock_record::{Digest, FeedHead, FeedId, MemberId, Span, Time};
+use interlock_record::{Digest, FeedHead, FeedId, Measure, MemberId, Span, Time};
+use interlock_store::Store;
 
 use crate::readiness::{Observation, SyncStatus};
 
@@ -32,6 +34,8 @@ pub struct Report {
     pub not_signing: Option<NotSigning>,
     /// Whether too few other members have said yet what they know, since the start.
     pub awaits_answers: bool,
+    /// Whether it knows that its store has every record that its key has signed.
+    pub has_own_records: bool,
     /// The latest record that its key has signed and its store lacks.
     pub missing_head: Option<MissingHead>,
     /// The members whose answers it is waiting for before it signs.
@@ -71,6 +75,10 @@ impl Report {
             subjects: replica.standing().to_vec(),
             not_signing: replica.not_signing(clock),
             awaits_answers: replica.awaits_answers(),
+            has_own_records: replica.is_head_confirmed()
+                && !replica.awaits_answers()
+                && replica.missing_head().is_none()
+                && replica.signed_elsewhere().is_none(),
             missing_head: replica.missing_head(),
             awaited_members: replica.awaited_members(),
             withholding: replica.withholding(clock),
@@ -85,6 +93,42 @@ impl Report {
             clocks: replica.clock_samples().collect(),
             horizon: replica.horizon(clock),
         }
+    }
+
+    /// What a store shows without a replica: nothing about peers, signing, the quota or the brake.
+    pub(crate) fn of_store(store: &Store, fresh: &Freshness) -> anyhow::Result<Self> {
+        let row = |key| store.meta(key).map(Option::unwrap_or_default);
+        let mut subjects =
+            <MeasureCountsRow as StoredRow>::decode(&row(MetaKey::MeasureCounts)?)?.subjects;
+        subjects.resize(Measure::ALL.len(), 0);
+        Ok(Self {
+            heads: Vec::new(),
+            peers: Vec::new(),
+            counters: StoredRow::decode(&row(MetaKey::Counters)?)?,
+            due: None,
+            subjects,
+            not_signing: None,
+            awaits_answers: false,
+            has_own_records: false,
+            missing_head: None,
+            awaited_members: Vec::new(),
+            withholding: Vec::new(),
+            late_feeds: Vec::new(),
+            quota: None,
+            customers: BTreeMap::new(),
+            brake: BrakeState::default(),
+            loss: store.loss()?,
+            unreadable_charter: fresh.unreadable_charter,
+            missing_statements: fresh.missing_statements,
+            clock: fresh.clock,
+            clocks: Vec::new(),
+            horizon: Time::MIN,
+        })
+    }
+
+    /// Whether peers may have records that have not arrived yet.
+    pub(crate) fn is_catching_up(&self) -> bool {
+        self.awaits_answers || self.peers.iter().any(|peer| peer.behind > 0)
     }
 }
 

@@ -7,6 +7,7 @@ use interlock_engine::ledger::rows::{LoanRow, StoredRow};
 use interlock_engine::ledger::{Column, DESTROYED_LOANS, LOANS, Ledger as _, LedgerFault};
 use interlock_record::StatementId;
 use prost::Message as _;
+use rocksdb::WriteBatch;
 
 use super::BackupError;
 use super::messages::KeyValue;
@@ -26,13 +27,19 @@ impl Store {
     pub fn destroy_loans(&self, keys: &ContentKeys) -> Result<(), StoreError> {
         let tombstones = self.prefix(Column::Retention, DESTROYED_LOANS);
         let (mut ids, mut rows) = (Vec::new(), Vec::new());
+        let mut done = WriteBatch::default();
         for (key, row) in tombstones.map_err(StoreError::Unreadable)? {
             ids.extend(StatementId::from_slice(&key[DESTROYED_LOANS.len()..]));
             rows.push((Column::Retention, row));
+            done.delete_cf(self.handle(Column::Retention), key);
         }
         if !rows.is_empty() {
             keys.destroy(&ids)?;
             self.destroy(&rows)?;
+            // Elsewhere the replica deletes them.
+            if self.is_replicated()? {
+                self.write(done)?;
+            }
         }
         Ok(())
     }

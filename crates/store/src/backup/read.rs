@@ -222,18 +222,18 @@ impl Restore<'_> {
         frames: &FrameReader<'_>,
         batch: &mut WriteBatch,
     ) -> Result<(), RestoreError> {
-        let column = Column::ALL.iter().find(|column| column.name() == message.column);
+        let column = Column::named(&message.column);
         let column = column.ok_or_else(|| frames.damaged("a column that this program lacks"))?;
         if column.origin() != Origin::Copied {
             return Err(frames.damaged("rows of a column that no backup has").into());
         }
-        let handle = self.store.handle(*column);
+        let handle = self.store.handle(column);
         for mut row in message.rows {
-            if *column == Column::Meta && !travels(&row.key) {
+            if column == Column::Meta && !travels(&row.key) {
                 return Err(frames.damaged("a row of another copy's own").into());
             }
             self.end.rows += 1;
-            if let Some(id) = sealed_loan(*column, &row) {
+            if let Some(id) = sealed_loan(column, &row) {
                 let found = self.keys.map(|keys| keys.find(&[id])).transpose()?;
                 let Some([Found::Key(key)]) = found.as_deref() else {
                     self.loans_dropped += 1;

@@ -33,7 +33,7 @@ fn listener(
     let (trigger, shutdown) = Shutdown::channel();
     let (_, health) = tonic_health::server::health_reporter();
     let routes = Routes::new(health);
-    let gate = Gate { access, clock: Clock::system(), at_socket: false };
+    let gate = Gate { access, clock: Clock::system(), cluster: None, at_socket: false };
     let verdict = Arc::new(crate::readiness::Verdict::default);
     let listener =
         ApiListener { name: "test", gate, routes, verdict, most, links: Arc::default(), shutdown };

@@ -5,15 +5,18 @@ use std::fmt::Write as _;
 
 use interlock_engine::ledger::rows::{CountersRow, LossRow};
 use interlock_engine::replica::{
-    BrakeState, ClockSample, ClockStatus, PeerView, QuotaUse, Withholding,
+    BrakeState, ClockSample, ClockStatus, PeerView, QuotaUse, Withholding, WithholdingSign,
 };
-use interlock_record::Span;
+use interlock_record::{MemberId, Span};
+use interlock_wire::v1::ClusterNode;
 
 use super::*;
 use crate::clock::now;
+use crate::metrics::review_backlog::ReviewBacklog;
+use crate::peers::admission::AccountView;
 
-/// A scrape with a value for every metric.
-fn full() -> String {
+/// The part of a scrape that a standby lacks.
+fn leader() -> LeaderScrape {
     let member: MemberId = "mallory".parse().expect("a member id");
     let feed = interlock_record::FeedId { member, number: interlock_record::FeedNumber(1) };
     let peer = PeerView {
@@ -44,8 +47,7 @@ fn full() -> String {
         shut_outs: 1,
         refused: vec![("BAD_SIGNATURE", 21)],
     };
-    let scrape = Scrape {
-        verdict: Verdict::default(),
+    LeaderScrape {
         report: Arc::new(Report {
             due: None,
             horizon: now(),
@@ -54,6 +56,7 @@ fn full() -> String {
             counters: CountersRow { arrivals: 5, statements: 9, ..CountersRow::default() },
             subjects: vec![0, 4],
             not_signing: None,
+            has_own_records: true,
             awaits_answers: false,
             missing_head: None,
             awaited_members: Vec::new(),
@@ -70,15 +73,11 @@ fn full() -> String {
         }),
         accounts: vec![(member, account)],
         refusals: vec![("BAD_SIGNATURE", 21)],
-        calls: vec![(("Lookup", "loans".to_owned(), "OK"), 34)],
         waiting: vec![(member, 4)],
         queued: 1,
         expected_wait: std::time::Duration::from_millis(1_500),
         refused_writes: 7,
-        lookup_log: LookupLogState { waiting: 3, missing: 8 },
         timers_due: 2,
-        store_bytes: 1_000,
-        disk: DiskSpace { free: 10_000, total: 20_000, state: DiskState::Enough },
         backlog: ReviewBacklog {
             waiting: 6,
             oldest: Time::from_micros(1_800_000_000_999_999),
@@ -86,9 +85,52 @@ fn full() -> String {
             approvals: 3,
             deadline: Time::from_micros(1_900_000_000_000_000),
         },
+        at: now(),
+    }
+}
+
+fn cluster() -> ClusterStatus {
+    let node = |name: &str, eligible, seconds| ClusterNode {
+        name: name.to_owned(),
+        eligible,
+        last_seen: Some(prost_types::Duration { seconds, nanos: 0 }),
+        ..Default::default()
+    };
+    ClusterStatus {
+        id: vec![0xab; 16],
+        node: "a".to_owned(),
+        is_leader: true,
+        leader: "a".to_owned(),
+        term: 3,
+        lag: Some(prost_types::Duration { seconds: 1, nanos: 500_000_000 }),
+        synchronous_replication: Some(false),
+        nodes: vec![
+            node("a", true, 0),
+            node("b", true, 1),
+            node("c", false, 1),
+            node("d", true, 10),
+        ],
+        ..Default::default()
+    }
+}
+
+/// A scrape with a value for every metric.
+fn full() -> String {
+    scrape(Some(leader()), Some(cluster()))
+}
+
+fn scrape(leading: Option<LeaderScrape>, cluster: Option<ClusterStatus>) -> String {
+    let scrape = Scrape {
+        report: leader().report,
+        verdict: Verdict::default(),
+        calls: vec![(("Lookup", "loans".to_owned(), "OK"), 34)],
+        lookup_log: LookupLogState { waiting: 3, missing: 8 },
+        store_bytes: 1_000,
+        disk: DiskSpace { free: 10_000, total: 20_000, state: DiskState::Enough },
         certificate_ends: Time::from_micros(2_000_000_000_000_000),
         last_backup: None,
-        at: now(),
+        leader: leading,
+        cluster,
     };
     let meters = WriterMeters::default();
     meters.stepped(std::time::Duration::from_millis(3));
@@ -103,13 +145,16 @@ This page is generated from the node's metrics registry. Do not edit it by hand.
 The node serves these metrics at `/metrics` on the `[metrics] listen` address; see
 [Monitoring](../guides/monitoring.md#alerts). No label identifies a borrower. Record and journal
 counters persist across restarts, while counters of rejections, pauses and pulls start from zero.
+A single node lacks the *cluster* metrics, and a [standby](../guides/cluster.md) the *leader* metrics.
 
-| Metric | Type | Labels | Description |
-| --- | --- | --- | --- |
+| Metric | Type | Labels | Nodes | Description |
+| --- | --- | --- | --- | --- |
 ";
 
 /// Renders the reference page from a scrape.
 fn reference_page(scrape: &str) -> String {
+    let (standby, single) =
+        (self::scrape(None, Some(cluster())), self::scrape(Some(leader()), None));
     let metadata = |prefix: &str| -> BTreeMap<&str, &str> {
         scrape.lines().filter_map(|line| line.strip_prefix(prefix)?.split_once(' ')).collect()
     };
@@ -120,7 +165,13 @@ fn reference_page(scrape: &str) -> String {
         let pairs = sample.into_iter().flat_map(|sample| sample.split(','));
         let labels: Vec<_> =
             pairs.filter_map(|pair| Some(format!("`{}`", pair.split_once('=')?.0))).collect();
-        writeln!(page, "| `{name}` | {kind} | {} | {} |", labels.join(", "), help[name])
+        let is_in = |scrape: &str| scrape.contains(&format!("# TYPE {name} "));
+        let nodes = match (is_in(&standby), is_in(&single)) {
+            (true, true) => "all",
+            (true, false) => "cluster",
+            (false, _) => "leader",
+        };
+        writeln!(page, "| `{name}` | {kind} | {} | {nodes} | {} |", labels.join(", "), help[name])
             .expect("writing to a string cannot fail");
     }
     page
@@ -165,6 +216,11 @@ fn values_and_labels_are_as_they_should_be() {
         "interlock_dispute_deadline_timestamp_seconds 1900000000",
         "interlock_api_certificate_end_timestamp_seconds 2000000000",
         "interlock_last_backup_timestamp_seconds 0",
+        "interlock_cluster_elections_total 3",
+        "interlock_cluster_lag_seconds 1.5",
+        "interlock_cluster_database_up 1",
+        "interlock_cluster_database_synchronous 0",
+        "interlock_cluster_eligible_standbys 1",
     ] {
         assert!(lines.contains(line), "no {line} in\n{text}");
     }
@@ -172,8 +228,10 @@ fn values_and_labels_are_as_they_should_be() {
         let labels = rest.split_once('}').map_or("", |(labels, _)| labels);
         labels.split(',').filter_map(|label| label.split_once('=')).map(|(name, _)| name)
     });
-    let known =
-        ["code", "kind", "le", "measure", "method", "peer", "reason", "sign", "standing", "token"];
+    let known = [
+        "cluster", "code", "kind", "le", "measure", "method", "node", "peer", "reason", "sign",
+        "standing", "token",
+    ];
     assert!(labels.into_iter().all(|label| known.contains(&label)), "{text}");
 }
 

@@ -50,13 +50,21 @@ impl LookupAnswers {
     fn answer(&self, v1::StreamLookupRequest { id, lookup }: v1::StreamLookupRequest) -> Answering {
         let (services, caller) = (self.services.clone(), self.caller.clone());
         Box::pin(caller.clone().scope(async move {
-            let answer = match caller.token().map_or(Ok(()), |token| take_call(token)) {
+            let mut admitted = caller.token().map_or(Ok(()), |token| take_call(token));
+            if let Some(cluster) = services.cluster.as_ref().filter(|_| admitted.is_ok()) {
+                cluster.before_read().await;
+                admitted = Caller::check_revoked();
+            }
+            let answer = match admitted {
                 Ok(()) => services.answer_lookup(lookup.unwrap_or_default()).await,
                 Err(refused) => Err(refused),
             };
             match answer {
                 Ok(answer) => v1::StreamLookupResponse { id, answer: Some(answer), refused: None },
                 Err(status) => {
+                    let cluster = services.cluster.as_ref();
+                    let status =
+                        cluster.and_then(|it| it.correct_refusal(&status)).unwrap_or(status);
                     v1::StreamLookupResponse { id, answer: None, refused: Some(refused(&status)) }
                 }
             }

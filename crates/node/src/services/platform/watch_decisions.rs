@@ -169,8 +169,7 @@ async fn wait_for_records(
     tokio::pin!(patience);
     loop {
         let report = services.writer.report().await.map_err(|_| Some(shutting_down()))?;
-        let is_behind = report.peers.iter().any(|peer| peer.behind > 0);
-        if !is_behind && !report.awaits_answers {
+        if !report.is_catching_up() {
             return Ok(());
         }
         tokio::select! {

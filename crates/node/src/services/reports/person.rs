@@ -2,7 +2,6 @@
 //! audit log and the look-up log have no index by person, and are scanned.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::PathBuf;
 
 use interlock_engine::evidence::assemble;
 use interlock_engine::ledger::rows::{LoanIdentifierRow, LoanRow, StatementRow};
@@ -13,18 +12,17 @@ use interlock_engine::local::{IdentifierTags, Profile, TagRows};
 use interlock_engine::replica::{
     JournalEntry, JournalEvent, LocalEvent, SubjectEvidence, own_case_number,
 };
-use interlock_record::{ActivityKind, IdType, MemberId, SubjectTag, Time};
+use interlock_record::{ActivityKind, IdType, MemberId, SubjectTag};
+use interlock_wire::sibling::ReadLookupsRequest;
 use interlock_wire::{timestamp, v1};
 use prost_types::Timestamp;
 use tonic::Status;
 
 use super::super::borrower::{Borrower, PersonDecision, PersonEvidence, Timing};
-use super::super::logged_lookups::{logged_lookup, read};
 use super::super::responses::{because, measure_number};
 use super::super::review::audit_entry;
 use super::super::{Services, SubjectScan, decode_row};
 use super::scan::{Found, ROWS_PER_STEP, Scanner, chunked};
-use crate::lookup_log::{LogQuery, LogReader};
 
 type Part = v1::ReportPersonResponse;
 
@@ -59,17 +57,14 @@ pub(super) async fn send(scanner: Scanner<Part>, file: PersonFile) -> Result<Par
     scanner.send(chunked(found.follow_ups, |part: &mut Part| &mut part.follow_ups)).await?;
     scanner.send(chunked(found.activities, |part: &mut Part| &mut part.activities)).await?;
 
-    let Services { store, writer, lookup_log, .. } = &scanner.services;
+    let Services { store, writer, .. } = &scanner.services;
     let loans = SubjectScan::from(store, Column::Retention, LOANS, ROWS_PER_STEP);
     let search = scanner.rows(loans, search, read_loans).await?;
     let end = *writer.watch_journal().borrow() + 1;
     let search = scanner.journal(1..end, search, read_changes).await?;
     let audit = SubjectScan::new(store, Column::Audit, ROWS_PER_STEP);
     let search = scanner.rows(audit, search, read_actions).await?;
-    let lookup_coverage = match lookup_log.directory() {
-        Some(directory) => Some(send_lookups(&scanner, directory, search.tags).await?),
-        None => None,
-    };
+    let lookup_coverage = send_lookups(&scanner, search.tags).await?;
     Ok(Part { lookup_coverage, ..Part::default() })
 }
 
@@ -131,32 +126,15 @@ fn read_actions(_: &Services, search: &mut Search, rows: &[Row]) -> Found<Part> 
 
 async fn send_lookups(
     scanner: &Scanner<Part>,
-    directory: PathBuf,
     tags: BTreeSet<SubjectTag>,
-) -> Result<v1::LookupCoverage, Status> {
-    let log = &scanner.services.lookup_log;
-    log.flush().await;
-    let (mut reader, since) = read(move || {
-        let query = |subjects| LogQuery { from: Time::MIN, to: Time::MAX, subjects };
-        let (mut anyone, mut since) =
-            (LogReader::open(directory.clone(), query(Vec::new()))?, None);
-        while since.is_none() && anyone.next(|at, _| since = since.or(Some(at)))? {}
-        Ok((LogReader::open(directory, query(tags.into_iter().collect()))?, since))
-    })
-    .await?;
-    let mut more = true;
-    while more {
-        let lookups;
-        (reader, lookups, more) = read(move || {
-            let mut lookups = Vec::new();
-            let more = reader.next(|at, line| lookups.push(logged_lookup(at, &line)))?;
-            Ok((reader, lookups, more))
-        })
-        .await?;
+) -> Result<Option<v1::LookupCoverage>, Status> {
+    let subjects = tags.iter().map(|tag| tag.0.to_vec()).collect();
+    let request = ReadLookupsRequest { from: None, to: None, subjects, with_since: true };
+    let Some(mut logs) = scanner.services.merged_lookups(request).await? else { return Ok(None) };
+    while let Some(lookups) = logs.next().await? {
         scanner.send([Part { lookups, ..Part::default() }]).await?;
     }
-    let incomplete = !reader.damaged().is_empty() || log.state().missing > 0;
-    Ok(v1::LookupCoverage { since: since.map(timestamp), incomplete })
+    Ok(Some(logs.coverage))
 }
 
 impl Search {

@@ -12,8 +12,13 @@ struct SlowDisk {
     max_uncommitted: usize,
 }
 
-impl Disk for SlowDisk {
-    fn commit(&mut self, changes: &Changes, _: Option<SignedHead>) -> anyhow::Result<()> {
+impl<T: Sync> Disk<T> for SlowDisk {
+    async fn commit(
+        &mut self,
+        changes: &Changes,
+        _: Option<SignedHead>,
+        _: &T,
+    ) -> anyhow::Result<()> {
         anyhow::ensure!(self.allowed.recv()?, "it is full");
         for (_, key, _) in changes.iter() {
             self.written.send(key[0])?;

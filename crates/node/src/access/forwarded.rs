@@ -1,0 +1,65 @@
+//! The caller of a call that one node of a cluster forwards to another. The first node has admitted
+//! and counted the call; the second trusts it, and only checks that the token still exists.
+
+use hyper::HeaderMap;
+use hyper::header::HeaderValue;
+use hyper::http::Extensions;
+use tonic::Status;
+use tonic::transport::server::UdsConnectInfo;
+
+use super::{Access, Caller, bad_token};
+use crate::cluster::no_leader;
+
+/// `anonymous`, `owner`, or the hash of a token.
+const CALLER: &str = "interlock-caller";
+const SYSTEM_USER: &str = "interlock-system-user";
+
+/// The id of the system user who has called at a node's Unix socket.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct SystemUser(pub u32);
+
+impl SystemUser {
+    pub(crate) fn of(extensions: &Extensions) -> Option<Self> {
+        let local = extensions.get::<UdsConnectInfo>().and_then(|info| info.peer_cred);
+        local.map(|peer| Self(peer.uid())).or_else(|| extensions.get().copied())
+    }
+
+    pub(crate) fn forwarded(headers: &HeaderMap) -> Option<Self> {
+        headers.get(SYSTEM_USER)?.to_str().ok()?.parse().ok().map(Self)
+    }
+}
+
+impl Caller {
+    /// Names this caller in the headers of a forwarded call.
+    pub(crate) fn forward(&self, user: Option<SystemUser>, headers: &mut HeaderMap) {
+        let name = match self {
+            Self::Anonymous => "anonymous",
+            Self::Owner => "owner",
+            Self::Token(token) => token.sha256(),
+            Self::Guest => "",
+        };
+        if let Ok(name) = HeaderValue::from_str(name) {
+            headers.insert(CALLER, name);
+        }
+        if let Some(SystemUser(uid)) = user {
+            headers.insert(SYSTEM_USER, uid.into());
+        }
+    }
+}
+
+impl Access {
+    /// The caller that another node of the cluster has named.
+    pub(crate) fn forwarded_caller(&self, headers: &HeaderMap) -> Result<Caller, Status> {
+        let name = headers.get(CALLER).and_then(|name| name.to_str().ok()).unwrap_or_default();
+        match (name, &self.tokens) {
+            ("owner", _) => Ok(Caller::Owner),
+            ("anonymous", None) => Ok(Caller::Anonymous),
+            ("anonymous", Some(_)) | (_, None) => Err(no_leader(
+                "the call was not run: api.tokens is set at only one of this node and the leader",
+            )),
+            (hash, Some(tokens)) => {
+                tokens.find_by_hash(hash).map(Caller::Token).ok_or_else(bad_token)
+            }
+        }
+    }
+}

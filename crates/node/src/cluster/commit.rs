@@ -1,0 +1,220 @@
+//! How the leader commits: to the log first, then to its own copy. It also keeps the lease.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use interlock_cluster::{Error, Lease, RENEW_EVERY};
+use interlock_engine::ledger::{Changes, Column, MetaKey};
+use interlock_engine::replica::SignedHead;
+use interlock_record::FeedId;
+use interlock_wire::sibling::{LeaderState, Step};
+use prost::Message as _;
+use tokio::sync::Mutex;
+
+use super::Cluster;
+use super::local_copy::{SharedCopy, Source};
+use super::state::{self, RECONNECT_GRACE};
+use super::step::{encode_destruction, group};
+use crate::access::TokenStore;
+use crate::metrics::WriterMeters;
+use crate::readiness::Readiness;
+use crate::writer::commit::Disk;
+use crate::writer::{AfterCommit, Freshness, Progress, Report};
+
+/// How often the lease is checked while the writer is busy.
+const CHECK_EVERY: Duration = Duration::from_millis(100);
+/// When the lease is renewed on the writer's behalf. An idle writer does so itself, a little earlier.
+const RENEW_AFTER: Duration = RENEW_EVERY.saturating_add(Duration::from_millis(200));
+/// How long one step may take before the lease is left to run out.
+const MAX_STEP: Duration = Duration::from_secs(20);
+
+/// The lease of a term, shared by the commit thread and the task that runs the term.
+pub(super) struct TermLease {
+    cluster: Arc<Cluster>,
+    /// Also held during the local commit, so that a leader whose disk hangs loses the lease.
+    held: Mutex<Held>,
+}
+
+struct Held {
+    lease: Lease,
+    written_at: Instant,
+    /// When the writer last handed over a step; `None` while the replica is being opened.
+    stepped_at: Option<Instant>,
+    /// Set during each exchange with the database, and left set unless that succeeds.
+    is_lost: bool,
+}
+
+/// One exchange with the database.
+struct Round {
+    number: u64,
+    started_at: Instant,
+}
+
+impl TermLease {
+    pub(super) fn new(lease: Lease, cluster: Arc<Cluster>) -> Arc<Self> {
+        cluster.view_mut().term = lease.term();
+        let held = Held { lease, written_at: Instant::now(), stepped_at: None, is_lost: false };
+        Arc::new(Self { cluster, held: Mutex::new(held) })
+    }
+
+    fn begin(&self, held: &mut Held) -> Result<Round, Error> {
+        if std::mem::replace(&mut held.is_lost, true) {
+            return Err(Error::Deposed);
+        }
+        Ok(Round { number: self.cluster.rounds.start(), started_at: Instant::now() })
+    }
+
+    fn complete(&self, held: &mut Held, round: &Round) {
+        (held.is_lost, held.written_at) = (false, round.started_at);
+        let mut view = self.cluster.view_mut();
+        view.lease_until = Some(held.lease.valid_until());
+        (view.current_at, view.leader_seen_at) = (Some(round.started_at), Some(Instant::now()));
+        drop(view);
+        self.cluster.rounds.completed.send_replace(round.number);
+    }
+
+    /// Renews the lease while the replica is opened and during long steps. Returns why it has stopped.
+    pub(super) async fn keep(self: Arc<Self>) -> Error {
+        let mut is_first = true;
+        loop {
+            let mut held = self.held.lock().await;
+            if held.stepped_at.is_some_and(|at| at.elapsed() > MAX_STEP) {
+                tracing::error!("the writer has not finished a step for {MAX_STEP:?}");
+                held.is_lost = true;
+            }
+            if std::mem::take(&mut is_first)
+                || held.is_lost
+                || held.written_at.elapsed() > RENEW_AFTER
+            {
+                let round = match self.begin(&mut held) {
+                    Ok(round) => round,
+                    Err(error) => return error,
+                };
+                if let Err(error) = held.lease.renew(None).await {
+                    return error;
+                }
+                self.complete(&mut held, &round);
+            }
+            drop(held);
+            tokio::time::sleep(CHECK_EVERY).await;
+        }
+    }
+
+    /// Ends the term. Nothing is committed under this lease afterwards.
+    pub(super) async fn release(&self, successor: Option<&str>) {
+        let mut held = self.held.lock().await;
+        held.is_lost = true;
+        self.cluster.view_mut().lease_until = None;
+        if let Err(error) = held.lease.release(successor).await {
+            tracing::debug!(%error, "the lease was not released, and will run out");
+        }
+    }
+}
+
+/// Where a leader commits.
+pub(super) struct LogDisk {
+    pub lease: Arc<TermLease>,
+    pub copy: SharedCopy,
+    pub states: States,
+    pub tokens: Option<Arc<TokenStore>>,
+    /// The version of the tokens that the log has; `None` if it has none.
+    pub logged_tokens: Option<u64>,
+    pub meters: WriterMeters,
+    /// The process's, for its watchdog.
+    pub progress: Progress,
+}
+
+/// Makes the states of a term.
+pub(super) struct States {
+    pub feed: FeedId,
+    /// The verdict on the term's own writer and peers.
+    pub readiness: Arc<Readiness>,
+    pub fresh: Freshness,
+    pub report: Arc<Report>,
+    /// The last one that was written, or else one with only the term and the settings.
+    pub last: LeaderState,
+    /// The last one of the previous leader, if that was alive until just now.
+    pub previous: Option<LeaderState>,
+    pub began_at: Instant,
+    /// Whether other nodes' clocks move only with this one's.
+    pub is_clock_stepped: bool,
+}
+
+impl States {
+    /// The state after a step, and whether it must be written even if the step changes no row.
+    fn next(&mut self, after: &AfterCommit) -> (LeaderState, bool) {
+        if let Some(fresh) = after.freshness() {
+            self.fresh = fresh.clone();
+        }
+        if let Some(report) = after.report() {
+            self.report = report.clone();
+        }
+        let degraded = self.readiness.judge(&self.fresh).reasons;
+        let mut state = LeaderState {
+            term: self.last.term,
+            beat: self.last.beat + 1,
+            settings: self.last.settings.clone(),
+            ..state::encode(self.feed, &self.fresh, &self.report, degraded)
+        };
+        if let Some(previous) = &self.previous
+            && self.began_at.elapsed() < RECONNECT_GRACE
+        {
+            state::carry_over(&mut state, previous);
+        }
+        let has_stepped = self.is_clock_stepped && state.at != self.last.at;
+        let is_news = has_stepped || state::is_news(&state, &self.last);
+        (state, is_news)
+    }
+}
+
+impl LogDisk {
+    /// The step for the log; `None` if it changes nothing.
+    fn step(&mut self, changes: &Changes, after: &AfterCommit) -> anyhow::Result<Option<Step>> {
+        // A change of tokens is followed by its audit entry, so it is logged before it is acknowledged.
+        let tokens = self.tokens.as_ref().filter(|it| Some(it.version()) != self.logged_tokens);
+        let tokens = tokens.map(|tokens| tokens.export()).transpose()?;
+        let row = tokens.as_ref().map(|(version, text)| {
+            self.logged_tokens = Some(*version);
+            (Column::Meta, MetaKey::Tokens.bytes(), Some(text.as_bytes()))
+        });
+        let step = Step {
+            changes: group(changes.iter().chain(row)),
+            destructions: after.destructions().map(encode_destruction).collect(),
+        };
+        Ok(Some(step).filter(|step| !step.changes.is_empty() || !step.destructions.is_empty()))
+    }
+}
+
+impl Disk<AfterCommit> for LogDisk {
+    async fn commit(
+        &mut self,
+        changes: &Changes,
+        _: Option<SignedHead>,
+        after: &AfterCommit,
+    ) -> anyhow::Result<()> {
+        self.progress.note();
+        let step = self.step(changes, after)?;
+        let (state, is_news) = self.states.next(after);
+        let mut held = self.lease.held.lock().await;
+        held.stepped_at = Some(Instant::now());
+        // Even a step without changes answers callers, which only the holder of the lease may do.
+        let is_due = held.is_lost || held.written_at.elapsed() >= RENEW_EVERY;
+        if step.is_none() && !is_news && !is_due {
+            return Ok(());
+        }
+        let round = self.lease.begin(&mut held)?;
+        let encoded = state.encode_to_vec();
+        if let Some(step) = step {
+            let position = held.lease.append(&step.encode_to_vec(), &encoded).await?;
+            self.copy.lock().apply(&[step], position)?;
+            self.meters.committed(round.started_at.elapsed());
+        } else {
+            held.lease.renew(Some(&encoded)).await?;
+        }
+        let correction = self.states.fresh.clock.correction;
+        self.states.last = state.clone();
+        self.copy.lock().publish(state, Source::Own { correction })?;
+        self.lease.complete(&mut held, &round);
+        Ok(())
+    }
+}

@@ -1,0 +1,187 @@
+//! This node's copy of the member's state. It applies steps and tells the API what has changed, in
+//! the same way whether this node or another one has taken them.
+
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use interlock_cluster::Position;
+use interlock_engine::charter::Charters;
+use interlock_engine::ledger::{Column, MetaKey};
+use interlock_engine::replica::{Destruction, destruction_begun, signed_charters};
+use interlock_record::Span;
+use interlock_store::Store;
+use interlock_wire::sibling::{LeaderState, Step};
+use interlock_wire::v1::DegradedReason;
+use tokio::sync::watch;
+use tokio::time::Instant;
+
+use super::Cluster;
+use super::state::{self, ClockOffset};
+use super::step::{Applied, decode_destruction, ungroup};
+use crate::access::Access;
+use crate::clock::Clock;
+use crate::custody::last_commit::LastCommitFile;
+use crate::destroyer::Destructions;
+use crate::writer::{Mirror, Report};
+
+/// How far a standby's clock may be from the leader's time before it is degraded.
+const MAX_CLOCK_OFFSET: Span = Span::from_secs(10);
+
+/// The copy, shared by the task that follows the log and the leader's commit thread.
+#[derive(Clone)]
+pub(super) struct SharedCopy(Arc<Mutex<LocalCopy>>);
+
+impl SharedCopy {
+    pub(super) fn new(copy: LocalCopy) -> Self {
+        Self(Arc::new(Mutex::new(copy)))
+    }
+
+    /// Blocks while a step is being applied.
+    pub(super) fn lock(&self) -> MutexGuard<'_, LocalCopy> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+pub(super) struct LocalCopy {
+    pub cluster: Arc<Cluster>,
+    pub store: Store,
+    pub position: Position,
+    pub last_commit: LastCommitFile,
+    pub mirror: Mirror,
+    pub charters: watch::Sender<Arc<Charters>>,
+    pub access: Access,
+    pub purges: Purges,
+    pub clock: Clock,
+    /// The digest of this node's settings.
+    pub settings: Vec<u8>,
+    /// The leader's latest state, and when it was new.
+    pub state: Option<(LeaderState, Instant)>,
+    pub offset: ClockOffset,
+}
+
+/// Where a state comes from.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Source {
+    /// This node's writer, whose clock is this many microseconds ahead of its time.
+    Own { correction: i64 },
+    /// The log. `is_new`: it cannot have been written more than a moment ago.
+    Log { is_new: bool },
+}
+
+/// Tracks which erased content this node has yet to remove from its own files. The replica's own
+/// numbers start again after each destruction, so these are counted separately.
+#[derive(Debug, Default)]
+pub(super) struct Purges {
+    pub queue: Destructions,
+    queued: u64,
+    done: u64,
+    /// Whether the leader's replica may be waiting for the last one.
+    is_awaited: bool,
+}
+
+impl Purges {
+    pub(super) fn add(&mut self, destruction: Destruction) {
+        (self.queued, self.is_awaited) = (self.queued + 1, true);
+        self.queue.add(Destruction { number: self.queued, ..destruction });
+    }
+
+    pub(super) fn add_all(&mut self) {
+        (self.queued, self.is_awaited) = (self.queued + 1, true);
+        self.queue.add_all(self.queued);
+    }
+}
+
+impl LocalCopy {
+    /// Applies steps in one commit, after which the copy is at `position`. Blocks.
+    pub(super) fn apply(&mut self, steps: &[Step], position: Position) -> anyhow::Result<()> {
+        let rows = ungroup(steps.iter().flat_map(|step| &step.changes))?;
+        let destructions = steps.iter().flat_map(|step| &step.destructions);
+        let destructions: Vec<_> =
+            destructions.map(|it| decode_destruction(it, 0)).collect::<Result<_, _>>()?;
+        let needs_purge = self.purges.done < self.purges.queued || !destructions.is_empty();
+        Applied { position, needs_purge }.commit(&self.store, &rows)?;
+        self.position = position;
+        self.last_commit.follow(&self.store)?;
+        destructions.into_iter().for_each(|destruction| self.purges.add(destruction));
+        if rows.iter().any(|(column, ..)| *column == Column::Charters) {
+            let charters = with_stored(&self.charters.borrow(), &self.store)?;
+            self.charters.send_replace(Arc::new(charters));
+        }
+        let mut view = self.cluster.view_mut();
+        view.applied_step = position.step;
+        view.committed_step = view.committed_step.max(position.step);
+        Ok(())
+    }
+
+    /// Makes the API accept the tokens that the store has, if it has any.
+    pub(super) fn load_tokens(&self) -> anyhow::Result<()> {
+        let Some(tokens) = self.access.tokens() else { return Ok(()) };
+        let Some(row) = self.store.meta(MetaKey::Tokens)? else { return Ok(()) };
+        if let Err(error) = tokens.replace(str::from_utf8(&row)?)? {
+            tracing::warn!("the cluster's tokens are in use, but not in their file: {error:#}");
+        }
+        Ok(())
+    }
+
+    /// Tells the API about the store and the leader's state.
+    pub(super) fn publish(&mut self, state: LeaderState, source: Source) -> anyhow::Result<()> {
+        if let Some(clock) = self.clock.stepped() {
+            clock.move_to(state::time(state.at));
+        }
+        let is_same = |old: &LeaderState| (old.term, old.beat) == (state.term, state.beat);
+        let seen_at = self.state.as_ref().filter(|(old, _)| is_same(old)).map(|(_, at)| *at);
+        let difference = self.clock.now().micros().saturating_sub(state.at);
+        let (correction, is_mistimed) = match source {
+            _ if self.clock.stepped().is_some() => (0, false),
+            Source::Own { correction } => {
+                self.offset = ClockOffset::default();
+                (correction, false)
+            }
+            Source::Log { is_new } => {
+                if is_new && seen_at.is_none() {
+                    self.offset.add(difference);
+                }
+                let offset = self.offset.estimate(difference);
+                (offset, offset.saturating_abs() > MAX_CLOCK_OFFSET.micros())
+            }
+        };
+        let seen_at = seen_at.unwrap_or_else(Instant::now);
+        let fresh = state::freshness(&state, correction, seen_at);
+        let report = Report {
+            customers: state.customers.clone(),
+            awaits_answers: state.is_catching_up,
+            horizon: state::time(state.horizon),
+            ..Report::of_store(&self.store, &fresh)?
+        };
+        {
+            let mut view = self.cluster.view_mut();
+            // A reason that only a newer leader knows still degrades the answer.
+            let reason = |number: &i32| DegradedReason::try_from(*number).unwrap_or_default();
+            view.inherited = state.degraded.iter().map(reason).collect();
+            view.settings_differ = !state.settings.is_empty() && state.settings != self.settings;
+            view.is_mistimed = is_mistimed;
+        }
+        self.mirror.publish(fresh, report);
+        self.state = Some((state, seen_at));
+        Ok(())
+    }
+
+    /// Notes that the destroyer has finished a purge. Returns the number to report to the replica
+    /// if this node leads, once nothing is left to purge. Blocks.
+    pub(super) fn purged(&mut self, number: u64) -> anyhow::Result<Option<u64>> {
+        self.purges.done = number;
+        if number < self.purges.queued || !std::mem::take(&mut self.purges.is_awaited) {
+            return Ok(None);
+        }
+        self.apply(&[], self.position)?;
+        Ok(destruction_begun(&self.store)?)
+    }
+}
+
+/// Adds the versions in a store to `charters`.
+pub(super) fn with_stored(charters: &Charters, store: &Store) -> anyhow::Result<Charters> {
+    let mut charters = charters.clone();
+    for signed in signed_charters(store, 0)? {
+        charters = charters.with("charter", &signed)?.unwrap_or(charters);
+    }
+    Ok(charters)
+}

@@ -1,0 +1,284 @@
+//! Several nodes for one member. PostgreSQL holds the lease and the ordered log of the leader's commits
+//! (`interlock_cluster`), and every node applies that log to its own store.
+//!
+//! A node's API lives as long as its process, and reads the local copy (`local_copy.rs`). The replica,
+//! the writer and the connections to other members live for one term as leader (`term.rs`).
+//! `router.rs` sends each call to one of the two, or to the node that leads.
+
+mod admin;
+mod commit;
+mod delegate;
+mod election;
+mod local_copy;
+mod membership;
+pub(crate) mod router;
+mod run;
+mod siblings;
+pub(crate) mod snapshot;
+mod standing;
+mod state;
+mod step;
+mod term;
+mod view;
+
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
+use std::time::Duration;
+
+use interlock_cluster::Keys;
+use interlock_wire::{first_violation, refusal, v1};
+use tokio::sync::{Notify, watch};
+use tokio::time::timeout;
+use tonic::transport::Channel;
+use tonic::{Code, Status};
+
+pub use self::admin::{Detached, Initialised, Joined, detach, init, join};
+pub(crate) use self::delegate::submitted_input;
+pub(crate) use self::run::run;
+use self::siblings::Siblings;
+pub use self::standing::{Standing, standing};
+use self::term::Term;
+pub(crate) use self::view::Health;
+use self::view::{MAX_LAG, View};
+use crate::config::{ClusterConfig, Reads};
+use crate::services::Services;
+
+/// How long a watch waits at its start for the node to be current.
+const WATCH_TIMEOUT: Duration = Duration::from_secs(1);
+/// How long a handover may take.
+const HANDOVER_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// What the parts of a node know about its cluster.
+pub(crate) struct Cluster {
+    name: String,
+    keys: Keys,
+    reads: Reads,
+    read_timeout: Duration,
+    view: RwLock<View>,
+    leader: watch::Sender<Leader>,
+    rounds: Rounds,
+    siblings: Siblings,
+    /// The node that an operator has asked this one to hand over to.
+    successor: Mutex<Option<String>>,
+    handover: Notify,
+}
+
+/// Where writes go.
+#[derive(Clone, Default)]
+enum Leader {
+    /// There is an election, or this node is starting or ending a term.
+    #[default]
+    None,
+    Local(Arc<Term>),
+    Remote {
+        name: String,
+        term: u64,
+    },
+}
+
+/// Orders reads after writes. A round is one exchange with the database that leaves this node with
+/// every step that was committed before the round started.
+#[derive(Default)]
+struct Rounds {
+    started: AtomicU64,
+    completed: watch::Sender<u64>,
+    /// The latest round that a read did not wait for. Answers are degraded until it completes.
+    overdue: AtomicU64,
+    wanted: Notify,
+}
+
+impl Rounds {
+    fn start(&self) -> u64 {
+        self.started.fetch_add(1, Ordering::SeqCst) + 1
+    }
+
+    async fn wait_for(&self, round: u64, limit: Duration) -> bool {
+        self.wanted.notify_one();
+        let mut completed = self.completed.subscribe();
+        timeout(limit, completed.wait_for(|completed| *completed >= round)).await.is_ok()
+    }
+
+    fn is_overdue(&self) -> bool {
+        self.overdue.load(Ordering::SeqCst) > *self.completed.borrow()
+    }
+}
+
+impl Cluster {
+    fn new(config: &ClusterConfig, keys: Keys, siblings: Siblings, step: u64) -> Arc<Self> {
+        Arc::new(Self {
+            name: config.name.clone(),
+            keys,
+            reads: config.reads,
+            read_timeout: config.read_timeout(),
+            view: RwLock::new(View::new(step)),
+            leader: watch::Sender::default(),
+            rounds: Rounds::default(),
+            siblings,
+            successor: Mutex::default(),
+            handover: Notify::new(),
+        })
+    }
+
+    fn view(&self) -> RwLockReadGuard<'_, View> {
+        self.view.read().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn view_mut(&self) -> RwLockWriteGuard<'_, View> {
+        self.view.write().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// The keys of the log, for a node that joins.
+    pub(crate) const fn keys(&self) -> &Keys {
+        &self.keys
+    }
+
+    /// Waits as a look-up does: see [`Self::catch_up`], unless `reads` is `local`.
+    pub(crate) async fn before_read(&self) {
+        if self.reads == Reads::Linearizable {
+            self.catch_up().await;
+        }
+    }
+
+    /// Waits until the store has every write that was acknowledged before now. If that takes longer
+    /// than `read_timeout`, the node is degraded until it has them.
+    pub(crate) async fn catch_up(&self) {
+        let round = self.rounds.started.load(Ordering::SeqCst) + 1;
+        let (holds_lease, has_log) = {
+            let view = self.view();
+            (view.holds_lease(), view.has_log())
+        };
+        if !(holds_lease || (has_log && self.rounds.wait_for(round, self.read_timeout).await)) {
+            self.rounds.overdue.fetch_max(round, Ordering::SeqCst);
+        }
+    }
+
+    /// Waits until the store has every step that any node can have shown, so that their cursors and
+    /// tokens are valid here.
+    pub(crate) async fn require_current(&self) -> Result<(), Status> {
+        let started = self.rounds.started.load(Ordering::SeqCst);
+        let (holds_lease, has_log) = {
+            let view = self.view();
+            (view.holds_lease(), view.has_log())
+        };
+        // A standby may have applied the leader's running commit before the leader has.
+        let round = if holds_lease { started } else { started + 1 };
+        if has_log && self.rounds.wait_for(round, WATCH_TIMEOUT).await {
+            Ok(())
+        } else {
+            Err(not_current())
+        }
+    }
+
+    /// Corrects a read's refusal, which cannot be marked as degraded: a node that is behind cannot tell
+    /// that a customer is unknown.
+    pub(crate) fn correct_refusal(&self, status: &Status) -> Option<Status> {
+        let code = first_violation(status).map(|violation| violation.code());
+        let is_behind = || {
+            let is_overdue = self.rounds.is_overdue();
+            let view = self.view();
+            is_overdue || !view.has_log() || !view.is_current_within(MAX_LAG)
+        };
+        (code == Some(v1::DiagnosticCode::CustomerUnknown) && is_behind()).then(not_current)
+    }
+
+    /// This node's term, while its lease certainly holds.
+    fn term(&self) -> Option<Arc<Term>> {
+        let Leader::Local(term) = self.leader.borrow().clone() else { return None };
+        self.view().holds_lease().then_some(term)
+    }
+
+    /// The services of this node's term, if it leads.
+    pub(crate) fn leading(&self) -> Option<Services> {
+        self.term().map(|term| term.services.clone())
+    }
+
+    /// A channel to the leader, if another node leads.
+    pub(crate) fn leader_channel(&self) -> Option<Channel> {
+        let Leader::Remote { name, .. } = self.leader.borrow().clone() else { return None };
+        self.channel_to(&name)
+    }
+
+    fn channel_to(&self, name: &str) -> Option<Channel> {
+        let address = self.view().node(name)?.address.clone();
+        Some(self.siblings.channel(&address))
+    }
+
+    /// A channel to every other registered node, by name. It connects with its first call.
+    pub(crate) fn siblings(&self) -> Vec<(String, Channel)> {
+        let view = self.view();
+        let others = view.nodes().iter().filter(|node| node.name != self.name);
+        others.map(|node| (node.name.clone(), self.siblings.channel(&node.address))).collect()
+    }
+
+    /// Makes this node hand over to `to`, or to the most advanced standby if that is empty.
+    pub(crate) fn step_down(&self, to: &str) -> Result<(), Status> {
+        let successor = self.view().successor(&self.name, to).ok_or_else(|| {
+            let who = if to.is_empty() { "no standby can" } else { "that node cannot" };
+            let why = format!("{who} take over: see `interlock cluster status`");
+            refusal(Code::FailedPrecondition, "NO_SUCCESSOR", why)
+        })?;
+        *self.successor.lock().unwrap_or_else(PoisonError::into_inner) = Some(successor);
+        self.handover.notify_one();
+        Ok(())
+    }
+
+    /// Waits until a node other than `old` leads.
+    pub(crate) async fn await_leader_other_than(&self, old: &str) -> Result<(), Status> {
+        let mut leader = self.leader.subscribe();
+        let changed = leader.wait_for(|leader| match leader {
+            Leader::None => false,
+            Leader::Local(_) => self.name != old,
+            Leader::Remote { name, .. } => name != old,
+        });
+        let waited = timeout(HANDOVER_TIMEOUT, changed).await;
+        waited.map(drop).map_err(|_| no_leader("no other node has taken over yet"))
+    }
+
+    fn take_successor(&self) -> Option<String> {
+        self.successor.lock().unwrap_or_else(PoisonError::into_inner).take()
+    }
+
+    /// This node's place in the cluster. Adds why it is degraded to `reasons`.
+    pub(crate) fn health(&self, reasons: &mut Vec<v1::DegradedReason>) -> Health {
+        // In this order: a round updates the view before it completes.
+        let is_overdue = self.rounds.is_overdue();
+        let is_serving = matches!(*self.leader.borrow(), Leader::Local(_));
+        let view = self.view();
+        reasons.extend(view.reasons(is_overdue));
+        reasons.sort_unstable();
+        reasons.dedup();
+        view.health(is_serving)
+    }
+
+    /// The cluster as this node sees it.
+    pub(crate) fn status(&self) -> v1::ClusterStatus {
+        let is_leader = self.term().is_some();
+        let leader = match &*self.leader.borrow() {
+            Leader::Remote { name, .. } => name.clone(),
+            Leader::Local(_) if is_leader => self.name.clone(),
+            Leader::Local(_) | Leader::None => String::new(),
+        };
+        let (id, node) = (self.keys.cluster().to_vec(), self.name.clone());
+        let view = self.view();
+        let leader = if view.has_leader() { leader } else { String::new() };
+        v1::ClusterStatus { id, node, is_leader, leader, ..view.status() }
+    }
+}
+
+impl std::fmt::Debug for Cluster {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Cluster").field("name", &self.name).finish_non_exhaustive()
+    }
+}
+
+/// The status for a call that needs the leader and has not got its answer.
+pub(crate) fn no_leader(why: impl std::fmt::Display) -> Status {
+    refusal(Code::Unavailable, "NO_LEADER", why)
+}
+
+/// The status for a watch on a node that may lack entries of the journal.
+pub(crate) fn not_current() -> Status {
+    let why =
+        "this node cannot confirm that it has the latest writes: use another node, or try again";
+    refusal(Code::Unavailable, "NOT_CURRENT", why)
+}

@@ -1,0 +1,258 @@
+//! Sends each API call to this node's own services or to the leader's.
+
+use std::error::Error;
+use std::sync::Arc;
+use std::time::Duration;
+
+use http_body_util::{BodyExt as _, Full, LengthLimitError, Limited};
+use hyper::body::Bytes;
+use hyper::header::{CONTENT_TYPE, HeaderValue, TE};
+use hyper::http::request::Parts;
+use hyper::{HeaderMap, Method, Request, Response};
+use tokio::time::{Instant, sleep};
+use tonic::body::Body;
+use tonic::service::Routes;
+use tonic::transport::Channel;
+use tonic::{Code, Status};
+use tonic_types::StatusExt as _;
+use tower::ServiceExt as _;
+
+use super::{Cluster, Leader, no_leader};
+use crate::access::{Caller, SystemUser};
+use crate::transport::DialError;
+
+/// How long a call waits for an election.
+const ELECTION_WAIT: Duration = Duration::from_secs(5);
+/// How often a waiting call tries again.
+const RETRY_AFTER: Duration = Duration::from_millis(20);
+/// How long the answer of a leader may still arrive after its term has ended.
+const LAST_ANSWER: Duration = Duration::from_millis(200);
+/// How long an application check waits for a leader that shows no progress.
+const APPLICATION_WAIT: Duration = Duration::from_millis(250);
+/// How long it waits for a busy leader on another node, which may be out of reach.
+const MAX_APPLICATION_WAIT: Duration = Duration::from_millis(700);
+/// The largest request with its frame header: the limit of the services.
+const MAX_REQUEST_BYTES: usize = 4 * 1_024 * 1_024 + 5;
+/// The header with which a node says that it does not lead and has not run a forwarded call.
+const NOT_RUN: &str = "interlock-not-run";
+
+/// Where a method runs.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Placement {
+    /// Here, at once.
+    Local,
+    /// Here, once the node is current. Otherwise the answer is marked as degraded.
+    Read,
+    /// Here, and only if the node is current.
+    Watch,
+    /// At the leader, or else here without recording.
+    Application,
+    /// At the leader. A read whose answer cannot be marked as degraded belongs here.
+    Leader,
+}
+
+fn placement(path: &str) -> Placement {
+    let Some(method) = path.strip_prefix("/interlock.v1.") else { return Placement::Local };
+    match method {
+        // A stream of look-ups waits before each question.
+        "Platform/StreamLookup" | "Cluster/GetClusterStatus" | "Cluster/StepDown" => {
+            Placement::Local
+        }
+        "Platform/Lookup"
+        | "Platform/Explain"
+        | "Operator/GetStatus"
+        | "Governance/ListCharters"
+        | "Casework/GetCaller" => Placement::Read,
+        "Platform/WatchDecisions" | "Operator/WatchJournal" | "Backup/MakeBackup" => {
+            Placement::Watch
+        }
+        "Activities/CheckApplication" => Placement::Application,
+        _ => Placement::Leader,
+    }
+}
+
+/// A request that can be sent more than once.
+struct Buffered {
+    head: Parts,
+    body: Bytes,
+}
+
+impl Buffered {
+    async fn read(request: Request<Body>) -> Result<Self, Status> {
+        let (head, body) = request.into_parts();
+        match Limited::new(body, MAX_REQUEST_BYTES).collect().await {
+            Ok(body) => Ok(Self { head, body: body.to_bytes() }),
+            Err(error) if error.is::<LengthLimitError>() => {
+                Err(Status::out_of_range("the request is larger than the limit of 4 MiB"))
+            }
+            Err(error) => Err(Status::from_error(error)),
+        }
+    }
+
+    fn local(&self) -> Request<Body> {
+        Request::from_parts(self.head.clone(), Body::new(Full::new(self.body.clone())))
+    }
+
+    /// The request for another node: who the caller is, and none of its own headers.
+    fn forwarded(&self, caller: &Caller) -> Request<Body> {
+        let mut request = Request::new(Body::new(Full::new(self.body.clone())));
+        (*request.method_mut(), *request.uri_mut()) = (Method::POST, self.head.uri.clone());
+        let headers = request.headers_mut();
+        headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/grpc"));
+        headers.insert(TE, HeaderValue::from_static("trailers"));
+        caller.forward(SystemUser::of(&self.head.extensions), headers);
+        request
+    }
+}
+
+/// Runs an admitted call. `local` are this node's own services.
+pub(crate) async fn route(
+    cluster: Arc<Cluster>,
+    local: Routes,
+    request: Request<Body>,
+) -> Response<Body> {
+    let run = async {
+        match placement(request.uri().path()) {
+            Placement::Local => {}
+            Placement::Read => cluster.before_read().await,
+            Placement::Watch => cluster.require_current().await?,
+            Placement::Leader => return at_leader(&cluster, &Buffered::read(request).await?).await,
+            Placement::Application => {
+                return check_application(&cluster, local, &Buffered::read(request).await?).await;
+            }
+        }
+        run_here(&cluster, local, request).await
+    };
+    run.await.unwrap_or_else(Status::into_http)
+}
+
+async fn run_here(
+    cluster: &Cluster,
+    local: Routes,
+    request: Request<Body>,
+) -> Result<Response<Body>, Status> {
+    // The steps that the call has waited for may have revoked its token.
+    Caller::check_revoked()?;
+    let Ok(response) = local.oneshot(request).await;
+    let refusal = Status::from_header_map(response.headers());
+    refusal.and_then(|status| cluster.correct_refusal(&status)).map_or(Ok(response), Err)
+}
+
+async fn check_application(
+    cluster: &Cluster,
+    local: Routes,
+    request: &Buffered,
+) -> Result<Response<Body>, Status> {
+    let gives_up = async {
+        let latest = Instant::now() + MAX_APPLICATION_WAIT;
+        sleep(APPLICATION_WAIT).await;
+        while cluster.view().leader_seen_within(APPLICATION_WAIT)
+            && (cluster.term().is_some() || Instant::now() < latest)
+        {
+            sleep(RETRY_AFTER).await;
+        }
+    };
+    tokio::select! {
+        biased;
+        response = at_leader(cluster, request) => if response.is_ok() { return response },
+        () = gives_up => {}
+    }
+    cluster.before_read().await;
+    run_here(cluster, local, request.local()).await
+}
+
+/// Runs a call at the leader, at most once. The error says that there is no answer of the leader's.
+async fn at_leader(cluster: &Cluster, request: &Buffered) -> Result<Response<Body>, Status> {
+    let caller = Caller::require()?;
+    let deadline = Instant::now() + ELECTION_WAIT;
+    let mut leaders = cluster.leader.subscribe();
+    loop {
+        let leader = leaders.borrow_and_update().clone();
+        let response = match leader {
+            Leader::None => None,
+            Leader::Local(_) => in_term(cluster, request.local()).await,
+            Leader::Remote { name, .. } => match cluster.channel_to(&name) {
+                None => None,
+                Some(channel) => tokio::select! {
+                    response = forward(channel, request.forwarded(&caller)) => response?,
+                    () = async {
+                        let _ = leaders.changed().await;
+                        sleep(LAST_ANSWER).await;
+                    } => return Err(interrupted()),
+                },
+            },
+        };
+        match response {
+            Some(response) if has_stopped(response.headers()) => return Err(interrupted()),
+            Some(response) => return Ok(response),
+            None => {}
+        }
+        let failure = {
+            let view = cluster.view();
+            view.diverged.clone().or_else(|| view.database_error.clone())
+        };
+        if let Some(failure) = failure {
+            return Err(no_leader(format!("the call was not run: {failure}")));
+        }
+        if Instant::now() >= deadline {
+            return Err(no_leader("the call was not run: this node reaches no leader"));
+        }
+        tokio::select! {
+            _ = leaders.changed() => {}
+            () = sleep(RETRY_AFTER) => {}
+        }
+    }
+}
+
+/// Runs a call in this node's term. `None`: it does not lead, and has not run the call.
+async fn in_term(cluster: &Cluster, request: Request<Body>) -> Option<Response<Body>> {
+    let term = cluster.term()?;
+    let _running = term.calls.try_read().ok()?;
+    let Ok(response) = term.routes.clone().oneshot(request).await;
+    Some(response)
+}
+
+/// Runs a call that another node has forwarded.
+pub(crate) async fn run_forwarded(cluster: &Cluster, request: Request<Body>) -> Response<Body> {
+    in_term(cluster, request).await.unwrap_or_else(|| {
+        let mut response = no_leader("the call was not run: the node no longer leads").into_http();
+        response.headers_mut().insert(NOT_RUN, HeaderValue::from_static("1"));
+        response
+    })
+}
+
+/// Sends a call to another node. `None`: it has certainly not been run.
+async fn forward(
+    channel: Channel,
+    request: Request<Body>,
+) -> Result<Option<Response<Body>>, Status> {
+    match channel.oneshot(request).await {
+        Ok(response) => Ok(Some(response).filter(|it| !it.headers().contains_key(NOT_RUN))),
+        Err(error) => {
+            let first: &(dyn Error + 'static) = &error;
+            let mut causes = std::iter::successors(Some(first), |cause| (*cause).source());
+            if causes.any(<dyn Error>::is::<DialError>) { Ok(None) } else { Err(interrupted()) }
+        }
+    }
+}
+
+/// Whether the leader's writer ended during the call.
+fn has_stopped(headers: &HeaderMap) -> bool {
+    let status = Status::from_header_map(headers).filter(|it| it.code() == Code::Unavailable);
+    let info = status.and_then(|status| status.get_details_error_info());
+    info.is_some_and(|info| info.reason == "SHUTTING_DOWN")
+}
+
+fn interrupted() -> Status {
+    no_leader(
+        "the leader was lost during the call, which may have taken effect: repeat it with the same idempotency key",
+    )
+}
+
+/// A request that this node makes of the leader on its own behalf.
+pub(crate) fn own_request<T>(message: T) -> tonic::Request<T> {
+    let mut headers = HeaderMap::new();
+    Caller::Owner.forward(None, &mut headers);
+    let metadata = tonic::metadata::MetadataMap::from_headers(headers);
+    tonic::Request::from_parts(metadata, tonic::Extensions::default(), message)
+}

@@ -1,0 +1,265 @@
+//! A node of a cluster as a whole: what is started, in which order, and how it ends.
+
+use std::io::ErrorKind;
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::{Context as _, ensure};
+use interlock_cluster::{Database, Error, Keys, RENEW_EVERY};
+use interlock_engine::charter::Charters;
+use interlock_store::Store;
+use interlock_wire::sibling::LeaderState;
+use sha2::{Digest as _, Sha256};
+use tokio::sync::watch;
+use tokio::task::JoinSet;
+use tokio::time::{Instant, sleep, timeout};
+
+use super::admin::is_blank;
+use super::election::Candidate;
+use super::local_copy::{LocalCopy, Purges, SharedCopy, with_stored};
+use super::membership::Membership;
+use super::siblings::{self, Siblings};
+use super::state::{self, ClockOffset};
+use super::step::Applied;
+use super::view::MAX_LAG;
+use super::{Cluster, Leader, delegate, snapshot};
+use crate::charter_watch::CharterWatch;
+use crate::clock::random;
+use crate::custody::last_signed::LastSigned;
+use crate::listeners;
+use crate::metrics::{self, WriterMeters};
+use crate::run::{FirstSignature, close};
+use crate::services::Services;
+use crate::shutdown::Shutdown;
+use crate::startup::{Node, WriterSide, spawn_local_tasks};
+use crate::transport::{Credentials, Network};
+use crate::writer::{self, Report};
+
+/// How long a starting node waits to be current and to hear a leader before it opens its API.
+const SETTLE_TIMEOUT: Duration = RENEW_EVERY.saturating_mul(4);
+/// How long a stopping node waits for its term to end.
+const RESIGN_TIMEOUT: Duration = Duration::from_secs(3);
+
+/// Runs a node of a cluster until `stop` is done.
+pub(crate) async fn run<N: Network>(
+    node: Node,
+    first_signature: FirstSignature,
+    network: N,
+    stop: impl Future<Output = ()>,
+    ready: impl FnOnce(&Services),
+) -> anyhow::Result<()> {
+    let node = Arc::new(node);
+    let config = node.cluster_config()?;
+    let (_key_lock, last_signed) = node.lock()?;
+    check_peer_address(&node, &network).await?;
+    let credentials = Arc::new(Credentials::new(node.transport_keys().fresh()?));
+    let transport = siblings::transport(&node, network.clone(), credentials.clone());
+    let siblings = Siblings::new(transport.clone(), node.feed);
+    let database = config.connect(node.config.secret_access())?;
+    let keys = prepare_store(&node, &database, &siblings, &last_signed).await?;
+    let (trigger, shutdown) = Shutdown::channel();
+    let mut tasks = JoinSet::new();
+    let (services, cluster, copy, queue) = open(&node, keys, siblings, &shutdown, &mut tasks)?;
+    tasks.spawn(node.transport_keys().keep_valid(credentials.clone(), shutdown));
+
+    let mut listeners = JoinSet::new();
+    listeners::open_siblings(&config.listen, &transport, &services, &mut listeners).await?;
+    let membership = Membership {
+        cluster: cluster.clone(),
+        database: database.clone(),
+        services: services.clone(),
+        address: config.advertise().to_owned(),
+        retention: config.log_retention(),
+    };
+    let (resign, resigning) = Shutdown::channel();
+    let (stop_following, following) = Shutdown::channel();
+    let meters = WriterMeters::default();
+    let candidate = Candidate {
+        node: node.clone(),
+        cluster: cluster.clone(),
+        database,
+        copy: copy.clone(),
+        services: services.clone(),
+        network: network.clone(),
+        credentials,
+        meters: meters.clone(),
+        last_signed,
+        first_signature,
+        has_own_records: false,
+        resigning,
+        closing: None,
+    };
+    // These outlast the listeners, whose last calls still need a leader.
+    let mut background = JoinSet::new();
+    background.spawn(delegate::run(queue, cluster.clone(), copy));
+    let mut candidate = tokio::spawn(candidate.run(following));
+    let serve = async {
+        settle(&cluster).await;
+        let source = metrics::Source::of(&services, &meters, &node.config.data);
+        tasks.spawn(source.earlier_backup.clone().find(&services));
+        listeners::open_api(&node.config, &network, &services, source, &mut listeners).await?;
+        tracing::info!(member = %node.feed.member, node = config.name, consortium = %node.consortium(), "ready");
+        ready(&services);
+        services.readiness.drain_after(stop, node.config.api.drain).await;
+        anyhow::Ok(())
+    };
+    let (served, failed) = tokio::select! {
+        served = serve => (served, None),
+        ended = &mut candidate => (Ok(()), Some(ended)),
+        () = membership.run() => (Ok(()), None),
+    };
+    resign.shut_down();
+    let mut leader = cluster.leader.subscribe();
+    let _ = timeout(RESIGN_TIMEOUT, leader.wait_for(|it| !matches!(it, Leader::Local(_)))).await;
+    trigger.shut_down();
+    let deregister = timeout(RENEW_EVERY, membership.register(false));
+    let _ = tokio::join!(close(listeners, "the listeners"), deregister);
+    services.lookup_log.flush().await;
+    stop_following.shut_down();
+    let ended = match failed {
+        Some(ended) => ended,
+        None => candidate.await,
+    };
+    close(tasks, "the node's tasks").await;
+    background.shutdown().await;
+    served.and(ended.context("the task that follows the log panicked")?)
+}
+
+/// Only a leader listens for other members. A wrong address must show now, and not in an emergency.
+async fn check_peer_address(node: &Node, network: &impl Network) -> anyhow::Result<()> {
+    let Some(address) = &node.config.listen else { return Ok(()) };
+    match network.listen(address).await {
+        // Perhaps by the leader, on the same machine.
+        Err(error) if error.kind() == ErrorKind::AddrInUse => Ok(()),
+        bound => {
+            bound.map(drop).with_context(|| format!("cannot listen at {address} for other members"))
+        }
+    }
+}
+
+/// Copies another node's store if this one cannot follow the log. Returns the keys of the log.
+async fn prepare_store(
+    node: &Node,
+    database: &Database,
+    siblings: &Siblings,
+    last_signed: &LastSigned,
+) -> anyhow::Result<Keys> {
+    let path = &node.cluster_config()?.keys;
+    let keys = || {
+        let keys = Keys::load(path).with_context(|| format!("cannot read {}", path.display()))?;
+        keys.with_context(|| {
+            format!("{} is missing: run `interlock cluster join --replace`", path.display())
+        })
+    };
+    let store = Store::open(&node.config.data, random()?)?;
+    if !is_blank(&store)? {
+        let applied = Applied::read(&store)?.with_context(|| {
+            format!(
+                "the store at {} is in no cluster: make one from it with `interlock cluster init`, or discard it with `interlock cluster join --replace`",
+                node.config.data.display()
+            )
+        })?;
+        let keys = keys()?;
+        // Without the database the node starts anyway, degraded.
+        if !matches!(database.fetch(applied.position, &keys).await, Err(Error::Pruned)) {
+            return Ok(keys);
+        }
+        tracing::warn!(step = applied.position.step, "the store is older than the log");
+    }
+    drop(store);
+    snapshot::receive(node, database, siblings, last_signed).await?;
+    keys()
+}
+
+/// Opens the store, and starts what a node does in either role.
+fn open(
+    node: &Node,
+    keys: Keys,
+    siblings: Siblings,
+    shutdown: &Shutdown,
+    tasks: &mut JoinSet<()>,
+) -> anyhow::Result<(Services, Arc<Cluster>, SharedCopy, writer::MirrorQueue)> {
+    let (store, last_commit, content_keys) = node.open_stores()?;
+    let applied = Applied::read(&store)?.context("the store is an incomplete copy")?;
+    ensure!(
+        applied.position.cluster == keys.cluster(),
+        "cluster.keys is of another cluster than the store: run `interlock cluster join --replace`, or repeat `interlock cluster init --replace` if that was interrupted"
+    );
+    let cluster = Cluster::new(node.cluster_config()?, keys, siblings, applied.position.step);
+    let mut charters = with_stored(&Charters::first(node.first.clone()), &store)?;
+    for signed in &node.later {
+        charters = charters.with("charter", signed)?.unwrap_or(charters);
+    }
+    node.config.check_peppers_at_start(&node.peppers, &charters)?;
+    let (charters, watched) = watch::channel(Arc::new(charters));
+    // Until a leader is heard, the store is as of this node's last commit.
+    let at = last_commit.last_run().unwrap_or_else(|| node.clock.now());
+    let at = at.min(node.clock.now()).micros();
+    let unknown = LeaderState { at, ..LeaderState::default() };
+    let fresh = state::freshness(&unknown, 0, Instant::now());
+    let report = Report::of_store(&store, &fresh)?;
+    let (writer, mirror, queue) = writer::mirror(fresh, report);
+    let side = WriterSide { writer, links: Arc::default(), charters: CharterWatch::new(watched) };
+    let stores = (store.clone(), content_keys, last_commit.salts());
+    let services = node.services(stores, side, Some(cluster.clone()), shutdown, tasks)?;
+    let mut purges = Purges::default();
+    if applied.needs_purge {
+        purges.add_all();
+    }
+    spawn_local_tasks(&services, purges.queue.clone(), &last_commit, tasks)?;
+    let copy = LocalCopy {
+        cluster: cluster.clone(),
+        store,
+        position: applied.position,
+        last_commit,
+        mirror,
+        charters,
+        access: services.access.clone(),
+        purges,
+        clock: node.clock.clone(),
+        settings: settings_digest(node)?,
+        state: None,
+        offset: ClockOffset::default(),
+    };
+    copy.load_tokens()?;
+    Ok((services, cluster, SharedCopy::new(copy), queue))
+}
+
+/// A digest of the settings that all nodes must share.
+fn settings_digest(node: &Node) -> anyhow::Result<Vec<u8>> {
+    let (config, settings) = (&node.config, &node.settings);
+    let mut hash = Sha256::new();
+    hash.update(settings.digest().0);
+    let switches = [
+        settings.four_eyes,
+        config.local.require_notice,
+        config.api.restrict_lender_names,
+        config.api.tokens.is_some(),
+        settings.brake.is_some(),
+    ];
+    hash.update(switches.map(u8::from));
+    if let Some(brake) = settings.brake {
+        hash.update(u64::from(brake.customers).to_be_bytes());
+        hash.update(brake.within.micros().to_be_bytes());
+    }
+    if let Some(path) = &config.placeholders {
+        for word in std::fs::read_to_string(path)?.trim_start_matches('\u{feff}').split_whitespace()
+        {
+            hash.update(word);
+        }
+    }
+    Ok(hash.finalize().to_vec())
+}
+
+/// Waits a moment, so that a restarted node's first answers are not degraded without need.
+async fn settle(cluster: &Cluster) {
+    let end = Instant::now() + SETTLE_TIMEOUT;
+    let is_settled = || {
+        let view = cluster.view();
+        !view.has_log()
+            || (view.is_current_within(MAX_LAG) && view.has_leader() && view.roster.is_some())
+    };
+    while !is_settled() && Instant::now() < end {
+        sleep(Duration::from_millis(10)).await;
+    }
+}

@@ -1,0 +1,53 @@
+//! What the database says about a stopped node, for `interlock doctor`.
+
+use anyhow::Context as _;
+use interlock_cluster::{Database, Error, Keys};
+
+use crate::config::Config;
+
+/// How a node relates to the cluster in its database.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Standing {
+    /// The database cannot be used, for this reason.
+    Unavailable(String),
+    /// The database holds no cluster.
+    NotInitialised,
+    /// The node has no cluster keys.
+    NotJoined,
+    /// The node's keys are those of another cluster.
+    OtherCluster,
+    /// The log is halted or unreadable, for this reason.
+    Diverged(String),
+    /// The node belongs to the cluster.
+    Member {
+        /// Whether the database waits for a standby before it acknowledges a commit.
+        synchronous_replication: bool,
+    },
+}
+
+/// Compares a node's cluster keys with its database. Changes nothing, and does not open the store.
+///
+/// # Errors
+/// When `[cluster]` is missing or invalid, or a file that it names cannot be read.
+pub async fn standing(config: &Config) -> anyhow::Result<Standing> {
+    let cluster = config.cluster.as_ref().context("there is no [cluster]")?;
+    let database = cluster.connect(config.secret_access())?;
+    let keys = Keys::load(&cluster.keys)
+        .with_context(|| format!("cannot read {}", cluster.keys.display()))?;
+    Ok(read(&database, keys).await.unwrap_or_else(|error| match error {
+        Error::Unavailable(cause) => Standing::Unavailable(cause),
+        error => Standing::Diverged(error.to_string()),
+    }))
+}
+
+async fn read(database: &Database, keys: Option<Keys>) -> Result<Standing, Error> {
+    let Some(head) = database.exists().await? else { return Ok(Standing::NotInitialised) };
+    let Some(keys) = keys else { return Ok(Standing::NotJoined) };
+    if keys.cluster() != head.position.cluster {
+        return Ok(Standing::OtherCluster);
+    }
+    // This fails if the log is halted.
+    database.fetch(head.position, &keys).await?;
+    let synchronous_replication = database.roster().await?.synchronous_replication;
+    Ok(Standing::Member { synchronous_replication })
+}

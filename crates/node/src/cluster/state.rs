@@ -1,0 +1,158 @@
+//! The leader's state: what it knows beyond its store, and every node needs for its answers.
+
+use std::collections::VecDeque;
+use std::time::Duration;
+
+use interlock_engine::charter::UnreadableCharter;
+use interlock_engine::ledger::rows::JumpRow;
+use interlock_engine::replica::{ClockState, ClockStatus};
+use interlock_record::{Digest, FeedId, Time};
+use interlock_wire::sibling::{self, LeaderState};
+use interlock_wire::v1::DegradedReason;
+use prost::Message as _;
+use tokio::time::Instant;
+
+use crate::readiness::SyncStatus;
+use crate::writer::{Freshness, Report};
+
+/// How long a new leader has to reconnect to other members before their absence degrades answers.
+/// Together with the lease it stays below the lag that any node tolerates.
+pub(super) const RECONNECT_GRACE: Duration = Duration::from_secs(6);
+/// By how many microseconds the leader's time may seem old just because it took a while to arrive.
+const MAX_DELAY: i64 = 100_000;
+/// From how many states the offset between the clocks is estimated.
+const SAMPLES: usize = 16;
+
+/// The states of a clock, by their numbers in the message. New ones go at the end.
+const CLOCK_STATES: [ClockState; 6] = [
+    ClockState::Good,
+    ClockState::Uncertain,
+    ClockState::Apart,
+    ClockState::BehindRecords,
+    ClockState::Unconfirmed,
+    ClockState::Jumped,
+];
+
+/// The part of the state that the writer of `feed` supplies.
+pub(super) fn encode(
+    feed: FeedId,
+    fresh: &Freshness,
+    report: &Report,
+    degraded: Vec<DegradedReason>,
+) -> LeaderState {
+    let state = (0..).zip(CLOCK_STATES).find(|(_, state)| *state == fresh.clock.state);
+    LeaderState {
+        at: fresh.at.micros(),
+        horizon: report.horizon.micros(),
+        frontier: fresh.frontier.0.to_vec(),
+        unheard: fresh.unheard.iter().map(ToString::to_string).collect(),
+        missing_statements: fresh.missing_statements,
+        unreadable_charter: fresh.unreadable_charter.map(|charter| sibling::UnreadableCharter {
+            id: charter.id.0.to_vec(),
+            version: charter.version,
+            rules: charter.rules,
+            issued_at: charter.issued_at.micros(),
+        }),
+        clock: Some(sibling::Clock {
+            state: state.map_or(0, |(number, _)| number),
+            ahead: fresh.clock.ahead,
+            jump: fresh.clock.jump.map(|jump| jump.encode_to_vec()),
+        }),
+        degraded: degraded.into_iter().map(Into::into).collect(),
+        is_catching_up: report.is_catching_up(),
+        complete_feed: report.has_own_records.then_some(feed.number.0),
+        customers: report.customers.clone(),
+        ..LeaderState::default()
+    }
+}
+
+/// Keeps the previous leader's findings about other members, whom the new one is still dialling.
+pub(super) fn carry_over(state: &mut LeaderState, previous: &LeaderState) {
+    let about_peers = [DegradedReason::Behind, DegradedReason::Isolated].map(i32::from);
+    state.degraded.retain(|it| !about_peers.contains(it) || previous.degraded.contains(it));
+    state.unheard.retain(|member| previous.unheard.contains(member));
+    state.is_catching_up &= previous.is_catching_up;
+}
+
+/// Whether other nodes should learn of `new` at once, and not with the next renewal.
+pub(super) fn is_news(new: &LeaderState, old: &LeaderState) -> bool {
+    let clock_state = |state: &LeaderState| state.clock.as_ref().map(|clock| clock.state);
+    (&new.degraded, &new.unheard, &new.customers) != (&old.degraded, &old.unheard, &old.customers)
+        || (new.complete_feed, clock_state(new)) != (old.complete_feed, clock_state(old))
+}
+
+/// The freshness of a store that has the leader's steps. `correction` is how far this node's clock
+/// is ahead of the leader's time, and `seen_at` is when the state was new.
+pub(super) fn freshness(state: &LeaderState, correction: i64, seen_at: Instant) -> Freshness {
+    let clock = state.clock.clone().unwrap_or_default();
+    let unreadable = |charter: &sibling::UnreadableCharter| UnreadableCharter {
+        id: digest(&charter.id),
+        version: charter.version,
+        rules: charter.rules,
+        issued_at: time(charter.issued_at),
+    };
+    Freshness {
+        frontier: digest(&state.frontier),
+        unheard: state.unheard.iter().filter_map(|member| member.parse().ok()).collect(),
+        unreadable_charter: state.unreadable_charter.as_ref().map(unreadable),
+        missing_statements: state.missing_statements,
+        clock: ClockStatus {
+            state: CLOCK_STATES.get(clock.state as usize).copied().unwrap_or(ClockState::Uncertain),
+            ahead: clock.ahead,
+            correction,
+            jump: clock.jump.and_then(|jump| JumpRow::decode(jump.as_slice()).ok()),
+        },
+        at: time(state.at),
+        // The leader has judged these, and sends its degraded reasons.
+        sync: SyncStatus::in_sync(seen_at),
+        is_empty: false,
+        lacks_own_records: false,
+        has_future_record: false,
+    }
+}
+
+pub(super) fn time(micros: i64) -> Time {
+    Time::from_micros(micros).unwrap_or(Time::MIN)
+}
+
+fn digest(bytes: &[u8]) -> Digest {
+    Digest::from_slice(bytes).unwrap_or(Digest([0; 32]))
+}
+
+/// Estimates how far this node's clock is ahead of the leader's time, so that all nodes answer as of
+/// the same time, and none as of a time before a write that it has applied.
+#[derive(Debug, Default)]
+pub(super) struct ClockOffset(VecDeque<i64>);
+
+impl ClockOffset {
+    /// Notes this node's clock minus the time of a state that has just been written.
+    pub(super) fn add(&mut self, sample: i64) {
+        self.0.truncate(SAMPLES - 1);
+        self.0.push_front(sample);
+    }
+
+    /// The offset in microseconds, given the same difference for the latest state, which may be old.
+    pub(super) fn estimate(&self, latest: i64) -> i64 {
+        // Each sample is the offset plus a delay, so the least one is the best.
+        let least = self.0.iter().copied().min().unwrap_or(0).min(latest);
+        if (0..=MAX_DELAY).contains(&least) { 0 } else { least }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_standby_goes_by_the_leaders_time_and_ignores_delays() {
+        let estimate = |samples: &[i64], latest| {
+            let mut offset = ClockOffset::default();
+            samples.iter().for_each(|sample| offset.add(*sample));
+            offset.estimate(latest)
+        };
+        assert_eq!(estimate(&[], 86_400_000_000), 0, "an old state says nothing about clocks");
+        assert_eq!(estimate(&[], -7), -7, "never before a write that is applied");
+        assert_eq!(estimate(&[40_000, 2_000_000], 2_000_000), 0);
+        assert_eq!(estimate(&[5_040_000, 5_002_000, 5_900_000], 5_900_000), 5_002_000);
+    }
+}

@@ -1,0 +1,252 @@
+//! One term as leader: the replica, its writer and the connections to other members.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use anyhow::Context as _;
+use interlock_cluster::Lease;
+use interlock_engine::ledger::MetaKey;
+use interlock_engine::replica::{Destruction, Start, destruction_begun, head_of};
+use interlock_store::StoreError;
+use interlock_wire::sibling::LeaderState;
+use interlock_wire::v1::DegradedReason;
+use tokio::sync::{RwLock, oneshot};
+use tokio::task::JoinSet;
+use tokio::time::{sleep, timeout};
+use tonic::service::Routes;
+
+use super::Leader;
+use super::commit::{LogDisk, States, TermLease};
+use super::election::Candidate;
+use super::state::{self, RECONNECT_GRACE};
+use crate::custody::unconfirmed::UnconfirmedMarker;
+use crate::listeners;
+use crate::readiness::Readiness;
+use crate::run::{FirstSignature, close};
+use crate::services::Services;
+use crate::shutdown::{Shutdown, ShutdownTrigger};
+use crate::startup::{WriterSide, Writing, start_of};
+use crate::threads::run_blocking;
+use crate::transport::Network;
+use crate::writer::WriterHandle;
+
+/// How long running calls may take when the leader hands over.
+const FINISH_CALLS: Duration = Duration::from_millis(300);
+/// How often the leader checks whether it should hand over.
+const CHECK_EVERY: Duration = Duration::from_millis(20);
+/// How long a node leads before a fault of its own makes it hand over, so that a fault that all
+/// nodes share does not cause one election after another.
+const MIN_TERM: Duration = Duration::from_secs(10);
+
+/// What calls need of a term.
+pub(super) struct Term {
+    pub services: Services,
+    pub routes: Routes,
+    /// Read-locked by each running call, and write-locked for a handover.
+    pub calls: RwLock<()>,
+}
+
+/// A term that has started.
+struct Running {
+    term: Arc<Term>,
+    /// The verdict on the term's own writer and peers.
+    readiness: Arc<Readiness>,
+    writer: WriterHandle,
+    writer_ended: oneshot::Receiver<anyhow::Result<()>>,
+}
+
+/// Why a term has ended.
+pub(super) enum End {
+    /// The node has given it up.
+    HandedOver(Option<String>),
+    /// The lease is lost, or a commit is uncertain.
+    Lost(interlock_cluster::Error),
+    /// This node cannot lead at the moment.
+    Unfit(anyhow::Error),
+}
+
+impl<N: Network> Candidate<N> {
+    /// Leads until the term ends. `previous` is the last state of the term before.
+    ///
+    /// # Errors
+    /// When the store fails, which ends the node.
+    pub(super) async fn lead(
+        &mut self,
+        lease: Lease,
+        previous: Option<LeaderState>,
+    ) -> anyhow::Result<End> {
+        let number = lease.term();
+        let feed = Some(self.node.feed.number.0);
+        // Only then does the log certainly have every record that has left a node.
+        let resumes = lease.is_continuous()
+            && previous
+                .as_ref()
+                .is_some_and(|it| it.term + 1 == number && it.complete_feed == feed);
+        tracing::info!(term = number, resumes, "this node takes over");
+        let was_alive = self.cluster.view().leader_seen_within(RECONNECT_GRACE);
+        let lease = TermLease::new(lease, self.cluster.clone());
+        let mut keeper = tokio::spawn(lease.clone().keep());
+        let (trigger, shutdown) = Shutdown::channel();
+        let mut tasks = JoinSet::new();
+        let start =
+            Opening { lease: lease.clone(), number, resumes, was_alive, previous, shutdown };
+        let end = match self.open(start, &mut tasks).await {
+            Ok(running) => self.serve(running, &mut keeper, &trigger).await,
+            Err(error) => Ok(End::Unfit(error)),
+        };
+        trigger.shut_down();
+        if let Ok(End::Lost(error)) = &end {
+            self.note_error(error);
+        }
+        let successor = match &end {
+            Ok(End::HandedOver(successor)) => successor.as_deref(),
+            _ => None,
+        };
+        lease.release(successor).await;
+        keeper.abort();
+        self.closing = Some(tokio::spawn(close(tasks, "the tasks for peers")));
+        self.copy.lock().load_tokens()?;
+        end
+    }
+
+    /// How the replica starts.
+    fn start(&mut self, resumes: bool) -> anyhow::Result<(Start, Option<UnconfirmedMarker>)> {
+        let (store, feed) = (&self.services.store, self.node.feed);
+        if self.has_own_records {
+            self.last_signed.catch_up(head_of(store, feed)?)?;
+            UnconfirmedMarker::clear(&self.last_signed);
+        }
+        let first = std::mem::replace(&mut self.first_signature, FirstSignature::Careful);
+        if resumes && first == FirstSignature::Careful {
+            return Ok((Start::Resumed { last_signed: self.last_signed.head() }, None));
+        }
+        start_of(first, &mut self.last_signed, store, feed)
+    }
+
+    async fn open(&mut self, opening: Opening, tasks: &mut JoinSet<()>) -> anyhow::Result<Running> {
+        let Opening { lease, number, resumes, was_alive, previous, shutdown } = opening;
+        if let Some(closing) = self.closing.take() {
+            closing.await?;
+        }
+        let (start, unconfirmed) = self.start(resumes)?;
+        let (node, store) = (self.node.clone(), self.services.store.clone());
+        let last_run = previous.as_ref().map(|state| state::time(state.at));
+        let replica = run_blocking(move || node.open_replica(start, &store, last_run)).await??;
+        let (writing, side) = Writing::new(replica, &self.node.clock);
+        let WriterSide { writer, links, charters } = side.clone();
+        let services = Services { writer, links, charters, shutdown, ..self.services.clone() };
+        let Services { feed, disk, peppers, clock, .. } = &services;
+        let readiness = Readiness::new(*feed, side, disk, peppers, clock, None);
+        let context = self.node.peer_context(&self.network, &self.credentials, &services);
+        listeners::open_peers(&self.node.config, &context, &services, tasks).await?;
+        self.copy.lock().load_tokens()?;
+        let (tokens, writer) = (services.access.tokens().cloned(), services.writer.clone());
+        let has_tokens = services.store.meta(MetaKey::Tokens)?.is_some();
+        let settings = self.copy.lock().settings.clone();
+        let disk = LogDisk {
+            lease,
+            copy: self.copy.clone(),
+            states: States {
+                feed: self.node.feed,
+                readiness: readiness.clone(),
+                fresh: writer.freshness(),
+                report: writer.last_report(),
+                last: LeaderState { term: number, settings, ..LeaderState::default() },
+                previous: previous.filter(|_| was_alive),
+                began_at: Instant::now(),
+                is_clock_stepped: self.node.clock.stepped().is_some(),
+            },
+            logged_tokens: tokens.as_ref().filter(|_| has_tokens).map(|it| it.version()),
+            tokens,
+            meters: self.meters.clone(),
+            progress: self.services.writer.progress().clone(),
+        };
+        let parts = (None, unconfirmed, self.meters.clone());
+        let writer_ended = writing.spawn(&self.node, &context.1, disk, parts, tasks)?;
+        let routes = listeners::member_routes(&services).routes().prepare();
+        let term = Arc::new(Term { services, routes, calls: RwLock::default() });
+        Ok(Running { term, readiness, writer, writer_ended })
+    }
+
+    /// Takes calls until the term ends, and stops the writer.
+    async fn serve(
+        &self,
+        Running { term, readiness, writer, mut writer_ended }: Running,
+        keeper: &mut tokio::task::JoinHandle<interlock_cluster::Error>,
+        trigger: &ShutdownTrigger,
+    ) -> anyhow::Result<End> {
+        self.cluster.take_successor();
+        self.cluster.leader.send_replace(Leader::Local(term.clone()));
+        // The previous leader may not have finished a destruction. This node has purged that content
+        // or is doing so, and tells the replica after this empty purge.
+        if matches!(destruction_begun(&self.services.store), Ok(Some(_))) {
+            self.copy.lock().purges.add(Destruction::default());
+        }
+        let (end, failed) = tokio::select! {
+            successor = self.next_handover(&readiness) => (Some(End::HandedOver(successor)), None),
+            error = keeper => (Some(End::Lost(error?)), None),
+            ended = &mut writer_ended => (None, Some(ended)),
+        };
+        self.cluster.leader.send_replace(Leader::None);
+        if matches!(end, Some(End::HandedOver(_))) {
+            let _ = timeout(FINISH_CALLS, term.calls.write()).await;
+        }
+        trigger.shut_down();
+        writer.shutdown().await;
+        let ended = match failed {
+            Some(ended) => ended,
+            None => writer_ended.await,
+        };
+        let Err(error) = ended.context("the writer panicked")? else {
+            return end.context("the writer has ended by itself");
+        };
+        match error.downcast::<interlock_cluster::Error>() {
+            // The first error names the cause.
+            Ok(interlock_cluster::Error::Deposed) if matches!(end, Some(End::Lost(_))) => {
+                end.context("the term has ended")
+            }
+            Ok(error) => Ok(End::Lost(error)),
+            Err(error) if error.downcast_ref().is_some_and(StoreError::is_disk_full) => {
+                Ok(End::Unfit(error))
+            }
+            Err(error) => Err(error.context("the writer failed")),
+        }
+    }
+
+    /// Waits until this node should stop leading. Returns the node that should follow, if any is preferred.
+    async fn next_handover(&self, readiness: &Readiness) -> Option<String> {
+        let began_at = Instant::now();
+        loop {
+            if let Some(successor) = self.cluster.take_successor() {
+                return Some(successor);
+            }
+            let is_unfit = || {
+                let faults = [DegradedReason::Disk, DegradedReason::Clock, DegradedReason::Removed];
+                began_at.elapsed() > MIN_TERM
+                    && readiness.verdict().reasons.iter().any(|reason| faults.contains(reason))
+            };
+            // A node that is alone goes on leading while it drains.
+            let should_yield = self.is_draining() || is_unfit();
+            let has_successor = self.cluster.view().successor(&self.cluster.name, "").is_some();
+            if self.resigning.has_begun() || (should_yield && has_successor) {
+                return None;
+            }
+            tokio::select! {
+                () = self.cluster.handover.notified() => {}
+                () = sleep(CHECK_EVERY) => {}
+            }
+        }
+    }
+}
+
+/// What a term starts from.
+struct Opening {
+    lease: Arc<TermLease>,
+    number: u64,
+    /// Whether the replica may sign without asking other members.
+    resumes: bool,
+    /// Whether there was a leader until a moment ago.
+    was_alive: bool,
+    previous: Option<LeaderState>,
+    shutdown: Shutdown,
+}

@@ -1,0 +1,197 @@
+//! What a node has last learnt about its cluster, and what follows from that for its readiness.
+//!
+//! All times are the node's monotonic clock.
+
+use std::time::{Duration, Instant};
+
+use interlock_cluster::{LEASE, Node, Roster};
+use interlock_wire::v1::{self, DegradedReason};
+
+/// How long after its last complete round a node is degraded, whether or not a read waits.
+pub(super) const MAX_LAG: Duration = Duration::from_secs(1);
+/// How long after a leader's last sign of life there is none. It leaves time for an election.
+const LEADER_TIMEOUT: Duration = LEASE.saturating_add(Duration::from_secs(1));
+/// How long ago a node may have registered and still be chosen to take over.
+const MAX_IDLE: Duration = Duration::from_secs(3);
+
+pub(super) struct View {
+    pub term: u64,
+    pub applied_step: u64,
+    pub committed_step: u64,
+    /// When the last complete round started.
+    pub current_at: Option<Instant>,
+    /// Until when no other node can lead.
+    pub lease_until: Option<Instant>,
+    /// When a leader was last seen to write.
+    pub leader_seen_at: Option<Instant>,
+    /// The leader's degraded reasons, which hold for every copy of its store.
+    pub inherited: Vec<DegradedReason>,
+    pub settings_differ: bool,
+    /// Whether this node's clock is far from the leader's time.
+    pub is_mistimed: bool,
+    pub database_error: Option<String>,
+    pub diverged: Option<String>,
+    /// Whether another node was current when this one last was not.
+    pub has_current_sibling: bool,
+    pub roster: Option<(Roster, Instant)>,
+    started_at: Instant,
+}
+
+/// A node's place in its cluster.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) struct Health {
+    pub is_leader: bool,
+    /// Whether the node has not been current for so long that its watches must end.
+    pub is_cut_off: bool,
+    /// Whether another node would give better answers.
+    pub is_outpaced: bool,
+}
+
+impl View {
+    pub(super) fn new(step: u64) -> Self {
+        Self {
+            term: 0,
+            applied_step: step,
+            committed_step: step,
+            current_at: None,
+            lease_until: None,
+            leader_seen_at: None,
+            inherited: Vec::new(),
+            settings_differ: false,
+            is_mistimed: false,
+            database_error: None,
+            diverged: None,
+            has_current_sibling: false,
+            roster: None,
+            started_at: Instant::now(),
+        }
+    }
+
+    pub(super) fn holds_lease(&self) -> bool {
+        self.lease_until.is_some_and(|until| Instant::now() < until)
+    }
+
+    /// Whether the last attempt to read or write the log succeeded.
+    pub(super) const fn has_log(&self) -> bool {
+        self.database_error.is_none() && self.diverged.is_none()
+    }
+
+    pub(super) fn has_leader(&self) -> bool {
+        self.leader_seen_within(LEADER_TIMEOUT)
+    }
+
+    pub(super) fn leader_seen_within(&self, period: Duration) -> bool {
+        self.leader_seen_at.is_some_and(|at| at.elapsed() < period)
+    }
+
+    /// Whether the node had all committed steps at most `period` ago.
+    pub(super) fn is_current_within(&self, period: Duration) -> bool {
+        self.holds_lease() || self.current_at.is_some_and(|at| at.elapsed() <= period)
+    }
+
+    pub(super) fn nodes(&self) -> &[Node] {
+        self.roster.as_ref().map_or(&[], |(roster, _)| &roster.nodes)
+    }
+
+    pub(super) fn node(&self, name: &str) -> Option<&Node> {
+        self.nodes().iter().find(|node| node.name == name)
+    }
+
+    /// The node that `leader` can hand over to: `wanted`, or the most advanced one if that is empty.
+    pub(super) fn successor(&self, leader: &str, wanted: &str) -> Option<String> {
+        let can_lead = |node: &&Node| node.name != leader && node.eligible && node.idle < MAX_IDLE;
+        let standbys = self.nodes().iter().filter(can_lead);
+        let chosen = standbys.filter(|node| wanted.is_empty() || node.name == wanted);
+        chosen.max_by_key(|node| node.step).map(|node| node.name.clone())
+    }
+
+    /// Why the node is degraded. `is_overdue`: a read has given up waiting.
+    pub(super) fn reasons(&self, is_overdue: bool) -> impl Iterator<Item = DegradedReason> {
+        let is_lagging = !self.is_current_within(MAX_LAG);
+        let checks = [
+            (DegradedReason::Clock, self.is_mistimed),
+            (DegradedReason::NoDatabase, self.database_error.is_some()),
+            (DegradedReason::ReplicationLag, self.has_log() && (is_lagging || is_overdue)),
+            (DegradedReason::NoLeader, self.has_log() && !self.has_leader()),
+            (DegradedReason::Diverged, self.diverged.is_some()),
+            (DegradedReason::Configuration, self.settings_differ),
+        ];
+        let own = checks.into_iter().filter_map(|(reason, fails)| fails.then_some(reason));
+        self.inherited.iter().copied().chain(own)
+    }
+
+    /// `is_serving`: this node's term takes calls.
+    pub(super) fn health(&self, is_serving: bool) -> Health {
+        Health {
+            is_leader: is_serving && self.holds_lease(),
+            is_cut_off: self.diverged.is_some() || !self.is_current_within(LEASE),
+            is_outpaced: self.has_current_sibling && !self.is_current_within(MAX_LAG),
+        }
+    }
+
+    /// The status, without what names this node and the leader.
+    pub(super) fn status(&self) -> v1::ClusterStatus {
+        let lag = self.current_at.unwrap_or(self.started_at).elapsed();
+        let lag = if self.holds_lease() { Duration::ZERO } else { lag };
+        let roster_age = self.roster.as_ref().map_or(Duration::ZERO, |(_, at)| at.elapsed());
+        let node = |node: &Node| v1::ClusterNode {
+            name: node.name.clone(),
+            address: node.address.clone(),
+            version: node.version.clone(),
+            applied_step: node.step,
+            eligible: node.eligible,
+            last_seen: (node.idle + roster_age).try_into().ok(),
+        };
+        v1::ClusterStatus {
+            term: self.term,
+            applied_step: self.applied_step,
+            committed_step: self.committed_step,
+            lag: lag.try_into().ok(),
+            database_error: self.database_error.clone().unwrap_or_default(),
+            synchronous_replication: self
+                .roster
+                .as_ref()
+                .map(|(roster, _)| roster.synchronous_replication),
+            diverged: self.diverged.clone().unwrap_or_default(),
+            settings_differ: self.settings_differ,
+            nodes: self.nodes().iter().map(node).collect(),
+            ..Default::default()
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn following() -> View {
+        // Never too long ago, however slowly the test runs.
+        let at = Some(Instant::now() + Duration::from_secs(3_600));
+        View { current_at: at, leader_seen_at: at, ..View::new(0) }
+    }
+
+    #[test]
+    fn a_read_that_gave_up_degrades_a_node_without_taking_it_out_of_service() {
+        let view = View { has_current_sibling: true, ..following() };
+        assert_eq!(view.reasons(false).count(), 0);
+        assert!(view.reasons(true).eq([DegradedReason::ReplicationLag]));
+        assert_eq!(view.health(false), Health::default());
+    }
+
+    #[test]
+    fn a_node_without_the_database_yields_only_to_one_that_has_it() {
+        let mut view = View { database_error: Some("refused".into()), ..View::new(0) };
+        let health = view.health(false);
+        assert!(view.reasons(true).eq([DegradedReason::NoDatabase]));
+        assert!(health.is_cut_off && !health.is_outpaced);
+        view.has_current_sibling = true;
+        assert!(view.health(false).is_outpaced);
+    }
+
+    #[test]
+    fn a_leader_whose_lease_has_run_out_is_neither_leader_nor_current() {
+        let view = View { lease_until: Some(Instant::now()), current_at: None, ..following() };
+        assert!(view.reasons(false).eq([DegradedReason::ReplicationLag]));
+        assert!(!view.health(true).is_leader);
+    }
+}

@@ -1,0 +1,95 @@
+//! The listener for the other nodes of this node's cluster.
+
+use std::convert::Infallible;
+
+use anyhow::Context as _;
+use hyper::{Request, Response};
+use interlock_wire::sibling::sibling_server::SiblingServer;
+use interlock_wire::v1::cluster_server::ClusterServer;
+use tokio::sync::mpsc;
+use tokio::task::JoinSet;
+use tokio_stream::StreamExt as _;
+use tonic::Status;
+use tonic::body::Body;
+use tonic::service::Routes;
+use tower::ServiceExt as _;
+
+use super::server::{builder, serve_with};
+use crate::access::{Caller, SystemUser};
+use crate::cluster::router::run_forwarded;
+use crate::services::{Services, warning};
+use crate::transport::{Network, Refusals, Transport};
+
+/// How many refused connections wait to be logged.
+const MAX_WAITING_REFUSALS: usize = 16;
+
+/// Serves the other nodes at `address` until the node shuts down.
+///
+/// # Errors
+/// When the address cannot be listened at.
+pub(crate) async fn open<N: Network>(
+    address: &str,
+    transport: &Transport<N>,
+    services: &Services,
+    listeners: &mut JoinSet<()>,
+) -> anyhow::Result<()> {
+    let (refused, mut refusals) = mpsc::channel(MAX_WAITING_REFUSALS);
+    let listening = transport.listen(address, Refusals::new(refused), services.shutdown.begun());
+    let (_, mut incoming) =
+        listening.await.with_context(|| format!("cannot listen at {address} for the cluster"))?;
+    let own = Routes::new(SiblingServer::new(services.clone()));
+    let own = own.add_service(ClusterServer::new(services.clone())).prepare();
+    let (shutdown, services) = (services.shutdown.clone(), std::sync::Arc::new(services.clone()));
+    let calls = tower::service_fn(move |request| {
+        let (services, own) = (services.clone(), own.clone());
+        async move {
+            let response = answer(&services, own, request).await;
+            Ok::<_, Infallible>(response.unwrap_or_else(Status::into_http))
+        }
+    });
+    listeners.spawn(async move {
+        let mut connections = JoinSet::new();
+        loop {
+            tokio::select! {
+                accepted = incoming.next() => match accepted {
+                    Some(Ok(stream)) => {
+                        // The other node waits for this one's first bytes, so none can be sniffed.
+                        let server = builder().http2_only();
+                        connections.spawn(serve_with(server, stream, calls.clone(), shutdown.begun()));
+                    }
+                    // The listener pauses by itself.
+                    Some(Err(_)) => {}
+                    None => break,
+                },
+                Some(refused) = refusals.recv() => {
+                    let (remote, why) = (refused.remote, refused.why);
+                    tracing::warn!(%remote, %why, "refused a connection at the cluster's address");
+                }
+                Some(_) = connections.join_next() => {}
+            }
+        }
+        while connections.join_next().await.is_some() {}
+    });
+    Ok(())
+}
+
+async fn answer(
+    services: &Services,
+    own: Routes,
+    mut request: Request<Body>,
+) -> Result<Response<Body>, Status> {
+    let is_own = ["/interlock.cluster.v1.Sibling/", "/interlock.v1.Cluster/"];
+    let is_own = is_own.iter().any(|service| request.uri().path().starts_with(service));
+    let Some(cluster) = services.cluster.as_ref().filter(|_| !is_own) else {
+        let Ok(response) = Caller::Owner.scope(own.oneshot(request)).await;
+        return Ok(response);
+    };
+    let caller = services.access.forwarded_caller(request.headers())?;
+    if let Some(user) = SystemUser::forwarded(request.headers()) {
+        request.extensions_mut().insert(user);
+    }
+    let (mut response, warnings) =
+        warning::collect(caller.scope(run_forwarded(cluster, request))).await;
+    response.headers_mut().extend(warnings);
+    Ok(response)
+}

@@ -1,0 +1,396 @@
+//! The parts that a node is started from, whether it runs alone or in a cluster.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::{Context as _, anyhow, ensure};
+use interlock_engine::charter::{Charter, SignedCharter};
+use interlock_engine::ledger::MetaKey;
+use interlock_engine::local::{LocalSettings, Mode};
+use interlock_engine::replica::{MissingHead, Opening, Replica, SEEN_EVERY, Start, head_of};
+use interlock_record::{ConsortiumId, FeedId, Placeholders, Signer, Time};
+use interlock_store::{ContentKeys, Store};
+use tokio::sync::{mpsc, oneshot, watch};
+use tokio::task::JoinSet;
+
+use crate::access::Access;
+use crate::charter_watch::CharterWatch;
+use crate::clock::{Clock, random};
+use crate::cluster::Cluster;
+use crate::config::{ClusterConfig, Config, Materials};
+use crate::custody::TransportKeys;
+use crate::custody::file_lock::KeyLock;
+use crate::custody::last_commit::LastCommitFile;
+use crate::custody::last_signed::LastSigned;
+use crate::custody::unconfirmed::UnconfirmedMarker;
+use crate::destroyer::{Destructions, destroy_forever};
+use crate::disk_space::DiskWatch;
+use crate::lookup_log::LookupLog;
+use crate::metrics::WriterMeters;
+use crate::peers::{
+    FrameClock, Links, PeerContext, PeerEffects, PullTask, dial_members, run_pulls,
+};
+use crate::peppers::Peppers;
+use crate::readiness::Readiness;
+use crate::retention::{RETENTION_EVERY, Retention};
+use crate::run::FirstSignature;
+use crate::salts::Salts;
+use crate::sandbox::Sandbox;
+use crate::services::Services;
+use crate::shutdown::Shutdown;
+use crate::transport::{Credentials, Network, Transport};
+use crate::writer::commit::Disk;
+use crate::writer::{self, AfterCommit, WriterHandle, WriterParts, WriterQueue};
+
+/// How many pulls are queued at most.
+const MAX_WAITING_PULLS: usize = 1_024;
+
+/// A node's [`Materials`], ready to be shared.
+pub(crate) struct Node {
+    pub config: Config,
+    pub first: Charter,
+    pub later: Vec<SignedCharter>,
+    pub feed: FeedId,
+    pub signer: Arc<dyn Signer>,
+    pub peppers: Arc<Peppers>,
+    placeholders: Arc<Placeholders>,
+    pub settings: Arc<LocalSettings>,
+    pub clock: Clock,
+    sandbox: Arc<Sandbox>,
+}
+
+impl From<Materials> for Node {
+    fn from(materials: Materials) -> Self {
+        let Materials { config, first, later, feed, signer, clock, .. } = materials;
+        let (peppers, placeholders) = (materials.peppers.into(), materials.placeholders.into());
+        let (settings, sandbox) = (materials.settings.into(), materials.sandbox.into());
+        Self { config, first, later, feed, signer, peppers, placeholders, settings, clock, sandbox }
+    }
+}
+
+/// What services need of a writer and its peers.
+#[derive(Clone)]
+pub(crate) struct WriterSide {
+    pub writer: WriterHandle,
+    pub links: Arc<Links>,
+    pub charters: CharterWatch,
+}
+
+impl Node {
+    pub(crate) fn consortium(&self) -> ConsortiumId {
+        ConsortiumId(self.first.id().0)
+    }
+
+    pub(crate) fn cluster_config(&self) -> anyhow::Result<&ClusterConfig> {
+        self.config.cluster.as_ref().context("the configuration has no [cluster]")
+    }
+
+    /// Locks the key and what it has signed. This comes first: a process with the same key may be
+    /// ending, or must not be disturbed.
+    pub(crate) fn lock(&self) -> anyhow::Result<(Option<KeyLock>, LastSigned)> {
+        let lock = self.config.feed_key.as_deref().map(KeyLock::acquire).transpose()?;
+        Ok((lock, LastSigned::open_for_node(&self.config.last_signed, self.feed)?))
+    }
+
+    pub(crate) fn open_stores(&self) -> anyhow::Result<(Store, LastCommitFile, ContentKeys)> {
+        open_stores(&self.config, self.consortium(), &self.clock)
+    }
+
+    pub(crate) fn transport_keys(&self) -> TransportKeys {
+        let (signer, clock) = (self.signer.clone(), self.clock.clone());
+        TransportKeys { consortium: self.consortium(), feed: self.feed, signer, clock }
+    }
+
+    /// Opens the replica. After a restore it first rebuilds everything that is derived from the log.
+    pub(crate) fn open_replica(
+        &self,
+        start: Start,
+        store: &Store,
+        last_run: Option<Time>,
+    ) -> anyhow::Result<Replica> {
+        let (first, later, signer) = (self.first.clone(), self.later.clone(), self.signer.clone());
+        let opening = Opening { first, later, feed: self.feed, signer, start };
+        let settings = LocalSettings::clone(&self.settings);
+        let mut replica = Replica::open(store, opening)?.with_settings(store, settings)?;
+        replica = replica.with_last_run(last_run);
+        if !self.clock.is_compared() {
+            replica = replica.without_clock_check();
+        }
+        let mut steps = 0u64;
+        while let Some(changes) = replica.rebuild(store, self.clock.now())? {
+            store.commit(&changes)?;
+            steps += 1;
+        }
+        if steps > 0 {
+            tracing::info!("the restored ledger is whole again");
+        }
+        warn_of_given_up(&replica);
+        Ok(if self.sandbox.unlimited_flags { replica.without_flag_limit() } else { replica })
+    }
+
+    /// Makes the services, and starts watching the disk.
+    pub(crate) fn services(
+        &self,
+        (store, content_keys, salts): (Store, ContentKeys, Salts),
+        side: WriterSide,
+        cluster: Option<Arc<Cluster>>,
+        shutdown: &Shutdown,
+        tasks: &mut JoinSet<()>,
+    ) -> anyhow::Result<Services> {
+        let Self { config, feed, peppers, clock, .. } = self;
+        warn_of_simulation(&self.settings, clock);
+        let (disk, disk_task) = DiskWatch::begin(&config.data, shutdown)?;
+        tasks.spawn(disk_task);
+        Ok(Services {
+            readiness: Readiness::new(*feed, side.clone(), &disk, peppers, clock, cluster.clone()),
+            cluster,
+            me: feed.member,
+            feed: *feed,
+            access: Access::open(config.tokens_file())?,
+            charters: side.charters,
+            peppers: peppers.clone(),
+            placeholders: self.placeholders.clone(),
+            store,
+            disk,
+            salts,
+            lookup_log: LookupLog::open(config.lookups.as_ref())?,
+            content_keys,
+            writer: side.writer,
+            links: side.links,
+            settings: self.settings.clone(),
+            sandbox: self.sandbox.clone(),
+            views: Arc::default(),
+            recent_pages: Arc::default(),
+            first_record: Arc::default(),
+            summaries: Arc::default(),
+            clock: clock.clone(),
+            needs_notice: config.local.require_notice,
+            restrict_lender_names: config.api.restrict_lender_names,
+            started_at: clock.now(),
+            time_zone: config.time_zone()?,
+            borrower_contact: config.borrower_contact.as_deref().map(Into::into),
+            shutdown: shutdown.clone(),
+        })
+    }
+
+    /// The transport, and what the tasks for peers share.
+    pub(crate) fn peer_context<N: Network>(
+        &self,
+        network: &N,
+        credentials: &Arc<Credentials>,
+        services: &Services,
+    ) -> (Transport<N>, PeerContext) {
+        let Services { me, feed, writer, store, disk, links, clock, charters, shutdown, .. } =
+            services.clone();
+        let transport = Transport {
+            network: network.clone(),
+            credentials: credentials.clone(),
+            roster: Arc::new(charters.clone()),
+            clock: clock.clone(),
+        };
+        let context = PeerContext {
+            me,
+            feed,
+            retired_admission: Arc::default(),
+            consortium: self.consortium(),
+            dialler: Arc::new(transport.clone()),
+            roster: transport.roster.clone(),
+            writer,
+            store,
+            disk,
+            links,
+            clock: Arc::new(FrameClock::new(clock)),
+            charters,
+            shutdown,
+        };
+        (transport, context)
+    }
+}
+
+/// A replica whose writer has not started yet.
+pub(crate) struct Writing {
+    replica: Replica,
+    queue: WriterQueue,
+    effects: PeerEffects,
+    pulls: mpsc::Receiver<PullTask>,
+}
+
+impl Writing {
+    pub(crate) fn new(replica: Replica, clock: &Clock) -> (Self, WriterSide) {
+        let (writer, queue) = writer::channel(&replica, clock);
+        let links = Arc::new(Links::default());
+        let (pull_sender, pulls) = mpsc::channel(MAX_WAITING_PULLS);
+        let (charter_sender, charters) = watch::channel(replica.charters().clone());
+        let effects = PeerEffects::new(links.clone(), writer.clone(), pull_sender, charter_sender);
+        let side = WriterSide { writer, links, charters: CharterWatch::new(charters) };
+        (Self { replica, queue, effects, pulls }, side)
+    }
+
+    /// Starts the writer and the tasks that feed it. The receiver gets the writer's end.
+    pub(crate) fn spawn(
+        self,
+        node: &Node,
+        context: &PeerContext,
+        disk: impl Disk<AfterCommit>,
+        (destructions, unconfirmed, meters): (
+            Option<Destructions>,
+            Option<UnconfirmedMarker>,
+            WriterMeters,
+        ),
+        tasks: &mut JoinSet<()>,
+    ) -> std::io::Result<oneshot::Receiver<anyhow::Result<()>>> {
+        let Self { replica, queue, effects, pulls } = self;
+        let parts = WriterParts {
+            peers: effects,
+            destructions,
+            unconfirmed,
+            seen_every: node.config.seen_every.unwrap_or(SEEN_EVERY),
+            meters,
+            clock: node.clock.clone(),
+        };
+        let ended = writer::spawn(replica, context.store.clone(), disk, queue, parts)?;
+        tasks.spawn(run_pulls(context.clone(), pulls));
+        tasks.spawn(dial_members(context.clone()));
+        let every = node.config.retention_every.map(|every| every.micros().unsigned_abs());
+        let retention = Retention {
+            me: context.me,
+            charters: context.charters.clone(),
+            store: context.store.clone(),
+            writer: context.writer.clone(),
+            every: every.map_or(RETENTION_EVERY, Duration::from_micros),
+            clock: node.clock.clone(),
+        };
+        tasks.spawn(retention.keep(context.shutdown.clone()));
+        Ok(ended)
+    }
+}
+
+/// Starts the tasks that look after this node's own files.
+pub(crate) fn spawn_local_tasks(
+    services: &Services,
+    destructions: Destructions,
+    last_commit: &LastCommitFile,
+    tasks: &mut JoinSet<()>,
+) -> std::io::Result<()> {
+    let Services { peppers, charters, lookup_log, store, content_keys, writer, shutdown, .. } =
+        services.clone();
+    tasks.spawn(last_commit.sync_forever(&shutdown)?);
+    tasks.spawn(peppers.warn_of_missing(charters, shutdown.clone()));
+    tasks.spawn(lookup_log.expire_forever(writer.clone(), shutdown.clone()));
+    tasks.spawn(destroy_forever(destructions, store, content_keys, writer, shutdown));
+    Ok(())
+}
+
+/// Says what is lost by a forced start.
+fn warn_of_given_up(replica: &Replica) {
+    let Some(MissingHead { head, shown_by, ledger_ends }) = replica.given_up() else { return };
+    let shown_by = shown_by.map_or_else(|| "last-signed".to_owned(), |member| member.to_string());
+    tracing::warn!(
+        first = ledger_ends + 1,
+        last = head.sequence,
+        record = %head.id,
+        shown_by,
+        "gives up these records of its own feed, which its key has signed and its store lacks: it signs their numbers again. If any member has one of them, the feed is forked for good: what the given-up records say is lost, or what this node signs from now on, or both"
+    );
+}
+
+/// Warns about settings that are for simulations and tests only.
+fn warn_of_simulation(settings: &LocalSettings, clock: &Clock) {
+    if settings.mode == Mode::Simulated {
+        tracing::warn!("simulated mode: nothing is applied, and no flag leaves this node");
+    }
+    if clock.stepped().is_some() {
+        tracing::warn!(
+            "time stands still until it is stepped from outside: for plays and tests only"
+        );
+    }
+}
+
+/// How the replica starts, given what the file `last-signed` remembers.
+pub(crate) fn start_of(
+    first: FirstSignature,
+    last_signed: &mut LastSigned,
+    store: &Store,
+    feed: FeedId,
+) -> anyhow::Result<(Start, Option<UnconfirmedMarker>)> {
+    let marker = UnconfirmedMarker::open(last_signed)?;
+    if let FirstSignature::Forced(reason) = first {
+        tracing::warn!(reason, "signs without having asked the others first");
+        return Ok((Start::Forced { reason, last_signed: last_signed.head() }, marker));
+    }
+    if last_signed.head().is_none()
+        && let Some(head) = head_of(store, feed)?
+    {
+        tracing::warn!(
+            sequence = head.sequence,
+            "nothing was remembered of what this node signed last: it signs once every active member has reported the head of its feed"
+        );
+        last_signed.remember(head)?;
+    }
+    let start = match last_signed.head() {
+        Some(head) if marker.is_some() => Start::Unconfirmed { head },
+        last_signed => Start::Careful { last_signed },
+    };
+    Ok((start, marker))
+}
+
+/// Opens the store and the content keys, two databases, at the same time. New content keys are made
+/// only after the store has been opened and checked.
+fn open_stores(
+    config: &Config,
+    consortium: ConsortiumId,
+    clock: &Clock,
+) -> anyhow::Result<(Store, LastCommitFile, ContentKeys)> {
+    let path = config.content_keys();
+    if config.allow_group_secrets && config.state_access().check(&path).is_ok() {
+        interlock_store::protect(&path)?;
+    }
+    let open = || ContentKeys::open(&path);
+    std::thread::scope(|scope| {
+        let content_keys = path.exists().then(|| scope.spawn(open));
+        let store = open_store(config, consortium, clock);
+        let content_keys = content_keys.map(std::thread::ScopedJoinHandle::join);
+        let (store, last_commit) = store?;
+        let content_keys = match content_keys {
+            Some(opened) => opened.map_err(|_| anyhow!("a thread panicked"))?,
+            None => open(),
+        };
+        Ok((store, last_commit, content_keys?))
+    })
+}
+
+/// Opens the consortium's store, or creates one. Finds out whether it has lost commits.
+fn open_store(
+    config: &Config,
+    consortium: ConsortiumId,
+    clock: &Clock,
+) -> anyhow::Result<(Store, LastCommitFile)> {
+    let mut store = Store::open(&config.data, random()?)?;
+    let mut last_commit = LastCommitFile::open(&config.last_commit(), clock.clone())?;
+    if store.is_replicated()? {
+        ensure!(
+            config.cluster.is_some(),
+            "the store at {} belongs to a cluster: restore [cluster] in the configuration, and run `interlock cluster detach` if this node is to run alone",
+            config.data.display()
+        );
+        // What it has lost comes back from the log.
+        let secret = store.meta(MetaKey::SaltSecret)?.and_then(|row| row.try_into().ok());
+        last_commit.set_salts(secret.map_or_else(|| last_commit.salts(), Salts::new));
+    } else if let Some(last) = last_commit.last() {
+        store.compare(&last, random()?, clock.now())?;
+    }
+    store.bind(consortium)?;
+    store.note_restore(last_commit.last().as_ref(), clock.now())?;
+    last_commit.follow(&store)?;
+    if let Some(loss) = store.loss()? {
+        tracing::error!(
+            entries = loss.entries,
+            records = loss.records,
+            "the store has lost commits: `interlock status` names the period and the data"
+        );
+    }
+    if let Err(error) = interlock_store::protect(&config.data) {
+        tracing::warn!(%error, "others than the node's user can look into the store");
+    }
+    Ok((store, last_commit))
+}

@@ -1,0 +1,77 @@
+//! A [`WriterHandle`] without a writer, for a node of a cluster. It shows what the leader's writer has
+//! committed, and refuses the platform's writes.
+
+use std::sync::Arc;
+
+use interlock_engine::replica::Input;
+use tokio::sync::{oneshot, watch};
+
+use super::backlog::Backlog;
+use super::handle::Command;
+use super::queue::{self, Queue};
+use super::{Freshness, Progress, Report, WriterHandle};
+
+/// Publishes to the holders of the handle.
+pub(crate) struct Mirror {
+    journal: watch::Sender<u64>,
+    freshness: watch::Sender<Freshness>,
+    report: watch::Sender<Arc<Report>>,
+}
+
+/// Receives from the holders of the handle.
+pub(crate) struct MirrorQueue {
+    queue: Queue,
+    report: watch::Receiver<Arc<Report>>,
+}
+
+/// An input for the leader's writer.
+pub(crate) struct Delegated {
+    pub input: Input,
+    /// Who waits until it is committed.
+    pub committed: Option<oneshot::Sender<()>>,
+}
+
+pub(crate) fn mirror(fresh: Freshness, first: Report) -> (WriterHandle, Mirror, MirrorQueue) {
+    let (sender, queue) = queue::channel();
+    let mirror = Mirror {
+        journal: watch::Sender::new(first.counters.journal),
+        freshness: watch::Sender::new(fresh),
+        report: watch::Sender::new(Arc::new(first)),
+    };
+    let handle = WriterHandle {
+        queue: sender,
+        backlog: Arc::new(Backlog::new()),
+        progress: Progress::default(),
+        journal: mirror.journal.subscribe(),
+        freshness: mirror.freshness.subscribe(),
+        report: mirror.report.subscribe(),
+        is_mirror: true,
+    };
+    let queue = MirrorQueue { queue, report: mirror.report.subscribe() };
+    (handle, mirror, queue)
+}
+
+impl Mirror {
+    pub(crate) fn publish(&self, fresh: Freshness, report: Report) {
+        let journal = report.counters.journal;
+        self.freshness.send_replace(fresh);
+        self.report.send_replace(Arc::new(report));
+        self.journal.send_if_modified(|last| std::mem::replace(last, journal) != journal);
+    }
+}
+
+impl MirrorQueue {
+    /// The next input. Calls for a report are answered meanwhile.
+    pub(crate) async fn next(&mut self) -> Option<Delegated> {
+        loop {
+            match self.queue.recv().await? {
+                Command::Submit(input) => return Some(Delegated { input, committed: None }),
+                Command::Commit(input, caller) => {
+                    return Some(Delegated { input, committed: Some(caller) });
+                }
+                Command::Report(caller) => _ = caller.send(self.report.borrow().clone()),
+                _ => {}
+            }
+        }
+    }
+}

@@ -1,0 +1,129 @@
+//! A store that is one of several copies: it applies rows that were decided elsewhere, and can be
+//! copied whole.
+
+use std::path::Path;
+use std::sync::PoisonError;
+
+use interlock_engine::ledger::{BASE_FORMAT, Column, DESTROYED_LOANS, Feature, MetaKey};
+use interlock_record::Time;
+use rocksdb::{DB, IteratorMode, Options, ReadOptions, WriteBatch};
+
+use crate::{STORE_ID_BYTES, Store, StoreError, known_format, repair};
+
+/// A row to write, or to delete if it has no value.
+pub type RowChange<'a> = (Column, &'a [u8], Option<&'a [u8]>);
+
+impl Store {
+    /// A row of the `meta` column.
+    ///
+    /// # Errors
+    /// [`StoreError::Unreadable`].
+    pub fn meta(&self, key: MetaKey) -> Result<Option<Vec<u8>>, StoreError> {
+        let row = self.db.get_cf(self.handle(Column::Meta), key.bytes());
+        row.map_err(|error| StoreError::Unreadable(crate::fault(error)))
+    }
+
+    fn format(&self) -> Result<u32, StoreError> {
+        let bytes = self.meta(MetaKey::Format)?.and_then(|bytes| bytes.try_into().ok());
+        Ok(bytes.map_or(BASE_FORMAT, u32::from_be_bytes))
+    }
+
+    /// Whether the store is one of several copies.
+    ///
+    /// # Errors
+    /// [`StoreError::Unreadable`].
+    pub fn is_replicated(&self) -> Result<bool, StoreError> {
+        Ok(Feature::Replicated.is_in(self.format()?))
+    }
+
+    /// Marks the store as one of several copies, or unmarks it, and writes `rows` in the same commit.
+    ///
+    /// # Errors
+    /// [`StoreError`]; nothing has changed.
+    pub fn set_replicated(
+        &self,
+        is_replicated: bool,
+        rows: &[(MetaKey, Option<&[u8]>)],
+    ) -> Result<(), StoreError> {
+        let bit = if is_replicated { Feature::Replicated as u32 } else { 0 };
+        let format = (Feature::Replicated.without(self.format()?) + bit).to_be_bytes();
+        let rows = rows.iter().copied().chain([(MetaKey::Format, Some(format.as_slice()))]);
+        self.apply(rows.map(|(key, value)| (Column::Meta, key.bytes(), value)))
+    }
+
+    /// Commits rows in their order: all or none, and on disk when this returns.
+    ///
+    /// Tombstones of loans are not deleted. Each copy has content keys of its own, so it keeps them
+    /// until its own [`Store::destroy_loans`].
+    ///
+    /// # Errors
+    /// [`StoreError::NewerFormat`] if the rows need a newer program, or [`StoreError::Write`].
+    pub fn apply<'a>(&self, rows: impl Iterator<Item = RowChange<'a>>) -> Result<(), StoreError> {
+        let mut batch = WriteBatch::default();
+        for (column, key, value) in rows {
+            if column == Column::Meta
+                && key == MetaKey::Format.bytes()
+                && let Some(Ok(format)) = value.map(<[u8; 4]>::try_from)
+            {
+                known_format(self.db.path(), u32::from_be_bytes(format))?;
+            }
+            match value {
+                Some(value) => batch.put_cf(self.handle(column), key, value),
+                None if column == Column::Retention && key.starts_with(DESTROYED_LOANS) => {}
+                None => batch.delete_cf(self.handle(column), key),
+            }
+        }
+        self.write(batch)
+    }
+
+    /// Visits every row as of one instant, until `visit` returns `false`. Destructions wait for the end.
+    ///
+    /// # Errors
+    /// [`StoreError::Unreadable`].
+    pub fn visit_all(
+        &self,
+        mut visit: impl FnMut(Column, &[u8], &[u8]) -> bool,
+    ) -> Result<(), StoreError> {
+        let _reading = self.snapshots.read().unwrap_or_else(PoisonError::into_inner);
+        let snapshot = self.db.snapshot();
+        for column in Column::ALL {
+            let mut options = ReadOptions::default();
+            options.fill_cache(false);
+            for row in snapshot.iterator_cf_opt(self.handle(*column), options, IteratorMode::Start)
+            {
+                let (key, value) =
+                    row.map_err(|error| StoreError::Unreadable(crate::fault(error)))?;
+                if !visit(*column, &key, &value) {
+                    return Ok(());
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Raises the loss alarm and gives the store another id, because another copy may have had
+    /// later commits.
+    ///
+    /// # Errors
+    /// [`StoreError`].
+    pub fn note_possible_loss(
+        &mut self,
+        fresh_id: [u8; STORE_ID_BYTES],
+        now: Time,
+    ) -> Result<(), StoreError> {
+        self.note_loss(None, fresh_id, now)
+    }
+}
+
+/// Deletes the store at `path`, which may be damaged.
+///
+/// # Errors
+/// [`StoreError`], also if a process has it open.
+pub fn discard(path: &Path) -> Result<(), StoreError> {
+    if !path.exists() {
+        return Ok(());
+    }
+    repair::remove_saved_files(path)?;
+    DB::destroy(&Options::default(), path)
+        .map_err(|source| StoreError::Open { path: path.to_owned(), source })
+}

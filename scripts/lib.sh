@@ -140,6 +140,24 @@ run_cargo() (
     cargo "$@"
 )
 
+# Makes sure that librdkafka, which only interlock-forward contains, can be compiled.
+need_openssl() {
+    local missing=()
+    command -v pkg-config >/dev/null || missing+=(pkg-config)
+    pkg-config --exists openssl 2>/dev/null || missing+=(libssl-dev)
+    pkg-config --exists zlib 2>/dev/null || missing+=(zlib1g-dev)
+    install_missing "${missing[@]}"
+}
+
+# Builds interlock-forward into $BUILD_DIR. It selects the same packages as `build`, and so reuses its dependencies.
+build_forward() {
+    local targets=(--package=interlock-cli --package=interlock-forward)
+    [ $profile = release ] || targets=(--workspace --examples)
+    need_openssl
+    (cd "$ROOT" && run_cargo build --profile $profile --locked "${targets[@]}" --features interlock-forward/program \
+        --bin=interlock-forward) >&2 || die "the build failed"
+}
+
 # build [PACKAGE]...: builds the program, and the binaries of these packages, into $BUILD_DIR.
 build() {
     local targets=(--package=interlock-cli "${@/#/--package=}")

@@ -10,8 +10,7 @@ type Version = (u64, u64, u64);
 /// The lowest versions that may be used.
 const FLOORS: [(&str, Version); 2] = [("h2", (0, 4, 16)), ("rustls-webpki", (0, 103, 13))];
 /// What must not be used: unkept formats, and a second TLS beside rustls with ring.
-const ABSENT: [&str; 6] =
-    ["bincode", "openssl", "openssl-sys", "native-tls", "aws-lc-rs", "aws-lc-sys"];
+const ABSENT: [&str; 5] = ["bincode", "openssl", "native-tls", "aws-lc-rs", "aws-lc-sys"];
 /// Where everything that is not ours comes from.
 const SOURCE: &str = "registry+https://github.com/rust-lang/crates.io-index";
 
@@ -66,6 +65,24 @@ fn what_must_be_absent_is_absent_and_the_rest_comes_from_one_place() {
             None => assert!(name.starts_with("interlock-"), "{name} is ours, or has a source"),
         }
     }
+}
+
+#[test]
+fn only_the_forwarder_links_openssl() {
+    let lock = file("Cargo.lock");
+    let packages = lock["package"].as_array().expect("a list");
+    let users = |name: &str| -> Vec<&str> {
+        let uses = |package: &&toml::Value| {
+            let entries = package.get("dependencies").and_then(toml::Value::as_array);
+            let mut names = entries.into_iter().flatten().filter_map(toml::Value::as_str);
+            names.any(|entry| entry.split(' ').next() == Some(name))
+        };
+        packages.iter().filter(uses).filter_map(|package| package["name"].as_str()).collect()
+    };
+    assert_eq!(users("openssl-sys"), ["rdkafka-sys"]);
+    assert_eq!(users("rdkafka-sys"), ["rdkafka"]);
+    assert_eq!(users("rdkafka"), ["interlock-forward"]);
+    assert!(users("interlock-forward").is_empty());
 }
 
 #[test]

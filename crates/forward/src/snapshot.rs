@@ -1,0 +1,144 @@
+//! Reads the node: its decision stream, and a snapshot of all customers with their measures.
+
+use std::collections::HashMap;
+use std::time::Duration;
+
+use interlock_client::v1::watch_decisions_response::Kind;
+use interlock_client::view::{DegradedReason, ReadinessView};
+use interlock_client::{Client, Error, Followed, Follower, Measure, Start, decisions_from, v1};
+use tokio::time::timeout;
+
+use crate::event::Change;
+
+/// An idle stream has a heartbeat every five seconds. After this long, the node is considered unreachable.
+const MAX_SILENCE: Duration = Duration::from_secs(20);
+/// The same for a snapshot, which has no heartbeats. The node may wait a minute for its peers, and sends
+/// nothing while it scans unrestricted customers.
+const MAX_SNAPSHOT_SILENCE: Duration = Duration::from_secs(600);
+const CUSTOMERS_PER_PAGE: u32 = 5_000;
+
+/// Every customer's measure.
+pub(crate) struct Snapshot {
+    pub customers: HashMap<String, Change>,
+    pub health: Health,
+    /// Where to follow from. The events after it may repeat what the snapshot has.
+    pub cursor: String,
+}
+
+/// What a node says about itself in a heartbeat.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Health {
+    pub readiness: ReadinessView,
+    /// The store has lost commits, and no operator has acknowledged that yet.
+    pub has_lost_data: bool,
+    pub outdated_customers: u64,
+}
+
+/// One connection to the decision stream. It never reconnects, so a snapshot cannot be spliced from two.
+pub(crate) struct Stream<'a> {
+    client: &'a Client,
+    follower: Follower<v1::WatchDecisionsRequest>,
+    max_silence: Duration,
+}
+
+impl Snapshot {
+    /// Fails with a cursor error if the node's store is not the one that `earlier_cursor` came from.
+    pub(crate) async fn take(client: &Client, earlier_cursor: String) -> Result<Self, Error> {
+        // The stream omits unrestricted customers. They are listed first: a locked customer who is
+        // registered between the two reads must not appear as unrestricted.
+        let mut customers = HashMap::new();
+        let list = v1::ListCustomersRequest { page_size: CUSTOMERS_PER_PAGE, ..Default::default() };
+        let mut pages = client.pages(list);
+        while let Some(page) = pages.next().await? {
+            customers.extend(page.customers.into_iter().map(|it| {
+                (it.reference.clone(), Change::new(it.reference, it.group, Measure::None))
+            }));
+        }
+        let mut stream = Stream::open(client, Start::State).await?;
+        let (end, cursor) = loop {
+            match stream.next().await? {
+                (Kind::State(state), _) => {
+                    for customer in state.customers {
+                        customers.insert(customer.reference.clone(), customer.try_into()?);
+                    }
+                }
+                (Kind::CaughtUp(end), cursor) => break (end, cursor),
+                (Kind::Event(_), _) => return Err(out_of_order()),
+            }
+        };
+        drop(stream);
+        // If the store was replaced in between, the list and the measures do not belong together.
+        Stream::open(client, Start::After(earlier_cursor)).await?.next().await?;
+        Ok(Self { customers, health: Health::read(client, end)?, cursor })
+    }
+}
+
+/// The node's current cursor and health.
+pub(crate) async fn probe(client: &Client) -> Result<(String, Health), Error> {
+    match Stream::open(client, Start::Tail).await?.next().await? {
+        (Kind::CaughtUp(end), cursor) => Ok((cursor, Health::read(client, end)?)),
+        _ => Err(out_of_order()),
+    }
+}
+
+pub(crate) fn out_of_order() -> Error {
+    Error::InvalidResponse("the node's messages are out of order".to_owned())
+}
+
+impl Health {
+    pub(crate) fn read(client: &Client, end: v1::StateEnd) -> Result<Self, Error> {
+        // An older node ignores the request for customers, and would seem to restrict nobody.
+        let readiness = end.readiness.ok_or_else(|| Error::Unsupported {
+            address: client.address().clone(),
+            feature: "forwarding customers' measures",
+        })?;
+        Ok(Self {
+            readiness: readiness.into(),
+            has_lost_data: end.loss.is_some(),
+            outdated_customers: end.outdated_customers,
+        })
+    }
+
+    /// Whether the node may lack flags. A lost pepper may never return, so it is not waited for.
+    pub(crate) fn is_degraded(&self) -> bool {
+        self.readiness.reasons.iter().any(|reason| *reason != DegradedReason::MissingPepper)
+    }
+}
+
+impl<'a> Stream<'a> {
+    pub(crate) async fn open(client: &'a Client, start: Start) -> Result<Self, Error> {
+        let max_silence = if start == Start::State { MAX_SNAPSHOT_SILENCE } else { MAX_SILENCE };
+        let request = v1::WatchDecisionsRequest {
+            customers: true,
+            changes: vec![v1::DecisionChange::Applied.into()],
+            ..Default::default()
+        };
+        let opening = Box::pin(client.follow(decisions_from(start, request)));
+        let follower = within(client, MAX_SILENCE, opening).await?;
+        Ok(Self { client, follower, max_silence })
+    }
+
+    /// The next message and its cursor.
+    pub(crate) async fn next(&mut self) -> Result<(Kind, String), Error> {
+        loop {
+            let next = within(self.client, self.max_silence, Box::pin(self.follower.next()));
+            let Followed::Message(message) = next.await? else {
+                let address = self.follower.address().clone();
+                return Err(Error::Disconnected { address, cause: "the stream ended".to_owned() });
+            };
+            // Kinds that a newer node adds are skipped.
+            if let Some(kind) = message.kind {
+                return Ok((kind, message.cursor));
+            }
+        }
+    }
+}
+
+async fn within<T>(
+    client: &Client,
+    limit: Duration,
+    call: impl Future<Output = Result<T, Error>>,
+) -> Result<T, Error> {
+    let timed_out = |_| Error::TimedOut { address: client.address().clone(), timeout: limit };
+    timeout(limit, call).await.map_err(timed_out)?
+}

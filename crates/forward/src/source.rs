@@ -1,0 +1,253 @@
+//! Follows the node across failures, and decides when to resynchronise from a snapshot.
+//!
+//! Replaying from a cursor is not enough. The node resolves an event's customers when it sends the event, so
+//! a lift is not reported for a customer who has been removed or given other identifiers since. Every
+//! interruption is therefore followed by a resync.
+
+use std::convert::Infallible;
+use std::time::Duration;
+
+use interlock_client::v1::watch_decisions_response::Kind;
+use interlock_client::view::ErrorReason;
+use interlock_client::{Error, Start, v1};
+use tokio::sync::mpsc;
+use tokio::time::{Instant, sleep};
+use tracing::{info, warn};
+
+use crate::backoff::Backoff;
+use crate::config::Config;
+use crate::event::Change;
+use crate::metrics::Metrics;
+use crate::mirror::{Mirror, Trust};
+use crate::outbox::Item;
+use crate::snapshot::{Health, Snapshot, Stream, out_of_order, probe};
+
+/// The longest wait before reconnecting to the node.
+const MAX_RECONNECT_BACKOFF: Duration = Duration::from_secs(5);
+/// Waiting this long for the outbox counts as an interruption.
+const MAX_STALL: Duration = Duration::from_secs(1);
+/// The pause between two resyncs is at least this many times as long as the first took...
+const RESYNC_PAUSE_FACTOR: u32 = 10;
+/// ...and at least this long.
+const MIN_RESYNC_PAUSE: Duration = Duration::from_secs(3);
+
+/// Turns the node's messages into items for the outbox.
+pub(crate) struct Source<'a> {
+    config: &'a Config,
+    metrics: &'a Metrics,
+    outbox: mpsc::Sender<Item>,
+    mirror: Mirror,
+    /// The last message that was read. Without one, a snapshot comes first.
+    cursor: Option<String>,
+    health: Option<Health>,
+    /// When the node rejected the cursor, until no customer is in doubt any more.
+    rejected_at: Option<Instant>,
+    /// The last snapshot was not fully applied. No cursor is saved, so that a restart has the same doubts.
+    is_incomplete: bool,
+    /// Whether the destination has been given a cursor, in this run or an earlier one.
+    has_checkpoint: bool,
+    resync_due: Instant,
+    resync_not_before: Instant,
+    backoff: Backoff,
+}
+
+impl<'a> Source<'a> {
+    pub(crate) fn new(
+        config: &'a Config,
+        mirror: Mirror,
+        cursor: Option<String>,
+        outbox: mpsc::Sender<Item>,
+        metrics: &'a Metrics,
+    ) -> Self {
+        Self {
+            config,
+            metrics,
+            outbox,
+            mirror,
+            has_checkpoint: cursor.is_some(),
+            cursor,
+            health: None,
+            rejected_at: None,
+            is_incomplete: false,
+            resync_due: Instant::now(),
+            resync_not_before: Instant::now(),
+            backoff: Backoff::up_to(MAX_RECONNECT_BACKOFF),
+        }
+    }
+
+    pub(crate) async fn run(mut self) -> Infallible {
+        loop {
+            let Err(error) = self.follow_then_resync().await else { continue };
+            self.resync_due = Instant::now();
+            self.health = None;
+            self.metrics.node_connected.set(0);
+            self.metrics.node_ready.set(0);
+            if is_lost_cursor(&error) {
+                warn!("the node's data was replaced or restored, so the cursor is lost: {error}");
+                self.cursor = None;
+                self.rejected_at = Some(Instant::now());
+            } else {
+                warn!("{error}; reconnecting");
+            }
+            sleep(self.backoff.failed()).await;
+        }
+    }
+
+    async fn follow_then_resync(&mut self) -> Result<(), Error> {
+        let cursor = if let Some(cursor) = self.cursor.clone() {
+            self.follow(cursor).await?
+        } else {
+            let (cursor, health) = probe(&self.config.client).await?;
+            self.set_health(health);
+            cursor
+        };
+        self.resync(cursor).await
+    }
+
+    /// Forwards events until a resync is due, and returns the last cursor.
+    async fn follow(&mut self, cursor: String) -> Result<String, Error> {
+        let client = &self.config.client;
+        let connected_at = jiff::Timestamp::now().as_second();
+        let mut stream = Stream::open(client, Start::After(cursor)).await?;
+        // This greeting comes before the backlog. Later heartbeats come after it.
+        let (Kind::CaughtUp(greeting), _) = stream.next().await? else {
+            return Err(out_of_order());
+        };
+        self.set_health(Health::read(client, greeting)?);
+        // The backlog is replayed before a resync, because only events say why a measure ended.
+        let mut has_caught_up = false;
+        loop {
+            let (message, cursor) = stream.next().await?;
+            match message {
+                Kind::State(_) => return Err(out_of_order()),
+                Kind::CaughtUp(heartbeat) => {
+                    self.set_health(Health::read(client, heartbeat)?);
+                    has_caught_up = true;
+                }
+                Kind::Event(event) => {
+                    has_caught_up |= event.recorded_at.is_some_and(|at| at.seconds > connected_at);
+                    self.forward(event).await?;
+                }
+            }
+            self.advance(cursor.clone()).await;
+            self.backoff.reset();
+            let is_due = Instant::now() >= self.resync_due.max(self.resync_not_before);
+            if is_due && has_caught_up && self.trust() != Trust::Degraded {
+                return Ok(cursor);
+            }
+        }
+    }
+
+    async fn forward(&mut self, event: v1::DecisionEvent) -> Result<(), Error> {
+        let ended_because = event.ended.as_ref().map(|ended| ended.because().into());
+        for customer in event.customers {
+            // `apply` is the customer's measure now, which need not be the result of this event.
+            let ended_because = ended_because.filter(|_| customer.apply == event.to);
+            let change = Change { ended_because, ..customer.try_into()? };
+            if let Some(change) = self.mirror.on_event(change, self.trust()) {
+                self.send(Item::Change(change)).await;
+            }
+        }
+        Ok(())
+    }
+
+    async fn resync(&mut self, earlier_cursor: String) -> Result<(), Error> {
+        let started = Instant::now();
+        let Snapshot { customers, health, cursor } =
+            Snapshot::take(&self.config.client, earlier_cursor).await?;
+        self.set_health(health);
+        let (trust, count) = (self.trust(), customers.len());
+        let changes = self.mirror.on_snapshot(customers, trust);
+        let (now, took) = (Instant::now(), started.elapsed());
+        info!(customers = count, changes = changes.len(), ?took, "resynchronised");
+        self.metrics.resyncs.inc();
+        self.report_held(trust);
+        self.is_incomplete = trust == Trust::Degraded || !self.mirror.held().is_empty();
+        self.resync_due = if self.is_incomplete { now } else { now + self.config.resync_interval };
+        let pause = (took * RESYNC_PAUSE_FACTOR).min(self.config.resync_interval);
+        self.resync_not_before = now + pause.max(MIN_RESYNC_PAUSE);
+        if !self.is_incomplete {
+            self.rejected_at = None;
+        }
+        for change in changes {
+            self.send(Item::Change(change)).await;
+        }
+        self.advance(cursor).await;
+        Ok(())
+    }
+
+    fn trust(&self) -> Trust {
+        let grace = self.config.forget_unknown_after;
+        let is_new_store = self.rejected_at.is_some_and(|at| at.elapsed() < grace);
+        match self.health.as_ref().filter(|health| !health.is_degraded()) {
+            None => Trust::Degraded,
+            Some(health) if health.has_lost_data || is_new_store => Trust::KnownCustomers,
+            Some(_) => Trust::Full,
+        }
+    }
+
+    fn has_lost_data(&self) -> bool {
+        self.health.as_ref().is_some_and(|health| health.has_lost_data)
+    }
+
+    async fn advance(&mut self, cursor: String) {
+        self.cursor = Some(cursor.clone());
+        self.metrics.held.set(self.mirror.held().len().try_into().unwrap_or(i64::MAX));
+        // A webhook's first checkpoint lifts the measures of all customers that the node does not know.
+        if !self.is_incomplete && (self.has_checkpoint || !self.has_lost_data()) {
+            self.has_checkpoint = true;
+            let read_at = jiff::Timestamp::now();
+            self.send(Item::Checkpoint { cursor, read_at }).await;
+        }
+    }
+
+    async fn send(&mut self, item: Item) {
+        let started = Instant::now();
+        // The outbox only ends together with this source.
+        let _ = self.outbox.send(item).await;
+        if started.elapsed() > MAX_STALL {
+            self.resync_due = started;
+        }
+    }
+
+    fn set_health(&mut self, health: Health) {
+        self.metrics.node_connected.set(1);
+        self.metrics.node_ready.set(health.readiness.ready.into());
+        self.metrics.outdated.set(health.outdated_customers.try_into().unwrap_or(i64::MAX));
+        if self.health.as_ref() == Some(&health) {
+            return;
+        }
+        let address = self.config.client.address();
+        if health.readiness.ready {
+            info!("following {address}");
+        } else {
+            warn!("following {address}: {}", health.readiness);
+        }
+        if health.has_lost_data {
+            warn!("the node has lost data: import your customers again, then acknowledge the loss");
+        }
+        if health.outdated_customers > 0 {
+            let count = health.outdated_customers;
+            warn!("{count} customers predate the current pepper: import them again");
+        }
+        self.health = Some(health);
+    }
+
+    fn report_held(&self, trust: Trust) {
+        let held = self.mirror.held();
+        let Some(example) = held.first() else { return };
+        let why = if trust == Trust::Degraded {
+            "the node is degraded"
+        } else if self.has_lost_data() {
+            "the node does not know them: import them again, or acknowledge its data loss"
+        } else {
+            "the node does not know them: import them again, or wait for forget_unknown_after"
+        };
+        warn!(customers = held.len(), ?example, "not easing measures, because {why}");
+    }
+}
+
+fn is_lost_cursor(error: &Error) -> bool {
+    use ErrorReason::{BadCursor, CursorInFuture, CursorOfOtherStore};
+    matches!(error.reason(), Some(BadCursor | CursorInFuture | CursorOfOtherStore))
+}

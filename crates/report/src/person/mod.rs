@@ -120,15 +120,15 @@ impl PersonReport {
             changes: sorted(all.changes, |it: &EventView| it.at),
             actions: all.actions.into_iter().map(Into::into).collect(),
             lookups: sorted(all.lookups, |it: &Lookup| it.at),
-            lookups_since: all.lookup_coverage.and_then(|log| time(log.since)),
+            lookups_since: all.lookup_coverage.as_ref().and_then(|log| time(log.since)),
             void_statements: state.void_statements,
             limitations: Vec::new(),
         };
-        report.limitations = report.find_limitations(all.lookup_coverage);
+        report.limitations = report.find_limitations(all.lookup_coverage.as_ref());
         Ok(report)
     }
 
-    fn find_limitations(&self, log: Option<v1::LookupCoverage>) -> Vec<Limitation> {
+    fn find_limitations(&self, log: Option<&v1::LookupCoverage>) -> Vec<Limitation> {
         let id_type = |it: &Identifier| it.id_type.and_then(Term::known);
         let is_document = |it: &Identifier| id_type(it).is_some_and(IdType::is_document);
         let shared = self.identifiers.iter().filter(|it| id_type(it).is_some() && !is_document(it));

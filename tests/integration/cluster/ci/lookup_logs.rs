@@ -1,0 +1,76 @@
+//! Each node logs its own look-ups, and any node lists them all.
+
+use interlock_wire::v1;
+use interlock_wire::v1::reports_client::ReportsClient;
+use rustix::process::Signal;
+
+use crate::calls::{subject, tag};
+use crate::cluster::fixture::Cluster;
+use crate::consortium::Consortium;
+use crate::node::Node;
+
+/// The purposes of the listed look-ups of one subject, and the nodes that are missing.
+async fn listed(node: &Node) -> (String, Vec<String>) {
+    let request = v1::ListLookupsRequest { subject: tag(1).0.to_vec(), ..Default::default() };
+    let mut parts = node.review().await.list_lookups(request).await.expect("a list").into_inner();
+    let (mut purposes, mut missing) = (String::new(), Vec::new());
+    while let Some(part) = parts.message().await.expect("a part") {
+        purposes.extend(part.lookups.into_iter().map(|it| it.purpose));
+        missing.extend(part.missing_nodes);
+    }
+    (purposes, missing)
+}
+
+/// The same from the report on that person, which must claim completeness only if it is complete.
+async fn reported(node: &Node) -> (String, Vec<String>) {
+    let by = Some(v1::identifier::By::Tag(tag(1).0.to_vec()));
+    let identifiers = vec![v1::Identifier { by, ..Default::default() }];
+    let borrower = Some(v1::Borrower { identifiers, ..Default::default() });
+    let request = v1::ReportPersonRequest { borrower, ..Default::default() };
+    let mut reports = ReportsClient::new(node.channel().await.expect("it answers"));
+    let mut parts = reports.report_person(request).await.expect("a report").into_inner();
+    let (mut purposes, mut coverage) = (String::new(), None);
+    while let Some(part) = parts.message().await.expect("a part") {
+        purposes.extend(part.lookups.into_iter().map(|it| it.purpose));
+        coverage = coverage.or(part.lookup_coverage);
+    }
+    let coverage = coverage.expect("look-ups are logged");
+    assert!(coverage.since.is_some());
+    assert_eq!(coverage.incomplete, !coverage.missing_nodes.is_empty());
+    (purposes, coverage.missing_nodes)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs PostgreSQL and HAProxy"]
+async fn logs_are_merged_in_time_order_and_unread_nodes_are_named() {
+    let mut consortium = Consortium::found(&["acme"]);
+    consortium.nodes[0].reconfigure(|config| config["lookups"]["log"] = "lookups".into());
+    let mut cluster = Cluster::start(&mut consortium).await;
+    let (leader, [standby, other]) = cluster.roles().await;
+    for (purpose, node) in (1..).zip([other, leader, standby, standby, other, leader]) {
+        let subjects = vec![subject(tag(1)), subject(tag(2))];
+        let request =
+            v1::LookupRequest { subjects, purpose: format!("{purpose}"), ..Default::default() };
+        cluster.nodes[node].platform().await.lookup(request).await.expect("it answers");
+    }
+    let everything = ("123456".to_owned(), Vec::new());
+    for node in &cluster.nodes {
+        assert_eq!(listed(node).await, everything, "at {}", node.name);
+    }
+    assert_eq!(reported(&cluster.nodes[standby]).await, everything);
+
+    let without_other = ("2346".to_owned(), vec![cluster.nodes[other].name.clone()]);
+    cluster.nodes[other].signal(Signal::STOP);
+    assert_eq!(listed(&cluster.nodes[standby]).await, without_other);
+    cluster.nodes[other].kill();
+    assert_eq!(reported(&cluster.nodes[standby]).await, without_other);
+
+    cluster.nodes[other].reconfigure(|config| drop(config.remove("lookups")));
+    cluster.nodes[other].start();
+    cluster.roles().await;
+    assert_eq!(listed(&cluster.nodes[other]).await, without_other);
+    let name = cluster.nodes[other].name.clone();
+    cluster.nodes[leader].online(&["cluster", "step-down", "--to", &name]).success();
+    assert_eq!(cluster.roles().await.0, other);
+    assert_eq!(reported(&cluster.nodes[other]).await, without_other);
+}

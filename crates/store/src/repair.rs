@@ -155,10 +155,12 @@ pub fn repair(
         drop(open_read_only(path)?);
         drop(lock);
         let mut store = Store::open(path, fresh_id)?;
-        if let Some(last) = last {
+        // A copy gets its lost commits back from the log, and must keep the id that all copies share.
+        let is_alone = !store.is_replicated()?;
+        if let Some(last) = last.filter(|_| is_alone) {
             store.compare(last, fresh_id, now)?;
         }
-        if lost && store.id() != fresh_id {
+        if is_alone && lost && store.id() != fresh_id {
             store.note_loss(None, fresh_id, now)?;
         }
         Ok((files, store.loss()?))

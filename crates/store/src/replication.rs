@@ -127,3 +127,50 @@ pub fn discard(path: &Path) -> Result<(), StoreError> {
     DB::destroy(&Options::default(), path)
         .map_err(|source| StoreError::Open { path: path.to_owned(), source })
 }
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+
+    use interlock_engine::ledger::Ledger as _;
+    use interlock_record::StatementId;
+
+    use super::*;
+    use crate::content_keys::Found;
+    use crate::{ContentKeys, FORMAT};
+
+    fn copy(directory: &Path) -> Store {
+        let store = Store::open(&directory.join("data"), [1; STORE_ID_BYTES]).unwrap();
+        store.set_replicated(true, &[]).unwrap();
+        store
+    }
+
+    #[test]
+    fn a_copy_destroys_a_loans_key_although_the_leader_has_deleted_the_tombstone() {
+        let directory = tempfile::tempdir().unwrap();
+        let store = copy(directory.path());
+        let keys = ContentKeys::open(&directory.path().join("keys")).unwrap();
+        let id = StatementId([7; 32]);
+        keys.for_backup(&[id]).unwrap();
+        let tombstone = [DESTROYED_LOANS, &id.0].concat();
+        let rows = [Some(b"the loan's key".as_slice()), None];
+        store.apply(rows.map(|it| (Column::Retention, &*tombstone, it)).into_iter()).unwrap();
+        assert_eq!(store.loan_content_ids().unwrap(), [id].into());
+        store.destroy_loans(&keys).unwrap();
+        assert_eq!(keys.find(&[id]).unwrap(), [Found::Destroyed]);
+        assert_eq!(store.all(Column::Retention).unwrap(), []);
+    }
+
+    #[test]
+    fn rows_of_a_newer_format_are_refused_together() {
+        let directory = tempfile::tempdir().unwrap();
+        let store = copy(directory.path());
+        let newer = (FORMAT + 1).to_be_bytes();
+        let rows: [RowChange<'_>; 2] = [
+            (Column::Timers, b"a", Some(b"")),
+            (Column::Meta, MetaKey::Format.bytes(), Some(&newer)),
+        ];
+        assert!(matches!(store.apply(rows.into_iter()), Err(StoreError::NewerFormat { .. })));
+        assert_eq!(store.all(Column::Timers).unwrap(), []);
+    }
+}

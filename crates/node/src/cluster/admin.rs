@@ -12,6 +12,7 @@ use interlock_store::Store;
 use interlock_wire::sibling::{LeaderState, Step};
 use prost::Message as _;
 
+use super::membership::require_unique_name;
 use super::siblings::{self, Siblings};
 use super::snapshot;
 use super::step::{Applied, ungroup};
@@ -135,6 +136,7 @@ pub async fn join(materials: Materials, replace: bool) -> anyhow::Result<Joined>
     }
     let credentials = Arc::new(Credentials::new(node.transport_keys().fresh()?));
     let siblings = Siblings::new(siblings::transport(&node, Tcp, credentials), node.feed);
+    require_unique_name(node.cluster_config()?, &database, &siblings).await?;
     snapshot::receive(&node, &database, &siblings, &last_signed).await
 }
 

@@ -10,7 +10,7 @@ use interlock_wire::sibling::sibling_client::SiblingClient;
 use interlock_wire::sibling::submit_request::Input as Submitted;
 use interlock_wire::sibling::{BackupMade, BackupStarted, SubmitRequest};
 use tokio::task::JoinSet;
-use tokio::time::timeout;
+use tokio::time::{sleep, timeout};
 
 use super::local_copy::SharedCopy;
 use super::{Cluster, Leader};
@@ -23,6 +23,7 @@ use crate::writer::{Delegated, MirrorQueue};
 const MAX_IN_FLIGHT: usize = 64;
 /// How long the leader has to commit one.
 const SUBMIT_TIMEOUT: Duration = Duration::from_secs(5);
+const RETRY_AFTER: Duration = Duration::from_millis(100);
 
 /// Passes inputs on to the leader, until it is dropped.
 pub(super) async fn run(mut queue: MirrorQueue, cluster: Arc<Cluster>, copy: SharedCopy) {
@@ -36,14 +37,18 @@ pub(super) async fn run(mut queue: MirrorQueue, cluster: Arc<Cluster>, copy: Sha
             purged(number, &cluster, copy.clone()).await;
             continue;
         }
-        let cluster = cluster.clone();
-        in_flight.spawn(async move {
-            if let Ok(Some(())) = timeout(SUBMIT_TIMEOUT, submit(&cluster, input)).await
-                && let Some(caller) = committed
-            {
-                let _ = caller.send(());
+        let (Some(request), cluster) = (request_for(input), cluster.clone()) else { continue };
+        in_flight.spawn(timeout(SUBMIT_TIMEOUT, async move {
+            let Some(caller) = committed else {
+                submit(&cluster, request).await;
+                return;
+            };
+            // It may come during an election. A second entry in the logs would do no harm.
+            while submit(&cluster, request.clone()).await.is_none() {
+                sleep(RETRY_AFTER).await;
             }
-        });
+            let _ = caller.send(());
+        }));
     }
 }
 
@@ -60,10 +65,14 @@ async fn purged(number: u64, cluster: &Cluster, copy: SharedCopy) {
     }
 }
 
-async fn submit(cluster: &Cluster, input: Input) -> Option<()> {
-    if let Some(services) = cluster.leading() {
-        return services.writer.commit(input).await.ok();
+async fn submit(cluster: &Cluster, request: SubmitRequest) -> Option<()> {
+    match cluster.leading() {
+        Some(term) => term.writer.commit(submitted_input(request)?).await.ok(),
+        None => SiblingClient::new(cluster.leader_channel()?).submit(request).await.ok().map(drop),
     }
+}
+
+fn request_for(input: Input) -> Option<SubmitRequest> {
     let input = match input {
         Input::LookedUp(subject) => Submitted::LookedUp(subject.0.to_vec()),
         Input::Audit { person, act: BACKUP_ACT, detail, .. } => {
@@ -75,8 +84,7 @@ async fn submit(cluster: &Cluster, input: Input) -> Option<()> {
         }
         _ => return None,
     };
-    let mut leader = SiblingClient::new(cluster.leader_channel()?);
-    leader.submit(SubmitRequest { input: Some(input) }).await.ok().map(drop)
+    Some(SubmitRequest { input: Some(input) })
 }
 
 /// The input that a standby has submitted; `None` if it is malformed.

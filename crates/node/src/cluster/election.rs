@@ -191,9 +191,9 @@ impl<N: Network> Candidate<N> {
             }
         };
         if has_steps {
-            run_blocking(apply).await??
+            run_blocking(apply).await??;
         } else {
-            apply()?
+            apply()?;
         }
         self.note_own_records();
         Ok(())

@@ -101,7 +101,9 @@ impl LocalCopy {
         Applied { position, needs_purge }.commit(&self.store, &rows)?;
         self.position = position;
         self.last_commit.follow(&self.store)?;
-        destructions.into_iter().for_each(|destruction| self.purges.add(destruction));
+        for destruction in destructions {
+            self.purges.add(destruction);
+        }
         if rows.iter().any(|(column, ..)| *column == Column::Charters) {
             let charters = with_stored(&self.charters.borrow(), &self.store)?;
             self.charters.send_replace(Arc::new(charters));

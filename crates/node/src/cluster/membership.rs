@@ -13,7 +13,9 @@ use tokio::time::{sleep, timeout};
 use tonic::transport::Channel;
 
 use super::Cluster;
+use super::siblings::Siblings;
 use super::view::MAX_LAG;
+use crate::config::ClusterConfig;
 use crate::services::Services;
 use crate::threads::run_blocking;
 
@@ -38,6 +40,24 @@ pub(super) fn is_eligible(cluster: &Cluster, services: &Services) -> bool {
         && view.is_current_within(MAX_LAG)
         && !(view.is_mistimed || lacks_pepper || is_retired)
         && !(is_draining || services.disk.is_full())
+}
+
+/// Fails if a running node has this one's name, as after copying its configuration.
+pub(super) async fn require_unique_name(
+    config: &ClusterConfig,
+    database: &Database,
+    siblings: &Siblings,
+) -> anyhow::Result<()> {
+    let nodes = database.roster().await.map(|roster| roster.nodes).unwrap_or_default();
+    let Some(other) = nodes.iter().find(|node| node.name == config.name) else { return Ok(()) };
+    let status = current_status(siblings.channel(&other.address), STATUS_TIMEOUT).await;
+    ensure!(
+        !status.is_ok_and(|status| status.node == config.name),
+        "cluster.name: a node named {} is running at {}: give each node its own name",
+        config.name,
+        other.address
+    );
+    Ok(())
 }
 
 /// The periodic work.

@@ -1,5 +1,6 @@
 //! A node of a cluster as a whole: what is started, in which order, and how it ends.
 
+use std::collections::BTreeSet;
 use std::io::ErrorKind;
 use std::sync::Arc;
 use std::time::Duration;
@@ -17,7 +18,7 @@ use tokio::time::{Instant, sleep, timeout};
 use super::admin::is_blank;
 use super::election::Candidate;
 use super::local_copy::{LocalCopy, Purges, SharedCopy, with_stored};
-use super::membership::Membership;
+use super::membership::{Membership, require_unique_name};
 use super::siblings::{self, Siblings};
 use super::state::{self, ClockOffset};
 use super::step::Applied;
@@ -56,6 +57,7 @@ pub(crate) async fn run<N: Network>(
     let transport = siblings::transport(&node, network.clone(), credentials.clone());
     let siblings = Siblings::new(transport.clone(), node.feed);
     let database = config.connect(node.config.secret_access())?;
+    require_unique_name(config, &database, &siblings).await?;
     let keys = prepare_store(&node, &database, &siblings, &last_signed).await?;
     let (trigger, shutdown) = Shutdown::channel();
     let mut tasks = JoinSet::new();
@@ -152,6 +154,7 @@ async fn prepare_store(
         })
     };
     let store = Store::open(&node.config.data, random()?)?;
+    let mut loans = BTreeSet::new();
     if !is_blank(&store)? {
         let applied = Applied::read(&store)?.with_context(|| {
             format!(
@@ -165,9 +168,16 @@ async fn prepare_store(
             return Ok(keys);
         }
         tracing::warn!(step = applied.position.step, "the store is older than the log");
+        loans = store.loan_content_ids()?;
     }
     drop(store);
     snapshot::receive(node, database, siblings, last_signed).await?;
+    if !loans.is_empty() {
+        // The copy has no trace of loans that were destroyed meanwhile, but this node's backups do.
+        let (store, _, content_keys) = node.open_stores()?;
+        let destroyed: Vec<_> = loans.difference(&store.loan_content_ids()?).copied().collect();
+        content_keys.destroy(&destroyed)?;
+    }
     keys()
 }
 

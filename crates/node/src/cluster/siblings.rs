@@ -50,3 +50,30 @@ impl Siblings {
         channels.entry(address.to_owned()).or_insert_with(|| (self.open)(address)).clone()
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use interlock_record::{Signer, SigningKey};
+    use interlock_trials::consortium::feed;
+
+    use super::*;
+    use crate::clock::Clock;
+    use crate::custody::TransportKeys;
+    use crate::transport::verify_certificate;
+
+    #[test]
+    fn only_a_holder_of_the_same_feed_key_is_a_sibling() {
+        let (consortium, clock) = (ConsortiumId([1; 32]), Clock::system());
+        let key = |seed| Arc::new(SigningKey::from_seed([seed; 32]));
+        let own = OwnKey { consortium, feed: feed(0, 1), key: Signer::public(&*key(1)) };
+        let is_admitted = |feed, seed| {
+            let keys = TransportKeys { consortium, feed, signer: key(seed), clock: clock.clone() };
+            let identity = keys.fresh().expect("it signs");
+            verify_certificate(identity.certificate_der(), &own, clock.now()).is_ok()
+        };
+        assert!(is_admitted(feed(0, 1), 1));
+        assert!(!is_admitted(feed(0, 1), 2), "another key");
+        assert!(!is_admitted(feed(0, 2), 2), "another feed of the member");
+        assert!(!is_admitted(feed(1, 1), 3), "another member");
+    }
+}

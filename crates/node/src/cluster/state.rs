@@ -147,7 +147,9 @@ mod tests {
     fn a_standby_goes_by_the_leaders_time_and_ignores_delays() {
         let estimate = |samples: &[i64], latest| {
             let mut offset = ClockOffset::default();
-            samples.iter().for_each(|sample| offset.add(*sample));
+            for sample in samples {
+                offset.add(*sample);
+            }
             offset.estimate(latest)
         };
         assert_eq!(estimate(&[], 86_400_000_000), 0, "an old state says nothing about clocks");

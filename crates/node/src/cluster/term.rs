@@ -134,7 +134,10 @@ impl<N: Network> Candidate<N> {
         let replica = run_blocking(move || node.open_replica(start, &store, last_run)).await??;
         let (writing, side) = Writing::new(replica, &self.node.clock);
         let WriterSide { writer, links, charters } = side.clone();
-        let services = Services { writer, links, charters, shutdown, ..self.services.clone() };
+        // These follow one writer's journal and charters.
+        let (summaries, views) = Default::default();
+        let base = self.services.clone();
+        let services = Services { charters, writer, links, views, summaries, shutdown, ..base };
         let Services { feed, disk, peppers, clock, .. } = &services;
         let readiness = Readiness::new(*feed, side, disk, peppers, clock, None);
         let context = self.node.peer_context(&self.network, &self.credentials, &services);

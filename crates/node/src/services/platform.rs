@@ -174,8 +174,9 @@ impl Platform for Services {
         let mut violations = Violations::default();
         let fields = (request.subject.as_mut(), request.borrower.as_mut());
         let borrower = self.resolve(fields, Usage::Read, &mut violations).await?;
+        let (now, freshness) = self.freshness();
         let at = match &request.at {
-            None => Some(self.now()),
+            None => Some(now),
             Some(at) => violations.check("at", time(at)),
         };
         let size = requests::page_limit(request.page_size, FLAGS_EXPLAINED, &mut violations);
@@ -184,7 +185,6 @@ impl Platform for Services {
         let ((borrower, at), after) = violations.finish(asked).map_err(|e| *e)?;
         let this = self.clone();
         let logged = self.log_explanation(borrower.preferred().current)?;
-        let (_, freshness) = self.freshness();
         let mut answer = read_store(move || this.explanation(&borrower, at, (after, size))).await?;
         logged.answered(self.now(), answer.decision.iter().map(|decision| decision.apply));
         answer.freshness = Some(freshness);

@@ -1,6 +1,8 @@
 //! Loan rows as erasable content: sealed in backups under a content key of their own, and destroyed
 //! with it.
 
+use std::collections::BTreeSet;
+
 use chacha20poly1305::aead::{Aead as _, KeyInit as _, Payload};
 use chacha20poly1305::{ChaCha20Poly1305, Nonce};
 use interlock_engine::ledger::rows::{LoanRow, StoredRow};
@@ -42,6 +44,26 @@ impl Store {
             }
         }
         Ok(())
+    }
+
+    /// The ids of the content keys of all loan rows and tombstones.
+    ///
+    /// # Errors
+    /// [`StoreError::Unreadable`].
+    pub fn loan_content_ids(&self) -> Result<BTreeSet<StatementId>, StoreError> {
+        let (mut ids, mut failed) = (BTreeSet::new(), None);
+        let scanned = self.scan(Column::Retention, |key, value| {
+            if let Some(id) = key.strip_prefix(DESTROYED_LOANS) {
+                ids.extend(StatementId::from_slice(id));
+            } else if key.starts_with(LOANS) {
+                match <LoanRow as StoredRow>::decode(value) {
+                    Ok(row) => ids.extend(StatementId::from_slice(&row.content_id)),
+                    Err(error) => failed = Some(error),
+                }
+            }
+            failed.is_none()
+        });
+        scanned.and(failed.map_or(Ok(ids), Err)).map_err(StoreError::Unreadable)
     }
 }
 

@@ -161,6 +161,21 @@ fn commits_after_a_damaged_one_are_lost_and_that_is_told() {
 }
 
 #[test]
+fn a_repaired_copy_keeps_the_id_that_all_copies_share() {
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("data");
+    Store::open(&path, ID).unwrap().set_replicated(true, &[]).unwrap();
+    let (last, _) = filled(&path);
+    let log = files(&path, ".log").pop().unwrap();
+    let mut bytes = std::fs::read(&log).unwrap();
+    let middle = bytes.len() / 2;
+    bytes[middle] ^= 1;
+    std::fs::write(&log, &bytes).unwrap();
+    assert_eq!(repair(&path, Some(&last), FRESH, now()).unwrap().unwrap().loss, None);
+    assert_eq!(Store::open(&path, FRESH).unwrap().id(), ID);
+}
+
+#[test]
 fn a_last_write_that_broke_off_is_a_loss_only_if_it_was_acknowledged() {
     let dir = tempfile::tempdir().unwrap();
     let (good, bad) = (dir.path().join("good"), dir.path().join("bad"));

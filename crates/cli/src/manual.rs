@@ -33,6 +33,11 @@ sections! {
     COMMON_CHANGES = "guides/governance.md", "Common changes";
     WHO_MAY_CALL = "reference/api.md", "Authentication and roles";
     SIGNER = "guides/signer.md", "Set it up";
+    CLUSTER_SETUP = "guides/cluster.md", "Set up a cluster";
+    CLUSTER_DATABASE = "guides/cluster.md", "PostgreSQL";
+    CLUSTER_UPGRADES = "guides/cluster.md", "Upgrades and settings";
+    CLUSTER_OUTAGES = "guides/cluster.md", "Outages";
+    CLUSTER_LOST_COMMITS = "guides/cluster.md", "Lost commits";
     INSTALL = "running.md", "Install";
     IMPORT_COLUMNS = "guides/importing.md", "Columns";
 }

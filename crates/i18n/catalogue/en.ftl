@@ -1036,6 +1036,39 @@ doctor_last_backup = the last backup was made at { $time }
 doctor_no_backup = no backup was made in the last two days
 doctor_no_backup_why = the journal, the audit log and manual actions exist only on this disk
 
+## Doctor: the cluster
+
+doctor_database_up = PostgreSQL is available
+doctor_database_down = the node cannot use PostgreSQL
+doctor_database_down_why = its look-ups are degraded, and its writes fail
+doctor_database_down_fix = check the server, and [cluster] in { $config }. A running node reconnects by itself
+doctor_synchronous = PostgreSQL has a synchronous standby
+doctor_not_synchronous = PostgreSQL has no synchronous standby
+doctor_not_synchronous_why = its failover can lose commits, which stops the cluster until you recover it
+doctor_no_cluster = the database contains no cluster
+doctor_not_joined = this node has not joined the cluster
+doctor_other_cluster = this node belongs to a different cluster than the database
+doctor_outside_cluster_why = the node cannot follow the cluster's log
+doctor_cluster_files = a file of [cluster] cannot be used
+doctor_diverged = the node cannot follow its cluster's log
+doctor_diverged_why = its writes fail, and its look-ups are degraded
+doctor_leader = this is node { $node } of a cluster whose leader is { $leader }
+doctor_no_leader = the cluster has no leader
+doctor_no_leader_why = writes fail, and other members' flags do not arrive
+doctor_cluster_status_fix =
+    { $command }
+    shows which nodes are absent or not eligible; { $see }
+doctor_lagging = the node is { $seconds } s behind the cluster
+doctor_lagging_why = its look-ups are degraded, and it cannot take over quickly
+doctor_lagging_fix = if this lasts, check its disk, its load and its connection to the database
+doctor_standbys = nodes that can take over: { $nodes }
+doctor_no_standby = no node can take over from the leader
+doctor_no_standby_why = if the leader fails, writes stop
+doctor_settings_differ = this node's settings differ from the leader's
+doctor_settings_differ_why = it may answer differently, so its answers are degraded
+doctor_versions_differ = the nodes run different versions
+doctor_versions_differ_why = a takeover can change which features are available
+
 ## Doctor: peers
 
 doctor_no_peers = there are no other members yet

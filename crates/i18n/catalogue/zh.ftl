@@ -1009,6 +1009,39 @@ doctor_last_backup = 上次备份时间：{ $time }
 doctor_no_backup = 最近两天没有备份
 doctor_no_backup_why = 日志、审计记录和人工决定只保存在这块磁盘上
 
+## Doctor: the cluster
+
+doctor_database_up = PostgreSQL 可用
+doctor_database_down = 节点无法使用 PostgreSQL
+doctor_database_down_why = 本节点的查询会降级，写入会失败
+doctor_database_down_fix = 请检查数据库服务器和 { $config } 中的 [cluster]。运行中的节点会自动重连
+doctor_synchronous = PostgreSQL 已配置同步备库
+doctor_not_synchronous = PostgreSQL 没有同步备库
+doctor_not_synchronous_why = 数据库切换时可能丢失已提交的数据，集群将停止写入，直到人工恢复
+doctor_no_cluster = 数据库中还没有集群
+doctor_not_joined = 本节点尚未加入集群
+doctor_other_cluster = 本节点与数据库不属于同一个集群
+doctor_outside_cluster_why = 节点无法跟随集群的日志
+doctor_cluster_files = [cluster] 所用的文件无法使用
+doctor_diverged = 节点无法跟随集群的日志
+doctor_diverged_why = 本节点的写入会失败，查询会降级
+doctor_leader = 本节点是集群中的 { $node }，主节点是 { $leader }
+doctor_no_leader = 集群没有主节点
+doctor_no_leader_why = 写入会失败，也收不到其他机构的标记
+doctor_cluster_status_fix =
+    { $command }
+    可查看哪些节点离线或不能接管；{ $see }
+doctor_lagging = 本节点落后集群 { $seconds } 秒
+doctor_lagging_why = 本节点的查询会降级，也无法迅速接管
+doctor_lagging_fix = 如持续出现，请检查磁盘、负载和数据库连接
+doctor_standbys = 可以接管的节点：{ $nodes }
+doctor_no_standby = 没有节点可以接替主节点
+doctor_no_standby_why = 主节点一旦故障，写入就会中断
+doctor_settings_differ = 本节点的配置与主节点不一致
+doctor_settings_differ_why = 查询结果可能与主节点不同，因此会标为降级
+doctor_versions_differ = 各节点的程序版本不一致
+doctor_versions_differ_why = 主节点切换后，可用的功能可能改变
+
 ## Doctor: peers
 
 doctor_no_peers = 联盟中尚无其他机构

@@ -142,9 +142,18 @@ mod tests {
     fn every_setting_of_the_node_is_in_the_manual() {
         const MANUAL: &str = include_str!("../../../../docs/reference/configuration.md");
         let wrong = tempfile::NamedTempFile::new().expect("a file of our own");
-        for table in
-            ["", "api", "local", "lookups", "brake", "metrics", "passphrase", "signer", "clock"]
-        {
+        for table in [
+            "",
+            "api",
+            "local",
+            "lookups",
+            "brake",
+            "metrics",
+            "passphrase",
+            "signer",
+            "cluster",
+            "clock",
+        ] {
             let header = if table.is_empty() { String::new() } else { format!("[{table}]\n") };
             std::fs::write(wrong.path(), format!("{header}nothing = 1\n")).expect("it is ours");
             let error =

@@ -20,6 +20,7 @@ use serde::Serialize;
 
 pub(crate) use activity::ActivityTable;
 pub(crate) use arithmetic::Arithmetic;
+pub(crate) use cluster::seconds;
 pub(crate) use interlock_wire::timestamp;
 pub(crate) use publish::warnings;
 pub(crate) use storage::lost_data;

@@ -48,9 +48,6 @@ impl Render for StatusView {
             short(&self.consortium),
             self.charter_version
         )?;
-        if let Some(cluster) = &self.cluster {
-            super::cluster::write_summary(cluster, f)?;
-        }
         fmt_readiness(self, f)?;
         if self.api_is_open {
             writeln!(
@@ -145,6 +142,9 @@ impl Render for StatusView {
 }
 
 fn fmt_readiness(status: &StatusView, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    if let Some(cluster) = &status.cluster {
+        super::cluster::write_summary(cluster, f)?;
+    }
     status.readiness.iter().try_for_each(|verdict| writeln!(f, "readiness    {verdict}"))
 }
 

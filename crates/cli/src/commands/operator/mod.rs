@@ -2,6 +2,7 @@
 
 mod backup;
 mod clock;
+mod cluster;
 mod config_args;
 mod doctor;
 mod forks;
@@ -40,6 +41,9 @@ pub(crate) enum OperatorCommand {
     /// Run a node.
     #[command(subcommand)]
     Node(node::NodeCommand),
+    /// Run several nodes for one member, on PostgreSQL.
+    #[command(subcommand)]
+    Cluster(cluster::ClusterCommand),
     Status(status::Status),
     Peers(peers::Peers),
     Journal(journal::Journal),
@@ -68,6 +72,7 @@ impl OperatorCommand {
             Self::Key(command) => command.run(output),
             Self::Signer(command) => command.run(output),
             Self::Node(command) => command.run(output),
+            Self::Cluster(command) => command.run(output),
             Self::Status(command) => block_on(command.run(output)),
             Self::Peers(command) => block_on(command.run(output)),
             Self::SupportBundle(command) => block_on(command.run(output)),

@@ -2,6 +2,7 @@
 
 mod access;
 mod clock;
+mod cluster;
 mod contact;
 mod expiry;
 mod files;
@@ -16,7 +17,7 @@ mod users;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use interlock_client::view::ReadinessView;
+use interlock_client::view::{ClusterView, ReadinessView};
 use interlock_i18n::{Language, msg};
 use interlock_node::Config;
 use interlock_wire::v1;
@@ -33,9 +34,9 @@ use crate::service;
 
 /// Diagnose a node: what is wrong, why it matters, and how to fix it.
 ///
-/// Checks the configuration, keys, clock, disk, connections, versions, certificates and tokens.
-/// Exits with code 1 if it finds a problem. It changes nothing and works whether or not the node is
-/// running. Run it as the node's user.
+/// Checks the configuration, keys, clock, disk, connections, versions, certificates, tokens and
+/// cluster. Exits with code 1 if it finds a problem. It changes nothing and works whether or not the
+/// node is running. Run it as the node's user.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -105,9 +106,23 @@ pub(super) async fn examine(path: &Path) -> anyhow::Result<(Vec<Finding>, Option
         machine::check_open_files(&site, &mut findings);
         clock::check_synchronised(&site.users, &mut findings);
         ports::check(&site, &mut findings);
+        if config.cluster.is_some() {
+            cluster::check_stopped(&site, &mut findings).await;
+        }
         running::not_running(&site, &mut findings);
         return Ok((findings, None));
     };
+    findings.push(running::running(&status));
+    if let Some(view) = status.cluster.clone().map(ClusterView::from) {
+        if !cluster::check_running(&site, &view, &mut findings) {
+            // Only a leader could answer the remaining checks.
+            return Ok((findings, status.readiness.map(ReadinessView::from)));
+        }
+        if !view.is_leader {
+            // Peers compare only the leader's clock.
+            clock::check_synchronised(&site.users, &mut findings);
+        }
+    }
     running::check(&site, &status, &mut findings);
     peers::check(&site, &status, &node.call(&v1::ListPeersRequest {}).await?.peers, &mut findings);
     expiry::check_tokens(&node, &site, &mut findings).await;

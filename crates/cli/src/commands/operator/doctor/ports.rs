@@ -20,6 +20,7 @@ enum Purpose {
     Members,
     Api,
     Metrics,
+    Cluster,
 }
 
 /// Tries each address for a moment.
@@ -40,6 +41,11 @@ pub(super) fn check(site: &Site<'_>, findings: &mut Vec<Finding>) {
             findings.push(finding(site, purpose, &address, &error));
         }
     }
+    if let Some(address) = config.cluster.as_ref().map(|cluster| cluster.listen.clone())
+        && let Err(error) = listen(&address)
+    {
+        findings.push(finding(site, Purpose::Cluster, &address, &error));
+    }
 }
 
 /// Listens as the node does: at all that the name stands for, and one of them is enough.
@@ -59,6 +65,7 @@ fn finding(site: &Site<'_>, purpose: Purpose, address: &str, error: &io::Error) 
         Purpose::Members => ("listen", msg!(doctor_peer_address_why)),
         Purpose::Api => ("api.listen", msg!(doctor_api_address_why)),
         Purpose::Metrics => ("metrics.listen", msg!(doctor_metrics_address_why)),
+        Purpose::Cluster => ("cluster.listen", msg!(doctor_cannot_start_why)),
     };
     let config = quoted(site.path);
     let port = address.rsplit_once(':').map_or(address, |(_, port)| port);

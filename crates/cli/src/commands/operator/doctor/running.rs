@@ -40,10 +40,12 @@ pub(super) fn not_running(site: &Site<'_>, findings: &mut Vec<Finding>) {
     ));
 }
 
+pub(super) fn running(status: &v1::GetStatusResponse) -> Finding {
+    Finding::good("RUNNING", msg!(doctor_running, member = status.member, version = status.version))
+}
+
 /// What the node says of itself.
 pub(super) fn check(site: &Site<'_>, status: &v1::GetStatusResponse, findings: &mut Vec<Finding>) {
-    let version = &status.version;
-    findings.push(Finding::good("RUNNING", msg!(doctor_running, member = status.member, version)));
     let clock = status.clock.clone().unwrap_or_default();
     let is_clock_wrong = clock::check_compared(&clock, &site.users, findings);
     let is_outvoted = matches!(

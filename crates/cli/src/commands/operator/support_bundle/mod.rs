@@ -157,6 +157,10 @@ fn configuration(path: &Path) -> anyhow::Result<String> {
     if let Some(toml::Value::Array(words)) = command {
         words.truncate(1);
     }
+    // The URL may contain a password.
+    if let Some(url) = settings.get_mut("cluster").and_then(|cluster| cluster.get_mut("database")) {
+        *url = "(not shown)".into();
+    }
     Ok(toml::to_string(&settings)?)
 }
 

@@ -1,0 +1,161 @@
+//! A node's cluster: the database, leadership, lag and the other nodes.
+
+use std::collections::BTreeSet;
+
+use interlock_client::view::ClusterView;
+use interlock_i18n::{Message, msg};
+use interlock_node::cluster::{self, Standing};
+
+use super::finding::{Finding, State, see};
+use super::site::Site;
+use crate::manual;
+use crate::output::quoted;
+use crate::view::seconds;
+
+/// The alert `InterlockClusterLagging` has the same limit.
+const MAX_LAG_MICROS: u64 = 5_000_000;
+
+/// Checks what a running node reports. Returns whether it has a leader to forward calls to; if
+/// not, one finding says why.
+pub(super) fn check_running(
+    site: &Site<'_>,
+    cluster: &ClusterView,
+    findings: &mut Vec<Finding>,
+) -> bool {
+    if let Some(why) = &cluster.diverged {
+        findings.push(diverged(why));
+        return false;
+    }
+    if let Some(error) = &cluster.database_error {
+        findings.push(database_down(site, error));
+        return false;
+    }
+    findings.push(Finding::good("CLUSTER_DATABASE", msg!(doctor_database_up)));
+    findings.extend(cluster.synchronous_replication.map(replication));
+    let status = || {
+        msg!(
+            doctor_cluster_status_fix,
+            command = site.ask("cluster status"),
+            see = see(manual::CLUSTER_OUTAGES)
+        )
+    };
+    if cluster.settings_differ {
+        let (what, why) = (msg!(doctor_settings_differ), msg!(doctor_settings_differ_why));
+        findings.push(Finding::warning(
+            "CLUSTER_SETTINGS",
+            what,
+            why,
+            see(manual::CLUSTER_UPGRADES),
+        ));
+    }
+    let Some(leader) = &cluster.leader else {
+        let (what, why) = (msg!(doctor_no_leader), msg!(doctor_no_leader_why));
+        findings.push(Finding::wrong("CLUSTER_LEADER", what, why, status()));
+        return false;
+    };
+    let leads = msg!(doctor_leader, node = cluster.node, leader);
+    findings.push(Finding::good("CLUSTER_LEADER", leads));
+    if cluster.lag_micros > MAX_LAG_MICROS {
+        let what = msg!(doctor_lagging, seconds = seconds(cluster.lag_micros));
+        let (why, fix) = (msg!(doctor_lagging_why), msg!(doctor_lagging_fix));
+        findings.push(Finding::warning("CLUSTER_LAG", what, why, fix));
+    }
+    let standbys: Vec<&str> = cluster.eligible_standbys().map(|node| node.name.as_str()).collect();
+    findings.push(if standbys.is_empty() {
+        Finding::warning(
+            "CLUSTER_STANDBY",
+            msg!(doctor_no_standby),
+            msg!(doctor_no_standby_why),
+            status(),
+        )
+    } else {
+        Finding::good("CLUSTER_STANDBY", msg!(doctor_standbys, nodes = standbys.join(", ")))
+    });
+    findings.extend(versions(cluster));
+    true
+}
+
+/// Asks the database whether a stopped node could start.
+pub(super) async fn check_stopped(site: &Site<'_>, findings: &mut Vec<Finding>) {
+    let command = |words: &str| {
+        Message::verbatim(
+            site.interlock(&format!("cluster {words} --config {}", quoted(site.path))),
+        )
+    };
+    let outside =
+        |what, fix| Finding::wrong("CLUSTER", what, msg!(doctor_outside_cluster_why), fix);
+    let standing = match cluster::standing(site.config).await {
+        Ok(standing) => standing,
+        // One cause gets one finding.
+        Err(_) if findings.iter().any(|finding| finding.state == State::Wrong) => return,
+        Err(error) => {
+            let finding = outside(msg!(doctor_cluster_files), see(manual::CONFIGURATION));
+            return findings.push(finding.saying(&format!("{error:#}")));
+        }
+    };
+    let finding = match standing {
+        Standing::Unavailable(error) => database_down(site, &error),
+        Standing::NotInitialised => outside(msg!(doctor_no_cluster), command("init")),
+        Standing::NotJoined => outside(msg!(doctor_not_joined), command("join")),
+        Standing::OtherCluster => outside(msg!(doctor_other_cluster), command("join --replace")),
+        Standing::Diverged(why) => diverged(&why),
+        Standing::Member { synchronous_replication } => {
+            findings.push(Finding::good("CLUSTER_DATABASE", msg!(doctor_database_up)));
+            replication(synchronous_replication)
+        }
+    };
+    findings.push(finding);
+}
+
+fn diverged(detail: &str) -> Finding {
+    let (what, why) = (msg!(doctor_diverged), msg!(doctor_diverged_why));
+    Finding::wrong("CLUSTER_DIVERGED", what, why, see(manual::CLUSTER_LOST_COMMITS)).saying(&detail)
+}
+
+fn database_down(site: &Site<'_>, error: &str) -> Finding {
+    let (what, why) = (msg!(doctor_database_down), msg!(doctor_database_down_why));
+    let fix = msg!(doctor_database_down_fix, config = quoted(site.path));
+    Finding::wrong("CLUSTER_DATABASE", what, why, fix).saying(&error)
+}
+
+fn replication(is_synchronous: bool) -> Finding {
+    if is_synchronous {
+        return Finding::good("CLUSTER_SYNCHRONOUS", msg!(doctor_synchronous));
+    }
+    let (what, why) = (msg!(doctor_not_synchronous), msg!(doctor_not_synchronous_why));
+    Finding::warning("CLUSTER_SYNCHRONOUS", what, why, see(manual::CLUSTER_DATABASE))
+}
+
+fn versions(cluster: &ClusterView) -> Option<Finding> {
+    let running = || cluster.nodes.iter().filter(|node| !node.is_absent());
+    if running().map(|node| &node.version).collect::<BTreeSet<_>>().len() < 2 {
+        return None;
+    }
+    let versions: Vec<_> =
+        running().map(|node| format!("{}: {}", node.name, node.version)).collect();
+    let (what, why) = (msg!(doctor_versions_differ), msg!(doctor_versions_differ_why));
+    let finding = Finding::warning("CLUSTER_VERSIONS", what, why, see(manual::CLUSTER_UPGRADES));
+    Some(finding.saying(&versions.join(", ")))
+}
+
+#[cfg(test)]
+mod tests {
+    use interlock_wire::v1;
+
+    use super::*;
+
+    #[test]
+    fn only_the_versions_of_running_nodes_are_compared() {
+        let cluster = |seconds| {
+            let node = |version: &str, seconds| v1::ClusterNode {
+                version: version.to_owned(),
+                last_seen: Some(prost_types::Duration { seconds, nanos: 0 }),
+                ..Default::default()
+            };
+            let nodes = vec![node("1.1", 0), node("1.0", seconds)];
+            ClusterView::from(v1::ClusterStatus { nodes, ..Default::default() })
+        };
+        assert!(versions(&cluster(1)).is_some());
+        assert!(versions(&cluster(60)).is_none());
+    }
+}

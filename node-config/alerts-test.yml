@@ -315,3 +315,133 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 48h
         exp_samples: [{ labels: '{alertname="InterlockNoBackup"}', value: 1 }]
+
+  # Node b is backed up, and a is not. Another cluster has no backup at all.
+  - name: a backup of any node is enough for a cluster
+    interval: 1h
+    input_series:
+      - { series: 'interlock_last_backup_timestamp_seconds{job="interlock", instance="a"}', values: '-1000000000x30' }
+      - { series: 'interlock_last_backup_timestamp_seconds{job="interlock", instance="b"}', values: '0+3600x30' }
+      - { series: 'interlock_last_backup_timestamp_seconds{job="interlock", instance="x"}', values: '-1000000000x30' }
+      - { series: 'interlock_cluster_info{job="interlock", instance="a", cluster="1", node="a"}', values: '1x30' }
+      - { series: 'interlock_cluster_info{job="interlock", instance="b", cluster="1", node="b"}', values: '1x30' }
+      - { series: 'interlock_cluster_info{job="interlock", instance="x", cluster="2", node="a"}', values: '1x30' }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertstate="firing"})
+        eval_time: 26h
+        exp_samples: [{ labels: '{instance="x"}', value: 1 }]
+
+  # The leader's series move from a to b, and a is away for three minutes.
+  - name: a takeover raises no alert
+    interval: 1m
+    input_series:
+      - { series: 'interlock_cluster_is_leader{job="interlock", instance="a"}', values: '1x10 stale _x2 0x20' }
+      - { series: 'interlock_cluster_is_leader{job="interlock", instance="b"}', values: '0x11 1x22' }
+      - { series: 'interlock_cluster_has_leader{job="interlock", instance="b"}', values: '1x10 0 1x22' }
+      - { series: 'interlock_cluster_elections_total{job="interlock", instance="b"}', values: '40x11 41x22' }
+      - { series: 'interlock_cluster_eligible_standbys{job="interlock", instance="b"}', values: '1x11 0x3 1x18' }
+      - { series: 'interlock_cluster_lag_seconds{job="interlock", instance="a"}', values: '0x10 stale _x2 90 0x19' }
+      - { series: 'interlock_held_records_total{job="interlock", instance="a"}', values: '2x10 stale' }
+      - { series: 'interlock_held_records_total{job="interlock", instance="b"}', values: '_x12 2x22' }
+      - { series: 'interlock_not_signing{job="interlock", instance="b"}', values: '_x12 1 0x21' }
+    promql_expr_test:
+      - { expr: 'count_over_time(ALERTS{alertstate="firing"}[30m])', eval_time: 30m }
+
+  # It has no leader and lags too, which are no further alerts.
+  - name: InterlockClusterDiverged
+    interval: 1m
+    input_series:
+      - { series: 'interlock_cluster_diverged{job="interlock", instance="a"}', values: '0x10 1x20' }
+      - { series: 'interlock_cluster_has_leader{job="interlock", instance="a"}', values: '1x10 0x20' }
+      - { series: 'interlock_cluster_lag_seconds{job="interlock", instance="a"}', values: '0x10 60+60x20' }
+      - { series: 'interlock_degraded{job="interlock", instance="a", reason="DIVERGED"}', values: '0x10 1x20' }
+    alert_rule_test:
+      - { alertname: InterlockClusterDiverged, eval_time: 10m }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 25m
+        exp_samples: [{ labels: '{alertname="InterlockClusterDiverged"}', value: 1 }]
+
+  # The same holds without a database.
+  - name: InterlockClusterDatabaseDown
+    interval: 1m
+    input_series:
+      - { series: 'interlock_cluster_database_up{job="interlock", instance="a"}', values: '1x10 0x20' }
+      - { series: 'interlock_cluster_has_leader{job="interlock", instance="a"}', values: '1x10 0x20' }
+      - { series: 'interlock_cluster_lag_seconds{job="interlock", instance="a"}', values: '0x10 60+60x20' }
+      - { series: 'interlock_degraded{job="interlock", instance="a", reason="NO_DATABASE"}', values: '0x10 1x20' }
+    alert_rule_test:
+      - { alertname: InterlockClusterDatabaseDown, eval_time: 12m }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 25m
+        exp_samples: [{ labels: '{alertname="InterlockClusterDatabaseDown"}', value: 1 }]
+
+  # An election takes seconds.
+  - name: InterlockClusterNoLeader
+    interval: 1m
+    input_series:
+      - { series: 'interlock_cluster_has_leader{job="interlock", instance="a"}', values: '1x10 0x20' }
+      - { series: 'interlock_cluster_database_up{job="interlock", instance="a"}', values: '1x30' }
+      - { series: 'interlock_degraded{job="interlock", instance="a", reason="NO_LEADER"}', values: '0x10 1x20' }
+    alert_rule_test:
+      - { alertname: InterlockClusterNoLeader, eval_time: 11m }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 25m
+        exp_samples: [{ labels: '{alertname="InterlockClusterNoLeader"}', value: 1 }]
+
+  # A node may take some minutes to catch up after a start.
+  - name: InterlockClusterLagging
+    interval: 1m
+    input_series:
+      - { series: 'interlock_cluster_lag_seconds{job="interlock", instance="a"}', values: '0.05x10 30x20' }
+      - { series: 'interlock_degraded{job="interlock", instance="a", reason="REPLICATION_LAG"}', values: '0x10 1x20' }
+    alert_rule_test:
+      - { alertname: InterlockClusterLagging, eval_time: 15m }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 25m
+        exp_samples: [{ labels: '{alertname="InterlockClusterLagging"}', value: 1 }]
+
+  # A rolling upgrade of five nodes, then an election every minute.
+  - name: InterlockClusterFrequentElections
+    interval: 1m
+    input_series:
+      - { series: 'interlock_cluster_elections_total{job="interlock", instance="a"}', values: '1x30 2+1x4 6x5 7+1x10' }
+    alert_rule_test:
+      - { alertname: InterlockClusterFrequentElections, eval_time: 40m }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 45m
+        exp_samples: [{ labels: '{alertname="InterlockClusterFrequentElections"}', value: 1 }]
+
+  # Only the leader alerts.
+  - name: InterlockClusterNoStandby
+    interval: 1m
+    input_series:
+      - { series: 'interlock_cluster_eligible_standbys{job="interlock", instance="a"}', values: '1x10 0x20' }
+      - { series: 'interlock_cluster_eligible_standbys{job="interlock", instance="b"}', values: '1x10 0x20' }
+      - { series: 'interlock_cluster_is_leader{job="interlock", instance="a"}', values: '1x30' }
+      - { series: 'interlock_cluster_is_leader{job="interlock", instance="b"}', values: '0x30' }
+    alert_rule_test:
+      - { alertname: InterlockClusterNoStandby, eval_time: 25m }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 27m
+        exp_samples: [{ labels: '{alertname="InterlockClusterNoStandby"}', value: 1 }]
+
+  # A standby of the database may be restarted.
+  - name: InterlockClusterNotSynchronous
+    interval: 1m
+    input_series:
+      - { series: 'interlock_cluster_database_synchronous{job="interlock", instance="a"}', values: '1x10 0x20' }
+      - { series: 'interlock_cluster_database_synchronous{job="interlock", instance="b"}', values: '1x10 0x20' }
+      - { series: 'interlock_cluster_is_leader{job="interlock", instance="a"}', values: '1x30' }
+      - { series: 'interlock_cluster_is_leader{job="interlock", instance="b"}', values: '0x30' }
+    alert_rule_test:
+      - { alertname: InterlockClusterNotSynchronous, eval_time: 25m }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 27m
+        exp_samples: [{ labels: '{alertname="InterlockClusterNotSynchronous"}', value: 1 }]

@@ -19,7 +19,7 @@ groups:
 
       - alert: InterlockDegraded
         # The other reasons have alerts of their own.
-        expr: interlock_degraded{reason!~"CLOCK|DISK|UNREADABLE_CHARTER"} == 1
+        expr: interlock_degraded{reason!~"CLOCK|DISK|UNREADABLE_CHARTER|NO_DATABASE|REPLICATION_LAG|NO_LEADER|DIVERGED"} == 1
         for: 10m
         labels: { severity: critical }
         annotations:
@@ -268,7 +268,13 @@ groups:
 
       - alert: InterlockNoBackup
         # The node forgets the time when it restarts; Prometheus remembers it. A day late, and for a day.
-        expr: time() - max_over_time(interlock_last_backup_timestamp_seconds[7d]) > 86400
+        # In a cluster, a backup of any node is enough.
+        expr: >-
+          time() - max_over_time(interlock_last_backup_timestamp_seconds[7d]) > 86400
+          unless on (job, instance) (
+            max_over_time(interlock_cluster_info[1d]) and on (job, cluster) (
+              max_over_time(interlock_cluster_info[1d])
+              and on (job, instance) time() - max_over_time(interlock_last_backup_timestamp_seconds[7d]) <= 86400))
         for: 1d
         labels: { severity: warning }
         annotations:
@@ -277,3 +283,83 @@ groups:
             The other members have copies of all records, but not of what this member's own people decided. Check the job
             that runs `interlock backup`.
           runbook: docs/guides/backup.md#backup-and-restore
+
+      - alert: InterlockClusterDiverged
+        expr: interlock_cluster_diverged == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "Interlock on {{ $labels.instance }} cannot follow its cluster's log"
+          description: >-
+            Writes fail, and look-ups are degraded. Usually the database has lost commits in a failover or a restore.
+            `interlock cluster status` says why, and what to do.
+          runbook: docs/guides/cluster.md#lost-commits
+
+      - alert: InterlockClusterDatabaseDown
+        # A failover of PostgreSQL takes less than two minutes.
+        expr: interlock_cluster_database_up == 0 unless interlock_cluster_diverged == 1
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "Interlock on {{ $labels.instance }} cannot use PostgreSQL"
+          description: >-
+            Its look-ups are degraded. If all nodes are affected, writes fail and other members' flags do not arrive.
+            `interlock cluster status` shows the error. The nodes recover when the database is back.
+          runbook: docs/guides/cluster.md#outages
+
+      - alert: InterlockClusterNoLeader
+        expr: >-
+          interlock_cluster_has_leader == 0
+          unless interlock_cluster_database_up == 0 unless interlock_cluster_diverged == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The cluster of {{ $labels.instance }} has no leader"
+          description: >-
+            Writes fail, and other members' flags do not arrive. The database is available, but no node takes over.
+            Run `interlock doctor` on each node.
+          runbook: docs/guides/cluster.md#outages
+
+      - alert: InterlockClusterLagging
+        expr: >-
+          interlock_cluster_lag_seconds > 5
+          unless interlock_cluster_database_up == 0 unless interlock_cluster_diverged == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Interlock on {{ $labels.instance }} is {{ $value | humanizeDuration }} behind its cluster"
+          description: >-
+            Its look-ups are degraded, and it cannot take over quickly. Check its disk, its load and its connection to
+            the database.
+          runbook: docs/guides/cluster.md#outages
+
+      - alert: InterlockClusterFrequentElections
+        # A rolling upgrade of five nodes takes up to five elections.
+        expr: increase(interlock_cluster_elections_total[30m]) > 6
+        labels: { severity: warning }
+        annotations:
+          summary: "The cluster of {{ $labels.instance }} keeps changing its leader"
+          description: >-
+            Each election interrupts writes for seconds. A leader loses its lease when it stalls for three seconds:
+            check the nodes' logs, and the latency of the database.
+          runbook: docs/guides/cluster.md#outages
+
+      - alert: InterlockClusterNoStandby
+        expr: interlock_cluster_eligible_standbys == 0 and interlock_cluster_is_leader == 1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "No node could take over from {{ $labels.instance }}"
+          description: >-
+            If this node fails, writes stop. `interlock cluster status` shows which nodes are absent or not eligible.
+          runbook: docs/guides/cluster.md#outages
+
+      - alert: InterlockClusterNotSynchronous
+        expr: interlock_cluster_database_synchronous == 0 and interlock_cluster_is_leader == 1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "The database of {{ $labels.instance }} has no synchronous standby"
+          description: >-
+            A failover of PostgreSQL can lose commits, which stops the cluster until an operator recovers it. Set
+            `synchronous_standby_names`.
+          runbook: docs/guides/cluster.md#postgresql

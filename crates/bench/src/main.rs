@@ -7,6 +7,7 @@
 mod api;
 mod apply;
 mod callers;
+mod cluster;
 mod console;
 mod disk;
 mod fill;
@@ -77,6 +78,8 @@ enum Bench {
     Lookup(lookup::Lookup),
     /// The web console's pages, on a node with many borrowers and a long queue.
     Console(console::Console),
+    /// Three nodes on PostgreSQL: takeover times, and throughput beside an embedded node.
+    Cluster(cluster::Cluster),
     /// Events to those who follow.
     Follow(follow::Follow),
     /// Puts subjects into the store of a node that does not run: no bench by itself.
@@ -102,6 +105,7 @@ async fn main() -> anyhow::Result<()> {
         Bench::Apply(bench) => bench.run().await?,
         Bench::Lookup(bench) => bench.run().await?,
         Bench::Console(bench) => bench.run().await?,
+        Bench::Cluster(bench) => bench.run().await?,
         Bench::Follow(bench) => bench.run().await?,
         Bench::Fill(fill) => return fill.run(),
         Bench::Sim(bench) => bench.run()?,

@@ -9,7 +9,7 @@ use interlock_trials::dice::Dice;
 use interlock_wire::v1::platform_client::PlatformClient;
 use interlock_wire::v1::{self, Reason, Severity};
 use tokio::sync::watch;
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep, timeout};
 use tonic::transport::Channel;
 use tonic::{Code, Status};
 use tonic_types::StatusExt as _;
@@ -17,6 +17,7 @@ use tonic_types::StatusExt as _;
 use crate::consortium::Consortium;
 use crate::figures::Figure;
 use crate::history::{Flag, History, Outcome, Write, raising, subject, withdrawing};
+use crate::node::Node;
 
 /// How many subjects there are.
 pub const SUBJECTS: u64 = 300;
@@ -27,15 +28,17 @@ const LOOKED_UP: u64 = 10;
 /// The longest pause between two calls of a caller.
 const PAUSE_MS: u64 = 200;
 /// How long a caller waits before it tries again.
-const RETRY: Duration = Duration::from_millis(20);
+pub(crate) const RETRY: Duration = Duration::from_millis(20);
 /// How long it tries.
-const PATIENCE: Duration = Duration::from_secs(90);
+pub(crate) const PATIENCE: Duration = Duration::from_secs(90);
+/// After this time an impatient caller of a cluster abandons an attempt, and tries any node again.
+pub(crate) const IMPATIENCE: Duration = Duration::from_millis(400);
 const REASONS: [Reason; 4] =
     [Reason::Overdue, Reason::FraudSuspected, Reason::AbnormalOperation, Reason::IdentityStale];
 const SEVERITIES: [Severity; 4] =
     [Severity::Low, Severity::Medium, Severity::High, Severity::Critical];
 
-/// One caller of one node.
+/// One caller of one node, or of all nodes of its cluster.
 pub struct Caller {
     /// The nodes.
     pub consortium: Arc<Consortium>,
@@ -70,6 +73,18 @@ impl Caller {
             }
             sleep(Duration::from_millis(self.dice.below(PAUSE_MS))).await;
         }
+    }
+
+    /// The index of the node for the next attempt, among those that serve its member.
+    fn pick(&mut self) -> usize {
+        match self.consortium.serving_with(self.node).len() {
+            1 => 0,
+            nodes => usize::try_from(self.dice.below(nodes as u64)).unwrap_or(0),
+        }
+    }
+
+    fn picked(&self, index: usize) -> &Node {
+        self.consortium.serving_with(self.node)[index]
     }
 
     fn next_write(&mut self) -> Write {
@@ -142,15 +157,19 @@ impl Caller {
         Outcome::Acknowledged(ids)
     }
 
-    async fn send(&self, number: usize, write: &Write) -> Attempt {
-        let node = &self.consortium.nodes[self.node];
+    async fn send(&mut self, number: usize, write: &Write) -> Attempt {
+        let index = self.pick();
+        let is_impatient = index > 0 && self.dice.permille(300);
+        let node = self.picked(index);
         let Ok(mut platform) = node.platform().await else {
             return Attempt::Refused { reason: "it does not run".to_owned(), again: true };
         };
         node.written_to.notify_waiters();
-        match publish(&mut platform, number, write).await {
-            Ok(response) => Attempt::Written(response),
-            Err(status) => refused(&status),
+        let limit = if is_impatient { IMPATIENCE } else { PATIENCE };
+        match timeout(limit, publish(&mut platform, number, write)).await {
+            Ok(Ok(response)) => Attempt::Written(response),
+            Ok(Err(status)) => refused(&status),
+            Err(_) => Attempt::Unanswered,
         }
     }
 
@@ -171,9 +190,10 @@ impl Caller {
     async fn look_up(&mut self) {
         let first = self.dice.below(SUBJECTS);
         let subjects: Vec<_> = (first..first + LOOKED_UP).map(subject).collect();
-        let node = &self.consortium.nodes[self.node];
         let begun = Instant::now();
         while begun.elapsed() < PATIENCE {
+            let index = self.pick();
+            let node = self.picked(index);
             let request = v1::LookupRequest { subjects: subjects.clone(), ..Default::default() };
             let answer = async { node.platform().await?.lookup(request).await };
             match answer.await {
@@ -186,21 +206,20 @@ impl Caller {
                     let (count, longest) = (Figure::LookUps, Figure::LongestLookUpMs);
                     return self.history.count(count, longest, begun.elapsed());
                 }
-                Err(status)
-                    if matches!(refused(&status), Attempt::Refused { again: false, .. }) =>
-                {
+                Err(status) if !is_transient(&status) => {
                     self.history.wrong(format!("{} refuses a look-up: {status}", node.name));
                     return;
                 }
                 Err(_) => sleep(RETRY).await,
             }
         }
-        self.history.wrong(format!("{} answers no look-up", node.name));
+        self.history.wrong(format!("{} answers no look-up", self.picked(0).member));
     }
 
     /// Looks whether the node knows a flag that it has acknowledged.
-    async fn read_back(&self, flag: &Flag, id: StatementId) {
-        let node = &self.consortium.nodes[self.node];
+    async fn read_back(&mut self, flag: &Flag, id: StatementId) {
+        let index = self.pick();
+        let node = self.picked(index);
         let Ok(mut platform) = node.platform().await else { return };
         let request = v1::ExplainRequest {
             subject: Some(subject(flag.subject)),
@@ -208,7 +227,9 @@ impl Caller {
             ..Default::default()
         };
         let Ok(answer) = platform.explain(request).await else { return };
-        if !answer.into_inner().flags.iter().any(|known| known.statement == id.0) {
+        let answer = answer.into_inner();
+        let may_lag = node.name != node.member && is_degraded(answer.freshness.as_ref());
+        if !may_lag && !answer.flags.iter().any(|known| known.statement == id.0) {
             self.history.wrong(format!("{} does not know {id}, which it acknowledged", node.name));
         }
     }
@@ -224,6 +245,16 @@ async fn publish(
         Write::Withdrawal(flag) => platform.withdraw(withdrawing(number, *flag)).await?,
     };
     Ok(response.into_inner())
+}
+
+/// Whether an answer says that it cannot be relied on.
+pub(crate) fn is_degraded(freshness: Option<&v1::Freshness>) -> bool {
+    freshness.and_then(|it| it.readiness.as_ref()).is_some_and(|it| !it.ready)
+}
+
+/// Whether another attempt may succeed.
+pub(crate) fn is_transient(status: &Status) -> bool {
+    !matches!(refused(status), Attempt::Refused { again: false, .. })
 }
 
 /// What an error says of the write, by docs/integrating.md.

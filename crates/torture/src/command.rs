@@ -7,11 +7,24 @@ use anyhow::{Context as _, ensure};
 use clap::Parser;
 
 use crate::clock::ClockLibrary;
+use crate::cluster::deployment::Reads;
+use crate::cluster::{self, exceeded_limits};
 use crate::consortium::own_directory;
 use crate::disk::mount::Mount;
 use crate::faults::{Fault, shuffled};
 use crate::figures::{Figure, Figures};
 use crate::round::{self, Round};
+
+/// The options that do not apply to a cluster.
+const SINGLE_NODE: [&str; 7] = [
+    "kills",
+    "power_cuts",
+    "wrong_clocks",
+    "full_disks",
+    "changed_bytes",
+    "callers",
+    "upgrade_from",
+];
 
 /// Five nodes under load, with faults at random moments. What callers saw is held against what every
 /// node knows in the end: docs/internals/reliability.md.
@@ -51,6 +64,17 @@ pub struct Options {
     /// meanwhile.
     #[arg(long, value_name = "PROGRAM")]
     upgrade_from: Option<PathBuf>,
+    /// Runs one member as three nodes on PostgreSQL and behind HAProxy, through so many faults of the nodes, their
+    /// links and the database. Needs the packages postgresql and haproxy.
+    #[arg(long, value_name = "N", num_args = 0..=1, default_missing_value = "200", conflicts_with_all = SINGLE_NODE)]
+    cluster: Option<u64>,
+    /// With --cluster: an older program that the other members run. Default: interlock-c1959f6 in the directory
+    /// `INTERLOCK_RELEASED` if that is set, and otherwise the program under test.
+    #[arg(long, value_name = "PROGRAM", requires = "cluster")]
+    peers: Option<PathBuf>,
+    /// With --cluster: the nodes' setting `reads`. With `local` the run must fail, which tests the checks.
+    #[arg(long, value_enum, default_value = "linearizable", requires = "cluster")]
+    reads: Reads,
     /// Where the nodes live. Default: a new temporary directory. What went well is removed.
     #[arg(long)]
     dir: Option<PathBuf>,
@@ -69,6 +93,9 @@ pub async fn run(options: &Options) -> anyhow::Result<ExitCode> {
         Some(dir) => own_directory(dir)?,
         None => tempfile::Builder::new().prefix("torture-").tempdir()?.keep(),
     };
+    if let Some(faults) = options.cluster {
+        return run_cluster(options, faults, &program, &dir).await;
+    }
     let mut counts = [
         (Fault::Kill, options.kills),
         (Fault::PowerCut, options.power_cuts),
@@ -113,6 +140,53 @@ pub async fn run(options: &Options) -> anyhow::Result<ExitCode> {
     }
     // It stays where it has something in it that is not ours.
     let _ = std::fs::remove_dir(&dir);
+    Ok(ExitCode::SUCCESS)
+}
+
+async fn run_cluster(
+    options: &Options,
+    faults: u64,
+    program: &Path,
+    dir: &Path,
+) -> anyhow::Result<ExitCode> {
+    ensure!(faults > 0, "no faults to inject: see scripts/torture --help");
+    let released = std::env::var_os("INTERLOCK_RELEASED").filter(|it| !it.is_empty());
+    let peers =
+        options.peers.clone().or(released.map(|it| Path::new(&it).join("interlock-c1959f6")));
+    let peers = peers.map(|program| program.canonicalize()).transpose();
+    let peers = peers.context("the released program is not there")?;
+    eprintln!("the other members run {}", peers.as_deref().unwrap_or(program).display());
+    let rounds = faults.div_ceil(options.round);
+    let mut total = Figures::default();
+    for number in 0..rounds {
+        let seed = options.seed + number;
+        let round = cluster::Round {
+            seed,
+            faults: usize::try_from(faults * (number + 1) / rounds - faults * number / rounds)?,
+            reads: options.reads,
+            program: program.to_owned(),
+            peers: peers.clone(),
+            dir: own_directory(&dir.join(format!("seed-{seed}")))?,
+        };
+        let (figures, mut wrong) = round.run().await?;
+        wrong.extend(exceeded_limits(&figures));
+        total.add_all(&figures);
+        total.add(Figure::Wrong, wrong.len() as u64);
+        if !wrong.is_empty() {
+            eprintln!("{}", round.report(&wrong));
+            println!("{}", total.table());
+            return Ok(ExitCode::FAILURE);
+        }
+        let (faults, seconds) = (round.faults, figures.of(Figure::Seconds));
+        eprintln!(
+            "{}/{rounds}: seed {seed}, {faults} faults, {seconds} s, nothing wrong",
+            number + 1
+        );
+        std::fs::remove_dir_all(&round.dir)?;
+    }
+    println!("{}", total.table());
+    // It stays where it has something in it that is not ours.
+    let _ = std::fs::remove_dir(dir);
     Ok(ExitCode::SUCCESS)
 }
 

@@ -49,7 +49,7 @@ pub fn command(program: &Path) -> Command {
 
 impl Workspace {
     /// Runs the program to its good end; what it printed.
-    fn run(&self, words: &[&str]) -> anyhow::Result<String> {
+    pub(crate) fn run(&self, words: &[&str]) -> anyhow::Result<String> {
         let ended =
             command(&self.program).args(words).output().context("cannot start the program")?;
         let stderr = String::from_utf8_lossy(&ended.stderr);
@@ -78,9 +78,11 @@ impl Consortium {
         workspace.run(&["keygen", "--pepper", &pepper])?;
         let mut words = vec!["charter".to_owned(), "init".to_owned()];
         let names: Vec<String> = (1..=members).map(|number| format!("lender-{number}")).collect();
+        let mut addresses = Vec::new();
         for name in &names {
             let key = workspace.run(&["keygen", "--out", &workspace.path(name)])?;
             let address = ports::reserve()?;
+            addresses.push(address);
             words.extend(["--member".to_owned(), format!("{name}={address}={}", key.trim())]);
         }
         words.extend(
@@ -91,7 +93,7 @@ impl Consortium {
         let wrong_clocks = faults.iter().any(|fault| fault.needs_own_clock());
         let clocks = wrong_clocks.then(|| ClockLibrary::compile(&workspace.dir)).transpose()?;
         let mut nodes = Vec::new();
-        for name in &names {
+        for (name, address) in names.iter().zip(addresses) {
             let home = workspace.dir.join(name);
             let disk = home.join("disk");
             std::fs::create_dir(&disk)
@@ -99,7 +101,7 @@ impl Consortium {
             std::fs::copy(&charter, home.join("charter.toml"))?;
             std::fs::copy(&pepper, home.join("pepper.key"))?;
             std::fs::write(home.join("node.toml"), configuration(name))?;
-            let mut node = Node::new(name, home, workspace.program.clone());
+            let mut node = Node::new(name, address, home, workspace.program.clone());
             if faults.iter().any(|fault| fault.needs_own_disk()) {
                 node.disk = Some(Mount::new(&disk).context("cannot mount by FUSE")?);
             }
@@ -110,6 +112,11 @@ impl Consortium {
             nodes.push(node);
         }
         Ok(Self { nodes })
+    }
+
+    /// The nodes that serve the same member as this one: itself, or all of its cluster.
+    pub fn serving_with(&self, node: usize) -> Vec<&Node> {
+        self.nodes.iter().filter(|other| other.member == self.nodes[node].member).collect()
     }
 
     /// Stops all nodes, and leaves their data as plain files where they were mounted.
@@ -163,7 +170,7 @@ impl Consortium {
     }
 
     /// As [`settled`], but fails with a node's log as soon as that node has exited.
-    async fn until_settled<T>(
+    pub(crate) async fn until_settled<T>(
         &self,
         what: &str,
         mut check: impl AsyncFnMut() -> anyhow::Result<T>,
@@ -200,7 +207,8 @@ pub async fn settled<T>(
     }
 }
 
-fn configuration(member: &str) -> String {
+/// A node's configuration. It ends within the table `[api]`.
+pub(crate) fn configuration(member: &str) -> String {
     format!(
         "charter = \"charter.toml\"\nmember = \"{member}\"\nfeed_key = \"feed.key\"\n\
          pepper = \"pepper.key\"\ndata = \"disk/data\"\nlast_signed = \"disk/last-signed\"\n\

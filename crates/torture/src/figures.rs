@@ -11,7 +11,7 @@ macro_rules! figures {
         }
 
         impl Figure {
-            const fn text(self) -> &'static str {
+            pub(crate) const fn text(self) -> &'static str {
                 match self { $(Self::$name => $text,)* }
             }
         }
@@ -21,6 +21,23 @@ macro_rules! figures {
 figures! {
     Consortia: "consortia of five nodes, one after the other",
     Kills: "processes killed",
+    Freezes: "processes frozen",
+    DatabaseCuts: "nodes cut off from the database",
+    SiblingCuts: "partitions between all nodes of the cluster",
+    Isolations: "nodes cut off from the database, their siblings and HAProxy",
+    PlannedStops: "planned stops and step-downs",
+    LostStores: "nodes started without their store",
+    DatabaseRestarts: "restarts of PostgreSQL",
+    Failovers: "failovers to its synchronous standby",
+    RollingRestarts: "rolling restarts",
+    RollingCalls: "calls through the Rust client during them",
+    Overlapping: "faults that did not wait for the cluster to recover",
+    Takeovers: "takeovers timed",
+    LongestTakeoverMs: "the longest pause of writes in a takeover, in ms",
+    Handovers: "planned handovers timed",
+    LongestHandoverMs: "the longest pause of writes in a planned handover, in ms",
+    Recoveries: "recoveries from a database outage",
+    LongestRecoveryMs: "the longest time from the database's return until all nodes were ready, in ms",
     PowerCuts: "power cuts",
     PowerCutsEverywhere: "of these: of all five machines at once",
     CrashedAtChange: "kills and power cuts at a chosen write or fsync",
@@ -46,6 +63,16 @@ figures! {
     WritesRepeated: "acknowledged writes sent again",
     LookUps: "look-ups answered",
     LongestLookUpMs: "the longest time that a caller tried until its look-up was answered, in ms",
+    ProbedLookUps: "look-ups at running nodes of the cluster, without retries",
+    SlowestLookUpMs: "the slowest of these look-ups, in ms",
+    ProbedApplications: "application checks at running nodes of the cluster, without retries",
+    SlowestApplicationMs: "the slowest of these application checks, in ms",
+    Unrecorded: "application checks answered without being recorded",
+    ReadsAfterWrites: "reads at any node right after a write",
+    ReadsDegraded: "of these: marked as degraded",
+    ReadsStale: "of these: rightly so, since they missed the write",
+    FactsCompared: "flags, withdrawals, applications, overrides, customers and tokens found at every node",
+    KeysForgotten: "clusters that ran long enough to check that they forget their log's keys",
     FlagsCompared: "flags compared at every node",
     MeasuresCompared: "announced measures compared in all journals",
     ComparedMeanwhile: "borrowers compared at all nodes while callers wrote",
@@ -65,6 +92,11 @@ impl Figure {
                 | Self::LongestWaitMs
                 | Self::LongestLookUpMs
                 | Self::LongestUnlikeMs
+                | Self::LongestTakeoverMs
+                | Self::LongestHandoverMs
+                | Self::LongestRecoveryMs
+                | Self::SlowestLookUpMs
+                | Self::SlowestApplicationMs
         )
     }
 }

@@ -118,6 +118,11 @@ impl History {
         lock(&self.wrong).push(what);
     }
 
+    /// Adds to a count.
+    pub fn add(&self, figure: Figure, count: u64) {
+        lock(&self.figures).add(figure, count);
+    }
+
     /// Counts something that a caller has done, and keeps the longest time that it took.
     pub fn count(&self, count: Figure, longest: Figure, took: Duration) {
         let mut figures = lock(&self.figures);

@@ -22,4 +22,6 @@ pub mod compare;
 pub mod figures;
 pub mod round;
 
+pub mod cluster;
+
 pub mod command;

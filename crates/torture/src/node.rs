@@ -1,6 +1,7 @@
 //! One node: its home directory, its process and its API.
 
 use std::fs::File;
+use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Stdio};
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -29,8 +30,12 @@ const POLL: Duration = Duration::from_millis(1);
 /// A member's node. Its process is killed when this is dropped.
 #[derive(Debug)]
 pub struct Node {
-    /// The member's id.
+    /// The member's id or, in a cluster, the node's own name.
     pub name: String,
+    /// The member's id.
+    pub member: String,
+    /// The member's address in the charter.
+    pub address: SocketAddr,
     /// Where its files are.
     pub home: PathBuf,
     program: Mutex<PathBuf>,
@@ -45,9 +50,11 @@ pub struct Node {
 
 impl Node {
     /// A node that does not run yet, with the system's disk and clock.
-    pub fn new(name: &str, home: PathBuf, program: PathBuf) -> Self {
+    pub fn new(name: &str, address: SocketAddr, home: PathBuf, program: PathBuf) -> Self {
         Self {
             name: name.to_owned(),
+            member: name.to_owned(),
+            address,
             home,
             program: Mutex::new(program),
             process: Mutex::default(),
@@ -55,6 +62,20 @@ impl Node {
             clock: None,
             written_to: Notify::new(),
         }
+    }
+
+    /// Another node of the same member, with copies of its charter and keys.
+    ///
+    /// # Errors
+    /// When they cannot be copied.
+    pub fn sibling(&self, name: &str, program: PathBuf) -> anyhow::Result<Self> {
+        let mut sibling = Self::new(name, self.address, self.home.join(name), program);
+        sibling.member.clone_from(&self.member);
+        std::fs::create_dir_all(sibling.home.join("disk"))?;
+        for file in ["charter.toml", "feed.key", "pepper.key"] {
+            std::fs::copy(self.home.join(file), sibling.home.join(file))?;
+        }
+        Ok(sibling)
     }
 
     /// Starts its process; its log goes to `node.log`.
@@ -158,7 +179,7 @@ impl Node {
     /// # Errors
     /// When it does not answer.
     pub async fn connect(&self) -> Result<Channel, Status> {
-        open(self.endpoint()?.timeout(CALL_TIMEOUT)).await
+        connect(self.url()).await
     }
 
     /// A connection for answers that have no end.
@@ -166,13 +187,12 @@ impl Node {
     /// # Errors
     /// When it does not answer.
     pub async fn connect_to_follow(&self) -> Result<Channel, Status> {
-        open(self.endpoint()?).await
+        open(endpoint(self.url())?).await
     }
 
-    fn endpoint(&self) -> Result<Endpoint, Status> {
-        let socket = self.home.join("interlock.sock");
-        let endpoint = Endpoint::from_shared(format!("unix:{}", socket.display()));
-        endpoint.map_err(|error| Status::internal(error.to_string()))
+    /// Its API's Unix socket, as clients name it.
+    pub fn url(&self) -> String {
+        format!("unix:{}", self.home.join("interlock.sock").display())
     }
 
     /// The platform's API.
@@ -200,6 +220,15 @@ impl Node {
         let mut operator = OperatorClient::new(self.connect().await?);
         Ok(operator.list_peers(ListPeersRequest {}).await?.into_inner().peers)
     }
+}
+
+/// A connection whose calls time out.
+pub(crate) async fn connect(url: String) -> Result<Channel, Status> {
+    open(endpoint(url)?.timeout(CALL_TIMEOUT)).await
+}
+
+fn endpoint(url: String) -> Result<Endpoint, Status> {
+    Endpoint::from_shared(url).map_err(|error| Status::internal(error.to_string()))
 }
 
 async fn open(endpoint: Endpoint) -> Result<Channel, Status> {

@@ -19,12 +19,17 @@ pub const HOST: Ipv4Addr = Ipv4Addr::new(127, 0, 0, 2);
 /// # Errors
 /// When the system is out of ports or file descriptors.
 pub fn reserve() -> io::Result<SocketAddr> {
+    reserve_at(HOST)
+}
+
+/// As [`reserve`], for a server that cannot listen at [`HOST`].
+pub(crate) fn reserve_at(host: Ipv4Addr) -> io::Result<SocketAddr> {
     // A test run holds several hundred reservations, and the default limit is 1,024 open files.
     let maximum = getrlimit(Resource::Nofile).maximum;
     setrlimit(Resource::Nofile, Rlimit { current: maximum, maximum })?;
     let socket = TcpSocket::new_v4()?;
     socket.set_reuseaddr(true)?;
-    socket.bind((HOST, 0).into())?;
+    socket.bind((host, 0).into())?;
     let address = socket.local_addr()?;
     std::mem::forget(socket);
     Ok(address)

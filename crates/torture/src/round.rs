@@ -1,7 +1,7 @@
 //! One consortium from its founding to its check: callers write, faults happen, and when all has
 //! settled, what was seen is held against what is known.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -15,7 +15,7 @@ use crate::compare::Comparer;
 use crate::consortium::{Consortium, POLICY, RELEASED_POLICY, Workspace, settled};
 use crate::faults::{Fault, Injector, counted, signs};
 use crate::figures::{Figure, Figures};
-use crate::follow::{FollowedDecisions, FollowedJournal, Follower};
+use crate::follow::{Entry, FollowedDecisions, FollowedJournal, Follower, JournalEnd};
 use crate::history::{History, Outcome};
 use crate::upgrade::Upgrade;
 
@@ -48,7 +48,6 @@ impl Round {
     /// What was wrong in it, for people, and how to run it again.
     pub fn report(&self, wrong: &[String]) -> String {
         let Self { seed, callers, faults, upgrade_from, dir, .. } = self;
-        let first = wrong.iter().take(MAX_REPORTED).map(|what| format!("  {what}\n"));
         let mut again = vec![format!("scripts/torture --seed {seed} --callers {callers}")];
         let counts = counted(faults).into_iter();
         again.extend(counts.map(|(fault, count)| format!("{} {count}", fault.option())));
@@ -58,15 +57,20 @@ impl Round {
         if let Some(program) = upgrade_from {
             again.push(format!("--upgrade-from {}", program.display()));
         }
-        format!(
-            "seed {seed}: {} things are wrong\n{}the nodes' data and logs, and history.jsonl: {}\n\
-             run it again: {}",
-            wrong.len(),
-            first.collect::<String>(),
-            dir.display(),
-            again.join(" ")
-        )
+        report(*seed, wrong, dir, &again.join(" "))
     }
+}
+
+/// The first violations, where the evidence is, and the command that repeats the run.
+pub(crate) fn report(seed: u64, wrong: &[String], dir: &Path, again: &str) -> String {
+    let first = wrong.iter().take(MAX_REPORTED).map(|what| format!("  {what}\n"));
+    format!(
+        "seed {seed}: {} things are wrong\n{}the nodes' data and logs, and history.jsonl: {}\n\
+         run it again: {again}",
+        wrong.len(),
+        first.collect::<String>(),
+        dir.display(),
+    )
 }
 
 /// Runs a round; what was counted, and all that was wrong. If something was, the nodes' data and logs
@@ -108,25 +112,7 @@ async fn run_with(
     consortium.connected().await?;
 
     let mut dice = Dice::new(round.seed);
-    let (stop, stopped) = watch::channel(false);
-    let (found_ends, ends) = watch::channel(None);
-    let (mut callers, mut followers) = (JoinSet::new(), JoinSet::new());
-    let mut followed = Vec::new();
-    for node in 0..NODES {
-        for _ in 0..round.callers {
-            let dice = Dice::new(dice.next());
-            let (consortium, history) = (consortium.clone(), history.clone());
-            callers.spawn(Caller { consortium, history, node, dice }.call(stopped.clone()));
-        }
-        let follower = || {
-            let (consortium, history) = (consortium.clone(), history.clone());
-            Follower { consortium, node, history, ends: ends.clone() }
-        };
-        let (journal, decisions) = (FollowedJournal::default(), FollowedDecisions::default());
-        followers.spawn(follower().follow(journal.clone()));
-        followers.spawn(follower().follow(decisions.clone()));
-        followed.push((journal, decisions));
-    }
+    let mut load = Load::start(consortium, history, round.callers, &mut dice);
 
     let upgrade = round.upgrade_from.as_ref().map(|from| Upgrade { from, to: &round.program });
     if upgrade.is_some() {
@@ -135,7 +121,7 @@ async fn run_with(
             history: history.clone(),
             dice: Dice::new(dice.next()),
         };
-        callers.spawn(comparer.compare(stopped.clone()));
+        load.add(comparer.compare(load.stopped()));
     }
     let mut injector = Injector { consortium, dice, figures, bytes_changed: round.seed };
     for (number, node) in consortium.nodes.iter().enumerate() {
@@ -154,29 +140,99 @@ async fn run_with(
     for node in &consortium.nodes {
         signs(node).await?;
     }
-    stop.send_replace(true);
-    while callers.join_next().await.transpose()?.is_some() {}
-    consortium.connected().await?;
-    consortium.agreed().await?;
-
-    let (mut journals, mut journal_ends) = (Vec::new(), Vec::new());
-    for (node, (_, decisions)) in consortium.nodes.iter().zip(&followed) {
-        let told = async || told_the_truth(node, decisions).await;
-        settled("followers were told what holds", told).await?;
-        let journal = journal(node).await?;
-        journal_ends.push(end_of(&journal));
-        journals.push(journal);
-    }
-    found_ends.send_replace(Some(journal_ends));
-    figures.add(Figure::Reconnects, followers.join_all().await.into_iter().sum());
-    check(consortium, history, &journals, &followed, figures).await?;
+    load.stop().await?;
+    load.check(figures).await?;
     count_calls(history, figures);
     figures.add(Figure::Consortia, 1);
     figures.add(Figure::Seconds, begun.elapsed().as_secs());
     Ok(())
 }
 
-fn count_calls(history: &History, figures: &mut Figures) {
+/// The callers and followers of all nodes.
+pub(crate) struct Load {
+    consortium: Arc<Consortium>,
+    history: Arc<History>,
+    stop: watch::Sender<bool>,
+    ends: watch::Sender<Option<Vec<JournalEnd>>>,
+    callers: JoinSet<()>,
+    followers: JoinSet<u64>,
+    followed: Vec<(FollowedJournal, FollowedDecisions)>,
+}
+
+impl Load {
+    /// Starts so many callers and two followers for each node.
+    pub(crate) fn start(
+        consortium: &Arc<Consortium>,
+        history: &Arc<History>,
+        callers: u64,
+        dice: &mut Dice,
+    ) -> Self {
+        let mut load = Self {
+            consortium: consortium.clone(),
+            history: history.clone(),
+            stop: watch::Sender::new(false),
+            ends: watch::Sender::new(None),
+            callers: JoinSet::new(),
+            followers: JoinSet::new(),
+            followed: Vec::new(),
+        };
+        for node in 0..consortium.nodes.len() {
+            for _ in 0..callers {
+                let dice = Dice::new(dice.next());
+                let (consortium, history) = (consortium.clone(), history.clone());
+                load.add(Caller { consortium, history, node, dice }.call(load.stopped()));
+            }
+            let follower = || {
+                let (consortium, history) = (consortium.clone(), history.clone());
+                Follower { consortium, node, history, ends: load.ends.subscribe() }
+            };
+            let (journal, decisions) = (FollowedJournal::default(), FollowedDecisions::default());
+            load.followers.spawn(follower().follow(journal.clone()));
+            load.followers.spawn(follower().follow(decisions.clone()));
+            load.followed.push((journal, decisions));
+        }
+        load
+    }
+
+    /// Becomes true when callers must stop.
+    pub(crate) fn stopped(&self) -> watch::Receiver<bool> {
+        self.stop.subscribe()
+    }
+
+    /// Adds a caller that watches [`Self::stopped`].
+    pub(crate) fn add(&mut self, caller: impl Future<Output = ()> + Send + 'static) {
+        self.callers.spawn(caller);
+    }
+
+    /// Stops the callers, and waits for their last calls.
+    pub(crate) async fn stop(&mut self) -> anyhow::Result<()> {
+        self.stop.send_replace(true);
+        while self.callers.join_next().await.transpose()?.is_some() {}
+        Ok(())
+    }
+
+    /// Waits until all has settled, and checks the nodes against what was seen. Returns their journals.
+    pub(crate) async fn check(self, figures: &mut Figures) -> anyhow::Result<Vec<Vec<Entry>>> {
+        let Self { consortium, history, followed, followers, ends: found_ends, .. } = self;
+        consortium.connected().await?;
+        consortium.agreed().await?;
+        let (mut journals, mut ends) = (Vec::new(), Vec::new());
+        for (node, (_, decisions)) in consortium.nodes.iter().zip(&followed) {
+            let told = async || told_the_truth(node, decisions).await;
+            settled("followers were told what holds", told).await?;
+            let journal = journal(node).await?;
+            ends.push(end_of(&journal));
+            journals.push(journal);
+        }
+        found_ends.send_replace(Some(ends));
+        figures.add(Figure::Reconnects, followers.join_all().await.into_iter().sum());
+        check(&consortium, &history, &journals, &followed, figures).await?;
+        Ok(journals)
+    }
+}
+
+/// Adds what callers have counted.
+pub(crate) fn count_calls(history: &History, figures: &mut Figures) {
     figures.add_all(&history.figures());
     for call in history.calls() {
         match call.outcome {

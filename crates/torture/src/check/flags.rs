@@ -102,7 +102,7 @@ fn digested_cases(consortium: &Consortium, calls: &[Call]) -> BTreeMap<String, S
         let Write::Flags(flags) = &call.write else { continue };
         for (index, flag) in flags.iter().enumerate() {
             let case = case_ref(number, index);
-            let member = &consortium.nodes[call.node].name;
+            let member = &consortium.nodes[call.node].member;
             cases.insert(case_digest(member, &subject(flag.subject), &case), case);
         }
     }
@@ -122,7 +122,7 @@ fn raised_by(
     let known =
         Flag { subject, reason: flag.reason, severity: flag.severity, confidence: flag.confidence };
     let is_same =
-        flag.issuer == consortium.nodes[call.node].name && flags.get(index) == Some(&known);
+        flag.issuer == consortium.nodes[call.node].member && flags.get(index) == Some(&known);
     let is_acknowledged = match &call.outcome {
         Outcome::Acknowledged(ids) => ids.get(index).is_some_and(|id| id.0 == *flag.statement),
         _ => true,

@@ -18,6 +18,8 @@ pub use journal::{Entry, FollowedJournal};
 
 /// How long a client waits before it connects again.
 const RETRY: Duration = Duration::from_millis(20);
+/// How long a client of a cluster follows one node before it moves on to the next.
+const TURN: Duration = Duration::from_millis(700);
 
 /// Where a node's journal ends when all has settled.
 #[derive(Debug, Clone, Copy)]
@@ -52,7 +54,7 @@ pub trait Followed: Send + Sync {
     fn has_reached(&self, end: JournalEnd) -> bool;
 }
 
-/// A client of one node.
+/// A client of one node, or of all nodes of its cluster in turn.
 pub struct Follower {
     /// The nodes.
     pub consortium: Arc<Consortium>,
@@ -67,19 +69,22 @@ pub struct Follower {
 impl Follower {
     /// Follows a stream to the end of the journal; how often it was opened again.
     pub async fn follow(mut self, mut followed: impl Followed) -> u64 {
-        let node = &self.consortium.nodes[self.node];
+        let nodes = self.consortium.serving_with(self.node);
+        let turn = if nodes.len() > 1 { TURN } else { Duration::MAX };
         let mut opened: u64 = 0;
-        while !has_reached(&self.ends, self.node, &followed) {
-            let ended = match followed.open(node).await {
-                Ok(messages) => {
-                    opened += 1;
-                    keep_all(messages, &mut followed, &mut self.ends, self.node).await
-                }
-                Err(status) => Err(Break::Status(status)),
+        for node in nodes.iter().cycle().skip(self.node) {
+            if has_reached(&self.ends, self.node, &followed) {
+                break;
+            }
+            let following = async {
+                let messages = followed.open(node).await.map_err(Break::Status)?;
+                opened += 1;
+                keep_all(messages, &mut followed, &mut self.ends, self.node).await
             };
+            let ended = tokio::time::timeout(turn, following).await.unwrap_or(Ok(()));
             match ended {
                 Ok(()) => {}
-                // The node gave the cursor itself.
+                // The node or its sibling gave the cursor.
                 Err(Break::Status(status)) if refuses_cursor(&status) => {
                     let why = status.message();
                     self.history.wrong(format!("{} refuses its own cursor: {why}", node.name));

@@ -1,0 +1,119 @@
+//! A TCP relay on loopback: a network link that can be cut.
+
+use std::io;
+use std::net::SocketAddr;
+use std::sync::Arc;
+
+use tokio::io::copy_bidirectional;
+use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::watch;
+use tokio::task::JoinSet;
+
+/// What a link does with traffic.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Link {
+    /// It passes traffic on.
+    Open,
+    /// It resets open and new connections.
+    Resetting,
+    /// It passes nothing on, and neither side is told. As with TCP's retransmissions, what was sent
+    /// meanwhile arrives once the link is open again.
+    Dropping,
+}
+
+/// A listening relay. Dropping it closes its connections.
+#[derive(Debug)]
+pub struct Relay {
+    link: watch::Sender<Link>,
+    _task: JoinSet<()>,
+}
+
+impl Relay {
+    /// Relays connections from `address` to the first of `targets` that accepts them.
+    ///
+    /// # Errors
+    /// When it cannot listen.
+    pub async fn start(address: SocketAddr, targets: &[SocketAddr]) -> io::Result<Self> {
+        let listener = TcpListener::bind(address).await?;
+        let (link, state) = watch::channel(Link::Open);
+        let mut task = JoinSet::new();
+        task.spawn(serve(listener, targets.into(), state));
+        Ok(Self { link, _task: task })
+    }
+
+    /// Cuts or restores the link.
+    pub fn set(&self, link: Link) {
+        self.link.send_replace(link);
+    }
+}
+
+async fn serve(listener: TcpListener, targets: Arc<[SocketAddr]>, link: watch::Receiver<Link>) {
+    let mut connections = JoinSet::new();
+    loop {
+        if let Ok((client, _)) = listener.accept().await {
+            connections.spawn(relay(client, targets.clone(), link.clone()));
+        }
+        while connections.try_join_next().is_some() {}
+    }
+}
+
+async fn relay(
+    mut client: TcpStream,
+    targets: Arc<[SocketAddr]>,
+    mut link: watch::Receiver<Link>,
+) -> io::Result<()> {
+    client.set_nodelay(true)?;
+    let mut copying = Box::pin(async {
+        let mut server = TcpStream::connect(&*targets).await?;
+        server.set_nodelay(true)?;
+        copy_bidirectional(&mut client, &mut server).await
+    });
+    loop {
+        let state = *link.borrow_and_update();
+        if state == Link::Resetting {
+            break;
+        }
+        tokio::select! {
+            biased;
+            changed = link.changed() => changed.map_err(io::Error::other)?,
+            copied = &mut copying, if state == Link::Open => match copied {
+                Ok(_) => return Ok(()),
+                Err(_) => break,
+            },
+        }
+    }
+    drop(copying);
+    client.set_zero_linger()
+}
+
+#[cfg(test)]
+mod tests {
+    use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+
+    use super::*;
+    use crate::ports::reserve;
+
+    #[tokio::test]
+    async fn a_dropping_link_delivers_late_and_a_resetting_one_never() -> io::Result<()> {
+        let (address, closed, open) = (reserve()?, reserve()?, reserve()?);
+        let listener = TcpListener::bind(open).await?;
+        let relay = Relay::start(address, &[closed, open]).await?;
+        let mut client = TcpStream::connect(address).await?;
+        let (mut server, _) = listener.accept().await?;
+
+        relay.set(Link::Dropping);
+        client.write_u8(7).await?;
+        for _ in 0..100 {
+            tokio::task::yield_now().await;
+        }
+        let error = server.try_read(&mut [0]).expect_err("nothing has arrived");
+        assert_eq!(error.kind(), io::ErrorKind::WouldBlock);
+        relay.set(Link::Open);
+        assert_eq!(server.read_u8().await?, 7);
+
+        relay.set(Link::Resetting);
+        let error = client.read_u8().await.expect_err("the connection is reset");
+        assert_eq!(error.kind(), io::ErrorKind::ConnectionReset);
+        Ok(())
+    }
+}

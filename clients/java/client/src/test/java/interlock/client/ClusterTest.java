@@ -1,0 +1,88 @@
+package interlock.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import interlock.client.FollowerStatus.State;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A client and a follower with a real cluster whose nodes are restarted, killed and frozen. */
+@Timeout(600)
+class ClusterTest {
+  private static final int PORT = 22160;
+
+  /** Shorter than an election or a health check's timeout, with room for a busy machine. */
+  private static final Duration DEADLINE = Duration.ofMillis(2_500);
+
+  private final List<Change> changes = new CopyOnWriteArrayList<>();
+  private final AtomicInteger customers = new AtomicInteger();
+  private volatile boolean isStopping;
+  private CompletableFuture<Void> calls;
+
+  @Test
+  void noCallFailsAndNothingIsDoubled() throws Exception {
+    DataSource database = Database.POSTGRES.newSchema();
+    Tables.DEFAULT.create(database);
+    try (Cluster cluster = new Cluster(PORT);
+        InterlockClient client =
+            FakeNode.builder().targets(cluster.targets()).deadline(DEADLINE).build()) {
+      cluster.await();
+      try (Follower follower =
+          Follower.builder(client, database, (connection, change) -> changes.add(change)).start()) {
+        Eventually.holds("it follows", () -> follower.status().state() == State.FOLLOWING);
+        calls = CompletableFuture.runAsync(() -> call(client));
+        goOn();
+        for (int node = 0; node < 3; node++) {
+          survive(cluster, node, "TERM");
+        }
+        for (String signal : List.of("KILL", "STOP")) {
+          survive(cluster, client.node().links().indexOf(client.node().ranking().best()), signal);
+          survive(cluster, cluster.leader(), signal);
+        }
+        isStopping = true;
+        calls.join();
+        Eventually.holds("everybody is told", () -> changes.size() >= customers.get());
+      }
+      for (int number = 0; number < customers.get(); number++) {
+        Borrower borrower = Borrower.of(Subject.device("d-" + number));
+        assertEquals(1, client.findFlags(FlagQuery.of(borrower)).size());
+      }
+    }
+    assertEquals(customers.get(), changes.size());
+    assertEquals(customers.get(), changes.stream().map(Change::reference).distinct().count());
+    assertFalse(changes.stream().anyMatch(Change::isFromSnapshot));
+  }
+
+  /** A round of calls for one new customer after another. Any failure ends it. */
+  private void call(InterlockClient client) {
+    while (!isStopping) {
+      String name = "d-" + customers.get();
+      Subject device = Subject.device(name);
+      client.lookupApplicant(device);
+      client.checkApplication(Application.of(name, List.of(device)), LookupOptions.defaults());
+      client.raiseFlag(Flag.on(device, Reason.OVERDUE, Severity.CRITICAL, 100, Measure.LOCK));
+      client.addCustomers(List.of(Customer.of(name, List.of(device))));
+      customers.incrementAndGet();
+    }
+  }
+
+  private void survive(Cluster cluster, int node, String signal) throws Exception {
+    cluster.disrupt(node, signal);
+    goOn();
+    cluster.recover(node);
+  }
+
+  private void goOn() throws Exception {
+    int expected = customers.get() + 3;
+    Eventually.holds(
+        "calls and the follower go on", () -> calls.isDone() || changes.size() >= expected);
+    calls.getNow(null);
+  }
+}

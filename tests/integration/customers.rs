@@ -102,6 +102,32 @@ fn one(reference: &str, apply: Measure) -> Vec<(String, Measure, bool)> {
 }
 
 #[tokio::test]
+async fn a_late_follower_learns_of_a_lift_although_the_identifier_has_left_the_customer() {
+    let consortium = Consortium::start(&["acme", "bolt"], 2).await;
+    let acme = &consortium.nodes[0];
+    import(acme, "before.csv", "reference,device\nC-1,d-1\nC-2,d-2\n", &[]);
+    for name in ["d-1", "d-2"] {
+        lock(&consortium, name).await;
+        applies(acme, name, Measure::Lock).await;
+    }
+    let status = said(&["status", "--node", &acme.api()]);
+    for node in &consortium.nodes {
+        let why = ["--by", "operator", "--why", "a faulty batch", "--node", &node.api()];
+        said(&[&["flag", "recall", "--from", "1h", "--cause", "ERROR"], &why[..]].concat());
+    }
+    for name in ["d-1", "d-2"] {
+        applies(acme, name, Measure::None).await;
+    }
+    import(acme, "after.csv", "reference,device\nC-2,d-3\n", &["--remove-others"]);
+
+    let mut following = Following::begin(acme, status["cursor"].as_str().expect("a cursor")).await;
+    let mut told = [following.event().await, following.event().await].concat();
+    told.sort();
+    let [removed, changed] = ["C-1", "C-2"].map(str::to_owned);
+    assert_eq!(told, [(removed, Measure::None, true), (changed, Measure::None, false)]);
+}
+
+#[tokio::test]
 async fn decisions_come_with_the_references_of_customers_and_of_nobody_else() {
     let consortium = Consortium::start(&["acme", "bolt", "coil"], 3).await;
     let coil = &consortium.nodes[2];

@@ -1,8 +1,8 @@
 //! Follows the node across failures, and decides when to resynchronise from a snapshot.
 //!
-//! Replaying from a cursor is not enough. The node resolves an event's customers when it sends the event, so
-//! a lift is not reported for a customer who has been removed or given other identifiers since. Every
-//! interruption is therefore followed by a resync.
+//! Replaying from a cursor is not enough. The node resolves an event's customers when it sends the event,
+//! and journals a removal only while it remembers a measure under that identifier. Every interruption is
+//! therefore followed by a resync.
 
 use std::convert::Infallible;
 use std::time::Duration;

@@ -179,6 +179,14 @@ fn set_membership(
     }
     if was != member.is_some() && applied != Measure::None {
         journal(subject, (reference, member.is_some(), applied), work)?;
+    } else if was && member.is_none() && old.applied_since.is_some() {
+        // The entry that ended the measure names only the tag. A follower that has yet to read it
+        // would no longer find the customer there, and would keep the measure.
+        let (reference, measure) = (reference.to_owned(), Measure::None);
+        let event =
+            LocalEvent::Customer { subject, reference, measure, is_added: false, at: work.now };
+        work.events.push(JournalEvent::Local(event));
+        work.write_events();
     }
     if member.is_none() {
         decisions.redecide(subject, &feeds.charters, &feeds.heads, work)?;

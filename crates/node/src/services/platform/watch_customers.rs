@@ -63,10 +63,10 @@ pub(super) fn customers_events(
             }) => {
                 let (none, measure) = (Measure::None, *measure);
                 let (from, to) = if *is_added { (none, measure) } else { (measure, none) };
-                (
-                    entry_event(entry, filter, applied_event(*subject, [from, to], *at)),
-                    Some(reference),
-                )
+                let (subject, measures, event) = applied_event(*subject, [from, to], *at);
+                // It stands in for the end of any earlier measure, so it passes `at_least`.
+                let measures = if measure == none { [filter.at_least, none] } else { measures };
+                (entry_event(entry, filter, (subject, measures, event)), Some(reference))
             }
             JournalEvent::Local(LocalEvent::CustomerApplied {
                 subject,

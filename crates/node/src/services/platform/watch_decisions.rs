@@ -40,7 +40,7 @@ type Message = v1::WatchDecisionsResponse;
 
 /// Which decisions a client wants.
 pub(super) struct Filter {
-    at_least: Measure,
+    pub at_least: Measure,
     /// Empty: all subjects.
     subjects: BTreeSet<SubjectTag>,
     /// Empty: all kinds.

@@ -164,6 +164,9 @@ impl Watched {
             JournalEvent::Local(LocalEvent::Applied { from, at, .. }) if own.is_some() => {
                 (*from, *at)
             }
+            JournalEvent::Local(LocalEvent::Customer { measure: Measure::None, .. }) => {
+                return events;
+            }
             JournalEvent::Local(
                 LocalEvent::Customer { measure, .. }
                 | LocalEvent::CustomerApplied { from: measure, .. },

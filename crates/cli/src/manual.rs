@@ -35,6 +35,7 @@ sections! {
     SIGNER = "guides/signer.md", "Set it up";
     CLUSTER_SETUP = "guides/cluster.md", "Set up a cluster";
     CLUSTER_DATABASE = "guides/cluster.md", "PostgreSQL";
+    CLUSTER_BALANCER = "guides/cluster.md", "HAProxy";
     CLUSTER_UPGRADES = "guides/cluster.md", "Upgrades and settings";
     CLUSTER_OUTAGES = "guides/cluster.md", "Outages";
     CLUSTER_LOST_COMMITS = "guides/cluster.md", "Lost commits";

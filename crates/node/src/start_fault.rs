@@ -18,6 +18,11 @@ pub enum StartFault {
     Passing,
 }
 
+/// The node's files do not fit its configuration. The message names the command that fixes it.
+#[derive(Debug, thiserror::Error)]
+#[error("{0}")]
+pub(crate) struct NeedsOperator(pub String);
+
 impl StartFault {
     /// Of the error with which a start ended; none: that does not tell.
     pub fn of(error: &anyhow::Error) -> Option<Self> {
@@ -26,6 +31,9 @@ impl StartFault {
 }
 
 fn of_cause(cause: &(dyn Error + 'static)) -> Option<StartFault> {
+    if cause.is::<NeedsOperator>() {
+        return Some(StartFault::Lasting);
+    }
     if let Some(error) = cause.downcast_ref::<io::Error>() {
         return of_io(error);
     }

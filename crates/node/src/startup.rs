@@ -38,6 +38,7 @@ use crate::salts::Salts;
 use crate::sandbox::Sandbox;
 use crate::services::Services;
 use crate::shutdown::Shutdown;
+use crate::start_fault::NeedsOperator;
 use crate::transport::{Credentials, Network, Transport};
 use crate::writer::commit::Disk;
 use crate::writer::{self, AfterCommit, WriterHandle, WriterParts, WriterQueue};
@@ -370,8 +371,10 @@ fn open_store(
     if store.is_replicated()? {
         ensure!(
             config.cluster.is_some(),
-            "the store at {} belongs to a cluster: restore [cluster] in the configuration, and run `interlock cluster detach` if this node is to run alone",
-            config.data.display()
+            NeedsOperator(format!(
+                "the store at {} belongs to a cluster: restore [cluster] in the configuration, and run `interlock cluster detach` if this node is to run alone",
+                config.data.display()
+            ))
         );
         // What it has lost comes back from the log.
         let secret = store.meta(MetaKey::SaltSecret)?.and_then(|row| row.try_into().ok());

@@ -1,6 +1,5 @@
 //! A node of a cluster as a whole: what is started, in which order, and how it ends.
 
-use std::collections::BTreeSet;
 use std::io::ErrorKind;
 use std::sync::Arc;
 use std::time::Duration;
@@ -32,6 +31,7 @@ use crate::metrics::{self, WriterMeters};
 use crate::run::{FirstSignature, close};
 use crate::services::Services;
 use crate::shutdown::Shutdown;
+use crate::start_fault::NeedsOperator;
 use crate::startup::{Node, WriterSide, spawn_local_tasks};
 use crate::transport::{Credentials, Network};
 use crate::writer::{self, Report};
@@ -87,7 +87,7 @@ pub(crate) async fn run<N: Network>(
         meters: meters.clone(),
         last_signed,
         first_signature,
-        has_own_records: false,
+
         resigning,
         closing: None,
     };
@@ -149,18 +149,20 @@ async fn prepare_store(
     let path = &node.cluster_config()?.keys;
     let keys = || {
         let keys = Keys::load(path).with_context(|| format!("cannot read {}", path.display()))?;
-        keys.with_context(|| {
-            format!("{} is missing: run `interlock cluster join --replace`", path.display())
+        keys.ok_or_else(|| {
+            let why =
+                format!("{} is missing: run `interlock cluster join --replace`", path.display());
+            anyhow::Error::from(NeedsOperator(why))
         })
     };
     let store = Store::open(&node.config.data, random()?)?;
-    let mut loans = BTreeSet::new();
+
     if !is_blank(&store)? {
-        let applied = Applied::read(&store)?.with_context(|| {
-            format!(
+        let applied = Applied::read(&store)?.ok_or_else(|| {
+            NeedsOperator(format!(
                 "the store at {} is in no cluster: make one from it with `interlock cluster init`, or discard it with `interlock cluster join --replace`",
                 node.config.data.display()
-            )
+            ))
         })?;
         let keys = keys()?;
         // Without the database the node starts anyway, degraded.
@@ -168,16 +170,9 @@ async fn prepare_store(
             return Ok(keys);
         }
         tracing::warn!(step = applied.position.step, "the store is older than the log");
-        loans = store.loan_content_ids()?;
     }
     drop(store);
     snapshot::receive(node, database, siblings, last_signed).await?;
-    if !loans.is_empty() {
-        // The copy has no trace of loans that were destroyed meanwhile, but this node's backups do.
-        let (store, _, content_keys) = node.open_stores()?;
-        let destroyed: Vec<_> = loans.difference(&store.loan_content_ids()?).copied().collect();
-        content_keys.destroy(&destroyed)?;
-    }
     keys()
 }
 
@@ -197,8 +192,11 @@ fn open(
     );
     let cluster = Cluster::new(node.cluster_config()?, keys, siblings, applied.position.step);
     let mut charters = with_stored(&Charters::first(node.first.clone()), &store)?;
+    // Other versions in this node's charter file count once a leader has logged them.
     for signed in &node.later {
-        charters = charters.with("charter", signed)?.unwrap_or(charters);
+        if charters.feed(node.feed).is_none() {
+            charters = charters.with("charter", signed)?.unwrap_or(charters);
+        }
     }
     node.config.check_peppers_at_start(&node.peppers, &charters)?;
     let (charters, watched) = watch::channel(Arc::new(charters));
@@ -230,6 +228,8 @@ fn open(
         settings: settings_digest(node)?,
         state: None,
         offset: ClockOffset::default(),
+        are_charters_stale: false,
+        are_tokens_stale: false,
     };
     copy.load_tokens()?;
     Ok((services, cluster, SharedCopy::new(copy), queue))

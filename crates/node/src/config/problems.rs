@@ -85,6 +85,11 @@ impl Config {
         note(Requirement::Settings, self.local.settings().map(drop));
         let brake = self.brake.as_ref().map(BrakeConfig::settings).transpose();
         note(Requirement::Settings, brake.map(drop));
+        if let Some(cluster) = &self.cluster {
+            let database = cluster.settings(self.secret_access());
+            let checked = database.and_then(|it| it.check().context("cluster.database"));
+            note(Requirement::Settings, checked);
+        }
         if let (Some(clock), Some(charters)) = (&self.clock, &charters) {
             note(Requirement::Settings, clock.clock(charters.newest()).map(drop));
         }

@@ -127,6 +127,10 @@ pub(super) fn check(site: &Site<'_>, old_epochs: &[u32], findings: &mut Vec<Find
         }
         Requirement::Pepper => peppers(site.config).iter().any(|file| open.contains(file)),
         Requirement::Tokens => api.tokens.iter().any(|file| open.contains(file)),
+        Requirement::Settings => {
+            let password = site.config.cluster.as_ref().and_then(|it| it.password_file.as_ref());
+            password.is_some_and(|file| open.contains(file))
+        }
         _ => false,
     };
     let mut problems = site.config.problems();

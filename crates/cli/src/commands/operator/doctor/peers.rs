@@ -75,12 +75,11 @@ fn unreachable(site: &Site<'_>) -> Finding {
     let address = site.config.addresses().unwrap_or_default().into_iter().next();
     let address = address.unwrap_or_default();
     let port = address.rsplit_once(':').map_or("", |(_, port)| port);
-    Finding::wrong(
-        "REACHABLE",
-        msg!(doctor_unreachable),
-        msg!(doctor_unreachable_why),
-        msg!(doctor_unreachable_fix, port),
-    )
+    let fix = match site.config.cluster {
+        Some(_) => see(manual::CLUSTER_BALANCER),
+        None => msg!(doctor_unreachable_fix, port),
+    };
+    Finding::wrong("REACHABLE", msg!(doctor_unreachable), msg!(doctor_unreachable_why), fix)
 }
 
 fn not_connected(peer: &v1::Peer) -> Finding {

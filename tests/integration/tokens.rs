@@ -112,6 +112,8 @@ const MAY: [(&str, &[&str]); 7] = [
             "Operator/ListFlagTimes",
             "Operator/AcknowledgeLoss",
             "Operator/ConfirmClock",
+            "Cluster/GetClusterStatus",
+            "Cluster/StepDown",
             "Governance/ListCharters",
             "Governance/ListHeld",
             "Governance/ListForks",

@@ -23,7 +23,7 @@ pub(crate) struct Release {
     pub(super) queries: &'static [(&'static str, &'static str)],
 }
 
-pub(super) const RELEASE_6E89E7C: Release = Release {
+pub(crate) const RELEASE_6E89E7C: Release = Release {
     commit: "6e89e7c",
     newest_rules: 1,
     now: "2026-12-18T16:00:00Z",

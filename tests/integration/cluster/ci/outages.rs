@@ -1,0 +1,177 @@
+//! The database goes away or loses commits, and a node misses more than the log holds.
+
+use interlock_wire::v1::{self, DegradedReason, Measure, Severity};
+use tonic::Code;
+
+use crate::calls::{flag, raising, subject, tag};
+use crate::cluster::fixture::{Cluster, DATABASE};
+use crate::consortium::Consortium;
+use crate::doctoring::{doctor, found};
+use crate::eventually;
+use crate::flooding::metric;
+use crate::json::at_socket;
+use crate::node::Node;
+use crate::succession::decides;
+
+/// Waits until a look-up is degraded for this reason, among others, and returns its measure.
+async fn degraded_by(node: &Node, reason: DegradedReason) -> Measure {
+    eventually(&format!("{} reports {reason:?}", node.name), async || {
+        let request = v1::LookupRequest { subjects: vec![subject(tag(1))], ..Default::default() };
+        let answer = node.platform().await.lookup(request).await.expect("it answers").into_inner();
+        let verdict = answer.freshness.and_then(|it| it.readiness).unwrap_or_default();
+        let measure = answer.decisions[0].consortium.as_ref().expect("always set").announced();
+        verdict
+            .reasons()
+            .any(|it| it == reason)
+            .then_some(measure)
+            .ok_or_else(|| format!("{verdict:?}"))
+    })
+    .await
+}
+
+async fn refuses_writes(node: &Node) {
+    let write = node.platform().await.raise_flags(raising(flag(tag(9), Severity::High))).await;
+    assert_eq!(write.map(drop).map_err(|status| status.code()), Err(Code::Unavailable));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs PostgreSQL and HAProxy"]
+async fn reads_go_on_without_the_database_and_writes_resume_with_it() {
+    let policy = crate::applications::policy();
+    let mut consortium = Consortium::found_with(&["acme", "bolt"], &policy);
+    let mut cluster = Cluster::start(&mut consortium).await;
+    let bolt = &consortium.nodes[0];
+    cluster.nodes[0].raise(flag(tag(1), Severity::High)).await;
+    for node in cluster.nodes.iter().chain([bolt]) {
+        decides(node, 1, Measure::Review).await;
+    }
+    cluster.postgres.kill();
+    // A node also starts without its database.
+    cluster.nodes[2].kill();
+    found(&doctor(&cluster.nodes[2]).1, "CLUSTER_DATABASE");
+    cluster.nodes[2].start();
+    cluster.nodes[2].answers().await;
+    for (node, addresses) in cluster.nodes.iter().zip(&cluster.addresses) {
+        assert_eq!(degraded_by(node, DegradedReason::NoDatabase).await, Measure::Review);
+        refuses_writes(node).await;
+        let application = v1::CheckApplicationRequest {
+            applicant: Some(v1::Applicant {
+                identifiers: vec![subject(tag(1))],
+                ..Default::default()
+            }),
+            id_type: v1::IdType::IdNumber.into(),
+            case_ref: "A-1".to_owned(),
+            allow_unrecorded: true,
+            ..Default::default()
+        };
+        let checked = node.activities().await.check_application(application).await;
+        assert_eq!(checked.expect("it answers").into_inner().recorded, Some(false));
+        let up = metric(&addresses.metrics, "interlock_cluster_database_up").await;
+        assert_eq!(up.as_deref(), Some("0"));
+        let (code, findings) = doctor(node);
+        let wrong = findings.iter().filter(|finding| finding["state"] == "WRONG");
+        let wrong: Vec<_> = wrong.map(|finding| &finding["check"]).collect();
+        assert!(code == Some(1) && wrong == ["CLUSTER_DATABASE"], "{findings:?}");
+        assert!(node.online(&["status"]).success()["cluster"]["database_error"].is_string());
+        eventually("the node stays in the balancer", async || {
+            let answer = at_socket(node, "/readyz", &[]);
+            (answer.status == 200).then_some(()).ok_or(answer.body)
+        })
+        .await;
+    }
+    bolt.raise(flag(tag(1), Severity::High)).await;
+
+    cluster.postgres.restart().expect("it starts again");
+    cluster.roles().await;
+    for (number, node) in (2..).zip(&cluster.nodes) {
+        decides(node, 1, Measure::Lock).await;
+        node.raise(flag(tag(number), Severity::High)).await;
+        decides(bolt, number, Measure::Review).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs PostgreSQL and HAProxy"]
+async fn lost_commits_stop_the_cluster_until_it_is_recovered_as_documented() {
+    let mut consortium = Consortium::found(&["acme", "bolt"]);
+    let mut cluster = Cluster::start(&mut consortium).await;
+    let dump = cluster.dump();
+    cluster.nodes[0].raise(flag(tag(1), Severity::High)).await;
+    for node in &cluster.nodes {
+        decides(node, 1, Measure::Review).await;
+    }
+    cluster.postgres.restore(DATABASE, &dump).expect("the dump is restored");
+
+    let mut steps = Vec::new();
+    for (node, addresses) in cluster.nodes.iter().zip(&cluster.addresses) {
+        assert_eq!(degraded_by(node, DegradedReason::Diverged).await, Measure::Review);
+        refuses_writes(node).await;
+        let status = node.cluster_status().await;
+        assert!(status.diverged.contains("cluster init --replace"), "{status:?}");
+        found(&doctor(node).1, "CLUSTER_DIVERGED");
+        assert_eq!(
+            metric(&addresses.metrics, "interlock_cluster_diverged").await.as_deref(),
+            Some("1")
+        );
+        steps.push(status.applied_step);
+    }
+    for node in &mut cluster.nodes {
+        assert!(node.terminate().await.success());
+    }
+    found(&doctor(&cluster.nodes[0]).1, "CLUSTER_DIVERGED");
+    let first = (0..3).max_by_key(|index| steps[*index]).expect("three nodes");
+    assert_eq!(
+        cluster.nodes[first].offline(&["cluster", "init", "--replace"]).success()["replaced"],
+        true
+    );
+    cluster.nodes[first].start();
+    cluster.settled(&[first]).await;
+    for index in [(first + 1) % 3, (first + 2) % 3] {
+        let node = &mut cluster.nodes[index];
+        assert!(found(&doctor(node).1, "CLUSTER")["fix"].to_string().contains("join --replace"));
+        node.offline(&["cluster", "join", "--replace"]).success();
+        node.start();
+    }
+    let (_, [standby, _]) = cluster.roles().await;
+    let standby = &cluster.nodes[standby];
+    assert!(standby.status().await.loss.is_some());
+    standby.online(&["store", "acknowledge", "--reason", "nothing is missing"]).success();
+    standby.raise(flag(tag(2), Severity::High)).await;
+    for node in cluster.nodes.iter().chain(&consortium.nodes) {
+        decides(node, 1, Measure::Review).await;
+        decides(node, 2, Measure::Review).await;
+        let status = node.status().await;
+        assert_eq!((status.loss, status.equivocations), (None, 0));
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs PostgreSQL and HAProxy"]
+async fn a_node_that_is_older_than_the_log_or_empty_copies_a_store() {
+    let mut consortium = Consortium::found(&["acme"]);
+    consortium.nodes[0].reconfigure(|config| config["cluster"]["log_retention"] = "5s".into());
+    let mut cluster = Cluster::start(&mut consortium).await;
+    let (leader, standbys) = cluster.roles().await;
+    for index in standbys {
+        cluster.nodes[index].kill();
+    }
+    std::fs::remove_dir_all(cluster.nodes[standbys[0]].path("data")).expect("the store exists");
+    cluster.nodes[leader].raise(flag(tag(1), Severity::High)).await;
+    let step = cluster.nodes[leader].cluster_status().await.applied_step;
+    eventually("the log is pruned", async || {
+        let left =
+            cluster.sql(&format!("SELECT count(*) FROM interlock_steps WHERE step <= {step}"));
+        (left == "0").then_some(()).ok_or(left)
+    })
+    .await;
+    for index in standbys {
+        cluster.nodes[index].start();
+    }
+    cluster.roles().await;
+    cluster.nodes[leader].kill();
+    cluster.settled(&standbys).await;
+    for (number, index) in (2..).zip(standbys) {
+        assert_eq!(cluster.nodes[index].decision(tag(1)).await.announced(), Measure::Review);
+        cluster.nodes[index].raise(flag(tag(number), Severity::High)).await;
+    }
+}

@@ -1,0 +1,191 @@
+//! A healthy cluster: any node takes any call, and leadership moves on request.
+
+use std::path::PathBuf;
+
+use interlock_wire::v1::{self, DegradedReason, Measure, Severity};
+use tonic::Code;
+
+use crate::calls::{flag, subject, tag};
+use crate::cluster::fixture::Cluster;
+use crate::consortium::Consortium;
+use crate::doctoring::{doctor, found};
+use crate::eventually;
+use crate::flooding::metric;
+use crate::json::at_socket;
+use crate::node::Node;
+use crate::succession::decides;
+use crate::tokens::{create, with_token};
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs PostgreSQL and HAProxy"]
+async fn tokens_and_writes_take_effect_on_every_node_at_once() {
+    let mut consortium = Consortium::found(&["acme"]);
+    let cluster = Cluster::start(&mut consortium).await;
+    let look_up = async |index: usize, token: &str| {
+        let url = format!("http://{}", cluster.addresses[index].api);
+        let client = v1::platform_client::PlatformClient::connect(url).await;
+        let request = v1::LookupRequest { subjects: vec![subject(tag(1))], ..Default::default() };
+        let answer = client.expect("it listens").lookup(with_token(request, token)).await;
+        answer.map(drop).map_err(|status| status.code())
+    };
+    for (number, node) in (1..).zip(&cluster.nodes) {
+        let name = format!("made-at-{}", node.name);
+        let token = create(node, &name, &["--role", "lookup"]);
+        for index in 0..3 {
+            assert_eq!(look_up(index, &token).await, Ok(()), "{name} at {index}");
+        }
+        node.online(&["token", "revoke", &name]).success();
+        for index in 0..3 {
+            assert_eq!(
+                look_up(index, &token).await,
+                Err(Code::Unauthenticated),
+                "{name} at {index}"
+            );
+        }
+        node.raise(flag(tag(number), Severity::High)).await;
+        for reader in &cluster.nodes {
+            assert_eq!(reader.decision(tag(number)).await.announced(), Measure::Review);
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs PostgreSQL and HAProxy"]
+async fn a_forwarded_call_keeps_its_caller() {
+    let mut consortium = Consortium::found(&["acme"]);
+    let cluster = Cluster::start(&mut consortium).await;
+    let (leader, [standby, _]) = cluster.roles().await;
+    let (leader, api) = (&cluster.nodes[leader], &cluster.addresses[standby].api);
+    let overriding = |token: &str| {
+        let mut command = crate::node::program();
+        command.args(
+            "override --device dev-1 --measure REVIEW --until 1d --by li --why test".split(' '),
+        );
+        command.args(["--node", &format!("http://{api}")]).env("INTERLOCK_TOKEN", token);
+        command.output().expect("the program starts").status.code()
+    };
+    assert_eq!(overriding(""), Some(5));
+    assert_eq!(overriding(&create(leader, "loans", &["--role", "lookup"])), Some(5));
+    assert_eq!(overriding(&create(leader, "risk", &["--role", "review"])), Some(0));
+    let exempt = "exempt --device dev-2 --greatest NONE --until 1d --by wang --why test";
+    cluster.nodes[standby].online(&exempt.split(' ').collect::<Vec<_>>()).success();
+
+    let audit = leader.review().await.list_audit(v1::ListAuditRequest::default()).await;
+    let entries = audit.expect("it answers").into_inner().entries;
+    let uid = |by: &str| entries.iter().find(|entry| entry.by == by).map(|entry| entry.uid);
+    assert_eq!(uid("risk: li"), Some(None), "{entries:?}");
+    assert_eq!(uid("wang"), Some(Some(rustix::process::getuid().as_raw())), "{entries:?}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs PostgreSQL and HAProxy"]
+async fn leadership_moves_on_request_and_the_metrics_follow() {
+    let mut consortium = Consortium::found(&["acme", "bolt"]);
+    let cluster = Cluster::start(&mut consortium).await;
+    let (first, [second, third]) = cluster.roles().await;
+    let asked = &cluster.nodes[third];
+    asked.online(&["cluster", "step-down", "--to", "nobody"]).fails_with("NO_SUCCESSOR");
+    assert_eq!(cluster.roles().await.0, first);
+
+    let name = &cluster.nodes[second].name;
+    assert_eq!(asked.online(&["cluster", "step-down", "--to", name]).success()["leader"], *name);
+    assert_eq!(cluster.roles().await.0, second);
+    for (index, node) in cluster.nodes.iter().enumerate() {
+        let leads = index == second;
+        assert_eq!(at_socket(node, "/leader", &[]).status, if leads { 200 } else { 503 });
+        let value = async |name| metric(&cluster.addresses[index].metrics, name).await;
+        assert_eq!(value("interlock_cluster_is_leader").await, Some(u8::from(leads).to_string()));
+        assert_eq!(value("interlock_cluster_eligible_standbys").await.as_deref(), Some("2"));
+        for name in ["interlock_not_signing", "interlock_peer_reached{peer=\"bolt\"}"] {
+            assert_eq!(value(name).await.is_some(), leads, "{name} at {}", node.name);
+        }
+        let findings = eventually("bolt reaches the new leader", async || match doctor(node) {
+            (Some(0), findings) => Ok(findings),
+            (_, findings) => Err(format!("{findings:?}")),
+        })
+        .await;
+        found(&findings, "CLUSTER_SYNCHRONOUS");
+    }
+    let status = cluster.nodes[second].online(&["cluster", "step-down"]).success();
+    assert!(status["leader"].is_string() && status["leader"] != *name, "{status}");
+    asked.raise(flag(tag(1), Severity::High)).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs PostgreSQL and HAProxy"]
+async fn settings_change_one_node_at_a_time() {
+    let mut consortium = Consortium::found(&["acme"]);
+    let mut cluster = Cluster::start(&mut consortium).await;
+    let (leader, standbys) = cluster.roles().await;
+    for index in standbys.into_iter().chain([leader]) {
+        let node = &mut cluster.nodes[index];
+        assert!(node.terminate().await.success());
+        node.reconfigure(|config| config["local"]["require_notice"] = true.into());
+        node.start();
+        node.answers().await;
+        if index != leader {
+            node.degraded(&[DegradedReason::Configuration]).await;
+            found(&doctor(node).1, "CLUSTER_SETTINGS");
+        }
+    }
+    cluster.roles().await;
+    eventually("the new setting applies", async || {
+        let request = crate::calls::raising(flag(tag(1), Severity::High));
+        match cluster.nodes[leader].platform().await.raise_flags(request).await {
+            Err(status) if status.message().contains("notice") => Ok(()),
+            other => Err(format!("{other:?}")),
+        }
+    })
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs PostgreSQL and HAProxy"]
+async fn the_feed_key_is_rotated_as_documented() {
+    let members = ["acme", "bolt"];
+    let mut consortium = Consortium::found_governed(&members, |_| String::new());
+    let mut cluster = Cluster::start(&mut consortium).await;
+    let reach = async |node: &Node, step: &str| {
+        eventually(step, async || match node.offline(&["key", "rotate"]) {
+            output if output.json["step"] == step => Ok(output.json),
+            output => Err(format!("{output:?}")),
+        })
+        .await
+    };
+    let sign = async |node: &Node, step: &str| {
+        let draft = reach(node, step).await["file"].as_str().map(PathBuf::from);
+        consortium.apply(node, &draft.expect("the step has a draft"), &members).success();
+    };
+    cluster.nodes[0].raise(flag(tag(1), Severity::High)).await;
+    sign(&cluster.nodes[0], "ADD_FEED").await;
+    reach(&cluster.nodes[0], "RESTART").await;
+    for node in &mut cluster.nodes {
+        node.terminate().await;
+    }
+    for node in &cluster.nodes[1..] {
+        std::fs::copy(cluster.nodes[0].path("feed.2.key"), node.path("feed.2.key"))
+            .expect("the key exists");
+        node.reconfigure(|config| {
+            config["feed"] = 2.into();
+            config["feed_key"] = "feed.2.key".into();
+            config["last_signed"] = "last-signed".into();
+        });
+        std::fs::copy(consortium.export(&consortium.nodes[0]), node.path("charter.toml"))
+            .expect("the chain exists");
+    }
+    cluster.nodes.iter_mut().for_each(Node::start);
+    cluster.roles().await;
+    sign(&cluster.nodes[0], "RETIRE_FEED").await;
+    reach(&cluster.nodes[0], "DONE").await;
+    for (number, node) in (2..).zip(&cluster.nodes) {
+        if !node.cluster_status().await.is_leader {
+            node.online(&["cluster", "step-down", "--to", &node.name]).success();
+            cluster.roles().await;
+        }
+        node.raise(flag(tag(number), Severity::High)).await;
+        assert_eq!(node.status().await.feed, 2);
+    }
+    for number in 1..=4 {
+        decides(&consortium.nodes[0], number, Measure::Review).await;
+    }
+}

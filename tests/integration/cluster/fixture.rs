@@ -1,0 +1,201 @@
+//! A member with three nodes, made with the program's own commands.
+
+use interlock_cluster::testing::Postgres;
+use interlock_wire::v1;
+use interlock_wire::v1::cluster_client::ClusterClient;
+use tempfile::TempDir;
+use toml_edit::DocumentMut;
+
+use super::haproxy;
+use crate::consortium::Consortium;
+use crate::eventually;
+use crate::governed::{CommandOutput, say, word};
+use crate::node::Node;
+use crate::process::{Process, reserve_address};
+
+pub(crate) const DATABASE: &str = "interlock";
+
+/// Where a node listens, as `host:port`.
+pub(crate) struct Addresses {
+    /// Its API over TCP, which needs a token.
+    pub(crate) api: String,
+    pub(crate) metrics: String,
+}
+
+/// The nodes `a`, `b` and `c`, their database and their balancer. All end when this is dropped.
+pub(crate) struct Cluster {
+    pub(crate) nodes: Vec<Node>,
+    pub(crate) addresses: Vec<Addresses>,
+    /// The member's address in the charter, at which HAProxy listens.
+    pub(crate) members_address: String,
+    /// HAProxy's address for the API.
+    pub(crate) api_address: String,
+    pub(crate) haproxy: Option<Process>,
+    pub(crate) postgres: Postgres,
+    _postgres_dir: TempDir,
+}
+
+impl Node {
+    /// Changes its configuration.
+    pub(crate) fn reconfigure(&self, change: impl FnOnce(&mut DocumentMut)) {
+        let path = self.path("node.toml");
+        let text = std::fs::read_to_string(&path).expect("the file exists");
+        let mut config = text.parse().expect("valid TOML");
+        change(&mut config);
+        std::fs::write(path, config.to_string()).expect("the file is writable");
+    }
+
+    /// Runs a command with its configuration file.
+    pub(crate) fn offline(&self, words: &[&str]) -> CommandOutput {
+        say(&[words, &["--config", word(&self.path("node.toml"))]].concat())
+    }
+
+    /// Runs a command against its socket.
+    pub(crate) fn online(&self, words: &[&str]) -> CommandOutput {
+        say(&[words, &["--node", &self.api()]].concat())
+    }
+
+    pub(crate) async fn cluster_status(&self) -> v1::ClusterStatus {
+        let channel = self.channel().await.unwrap_or_else(|_| panic!("{}", self.log()));
+        let status =
+            ClusterClient::new(channel).get_cluster_status(v1::GetClusterStatusRequest {}).await;
+        status.expect("it answers").into_inner()
+    }
+}
+
+impl CommandOutput {
+    /// The JSON of a command that must have succeeded.
+    #[track_caller]
+    pub(crate) fn success(self) -> serde_json::Value {
+        assert_eq!(self.code, Some(0), "{self:?}");
+        self.json
+    }
+
+    /// Asserts that the command failed with this in its message.
+    #[track_caller]
+    pub(crate) fn fails_with(self, text: &str) {
+        assert!(self.code != Some(0) && self.stderr.contains(text), "expected {text:?}: {self:?}");
+    }
+}
+
+impl Cluster {
+    /// Runs the consortium's first member as a cluster, and the others as single nodes. Only those
+    /// stay in `consortium.nodes`.
+    pub(crate) async fn start(consortium: &mut Consortium) -> Self {
+        let mut cluster = Self::configure(consortium.nodes.remove(0));
+        consortium.nodes.iter_mut().for_each(Node::start);
+        cluster.form().await;
+        for node in &consortium.nodes {
+            node.answers().await;
+            node.signs().await;
+        }
+        cluster
+    }
+
+    /// Starts a database, and configures a stopped node and two more for it.
+    pub(crate) fn configure(first: Node) -> Self {
+        let dir = tempfile::tempdir().expect("a temporary directory");
+        let port = interlock_torture::ports::reserve().expect("a port is available").port();
+        let postgres = Postgres::start(dir.path(), port).expect("PostgreSQL starts");
+        postgres.create_database(DATABASE).expect("the database is created");
+        let homes =
+            [first.home.clone(), first.home.with_extension("b"), first.home.with_extension("c")];
+        for home in &homes[1..] {
+            std::fs::create_dir(home).expect("directory is writable");
+            for file in ["node.toml", "charter.toml", "feed.key", "pepper.key"] {
+                std::fs::copy(first.path(file), home.join(file)).expect("the file exists");
+            }
+        }
+        let members_address = first.address.clone();
+        drop(first);
+        let (mut nodes, mut addresses) = (Vec::new(), Vec::new());
+        for (name, home) in ["a", "b", "c"].into_iter().zip(homes) {
+            let node = Node::new(name, home, reserve_address());
+            let (api, metrics) = (reserve_address(), reserve_address());
+            node.reconfigure(|config| {
+                config["listen"] = node.address.as_str().into();
+                config["api"]["listen"] = api.as_str().into();
+                config["api"]["tokens"] = "tokens.toml".into();
+                config["metrics"]["listen"] = metrics.as_str().into();
+                config["cluster"]["name"] = name.into();
+                config["cluster"]["database"] = postgres.url(DATABASE).into();
+                config["cluster"]["listen"] = reserve_address().into();
+                // Tests run side by side, and must not be degraded by each other's load.
+                config["cluster"]["read_timeout"] = "1s".into();
+            });
+            nodes.push(node);
+            addresses.push(Addresses { api, metrics });
+        }
+        Self {
+            nodes,
+            addresses,
+            members_address,
+            api_address: reserve_address(),
+            haproxy: None,
+            postgres,
+            _postgres_dir: dir,
+        }
+    }
+
+    /// Creates the cluster from the first node, joins the others, and waits until all are ready.
+    pub(crate) async fn form(&mut self) {
+        self.haproxy = Some(haproxy::start(self).await);
+        for (node, command) in self.nodes.iter_mut().zip(["init", "join", "join"]) {
+            node.offline(&["cluster", command]).success();
+            node.start();
+            node.answers().await;
+            eventually("there is a leader", async || {
+                let status = node.cluster_status().await;
+                if status.leader.is_empty() { Err(format!("{status:?}")) } else { Ok(()) }
+            })
+            .await;
+        }
+        self.settled(&[0, 1, 2]).await;
+    }
+
+    /// Waits until these nodes are ready and eligible, and one of them leads and signs. Returns its index.
+    pub(crate) async fn settled(&self, running: &[usize]) -> usize {
+        let nodes = || running.iter().map(|index| (*index, &self.nodes[*index]));
+        for (_, node) in nodes() {
+            node.answers().await;
+        }
+        eventually("the cluster settles", async || {
+            let mut leaders = Vec::new();
+            for (_, node) in nodes() {
+                let status = node.status().await;
+                let cluster = status.cluster.clone().unwrap_or_default();
+                let is_eligible = |name: &str| {
+                    name == cluster.leader
+                        || cluster.nodes.iter().any(|it| it.name == name && it.eligible)
+                };
+                let is_settled = status.not_signing.is_empty()
+                    && status.readiness.as_ref().is_some_and(|verdict| verdict.ready)
+                    && nodes().all(|(_, node)| is_eligible(&node.name));
+                if !is_settled {
+                    return Err(format!(
+                        "{:?} {:?} {cluster:?}",
+                        status.not_signing, status.readiness
+                    ));
+                }
+                leaders.push(cluster.leader);
+            }
+            let leader = nodes().find(|(_, node)| leaders.iter().all(|name| *name == node.name));
+            leader.map(|(index, _)| index).ok_or_else(|| format!("{leaders:?}"))
+        })
+        .await
+    }
+
+    pub(crate) fn sql(&self, query: &str) -> String {
+        self.postgres.sql(DATABASE, query).expect("the query succeeds")
+    }
+
+    pub(crate) fn dump(&self) -> String {
+        self.postgres.dump(DATABASE).expect("pg_dump succeeds")
+    }
+
+    /// The leader's index and the standbys', once all three nodes have settled.
+    pub(crate) async fn roles(&self) -> (usize, [usize; 2]) {
+        let leader = self.settled(&[0, 1, 2]).await;
+        (leader, [(leader + 1) % 3, (leader + 2) % 3])
+    }
+}

@@ -1,0 +1,13 @@
+//! Several nodes for one member, on a real PostgreSQL and behind a real HAProxy.
+
+pub(crate) mod fixture;
+mod haproxy;
+
+mod ci {
+    mod balancing;
+    mod lookup_logs;
+    mod membership;
+    mod outages;
+    mod serving;
+    mod storage;
+}

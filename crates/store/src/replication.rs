@@ -132,7 +132,8 @@ pub fn discard(path: &Path) -> Result<(), StoreError> {
 mod tests {
     #![allow(clippy::unwrap_used)]
 
-    use interlock_engine::ledger::Ledger as _;
+    use interlock_engine::ledger::rows::{LoanRow, StoredRow};
+    use interlock_engine::ledger::{LOANS, Ledger as _};
     use interlock_record::StatementId;
 
     use super::*;
@@ -159,6 +160,25 @@ mod tests {
         store.destroy_loans(&keys).unwrap();
         assert_eq!(keys.find(&[id]).unwrap(), [Found::Destroyed]);
         assert_eq!(store.all(Column::Retention).unwrap(), []);
+    }
+
+    #[test]
+    fn a_new_copy_destroys_the_keys_of_loans_that_only_the_old_one_had() {
+        let directory = tempfile::tempdir().unwrap();
+        let store = copy(directory.path());
+        let keys = ContentKeys::open(&directory.path().join("keys")).unwrap();
+        let [ended, live] = [7, 8].map(|byte| StatementId([byte; 32]));
+        keys.for_backup(&[ended, live]).unwrap();
+        store.bury_loans(&[ended, live].into()).unwrap();
+        let row = StoredRow::encode(&LoanRow { content_id: live.0.to_vec(), ..LoanRow::default() });
+        let key = [LOANS, b"a loan"].concat();
+        store.apply([(Column::Retention, &*key, Some(&*row))].into_iter()).unwrap();
+        store.spare_live_loans().unwrap();
+        store.destroy_loans(&keys).unwrap();
+        assert!(matches!(
+            keys.find(&[ended, live]).unwrap()[..],
+            [Found::Destroyed, Found::Key(_)]
+        ));
     }
 
     #[test]

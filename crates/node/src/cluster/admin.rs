@@ -193,11 +193,10 @@ pub async fn detach(materials: Materials, force: bool) -> anyhow::Result<Detache
     let rows = [MetaKey::Position, MetaKey::Tokens, MetaKey::SaltSecret].map(|key| (key, None));
     store.set_replicated(false, &rows)?;
     last_commit.follow(&store)?;
-    match std::fs::remove_file(&config.keys) {
-        Err(error) if error.kind() != std::io::ErrorKind::NotFound => Err(error)
-            .with_context(|| format!("detached, but cannot delete {}", config.keys.display())),
-        _ => Ok(Detached { step: applied.position.step, forced }),
-    }
+    // New keys overwrite the old ones in place.
+    let deleted = Keys::generate(&config.keys).and_then(|_| std::fs::remove_file(&config.keys));
+    deleted.with_context(|| format!("detached, but cannot delete {}", config.keys.display()))?;
+    Ok(Detached { step: applied.position.step, forced })
 }
 
 /// Applies the rest of the log and halts it. Returns the last leader's state.

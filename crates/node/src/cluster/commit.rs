@@ -67,7 +67,7 @@ impl TermLease {
     fn complete(&self, held: &mut Held, round: &Round) {
         (held.is_lost, held.written_at) = (false, round.started_at);
         let mut view = self.cluster.view_mut();
-        view.lease_until = Some(held.lease.valid_until());
+        (view.lease_until, view.database_error) = (Some(held.lease.valid_until()), None);
         (view.current_at, view.leader_seen_at) = (Some(round.started_at), Some(Instant::now()));
         drop(view);
         self.cluster.rounds.completed.send_replace(round.number);

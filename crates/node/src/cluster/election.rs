@@ -4,8 +4,8 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use anyhow::bail;
-use interlock_cluster::{Database, Error, Fetched, Head, LEASE, Position};
-use interlock_engine::ledger::MetaKey;
+use interlock_cluster::{Database, Error, Fetched, Head, LEASE, Lease, Position};
+
 use interlock_store::StoreError;
 use interlock_wire::sibling::{LeaderState, Step};
 use prost::Message as _;
@@ -53,8 +53,6 @@ pub(super) struct Candidate<N> {
     pub meters: WriterMeters,
     pub last_signed: LastSigned,
     pub first_signature: FirstSignature,
-    /// Whether a leader has confirmed that the log has every record of the feed.
-    pub has_own_records: bool,
     /// Begins when the node must stop leading for good.
     pub resigning: Shutdown,
     /// Closes the connections of the last term.
@@ -68,6 +66,8 @@ struct Observed {
     since: Instant,
     /// When it was last read.
     read_at: Instant,
+    /// Whether an attempt to change it has failed, although it can be read.
+    is_unwritable: bool,
 }
 
 impl<N: Network> Candidate<N> {
@@ -83,19 +83,18 @@ impl<N: Network> Candidate<N> {
                 is_current = self.follow(&mut observed) => is_current?,
                 () = stop.begun() => break,
             };
-            let due = observed.as_ref().filter(|seen| {
+            let due = observed.as_mut().filter(|seen| {
                 is_current && not_before <= Instant::now() && self.is_due(seen, own_term)
             });
             if let Some(seen) = due
-                && let Ok(Some(lease)) =
-                    self.database.acquire(&seen.head, &self.cluster.name, &self.cluster.keys).await
+                && let Some(lease) = self.acquire(seen).await
             {
                 (own_term, observed) = (Some(lease.term()), None);
                 self.cluster.leader.send_replace(Leader::None);
                 let previous = self.copy.lock().state.clone().map(|(state, _)| state);
                 let pause = pause_after(self.lead(lease, previous).await?);
                 not_before = Instant::now() + pause;
-                self.note_own_records();
+
                 continue;
             }
             if !self.cluster.view().has_log() {
@@ -111,6 +110,15 @@ impl<N: Network> Candidate<N> {
             closing.await?;
         }
         Ok(())
+    }
+
+    async fn acquire(&self, seen: &mut Observed) -> Option<Lease> {
+        let Cluster { name, keys, .. } = &*self.cluster;
+        self.database.acquire(&seen.head, name, keys).await.unwrap_or_else(|error| {
+            seen.is_unwritable = true;
+            self.note_error(&error);
+            None
+        })
     }
 
     pub(super) fn is_draining(&self) -> bool {
@@ -154,8 +162,15 @@ impl<N: Network> Candidate<N> {
         if must_apply && let Err(error) = self.apply(fetched, is_current, is_new).await {
             return self.apply_failed(error).map(|()| false);
         }
-        self.note_head(&head, is_new, since.elapsed() < LEASE);
-        *observed = Some(Observed { head, since, read_at: now });
+        let is_unwritable = unchanged.is_some_and(|last| last.is_unwritable);
+        if !is_unwritable {
+            self.note_head(&head, is_new, since.elapsed() < LEASE);
+        }
+        if is_new && head.leader.is_some() {
+            // The operator's consent was for this start, not for a takeover weeks later.
+            self.first_signature = FirstSignature::Careful;
+        }
+        *observed = Some(Observed { head, since, read_at: now, is_unwritable });
         if is_current {
             self.cluster.view_mut().current_at = Some(started_at);
             self.cluster.rounds.completed.send_replace(round);
@@ -163,12 +178,7 @@ impl<N: Network> Candidate<N> {
         Ok(is_current)
     }
 
-    async fn apply(
-        &mut self,
-        fetched: Fetched,
-        is_current: bool,
-        is_new: bool,
-    ) -> anyhow::Result<()> {
+    async fn apply(&self, fetched: Fetched, is_current: bool, is_new: bool) -> anyhow::Result<()> {
         let Fetched { steps, state, .. } = fetched;
         let (copy, has_steps) = (self.copy.clone(), !steps.is_empty());
         let apply = move || {
@@ -177,10 +187,6 @@ impl<N: Network> Candidate<N> {
                 let steps = steps.iter().map(|step| Step::decode(step.payload.as_slice()));
                 let steps = steps.collect::<Result<Vec<_>, _>>()?;
                 copy.apply(&steps, position)?;
-                let mut rows = steps.iter().flat_map(|it| &it.changes).flat_map(|it| &it.rows);
-                if rows.any(|row| row.key == MetaKey::Tokens.bytes()) {
-                    copy.load_tokens()?;
-                }
             }
             // The state describes the head, so it waits until the store is there.
             match state.filter(|_| is_current) {
@@ -195,13 +201,8 @@ impl<N: Network> Candidate<N> {
         } else {
             apply()?;
         }
-        self.note_own_records();
-        Ok(())
-    }
 
-    fn note_own_records(&mut self) {
-        let complete = self.copy.lock().state.as_ref().and_then(|(state, _)| state.complete_feed);
-        self.has_own_records |= complete == Some(self.node.feed.number.0);
+        Ok(())
     }
 
     fn note_head(&self, head: &Head, is_new: bool, is_leased: bool) {

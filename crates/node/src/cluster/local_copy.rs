@@ -7,7 +7,7 @@ use interlock_cluster::Position;
 use interlock_engine::charter::Charters;
 use interlock_engine::ledger::{Column, MetaKey};
 use interlock_engine::replica::{Destruction, destruction_begun, signed_charters};
-use interlock_record::Span;
+
 use interlock_store::Store;
 use interlock_wire::sibling::{LeaderState, Step};
 use interlock_wire::v1::DegradedReason;
@@ -15,16 +15,13 @@ use tokio::sync::watch;
 use tokio::time::Instant;
 
 use super::Cluster;
-use super::state::{self, ClockOffset};
+use super::state::{self, ClockOffset, MAX_CLOCK_OFFSET};
 use super::step::{Applied, decode_destruction, ungroup};
 use crate::access::Access;
 use crate::clock::Clock;
 use crate::custody::last_commit::LastCommitFile;
 use crate::destroyer::Destructions;
 use crate::writer::{Mirror, Report};
-
-/// How far a standby's clock may be from the leader's time before it is degraded.
-const MAX_CLOCK_OFFSET: Span = Span::from_secs(10);
 
 /// The copy, shared by the task that follows the log and the leader's commit thread.
 #[derive(Clone)]
@@ -56,6 +53,9 @@ pub(super) struct LocalCopy {
     /// The leader's latest state, and when it was new.
     pub state: Option<(LeaderState, Instant)>,
     pub offset: ClockOffset,
+    /// Set until what the store has is loaded, which a program that is too old cannot do.
+    pub are_charters_stale: bool,
+    pub are_tokens_stale: bool,
 }
 
 /// Where a state comes from.
@@ -104,9 +104,9 @@ impl LocalCopy {
         for destruction in destructions {
             self.purges.add(destruction);
         }
-        if rows.iter().any(|(column, ..)| *column == Column::Charters) {
-            let charters = with_stored(&self.charters.borrow(), &self.store)?;
-            self.charters.send_replace(Arc::new(charters));
+        for (column, key, _) in rows {
+            self.are_charters_stale |= column == Column::Charters;
+            self.are_tokens_stale |= column == Column::Meta && key == MetaKey::Tokens.bytes();
         }
         let mut view = self.cluster.view_mut();
         view.applied_step = position.step;
@@ -126,6 +126,15 @@ impl LocalCopy {
 
     /// Tells the API about the store and the leader's state.
     pub(super) fn publish(&mut self, state: LeaderState, source: Source) -> anyhow::Result<()> {
+        if self.are_charters_stale {
+            let charters = with_stored(&self.charters.borrow(), &self.store)?;
+            self.charters.send_replace(Arc::new(charters));
+        }
+        // The leader's own tokens may already be newer than its store's.
+        if self.are_tokens_stale && matches!(source, Source::Log { .. }) {
+            self.load_tokens()?;
+        }
+        (self.are_charters_stale, self.are_tokens_stale) = (false, false);
         if let Some(clock) = self.clock.stepped() {
             clock.move_to(state::time(state.at));
         }
@@ -146,6 +155,7 @@ impl LocalCopy {
                 (offset, offset.saturating_abs() > MAX_CLOCK_OFFSET.micros())
             }
         };
+        let is_new = seen_at.is_none() && !matches!(source, Source::Log { is_new: false });
         let seen_at = seen_at.unwrap_or_else(Instant::now);
         let fresh = state::freshness(&state, correction, seen_at);
         let report = Report {
@@ -159,6 +169,8 @@ impl LocalCopy {
             // A reason that only a newer leader knows still degrades the answer.
             let reason = |number: &i32| DegradedReason::try_from(*number).unwrap_or_default();
             view.inherited = state.degraded.iter().map(reason).collect();
+            let new_at = is_new.then(|| seen_at.into_std()).or(view.inherited_from.1);
+            view.inherited_from = (state.term, new_at);
             view.settings_differ = !state.settings.is_empty() && state.settings != self.settings;
             view.is_mistimed = is_mistimed;
         }

@@ -109,23 +109,24 @@ impl Membership {
         let interval = (self.retention / 24).clamp(CHECK_EVERY, MAX_PRUNE_INTERVAL);
         loop {
             sleep(interval).await;
-            let has_log = self.cluster.view().has_log();
-            if has_log && let Err(error) = self.prune().await {
+            let is_reachable = self.cluster.view().database_error.is_none();
+            if is_reachable && let Err(error) = self.prune().await {
                 tracing::warn!("old steps or their keys are not deleted yet: {error:#}");
             }
         }
     }
 
     async fn prune(&self) -> anyhow::Result<()> {
-        if self.cluster.term().is_some() {
-            self.database.prune(self.retention).await?;
-        }
+        let pruned = match self.cluster.term() {
+            Some(_) => self.database.prune(self.retention).await,
+            None => Ok(()),
+        };
         let keys = self.cluster.keys.clone();
         let head = self.database.exists().await?;
         if let Some(head) = head.filter(|head| head.position.cluster == keys.cluster()) {
             run_blocking(move || keys.forget_before(head.oldest_epoch)).await??;
         }
-        Ok(())
+        Ok(pruned?)
     }
 
     async fn keep_comparing(&self) {

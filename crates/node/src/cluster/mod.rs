@@ -82,7 +82,7 @@ enum Leader {
 struct Rounds {
     started: AtomicU64,
     completed: watch::Sender<u64>,
-    /// The latest round that a read did not wait for. Answers are degraded until it completes.
+    /// How many running reads have given up waiting. Answers are degraded meanwhile.
     overdue: AtomicU64,
     wanted: Notify,
 }
@@ -99,7 +99,19 @@ impl Rounds {
     }
 
     fn is_overdue(&self) -> bool {
-        self.overdue.load(Ordering::SeqCst) > *self.completed.borrow()
+        self.overdue.load(Ordering::SeqCst) > 0
+    }
+}
+
+/// Keeps the node's answers degraded during a read that may lack acknowledged writes.
+#[must_use = "it must be held until the read has its answer"]
+pub(crate) struct Overdue<'a>(Option<&'a AtomicU64>);
+
+impl Drop for Overdue<'_> {
+    fn drop(&mut self) {
+        if let Some(count) = self.0 {
+            count.fetch_sub(1, Ordering::SeqCst);
+        }
     }
 }
 
@@ -133,23 +145,22 @@ impl Cluster {
     }
 
     /// Waits as a look-up does: see [`Self::catch_up`], unless `reads` is `local`.
-    pub(crate) async fn before_read(&self) {
-        if self.reads == Reads::Linearizable {
-            self.catch_up().await;
-        }
+    pub(crate) async fn before_read(&self) -> Overdue<'_> {
+        if self.reads == Reads::Linearizable { self.catch_up().await } else { Overdue(None) }
     }
 
-    /// Waits until the store has every write that was acknowledged before now. If that takes longer
-    /// than `read_timeout`, the node is degraded until it has them.
-    pub(crate) async fn catch_up(&self) {
+    /// Waits until the store has every write that was acknowledged before now, for `read_timeout` at most.
+    pub(crate) async fn catch_up(&self) -> Overdue<'_> {
         let round = self.rounds.started.load(Ordering::SeqCst) + 1;
         let (holds_lease, has_log) = {
             let view = self.view();
             (view.holds_lease(), view.has_log())
         };
-        if !(holds_lease || (has_log && self.rounds.wait_for(round, self.read_timeout).await)) {
-            self.rounds.overdue.fetch_max(round, Ordering::SeqCst);
+        if holds_lease || (has_log && self.rounds.wait_for(round, self.read_timeout).await) {
+            return Overdue(None);
         }
+        self.rounds.overdue.fetch_add(1, Ordering::SeqCst);
+        Overdue(Some(&self.rounds.overdue))
     }
 
     /// Waits until the store has every step that any node can have shown, so that their cursors and
@@ -185,6 +196,10 @@ impl Cluster {
     fn term(&self) -> Option<Arc<Term>> {
         let Leader::Local(term) = self.leader.borrow().clone() else { return None };
         self.view().holds_lease().then_some(term)
+    }
+
+    pub(crate) fn has_leader(&self) -> bool {
+        self.view().has_leader()
     }
 
     /// The services of this node's term, if it leads.
@@ -240,7 +255,6 @@ impl Cluster {
 
     /// This node's place in the cluster. Adds why it is degraded to `reasons`.
     pub(crate) fn health(&self, reasons: &mut Vec<v1::DegradedReason>) -> Health {
-        // In this order: a round updates the view before it completes.
         let is_overdue = self.rounds.is_overdue();
         let is_serving = matches!(*self.leader.borrow(), Leader::Local(_));
         let view = self.view();

@@ -4,12 +4,13 @@ use std::error::Error;
 use std::sync::Arc;
 use std::time::Duration;
 
-use http_body_util::{BodyExt as _, Full, LengthLimitError, Limited};
-use hyper::body::Bytes;
+use http_body_util::{BodyExt as _, BodyStream, Full, LengthLimitError, Limited, StreamBody};
+use hyper::body::{Body as _, Bytes, Frame};
 use hyper::header::{CONTENT_TYPE, HeaderValue, TE};
 use hyper::http::request::Parts;
 use hyper::{HeaderMap, Method, Request, Response};
 use tokio::time::{Instant, sleep};
+use tokio_stream::StreamExt as _;
 use tonic::body::Body;
 use tonic::service::Routes;
 use tonic::transport::Channel;
@@ -47,7 +48,7 @@ enum Placement {
     Watch,
     /// At the leader, or else here without recording.
     Application,
-    /// At the leader. A read whose answer cannot be marked as degraded belongs here.
+    /// At the leader. A read about borrowers that cannot be marked as degraded belongs here.
     Leader,
 }
 
@@ -114,7 +115,7 @@ pub(crate) async fn route(
     let run = async {
         match placement(request.uri().path()) {
             Placement::Local => {}
-            Placement::Read => cluster.before_read().await,
+            Placement::Read => return read_here(&cluster, local, request).await,
             Placement::Watch => cluster.require_current().await?,
             Placement::Leader => return at_leader(&cluster, &Buffered::read(request).await?).await,
             Placement::Application => {
@@ -124,6 +125,15 @@ pub(crate) async fn route(
         run_here(&cluster, local, request).await
     };
     run.await.unwrap_or_else(Status::into_http)
+}
+
+async fn read_here(
+    cluster: &Cluster,
+    local: Routes,
+    request: Request<Body>,
+) -> Result<Response<Body>, Status> {
+    let _overdue = cluster.before_read().await;
+    run_here(cluster, local, request).await
 }
 
 async fn run_here(
@@ -157,8 +167,7 @@ async fn check_application(
         response = at_leader(cluster, request) => if response.is_ok() { return response },
         () = gives_up => {}
     }
-    cluster.before_read().await;
-    run_here(cluster, local, request.local()).await
+    read_here(cluster, local, request.local()).await
 }
 
 /// Runs a call at the leader, at most once. The error says that there is no answer of the leader's.
@@ -227,13 +236,26 @@ async fn forward(
     request: Request<Body>,
 ) -> Result<Option<Response<Body>>, Status> {
     match channel.oneshot(request).await {
-        Ok(response) => Ok(Some(response).filter(|it| !it.headers().contains_key(NOT_RUN))),
+        Ok(response) if response.headers().contains_key(NOT_RUN) => Ok(None),
+        Ok(response) => Ok(Some(response.map(ending_in_status))),
         Err(error) => {
             let first: &(dyn Error + 'static) = &error;
             let mut causes = std::iter::successors(Some(first), |cause| (*cause).source());
             if causes.any(<dyn Error>::is::<DialError>) { Ok(None) } else { Err(interrupted()) }
         }
     }
+}
+
+/// The same body, but if it breaks off, the caller gets a status that invites a retry and not a reset.
+fn ending_in_status(body: Body) -> Body {
+    if body.is_end_stream() {
+        return body;
+    }
+    let trailers = |_| {
+        let mut trailers = HeaderMap::new();
+        interrupted().add_header(&mut trailers).map(|()| Frame::trailers(trailers))
+    };
+    Body::new(StreamBody::new(BodyStream::new(body).map(move |frame| frame.or_else(trailers))))
 }
 
 /// Whether the leader's writer ended during the call.

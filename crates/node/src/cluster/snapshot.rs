@@ -84,10 +84,18 @@ pub(super) async fn receive(
         let first = parts.message().await?.context("it is empty")?;
         // Until a leader confirms it, this node does not know what the others have signed.
         UnconfirmedMarker::set(last_signed)?;
+        // A damaged store cannot tell, and one of another origin has backups that are not the cluster's.
+        let old = Store::open(&node.config.data, random()?).ok();
+        let old = old.filter(|old| old.is_replicated().unwrap_or(false));
+        let loans = old.and_then(|old| old.loan_content_ids().ok()).unwrap_or_default();
         interlock_store::discard(&node.config.data)?;
+        let store = Store::open(&node.config.data, random()?)?;
+        store.set_replicated(true, &[])?;
+        // The copy has no trace of loans that were destroyed meanwhile, but this node's backups do.
+        store.bury_loans(&loans)?;
         Keys::import(&config.keys, &first.keys)
             .with_context(|| format!("cannot write {}", config.keys.display()))?;
-        write(Store::open(&node.config.data, random()?)?, first, parts).await
+        write(store, first, parts).await
     };
     let (step, rows) = copy.await.with_context(|| format!("cannot copy the store of {from}"))?;
     Ok(Joined { from, step, rows })
@@ -131,7 +139,6 @@ async fn write(
     first: CopyStoreResponse,
     mut parts: Streaming<CopyStoreResponse>,
 ) -> anyhow::Result<(u64, u64)> {
-    store.set_replicated(true, &[])?;
     let (mut next, mut count) = (Some(first), 0);
     while let Some(part) = next {
         let store = store.clone();
@@ -139,10 +146,11 @@ async fn write(
             let mut rows = ungroup(&part.rows)?;
             let last = rows.pop_if(|(column, key, _)| is_position(*column, key));
             let applied = last.and_then(|(.., value)| Applied::decode(value?));
-            match applied {
+            store.apply(rows.iter().copied())?;
+            if let Some(applied) = applied {
+                store.spare_live_loans()?;
                 // This node may have content keys of statements that were erased while it was away.
-                Some(applied) => Applied { needs_purge: true, ..applied }.commit(&store, &rows)?,
-                None => store.apply(rows.iter().copied())?,
+                Applied { needs_purge: true, ..applied }.commit(&store, &[])?;
             }
             anyhow::Ok((rows.len() as u64, applied))
         };

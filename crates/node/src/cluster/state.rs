@@ -6,7 +6,7 @@ use std::time::Duration;
 use interlock_engine::charter::UnreadableCharter;
 use interlock_engine::ledger::rows::JumpRow;
 use interlock_engine::replica::{ClockState, ClockStatus};
-use interlock_record::{Digest, FeedId, Time};
+use interlock_record::{Digest, FeedId, Span, Time};
 use interlock_wire::sibling::{self, LeaderState};
 use interlock_wire::v1::DegradedReason;
 use prost::Message as _;
@@ -20,6 +20,8 @@ use crate::writer::{Freshness, Report};
 pub(super) const RECONNECT_GRACE: Duration = Duration::from_secs(6);
 /// By how many microseconds the leader's time may seem old just because it took a while to arrive.
 const MAX_DELAY: i64 = 100_000;
+/// How far a standby's clock may be from the leader's time before it is degraded.
+pub(super) const MAX_CLOCK_OFFSET: Span = Span::from_secs(10);
 /// From how many states the offset between the clocks is estimated.
 const SAMPLES: usize = 16;
 
@@ -40,6 +42,8 @@ pub(super) fn encode(
     report: &Report,
     degraded: Vec<DegradedReason>,
 ) -> LeaderState {
+    let is_confirmed = report.has_own_records && !fresh.lacks_own_records;
+    let confirmed_feed = is_confirmed.then_some(feed.number.0);
     let state = (0..).zip(CLOCK_STATES).find(|(_, state)| *state == fresh.clock.state);
     LeaderState {
         at: fresh.at.micros(),
@@ -60,7 +64,8 @@ pub(super) fn encode(
         }),
         degraded: degraded.into_iter().map(Into::into).collect(),
         is_catching_up: report.is_catching_up(),
-        complete_feed: report.has_own_records.then_some(feed.number.0),
+        confirmed_feed,
+        complete_feed: confirmed_feed.filter(|_| !report.awaits_answers),
         customers: report.customers.clone(),
         ..LeaderState::default()
     }
@@ -78,7 +83,8 @@ pub(super) fn carry_over(state: &mut LeaderState, previous: &LeaderState) {
 pub(super) fn is_news(new: &LeaderState, old: &LeaderState) -> bool {
     let clock_state = |state: &LeaderState| state.clock.as_ref().map(|clock| clock.state);
     (&new.degraded, &new.unheard, &new.customers) != (&old.degraded, &old.unheard, &old.customers)
-        || (new.complete_feed, clock_state(new)) != (old.complete_feed, clock_state(old))
+        || (new.complete_feed, new.confirmed_feed) != (old.complete_feed, old.confirmed_feed)
+        || clock_state(new) != clock_state(old)
 }
 
 /// The freshness of a store that has the leader's steps. `correction` is how far this node's clock
@@ -127,7 +133,9 @@ pub(super) struct ClockOffset(VecDeque<i64>);
 impl ClockOffset {
     /// Notes this node's clock minus the time of a state that has just been written.
     pub(super) fn add(&mut self, sample: i64) {
-        self.0.truncate(SAMPLES - 1);
+        // After a jump of the clock, the earlier samples would hide it.
+        let has_jumped = sample.saturating_sub(self.estimate(sample)) > MAX_CLOCK_OFFSET.micros();
+        self.0.truncate(if has_jumped { 0 } else { SAMPLES - 1 });
         self.0.push_front(sample);
     }
 
@@ -155,6 +163,7 @@ mod tests {
         assert_eq!(estimate(&[], 86_400_000_000), 0, "an old state says nothing about clocks");
         assert_eq!(estimate(&[], -7), -7, "never before a write that is applied");
         assert_eq!(estimate(&[40_000, 2_000_000], 2_000_000), 0);
+        assert_eq!(estimate(&[40_000, 86_400_000_000], 86_400_000_000), 86_400_000_000, "a jump");
         assert_eq!(estimate(&[5_040_000, 5_002_000, 5_900_000], 5_900_000), 5_002_000);
     }
 }

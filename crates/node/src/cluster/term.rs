@@ -34,9 +34,19 @@ use crate::writer::WriterHandle;
 const FINISH_CALLS: Duration = Duration::from_millis(300);
 /// How often the leader checks whether it should hand over.
 const CHECK_EVERY: Duration = Duration::from_millis(20);
-/// How long a node leads before a fault of its own makes it hand over, so that a fault that all
-/// nodes share does not cause one election after another.
-const MIN_TERM: Duration = Duration::from_secs(10);
+/// The faults for which a leader hands over, because another node may not have them.
+const OWN_FAULTS: [DegradedReason; 6] = [
+    DegradedReason::Isolated,
+    DegradedReason::Clock,
+    DegradedReason::Disk,
+    DegradedReason::MissingPepper,
+    DegradedReason::UnreadableCharter,
+    DegradedReason::Removed,
+];
+/// How long such a fault lasts before the leader hands over.
+const FAULT_PATIENCE: Duration = Duration::from_secs(10);
+/// The same if the previous leader had the fault too, so that all nodes probably do.
+const SHARED_FAULT_PATIENCE: Duration = Duration::from_secs(600);
 
 /// What calls need of a term.
 pub(super) struct Term {
@@ -51,6 +61,8 @@ struct Running {
     term: Arc<Term>,
     /// The verdict on the term's own writer and peers.
     readiness: Arc<Readiness>,
+    /// The previous leader's degraded reasons.
+    inherited: Vec<i32>,
     writer: WriterHandle,
     writer_ended: oneshot::Receiver<anyhow::Result<()>>,
 }
@@ -109,18 +121,20 @@ impl<N: Network> Candidate<N> {
         end
     }
 
-    /// How the replica starts.
-    fn start(&mut self, resumes: bool) -> anyhow::Result<(Start, Option<UnconfirmedMarker>)> {
+    /// How the replica starts. `is_confirmed`: the last leader knew the feed's last record.
+    fn start(&mut self, resumes: bool, is_confirmed: bool) -> anyhow::Result<Start> {
         let (store, feed) = (&self.services.store, self.node.feed);
-        if self.has_own_records {
-            self.last_signed.catch_up(head_of(store, feed)?)?;
-            UnconfirmedMarker::clear(&self.last_signed);
-        }
         let first = std::mem::replace(&mut self.first_signature, FirstSignature::Careful);
-        if resumes && first == FirstSignature::Careful {
-            return Ok((Start::Resumed { last_signed: self.last_signed.head() }, None));
-        }
-        start_of(first, &mut self.last_signed, store, feed)
+        let start = if is_confirmed && first == FirstSignature::Careful {
+            self.last_signed.catch_up(head_of(store, feed)?)?;
+            let last_signed = self.last_signed.head();
+            if resumes { Start::Resumed { last_signed } } else { Start::Careful { last_signed } }
+        } else {
+            start_of(first, &mut self.last_signed, store, feed)?.0
+        };
+        // From now on the log knows what was signed last, and the file does not.
+        UnconfirmedMarker::set(&self.last_signed)?;
+        Ok(start)
     }
 
     async fn open(&mut self, opening: Opening, tasks: &mut JoinSet<()>) -> anyhow::Result<Running> {
@@ -128,8 +142,10 @@ impl<N: Network> Candidate<N> {
         if let Some(closing) = self.closing.take() {
             closing.await?;
         }
-        let (start, unconfirmed) = self.start(resumes)?;
+        let confirmed = previous.as_ref().and_then(|state| state.confirmed_feed);
+        let start = self.start(resumes, confirmed == Some(self.node.feed.number.0))?;
         let (node, store) = (self.node.clone(), self.services.store.clone());
+        let inherited = previous.as_ref().map(|state| state.degraded.clone()).unwrap_or_default();
         let last_run = previous.as_ref().map(|state| state::time(state.at));
         let replica = run_blocking(move || node.open_replica(start, &store, last_run)).await??;
         let (writing, side) = Writing::new(replica, &self.node.clock);
@@ -164,17 +180,17 @@ impl<N: Network> Candidate<N> {
             meters: self.meters.clone(),
             progress: self.services.writer.progress().clone(),
         };
-        let parts = (None, unconfirmed, self.meters.clone());
+        let parts = (None, None, self.meters.clone());
         let writer_ended = writing.spawn(&self.node, &context.1, disk, parts, tasks)?;
         let routes = listeners::member_routes(&services).routes().prepare();
         let term = Arc::new(Term { services, routes, calls: RwLock::default() });
-        Ok(Running { term, readiness, writer, writer_ended })
+        Ok(Running { term, readiness, inherited, writer, writer_ended })
     }
 
     /// Takes calls until the term ends, and stops the writer.
     async fn serve(
         &self,
-        Running { term, readiness, writer, mut writer_ended }: Running,
+        Running { term, readiness, inherited, writer, mut writer_ended }: Running,
         keeper: &mut tokio::task::JoinHandle<interlock_cluster::Error>,
         trigger: &ShutdownTrigger,
     ) -> anyhow::Result<End> {
@@ -186,7 +202,7 @@ impl<N: Network> Candidate<N> {
             self.copy.lock().purges.add(Destruction::default());
         }
         let (end, failed) = tokio::select! {
-            successor = self.next_handover(&readiness) => (Some(End::HandedOver(successor)), None),
+            successor = self.next_handover(&readiness, &inherited) => (Some(End::HandedOver(successor)), None),
             error = keeper => (Some(End::Lost(error?)), None),
             ended = &mut writer_ended => (None, Some(ended)),
         };
@@ -217,19 +233,21 @@ impl<N: Network> Candidate<N> {
     }
 
     /// Waits until this node should stop leading. Returns the node that should follow, if any is preferred.
-    async fn next_handover(&self, readiness: &Readiness) -> Option<String> {
-        let began_at = Instant::now();
+    async fn next_handover(&self, readiness: &Readiness, inherited: &[i32]) -> Option<String> {
+        let mut healthy_at = Instant::now();
         loop {
             if let Some(successor) = self.cluster.take_successor() {
                 return Some(successor);
             }
-            let is_unfit = || {
-                let faults = [DegradedReason::Disk, DegradedReason::Clock, DegradedReason::Removed];
-                began_at.elapsed() > MIN_TERM
-                    && readiness.verdict().reasons.iter().any(|reason| faults.contains(reason))
-            };
+            let mut faults = readiness.verdict().reasons;
+            faults.retain(|reason| OWN_FAULTS.contains(reason));
+            if faults.is_empty() {
+                healthy_at = Instant::now();
+            }
+            let is_shared = faults.iter().all(|fault| inherited.contains(&(*fault).into()));
+            let patience = if is_shared { SHARED_FAULT_PATIENCE } else { FAULT_PATIENCE };
             // A node that is alone goes on leading while it drains.
-            let should_yield = self.is_draining() || is_unfit();
+            let should_yield = self.is_draining() || healthy_at.elapsed() > patience;
             let has_successor = self.cluster.view().successor(&self.cluster.name, "").is_some();
             if self.resigning.has_begun() || (should_yield && has_successor) {
                 return None;

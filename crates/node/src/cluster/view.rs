@@ -7,6 +7,8 @@ use std::time::{Duration, Instant};
 use interlock_cluster::{LEASE, Node, Roster};
 use interlock_wire::v1::{self, DegradedReason};
 
+use super::state::RECONNECT_GRACE;
+
 /// How long after its last complete round a node is degraded, whether or not a read waits.
 pub(super) const MAX_LAG: Duration = Duration::from_secs(1);
 /// How long after a leader's last sign of life there is none. It leaves time for an election.
@@ -26,6 +28,8 @@ pub(super) struct View {
     pub leader_seen_at: Option<Instant>,
     /// The leader's degraded reasons, which hold for every copy of its store.
     pub inherited: Vec<DegradedReason>,
+    /// The term in which those were found, and when that state was known to be new.
+    pub inherited_from: (u64, Option<Instant>),
     pub settings_differ: bool,
     /// Whether this node's clock is far from the leader's time.
     pub is_mistimed: bool,
@@ -57,6 +61,7 @@ impl View {
             lease_until: None,
             leader_seen_at: None,
             inherited: Vec::new(),
+            inherited_from: (0, None),
             settings_differ: false,
             is_mistimed: false,
             database_error: None,
@@ -108,11 +113,14 @@ impl View {
     /// Why the node is degraded. `is_overdue`: a read has given up waiting.
     pub(super) fn reasons(&self, is_overdue: bool) -> impl Iterator<Item = DegradedReason> {
         let is_lagging = !self.is_current_within(MAX_LAG);
+        // After a long vacancy, the previous leader's verdict says nothing about what has been missed.
+        let (term, at) = self.inherited_from;
+        let awaits_verdict = term < self.term && at.is_none_or(|at| at.elapsed() > RECONNECT_GRACE);
         let checks = [
             (DegradedReason::Clock, self.is_mistimed),
             (DegradedReason::NoDatabase, self.database_error.is_some()),
             (DegradedReason::ReplicationLag, self.has_log() && (is_lagging || is_overdue)),
-            (DegradedReason::NoLeader, self.has_log() && !self.has_leader()),
+            (DegradedReason::NoLeader, self.has_log() && (!self.has_leader() || awaits_verdict)),
             (DegradedReason::Diverged, self.diverged.is_some()),
             (DegradedReason::Configuration, self.settings_differ),
         ];
@@ -176,6 +184,14 @@ mod tests {
         assert_eq!(view.reasons(false).count(), 0);
         assert!(view.reasons(true).eq([DegradedReason::ReplicationLag]));
         assert_eq!(view.health(false), Health::default());
+    }
+
+    #[test]
+    fn a_node_stays_degraded_after_a_vacancy_until_the_new_leader_has_judged() {
+        let view = |inherited_from| View { term: 2, inherited_from, ..following() };
+        assert!(view((1, None)).reasons(false).eq([DegradedReason::NoLeader]));
+        assert_eq!(view((1, following().current_at)).reasons(false).count(), 0);
+        assert_eq!(view((2, None)).reasons(false).count(), 0);
     }
 
     #[test]

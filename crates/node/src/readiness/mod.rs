@@ -131,8 +131,10 @@ impl Readiness {
         let is_stalled = fresh.sync.checked_at.elapsed() > sync::MAX_LAG;
         // The writer notices a jump only at its next step.
         let moved = Duration::from_micros(now.micros().abs_diff(fresh.at.micros()));
-        let is_own_time = self.clock.stepped().is_none() && self.cluster.is_none();
-        let has_jumped = moved > sync::MAX_LAG && !is_stalled && is_own_time;
+        // Without a leader, a cluster's last step may be of any age.
+        let is_running = self.cluster.as_ref().is_none_or(|cluster| cluster.has_leader());
+        let is_timed = self.clock.stepped().is_none() && is_running;
+        let has_jumped = moved > sync::MAX_LAG && !is_stalled && is_timed;
         // In a consortium of two, this would let one member degrade the other.
         let is_disputed = fresh.clock.state == ClockState::Uncertain
             && fresh

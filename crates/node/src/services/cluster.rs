@@ -75,13 +75,14 @@ impl ClusterApi for Services {
         _: Request<v1::GetClusterStatusRequest>,
     ) -> Reply<v1::ClusterStatus> {
         let cluster = self.cluster()?;
-        cluster.before_read().await;
+        drop(cluster.before_read().await);
         Ok(Response::new(cluster.status()))
     }
 
     async fn step_down(&self, call: Request<v1::StepDownRequest>) -> Reply<v1::ClusterStatus> {
         let (cluster, request) = (self.cluster()?, call.into_inner());
-        cluster.catch_up().await;
+        drop(cluster.catch_up().await);
+        Caller::check_revoked()?;
         let leader = cluster.status().leader;
         if !leader.is_empty() && request.to == leader {
             return Ok(Response::new(cluster.status()));

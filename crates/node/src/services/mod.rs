@@ -145,7 +145,7 @@ impl Services {
     fn freshness(&self) -> (Time, v1::Freshness) {
         let mut fresh = self.readiness.freshness();
         let (mut now, verdict) = (fresh.clock.time(self.clock.now()), self.readiness.judge(&fresh));
-        // Only a leader works the brake. Without one, measures that fall due would pass it unchecked.
+        // Only a leader applies the brake. Without one, measures that fall due would pass it unchecked.
         if self.cluster.is_some() && self.settings.brake.is_some() {
             now = now.min(fresh.at.plus(MAX_UNBRAKED));
         }

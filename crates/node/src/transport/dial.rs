@@ -14,7 +14,7 @@ use tokio_rustls::client::TlsStream;
 use tonic::transport::{Channel, Endpoint, Uri};
 
 use super::closing::{Closing, OpenConnection};
-use super::http2::{API_CONNECTION_WINDOW, with_client_limits};
+use super::http2::{API_CONNECTION_WINDOW, API_STREAM_WINDOW, with_client_limits};
 use super::listen::{HANDSHAKE_TIMEOUT, PeerConnection};
 use super::tls::HandshakeError;
 use super::tls::{ALPN, CALLBACK_ALPN, PeerVerifier, client_config};
@@ -128,6 +128,7 @@ impl<N: Network> Transport<N> {
             }
         });
         with_client_limits(Endpoint::from_static(NO_ORIGIN))
+            .initial_stream_window_size(API_STREAM_WINDOW)
             .initial_connection_window_size(API_CONNECTION_WINDOW)
             .http2_keep_alive_interval(NEARBY_TIMEOUT)
             .keep_alive_timeout(NEARBY_TIMEOUT)

@@ -34,7 +34,7 @@ pub struct Report {
     pub not_signing: Option<NotSigning>,
     /// Whether too few other members have said yet what they know, since the start.
     pub awaits_answers: bool,
-    /// Whether it knows that its store has every record that its key has signed.
+    /// Whether it knows which record its key signed last, and its store has that record.
     pub has_own_records: bool,
     /// The latest record that its key has signed and its store lacks.
     pub missing_head: Option<MissingHead>,
@@ -76,7 +76,6 @@ impl Report {
             not_signing: replica.not_signing(clock),
             awaits_answers: replica.awaits_answers(),
             has_own_records: replica.is_head_confirmed()
-                && !replica.awaits_answers()
                 && replica.missing_head().is_none()
                 && replica.signed_elsewhere().is_none(),
             missing_head: replica.missing_head(),

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use chacha20poly1305::aead::{Aead as _, KeyInit as _, Payload};
 use chacha20poly1305::{ChaCha20Poly1305, Nonce};
 use interlock_engine::ledger::rows::{LoanRow, StoredRow};
-use interlock_engine::ledger::{Column, DESTROYED_LOANS, LOANS, Ledger as _, LedgerFault};
+use interlock_engine::ledger::{Column, DESTROYED_LOANS, LOANS, Ledger as _, LedgerFault, Row};
 use interlock_record::StatementId;
 use prost::Message as _;
 use rocksdb::WriteBatch;
@@ -51,15 +51,43 @@ impl Store {
     /// # Errors
     /// [`StoreError::Unreadable`].
     pub fn loan_content_ids(&self) -> Result<BTreeSet<StatementId>, StoreError> {
-        let (mut ids, mut failed) = (BTreeSet::new(), None);
+        let tombstones = self.prefix(Column::Retention, DESTROYED_LOANS);
+        let tombstones = tombstones.map_err(StoreError::Unreadable)?;
+        let id = |(key, _): &Row| StatementId::from_slice(&key[DESTROYED_LOANS.len()..]);
+        Ok(tombstones.iter().filter_map(id).chain(self.live_loans()?).collect())
+    }
+
+    /// Writes a tombstone for each of these content keys, before a copy replaces their rows.
+    ///
+    /// # Errors
+    /// [`StoreError::Write`].
+    pub fn bury_loans(&self, ids: &BTreeSet<StatementId>) -> Result<(), StoreError> {
+        let mut batch = WriteBatch::default();
+        for id in ids {
+            batch.put_cf(self.handle(Column::Retention), [DESTROYED_LOANS, &id.0].concat(), LOANS);
+        }
+        self.write(batch)
+    }
+
+    /// Deletes those tombstones again whose loans the copy has.
+    ///
+    /// # Errors
+    /// [`StoreError`].
+    pub fn spare_live_loans(&self) -> Result<(), StoreError> {
+        let mut batch = WriteBatch::default();
+        for id in self.live_loans()? {
+            batch.delete_cf(self.handle(Column::Retention), [DESTROYED_LOANS, &id.0].concat());
+        }
+        self.write(batch)
+    }
+
+    fn live_loans(&self) -> Result<Vec<StatementId>, StoreError> {
+        let (mut ids, mut failed) = (Vec::new(), None);
         let scanned = self.scan(Column::Retention, |key, value| {
-            if let Some(id) = key.strip_prefix(DESTROYED_LOANS) {
-                ids.extend(StatementId::from_slice(id));
-            } else if key.starts_with(LOANS) {
-                match <LoanRow as StoredRow>::decode(value) {
-                    Ok(row) => ids.extend(StatementId::from_slice(&row.content_id)),
-                    Err(error) => failed = Some(error),
-                }
+            match key.starts_with(LOANS).then(|| <LoanRow as StoredRow>::decode(value)) {
+                Some(Ok(row)) => ids.extend(StatementId::from_slice(&row.content_id)),
+                Some(Err(error)) => failed = Some(error),
+                None => {}
             }
             failed.is_none()
         });

@@ -50,12 +50,12 @@ impl LookupAnswers {
     fn answer(&self, v1::StreamLookupRequest { id, lookup }: v1::StreamLookupRequest) -> Answering {
         let (services, caller) = (self.services.clone(), self.caller.clone());
         Box::pin(caller.clone().scope(async move {
-            let mut admitted = caller.token().map_or(Ok(()), |token| take_call(token));
-            if let Some(cluster) = services.cluster.as_ref().filter(|_| admitted.is_ok()) {
-                cluster.before_read().await;
-                admitted = Caller::check_revoked();
-            }
-            let answer = match admitted {
+            let admitted = caller.token().map_or(Ok(()), |token| take_call(token));
+            let _overdue = match services.cluster.as_ref().filter(|_| admitted.is_ok()) {
+                Some(cluster) => Some(cluster.before_read().await),
+                None => None,
+            };
+            let answer = match admitted.and_then(|()| Caller::check_revoked()) {
                 Ok(()) => services.answer_lookup(lookup.unwrap_or_default()).await,
                 Err(refused) => Err(refused),
             };

@@ -1,8 +1,10 @@
 //! Five nodes under load lose twenty processes at random moments, and nothing that they acknowledged.
-//! `scripts/torture` does more.
+//! A cluster goes through one fault of each kind. `scripts/torture` does more.
 
 use std::path::PathBuf;
 
+use interlock_torture::cluster::deployment::Reads;
+use interlock_torture::cluster::{self, exceeded_limits, writers};
 use interlock_torture::faults::Fault;
 use interlock_torture::figures::Figure;
 use interlock_torture::round::{Round, run};
@@ -29,4 +31,40 @@ async fn killed_nodes_lose_nothing_and_end_equal() {
     let counted = figures.table();
     assert!(figures.of(Figure::AttemptsUnanswered) > 0, "nobody waited for an answer:\n{counted}");
     assert!(figures.of(Figure::WritesAfterRetries) > 0, "no write was tried again:\n{counted}");
+}
+
+/// Runs a cluster through so many faults, and panics unless `is_expected` accepts the violations.
+async fn torture_cluster(faults: usize, reads: Reads, is_expected: impl Fn(&[String]) -> bool) {
+    let dir = tempfile::tempdir().expect("a temporary directory");
+    let round = cluster::Round {
+        seed: SEED,
+        faults,
+        reads,
+        program: PathBuf::from(env!("CARGO_BIN_EXE_interlock")),
+        peers: crate::released::releases::RELEASE_C1959F6.program(),
+        dir: dir.path().to_owned(),
+    };
+    let (figures, wrong) = round.run().await.expect("the cluster starts");
+    println!("{}\ntime limits exceeded: {:?}", figures.table(), exceeded_limits(&figures));
+    if !is_expected(&wrong) {
+        let _ = dir.keep();
+        panic!("{}", round.report(&wrong));
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs PostgreSQL and HAProxy: runs in `scripts/test full`"]
+async fn the_checks_find_stale_local_reads() {
+    torture_cluster(1, Reads::Local, |wrong| wrong.iter().any(|it| it.contains(writers::STALE)))
+        .await;
+}
+
+mod ci {
+    use interlock_torture::cluster::schedule::KINDS;
+
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "needs PostgreSQL and HAProxy: runs in `scripts/test ci`"]
+    async fn a_cluster_keeps_its_guarantees_through_every_kind_of_fault() {
+        super::torture_cluster(KINDS, super::Reads::Linearizable, <[String]>::is_empty).await;
+    }
 }

@@ -1,6 +1,7 @@
 //! One node process for each lender, with stepped clocks, and the operators' work on them.
 
 mod keys;
+mod siblings;
 
 use std::path::{Path, PathBuf};
 
@@ -12,6 +13,7 @@ use serde_json::Value;
 use tempfile::TempDir;
 use tonic::transport::Channel;
 
+use self::siblings::Siblings;
 use super::cast::{LENDERS, Lender, Spelling};
 use super::history::{Machine, Op};
 use super::model::policy;
@@ -33,6 +35,8 @@ pub(super) struct Target {
     pub(super) program: PathBuf,
     /// Whether it is c1959f6, which has no rules 3, loan reports or `Borrower` fields.
     pub(super) is_released: bool,
+    /// Whether Acme runs three nodes on PostgreSQL.
+    pub(super) has_siblings: bool,
     addresses: [String; 3],
     /// An address that the charter does not name.
     hidden_address: String,
@@ -44,10 +48,26 @@ impl Target {
         let is_released = program.ends_with("interlock-c1959f6");
         let program = program.canonicalize().expect("the program exists");
         let addresses = LENDERS.map(|_| reserve_address());
-        Self { program, is_released, addresses, hidden_address: reserve_address() }
+        Self {
+            program,
+            is_released,
+            has_siblings: false,
+            addresses,
+            hidden_address: reserve_address(),
+        }
+    }
+
+    pub(super) fn with_siblings(self) -> Self {
+        Self { has_siblings: true, ..self }
     }
 
     pub(super) fn supports(&self, op: Op) -> bool {
+        // These are procedures for a single node.
+        if let Op::RotateKey(at) | Op::RetireFeed(at) | Op::Restore(at, _) | Op::StartAlone(at) = op
+            && self.has_siblings
+        {
+            return at != Lender::Acme;
+        }
         !(self.is_released
             && matches!(
                 op,
@@ -66,6 +86,7 @@ impl Target {
 pub(super) struct Cluster<'a> {
     pub(super) target: &'a Target,
     nodes: [Node; 3],
+    siblings: Option<Siblings>,
     channels: [Option<Channel>; 3],
     now: i64,
     newest_epoch: u32,
@@ -77,12 +98,19 @@ pub(super) struct Cluster<'a> {
 impl<'a> Cluster<'a> {
     pub(super) async fn start(target: &'a Target, rules: u32) -> Self {
         let dir = tempfile::tempdir().expect("a temporary directory");
+        let (mut addresses, mut siblings) = (target.addresses.clone(), None);
+        if target.has_siblings {
+            // The previous history's balancer may still be listening.
+            addresses[Lender::Acme as usize] = reserve_address();
+            siblings = Some(Siblings::new(dir.path(), &addresses[Lender::Acme as usize]).await);
+        }
         let nodes = LENDERS.map(|it| {
-            Node::new(it.name(), dir.path().join(it.name()), target.addresses[it as usize].clone())
+            Node::new(it.name(), dir.path().join(it.name()), addresses[it as usize].clone())
         });
         let mut this = Self {
             target,
             nodes,
+            siblings,
             channels: Default::default(),
             now: 0,
             newest_epoch: 1,
@@ -119,7 +147,9 @@ impl<'a> Cluster<'a> {
     /// Runs the program in the cluster's directory, against a lender's node.
     fn run(&self, lender: Lender, arguments: &str) -> tonic::Result<String> {
         let mut command = program_at(&self.target.program);
-        command.current_dir(&self.dir).env("INTERLOCK_NODE", self.nodes[lender as usize].api());
+        let api = self.siblings_of(lender).and_then(Siblings::api);
+        let api = api.unwrap_or_else(|| self.nodes[lender as usize].api());
+        command.current_dir(&self.dir).env("INTERLOCK_NODE", api);
         command.args(shlex::split(arguments).expect("quotes are balanced"));
         let output = command.output().expect("the program starts");
         if !output.status.success() {
@@ -138,13 +168,14 @@ impl<'a> Cluster<'a> {
     }
 
     pub(super) fn channel(&self, lender: Lender) -> Channel {
-        self.channels[lender as usize].clone().expect("the node is running")
+        let channel = self.siblings_of(lender).map(Siblings::channel);
+        channel.or_else(|| self.channels[lender as usize].clone()).expect("the node is running")
     }
 
     /// Kills nodes, and starts them with the peppers from `oldest_epoch` on.
     pub(super) async fn restart(&mut self, lenders: &[Lender], oldest_epoch: u32) {
         for lender in lenders {
-            self.nodes[*lender as usize].kill();
+            self.kill(*lender);
         }
         self.launch(lenders, oldest_epoch).await;
     }
@@ -158,7 +189,9 @@ impl<'a> Cluster<'a> {
 
     /// Kills all nodes and starts one.
     pub(super) async fn start_alone(&mut self, lender: Lender) {
-        self.nodes.iter_mut().for_each(Node::kill);
+        for lender in LENDERS {
+            self.kill(lender);
+        }
         self.start_nodes(&[lender], 1).await;
     }
 
@@ -179,6 +212,9 @@ impl<'a> Cluster<'a> {
 
     pub(super) fn kill(&mut self, lender: Lender) {
         self.nodes[lender as usize].kill();
+        if let (Lender::Acme, Some(siblings)) = (lender, &mut self.siblings) {
+            siblings.kill();
+        }
     }
 
     /// Starts a killed node once the others have the same records. Does not wait for it to connect.
@@ -199,7 +235,8 @@ impl<'a> Cluster<'a> {
         let (peppers, now) = (peppers.collect::<Vec<_>>().join(", "), timestamp(self.now));
         for lender in lenders {
             let (name, keys) = (lender.name(), self.key_settings(*lender));
-            let listen = if self.undialable == Some(*lender) {
+            let has_siblings = self.siblings_of(*lender).is_some();
+            let listen = if self.undialable == Some(*lender) && !has_siblings {
                 format!("listen = '{}'\n", self.target.hidden_address)
             } else {
                 String::new()
@@ -210,6 +247,10 @@ impl<'a> Cluster<'a> {
                  seen_every = '36500d'\nretention_every = '36500d'\nlocal.groups.good = 'OBSERVE'\n\
                  clock.stands_at = '{now}'\napi.socket = 'interlock.sock'\n"
             );
+            if has_siblings {
+                self.start_siblings(&config).await;
+                continue;
+            }
             self.write(&format!("{name}/node.toml"), config);
             self.nodes[*lender as usize].start_program(&self.target.program);
         }
@@ -221,6 +262,7 @@ impl<'a> Cluster<'a> {
     }
 
     pub(super) async fn connected(&self) {
+        self.elected().await;
         for node in &self.nodes {
             eventually("the nodes are connected", async || {
                 let peers = node.peers().await.peers;

@@ -50,6 +50,17 @@ pub(super) enum Machine {
     New,
 }
 
+/// What happens to Acme's cluster.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Disruption {
+    StepDown,
+    StopLeader,
+    KillLeader,
+    KillStandby,
+    /// Until another node leads.
+    FreezeLeader,
+}
+
 /// One event. `Model::allows` has the preconditions.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Op {
@@ -111,6 +122,8 @@ pub(super) enum Op {
     Firewall(Lender),
     /// Takes a backup, sets an override, and loses it by restoring the backup.
     Restore(Lender, Machine),
+    /// Only where Acme runs three nodes. A node that was stopped or killed starts again.
+    Disrupt(Disruption),
     RotatePepper,
     /// Advances a key rotation to the next point at which signatures are collected, or to its end.
     RotateKey(Lender),
@@ -153,6 +166,7 @@ impl Op {
         matches!(
             self,
             Self::Restart(_)
+                | Self::Disrupt(_)
                 | Self::StartAlone(_)
                 | Self::Firewall(_)
                 | Self::RotatePepper
@@ -248,6 +262,18 @@ pub(super) fn generate(seed: u64, wanted: impl Fn(Op) -> bool) -> Vec<Op> {
         possible(setup.into_iter().chain(random).filter(|op| wanted(*op))).take(LENGTH).collect();
     let ending = repay_everything(&ops).into_iter().filter(|op| wanted(*op));
     possible(ops.into_iter().chain(ending)).collect()
+}
+
+/// Adds a disruption after about every fourth operation. Those that wait for the lease to end are rare.
+pub(super) fn disrupt(seed: u64, ops: &[Op]) -> Vec<Op> {
+    use Disruption::{FreezeLeader, KillLeader, KillStandby, StepDown, StopLeader};
+    let runner =
+        &mut TestRunner::new(Config { rng_seed: RngSeed::Fixed(seed), ..Config::default() });
+    let any = prop_oneof![
+        3 => select(&[StepDown, StopLeader, KillStandby]), 1 => select(&[KillLeader, FreezeLeader]),
+    ];
+    let sometimes = proptest::option::weighted(0.25, any.prop_map(Op::Disrupt));
+    ops.iter().flat_map(|op| [Some(*op), draw(&sometimes, runner)]).flatten().collect()
 }
 
 /// Ends a history: all arrears are repaid, and then the delayed reports arrive.

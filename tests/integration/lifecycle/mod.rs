@@ -25,7 +25,7 @@ const PROGRAM: &str = "INTERLOCK_PROGRAM";
 
 #[tokio::test]
 async fn random_histories() {
-    check_seeds(|| coverage::seeds_reaching(coverage::COMMON, 0..20)).await;
+    check_seeds(target(), || coverage::seeds_reaching(coverage::COMMON, 0..20)).await;
 }
 
 mod ci {
@@ -34,7 +34,13 @@ mod ci {
     #[tokio::test]
     #[ignore = "slow: runs in `scripts/test ci`"]
     async fn random_histories() {
-        super::check_seeds(|| seeds_reaching(RARE, 20..200)).await;
+        super::check_seeds(super::target(), || seeds_reaching(RARE, 20..200)).await;
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "needs PostgreSQL: runs in `scripts/test ci`"]
+    async fn on_a_cluster() {
+        super::check_seeds(super::target().with_siblings(), || vec![0, 1]).await;
     }
 }
 
@@ -42,7 +48,13 @@ mod full {
     #[tokio::test]
     #[ignore = "slow: runs in `scripts/test full`"]
     async fn random_histories() {
-        super::check_seeds(|| (0..200).collect()).await;
+        super::check_seeds(super::target(), || (0..200).collect()).await;
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "needs PostgreSQL: runs in `scripts/test full`"]
+    async fn on_a_cluster() {
+        super::check_seeds(super::target().with_siblings(), || (2..22).collect()).await;
     }
 }
 
@@ -50,20 +62,23 @@ fn target() -> Target {
     Target::new(std::env::var_os(PROGRAM).unwrap_or(env!("CARGO_BIN_EXE_interlock").into()))
 }
 
-async fn check_seeds(default: impl FnOnce() -> Vec<u64>) {
+async fn check_seeds(target: Target, default: impl FnOnce() -> Vec<u64>) {
     let number = |text: &str| text.parse::<u64>().expect("SEED is a number or a range");
     let seeds = std::env::var(SEED).ok().map_or_else(default, |text| match text.split_once("..") {
         Some((start, end)) => (number(start)..number(end)).collect(),
         None => vec![number(&text)],
     });
-    let target = target();
+    let test = if target.has_siblings { "ci::on_a_cluster -- --ignored" } else { "random" };
     let program = std::env::var(PROGRAM).map(|it| format!("{PROGRAM}={it} ")).unwrap_or_default();
     for seed in seeds {
         let command =
-            format!("{program}{SEED}={seed} scripts/test --test integration lifecycle::random");
+            format!("{program}{SEED}={seed} scripts/test --test integration lifecycle::{test}");
         // Also identifies the history if a node crashes.
         println!("{command}");
-        let ops = history::generate(seed, |op| target.supports(op));
+        let mut ops = history::generate(seed, |op| target.supports(op));
+        if target.has_siblings {
+            ops = history::disrupt(seed, &ops);
+        }
         if let Some((violation, length)) = driver::run(&target, &ops, None).await {
             println!("{violation}\nShrinking {:?}", &ops[..length]);
             let (violation, ops) = shrink(&target, violation, &ops[..length]).await;

@@ -272,4 +272,17 @@ mod ci {
         ])
         .await;
     }
+
+    #[tokio::test]
+    #[ignore = "slow: runs in `scripts/test ci`"]
+    async fn a_remedy_survives_a_restart_and_a_restore() {
+        check(&[
+            Register(Acme, Ann, Ordinary),
+            Report(Loan(Bolt, Ann, 1), Overdue(90)),
+            Recall(Bolt),
+            Restart(Acme),
+            Restore(Acme, Same),
+        ])
+        .await;
+    }
 }

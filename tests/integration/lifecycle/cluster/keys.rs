@@ -13,7 +13,7 @@ impl Cluster<'_> {
     /// The lines of a node's configuration that a rotation changes.
     pub(super) fn key_settings(&self, lender: Lender) -> String {
         let path = self.nodes[lender as usize].path("node.toml");
-        if !path.exists() {
+        if !path.exists() || self.siblings_of(lender).is_some() {
             return "charter = '../charter.toml'\nfeed = 1\nfeed_key = 'feed.key'\n".to_owned();
         }
         let keys = ["charter =", "feed =", "feed_key =", "last_signed ="];

@@ -6,6 +6,7 @@ use tonic::transport::Channel;
 
 use super::Driver;
 use super::books::time;
+use crate::hostile::reason;
 use crate::lifecycle::cast::{Lender, Loan, PEOPLE, Person};
 use crate::lifecycle::history::{Op, Status};
 use crate::lifecycle::violation::Check;
@@ -13,7 +14,7 @@ use crate::lifecycle::violation::Check;
 impl Driver<'_> {
     /// `before` has the measures of `PEOPLE` before the operation.
     pub(super) async fn check_casework(
-        &self,
+        &mut self,
         lender: Lender,
         before: [Option<Measure>; 2],
     ) -> tonic::Result<()> {
@@ -33,10 +34,13 @@ impl Driver<'_> {
         for loan in loans.filter(|loan| self.op.is_maintenance() || own_loan == Some(**loan)) {
             self.check_loan_search(*loan).await?;
         }
+        if self.op.is_maintenance() && self.remedied.keys().any(|it| it.0 == lender) {
+            self.check_remedied(lender).await?;
+        }
         Ok(())
     }
 
-    fn casework(&self, lender: Lender) -> CaseworkClient<Channel> {
+    pub(super) fn casework(&self, lender: Lender) -> CaseworkClient<Channel> {
         CaseworkClient::new(self.cluster.channel(lender))
     }
 
@@ -65,7 +69,7 @@ impl Driver<'_> {
     }
 
     /// Checks the overview after the operation has eased a person's restriction.
-    async fn check_wrongful(&self, lender: Lender, person: Person) -> tonic::Result<()> {
+    async fn check_wrongful(&mut self, lender: Lender, person: Person) -> tonic::Result<()> {
         let was_mistake = match self.op {
             Op::Recall(_) | Op::Report(_, Status::InError) | Op::Resolve(_, Outcome::Upheld) => {
                 true
@@ -74,14 +78,40 @@ impl Driver<'_> {
             _ => return Ok(()),
         };
         let overview = self.casework(lender).get_overview(v1::GetOverviewRequest {}).await?;
-        let is_listed = overview.get_ref().wrongful.iter().any(|it| {
+        let listed = overview.into_inner().wrongful.into_iter().find(|it| {
             let ended = time(it.ending.as_ref().and_then(|ending| ending.at));
             it.customers.iter().any(|it| it == person.reference())
                 && (was_mistake || ended >= self.model.now)
         });
+        // A measure may be eased in several steps, and is listed once.
+        let was_remedied = self.remedied.iter().any(|(it, who)| (it.0, *who) == (lender, person));
+        let is_listed = listed.is_some() || was_mistake && was_remedied;
         let expected = was_mistake && self.is_customer(lender, person);
         let what = format!("whether {person:?} needs a remedy at {lender:?}");
         self.compare(Check::Casework, what, &is_listed, &expected);
+        if let Some(measure) = listed {
+            self.casework(lender).mark_remedied(remedy(measure.id)).await?;
+            self.remedied.insert((lender, measure.id), person);
+            self.check_remedied(lender).await?;
+        }
         Ok(())
     }
+
+    /// A remedied measure is not listed again, and cannot be marked twice.
+    async fn check_remedied(&self, lender: Lender) -> tonic::Result<()> {
+        let overview = self.casework(lender).get_overview(v1::GetOverviewRequest {}).await?;
+        for (_, id) in self.remedied.keys().filter(|it| it.0 == lender) {
+            let what = format!("the remedied measure {id} at {lender:?}");
+            let is_listed = overview.get_ref().wrongful.iter().any(|it| it.id == *id);
+            self.compare(Check::Casework, format!("whether {what} is listed"), &is_listed, &false);
+            let again = self.casework(lender).mark_remedied(remedy(*id)).await;
+            let refusal = again.err().map(|status| reason(&status));
+            self.compare(Check::Casework, what, &refusal.as_deref(), &Some("ALREADY_REMEDIED"));
+        }
+        Ok(())
+    }
+}
+
+fn remedy(id: u64) -> v1::MarkRemediedRequest {
+    v1::MarkRemediedRequest { id, by: "clerk".to_owned(), why: "apologised".to_owned() }
 }

@@ -4,6 +4,7 @@ mod attributes;
 mod audit;
 mod books;
 mod casework;
+mod conflicts;
 mod loans;
 mod notice;
 mod outage;
@@ -45,6 +46,7 @@ pub(super) async fn run(
         followers: BTreeMap::new(),
         disputed_flags: BTreeMap::new(),
         first_sent_as: BTreeMap::new(),
+        remedied: BTreeMap::new(),
         unreliable: None,
     };
     for (length, op) in (1..).zip(ops) {
@@ -89,6 +91,8 @@ struct Driver<'a> {
     disputed_flags: BTreeMap<(Loan, Person), Vec<u8>>,
     /// The document in each request, by idempotency key, so that a retry is the same request.
     first_sent_as: BTreeMap<String, Identifier>,
+    /// The wrongful measures that were marked as remedied, by lender and id.
+    remedied: BTreeMap<(Lender, u64), Person>,
     /// The node that will miss the next report.
     unreliable: Option<Lender>,
 }
@@ -102,7 +106,9 @@ impl Driver<'_> {
         self.cluster.step(self.model.now, &[]).await?;
         let down = self.begin_outage();
         let preview = self.preview_manual_action().await?;
+        let opened = self.open_case().await?;
         let answer = self.perform().await?;
+        self.check_conflict(opened).await?;
         self.check_preview(preview).await?;
         self.check_audit(answer).await?;
         if let Some(lender) = down {
@@ -160,6 +166,7 @@ impl Driver<'_> {
             Op::LiftExemption(at, who) => self.manual_action(at, who, "lift exemption")?,
             Op::Prove(at, who) => self.check_proof(at, who)?,
             Op::Restart(lender) => self.cluster.restart(&[lender], 1).await,
+            Op::Disrupt(disruption) => self.cluster.disrupt(disruption).await,
             Op::StartAlone(lender) => self.start_alone(lender).await?,
             Op::Firewall(lender) => self.cluster.make_undialable(lender).await,
             Op::Restore(lender, machine) => self.restore(lender, machine).await?,

@@ -275,7 +275,12 @@ impl Cluster {
         let (id, node) = (self.keys.cluster().to_vec(), self.name.clone());
         let view = self.view();
         let leader = if view.has_leader() { leader } else { String::new() };
-        v1::ClusterStatus { id, node, is_leader, leader, ..view.status() }
+        let mut status = v1::ClusterStatus { id, node, is_leader, leader, ..view.status() };
+        // Its own registration is as old as the database's outage.
+        if let Some(own) = status.nodes.iter_mut().find(|it| it.name == self.name) {
+            own.applied_step = view.applied_step;
+        }
+        status
     }
 }
 

@@ -18,7 +18,7 @@ use tonic::service::Routes;
 use super::Leader;
 use super::commit::{LogDisk, States, TermLease};
 use super::election::Candidate;
-use super::state::{self, RECONNECT_GRACE};
+use super::state;
 use crate::custody::unconfirmed::UnconfirmedMarker;
 use crate::listeners;
 use crate::readiness::Readiness;
@@ -95,7 +95,7 @@ impl<N: Network> Candidate<N> {
                 .as_ref()
                 .is_some_and(|it| it.term + 1 == number && it.complete_feed == feed);
         tracing::info!(term = number, resumes, "this node takes over");
-        let was_alive = self.cluster.view().leader_seen_within(RECONNECT_GRACE);
+        let was_alive = self.cluster.view().has_recent_verdict();
         let lease = TermLease::new(lease, self.cluster.clone());
         let mut keeper = tokio::spawn(lease.clone().keep());
         let (trigger, shutdown) = Shutdown::channel();

@@ -85,6 +85,11 @@ impl View {
         self.leader_seen_within(LEADER_TIMEOUT)
     }
 
+    /// Whether a leader has judged the member's readiness until a moment ago.
+    pub(super) fn has_recent_verdict(&self) -> bool {
+        self.inherited_from.1.is_some_and(|at| at.elapsed() <= RECONNECT_GRACE)
+    }
+
     pub(super) fn leader_seen_within(&self, period: Duration) -> bool {
         self.leader_seen_at.is_some_and(|at| at.elapsed() < period)
     }
@@ -114,8 +119,7 @@ impl View {
     pub(super) fn reasons(&self, is_overdue: bool) -> impl Iterator<Item = DegradedReason> {
         let is_lagging = !self.is_current_within(MAX_LAG);
         // After a long vacancy, the previous leader's verdict says nothing about what has been missed.
-        let (term, at) = self.inherited_from;
-        let awaits_verdict = term < self.term && at.is_none_or(|at| at.elapsed() > RECONNECT_GRACE);
+        let awaits_verdict = self.inherited_from.0 < self.term && !self.has_recent_verdict();
         let checks = [
             (DegradedReason::Clock, self.is_mistimed),
             (DegradedReason::NoDatabase, self.database_error.is_some()),

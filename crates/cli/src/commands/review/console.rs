@@ -58,8 +58,7 @@ pub(crate) struct Console {
     lang: Option<Language>,
 }
 
-const NODE_HELP: &str =
-    "The node's API, or a comma-separated list of a cluster's nodes. \
+const NODE_HELP: &str = "The node's API, or a comma-separated list of a cluster's nodes. \
      Default: INTERLOCK_NODE if set, otherwise http://127.0.0.1:7200";
 
 /// Printed once the console listens.

@@ -214,6 +214,8 @@ pub(crate) struct Writing {
     queue: WriterQueue,
     effects: PeerEffects,
     pulls: mpsc::Receiver<PullTask>,
+    /// How long to wait before other members are dialled.
+    pub dial_after: Duration,
 }
 
 impl Writing {
@@ -224,7 +226,7 @@ impl Writing {
         let (charter_sender, charters) = watch::channel(replica.charters().clone());
         let effects = PeerEffects::new(links.clone(), writer.clone(), pull_sender, charter_sender);
         let side = WriterSide { writer, links, charters: CharterWatch::new(charters) };
-        (Self { replica, queue, effects, pulls }, side)
+        (Self { replica, queue, effects, pulls, dial_after: Duration::ZERO }, side)
     }
 
     /// Starts the writer and the tasks that feed it. The receiver gets the writer's end.
@@ -240,7 +242,7 @@ impl Writing {
         ),
         tasks: &mut JoinSet<()>,
     ) -> std::io::Result<oneshot::Receiver<anyhow::Result<()>>> {
-        let Self { replica, queue, effects, pulls } = self;
+        let Self { replica, queue, effects, pulls, dial_after } = self;
         let parts = WriterParts {
             peers: effects,
             destructions,
@@ -251,7 +253,13 @@ impl Writing {
         };
         let ended = writer::spawn(replica, context.store.clone(), disk, queue, parts)?;
         tasks.spawn(run_pulls(context.clone(), pulls));
-        tasks.spawn(dial_members(context.clone()));
+        let dialling = dial_members(context.clone());
+        tasks.spawn(async move {
+            if !dial_after.is_zero() {
+                tokio::time::sleep(dial_after).await;
+            }
+            dialling.await;
+        });
         let every = node.config.retention_every.map(|every| every.micros().unsigned_abs());
         let retention = Retention {
             me: context.me,

@@ -32,6 +32,8 @@ use crate::writer::WriterHandle;
 
 /// How long running calls may take when the leader hands over.
 const FINISH_CALLS: Duration = Duration::from_millis(300);
+/// How long a load balancer takes to find a new leader.
+const BALANCER_DELAY: Duration = Duration::from_secs(1);
 /// How often the leader checks whether it should hand over.
 const CHECK_EVERY: Duration = Duration::from_millis(20);
 /// The faults for which a leader hands over, because another node may not have them.
@@ -148,7 +150,12 @@ impl<N: Network> Candidate<N> {
         let inherited = previous.as_ref().map(|state| state.degraded.clone()).unwrap_or_default();
         let last_run = previous.as_ref().map(|state| state::time(state.at));
         let replica = run_blocking(move || node.open_replica(start, &store, last_run)).await??;
-        let (writing, side) = Writing::new(replica, &self.node.clock);
+        let (mut writing, side) = Writing::new(replica, &self.node.clock);
+        // After a vacancy, other members back off for up to 30 s, but try once when they are dialled.
+        // That attempt must not come before the load balancer leads here.
+        if !was_alive {
+            writing.dial_after = BALANCER_DELAY;
+        }
         let WriterSide { writer, links, charters } = side.clone();
         // These follow one writer's journal and charters.
         let (summaries, views) = Default::default();

@@ -37,7 +37,12 @@ async fn frozen_and_stopped_nodes_are_passed_over() {
     consortium.nodes[first].signal(Signal::STOP);
     reader.lookup(lookup(1)).await.expect("the other node answers");
     writer.raise_flags(raising(flag(tag(1), Severity::Low))).await.expect("the other node writes");
-    assert!(matches!(soon("a failover", follower.next()).await, Ok(Followed::Disconnected)));
+    // A heartbeat may have been sent before the freeze, for a change of readiness.
+    let mut next = soon("a failover", follower.next()).await;
+    while let Ok(Followed::Message(_)) = next {
+        next = soon("a failover", follower.next()).await;
+    }
+    assert!(matches!(next, Ok(Followed::Disconnected)));
     let other = consortium.nodes[1 - first].name.clone();
     assert_eq!(said(&["status", "--node", &list])["member"], other);
 

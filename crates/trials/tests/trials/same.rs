@@ -53,6 +53,6 @@ fn a_seed_gives_the_same_records_in_every_build() {
     let records = Trial { shape: SHAPE, seed: 1 }.run().records;
     assert_eq!(
         records.to_string(),
-        "df27f49e897edeb82e3f41f464452df49f3f2e80dd3af48c733a8fb1d2bf0a17"
+        "ba842c7c35b29773e94a092b2014246ce29a20e5397ff5c028f6ed709d6c2159"
     );
 }

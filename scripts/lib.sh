@@ -4,49 +4,110 @@ ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 export CARGO_TARGET_DIR=${CARGO_TARGET_DIR:-${XDG_CACHE_HOME:-$HOME/.cache}/interlock/target}
 # The program that scripts run: the development build, unless the environment names another.
 export INTERLOCK=${INTERLOCK:-$CARGO_TARGET_DIR/debug/interlock}
-profile=dev BUILD_DIR=$CARGO_TARGET_DIR/debug
+profile=dev portable=no BUILD_DIR=$CARGO_TARGET_DIR/debug
 
 say() { printf '%s\n' "$*" >&2; }
 die() { say "$(basename "$0"): $*"; exit 1; }
 
-# Makes sure that everything is there that a build needs: installs it where it can, else says what
-# is missing.
+# need_tools [COMMAND]...: makes sure that everything is there that a build needs, and these commands: installs it where
+# it can, else says what is missing.
 need_tools() {
-    command -v cargo >/dev/null || die "cargo is missing: install Rust 1.88 or newer (https://rustup.rs)"
-    local missing=()
-    command -v c++ >/dev/null || missing+=(g++)
-    command -v make >/dev/null || missing+=(make)
-    local tool
-    for tool in "$@"; do command -v "$tool" >/dev/null || missing+=("$tool"); done
+    need_compilers "$@"
     # RocksDB's bindings are generated with libclang.
-    compgen -G '/usr/lib/llvm-*/lib/libclang*.so*' >/dev/null && compgen -G '/usr/lib/llvm-*/lib/libclang[.-]*so*' | grep -qv cpp \
-        || missing+=(libclang-dev)
-    install_missing "${missing[@]}"
+    if ! has_libclang; then
+        [ -z "${LIBCLANG_PATH:-}" ] || die "there is no libclang at LIBCLANG_PATH=$LIBCLANG_PATH"
+        install_missing libclang-dev
+    fi
+    # RocksDB's own minimum. An older compiler would fail only after minutes.
+    ${CXX:-c++} -std=c++20 -fsyntax-only -x c++ - 2>/dev/null <<'END' && return
+#include <version>
+#if defined(__clang__) ? __clang_major__ < 10 : __GNUC__ < 11
+#error
+#endif
+END
+    die "RocksDB needs GCC 11 or Clang 10, or newer, but ${CXX:-c++} is: $(${CXX:-c++} --version 2>&1 | head -n 1)
+Install a newer compiler and set CC and CXX to it, or run scripts/package, which downloads its own."
+}
+
+# need_compilers [COMMAND]...: makes sure that the compilers for Rust, C and C++ are there, and these commands.
+need_compilers() {
+    command -v cargo >/dev/null || die "cargo is missing: install Rust 1.88 or newer (https://rustup.rs)"
+    local name tool pairs=()
+    for name in CC CXX AR; do
+        # It may have arguments, as in CXX='ccache g++'.
+        tool=${!name:-}
+        [ -z "$tool" ] || command -v "${tool%% *}" >/dev/null || die "there is no program at $name=$tool"
+    done
+    for tool in "$@"; do pairs+=("$tool=$tool"); done
+    [ -n "${CC:-}" ] || pairs+=('cc=gcc')
+    [ -n "${CXX:-}" ] || pairs+=('c++=g++')
+    [ -n "${AR:-}" ] || pairs+=('ar=binutils')
+    [ ${#pairs[@]} = 0 ] || need_packages "${pairs[@]}"
+}
+
+# Whether libclang is in one of the places where the crate clang-sys looks for it.
+has_libclang() {
+    local places place name
+    if [ -n "${LIBCLANG_PATH:-}" ]; then
+        [ ! -f "$LIBCLANG_PATH" ] || return 0
+        places=$LIBCLANG_PATH
+    else
+        places="/usr/lib*:/usr/lib*/*:/usr/lib*/*/*:/usr/local/lib*:/usr/local/lib*/*:/usr/local/lib*/*/*:/usr/local/llvm*/lib*"
+        places+=:${LD_LIBRARY_PATH:-}:${LIBRARY_PATH:-}
+        if place=$("${LLVM_CONFIG_PATH:-llvm-config}" --prefix 2>/dev/null); then places+=":$place/lib*"; fi
+    fi
+    while IFS= read -r -d : place; do
+        for name in 'libclang.so*' 'libclang-[0-9]*.so*'; do
+            if [ -n "$place" ] && compgen -G "$place/$name" >/dev/null; then return 0; fi
+        done
+    done <<<"$places:"
+    return 1
 }
 
 # need_packages COMMAND=PACKAGE...: makes sure that these commands are there, each from a package of Debian.
 need_packages() {
     local missing=() pair
     for pair in "$@"; do command -v "${pair%%=*}" >/dev/null || missing+=("${pair#*=}"); done
-    install_missing "${missing[@]}"
+    [ ${#missing[@]} = 0 ] || install_missing "${missing[@]}"
 }
 
-# install_missing [PACKAGE]...: installs what is missing, or says that it is.
+# install_missing [PACKAGE]...: installs these packages of Debian, or says that they are missing.
 install_missing() {
     [ $# -gt 0 ] || return 0
-    if command -v apt-get >/dev/null && [ "$(id -u)" = 0 ]; then
-        say "installing $*"
-        apt-get update -qq >&2 && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq "$@" >&2 \
-            || die "cannot install $*: install them by hand"
-    else
-        die "missing: $*. On Debian: sudo apt-get install $*"
-    fi
+    command -v apt-get >/dev/null && [ "$(id -u)" = 0 ] || die_missing "$@"
+    say "installing $*"
+    apt-get update -qq >&2 && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq "$@" >&2 \
+        || die "cannot install $*: install them by hand"
+}
+
+# die_missing PACKAGE...: says how to install these packages of Debian, under their names on this system.
+die_missing() {
+    local manager package names=()
+    for manager in apt-get dnf yum ''; do ! command -v "$manager" >/dev/null || break; done
+    [[ $manager = dnf || $manager = yum ]] || die "missing: $*. On Debian: sudo apt-get install $*"
+    for package in "$@"; do
+        case $package in
+            g++) names+=(gcc-c++) ;;
+            libclang-dev) names+=(clang-devel) ;;
+            libssl-dev) names+=(openssl-devel) ;;
+            zlib1g-dev) names+=(zlib-devel) ;;
+            pkg-config) names+=(pkgconfig) ;;
+            shellcheck) names+=(ShellCheck) ;;
+            postgresql) names+=(postgresql-server) ;;
+            mariadb-server-core) names+=(mariadb-server) ;;
+            mariadb-client-core) names+=(mariadb) ;;
+            default-jdk-headless) names+=(java-17-openjdk-devel) ;;
+            fonts-noto-cjk) names+=(google-noto-sans-cjk-ttc-fonts) ;;
+            *) names+=("$package") ;;
+        esac
+    done
+    die "missing: ${names[*]}. Run: sudo $manager install ${names[*]}"
 }
 
 # install_servers [PACKAGE]...: as install_missing, but does not start them. Debian does, unless policy-rc.d forbids it.
 install_servers() {
     [ $# -gt 0 ] || return 0
-    command -v apt-get >/dev/null && [ "$(id -u)" = 0 ] || die "missing: $*. On Debian: sudo apt-get install $*"
+    command -v apt-get >/dev/null && [ "$(id -u)" = 0 ] || die_missing "$@"
     say "installing $*"
     local policy=/usr/sbin/policy-rc.d made=no code=0
     [ -e "$policy" ] || { printf '#!/bin/sh\nexit 101\n' >"$policy"; chmod 755 "$policy"; made=yes; }
@@ -100,10 +161,35 @@ need_promtool() {
     command -v promtool >/dev/null
 }
 
-# Selects the fully optimised build, for packages and measurements.
+# Selects the fully optimised build, for packages and measurements. With INTERLOCK_PORTABLE=1 that is the portable one,
+# which runs on old systems. It has its own target directory, so neither build invalidates the other.
 use_release() {
-    profile=release BUILD_DIR=$CARGO_TARGET_DIR/release
+    profile=release portable=no BUILD_DIR=$CARGO_TARGET_DIR/release
+    [ "${INTERLOCK_PORTABLE:-}" != 1 ] || portable=yes BUILD_DIR=$CARGO_TARGET_DIR/portable/release
     INTERLOCK=$BUILD_DIR/interlock
+}
+
+# The variable in which cargo looks for this machine's linker.
+linker_variable() { rustc -vV | sed -n 's/^host: \(.*\)/CARGO_TARGET_\1_LINKER/p' | tr a-z- A-Z_; }
+
+# Has cargo compile and link with scripts/toolchain, and drops the caller's flags, which may be for this processor only.
+use_portable_toolchain() {
+    local toolchain
+    toolchain=$("$ROOT/scripts/toolchain") || exit 1
+    local tool=$toolchain/bin/$HOSTTYPE-conda-linux-gnu
+    export CC=$tool-gcc CXX=$tool-g++ AR=$tool-ar "$(linker_variable)=$tool-g++"
+    export CARGO_ENCODED_RUSTFLAGS=-Lnative=$toolchain/static
+    unset CFLAGS CXXFLAGS ROCKSDB_LIB_DIR
+}
+
+# Has cargo link with the compiler that CXX or CC names. It would take `cc`, whose libstdc++ may be too old.
+use_linker() {
+    local compiler=${CXX:-${CC:-}} variable
+    # The last word of `ccache g++`.
+    compiler=${compiler##* }
+    command -v -- "$compiler" >/dev/null || return 0
+    variable=$(linker_variable)
+    export "$variable=${!variable:-$compiler}"
 }
 
 # Starts to compile RocksDB in the background where it is missing, and has cargo use it: by the wrapper, only the crate
@@ -134,7 +220,10 @@ own_target() {
 # run_cargo ARGUMENT...: runs cargo with the RocksDB of the selected profile. The subshell keeps that choice from
 # leaking into a later build of the other profile.
 run_cargo() (
+    CARGO_TARGET_DIR=${BUILD_DIR%/*}
+    [ $portable = no ] || use_portable_toolchain
     need_tools
+    use_linker
     use_rocksdb
     own_target
     cargo "$@"
@@ -143,20 +232,30 @@ run_cargo() (
 # Makes sure that librdkafka, which only interlock-forward contains, can be compiled.
 need_openssl() {
     local missing=()
+    command -v make >/dev/null || missing+=(make)
     command -v pkg-config >/dev/null || missing+=(pkg-config)
     pkg-config --exists openssl 2>/dev/null || missing+=(libssl-dev)
     pkg-config --exists zlib 2>/dev/null || missing+=(zlib1g-dev)
-    install_missing "${missing[@]}"
+    [ ${#missing[@]} = 0 ] || install_missing "${missing[@]}"
 }
 
-# Builds interlock-forward into $BUILD_DIR. It selects the same packages as `build`, and so reuses its dependencies.
-build_forward() {
-    local targets=(--package=interlock-cli --package=interlock-forward)
-    [ $profile = release ] || targets=(--workspace --examples)
+# Builds interlock-forward into $BUILD_DIR. It selects the same packages as `build`, so its dependencies have the same
+# features.
+build_forward() (
+    local options=(--profile "$profile" --locked --features interlock-forward/program --bin=interlock-forward)
+    cd "$ROOT" || exit
     need_openssl
-    (cd "$ROOT" && run_cargo build --profile $profile --locked "${targets[@]}" --features interlock-forward/program \
-        --bin=interlock-forward) >&2 || die "the build failed"
-}
+    if [ $profile = dev ]; then
+        run_cargo build "${options[@]}" --workspace --examples >&2 || die "the build failed"
+    else
+        # Without RocksDB, and so with the compiler of an old system too.
+        need_compilers
+        use_linker
+        CARGO_TARGET_DIR=${BUILD_DIR%/*}
+        own_target
+        cargo build "${options[@]}" --package=interlock-cli --package=interlock-forward >&2 || die "the build failed"
+    fi
+)
 
 # build [PACKAGE]...: builds the program, and the binaries of these packages, into $BUILD_DIR.
 build() {

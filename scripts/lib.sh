@@ -140,25 +140,28 @@ need_deny() {
     rm -rf "$tools/build"
 }
 
-# Unpacks promtool from Debian's package beside what is built, where it is missing. Installing the package would start a
-# server.
-need_promtool() {
+# unpack_package PACKAGE: unpacks a package of Debian into tools/PACKAGE beside what is built, without running its scripts.
+unpack_package() {
     local tools=$CARGO_TARGET_DIR/tools dir
-    export PATH=$PATH:$tools/prometheus/usr/bin
-    command -v promtool >/dev/null && return
     command -v apt-get >/dev/null && command -v dpkg >/dev/null || return
-    say "getting promtool"
+    say "getting $1"
     mkdir -p "$tools"
-    dir=$(mktemp -d "$tools/promtool.XXXXXX")
+    dir=$(mktemp -d "$tools/$1.XXXXXX")
     # A new machine has no list of packages yet, and only root gets one.
     (
         cd "$dir"
-        download=(apt-get download -qq -o APT::Sandbox::User=root prometheus)
+        download=(apt-get download -qq -o APT::Sandbox::User=root "$1")
         "${download[@]}" || { apt-get update -qq && "${download[@]}"; }
-        dpkg -x prometheus_*.deb prometheus && mv prometheus "$tools/"
+        dpkg -x "$1"_*.deb "$1" && mv "$1" "$tools/"
     ) >/dev/null || true
     rm -rf "$dir"
-    command -v promtool >/dev/null
+    [ -d "$tools/$1" ]
+}
+
+# Unpacks promtool where it is missing. Installing the package would start a server.
+need_promtool() {
+    export PATH=$PATH:$CARGO_TARGET_DIR/tools/prometheus/usr/bin
+    command -v promtool >/dev/null || unpack_package prometheus
 }
 
 # Selects the fully optimised build, for packages and measurements. With INTERLOCK_PORTABLE=1 that is the portable one,

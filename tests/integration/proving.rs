@@ -92,6 +92,9 @@ async fn a_lock_is_proven_with_no_node_running_and_as_it_was_at_each_event() {
     let (code, replayed) = ran(&["audit", "replay", "--data", &data, "--charter", &charter]);
     assert_eq!((code, &replayed["differ"]), (Some(0), &0.into()), "{replayed}");
     assert!(replayed["records"].as_u64() >= Some(4), "{replayed}");
+    for node in &consortium.nodes {
+        assert!(!node.path("data/scratch").exists(), "a replay removes its temporary files");
+    }
     let nothing = text(&consortium.path("nothing"));
     let (code, _) = ran(&["audit", "replay", "--data", &nothing, "--charter", &charter]);
     assert_eq!(code, Some(3), "no node's directory");

@@ -73,8 +73,13 @@ impl DiskSpace {
         Ok(Self::new(bytes(found.f_bavail), bytes(found.f_blocks), before))
     }
 
+    /// How many bytes the node keeps free on a disk of this size.
+    pub(crate) fn reserve(total: u64) -> u64 {
+        (total / 100 * RESERVED_PERCENT).min(RESERVED_BYTES)
+    }
+
     fn new(free: u64, total: u64, before: DiskState) -> Self {
-        let reserved = (total / 100 * RESERVED_PERCENT).min(RESERVED_BYTES);
+        let reserved = Self::reserve(total);
         let more =
             if before == DiskState::Full { reserved / 100 * MORE_THAN_RESERVED_PERCENT } else { 0 };
         let state = if free < reserved + more {

@@ -14,6 +14,7 @@ mod private;
 mod purge;
 mod repair;
 mod replication;
+mod scratch;
 
 use std::path::Path;
 use std::sync::{Arc, RwLock};
@@ -34,7 +35,8 @@ pub use loss::LastCommit;
 pub use private::protect;
 pub use purge::Purged;
 pub use repair::{Checked, Repaired, check, repair, stored_charters};
-pub use replication::{RowChange, discard};
+pub use replication::discard;
+pub use scratch::ScratchLedger;
 
 /// The newest version of the format on disk that this program reads.
 ///
@@ -91,6 +93,7 @@ impl Store {
         let mut store =
             Self { db: Arc::new(db), id: fresh_id, snapshots: Arc::default(), preview: None };
         store.check_format(path)?;
+        scratch::remove(path)?;
         Ok(store)
     }
 
@@ -146,6 +149,11 @@ impl Store {
     /// The store's random id. Cursors contain it, so that a cursor of another store is detected.
     pub fn id(&self) -> [u8; STORE_ID_BYTES] {
         self.id
+    }
+
+    /// The store's directory.
+    pub fn path(&self) -> &Path {
+        self.db.path()
     }
 
     /// A view for previews, in which reads by key and by range see `changes` as if they were committed.

@@ -4,14 +4,11 @@
 use std::path::Path;
 use std::sync::PoisonError;
 
-use interlock_engine::ledger::{BASE_FORMAT, Column, DESTROYED_LOANS, Feature, MetaKey};
+use interlock_engine::ledger::{BASE_FORMAT, Column, DESTROYED_LOANS, Feature, MetaKey, RowChange};
 use interlock_record::Time;
 use rocksdb::{DB, IteratorMode, Options, ReadOptions, WriteBatch};
 
-use crate::{STORE_ID_BYTES, Store, StoreError, known_format, repair};
-
-/// A row to write, or to delete if it has no value.
-pub type RowChange<'a> = (Column, &'a [u8], Option<&'a [u8]>);
+use crate::{STORE_ID_BYTES, Store, StoreError, known_format, repair, scratch};
 
 impl Store {
     /// A row of the `meta` column.
@@ -124,6 +121,7 @@ pub fn discard(path: &Path) -> Result<(), StoreError> {
         return Ok(());
     }
     repair::remove_saved_files(path)?;
+    scratch::remove(path)?;
     DB::destroy(&Options::default(), path)
         .map_err(|source| StoreError::Open { path: path.to_owned(), source })
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::ops::Bound;
 
-use super::{Changes, Column, Ledger, LedgerFault, Row};
+use super::{Changes, Column, Ledger, LedgerFault, Row, RowChange};
 
 /// A ledger in memory.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -12,7 +12,7 @@ pub struct MemoryLedger(BTreeMap<Column, BTreeMap<Vec<u8>, Vec<u8>>>);
 impl MemoryLedger {
     /// Commits changes.
     pub fn commit(&mut self, changes: &Changes) {
-        self.commit_but(changes, &[]);
+        self.apply(changes.iter());
     }
 
     /// Commits changes without copying them.
@@ -24,10 +24,8 @@ impl MemoryLedger {
         }
     }
 
-    /// Commits changes, except those of some columns.
-    pub fn commit_but(&mut self, changes: &Changes, left_out: &[Column]) {
-        let committed = changes.iter().filter(|(column, ..)| !left_out.contains(column));
-        for (column, key, value) in committed {
+    pub(crate) fn apply<'a>(&mut self, rows: impl Iterator<Item = RowChange<'a>>) {
+        for (column, key, value) in rows {
             self.set(column, key.to_vec(), value.map(<[u8]>::to_vec));
         }
     }

@@ -188,6 +188,9 @@ pub enum LedgerFault {
 /// Key and value of one row.
 pub type Row = (Vec<u8>, Vec<u8>);
 
+/// A row to write, or to delete if it has no value.
+pub type RowChange<'a> = (Column, &'a [u8], Option<&'a [u8]>);
+
 /// Greater than every key.
 pub const KEYS_END: [u8; 128] = [0xff; 128];
 

@@ -18,7 +18,7 @@ mod verdict;
 
 pub use assemble::{ExportError, Wanted, export};
 pub use file::{DIGEST_BYTES, MAGIC, MAX_BUNDLE_BYTES};
-pub use recompute::{Difference, Recomputed, recompute};
+pub use recompute::{Difference, Recomputed, Scratch, recompute};
 pub use verdict::{
     BundleStatement, CANNOT_SHOW, Countersigned, DecidedAs, DecidingEntry, DecisionMoment,
     NotVerified, Verdict, verify,

@@ -1,10 +1,10 @@
 //! Recomputing every decision from the whole log, and comparing the results with the ledger. Every
 //! record is verified again, like one from an unknown peer. No bundle can prove this much.
 //!
-//! This runs in memory and needs about as much of it as the data takes on disk. If the node keeps
-//! writing meanwhile, the new records are included too.
+//! The recomputed rows go to a scratch ledger, and both ledgers are read page by page, so memory does
+//! not grow with the log. If the node keeps writing meanwhile, the new records are included too.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::fmt;
 
 use interlock_record::{FeedHead, FeedId, SignedRecord, SubjectTag, Time, VerifiedRecord};
@@ -12,8 +12,8 @@ use interlock_record::{FeedHead, FeedId, SignedRecord, SubjectTag, Time, Verifie
 use crate::charter::Charter;
 use crate::ledger::rows::{EvidenceRow, ForkRow, HeadRow, LogRow, ScopeRow, StoredRow, measure};
 use crate::ledger::{
-    Column, Ledger, LedgerFault, MemoryLedger, decision_of, evidence_of, feed_of_key, number_key,
-    number_of_key,
+    Column, Ledger, LedgerFault, MemoryLedger, RowChange, decision_of, evidence_of, feed_of_key,
+    number_key, number_of_key,
 };
 use crate::replica::{Input, Replica, signed_charters};
 
@@ -27,7 +27,7 @@ const MAX_ROUNDS: usize = 8;
 /// The most differences that are listed.
 pub(super) const MAX_DIFFERENCES: usize = 1_000;
 /// How many rows are read at once.
-const MAX_ROWS_AT_ONCE: usize = 1_024;
+pub(super) const MAX_ROWS_AT_ONCE: usize = 1_024;
 
 /// A difference between the ledger and what follows from its log.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -118,14 +118,31 @@ impl Recomputed {
     }
 }
 
+/// Where [`recompute`] keeps the rows that it derives from the log.
+pub trait Scratch: Ledger {
+    /// Writes rows. They need not be durable.
+    ///
+    /// # Errors
+    /// [`LedgerFault::Storage`], which ends the recomputation.
+    fn write(&mut self, rows: &mut dyn Iterator<Item = RowChange<'_>>) -> Result<(), LedgerFault>;
+}
+
+impl Scratch for MemoryLedger {
+    fn write(&mut self, rows: &mut dyn Iterator<Item = RowChange<'_>>) -> Result<(), LedgerFault> {
+        self.apply(rows);
+        Ok(())
+    }
+}
+
 /// Recomputes the decisions on all subjects from the log of `ledger` and compares them with the
-/// stored ones. `first` is the consortium's first charter. `now` must not be earlier than the
-/// records' times.
+/// stored ones. `fresh` must be empty. `first` is the consortium's first charter. `now` must not be
+/// earlier than the records' times.
 ///
 /// # Errors
 /// [`LedgerFault`].
 pub fn recompute(
     ledger: &dyn Ledger,
+    fresh: &mut dyn Scratch,
     first: Charter,
     now: Time,
 ) -> Result<Recomputed, LedgerFault> {
@@ -135,10 +152,9 @@ pub fn recompute(
     });
     // Any member's view will do. Without a feed there are no records.
     let Some(feed) = feeds.into_iter().next() else { return Ok(Recomputed::default()) };
-    let fresh = MemoryLedger::default();
-    let replica = Replica::reader(&fresh, first, feed)?;
-    let mut recomputation =
-        Recomputation { ledger, replica, fresh, now, read_through: 0, damaged: BTreeMap::new() };
+    let replica = Replica::reader(&*fresh, first, feed)?;
+    let damaged = Recomputed::default();
+    let mut recomputation = Recomputation { ledger, replica, fresh, now, read_through: 0, damaged };
     recomputation.begin()?;
     let mut result = Recomputed::default();
     for _ in 0..MAX_ROUNDS {
@@ -156,19 +172,21 @@ pub fn recompute(
 struct Recomputation<'a> {
     ledger: &'a dyn Ledger,
     replica: Replica,
-    fresh: MemoryLedger,
+    fresh: &'a mut dyn Scratch,
     now: Time,
     /// The arrival number of the last record read.
     read_through: u64,
-    damaged: BTreeMap<u64, String>,
+    /// The invalid records among those.
+    damaged: Recomputed,
 }
 
 impl Recomputation<'_> {
     fn step(&mut self, inputs: Vec<Input>) -> Result<(), LedgerFault> {
         let mut inputs = inputs;
         loop {
-            let step = self.replica.step(&self.fresh, self.now, std::mem::take(&mut inputs))?;
-            self.fresh.commit_but(&step.changes, &[Column::Journal, Column::Timers]);
+            let step = self.replica.step(&*self.fresh, self.now, std::mem::take(&mut inputs))?;
+            let is_needed = |column| !matches!(column, Column::Journal | Column::Timers);
+            self.fresh.write(&mut step.changes.iter().filter(|(column, ..)| is_needed(*column)))?;
             if !self.replica.is_revisiting() {
                 return Ok(());
             }
@@ -226,9 +244,11 @@ impl Recomputation<'_> {
                         let from = record.header().feed.member;
                         inputs.push(Input::Records { from, records: vec![record] });
                     }
-                    Err(why) => {
-                        self.damaged.insert(arrival, why);
+                    Err(why) if arrival > self.read_through => {
+                        self.damaged.differs(Difference::Record { arrival, why });
                     }
+                    // An earlier pass has counted it.
+                    Err(_) => {}
                 }
                 self.read_through = self.read_through.max(arrival);
             }
@@ -265,49 +285,56 @@ impl Recomputation<'_> {
         Ok(differ)
     }
 
-    fn compare(&self) -> Result<Recomputed, LedgerFault> {
-        let mut result = Recomputed { records: self.read_through, ..Recomputed::default() };
-        for (arrival, why) in &self.damaged {
-            result.differs(Difference::Record { arrival: *arrival, why: why.clone() });
-        }
+    fn compare(&mut self) -> Result<Recomputed, LedgerFault> {
+        let mut result = Recomputed { records: self.read_through, ..self.damaged.clone() };
         for difference in self.heads_differ()? {
             result.differs(difference);
         }
-        let mut subjects = BTreeSet::new();
-        for ledger in [self.ledger, &self.fresh] {
-            for column in [Column::Decisions, Column::Evidence] {
-                subjects_of(ledger, column, &mut subjects)?;
+        let mut from = Vec::new();
+        loop {
+            let keys = self.subject_keys(&from)?;
+            let Some(last) = keys.last() else { return Ok(result) };
+            from = [last.as_slice(), &[0]].concat();
+            for subject in keys.iter().filter_map(|key| SubjectTag::from_slice(key)) {
+                result.subjects += 1;
+                let mut differences = self.subject_differs(subject)?;
+                if !differences.is_empty() {
+                    // A running node may have received a record on this subject since the last read.
+                    self.accept_from(self.read_through)?;
+                    differences = self.subject_differs(subject)?;
+                }
+                for difference in differences {
+                    result.differs(difference);
+                }
             }
         }
-        for subject in subjects {
-            result.subjects += 1;
-            let evidence = (evidence(self.ledger, subject)?, evidence(&self.fresh, subject)?);
-            if evidence.0 != evidence.1 {
-                result.differs(Difference::Evidence { subject });
-            }
-            let (kept, recomputed) =
-                (decision(self.ledger, subject)?, decision(&self.fresh, subject)?);
-            if kept != recomputed {
-                let (kept, recomputed) = (describe(&kept), describe(&recomputed));
-                result.differs(Difference::Decision { subject, kept, recomputed });
-            }
-        }
-        Ok(result)
     }
-}
 
-fn subjects_of(
-    ledger: &dyn Ledger,
-    column: Column,
-    subjects: &mut BTreeSet<SubjectTag>,
-) -> Result<(), LedgerFault> {
-    let mut from = Vec::new();
-    loop {
-        let rows = ledger.range_from(column, &from, MAX_ROWS_AT_ONCE)?;
-        let Some((last, _)) = rows.last() else { return Ok(()) };
-        from.clone_from(last);
-        from.push(0);
-        subjects.extend(rows.iter().filter_map(|(key, _)| SubjectTag::from_slice(key)));
+    /// The next page of the keys under which either ledger has a decision or evidence.
+    fn subject_keys(&self, from: &[u8]) -> Result<Vec<Vec<u8>>, LedgerFault> {
+        let mut keys = BTreeSet::new();
+        for ledger in [self.ledger, &*self.fresh] {
+            for column in [Column::Decisions, Column::Evidence] {
+                let rows = ledger.range_from(column, from, MAX_ROWS_AT_ONCE)?;
+                keys.extend(rows.into_iter().map(|(key, _)| key));
+            }
+        }
+        // Beyond these, one of the columns may have keys that were not read.
+        Ok(keys.into_iter().take(MAX_ROWS_AT_ONCE).collect())
+    }
+
+    fn subject_differs(&self, subject: SubjectTag) -> Result<Vec<Difference>, LedgerFault> {
+        let mut differ = Vec::new();
+        if evidence(self.ledger, subject)? != evidence(&*self.fresh, subject)? {
+            differ.push(Difference::Evidence { subject });
+        }
+        let (kept, recomputed) =
+            (decision(self.ledger, subject)?, decision(&*self.fresh, subject)?);
+        if kept != recomputed {
+            let (kept, recomputed) = (describe(&kept), describe(&recomputed));
+            differ.push(Difference::Decision { subject, kept, recomputed });
+        }
+        Ok(differ)
     }
 }
 

@@ -1,6 +1,7 @@
 //! Bundles prove the decisions that they were exported for, and nothing else.
 
 mod limits;
+mod replay;
 
 use std::fmt::Write as _;
 use std::sync::Arc;

@@ -2,10 +2,10 @@
 
 use anyhow::Context as _;
 use interlock_cluster::Position;
-use interlock_engine::ledger::{Column, MetaKey};
+use interlock_engine::ledger::{Column, MetaKey, RowChange};
 use interlock_engine::replica::Destruction;
 use interlock_record::StatementId;
-use interlock_store::{RowChange, Store, StoreError};
+use interlock_store::{Store, StoreError};
 use interlock_wire::sibling::{self, ColumnRows, Row};
 
 /// A column that only a newer program has.

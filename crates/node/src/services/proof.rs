@@ -6,22 +6,27 @@ use std::pin::Pin;
 use interlock_engine::charter::Charter;
 use interlock_engine::ledger::rows::JournalRow;
 use interlock_engine::ledger::{Column, Ledger as _, LedgerFault, number_key};
-use interlock_engine::proof::{Difference, ExportError, Wanted, export, recompute, verify};
+use interlock_engine::proof::{Difference, ExportError, Wanted, export, verify};
 use interlock_engine::replica::statement_names_lender;
 use interlock_record::SubjectTag;
 use interlock_wire::v1::proof_server::Proof;
 use interlock_wire::{Violations, refusal, sentence_and_code, v1};
+use tokio::sync::Semaphore;
 use tokio_stream::Stream;
 use tonic::{Code, Request as Call, Response, Status};
 
 use super::borrower::{Borrower, Names, Timing, Usage};
-use super::{Reply, Services, decode_row, person, read_store};
+use super::{Reply, Services, decode_row, person, read_store, read_store_in, turn};
 use crate::access::Caller;
+use crate::audit::{ReplayError, replay_store};
+use crate::shutdown::Shutdown;
 
 /// How much of a file goes into one message.
 const CHUNK_BYTES: usize = 64 * 1024;
 /// How often a bundle is tried, because the writer may change its sources meanwhile.
 const MAX_ATTEMPTS: u32 = 3;
+/// Replays run one after another: each needs a temporary copy of the store.
+static REPLAYS: Semaphore = Semaphore::const_new(1);
 
 #[tonic::async_trait]
 impl Proof for Services {
@@ -82,10 +87,21 @@ impl Proof for Services {
     }
 
     async fn replay_log(&self, _: Call<v1::ReplayLogRequest>) -> Reply<v1::ReplayLogResponse> {
+        Caller::require()?;
+        let turn = turn(&REPLAYS).await;
         let store = self.store.clone();
         let first = Charter::clone(&self.charters.now().chain()[0]);
         let now = self.now();
-        let again = read_store(move || recompute(&store, first, now)).await?;
+        // Dropped with the call, which stops the replay.
+        let (_waiting, cancel) = Shutdown::channel();
+        let replay = move || match replay_store(&store, first, now, &cancel) {
+            Err(ReplayError::Unreadable(fault)) => Err(fault),
+            replayed => Ok(replayed),
+        };
+        let again = read_store_in(turn, replay).await?.map_err(|error| match error {
+            ReplayError::DiskFull(_) => refusal(Code::ResourceExhausted, "DISK_FULL", error),
+            _ => refusal(Code::Internal, "STORE_FAILED", error),
+        })?;
         Ok(Response::new(v1::ReplayLogResponse {
             records: again.records,
             subjects: again.subjects,

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use interlock_engine::charter::Charter;
+use interlock_engine::ledger::MemoryLedger;
 use interlock_engine::proof::{ExportError, Verdict, Wanted, export, recompute, verify};
 use interlock_engine::replica::{Ineligible, Input, JournalEvent};
 use interlock_record::{Measure, Seen, SeenHead, Statement, SubjectTag, VerifiedRecord};
@@ -69,7 +70,12 @@ fn a_bundle_shows_that_both_branches_are_final() {
         let then = proven(&lone, 2, revised).expect("it is shown as it was taken");
         assert_eq!(then.decided.announced_now, Measure::None);
         let first = Charter::clone(&consortium.charter);
-        assert_eq!(recompute(&lone.ledger, first, at(15)).expect("memory").differences, vec![]);
+        assert_eq!(
+            recompute(&lone.ledger, &mut MemoryLedger::default(), first, at(15))
+                .expect("memory")
+                .differences,
+            vec![]
+        );
     }
 }
 

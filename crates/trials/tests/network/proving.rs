@@ -68,7 +68,8 @@ fn prove_all(network: &Network, me: MemberId) -> Result<u32, TestCaseError> {
 
 fn gone_through(network: &Network, me: MemberId) -> Vec<Difference> {
     let first = Charter::clone(&network.consortium().charter);
-    let again = recompute(network.ledger(me), first, network.now()).expect("memory");
+    let again = recompute(network.ledger(me), &mut MemoryLedger::default(), first, network.now())
+        .expect("memory");
     assert_eq!(again.differ, again.differences.len() as u64);
     again.differences
 }
@@ -175,7 +176,12 @@ fn a_forked_feeds_branch_counts_where_it_is_shown_to_be_final() {
     let by = &counts.statements[0].seen_by;
     assert_eq!((by.groups, by.of), (2, 3));
     let first = Charter::clone(&consortium.charter);
-    assert_eq!(recompute(&lone.ledger, first, at(10)).expect("memory").differences, vec![]);
+    assert_eq!(
+        recompute(&lone.ledger, &mut MemoryLedger::default(), first, at(10))
+            .expect("memory")
+            .differences,
+        vec![]
+    );
 }
 
 #[test]
@@ -201,7 +207,12 @@ fn a_line_that_was_exchanged_is_proven_as_it_is_and_follows_from_the_log() {
     let then = export(&lone.ledger, lone.replica.charters(), SubjectTag([2; 32]), then);
     assert!(matches!(then, Err(ExportError::LineExchanged { .. })), "said, not made up: {then:?}");
     let first = Charter::clone(&consortium.charter);
-    assert_eq!(recompute(&lone.ledger, first, at(10)).expect("memory").differences, vec![]);
+    assert_eq!(
+        recompute(&lone.ledger, &mut MemoryLedger::default(), first, at(10))
+            .expect("memory")
+            .differences,
+        vec![]
+    );
 }
 
 #[test]
@@ -357,7 +368,8 @@ fn a_store_that_was_tampered_with_is_found_out() {
     let changes = draft.into_changes();
     ledger.commit(&changes);
     let first = Charter::clone(&network.consortium().charter);
-    let again = recompute(&ledger, first, network.now()).expect("memory");
+    let again =
+        recompute(&ledger, &mut MemoryLedger::default(), first, network.now()).expect("memory");
     assert_eq!((again.differ, again.subjects), (1, 1));
     assert!(
         matches!(&again.differences[..], [Difference::Decision { subject: found, .. }] if *found == subject)
@@ -377,6 +389,7 @@ fn a_store_that_was_tampered_with_is_found_out() {
     let changes = draft.into_changes();
     ledger.commit(&changes);
     let first = Charter::clone(&network.consortium().charter);
-    let again = recompute(&ledger, first, network.now()).expect("memory");
+    let again =
+        recompute(&ledger, &mut MemoryLedger::default(), first, network.now()).expect("memory");
     assert!(matches!(again.differences.first(), Some(Difference::Record { arrival: 1, .. })));
 }

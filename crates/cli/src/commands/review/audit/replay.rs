@@ -8,7 +8,8 @@ use clap::Args;
 use interlock_client::view::DiagnosticView;
 use interlock_engine::charter::file as charter_file;
 use interlock_engine::proof::{Difference, Recomputed};
-use interlock_node::audit;
+use interlock_node::audit::{self, ReplayError};
+use interlock_node::shutdown::Shutdown;
 use interlock_record::hex;
 use interlock_wire::{Diagnose as _, v1};
 use serde::Serialize;
@@ -19,8 +20,8 @@ use crate::file::read_text;
 use crate::output::{Output, counted};
 
 /// Verify every record in the log, recompute all decisions, and compare them with the node's. Exits
-/// with code 1 on any difference. For a stopped node, pass --data and --charter. A running node
-/// needs enough memory to hold its log; set --timeout accordingly.
+/// with code 1 on any difference. For a stopped node, pass --data and --charter. Needs disk space
+/// for a temporary copy of the store; for a running node, set --timeout to allow for its size.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -59,9 +60,15 @@ impl AuditReplay {
             let name = charter.display().to_string();
             let (first, _) = charter_file::read(&name, &read_text(charter)?)?;
             let data = data.clone();
-            let replayed = tokio::task::spawn_blocking(move || audit::replay(&data, first));
+            // Dropped on Ctrl-C, which stops the replay and so removes its temporary files.
+            let (_waiting, cancel) = Shutdown::channel();
+            let replayed =
+                tokio::task::spawn_blocking(move || audit::replay(&data, first, &cancel));
             let replayed = replayed.await.context("the replay broke off")?;
-            let replayed = replayed.map_err(|error| Failure::bad_input(format!("{error:#}")))?;
+            let replayed = replayed.map_err(|error| match error.downcast_ref() {
+                Some(ReplayError::DiskFull(_) | ReplayError::Scratch(_)) => error,
+                _ => Failure::bad_input(format!("{error:#}")).into(),
+            })?;
             ReplayView::from(replayed)
         } else {
             let node = self.node.connect().await?;

@@ -53,7 +53,7 @@ pub(super) struct Candidate<N> {
     pub meters: WriterMeters,
     pub last_signed: LastSigned,
     pub first_signature: FirstSignature,
-    /// Begins when the node must stop leading for good.
+    /// Begins when the node must stop leading permanently.
     pub resigning: Shutdown,
     /// Closes the connections of the last term.
     pub closing: Option<JoinHandle<()>>,

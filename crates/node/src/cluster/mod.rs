@@ -39,7 +39,7 @@ use self::siblings::Siblings;
 pub use self::standing::{Standing, standing};
 use self::term::Term;
 pub(crate) use self::view::Health;
-use self::view::{MAX_LAG, View};
+use self::view::View;
 use crate::config::{ClusterConfig, Reads};
 use crate::services::Services;
 
@@ -152,11 +152,8 @@ impl Cluster {
     /// Waits until the store has every write that was acknowledged before now, for `read_timeout` at most.
     pub(crate) async fn catch_up(&self) -> Overdue<'_> {
         let round = self.rounds.started.load(Ordering::SeqCst) + 1;
-        let (holds_lease, has_log) = {
-            let view = self.view();
-            (view.holds_lease(), view.has_log())
-        };
-        if holds_lease || (has_log && self.rounds.wait_for(round, self.read_timeout).await) {
+        let holds_lease = self.view().holds_lease();
+        if holds_lease || self.completes(round, self.read_timeout).await {
             return Overdue(None);
         }
         self.rounds.overdue.fetch_add(1, Ordering::SeqCst);
@@ -167,28 +164,22 @@ impl Cluster {
     /// tokens are valid here.
     pub(crate) async fn require_current(&self) -> Result<(), Status> {
         let started = self.rounds.started.load(Ordering::SeqCst);
-        let (holds_lease, has_log) = {
-            let view = self.view();
-            (view.holds_lease(), view.has_log())
-        };
         // A standby may have applied the leader's running commit before the leader has.
-        let round = if holds_lease { started } else { started + 1 };
-        if has_log && self.rounds.wait_for(round, WATCH_TIMEOUT).await {
-            Ok(())
-        } else {
-            Err(not_current())
-        }
+        let round = if self.view().holds_lease() { started } else { started + 1 };
+        if self.completes(round, WATCH_TIMEOUT).await { Ok(()) } else { Err(not_current()) }
+    }
+
+    /// Whether `round` completes within `limit`. A node without the log does not wait.
+    async fn completes(&self, round: u64, limit: Duration) -> bool {
+        let has_log = self.view().has_log();
+        has_log && self.rounds.wait_for(round, limit).await
     }
 
     /// Corrects a read's refusal, which cannot be marked as degraded: a node that is behind cannot tell
     /// that a customer is unknown.
     pub(crate) fn correct_refusal(&self, status: &Status) -> Option<Status> {
         let code = first_violation(status).map(|violation| violation.code());
-        let is_behind = || {
-            let is_overdue = self.rounds.is_overdue();
-            let view = self.view();
-            is_overdue || !view.has_log() || !view.is_current_within(MAX_LAG)
-        };
+        let is_behind = || self.view().is_behind(self.rounds.is_overdue());
         (code == Some(v1::DiagnosticCode::CustomerUnknown) && is_behind()).then(not_current)
     }
 

@@ -11,15 +11,15 @@ use hyper::http::request::Parts;
 use hyper::{HeaderMap, Method, Request, Response};
 use tokio::time::{Instant, sleep};
 use tokio_stream::StreamExt as _;
+use tonic::Status;
 use tonic::body::Body;
 use tonic::service::Routes;
 use tonic::transport::Channel;
-use tonic::{Code, Status};
-use tonic_types::StatusExt as _;
 use tower::ServiceExt as _;
 
 use super::{Cluster, Leader, no_leader};
 use crate::access::{Caller, SystemUser};
+use crate::services::is_writer_gone;
 use crate::transport::DialError;
 
 /// How long a call waits for an election.
@@ -52,24 +52,27 @@ enum Placement {
     Leader,
 }
 
+/// The methods that do not simply run at the leader.
+const PLACEMENTS: &[(&str, Placement)] = &[
+    // A stream of look-ups waits before each question.
+    ("Platform/StreamLookup", Placement::Local),
+    ("Cluster/GetClusterStatus", Placement::Local),
+    ("Cluster/StepDown", Placement::Local),
+    ("Platform/Lookup", Placement::Read),
+    ("Platform/Explain", Placement::Read),
+    ("Operator/GetStatus", Placement::Read),
+    ("Governance/ListCharters", Placement::Read),
+    ("Casework/GetCaller", Placement::Read),
+    ("Platform/WatchDecisions", Placement::Watch),
+    ("Operator/WatchJournal", Placement::Watch),
+    ("Backup/MakeBackup", Placement::Watch),
+    ("Activities/CheckApplication", Placement::Application),
+];
+
 fn placement(path: &str) -> Placement {
     let Some(method) = path.strip_prefix("/interlock.v1.") else { return Placement::Local };
-    match method {
-        // A stream of look-ups waits before each question.
-        "Platform/StreamLookup" | "Cluster/GetClusterStatus" | "Cluster/StepDown" => {
-            Placement::Local
-        }
-        "Platform/Lookup"
-        | "Platform/Explain"
-        | "Operator/GetStatus"
-        | "Governance/ListCharters"
-        | "Casework/GetCaller" => Placement::Read,
-        "Platform/WatchDecisions" | "Operator/WatchJournal" | "Backup/MakeBackup" => {
-            Placement::Watch
-        }
-        "Activities/CheckApplication" => Placement::Application,
-        _ => Placement::Leader,
-    }
+    let listed = PLACEMENTS.iter().find(|(name, _)| *name == method);
+    listed.map_or(Placement::Leader, |(_, placement)| *placement)
 }
 
 /// A request that can be sent more than once.
@@ -192,7 +195,7 @@ async fn at_leader(cluster: &Cluster, request: &Buffered) -> Result<Response<Bod
             },
         };
         match response {
-            Some(response) if has_stopped(response.headers()) => return Err(interrupted()),
+            Some(response) if is_writer_gone(response.headers()) => return Err(interrupted()),
             Some(response) => return Ok(response),
             None => {}
         }
@@ -258,13 +261,6 @@ fn ending_in_status(body: Body) -> Body {
     Body::new(StreamBody::new(BodyStream::new(body).map(move |frame| frame.or_else(trailers))))
 }
 
-/// Whether the leader's writer ended during the call.
-fn has_stopped(headers: &HeaderMap) -> bool {
-    let status = Status::from_header_map(headers).filter(|it| it.code() == Code::Unavailable);
-    let info = status.and_then(|status| status.get_details_error_info());
-    info.is_some_and(|info| info.reason == "SHUTTING_DOWN")
-}
-
 fn interrupted() -> Status {
     no_leader(
         "the leader was lost during the call, which may have taken effect: repeat it with the same idempotency key",
@@ -277,4 +273,29 @@ pub(crate) fn own_request<T>(message: T) -> tonic::Request<T> {
     Caller::Owner.forward(None, &mut headers);
     let metadata = tonic::metadata::MetadataMap::from_headers(headers);
     tonic::Request::from_parts(metadata, tonic::Extensions::default(), message)
+}
+
+#[cfg(test)]
+mod tests {
+    use prost::Message as _;
+    use prost_types::FileDescriptorSet;
+
+    use super::*;
+
+    #[test]
+    fn every_placed_method_exists_and_no_stream_of_requests_is_buffered() {
+        let files = FileDescriptorSet::decode(interlock_wire::DESCRIPTORS).expect("descriptors");
+        let ours = files.file.iter().filter(|file| file.package() == "interlock.v1");
+        let mut unknown: Vec<_> = PLACEMENTS.iter().map(|(name, _)| *name).collect();
+        for service in ours.flat_map(|file| &file.service) {
+            for method in &service.method {
+                let name = format!("{}/{}", service.name(), method.name());
+                unknown.retain(|placed| *placed != name);
+                let placement = placement(&format!("/interlock.v1.{name}"));
+                let is_buffered = matches!(placement, Placement::Leader | Placement::Application);
+                assert!(!(method.client_streaming() && is_buffered), "{name} needs a placement");
+            }
+        }
+        assert!(unknown.is_empty(), "{unknown:?}");
+    }
 }

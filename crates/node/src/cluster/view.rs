@@ -99,6 +99,11 @@ impl View {
         self.holds_lease() || self.current_at.is_some_and(|at| at.elapsed() <= period)
     }
 
+    /// Whether a read may lack acknowledged writes. `is_overdue`: a read has given up waiting.
+    pub(super) fn is_behind(&self, is_overdue: bool) -> bool {
+        is_overdue || !self.has_log() || !self.is_current_within(MAX_LAG)
+    }
+
     pub(super) fn nodes(&self) -> &[Node] {
         self.roster.as_ref().map_or(&[], |(roster, _)| &roster.nodes)
     }
@@ -117,13 +122,12 @@ impl View {
 
     /// Why the node is degraded. `is_overdue`: a read has given up waiting.
     pub(super) fn reasons(&self, is_overdue: bool) -> impl Iterator<Item = DegradedReason> {
-        let is_lagging = !self.is_current_within(MAX_LAG);
         // After a long vacancy, the previous leader's verdict says nothing about what has been missed.
         let awaits_verdict = self.inherited_from.0 < self.term && !self.has_recent_verdict();
         let checks = [
             (DegradedReason::Clock, self.is_mistimed),
             (DegradedReason::NoDatabase, self.database_error.is_some()),
-            (DegradedReason::ReplicationLag, self.has_log() && (is_lagging || is_overdue)),
+            (DegradedReason::ReplicationLag, self.has_log() && self.is_behind(is_overdue)),
             (DegradedReason::NoLeader, self.has_log() && (!self.has_leader() || awaits_verdict)),
             (DegradedReason::Diverged, self.diverged.is_some()),
             (DegradedReason::Configuration, self.settings_differ),

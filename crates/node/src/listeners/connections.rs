@@ -24,7 +24,7 @@ use tonic::{Code, Status};
 
 use super::counted_calls::{CountedCalls, Gate};
 use super::json::JsonGateway;
-use super::server::serve_one;
+use super::server::{builder, serve_one};
 use crate::peers::Links;
 use crate::readiness::probes::VerdictSource;
 use crate::shutdown::Shutdown;
@@ -184,7 +184,8 @@ impl ApiListener {
                 let calls =
                     CountedCalls::new(self.routes.clone(), self.gate.clone(), connection.clone());
                 let close = self.close_signal(connection.clone(), None);
-                let task = tasks.spawn(serve_one(stream, self.with_json(calls), close)).id();
+                let task =
+                    tasks.spawn(serve_one(builder(), stream, self.with_json(calls), close)).id();
                 connections.open.insert(task, connection);
                 continue;
             }
@@ -192,7 +193,7 @@ impl ApiListener {
             if connections.leaving.len() < MAX_LEAVING {
                 let calls = CountedCalls::refusing(self.refused(), connection.clone());
                 let close = self.close_signal(connection, Some(REFUSING_FOR));
-                let served = serve_one(stream, self.with_json(calls), close);
+                let served = serve_one(builder(), stream, self.with_json(calls), close);
                 connections.leaving.insert(tasks.spawn(served).id());
             }
         }

@@ -32,20 +32,7 @@ const FIRST_REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
 const IDLE_TIMEOUT: Duration = Duration::from_secs(620);
 
 /// Serves a connection until it ends. After `close`, running calls finish and no new ones start.
-pub(super) async fn serve_one<S, C>(stream: S, calls: C, close: impl Future<Output = ()>)
-where
-    S: AsyncRead + AsyncWrite + Connected + Unpin + Send + 'static,
-    C: Service<Request<Body>, Response = Response<Body>, Error = Infallible>
-        + Clone
-        + Send
-        + 'static,
-    C::Future: Send,
-{
-    serve_with(builder(), stream, calls, close).await;
-}
-
-/// As [`serve_one`], with changes to the [`builder`].
-pub(super) async fn serve_with<S, C>(
+pub(super) async fn serve_one<S, C>(
     builder: Builder<TokioExecutor>,
     stream: S,
     calls: C,

@@ -14,7 +14,7 @@ use tonic::body::Body;
 use tonic::service::Routes;
 use tower::ServiceExt as _;
 
-use super::server::{builder, serve_with};
+use super::server::{builder, serve_one};
 use crate::access::{Caller, SystemUser};
 use crate::cluster::router::run_forwarded;
 use crate::services::{Services, warning};
@@ -55,7 +55,7 @@ pub(crate) async fn open<N: Network>(
                     Some(Ok(stream)) => {
                         // The other node waits for this one's first bytes, so none can be sniffed.
                         let server = builder().http2_only();
-                        connections.spawn(serve_with(server, stream, calls.clone(), shutdown.begun()));
+                        connections.spawn(serve_one(server, stream, calls.clone(), shutdown.begun()));
                     }
                     // The listener pauses by itself.
                     Some(Err(_)) => {}

@@ -45,6 +45,7 @@ use interlock_wire::{refusal, refusal_for_now, v1};
 use jiff::tz::TimeZone;
 use tokio::sync::{Semaphore, SemaphorePermit};
 use tonic::{Code, Response, Status};
+use tonic_types::StatusExt as _;
 
 use crate::access::{Access, Caller};
 use crate::charter_watch::CharterWatch;
@@ -131,6 +132,9 @@ pub struct Services {
 
 /// How far the time of an answer may be ahead of the leader's last step, if the brake is on.
 const MAX_UNBRAKED: Span = Span::from_secs(1);
+
+/// The reason of a call that found the writer gone.
+const SHUTTING_DOWN: &str = "SHUTTING_DOWN";
 
 /// The result of a call.
 type Reply<T> = Result<Response<T>, Status>;
@@ -289,7 +293,13 @@ fn not_queued(error: NotQueued) -> Status {
 }
 
 fn shutting_down() -> Status {
-    refusal(Code::Unavailable, "SHUTTING_DOWN", WriterGone)
+    refusal(Code::Unavailable, SHUTTING_DOWN, WriterGone)
+}
+
+/// Whether a response is [`shutting_down`]. In a cluster, the leader's term ended during the call.
+pub(crate) fn is_writer_gone(headers: &hyper::HeaderMap) -> bool {
+    let info = Status::from_header_map(headers).and_then(|status| status.get_details_error_info());
+    info.is_some_and(|info| info.reason == SHUTTING_DOWN)
 }
 
 #[cfg(test)]

@@ -42,7 +42,7 @@ async fn send(frames: &[Vec<u8>]) -> DuplexStream {
         let _unread = request;
         pending::<Result<Response<Body>, Infallible>>().await
     });
-    tokio::spawn(serve_one(server, stalled, pending()));
+    tokio::spawn(serve_one(builder(), server, stalled, pending()));
     let preface = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".to_vec();
     client
         .write_all(&[preface, frame(SETTINGS, 0, 0, &[])].concat())

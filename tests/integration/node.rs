@@ -198,6 +198,14 @@ impl Node {
         process.exited().await
     }
 
+    /// Stops it cleanly, starts it again, and waits until it signs.
+    pub(crate) async fn restart(&mut self) {
+        self.terminate().await;
+        self.start();
+        self.answers().await;
+        self.signs().await;
+    }
+
     pub(crate) async fn channel(&self) -> Result<Channel, tonic::transport::Error> {
         Endpoint::from_shared(self.api())?.connect().await
     }

@@ -42,7 +42,7 @@ pub use limits::{
 pub use list::{List, ListOptions, ListRow, ListValue, read_list};
 pub use mask::{mask, mask_identifiers};
 pub use mistakes::{FileErrors, Mistakes};
-pub use moment::{Moment, MomentError, UtcOffset, moment, month};
+pub use moment::{MONTH_NAMES, Moment, MomentError, UtcOffset, moment, month};
 pub use outline::{ColumnOutline, Outline, SheetOutline};
 pub use rounded::RoundedNumbers;
 pub use row::Row;

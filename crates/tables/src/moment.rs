@@ -6,6 +6,22 @@ use std::str::FromStr;
 use interlock_record::Time;
 use time::{Date, Duration, Month, PrimitiveDateTime};
 
+/// The English names of the months, which spreadsheets read as dates.
+pub const MONTH_NAMES: [&str; 12] = [
+    "january",
+    "february",
+    "march",
+    "april",
+    "may",
+    "june",
+    "july",
+    "august",
+    "september",
+    "october",
+    "november",
+    "december",
+];
+
 /// How far a clock on the wall is ahead of UTC, in minutes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct UtcOffset(i16);
@@ -216,20 +232,6 @@ impl Rest<'_> {
 
     /// A month's number, from its English name or abbreviation, or from 1月.
     fn month_name(&mut self) -> Option<u32> {
-        const NAMES: [&str; 12] = [
-            "january",
-            "february",
-            "march",
-            "april",
-            "may",
-            "june",
-            "july",
-            "august",
-            "september",
-            "october",
-            "november",
-            "december",
-        ];
         let letters = self.0.bytes().take_while(u8::is_ascii_alphabetic).count();
         if letters < 3 {
             let number = self.number()?;
@@ -238,7 +240,7 @@ impl Rest<'_> {
         let (word, rest) = self.0.split_at(letters);
         self.0 = rest;
         let word = word.to_ascii_lowercase();
-        (1..).zip(NAMES).find(|(_, name)| name.starts_with(&word)).map(|(month, _)| month)
+        (1..).zip(MONTH_NAMES).find(|(_, name)| name.starts_with(&word)).map(|(month, _)| month)
     }
 
     /// Year, month and day of a date whose month has a name. Nothing is consumed if it is none.

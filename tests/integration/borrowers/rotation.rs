@@ -14,20 +14,13 @@ use crate::json::{JSON, at_socket};
 use crate::node::{Node, program};
 use crate::peppers::{comes, hand_out};
 
-async fn restart(node: &mut Node) {
-    node.terminate().await;
-    node.start();
-    node.answers().await;
-    node.signs().await;
-}
-
 /// Hands out a second pepper, and waits until it is in force.
 async fn rotate(consortium: &mut Consortium) {
     let pepper = consortium.path("pepper-2.key");
     run(&["keygen", "--pepper", word(&pepper)]);
     for index in 0..2 {
         hand_out(consortium, &consortium.nodes[index]);
-        restart(&mut consortium.nodes[index]).await;
+        consortium.nodes[index].restart().await;
     }
     consortium.connected(2).await;
     let words = ["--pepper", word(&pepper), "--effective-from", "+3s"];
@@ -100,7 +93,7 @@ async fn missing_peppers_and_outdated_customers_are_reported() {
     cli(&consortium.nodes[1], &[FLAG, ID]);
     rotate(&mut consortium).await;
     consortium.nodes[1].edit("node.toml", "1 = \"pepper.key\", ", "");
-    restart(&mut consortium.nodes[1]).await;
+    consortium.nodes[1].restart().await;
     let (acme, bolt) = (&consortium.nodes[0], &consortium.nodes[1]);
     let doctor = |node: &Node| {
         let done = program()

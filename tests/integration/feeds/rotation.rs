@@ -32,13 +32,6 @@ fn apply(consortium: &Consortium, step: &Value) {
     assert_eq!(applied.code, Some(0), "{applied:?}");
 }
 
-async fn restart(node: &mut Node) {
-    node.terminate().await;
-    node.start();
-    node.answers().await;
-    node.signs().await;
-}
-
 #[tokio::test]
 async fn writes_during_a_rotation_count() {
     let consortium = Consortium::found_governed(&SIGNERS, |_| ",quota=50/1h".to_owned());
@@ -59,7 +52,7 @@ async fn writes_during_a_rotation_count() {
     reach(acme, "RESTART").await;
     assert_eq!(rotate(acme, &[]).json["step"], "RESTART");
     acme.raise(flag(tag(3), Severity::High)).await;
-    restart(acme).await;
+    acme.restart().await;
     let retire = reach(acme, "RETIRE_FEED").await;
     acme.withdraw(first).await;
     apply(&consortium, &retire);
@@ -67,7 +60,7 @@ async fn writes_during_a_rotation_count() {
     let acme = &mut consortium.nodes[0];
     reach(acme, "DONE").await;
     std::fs::remove_file(acme.path("feed.key")).expect("the operation succeeds");
-    restart(acme).await;
+    acme.restart().await;
     let status = acme.status().await;
     assert_eq!((status.feed, status.loss, status.quota.is_some()), (2, None, true));
     let listed = acme
@@ -105,7 +98,7 @@ async fn the_new_key_has_the_passphrase_of_the_old_one() {
     let acme = &mut consortium.nodes[0];
     assert_eq!(said(&["key", "show", word(&acme.path("feed.2.key"))])["encrypted"], true);
     reach(acme, "RESTART").await;
-    restart(acme).await;
+    acme.restart().await;
     assert_eq!(acme.status().await.feed, 2);
 }
 
@@ -128,7 +121,7 @@ async fn a_key_in_an_external_signer_is_rotated() {
     acme.edit("node.toml", word(&acme.path("held.key")), word(&fresh.path("feed.key")));
     acme.edit("node.toml", "acme/1", "acme/2");
     acme.edit("node.toml", "member =", "feed = 2\nmember =");
-    restart(acme).await;
+    acme.restart().await;
     acme.withdraw(raised).await;
     let acme = &consortium.nodes[0];
     apply(&consortium, &reach(acme, "RETIRE_FEED").await);

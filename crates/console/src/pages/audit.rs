@@ -9,6 +9,7 @@ use axum::routing::get;
 use interlock_client::v1::{self, Role};
 use interlock_client::view::{AuditVerdict, AuditView, Term, time};
 use interlock_client::{Measure, Time, timestamp};
+use interlock_engine::local::AuditDetail;
 use interlock_i18n::{Message, msg};
 use interlock_record::unhex;
 use interlock_report::person::NO_REASON;
@@ -152,11 +153,10 @@ impl Entry {
             (act, _) => act,
         };
         // The details of a manual action name its measure.
-        let mut words = view.detail.split([' ', ',']).filter(|_| view.subject.is_some());
-        let measure = words.find_map(|word| Measure::ALL.iter().find(|it| it.name() == word));
+        let measure = AuditDetail(&view.detail).measure().filter(|_| view.subject.is_some());
         let act = msg!(ui_audit_act, act, other = msg!(report_act, act));
         let borrower = view.subject.as_deref().and_then(unhex).map(|tag| link(staff, &tag));
-        Self { act, measure: measure.copied(), borrower, view }
+        Self { view, act, measure, borrower }
     }
 }
 

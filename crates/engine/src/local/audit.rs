@@ -5,7 +5,7 @@
 //! separately, to detect a truncated log. A person who can write the whole store can write a whole
 //! new chain: operators should copy the head elsewhere from time to time.
 
-use interlock_record::{Digest, SubjectTag, Time};
+use interlock_record::{Digest, Measure, SubjectTag, Time};
 use prost::Message as _;
 use sha2::{Digest as _, Sha256};
 
@@ -26,6 +26,27 @@ pub struct AuditEntry<'a> {
     pub subject: Option<SubjectTag>,
     /// More about it.
     pub detail: String,
+}
+
+/// Reads the terms in an entry's detail, such as `at most REVIEW until TIME`. Entries store them
+/// only as this text.
+#[derive(Debug, Clone, Copy)]
+pub struct AuditDetail<'a>(pub &'a str);
+
+impl<'a> AuditDetail<'a> {
+    /// The first measure that it names.
+    pub fn measure(self) -> Option<Measure> {
+        self.words().find_map(|word| word.parse().ok())
+    }
+
+    /// The time that follows a word.
+    pub fn time_after(self, word: &str) -> Option<Time> {
+        self.words().skip_while(|it| *it != word).nth(1)?.parse().ok()
+    }
+
+    fn words(self) -> impl Iterator<Item = &'a str> {
+        self.0.split([' ', ','])
+    }
 }
 
 /// The last entry of a log.

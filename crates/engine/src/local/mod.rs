@@ -20,7 +20,7 @@ pub use act::{Act, ActKind, ActTarget, LocalDone, LocalRefused};
 pub(crate) use apply::LEAST_GUARDED;
 pub use apply::{Applied, Because, Ground, LEAST_BRAKED, MAX_OVERRIDE, Proposal};
 pub use approval::{APPROVAL_LIFETIME, MAX_PENDING_APPROVALS};
-pub use audit::{AuditBroken, AuditChain, AuditEntry, AuditHead, append_audit};
+pub use audit::{AuditBroken, AuditChain, AuditDetail, AuditEntry, AuditHead, append_audit};
 pub use borrower::{MAX_PRINCIPAL_REASONS, PrincipalReason, Reports, TagReports};
 pub use identifier::{ID_PREFERENCE, IdentifierTags};
 pub use overlay::Overlay;

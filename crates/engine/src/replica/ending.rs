@@ -64,12 +64,14 @@ pub fn ending(
     }))
 }
 
-const fn ended_by(cause: WithdrawCause) -> EndCause {
-    match cause {
-        WithdrawCause::Error | WithdrawCause::SystemFault => EndCause::Mistake,
-        WithdrawCause::Repaid => EndCause::Repaid,
-        WithdrawCause::DisputeUpheld => EndCause::Upheld,
-        WithdrawCause::ExpiredEarly | WithdrawCause::Other => EndCause::Withdrawn,
+impl From<WithdrawCause> for EndCause {
+    fn from(cause: WithdrawCause) -> Self {
+        match cause {
+            WithdrawCause::Error | WithdrawCause::SystemFault => Self::Mistake,
+            WithdrawCause::Repaid => Self::Repaid,
+            WithdrawCause::DisputeUpheld => Self::Upheld,
+            WithdrawCause::ExpiredEarly | WithdrawCause::Other => Self::Withdrawn,
+        }
     }
 }
 
@@ -94,7 +96,7 @@ impl SubjectEvidence {
         let then = about.clone().filter(|it| it.position.time == at);
         let by =
             then.filter(|it| it.position.member == issuer).find_map(|it| match &it.statement {
-                Statement::Withdraw(withdraw) => Some(ended_by(withdraw.cause)),
+                Statement::Withdraw(withdraw) => Some(withdraw.cause.into()),
                 Statement::Resolve(_) => Some(EndCause::Upheld),
                 _ => None,
             });
@@ -129,7 +131,7 @@ impl SubjectEvidence {
         let own = by.position.member == issuer;
         match &by.statement {
             Statement::Withdraw(withdraw) if own && withdraw.statement == placed.id => {
-                Some(ended_by(withdraw.cause))
+                Some(withdraw.cause.into())
             }
             Statement::Recall(recall) if own => {
                 let version = flag.rule_version.as_deref();

@@ -225,7 +225,16 @@ pub(super) fn applicant_decision(identifiers: Vec<v1::SubjectDecision>) -> v1::A
 
 /// Why a measure ended; the caller adds which, and when.
 pub(super) fn ending(Ending { cause, flag, since }: Ending) -> v1::Ending {
-    let because = match cause {
+    v1::Ending {
+        because: ended_because(cause).into(),
+        flag: flag.map(|flag| flag.0.to_vec()).unwrap_or_default(),
+        since: since.map(timestamp),
+        ..Default::default()
+    }
+}
+
+pub(super) const fn ended_because(cause: EndCause) -> v1::EndedBecause {
+    match cause {
         EndCause::RanOut => v1::EndedBecause::RanOut,
         EndCause::Replaced => v1::EndedBecause::Replaced,
         EndCause::Cured => v1::EndedBecause::Cured,
@@ -236,12 +245,6 @@ pub(super) fn ending(Ending { cause, flag, since }: Ending) -> v1::Ending {
         EndCause::Recalled => v1::EndedBecause::Recalled,
         EndCause::Mistake => v1::EndedBecause::Mistake,
         EndCause::Upheld => v1::EndedBecause::Upheld,
-    };
-    v1::Ending {
-        because: because.into(),
-        flag: flag.map(|flag| flag.0.to_vec()).unwrap_or_default(),
-        since: since.map(timestamp),
-        ..Default::default()
     }
 }
 

@@ -5,27 +5,13 @@ use std::borrow::Cow;
 use std::io::{self, Write};
 
 use csv::{QuoteStyle, Terminator, Writer, WriterBuilder};
-use interlock_tables::starts_formula;
+use interlock_tables::{MONTH_NAMES, starts_formula};
 
 use super::columns::Value;
 use crate::Source;
 
 /// Without it, Excel reads the system's code page, which is GBK in China.
 const BYTE_ORDER_MARK: &str = "\u{feff}";
-const MONTHS: [&str; 12] = [
-    "january",
-    "february",
-    "march",
-    "april",
-    "may",
-    "june",
-    "july",
-    "august",
-    "september",
-    "october",
-    "november",
-    "december",
-];
 /// Letters that can follow a digit in a number or a time.
 const NUMBER_SUFFIXES: [&str; 6] = ["e", "t", "a", "p", "am", "pm"];
 
@@ -99,7 +85,7 @@ fn may_be_converted(text: &str) -> bool {
     let starts_with_letter = text.starts_with(|c: char| c.is_ascii_alphabetic());
     let mut words = text.split(|c: char| !c.is_ascii_alphabetic()).filter(|word| !word.is_empty());
     let is_month =
-        |word: &str| word.len() >= 3 && MONTHS.iter().any(|month| month.starts_with(word));
+        |word: &str| word.len() >= 3 && MONTH_NAMES.iter().any(|month| month.starts_with(word));
     let starts_like_a_value = !starts_with_letter || words.next().is_some_and(is_month);
     text.contains(char::is_numeric)
         && starts_like_a_value

@@ -3,6 +3,7 @@
 use std::collections::{BTreeSet, VecDeque};
 
 use interlock_engine::ledger::{Column, Ledger as _, LedgerFault, number_key};
+use interlock_engine::local::AuditDetail;
 use interlock_record::{Measure, SubjectTag, Time};
 
 use super::super::Services;
@@ -39,7 +40,7 @@ impl AuditIndex {
     }
 }
 
-/// The detail of a [`REMEDIED`] entry. The index reads the time back from its last word.
+/// The detail of a [`REMEDIED`] entry. The index reads the time back.
 pub(super) fn remedy_detail(measure: Measure, ended: Time) -> String {
     format!("{measure} that ended at {ended}")
 }
@@ -58,7 +59,7 @@ impl Summary for AuditIndex {
             }
             self.entries.push_back((prefix(subject), entry.number));
             if entry.act == REMEDIED {
-                let ended = entry.detail.rsplit(' ').next().and_then(|word| word.parse().ok());
+                let ended = AuditDetail(&entry.detail).time_after("at");
                 self.remedied.extend(ended.map(|ended| (ended, subject)));
             }
         }

@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 use std::iter::once;
 
 use interlock_engine::ledger::{Column, Ledger as _, LedgerFault, number_key};
-use interlock_engine::local::{Act, Profile, TagRows};
+use interlock_engine::local::{Act, AuditDetail, Profile, TagRows};
 use interlock_i18n::Language;
-use interlock_record::{Measure, SubjectTag, Time};
+use interlock_record::{SubjectTag, Time};
 use interlock_wire::v1::Role;
 use interlock_wire::{Violations, timestamp, v1};
 use tonic::Status;
@@ -221,11 +221,9 @@ fn keep_latest<T>(list: &mut Vec<T>, time: fn(&T) -> Option<prost_types::Timesta
 /// TIME`. Once the action has ended, only the journal has them otherwise.
 fn with_terms(mut action: v1::PersonAction) -> v1::PersonAction {
     if let Some(entry) = action.entry.as_ref().filter(|it| Act::NAMES.contains(&&*it.act)) {
-        let words = entry.detail.split([' ', ',']);
-        let measure = words.clone().find_map(|word| word.parse::<Measure>().ok());
-        let until = words.skip_while(|word| *word != "until").nth(1);
-        action.measure = measure.map(measure_number);
-        action.until = until.and_then(|word| word.parse().ok()).map(timestamp);
+        let detail = AuditDetail(&entry.detail);
+        action.measure = detail.measure().map(measure_number);
+        action.until = detail.time_after("until").map(timestamp);
     }
     action
 }

@@ -7,11 +7,12 @@ use interlock_engine::ledger::{LedgerFault, Row, evidence_of};
 use interlock_engine::replica::{SubjectEvidence, own_case_number, subject_evidence};
 use interlock_engine::timeline::{Disputes, dispute_of};
 use interlock_record::{
-    DisputeGround, MemberId, Outcome, Statement, StatementId, SubjectTag, Time, WithdrawCause,
+    DisputeGround, MemberId, Outcome, Statement, StatementId, SubjectTag, Time,
 };
 use interlock_wire::{timestamp, v1};
 
 use super::super::Services;
+use super::super::responses::ended_because;
 
 /// When and why a flag was taken back.
 pub(super) type TakenBack = (Time, v1::EndedBecause);
@@ -45,15 +46,6 @@ impl Course {
     }
 }
 
-const fn ended_by(cause: WithdrawCause) -> v1::EndedBecause {
-    match cause {
-        WithdrawCause::Error | WithdrawCause::SystemFault => v1::EndedBecause::Mistake,
-        WithdrawCause::DisputeUpheld => v1::EndedBecause::Upheld,
-        WithdrawCause::Repaid => v1::EndedBecause::Repaid,
-        WithdrawCause::ExpiredEarly | WithdrawCause::Other => v1::EndedBecause::Withdrawn,
-    }
-}
-
 /// The first withdrawal or recall of a flag, given as an index into the evidence.
 fn withdrawal(known: &SubjectEvidence, index: usize) -> Option<TakenBack> {
     let (flag, id) = (&known.evidence.flags[index], known.ids.flags[index]);
@@ -73,7 +65,7 @@ fn withdrawal(known: &SubjectEvidence, index: usize) -> Option<TakenBack> {
         }
         _ => None,
     });
-    Some((at, cause.map_or(v1::EndedBecause::Withdrawn, ended_by)))
+    Some((at, cause.map_or(v1::EndedBecause::Withdrawn, |cause| ended_because(cause.into()))))
 }
 
 fn ground_of(known: &SubjectEvidence, disputed: StatementId) -> Option<DisputeGround> {

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-import threading
 from concurrent.futures import Future
-from typing import Any, Callable
+from typing import Any
 
 import grpc
 from google.protobuf.message import Message
@@ -15,6 +14,7 @@ from .connection import Connection
 from .errors import from_rpc
 from .failover import Attempt
 from .lookup_stream import LookupStream
+from .stubs import Stubs
 
 
 class Link:
@@ -22,14 +22,13 @@ class Link:
 
     def __init__(self, connection: Connection) -> None:
         self._connection = connection
-        self._lock = threading.Lock()
-        self._channel: grpc.Channel | None = None
-        self._calls: dict[str, Callable[..., Any]] = {}
+        self._stubs = Stubs(connection, grpc)
+        self.open_stream = self._stubs.open_stream
         self.lookups = LookupStream(lambda questions: self.open_stream(methods.STREAM_LOOKUP, questions))
 
     def call(self, method: methods.Method[methods.Answer], request: Message, timeout: float) -> methods.Answer:
         """Makes one attempt, and waits for it."""
-        stub: Any = self._method(method, "unary_unary")
+        stub = self._stubs.get(method)
         answer: methods.Answer
         try:
             answer, call = stub.with_call(request, timeout=timeout, metadata=self._connection.metadata)
@@ -40,7 +39,7 @@ class Link:
 
     def start(self, method: methods.Method[Any], request: Message, timeout: float) -> Attempt:
         """Begins one attempt."""
-        stub: Any = self._method(method, "unary_unary")
+        stub = self._stubs.get(method)
         call = stub.future(request, timeout=timeout, metadata=self._connection.metadata)
         answer: Future[Any] = Future()
 
@@ -54,34 +53,8 @@ class Link:
         call.add_done_callback(finish)
         return Attempt(answer, call.cancel)
 
-    def open_stream(self, method: methods.Method[methods.Answer], request: Any) -> Any:
-        """A call of gRPC whose answers are a stream."""
-        call = self._method(method, "stream_stream" if method is methods.STREAM_LOOKUP else "unary_stream")
-        return call(request, metadata=self._connection.metadata)
-
     def close(self) -> None:
         """Ends the connection."""
         self.lookups.close()
-        with self._lock:
-            channel, self._channel, self._calls = self._channel, None, {}
-        if channel is not None:
+        if (channel := self._stubs.detach()) is not None:
             channel.close()
-
-    def _method(self, method: methods.Method[methods.Answer], kind: str) -> Callable[..., Any]:
-        with self._lock:
-            if method.path not in self._calls:
-                if self._channel is None:
-                    self._channel = _channel(self._connection)
-                make = getattr(self._channel, kind)
-                self._calls[method.path] = make(
-                    method.path,
-                    request_serializer=methods.serialize,
-                    response_deserializer=method.answer.FromString,
-                )
-            return self._calls[method.path]
-
-
-def _channel(to: Connection) -> grpc.Channel:
-    if to.credentials is None:
-        return grpc.insecure_channel(to.address, options=to.options)
-    return grpc.secure_channel(to.address, to.credentials, options=to.options)

@@ -24,7 +24,7 @@ use crate::exit::{Exit, Failure, say};
 use crate::file::{read_bytes, read_text};
 use crate::language;
 use crate::output::{Output, counted};
-use crate::secret::create_private_file;
+use crate::private_file::PrivateFile;
 use crate::table::Table;
 use crate::term::term;
 
@@ -127,15 +127,17 @@ impl BacktestCommand {
             ));
         }
         if let Some(path) = &self.rows {
-            let written = backtest.write_rows(BufWriter::new(create_private_file(path)?));
-            written.with_context(|| format!("cannot write {}", path.display()))?;
+            let out = PrivateFile::create(path)?;
+            backtest.write_rows(BufWriter::new(out.file())).context(out.failure())?;
+            out.finish()?;
         }
         if let Some(path) = &self.html {
             let second = self.compare.as_ref().map(|it| it.display().to_string());
             let language = self.lang.unwrap_or_else(language::of_environment);
             let page = html(&summary, (&self.policies.join(", "), second.as_deref()), language);
-            let written = create_private_file(path)?.write_all(page.as_bytes());
-            written.with_context(|| format!("cannot write {}", path.display()))?;
+            let out = PrivateFile::create(path)?;
+            out.file().write_all(page.as_bytes()).context(out.failure())?;
+            out.finish()?;
         }
         output.result(&Report(summary))?;
         Ok(Exit::Done)

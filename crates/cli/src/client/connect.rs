@@ -65,7 +65,7 @@ pub(super) fn options(address: &NodeAddress, timeout: Duration) -> Result<Option
 }
 
 /// Prints a node's warning on stderr, unless an earlier call had the same one.
-pub(crate) fn warn_once(warning: &str) {
+pub(super) fn warn_once(warning: &str) {
     static PRINTED: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
     if PRINTED.lock().unwrap_or_else(PoisonError::into_inner).insert(warning.to_owned()) {
         say(&format!("warning: {warning}"));

@@ -7,7 +7,7 @@ use rustix::process::Signal;
 use crate::calls::{subject, tag};
 use crate::cluster::fixture::Cluster;
 use crate::consortium::Consortium;
-use crate::node::Node;
+use crate::node::{Node, program};
 
 /// The purposes of the listed look-ups of one subject, and the nodes that are missing.
 async fn listed(node: &Node) -> (String, Vec<String>) {
@@ -21,7 +21,14 @@ async fn listed(node: &Node) -> (String, Vec<String>) {
     (purposes, missing)
 }
 
-/// The same from the report on that person, which must claim completeness only if it is complete.
+/// The exit code of `lookup-log`, the number of look-ups that it printed, and its stderr.
+fn exported(node: &Node) -> (Option<i32>, usize, String) {
+    let output = program().args(["lookup-log", "--node", &node.api()]).output().expect("it starts");
+    let [out, err] = [output.stdout, output.stderr].map(|it| String::from_utf8(it).expect("text"));
+    (output.status.code(), out.lines().count(), err)
+}
+
+/// The same as [`listed`] from the report on that person, which must claim completeness only if it is complete.
 async fn reported(node: &Node) -> (String, Vec<String>) {
     let by = Some(v1::identifier::By::Tag(tag(1).0.to_vec()));
     let identifiers = vec![v1::Identifier { by, ..Default::default() }];
@@ -58,12 +65,16 @@ async fn logs_are_merged_in_time_order_and_unread_nodes_are_named() {
         assert_eq!(listed(node).await, everything, "at {}", node.name);
     }
     assert_eq!(reported(&cluster.nodes[standby]).await, everything);
+    assert!(matches!(exported(&cluster.nodes[standby]), (Some(0), 12, _)));
 
     let without_other = ("2346".to_owned(), vec![cluster.nodes[other].name.clone()]);
     cluster.nodes[other].signal(Signal::STOP);
     assert_eq!(listed(&cluster.nodes[standby]).await, without_other);
     cluster.nodes[other].kill();
     assert_eq!(reported(&cluster.nodes[standby]).await, without_other);
+    let (code, lookups, stderr) = exported(&cluster.nodes[standby]);
+    assert_eq!((code, lookups), (Some(4), 8), "{stderr}");
+    assert!(stderr.contains(&format!("log of node {}", cluster.nodes[other].name)), "{stderr}");
 
     cluster.nodes[other].reconfigure(|config| drop(config.remove("lookups")));
     cluster.nodes[other].start();

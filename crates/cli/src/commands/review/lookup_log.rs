@@ -1,5 +1,6 @@
 //! `interlock lookup-log`: who looked whom up, when and what for.
 
+use std::collections::BTreeSet;
 use std::fmt;
 
 use clap::Args;
@@ -8,8 +9,8 @@ use interlock_record::{Measure, hex};
 use interlock_wire::{timestamp, v1};
 use serde::Serialize;
 
-use crate::client::{BorrowerArgs, NodeArgs, warn_once};
-use crate::exit::{Exit, say};
+use crate::client::{BorrowerArgs, NodeArgs};
+use crate::exit::{Exit, Failure, say};
 use crate::output::{Output, printable};
 use crate::screen;
 use crate::times::{self, LocalTime, Moment};
@@ -18,7 +19,7 @@ use crate::view::{or_dash, short, time};
 /// Export the look-up log: who was looked up, when, by whom and why.
 ///
 /// The node keeps this log only if configured to. Look-ups are printed in the order they were
-/// logged, one per line.
+/// logged, one per line. Exits with code 4 after printing if the log of a cluster's node is missing.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -64,16 +65,20 @@ impl LookupLog {
             Some(borrower) => node.for_borrower(borrower, list).await?,
             None => list(Vec::new(), None).await?,
         };
-        let mut is_empty = true;
+        let (mut is_empty, mut missing) = (true, BTreeSet::new());
         while let Some(part) = parts.next().await? {
-            for node in &part.missing_nodes {
-                let node = printable(node);
-                warn_once(&format!("node {node} did not answer, so its look-ups are missing"));
-            }
+            missing.extend(part.missing_nodes);
             is_empty &= part.lookups.is_empty();
             for lookup in part.lookups {
                 output.result(&Row::from(lookup))?;
             }
+        }
+        if !missing.is_empty() {
+            output.flush()?;
+            let nodes = Vec::from_iter(missing).join(", ");
+            let why =
+                format!("the list is incomplete: cannot read the look-up log of node {nodes}");
+            return Err(Failure::new(Exit::Unreachable, why).into());
         }
         if is_empty && screen::is_for_people() {
             say("no such look-up is in the log");

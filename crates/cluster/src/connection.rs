@@ -14,6 +14,7 @@ use tokio::runtime::Handle;
 use tokio::sync::Mutex;
 use tokio::task::{AbortHandle, JoinSet};
 use tokio::time::timeout;
+use tokio_postgres::error::SqlState;
 use tokio_postgres::types::ToSql;
 use tokio_postgres::{AsyncMessage, Client, Row, SimpleQueryMessage, Statement};
 
@@ -75,6 +76,31 @@ struct Connection {
     statements: std::sync::Mutex<BTreeMap<&'static str, Statement>>,
 }
 
+/// Why no connection was made.
+struct Failure {
+    why: String,
+    is_wrong_password: bool,
+}
+
+impl From<String> for Failure {
+    fn from(why: String) -> Self {
+        Self { why, is_wrong_password: false }
+    }
+}
+
+impl From<tokio_postgres::Error> for Failure {
+    fn from(error: tokio_postgres::Error) -> Self {
+        let is_wrong_password = error.code() == Some(&SqlState::INVALID_PASSWORD);
+        Self { why: describe(&error), is_wrong_password }
+    }
+}
+
+impl From<Failure> for Error {
+    fn from(Failure { why, is_wrong_password }: Failure) -> Self {
+        if is_wrong_password { Self::WrongPassword(why) } else { Self::Unavailable(why) }
+    }
+}
+
 impl Servers {
     pub(crate) fn new(list: Vec<Server>, runtime: Handle) -> Arc<Self> {
         let list = list.into_iter().map(Arc::new).collect();
@@ -88,13 +114,14 @@ impl Servers {
             let server = Arc::clone(&self.list[index]);
             async move {
                 let opened = timeout(TIMEOUT, Connection::open(&server)).await;
-                let opened = opened.unwrap_or_else(|_| Err(no_answer()));
-                opened.map(|it| (index, it)).map_err(|why| format!("{}: {why}", server.address))
+                let opened = opened.unwrap_or_else(|_| Err(no_answer().into()));
+                let named =
+                    |it: Failure| Failure { why: format!("{}: {}", server.address, it.why), ..it };
+                opened.map(|it| (index, it)).map_err(named)
             }
         });
         let attempts = attempts.collect();
-        let (index, connection) =
-            race(&self.runtime, attempts).await.map_err(Error::Unavailable)?;
+        let (index, connection) = race(&self.runtime, attempts).await?;
         if self.primary.swap(index, Relaxed) != index {
             self.generation.fetch_add(1, Relaxed);
         }
@@ -176,11 +203,10 @@ impl Session {
 }
 
 impl Connection {
-    async fn open(server: &Server) -> Result<Self, String> {
+    async fn open(server: &Server) -> Result<Self, Failure> {
         let socket = dial(&server.address).await?;
         let received_bytes = Arc::clone(&socket.received_bytes);
-        let connected = server.config.connect_raw(socket, server.tls.clone()).await;
-        let (client, mut driver) = connected.map_err(|error| describe(&error))?;
+        let (client, mut driver) = server.config.connect_raw(socket, server.tls.clone()).await?;
         let task = tokio::spawn(async move {
             while let Some(Ok(message)) = poll_fn(|cx| driver.poll_message(cx)).await {
                 // If an administrator cancels a commit's wait for the standby, the server warns
@@ -194,11 +220,11 @@ impl Connection {
         });
         let statements = std::sync::Mutex::default();
         let this = Self { client, task: task.abort_handle(), received_bytes, statements };
-        let answer = this.client.simple_query(SESSION).await.map_err(|error| describe(&error))?;
+        let answer = this.client.simple_query(SESSION).await?;
         let is_writable = answer.iter().any(
             |message| matches!(message, SimpleQueryMessage::Row(row) if row.get(0) == Some("f")),
         );
-        if is_writable { Ok(this) } else { Err("the server is read-only".to_owned()) }
+        if is_writable { Ok(this) } else { Err("the server is read-only".to_owned().into()) }
     }
 
     async fn query(
@@ -226,8 +252,8 @@ impl Drop for Connection {
     }
 }
 
-async fn dial(address: &Address) -> Result<Socket, String> {
-    let text = |error: std::io::Error| error.to_string();
+async fn dial(address: &Address) -> Result<Socket, Failure> {
+    let text = |error: std::io::Error| Failure::from(error.to_string());
     match address {
         Address::Unix(path) => UnixStream::connect(path).await.map(Socket::new).map_err(text),
         Address::Tcp(host, port) => {
@@ -247,18 +273,21 @@ async fn dial(address: &Address) -> Result<Socket, String> {
 /// [`HEAD_START`] after its predecessor.
 async fn race<T: Send + 'static>(
     runtime: &Handle,
-    attempts: Vec<impl Future<Output = Result<T, String>> + Send + 'static>,
-) -> Result<T, String> {
+    attempts: Vec<impl Future<Output = Result<T, Failure>> + Send + 'static>,
+) -> Result<T, Failure> {
     let mut waiting = attempts.into_iter();
     let mut running = JoinSet::new();
-    let mut errors = Vec::new();
+    let (mut errors, mut is_wrong_password) = (Vec::new(), false);
     loop {
         if let Some(attempt) = waiting.next() {
             running.spawn_on(attempt, runtime);
         }
         match timeout(HEAD_START, running.join_next()).await {
             Ok(Some(Ok(Ok(winner)))) => return Ok(winner),
-            Ok(Some(Ok(Err(error)))) => errors.push(error),
+            Ok(Some(Ok(Err(failure)))) => {
+                is_wrong_password |= failure.is_wrong_password;
+                errors.push(failure.why);
+            }
             Ok(Some(Err(error))) => errors.push(error.to_string()),
             Ok(None) => break,
             Err(_) => {}
@@ -267,7 +296,7 @@ async fn race<T: Send + 'static>(
     // A stable message, so that callers can log it only when it changes.
     errors.sort();
     errors.dedup();
-    Err(errors.join("; "))
+    Err(Failure { why: errors.join("; "), is_wrong_password })
 }
 
 fn no_answer() -> String {

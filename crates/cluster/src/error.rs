@@ -13,6 +13,9 @@ pub enum Error {
     /// No writable primary answered in time. A write may still have been committed.
     #[error("the database is unavailable: {0}")]
     Unavailable(String),
+    /// No writable primary was reached, and a server rejected the password. Nothing changed.
+    #[error("the database rejected the password: {0}")]
+    WrongPassword(String),
     /// The tables do not exist.
     #[error("the database holds no cluster: run `interlock cluster init` on one node")]
     NotInitialised,

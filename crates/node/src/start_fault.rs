@@ -31,7 +31,7 @@ impl StartFault {
 }
 
 fn of_cause(cause: &(dyn Error + 'static)) -> Option<StartFault> {
-    if cause.is::<NeedsOperator>() {
+    if cause.is::<NeedsOperator>() || is_wrong_password(cause) {
         return Some(StartFault::Lasting);
     }
     if let Some(error) = cause.downcast_ref::<io::Error>() {
@@ -54,6 +54,11 @@ fn of_cause(cause: &(dyn Error + 'static)) -> Option<StartFault> {
         };
     }
     cause.downcast_ref::<LockError>().and_then(of_lock)
+}
+
+/// Whether the cluster's database rejected the configured password.
+pub(crate) fn is_wrong_password(cause: &(dyn Error + 'static)) -> bool {
+    matches!(cause.downcast_ref(), Some(interlock_cluster::Error::WrongPassword(_)))
 }
 
 fn of_lock(error: &LockError) -> Option<StartFault> {

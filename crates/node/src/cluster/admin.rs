@@ -21,6 +21,7 @@ use crate::clock::random;
 use crate::config::Materials;
 use crate::custody::unconfirmed::UnconfirmedMarker;
 use crate::destroyer::destroy_everything;
+use crate::start_fault::is_wrong_password;
 use crate::startup::Node;
 use crate::transport::{Credentials, Tcp};
 
@@ -171,6 +172,8 @@ pub async fn detach(materials: Materials, force: bool) -> anyhow::Result<Detache
             UnconfirmedMarker::clear(&last_signed);
         }
         Ok(_) => UnconfirmedMarker::set(&last_signed)?,
+        // The log is there, so --force would be bad advice.
+        Err(error) if !force && error.chain().any(is_wrong_password) => return Err(error),
         Err(error) => {
             ensure!(
                 force,

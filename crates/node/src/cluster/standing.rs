@@ -35,7 +35,7 @@ pub async fn standing(config: &Config) -> anyhow::Result<Standing> {
     let keys = Keys::load(&cluster.keys)
         .with_context(|| format!("cannot read {}", cluster.keys.display()))?;
     Ok(read(&database, keys).await.unwrap_or_else(|error| match error {
-        Error::Unavailable(cause) => Standing::Unavailable(cause),
+        Error::Unavailable(cause) | Error::WrongPassword(cause) => Standing::Unavailable(cause),
         error => Standing::Diverged(error.to_string()),
     }))
 }

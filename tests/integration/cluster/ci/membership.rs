@@ -7,7 +7,7 @@ use interlock_wire::v1::{self, Measure, Severity};
 use serde_json::Value;
 
 use crate::calls::{flag, raising, tag};
-use crate::cluster::fixture::Cluster;
+use crate::cluster::fixture::{Cluster, DATABASE};
 use crate::consortium::Consortium;
 use crate::doctoring::{doctor, found};
 use crate::governed::word;
@@ -178,6 +178,32 @@ async fn commands_in_the_wrong_order_are_refused_and_doctor_names_the_right_one(
     assert_eq!(b.offline(&["cluster", "join"]).success()["from"], "a");
     b.offline(&["cluster", "join"]).fails_with("--replace");
     b.offline(&["store", "check"]).success();
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs PostgreSQL"]
+async fn a_wrong_database_password_is_bad_input_and_an_outage_is_not() {
+    let mut cluster = Cluster::configure(Consortium::found(&["acme"]).nodes.remove(0));
+    let Cluster { nodes, postgres, .. } = &mut cluster;
+    nodes[0].offline(&["cluster", "init"]).success();
+    postgres.sql("postgres", "CREATE ROLE member LOGIN PASSWORD 'right'").expect("valid SQL");
+    let rules = "host all member 127.0.0.1/32 scram-sha-256\nhost all all 127.0.0.1/32 trust\n";
+    postgres.write_file("pg_hba.conf", rules).expect("the file is writable");
+    postgres.restart().expect("PostgreSQL starts");
+    let url = postgres.url(DATABASE).replace("interlock@", "member:wrong@");
+    for node in nodes.iter() {
+        node.reconfigure(|config| config["cluster"]["database"] = url.as_str().into());
+    }
+    let commands = [(&nodes[1], "init"), (&nodes[1], "join"), (&nodes[0], "detach")];
+    for (node, command) in commands {
+        let output = node.offline(&["cluster", command]);
+        assert!(output.code == Some(3) && !output.stderr.contains("--force"), "{output:?}");
+        output.fails_with("rejected the password");
+    }
+    postgres.kill();
+    for (node, command) in commands {
+        assert_eq!(node.offline(&["cluster", command]).code, Some(8), "{command}");
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -1,57 +1,53 @@
-//! Callers that ask a node at the same time.
+//! Callers that load a server at the same time, each in a closed loop.
 
-use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
-use tonic::transport::Channel;
+use tokio::task::JoinSet;
 
-use crate::api::connect;
+use crate::harness::{Budget, Case, Turn};
 
-/// How many callers share a connection.
-const CALLERS_A_CONNECTION: usize = 64;
-
-/// A way to the node for each caller.
-pub(crate) async fn channels(node: &str, callers: usize) -> anyhow::Result<Vec<Channel>> {
-    let mut channels: Vec<Channel> = Vec::with_capacity(callers);
-    for caller in 0..callers {
-        channels.push(match channels.last() {
-            Some(last) if caller % CALLERS_A_CONNECTION > 0 => last.clone(),
-            _ => connect(node).await?,
-        });
-    }
-    Ok(channels)
+/// A client that makes one call after the other.
+pub(crate) trait Caller: Send + 'static {
+    /// Waits for one answer and checks it. Returns the number of operations that it completes.
+    fn call(&mut self) -> impl Future<Output = anyhow::Result<u64>> + Send;
 }
 
-/// Lets callers make so many calls together; each is given its number. Returns how long all took, and each.
-pub(crate) async fn call_at_once<F>(
-    channels: Vec<Channel>,
-    calls: usize,
-    call: impl Fn(Channel, usize) -> F + Clone + Send + 'static,
-) -> anyhow::Result<(Duration, Vec<Duration>)>
-where
-    F: Future<Output = anyhow::Result<()>> + Send,
-{
-    let left = Arc::new(AtomicUsize::new(calls));
-    let begun = Instant::now();
-    let callers = channels.into_iter().map(|channel| {
-        let (left, call) = (left.clone(), call.clone());
-        tokio::spawn(async move {
-            let mut spans = Vec::new();
-            loop {
-                let taken =
-                    left.fetch_update(Ordering::Relaxed, Ordering::Relaxed, |n| n.checked_sub(1));
-                let Ok(number) = taken else { return anyhow::Ok(spans) };
-                let begun = Instant::now();
-                call(channel.clone(), number).await?;
-                spans.push(begun.elapsed());
-            }
-        })
-    });
-    let callers: Vec<_> = callers.collect();
-    let mut spans = Vec::with_capacity(calls);
-    for caller in callers {
-        spans.extend(caller.await??);
+/// A case in which these callers run concurrently.
+pub(crate) fn calling<C: Caller>(callers: impl IntoIterator<Item = C>) -> Case<'static> {
+    let mut callers: Vec<C> = callers.into_iter().collect();
+    Case::new(async move |budget| drive(&mut callers, budget).await)
+}
+
+/// Runs the callers for one turn.
+///
+/// Even a lone caller gets a task: on the main thread, each of its calls would include two
+/// needless thread switches.
+pub(crate) async fn drive<C: Caller>(callers: &mut Vec<C>, budget: Budget) -> anyhow::Result<Turn> {
+    let (budget, begun) = (budget.shared_by(callers.len()), Instant::now());
+    let mut tasks: JoinSet<_> = callers.drain(..).map(|it| run(it, budget, begun)).collect();
+    let mut all = Turn::default();
+    while let Some(ended) = tasks.join_next().await {
+        let (caller, turn) = ended??;
+        callers.push(caller);
+        all.operations += turn.operations;
+        all.took = all.took.max(turn.took);
+        all.latencies.extend(turn.latencies);
     }
-    Ok((begun.elapsed(), spans))
+    Ok(all)
+}
+
+async fn run<C: Caller>(
+    mut caller: C,
+    budget: Budget,
+    begun: Instant,
+) -> anyhow::Result<(C, Turn)> {
+    let mut turn = Turn::default();
+    let mut called: Duration = begun.elapsed();
+    while !budget.is_spent(turn.took, turn.operations) {
+        turn.operations += caller.call().await?;
+        turn.took = begun.elapsed();
+        turn.latencies.push(turn.took.saturating_sub(called));
+        called = turn.took;
+    }
+    Ok((caller, turn))
 }

@@ -12,15 +12,21 @@ use interlock_torture::node::Node;
 use interlock_wire::v1::LookupRequest;
 use interlock_wire::v1::platform_client::PlatformClient;
 use rustix::process::Signal;
+use tonic::transport::{Channel, Endpoint};
 
-use crate::api::{device, hard_flag, raise};
-use crate::callers::{call_at_once, channels};
+use crate::api::channels;
+use crate::borrowers::{Applicants, MEASURE, check_answer};
+use crate::callers::{Caller, drive};
+use crate::cpu::Processes;
+use crate::harness::{Case, Schedule};
+use crate::load::{Flags, flag_borrowers};
+use crate::own_node::process_id;
 use crate::samples::Row;
 
-/// How many calls warm a node up. Look-ups ask for the subjects of that many flags.
-const WARM_UP_CALLS: usize = 5_000;
-/// How often each throughput is measured. The nodes take turns.
-const ROUNDS: usize = 3;
+/// How many borrowers are flagged before look-ups are measured.
+const FLAGGED: u64 = 10_000;
+/// That of [`POLICY`].
+const NOTICE_DELAY: Duration = Duration::from_secs(2);
 
 /// How many look-ups were answered as degraded, which may have spared them the wait for the database.
 static DEGRADED: AtomicUsize = AtomicUsize::new(0);
@@ -34,18 +40,9 @@ pub(crate) struct Cluster {
     /// An empty directory on a disk, for the nodes and the database.
     #[arg(long, value_name = "DIR")]
     directory: PathBuf,
-    /// About how long each turn of a throughput measurement lasts.
-    #[arg(long, default_value_t = 3)]
-    seconds: usize,
     /// How often each kind of takeover is timed.
     #[arg(long, default_value_t = 5)]
     takeovers: usize,
-}
-
-#[derive(Debug, Clone, Copy)]
-enum Call {
-    Flag,
-    Lookup,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -56,9 +53,9 @@ enum Departure {
 }
 
 impl Cluster {
-    pub(crate) async fn run(self) -> anyhow::Result<Vec<Row>> {
+    pub(crate) async fn run(self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
         let mut rows = self.takeovers().await?;
-        rows.extend(self.throughput().await?);
+        rows.extend(self.throughput(schedule).await?);
         Ok(rows)
     }
 
@@ -95,7 +92,7 @@ impl Cluster {
     }
 
     /// Both members are alone in their consortia, so that no peer competes for the cores.
-    async fn throughput(&self) -> anyhow::Result<Vec<Row>> {
+    async fn throughput(&self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
         let deployment = self.deploy("throughput", 0).await?;
         let embedded = start_embedded(&self.interlock, &self.directory.join("embedded")).await?;
         let [embedded, leader, standby, local] = [
@@ -105,7 +102,7 @@ impl Cluster {
             &deployment.nodes()[2],
         ];
         for node in [embedded, leader] {
-            Call::Flag.make(node, 0, WARM_UP_CALLS).await?;
+            flag_borrowers(node.connect().await?, FLAGGED).await?;
         }
         let flags = [
             ("flags, 256 callers: embedded", embedded, ""),
@@ -118,75 +115,72 @@ impl Cluster {
             ("  at a standby, local", local, "0.9"),
             ("  at a standby, linearizable", standby, ""),
         ];
-        let mut rows = self.compare(&deployment, Call::Lookup, &lookups).await?;
-        rows.push(Row::of(
-            "  answered as degraded",
-            DEGRADED.load(Ordering::Relaxed) as f64,
-            "calls",
-        ));
-        rows.extend(self.compare(&deployment, Call::Flag, &flags).await?);
+        let lookup = |channel| Lookups(PlatformClient::new(channel), Applicants::mixed(FLAGGED));
+        let load = Load { callers: 16, caller: lookup, deferral: Duration::ZERO };
+        let mut rows = load.compare(schedule, &deployment, &lookups).await?;
+        let degraded = DEGRADED.load(Ordering::Relaxed) as f64;
+        rows.push(Row::of("  answered as degraded", degraded, "calls"));
+        let load = Load { callers: 256, caller: |it| Flags::new(it, 1), deferral: NOTICE_DELAY };
+        rows.extend(load.compare(schedule, &deployment, &flags).await?);
         Ok(rows)
-    }
-
-    /// Each node's rate, with that of the first as its floor.
-    async fn compare(
-        &self,
-        deployment: &Deployment,
-        call: Call,
-        nodes: &[(&str, &Node, &'static str)],
-    ) -> anyhow::Result<Vec<Row>> {
-        let mut first = WARM_UP_CALLS;
-        let mut turn = async |node: &Node, calls: usize| {
-            let begun = Instant::now();
-            call.make(node, first, calls).await?;
-            first += calls;
-            // The standbys' work belongs to this turn, not to the next node's.
-            replicated(deployment).await?;
-            anyhow::Ok(begun.elapsed())
-        };
-        replicated(deployment).await?;
-        let mut totals = Vec::new();
-        for (_, node, _) in nodes {
-            let millis = usize::try_from(turn(node, WARM_UP_CALLS).await?.as_millis())?;
-            totals.push((WARM_UP_CALLS * self.seconds * 1_000 / millis.max(1), Duration::ZERO));
-        }
-        for _ in 0..ROUNDS {
-            for ((_, node, _), (calls, took)) in nodes.iter().zip(&mut totals) {
-                *took += turn(node, *calls).await?;
-            }
-        }
-        let mut floor = None;
-        let rows = nodes.iter().zip(totals).map(|((name, _, aim), (calls, took))| {
-            let row = Row::rate(*name, calls * ROUNDS, took, "calls/s").aim(aim);
-            let floor = *floor.get_or_insert(row.value());
-            row.over(floor)
-        });
-        Ok(rows.collect())
     }
 }
 
-impl Call {
-    /// Makes so many calls at a node. Flags are on new subjects, numbered from `first`.
-    async fn make(self, node: &Node, first: usize, calls: usize) -> anyhow::Result<()> {
-        let callers = match self {
-            Self::Flag => 256,
-            Self::Lookup => 16,
-        };
-        let subject = |number: usize| device(format!("cluster-{number}"));
-        let call = move |channel, number: usize| async move {
-            let mut client = PlatformClient::new(channel);
-            if matches!(self, Self::Flag) {
-                return raise(&mut client, hard_flag(subject(first + number))).await;
-            }
-            let subjects = vec![subject(1 + number % WARM_UP_CALLS)];
-            let answer = client.lookup(LookupRequest { subjects, ..Default::default() }).await?;
-            if !answer.into_inner().freshness.and_then(|it| it.readiness).is_some_and(|it| it.ready)
-            {
-                DEGRADED.fetch_add(1, Ordering::Relaxed);
-            }
-            Ok(())
-        };
-        call_at_once(channels(&node.url(), callers).await?, calls, call).await.map(drop)
+struct Load<C> {
+    callers: usize,
+    caller: fn(Channel) -> C,
+    /// See [`Case::deferring`].
+    deferral: Duration,
+}
+
+impl<C: Caller> Load<C> {
+    /// Each node's rate, with that of the first as its floor. The CPU time is that of the called node.
+    async fn compare(
+        &self,
+        schedule: Schedule,
+        deployment: &Deployment,
+        nodes: &[(&str, &Node, &'static str)],
+    ) -> anyhow::Result<Vec<Row>> {
+        replicated(deployment).await?;
+        let mut cases = Vec::new();
+        for (_, node, _) in nodes {
+            let channels = channels(&Endpoint::from_shared(node.url())?, self.callers).await?;
+            let mut callers = channels.into_iter().map(self.caller).collect();
+            let case = Case::new(async move |budget| {
+                let mut turn = drive(&mut callers, budget).await?;
+                // The standbys' work belongs to this turn, not to the next node's.
+                let ended = Instant::now();
+                replicated(deployment).await?;
+                turn.took += ended.elapsed();
+                Ok(turn)
+            });
+            cases.push(case.served_by(Processes::one(process_id(node)?)).deferring(self.deferral));
+        }
+        let measured = schedule.compare_all(cases).await?;
+        let floor = measured[0].rate("", "calls/s");
+        let rows = nodes.iter().zip(&measured);
+        Ok(rows
+            .map(|((name, _, aim), it)| it.rate(*name, "calls/s").beside(&floor).aim(aim))
+            .collect())
+    }
+}
+
+/// Look-ups that also count degraded answers.
+struct Lookups(PlatformClient<Channel>, Applicants);
+
+impl Caller for Lookups {
+    async fn call(&mut self) -> anyhow::Result<u64> {
+        let borrower = self.1.pick();
+        let request = LookupRequest { subjects: vec![borrower.subject()], ..Default::default() };
+        let answer = self.0.lookup(request).await?.into_inner();
+        if !answer.freshness.and_then(|it| it.readiness).is_some_and(|it| it.ready) {
+            DEGRADED.fetch_add(1, Ordering::Relaxed);
+        }
+        check_answer(
+            borrower.is_flagged(),
+            answer.decisions.iter().any(|it| it.apply() == MEASURE),
+        )?;
+        Ok(1)
     }
 }
 

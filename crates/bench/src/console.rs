@@ -1,29 +1,30 @@
 //! The web console's pages, requested over HTTP from a real console in front of a real node.
 
 use std::io::{BufRead as _, BufReader};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, ensure};
 use clap::Args;
-use http_body_util::{BodyExt as _, Full};
-use hyper::body::Bytes;
-use hyper::client::conn::http1::{SendRequest, handshake};
+use http_body_util::Full;
 use hyper::header::{CONTENT_TYPE, COOKIE, HOST, LOCATION, ORIGIN, SET_COOKIE};
 use hyper::{Method, Request, StatusCode};
-use hyper_util::rt::TokioIo;
+use interlock_torture::consortium::Consortium;
+use interlock_torture::node::Node;
 use interlock_trials::dice::Dice;
 use interlock_wire::v1;
 use interlock_wire::v1::casework_client::CaseworkClient;
 use interlock_wire::v1::customers_client::CustomersClient;
-use tokio::net::TcpStream;
 use tonic::transport::Channel;
 
-use crate::api::{connect, device};
-use crate::fill::identifier;
+use crate::api::connect;
+use crate::cpu::Processes;
+use crate::fill::subject;
+use crate::harness::{Budget, Case, Schedule};
 use crate::heal::Process;
-use crate::own_node::{OwnNode, OwnNodeArgs};
+use crate::http::HttpClient;
+use crate::own_node::{OwnNode, Tcp, reserve_address};
 use crate::samples::Row;
 
 /// One in this many borrowers is a registered customer.
@@ -37,55 +38,61 @@ const AIM: &str = "p99 100 ms";
 /// The console's pages.
 #[derive(Debug, Args)]
 pub(crate) struct Console {
-    #[command(flatten)]
-    node: OwnNodeArgs,
+    /// The program.
+    #[arg(long, value_name = "FILE")]
+    interlock: PathBuf,
+    /// The directory of a node that is not running.
+    #[arg(long, value_name = "DIR")]
+    home: PathBuf,
     /// How many borrowers `fill` has put into the store.
     #[arg(long)]
     subjects: u64,
     /// How many of them are in the review queue.
     #[arg(long)]
     queued: u64,
-    /// How often each page is requested.
-    #[arg(long, default_value_t = 200)]
-    requests: usize,
 }
 
 impl Console {
-    pub(crate) async fn run(self) -> anyhow::Result<Vec<Row>> {
+    pub(crate) async fn run(self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
         ensure!((1..=self.subjects).contains(&self.queued), "expected 1 to --subjects queued");
-        let node = OwnNode::start(&self.node, v1::Role::Review).await?;
+        let node = Node::new("node", reserve_address()?, self.home.clone(), self.interlock.clone());
+        let node = OwnNode::start(Consortium { nodes: vec![node] }, Tcp::Tls).await?;
         let channel = connect(&node.url()).await?;
         self.register_customers(channel.clone()).await?;
-        let (_console, host) = start(&self.node.interlock, &node, &self.node.config)?;
+        let (console, host) = start(&self.interlock, &node)?;
         let mut browser = Browser::connect(host).await?;
-        let token = node.token.to_str()?.trim_start_matches("Bearer ");
+        let token = node.token(v1::Role::Review).await?;
         let started = Instant::now();
         browser.submit("/sign-in", format!("token={token}")).await?;
         let first = Row::spans("signing in, and the first Today", vec![started.elapsed()]);
         self.wait_for_overview(channel).await?;
         let counted = Row::of("until Today is complete", started.elapsed().as_secs_f64(), "s");
 
-        let floor = self.repeat(&mut browser, "floor: the icon", "/assets/icon.svg").await?;
-        let mut rows = vec![self.repeat(&mut browser, "Today", "/").await?];
-        rows.push(self.borrowers(&mut browser).await?);
-        for (name, path) in [
-            ("Queues, the first page", "/queues"),
-            ("Queues, customers only", "/queues?whose=customers"),
-            ("Queues, a filter that matches nothing", "/queues?only=CLOSE"),
-        ] {
-            rows.push(self.repeat(&mut browser, name, path).await?);
-        }
-        rows.push(self.queue_items(&mut browser).await?);
+        let pages = [
+            ("Today", browser.another().await?.page("/")),
+            ("Borrower, the search and its page", self.borrowers(browser.another().await?)),
+            ("Queues, the first page", browser.another().await?.page("/queues")),
+            ("Queues, customers only", browser.another().await?.page("/queues?whose=customers")),
+            ("Queues, no match", browser.another().await?.page("/queues?only=CLOSE")),
+            ("Queues, an item", queue_items(browser.another().await?)),
+            ("  floor: the icon", browser.page("/assets/icon.svg")),
+        ];
+        let servers = Processes::These(vec![console.0.id(), node.process_id()]);
+        let (names, cases): (Vec<_>, Vec<_>) =
+            pages.into_iter().map(|(name, case)| (name, case.served_by(servers.clone()))).unzip();
+        let measured = schedule.compare_all(cases).await?;
         let mut rows: Vec<Row> =
-            rows.into_iter().map(|it| it.over(floor.value()).aim(AIM)).collect();
-        rows.extend([first, counted, floor]);
+            measured.iter().zip(names).map(|(it, name)| it.latency(name)).collect();
+        let floor = rows.pop().context("the floor is the last page")?;
+        rows = rows.into_iter().map(|it| it.beside(&floor).aim(AIM)).collect();
+        rows.extend([floor, first, counted]);
         Ok(rows)
     }
 
     async fn register_customers(&self, channel: Channel) -> anyhow::Result<()> {
         let customers = (0..self.subjects).step_by(CUSTOMER_EVERY).map(|number| v1::Customer {
             reference: format!("C-{number}"),
-            identifiers: vec![device(identifier(number))],
+            identifiers: vec![subject(number)],
             ..Default::default()
         });
         let mut client = CustomersClient::new(channel);
@@ -109,49 +116,42 @@ impl Console {
         }
     }
 
-    async fn repeat(&self, browser: &mut Browser, name: &str, path: &str) -> anyhow::Result<Row> {
-        let mut spans = Vec::with_capacity(self.requests);
-        for _ in 0..self.requests {
-            let started = Instant::now();
-            browser.get(path).await?;
-            spans.push(started.elapsed());
-        }
-        Ok(Row::spans(name, spans))
-    }
-
-    async fn borrowers(&self, browser: &mut Browser) -> anyhow::Result<Row> {
-        let (mut dice, mut spans) = (Dice::new(7), Vec::with_capacity(self.requests));
-        for _ in 0..self.requests {
-            let number = dice.below(self.subjects);
+    fn borrowers(&self, mut browser: Browser) -> Case<'static> {
+        let (mut dice, subjects) = (Dice::new(7), self.subjects);
+        Case::repeating(async move || {
+            let number = dice.below(subjects);
             let form = format!("q=C-{}&purpose=ENQUIRY", number - number % CUSTOMER_EVERY as u64);
             let started = Instant::now();
             let page = browser.submit("/borrower", form).await?;
-            spans.push(started.elapsed());
+            let took = started.elapsed();
             ensure!(page.contains("m-REVIEW"), "expected a flagged borrower, got {page}");
-        }
-        Ok(Row::spans("Borrower, the search and its page", spans))
-    }
-
-    async fn queue_items(&self, browser: &mut Browser) -> anyhow::Result<Row> {
-        let mut spans = Vec::with_capacity(self.requests);
-        while spans.len() < self.requests {
-            let list = browser.get("/queues").await?;
-            let links = list.split("href=\"").filter_map(|rest| Some(rest.split_once('"')?.0));
-            let items: Vec<&str> = links.filter(|link| link.starts_with("/borrower/")).collect();
-            ensure!(!items.is_empty(), "expected links to queued items, got {list}");
-            for item in items.into_iter().take(self.requests - spans.len()) {
-                let started = Instant::now();
-                browser.get(item).await?;
-                spans.push(started.elapsed());
-            }
-        }
-        Ok(Row::spans("Queues, an item", spans))
+            Ok(took)
+        })
     }
 }
 
+fn queue_items(mut browser: Browser) -> Case<'static> {
+    Case::new(async move |budget: Budget| {
+        // Links are valid only for a while, so each turn lists them anew.
+        let mut items = Vec::new();
+        let open = async || {
+            if items.is_empty() {
+                let list = browser.get("/queues").await?;
+                let links = list.split("href=\"").filter_map(|rest| Some(rest.split_once('"')?.0));
+                items.extend(links.filter(|it| it.starts_with("/borrower/")).map(str::to_owned));
+            }
+            let item = items.pop().context("expected links to queued items")?;
+            let started = Instant::now();
+            browser.get(&item).await?;
+            Ok(started.elapsed())
+        };
+        budget.repeat(open).await
+    })
+}
+
 /// Starts a console on a free loopback port, and returns its host and port.
-fn start(interlock: &Path, node: &OwnNode, config: &Path) -> anyhow::Result<(Process, String)> {
-    let log = config.with_file_name("console.log");
+fn start(interlock: &Path, node: &OwnNode) -> anyhow::Result<(Process, String)> {
+    let log = node.home().join("console.log");
     let child = Command::new(interlock)
         .args(["console", "-o", "json", "--listen", "127.0.0.1:0", "--node", &node.url()])
         .stdout(Stdio::piped())
@@ -168,18 +168,28 @@ fn start(interlock: &Path, node: &OwnNode, config: &Path) -> anyhow::Result<(Pro
 
 /// One HTTP/1.1 connection with the session's cookie.
 struct Browser {
-    sender: SendRequest<Full<Bytes>>,
+    client: HttpClient,
     host: String,
     cookie: String,
 }
 
 impl Browser {
     async fn connect(host: String) -> anyhow::Result<Self> {
-        let stream = TcpStream::connect(&host).await?;
-        stream.set_nodelay(true)?;
-        let (sender, connection) = handshake(TokioIo::new(stream)).await?;
-        tokio::spawn(connection);
-        Ok(Self { sender, host, cookie: String::new() })
+        Ok(Self { client: HttpClient::tcp(host.parse()?).await?, host, cookie: String::new() })
+    }
+
+    /// Another connection in the same session.
+    async fn another(&self) -> anyhow::Result<Self> {
+        Ok(Self { cookie: self.cookie.clone(), ..Self::connect(self.host.clone()).await? })
+    }
+
+    /// A case that requests one page again and again.
+    fn page(mut self, path: &'static str) -> Case<'static> {
+        Case::repeating(async move || {
+            let started = Instant::now();
+            self.get(path).await?;
+            Ok(started.elapsed())
+        })
     }
 
     /// The page at a path. A redirect is an error, since it may lead to the sign-in page.
@@ -212,14 +222,9 @@ impl Browser {
             .header(COOKIE, &self.cookie)
             .header(CONTENT_TYPE, "application/x-www-form-urlencoded")
             .body(Full::from(form))?;
-        self.sender.ready().await?;
-        let (head, body) = self.sender.send_request(request).await?.into_parts();
-        let body = String::from_utf8(body.collect().await?.to_bytes().into())?;
-        ensure!(
-            head.status == expected,
-            "{path}: expected {expected}, got {}\n{body}",
-            head.status
-        );
-        Ok(hyper::Response::from_parts(head, body))
+        let response = self.client.send(request).await?;
+        let (status, body) = (response.status(), response.body());
+        ensure!(status == expected, "{path}: expected {expected}, got {status}\n{body}");
+        Ok(response)
     }
 }

@@ -12,6 +12,7 @@ use interlock_node::config::{Config, Materials};
 use interlock_record::{ConsortiumId, Flag, IdType, Measure, Severity, Statement, normalise, tag};
 use interlock_store::Store;
 use interlock_trials::random_statements::hard_flag;
+use interlock_wire::v1;
 
 use crate::population::Node;
 
@@ -34,8 +35,14 @@ pub(crate) struct Fill {
     critical: u64,
 }
 
-/// The identifier of a subject that `fill` makes up.
-pub(crate) fn identifier(number: u64) -> String {
+/// A subject that `fill` makes up, as the API takes it.
+pub(crate) fn subject(number: u64) -> v1::Subject {
+    let id_type = v1::IdType::Device.into();
+    let identifier = v1::RawIdentifier { id_type, value: identifier(number) };
+    v1::Subject { by: Some(v1::subject::By::Identifier(identifier)) }
+}
+
+fn identifier(number: u64) -> String {
     format!("bench-device-{number}")
 }
 
@@ -113,5 +120,5 @@ pub(crate) fn open(materials: Materials) -> anyhow::Result<Node> {
     let opening = Opening { first, later, feed, signer, start };
     // Else the node would decide everybody anew at its start.
     let replica = Replica::open(&store, opening)?.with_settings(&store, settings)?;
-    Ok(Node { store, replica })
+    Ok(Node { store, replica: replica.with_encoding(config.encoding()) })
 }

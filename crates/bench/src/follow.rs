@@ -10,13 +10,14 @@ use interlock_wire::v1::platform_client::PlatformClient;
 use interlock_wire::v1::watch_decisions_response::Kind;
 use tonic::transport::Channel;
 
-use crate::api::{connect, device, fresh_name, hard_flag, raise};
+use crate::api::connect;
+use crate::cpu::Processes;
+use crate::harness::{Budget, Case, Schedule, Turn};
+use crate::load::flag_borrowers;
 use crate::samples::Row;
 
 /// How many followers share a connection: below the streams that a node allows on one.
 const FOLLOWERS_A_CONNECTION: usize = 50;
-/// How many flags one call raises.
-const FLAGS_A_CALL: usize = 200;
 /// How long all may take before the bench gives up.
 const PATIENCE: Duration = Duration::from_secs(120);
 
@@ -30,40 +31,42 @@ pub(crate) struct Follow {
     #[arg(long = "followers", default_values_t = [1, 100, 1_000])]
     followers: Vec<usize>,
     /// How many flags are raised, each of which announces a measure.
-    #[arg(long, default_value_t = 2_000)]
-    flags: usize,
+    #[arg(long, default_value_t = 2_000, value_parser = clap::value_parser!(u64).range(1..))]
+    flags: u64,
     /// The node's process, whose memory is looked at.
     #[arg(long)]
     pid: u32,
 }
 
 impl Follow {
-    pub(crate) async fn run(self) -> anyhow::Result<Vec<Row>> {
+    pub(crate) async fn run(self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
         let start = self.tail().await?;
-        self.raise().await?;
+        flag_borrowers(connect(&self.node).await?, self.flags).await?;
         let mut rows = Vec::new();
-        for followers in &self.followers {
-            let free = self.followed(*followers, &start, Stuck::None).await?;
+        for &followers in &self.followers {
+            let case = |stuck| {
+                let (this, start) = (&self, &start);
+                let case = Case::new(async move |budget: Budget| {
+                    let mut turn = Turn::default();
+                    while !budget.is_spent(turn.took, turn.operations) {
+                        turn.took += this.followed(followers, start, stuck).await?;
+                        turn.operations += followers as u64 * this.flags;
+                    }
+                    Ok(turn)
+                });
+                case.served_by(Processes::one(self.pid))
+            };
             let before = resident_bytes(self.pid)?;
-            let stuck = self.followed(*followers, &start, Stuck::One).await?;
-            let grown = resident_bytes(self.pid)?.saturating_sub(before);
-            let events = followers * self.flags;
-            let free = Row::rate(format!("to {followers} followers"), events, free, "events/s");
-            let stuck = Row::rate(
-                format!("to {followers} followers, one more is stuck"),
-                events,
-                stuck,
-                "events/s",
-            );
-            let free_rate = free.value();
-            rows.push(free);
-            rows.push(stuck.over(free_rate).aim("1"));
-            let mib = grown as f64 / f64::from(1 << 20);
-            rows.push(Row::of(
-                format!("memory grown, {followers} followers, one stuck"),
-                mib,
-                "MiB",
-            ));
+            let [stuck, free] = schedule.compare([Stuck::One, Stuck::None].map(case)).await?;
+            let grown =
+                resident_bytes(self.pid)?.saturating_sub(before) as f64 / f64::from(1 << 20);
+            let free = free.rate("  floor: none stalled", "events/s");
+            let stuck = stuck.rate(format!("{followers} followers, another stalled"), "events/s");
+            rows.extend([
+                stuck.beside(&free).aim("1"),
+                free,
+                Row::of("  memory grown", grown, "MiB"),
+            ]);
         }
         Ok(rows)
     }
@@ -80,26 +83,6 @@ impl Follow {
             Some(first) if matches!(first.kind, Some(Kind::CaughtUp(_))) => Ok(first.cursor),
             other => bail!("expected the watch to be caught up first, got {other:?}"),
         }
-    }
-
-    async fn raise(&self) -> anyhow::Result<()> {
-        let mut client = PlatformClient::new(connect(&self.node).await?);
-        let run = fresh_name()?;
-        let mut raised = 0;
-        while raised < self.flags {
-            let count = FLAGS_A_CALL.min(self.flags - raised);
-            let flags = (raised..raised + count)
-                .flat_map(|number| hard_flag(device(format!("follow-{run}-{number}"))).flags)
-                .collect();
-            let request = v1::RaiseFlagsRequest {
-                flags,
-                idempotency_key: String::new(),
-                ..Default::default()
-            };
-            raise(&mut client, request).await?;
-            raised += count;
-        }
-        Ok(())
     }
 
     /// How long it takes until every follower has every announcement.
@@ -148,7 +131,7 @@ fn from(cursor: &str) -> v1::WatchDecisionsRequest {
     v1::WatchDecisionsRequest { cursor: cursor.to_owned(), ..v1::WatchDecisionsRequest::default() }
 }
 
-async fn one_follower(channel: Channel, start: String, expected: usize) -> anyhow::Result<()> {
+async fn one_follower(channel: Channel, start: String, expected: u64) -> anyhow::Result<()> {
     let mut client = PlatformClient::new(channel);
     let mut watch = client.watch_decisions(from(&start)).await?.into_inner();
     let (mut announced, mut last) = (0, 0);
@@ -157,7 +140,7 @@ async fn one_follower(channel: Channel, start: String, expected: usize) -> anyho
         if let Some(Kind::Event(event)) = message.kind {
             ensure!(event.number > last, "expected numbers that rise");
             last = event.number;
-            announced += usize::from(event.change() == v1::DecisionChange::Announced);
+            announced += u64::from(event.change() == v1::DecisionChange::Announced);
         }
     }
     Ok(())

@@ -1,13 +1,14 @@
 //! How the cost of taking in a flag grows: with the members of the consortium, with the flags that its
 //! subject has already, and with the subjects in the store.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::time::Instant;
 
 use clap::Args;
 use interlock_sim::plot::{Growing, growth};
 use interlock_trials::consortium::{Consortium, Shape, feed};
 
+use crate::harness::{Case, Schedule, Turn};
 use crate::ingest::Frames;
 use crate::population::{Node, POLICY, SENDERS, Senders};
 use crate::samples::Row;
@@ -16,8 +17,8 @@ use crate::samples::Row;
 const SUBJECTS: u64 = 20_000;
 /// Flags of a record, and of a step.
 const BATCH: u64 = 64;
-/// How many steps are measured.
-const STEPS: u64 = 400;
+/// How many steps a turn has.
+const STEPS: u64 = 100;
 /// On so many subjects flags pile up.
 const PILES: u64 = 16;
 
@@ -42,62 +43,11 @@ pub(crate) struct Growth {
 }
 
 impl Growth {
-    pub(crate) async fn run(self) -> anyhow::Result<Vec<Row>> {
+    pub(crate) async fn run(self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
         let mut rows = Vec::new();
-        let (mut by_members, mut by_flags, mut by_subjects) = (Vec::new(), Vec::new(), Vec::new());
-        for members in &self.members {
-            let path = self.directory.join(format!("members-{members}"));
-            let consortium = consortium(*members);
-            let mut senders = Senders::new(&consortium);
-            let mut node = Node::open(&consortium, &path)?;
-            node.fill(&mut senders, SUBJECTS)?;
-            let flags = |senders: &mut Senders<'_>| senders.any(BATCH, SUBJECTS);
-            let cost = cost(&mut node, &consortium, &mut senders, &path, flags).await?;
-            by_members.push((f64::from(*members), cost));
-            rows.push(Row::of(format!("{members} members"), cost, "us/flag"));
-            // Once before, so that everybody has said something of everybody.
-            for _ in 1..*members {
-                node.take(vec![senders.seen()?])?;
-            }
-            let minute: Vec<_> =
-                (1..*members).map(|_| senders.seen()).collect::<anyhow::Result<_>>()?;
-            let begun = Instant::now();
-            for seen in minute {
-                node.take(vec![seen])?;
-            }
-            let minute = begun.elapsed().as_secs_f64() * 1_000.0;
-            rows.push(Row::of(format!("{members} members: what all have seen"), minute, "ms/min"));
-        }
-        let consortium = consortium(SENDERS + 1);
-        for flags in &self.flags {
-            let path = self.directory.join(format!("flags-{flags}"));
-            let mut senders = Senders::new(&consortium);
-            let mut node = Node::open(&consortium, &path)?;
-            for _ in 1..*flags {
-                node.take(vec![senders.record(PILES, 0)?])?;
-            }
-            let begun = Instant::now();
-            // As many as do not change what is measured.
-            let rounds = (*flags / 10).clamp(1, 20);
-            for _ in 0..rounds {
-                node.take(vec![senders.record(PILES, 0)?])?;
-            }
-            let cost = begun.elapsed().as_secs_f64() * 1e6 / (rounds * PILES) as f64;
-            by_flags.push((*flags as f64, cost));
-            rows.push(Row::of(format!("{flags} flags on the subject"), cost, "us/flag"));
-        }
-        let path = self.directory.join("subjects");
-        let mut senders = Senders::new(&consortium);
-        let mut node = Node::open(&consortium, &path)?;
-        let mut known = 0;
-        for subjects in &self.subjects {
-            node.fill_up(&mut senders, known, *subjects)?;
-            known = *subjects;
-            let flags = |senders: &mut Senders<'_>| senders.any(BATCH, known);
-            let cost = cost(&mut node, &consortium, &mut senders, &path, flags).await?;
-            by_subjects.push((*subjects as f64, cost));
-            rows.push(Row::of(format!("{subjects} subjects"), cost, "us/flag"));
-        }
+        let by_members = self.by_members(schedule, &mut rows).await?;
+        let by_flags = self.by_flags(schedule, &mut rows).await?;
+        let by_subjects = self.by_subjects(schedule, &mut rows).await?;
         if let Some(file) = &self.plot {
             let curves = [
                 Growing { what: "members of the consortium", costs: by_members },
@@ -108,24 +58,117 @@ impl Growth {
         }
         Ok(rows)
     }
+
+    async fn by_members(&self, schedule: Schedule, rows: &mut Vec<Row>) -> anyhow::Result<Curve> {
+        let consortia: Vec<_> = self.members.iter().map(|members| consortium(*members)).collect();
+        let mut loads = Vec::new();
+        for (members, consortium) in self.members.iter().zip(&consortia) {
+            let mut load =
+                Load::open(consortium, self.directory.join(format!("members-{members}")))?;
+            load.node.fill(&mut load.senders, SUBJECTS)?;
+            loads.push(load);
+        }
+        let flags = loads.iter_mut().map(|load| load.flags(SUBJECTS)).collect();
+        let flags = schedule.compare_all(flags).await?;
+        let seen = schedule.compare_all(loads.iter_mut().map(Load::seen).collect()).await?;
+        let mut curve = Vec::new();
+        for ((members, flags), seen) in self.members.iter().zip(flags).zip(seen) {
+            let cost = flags.micros(format!("{members} members"), "us/flag");
+            curve.push((f64::from(*members), cost.value()));
+            rows.extend([cost, seen.millis("  what all have seen", "ms/min")]);
+        }
+        Ok(curve)
+    }
+
+    async fn by_flags(&self, schedule: Schedule, rows: &mut Vec<Row>) -> anyhow::Result<Curve> {
+        let consortium = consortium(SENDERS + 1);
+        let mut cases = Vec::new();
+        for &flags in &self.flags {
+            let load = Load::open(&consortium, self.directory.join(format!("flags-{flags}")))?;
+            cases.push(load.piles(flags));
+        }
+        let mut curve = Vec::new();
+        for (flags, measured) in self.flags.iter().zip(schedule.compare_all(cases).await?) {
+            let cost = measured.micros(format!("{flags} flags on the subject"), "us/flag");
+            curve.push((*flags as f64, cost.value()));
+            rows.push(cost);
+        }
+        Ok(curve)
+    }
+
+    /// One store grows, so its sizes cannot take turns.
+    async fn by_subjects(&self, schedule: Schedule, rows: &mut Vec<Row>) -> anyhow::Result<Curve> {
+        let consortium = consortium(SENDERS + 1);
+        let mut load = Load::open(&consortium, self.directory.join("subjects"))?;
+        let (mut curve, mut known) = (Vec::new(), 0);
+        for &subjects in &self.subjects {
+            load.node.fill_up(&mut load.senders, known, subjects)?;
+            known = subjects;
+            let [measured] = schedule.compare([load.flags(subjects)]).await?;
+            let cost = measured.micros(format!("{subjects} subjects"), "us/flag");
+            curve.push((subjects as f64, cost.value()));
+            rows.push(cost);
+        }
+        Ok(curve)
+    }
 }
+
+/// Microseconds per flag, by the size of what grows.
+type Curve = Vec<(f64, f64)>;
 
 fn consortium(members: u32) -> Consortium {
     Consortium::new(&Shape { members, policy: POLICY, ..Shape::default() })
 }
 
-/// What a flag costs on its way from bytes to the disk, in microseconds, by the node's own pipeline.
-async fn cost(
-    node: &mut Node,
-    consortium: &Consortium,
-    senders: &mut Senders<'_>,
-    path: &Path,
-    mut next: impl FnMut(&mut Senders<'_>) -> anyhow::Result<interlock_record::VerifiedRecord>,
-) -> anyhow::Result<f64> {
-    let steps: Vec<Frames> = (0..STEPS)
-        .map(|_| Ok(vec![next(senders)?.signed().encode()]))
-        .collect::<anyhow::Result<_>>()?;
-    let disk = node.disk(&path.with_extension("last-signed"), feed(0, 1))?;
-    let (took, _) = node.ingest(&consortium.charter, disk, steps).await?;
-    Ok(took.as_secs_f64() * 1e6 / (STEPS * BATCH) as f64)
+/// A replica and the members that send to it. Turns have a fixed size, because a longer one would
+/// change what is measured.
+struct Load<'a> {
+    consortium: &'a Consortium,
+    senders: Senders<'a>,
+    node: Node,
+    path: PathBuf,
+}
+
+impl<'a> Load<'a> {
+    fn open(consortium: &'a Consortium, path: PathBuf) -> anyhow::Result<Self> {
+        let node = Node::open(consortium, &path)?;
+        Ok(Self { consortium, senders: Senders::new(consortium), node, path })
+    }
+
+    /// Flags through the node's own pipeline, half of them on the `known` subjects.
+    fn flags(&mut self, known: u64) -> Case<'_> {
+        Case::new(async move |_| {
+            let steps: Vec<Frames> = (0..STEPS)
+                .map(|_| Ok(vec![self.senders.any(BATCH, known)?.signed().encode()]))
+                .collect::<anyhow::Result<_>>()?;
+            let disk = self.node.disk(&self.path.with_extension("last-signed"), feed(0, 1))?;
+            let (took, _) = self.node.ingest(&self.consortium.charter, disk, steps).await?;
+            Ok(Turn::of(STEPS * BATCH, took))
+        })
+    }
+
+    /// One minute's acknowledgements from all members.
+    fn seen(&mut self) -> Case<'_> {
+        Case::new(async move |_| {
+            let others = 1..self.consortium.charter.members.len();
+            let minute: Vec<_> =
+                others.map(|_| self.senders.seen()).collect::<anyhow::Result<_>>()?;
+            let begun = Instant::now();
+            minute.into_iter().try_for_each(|seen| self.node.take(vec![seen]))?;
+            Ok(Turn::of(1, begun.elapsed()))
+        })
+    }
+
+    /// Flags on subjects that have about `flags` each, other subjects in each turn.
+    fn piles(mut self, flags: u64) -> Case<'a> {
+        let mut first = 0;
+        Case::new(async move |_| {
+            first += PILES;
+            let mut add = |_| self.node.take(vec![self.senders.record(PILES, first)?]);
+            (1..flags).try_for_each(&mut add)?;
+            let (records, begun) = ((flags / 10).clamp(1, 20), Instant::now());
+            (0..records).try_for_each(&mut add)?;
+            Ok(Turn::of(records * PILES, begun.elapsed()))
+        })
+    }
 }

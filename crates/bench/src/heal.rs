@@ -20,6 +20,7 @@ use tokio::net::{TcpListener, TcpStream};
 use crate::api::connect;
 use crate::fill::{fill, open};
 use crate::follow::resident_bytes;
+use crate::harness::{Case, Schedule, Turn};
 use crate::ingest::Frames;
 use crate::samples::Row;
 
@@ -48,7 +49,7 @@ pub(crate) struct Heal {
 }
 
 impl Heal {
-    pub(crate) async fn run(self) -> anyhow::Result<Vec<Row>> {
+    pub(crate) async fn run(self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
         let proxy = CountingProxy::open(&self.from).await?;
         let mut rows = Vec::new();
         let mut steps: Vec<Frames> = Vec::new();
@@ -63,14 +64,20 @@ impl Heal {
                 }
             }
             done = missing;
-            let (took, wire) = proxy.heal(&self.interlock, &self.to, records).await?;
-            let alone = at_hand(&self.to, steps.clone()).await?;
-            let name = |what: &str| format!("{missing} statements: {what}");
-            let own = Row::of(name("floor: the records' own bytes"), bytes as f64, "bytes");
-            let wire = Row::of(name("on the wire"), wire as f64, "bytes").over(own.value());
-            let alone = Row::spans(name("floor: the same records at hand"), vec![alone]);
-            let took = Row::spans(name("caught up"), vec![took]).over(alone.value()).aim("1.2");
-            rows.extend([wire.aim("1.05 and 20 kB"), own, took, alone]);
+            let mut wire = 0;
+            let healing = Case::new(async |_| {
+                let took;
+                (took, wire) = proxy.heal(&self.interlock, &self.to, records).await?;
+                Ok(Turn::of(1, took))
+            });
+            let alone =
+                Case::new(async |_| Ok(Turn::of(1, at_hand(&self.to, steps.clone()).await?)));
+            let [healing, alone] = schedule.compare([healing, alone]).await?;
+            let alone = alone.millis("  floor: the same records without a network", "ms");
+            let took = healing.millis(format!("catching up on {missing} statements"), "ms");
+            let wire = Row::of("  on the wire, beside the records' bytes", wire as f64, "bytes");
+            let wire = wire.over(bytes as f64).aim("<= 1.05, plus 20 kB");
+            rows.extend([took.beside(&alone).aim("<= 1.2"), alone, wire]);
         }
         Ok(rows)
     }
@@ -137,6 +144,7 @@ impl CountingProxy {
         if config.data.exists() {
             std::fs::remove_dir_all(&config.data)?;
         }
+        self.bytes.store(0, Ordering::Relaxed);
         let _from = Process::start(interlock, &self.config)?;
         let _to = Process::start(interlock, to)?;
         let given_up = Instant::now() + PATIENCE;
@@ -160,7 +168,7 @@ impl CountingProxy {
                 begun.get_or_insert_with(Instant::now);
             }
             if let Some(begun) = begun.filter(|_| known >= records) {
-                return Ok((begun.elapsed(), self.bytes.swap(0, Ordering::Relaxed)));
+                return Ok((begun.elapsed(), self.bytes.load(Ordering::Relaxed)));
             }
             tokio::time::sleep(POLL).await;
         }

@@ -5,6 +5,7 @@
 //! What a socket costs is not in it: frames are decoded from bytes in memory. As in the node, one
 //! thread verifies, one decides, and one writes: the last two are the node's own code.
 
+use std::cell::Cell;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, sync_channel};
@@ -25,11 +26,17 @@ use interlock_record::{ConsortiumId, FeedId, SignedRecord, VerifiedRecord, peek_
 use interlock_store::Store;
 use interlock_trials::consortium::{Consortium, Shape, feed};
 
+use crate::cpu::Processes;
+use crate::harness::{Budget, Case, Schedule, Turn};
 use crate::population::{Node, POLICY, SENDERS, Senders, came, time_of};
 use crate::samples::Row;
 
 /// How many batches wait between the thread that verifies and the one that writes.
 const UNDER_WAY: usize = 4;
+/// Records are signed before a turn, as many as the last turn's rate suggests. These limit the
+/// guess for the first turn.
+const FIRST_RATE: u64 = 50_000;
+const FIRST_BATCHES_PER_SECOND: u64 = 3_000;
 
 /// Statements that come from other members, a second.
 #[derive(Debug, Args)]
@@ -37,11 +44,8 @@ pub(crate) struct Ingest {
     /// How many subjects the store has beforehand.
     #[arg(long, default_value_t = 1_000_000)]
     subjects: u64,
-    /// How many statements to take in for each size of batch, at most.
-    #[arg(long, default_value_t = 200_000)]
-    statements: u64,
     /// How many statements a batch has; may be repeated.
-    #[arg(long = "batch", default_values_t = [1, 16, 256])]
+    #[arg(long = "batch", default_values_t = [1, 16, 256], value_parser = clap::value_parser!(u64).range(1..=256))]
     batches: Vec<u64>,
     /// A directory for the stores: on a disk, not in memory.
     #[arg(long, value_name = "DIR")]
@@ -49,7 +53,7 @@ pub(crate) struct Ingest {
 }
 
 impl Ingest {
-    pub(crate) async fn run(self) -> anyhow::Result<Vec<Row>> {
+    pub(crate) async fn run(self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
         let consortium =
             Consortium::new(&Shape { members: SENDERS + 1, policy: POLICY, ..Shape::default() });
         let mut senders = Senders::new(&consortium);
@@ -58,25 +62,42 @@ impl Ingest {
         node.fill(&mut senders, self.subjects)?;
         eprintln!("{} subjects in {:.1} s", self.subjects, begun.elapsed().as_secs_f64());
         let mut rows = Vec::new();
-        for size in &self.batches {
-            // Small batches are slow: fewer of them tell as much.
-            let count = (self.statements / size).min(4_000);
-            let steps: Vec<Frames> = (0..count)
-                .map(|_| Ok(vec![senders.any(*size, self.subjects)?.signed().encode()]))
-                .collect::<anyhow::Result<_>>()?;
-            let disk = node.disk(&self.directory.join("last-signed"), feed(0, 1))?;
-            let (took, written) = node.ingest(&consortium.charter, disk, steps.clone()).await?;
-            let path = self.directory.join(format!("floor-{size}"));
-            let floor = floor(&consortium.charter, &path, steps, &written)?;
-            let statements = usize::try_from(count * size)?;
-            let rate = |name: String, took| Row::rate(name, statements, took, "statements/s");
-            let floor = rate(format!("floor: the same bytes, batches of {size}"), floor);
-            let row = rate(format!("ingest, batches of {size}"), took).over(floor.value());
-            rows.push(row.aim(if *size == 256 { "0.5" } else { "" }));
-            rows.push(floor);
+        for &size in &self.batches {
+            let floor_store = Store::open(&self.directory.join(format!("floor-{size}")), [2; 8])?;
+            // What a turn of ingest leaves for the floor's next turn.
+            let same = Cell::new((Vec::new(), Vec::new()));
+            let mut rate = (FIRST_BATCHES_PER_SECOND * size).min(FIRST_RATE) as f64;
+            let ingest = Case::new(async |budget: Budget| {
+                let count = budget.operations_at(rate).div_ceil(size);
+                let steps: Vec<Frames> = (0..count)
+                    .map(|_| Ok(vec![senders.any(size, self.subjects)?.signed().encode()]))
+                    .collect::<anyhow::Result<_>>()?;
+                let disk = node.disk(&self.directory.join("last-signed"), feed(0, 1))?;
+                let (copy, before) = (steps.clone(), Processes::own().cpu_time()?);
+                let (took, written) = node.ingest(&consortium.charter, disk, steps).await?;
+                same.set((copy, written));
+                let turn = with_cpu_since(before, Turn::of(count * size, took)).await?;
+                rate = turn.rate();
+                Ok(turn)
+            });
+            let floor = Case::new(async |_| {
+                let ((steps, written), before) = (same.take(), Processes::own().cpu_time()?);
+                let took = floor(&consortium.charter, &floor_store, steps, &written)?;
+                with_cpu_since(before, Turn::of(written.len() as u64 * size, took)).await
+            });
+            let [ingest, floor] = schedule.compare([ingest, floor]).await?;
+            let floor = floor.rate("  floor: verifying and writing the same bytes", "flags/s");
+            let row = ingest.rate(format!("ingest, batches of {size}"), "flags/s").beside(&floor);
+            rows.extend([row.aim(if size == 256 { ">= 0.7" } else { "" }), floor]);
         }
         Ok(rows)
     }
+}
+
+/// Waits for the store's compactions, which belong to this turn, and adds the CPU time.
+async fn with_cpu_since(before: Duration, turn: Turn) -> anyhow::Result<Turn> {
+    Processes::own().idle().await?;
+    Ok(Turn { cpu: Some(Processes::own().cpu_time()?.saturating_sub(before)), ..turn })
 }
 
 /// Records as they are sent, those that are taken in one step.
@@ -158,11 +179,10 @@ fn verifying(
 /// decided.
 fn floor(
     charter: &Arc<Charter>,
-    path: &Path,
+    store: &Store,
     steps: Vec<Frames>,
     written: &[Arc<Changes>],
 ) -> anyhow::Result<Duration> {
-    let store = Store::open(path, [2; 8])?;
     let begun = Instant::now();
     let verified = verifying(charter, steps);
     for (records, changes) in verified.into_iter().zip(written) {

@@ -1,187 +1,219 @@
-//! Look-ups while a loan application waits: by tag and by identifier, one and many at a call, on
-//! subjects that the node has (`fill`) and on such that it has not, while flags come in, and in every way in which a
-//! service can ask.
+//! Look-ups by identifier in every way that a service can ask, each beside empty calls over the
+//! same transport.
 
 mod attributes;
-mod json_client;
-mod ways;
+mod json;
 
-use std::path::PathBuf;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use anyhow::ensure;
-use clap::Args;
-use interlock_trials::dice::Dice;
-use interlock_wire::v1::platform_client::PlatformClient;
-use interlock_wire::v1::{self, subject::By};
-use tokio::sync::watch;
-use tonic::transport::Channel;
+use clap::{Args, ValueEnum};
+use interlock_wire::v1::Role;
 
-use crate::api::{connect, device, fresh_name, hard_flag, raise};
-use crate::fill::identifier;
-use crate::floor;
-use crate::own_node::{OwnNode, OwnNodeArgs};
+use self::json::{JsonEmptyCalls, JsonLookups};
+use crate::api::connect;
+use crate::borrowers::Applicants;
+use crate::callers::{Caller as _, drive};
+use crate::harness::{Case, Schedule};
+use crate::http::HttpClient;
+use crate::load::{EmptyCalls, Flags, IN_FLIGHT, Link, Lookups, Questions, StreamedLookups};
+use crate::own_node::{NOTICE_DELAY, OwnNode, Site, Tcp};
 use crate::samples::Row;
 
-/// How many flags a call raises where flags come in meanwhile.
-const FLAGS_A_CALL: u64 = 500;
-/// How long look-ups are measured while flags come in.
-const LONG_ENOUGH: Duration = Duration::from_secs(3);
-/// How many subjects a batch asks for.
-const BATCH: u64 = 100;
-/// How many callers there are where there are many.
-const CALLERS: usize = 16;
+/// How many callers make single calls at the same time.
+pub(crate) const CALLERS: usize = 16;
+/// How many borrowers a stream's message has where it has several.
+pub(crate) const PER_MESSAGE: u64 = 16;
+/// The size of the batches of flags that arrive during look-ups.
+const ARRIVING_BATCH: u64 = 500;
 
-/// Look-ups by tag and by identifier.
+/// Look-ups at one node.
 #[derive(Debug, Args)]
 pub(crate) struct Lookup {
     #[command(flatten)]
-    node: OwnNodeArgs,
-    /// How many subjects `fill` has put into its store.
-    #[arg(long)]
+    site: Site,
+    /// The number of flagged borrowers in the store.
+    #[arg(long, default_value_t = 1_000_000, value_parser = clap::value_parser!(u64).range(1..))]
     subjects: u64,
-    /// How many calls of each kind.
-    #[arg(long, default_value_t = 5_000)]
-    calls: usize,
-    /// How many flags a second are to come in meanwhile, where the machine can take so many.
-    #[arg(long, default_value_t = 50_000)]
+    /// Measure only this part; may be repeated.
+    #[arg(long = "only", value_enum)]
+    parts: Vec<Part>,
+    /// How many flags per second arrive in the part `busy`, if the node can take that many.
+    #[arg(long, default_value_t = 50_000, value_parser = clap::value_parser!(u32).range(1..))]
     flags_a_second: u32,
-    /// A directory on the node's disk, for the floor.
-    #[arg(long, value_name = "DIR")]
-    directory: PathBuf,
+}
+
+#[derive(Debug, Clone, Copy, ValueEnum)]
+enum Part {
+    /// One caller.
+    Latency,
+    /// Concurrent single calls.
+    Single,
+    /// The same in JSON.
+    Json,
+    /// One stream.
+    Stream,
+    /// Scorecard attributes.
+    Attributes,
+    /// One caller while flags arrive.
+    Busy,
+}
+
+/// A node with flagged borrowers, and both ways to it.
+struct Run {
+    node: OwnNode,
+    subjects: u64,
+    schedule: Schedule,
+    /// Over the Unix socket.
+    plain: Link,
+    /// Over TCP, with TLS and a token.
+    secure: Link,
 }
 
 impl Lookup {
-    pub(crate) async fn run(self) -> anyhow::Result<Vec<Row>> {
-        ensure!(self.subjects > 0, "expected subjects in the store: see fill");
-        let node = OwnNode::start(&self.node, v1::Role::Lookup).await?;
-        let channel = connect(&node.url()).await?;
-        let mut dice = Dice::new(7);
-        let mut tags = Vec::new();
-        let mut client = PlatformClient::new(channel.clone());
+    pub(crate) async fn run(self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
+        let node = OwnNode::fresh(&self.site, Tcp::Tls).await?;
+        node.fill(self.subjects).await?;
+        let token = Some(format!("Bearer {}", node.token(Role::Lookup).await?).parse()?);
+        let secure = Link { channel: node.tcp.connect().await?, token };
+        let plain = connect(&node.url()).await?.into();
+        let run = Run { node, subjects: self.subjects, schedule, plain, secure };
         let mut rows = Vec::new();
-        let calls =
-            Row::spans("floor: an empty call", floor::empty_calls(&channel, self.calls).await?);
-        let empty = calls.value();
-        let raw = |dice: &mut Dice| device(identifier(dice.below(self.subjects)));
-        let mut spans = Vec::with_capacity(self.calls);
-        for _ in 0..self.calls {
-            let (took, found) = ask(&mut client, vec![raw(&mut dice)]).await?;
-            spans.push(took);
-            tags.extend(found.decisions.into_iter().map(|found| found.subject));
+        for part in if self.parts.is_empty() { Part::value_variants() } else { &self.parts } {
+            rows.extend(match part {
+                Part::Latency => run.latency().await?,
+                Part::Single => run.single().await?,
+                Part::Json => run.json().await?,
+                Part::Stream => run.stream().await?,
+                Part::Attributes => attributes::rows(&run.node, schedule).await?,
+                Part::Busy => run.busy(self.flags_a_second).await?,
+            });
         }
-        rows.push(Row::spans("by identifier, any of them", spans).over(empty).aim("p99 2 ms"));
-        let mut spans = Vec::with_capacity(self.calls);
-        for tag in &tags {
-            spans.push(ask(&mut client, vec![by_tag(tag)]).await?.0);
+        Ok(rows)
+    }
+}
+
+impl Run {
+    fn questions(&self) -> Questions {
+        Questions::new(Applicants::mixed(self.subjects))
+    }
+
+    fn empty_calls(&self, link: &Link, callers: usize) -> Case<'static> {
+        self.node.case((0..callers).map(|_| EmptyCalls::new(link.channel.clone())))
+    }
+
+    fn lookups(&self, link: &Link, callers: usize) -> Case<'static> {
+        self.node.case((0..callers).map(|_| Lookups::new(link, self.questions())))
+    }
+
+    fn brief_lookups(&self, link: &Link, callers: usize) -> Case<'static> {
+        self.node.case((0..callers).map(|_| Lookups::new(link, self.questions().brief())))
+    }
+
+    async fn latency(&self) -> anyhow::Result<Vec<Row>> {
+        let flagged = Questions::new(Applicants::all_flagged(self.subjects));
+        let cases = [
+            self.lookups(&self.plain, 1),
+            self.brief_lookups(&self.plain, 1),
+            self.node.case([Lookups::new(&self.plain, flagged)]),
+            self.node.case([StreamedLookups::open(&self.plain, self.questions(), 1).await?]),
+            self.empty_calls(&self.plain, 1),
+        ];
+        let [mixed, brief, flagged, streamed, empty] = self.schedule.compare(cases).await?;
+        let empty = empty.latency("  floor: empty call");
+        Ok(vec![
+            mixed.latency("one caller").beside(&empty).aim("<= 1.4"),
+            brief.latency("one caller, brief").beside(&empty).aim("<= 1.4"),
+            flagged.latency("one caller, flagged borrowers only").beside(&empty),
+            streamed.latency("one caller, streamed").beside(&empty),
+            empty,
+        ])
+    }
+
+    async fn single(&self) -> anyhow::Result<Vec<Row>> {
+        let cases = [
+            self.lookups(&self.plain, CALLERS),
+            self.brief_lookups(&self.plain, CALLERS),
+            self.empty_calls(&self.plain, CALLERS),
+            self.lookups(&self.secure, CALLERS),
+            self.brief_lookups(&self.secure, CALLERS),
+            self.empty_calls(&self.secure, CALLERS),
+        ];
+        let measured = self.schedule.compare(cases).await?;
+        let mut rows = Vec::new();
+        for (transport, measured) in ["", ", TLS and token"].into_iter().zip(measured.chunks(3)) {
+            let empty = measured[2].rate("  floor: empty calls", "calls/s");
+            for (form, lookups) in ["", ", brief"].into_iter().zip(measured) {
+                let row = lookups.rate(format!("{CALLERS} callers{transport}{form}"), "look-ups/s");
+                rows.push(row.beside(&empty).aim(">= 0.8"));
+            }
+            rows.push(empty);
         }
-        rows.push(Row::spans("by tag, asked for before", spans).over(empty).aim("1.25"));
-        let mut spans = Vec::with_capacity(self.calls);
-        for number in 0..self.calls {
-            spans.push(ask(&mut client, vec![device(format!("stranger-{number}"))]).await?.0);
-        }
-        rows.push(Row::spans("by identifier, of whom nothing is known", spans).over(empty));
-        let mut spans = Vec::new();
-        for _ in 0..self.calls / 10 {
-            let subjects = (0..BATCH).map(|_| raw(&mut dice)).collect();
-            spans.push(ask(&mut client, subjects).await?.0);
-        }
-        rows.push(Row::spans(format!("by identifier, {BATCH} a call"), spans).over(empty));
-        rows.extend(attributes::rows(&mut client, self.calls).await?);
-        let empty_rate = empty_rate(&channel, tags.len()).await?;
-        rows.push(many_callers(&channel, &tags).await?.over(empty_rate).aim("0.8"));
-        rows.extend(ways::rows(&node, &channel, (empty, empty_rate), &tags).await?);
-        let busy = self.while_flags_come(&node, &channel, &tags).await?;
-        rows.push(busy.over(empty).aim("p99 2 ms"));
-        rows.push(calls);
-        rows.push(Row::spans(
-            "floor: a row read, of as many as were written",
-            floor::store_reads(&self.directory, self.calls)?,
-        ));
         Ok(rows)
     }
 
-    /// One look-up after the other, while another connection raises as many flags as it is to.
-    async fn while_flags_come(
-        &self,
-        node: &OwnNode,
-        channel: &Channel,
-        tags: &[Vec<u8>],
-    ) -> anyhow::Result<Row> {
-        let (stop, stopped) = watch::channel(false);
-        let flags = raise_until(connect(&node.url()).await?, self.flags_a_second, stopped);
-        let flags = tokio::spawn(flags);
-        let begun = Instant::now();
-        let mut client = PlatformClient::new(channel.clone());
-        let mut spans = Vec::with_capacity(tags.len());
-        // For long enough to meet more than one fsync.
-        for tag in tags.iter().cycle() {
-            spans.push(ask(&mut client, vec![by_tag(tag)]).await?.0);
-            if spans.len() >= tags.len() && begun.elapsed() >= LONG_ENOUGH {
-                break;
-            }
+    async fn json(&self) -> anyhow::Result<Vec<Row>> {
+        let socket = self.node.home().join("interlock.sock");
+        let (mut lookups, mut empty) = (Vec::new(), Vec::new());
+        for _ in 0..CALLERS {
+            let applicants = Applicants::mixed(self.subjects);
+            lookups.push(JsonLookups::new(HttpClient::unix(&socket).await?, applicants));
+            empty.push(JsonEmptyCalls(HttpClient::unix(&socket).await?));
         }
-        stop.send_replace(true);
-        let rate = flags.await?? as f64 / begun.elapsed().as_secs_f64();
-        Ok(Row::spans(format!("by tag, while {rate:.0} flags/s come in"), spans))
+        let cases = [self.node.case(lookups), self.node.case(empty)];
+        let [lookups, empty] = self.schedule.compare(cases).await?;
+        let empty = empty.rate("  floor: empty calls", "calls/s");
+        let lookups = lookups.rate(format!("{CALLERS} callers, JSON"), "look-ups/s");
+        Ok(vec![lookups.beside(&empty), empty])
     }
-}
 
-/// Sixteen callers at once.
-async fn many_callers(channel: &Channel, tags: &[Vec<u8>]) -> anyhow::Result<Row> {
-    let (spans, took) = ways::single(channel, None, tags, CALLERS).await?;
-    Ok(Row::rate(format!("by tag, {CALLERS} callers"), spans.len(), took, "calls/s"))
-}
+    async fn stream(&self) -> anyhow::Result<Vec<Row>> {
+        let forms = [
+            (1, "", &self.plain, self.questions()),
+            (1, ", brief", &self.plain, self.questions().brief()),
+            (1, ", brief, TLS and token", &self.secure, self.questions().brief()),
+            (PER_MESSAGE, ", brief", &self.plain, self.questions().brief()),
+        ];
+        let (mut names, mut cases) = (Vec::new(), Vec::new());
+        for (borrowers, form, link, questions) in forms {
+            names.push(format!("stream, {IN_FLIGHT} in flight, {borrowers} per message{form}"));
+            let questions = questions.per_request(borrowers);
+            cases.push(self.node.case([StreamedLookups::open(link, questions, IN_FLIGHT).await?]));
+        }
+        let measured = self.schedule.compare_all(cases).await?;
+        Ok(measured.iter().zip(names).map(|(it, name)| it.rate(name, "look-ups/s")).collect())
+    }
 
-/// How many empty calls a second as many callers get.
-async fn empty_rate(channel: &Channel, calls: usize) -> anyhow::Result<f64> {
-    let begun = Instant::now();
-    let done = floor::calls_at_once(&vec![channel.clone(); CALLERS], calls).await?;
-    Ok(Row::rate("", done, begun.elapsed(), "calls/s").value())
-}
-
-/// Raises flags, many a call, so many a second or as many as there can be; says how many.
-async fn raise_until(
-    channel: Channel,
-    a_second: u32,
-    stopped: watch::Receiver<bool>,
-) -> anyhow::Result<u64> {
-    let mut client = PlatformClient::new(channel);
-    let run = fresh_name()?;
-    let begun = Instant::now();
-    let mut raised = 0;
-    while !*stopped.borrow() {
-        let flags = (0..FLAGS_A_CALL).flat_map(|number| {
-            let mut one = hard_flag(device(format!("{run}-{}", raised + number)));
-            one.flags.iter_mut().for_each(|flag| flag.severity = v1::Severity::Low.into());
-            one.flags
+    async fn busy(&self, flags_per_second: u32) -> anyhow::Result<Vec<Row>> {
+        let mut flags = Flags::new(connect(&self.node.url()).await?, ARRIVING_BATCH);
+        let mut lookups = vec![Lookups::new(&self.plain, self.questions())];
+        let (mut raised, mut took) = (0, Duration::ZERO);
+        let busy = Case::new(async |budget| {
+            let (begun, before, is_over) = (Instant::now(), raised, AtomicBool::new(false));
+            let look_up = async {
+                let turn = drive(&mut lookups, budget).await;
+                is_over.store(true, Ordering::Relaxed);
+                turn
+            };
+            let raise = async {
+                while !is_over.load(Ordering::Relaxed) {
+                    raised += flags.call().await?;
+                    let due = (raised - before) as f64 / f64::from(flags_per_second);
+                    tokio::time::sleep_until((begun + Duration::from_secs_f64(due)).into()).await;
+                }
+                anyhow::Ok(())
+            };
+            let (turn, ()) = tokio::try_join!(look_up, raise)?;
+            took += begun.elapsed();
+            Ok(turn)
         });
-        let request = v1::RaiseFlagsRequest {
-            flags: flags.collect(),
-            idempotency_key: String::new(),
-            ..Default::default()
-        };
-        raise(&mut client, request).await?;
-        raised += FLAGS_A_CALL;
-        let due = Duration::from_secs_f64(raised as f64 / f64::from(a_second.max(1)));
-        tokio::time::sleep(due.saturating_sub(begun.elapsed())).await;
+        let busy = busy.served_by(self.node.process()).deferring(NOTICE_DELAY);
+        let [busy, idle] = self.schedule.compare([busy, self.lookups(&self.plain, 1)]).await?;
+        let idle = idle.p99("  floor: p99 of an idle node");
+        Ok(vec![
+            busy.p99("one caller, p99 while flags arrive").beside(&idle).aim("<= 4"),
+            Row::rate("  flags meanwhile", usize::try_from(raised)?, took, "flags/s"),
+            idle,
+        ])
     }
-    Ok(raised)
-}
-
-fn by_tag(tag: &[u8]) -> v1::Subject {
-    v1::Subject { by: Some(By::Tag(tag.to_vec())) }
-}
-
-async fn ask(
-    client: &mut PlatformClient<Channel>,
-    subjects: Vec<v1::Subject>,
-) -> anyhow::Result<(Duration, v1::LookupResponse)> {
-    let expected = subjects.len();
-    let begun = Instant::now();
-    let found =
-        client.lookup(v1::LookupRequest { subjects, ..Default::default() }).await?.into_inner();
-    let took = begun.elapsed();
-    ensure!(found.decisions.len() == expected, "expected a decision for each subject");
-    Ok((took, found))
 }

@@ -6,19 +6,25 @@
 
 mod api;
 mod apply;
+mod borrowers;
 mod callers;
 mod cluster;
 mod console;
+mod cpu;
 mod disk;
 mod fill;
 mod floor;
 mod follow;
 mod growth;
+mod harness;
 mod heal;
+mod http;
 mod ingest;
+mod load;
 mod loans;
 mod lookup;
 mod own_node;
+mod peers;
 mod population;
 mod proof;
 mod propagation;
@@ -27,8 +33,11 @@ mod samples;
 mod sim;
 mod size;
 mod start;
+mod years;
 
-use clap::{Parser, Subcommand, ValueEnum};
+use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand, ValueEnum};
+
+use crate::harness::Schedule;
 
 /// As in the program.
 #[global_allocator]
@@ -40,6 +49,8 @@ struct Cli {
     /// How results are written.
     #[arg(short = 'o', long = "output", global = true, value_enum, default_value = "human")]
     format: Format,
+    #[command(flatten)]
+    schedule: Schedule,
     #[command(subcommand)]
     bench: Bench,
 }
@@ -63,7 +74,9 @@ enum Bench {
     Ingest(ingest::Ingest),
     /// How the cost of a flag grows; without any node.
     Growth(growth::Growth),
-    /// What statements and subjects take on disk and in memory; without any node.
+    /// Five years of steady load in accelerated time; without any node.
+    Years(years::Years),
+    /// What statements take on disk.
     Size(size::Size),
     /// A node that has nothing catches up with another.
     Heal(heal::Heal),
@@ -73,9 +86,12 @@ enum Bench {
     Raise(raise::Raise),
     /// Applications checked by callers at the same time.
     Apply(apply::Apply),
+    /// Overdue loans reported singly and in batches.
     Loans(loans::Loans),
-    /// Subjects looked up, by tag and by identifier.
+    /// Borrowers looked up by identifier.
     Lookup(lookup::Lookup),
+    /// Look-ups and writes beside PostgreSQL, Redis and CrowdSec.
+    Peers(peers::Peers),
     /// The web console's pages, on a node with many borrowers and a long queue.
     Console(console::Console),
     /// Three nodes on PostgreSQL: takeover times, and throughput beside an embedded node.
@@ -90,29 +106,32 @@ enum Bench {
 
 #[tokio::main]
 async fn main() -> anyhow::Result<()> {
-    let cli = Cli::parse();
-    let rows = match cli.bench {
-        Bench::Propagation(bench) => bench.run().await?,
-        Bench::Disk(bench) => bench.run()?,
-        Bench::Proof(bench) => bench.run()?,
-        Bench::Ingest(bench) => bench.run().await?,
-        Bench::Growth(bench) => bench.run().await?,
-        Bench::Size(bench) => bench.run()?,
-        Bench::Heal(bench) => bench.run().await?,
-        Bench::Start(bench) => bench.run().await?,
-        Bench::Raise(bench) => bench.run().await?,
-        Bench::Loans(bench) => bench.run().await?,
-        Bench::Apply(bench) => bench.run().await?,
-        Bench::Lookup(bench) => bench.run().await?,
-        Bench::Console(bench) => bench.run().await?,
-        Bench::Cluster(bench) => bench.run().await?,
-        Bench::Follow(bench) => bench.run().await?,
+    let matches = Cli::command().get_matches();
+    let Cli { format, schedule, bench } = Cli::from_arg_matches(&matches)?;
+    let rows = match bench {
+        Bench::Propagation(bench) => bench.run(schedule).await?,
+        Bench::Disk(bench) => bench.run(schedule).await?,
+        Bench::Proof(bench) => bench.run(schedule).await?,
+        Bench::Ingest(bench) => bench.run(schedule).await?,
+        Bench::Growth(bench) => bench.run(schedule).await?,
+        Bench::Years(bench) => bench.run()?,
+        Bench::Size(bench) => bench.run().await?,
+        Bench::Heal(bench) => bench.run(schedule).await?,
+        Bench::Start(bench) => bench.run(schedule).await?,
+        Bench::Raise(bench) => bench.run(schedule).await?,
+        Bench::Loans(bench) => bench.run(schedule).await?,
+        Bench::Apply(bench) => bench.run(schedule).await?,
+        Bench::Lookup(bench) => bench.run(schedule).await?,
+        Bench::Peers(bench) => bench.run(schedule).await?,
+        Bench::Console(bench) => bench.run(schedule).await?,
+        Bench::Cluster(bench) => bench.run(schedule).await?,
+        Bench::Follow(bench) => bench.run(schedule).await?,
         Bench::Fill(fill) => return fill.run(),
         Bench::Sim(bench) => bench.run()?,
     };
-    match cli.format {
+    match format {
         Format::Human => samples::print_table(&rows),
-        Format::Json => samples::print_json(&rows),
+        Format::Json => samples::print_json(matches.subcommand_name().unwrap_or_default(), &rows),
     }
     Ok(())
 }

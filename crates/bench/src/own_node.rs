@@ -1,106 +1,209 @@
-//! A node whose API is also at an address, with TLS and for holders of a token.
+//! Nodes that a benchmark starts itself, with the configuration that the measured program writes.
 
+use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
 use clap::Args;
+use interlock_torture::consortium::{Consortium, command, own_directory};
+use interlock_torture::node::Node;
+use interlock_torture::ports;
 use interlock_wire::v1::access_client::AccessClient;
-use interlock_wire::v1::operator_client::OperatorClient;
-use interlock_wire::v1::{CreateTokenRequest, GetStatusRequest, Role};
+use interlock_wire::v1::{CreateTokenRequest, Role};
 use rcgen::{CertificateParams, KeyPair};
-use tonic::metadata::{Ascii, MetadataValue};
 use tonic::transport::{Certificate, Channel, ClientTlsConfig, Endpoint};
 
-use crate::api::connect;
-use crate::heal::Process;
+use crate::api::{channels, connect};
+use crate::callers::{Caller, calling};
+use crate::cpu::Processes;
+use crate::harness::Case;
+use crate::load::{Flags, flag_borrowers};
 
-/// How long the node may take until it signs.
-const PATIENCE: Duration = Duration::from_secs(120);
+/// The notice delay of a node under load. It is near the least that a charter allows, because
+/// every turn with flags waits for it twice.
+pub(crate) const NOTICE_DELAY: Duration = Duration::from_millis(1_100);
+/// The clock skew that such a notice delay allows.
+const MAX_CLOCK_SKEW: &str = "100ms";
+/// The charter's daily limit, which a benchmark must not reach.
+const STATEMENTS_A_DAY: u64 = 1_000_000_000;
 
-/// The node that a benchmark starts.
+/// The program to measure, and where its files go.
 #[derive(Debug, Args)]
-pub(crate) struct OwnNodeArgs {
-    /// The node's configuration; the node must not be running.
-    #[arg(long, value_name = "FILE")]
-    pub config: PathBuf,
+pub(crate) struct Site {
     /// The program.
     #[arg(long, value_name = "FILE")]
     pub interlock: PathBuf,
-    /// A free loopback port, at which the node listens with TLS.
-    #[arg(long)]
-    port: u16,
+    /// An empty directory on a disk, not in memory.
+    #[arg(long, value_name = "DIR")]
+    pub directory: PathBuf,
 }
 
+/// Which charter a consortium has, apart from its daily limit.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Notice {
+    Default,
+    /// With [`NOTICE_DELAY`].
+    Short,
+}
+
+/// How a node's API is reached over TCP, in addition to its Unix socket.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum Tcp {
+    Plain,
+    /// With TLS, by holders of a token.
+    Tls,
+}
+
+/// A loopback address for a server.
+pub(crate) fn reserve_address() -> std::io::Result<SocketAddr> {
+    ports::reserve_at(Ipv4Addr::LOCALHOST)
+}
+
+/// Creates members with the program's own `init` and default policy. No node runs yet.
+pub(crate) fn found(
+    program: &Path,
+    directory: &Path,
+    members: usize,
+    notice: Notice,
+) -> anyhow::Result<Consortium> {
+    let (program, directory) = (program.canonicalize()?, own_directory(directory)?);
+    let run = |line: &str| {
+        let ended = command(&program).args(line.split(' ')).current_dir(&directory).output()?;
+        let stderr = String::from_utf8_lossy(&ended.stderr);
+        ensure!(ended.status.success(), "interlock {line}: {stderr}");
+        Ok(String::from_utf8(ended.stdout)?)
+    };
+    let mut options = vec!["--name bench --policy policy.toml --pepper pepper.key".to_owned()];
+    let mut policy = run("policy show automatic")?;
+    if notice == Notice::Short {
+        policy = set(&policy, "notice_delay", &format!("\"{}ms\"", NOTICE_DELAY.as_millis()))?;
+        options.push(format!("--max-clock-skew {MAX_CLOCK_SKEW}"));
+    }
+    std::fs::write(directory.join("policy.toml"), policy)?;
+    run("keygen --pepper pepper.key")?;
+    let mut nodes = Vec::new();
+    for number in 1..=members {
+        let (name, address) = (format!("lender-{number}"), reserve_address()?);
+        run(&format!("init --member {name} --address {address}"))?;
+        let home = directory.join(&name);
+        let key = std::fs::read_to_string(home.join("feed.pub"))?;
+        options.push(format!("--member {name}={address}={}", key.trim()));
+        nodes.push(Node::new(&name, address, home, program.clone()));
+    }
+    run(&format!("charter init {} --out charter.toml", options.join(" ")))?;
+    let charter = std::fs::read_to_string(directory.join("charter.toml"))?;
+    let charter = set(&charter, "statements_a_day", &STATEMENTS_A_DAY.to_string())?;
+    for node in &nodes {
+        // The name that `init` expects. The file may hold a charter or a chain of them.
+        std::fs::write(node.home.join("charter.json"), &charter)?;
+        std::fs::copy(directory.join("pepper.key"), node.home.join("pepper.key"))?;
+    }
+    Ok(Consortium { nodes })
+}
+
+/// Replaces the first line of a TOML text that sets `key`.
+fn set(text: &str, key: &str, value: &str) -> anyhow::Result<String> {
+    let line = text.lines().find(|line| line.starts_with(&format!("{key} = ")));
+    let line = line.with_context(|| format!("expected a line that sets {key}"))?;
+    Ok(text.replacen(line, &format!("{key} = {value}"), 1))
+}
+
+/// A running node without peers.
 pub(crate) struct OwnNode {
-    /// Its Unix socket.
-    pub socket: PathBuf,
-    address: String,
-    certificate: String,
-    /// What the holder of a token sends.
-    pub token: MetadataValue<Ascii>,
-    _process: Process,
+    consortium: Consortium,
+    /// Its API over TCP.
+    pub tcp: Endpoint,
+    process_id: u32,
 }
 
 impl OwnNode {
-    /// Starts the node, and creates a token with `role`.
-    pub(crate) async fn start(args: &OwnNodeArgs, role: Role) -> anyhow::Result<Self> {
-        let OwnNodeArgs { config, interlock, port } = args;
-        let home = config.parent().context("expected a configuration in a directory")?;
-        let key = KeyPair::generate()?;
-        let certificate = CertificateParams::new(vec!["127.0.0.1".to_owned()])?;
-        let certificate = certificate.self_signed(&key)?.pem();
-        std::fs::write(home.join("api.crt"), &certificate)?;
-        std::fs::write(home.join("api.key"), key.serialize_pem())?;
-        let api = format!(
-            "\nlisten = \"127.0.0.1:{port}\"\ntokens = \"tokens.toml\"\ncertificate = \"api.crt\"\nkey = \"api.key\"\nsocket = "
-        );
-        let text = std::fs::read_to_string(config)?;
-        ensure!(text.contains("\nsocket = "), "expected a node with a socket");
-        let with_tls = home.join("with-tls.toml");
-        std::fs::write(&with_tls, text.replacen("\nsocket = ", &api, 1))?;
+    /// Creates and starts a node with an empty store.
+    pub(crate) async fn fresh(site: &Site, tcp: Tcp) -> anyhow::Result<Self> {
+        let directory = site.directory.join("interlock");
+        Self::start(found(&site.interlock, &directory, 1, Notice::Short)?, tcp).await
+    }
 
-        let process = Process::start(interlock, &with_tls)?;
-        let socket = home.join("interlock.sock");
-        let begun = Instant::now();
-        let token = loop {
-            match new_token(&socket, role).await {
-                Ok(token) => break token,
-                Err(error) if begun.elapsed() > PATIENCE => {
-                    let log = std::fs::read_to_string(with_tls.with_extension("log"))?;
-                    return Err(error.context(format!("the node does not start:\n{log}")));
-                }
-                Err(_) => tokio::time::sleep(Duration::from_millis(50)).await,
+    /// Starts the only node of a consortium, and waits until it signs.
+    pub(crate) async fn start(consortium: Consortium, tcp: Tcp) -> anyhow::Result<Self> {
+        let (node, address) = (&consortium.nodes[0], reserve_address()?);
+        let (keys, tcp) = match tcp {
+            Tcp::Plain => ("", Endpoint::from_shared(format!("http://{address}"))?),
+            Tcp::Tls => {
+                let key = KeyPair::generate()?;
+                let certificate = CertificateParams::new(vec![address.ip().to_string()])?;
+                let certificate = certificate.self_signed(&key)?.pem();
+                std::fs::write(node.home.join("api.crt"), &certificate)?;
+                std::fs::write(node.home.join("api.key"), key.serialize_pem())?;
+                let tls = ClientTlsConfig::new().ca_certificate(Certificate::from_pem(certificate));
+                (
+                    "tokens = \"tokens.toml\"\ncertificate = \"api.crt\"\nkey = \"api.key\"\n",
+                    Endpoint::from_shared(format!("https://{address}"))?.tls_config(tls)?,
+                )
             }
         };
-        let address = format!("https://127.0.0.1:{port}");
-        Ok(Self { socket, address, certificate, token, _process: process })
+        let config = node.home.join("node.toml");
+        let api = format!("\"interlock.sock\"\n{keys}listen = \"{address}\"");
+        std::fs::write(&config, set(&std::fs::read_to_string(&config)?, "socket", &api)?)?;
+        node.start()?;
+        consortium.connected().await?;
+        let process_id = process_id(node)?;
+        Ok(Self { consortium, tcp, process_id })
     }
 
-    /// The socket as clients name it.
+    pub(crate) fn home(&self) -> &Path {
+        &self.consortium.nodes[0].home
+    }
+
+    /// Its Unix socket, as clients name it.
     pub(crate) fn url(&self) -> String {
-        format!("unix:{}", self.socket.display())
+        self.consortium.nodes[0].url()
     }
 
-    /// A connection with TLS.
-    pub(crate) async fn encrypted(&self) -> anyhow::Result<Channel> {
-        let trusted = Certificate::from_pem(&self.certificate);
-        let tls = ClientTlsConfig::new().ca_certificate(trusted);
-        Ok(Endpoint::from_shared(self.address.clone())?.tls_config(tls)?.connect().await?)
+    pub(crate) const fn process_id(&self) -> u32 {
+        self.process_id
+    }
+
+    pub(crate) fn process(&self) -> Processes {
+        Processes::one(self.process_id)
+    }
+
+    /// A channel to its Unix socket for each caller.
+    pub(crate) async fn channels(&self, callers: usize) -> anyhow::Result<Vec<Channel>> {
+        channels(&Endpoint::from_shared(self.url())?, callers).await
+    }
+
+    /// A case in which these callers call this node.
+    pub(crate) fn case<C: Caller>(&self, callers: impl IntoIterator<Item = C>) -> Case<'static> {
+        calling(callers).served_by(self.process())
+    }
+
+    /// A case in which each channel has a caller that raises flags.
+    pub(crate) fn flags(&self, channels: &[Channel], per_call: u64) -> Case<'static> {
+        let callers = channels.iter().map(|channel| Flags::new(channel.clone(), per_call));
+        self.case(callers).deferring(NOTICE_DELAY)
+    }
+
+    /// Creates a token with one role.
+    pub(crate) async fn token(&self, role: Role) -> anyhow::Result<String> {
+        let request = CreateTokenRequest {
+            name: "bench".to_owned(),
+            roles: vec![role.into()],
+            ..Default::default()
+        };
+        let created = AccessClient::new(connect(&self.url()).await?).create_token(request).await?;
+        Ok(created.into_inner().text)
+    }
+
+    /// Flags the first `count` borrowers, and waits until their measures are in force.
+    pub(crate) async fn fill(&self, count: u64) -> anyhow::Result<()> {
+        flag_borrowers(connect(&self.url()).await?, count).await?;
+        self.process().idle().await
     }
 }
 
-/// A token with one role, once the node signs.
-async fn new_token(socket: &Path, role: Role) -> anyhow::Result<MetadataValue<Ascii>> {
-    let channel = connect(&format!("unix:{}", socket.display())).await?;
-    let status = OperatorClient::new(channel.clone()).get_status(GetStatusRequest {}).await?;
-    let why = status.into_inner().not_signing;
-    ensure!(why.is_empty(), "the node does not sign: {why}");
-    let asked = CreateTokenRequest {
-        name: "bench".to_owned(),
-        roles: vec![role.into()],
-        ..Default::default()
-    };
-    let created = AccessClient::new(channel).create_token(asked).await?.into_inner();
-    Ok(format!("Bearer {}", created.text).parse()?)
+/// The process id of a running node.
+pub(crate) fn process_id(node: &Node) -> anyhow::Result<u32> {
+    let pid = node.process_id().with_context(|| format!("{} is not running", node.name))?;
+    Ok(u32::try_from(pid.as_raw_nonzero().get())?)
 }

@@ -1,11 +1,11 @@
 //! Made-up members that flag made-up subjects, and a replica on a real store that takes it in.
 
 use anyhow::Context as _;
-use interlock_engine::replica::{Effect, Input, Replica, Start};
+use interlock_engine::ledger::rows::Encoding;
+use interlock_engine::replica::{Input, Replica, Start};
 use interlock_record::{
-    Activity, ActivityKind, FeedHead, FeedId, Flag, IdType, MAX_LIST, Reason, SALT_BYTES,
-    SealContext, Seen, SeenHead, Severity, Statement, SubjectTag, TAG_SCHEME, Time, VerifiedRecord,
-    seal,
+    Activity, ActivityKind, FeedHead, FeedId, Flag, IdType, MAX_LIST, SALT_BYTES, SealContext,
+    Seen, SeenHead, Statement, SubjectTag, TAG_SCHEME, Time, VerifiedRecord, seal,
 };
 use interlock_store::Store;
 use interlock_trials::consortium::{Consortium, feed};
@@ -174,13 +174,13 @@ fn tag(number: u64) -> SubjectTag {
     SubjectTag(tag)
 }
 
-fn flag(subject: SubjectTag, observed_at: Time) -> Flag {
-    let (reason, severity) = if subject.0[0].is_multiple_of(4) {
-        (Reason::FraudSuspected, Severity::High)
-    } else {
-        (Reason::Overdue, Severity::Medium)
-    };
-    Flag { reason, severity, confidence: 90, ..hard_flag(subject, observed_at) }
+/// A flag with a case number, which triggers a measure under [`POLICY`].
+pub(crate) fn flag(subject: SubjectTag, observed_at: Time) -> Flag {
+    // A digest as long and as incompressible as the one that a node makes of a case number.
+    let seed = u64::from_be_bytes(std::array::from_fn(|index| subject.0[index]));
+    let mut dice = Dice::new(seed ^ observed_at.micros().cast_unsigned());
+    let case_ref = Some(format!("{:016x}{:016x}", dice.next(), dice.next()));
+    Flag { case_ref, ..hard_flag(subject, observed_at) }
 }
 
 /// A replica, and the store that it stands on.
@@ -194,7 +194,7 @@ impl Node {
         let store = Store::open(path, [1; 8])?;
         let start = Start::Forced { reason: "a bench".to_owned(), last_signed: None };
         let replica = Replica::open(&store, consortium.opening(feed(0, 1), start))?;
-        Ok(Self { store, replica })
+        Ok(Self { store, replica: replica.with_encoding(Encoding::Compact) })
     }
 
     /// A step and its commit, one after the other.
@@ -208,7 +208,7 @@ impl Node {
         loop {
             let step = self.replica.step(&self.store, now, vec![Input::Tick])?;
             self.store.commit(&step.changes)?;
-            if step.effects.iter().any(|effect| matches!(effect, Effect::Destroy(_))) {
+            if !self.replica.is_erasing() {
                 return Ok(());
             }
         }

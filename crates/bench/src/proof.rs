@@ -15,6 +15,7 @@ use interlock_trials::dice::Dice;
 use interlock_trials::network::START_MICROS;
 use interlock_trials::random_statements::{hard_flag, subject};
 
+use crate::harness::{Case, Schedule};
 use crate::population::sign;
 use crate::samples::Row;
 
@@ -28,54 +29,49 @@ const LONGEST_MS: f64 = 100.0;
 /// A bundle of ten flags: size, making, checking.
 #[derive(Debug, Args)]
 pub(crate) struct Proof {
-    /// How often it is made and checked.
-    #[arg(long, default_value_t = 200)]
-    times: usize,
     /// How many records each feed has.
     #[arg(long, default_value_t = 300)]
     records: u32,
 }
 
 impl Proof {
-    pub(crate) fn run(self) -> anyhow::Result<Vec<Row>> {
+    pub(crate) async fn run(self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
         let consortium = Consortium::new(&Shape { members: FLAGS + 1, ..Shape::default() });
         let (ledger, replica, now) = flagged(&consortium, self.records)?;
         let charters = replica.charters();
         let (about, wanted) = (subject(0), Wanted::AsOf(now));
-        let (mut made, mut checked, mut floor) = (Vec::new(), Vec::new(), Vec::new());
-        let key = consortium.key(feed(1, 1));
-        let message = [7; 200];
-        let signature = key.sign(Domain::Record, &message);
-        let mut file = Vec::new();
-        let mut signatures = 0;
-        for _ in 0..self.times {
-            let start = Instant::now();
-            file = export(&ledger, charters, about, wanted)?;
-            made.push(start.elapsed());
-            let start = Instant::now();
-            let verdict = verify(&file, Some(consortium.id()))?;
-            checked.push(start.elapsed());
-            ensure!(verdict.statements.len() == FLAGS as usize, "expected every member's flag");
-            signatures = verdict.signatures;
-            let start = Instant::now();
-            for _ in 0..signatures {
-                let good = key.public().verify(Domain::Record, black_box(&message), &signature);
-                good.context("the signature is the key's")?;
-            }
-            floor.push(start.elapsed());
-        }
+        let file = export(&ledger, charters, about, wanted)?;
+        let verdict = verify(&file, Some(consortium.id()))?;
+        ensure!(verdict.statements.len() == FLAGS as usize, "expected every member's flag");
+        let signatures = verdict.signatures;
         let beside = file.len() - consortium.charter.text.len();
         eprintln!(
             "bundle of {FLAGS} flags: {beside} bytes beside the charter (at most {MOST_BYTES}), \
              {signatures} signatures"
         );
         ensure!(beside <= MOST_BYTES, "the bundle takes {beside} bytes beside the charter");
-        let floor = Row::spans("floor: as many signatures alone", floor);
-        let once = floor.value();
-        let checked = Row::spans("verify", checked);
+        let (key, message) = (consortium.key(feed(1, 1)), [7; 200]);
+        let signature = key.sign(Domain::Record, &message);
+        let check = |_| key.public().verify(Domain::Record, black_box(&message), &signature);
+        let cases = [
+            timed(|| Ok(export(&ledger, charters, about, wanted)?)),
+            timed(|| Ok(verify(&file, Some(consortium.id()))?)),
+            timed(|| (0..signatures).try_for_each(check).context("the signature is the key's")),
+        ];
+        let [made, checked, floor] = schedule.compare(cases).await?;
+        let floor = floor.latency("  floor: as many signatures alone");
+        let checked = checked.latency("verify").beside(&floor);
         ensure!(checked.value() <= LONGEST_MS, "verifying takes {} ms", checked.value());
-        Ok(vec![Row::spans("export", made).over(once), checked.over(once), floor])
+        Ok(vec![made.latency("export").beside(&floor), checked, floor])
     }
+}
+
+fn timed<'a, T>(operation: impl Fn() -> anyhow::Result<T> + 'a) -> Case<'a> {
+    Case::repeating(async move || {
+        let begun = Instant::now();
+        black_box(operation()?);
+        Ok(begun.elapsed())
+    })
 }
 
 /// One subject that every member but the first has flagged, among many others, seen by all.

@@ -16,9 +16,13 @@ use interlock_wire::v1::watch_decisions_response::Kind;
 use tonic::Streaming;
 use tonic::transport::Channel;
 
-use crate::api::{connect, device, fresh_name, hard_flag};
+use crate::api::connect;
+use crate::borrowers::Borrower;
+use crate::callers::calling;
 use crate::floor;
-use crate::samples::Row;
+use crate::harness::{Budget, Case, Schedule};
+use crate::load::EmptyCalls;
+use crate::samples::{Latency, Row};
 
 /// How long a decision may take before the bench gives up.
 const PATIENCE: Duration = Duration::from_secs(30);
@@ -29,9 +33,6 @@ pub(crate) struct Propagation {
     /// A node; may be repeated. Flags are raised at the first.
     #[arg(long = "node", value_name = "ADDR", required = true)]
     nodes: Vec<String>,
-    /// How many flags.
-    #[arg(long, default_value_t = 500)]
-    flags: usize,
     /// A directory on the nodes' disk, for the floor.
     #[arg(long, value_name = "DIR")]
     directory: PathBuf,
@@ -53,56 +54,52 @@ enum Wanted {
 }
 
 impl Propagation {
-    pub(crate) async fn run(self) -> anyhow::Result<Vec<Row>> {
+    pub(crate) async fn run(self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
         let mut nodes = Vec::with_capacity(self.nodes.len());
         for address in &self.nodes {
             nodes.push(Node::connect(address).await.with_context(|| address.clone())?);
         }
-        let run = fresh_name()?;
-        let mut acknowledged = Vec::new();
-        let mut own = Vec::new();
-        let mut everywhere = Vec::new();
-        let mut tags = Vec::new();
-        for number in 0..self.flags {
-            let subject = device(format!("bench-{run}-{number}"));
-            let start = SystemTime::now();
-            nodes[0].raise(&subject).await?;
-            let ack = SystemTime::now();
-            let tag = nodes[0].tag(subject).await?;
-            acknowledged.push(ack.duration_since(start).unwrap_or_default());
-            let mut last = UNIX_EPOCH;
-            for (index, node) in nodes.iter_mut().enumerate() {
-                let journaled = node.journaled(&tag, Wanted::Announced).await?;
-                if index == 0 {
-                    own.push(journaled.duration_since(start).unwrap_or_default());
-                }
-                last = last.max(journaled);
-            }
-            everywhere.push(last.duration_since(ack).unwrap_or_default());
-            tags.push(tag);
-        }
-        let apart = in_force_apart(&mut nodes, &tags).await?;
-        let timers = Row::spans("floor: a timer is late by", timers(self.flags).await);
-        let calls = floor::empty_calls(&nodes[0].channel, self.flags).await?;
-        let calls = Row::spans("floor: an empty call", calls);
-        let fsyncs = floor::fsyncs(&self.directory, self.flags)?;
-        let fsyncs = Row::spans("floor: 512 bytes on disk (fsync)", fsyncs);
-        // Raising costs one call and one fsync; reaching the others one hop and one fsync more.
-        let once = calls.value() + fsyncs.value();
+        let empty = calling([EmptyCalls::new(nodes[0].channel.clone())]);
+        let mut rounds_apart = Vec::new();
+        let flags = Case::new(async |budget: Budget| {
+            let mut tags = Vec::new();
+            let turn = budget.repeat(async || propagate(&mut nodes, &mut tags).await).await?;
+            rounds_apart.push(Latency::of(in_force_apart(&mut nodes, &tags).await?));
+            Ok(turn)
+        });
+        let cases = [flags, empty, floor::fsyncs(&self.directory)?, late_timers()];
+        let [flags, empty, fsync, timers] = schedule.compare(cases).await?;
+        let (empty, fsync) =
+            (empty.latency("  floor: empty call"), fsync.latency("  floor: fsync"));
+        let timers = timers.latency("  floor: how late a timer fires");
+        let everywhere = flags.latency("from acknowledgement to decision on all nodes");
+        // The first round was the warm-up.
+        let apart = Row::latencies("from the first node in force to the last", &rounds_apart[1..]);
         Ok(vec![
-            Row::spans("raise acknowledged", acknowledged).over(once),
-            Row::spans("decided in the raising node's journal", own).over(once),
-            Row::spans("acknowledged to decided in every journal", everywhere)
-                .over(once)
-                .aim("p50 5 ms, p99 20 ms"),
-            Row::spans("in force at the last node after the first", apart)
-                .over(timers.value())
-                .aim("p99 5 ms"),
-            calls,
-            fsyncs,
+            // Reaching the others costs one hop and one fsync.
+            everywhere.beside(&empty.plus(&fsync)).aim("p50 5 ms, p99 20 ms"),
+            empty,
+            fsync,
+            apart.beside(&timers).aim("p99 5 ms"),
             timers,
         ])
     }
+}
+
+/// Flags a new borrower at the first node, and adds its tag to `tags`. Returns the time from the
+/// acknowledgement until the last node has journaled the decision.
+async fn propagate(nodes: &mut [Node], tags: &mut Vec<Vec<u8>>) -> anyhow::Result<Duration> {
+    let borrower = Borrower::next();
+    let request = v1::RaiseFlagsRequest { flags: vec![borrower.flag()], ..Default::default() };
+    nodes[0].client.raise_flags(request).await?;
+    let acknowledged = SystemTime::now();
+    let tag = nodes[0].tag(borrower.subject()).await?;
+    let mut last = UNIX_EPOCH;
+    for node in nodes {
+        last = last.max(node.journaled(&tag, Wanted::Announced).await?);
+    }
+    tags.push(tag);
+    Ok(last.duration_since(acknowledged).unwrap_or_default())
 }
 
 /// How far apart in time the nodes put each decision in force.
@@ -134,12 +131,6 @@ impl Node {
             other => bail!("expected the watch to be caught up first, got {other:?}"),
         }
         Ok(Self { client, channel, decisions, seen: HashMap::new() })
-    }
-
-    /// Raises a flag that is enough for a decision by itself.
-    async fn raise(&mut self, subject: &v1::Subject) -> anyhow::Result<()> {
-        self.client.raise_flags(hard_flag(subject.clone())).await?;
-        Ok(())
     }
 
     /// The subject's tag, to know its decision by.
@@ -176,12 +167,10 @@ impl Node {
 }
 
 /// How much later than asked for a timer fires.
-async fn timers(count: usize) -> Vec<Duration> {
-    let mut spans = Vec::with_capacity(count);
-    for _ in 0..count {
+fn late_timers() -> Case<'static> {
+    Case::repeating(async || {
         let due = tokio::time::Instant::now() + Duration::from_millis(5);
         tokio::time::sleep_until(due).await;
-        spans.push(due.elapsed());
-    }
-    spans
+        Ok(due.elapsed())
+    })
 }

@@ -1,80 +1,52 @@
-//! Flags raised one by one by callers at the same time: what queues up while the disk is busy shares
-//! the next write, so many callers cost little more than one.
-
-use std::path::PathBuf;
-use std::sync::Arc;
-use std::time::{Duration, Instant};
+//! Durable flags, singly and in batches. Concurrent callers share fsyncs.
 
 use clap::Args;
-use interlock_wire::v1::platform_client::PlatformClient;
 
-use crate::api::{connect, device, fresh_name, hard_flag, raise};
-use crate::callers::{call_at_once, channels};
 use crate::floor;
+use crate::harness::Schedule;
+use crate::load::{BATCH, BATCH_CALLERS, EmptyCalls};
+use crate::own_node::{OwnNode, Site, Tcp};
 use crate::samples::Row;
 
-/// Acknowledged calls, one flag each, by callers at the same time.
+/// `RaiseFlags` by concurrent callers, beside empty calls.
 #[derive(Debug, Args)]
 pub(crate) struct Raise {
-    /// The node.
-    #[arg(long, value_name = "ADDR")]
-    node: String,
-    /// How many callers; may be repeated.
-    #[arg(long = "callers", default_values_t = [1, 16, 256])]
-    callers: Vec<usize>,
-    /// How many flags the callers raise together, for each caller at least ten.
-    #[arg(long, default_value_t = 2_000)]
-    flags: usize,
-    /// A directory on the node's disk, for the floor.
-    #[arg(long, value_name = "DIR")]
-    directory: PathBuf,
+    #[command(flatten)]
+    site: Site,
+    /// The number of callers; may be repeated. Without it, batches are measured too.
+    #[arg(long = "callers", value_parser = clap::value_parser!(u16).range(1..))]
+    callers: Vec<u16>,
 }
 
 impl Raise {
-    pub(crate) async fn run(self) -> anyhow::Result<Vec<Row>> {
-        let channel = connect(&self.node).await?;
-        let write = Row::spans(
-            "floor: one write with fsync",
-            floor::store_writes(&self.directory, self.flags)?,
-        );
-        let calls =
-            Row::spans("floor: an empty call", floor::empty_calls(&channel, self.flags).await?);
-        // One call, and one write that is waited for.
-        let once = write.value() + calls.value();
+    pub(crate) async fn run(self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
+        let node = OwnNode::fresh(&self.site, Tcp::Plain).await?;
         let mut rows = Vec::new();
-        let mut alone = None;
-        for callers in &self.callers {
-            let flags = self.flags.max(callers * 10);
-            let (took, spans) = self.raise(*callers, flags).await?;
-            let raised =
-                Row::rate(format!("raised, {callers} callers"), spans.len(), took, "flags/s");
-            let value = raised.value();
-            let alone = *alone.get_or_insert(value);
-            let aim = if *callers == 256 { "30 x one caller" } else { "" };
-            rows.push(raised.over(alone).aim(aim));
-            let begun = Instant::now();
-            let calls = floor::calls_at_once(&channels(&self.node, *callers).await?, flags).await?;
-            let name = format!("the same beside empty calls, {callers} callers");
-            let floor = Row::rate("", calls, begun.elapsed(), "calls/s").value();
-            rows.push(Row::of(name, value, "flags/s").over(floor));
-            rows.push(
-                Row::spans(format!("until acknowledged, {callers} callers"), spans).over(once),
-            );
+        for &callers in if self.callers.is_empty() { &[1, 16, 256][..] } else { &self.callers } {
+            let channels = node.channels(callers.into()).await?;
+            let flags = node.flags(&channels, 1);
+            let empty = node.case(channels.into_iter().map(EmptyCalls::new));
+            if callers == 1 {
+                let write = floor::store_writes(&self.site.directory)?;
+                let [flags, empty, write] = schedule.compare([flags, empty, write]).await?;
+                let empty = empty.latency("  floor: empty call");
+                let write = write.latency("  floor: one row written with fsync");
+                let flag = flags.latency("flag, one caller").beside(&empty.plus(&write));
+                rows.extend([flag, empty, write]);
+            } else {
+                let [flags, empty] = schedule.compare([flags, empty]).await?;
+                let empty = empty.rate("  floor: empty calls", "calls/s");
+                let rate = flags.rate(format!("flags, {callers} callers"), "flags/s");
+                let rate = rate.beside(&empty).aim(if callers == 256 { ">= 0.55" } else { "" });
+                rows.extend([rate, flags.latency("  until acknowledged"), empty]);
+            }
         }
-        rows.extend([write, calls]);
+        if self.callers.is_empty() {
+            let batches = node.flags(&node.channels(BATCH_CALLERS).await?, BATCH);
+            let [batches] = schedule.compare([batches]).await?;
+            let name = format!("flags, {BATCH_CALLERS} callers, batches of {BATCH}");
+            rows.extend([batches.rate(name, "flags/s"), batches.latency("  until acknowledged")]);
+        }
         Ok(rows)
-    }
-
-    async fn raise(
-        &self,
-        callers: usize,
-        flags: usize,
-    ) -> anyhow::Result<(Duration, Vec<Duration>)> {
-        let run = Arc::new(fresh_name()?);
-        call_at_once(channels(&self.node, callers).await?, flags, move |channel, number| {
-            let flag = hard_flag(device(format!("raise-{run}-{number}")));
-            async move { raise(&mut PlatformClient::new(channel), flag).await }
-        })
-        .await
     }
 }

@@ -1,47 +1,101 @@
-//! What a bench has measured, beside its floor, and how that is shown.
+//! The rows of a benchmark's result, and how they are printed.
 
-use std::process::Command;
 use std::time::Duration;
 
-/// One line of a bench's table.
+use serde_json::{Value, json};
+
+/// One line of a benchmark's table.
 #[derive(Debug)]
 pub(crate) struct Row {
     name: String,
-    value: f64,
+    /// One per round.
+    values: Vec<f64>,
     unit: &'static str,
-    /// 99th percentile and greatest, where the value is a median.
+    /// The 99th percentile and the maximum, if the values are median latencies.
     tail: Option<(f64, f64)>,
-    samples: usize,
-    /// What the machine itself takes, or gives, in the same unit.
-    floor: Option<f64>,
+    samples: u64,
+    /// What it is compared with, in the same unit: one value, or one per round.
+    floors: Vec<f64>,
+    /// Microseconds per operation.
+    server_cpu: Option<Spread>,
+    client_cpu: Option<Spread>,
     aim: &'static str,
 }
 
-impl Row {
-    /// Spans of time: their median is the value, in milliseconds.
-    pub(crate) fn spans(name: impl Into<String>, mut samples: Vec<Duration>) -> Self {
+/// The latencies of one round, in milliseconds.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Latency {
+    pub median: f64,
+    pub p99: f64,
+    max: f64,
+    samples: u64,
+}
+
+#[derive(Debug, Clone, Copy)]
+struct Spread {
+    min: f64,
+    median: f64,
+    max: f64,
+}
+
+impl Latency {
+    pub(crate) fn of(mut samples: Vec<Duration>) -> Self {
         samples.sort_unstable();
         let at = |permille: usize| {
             let index = samples.len().saturating_sub(1) * permille / 1_000;
             samples.get(index).map_or(0.0, |span| span.as_secs_f64() * 1_000.0)
         };
+        Self { median: at(500), p99: at(990), max: at(1_000), samples: samples.len() as u64 }
+    }
+}
+
+impl Spread {
+    fn of(mut values: Vec<f64>) -> Option<Self> {
+        values.sort_by(f64::total_cmp);
+        let (min, max) = (*values.first()?, *values.last()?);
+        let median = f64::midpoint(values[(values.len() - 1) / 2], values[values.len() / 2]);
+        Some(Self { min, median, max })
+    }
+}
+
+impl Row {
+    /// One value per round.
+    pub(crate) fn rounds(name: impl Into<String>, values: Vec<f64>, unit: &'static str) -> Self {
         Self {
             name: name.into(),
-            value: at(500),
-            unit: "ms",
-            tail: Some((at(990), at(1_000))),
-            samples: samples.len(),
-            floor: None,
+            samples: values.len() as u64,
+            values,
+            unit,
+            tail: None,
+            floors: Vec::new(),
+            server_cpu: None,
+            client_cpu: None,
             aim: "",
         }
     }
 
-    /// One value.
+    /// A single value.
     pub(crate) fn of(name: impl Into<String>, value: f64, unit: &'static str) -> Self {
-        Self { name: name.into(), value, unit, tail: None, samples: 1, floor: None, aim: "" }
+        Self::rounds(name, vec![value], unit)
     }
 
-    /// So many in so long, as so many a second.
+    /// The median latency of each round.
+    pub(crate) fn latencies(name: impl Into<String>, rounds: &[Latency]) -> Self {
+        let all = |part: fn(&Latency) -> f64| rounds.iter().map(part).collect();
+        let tail = Spread::of(all(|it| it.p99)).zip(Spread::of(all(|it| it.max)));
+        Self {
+            tail: tail.map(|(p99, max)| (p99.median, max.max)),
+            samples: rounds.iter().map(|it| it.samples).sum(),
+            ..Self::rounds(name, all(|it| it.median), "ms")
+        }
+    }
+
+    /// The median of durations that were not measured in rounds.
+    pub(crate) fn spans(name: impl Into<String>, samples: Vec<Duration>) -> Self {
+        Self::latencies(name, &[Latency::of(samples)])
+    }
+
+    /// A rate that was not measured in rounds.
     pub(crate) fn rate(
         name: impl Into<String>,
         count: usize,
@@ -49,93 +103,157 @@ impl Row {
         unit: &'static str,
     ) -> Self {
         let rate = count as f64 / took.as_secs_f64().max(f64::EPSILON);
-        Self { samples: count, ..Self::of(name, rate, unit) }
+        Self::of(name, rate, unit).sampled(count as u64)
     }
 
-    /// The same line, standing on `floor`, which is in the same unit.
-    pub(crate) const fn over(mut self, floor: f64) -> Self {
-        self.floor = Some(floor);
-        self
+    /// Sets the number of operations behind the values.
+    pub(crate) fn sampled(self, samples: u64) -> Self {
+        Self { samples, ..self }
     }
 
-    /// The same line, with what is aimed at.
+    /// Sets the CPU time per operation from that of each round, in microseconds.
+    pub(crate) fn with_cpu(self, server: Vec<f64>, client: Vec<f64>) -> Self {
+        Self { server_cpu: Spread::of(server), client_cpu: Spread::of(client), ..self }
+    }
+
+    /// Compares the row with one value in the same unit.
+    pub(crate) fn over(self, floor: f64) -> Self {
+        Self { floors: vec![floor], ..self }
+    }
+
+    /// Compares the row with another from the same rounds, round by round.
+    pub(crate) fn beside(self, floor: &Self) -> Self {
+        Self { floors: floor.values.clone(), ..self }
+    }
+
+    /// The sum of two rows from the same rounds, for a floor that has two parts.
+    pub(crate) fn plus(&self, other: &Self) -> Self {
+        let sums = self.values.iter().zip(&other.values).map(|(a, b)| a + b);
+        Self::rounds("", sums.collect(), self.unit)
+    }
+
+    /// Sets the target.
     pub(crate) const fn aim(mut self, aim: &'static str) -> Self {
         self.aim = aim;
         self
     }
 
-    /// The value: of spans, their median in milliseconds.
-    pub(crate) const fn value(&self) -> f64 {
-        self.value
+    /// The median of the rounds.
+    pub(crate) fn value(&self) -> f64 {
+        Spread::of(self.values.clone()).map_or(0.0, |it| it.median)
     }
 
-    fn ratio(&self) -> Option<f64> {
-        self.floor.filter(|floor| *floor > 0.0).map(|floor| self.value / floor)
+    fn ratio(&self) -> Option<Spread> {
+        let pairs = self.values.iter().zip(self.floors.iter().cycle());
+        Spread::of(pairs.filter(|(_, floor)| **floor > 0.0).map(|(a, b)| a / b).collect())
+    }
+
+    fn floor(&self) -> Option<f64> {
+        Spread::of(self.floors.clone()).map(|it| it.median)
+    }
+
+    /// The lowest and the highest round, if there are several.
+    fn range(&self, spread: Option<Spread>) -> Option<[f64; 2]> {
+        spread.filter(|_| self.values.len() > 1).map(|it| [it.min, it.max])
+    }
+
+    pub(crate) fn to_json(&self) -> Value {
+        json!({
+            "name": self.name.trim_start(), "value": self.value(), "unit": self.unit,
+            "spread": self.range(Spread::of(self.values.clone())), "rounds": self.values,
+            "p99": self.tail.map(|(p99, _)| p99), "max": self.tail.map(|(_, max)| max),
+            "samples": self.samples, "floor": self.floor(), "aim": self.aim,
+            "ratio": self.ratio().map(|it| it.median), "ratio_spread": self.range(self.ratio()),
+            "server_cpu_us": self.server_cpu.map(|it| it.median),
+            "client_cpu_us": self.client_cpu.map(|it| it.median),
+        })
+    }
+
+    fn cells(&self) -> [String; HEADINGS.len()] {
+        let number = |value: Option<f64>| value.map(shown).unwrap_or_default();
+        let range = |spread| {
+            let range = self.range(spread);
+            range.map(|[min, max]| format!("{}..{}", shown(min), shown(max))).unwrap_or_default()
+        };
+        [
+            self.name.clone(),
+            shown(self.value()),
+            self.unit.to_owned(),
+            range(Spread::of(self.values.clone())),
+            number(self.tail.map(|(p99, _)| p99)),
+            number(self.server_cpu.map(|it| it.median)),
+            number(self.client_cpu.map(|it| it.median)),
+            number(self.floor()),
+            number(self.ratio().map(|it| it.median)),
+            range(self.ratio()),
+            self.aim.to_owned(),
+        ]
     }
 }
 
-/// What was measured on: cores, and the commit where that is known.
-struct Machine {
-    cores: usize,
-    commit: Option<String>,
+#[derive(Debug, Clone, Copy)]
+enum Align {
+    Left,
+    Right,
 }
 
-impl Machine {
-    fn this() -> Self {
-        let commit = Command::new("git").args(["rev-parse", "--short", "HEAD"]).output().ok();
-        let commit = commit.filter(|output| output.status.success());
-        let commit = commit.and_then(|output| String::from_utf8(output.stdout).ok());
-        Self {
-            cores: std::thread::available_parallelism().map_or(0, usize::from),
-            commit: commit.map(|commit| commit.trim().to_owned()),
-        }
-    }
-}
+const HEADINGS: [(&str, Align); 11] = [
+    ("", Align::Left),
+    ("MEDIAN", Align::Right),
+    ("UNIT", Align::Left),
+    ("SPREAD", Align::Right),
+    ("P99", Align::Right),
+    ("SERVER µs", Align::Right),
+    ("CLIENT µs", Align::Right),
+    ("FLOOR", Align::Right),
+    ("RATIO", Align::Right),
+    ("SPREAD", Align::Right),
+    ("TARGET", Align::Left),
+];
 
 /// As many digits as a reader needs.
 fn shown(value: f64) -> String {
     match value.abs() {
-        big if big >= 1_000.0 => format!("{value:.0}"),
+        big if big >= 100.0 => format!("{value:.0}"),
         some if some >= 10.0 => format!("{value:.1}"),
+        few if few >= 1.0 => format!("{value:.2}"),
         _ => format!("{value:.3}"),
     }
 }
 
+/// Prints a table without its empty columns.
 #[allow(clippy::print_stdout)]
 pub(crate) fn print_table(rows: &[Row]) {
-    println!(
-        "{:<50} {:>11} {:<13} {:>9} {:>9} {:>8} {:>11} {:>7}  AIM",
-        "", "VALUE", "UNIT", "P99", "MAX", "SAMPLES", "FLOOR", "RATIO"
-    );
-    let maybe = |value: Option<f64>| value.map(shown).unwrap_or_default();
-    for row in rows {
-        println!(
-            "{:<50} {:>11} {:<13} {:>9} {:>9} {:>8} {:>11} {:>7}  {}",
-            row.name,
-            shown(row.value),
-            row.unit,
-            maybe(row.tail.map(|(p99, _)| p99)),
-            maybe(row.tail.map(|(_, max)| max)),
-            row.samples,
-            maybe(row.floor),
-            maybe(row.ratio()),
-            row.aim,
-        );
+    let rows: Vec<_> = rows.iter().map(Row::cells).collect();
+    let mut lines = vec![String::new(); rows.len() + 1];
+    for (column, (heading, align)) in HEADINGS.into_iter().enumerate() {
+        let cells = rows.iter().map(|cells| cells[column].as_str());
+        if cells.clone().all(str::is_empty) {
+            continue;
+        }
+        let cells = std::iter::once(heading).chain(cells);
+        let width = cells.clone().map(|cell| cell.chars().count()).max().unwrap_or(0);
+        for (line, cell) in lines.iter_mut().zip(cells) {
+            line.push_str(&match align {
+                Align::Left => format!("{cell:<width$}  "),
+                Align::Right => format!("{cell:>width$}  "),
+            });
+        }
+    }
+    for line in lines {
+        println!("{}", line.trim_end());
     }
 }
 
+/// Prints one document per row. `scripts/bench` names the measured commit in `BENCH_COMMIT`.
 #[allow(clippy::print_stdout)]
-pub(crate) fn print_json(rows: &[Row]) {
-    let Machine { cores, commit } = Machine::this();
+pub(crate) fn print_json(bench: &str, rows: &[Row]) {
+    let cores = std::thread::available_parallelism().map_or(0, usize::from);
     for row in rows {
-        println!(
-            "{}",
-            serde_json::json!({
-                "name": row.name, "value": row.value, "unit": row.unit,
-                "p99": row.tail.map(|(p99, _)| p99), "max": row.tail.map(|(_, max)| max),
-                "samples": row.samples, "floor": row.floor, "ratio": row.ratio(), "aim": row.aim,
-                "machine": {"cores": cores, "arch": std::env::consts::ARCH}, "commit": commit,
-            })
-        );
+        let mut document = row.to_json();
+        document["bench"] = json!(bench);
+        document["machine"] = json!({"cores": cores, "arch": std::env::consts::ARCH});
+        document["commit"] = json!(std::env::var("BENCH_COMMIT").ok());
+        println!("{document}");
     }
 }

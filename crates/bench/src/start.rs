@@ -11,8 +11,9 @@ use interlock_store::Store;
 use interlock_wire::v1;
 use interlock_wire::v1::platform_client::PlatformClient;
 
-use crate::api::{connect, device};
-use crate::fill::identifier;
+use crate::api::connect;
+use crate::fill::subject;
+use crate::harness::{Case, Schedule};
 use crate::heal::Process;
 use crate::samples::Row;
 
@@ -30,22 +31,15 @@ pub(crate) struct Start {
     /// The program.
     #[arg(long, value_name = "FILE")]
     interlock: PathBuf,
-    /// How often it is started.
-    #[arg(long, default_value_t = 10)]
-    times: usize,
 }
 
 impl Start {
-    pub(crate) async fn run(self) -> anyhow::Result<Vec<Row>> {
+    pub(crate) async fn run(self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
         let config = Config::load_file(&self.config)?;
         let socket = config.api.socket.context("expected a node with a socket")?;
         let address = format!("unix:{}", socket.display());
-        let (mut opened, mut served, mut memory) = (Vec::new(), Vec::new(), 0);
-        for _ in 0..self.times {
-            let begun = Instant::now();
-            let store = Store::open(&config.data, [0; 8])?;
-            opened.push(begun.elapsed());
-            drop(store);
+        let mut memory = 0;
+        let served = Case::repeating(async || {
             let begun = Instant::now();
             let node = Process::start(&self.interlock, &self.config)?;
             let decisions = loop {
@@ -55,13 +49,19 @@ impl Start {
                     Err(_) => tokio::time::sleep(POLL).await,
                 }
             };
-            served.push(begun.elapsed());
+            let took = begun.elapsed();
             ensure!(decisions == 1, "expected one decision, got {decisions}");
             memory = memory.max(node.resident_bytes()?);
-            drop(node);
-        }
-        let floor = Row::spans("floor: the store alone is open", opened);
-        let served = Row::spans("started and answers", served).over(floor.value()).aim("1.5");
+            Ok(took)
+        });
+        let opened = Case::repeating(async || {
+            let begun = Instant::now();
+            let _store = Store::open(&config.data, [0; 8])?;
+            Ok(begun.elapsed())
+        });
+        let [served, opened] = schedule.compare([served, opened]).await?;
+        let floor = opened.latency("  floor: opening the store");
+        let served = served.latency("from start to first answer").beside(&floor).aim("<= 1.5");
         let memory = Row::of("memory of the node then", memory as f64 / 1_048_576.0, "MiB");
         Ok(vec![served, floor, memory])
     }
@@ -69,6 +69,6 @@ impl Start {
 
 async fn look_up(address: &str) -> anyhow::Result<usize> {
     let mut client = PlatformClient::new(connect(address).await?);
-    let request = v1::LookupRequest { subjects: vec![device(identifier(0))], ..Default::default() };
+    let request = v1::LookupRequest { subjects: vec![subject(0)], ..Default::default() };
     Ok(client.lookup(request).await?.into_inner().decisions.len())
 }

@@ -23,7 +23,10 @@ pub fn reserve() -> io::Result<SocketAddr> {
 }
 
 /// As [`reserve`], for a server that cannot listen at [`HOST`].
-pub(crate) fn reserve_at(host: Ipv4Addr) -> io::Result<SocketAddr> {
+///
+/// # Errors
+/// As [`reserve`].
+pub fn reserve_at(host: Ipv4Addr) -> io::Result<SocketAddr> {
     // A test run holds several hundred reservations, and the default limit is 1,024 open files.
     let maximum = getrlimit(Resource::Nofile).maximum;
     setrlimit(Resource::Nofile, Rlimit { current: maximum, maximum })?;

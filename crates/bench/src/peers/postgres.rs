@@ -1,0 +1,118 @@
+//! A blacklist in PostgreSQL: one table with a primary key, prepared statements, synchronous commit.
+
+use std::ops::Range;
+use std::path::Path;
+use std::sync::Arc;
+
+use anyhow::{Context as _, ensure};
+use interlock_cluster::testing::Postgres;
+use tokio::net::TcpStream;
+use tokio_postgres::{Client, Config, NoTls, Statement};
+
+use super::{Connection, Server, bits};
+use crate::borrowers::Borrower;
+use crate::cpu::Processes;
+use crate::own_node::reserve_address;
+
+const DATABASE: &str = "postgres";
+const SETTINGS: [(&str, &str); 5] = [
+    ("fsync", "on"),
+    ("synchronous_commit", "on"),
+    // As much as a node's block cache.
+    ("shared_buffers", "256MB"),
+    ("max_connections", "400"),
+    // Otherwise it may plan a statement with an array anew for each call.
+    ("plan_cache_mode", "force_generic_plan"),
+];
+const TABLE: &str = "CREATE TABLE blacklist (
+    id_number text PRIMARY KEY,
+    measure text NOT NULL DEFAULT 'REVIEW',
+    case_ref text NOT NULL,
+    listed_at timestamptz NOT NULL DEFAULT now())";
+
+pub(super) struct PostgreSql {
+    server: Postgres,
+    postmaster: u32,
+}
+
+impl PostgreSql {
+    pub(super) fn start(directory: &Path) -> anyhow::Result<Self> {
+        let mut server = Postgres::start(directory, reserve_address()?.port())?;
+        for (name, value) in SETTINGS {
+            server.set(name, value)?;
+        }
+        server.restart()?;
+        for (name, value) in SETTINGS {
+            ensure!(server.sql(DATABASE, &format!("SHOW {name}"))? == value, "{name} is not set");
+        }
+        server.sql(DATABASE, TABLE)?;
+        let status = std::fs::read_to_string(directory.join("data/postmaster.pid"))?;
+        let postmaster = status.lines().next().context("postmaster.pid is empty")?.parse()?;
+        Ok(Self { server, postmaster })
+    }
+
+    /// Does now what autovacuum would do during a measurement.
+    pub(super) fn analyze(&self) -> anyhow::Result<()> {
+        self.server.sql(DATABASE, "VACUUM ANALYZE blacklist")?;
+        Ok(())
+    }
+}
+
+impl Server for PostgreSql {
+    type Connection = Arc<Session>;
+
+    async fn connect(&self) -> anyhow::Result<Arc<Session>> {
+        let stream = TcpStream::connect(("127.0.0.1", self.server.port())).await?;
+        stream.set_nodelay(true)?;
+        let config: Config = self.server.url(DATABASE).parse()?;
+        let (client, connection) = config.connect_raw(stream, NoTls).await?;
+        tokio::spawn(connection);
+        let (select, insert) = (
+            "SELECT id_number, measure FROM blacklist WHERE id_number",
+            "INSERT INTO blacklist (id_number, case_ref)",
+        );
+        let unnest = "SELECT * FROM unnest($1::text[], $2::text[])";
+        Ok(Arc::new(Session {
+            select_one: client.prepare(&format!("{select} = $1")).await?,
+            select_many: client.prepare(&format!("{select} = ANY($1)")).await?,
+            insert_one: client.prepare(&format!("{insert} VALUES ($1, $2)")).await?,
+            insert_many: client.prepare(&format!("{insert} {unnest}")).await?,
+            client,
+        }))
+    }
+
+    fn processes(&self) -> Processes {
+        Processes::Family(self.postmaster)
+    }
+}
+
+pub(super) struct Session {
+    client: Client,
+    select_one: Statement,
+    select_many: Statement,
+    insert_one: Statement,
+    insert_many: Statement,
+}
+
+impl Connection for Arc<Session> {
+    async fn look_up(&mut self, borrowers: &[Borrower]) -> anyhow::Result<u64> {
+        let numbers: Vec<String> = borrowers.iter().map(|it| it.id_number()).collect();
+        let rows = match &numbers[..] {
+            [number] => self.client.query(&self.select_one, &[number]).await?,
+            _ => self.client.query(&self.select_many, &[&numbers]).await?,
+        };
+        let is_listed = |number: &String| rows.iter().any(|row| row.get::<_, &str>(0) == number);
+        Ok(bits(numbers.iter().map(is_listed)))
+    }
+
+    async fn add(&mut self, borrowers: Range<u64>) -> anyhow::Result<()> {
+        let (numbers, cases): (Vec<_>, Vec<_>) =
+            borrowers.map(Borrower).map(|it| (it.id_number(), it.case_ref())).unzip();
+        let added = match (&numbers[..], &cases[..]) {
+            ([number], [case]) => self.client.execute(&self.insert_one, &[number, case]).await?,
+            _ => self.client.execute(&self.insert_many, &[&numbers, &cases]).await?,
+        };
+        ensure!(added == numbers.len() as u64, "expected {} rows, got {added}", numbers.len());
+        Ok(())
+    }
+}

@@ -23,7 +23,8 @@ async fn listed(node: &Node) -> (String, Vec<String>) {
 
 /// The exit code of `lookup-log`, the number of look-ups that it printed, and its stderr.
 fn exported(node: &Node) -> (Option<i32>, usize, String) {
-    let output = program().args(["lookup-log", "--node", &node.api()]).output().expect("it starts");
+    let words = ["lookup-log", "--tag", &tag(2).to_string(), "--node", &node.api()];
+    let output = program().args(words).output().expect("it starts");
     let [out, err] = [output.stdout, output.stderr].map(|it| String::from_utf8(it).expect("text"));
     (output.status.code(), out.lines().count(), err)
 }
@@ -65,7 +66,8 @@ async fn logs_are_merged_in_time_order_and_unread_nodes_are_named() {
         assert_eq!(listed(node).await, everything, "at {}", node.name);
     }
     assert_eq!(reported(&cluster.nodes[standby]).await, everything);
-    assert!(matches!(exported(&cluster.nodes[standby]), (Some(0), 12, _)));
+    let (code, lookups, stderr) = exported(&cluster.nodes[standby]);
+    assert_eq!((code, lookups), (Some(0), 6), "{stderr}");
 
     let without_other = ("2346".to_owned(), vec![cluster.nodes[other].name.clone()]);
     cluster.nodes[other].signal(Signal::STOP);
@@ -73,7 +75,7 @@ async fn logs_are_merged_in_time_order_and_unread_nodes_are_named() {
     cluster.nodes[other].kill();
     assert_eq!(reported(&cluster.nodes[standby]).await, without_other);
     let (code, lookups, stderr) = exported(&cluster.nodes[standby]);
-    assert_eq!((code, lookups), (Some(4), 8), "{stderr}");
+    assert_eq!((code, lookups), (Some(4), 4), "{stderr}");
     assert!(stderr.contains(&format!("log of node {}", cluster.nodes[other].name)), "{stderr}");
 
     cluster.nodes[other].reconfigure(|config| drop(config.remove("lookups")));

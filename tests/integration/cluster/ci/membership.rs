@@ -183,7 +183,8 @@ async fn commands_in_the_wrong_order_are_refused_and_doctor_names_the_right_one(
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs PostgreSQL"]
 async fn a_wrong_database_password_is_bad_input_and_an_outage_is_not() {
-    let mut cluster = Cluster::configure(Consortium::found(&["acme"]).nodes.remove(0));
+    let mut consortium = Consortium::found(&["acme"]);
+    let mut cluster = Cluster::configure(consortium.nodes.remove(0));
     let Cluster { nodes, postgres, .. } = &mut cluster;
     nodes[0].offline(&["cluster", "init"]).success();
     postgres.sql("postgres", "CREATE ROLE member LOGIN PASSWORD 'right'").expect("valid SQL");

@@ -45,8 +45,8 @@ fn subject(number: usize) -> SubjectTag {
 fn populated(subjects: usize) -> World {
     let mut world = World::new();
     let flags: Vec<_> = (0..subjects).map(|number| flag(subject(number), at(1))).collect();
-    for flags in flags.chunks(128) {
-        world.say(1, at(1), flags);
+    for (second, flags) in (1..).zip(flags.chunks(128)) {
+        world.say(1, at(second), flags);
     }
     world
 }
@@ -120,12 +120,13 @@ fn every_invalid_record_is_counted_once_and_only_the_first_are_listed() {
 
 #[test]
 fn records_that_keep_arriving_during_the_comparison_are_no_difference() {
-    let world = RefCell::new(populated(2));
+    let (world, second) = (RefCell::new(populated(2)), Cell::new(2));
     let found = replay(&Observed {
         world: &world,
         on_get: &|column, key| {
             if column == Column::Evidence && key == subject(0).as_bytes() {
-                world.borrow_mut().say(2, at(2), &[flag(subject(1), at(2))]);
+                let time = at(second.replace(second.get() + 1));
+                world.borrow_mut().say(2, time, &[flag(subject(1), time)]);
             }
         },
         on_range: &|_, _| {},

@@ -44,8 +44,10 @@ impl Normalised {
     /// Whether it is an identity number with a birth date after `now`, in any time zone.
     pub fn is_unborn(&self, now: Time) -> bool {
         const DAY: Span = Span::from_secs(86_400);
-        let latest = now.plus(DAY).to_string().replace('-', "");
-        self.id_type == IdType::IdNumber && self.text[6..14] > latest[..8]
+        if self.id_type != IdType::IdNumber {
+            return false;
+        }
+        self.text[6..14].parse().is_ok_and(|born: i32| born > now.plus(DAY).date_number())
     }
 }
 

@@ -104,13 +104,23 @@ impl Span {
     }
 }
 
+impl Time {
+    /// The date in UTC as the number YYYYMMDD.
+    pub(crate) fn date_number(self) -> i32 {
+        let (year, month, day) = self.date_time().to_calendar_date();
+        (year * 100 + i32::from(u8::from(month))) * 100 + i32::from(day)
+    }
+
+    fn date_time(self) -> OffsetDateTime {
+        OffsetDateTime::from_unix_timestamp_nanos(i128::from(self.0) * 1_000)
+            .expect("every Time is between the years 1 and 9999")
+    }
+}
+
 impl fmt::Display for Time {
     /// RFC 3339 in UTC with `Z`, with as many decimals as needed.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let text = OffsetDateTime::from_unix_timestamp_nanos(i128::from(self.0) * 1_000)
-            .ok()
-            .and_then(|at| at.format(&Rfc3339).ok())
-            .expect("every Time is between the years 1 and 9999");
+        let text = self.date_time().format(&Rfc3339).expect("RFC 3339 covers the years 1 to 9999");
         f.pad(&text)
     }
 }

@@ -1,7 +1,7 @@
 //! Values that stand in the place of an identifier and are nobody's. Two flags on one of them would lock everybody
 //! who has it.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::str::FromStr as _;
 
 use zeroize::Zeroizing;
@@ -14,7 +14,7 @@ const LIST: &str = include_str!("placeholders.txt");
 
 /// Known placeholders.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Placeholders(BTreeSet<(IdType, String)>);
+pub struct Placeholders(BTreeMap<IdType, BTreeSet<String>>);
 
 /// What is wrong with a line of a list of placeholders.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -33,7 +33,7 @@ pub enum BadPlaceholder {
 impl Default for Placeholders {
     /// Those that the program knows.
     fn default() -> Self {
-        let mut known = Self(BTreeSet::new());
+        let mut known = Self(BTreeMap::new());
         known.add(LIST).expect("a test reads the list");
         known
     }
@@ -50,7 +50,8 @@ impl Placeholders {
             if line.is_empty() || line.starts_with('#') {
                 continue;
             }
-            self.0.insert(placeholder(line).map_err(|error| (number, error))?);
+            let (id_type, text) = placeholder(line).map_err(|error| (number, error))?;
+            self.0.entry(id_type).or_default().insert(text);
         }
         Ok(())
     }
@@ -63,8 +64,7 @@ impl Placeholders {
             IdType::Passport | IdType::TravelPermit => repeats_one_character(&text),
             IdType::IdNumber | IdType::Phone | IdType::BankCard | IdType::ResidencePermit => false,
         };
-        is_nothing
-            || self.0.iter().any(|(id_type, listed)| *id_type == id.id_type() && *listed == *text)
+        is_nothing || self.0.get(&id.id_type()).is_some_and(|listed| listed.contains(&*text))
     }
 }
 

@@ -28,6 +28,7 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     let out = PathBuf::from(std::env::var("OUT_DIR")?).join("interlock.binpb");
     std::fs::write(out, prost::Message::encode_to_vec(&descriptors))?;
     let rare = ".interlock.v1.SubjectDecision.attributes";
-    tonic_prost_build::configure().btree_map(".").boxed(rare).compile_fds(descriptors)?;
+    let builder = tonic_prost_build::configure().codec_path("crate::codec::SmallBufferCodec");
+    builder.btree_map(".").boxed(rare).compile_fds(descriptors)?;
     Ok(())
 }

@@ -2,6 +2,7 @@
 //! types of the engine, and the protocol of external signers.
 
 mod attributes;
+mod codec;
 mod diagnostic;
 mod generated;
 mod peer_frames;

@@ -178,3 +178,60 @@ async fn a_stream_has_no_more_calls_than_its_token_and_ends_with_the_node() {
     let ended = soon("the end", answers.message()).await.expect_err("it says why");
     assert_eq!((ended.code(), reason(&ended).as_str()), (Code::Unavailable, "SHUTTING_DOWN"));
 }
+
+#[tokio::test]
+async fn a_brief_answer_enforces_the_same() {
+    let consortium = Consortium::start(&["acme", "bolt"], 1).await;
+    let acme = &consortium.nodes[0];
+    acme.raise(flag(tag(1), Severity::High)).await;
+    let mut stream = Asking::open(acme).await;
+    let bad_tag = v1::Subject { by: Some(By::Tag(vec![1; 3])) };
+    let mut full = v1::LookupRequest { partial: true, ..asking([1, 2]) };
+    full.applicants =
+        vec![v1::Applicant { identifiers: full.subjects.clone(), ..Default::default() }];
+    full.subjects.push(bad_tag);
+    let brief = v1::LookupRequest { brief: true, ..full.clone() };
+    let (mut full, brief) = eventually("the node is ready and the measure in force", async || {
+        let full = stream.ask(1, full.clone()).await.answer.expect("it is answered");
+        let brief = stream.ask(2, brief.clone()).await.answer.expect("it is answered");
+        let is_ready = |it: &v1::LookupResponse| {
+            it.freshness.as_ref().and_then(|it| it.readiness.as_ref()).is_some_and(|it| it.ready)
+        };
+        let is_settled = is_ready(&full) && is_ready(&brief) && full.decisions[0].apply > 0;
+        if is_settled { Ok((full, brief)) } else { Err(format!("{full:?}")) }
+    })
+    .await;
+    for decision in full.decisions.iter_mut().chain(&mut full.applicants[0].identifiers) {
+        assert!(decision.consortium.take().and(decision.own.take()).is_some());
+    }
+    let readiness = full.freshness.and_then(|it| it.readiness);
+    let freshness = Some(v1::Freshness { readiness, ..Default::default() });
+    assert_eq!(brief, v1::LookupResponse { freshness, cursor: String::new(), ..full });
+}
+
+#[tokio::test]
+async fn a_question_on_a_busy_stream_sees_the_write_before_it() {
+    let consortium = Consortium::start(&["acme"], 1).await;
+    let acme = &consortium.nodes[0];
+    let Asking { questions, mut answers } = Asking::open(acme).await;
+    let question = |id, number| v1::StreamLookupRequest { id, lookup: Some(asking([number])) };
+    let others = questions.clone();
+    let busy = tokio::spawn(async move { while others.send(question(0, 0)).await.is_ok() {} });
+    let (found, mut next) = mpsc::channel(1);
+    let reader = tokio::spawn(async move {
+        while let Some(answer) = answers.message().await.expect("the stream goes on") {
+            if answer.id > 0 {
+                found.send(answer).await.expect("the test waits for it");
+            }
+        }
+    });
+    for number in 1..=3 {
+        acme.raise(flag(tag(number), Severity::High)).await;
+        questions.send(question(1, number)).await.expect("the stream is open");
+        let answer = soon("an answer", next.recv()).await.and_then(|it| it.answer);
+        let decision = answer.expect("it is answered").decisions.remove(0).consortium;
+        assert_ne!(decision.expect("a full answer").announced(), v1::Measure::None);
+    }
+    busy.abort();
+    reader.abort();
+}

@@ -4,13 +4,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context as _;
-use interlock_engine::replica::destruction_begun;
-use interlock_store::Store;
+use interlock_engine::replica::has_unqueued_destruction;
 use tokio::sync::oneshot;
 use tokio::task::JoinSet;
 
 use crate::config::Materials;
-use crate::destroyer::Destructions;
+use crate::destroyer::{Destructions, Scope};
 use crate::lookup_log::LookupLog;
 use crate::metrics::{self, WriterMeters};
 use crate::services::Services;
@@ -58,7 +57,7 @@ pub async fn run(
     last_commit.follow(&store)?;
     config.check_peppers_at_start(&node.peppers, replica.charters())?;
     let (writing, side) = Writing::new(replica, &node.clock);
-    let destructions = unfinished_destructions(&store)?;
+    let destructions = Destructions::new(Scope::of(has_unqueued_destruction(&store)?));
     let (shutdown_trigger, shutdown) = Shutdown::channel();
     let (mut listeners, mut peers) = (JoinSet::new(), JoinSet::new());
     let stores = (store.clone(), content_keys, last_commit.salts());
@@ -88,7 +87,8 @@ pub async fn run(
     ready(&services);
 
     let stop = services.readiness.drain_after(stop, config.api.drain);
-    let tasks = Tasks { listeners, lookup_log: services.lookup_log, peers, writer, writer_ended };
+    let lookup_log = services.lookup_log.clone();
+    let tasks = Tasks { listeners, lookup_log, peers, writer, writer_ended };
     tasks.run_until(stop, &shutdown_trigger).await
 }
 
@@ -126,15 +126,6 @@ impl Tasks {
         };
         ended.context("the writer panicked")?.context("the writer failed")
     }
-}
-
-/// The destroyer's queue, with the destructions that were not finished before the last shutdown.
-fn unfinished_destructions(store: &Store) -> anyhow::Result<Destructions> {
-    let destructions = Destructions::default();
-    if let Some(number) = destruction_begun(store)? {
-        destructions.add_all(number);
-    }
-    Ok(destructions)
 }
 
 /// Waits for tasks to end, and aborts those that take too long, for example because a client hangs.

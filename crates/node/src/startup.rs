@@ -36,7 +36,7 @@ use crate::retention::{RETENTION_EVERY, Retention};
 use crate::run::FirstSignature;
 use crate::salts::Salts;
 use crate::sandbox::Sandbox;
-use crate::services::Services;
+use crate::services::{ServiceState, Services};
 use crate::shutdown::Shutdown;
 use crate::start_fault::NeedsOperator;
 use crate::transport::{Credentials, Network, Transport};
@@ -113,7 +113,7 @@ impl Node {
         let opening = Opening { first, later, feed: self.feed, signer, start };
         let settings = LocalSettings::clone(&self.settings);
         let mut replica = Replica::open(store, opening)?.with_settings(store, settings)?;
-        replica = replica.with_last_run(last_run);
+        replica = replica.with_last_run(last_run).with_encoding(self.config.encoding());
         if !self.clock.is_compared() {
             replica = replica.without_clock_check();
         }
@@ -142,7 +142,7 @@ impl Node {
         warn_of_simulation(&self.settings, clock);
         let (disk, disk_task) = DiskWatch::begin(&config.data, shutdown)?;
         tasks.spawn(disk_task);
-        Ok(Services {
+        Ok(Services::from(ServiceState {
             readiness: Readiness::new(*feed, side.clone(), &disk, peppers, clock, cluster.clone()),
             cluster,
             me: feed.member,
@@ -171,7 +171,7 @@ impl Node {
             time_zone: config.time_zone()?,
             borrower_contact: config.borrower_contact.as_deref().map(Into::into),
             shutdown: shutdown.clone(),
-        })
+        }))
     }
 
     /// The transport, and what the tasks for peers share.
@@ -181,8 +181,9 @@ impl Node {
         credentials: &Arc<Credentials>,
         services: &Services,
     ) -> (Transport<N>, PeerContext) {
-        let Services { me, feed, writer, store, disk, links, clock, charters, shutdown, .. } =
-            services.clone();
+        let ServiceState {
+            me, feed, writer, store, disk, links, clock, charters, shutdown, ..
+        } = ServiceState::clone(services);
         let transport = Transport {
             network: network.clone(),
             credentials: credentials.clone(),
@@ -262,7 +263,7 @@ impl Writing {
         });
         let every = node.config.retention_every.map(|every| every.micros().unsigned_abs());
         let retention = Retention {
-            me: context.me,
+            feed: context.feed,
             charters: context.charters.clone(),
             store: context.store.clone(),
             writer: context.writer.clone(),
@@ -281,8 +282,9 @@ pub(crate) fn spawn_local_tasks(
     last_commit: &LastCommitFile,
     tasks: &mut JoinSet<()>,
 ) -> std::io::Result<()> {
-    let Services { peppers, charters, lookup_log, store, content_keys, writer, shutdown, .. } =
-        services.clone();
+    let ServiceState {
+        peppers, charters, lookup_log, store, content_keys, writer, shutdown, ..
+    } = ServiceState::clone(services);
     tasks.spawn(last_commit.sync_forever(&shutdown)?);
     tasks.spawn(peppers.warn_of_missing(charters, shutdown.clone()));
     tasks.spawn(lookup_log.expire_forever(writer.clone(), shutdown.clone()));
@@ -374,7 +376,7 @@ fn open_store(
     consortium: ConsortiumId,
     clock: &Clock,
 ) -> anyhow::Result<(Store, LastCommitFile)> {
-    let mut store = Store::open(&config.data, random()?)?;
+    let mut store = config.open_store()?;
     let mut last_commit = LastCommitFile::open(&config.last_commit(), clock.clone())?;
     if store.is_replicated()? {
         ensure!(

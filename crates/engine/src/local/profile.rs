@@ -51,6 +51,12 @@ impl TagRows {
         decision.and_then(|row| row.own.as_ref().or(row.consortium.as_ref())).unwrap_or(&UNDECIDED)
     }
 
+    /// The local state as stored, or an empty one.
+    pub fn stored_local(&self) -> &LocalRow {
+        static EMPTY: std::sync::LazyLock<LocalRow> = std::sync::LazyLock::new(LocalRow::default);
+        self.local.as_deref().unwrap_or(&EMPTY)
+    }
+
     /// The references of all customers with this tag.
     pub fn references(&self) -> impl Iterator<Item = &String> {
         self.local.iter().flat_map(|local| &local.customers).map(|customer| &customer.reference)
@@ -118,7 +124,7 @@ impl Profile {
 
     /// The local state of a tag, with the exemption, override and group limit that apply to this person.
     pub fn local<'a>(&self, rows: &'a TagRows, settings: &LocalSettings) -> Cow<'a, LocalRow> {
-        let mut local = rows.local.as_deref().map_or_else(Cow::default, Cow::Borrowed);
+        let mut local = Cow::Borrowed(rows.stored_local());
         let exemption = self.action(ActKind::Exemption, rows).map(|(_, act)| act);
         let overriding = self.action(ActKind::Override, rows).map(|(_, act)| act);
         let group_limit = self.group_limit(rows, settings);

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use anyhow::Context as _;
 use interlock_cluster::Lease;
 use interlock_engine::ledger::MetaKey;
-use interlock_engine::replica::{Destruction, Start, destruction_begun, head_of};
+use interlock_engine::replica::{Start, destruction_begun, head_of};
 use interlock_store::StoreError;
 use interlock_wire::sibling::LeaderState;
 use interlock_wire::v1::DegradedReason;
@@ -23,7 +23,7 @@ use crate::custody::unconfirmed::UnconfirmedMarker;
 use crate::listeners;
 use crate::readiness::Readiness;
 use crate::run::{FirstSignature, close};
-use crate::services::Services;
+use crate::services::{ServiceState, Services};
 use crate::shutdown::{Shutdown, ShutdownTrigger};
 use crate::startup::{WriterSide, Writing, start_of};
 use crate::threads::run_blocking;
@@ -159,9 +159,17 @@ impl<N: Network> Candidate<N> {
         let WriterSide { writer, links, charters } = side.clone();
         // These follow one writer's journal and charters.
         let (summaries, views) = Default::default();
-        let base = self.services.clone();
-        let services = Services { charters, writer, links, views, summaries, shutdown, ..base };
-        let Services { feed, disk, peppers, clock, .. } = &services;
+        let base = ServiceState::clone(&self.services);
+        let services = Services::from(ServiceState {
+            charters,
+            writer,
+            links,
+            views,
+            summaries,
+            shutdown,
+            ..base
+        });
+        let ServiceState { feed, disk, peppers, clock, .. } = &*services;
         let readiness = Readiness::new(*feed, side, disk, peppers, clock, None);
         let context = self.node.peer_context(&self.network, &self.credentials, &services);
         listeners::open_peers(&self.node.config, &context, &services, tasks).await?;
@@ -204,9 +212,9 @@ impl<N: Network> Candidate<N> {
         self.cluster.take_successor();
         self.cluster.leader.send_replace(Leader::Local(term.clone()));
         // The previous leader may not have finished a destruction. This node has purged that content
-        // or is doing so, and tells the replica after this empty purge.
+        // or is doing so, and its destroyer then tells the replica.
         if matches!(destruction_begun(&self.services.store), Ok(Some(_))) {
-            self.copy.lock().purges.add(Destruction::default());
+            self.copy.lock().destructions.wake();
         }
         let (end, failed) = tokio::select! {
             successor = self.next_handover(&readiness, &inherited) => (Some(End::HandedOver(successor)), None),

@@ -33,7 +33,7 @@ use crate::config::ApiConfig;
 use crate::open_files::OpenFiles;
 use crate::private_socket::{self, SocketFile};
 use crate::readiness::probes;
-use crate::services::{Services, Stepper, Tokens};
+use crate::services::{ServiceState, Services, Stepper, Tokens};
 use crate::transport::{Connections, Network};
 
 /// Serves the platform's API at an address and at a Unix socket. Returns the address's certificate, if it has one.
@@ -99,7 +99,7 @@ pub(super) async fn serve(
 
 async fn routes(services: &Services, listeners: &mut JoinSet<()>) -> anyhow::Result<Routes> {
     let (health, health_service) = tonic_health::server::health_reporter();
-    let Services { readiness, writer, shutdown, .. } = services.clone();
+    let ServiceState { readiness, writer, shutdown, .. } = ServiceState::clone(services);
     let verdict = readiness.verdict();
     probes::set_health(&health, &verdict).await;
     readiness.published.send_replace(verdict);

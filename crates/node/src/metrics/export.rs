@@ -15,7 +15,7 @@ use crate::last_backup::EarlierBackup;
 use crate::listeners::ApiCertificate;
 use crate::lookup_log::LookupLogState;
 use crate::readiness::{Verdict, reason_name};
-use crate::services::Services;
+use crate::services::{ServiceState, Services};
 use crate::threads::run_blocking;
 use crate::writer::Report;
 
@@ -64,7 +64,8 @@ impl Source {
 
     /// The metrics as Prometheus reads them.
     pub(super) async fn text(&self) -> anyhow::Result<String> {
-        let Services { writer, access, lookup_log, readiness, disk, cluster, .. } = &self.services;
+        let ServiceState { writer, access, lookup_log, readiness, disk, cluster, .. } =
+            &*self.services;
         let leader = self.leader().await?;
         let (data, certificate) = (self.data.clone(), self.certificate.clone());
         let (store_bytes, certificate_ends) = run_blocking(move || {

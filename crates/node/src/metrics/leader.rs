@@ -5,9 +5,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use interlock_engine::ledger::{Column, Ledger as _, timers_through};
+use interlock_engine::ledger::{Column, Ledger as _, timer_key, timers_through};
 use interlock_engine::replica::{PeerView, QuotaUse, WithholdingSign};
-use interlock_record::{Measure, MemberId, Time};
+use interlock_record::{Measure, MemberId, SubjectTag, Time};
 
 use super::MAX_DUE_COUNTED;
 use super::builder::{Labels, MetricsBuilder};
@@ -58,11 +58,13 @@ fn peer_and(member: MemberId, label: &'static str, value: &str) -> Labels {
 impl LeaderScrape {
     /// Reads the values from the services whose writer made this report.
     pub(super) async fn read(services: &Services, report: Arc<Report>) -> anyhow::Result<Self> {
-        let Services { writer, links, .. } = services;
+        let (writer, links) = (&services.writer, &services.links);
         let at = report.clock.time(services.clock.now());
         let store = services.store.clone();
+        // A range from the first key would read the tombstones of all fired timers.
+        let next = timer_key(report.due.unwrap_or(at), SubjectTag([0; 32]));
         let (timers_due, backlog) = run_blocking(move || {
-            let due = store.range(Column::Timers, &[], &timers_through(at), MAX_DUE_COUNTED)?;
+            let due = store.range(Column::Timers, &next, &timers_through(at), MAX_DUE_COUNTED)?;
             anyhow::Ok((due.len(), ReviewBacklog::read(&store, at)?))
         })
         .await??;

@@ -6,6 +6,8 @@ mod list;
 mod own;
 mod preview;
 
+use std::pin::pin;
+
 use interlock_engine::ledger::LedgerFault;
 use interlock_engine::local::Mode;
 use interlock_engine::replica::{Published, Repeated, StatementOutcome, subject_evidence};
@@ -22,6 +24,7 @@ use self::own::OwnCase;
 use super::borrower::{Borrower, Names, Resolver, Usage};
 use super::requests::Draft;
 use super::{Reply, Services, person, read_store};
+use crate::threads::run_batch;
 
 #[tonic::async_trait]
 impl Activities for Services {
@@ -36,23 +39,8 @@ impl Activities for Services {
         &self,
         call: Call<v1::RecordActivityRequest>,
     ) -> Reply<v1::PublishResponse> {
-        let mut request = call.into_inner();
-        let subjects = request.activities.iter().filter_map(|draft| draft.subject.as_ref());
-        let borrowers = request.activities.iter().filter_map(|it| it.borrower.as_ref());
-        let names = Names::default().subjects(subjects).borrowers(borrowers);
-        let resolver = self.resolver(names).await?;
-        let latest = self.latest_observation();
-        let (drafted, malformed) = statements(&resolver, &mut request, latest).map_err(|e| *e)?;
-        if self.settings.mode == Mode::Simulated {
-            return Ok(Response::new(v1::PublishResponse {
-                simulated: true,
-                ..Default::default()
-            }));
-        }
-        let key = std::mem::take(&mut request.idempotency_key);
-        let request = resolver.idempotency("RecordActivity", key, &request);
-        let answer = self.publish_drafts(request, drafted, None).await?;
-        Ok(answer.map(|answer| super::platform::with_malformed(answer, malformed)))
+        let request = call.into_inner();
+        run_batch(request.activities.len(), pin!(self.publish_activities(request))).await
     }
 
     async fn close_activity(
@@ -171,6 +159,28 @@ fn in_effect(published: &Published) -> u32 {
 }
 
 impl Services {
+    async fn publish_activities(
+        &self,
+        mut request: v1::RecordActivityRequest,
+    ) -> Reply<v1::PublishResponse> {
+        let subjects = request.activities.iter().filter_map(|draft| draft.subject.as_ref());
+        let borrowers = request.activities.iter().filter_map(|it| it.borrower.as_ref());
+        let names = Names::default().subjects(subjects).borrowers(borrowers);
+        let resolver = self.resolver(names).await?;
+        let latest = self.latest_observation();
+        let (drafted, malformed) = statements(&resolver, &mut request, latest).map_err(|e| *e)?;
+        if self.settings.mode == Mode::Simulated {
+            return Ok(Response::new(v1::PublishResponse {
+                simulated: true,
+                ..Default::default()
+            }));
+        }
+        let key = std::mem::take(&mut request.idempotency_key);
+        let request = resolver.idempotency("RecordActivity", key, &request);
+        let answer = self.publish_drafts(request, drafted, None).await?;
+        Ok(answer.map(|answer| super::platform::with_malformed(answer, malformed)))
+    }
+
     /// When something was observed at the latest that is recorded now: other clocks may be a little ahead.
     pub(super) fn latest_observation(&self) -> Time {
         self.now().plus(self.charters.now().newest().limits.max_clock_skew)

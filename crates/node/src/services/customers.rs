@@ -3,6 +3,7 @@
 mod preview;
 
 use std::collections::BTreeSet;
+use std::pin::pin;
 
 use interlock_engine::ledger::rows::{CustomerRow, StoredRow as _};
 use interlock_engine::ledger::{
@@ -20,6 +21,7 @@ use super::diagnostics::InvalidItem;
 use super::requests::{page_limit, reference_format};
 use super::{Reply, Services, not_queued, read_store, requests};
 use crate::access::Caller;
+use crate::threads::run_batch;
 
 /// The most customers of one request.
 const MAX_CUSTOMERS: usize = 1_000;
@@ -36,7 +38,9 @@ impl Customers for Services {
     ) -> Reply<v1::AddCustomersResponse> {
         Caller::require()?;
         let mut request = call.into_inner();
-        let (customers, answer) = self.read_customers(&mut request, 0).await?;
+        let count = request.customers.len();
+        let (customers, answer) =
+            run_batch(count, pin!(self.read_customers(&mut request, 0))).await?;
         let drafts: Vec<_> = customers.into_iter().map(|it| it.draft).collect();
         let changed = if drafts.is_empty() {
             CustomersChanged::default()

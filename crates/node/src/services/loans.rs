@@ -3,6 +3,8 @@
 mod outcome;
 mod report;
 
+use std::pin::pin;
+
 use interlock_engine::ledger::LedgerFault;
 use interlock_engine::ledger::rows::{LoanRow, measure};
 use interlock_engine::replica::{LoanBatch, LoansReported, StoredLoan};
@@ -15,6 +17,7 @@ use super::borrower::{Names, wipe_borrowers};
 use super::diagnostics::InvalidItem;
 use super::{Reply, Services, not_queued, random_seed, read_store, responses};
 use crate::access::Caller;
+use crate::threads::run_batch;
 
 /// The most loans in one request.
 const MAX_LOANS: usize = 1_000;
@@ -31,14 +34,18 @@ impl Loans for Services {
         &self,
         call: Call<v1::ReportLoansRequest>,
     ) -> Reply<v1::ReportLoansResponse> {
-        self.submit_loans(call.into_inner(), Action::Report).await.map(Response::new)
+        let request = call.into_inner();
+        let count = request.loans.len();
+        run_batch(count, pin!(self.submit_loans(request, Action::Report))).await.map(Response::new)
     }
 
     async fn preview_loans(
         &self,
         call: Call<v1::ReportLoansRequest>,
     ) -> Reply<v1::ReportLoansResponse> {
-        self.submit_loans(call.into_inner(), Action::Preview).await.map(Response::new)
+        let request = call.into_inner();
+        let count = request.loans.len();
+        run_batch(count, pin!(self.submit_loans(request, Action::Preview))).await.map(Response::new)
     }
 
     async fn get_loans(&self, call: Call<v1::GetLoansRequest>) -> Reply<v1::GetLoansResponse> {

@@ -66,7 +66,7 @@ impl Services {
                 violations.add(field, format!("expected at most {most} bytes, got {}", text.len()));
             }
         }
-        requests::free_text("purpose".into(), purpose, &mut violations);
+        requests::free_text("purpose", purpose, &mut violations);
         resolver.check_text("consent", consent, &mut violations);
         violations.finish(Some(())).map_err(|e| *e)
     }

@@ -7,6 +7,7 @@ mod activities;
 mod approvals;
 mod backup;
 mod borrower;
+mod cached;
 mod casework;
 mod cluster;
 mod customers;
@@ -69,9 +70,27 @@ pub use journal_stream::{BadCursor, Cursor, RecentPages};
 pub use responses::OwnViews;
 pub(crate) use stepping::Stepper;
 
-/// What the services share. Cheap to clone.
+/// The API's services. Cheap to clone.
 #[derive(Clone)]
-pub struct Services {
+pub struct Services(Arc<ServiceState>);
+
+impl From<ServiceState> for Services {
+    fn from(state: ServiceState) -> Self {
+        Self(Arc::new(state))
+    }
+}
+
+impl std::ops::Deref for Services {
+    type Target = ServiceState;
+
+    fn deref(&self) -> &ServiceState {
+        &self.0
+    }
+}
+
+/// What the services share.
+#[derive(Clone)]
+pub struct ServiceState {
     /// This node's member.
     pub me: MemberId,
     /// The feed in which the node signs.
@@ -261,6 +280,9 @@ async fn read_store_in<T: Send + 'static>(
     };
     match run_blocking(read).await {
         Ok(Ok(value)) => Ok(value),
+        Ok(Err(error @ LedgerFault::JournalTrimmed { .. })) => {
+            Err(refusal(Code::FailedPrecondition, "JOURNAL_CUT", error))
+        }
         Ok(Err(error)) => {
             tracing::error!(%error, "cannot read the store");
             Err(refusal(

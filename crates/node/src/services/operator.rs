@@ -110,7 +110,7 @@ impl Operator for Services {
         if reason.is_empty() || reason.len() > MAX_REASON_BYTES {
             violations.add("reason", format!("expected 1 to {MAX_REASON_BYTES} bytes"));
         }
-        requests::free_text("reason".into(), &reason, &mut violations);
+        requests::free_text("reason", &reason, &mut violations);
         violations.finish(Some(())).map_err(|status| *status)?;
         let report = self.writer.report().await.map_err(|_| shutting_down())?;
         let lost = report.loss.ok_or_else(|| {

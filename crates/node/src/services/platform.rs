@@ -13,7 +13,8 @@ mod watch_customers;
 mod watch_decisions;
 mod watch_people;
 
-use std::pin::Pin;
+use std::pin::{Pin, pin};
+use std::sync::OnceLock;
 
 use interlock_engine::local::Person;
 use interlock_engine::replica::{
@@ -38,6 +39,7 @@ use super::{
     responses, shutting_down,
 };
 use crate::access::Caller;
+use crate::threads::run_batch;
 use crate::writer::PublishRequest;
 
 /// How many flags a listing has by default, and at most.
@@ -49,18 +51,8 @@ const FLAGS_EXPLAINED: requests::PageSize = (5_000, 5_000);
 #[tonic::async_trait]
 impl Platform for Services {
     async fn raise_flags(&self, call: Call<v1::RaiseFlagsRequest>) -> Reply<v1::PublishResponse> {
-        let mut request = call.into_inner();
-        let subjects = request.flags.iter().filter_map(|draft| draft.subject.as_ref());
-        let names = Names::default().subjects(subjects);
-        let resolver = self.resolver(names).await?;
-        let latest = resolver.now.plus(self.charters.now().newest().limits.max_clock_skew);
-        let rules = FlagRules { latest, needs_notice: self.needs_notice };
-        let flags = requests::flags(&resolver, &mut request, rules).map_err(|e| *e)?;
-        let FlagStatements { statements, malformed } = flags;
-        let key = std::mem::take(&mut request.idempotency_key);
-        let request = resolver.idempotency("RaiseFlags", key, &request);
-        let answer = self.publish_drafts(request, statements, None).await?;
-        Ok(answer.map(|answer| with_malformed(answer, malformed)))
+        let request = call.into_inner();
+        run_batch(request.flags.len(), pin!(self.publish_flags(request))).await
     }
 
     async fn withdraw(&self, call: Call<v1::WithdrawRequest>) -> Reply<v1::PublishResponse> {
@@ -166,7 +158,9 @@ impl Platform for Services {
     }
 
     async fn lookup(&self, call: Call<v1::LookupRequest>) -> Reply<v1::LookupResponse> {
-        Ok(Response::new(self.answer_lookup(call.into_inner()).await?))
+        let (request, point) = (call.into_inner(), OnceLock::new());
+        let count = request.subjects.len() + request.applicants.len();
+        Ok(Response::new(run_batch(count, pin!(self.answer_lookup(request, &point))).await?))
     }
 
     async fn explain(&self, call: Call<v1::ExplainRequest>) -> Reply<v1::ExplainResponse> {
@@ -283,7 +277,7 @@ impl Platform for Services {
             subjects = read_store(move || subjects.into_iter().map(|it| this.expand(it)).collect())
                 .await?;
         }
-        let events = watch_decisions::watch_decisions(self, &request, subjects)?;
+        let events = watch_decisions::watch_decisions(self, &request, subjects).await?;
         Ok(Response::new(Box::pin(events)))
     }
 }
@@ -304,6 +298,23 @@ pub(super) fn with_malformed(
 }
 
 impl Services {
+    async fn publish_flags(
+        &self,
+        mut request: v1::RaiseFlagsRequest,
+    ) -> Reply<v1::PublishResponse> {
+        let subjects = request.flags.iter().filter_map(|draft| draft.subject.as_ref());
+        let names = Names::default().subjects(subjects);
+        let resolver = self.resolver(names).await?;
+        let latest = resolver.now.plus(self.charters.now().newest().limits.max_clock_skew);
+        let rules = FlagRules { latest, needs_notice: self.needs_notice };
+        let flags = requests::flags(&resolver, &mut request, rules).map_err(|e| *e)?;
+        let FlagStatements { statements, malformed } = flags;
+        let key = std::mem::take(&mut request.idempotency_key);
+        let request = resolver.idempotency("RaiseFlags", key, &request);
+        let answer = self.publish_drafts(request, statements, None).await?;
+        Ok(answer.map(|answer| with_malformed(answer, malformed)))
+    }
+
     /// Publishes statements through the writer, once for each idempotency key.
     pub(super) async fn publish<M: Message>(
         &self,

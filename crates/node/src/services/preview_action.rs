@@ -48,7 +48,8 @@ impl Services {
         let Write { request, drafts, borrower } =
             Box::pin(self.read_write(action, &origin)).await?;
         let Preview { result, changes } = self.writer.preview(request).await.map_err(not_queued)?;
-        let after = Self { store: self.store.with_changes(changes), ..self.clone() };
+        let store = self.store.with_changes(changes);
+        let after = Self::from(super::ServiceState { store, ..super::ServiceState::clone(self) });
         let (now, mut response) = (self.now(), v1::PreviewActionResponse::default());
         let mut then = now;
         match result {

@@ -32,8 +32,17 @@ const STATEMENTS_ASKED: usize = 1_000;
 /// A value of a request whose fields are right, or the status that lists what is wrong.
 pub(super) type Validated<T> = Result<T, Box<Status>>;
 
+/// The path of a field below another. It is formatted only if the field is wrong.
+struct FieldPath<'a>(&'a str, &'a str);
+
+impl From<FieldPath<'_>> for String {
+    fn from(FieldPath(parent, name): FieldPath<'_>) -> Self {
+        format!("{parent}.{name}")
+    }
+}
+
 /// Checks a text of the platform's own, which is stored, or signed and sent to every member.
-pub(super) fn free_text(field: String, text: &str, violations: &mut Violations) {
+pub(super) fn free_text(field: impl Into<String>, text: &str, violations: &mut Violations) {
     if let Some(id_type) = find_identifier(text) {
         violations.add_coded(field, &ContainsIdentifier(id_type));
     }
@@ -43,7 +52,7 @@ pub(super) fn free_text(field: String, text: &str, violations: &mut Violations) 
 const MAX_REFERENCE_BYTES: usize = 128;
 
 /// Checks the length and characters of a reference that stays at this node.
-pub(super) fn reference_format(field: String, text: &str, violations: &mut Violations) {
+pub(super) fn reference_format(field: impl Into<String>, text: &str, violations: &mut Violations) {
     if text.len() > MAX_REFERENCE_BYTES || text.chars().any(char::is_control) {
         let expected =
             format!("expected at most {MAX_REFERENCE_BYTES} bytes without control characters");
@@ -135,7 +144,11 @@ pub(super) fn event_time(
 }
 
 /// A measure, whose number may be one that this version does not know.
-pub(super) fn measure(field: String, number: i32, violations: &mut Violations) -> Option<Measure> {
+pub(super) fn measure(
+    field: impl Into<String>,
+    number: i32,
+    violations: &mut Violations,
+) -> Option<Measure> {
     let measure = u32::try_from(number).ok().and_then(Measure::from_number);
     violations.check(field, measure.ok_or("expected a measure"))
 }
@@ -256,13 +269,17 @@ fn flag(
     FlagRules { latest, needs_notice }: FlagRules,
     violations: &mut Violations,
 ) -> Option<(Statement, Vec<IdentifierTags>)> {
-    let at = |name: &str| format!("{field}.{name}");
+    let at = |name| FieldPath(field, name);
     let given_as = match draft.subject.as_ref().and_then(|subject| subject.by.as_ref()) {
         Some(By::Identifier(raw)) => raw.id_type(),
         _ => v1::IdType::Unspecified,
     };
-    let borrower =
-        resolver.subject(&at("subject"), draft.subject.as_mut(), Usage::Record, violations);
+    let borrower = resolver.subject(
+        &[field, ".subject"].concat(),
+        draft.subject.as_mut(),
+        Usage::Record,
+        violations,
+    );
     let known = borrower.as_ref().map(|borrower| borrower.preferred().id_type);
     let id_type = match (known, draft.id_type()) {
         (Some(Some(of_identifier)), v1::IdType::Unspecified) => Some(of_identifier),
@@ -356,7 +373,7 @@ pub(super) fn recall(request: &v1::RecallRequest) -> Validated<Recall> {
         Err(_) => violations.check("reason", Err("expected a reason")),
     };
     let cause = violations.check("cause", request.cause().try_into());
-    free_text("rule_version".into(), &request.rule_version, &mut violations);
+    free_text("rule_version", &request.rule_version, &mut violations);
     let version = (!request.rule_version.is_empty()).then(|| request.rule_version.clone());
     if from == Some(None) && to == Some(None) && reason == Some(None) && version.is_none() {
         violations.add("from", "expected at least one of from, to, rule_version and reason");
@@ -451,7 +468,7 @@ pub(super) fn receipt(
     resolver.check_key(&request.idempotency_key, &mut violations);
     let borrower =
         resolver.subject("subject", request.subject.as_mut(), Usage::Write, &mut violations);
-    let measure = measure("measure".into(), request.measure, &mut violations);
+    let measure = measure("measure", request.measure, &mut violations);
     let caused_by: Option<Vec<StatementId>> = request
         .caused_by
         .iter()

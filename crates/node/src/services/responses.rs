@@ -1,6 +1,6 @@
 //! Converts rows, decisions and errors of the engine to responses of the API.
 
-use std::sync::{Arc, PoisonError, RwLock};
+use std::sync::{Arc, LazyLock, PoisonError, RwLock};
 use std::time::Duration;
 
 use interlock_engine::charter::{Charters, UnreadableCharter};
@@ -133,10 +133,11 @@ fn decision_by(
     (row, local): (Option<&DecisionRow>, Option<&LocalRow>),
     at: Time,
 ) -> v1::SubjectDecision {
-    let (nothing, nobody) = (ScopeRow::default(), LocalRow::default());
-    let consortium = row.and_then(|row| row.consortium.as_ref()).unwrap_or(&nothing);
+    static EMPTY: LazyLock<(ScopeRow, LocalRow)> = LazyLock::new(Default::default);
+    let (nothing, nobody) = &*EMPTY;
+    let consortium = row.and_then(|row| row.consortium.as_ref()).unwrap_or(nothing);
     let own = row.and_then(|row| row.own.as_ref()).unwrap_or(consortium);
-    let local = local.unwrap_or(&nobody);
+    let local = local.unwrap_or(nobody);
     let ground = Ground { scope: own, policies: &view.policies, local };
     let real = apply(&ground, at);
     let would = match &local.simulated {

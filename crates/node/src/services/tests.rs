@@ -19,7 +19,7 @@ use tokio_stream::StreamExt as _;
 use tonic::{Code, Request, Response, Status};
 use tonic_types::StatusExt as _;
 
-use super::Services;
+use super::{ServiceState, Services};
 use crate::access::{Access, Caller};
 use crate::charter_watch::CharterWatch;
 use crate::clock::Clock;
@@ -65,7 +65,7 @@ impl StoppedNode {
         let peppers = Arc::new(Peppers::new(BTreeMap::new()));
         let side =
             WriterSide { writer: writer.clone(), links: Arc::default(), charters: watched.clone() };
-        let services = Services {
+        let services = Services::from(ServiceState {
             readiness: Readiness::new(feed, side, &disk, &peppers, &clock, None),
             cluster: None,
             me: feed.member,
@@ -94,7 +94,7 @@ impl StoppedNode {
             borrower_contact: None,
             clock,
             shutdown,
-        };
+        });
         let directory = directory.to_owned();
         Self { services, replica, queue, charters, signer, directory }
     }
@@ -102,7 +102,8 @@ impl StoppedNode {
     /// Starts its writer.
     fn write(self) {
         let Self { services, replica, queue, charters, signer, directory } = self;
-        let Services { links, writer, store, clock, feed, shutdown, .. } = services;
+        let ServiceState { links, writer, store, clock, feed, shutdown, .. } =
+            ServiceState::clone(&services);
         let last_signed = LastSigned::open(&directory.join("last-signed"), feed);
         let last_commit = LastCommitFile::open(&directory.join("last-commit"), clock.clone());
         let disk = StoreDisk {

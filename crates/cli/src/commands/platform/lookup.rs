@@ -113,6 +113,7 @@ impl Lookup {
             purpose,
             consent,
             attributes: self.attributes,
+            brief: false,
         };
         let node = self.node.connect().await?;
         let response = node.lookup(request).await?;

@@ -1,5 +1,6 @@
 //! `CheckApplication`: records an application, and answers with what holds once it is counted.
 
+use interlock_engine::ledger::Ledger;
 use interlock_engine::local::{IdentifierTags, Mode};
 use interlock_engine::replica::StatementOutcome;
 use interlock_record::{Activity, ActivityKind, Statement, SubjectTag, Time};
@@ -8,6 +9,7 @@ use tonic::{Code, Status};
 use tonic_types::StatusExt as _;
 
 use super::super::borrower::{Applicant, Names, Resolver, Timing, Usage};
+use super::super::cached::Cached;
 use super::super::requests::{Draft, Validated, non_empty};
 use super::super::{Services, read_store};
 use super::drafts::{check_encoding, journey, observed_at};
@@ -50,7 +52,7 @@ impl Application {
             &mut violations,
         );
         resolver.check_reference(
-            "case_ref".into(),
+            "case_ref",
             &request.case_ref,
             Some(&applicant.borrower),
             &mut violations,
@@ -129,16 +131,22 @@ impl Services {
         }
         let freshness = Some(v1::Freshness { as_of: Some(timestamp(at)), ..self.freshness().1 });
         let this = self.clone();
-        let (decision, mut counts) = read_store(move || {
-            let mut profile = this.profile(&applicant.borrower)?;
+        let decide = move |ledger: &dyn Ledger| {
+            let mut profile = this.profile_in(ledger, &applicant.borrower)?;
             let mut decision =
                 this.answer_applicant(&applicant, &mut profile, Timing::Announced, at);
             if request.attributes {
-                decision.attributes = this.attributes(&this.store, &profile, at)?;
+                decision.attributes = this.attributes(ledger, &profile, at)?;
             }
-            Ok((decision, this.activity_counts(&profile, subject, at)?))
-        })
-        .await?;
+            Ok((decision, this.activity_counts(ledger, &profile, subject, at)?))
+        };
+        // The write has just read these rows, so they are usually in memory.
+        let (decision, mut counts) = if let Ok(decided) = decide(&Cached(&self.store)) {
+            decided
+        } else {
+            let store = self.store.clone();
+            Box::pin(read_store(move || decide(&store))).await?
+        };
         let v1::ApplicantDecision {
             apply,
             decided_by,

@@ -36,11 +36,17 @@ pub(in crate::services) struct PersonDecision<'a> {
 /// The decision on one tag, for one person.
 pub(in crate::services) struct TagDecision<'a> {
     pub rows: &'a TagRows,
-    pub local: Cow<'a, LocalRow>,
+    /// The local state that applies to the person, if it is not the stored one.
+    pub adjusted: Option<Box<LocalRow>>,
     pub decision: v1::SubjectDecision,
 }
 
 impl TagDecision<'_> {
+    /// The local state that applies to the person.
+    pub(in crate::services) fn local(&self) -> &LocalRow {
+        self.adjusted.as_deref().unwrap_or_else(|| self.rows.stored_local())
+    }
+
     /// The measure to enforce because of this tag.
     pub(in crate::services) fn applied(&self) -> Measure {
         measure(self.decision.apply.unsigned_abs())
@@ -64,7 +70,11 @@ impl Services {
         let tags = profile.tags.iter().map(|rows| {
             let local = profile.local(rows, &self.settings);
             let decision = decide(&view, rows.tag, rows.decision.as_deref(), Some(&local), at);
-            TagDecision { rows, local, decision }
+            let adjusted = match local {
+                Cow::Owned(adjusted) => Some(Box::new(adjusted)),
+                Cow::Borrowed(_) => None,
+            };
+            TagDecision { rows, adjusted, decision }
         });
         let gap = borrower.gap.or_else(|| self.customer_gap(profile));
         PersonDecision { tags: tags.collect(), profile, gap, view, at }
@@ -142,7 +152,7 @@ impl<'a> PersonDecision<'a> {
     pub(in crate::services) fn actions(&self) -> Vec<v1::LocalAct> {
         let mut acts = Vec::new();
         for act in
-            self.tags.iter().flat_map(|tag| responses::local_part(tag.rows.tag, &tag.local).acts)
+            self.tags.iter().flat_map(|tag| responses::local_part(tag.rows.tag, tag.local()).acts)
         {
             if !acts.contains(&act) {
                 acts.push(act);
@@ -174,7 +184,7 @@ impl<'a> PersonDecision<'a> {
 
     /// Those of them that are not in the review queue.
     pub(super) fn unqueued(&self) -> Vec<SubjectTag> {
-        self.waiting().filter(|tag| tag.local.queued.is_none()).map(|tag| tag.rows.tag).collect()
+        self.waiting().filter(|tag| tag.local().queued.is_none()).map(|tag| tag.rows.tag).collect()
     }
 
     /// The decision of `shown`, with what to enforce for all identifiers whose index is included.
@@ -218,7 +228,7 @@ impl<'a> PersonDecision<'a> {
     }
 
     fn ground<'b>(&'b self, tag: &'b TagDecision<'a>) -> Ground<'b> {
-        Ground { scope: tag.rows.scope(), policies: &self.view.policies, local: &tag.local }
+        Ground { scope: tag.rows.scope(), policies: &self.view.policies, local: tag.local() }
     }
 
     /// Orders tags by their measures, and those without one by when their last measure ended.

@@ -14,7 +14,7 @@ mod resolver;
 use std::collections::BTreeMap;
 
 use interlock_engine::evidence::Evidence;
-use interlock_engine::ledger::LedgerFault;
+use interlock_engine::ledger::{Ledger, LedgerFault};
 use interlock_engine::local::{IdentifierTags, Profile};
 use interlock_engine::replica::{SubjectEvidence, subject_evidence};
 use interlock_engine::timeline::{Setting, View, activity_counts};
@@ -82,13 +82,17 @@ impl Borrower {
 impl Services {
     /// Reads a borrower's rows, including those of the registered customer. Blocks.
     pub(super) fn profile(&self, borrower: &Borrower) -> Result<Profile, LedgerFault> {
-        Profile::read(
-            &self.store,
-            &borrower.identifiers,
-            borrower.customer.as_deref(),
-            self.epoch(),
-        )
-        .inspect(|profile| _ = warning::note(self.customer_gap(profile)))
+        self.profile_in(&self.store, borrower)
+    }
+
+    /// As [`Self::profile`], from another view of the store.
+    pub(super) fn profile_in(
+        &self,
+        ledger: &dyn Ledger,
+        borrower: &Borrower,
+    ) -> Result<Profile, LedgerFault> {
+        Profile::read(ledger, &borrower.identifiers, borrower.customer.as_deref(), self.epoch())
+            .inspect(|profile| _ = warning::note(self.customer_gap(profile)))
     }
 
     /// Reads the evidence under all of a person's tags. Blocks.
@@ -102,6 +106,7 @@ impl Services {
     /// of. Activity under other identifiers may be another person's. Blocks.
     pub(super) fn activity_counts(
         &self,
+        ledger: &dyn Ledger,
         profile: &Profile,
         recorded: SubjectTag,
         at: Time,
@@ -119,7 +124,7 @@ impl Services {
         for tag in counted.flat_map(|identifier| &identifier.all) {
             merged
                 .activities
-                .extend(subject_evidence(&self.store, &charters, *tag)?.evidence.activities);
+                .extend(subject_evidence(ledger, &charters, *tag)?.evidence.activities);
         }
         let setting = Setting {
             policies: charters.policies(),

@@ -41,7 +41,7 @@ impl Resolver {
     /// Checks a loan number or another reference of `borrower` that no other member sees.
     pub(in crate::services) fn check_reference(
         &self,
-        field: String,
+        field: impl Into<String>,
         text: &str,
         borrower: Option<&Borrower>,
         violations: &mut Violations,

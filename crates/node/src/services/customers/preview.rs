@@ -29,7 +29,8 @@ impl Services {
         remove: &[String],
     ) -> Result<v1::PreviewCustomersResponse, LedgerFault> {
         let (mut unchanged, mut moves) = (Vec::new(), BTreeMap::new());
-        let applied = |reference| Ok(self.customer_decision(reference, self.now())?.0.apply);
+        let applied =
+            |reference| self.customer_decision(reference, self.now()).map(|it| it.0.apply);
         for reference in remove {
             *moves.entry((applied(reference)?, 0)).or_default() += 1;
         }

@@ -50,7 +50,12 @@ impl Services {
             flags,
             measures: explanation.measures.iter().map(responses::measure_account).collect(),
             activities: explanation.activities.iter().map(responses::activity_account).collect(),
-            counts: Some(self.activity_counts(&profile, asked.preferred().current, at)?),
+            counts: Some(self.activity_counts(
+                &self.store,
+                &profile,
+                asked.preferred().current,
+                at,
+            )?),
             transitions: transitions
                 .flat_map(|scope| scope.transitions.iter().map(responses::transition))
                 .collect(),

@@ -2,19 +2,19 @@
 //! that may wait for the disk.
 
 use std::collections::HashMap;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
-use interlock_engine::ledger::{Column, Ledger, LedgerFault, Row};
+use interlock_engine::ledger::{Column, Ledger, LedgerFault};
 use interlock_engine::local::Profile;
 use interlock_engine::replica::Input;
 use interlock_record::{SubjectTag, Time};
-use interlock_store::Store;
 use interlock_wire::{Violations, v1};
 use tonic::Status;
 
 use super::super::borrower::{
     Applicant, MAX_SUBJECTS, Names, Resolver, Timing, Usage, wipe_identifiers,
 };
+use super::super::cached::Cached;
 use super::super::requests::Validated;
 use super::super::{Cursor, Services, read_store, responses};
 
@@ -22,28 +22,32 @@ use super::super::{Cursor, Services, read_store, responses};
 /// calls.
 const MAX_INLINE: usize = 16;
 
-/// The most bytes of evidence that are evaluated on the task itself.
-const MAX_INLINE_BYTES: usize = 8 * 1_024;
-
-/// The store's small rows that are in memory. Reading anything else fails.
-struct Cached<'a>(&'a Store);
-
-impl Ledger for Cached<'_> {
-    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerFault> {
-        let row = self.0.cached_many(column, &[key])?.and_then(|mut rows| rows.pop());
-        let is_small =
-            |bytes: &Vec<u8>| column != Column::Evidence || bytes.len() <= MAX_INLINE_BYTES;
-        row.filter(|row| row.as_ref().is_none_or(is_small)).ok_or_else(cache_miss)
-    }
-
-    fn range(&self, _: Column, _: &[u8], _: &[u8], _: usize) -> Result<Vec<Row>, LedgerFault> {
-        Err(cache_miss())
-    }
+/// The node's state just before a look-up reads the store. Look-ups that have all arrived by then
+/// can share it.
+pub(super) struct ReadPoint {
+    /// What is decided after this entry is told to those who go on from the cursor.
+    cursor: String,
+    at: Time,
+    freshness: v1::Freshness,
 }
 
-/// A row cannot be read from memory. Reading it from disk also reports any fault.
-fn cache_miss() -> LedgerFault {
-    LedgerFault::Storage("the row is not cached".into())
+impl ReadPoint {
+    fn now(services: &Services) -> Self {
+        let journal = *services.writer.watch_journal().borrow();
+        let (at, freshness) = services.freshness();
+        Self { cursor: Cursor::new(&services.store, journal).to_string(), at, freshness }
+    }
+
+    /// The freshness and the cursor of a brief answer. A degraded node gives all details.
+    fn brief(&self) -> (v1::Freshness, String) {
+        let freshness = match &self.freshness.readiness {
+            Some(readiness) if readiness.ready => {
+                v1::Freshness { readiness: Some(readiness.clone()), ..Default::default() }
+            }
+            _ => self.freshness.clone(),
+        };
+        (freshness, String::new())
+    }
 }
 
 /// The people of a request: one for each subject, then the applicants.
@@ -83,17 +87,16 @@ impl Services {
     pub(super) async fn answer_lookup(
         &self,
         mut request: v1::LookupRequest,
+        point: &OnceLock<ReadPoint>,
     ) -> Result<v1::LookupResponse, Status> {
         let names = Names::default().subjects(&request.subjects).applicants(&request.applicants);
         let resolver = self.resolver(names).await?;
         let people = read_people(&resolver, &mut request).map_err(|e| *e)?;
-        // What is decided after this moment is told to those who go on from the cursor.
-        let journal = *self.writer.watch_journal().borrow();
-        let (at, freshness) = self.freshness();
+        let point = point.get_or_init(|| ReadPoint::now(self));
         let tags: Vec<SubjectTag> = people.iter().flat_map(|it| it.borrower.tags()).collect();
         self.sandbox.disturb(tags.iter().copied()).await?;
         let logged = self.log_lookup(&resolver, (request.purpose, request.consent), &people)?;
-        let (epoch, attributes) = (resolver.epoch, request.attributes);
+        let (epoch, attributes, at) = (resolver.epoch, request.attributes, point.at);
         let from_memory = || {
             let cached = Cached(&self.store);
             let evidence = attributes.then_some::<&dyn Ledger>(&cached);
@@ -105,24 +108,34 @@ impl Services {
             answers
         } else {
             let this = self.clone();
-            read_store(move || {
+            Box::pin(read_store(move || {
                 let evidence = attributes.then_some::<&dyn Ledger>(&this.store);
                 this.look_up_on_disk(&tags, evidence, &people, epoch, at)
-            })
+            }))
             .await?
         };
         logged.answered(at, answers.iter().flat_map(|it| &it.identifiers).map(|it| it.apply));
+        let (freshness, cursor) = if request.brief {
+            for decision in answers.iter_mut().flat_map(|it| &mut it.identifiers) {
+                (decision.consortium, decision.own) = (None, None);
+            }
+            point.brief()
+        } else {
+            (point.freshness.clone(), point.cursor.clone())
+        };
         let applicants = answers.split_off(request.subjects.len());
-        let decisions = answers.into_iter().filter_map(|mut it| {
-            let attributes = it.attributes.map(Box::new);
-            Some(v1::SubjectDecision { attributes, ..it.identifiers.pop()? })
-        });
-        Ok(v1::LookupResponse {
-            decisions: decisions.collect(),
-            applicants,
-            freshness: Some(freshness),
-            cursor: Cursor::new(&self.store, journal).to_string(),
-        })
+        let mut decisions = Vec::new();
+        for v1::ApplicantDecision { mut identifiers, attributes, .. } in answers {
+            if let Some(only) = identifiers.first_mut() {
+                only.attributes = attributes.map(Box::new);
+            }
+            if decisions.is_empty() {
+                decisions = identifiers;
+            } else {
+                decisions.append(&mut identifiers);
+            }
+        }
+        Ok(v1::LookupResponse { decisions, applicants, freshness: Some(freshness), cursor })
     }
 
     /// The member's own view of decisions, under the current charters.

@@ -1,32 +1,43 @@
 //! Look-ups over one stream. What is in memory is answered by the task that sends the answers; a question that has to
 //! wait for the disk gets a task of its own, so that those after it need not wait.
 
+use std::collections::VecDeque;
 use std::pin::Pin;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::task::{Context, Poll, ready};
 
 use interlock_wire::{retry_delay, v1};
-use tokio::task::{JoinSet, coop};
+use tokio::task::JoinSet;
 use tokio_stream::Stream;
 use tonic::{Status, Streaming};
 use tonic_types::StatusExt as _;
 
 use super::super::{Services, shutting_down};
+use super::lookup::ReadPoint;
 use crate::access::{Caller, take_call};
 
 /// How many questions of one stream may wait for the disk, or for their answers to be sent. The node reads no further
 /// question until there is room; HTTP/2 then stops the client.
-const MAX_IN_FLIGHT: usize = 64;
+const MAX_IN_FLIGHT: usize = 96;
+
+/// For how many people questions are taken from the stream at once. Their answers are sent before the next are taken, so
+/// that the client can work on them meanwhile.
+const MAX_GROUP: usize = 32;
 
 type Answering = Pin<Box<dyn Future<Output = v1::StreamLookupResponse> + Send>>;
 
 /// The answers to the questions of one stream, as they are ready.
 pub(super) struct LookupAnswers {
-    services: Arc<Services>,
+    services: Services,
     /// Whose rate each question counts towards.
     caller: Caller,
     /// None: the client has no more questions.
     questions: Option<Streaming<v1::StreamLookupRequest>>,
+    /// Questions that were taken together, and then the stream's error if it had one.
+    group: VecDeque<Result<v1::StreamLookupRequest, Status>>,
+    /// Theirs. It is set only after all of them have arrived, so each sees the writes that preceded it.
+    point: Arc<OnceLock<ReadPoint>>,
+    must_flush: bool,
     in_flight: JoinSet<v1::StreamLookupResponse>,
     shutdown: Pin<Box<dyn Future<Output = ()> + Send>>,
 }
@@ -39,16 +50,20 @@ impl LookupAnswers {
         questions: Streaming<v1::StreamLookupRequest>,
     ) -> Self {
         Self {
-            services: Arc::new(services.clone()),
+            services: services.clone(),
             caller,
             questions: Some(questions),
+            group: VecDeque::new(),
+            point: Arc::default(),
+            must_flush: false,
             in_flight: JoinSet::new(),
             shutdown: Box::pin(services.shutdown.begun()),
         }
     }
 
     fn answer(&self, v1::StreamLookupRequest { id, lookup }: v1::StreamLookupRequest) -> Answering {
-        let (services, caller) = (self.services.clone(), self.caller.clone());
+        let (services, caller, point) =
+            (self.services.clone(), self.caller.clone(), self.point.clone());
         Box::pin(caller.clone().scope(async move {
             let admitted = caller.token().map_or(Ok(()), |token| take_call(token));
             let _overdue = match services.cluster.as_ref().filter(|_| admitted.is_ok()) {
@@ -56,7 +71,7 @@ impl LookupAnswers {
                 None => None,
             };
             let answer = match admitted.and_then(|()| Caller::check_revoked()) {
-                Ok(()) => services.answer_lookup(lookup.unwrap_or_default()).await,
+                Ok(()) => services.answer_lookup(lookup.unwrap_or_default(), &point).await,
                 Err(refused) => Err(refused),
             };
             match answer {
@@ -70,6 +85,36 @@ impl LookupAnswers {
             }
         }))
     }
+
+    /// Takes the questions that have arrived.
+    fn take_group(&mut self, cx: &mut Context<'_>) -> Poll<()> {
+        // A client that always has a next question leaves the thread to others now and then.
+        if std::mem::take(&mut self.must_flush) {
+            cx.waker().wake_by_ref();
+            return Poll::Pending;
+        }
+        let Some(questions) = &mut self.questions else { return Poll::Pending };
+        let mut subjects = 0;
+        while subjects < MAX_GROUP {
+            match Pin::new(&mut *questions).poll_next(cx) {
+                Poll::Pending if self.group.is_empty() => return Poll::Pending,
+                Poll::Pending => break,
+                Poll::Ready(Some(Ok(question))) => {
+                    let named = |it: &v1::LookupRequest| it.subjects.len() + it.applicants.len();
+                    subjects += question.lookup.as_ref().map_or(0, named).max(1);
+                    self.group.push_back(Ok(question));
+                }
+                Poll::Ready(end) => {
+                    self.group.extend(end);
+                    self.questions = None;
+                    break;
+                }
+            }
+        }
+        self.must_flush = subjects >= MAX_GROUP;
+        self.point = Arc::default();
+        Poll::Ready(())
+    }
 }
 
 impl Stream for LookupAnswers {
@@ -77,32 +122,27 @@ impl Stream for LookupAnswers {
 
     fn poll_next(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Option<Self::Item>> {
         let this = &mut *self;
-        if this.shutdown.as_mut().poll(cx).is_ready() {
-            return Poll::Ready(Some(Err(shutting_down())));
-        }
         loop {
+            if this.group.is_empty() && this.shutdown.as_mut().poll(cx).is_ready() {
+                return Poll::Ready(Some(Err(shutting_down())));
+            }
+            let is_over = this.questions.is_none() && this.group.is_empty();
             match this.in_flight.poll_join_next(cx) {
                 Poll::Ready(Some(Ok(answer))) => return Poll::Ready(Some(Ok(answer))),
                 // The runtime ends.
                 Poll::Ready(Some(Err(_))) => return Poll::Ready(Some(Err(shutting_down()))),
-                Poll::Ready(None) if this.questions.is_none() => return Poll::Ready(None),
+                Poll::Ready(None) if is_over => return Poll::Ready(None),
                 Poll::Ready(None) | Poll::Pending => {}
             }
-            let Some(questions) = &mut this.questions else { return Poll::Pending };
-            if this.in_flight.len() >= MAX_IN_FLIGHT {
-                return Poll::Pending;
-            }
-            // A client that always has a next question leaves the thread to others now and then.
-            let turn = ready!(coop::poll_proceed(cx));
-            let question = match ready!(Pin::new(questions).poll_next(cx)) {
+            let question = match this.group.pop_front() {
                 Some(Ok(question)) => question,
                 Some(Err(status)) => return Poll::Ready(Some(Err(status))),
+                None if this.in_flight.len() + MAX_GROUP > MAX_IN_FLIGHT => return Poll::Pending,
                 None => {
-                    this.questions = None;
+                    ready!(this.take_group(cx));
                     continue;
                 }
             };
-            turn.made_progress();
             let mut answering = this.answer(question);
             match answering.as_mut().poll(cx) {
                 Poll::Ready(answer) => return Poll::Ready(Some(Ok(answer))),

@@ -17,8 +17,8 @@ use tonic::Status;
 
 use super::super::borrower::Borrower;
 use super::super::journal_stream::{
-    Cursor, Heartbeat, JournalRange, MAX_WAITING, MessageSender, send_journal, send_journal_pages,
-    stream,
+    Cursor, Heartbeat, JournalRange, MAX_WAITING, MessageSender, check_resumable, floor,
+    send_journal, send_journal_pages, stream,
 };
 use super::super::{
     Services, SubjectScan, decode_row, read_for_stream, requests, responses, shutting_down,
@@ -62,13 +62,13 @@ impl Filter {
 ///
 /// # Errors
 /// For a cursor that the client cannot go on from, or a wrong field.
-pub(super) fn watch_decisions(
+pub(super) async fn watch_decisions(
     services: &Services,
     request: &v1::WatchDecisionsRequest,
     subjects: Vec<Borrower>,
 ) -> Result<impl Stream<Item = Result<Message, Status>> + Send + use<>, Status> {
     let mut violations = Violations::default();
-    let at_least = requests::measure("at_least".into(), request.at_least, &mut violations);
+    let at_least = requests::measure("at_least", request.at_least, &mut violations);
     let begin = v1::WatchStart::try_from(request.start).map_err(|_| "expected a start");
     let begin = violations.check("start", begin);
     let (at_least, begin) = violations.finish(at_least.zip(begin)).map_err(|e| *e)?;
@@ -84,7 +84,9 @@ pub(super) fn watch_decisions(
     let (start, with_state) = if request.cursor.is_empty() {
         (end, begin != v1::WatchStart::Tail)
     } else {
-        (Cursor::read(&request.cursor, &services.store, end)?.number, false)
+        let after = Cursor::read(&request.cursor, &services.store, end)?.number;
+        check_resumable(floor(services).await?, after)?;
+        (after, false)
     };
     let services = services.clone();
     Ok(stream(MAX_WAITING, async move |sender| {

@@ -1,7 +1,6 @@
 //! `WatchDecisions` for raw identifiers. The state and the APPLIED events are the person's, as in a
 //! look-up. Other events are passed on for each of the person's tags.
 
-use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, PoisonError};
 
@@ -139,7 +138,7 @@ impl Watched {
         let person = services.decide(&self.borrower, profile, Timing::InForce, services.now());
         let own = person.tags.iter().find(|it| it.rows.tag == tag);
         let differs_from_tag =
-            own.is_some_and(|it| matches!(&it.local, Cow::Owned(_)) && it.rows.local.is_some());
+            own.is_some_and(|it| it.adjusted.is_some() && it.rows.local.is_some());
         // While only this tag matters, the journal has the person's exact history.
         let is_alone = self.borrower.preferred().all.contains(&tag)
             && !differs_from_tag
@@ -147,8 +146,8 @@ impl Watched {
                 it.rows.tag == tag
                     || (it.rows.scope().transitions.is_empty()
                         && it.decision.apply == 0
-                        && it.local.overriding.is_none()
-                        && it.local.exemption.is_none())
+                        && it.local().overriding.is_none()
+                        && it.local().exemption.is_none())
             });
         let mut events = Vec::new();
         let (before, at) = match &entry.event {

@@ -19,6 +19,7 @@ use prost_types::Timestamp;
 use tonic::Status;
 
 use super::super::borrower::{Borrower, PersonDecision, PersonEvidence, Timing};
+use super::super::journal_stream::floor;
 use super::super::responses::{because, measure_number};
 use super::super::review::audit_entry;
 use super::super::{Services, SubjectScan, decode_row};
@@ -57,15 +58,16 @@ pub(super) async fn send(scanner: Scanner<Part>, file: PersonFile) -> Result<Par
     scanner.send(chunked(found.follow_ups, |part: &mut Part| &mut part.follow_ups)).await?;
     scanner.send(chunked(found.activities, |part: &mut Part| &mut part.activities)).await?;
 
-    let Services { store, writer, .. } = &scanner.services;
+    let (store, writer) = (&scanner.services.store, &scanner.services.writer);
     let loans = SubjectScan::from(store, Column::Retention, LOANS, ROWS_PER_STEP);
     let search = scanner.rows(loans, search, read_loans).await?;
     let end = *writer.watch_journal().borrow() + 1;
     let search = scanner.journal(1..end, search, read_changes).await?;
+    let changes_after = floor(&scanner.services).await?.complete_after.map(timestamp);
     let audit = SubjectScan::new(store, Column::Audit, ROWS_PER_STEP);
     let search = scanner.rows(audit, search, read_actions).await?;
     let lookup_coverage = send_lookups(&scanner, search.tags).await?;
-    Ok(Part { lookup_coverage, ..Part::default() })
+    Ok(Part { lookup_coverage, changes_after, ..Part::default() })
 }
 
 fn read_loans(services: &Services, search: &mut Search, rows: &[Row]) -> Found<Part> {

@@ -149,13 +149,13 @@ fn refusal(request: &v1::RefuseRequest, violations: &mut Violations) -> Option<A
 }
 
 fn exemption(request: &v1::ExemptRequest, violations: &mut Violations) -> Option<Act> {
-    let greatest = requests::measure("greatest".into(), request.greatest, violations);
+    let greatest = requests::measure("greatest", request.greatest, violations);
     let until = required_time("until", request.until.as_ref(), violations);
     Some(Act::Exempt { greatest: greatest?, until: until? })
 }
 
 fn overriding(request: &v1::OverrideRequest, violations: &mut Violations) -> Option<Act> {
-    let measure = requests::measure("measure".into(), request.measure, violations);
+    let measure = requests::measure("measure", request.measure, violations);
     let until = required_time("until", request.until.as_ref(), violations);
     Some(Act::Override { measure: measure?, until: until? })
 }
@@ -177,7 +177,7 @@ fn seen(
     since: Option<&Timestamp>,
     violations: &mut Violations,
 ) -> Option<(Measure, Option<Time>)> {
-    let measure = requests::measure("measure".into(), measure, violations);
+    let measure = requests::measure("measure", measure, violations);
     let since = requests::optional_time("since", since, violations);
     Some((measure?, since?))
 }

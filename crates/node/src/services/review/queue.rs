@@ -21,8 +21,7 @@ impl Services {
     ) -> Result<v1::ListQueueResponse, Status> {
         let (limit, from) = page(request.limit, &request.page, QUEUE_PAGE).map_err(|e| *e)?;
         let mut violations = Violations::default();
-        let only =
-            request.measure.and_then(|it| requests::measure("measure".into(), it, &mut violations));
+        let only = request.measure.and_then(|it| requests::measure("measure", it, &mut violations));
         violations.finish(Some(())).map_err(|e| *e)?;
         let (this, customers_only) = (self.clone(), request.customers_only);
         read_store(move || {

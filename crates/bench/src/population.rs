@@ -97,8 +97,7 @@ impl<'a> Senders<'a> {
                 id_type: IdType::IdNumber,
                 kind: ActivityKind::Applied,
                 observed_at,
-                // As long as what nodes make of a case number.
-                case_ref: Some(format!("{number:032x}")),
+                case_ref: Some(case_digest(tag(number), observed_at)),
                 journey: None,
             })
         };
@@ -176,11 +175,14 @@ fn tag(number: u64) -> SubjectTag {
 
 /// A flag with a case number, which triggers a measure under [`POLICY`].
 pub(crate) fn flag(subject: SubjectTag, observed_at: Time) -> Flag {
-    // A digest as long and as incompressible as the one that a node makes of a case number.
+    Flag { case_ref: Some(case_digest(subject, observed_at)), ..hard_flag(subject, observed_at) }
+}
+
+/// As long and as incompressible as what a node makes of a case number.
+fn case_digest(subject: SubjectTag, observed_at: Time) -> String {
     let seed = u64::from_be_bytes(std::array::from_fn(|index| subject.0[index]));
     let mut dice = Dice::new(seed ^ observed_at.micros().cast_unsigned());
-    let case_ref = Some(format!("{:016x}{:016x}", dice.next(), dice.next()));
-    Flag { case_ref, ..hard_flag(subject, observed_at) }
+    format!("{:016x}{:016x}", dice.next(), dice.next())
 }
 
 /// A replica, and the store that it stands on.

@@ -9,13 +9,17 @@ mod keyholder;
 mod local;
 mod materials;
 mod problems;
+mod retention;
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
+use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, bail, ensure};
+use interlock_engine::ledger::rows::Encoding;
 use interlock_record::{MemberId, Span};
+use interlock_store::{DEFAULT_CACHE_BYTES, Store};
 use jiff::tz::TimeZone;
 use serde::Deserialize;
 
@@ -32,6 +36,7 @@ pub use keyholder::SignerConfig;
 pub use local::{BrakeConfig, LocalConfig};
 pub use materials::Materials;
 pub use problems::{Problem, Requirement};
+pub use retention::RetentionConfig;
 
 /// What a node needs to know. Paths are relative to the file.
 #[derive(Debug, Clone, Deserialize)]
@@ -64,10 +69,18 @@ pub struct Config {
     pub placeholders: Option<PathBuf>,
     /// Where the node keeps what it knows.
     pub data: PathBuf,
+    /// The size of the store's block cache, in MiB. Default: 256.
+    pub cache_mib: Option<usize>,
+    /// Whether new rows are written in a smaller encoding, which programs before 0.2 cannot read.
+    #[serde(default)]
+    pub compact_rows: bool,
     /// How often it publishes which heads it has seen. Default: 60s.
     pub seen_every: Option<Span>,
     /// How often it looks for what is past its retention. Default: 1h.
     pub retention_every: Option<Span>,
+    /// How long it keeps its journal and idempotency keys. Default: permanently.
+    #[serde(default)]
+    pub retention: RetentionConfig,
     /// Where it keeps the content keys of its backups. Default: `content-keys` beside `data`.
     pub content_keys: Option<PathBuf>,
     /// Whether core dumps, and reading the process's memory, are allowed. Only for debugging: both
@@ -129,6 +142,9 @@ pub struct MetricsConfig {
 
 /// The file that remembers which record was signed last.
 const LAST_SIGNED: &str = "last-signed";
+
+/// The allowed sizes of the block cache, in MiB.
+const CACHE_MIB: RangeInclusive<usize> = 16..=1024 * 1024;
 
 const fn first_feed() -> u32 {
     1
@@ -220,6 +236,17 @@ impl Config {
         })
     }
 
+    /// How the node writes rows.
+    pub const fn encoding(&self) -> Encoding {
+        if self.compact_rows { Encoding::Compact } else { Encoding::Plain }
+    }
+
+    /// Opens the store, or creates it.
+    pub(crate) fn open_store(&self) -> anyhow::Result<Store> {
+        let cache_bytes = self.cache_mib.map_or(DEFAULT_CACHE_BYTES, |mib| mib << 20);
+        Ok(Store::open_with_cache(&self.data, crate::clock::random()?, cache_bytes)?)
+    }
+
     /// Where the content keys are.
     pub fn content_keys(&self) -> PathBuf {
         self.content_keys.clone().unwrap_or_else(|| content_keys_beside(&self.data))
@@ -236,12 +263,16 @@ impl Config {
         self.keyholder()?;
         PassphraseSource::try_from(self.passphrase.clone())?;
         self.api.check()?;
+        self.retention.check()?;
         self.cluster.as_ref().map_or(Ok(()), |cluster| cluster.check(self))?;
         ensure!(
             !self.local.four_eyes || self.api.tokens.is_some(),
             "local.four_eyes: expected api.tokens as well: without tokens, the node cannot tell two people apart"
         );
         self.time_zone()?;
+        if let Some(mib) = self.cache_mib.filter(|mib| !CACHE_MIB.contains(mib)) {
+            bail!("cache_mib: expected {} to {}, got {mib}", CACHE_MIB.start(), CACHE_MIB.end());
+        }
         let is_line =
             |text: &str| (1..=256).contains(&text.trim().len()) && !text.contains(char::is_control);
         ensure!(
@@ -322,6 +353,14 @@ mod tests {
                 "node.toml:9: metrics.listen: expected an IP",
             ),
             ("seen_every = 60\n[api]\nsocket = \"s\"\n", "node.toml:6: seen_every: "),
+            (
+                "[api]\nsocket = \"s\"\n[retention]\njournal = \"179d\"\n",
+                "retention.journal: expected at least 180d, got 179d",
+            ),
+            (
+                "[api]\nsocket = \"s\"\n[retention]\nidempotency_keys = \"1h\"\n",
+                "retention.idempotency_keys: expected at least 1d, got 1h",
+            ),
         ] {
             std::fs::write(&file, format!("{start}{rest}")).expect("it is ours");
             let error = format!("{:#}", Config::load(&file).expect_err(rest));

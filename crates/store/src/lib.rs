@@ -9,7 +9,10 @@ mod error;
 mod files;
 mod log_file;
 mod loss;
+mod manifest;
+mod measure;
 mod open_files;
+mod options;
 mod private;
 mod purge;
 mod repair;
@@ -17,21 +20,24 @@ mod replication;
 mod scratch;
 
 use std::path::Path;
-use std::sync::{Arc, RwLock};
+use std::sync::{Arc, LazyLock, RwLock};
 
 use interlock_engine::ledger::{
     BASE_FORMAT, Changes, Column, Layers, Ledger, LedgerFault, MetaKey, NEWEST_FORMAT, Row,
 };
 use interlock_record::ConsortiumId;
 use rocksdb::{
-    BlockBasedOptions, Cache, ColumnFamilyDescriptor, DB, Direction, ErrorKind, IteratorMode,
-    Options, ReadOptions, ReadTier, WriteBatch, WriteOptions,
+    DB, Direction, ErrorKind, IteratorMode, ReadOptions, ReadTier, WriteBatch, WriteOptions,
 };
+
+use options::database_options;
 
 pub use backup::{BackupError, BackupMade, RestoreError, Restored, restore};
 pub use content_keys::ContentKeys;
 pub use error::StoreError;
 pub use loss::LastCommit;
+pub use measure::{ColumnSizes, measure_columns};
+pub use options::DEFAULT_CACHE_BYTES;
 pub use private::protect;
 pub use purge::Purged;
 pub use repair::{Checked, Repaired, check, repair, stored_charters};
@@ -46,14 +52,16 @@ pub const FORMAT: u32 = NEWEST_FORMAT;
 
 /// Write-ahead logs are flushed before they grow beyond this many bytes in all.
 const MAX_WAL_BYTES: u64 = 256 * 1024 * 1024;
-/// Blocks read from disk are kept in memory up to this many bytes, for all columns.
-const BLOCK_CACHE_BYTES: usize = 256 * 1024 * 1024;
-/// A column's newest rows are kept in memory up to this many bytes before they are flushed.
-const MEMTABLE_BYTES: usize = 32 * 1024 * 1024;
-/// How much of it a filter of the keys in it may take.
-const MEMTABLE_BLOOM: f64 = 0.05;
-/// Bits of bloom filter for each key: about one in a hundred look-ups of what is not there reads.
-const BLOOM_BITS: f64 = 10.0;
+/// Fewer keys are read one by one.
+const MIN_BATCH_KEYS: usize = 3;
+
+/// Options for reads by key, which RocksDB would otherwise allocate for each read.
+static FROM_ANYWHERE: LazyLock<ReadOptions> = LazyLock::new(ReadOptions::default);
+static FROM_MEMORY: LazyLock<ReadOptions> = LazyLock::new(|| {
+    let mut options = ReadOptions::default();
+    options.set_read_tier(ReadTier::BlockCache);
+    options
+});
 
 /// A ledger in RocksDB. Cheap to clone; all clones are the same store.
 #[derive(Clone)]
@@ -76,17 +84,26 @@ impl Store {
     /// # Errors
     /// [`StoreError`].
     pub fn open(path: &Path, fresh_id: [u8; STORE_ID_BYTES]) -> Result<Self, StoreError> {
+        Self::open_with_cache(path, fresh_id, DEFAULT_CACHE_BYTES)
+    }
+
+    /// As [`Self::open`], with a block cache of this size.
+    ///
+    /// # Errors
+    /// [`StoreError`].
+    pub fn open_with_cache(
+        path: &Path,
+        fresh_id: [u8; STORE_ID_BYTES],
+        cache_bytes: usize,
+    ) -> Result<Self, StoreError> {
         private::make(path)?;
         private::make_private_files();
         if let Some(damage) = files::find_damage(path)? {
             return Err(damage.into());
         }
         let failed = |source| StoreError::Open { path: path.to_owned(), source };
-        let cache = Cache::new_lru_cache(BLOCK_CACHE_BYTES);
-        let columns = Column::ALL
-            .iter()
-            .map(|column| ColumnFamilyDescriptor::new(column.name(), column_options(&cache)));
-        let mut options = database_options();
+        let columns = options::columns(cache_bytes);
+        let mut options = manifest::always_rewritten(database_options());
         options.create_missing_column_families(true);
         options.set_max_total_wal_size(MAX_WAL_BYTES);
         let db = DB::open_cf_descriptors(&options, path, columns).map_err(failed)?;
@@ -173,10 +190,13 @@ impl Store {
             return Ok(());
         }
         let mut batch = WriteBatch::default();
+        let mut last = None;
         for (column, key, value) in changes.iter() {
+            last.take_if(|(other, _)| *other != column);
+            let (_, handle) = *last.get_or_insert_with(|| (column, self.handle(column)));
             match value {
-                Some(value) => batch.put_cf(self.handle(column), key, value),
-                None => batch.delete_cf(self.handle(column), key),
+                Some(value) => batch.put_cf(handle, key, value),
+                None => batch.delete_cf(handle, key),
             }
         }
         self.write(batch)
@@ -186,26 +206,6 @@ impl Store {
         let mut options = WriteOptions::default();
         options.set_sync(true);
         self.db.write_opt(batch, &options).map_err(StoreError::Write)
-    }
-
-    /// The values at `keys`, in their order.
-    ///
-    /// # Errors
-    /// [`LedgerFault::Storage`].
-    pub fn get_many(
-        &self,
-        column: Column,
-        keys: &[&[u8]],
-    ) -> Result<Vec<Option<Vec<u8>>>, LedgerFault> {
-        if let Some(layers) = &self.preview {
-            return keys.iter().map(|key| layers.get(column, key)).collect();
-        }
-        let column = self.handle(column);
-        self.db
-            .multi_get_cf(keys.iter().map(|key| (column, *key)))
-            .into_iter()
-            .map(|value| value.map_err(fault))
-            .collect()
     }
 
     /// The values at `keys`, in their order, if all of them are in memory; `None` if the disk would
@@ -222,11 +222,9 @@ impl Store {
             return Ok(None);
         }
         let column = self.handle(column);
-        let mut options = ReadOptions::default();
-        options.set_read_tier(ReadTier::BlockCache);
         let mut values = Vec::with_capacity(keys.len());
         for key in keys {
-            match self.db.get_cf_opt(column, key, &options) {
+            match self.db.get_cf_opt(column, key, &FROM_MEMORY) {
                 Ok(value) => values.push(value),
                 Err(error) if error.kind() == ErrorKind::Incomplete => return Ok(None),
                 Err(error) => return Err(fault(error)),
@@ -274,39 +272,6 @@ fn known_format(path: &Path, found: u32) -> Result<(), StoreError> {
     }
 }
 
-fn database_options() -> Options {
-    let mut options = Options::default();
-    options.create_if_missing(true);
-    options.set_atomic_flush(true);
-    // Only the writer's thread writes, so inserts need no synchronisation.
-    options.set_allow_concurrent_memtable_write(false);
-    options.set_keep_log_file_num(4);
-    // At its default level, RocksDB's own log contains the keys of compacted ranges.
-    options.set_log_level(rocksdb::LogLevel::Warn);
-    // Write-ahead logs are deleted as soon as they are not needed, and their files are not reused.
-    options.set_wal_ttl_seconds(0);
-    options.set_wal_size_limit_mb(0);
-    options.set_recycle_log_file_num(0);
-    options.set_max_open_files(open_files::max_open_files());
-    options
-}
-
-fn column_options(cache: &Cache) -> Options {
-    let mut blocks = BlockBasedOptions::default();
-    blocks.set_block_cache(cache);
-    blocks.set_bloom_filter(BLOOM_BITS, false);
-    blocks.set_cache_index_and_filter_blocks(true);
-    blocks.set_pin_l0_filter_and_index_blocks_in_cache(true);
-    let mut options = Options::default();
-    options.set_block_based_table_factory(&blocks);
-    options.set_write_buffer_size(MEMTABLE_BYTES);
-    // Most rows that a step reads are not in the memtable, which the filter shows cheaply.
-    options.set_memtable_whole_key_filtering(true);
-    options.set_memtable_prefix_bloom_ratio(MEMTABLE_BLOOM);
-    options.set_compression_type(rocksdb::DBCompressionType::Lz4);
-    options
-}
-
 fn fault(error: rocksdb::Error) -> LedgerFault {
     LedgerFault::Storage(Box::new(error))
 }
@@ -316,7 +281,20 @@ impl Ledger for Store {
         if let Some(layers) = &self.preview {
             return layers.get(column, key);
         }
-        self.db.get_cf(self.handle(column), key).map_err(fault)
+        self.db.get_cf_opt(self.handle(column), key, &FROM_ANYWHERE).map_err(fault)
+    }
+
+    fn get_many(
+        &self,
+        column: Column,
+        keys: &[&[u8]],
+    ) -> Result<Vec<Option<Vec<u8>>>, LedgerFault> {
+        if self.preview.is_some() || keys.len() < MIN_BATCH_KEYS {
+            return keys.iter().map(|key| self.get(column, key)).collect();
+        }
+        let (column, is_sorted) = (self.handle(column), keys.is_sorted());
+        let values = self.db.batched_multi_get_cf_opt(column, keys, is_sorted, &FROM_ANYWHERE);
+        values.into_iter().map(|value| Ok(value.map_err(fault)?.map(|it| it.to_vec()))).collect()
     }
 
     fn range(

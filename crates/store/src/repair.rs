@@ -12,12 +12,12 @@ use interlock_engine::charter::SignedCharter;
 use interlock_engine::ledger::rows::{CharterRow, LossRow, StoredRow};
 use interlock_engine::ledger::{Column, MetaKey};
 use interlock_record::Time;
-use rocksdb::{Cache, ColumnFamilyDescriptor, DB, IteratorMode, Options, ReadOptions};
+use rocksdb::{DB, IteratorMode, Options, ReadOptions};
 use rustix::fs::FlockOperation;
 
 use crate::files::{CURRENT, Damage, Repair, find_damage, names};
 use crate::purge::logs;
-use crate::{BLOCK_CACHE_BYTES, LastCommit, STORE_ID_BYTES, Store, StoreError, column_options};
+use crate::{DEFAULT_CACHE_BYTES, LastCommit, STORE_ID_BYTES, Store, StoreError};
 
 /// How the name of a directory with saved files begins; a number follows.
 const SAVED: &str = "before-repair-";
@@ -117,10 +117,7 @@ fn open_read_only(path: &Path) -> Result<DB, StoreError> {
     if Column::ALL.iter().any(|column| !known.iter().any(|name| name == column.name())) {
         return Err(lacks_column(path));
     }
-    let cache = Cache::new_lru_cache(BLOCK_CACHE_BYTES);
-    let columns = Column::ALL
-        .iter()
-        .map(|column| ColumnFamilyDescriptor::new(column.name(), column_options(&cache)));
+    let columns = crate::options::columns(DEFAULT_CACHE_BYTES);
     let mut options = crate::database_options();
     options.create_if_missing(false);
     DB::open_cf_descriptors_read_only(&options, path, columns, false).map_err(failed)

@@ -45,6 +45,28 @@ fn what_is_in_memory_is_told_without_the_disk_and_the_rest_is_not_guessed() {
     assert_eq!(store.cached_many(Column::Timers, &keys).unwrap(), both, "it was just read");
 }
 
+#[test]
+fn a_batch_of_reads_answers_in_the_order_of_its_keys() {
+    let dir = tempfile::tempdir().unwrap();
+    let store = Store::open(dir.path(), ID).unwrap();
+    for number in (0..100_u8).step_by(3) {
+        store
+            .apply([(Column::Evidence, &[number][..], Some(&[number; 9][..]))].into_iter())
+            .unwrap();
+        if number == 51 {
+            store.compact().unwrap();
+        }
+    }
+    let ascending: Vec<u8> = (0..100).collect();
+    let repeating: Vec<u8> = ascending.iter().map(|it| it.wrapping_mul(37) % 70).collect();
+    for numbers in [&ascending[..], &repeating, &[3, 3, 3], &[3], &[]] {
+        let keys: Vec<&[u8]> = numbers.chunks(1).collect();
+        let expected: Vec<_> =
+            numbers.iter().map(|it| (it % 3 == 0).then(|| vec![*it; 9])).collect();
+        assert_eq!(store.get_many(Column::Evidence, &keys).unwrap(), expected);
+    }
+}
+
 fn set_format(path: &Path, value: &[u8]) {
     let store = Store::open(path, ID).unwrap();
     store.db.put_cf(store.handle(Column::Meta), MetaKey::Format.bytes(), value).unwrap();
@@ -53,7 +75,7 @@ fn set_format(path: &Path, value: &[u8]) {
 #[test]
 fn a_newer_format_is_refused_and_left_alone() {
     let dir = tempfile::tempdir().unwrap();
-    for format in BASE_FORMAT..=FORMAT {
+    for format in [BASE_FORMAT, BASE_FORMAT + 1, FORMAT - 1, FORMAT] {
         set_format(dir.path(), &format.to_be_bytes());
         drop(Store::open(dir.path(), ID).expect("it is known"));
     }

@@ -241,8 +241,11 @@ impl<'a> Cluster<'a> {
             } else {
                 String::new()
             };
+            // Two lenders write compact rows, and one plain ones.
+            let is_compact = !self.target.is_released && *lender as usize != 2;
+            let rows = if is_compact { "compact_rows = true\n" } else { "" };
             let config = format!(
-                "{keys}{listen}member = '{name}'\n\
+                "{keys}{listen}{rows}member = '{name}'\n\
                  pepper = {{ {peppers} }}\ndata = 'data'\ntime_zone = 'UTC'\n\
                  seen_every = '36500d'\nretention_every = '36500d'\nlocal.groups.good = 'OBSERVE'\n\
                  clock.stands_at = '{now}'\napi.socket = 'interlock.sock'\n"

@@ -2,20 +2,29 @@
 
 use interlock_record::SubjectTag;
 
-use super::layers::merged;
-use super::rows::{StatementRow, StoredRow};
+use super::layers::{merged, merged_values};
+use super::rows::{Encoding, StatementRow, StoredRow};
 use super::{Changes, Column, Ledger, LedgerFault, Row};
 
 /// What a step reads from and writes to: a ledger with the step's own changes on top.
 pub struct Draft<'a> {
     ledger: &'a dyn Ledger,
     changes: Changes,
+    /// Rows that were read ahead, and keys that were found to have none.
+    prefetched: Changes,
+    pub(super) encoding: Encoding,
 }
 
+#[expect(clippy::needless_pass_by_value, reason = "callers build a key for each write")]
 impl<'a> Draft<'a> {
     /// A draft without changes.
     pub fn new(ledger: &'a dyn Ledger) -> Self {
-        Self { ledger, changes: Changes::default() }
+        Self {
+            ledger,
+            changes: Changes::default(),
+            prefetched: Changes::default(),
+            encoding: Encoding::Plain,
+        }
     }
 
     /// The changes, to be committed.
@@ -25,12 +34,16 @@ impl<'a> Draft<'a> {
 
     /// Writes a row.
     pub fn put<R: StoredRow>(&mut self, key: Vec<u8>, row: &R) {
-        self.changes.set(R::COLUMN, key, Some(row.encode()));
+        let bytes = match self.encoding {
+            Encoding::Plain => row.encode(),
+            Encoding::Compact => row.encode_compact(),
+        };
+        self.changes.set(R::COLUMN, &key, Some(bytes));
     }
 
     /// Writes a row that has only a key.
     pub fn put_key(&mut self, column: Column, key: Vec<u8>) {
-        self.changes.set(column, key, Some(Vec::new()));
+        self.changes.set(column, &key, Some(Vec::new()));
     }
 
     /// Writes a row that has only a subject.
@@ -40,17 +53,17 @@ impl<'a> Draft<'a> {
 
     /// Writes a row's bytes.
     pub(crate) fn put_bytes(&mut self, column: Column, key: Vec<u8>, value: Vec<u8>) {
-        self.changes.set(column, key, Some(value));
+        self.changes.set(column, &key, Some(value));
     }
 
     /// Writes a statement into a column of statements.
     pub fn put_statement(&mut self, column: Column, key: Vec<u8>, row: &StatementRow) {
-        self.changes.set(column, key, Some(row.to_bytes()));
+        self.changes.set(column, &key, Some(row.to_bytes()));
     }
 
     /// Removes a row.
     pub fn remove(&mut self, column: Column, key: Vec<u8>) {
-        self.changes.set(column, key, None);
+        self.changes.set(column, &key, None);
     }
 
     /// Reads a row.
@@ -58,7 +71,29 @@ impl<'a> Draft<'a> {
     /// # Errors
     /// [`LedgerFault`].
     pub fn row<R: StoredRow>(&self, key: &[u8]) -> Result<Option<R>, LedgerFault> {
-        row(self, key)
+        match self.in_memory(R::COLUMN, key) {
+            Some(bytes) => bytes.map(R::decode).transpose(),
+            None => row(self.ledger, key),
+        }
+    }
+
+    /// Reads the rows of these subjects in one batch, and keeps them for the rest of the step.
+    pub(crate) fn prefetch(
+        &mut self,
+        column: Column,
+        subjects: &[SubjectTag],
+    ) -> Result<(), LedgerFault> {
+        let keys = subjects.iter().map(|subject| subject.0.as_slice());
+        let keys: Vec<&[u8]> = keys.filter(|key| self.in_memory(column, key).is_none()).collect();
+        for (key, value) in keys.iter().zip(self.ledger.get_many(column, &keys)?) {
+            self.prefetched.set(column, key, value);
+        }
+        Ok(())
+    }
+
+    #[expect(clippy::option_option, reason = "as `Changes::get`")]
+    fn in_memory(&self, column: Column, key: &[u8]) -> Option<Option<&[u8]>> {
+        self.changes.get(column, key).or_else(|| self.prefetched.get(column, key))
     }
 }
 
@@ -72,10 +107,18 @@ pub(crate) fn row<R: StoredRow>(ledger: &dyn Ledger, key: &[u8]) -> Result<Optio
 
 impl Ledger for Draft<'_> {
     fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerFault> {
-        match self.changes.get(column, key) {
-            Some(changed) => Ok(changed.map(<[u8]>::to_vec)),
+        match self.in_memory(column, key) {
+            Some(bytes) => Ok(bytes.map(<[u8]>::to_vec)),
             None => self.ledger.get(column, key),
         }
+    }
+
+    fn get_many(
+        &self,
+        column: Column,
+        keys: &[&[u8]],
+    ) -> Result<Vec<Option<Vec<u8>>>, LedgerFault> {
+        merged_values(self.ledger, |key| self.in_memory(column, key), column, keys)
     }
 
     fn range(

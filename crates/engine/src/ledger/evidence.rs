@@ -43,15 +43,6 @@ pub fn evidence_of(
     Ok((!statements.is_empty()).then_some(EvidenceRow { statements }))
 }
 
-/// The keys of all rows with statements on a subject.
-pub(crate) fn evidence_keys(
-    ledger: &dyn Ledger,
-    subject: SubjectTag,
-) -> Result<Vec<Vec<u8>>, LedgerFault> {
-    let rows = ledger.prefix(Column::Evidence, subject.as_bytes())?;
-    Ok(rows.into_iter().map(|(key, _)| key).collect())
-}
-
 fn is_divided(bytes: &[u8]) -> bool {
     bytes.first() == Some(&DIVIDED)
 }
@@ -88,7 +79,7 @@ impl Draft<'_> {
     ) -> Result<Option<EvidenceSize>, LedgerFault> {
         let mut head = self.get(Column::Evidence, subject.as_bytes())?.unwrap_or_default();
         let statements = head.split_off(head_bytes(&head));
-        let Some(statements) = EvidenceRow::insert(subject, statements, row)? else {
+        let Some(statements) = EvidenceRow::insert(subject, statements, row, self.encoding)? else {
             return Ok(None);
         };
         let is_large = !head.is_empty() || statements.len() >= LARGE_BYTES;
@@ -117,12 +108,16 @@ impl Draft<'_> {
         let mut next = next.map_or(0, u32::from_be_bytes);
         for part in earlier.chunks(MAX_PART_STATEMENTS) {
             let key = [subject.as_bytes().as_slice(), &next.to_be_bytes()].concat();
-            self.put_bytes(Column::Evidence, key, EvidenceRow::bytes_of(part, subject));
+            self.put_bytes(
+                Column::Evidence,
+                key,
+                EvidenceRow::bytes_of(part, subject, self.encoding),
+            );
             next += 1;
         }
         let mut first = vec![DIVIDED];
         first.extend(next.to_be_bytes());
-        first.extend(EvidenceRow::bytes_of(&latest, subject));
+        first.extend(EvidenceRow::bytes_of(&latest, subject, self.encoding));
         self.put_bytes(Column::Evidence, subject.0.to_vec(), first);
         Ok(())
     }
@@ -177,7 +172,7 @@ impl Draft<'_> {
                 continue;
             }
             bytes.truncate(head_bytes(&bytes));
-            bytes.extend(EvidenceRow::bytes_of(&statements, subject));
+            bytes.extend(EvidenceRow::bytes_of(&statements, subject, self.encoding));
             if bytes.is_empty() && key.len() == subject.as_bytes().len() {
                 self.remove(Column::Evidence, key.clone());
             } else {

@@ -1,6 +1,7 @@
 //! The version of a ledger's format. It says what a program must know to read all of the rows, and no
 //! more: so an older program opens a ledger again as soon as it can, and refuses it as long as it cannot.
 
+use super::rows::Encoding;
 use super::{Column, Draft, Ledger, LedgerFault, MetaKey};
 
 /// The version of a ledger without any [`Feature`].
@@ -13,7 +14,9 @@ pub const NEWEST_FORMAT: u32 = BASE_FORMAT
     + Feature::Customers as u32
     + Feature::Activities as u32
     + Feature::Loans as u32
-    + Feature::Replicated as u32;
+    + Feature::Replicated as u32
+    + Feature::TrimmedJournal as u32
+    + Feature::CompactRows as u32;
 
 /// What some ledgers have, and programs before it cannot read. Its number is added to the version.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -33,6 +36,10 @@ pub enum Feature {
     Loans = 32,
     /// The ledger is one of several copies, and must not be written to on its own. Its owner sets this.
     Replicated = 64,
+    /// Retention has removed the first entries of the journal.
+    TrimmedJournal = 256,
+    /// Rows may be in [`Encoding::Compact`]. The member opts in to this.
+    CompactRows = 512,
 }
 
 impl Feature {
@@ -66,6 +73,15 @@ impl Draft<'_> {
             self.put_format(format + feature as u32);
         }
         Ok(())
+    }
+
+    /// Sets how the rest of this step's rows are written.
+    pub(crate) fn set_encoding(&mut self, encoding: Encoding) -> Result<(), LedgerFault> {
+        self.encoding = encoding;
+        match encoding {
+            Encoding::Plain => Ok(()),
+            Encoding::Compact => self.add_feature(Feature::CompactRows),
+        }
     }
 
     /// Notes that the ledger no longer has a feature.

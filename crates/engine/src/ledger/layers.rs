@@ -34,14 +34,27 @@ impl<L: Ledger> Layers<L> {
     pub fn uncommitted(&self) -> usize {
         self.steps.len()
     }
+
+    #[expect(clippy::option_option, reason = "as `Changes::get`")]
+    fn changed(&self, column: Column, key: &[u8]) -> Option<Option<&[u8]>> {
+        self.steps.iter().rev().find_map(|changes| changes.get(column, key))
+    }
 }
 
 impl<L: Ledger> Ledger for Layers<L> {
     fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerFault> {
-        match self.steps.iter().rev().find_map(|changes| changes.get(column, key)) {
+        match self.changed(column, key) {
             Some(changed) => Ok(changed.map(<[u8]>::to_vec)),
             None => self.ledger.get(column, key),
         }
+    }
+
+    fn get_many(
+        &self,
+        column: Column,
+        keys: &[&[u8]],
+    ) -> Result<Vec<Option<Vec<u8>>>, LedgerFault> {
+        merged_values(&self.ledger, |key| self.changed(column, key), column, keys)
     }
 
     fn range(
@@ -58,6 +71,24 @@ impl<L: Ledger> Ledger for Layers<L> {
         let steps = self.steps.iter().flat_map(|changes| changes.range(column, from, to));
         merged(&self.ledger, steps.collect(), (column, from, to), most)
     }
+}
+
+/// The values at `keys` with changes applied. The unchanged ones are read in one batch.
+pub(super) fn merged_values<'a>(
+    ledger: &dyn Ledger,
+    changed: impl Fn(&[u8]) -> Option<Option<&'a [u8]>>,
+    column: Column,
+    keys: &[&[u8]],
+) -> Result<Vec<Option<Vec<u8>>>, LedgerFault> {
+    let changes: Vec<_> = keys.iter().map(|key| changed(key)).collect();
+    let unchanged = keys.iter().zip(&changes).filter(|(_, change)| change.is_none());
+    let unchanged: Vec<&[u8]> = unchanged.map(|(key, _)| *key).collect();
+    let mut read = ledger.get_many(column, &unchanged)?.into_iter();
+    let values = changes.into_iter().map(|change| match change {
+        Some(value) => value.map(<[u8]>::to_vec),
+        None => read.next().flatten(),
+    });
+    Ok(values.collect())
 }
 
 /// Rows of a ledger with changes applied. `changed` must have all changes in the range.
@@ -117,6 +148,11 @@ mod tests {
                 let found = layers.get(Column::Timers, key).expect("memory");
                 assert_eq!(found, ledger.get(Column::Timers, key).expect("memory"), "{key:?}");
             }
+            let all = keys.map(<[u8; 1]>::as_slice);
+            assert_eq!(
+                layers.get_many(Column::Timers, &all).expect("memory"),
+                ledger.get_many(Column::Timers, &all).expect("memory")
+            );
             for (from, to) in keys.iter().flat_map(|from| keys.map(|to| (*from, to))) {
                 for most in 0..4 {
                     assert_eq!(

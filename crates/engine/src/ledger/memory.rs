@@ -17,10 +17,8 @@ impl MemoryLedger {
 
     /// Commits changes without copying them.
     pub fn take(&mut self, changes: Changes) {
-        for (column, rows) in changes.into_columns() {
-            for (key, value) in rows {
-                self.set(column, key, value);
-            }
+        for (column, key, value) in changes.into_rows() {
+            self.set(column, key, value);
         }
     }
 

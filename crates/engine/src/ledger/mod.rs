@@ -1,6 +1,7 @@
 //! A replica's storage: ordered columns of keys and values. The engine reads through [`Ledger`] and
 //! returns its [`Changes`] as a value; the owner of the ledger commits them, all or none.
 
+mod changes;
 mod decisions;
 mod draft;
 mod evidence;
@@ -11,25 +12,24 @@ mod memory;
 mod origin;
 pub mod rows;
 
-use std::collections::BTreeMap;
-use std::ops::Bound;
-
+pub use changes::Changes;
 pub use decisions::decision_of;
 pub(crate) use decisions::{history_key, with_history};
 pub use draft::Draft;
 pub(crate) use draft::row;
+pub(crate) use evidence::EvidenceSize;
 pub use evidence::evidence_of;
-pub(crate) use evidence::{EvidenceSize, evidence_keys};
 pub use format::{BASE_FORMAT, Feature, NEWEST_FORMAT, format_of_backup};
 pub use keys::{
-    APPROVALS, BRAKE_WINDOW, BRAKED, CUSTOMERS, DESTROYED_LOANS, DisputeOf, EXPIRIES, LOANS,
-    MetaKey, RECALL_TASKS, approval_key, brake_window_key, braked_key, branch_key, charter_key,
-    customer_key, dispute_day, dispute_day_key, dispute_key, expiry_key, feed_key, feed_of_key,
-    fork_key, hole_key, hole_of_key, index_key, loan_key, number_key, number_of_key,
+    APPROVALS, BRAKE_WINDOW, BRAKED, CUSTOMERS, DisputeOf, EXPIRIES, LOANS, MetaKey,
+    PENDING_ERASURES, PURGES, RECALL_TASKS, approval_key, brake_window_key, braked_key, branch_key,
+    charter_key, customer_key, dispute_day, dispute_day_key, dispute_key, expiry_key, feed_key,
+    feed_of_key, fork_key, hole_key, hole_of_key, index_key, loan_key, number_key, number_of_key,
     place_of_target, recall_key, recall_of_task, recall_task_key, record_of_expiry,
     reference_of_key, release_key, seen_key, sequence_of_key, target_key, target_prefix, timer_key,
     timer_of_key, timers_through,
 };
+pub(crate) use keys::{place_of_retained, retained_key, retained_prefix};
 pub use layers::Layers;
 pub use memory::MemoryLedger;
 pub use origin::Origin;
@@ -92,8 +92,9 @@ pub enum Column {
     Simulated,
     /// The audit log: people's acts, by number, each entry chained to the one before.
     Audit,
-    /// How far retention has scanned each feed of this node's member; then its loans. A column of
-    /// their own would keep released programs from opening any store.
+    /// How far retention has scanned each feed of this node's member; then its loans, the purge queue, and
+    /// the statements that retention waits for. A column of their own would keep released programs from
+    /// opening any store.
     Retention,
 }
 
@@ -183,6 +184,13 @@ pub enum LedgerFault {
         /// What is wrong.
         what: String,
     },
+    /// Retention has removed journal entries that a reader asked for. Unlike the other faults, this
+    /// is no damage, and a step never meets it.
+    #[error("retention has removed the journal's entries before entry {first}")]
+    JournalTrimmed {
+        /// The first entry that is kept.
+        first: u64,
+    },
 }
 
 /// Key and value of one row.
@@ -213,6 +221,18 @@ pub trait Ledger {
     /// # Errors
     /// [`LedgerFault::Storage`].
     fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerFault>;
+
+    /// The values at `keys`, in their order.
+    ///
+    /// # Errors
+    /// [`LedgerFault::Storage`].
+    fn get_many(
+        &self,
+        column: Column,
+        keys: &[&[u8]],
+    ) -> Result<Vec<Option<Vec<u8>>>, LedgerFault> {
+        keys.iter().map(|key| self.get(column, key)).collect()
+    }
 
     /// At most `most` rows with `from <= key < to`, ascending.
     ///
@@ -253,59 +273,6 @@ pub trait Ledger {
     /// [`LedgerFault::Storage`].
     fn prefix(&self, column: Column, prefix: &[u8]) -> Result<Vec<Row>, LedgerFault> {
         self.range(column, prefix, &end_of_prefix(prefix), usize::MAX)
-    }
-}
-
-/// The changes of a step: for each key its new value, or none where the row is removed.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Changes(BTreeMap<Column, ChangedRows>);
-
-/// The changes of one column.
-type ChangedRows = BTreeMap<Vec<u8>, Option<Vec<u8>>>;
-
-impl Changes {
-    /// Whether nothing changes.
-    pub fn is_empty(&self) -> bool {
-        self.0.is_empty()
-    }
-
-    /// Every change, ascending by column and key.
-    pub fn iter(&self) -> impl Iterator<Item = (Column, &[u8], Option<&[u8]>)> {
-        self.0.iter().flat_map(|(column, rows)| {
-            rows.iter().map(|(key, value)| (*column, key.as_slice(), value.as_deref()))
-        })
-    }
-
-    /// The change of a key, if there is one; the inner value is none where the row is removed.
-    pub fn get(&self, column: Column, key: &[u8]) -> Option<Option<&[u8]>> {
-        self.0.get(&column)?.get(key).map(Option::as_deref)
-    }
-
-    /// The changes of a column's keys with `from <= key < to`, ascending.
-    pub fn range(
-        &self,
-        column: Column,
-        from: &[u8],
-        to: &[u8],
-    ) -> impl Iterator<Item = (&[u8], Option<&[u8]>)> {
-        let bounds = (Bound::Included(from), Bound::Excluded(to));
-        // An empty range the wrong way round would panic.
-        let rows = self.0.get(&column).filter(|_| from < to);
-        let rows = rows.into_iter().flat_map(move |rows| rows.range::<[u8], _>(bounds));
-        rows.map(|(key, value)| (key.as_slice(), value.as_deref()))
-    }
-
-    /// Every change of a column, ascending.
-    pub fn all(&self, column: Column) -> impl Iterator<Item = (&[u8], Option<&[u8]>)> {
-        self.range(column, &[], &KEYS_END)
-    }
-
-    fn into_columns(self) -> impl Iterator<Item = (Column, ChangedRows)> {
-        self.0.into_iter()
-    }
-
-    fn set(&mut self, column: Column, key: Vec<u8>, value: Option<Vec<u8>>) {
-        self.0.entry(column).or_default().insert(key, value);
     }
 }
 

@@ -9,7 +9,9 @@ mod evidence;
 mod journal;
 mod loans;
 mod local;
+mod packed;
 mod records;
+mod retention;
 mod trust;
 mod upkeep;
 
@@ -29,13 +31,28 @@ pub use local::{
     QueueRow, SealedRow, SettingsRow,
 };
 pub use records::{BranchRow, ForkRow, HeadRow, IndexRow, LogRow};
+pub use retention::{FeedPlaceRow, JournalFloorRow, JournaledStateRow, SweepRow};
 pub use trust::{CharterRow, CharterSignatureRow, HoleRow, SeenMark, SeenRow};
 pub use upkeep::{
-    ClockRow, DestroyingRow, JumpRow, LossRow, RecallTaskRow, RestoreRow, RetentionRow,
-    ReturnedRow, RevisitRow, ShownHeadRow,
+    ClockRow, DestroyingRow, JumpRow, LossRow, PurgeRow, PurgedColumnRow, RecallTaskRow,
+    RestoreRow, RetentionRow, ReturnedRow, RevisitRow, ShownHeadRow,
 };
 
 use super::{Column, LedgerFault};
+use compact::Writer;
+
+/// How rows are written. Both encodings are always read, and a ledger may mix them.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub enum Encoding {
+    /// As every release reads them.
+    #[default]
+    Plain,
+    /// Smaller, and only for ledgers with [`Feature::CompactRows`](super::Feature::CompactRows).
+    Compact,
+}
+
+/// The first byte of a compact row that would otherwise be protobuf, where it is no valid tag.
+const COMPACT: u8 = 0xfe;
 
 /// A row that knows its column.
 pub trait StoredRow: Sized {
@@ -43,6 +60,10 @@ pub trait StoredRow: Sized {
     const COLUMN: Column;
     /// The row's bytes.
     fn encode(&self) -> Vec<u8>;
+    /// The row's bytes in [`Encoding::Compact`].
+    fn encode_compact(&self) -> Vec<u8> {
+        self.encode()
+    }
     /// The row of these bytes.
     ///
     /// # Errors
@@ -67,10 +88,8 @@ macro_rules! stored {
 }
 
 stored! {
-    LogRow => Log,
     IndexRow => Index,
     HeadRow => Heads,
-    DecisionRow => Decisions,
     JournalRow => Journal,
     RequestRow => Requests,
     CountersRow => Meta,
@@ -82,7 +101,6 @@ stored! {
     CharterRow => Charters,
     SeenRow => Seen,
     HoleRow => Holes,
-    LocalRow => Local,
     CustomerRow => Local,
     CustomerCountsRow => Meta,
     BrakeRow => Meta,
@@ -96,10 +114,61 @@ stored! {
     DestroyingRow => Meta,
     LossRow => Meta,
     ClockRow => Meta,
+    JournalFloorRow => Meta,
+    SweepRow => Meta,
     ReturnedRow => Meta,
     ShownHeadRow => Meta,
     RetentionRow => Retention,
+    PurgeRow => Retention,
     LoanRow => Retention,
+}
+
+/// As `stored!`, for rows that also have a compact encoding.
+macro_rules! stored_compact {
+    ($($row:ty => $column:ident, $encode:expr, $decode:expr;)+) => {$(
+        impl StoredRow for $row {
+            const COLUMN: Column = Column::$column;
+
+            fn encode(&self) -> Vec<u8> {
+                self.encode_to_vec()
+            }
+
+            fn encode_compact(&self) -> Vec<u8> {
+                $encode(self)
+            }
+
+            fn decode(bytes: &[u8]) -> Result<Self, LedgerFault> {
+                match bytes {
+                    [COMPACT, rest @ ..] => $decode(rest)
+                        .ok_or_else(|| corrupt(Column::$column, &"a malformed compact row")),
+                    _ => Message::decode(bytes).map_err(|error| corrupt(Column::$column, &error)),
+                }
+            }
+        }
+    )+};
+}
+
+stored_compact! {
+    LogRow => Log, encode_packed, decode_packed;
+    LocalRow => Local, encode_packed, decode_packed;
+    DecisionRow => Decisions, encode_decision, decisions::compact::decode;
+}
+
+fn encode_packed(row: &impl Message) -> Vec<u8> {
+    let plain = row.encode_to_vec();
+    packed::pack(&[COMPACT], &plain).unwrap_or(plain)
+}
+
+fn decode_packed<R: Message + Default>(bytes: &[u8]) -> Option<R> {
+    R::decode(packed::unpack(bytes)?.as_slice()).ok()
+}
+
+fn encode_decision(row: &DecisionRow) -> Vec<u8> {
+    const USUAL_BYTES: usize = 128;
+    let mut out = Writer::with_capacity(USUAL_BYTES);
+    out.byte(COMPACT);
+    decisions::compact::encode(row, &mut out);
+    out.into_bytes()
 }
 
 fn corrupt(column: Column, what: &dyn std::fmt::Display) -> LedgerFault {

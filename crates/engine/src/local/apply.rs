@@ -209,21 +209,25 @@ impl Ground<'_> {
         if quiet {
             return None;
         }
-        self.instants().into_iter().find(|next| *next > at)
+        self.unordered_instants().filter(|next| *next > at).min()
     }
 
     /// The last instant up to `at` at which the result may have changed.
     pub fn last_change(&self, at: Time) -> Option<Time> {
-        self.instants().into_iter().rev().find(|last| *last <= at)
+        self.unordered_instants().filter(|last| *last <= at).max()
     }
 
     pub(super) fn instants(&self) -> BTreeSet<Time> {
+        self.unordered_instants().collect()
+    }
+
+    fn unordered_instants(&self) -> impl Iterator<Item = Time> {
         let decision = self.scope.transitions.iter().map(|step| step.at);
         let in_force = self.scope.effective.iter().map(|step| step.at);
         let acts = [&self.local.exemption, &self.local.overriding];
         let acts = acts.into_iter().flatten().filter_map(|act| act.until);
         let times = decision.chain(in_force).chain(acts).filter_map(Time::from_micros);
-        times.chain(self.policies.switches()).collect()
+        times.chain(self.policies.switches())
     }
 }
 

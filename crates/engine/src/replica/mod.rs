@@ -30,11 +30,14 @@ mod publish;
 mod recalls;
 mod returned;
 mod start;
+mod trim;
 mod view;
 mod voided;
 mod work;
 
-pub use accept::{CharterReader, MAX_BRANCH_RECORDS, MAX_DEFERRED_A_FEED, signed_charters};
+pub use accept::{
+    CharterReader, MAX_BRANCH_RECORDS, MAX_DEFERRED_A_FEED, latest_held, signed_charters,
+};
 pub use clock::{
     CLOCK_MARGIN, ClockEvidence, ClockProblem, ClockSample, ClockState, ClockStatus, FrameTimes,
     JUMP_DOUBTED, LastFrame, LastFrames, MAX_ROUND_TRIP, MAX_SET_BACK, MIN_GROUPS_AGAINST,
@@ -43,8 +46,8 @@ pub use clock::{
 pub use decide::{MAX_REVISITS_A_STEP, MAX_TIMERS_A_STEP, own_may_differ, scope_row};
 pub use ending::{ending, ending_of};
 pub use erasure::{
-    ExpiredStatements, MAX_OPEN_BEHIND, ROUNDS_TO_A_DAYS_LIMIT, RetentionRound, activity_kept,
-    destruction_begun,
+    ExpiredStatements, ROUNDS_TO_A_DAYS_LIMIT, RetentionRound, activity_kept, destruction_begun,
+    has_unqueued_destruction,
 };
 pub use forks::{
     BranchReader, MAX_FORKS_A_FEED, MAX_HEADS_NAMED, SEEN_EVERY, branch_records, final_heights,
@@ -72,8 +75,8 @@ pub use interface::{
     Terms,
 };
 pub use journal::{
-    DecidedMeasure, DisputeEnd, EntryFilter, JournalEntry, JournalEvent, JournalPage, LocalEvent,
-    LogPlace, read_journal,
+    DecidedMeasure, DisputeEnd, EntryFilter, JournalEntry, JournalEvent, JournalFloor, JournalPage,
+    LocalEvent, LogPlace, journal_floor, read_journal, read_retained_journal,
 };
 pub use loans::StoredLoan;
 pub use not_signing::NotSigning;
@@ -84,6 +87,7 @@ pub use publish::{
     notice_ref, numbered_activities, own_case_number,
 };
 pub use start::{OpenError, Opening};
+pub use trim::MAX_TRIMMED_PER_STEP;
 pub use voided::{MAX_VOIDED_RECORDS, VoidedRecord, voided_records};
 
 use std::collections::BTreeSet;
@@ -92,7 +96,7 @@ use std::sync::Arc;
 use interlock_record::{Span, SubjectTag, Time, VerifiedHeader};
 
 use crate::charter::Charter;
-use crate::ledger::rows::CountersRow;
+use crate::ledger::rows::{CountersRow, Encoding};
 use crate::ledger::{Changes, Ledger, LedgerFault, MetaKey};
 use crate::local::{AuditEntry, append_audit};
 use accept::Feeds;
@@ -103,6 +107,7 @@ use decide::{Decisions, MeasureCounts, RevisitCause};
 use loss::Loss;
 use publish::{PublishRequest, Publisher};
 use returned::ReturnedRecords;
+use trim::Trimmer;
 use work::Work;
 
 /// One replica of the consortium.
@@ -116,7 +121,9 @@ pub struct Replica {
     checked_charter: Arc<Charter>,
     returned: ReturnedRecords,
     approval_expiry: ApprovalExpiry,
+    trimmer: Trimmer,
     counters: CountersRow,
+    encoding: Encoding,
 }
 
 /// Requests that a step handles after it has accepted all records.
@@ -150,7 +157,7 @@ impl Replica {
         }
         let ticks = inputs.iter().any(|input| matches!(input, Input::Tick | Input::ConfirmClock));
         let StepTime { now, set_back } = self.feeds.begin_step(clock, ticks);
-        let mut work = self.begin(ledger, now);
+        let mut work = self.begin(ledger, now)?;
         if set_back {
             decide::revisit_all(RevisitCause::ClockSet, &mut work)?;
         }
@@ -167,7 +174,8 @@ impl Replica {
         self.feeds.recheck_clock(clock);
         let Requests { publish, loans, acts, previews, brake_answers, customers, looked_up, ticks } =
             requests;
-        let Self { feeds, decisions, publisher, returned, loss, approval_expiry, .. } = self;
+        let Self { feeds, decisions, publisher, returned, loss, approval_expiry, trimmer, .. } =
+            self;
         returned.note(own, feeds.heads.sequence(feeds.own), &mut work);
         if own == 0 && feeds.heads.sequence(feeds.own) > 0 && !publisher.gate.is_head_confirmed() {
             loss.note_reinstallation(&mut work);
@@ -189,11 +197,11 @@ impl Replica {
         }
         feeds.erasures.destroy_final(&feeds.charters, &mut feeds.forks, &mut work)?;
         if ticks {
-            feeds.erasures.destroy_aged(&mut work)?;
-            feeds
-                .erasures
-                .loans
-                .step(feeds.charters.limits_at(work.horizon()).retention, &mut work)?;
+            feeds.erasures.destroy_expired(&feeds.charters, &mut work)?;
+        }
+        trim::remove_leftovers((feeds, publisher), &mut work)?;
+        if ticks {
+            trimmer.tick(decisions.settings.retention, (feeds, publisher), &mut work)?;
         }
         decide::revisit(&feeds.charters, &mut work)?;
         publisher.audit_attestations(&mut work)?;
@@ -218,7 +226,7 @@ impl Replica {
         }
         decisions.journal_customers(&feeds.charters, &mut work)?;
         feeds.pull_missing(&mut work);
-        erasure::number_destructions(&mut work)?;
+        erasure::queue_destruction(&mut work)?;
         feeds.clock.save(now, work.counters.journal, &mut work.draft);
         self.answer_previews(previews, &mut work)?;
         let (changes, effects, signed) = self.finish(before, work);
@@ -336,10 +344,11 @@ impl Replica {
         self.loss.note_voided(self.feeds.own.member, (&previous, newest), &self.feeds.heads, work)
     }
 
-    fn begin<'a>(&self, ledger: &'a dyn Ledger, now: Time) -> Work<'a> {
+    fn begin<'a>(&self, ledger: &'a dyn Ledger, now: Time) -> Result<Work<'a>, LedgerFault> {
         let mode = self.decisions.settings.mode;
-        let work = Work::new(ledger, now, self.counters, self.decisions.revisiting, mode);
-        Work { trusted: self.feeds.clock.trusted(), ..work }
+        let mut work = Work::new(ledger, now, self.counters, self.decisions.revisiting, mode);
+        work.draft.set_encoding(self.encoding)?;
+        Ok(Work { trusted: self.feeds.clock.trusted(), ..work })
     }
 
     /// Stores the counters, and returns the changes to commit and the effects to run.

@@ -95,7 +95,9 @@ impl<'a> Activities<'a> {
         let mut changes: BTreeMap<Time, Vec<(usize, bool)>> = BTreeMap::new();
         let mut measures = Vec::new();
         for (policy, from, until) in self.setting.policies.periods() {
-            for rule in &policy.activities {
+            // Most borrowers have fewer activities than any rule needs lenders.
+            let rules = policy.activities.iter();
+            for rule in rules.filter(|rule| rule.lenders <= self.known.len() as u64) {
                 let number = measures.len();
                 measures.push(rule.measure);
                 for (at, met) in self.met(rule, policy, (from, until)) {

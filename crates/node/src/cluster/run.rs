@@ -7,7 +7,6 @@ use std::time::Duration;
 use anyhow::{Context as _, ensure};
 use interlock_cluster::{Database, Error, Keys, RENEW_EVERY};
 use interlock_engine::charter::Charters;
-use interlock_store::Store;
 use interlock_wire::sibling::LeaderState;
 use sha2::{Digest as _, Sha256};
 use tokio::sync::watch;
@@ -16,7 +15,7 @@ use tokio::time::{Instant, sleep, timeout};
 
 use super::admin::is_blank;
 use super::election::Candidate;
-use super::local_copy::{LocalCopy, Purges, SharedCopy, with_stored};
+use super::local_copy::{LocalCopy, SharedCopy, with_stored};
 use super::membership::{Membership, require_unique_name};
 use super::siblings::{self, Siblings};
 use super::state::{self, ClockOffset};
@@ -24,8 +23,8 @@ use super::step::Applied;
 use super::view::MAX_LAG;
 use super::{Cluster, Leader, delegate, snapshot};
 use crate::charter_watch::CharterWatch;
-use crate::clock::random;
 use crate::custody::last_signed::LastSigned;
+use crate::destroyer::{Destructions, Scope};
 use crate::listeners;
 use crate::metrics::{self, WriterMeters};
 use crate::run::{FirstSignature, close};
@@ -155,7 +154,7 @@ async fn prepare_store(
             anyhow::Error::from(NeedsOperator(why))
         })
     };
-    let store = Store::open(&node.config.data, random()?)?;
+    let store = node.config.open_store()?;
 
     if !is_blank(&store)? {
         let applied = Applied::read(&store)?.ok_or_else(|| {
@@ -210,11 +209,8 @@ fn open(
     let side = WriterSide { writer, links: Arc::default(), charters: CharterWatch::new(watched) };
     let stores = (store.clone(), content_keys, last_commit.salts());
     let services = node.services(stores, side, Some(cluster.clone()), shutdown, tasks)?;
-    let mut purges = Purges::default();
-    if applied.needs_purge {
-        purges.add_all();
-    }
-    spawn_local_tasks(&services, purges.queue.clone(), &last_commit, tasks)?;
+    let destructions = Destructions::new(Scope::of(applied.needs_purge));
+    spawn_local_tasks(&services, destructions.clone(), &last_commit, tasks)?;
     let copy = LocalCopy {
         cluster: cluster.clone(),
         store,
@@ -223,7 +219,8 @@ fn open(
         mirror,
         charters,
         access: services.access.clone(),
-        purges,
+        destructions,
+        needs_purge: applied.needs_purge,
         clock: node.clock.clone(),
         settings: settings_digest(node)?,
         state: None,

@@ -78,7 +78,7 @@ impl<'a> Reader<'a> {
         decode_varint(&mut self.0).ok()
     }
 
-    fn small(&mut self) -> Option<u32> {
+    pub(super) fn small(&mut self) -> Option<u32> {
         self.number()?.try_into().ok()
     }
 

@@ -1,5 +1,7 @@
 //! Decisions on a subject as rows, and their measures at an instant.
 
+pub(super) mod compact;
+
 use interlock_record::{Measure, Time};
 use prost::Message;
 

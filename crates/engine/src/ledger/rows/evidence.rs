@@ -4,7 +4,8 @@ use interlock_record::mutants::{Mutant, mutated};
 use interlock_record::{FeedId, Position, Statement, StatementId, SubjectTag};
 
 use super::compact::{Reader, Writer};
-use super::{StoredRow, corrupt};
+use super::packed::{pack, unpack};
+use super::{Encoding, StoredRow, corrupt};
 use crate::ledger::{Column, LedgerFault};
 
 /// An accepted statement and its position.
@@ -37,9 +38,10 @@ pub struct Placed {
     pub held: bool,
 }
 
-/// The first byte of a row: two flags, and where the subject was cut out of the statement.
+/// The first byte of a row: three flags, and where the subject was cut out of the statement.
 const HELD: u8 = 1;
 const ERASED: u8 = 2;
+const PACKED: u8 = 16;
 const CUT_SHIFT: u32 = 2;
 /// The offsets at which a statement can have its subject: after the bytes for its kind, its length
 /// and the field.
@@ -77,7 +79,7 @@ impl StatementRow {
     /// The row's bytes.
     pub fn to_bytes(&self) -> Vec<u8> {
         let mut out = Writer::with_capacity(ROW_BYTES + self.statement.len());
-        self.write(None, &mut out);
+        self.write(None, Encoding::Plain, &mut out);
         out.into_bytes()
     }
 
@@ -93,7 +95,7 @@ impl StatementRow {
 
     /// Writes the row. If it is stored under the subject that the statement contains, the subject
     /// is cut out.
-    fn write(&self, subject: Option<SubjectTag>, out: &mut Writer) {
+    fn write(&self, subject: Option<SubjectTag>, encoding: Encoding, out: &mut Writer) {
         let names = |(_, at): &(u8, usize)| {
             let tag = self.statement.get(*at..*at + 32);
             tag.is_some_and(|tag| subject.is_some_and(|subject| tag == subject.0))
@@ -102,18 +104,23 @@ impl StatementRow {
         let mut first = cut.map_or(0, |(cut, _)| cut << CUT_SHIFT);
         first |= if self.held { HELD } else { 0 };
         first |= if self.erased { ERASED } else { 0 };
-        out.byte(first);
+        let (before, behind) = match cut {
+            None => (&[][..], &self.statement[..]),
+            Some((_, at)) => (&self.statement[..at], &self.statement[at + 32..]),
+        };
+        let packed = (encoding == Encoding::Compact)
+            .then(|| pack(&[], &[before, behind].concat()))
+            .flatten();
+        out.byte(first | if packed.is_some() { PACKED } else { 0 });
         out.position(self.position);
         out.number(self.of_day);
         out.raw(&self.id.0);
-        match cut {
-            None => out.bytes(&self.statement),
-            Some((_, at)) => {
-                let (before, behind) = (&self.statement[..at], &self.statement[at + 32..]);
-                out.number((before.len() + behind.len()) as u64);
-                out.raw(before);
-                out.raw(behind);
-            }
+        if let Some(packed) = packed {
+            out.bytes(&packed);
+        } else {
+            out.number((before.len() + behind.len()) as u64);
+            out.raw(before);
+            out.raw(behind);
         }
     }
 
@@ -133,7 +140,9 @@ impl StatementRow {
         let of_day = from.number()?;
         let id = from.id()?;
         let kept = from.bytes()?;
-        let statement = match first >> CUT_SHIFT {
+        let unpacked = if first & PACKED == 0 { None } else { Some(unpack(kept)?) };
+        let kept = unpacked.as_deref().unwrap_or(kept);
+        let statement = match (first & !PACKED) >> CUT_SHIFT {
             0 => kept.to_vec(),
             cut => {
                 let (before, behind) = kept.split_at_checked(*CUTS.get(usize::from(cut) - 1)?)?;
@@ -146,11 +155,15 @@ impl StatementRow {
 }
 
 /// Statements in one row.
-fn write_all(statements: &[StatementRow], subject: Option<SubjectTag>) -> Vec<u8> {
+fn write_all(
+    statements: &[StatementRow],
+    subject: Option<SubjectTag>,
+    encoding: Encoding,
+) -> Vec<u8> {
     let bytes = statements.iter().map(|row| ROW_BYTES + row.statement.len()).sum();
     let mut out = Writer::with_capacity(bytes);
     for row in statements {
-        row.write(subject, &mut out);
+        row.write(subject, encoding, &mut out);
     }
     out.into_bytes()
 }
@@ -180,12 +193,16 @@ pub struct EvidenceRow {
 impl EvidenceRow {
     /// The row's bytes, kept under `subject`.
     pub fn to_bytes(&self, subject: SubjectTag) -> Vec<u8> {
-        Self::bytes_of(&self.statements, subject)
+        Self::bytes_of(&self.statements, subject, Encoding::Plain)
     }
 
     /// The bytes of a row with these statements.
-    pub(crate) fn bytes_of(statements: &[StatementRow], subject: SubjectTag) -> Vec<u8> {
-        write_all(statements, Some(subject))
+    pub(crate) fn bytes_of(
+        statements: &[StatementRow],
+        subject: SubjectTag,
+        encoding: Encoding,
+    ) -> Vec<u8> {
+        write_all(statements, Some(subject), encoding)
     }
 
     /// Whether an encoded row has a statement at this position.
@@ -216,6 +233,7 @@ impl EvidenceRow {
         subject: SubjectTag,
         mut bytes: Vec<u8>,
         row: &StatementRow,
+        encoding: Encoding,
     ) -> Result<Option<Vec<u8>>, LedgerFault> {
         let mut from = Reader::new(&bytes);
         let mut place = 0;
@@ -232,7 +250,7 @@ impl EvidenceRow {
         }
         let later = bytes.split_off(place);
         let mut out = Writer::from(bytes);
-        row.write(Some(subject), &mut out);
+        row.write(Some(subject), encoding, &mut out);
         out.raw(&later);
         Ok(Some(out.into_bytes()))
     }
@@ -249,7 +267,7 @@ impl StoredRow for AwaitedRow {
     const COLUMN: Column = Column::Awaited;
 
     fn encode(&self) -> Vec<u8> {
-        write_all(&self.by, None)
+        write_all(&self.by, None, Encoding::Plain)
     }
 
     fn decode(bytes: &[u8]) -> Result<Self, LedgerFault> {
@@ -271,7 +289,7 @@ impl StoredRow for ErasureRow {
 
     fn encode(&self) -> Vec<u8> {
         let mut bytes = vec![u8::from(self.done)];
-        bytes.extend(write_all(&self.erases, None));
+        bytes.extend(write_all(&self.erases, None, Encoding::Plain));
         bytes
     }
 
@@ -297,7 +315,7 @@ impl StoredRow for DisputeDayRow {
     fn encode(&self) -> Vec<u8> {
         let mut out = Writer::default();
         out.bytes(self.subject.as_ref().map_or(&[][..], |subject| &subject.0));
-        self.dispute.write(None, &mut out);
+        self.dispute.write(None, Encoding::Plain, &mut out);
         out.into_bytes()
     }
 

@@ -7,7 +7,9 @@ use interlock_record::{
 };
 
 use crate::charter::Charters;
-use crate::ledger::rows::{AwaitedRow, DisputeDayRow, ErasureRow, LogRow, StatementRow};
+use crate::ledger::rows::{
+    AwaitedRow, DisputeDayRow, ErasureRow, LogRow, StatementRow, StoredRow as _,
+};
 use crate::ledger::{
     Column, Draft, Ledger, LedgerFault, dispute_day_key, end_of_prefix, index_key, recall_key,
     release_key,
@@ -38,6 +40,8 @@ struct AcceptedStatement<'a> {
     position: Position,
     id: StatementId,
     row: &'a StatementRow,
+    /// The encoded [`AwaitedRow`], if statements referred to it before it arrived.
+    awaited: Option<&'a [u8]>,
 }
 
 impl Feeds {
@@ -60,10 +64,18 @@ impl Feeds {
             && !mutated(Mutant::LateFlagNotRecalled);
         let after_recalls = several_feeds || sequence < self.heads.sequence(feed);
         let mut kinds = Vec::with_capacity(indices.len());
-        for (index, id, decoded) in record.statements(rules) {
-            if indices.binary_search(&index).is_err() {
-                continue;
-            }
+        let statements = record.statements(rules);
+        let statements: Vec<_> =
+            statements.filter(|(index, ..)| indices.binary_search(index).is_ok()).collect();
+        let subjects = statements.iter().filter_map(|(.., it)| it.as_ref().ok()?.subject());
+        work.draft.prefetch(Column::Evidence, &subjects.collect::<Vec<_>>())?;
+        // An id depends on its record's hash, so no statement of this record changes these rows.
+        let ids: Vec<&[u8]> = statements.iter().map(|(_, id, _)| id.0.as_slice()).collect();
+        let awaited = work.draft.get_many(Column::Awaited, &ids)?;
+        let erasures = work.draft.get_many(Column::Erasures, &ids)?;
+        for ((index, id, decoded), (awaited, erasure)) in
+            statements.into_iter().zip(awaited.into_iter().zip(erasures))
+        {
             let statement = match decoded {
                 Ok(statement) => statement,
                 Err(why) => {
@@ -77,8 +89,16 @@ impl Feeds {
             let bytes = record.signed().body[index as usize].statement().unwrap_or_default();
             let of_day = log.day_before + u64::from(index) + 1;
             let row = StatementRow::new(position, id, bytes, log.held, of_day);
-            let accepted =
-                AcceptedStatement { arrival, feed, after_recalls, position, id, row: &row };
+            let awaited = awaited.as_deref();
+            let accepted = AcceptedStatement {
+                arrival,
+                feed,
+                after_recalls,
+                position,
+                id,
+                row: &row,
+                awaited,
+            };
             let subject = match &statement {
                 Statement::Seen(seen) => {
                     self.apply_seen(seen, feed, sequence, work)?;
@@ -94,7 +114,7 @@ impl Feeds {
             {
                 self.own_flags.raised(flag.subject, position.time);
             }
-            if work.draft.row::<ErasureRow>(&id.0)?.is_some() {
+            if erasure.is_some() {
                 update_erased(id, &charters, work)?;
                 self.erasures.request_check();
             }
@@ -233,10 +253,9 @@ fn add_target(
 ) -> Result<(), LedgerFault> {
     put_target(accepted.id, accepted.place(), None, work);
     add_evidence(subject, accepted.row, work)?;
-    let key = accepted.id.as_bytes();
-    let Some(awaited) = work.draft.row::<AwaitedRow>(key)? else { return Ok(()) };
-    work.draft.remove(Column::Awaited, key.to_vec());
-    for row in awaited.by {
+    let Some(awaited) = accepted.awaited else { return Ok(()) };
+    work.draft.remove(Column::Awaited, accepted.id.0.to_vec());
+    for row in AwaitedRow::decode(awaited)?.by {
         // A dispute that waited for it now has a subject.
         if let Some(dispute) = target(&work.draft, row.id)?
             && dispute.kind == TargetKind::Other

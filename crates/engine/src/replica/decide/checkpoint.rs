@@ -186,10 +186,6 @@ impl Known {
         Some((checkpoint.through, by_flags))
     }
 
-    pub(super) const fn is_from_checkpoint(&self) -> bool {
-        self.checkpoint.is_some()
-    }
-
     /// Before when no change matters for decisions that go on from the checkpoint.
     pub(super) fn settled_before(&self, settings: &[Setting<'_>]) -> Option<Time> {
         let policies = settings.iter().flat_map(|setting| setting.policies.all());

@@ -42,6 +42,9 @@ pub(super) fn end_acts(
             *slot = None;
         }
     }
+    if local.confirmations.is_empty() && local.refusal.is_none() {
+        return last;
+    }
     // A confirmation or refusal ends with the measure that it answers.
     let whole = local.clone();
     let ground = Ground { scope, policies, local: &whole };

@@ -113,14 +113,12 @@ impl Decisions {
         &mut self,
         subject: SubjectTag,
         (scope, old): (&ScopeRow, &DecisionRow),
-        found: LocalEvidence,
+        (before, found): (Option<LocalRow>, LocalEvidence),
         charters: &Charters,
         work: &mut Work<'_>,
     ) -> Result<LocalDecision, LedgerFault> {
         let now = work.now;
         let policies = self.own_policies(charters);
-        let key = subject.0.to_vec();
-        let before = work.draft.row::<LocalRow>(&key)?;
         let mut local = before.clone().unwrap_or_default();
         if let SimulatedDecision::Now(simulated) = found.simulated {
             local.simulated = simulated;
@@ -179,9 +177,9 @@ impl Decisions {
         self.brake.count((subject, measure), (waited, waits(&local)), work);
         if before.as_ref() != Some(&local) {
             if local != LocalRow::default() {
-                work.draft.put(key, &local);
+                work.draft.put(subject.0.to_vec(), &local);
             } else if before.is_some() {
-                work.draft.remove(Column::Local, key);
+                work.draft.remove(Column::Local, subject.0.to_vec());
             }
         }
         Ok(LocalDecision { applied: applied.measure, applied_since, due })
@@ -227,15 +225,16 @@ impl Decisions {
         &mut self,
         subject: SubjectTag,
         known: &SubjectEvidence,
+        local: Option<&LocalRow>,
         charters: &Charters,
-        work: &Work<'_>,
+        now: Time,
     ) -> Result<LocalEvidence, LedgerFault> {
         let own = self.own_policies(charters);
         let members = charters.member_ids();
         // A dispute from a clock that is slightly ahead arrives before its own time, and no timer
         // would check for it later.
-        let latest = known.statements.last().map_or(work.now, |placed| placed.position.time);
-        let as_of = latest.max(work.now);
+        let latest = known.statements.last().map_or(now, |placed| placed.position.time);
+        let as_of = latest.max(now);
         let disputes = Disputes::new(charters.policies(), &known.evidence);
         let rows = disputes.all().filter(|dispute| dispute.is_open(as_of)).map(|dispute| {
             let index = dispute.latest_flag(&known.evidence, as_of);
@@ -257,16 +256,13 @@ impl Decisions {
         });
         let rows: Vec<DisputeRow> =
             rows.chain(self.open_disputes_of_activities(subject, known, as_of, charters)).collect();
-        let local = work.draft.row::<LocalRow>(subject.as_bytes())?;
         if local.is_none() && rows.is_empty() {
             // No dispute was open, and none is.
             return Ok(LocalEvidence::default());
         }
         let mut found = LocalEvidence { disputes: Some((as_of, rows)), ..LocalEvidence::default() };
-        let local = local.unwrap_or_default();
-        if local.simulated_flags.is_empty() && local.simulated.is_none() {
-            return Ok(found);
-        }
+        let local = local.filter(|it| !it.simulated_flags.is_empty() || it.simulated.is_some());
+        let Some(local) = local else { return Ok(found) };
         let mut simulated = Vec::new();
         for row in &local.simulated_flags {
             let row = StatementRow::from_bytes(Column::Local, row)?;

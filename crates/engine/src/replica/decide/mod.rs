@@ -37,7 +37,7 @@ mod queue;
 mod revisit;
 
 pub(crate) use counts::MeasureCounts;
-pub(crate) use queue::recheck_queue;
+pub(crate) use queue::{APPLICANT_FOR, recheck_queue};
 pub use revisit::MAX_REVISITS_A_STEP;
 pub(crate) use revisit::{
     RevisitCause, has_revisits, is_revisited_for, revisit, revisit_all, revisit_feed,
@@ -76,6 +76,36 @@ struct Evaluated {
     protection: Vec<i64>,
     /// Changes from before this stay as they are, as long as decisions go on from a checkpoint.
     settled_before: Option<Time>,
+}
+
+/// A subject's rows before it is decided.
+struct Stored {
+    decision: Option<DecisionRow>,
+    local: Option<LocalRow>,
+}
+
+impl Stored {
+    fn prefetch(subjects: &[SubjectTag], draft: &mut Draft<'_>) -> Result<(), LedgerFault> {
+        draft.prefetch(Column::Decisions, subjects)?;
+        draft.prefetch(Column::Local, subjects)
+    }
+
+    fn read(subject: SubjectTag, draft: &Draft<'_>) -> Result<Self, LedgerFault> {
+        Ok(Self { decision: draft.row(subject.as_bytes())?, local: draft.row(subject.as_bytes())? })
+    }
+}
+
+impl Evaluated {
+    /// A stored decision as it is, for when the evidence has not changed.
+    fn unchanged(decided: &DecisionRow) -> Self {
+        Self {
+            consortium: decided.consortium.as_ref().map(without_entry_numbers).unwrap_or_default(),
+            own: decided.own.as_ref().map(without_entry_numbers),
+            local: LocalEvidence::default(),
+            protection: decided.protection.clone(),
+            settled_before: None,
+        }
+    }
 }
 
 /// Whether a member's own decision can differ from the consortium's at all.
@@ -149,24 +179,29 @@ impl Decisions {
         ];
         let settings = if own_too { &settings[..] } else { &settings[..1] };
         let all = touched.iter().chain(grown.keys()).copied().collect::<BTreeSet<_>>();
-        for subject in in_order(all) {
+        let all: Vec<SubjectTag> = in_order(all).collect();
+        Stored::prefetch(&all, &mut work.draft)?;
+        for subject in all {
             let added = grown.get(&subject).filter(|_| !touched.contains(&subject));
             let added = added.map(Vec::as_slice);
             let mut eligibility = Eligibility::new(&work.draft, charters);
             eligibility.voids = voids;
             let known = self.checkpoints.known(subject, added, &mut eligibility, &work.draft)?;
             voids = eligibility.voids;
-            let decided = if known.is_from_checkpoint() {
-                work.draft.row::<DecisionRow>(subject.as_bytes())?.unwrap_or_default()
-            } else {
-                DecisionRow::default()
-            };
-            let earlier = decided.consortium.unwrap_or_default();
-            let consortium = known.decide(0, &settings[0], &earlier);
-            let own = settings.get(1);
-            let own = own.map(|own| known.decide(1, own, decided.own.as_ref().unwrap_or(&earlier)));
+            let stored = Stored::read(subject, &work.draft)?;
+            let (decided, blank) = (stored.decision.as_ref(), ScopeRow::default());
+            let earlier = decided.and_then(|it| it.consortium.as_ref()).unwrap_or(&blank);
+            let earlier_own = decided.and_then(|it| it.own.as_ref()).unwrap_or(earlier);
+            let consortium = known.decide(0, &settings[0], earlier);
+            let own = settings.get(1).map(|own| known.decide(1, own, earlier_own));
             let own = own.filter(|own| *own != consortium);
-            let local = self.evaluate_local(subject, &known.evidence, charters, work)?;
+            let local = self.evaluate_local(
+                subject,
+                &known.evidence,
+                stored.local.as_ref(),
+                charters,
+                work.now,
+            )?;
             let protection = protection(&settings[settings.len() - 1], &known.evidence.evidence);
             let protection: Vec<i64> = protection.into_iter().map(Time::micros).collect();
             let settled_before = known.settled_before(settings);
@@ -174,12 +209,12 @@ impl Decisions {
                 self.checkpoints.keep(subject, known, settings, work.now);
             }
             let nothing = consortium.is_empty() && own.is_none() && protection.is_empty();
-            if nothing && local.is_empty() && is_unknown(subject, &work.draft)? {
+            if nothing && local.is_empty() && stored.decision.is_none() && stored.local.is_none() {
                 // Nothing was decided before, and nothing is now.
                 continue;
             }
             let evaluated = Evaluated { consortium, own, local, protection, settled_before };
-            self.decide(subject, evaluated, (charters, heads.digest()), work)?;
+            self.decide(subject, (stored, evaluated), (charters, heads.digest()), work)?;
         }
         work.write_events();
         Ok(())
@@ -206,29 +241,17 @@ impl Decisions {
         if due.is_empty() {
             return Ok(());
         }
+        let subjects = due.iter().filter_map(|(key, _)| Some(timer_of_key(key)?.1));
+        Stored::prefetch(&subjects.collect::<Vec<_>>(), &mut work.draft)?;
         for (key, _) in due {
-            let subject = timer_of_key(&key).map(|(_, subject)| subject);
-            let decided = match subject {
-                Some(_) if mutated(Mutant::TimersLost) => None,
-                Some(subject) => row::<DecisionRow>(&work.draft, subject.as_bytes())?
-                    .map(|decided| (subject, decided)),
-                None => None,
-            };
-            match decided {
-                Some((
-                    subject,
-                    DecisionRow { consortium: Some(consortium), own, protection, .. },
-                )) => {
-                    let (consortium, own) = (
-                        without_entry_numbers(&consortium),
-                        own.as_ref().map(without_entry_numbers),
-                    );
-                    let local = LocalEvidence::default();
-                    let evaluated =
-                        Evaluated { consortium, own, local, protection, settled_before: None };
-                    self.decide(subject, evaluated, (charters, heads.digest()), work)?;
-                }
-                _ => work.draft.remove(Column::Timers, key),
+            if let Some((_, subject)) = timer_of_key(&key).filter(|_| !mutated(Mutant::TimersLost))
+                && let stored = Stored::read(subject, &work.draft)?
+                && let Some(decided @ DecisionRow { consortium: Some(_), .. }) = &stored.decision
+            {
+                let evaluated = Evaluated::unchanged(decided);
+                self.decide(subject, (stored, evaluated), (charters, heads.digest()), work)?;
+            } else {
+                work.draft.remove(Column::Timers, key);
             }
         }
         work.write_events();
@@ -244,13 +267,11 @@ impl Decisions {
         heads: &Heads,
         work: &mut Work<'_>,
     ) -> Result<(), LedgerFault> {
-        let decided = work.draft.row::<DecisionRow>(subject.as_bytes())?.unwrap_or_default();
-        let consortium = decided.consortium.as_ref().map(without_entry_numbers).unwrap_or_default();
-        let own = decided.own.as_ref().map(without_entry_numbers);
-        let (local, protection) = (LocalEvidence::default(), decided.protection);
-        let evaluated = Evaluated { consortium, own, local, protection, settled_before: None };
+        let stored = Stored::read(subject, &work.draft)?;
+        let evaluated =
+            Evaluated::unchanged(stored.decision.as_ref().unwrap_or(&DecisionRow::default()));
         let first = work.changes_now.insert(subject);
-        self.decide(subject, evaluated, (charters, heads.digest()), work)?;
+        self.decide(subject, (stored, evaluated), (charters, heads.digest()), work)?;
         if first {
             work.changes_now.remove(&subject);
         }
@@ -261,15 +282,14 @@ impl Decisions {
     fn decide(
         &mut self,
         subject: SubjectTag,
-        evaluated: Evaluated,
+        (stored, evaluated): (Stored, Evaluated),
         (charters, frontier): (&Charters, Digest),
         work: &mut Work<'_>,
     ) -> Result<(), LedgerFault> {
         let Evaluated { mut consortium, mut own, local, protection, settled_before } = evaluated;
         let key = subject.as_bytes().to_vec();
-        let old = work.draft.row::<DecisionRow>(&key)?;
-        let known = old.is_some();
-        let mut old = old.unwrap_or_default();
+        let known = stored.decision.is_some();
+        let mut old = stored.decision.unwrap_or_default();
         history::align(subject, &mut old, (&mut consortium, &mut own), work)?;
         if work.aged.remove(&subject) {
             let new_own = own.as_ref().unwrap_or(&consortium);
@@ -283,24 +303,20 @@ impl Decisions {
         let arrivals = work.counters.arrivals;
         let diff = DecisionDiff { subject, frontier, arrivals, now: work.now };
         let first = work.counters.journal + 1;
-        let old_consortium = old.consortium.clone().unwrap_or_default();
+        let old_consortium = old.consortium.take().unwrap_or_default();
         // A member's own decision was the consortium's until the two diverged, and is again once
         // they are equal.
-        let old_own = old.own.clone().unwrap_or_else(|| old_consortium.clone());
-        let diverged = old.own.is_some() || own.is_some();
+        let old_own = old.own.as_ref().unwrap_or(&old_consortium);
         let differs = own.is_some();
-        let new_own = own.unwrap_or_else(|| consortium.clone());
+        let new_own = own.or_else(|| old.own.as_ref().map(|_| consortium.clone()));
         let consortium = diff.append(false, &old_consortium, consortium, first, &mut work.events);
-        let own = if diverged {
-            let next = first + work.events.len() as u64;
-            let own = diff.append(true, &old_own, new_own, next, &mut work.events);
-            differs.then_some(own)
-        } else {
-            None
-        };
+        let next = first + work.events.len() as u64;
+        let own = new_own.map(|own| diff.append(true, old_own, own, next, &mut work.events));
+        let own = own.filter(|_| differs);
         work.write_events();
         let scope = own.as_ref().unwrap_or(&consortium);
-        let local = self.decide_local(subject, (scope, &old), local, charters, work)?;
+        let local =
+            self.decide_local(subject, (scope, &old), (stored.local, local), charters, work)?;
         work.write_events();
         let due = [Some(&consortium), own.as_ref()]
             .into_iter()
@@ -339,12 +355,6 @@ impl Decisions {
         work.draft.put(key, &decided);
         Ok(())
     }
-}
-
-/// Whether the ledger has neither a decision nor local state on a subject.
-fn is_unknown(subject: SubjectTag, draft: &Draft<'_>) -> Result<bool, LedgerFault> {
-    Ok(draft.get(Column::Decisions, subject.as_bytes())?.is_none()
-        && draft.get(Column::Local, subject.as_bytes())?.is_none())
 }
 
 /// Whether the ledger can drop a decision: there is no evidence and no local state but whose identifier it is.

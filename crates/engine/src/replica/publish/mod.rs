@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use interlock_record::{Dispute, SALT_BYTES, Signer, StatementId, Time};
 
-use crate::ledger::LedgerFault;
+use crate::ledger::{Column, LedgerFault};
 use crate::replica::accept::Feeds;
 use crate::replica::gossip::UnprovenClaim;
 use crate::replica::interface::{Drafted, Effect, Request, Seed};
@@ -46,8 +46,8 @@ pub use activities::{OwnActivity, activities_of_case};
 pub(crate) use activity_cases::keep_known_case;
 pub use activity_cases::{numbered_activities, own_case_number};
 pub use activity_preview::{ActivityChange, ActivityPreview, ActivityPreviewer, ActivityState};
-pub(crate) use cases::is_signed_case;
 pub use cases::{case_number, is_case, notice_ref};
+pub(crate) use cases::{is_signed_case, remove_sealed_under};
 pub(crate) use fan_out::{FanOut, withdrawal};
 pub use history::EvidenceReader;
 pub(crate) use history::{History, KnownFlag, TagHistory};
@@ -104,6 +104,11 @@ impl Publisher {
         }
     }
 
+    /// Whether a record waits for its signature.
+    pub(crate) const fn has_pending_record(&self) -> bool {
+        self.pending.is_some()
+    }
+
     /// Why the replica refuses to sign at `now`, if it does: another process signs with its key, its
     /// ledger lacks a record that its key has signed, a peer claims later records of this node's own
     /// feed, too few groups have answered yet, or the clock is wrong. A node that signs a sequence
@@ -147,6 +152,7 @@ impl Publisher {
     ) -> Result<(), LedgerFault> {
         if !requests.is_empty() {
             self.retry_pending(feeds, work)?;
+            prefetch(&requests, work)?;
         }
         let mut pack = Pack::default();
         // The window of a quota may be long: it is looked at once.
@@ -216,6 +222,14 @@ impl Publisher {
         }
         self.sign_pack(pack, feeds, work)
     }
+}
+
+/// Reads ahead the rows that checking the requests reads several times.
+fn prefetch(requests: &[PublishRequest], work: &mut Work<'_>) -> Result<(), LedgerFault> {
+    let drafts = requests.iter().flat_map(|request| &request.drafts);
+    let tags: Vec<_> = drafts.flat_map(Drafted::tags).collect();
+    work.draft.prefetch(Column::Evidence, &tags)?;
+    work.draft.prefetch(Column::Local, &tags)
 }
 
 /// Reads evidence as of this step.

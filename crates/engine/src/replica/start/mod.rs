@@ -6,7 +6,7 @@ use interlock_record::mutants::{Mutant, mutated};
 use interlock_record::{FeedId, Signer, SigningKey, Time};
 
 use crate::charter::{BadCharter, Charter, Charters, SignedCharter};
-use crate::ledger::rows::CountersRow;
+use crate::ledger::rows::{CountersRow, Encoding};
 use crate::ledger::{Ledger, LedgerFault, MetaKey, row};
 use crate::local::LocalSettings;
 use crate::replica::Replica;
@@ -16,6 +16,7 @@ use crate::replica::decide::Decisions;
 use crate::replica::loss::Loss;
 use crate::replica::publish::{Publisher, SigningGate, Start};
 use crate::replica::returned::ReturnedRecords;
+use crate::replica::trim::Trimmer;
 
 mod rebuild;
 
@@ -131,7 +132,9 @@ impl Replica {
             checked_charter,
             returned,
             approval_expiry: ApprovalExpiry::default(),
+            trimmer: Trimmer::default(),
             counters,
+            encoding: Encoding::Plain,
         })
     }
 
@@ -160,6 +163,14 @@ impl Replica {
     #[must_use]
     pub const fn without_flag_limit(mut self) -> Self {
         self.feeds.own_flags.is_unlimited = true;
+        self
+    }
+
+    /// The same replica, which writes rows in this encoding. Once it has taken a step with
+    /// [`Encoding::Compact`], older programs refuse the ledger and its backups.
+    #[must_use]
+    pub const fn with_encoding(mut self, encoding: Encoding) -> Self {
+        self.encoding = encoding;
         self
     }
 

@@ -41,7 +41,7 @@ impl Replica {
             return Ok(None);
         };
         let before = self.decisions.counts;
-        let mut work = self.begin(ledger, now);
+        let mut work = self.begin(ledger, now)?;
         self.decisions.note_settings(&mut work)?;
         let marker = MetaKey::Restore.bytes().to_vec();
         if self.rebuild_records(&mut restore, &mut work)?

@@ -74,7 +74,8 @@ fn statements_are_kept_in_their_order_and_once() {
     let mut bytes = Vec::new();
     for (micros, is_new) in [(5, true), (7, true), (5, false), (6, true), (1, true), (7, false)] {
         let said = flag(SUBJECT, &"x".repeat(usize::try_from(micros).expect("small")));
-        let inserted = EvidenceRow::insert(SUBJECT, bytes.clone(), &row(micros, &said));
+        let inserted =
+            EvidenceRow::insert(SUBJECT, bytes.clone(), &row(micros, &said), Encoding::Plain);
         let inserted = inserted.expect("it reads");
         assert_eq!(inserted.is_some(), is_new, "{micros}");
         bytes = inserted.unwrap_or(bytes);

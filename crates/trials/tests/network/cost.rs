@@ -1,0 +1,146 @@
+//! What a step reads from the ledger, and how many bytes it leaves there.
+
+use std::cell::Cell;
+
+use interlock_engine::ledger::rows::Encoding;
+use interlock_engine::ledger::{Column, Feature, Ledger, LedgerFault, MemoryLedger, MetaKey, Row};
+use interlock_engine::replica::{Input, OBSERVED_WHEN_SIGNED, Replica, Start, own_case_number};
+use interlock_record::{Flag, Statement};
+use interlock_trials::checks::{decision, evidence, journal, records};
+use interlock_trials::consortium::{Consortium, Shape, feed};
+use interlock_trials::random_statements::subject;
+
+use crate::network::publishing::done;
+use crate::network::world::{Lone, at, drafts, flag_of, withdraw};
+
+fn lone() -> Lone {
+    Lone::new(Consortium::new(&Shape { members: 2, ..Shape::default() }), feed(0, 1))
+}
+
+/// A flag with a case number on each of so many subjects.
+fn flags(count: u8) -> Vec<Statement> {
+    let flag = |number| {
+        flag_of(
+            |it: &mut Flag| it.case_ref = Some(format!("L-{number}")),
+            number,
+            OBSERVED_WHEN_SIGNED,
+        )
+    };
+    (0..count).map(flag).collect()
+}
+
+fn publish(statements: Vec<Statement>) -> Input {
+    Input::Publish { ticket: 1, statements: drafts(statements), request: None }
+}
+
+/// Counts calls. A batch is one.
+struct Counting<'a> {
+    ledger: &'a MemoryLedger,
+    calls: Cell<usize>,
+}
+
+impl Counting<'_> {
+    fn call(&self) -> &MemoryLedger {
+        self.calls.set(self.calls.get() + 1);
+        self.ledger
+    }
+}
+
+impl Ledger for Counting<'_> {
+    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerFault> {
+        self.call().get(column, key)
+    }
+
+    fn get_many(
+        &self,
+        column: Column,
+        keys: &[&[u8]],
+    ) -> Result<Vec<Option<Vec<u8>>>, LedgerFault> {
+        self.call().get_many(column, keys)
+    }
+
+    fn range(
+        &self,
+        column: Column,
+        from: &[u8],
+        to: &[u8],
+        most: usize,
+    ) -> Result<Vec<Row>, LedgerFault> {
+        self.call().range(column, from, to, most)
+    }
+}
+
+#[test]
+fn more_flags_in_a_step_need_no_more_reads() {
+    let calls = |count| {
+        let mut lone = lone();
+        [(0, publish(flags(count))), (5_000, Input::Tick)].map(|(ms, input)| {
+            let ledger = Counting { ledger: &lone.ledger, calls: Cell::new(0) };
+            lone.replica.note_elapsed(at(ms).since(at(0)));
+            let step = lone.replica.step(&ledger, at(ms), vec![input]).expect("memory");
+            let calls = ledger.calls.get();
+            assert_eq!(step.changes.all(Column::Decisions).count(), usize::from(count));
+            lone.ledger.commit(&step.changes);
+            calls
+        })
+    };
+    assert_eq!(calls(200), calls(2));
+}
+
+fn has_compact_rows(lone: &Lone) -> bool {
+    let format = lone.ledger.get(Column::Meta, MetaKey::Format.bytes()).expect("memory");
+    let format = format.map(|it| u32::from_be_bytes(it.try_into().expect("four bytes")));
+    format.is_some_and(|format| Feature::CompactRows.is_in(format))
+}
+
+fn reopen(lone: &mut Lone, encoding: Encoding) {
+    let opening = lone.consortium.opening(lone.feed, Start::Careful { last_signed: None });
+    let replica = Replica::open(&lone.ledger, opening).expect("opens");
+    lone.replica = replica.with_encoding(encoding);
+    lone.answered();
+}
+
+/// Raises, renews and withdraws flags, and restarts before each round with the given encoding.
+fn after_rounds(encodings: [Encoding; 3]) -> Lone {
+    let mut lone = lone();
+    for (round, encoding) in (1..).zip(encodings) {
+        reopen(&mut lone, encoding);
+        let ms = round * 10_000;
+        let step = lone.step(at(ms), vec![publish(flags(20))]);
+        let raised = done(&step, 1).statements.clone();
+        assert_eq!(
+            own_case_number(&lone.ledger, raised[7]).expect("memory").as_deref(),
+            Some("L-7")
+        );
+        lone.tick(at(ms + 5_000));
+        lone.step(at(ms + 6_000), vec![publish(vec![withdraw(raised[3])])]);
+    }
+    lone
+}
+
+#[test]
+fn compact_rows_are_smaller_and_say_the_same_as_plain_ones() {
+    use Encoding::{Compact, Plain};
+    let plain = after_rounds([Plain; 3]);
+    assert!(!has_compact_rows(&plain), "an upgrade alone can be rolled back");
+    for encodings in [[Compact; 3], [Plain, Compact, Plain], [Compact, Plain, Compact]] {
+        let other = after_rounds(encodings);
+        assert!(has_compact_rows(&other));
+        assert_eq!(journal(&other.ledger), journal(&plain.ledger));
+        let signed = |lone: &Lone| -> Vec<_> {
+            records(&lone.ledger).iter().map(|it| it.signed().encode()).collect()
+        };
+        assert_eq!(signed(&other), signed(&plain));
+        assert!(evidence(&other.ledger).eq(evidence(&plain.ledger)));
+        for tag in (0..20).map(subject) {
+            assert_eq!(decision(&other.ledger, tag), decision(&plain.ledger, tag));
+        }
+    }
+    let compact = after_rounds([Compact; 3]);
+    for column in [Column::Log, Column::Evidence, Column::Decisions, Column::Local] {
+        let bytes = |lone: &Lone| -> usize {
+            lone.ledger.all(column).expect("memory").iter().map(|(_, value)| value.len()).sum()
+        };
+        assert!(bytes(&compact) * 10 < bytes(&plain) * 9, "{column:?}");
+    }
+}

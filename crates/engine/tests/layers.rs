@@ -8,7 +8,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The parts, the lowest first: each may import those before it.
-const LAYERS: [&str; 28] = [
+const LAYERS: [&str; 29] = [
     "clock",
     "interface",
     "not_signing",
@@ -35,6 +35,7 @@ const LAYERS: [&str; 28] = [
     "loans",
     "dry_run",
     "returned",
+    "trim",
     "start",
     "view",
 ];

@@ -83,7 +83,7 @@ impl<'a> Source<'a> {
             self.metrics.node_connected.set(0);
             self.metrics.node_ready.set(0);
             if is_lost_cursor(&error) {
-                warn!("the node's data was replaced or restored, so the cursor is lost: {error}");
+                warn!("the node cannot resume from the cursor: {error}");
                 self.cursor = None;
                 self.rejected_at = Some(Instant::now());
             } else {

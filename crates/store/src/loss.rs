@@ -3,7 +3,7 @@
 //! RocksDB numbers every row that is written. The number only grows while a store exists, whatever
 //! is flushed, compacted or purged, so a store that has a lower one than before has lost commits.
 
-use interlock_engine::ledger::rows::{CountersRow, JournalRow, LossRow, RestoreRow, StoredRow};
+use interlock_engine::ledger::rows::{CountersRow, JournalFloorRow, JournalRow, LossRow, RestoreRow, StoredRow};
 use interlock_engine::ledger::{Column, Ledger as _, MetaKey, number_key};
 use interlock_record::Time;
 use rocksdb::WriteBatch;
@@ -75,7 +75,8 @@ impl Store {
         now: Time,
     ) -> Result<(), StoreError> {
         let entry = self.read_row::<JournalRow>(&number_key(self.last_commit(now)?.entries))?;
-        let since = entry.map(|entry| entry.recorded_at);
+        let floor = self.read_row::<JournalFloorRow>(MetaKey::JournalFloor.bytes())?;
+        let since = entry.map(|entry| entry.recorded_at).or(floor.map(|floor| floor.recorded_at));
         let loss = LossRow { found_at: now.micros(), since, ..LossRow::default() };
         let loss = self.total_loss(loss, last, now)?;
         let mut batch = WriteBatch::default();

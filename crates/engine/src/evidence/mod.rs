@@ -3,12 +3,14 @@
 
 mod assemble;
 pub mod jsonl;
+mod orphans;
 
 pub use assemble::assemble;
 use interlock_record::{
     ActivityKind, CureKind, DisputeGround, IdType, Measure, MemberId, Outcome, Position, Reason,
     Recall, Severity, Time, WithdrawCause,
 };
+pub(crate) use orphans::orphans;
 
 /// Everything known about one subject. Every list is in the order of statements.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

@@ -41,6 +41,12 @@ pub enum MetaKey {
     Brake,
     /// An unconfirmed jump of the clock.
     Clock,
+    /// Where a trimmed journal begins.
+    JournalFloor,
+    /// The progress of the sweep for rows that are left of erased borrowers.
+    SubjectSweep,
+    /// The progress of the sweep for expired idempotency keys.
+    RequestSweep,
     /// How far this copy has followed the log that it is replicated from.
     Position,
     /// What the copies share beside the ledger: the hashes of API tokens.
@@ -68,6 +74,9 @@ impl MetaKey {
         Self::Customers,
         Self::Brake,
         Self::Clock,
+        Self::JournalFloor,
+        Self::SubjectSweep,
+        Self::RequestSweep,
         Self::Position,
         Self::Tokens,
         Self::SaltSecret,
@@ -100,6 +109,9 @@ impl MetaKey {
             Self::Customers => b"customers",
             Self::Brake => b"brake",
             Self::Clock => b"clock",
+            Self::JournalFloor => b"journal-floor",
+            Self::SubjectSweep => b"subject-sweep",
+            Self::RequestSweep => b"request-sweep",
         }
     }
 }
@@ -200,8 +212,29 @@ pub fn approval_key(id: u64) -> Vec<u8> {
 
 /// The key prefix of loan rows. In the column `retention` they sort after every feed.
 pub const LOANS: &[u8] = &[0xff, 1];
-/// The key prefix of their tombstones. The content id follows, and the value is the row's key.
-pub const DESTROYED_LOANS: &[u8] = &[0xff, 2];
+/// The key prefix of the purge queue in the column `retention`.
+pub const PURGES: &[u8] = &[0xff, 3];
+
+/// The key prefix of a feed's statements that retention has yet to erase, in the column `retention`.
+pub(crate) fn retained_prefix(feed: FeedId) -> Vec<u8> {
+    [&[0xff, 4], feed_key(feed).as_slice()].concat()
+}
+
+/// Such a statement, by the time from which its retention period is counted, its sequence number and its index.
+pub(crate) fn retained_key(feed: FeedId, from: Time, (sequence, index): (u64, u32)) -> Vec<u8> {
+    [&retained_prefix(feed)[..], &ordered(from), &sequence.to_be_bytes(), &index.to_be_bytes()]
+        .concat()
+}
+
+/// The sequence number and index in such a key.
+pub(crate) fn place_of_retained(key: &[u8]) -> Option<(u64, u32)> {
+    let (rest, index) = key.split_last_chunk()?;
+    Some((u64::from_be_bytes(*rest.last_chunk()?), u32::from_be_bytes(*index)))
+}
+
+/// The key prefix of pending erasures in the column `meta`, where older programs ignore them. The
+/// statement's id follows.
+pub const PENDING_ERASURES: &[u8] = b"erasure/";
 
 /// A loan, by a digest of its number.
 pub fn loan_key(loan: &str) -> Vec<u8> {

@@ -73,6 +73,9 @@ impl MetaKey {
             | Self::Returned
             | Self::Customers
             | Self::Clock
+            | Self::JournalFloor
+            | Self::SubjectSweep
+            | Self::RequestSweep
             | Self::Brake => true,
             Self::StoreId
             | Self::Format

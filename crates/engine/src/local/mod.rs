@@ -26,4 +26,4 @@ pub use identifier::{ID_PREFERENCE, IdentifierTags};
 pub use overlay::Overlay;
 pub use person::{BadPerson, MAX_BY_BYTES, MAX_WHY_BYTES, Person, identifier_in};
 pub use profile::{Profile, TagRows};
-pub use settings::{BrakeSettings, LocalSettings, Mode};
+pub use settings::{BrakeSettings, LocalSettings, Mode, RetentionSettings};

@@ -24,6 +24,17 @@ pub struct LocalSettings {
     pub brake: Option<BrakeSettings>,
     /// Whether manual actions that can impose or lift FREEZE or more wait for a second person.
     pub four_eyes: bool,
+    /// How long the journal and idempotency keys are kept.
+    pub retention: RetentionSettings,
+}
+
+/// How long this member keeps its own history; none: permanently.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct RetentionSettings {
+    /// Journal entries. With it, whatever else names an erased borrower is removed too.
+    pub journal: Option<Span>,
+    /// Idempotency keys.
+    pub idempotency_keys: Option<Span>,
 }
 
 /// How many customers may come to FREEZE or more at once.

@@ -65,7 +65,7 @@ pub enum ExportError {
         /// The entry.
         entry: u64,
     },
-    /// The journal no longer has the entries before this one.
+    /// The journal no longer has the entry, or those before it.
     #[error("the journal begins at entry {first}: what held at entry {entry} cannot be told")]
     JournalCut {
         /// The entry.

@@ -2,18 +2,21 @@
 //! tell which records it had; the journal tells which charter was in force, and which feeds were
 //! forked or void.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use interlock_record::{Digest, FeedId, RecordId, SubjectTag, Time};
 
 use super::assemble::{ExportError, Wanted};
 use super::proto;
 use crate::charter::{Charter, Charters, SignedCharter};
-use crate::ledger::rows::{CharterRow, CountersRow, HeadRow, IndexRow, JournalRow, StoredRow as _};
+use crate::ledger::rows::{
+    CharterRow, CountersRow, HeadRow, IndexRow, JournalFloorRow, JournalRow, JournaledStateRow,
+    StoredRow as _,
+};
 use crate::ledger::{
     Column, Ledger, LedgerFault, MetaKey, charter_key, feed_of_key, index_key, number_key, row,
 };
-use crate::replica::{ForkPoints, JournalEntry, JournalEvent, frontier_digest};
+use crate::replica::{ForkPoints, JournalEntry, JournalEvent, frontier_digest, journal_floor};
 
 /// How many journal entries are read at once.
 const MAX_ENTRIES_AT_ONCE: usize = 1_024;
@@ -59,8 +62,10 @@ fn at_entry(
     subject: SubjectTag,
     entry: u64,
 ) -> Result<Snapshot, ExportError> {
-    let row: JournalRow = row(ledger, &number_key(entry))?
-        .filter(|row: &JournalRow| row.subject == subject.0 && row.is_whole())
+    let row: Option<JournalRow> = row(ledger, &number_key(entry))?;
+    check_retained(ledger, entry)?;
+    let row = row
+        .filter(|row| row.subject == subject.0 && row.is_whole())
         .ok_or(ExportError::NoSuchEntry { entry })?;
     let JournalEntry { recorded_at, event, .. } = JournalEntry::from_row(entry, &row)?;
     let (JournalEvent::Announced(decided)
@@ -75,8 +80,8 @@ fn at_entry(
     if decided.arrivals == 0 {
         return Err(ExportError::NotNoted { entry });
     }
-    let past = JournaledState::read(ledger, charters, entry)?;
-    let charters = chain_up_to(ledger, charters, past.version)?;
+    let past = journaled_state(ledger, charters, entry)?;
+    let charters = chain_up_to(ledger, charters, past.charter.unwrap_or(1))?;
     let moment = proto::Moment {
         entry,
         at: recorded_at.micros(),
@@ -92,8 +97,8 @@ fn at_entry(
         heads: heads_at(ledger, decided.arrivals)?,
         signed: signed(ledger, &charters)?,
         charters,
-        forks: ForkPoints::read(ledger, |feed, place| past.forks.contains(&(feed, place)))?,
-        voids: past.voids,
+        forks: ForkPoints::read(ledger, |feed, place| past.has_fork(feed, place))?,
+        voids: past.void_feeds().collect(),
     }
     .with_frontier();
     // The same step computed both. They differ if this node has switched a feed to another branch
@@ -182,63 +187,47 @@ fn voids(ledger: &dyn Ledger) -> Result<BTreeMap<FeedId, u64>, LedgerFault> {
     Ok(voids)
 }
 
-/// The charter version, forks and void feeds, as of a journal entry.
-#[derive(Debug, Default)]
-struct JournaledState {
-    version: u32,
-    forks: BTreeSet<(FeedId, u64)>,
-    voids: BTreeMap<FeedId, u64>,
+fn check_retained(ledger: &dyn Ledger, entry: u64) -> Result<(), ExportError> {
+    let first = journal_floor(ledger)?.through + 1;
+    if entry < first { Err(ExportError::JournalCut { entry, first }) } else { Ok(()) }
 }
 
-impl JournaledState {
-    fn read(ledger: &dyn Ledger, charters: &Charters, entry: u64) -> Result<Self, ExportError> {
-        let mut past = Self { version: 1, ..Self::default() };
-        let forked = !ledger.range_from(Column::Forks, &[], 1)?.is_empty();
-        let nothing = charters.known().count() == 1 && !forked;
-        if nothing && voids(ledger)?.is_empty() {
-            return Ok(past);
-        }
-        let mut from = 1;
-        while from <= entry {
-            let (first, end) = (number_key(from), number_key(entry + 1));
-            let rows = ledger.range(Column::Journal, &first, &end, MAX_ENTRIES_AT_ONCE)?;
-            if rows.is_empty() {
-                break;
-            }
-            for (key, value) in &rows {
-                let number = crate::ledger::number_of_key(key).unwrap_or(entry);
-                let row = JournalRow::decode(value)?;
-                let first = row.first(number);
-                if from == 1 && first > 1 {
-                    return Err(ExportError::JournalCut { entry, first });
-                }
-                from = number + 1;
-                match JournalEntry::from_row(number, &row) {
-                    Ok(entry) => past.apply(&entry.event),
-                    // An unknown kind of entry changes none of these.
-                    Err(LedgerFault::Corrupt { .. }) => {}
-                    Err(fault) => return Err(fault.into()),
-                }
-            }
-        }
-        Ok(past)
+/// The charter version, forks and void feeds as of a journal entry, replayed from the journal's floor.
+fn journaled_state(
+    ledger: &dyn Ledger,
+    charters: &Charters,
+    entry: u64,
+) -> Result<JournaledStateRow, ExportError> {
+    let forked = !ledger.range_from(Column::Forks, &[], 1)?.is_empty();
+    if charters.known().count() == 1 && !forked && voids(ledger)?.is_empty() {
+        return Ok(JournaledStateRow::default());
     }
-
-    fn apply(&mut self, event: &JournalEvent) {
-        match event {
-            JournalEvent::CharterChanged { version, .. } => self.version = *version,
-            JournalEvent::Equivocation { feed, sequence } => {
-                self.forks.insert((*feed, *sequence));
+    let (mut state, mut through) = (JournaledStateRow::default(), 0);
+    while through < entry {
+        let (from, end) = (number_key(through + 1), number_key(entry + 1));
+        let rows = ledger.range(Column::Journal, &from, &end, MAX_ENTRIES_AT_ONCE)?;
+        // After the rows, since the writer may have trimmed while they were read.
+        let floor: Option<JournalFloorRow> = row(ledger, MetaKey::JournalFloor.bytes())?;
+        if let Some(floor) = floor.filter(|floor| floor.through > through) {
+            (state, through) = (floor.state, floor.through);
+            continue;
+        }
+        if rows.is_empty() {
+            break;
+        }
+        for (key, value) in &rows {
+            let number = crate::ledger::number_of_key(key).unwrap_or(entry);
+            let row = JournalRow::decode(value)?;
+            let first = row.first(number);
+            if through == 0 && first > 1 {
+                return Err(ExportError::JournalCut { entry, first });
             }
-            JournalEvent::Void { feed, from: 0 } => {
-                self.voids.remove(feed);
-            }
-            JournalEvent::Void { feed, from } => {
-                self.voids.insert(*feed, *from);
-            }
-            _ => {}
+            state.apply(number, &row);
+            through = number;
         }
     }
+    check_retained(ledger, entry)?;
+    Ok(state)
 }
 
 /// The chain of charters when `version` was the newest.

@@ -10,7 +10,9 @@ use std::fmt;
 use interlock_record::{FeedHead, FeedId, SignedRecord, SubjectTag, Time, VerifiedRecord};
 
 use crate::charter::Charter;
-use crate::ledger::rows::{EvidenceRow, ForkRow, HeadRow, LogRow, ScopeRow, StoredRow, measure};
+use crate::ledger::rows::{
+    EvidenceRow, ForkRow, HeadRow, LogRow, ScopeRow, StatementRow, StoredRow, measure,
+};
 use crate::ledger::{
     Column, Ledger, LedgerFault, MemoryLedger, RowChange, decision_of, evidence_of, feed_of_key,
     number_key, number_of_key,
@@ -338,10 +340,14 @@ impl Recomputation<'_> {
     }
 }
 
-/// The statements that are not erased: each node destroys content at its own time.
+/// The statements that are not erased, and do not only refer to erased ones: each node destroys
+/// content at its own time.
 fn evidence(ledger: &dyn Ledger, subject: SubjectTag) -> Result<EvidenceRow, LedgerFault> {
     let mut row = evidence_of(ledger, subject)?.unwrap_or_default();
     row.statements.retain(|statement| !statement.erased);
+    let placed = row.statements.iter().map(StatementRow::placed).collect::<Result<Vec<_>, _>>()?;
+    let orphans: BTreeSet<_> = crate::evidence::orphans(&placed).map(|it| it.id).collect();
+    row.statements.retain(|statement| !orphans.contains(&statement.id));
     Ok(row)
 }
 

@@ -48,6 +48,7 @@ pub(crate) fn remember(request: Option<Request>, published: &Published, draft: &
             has_outcomes: !published.outcomes.is_empty(),
             unknown: published.unknown.clone(),
             unapproved: None,
+            swept_at: None,
         };
         draft.put(request.stored_key().into(), &row);
     }

@@ -210,6 +210,11 @@ impl Replica {
         self.decisions.revisiting
     }
 
+    /// Whether the next ticks continue to erase or destroy, even if nothing else happens.
+    pub fn is_erasing(&self) -> bool {
+        self.feeds.erasures.is_busy()
+    }
+
     /// The `Seen` statements that are due; the caller adds salts and publishes them.
     pub fn seen_due(&mut self, clock: Time, every: Span) -> Vec<Statement> {
         let now = self.time(clock);
@@ -236,10 +241,15 @@ impl Replica {
         Ok(first.first().and_then(|(key, _)| timer_of_key(key)).map(|(due, _)| due))
     }
 
+    /// Whether further ticks may remove old journal entries, idempotency keys or other expired rows.
+    pub const fn is_trimming(&self) -> bool {
+        self.trimmer.is_busy
+    }
+
     /// Until when the caller need not send [`Input::Tick`](super::Input::Tick), if no other input
     /// arrives and no timer is due, in the replica's [time](Self::time); none: tick as usual.
     pub fn idle_until(&self) -> Option<Time> {
-        if self.decisions.revisiting {
+        if self.decisions.revisiting || self.is_trimming() {
             return None;
         }
         let idle = self.feeds.gossip.idle_until()?;

@@ -3,13 +3,20 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_record::{Dispute, SubjectTag, Time};
+use interlock_record::{Dispute, SALT_BYTES, SubjectTag, Time};
 
 use crate::ledger::rows::{CountersRow, StatementRow};
 use crate::ledger::{Column, Draft, Ledger};
 use crate::local::Mode;
-use crate::replica::interface::{Effect, SignedHead};
+use crate::replica::interface::{Destruction, Effect, SignedHead};
 use crate::replica::journal::{self, JournalEvent};
+
+/// A statement whose content this step has destroyed.
+pub(crate) struct ErasedStatement {
+    pub subject: SubjectTag,
+    /// Identifies the local rows that were sealed under it.
+    pub salt: [u8; SALT_BYTES],
+}
 
 /// What one step accumulates.
 pub(crate) struct Work<'a> {
@@ -18,6 +25,8 @@ pub(crate) struct Work<'a> {
     /// The last time before an unconfirmed jump of the clock.
     pub trusted: Option<Time>,
     pub effects: Vec<Effect>,
+    /// What must be purged from the disk after this step.
+    pub destruction: Destruction,
     /// Events that are not in the journal yet.
     pub events: Vec<JournalEvent>,
     /// Subjects to evaluate in this step.
@@ -36,6 +45,8 @@ pub(crate) struct Work<'a> {
     pub adjusted: BTreeSet<SubjectTag>,
     /// Subjects of which activities were destroyed because of their age. What changes in their past is no revision.
     pub aged: BTreeSet<SubjectTag>,
+    /// Destroyed statements whose local rows are still to be removed.
+    pub erased: Vec<ErasedStatement>,
     /// The disputes that were accepted in this step.
     pub disputes: Vec<Dispute>,
     pub counters: CountersRow,
@@ -58,6 +69,7 @@ impl<'a> Work<'a> {
             now,
             trusted: None,
             effects: Vec::new(),
+            destruction: Destruction::default(),
             events: Vec::new(),
             touched: BTreeSet::new(),
             grown: BTreeMap::new(),
@@ -66,6 +78,7 @@ impl<'a> Work<'a> {
             changes_now: BTreeSet::new(),
             adjusted: BTreeSet::new(),
             aged: BTreeSet::new(),
+            erased: Vec::new(),
             disputes: Vec::new(),
             counters,
             mode,

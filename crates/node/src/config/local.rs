@@ -73,8 +73,8 @@ impl LocalConfig {
             mode: if self.simulated { Mode::Simulated } else { Mode::Real },
             simulated_reasons: self.simulated_reasons.iter().copied().collect(),
             groups: self.groups.clone(),
-            brake: None,
             four_eyes: self.four_eyes,
+            ..LocalSettings::default()
         })
     }
 }

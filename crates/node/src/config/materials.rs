@@ -53,7 +53,8 @@ impl Config {
         let peppers = self.peppers(&charters)?;
         let placeholders = self.placeholders()?;
         let brake = self.brake.as_ref().map(BrakeConfig::settings).transpose()?;
-        let settings = LocalSettings { brake, ..self.local.settings()? };
+        let retention = self.retention.settings();
+        let settings = LocalSettings { brake, retention, ..self.local.settings()? };
         let clock = self.clock.as_ref();
         let clock =
             clock.map_or_else(|| Ok(Clock::system()), |own| own.clock(charters.newest()))?;

@@ -8,7 +8,10 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use interlock_engine::ledger::LedgerFault;
-use interlock_engine::replica::{EntryFilter, JournalEntry, JournalPage, ending_of, read_journal};
+use interlock_engine::replica::{
+    EntryFilter, JournalEntry, JournalFloor, JournalPage, ending_of, journal_floor, read_journal,
+    read_retained_journal,
+};
 use interlock_record::{Time, hex, unhex};
 use interlock_store::{STORE_ID_BYTES, Store};
 use interlock_wire::refusal;
@@ -17,7 +20,7 @@ use tokio::time::Instant;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Code, Status};
 
-use super::{STREAMS, Services, read_store_in, shutting_down, turn};
+use super::{STREAMS, Services, read_for_stream, read_store_in, shutting_down, turn};
 use crate::access::Caller;
 use crate::readiness::Verdict;
 
@@ -189,10 +192,34 @@ where
     }
 }
 
-/// The number of the last entry that was written before `since`; 0: there is none.
+/// Where the journal begins now.
+pub(super) async fn floor(services: &Services) -> Result<JournalFloor, Status> {
+    let store = services.store.clone();
+    read_for_stream(move || journal_floor(&store)).await
+}
+
+/// Fails unless the journal still has every entry after this number.
+pub(super) fn check_resumable(floor: JournalFloor, number: u64) -> Result<(), BadCursor> {
+    let first = floor.through + 1;
+    if number < floor.through { Err(BadCursor::Trimmed { number, first }) } else { Ok(()) }
+}
+
+/// Fails unless the journal still has every entry that was written at `since` or later.
+pub(super) fn check_retained(floor: JournalFloor, since: Time) -> Result<(), Status> {
+    let Some(trimmed) = floor.complete_after.filter(|trimmed| since <= *trimmed) else {
+        return Ok(());
+    };
+    let why = format!(
+        "retention.journal has removed the journal's entries up to {trimmed}: ask for a period that begins later"
+    );
+    Err(refusal(Code::FailedPrecondition, "JOURNAL_CUT", why))
+}
+
+/// The number of the last entry that was written before `since`; 0: there is none. Trimmed entries
+/// count as earlier, so the caller needs [`check_retained`] afterwards.
 pub(super) async fn last_before(services: &Services, since: Time) -> Result<u64, Status> {
     let (store, end) = (services.store.clone(), *services.writer.watch_journal().borrow());
-    read_store_in(turn(&STREAMS).await, move || last_recorded_before(&store, since, end)).await
+    read_for_stream(move || last_recorded_before(&store, since, end)).await
 }
 
 /// As [`last_before`], among the entries up to `end`. Blocks.
@@ -201,10 +228,10 @@ pub(super) fn last_recorded_before(
     since: Time,
     mut end: u64,
 ) -> Result<u64, LedgerFault> {
-    let mut before = 0;
+    let mut before = journal_floor(store)?.through;
     while before < end {
         let middle = before + (end - before).div_ceil(2);
-        let page = read_journal(store, middle, 1, EntryFilter::All)?;
+        let page = read_retained_journal(store, middle, 1, EntryFilter::All)?;
         if page.entries.first().is_some_and(|entry| entry.recorded_at < since) {
             before = middle;
         } else {
@@ -233,15 +260,20 @@ async fn next_page(
     }
     let (store, charters) = (services.store.clone(), services.charters.now());
     let read = read_store_in(turn, move || {
-        let mut page = read_journal(&store, from, ENTRIES_AT_ONCE, entries)?;
+        let mut page = match read_journal(&store, from, ENTRIES_AT_ONCE, entries) {
+            Err(LedgerFault::JournalTrimmed { first }) => {
+                return Ok(Err(BadCursor::Trimmed { number: from - 1, first }));
+            }
+            page => page?,
+        };
         if entries == EntryFilter::Changes {
             for entry in &mut page.entries {
                 entry.ended = ending_of(&store, &charters, &entry.event)?;
             }
         }
-        Ok(page)
+        Ok(Ok(page))
     });
-    let page = Arc::new(read.await?);
+    let page = Arc::new(read.await??);
     if let Some(pages) = shared
         && page.through >= from
     {
@@ -276,6 +308,16 @@ pub enum BadCursor {
         number: u64,
         /// The last entry there is.
         end: u64,
+    },
+    /// Retention has removed entries that follow it.
+    #[error(
+        "the cursor is of entry {number}, and retention.journal has removed the entries before {first}: begin again without a cursor, with the state first"
+    )]
+    Trimmed {
+        /// The cursor's entry.
+        number: u64,
+        /// The first entry that is kept.
+        first: u64,
     },
 }
 
@@ -316,7 +358,10 @@ impl From<BadCursor> for Status {
     fn from(error: BadCursor) -> Self {
         let (code, reason) = match error {
             BadCursor::Malformed => (Code::InvalidArgument, "BAD_CURSOR"),
-            BadCursor::OtherStore => (Code::FailedPrecondition, "CURSOR_OF_OTHER_STORE"),
+            // Released clients recover from no reason that they do not know.
+            BadCursor::OtherStore | BadCursor::Trimmed { .. } => {
+                (Code::FailedPrecondition, "CURSOR_OF_OTHER_STORE")
+            }
             BadCursor::InFuture { .. } => (Code::OutOfRange, "CURSOR_IN_FUTURE"),
         };
         refusal(code, reason, error)

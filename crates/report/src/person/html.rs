@@ -214,6 +214,7 @@ impl PersonReport {
                 (msg!(report_identifier), &|it| self.identifier(&it.subject)),
             ],
         )
+        .note(self.changes_after.map(|at| msg!(report_changes_after, date = self.date(at))))
     }
 
     fn actions_section(&self) -> Section {
@@ -309,6 +310,7 @@ impl Limitation {
             Self::GivenByTag => msg!(report_given_by_tag),
             Self::NoDocument => msg!(report_no_document),
             Self::SharedIdentifier => msg!(report_shared_identifier),
+            Self::JournalTrimmed => msg!(report_journal_trimmed),
         }
     }
 }

@@ -47,6 +47,8 @@ pub struct PersonReport {
     pub disputes: Vec<Dispute>,
     /// Changes of the consortium's measure and of the one enforced here.
     pub changes: Vec<EventView>,
+    /// If retention has trimmed the journal: `changes` lacks what was recorded up to this time.
+    pub changes_after: Option<Time>,
     /// Audit entries, including manual actions.
     pub actions: Vec<Action>,
     /// Look-ups at this node.
@@ -75,6 +77,8 @@ pub enum Limitation {
     NoDocument,
     /// Some entries are on a phone, card or device, which other people may use too.
     SharedIdentifier,
+    /// Retention has removed the oldest changes of measures.
+    JournalTrimmed,
 }
 
 impl PersonReport {
@@ -88,6 +92,7 @@ impl PersonReport {
         while let Some(part) = parts.next().await? {
             all.state = all.state.or(part.state);
             all.lookup_coverage = all.lookup_coverage.or(part.lookup_coverage);
+            all.changes_after = all.changes_after.or(part.changes_after);
             all.flags.extend(part.flags);
             all.disputes.extend(part.disputes);
             all.follow_ups.extend(part.follow_ups);
@@ -118,6 +123,7 @@ impl PersonReport {
             other_loans: state.other_loans,
             disputes: sorted(all.disputes, |it: &Dispute| it.since),
             changes: sorted(all.changes, |it: &EventView| it.at),
+            changes_after: time(all.changes_after),
             actions: all.actions.into_iter().map(Into::into).collect(),
             lookups: sorted(all.lookups, |it: &Lookup| it.at),
             lookups_since: all.lookup_coverage.as_ref().and_then(|log| time(log.since)),
@@ -140,6 +146,7 @@ impl PersonReport {
             (Limitation::GivenByTag, self.identifiers.iter().any(|it| it.by_tag)),
             (Limitation::NoDocument, !self.identifiers.iter().any(is_document)),
             (Limitation::SharedIdentifier, self.subjects().any(is_shared)),
+            (Limitation::JournalTrimmed, self.changes_after.is_some()),
         ];
         found
             .into_iter()

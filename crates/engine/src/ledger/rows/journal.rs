@@ -105,6 +105,9 @@ pub struct RequestRow {
     /// Set in place of `digest` while a manual action has not been approved.
     #[prost(message, optional, tag = "8")]
     pub unapproved: Option<super::UnapprovedRow>,
+    /// When retention first saw the row, µs, if `time` does not tell its age.
+    #[prost(sint64, optional, tag = "9")]
+    pub swept_at: Option<i64>,
 }
 
 /// What became of a statement of a request.
@@ -148,6 +151,19 @@ pub struct CountersRow {
     /// Statements in the records accepted.
     #[prost(uint64, tag = "23")]
     pub statements: u64,
+    /// Destructions begun.
+    #[prost(uint64, tag = "40")]
+    pub destructions: u64,
+    /// Whether the index of pending erasures is complete. A released program, which does not maintain
+    /// that index, drops this field when it accepts a record.
+    #[prost(bool, tag = "41")]
+    pub has_erasure_index: bool,
+    /// Equal to `held` if the index of held records is complete. A released program drops this too.
+    #[prost(uint64, tag = "42")]
+    pub held_indexed: u64,
+    /// The arrival number up to which the log was scanned to rebuild that index.
+    #[prost(uint64, tag = "43")]
+    pub held_scanned: u64,
 }
 
 /// How many subjects have which announced measure.

@@ -21,7 +21,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{MemberId, Span, Time};
 
-use crate::ledger::rows::{ClockRow, CountersRow, JournalRow, JumpRow};
+use crate::ledger::rows::{ClockRow, CountersRow, JournalFloorRow, JournalRow, JumpRow};
 use crate::ledger::{Ledger, LedgerFault, MetaKey, number_key, row};
 use compare::PeerSamples;
 use confirm::Witnesses;
@@ -115,9 +115,11 @@ impl ClockCheck {
     pub(crate) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerFault> {
         let counters = row::<CountersRow>(ledger, MetaKey::Counters.bytes())?.unwrap_or_default();
         let last = row::<JournalRow>(ledger, &number_key(counters.journal))?;
+        let floor = row::<JournalFloorRow>(ledger, MetaKey::JournalFloor.bytes())?;
+        let last = last.map(|last| last.recorded_at).or(floor.map(|floor| floor.recorded_at));
         let stored = row::<ClockRow>(ledger, MetaKey::Clock.bytes())?;
         let later = stored.filter(|row| row.journal == counters.journal).map(|row| row.at);
-        let reached = later.or(last.map(|last| last.recorded_at)).and_then(Time::from_micros);
+        let reached = later.or(last).and_then(Time::from_micros);
         let jump = stored.and_then(|row| row.jump);
         Ok(Self {
             mode: CheckMode::On,

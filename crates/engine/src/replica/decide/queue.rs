@@ -12,7 +12,7 @@ use crate::replica::journal::{JournalEvent, LocalEvent};
 use crate::replica::work::Work;
 
 /// For how long somebody counts as an applicant after he was looked up.
-const APPLICANT_FOR: Span = Span::from_days(90);
+pub(crate) const APPLICANT_FOR: Span = Span::from_days(90);
 
 impl Decisions {
     /// Whether a subject concerns this member: a customer, somebody whom it has looked up lately, or whom it has flagged

@@ -3,9 +3,11 @@
 //! of the last entry in it.
 
 mod event;
+mod floor;
 mod local_event;
 
 pub use event::{DecidedMeasure, JournalEntry, JournalEvent};
+pub use floor::{JournalFloor, journal_floor};
 pub use local_event::{DisputeEnd, LocalEvent};
 
 use interlock_record::mutants::{Mutant, mutated};
@@ -48,7 +50,7 @@ pub struct JournalPage {
 /// At most `most` entries from number `from` on.
 ///
 /// # Errors
-/// [`LedgerFault`].
+/// [`LedgerFault::JournalTrimmed`] if retention has removed entry `from`, or another fault.
 pub fn read_journal(
     ledger: &dyn Ledger,
     from: u64,
@@ -59,7 +61,15 @@ pub fn read_journal(
     let mut page = JournalPage::default();
     let mut reader = StatementReader { ledger, last: None };
     let from = from + u64::from(mutated(Mutant::CursorOffByOne) && from > 1);
-    for (key, value) in ledger.range(Column::Journal, &number_key(from), &end, most)? {
+    let rows = ledger.range(Column::Journal, &number_key(from), &end, most)?;
+    // Only now, since the writer may have trimmed while the rows were read.
+    if rows.first().is_none_or(|(key, _)| number_of_key(key) != Some(from)) {
+        let first = journal_floor(ledger)?.through + 1;
+        if from.max(1) < first {
+            return Err(LedgerFault::JournalTrimmed { first });
+        }
+    }
+    for (key, value) in rows {
         let last = number_of_key(&key).unwrap_or_default();
         let row = JournalRow::decode(&value)?;
         if row.is_whole() {
@@ -79,6 +89,25 @@ pub fn read_journal(
         }
     }
     Ok(page)
+}
+
+/// As [`read_journal`], but skips entries that retention has removed. For readers that need only
+/// recent entries, or that report the [`journal_floor`] with their result.
+///
+/// # Errors
+/// [`LedgerFault`].
+pub fn read_retained_journal(
+    ledger: &dyn Ledger,
+    mut from: u64,
+    most: usize,
+    filter: EntryFilter,
+) -> Result<JournalPage, LedgerFault> {
+    loop {
+        match read_journal(ledger, from, most, filter) {
+            Err(LedgerFault::JournalTrimmed { first }) => from = first,
+            page => return page,
+        }
+    }
 }
 
 impl JournalRow {

@@ -188,6 +188,13 @@ pub fn notice_ref(
     Ok(notice.and_then(|notice| open_under(&notice_key(&salt), &notice.sealed)))
 }
 
+/// Removes the case number and the notice that were sealed under a flag's salt.
+pub(crate) fn remove_sealed_under(salt: &[u8; SALT_BYTES], local: &mut LocalRow) {
+    let (key, flag) = (case_key(salt), digest_of(salt));
+    local.cases.retain(|case| open_under(&key, &case.sealed).is_none());
+    local.notices.retain(|notice| notice.flag != flag);
+}
+
 /// What tells a flag by its salt without giving that away.
 fn digest_of(salt: &[u8; SALT_BYTES]) -> Vec<u8> {
     hash_of(b"interlock/notice-flag/v1\0", salt)[..16].to_vec()

@@ -4,7 +4,7 @@ use std::sync::{Arc, Once};
 use std::time::Duration;
 
 use interlock_engine::ledger::LedgerFault;
-use interlock_engine::replica::{EntryFilter, JournalEntry, read_journal};
+use interlock_engine::replica::{EntryFilter, JournalEntry, read_retained_journal};
 use interlock_record::{Span, Time};
 use jiff::Timestamp;
 use jiff::civil::Date;
@@ -122,7 +122,8 @@ impl JournalCursor {
             Some(last) => last,
             None => last_recorded_before(&services.store, services.now().minus(WINDOW), end)?,
         };
-        let page = read_journal(&services.store, last + 1, ROWS_PER_STEP, filter)?;
+        // Trimmed entries are older than any summary reaches.
+        let page = read_retained_journal(&services.store, last + 1, ROWS_PER_STEP, filter)?;
         self.last = Some(last.max(page.through));
         let is_behind = last < page.through && page.through < end;
         Ok((page.entries, if is_behind { Progress::Behind } else { Progress::CaughtUp }))

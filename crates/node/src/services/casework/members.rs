@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, VecDeque};
 
 use interlock_engine::ledger::LedgerFault;
 use interlock_engine::replica::{
-    EntryFilter, JournalEntry, JournalEvent, SubjectEvidence, read_journal, record_at,
-    subject_evidence,
+    EntryFilter, JournalEntry, JournalEvent, SubjectEvidence, journal_floor, read_retained_journal,
+    record_at, subject_evidence,
 };
 use interlock_engine::timeline::Disputes;
 use interlock_record::{
@@ -150,9 +150,12 @@ impl MemberTally {
 impl Services {
     pub(super) async fn member_records(&self) -> Result<v1::ListMembersResponse, Status> {
         let store = self.store.clone();
-        let first = read_store(move || read_journal(&store, 1, 1, EntryFilter::All)).await?;
-        let now = self.now();
-        let since = first.entries.first().map_or(now, |it| it.recorded_at).max(now.minus(WINDOW));
+        let start = read_store(move || {
+            let first = read_retained_journal(&store, 1, 1, EntryFilter::All)?.entries.pop();
+            Ok(journal_floor(&store)?.complete_after.or(first.map(|it| it.recorded_at)))
+        });
+        let (start, now) = (start.await?, self.now());
+        let since = start.unwrap_or(now).max(now.minus(WINDOW));
         let charters = self.charters.now();
         let records = charters.newest().members.iter().map(|(id, member)| {
             let (name, group) = (member.name.clone(), member.group.clone());

@@ -14,7 +14,8 @@ use tonic::Status;
 
 use super::super::Services;
 use super::super::journal_stream::{
-    Cursor, Heartbeat, JournalRange, MAX_WAITING, last_before, send_journal_pages, stream,
+    Cursor, Heartbeat, JournalRange, MAX_WAITING, check_resumable, check_retained, floor,
+    last_before, send_journal_pages, stream,
 };
 use super::super::{read_for_stream, requests};
 
@@ -35,10 +36,16 @@ pub(super) async fn watch_journal(
         ("", Some(since)) => last_before(services, since).await?,
         (cursor, _) => Cursor::read(cursor, &services.store, end)?.number,
     };
-    let after = match request.latest {
-        0 => after,
-        latest => after.max(end.saturating_sub(latest.into())),
-    };
+    let skipped = if request.latest == 0 { 0 } else { end.saturating_sub(request.latest.into()) };
+    let floor = floor(services).await?;
+    if skipped < floor.through {
+        match (request.cursor.as_str(), since) {
+            ("", None) => {}
+            ("", Some(since)) => check_retained(floor, since)?,
+            _ => check_resumable(floor, after)?,
+        }
+    }
+    let after = after.max(skipped).max(floor.through);
     let kinds = request.kinds;
     let is_statement = |kind: &String| kind.ends_with("_ACCEPTED") || kind == "STATEMENT_INERT";
     let entries = if kinds.is_empty() || kinds.iter().any(is_statement) {

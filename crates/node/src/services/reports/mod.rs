@@ -20,6 +20,7 @@ use tonic::{Request as Call, Response, Status};
 use self::month::Month;
 pub(super) use self::person::Search;
 use super::borrower::{Names, Usage};
+use super::journal_stream::{check_retained, floor};
 use super::person::{audit, or_account, origin};
 use super::{Reply, Services, read_store, requests};
 use crate::access::Caller;
@@ -110,6 +111,7 @@ impl Reports for Services {
         let mut violations = Violations::default();
         let month = violations.check("month", Month::read(month, &self.time_zone, self.now()));
         let Month { name, period } = violations.finish(month).map_err(|e| *e)?;
+        check_retained(floor(self).await?, period.from)?;
         audit(&self.writer, requester, "REPORT", None, format!("month {name}")).await?;
         Ok(self.respond(move |scanner| month::send(scanner, period)))
     }

@@ -12,7 +12,7 @@ use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use tonic::Status;
 
-use super::super::journal_stream::last_before;
+use super::super::journal_stream::{check_retained, floor, last_before};
 use super::super::responses::measure_number;
 use super::super::{Services, SubjectScan};
 use super::Period;
@@ -70,6 +70,8 @@ pub(super) async fn send(scanner: Scanner<Part>, period: Period) -> Result<Part,
     let first = last_before(services, period.from).await? + 1;
     let end = *services.writer.watch_journal().borrow() + 1;
     let tally = scanner.journal(first..end, tally, read_entries).await?;
+    // Retention may have reached the month meanwhile.
+    check_retained(floor(services).await?, period.from)?;
     Ok(Part { totals: Some(tally.into()), ..Part::default() })
 }
 

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use interlock_engine::ledger::{LedgerFault, Row};
 use interlock_engine::local::Mode;
-use interlock_engine::replica::{EntryFilter, JournalEntry, read_journal};
+use interlock_engine::replica::{EntryFilter, JournalEntry, read_retained_journal};
 use interlock_record::Time;
 use interlock_wire::v1;
 use jiff::Timestamp;
@@ -142,6 +142,7 @@ impl<M: Part> Scanner<M> {
     }
 
     /// Passes the journal entries with these numbers to `read`, except accepted statements.
+    /// Skips trimmed entries: the caller must check the journal's floor afterwards.
     pub(super) async fn journal<S: Send + 'static>(
         &self,
         numbers: Range<u64>,
@@ -152,8 +153,12 @@ impl<M: Part> Scanner<M> {
             if left.is_empty() {
                 return None;
             }
-            let page =
-                read_journal(&services.store, left.start, ROWS_PER_STEP, EntryFilter::Changes);
+            let page = read_retained_journal(
+                &services.store,
+                left.start,
+                ROWS_PER_STEP,
+                EntryFilter::Changes,
+            );
             Some(page.and_then(|mut page| {
                 page.entries.retain(|entry| left.contains(&entry.number));
                 left.start = if page.through < left.start { left.end } else { page.through + 1 };

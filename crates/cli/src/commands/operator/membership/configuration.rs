@@ -70,6 +70,9 @@ mod tests {
         assert_eq!(config["member"].as_str(), Some("bolt"));
         assert_eq!(config["last_signed"].as_str(), Some("state/last-signed"));
         assert_eq!(config["api"]["listen"].as_str(), Some("127.0.0.1:7300"));
+        for key in ["journal", "idempotency_keys"] {
+            assert_eq!(config["retention"][key].as_str(), Some("400d"));
+        }
         assert!(!config.contains_key("listen"), "{text}");
         assert!(text.contains("# what it signed last; never part of a backup"), "{text}");
         assert_eq!(text.lines().count(), SAMPLE.lines().count());

@@ -105,7 +105,7 @@ fn read_current(path: &Path, logs: &BTreeSet<PathBuf>) -> io::Result<Current> {
     Ok(Current::Damaged(Damage { file, cause, repair }))
 }
 
-fn is_manifest(name: &str) -> bool {
+pub(crate) fn is_manifest(name: &str) -> bool {
     let number = name.strip_prefix(MANIFEST).unwrap_or_default();
     !number.is_empty() && number.bytes().all(|byte| byte.is_ascii_digit())
 }

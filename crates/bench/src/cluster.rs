@@ -84,9 +84,9 @@ impl Cluster {
         ] {
             let mut pauses = Vec::new();
             for _ in 0..self.takeovers {
-                pauses.push(pause_after(&deployment, departure).await?);
+                pauses.push(pause_after(&deployment, departure).await?.as_secs_f64() * 1_000.0);
             }
-            rows.push(Row::spans(name, pauses).aim(aim));
+            rows.push(Row::rounds(name, pauses, "ms").aim(aim));
         }
         Ok(rows)
     }
@@ -105,15 +105,15 @@ impl Cluster {
             flag_borrowers(node.connect().await?, FLAGGED).await?;
         }
         let flags = [
-            ("flags, 256 callers: embedded", embedded, ""),
-            ("  at the leader", leader, "0.6"),
-            ("  through a standby", standby, "0.6"),
+            ("flags, 256 callers, embedded", embedded, ""),
+            ("flags at the leader", leader, ">= 0.6"),
+            ("flags through a standby", standby, ">= 0.6"),
         ];
         let lookups = [
-            ("look-ups, 16 callers: embedded", embedded, ""),
-            ("  at the leader", leader, "0.9"),
-            ("  at a standby, local", local, "0.9"),
-            ("  at a standby, linearizable", standby, ""),
+            ("look-ups, 16 callers, embedded", embedded, ""),
+            ("look-ups at the leader", leader, ">= 0.9"),
+            ("look-ups at a standby, local", local, ">= 0.9"),
+            ("look-ups at a standby, linearizable", standby, ""),
         ];
         let lookup = |channel| Lookups(PlatformClient::new(channel), Applicants::mixed(FLAGGED));
         let load = Load { callers: 16, caller: lookup, deferral: Duration::ZERO };

@@ -234,10 +234,11 @@ pub(crate) fn print_table(rows: &[Row]) {
         let cells = std::iter::once(heading).chain(cells);
         let width = cells.clone().map(|cell| cell.chars().count()).max().unwrap_or(0);
         for (line, cell) in lines.iter_mut().zip(cells) {
-            line.push_str(&match align {
+            let padded = match align {
                 Align::Left => format!("{cell:<width$}  "),
                 Align::Right => format!("{cell:>width$}  "),
-            });
+            };
+            line.push_str(&padded);
         }
     }
     for line in lines {

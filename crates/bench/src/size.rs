@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
+use anyhow::ensure;
 use clap::Args;
 use interlock_record::{Span, Time};
 use interlock_store::{ColumnSizes, measure_columns};
@@ -127,9 +128,14 @@ impl Size {
             anyhow::Ok(total(name.to_owned(), (&sizes.compacted, None), records * FLAGS_A_RECORD))
         };
         let kept = row("application in a batch, receiver, compacted")?;
-        population::Node::open(&consortium, &path)?
-            .age(latest.plus(KEPT).plus(Span::from_days(2)))?;
-        Ok([kept, row("application in a batch, receiver, after retention")?])
+        let mut node = population::Node::open(&consortium, &path)?;
+        // A replica destroys nothing in its first step, before it has checked its clock.
+        node.age(latest)?;
+        node.age(latest.plus(KEPT).plus(Span::from_days(2)))?;
+        drop(node);
+        let expired = row("application in a batch, receiver, after retention")?;
+        ensure!(expired.value() < kept.value() / 2.0, "the applications were not destroyed");
+        Ok([kept, expired])
     }
 }
 

@@ -20,7 +20,7 @@ from .v1 import activity_pb2, decision_pb2, platform_pb2
 
 @dataclass(frozen=True)
 class Freshness:
-    """How fresh an answer is: docs/integrating.md says what to do about each state of the clock."""
+    """How fresh an answer is: docs/running.md#the-clock explains the states of the clock."""
 
     as_of: datetime
     members_unheard: tuple[str, ...]

@@ -6,9 +6,12 @@ use std::path::{Path, PathBuf};
 use interlock_engine::ledger::rows::{DestroyingRow, LogRow, StoredRow};
 use interlock_engine::ledger::{Column, Draft, Ledger as _, MetaKey, number_key, target_key};
 use interlock_engine::replica::{Drafted, Input, Replica, Start, subject_evidence};
-use interlock_record::{Entry, FeedId, Statement, SubjectTag, Time, statement_id};
+use interlock_node::destroyer::{Scope, destroy};
+use interlock_record::{
+    Activity, ActivityKind, Entry, FeedId, IdType, Statement, SubjectTag, Time, statement_id,
+};
 use interlock_store::{ContentKeys, Store, restore};
-use interlock_trials::consortium::{Consortium as MadeUp, Shape, feed};
+use interlock_trials::consortium::{Consortium as MadeUp, POLICY, Shape, feed};
 use interlock_trials::random_statements::hard_flag;
 use interlock_wire::v1::Severity;
 
@@ -39,7 +42,8 @@ struct Member {
 
 impl Member {
     fn open(path: &Path) -> Self {
-        let consortium = MadeUp::new(&Shape::default());
+        let policy = POLICY.replace("version = 1", "version = 2");
+        let consortium = MadeUp::new(&Shape { policy: &policy, ..Shape::default() });
         let feed = feed(0, 1);
         let store = Store::open(path, *b"a store!").expect("opens");
         store.bind(consortium.id()).expect("it is new");
@@ -79,7 +83,7 @@ impl Member {
 }
 
 /// The files below a directory that hold `bytes`.
-fn holders(dir: &Path, bytes: &[u8]) -> Vec<PathBuf> {
+pub(crate) fn holders(dir: &Path, bytes: &[u8]) -> Vec<PathBuf> {
     let held = files(dir).into_iter().filter(|(_, content)| contains(content, bytes));
     held.map(|(path, _)| path).collect()
 }
@@ -137,8 +141,50 @@ fn an_erased_statement_is_gone_from_disk_and_from_every_backup() {
     }
 }
 
-/// A node that was killed after it had overwritten erased content and before it had destroyed it
-/// does so after its next start.
+#[test]
+fn aged_applications_leave_the_disk_although_the_node_crashed_in_the_middle_of_ageing() {
+    const DAY: i64 = 86_400;
+    let dir = tempfile::tempdir().expect("a directory of our own");
+    let data = dir.path().join("data");
+    let keys = ContentKeys::open(&dir.path().join("content-keys")).expect("opens");
+    let salt = |number: u64| -> [u8; 16] {
+        let mut dice = interlock_trials::dice::Dice::new(number);
+        std::array::from_fn(|_| dice.next().to_be_bytes()[0])
+    };
+    let step = |member: &mut Member, second, input| {
+        let step = member.replica.step(&member.store, at(second), vec![input]).expect("it reads");
+        member.store.commit(&step.changes).expect("it writes");
+    };
+    let mut member = Member::open(&data);
+    member.replica = member.replica.without_clock_check();
+    let application = |number: u64| {
+        let subject = SubjectTag([salt(!number); 2].concat().try_into().expect("32 bytes"));
+        let (id_type, kind, observed_at) = (IdType::IdNumber, ActivityKind::Applied, at(0));
+        let activity =
+            Activity { subject, id_type, kind, observed_at, case_ref: None, journey: None };
+        Drafted::new(salt(number), Statement::Activity(activity))
+    };
+    let statements = (0..512).map(application).collect();
+    step(&mut member, 1, Input::Publish { ticket: 1, statements, request: None });
+    member.flag(2, SALT, CASE);
+    member.store.compact().expect("it writes");
+    step(&mut member, 92 * DAY, Input::Tick);
+    assert!(member.replica.is_erasing(), "half of them are left");
+    drop(member);
+
+    let mut member = Member::open(&data);
+    member.replica = member.replica.without_clock_check();
+    step(&mut member, 92 * DAY + 1, Input::Tick);
+    // Compression may replace the bytes at either end.
+    let held = |number| !holders(&data, &salt(number)[3..13]).is_empty();
+    assert!(held(0) && held(511), "else this test sees nothing");
+    assert!(destroy(&member.store, &keys, Scope::Queued).expect("it purges").is_some());
+    assert!(![0, 255, 256, 511].into_iter().any(held));
+    assert!(!holders(&data, &SALT).is_empty(), "the flag stays");
+}
+
+/// A released program, which has no purge queue, was killed after it had overwritten erased content
+/// and before it had destroyed it. The node does so after its next start.
 #[tokio::test(flavor = "multi_thread")]
 async fn what_was_to_be_destroyed_is_destroyed_after_a_restart() {
     let mut consortium = Consortium::start(&["acme"], 1).await;
@@ -161,7 +207,10 @@ async fn what_was_to_be_destroyed_is_destroyed_after_a_restart() {
         draft.put(number_key(1), &row);
         draft.remove(Column::Evidence, tag(1).0.to_vec());
         draft.remove(Column::Targets, target_key(statement_id(&record.id(), 0), 1, 0));
-        draft.put(MetaKey::Destroying.bytes().to_vec(), &DestroyingRow { number: 1 });
+        draft.put(
+            MetaKey::Destroying.bytes().to_vec(),
+            &DestroyingRow { number: 1, is_queued: false },
+        );
         let changes = draft.into_changes();
         store.commit(&changes).expect("it writes");
     }

@@ -1,11 +1,11 @@
 //! Retention: at intervals, the node publishes erasures of its member's statements, in all of the
 //! member's feeds, that are past their retention. It remembers how far it got, so that each round
-//! reads only new records and pending ones.
+//! reads only new records and due statements.
 
 use std::time::Duration;
 
 use interlock_engine::replica::{Drafted, Input, RetentionRound};
-use interlock_record::{Erase, EraseGround, FeedId, MemberId, Statement, StatementId};
+use interlock_record::{Erase, EraseGround, FeedId, Statement, StatementId};
 use interlock_store::Store;
 
 use crate::charter_watch::CharterWatch;
@@ -16,13 +16,15 @@ use crate::writer::{PublishRequest, WriterHandle};
 
 /// The default interval between rounds.
 pub const RETENTION_EVERY: Duration = Duration::from_secs(3_600);
-/// How many records are read at once.
-const RECORDS_AT_ONCE: usize = 1_024;
+/// The longest pause after a round that has used up its share of the daily limit.
+const CATCH_UP_EVERY: Duration = Duration::from_secs(3_600);
+/// How many statements are checked at once.
+const STATEMENTS_AT_ONCE: usize = 1_024;
 
 /// The task that enforces retention.
 pub struct Retention {
-    /// The node's own member.
-    pub me: MemberId,
+    /// The feed in which the node signs.
+    pub feed: FeedId,
     /// The current charters, which have the retention periods.
     pub charters: CharterWatch,
     /// The store.
@@ -38,47 +40,46 @@ pub struct Retention {
 impl Retention {
     /// Runs rounds until the node shuts down.
     pub async fn keep(self, shutdown: Shutdown) {
+        let mut pause = self.every;
         loop {
             tokio::select! {
-                () = self.clock.sleep(self.every) => {}
+                () = self.clock.sleep(pause) => {}
                 () = shutdown.begun() => return,
             }
-            if let Err(error) = self.once().await {
-                tracing::warn!(%error, "cannot erase what is past its retention: tried again later");
-            }
+            pause = match self.once().await {
+                Ok(round) if round.is_out_of_room() => self.every.min(CATCH_UP_EVERY),
+                Ok(_) => self.every,
+                Err(error) => {
+                    tracing::warn!(%error, "cannot erase what is past its retention: tried again later");
+                    self.every
+                }
+            };
         }
     }
 
-    async fn once(&self) -> anyhow::Result<()> {
-        let charters = self.charters.now();
-        let mine = charters.newest().members.get(&self.me);
-        for number in mine.iter().flat_map(|state| state.feeds.keys()) {
-            self.look_through(FeedId { member: self.me, number: *number }).await?;
-        }
-        Ok(())
-    }
-
-    async fn look_through(&self, feed: FeedId) -> anyhow::Result<()> {
-        let now = self.writer.report().await?.horizon;
-        let mut round = RetentionRound::begin(&self.store, &self.charters.now(), feed, now)?;
-        let mut more = true;
-        while more {
-            let (store, charters) = (self.store.clone(), self.charters.now());
+    async fn once(&self) -> anyhow::Result<RetentionRound> {
+        let (now, charters) = (self.writer.report().await?.horizon, self.charters.now());
+        let mut round = RetentionRound::begin(&self.store, &charters, self.feed, now)?;
+        // A charter version that arrives meanwhile may lengthen the retention.
+        while charters.newest().id() == self.charters.now().newest().id() {
+            let (store, charters) = (self.store.clone(), charters.clone());
             let look = move || {
-                let found = round.scan(&store, &charters, now, RECORDS_AT_ONCE);
+                let found = round.scan(&store, &charters, STATEMENTS_AT_ONCE);
                 found.map(|found| (round, found))
             };
             let found;
             (round, found) = run_blocking(look).await??;
-            more = found.more;
             if !found.expired.is_empty() {
                 self.erase(found.expired).await?;
             }
+            if let Some(mark) = found.mark {
+                self.writer.commit(Input::Retained(mark)).await?;
+            }
+            if !found.more {
+                break;
+            }
         }
-        if let Some(mark) = round.end(&self.store)? {
-            self.writer.submit(Input::Retained(mark)).await?;
-        }
-        Ok(())
+        Ok(round)
     }
 
     async fn erase(&self, over: Vec<StatementId>) -> anyhow::Result<()> {

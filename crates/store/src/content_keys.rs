@@ -15,7 +15,7 @@ use rocksdb::{
 use zeroize::{Zeroize as _, Zeroizing};
 
 use crate::files::{Damage, find_damage};
-use crate::purge::{Family, Purged, Rows, purge};
+use crate::purge::{Family, Prefixes, Purged, purge};
 use crate::{StoreError, database_options, private};
 
 /// The length of a content key.
@@ -164,25 +164,39 @@ impl ContentKeys {
     ///
     /// # Errors
     /// [`StoreError`]; the caller must try again.
-    ///
-    /// # Panics
-    /// Never: the family of rows was opened by its name.
     pub fn destroy(&self, statements: &[StatementId]) -> Result<Purged, StoreError> {
         if statements.is_empty() {
             return Ok(Purged::default());
         }
+        let mut rows = Prefixes::default();
         {
             let _changing = self.changing.lock().unwrap_or_else(PoisonError::into_inner);
-            write(&self.db, |batch| {
-                for id in statements {
-                    batch.put(id.0, DESTROYED);
-                }
-            })?;
+            // A key that is marked as destroyed may still be in the files, after a crash.
+            let found = statements.iter().zip(self.find(statements)?);
+            let made = found.filter(|(_, found)| *found != Found::Missing);
+            rows.0.extend(made.map(|(id, _)| id.0.to_vec()));
+            write(&self.db, |batch| statements.iter().for_each(|id| batch.put(id.0, DESTROYED)))?;
         }
-        let keys = statements.iter().map(|id| id.0.to_vec()).collect();
+        if rows.0.is_empty() { Ok(Purged::default()) } else { self.purge(rows) }
+    }
+
+    /// Marks those of these keys as destroyed that exist. They stay in the files until a purge.
+    pub(crate) fn overwrite_existing(&self, statements: &[StatementId]) -> Result<(), StoreError> {
+        let _changing = self.changing.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut batch = WriteBatch::default();
+        for (id, found) in statements.iter().zip(self.find(statements)?) {
+            if matches!(found, Found::Key(_)) {
+                batch.put(id.0, DESTROYED);
+            }
+        }
+        if batch.is_empty() { Ok(()) } else { write_batch(&self.db, batch) }
+    }
+
+    /// Removes the old versions of rows from the files.
+    pub(crate) fn purge(&self, rows: Prefixes) -> Result<Purged, StoreError> {
         let name = DEFAULT_COLUMN_FAMILY_NAME;
         let handle = self.db.cf_handle(name).expect("it was opened by name");
-        purge(&self.db, &[handle], &[Family { name, handle, rows: Rows::Keys(keys) }])
+        purge(&self.db, &[handle], &[Family { name, handle, rows }])
     }
 }
 

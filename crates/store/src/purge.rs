@@ -9,17 +9,20 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use interlock_engine::ledger::Column;
-use rocksdb::{BottommostLevelCompaction, ColumnFamily, CompactOptions, DB, FlushOptions};
+use interlock_engine::ledger::{Column, end_of_prefix};
+use rocksdb::properties::NUM_RUNNING_COMPACTIONS;
+use rocksdb::{
+    BottommostLevelCompaction, ColumnFamily, CompactOptions, DB, FlushOptions, LiveFile,
+};
 
 use crate::{Store, StoreError};
 
-/// More ranges of one column than so many are compacted as fewer, wider ones.
-const MAX_RANGES_A_COLUMN: usize = 64;
+mod queue;
+
 /// How long obsolete files may take to disappear. A reader keeps the files that it reads.
-const GONE_WITHIN: Duration = Duration::from_secs(120);
+pub(crate) const GONE_WITHIN: Duration = Duration::from_secs(120);
 /// How often the directory is checked for them.
-const POLL: Duration = Duration::from_millis(20);
+pub(crate) const POLL: Duration = Duration::from_millis(20);
 /// How often a range is compacted before the purge fails.
 const MAX_ATTEMPTS: usize = 3;
 
@@ -32,52 +35,54 @@ pub struct Purged {
     pub logs: usize,
 }
 
-/// Which rows of a column family to purge.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Rows {
-    /// These.
-    Keys(BTreeSet<Vec<u8>>),
-    /// All of them.
-    All,
+impl std::ops::AddAssign for Purged {
+    fn add_assign(&mut self, other: Self) {
+        self.tables += other.tables;
+        self.logs += other.logs;
+    }
 }
 
-impl Rows {
-    /// Ranges that include all of the rows, with inclusive ends.
-    fn ranges(&self) -> Vec<Option<(&[u8], &[u8])>> {
-        match self {
-            Self::All => vec![None],
-            Self::Keys(keys) => {
-                let keys: Vec<&[u8]> = keys.iter().map(Vec::as_slice).collect();
-                let each = keys.len().div_ceil(MAX_RANGES_A_COLUMN).max(1);
-                keys.chunks(each).map(|chunk| Some((chunk[0], chunk[chunk.len() - 1]))).collect()
-            }
-        }
-    }
+/// Which rows of a column family to purge: those whose keys begin with one of these.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct Prefixes(pub(crate) BTreeSet<Vec<u8>>);
 
+impl Prefixes {
     /// Whether one of the rows can be between two keys.
     fn meet(&self, first: &[u8], last: &[u8]) -> bool {
-        match self {
-            Self::All => true,
-            Self::Keys(keys) => {
-                keys.range(first.to_vec()..).next().is_some_and(|key| key.as_slice() <= last)
+        (0..first.len()).any(|length| self.0.contains(&first[..length]))
+            || self.0.range(first.to_vec()..).next().is_some_and(|key| key.as_slice() <= last)
+    }
+
+    /// Ranges that include all of the rows. A compaction rewrites whole files, so a range ends only
+    /// before a file that can stay as it is: `spared` has the first keys of those.
+    fn ranges(&self, spared: &BTreeSet<&[u8]>) -> Vec<(&[u8], Vec<u8>)> {
+        let mut ranges: Vec<(&[u8], Vec<u8>)> = Vec::new();
+        for prefix in &self.0 {
+            let end = end_of_prefix(prefix);
+            match ranges.last_mut() {
+                Some((from, to)) if spared.range(*from..prefix.as_slice()).next().is_none() => {
+                    *to = end.max(std::mem::take(to));
+                }
+                _ => ranges.push((prefix, end)),
             }
         }
+        ranges
     }
 }
 
 impl Store {
-    /// Removes the old versions of these rows, which a commit has overwritten or deleted, from
-    /// memtables, write-ahead logs and table files. Waits for running backups, because they read
-    /// old versions. Takes long, but hardly delays commits.
+    /// Removes the old versions of all rows that begin with these keys from memtables, write-ahead
+    /// logs and table files. Waits for running backups, because they read old versions. Takes long,
+    /// but hardly delays commits.
     ///
     /// # Errors
     /// [`StoreError::NotDestroyed`] or [`StoreError::Write`]; the caller must try again.
     pub fn destroy(&self, rows: &[(Column, Vec<u8>)]) -> Result<Purged, StoreError> {
-        let mut by_column: BTreeMap<Column, BTreeSet<Vec<u8>>> = BTreeMap::new();
+        let mut by_column: BTreeMap<Column, Prefixes> = BTreeMap::new();
         for (column, key) in rows {
-            by_column.entry(*column).or_default().insert(key.clone());
+            by_column.entry(*column).or_default().0.insert(key.clone());
         }
-        self.purge(by_column.into_iter().map(|(column, keys)| (column, Rows::Keys(keys))))
+        self.purge(by_column)
     }
 
     /// Compacts every column, which drops old versions. Takes long.
@@ -93,25 +98,56 @@ impl Store {
         Ok(())
     }
 
+    /// The bytes in a column's table files, and the number of those files.
+    ///
+    /// # Errors
+    /// [`StoreError::Write`].
+    pub fn table_sizes(&self, column: Column) -> Result<(u64, usize), StoreError> {
+        let files = files_of(&self.db, column.name())?;
+        Ok((files.iter().map(|file| file.size as u64).sum(), files.len()))
+    }
+
+    /// Sets the size of table files and scales the levels with it, until the store is closed. For
+    /// tests and benchmarks, in which a small store has to behave like a large one.
+    ///
+    /// # Errors
+    /// [`StoreError::Write`].
+    pub fn set_table_size(&self, bytes: u64) -> Result<(), StoreError> {
+        // The proportions are RocksDB's defaults.
+        let [file, level, compaction] = [1, 4, 25].map(|files| (files * bytes).to_string());
+        let options = [
+            ("target_file_size_base", file.as_str()),
+            ("max_bytes_for_level_base", &level),
+            ("max_compaction_bytes", &compaction),
+        ];
+        let set = |column: &Column| self.db.set_options_cf(self.handle(*column), &options);
+        Column::ALL.iter().try_for_each(set).map_err(StoreError::Write)
+    }
+
     /// As [`Store::destroy`], for every row that can hold a statement's content.
     ///
     /// # Errors
     /// As [`Store::destroy`].
     pub fn destroy_all(&self) -> Result<Purged, StoreError> {
         let columns = Column::ALL.iter().filter(|column| column.holds_content());
-        self.purge(columns.map(|column| (*column, Rows::All)))
+        self.destroy(&columns.map(|column| (*column, Vec::new())).collect::<Vec<_>>())
     }
 
-    fn purge(&self, rows: impl Iterator<Item = (Column, Rows)>) -> Result<Purged, StoreError> {
+    pub(crate) fn purge(&self, rows: BTreeMap<Column, Prefixes>) -> Result<Purged, StoreError> {
         // Not during a backup, whose snapshot keeps old versions alive.
         let _alone = self.snapshots.write().unwrap_or_else(std::sync::PoisonError::into_inner);
         crate::repair::remove_saved_files(self.db.path())?;
         let all: Vec<&ColumnFamily> =
             Column::ALL.iter().map(|column| self.handle(*column)).collect();
         let rows: Vec<Family<'_>> = rows
+            .into_iter()
             .map(|(column, rows)| Family { name: column.name(), handle: self.handle(column), rows })
             .collect();
-        purge(&self.db, &all, &rows)
+        let purged = purge(&self.db, &all, &rows)?;
+        if purged.tables > 0 {
+            self.rewrite_manifest()?;
+        }
+        Ok(purged)
     }
 }
 
@@ -122,7 +158,7 @@ pub(crate) struct Family<'a> {
     /// The family.
     pub(crate) handle: &'a ColumnFamily,
     /// The rows.
-    pub(crate) rows: Rows,
+    pub(crate) rows: Prefixes,
 }
 
 /// Removes old versions of rows. `all` are the database's column families.
@@ -134,27 +170,25 @@ pub(crate) fn purge(
     if families.is_empty() {
         return Ok(Purged::default());
     }
+    // A running compaction may still keep old versions for a backup that has just ended.
+    let was_idle = matches!(db.property_int_value(NUM_RUNNING_COMPACTIONS), Ok(Some(0)));
     let logs = old_logs(db.path(), || {
         let mut options = FlushOptions::default();
         options.set_wait(true);
         db.flush_cfs_opt(all, &options).map_err(StoreError::Write)
     })?;
     let mut options = CompactOptions::default();
-    // By default the lowest level, which has most rows, is not compacted.
-    options.set_bottommost_level_compaction(BottommostLevelCompaction::Force);
+    // By default the lowest level, which has most rows, is not compacted. `Force` writes it twice.
+    options.set_bottommost_level_compaction(if was_idle {
+        BottommostLevelCompaction::ForceOptimized
+    } else {
+        BottommostLevelCompaction::Force
+    });
     // A compaction that began before the rows were overwritten might still write old versions.
     options.set_exclusive_manual_compaction(true);
     let held = tables(db, families)?;
-    for _ in 0..MAX_ATTEMPTS {
-        for family in families {
-            for range in family.rows.ranges() {
-                let (from, to) = range.unzip();
-                db.compact_range_cf_opt(family.handle, from, to, &options);
-            }
-        }
-        if tables(db, families)?.is_disjoint(&held) {
-            break;
-        }
+    for family in families {
+        compact(db, family, &held, &options)?;
     }
     let still = tables(db, families)?;
     let mut waits: BTreeSet<PathBuf> = held.union(&logs).cloned().collect();
@@ -171,17 +205,58 @@ pub(crate) fn purge(
     }
 }
 
+/// Compacts the rows of one family until none of its files is among `held`, or attempts run out.
+fn compact(
+    db: &DB,
+    family: &Family<'_>,
+    held: &BTreeSet<PathBuf>,
+    options: &CompactOptions,
+) -> Result<(), StoreError> {
+    let mut rows = family.rows.clone();
+    let mut files = files_of(db, family.name)?;
+    for _ in 0..MAX_ATTEMPTS {
+        let lowest = files.iter().map(|file| file.level).max();
+        let spared = files.iter().filter(|file| Some(file.level) == lowest).map(bounds);
+        let spared = spared.filter(|(first, last)| !rows.meet(first, last));
+        for (from, to) in rows.ranges(&spared.map(|(first, _)| first).collect()) {
+            db.compact_range_cf_opt(family.handle, Some(from), Some(to), options);
+        }
+        files = files_of(db, family.name)?;
+        let left: Vec<_> = files.iter().filter(|file| held.contains(&path_of(db, file))).collect();
+        if left.is_empty() {
+            break;
+        }
+        // RocksDB skips a file that has no key in the range, but also reports no failure. Only
+        // rewriting the file proves that it is clean.
+        rows.0.extend(left.into_iter().map(|file| bounds(file).0.to_vec()));
+    }
+    Ok(())
+}
+
 /// The table files that may have versions of these rows.
 fn tables(db: &DB, families: &[Family<'_>]) -> Result<BTreeSet<PathBuf>, StoreError> {
     let files = db.live_files().map_err(StoreError::Write)?;
-    let holds = |file: &rocksdb::LiveFile| {
-        let first = file.start_key.as_deref().unwrap_or_default();
-        let last = file.end_key.as_deref().unwrap_or_default();
+    let holds = |file: &&LiveFile| {
+        let (first, last) = bounds(file);
         let family = families.iter().find(|family| family.name == file.column_family_name);
         family.is_some_and(|family| family.rows.meet(first, last))
     };
-    let files = files.into_iter().filter(holds);
-    Ok(files.map(|file| db.path().join(file.name.trim_start_matches('/'))).collect())
+    Ok(files.iter().filter(holds).map(|file| path_of(db, file)).collect())
+}
+
+fn files_of(db: &DB, family: &str) -> Result<Vec<LiveFile>, StoreError> {
+    let mut files = db.live_files().map_err(StoreError::Write)?;
+    files.retain(|file| file.column_family_name == family);
+    Ok(files)
+}
+
+/// A table file's first and last key.
+fn bounds(file: &LiveFile) -> (&[u8], &[u8]) {
+    (file.start_key.as_deref().unwrap_or_default(), file.end_key.as_deref().unwrap_or_default())
+}
+
+fn path_of(db: &DB, file: &LiveFile) -> PathBuf {
+    db.path().join(file.name.trim_start_matches('/'))
 }
 
 /// The write-ahead logs that `flush` makes obsolete.

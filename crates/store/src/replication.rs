@@ -4,7 +4,7 @@
 use std::path::Path;
 use std::sync::PoisonError;
 
-use interlock_engine::ledger::{BASE_FORMAT, Column, DESTROYED_LOANS, Feature, MetaKey, RowChange};
+use interlock_engine::ledger::{BASE_FORMAT, Column, Feature, MetaKey, RowChange};
 use interlock_record::Time;
 use rocksdb::{DB, IteratorMode, Options, ReadOptions, WriteBatch};
 
@@ -50,9 +50,6 @@ impl Store {
 
     /// Commits rows in their order: all or none, and on disk when this returns.
     ///
-    /// Tombstones of loans are not deleted. Each copy has content keys of its own, so it keeps them
-    /// until its own [`Store::destroy_loans`].
-    ///
     /// # Errors
     /// [`StoreError::NewerFormat`] if the rows need a newer program, or [`StoreError::Write`].
     pub fn apply<'a>(&self, rows: impl Iterator<Item = RowChange<'a>>) -> Result<(), StoreError> {
@@ -66,7 +63,6 @@ impl Store {
             }
             match value {
                 Some(value) => batch.put_cf(self.handle(column), key, value),
-                None if column == Column::Retention && key.starts_with(DESTROYED_LOANS) => {}
                 None => batch.delete_cf(self.handle(column), key),
             }
         }
@@ -145,22 +141,6 @@ mod tests {
     }
 
     #[test]
-    fn a_copy_destroys_a_loans_key_although_the_leader_has_deleted_the_tombstone() {
-        let directory = tempfile::tempdir().unwrap();
-        let store = copy(directory.path());
-        let keys = ContentKeys::open(&directory.path().join("keys")).unwrap();
-        let id = StatementId([7; 32]);
-        keys.for_backup(&[id]).unwrap();
-        let tombstone = [DESTROYED_LOANS, &id.0].concat();
-        let rows = [Some(b"the loan's key".as_slice()), None];
-        store.apply(rows.map(|it| (Column::Retention, &*tombstone, it)).into_iter()).unwrap();
-        assert_eq!(store.loan_content_ids().unwrap(), [id].into());
-        store.destroy_loans(&keys).unwrap();
-        assert_eq!(keys.find(&[id]).unwrap(), [Found::Destroyed]);
-        assert_eq!(store.all(Column::Retention).unwrap(), []);
-    }
-
-    #[test]
     fn a_new_copy_destroys_the_keys_of_loans_that_only_the_old_one_had() {
         let directory = tempfile::tempdir().unwrap();
         let store = copy(directory.path());
@@ -168,11 +148,12 @@ mod tests {
         let [ended, live] = [7, 8].map(|byte| StatementId([byte; 32]));
         keys.for_backup(&[ended, live]).unwrap();
         store.bury_loans(&[ended, live].into()).unwrap();
+        assert_eq!(store.loan_content_ids().unwrap(), [ended, live].into());
         let row = StoredRow::encode(&LoanRow { content_id: live.0.to_vec(), ..LoanRow::default() });
         let key = [LOANS, b"a loan"].concat();
         store.apply([(Column::Retention, &*key, Some(&*row))].into_iter()).unwrap();
         store.spare_live_loans().unwrap();
-        store.destroy_loans(&keys).unwrap();
+        store.destroy_queued(&keys).unwrap();
         assert!(matches!(
             keys.find(&[ended, live]).unwrap()[..],
             [Found::Destroyed, Found::Key(_)]

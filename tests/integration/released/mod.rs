@@ -4,6 +4,7 @@
 //! `tests/released/README.md` says what the data holds and how the expected answers were written.
 
 mod data;
+mod erasures;
 mod mixed_consortium;
 mod mixed_versions;
 pub(crate) mod releases;

@@ -144,6 +144,21 @@ pub fn over_at(setting: &Setting<'_>, evidence: &Evidence, at: Time) -> Ids<bool
     Ids { flags, activities: Activities::new(setting, evidence).over_at(at) }
 }
 
+/// When a flag that is live at `at` ends if nothing more is said; none: never.
+pub(crate) fn planned_end(
+    setting: &Setting<'_>,
+    evidence: &Evidence,
+    index: usize,
+    at: Time,
+) -> Option<Time> {
+    let flag = &evidence.flags[index];
+    let outlived = setting.policies.periods().filter_map(|(policy, from, until)| {
+        let end = flag.observed_at.plus(policy.reasons.get(&flag.reason)?.max_life).max(from);
+        until.is_none_or(|until| end.max(at) < until).then_some(end)
+    });
+    outlived.chain(Fates::of(setting, evidence).flags[index].end).min()
+}
+
 impl Timeline {
     /// The measure announced at `at`.
     pub fn announced(&self, at: Time) -> Measure {

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, bail, ensure};
 use interlock_cluster::{Database, Error, Head, Keys, LEASE};
 use interlock_engine::ledger::MetaKey;
-use interlock_engine::replica::{Start, destruction_begun, head_of};
+use interlock_engine::replica::{Start, has_unqueued_destruction, head_of};
 use interlock_record::hex;
 use interlock_store::Store;
 use interlock_wire::sibling::{LeaderState, Step};
@@ -20,7 +20,7 @@ use crate::access::Access;
 use crate::clock::random;
 use crate::config::Materials;
 use crate::custody::unconfirmed::UnconfirmedMarker;
-use crate::destroyer::destroy_everything;
+use crate::destroyer::{Scope, destroy};
 use crate::start_fault::is_wrong_password;
 use crate::startup::Node;
 use crate::transport::{Credentials, Tcp};
@@ -79,7 +79,7 @@ pub async fn init(materials: Materials, replace: bool) -> anyhow::Result<Initial
     }
     let (mut store, mut last_commit, _) = node.open_stores()?;
     let replaced = store.is_replicated()?;
-    let mut needs_purge = destruction_begun(&store)?.is_some();
+    let mut needs_purge = has_unqueued_destruction(&store)?;
     if replaced {
         ensure!(
             replace,
@@ -185,9 +185,7 @@ pub async fn detach(materials: Materials, force: bool) -> anyhow::Result<Detache
             store.note_possible_loss(random()?, node.clock.now())?;
         }
     }
-    if applied.needs_purge {
-        destroy_everything(&store, &content_keys)?;
-    }
+    destroy(&store, &content_keys, Scope::of(applied.needs_purge))?;
     if let Some(tokens) = Access::open(node.config.tokens_file())?.tokens()
         && let Some(row) = store.meta(MetaKey::Tokens)?
     {
@@ -238,9 +236,8 @@ async fn catch_up(
     loop {
         let fetched = database.fetch(applied.position, keys).await?;
         for step in fetched.steps {
-            let Step { changes, destructions } = Step::decode(step.payload.as_slice())?;
-            let needs_purge = applied.needs_purge || !destructions.is_empty();
-            let next = Applied { position: step.position, needs_purge };
+            let Step { changes } = Step::decode(step.payload.as_slice())?;
+            let next = Applied { position: step.position, ..*applied };
             next.commit(store, &ungroup(&changes)?)?;
             *applied = next;
         }

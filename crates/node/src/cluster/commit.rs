@@ -14,7 +14,7 @@ use tokio::sync::Mutex;
 use super::Cluster;
 use super::local_copy::{SharedCopy, Source};
 use super::state::{self, RECONNECT_GRACE};
-use super::step::{encode_destruction, group};
+use super::step::group;
 use crate::access::TokenStore;
 use crate::metrics::WriterMeters;
 use crate::readiness::Readiness;
@@ -169,7 +169,7 @@ impl States {
 
 impl LogDisk {
     /// The step for the log; `None` if it changes nothing.
-    fn step(&mut self, changes: &Changes, after: &AfterCommit) -> anyhow::Result<Option<Step>> {
+    fn step(&mut self, changes: &Changes) -> anyhow::Result<Option<Step>> {
         // A change of tokens is followed by its audit entry, so it is logged before it is acknowledged.
         let tokens = self.tokens.as_ref().filter(|it| Some(it.version()) != self.logged_tokens);
         let tokens = tokens.map(|tokens| tokens.export()).transpose()?;
@@ -177,11 +177,8 @@ impl LogDisk {
             self.logged_tokens = Some(*version);
             (Column::Meta, MetaKey::Tokens.bytes(), Some(text.as_bytes()))
         });
-        let step = Step {
-            changes: group(changes.iter().chain(row)),
-            destructions: after.destructions().map(encode_destruction).collect(),
-        };
-        Ok(Some(step).filter(|step| !step.changes.is_empty() || !step.destructions.is_empty()))
+        let step = Step { changes: group(changes.iter().chain(row)) };
+        Ok(Some(step).filter(|step| !step.changes.is_empty()))
     }
 }
 
@@ -193,7 +190,7 @@ impl Disk<AfterCommit> for LogDisk {
         after: &AfterCommit,
     ) -> anyhow::Result<()> {
         self.progress.note();
-        let step = self.step(changes, after)?;
+        let step = self.step(changes)?;
         let (state, is_news) = self.states.next(after);
         let mut held = self.lease.held.lock().await;
         held.stepped_at = Some(Instant::now());

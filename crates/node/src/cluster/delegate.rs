@@ -53,15 +53,12 @@ pub(super) async fn run(mut queue: MirrorQueue, cluster: Arc<Cluster>, copy: Sha
 }
 
 async fn purged(number: u64, cluster: &Cluster, copy: SharedCopy) {
-    match run_blocking(move || copy.lock().purged(number)).await {
-        Ok(Ok(Some(number))) => {
-            let leader = cluster.leader.borrow().clone();
-            if let Leader::Local(term) = leader {
-                let _ = term.services.writer.submit(Input::Destroyed(number)).await;
-            }
-        }
-        Ok(Err(error)) => tracing::warn!("the next start will purge again: {error:#}"),
-        Ok(Ok(None)) | Err(_) => {}
+    if let Ok(Err(error)) = run_blocking(move || copy.lock().purged()).await {
+        tracing::warn!("the next start will purge again: {error:#}");
+    }
+    let leader = cluster.leader.borrow().clone();
+    if let Leader::Local(term) = leader {
+        let _ = term.services.writer.submit(Input::Destroyed(number)).await;
     }
 }
 

@@ -5,8 +5,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use interlock_cluster::Position;
 use interlock_engine::charter::Charters;
-use interlock_engine::ledger::{Column, MetaKey};
-use interlock_engine::replica::{Destruction, destruction_begun, signed_charters};
+use interlock_engine::ledger::{Column, MetaKey, PURGES};
+use interlock_engine::replica::signed_charters;
 
 use interlock_store::Store;
 use interlock_wire::sibling::{LeaderState, Step};
@@ -16,7 +16,7 @@ use tokio::time::Instant;
 
 use super::Cluster;
 use super::state::{self, ClockOffset, MAX_CLOCK_OFFSET};
-use super::step::{Applied, decode_destruction, ungroup};
+use super::step::{Applied, ungroup};
 use crate::access::Access;
 use crate::clock::Clock;
 use crate::custody::last_commit::LastCommitFile;
@@ -46,7 +46,9 @@ pub(super) struct LocalCopy {
     pub mirror: Mirror,
     pub charters: watch::Sender<Arc<Charters>>,
     pub access: Access,
-    pub purges: Purges,
+    pub destructions: Destructions,
+    /// See [`Applied::needs_purge`].
+    pub needs_purge: bool,
     pub clock: Clock,
     /// The digest of this node's settings.
     pub settings: Vec<u8>,
@@ -67,44 +69,17 @@ pub(super) enum Source {
     Log { is_new: bool },
 }
 
-/// Tracks which erased content this node has yet to remove from its own files. The replica's own
-/// numbers start again after each destruction, so these are counted separately.
-#[derive(Debug, Default)]
-pub(super) struct Purges {
-    pub queue: Destructions,
-    queued: u64,
-    done: u64,
-    /// Whether the leader's replica may be waiting for the last one.
-    is_awaited: bool,
-}
-
-impl Purges {
-    pub(super) fn add(&mut self, destruction: Destruction) {
-        (self.queued, self.is_awaited) = (self.queued + 1, true);
-        self.queue.add(Destruction { number: self.queued, ..destruction });
-    }
-
-    pub(super) fn add_all(&mut self) {
-        (self.queued, self.is_awaited) = (self.queued + 1, true);
-        self.queue.add_all(self.queued);
-    }
-}
-
 impl LocalCopy {
     /// Applies steps in one commit, after which the copy is at `position`. Blocks.
     pub(super) fn apply(&mut self, steps: &[Step], position: Position) -> anyhow::Result<()> {
         let rows = ungroup(steps.iter().flat_map(|step| &step.changes))?;
-        let destructions = steps.iter().flat_map(|step| &step.destructions);
-        let destructions: Vec<_> =
-            destructions.map(|it| decode_destruction(it, 0)).collect::<Result<_, _>>()?;
-        let needs_purge = self.purges.done < self.purges.queued || !destructions.is_empty();
-        Applied { position, needs_purge }.commit(&self.store, &rows)?;
+        Applied { position, needs_purge: self.needs_purge }.commit(&self.store, &rows)?;
         self.position = position;
         self.last_commit.follow(&self.store)?;
-        for destruction in destructions {
-            self.purges.add(destruction);
-        }
         for (column, key, _) in rows {
+            if column == Column::Retention && key.starts_with(PURGES) {
+                self.destructions.wake();
+            }
             self.are_charters_stale |= column == Column::Charters;
             self.are_tokens_stale |= column == Column::Meta && key == MetaKey::Tokens.bytes();
         }
@@ -179,15 +154,12 @@ impl LocalCopy {
         Ok(())
     }
 
-    /// Notes that the destroyer has finished a purge. Returns the number to report to the replica
-    /// if this node leads, once nothing is left to purge. Blocks.
-    pub(super) fn purged(&mut self, number: u64) -> anyhow::Result<Option<u64>> {
-        self.purges.done = number;
-        if number < self.purges.queued || !std::mem::take(&mut self.purges.is_awaited) {
-            return Ok(None);
+    /// Notes that the destroyer has finished a purge. Its first one covers what was in no queue. Blocks.
+    pub(super) fn purged(&mut self) -> anyhow::Result<()> {
+        if std::mem::take(&mut self.needs_purge) {
+            self.apply(&[], self.position)?;
         }
-        self.apply(&[], self.position)?;
-        Ok(destruction_begun(&self.store)?)
+        Ok(())
     }
 }
 

@@ -3,10 +3,8 @@
 use anyhow::Context as _;
 use interlock_cluster::Position;
 use interlock_engine::ledger::{Column, MetaKey, RowChange};
-use interlock_engine::replica::Destruction;
-use interlock_record::StatementId;
 use interlock_store::{Store, StoreError};
-use interlock_wire::sibling::{self, ColumnRows, Row};
+use interlock_wire::sibling::{ColumnRows, Row};
 
 /// A column that only a newer program has.
 #[derive(Debug, thiserror::Error)]
@@ -39,30 +37,11 @@ pub(super) fn ungroup<'a>(
     Ok(changes)
 }
 
-pub(super) fn encode_destruction(destruction: &Destruction) -> sibling::Destruction {
-    let rows = destruction.rows.iter().map(|(column, key)| (*column, key.as_slice(), None));
-    sibling::Destruction {
-        all_rows: destruction.all_rows,
-        rows: group(rows),
-        statements: destruction.statements.iter().map(|id| id.0.to_vec()).collect(),
-    }
-}
-
-pub(super) fn decode_destruction(
-    message: &sibling::Destruction,
-    number: u64,
-) -> Result<Destruction, UnknownColumn> {
-    let rows = ungroup(&message.rows)?.into_iter().map(|(column, key, _)| (column, key.to_vec()));
-    let statements = message.statements.iter().filter_map(|id| StatementId::from_slice(id));
-    let (rows, statements) = (rows.collect(), statements.collect());
-    Ok(Destruction { number, all_rows: message.all_rows, rows, statements })
-}
-
 /// The row `position`, which each node writes for itself.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Applied {
     pub position: Position,
-    /// Whether this node's files may still hold content that the applied steps have erased.
+    /// Whether this node's files may hold erased content that is not in its purge queue.
     pub needs_purge: bool,
 }
 
@@ -100,13 +79,14 @@ mod tests {
 
     #[test]
     fn an_empty_value_is_not_a_deletion_and_an_unknown_column_is_refused() {
+        use interlock_wire::sibling;
         use prost::Message as _;
         let rows: [RowChange<'_>; 3] = [
             (Column::Timers, b"a", Some(b"")),
             (Column::Timers, b"b", None),
             (Column::Meta, b"", Some(b"c")),
         ];
-        let step = sibling::Step { changes: group(rows.into_iter()), destructions: Vec::new() };
+        let step = sibling::Step { changes: group(rows.into_iter()) };
         let mut step = sibling::Step::decode(step.encode_to_vec().as_slice()).expect("it is one");
         assert_eq!(ungroup(&step.changes).expect("known columns"), rows);
         step.changes[1].column = "newer".to_owned();

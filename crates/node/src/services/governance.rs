@@ -8,7 +8,7 @@ use interlock_engine::ledger::rows::{ForkRow, HeadRow, LogRow, StatementRow};
 use interlock_engine::ledger::{
     Column, Ledger as _, LedgerFault, feed_key, feed_of_key, index_key, sequence_of_key,
 };
-use interlock_engine::replica::{MAX_VOIDED_RECORDS, record_at, signed_charters, voided_records};
+use interlock_engine::replica::{MAX_VOIDED_RECORDS, latest_held, signed_charters, voided_records};
 use interlock_record::{FeedHead, FeedId, FeedNumber, MemberId};
 use interlock_wire::v1::governance_server::Governance;
 use interlock_wire::{Violations, charter_signature, refusal, timestamp, v1};
@@ -204,11 +204,9 @@ impl Services {
             let head = decode_row::<HeadRow>(&head)?.head;
             let head = FeedHead::from_bytes(&head).map_or(0, |head| head.sequence);
             let next = after.filter(|(last, _)| *last == feed).map(|(_, sequence)| sequence - 1);
-            for sequence in (1..=next.unwrap_or(head)).rev() {
-                let Some(row) = record_at(&self.store, feed, sequence)? else { break };
-                if !row.held {
-                    continue;
-                }
+            let mut last = next.unwrap_or(head).min(head);
+            while let Some((sequence, row)) = latest_held(&self.store, feed, last)? {
+                last = sequence - 1;
                 if listed.records.len() == limit {
                     listed.more = true;
                     let last = listed.records.last();

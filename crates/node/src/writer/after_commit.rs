@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use interlock_engine::replica::{CustomersChanged, Destruction, Effect, Preview};
+use interlock_engine::replica::{CustomersChanged, Effect, Preview};
 use tokio::sync::{oneshot, watch};
 
 use super::queue::ReportCaller;
@@ -34,14 +34,6 @@ impl AfterCommit {
 
     pub(crate) const fn report(&self) -> Option<&Arc<Report>> {
         self.report.as_ref()
-    }
-
-    /// What the step has erased.
-    pub(crate) fn destructions(&self) -> impl Iterator<Item = &Destruction> {
-        self.actions.iter().filter_map(|action| match action {
-            Action::Run(Effect::Destroy(destruction)) => Some(destruction),
-            _ => None,
-        })
     }
 }
 
@@ -80,9 +72,9 @@ impl EffectRunner {
                 Action::ReplyToBrakeAnswer(caller, result) => reply(caller, result),
                 Action::ReplyToCustomers(caller, result) => reply(caller, result),
                 Action::ReplyToLoans(caller, result) => reply(caller, result),
-                Action::Run(Effect::Destroy(destruction)) => {
+                Action::Run(Effect::Destroy(_)) => {
                     if let Some(destructions) = &self.destructions {
-                        destructions.add(destruction);
+                        destructions.wake();
                     }
                 }
                 Action::Run(effect) => self.peers.run(effect),

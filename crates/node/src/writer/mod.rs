@@ -105,7 +105,7 @@ pub struct WriterQueue {
 pub struct WriterParts {
     /// Runs the replica's effects on peers.
     pub peers: PeerEffects,
-    /// Takes the rows that an erasure has overwritten, except in a cluster, whose log carries them.
+    /// Woken when a step has queued a purge, except in a cluster, where each copy sees to that.
     pub destructions: Option<Destructions>,
     /// Removed once the replica has confirmed the head of its feed.
     pub unconfirmed: Option<UnconfirmedMarker>,

@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 
 use chacha20poly1305::aead::{Aead as _, KeyInit as _, Payload};
 use chacha20poly1305::{ChaCha20Poly1305, Nonce};
-use interlock_engine::ledger::rows::{LoanRow, StoredRow};
-use interlock_engine::ledger::{Column, DESTROYED_LOANS, LOANS, Ledger as _, LedgerFault, Row};
+use interlock_engine::ledger::rows::{LoanRow, PurgeRow, StoredRow};
+use interlock_engine::ledger::{Column, LOANS, LedgerFault, PURGES};
 use interlock_record::StatementId;
 use prost::Message as _;
 use rocksdb::WriteBatch;
@@ -22,61 +22,41 @@ const DOMAIN: &[u8] = b"interlock/backup-loan/v1\0";
 const NONCE_BYTES: usize = 12;
 
 impl Store {
-    /// Destroys the content keys and old versions of all loan rows that have a tombstone.
-    ///
-    /// # Errors
-    /// [`StoreError`]; the caller must try again.
-    pub fn destroy_loans(&self, keys: &ContentKeys) -> Result<(), StoreError> {
-        let tombstones = self.prefix(Column::Retention, DESTROYED_LOANS);
-        let (mut ids, mut rows) = (Vec::new(), Vec::new());
-        let mut done = WriteBatch::default();
-        for (key, row) in tombstones.map_err(StoreError::Unreadable)? {
-            ids.extend(StatementId::from_slice(&key[DESTROYED_LOANS.len()..]));
-            rows.push((Column::Retention, row));
-            done.delete_cf(self.handle(Column::Retention), key);
-        }
-        if !rows.is_empty() {
-            keys.destroy(&ids)?;
-            self.destroy(&rows)?;
-            // Elsewhere the replica deletes them.
-            if self.is_replicated()? {
-                self.write(done)?;
-            }
-        }
-        Ok(())
-    }
-
-    /// The ids of the content keys of all loan rows and tombstones.
+    /// The ids of the content keys of all loan rows, and of those in the purge queue.
     ///
     /// # Errors
     /// [`StoreError::Unreadable`].
     pub fn loan_content_ids(&self) -> Result<BTreeSet<StatementId>, StoreError> {
-        let tombstones = self.prefix(Column::Retention, DESTROYED_LOANS);
-        let tombstones = tombstones.map_err(StoreError::Unreadable)?;
-        let id = |(key, _): &Row| StatementId::from_slice(&key[DESTROYED_LOANS.len()..]);
-        Ok(tombstones.iter().filter_map(id).chain(self.live_loans()?).collect())
+        let mut ids = self.queued_content_keys().map_err(StoreError::Unreadable)?;
+        ids.extend(self.live_loans()?);
+        Ok(ids)
     }
 
-    /// Writes a tombstone for each of these content keys, before a copy replaces their rows.
+    /// Adds each of these content keys to the purge queue, before a copy replaces their rows.
     ///
     /// # Errors
     /// [`StoreError::Write`].
     pub fn bury_loans(&self, ids: &BTreeSet<StatementId>) -> Result<(), StoreError> {
         let mut batch = WriteBatch::default();
         for id in ids {
-            batch.put_cf(self.handle(Column::Retention), [DESTROYED_LOANS, &id.0].concat(), LOANS);
+            let entry = PurgeRow { content_keys: vec![id.0.to_vec()], columns: Vec::new() };
+            batch.put_cf(
+                self.handle(Column::Retention),
+                [PURGES, &id.0].concat(),
+                entry.encode_to_vec(),
+            );
         }
         self.write(batch)
     }
 
-    /// Deletes those tombstones again whose loans the copy has.
+    /// Deletes those entries again whose loans the copy has.
     ///
     /// # Errors
     /// [`StoreError`].
     pub fn spare_live_loans(&self) -> Result<(), StoreError> {
         let mut batch = WriteBatch::default();
         for id in self.live_loans()? {
-            batch.delete_cf(self.handle(Column::Retention), [DESTROYED_LOANS, &id.0].concat());
+            batch.delete_cf(self.handle(Column::Retention), [PURGES, &id.0].concat());
         }
         self.write(batch)
     }
@@ -95,9 +75,9 @@ impl Store {
     }
 }
 
-/// Seals the loan rows among rows of their column, keys included, and drops tombstones.
+/// Seals the loan rows among rows of their column, keys included, and drops the purge queue.
 pub(super) fn seal_loans(rows: &mut Vec<KeyValue>, keys: &ContentKeys) -> Result<(), BackupError> {
-    rows.retain(|row| !row.key.starts_with(DESTROYED_LOANS));
+    rows.retain(|row| !row.key.starts_with(PURGES));
     let loans: Vec<_> = rows.extract_if(.., |row| row.key.starts_with(LOANS)).collect();
     let ids = loans.iter().map(|row| {
         let id = StatementId::from_slice(&<LoanRow as StoredRow>::decode(&row.value)?.content_id);

@@ -4,8 +4,12 @@ use std::path::Path;
 
 use interlock_engine::ledger::{Changes, Draft, Ledger, rows::ForkRow, rows::LogRow};
 
+use interlock_engine::ledger::PURGES;
+use interlock_engine::ledger::rows::{PurgeRow, PurgedColumnRow};
+use interlock_record::StatementId;
+
 use super::*;
-use crate::STORE_ID_BYTES;
+use crate::{ContentKeys, STORE_ID_BYTES};
 
 const ID: [u8; STORE_ID_BYTES] = *b"a store!";
 
@@ -51,6 +55,19 @@ fn files_with(dir: &Path, bytes: &[u8]) -> Vec<String> {
         }
     }
     found
+}
+
+#[test]
+fn the_key_of_a_deleted_row_is_gone_from_every_file_including_the_manifest() {
+    let dir = tempfile::tempdir().unwrap();
+    let store = Store::open(dir.path(), ID).unwrap();
+    let tag = &canary(1)[..32];
+    commit(&store, |draft| draft.put_key(Column::Local, tag.to_vec()));
+    store.compact().unwrap();
+    assert!(files_with(dir.path(), tag).iter().any(|name| name.starts_with("MANIFEST")));
+    commit(&store, |draft| draft.remove(Column::Local, tag.to_vec()));
+    store.destroy(&[(Column::Local, Vec::new())]).unwrap();
+    assert_eq!(files_with(dir.path(), tag), Vec::<String>::new());
 }
 
 #[test]
@@ -155,21 +172,72 @@ fn destruction_waits_for_those_who_read_old_versions() {
 }
 
 #[test]
-fn many_keys_make_few_ranges_that_hold_them_all() {
-    for count in [1, MAX_RANGES_A_COLUMN, MAX_RANGES_A_COLUMN + 1, 1_000] {
-        let keys: BTreeSet<Vec<u8>> = (0..count as u64).map(key).collect();
-        let rows = Rows::Keys(keys.clone());
-        let ranges = rows.ranges();
-        assert!(ranges.len() <= MAX_RANGES_A_COLUMN, "{count}");
-        let held = |key: &Vec<u8>| {
-            ranges
-                .iter()
-                .flatten()
-                .any(|(from, to)| *from <= key.as_slice() && key.as_slice() <= *to)
-        };
-        assert!(keys.iter().all(held), "{count}");
+fn a_range_ends_only_before_a_file_that_can_stay() {
+    let rows = Prefixes((0..1_000).chain([5_000]).map(key).collect());
+    assert_eq!(rows.ranges(&BTreeSet::new()), [(key(0).as_slice(), key(5_001))]);
+    let (first, last) = ((key(0), key(1_000)), (key(5_000), key(5_001)));
+    let expected = [(first.0.as_slice(), first.1.clone()), (last.0.as_slice(), last.1.clone())];
+    assert_eq!(rows.ranges(&[key(2_000).as_slice(), &key(9_000)].into()), expected);
+
+    let rows = Prefixes([vec![5]].into());
+    assert!(rows.meet(&[5], &[5]) && rows.meet(&[5, 1], &[9]) && rows.meet(&[1], &[5, 0]));
+    assert!(!rows.meet(&[6], &[9]) && !rows.meet(&[1], &[4, 255]));
+    assert!(Prefixes([Vec::new()].into()).meet(&[7], &[8]));
+}
+
+fn queue(draft: &mut Draft<'_>, number: u64, keys: &[StatementId], prefixes: Vec<Vec<u8>>) {
+    let columns = vec![PurgedColumnRow { name: Column::Log.name().to_owned(), prefixes }];
+    let content_keys = keys.iter().map(|id| id.0.to_vec()).collect();
+    draft.put([PURGES, &key(number)].concat(), &PurgeRow { content_keys, columns });
+}
+
+#[test]
+fn a_long_queue_survives_a_restart_and_costs_only_the_files_that_it_names() {
+    let dir = tempfile::tempdir().unwrap();
+    let data = dir.path().join("data");
+    let keys = ContentKeys::open(&dir.path().join("keys")).unwrap();
+    let id = StatementId([7; 32]);
+    let secret = keys.for_backup(&[id]).unwrap().remove(0).unwrap();
+    let store = Store::open(&data, ID).unwrap();
+    store.set_table_size(64 * 1_024).unwrap();
+    commit(&store, |draft| (0..50_000).for_each(|n| draft.put(key(n), &log_row(canary(n)))));
+    store.destroy_all().unwrap();
+    let names = |store: &Store| -> BTreeSet<String> {
+        files_of(&store.db, "log").unwrap().into_iter().map(|file| file.name).collect()
+    };
+    let before = names(&store);
+    assert!(before.len() > 30, "{}", before.len());
+    commit(&store, |draft| {
+        for number in 10_000..15_000 {
+            draft.put(key(number), &log_row(Vec::new()));
+            queue(draft, number, &[id], vec![key(number)[..7].to_vec()]);
+        }
+    });
+    drop(store);
+
+    let store = Store::open(&data, ID).unwrap();
+    assert!(store.destroy_queued(&keys).unwrap().is_some());
+    for bytes in [canary(10_000), canary(12_345), canary(14_999), secret.to_vec()] {
+        assert_eq!(files_with(dir.path(), &bytes), Vec::<String>::new());
     }
-    assert!(Rows::Keys([key(5)].into()).meet(&key(5), &key(5)));
-    assert!(!Rows::Keys([key(5)].into()).meet(&key(6), &key(9)));
-    assert!(!Rows::Keys([key(5)].into()).meet(&key(1), &key(4)));
+    let kept = names(&store).intersection(&before).count();
+    assert!(kept * 4 >= before.len() * 3, "{kept} of {} files are untouched", before.len());
+    assert_eq!(store.destroy_queued(&keys).unwrap(), None);
+}
+
+/// As after a crash between the purge and the removal of its entry.
+#[test]
+fn rows_that_are_gone_already_can_be_purged_again() {
+    let dir = tempfile::tempdir().unwrap();
+    let store = Store::open(dir.path(), ID).unwrap();
+    commit(&store, |draft| {
+        for number in [1, 5, 9] {
+            draft.put(key(number), &log_row(canary(number)));
+        }
+    });
+    commit(&store, |draft| draft.remove(Column::Log, key(5)));
+    for _ in 0..2 {
+        store.destroy(&[(Column::Log, key(5))]).unwrap();
+    }
+    assert!(files_with(dir.path(), &canary(5)).is_empty());
 }

@@ -251,13 +251,36 @@ fn what_is_too_old_to_count_is_destroyed_and_that_is_no_news() {
     let entries = journal(&lone.ledger).len();
     let step = lone.tick(at(91 * DAY_MS));
     assert_eq!((kept(&lone, 1), kept(&lone, 2)), (1, 0), "the flag stays");
-    let purged = step.effects.iter().any(|it| matches!(it, Effect::Destroy(it) if it.all_rows));
-    assert!(purged, "old versions of rows go from the disk");
+    let purged = |column, key: &[u8]| {
+        let row = (column, key.to_vec());
+        step.effects.iter().any(|it| matches!(it, Effect::Destroy(it) if it.rows.contains(&row)))
+    };
+    assert!(purged(Column::Log, &1u64.to_be_bytes()) && purged(Column::Evidence, &subject(2).0));
+    assert!(!purged(Column::Log, &[]), "the rest of the log stays as it is");
     assert_eq!(journal(&lone.ledger).len(), entries, "nothing is journaled of it");
     let holes = lone.ledger.all(Column::Holes).expect("memory");
     assert!(holes.iter().all(|(key, _)| !key.starts_with(EXPIRIES)), "{holes:?}");
     let nothing = lone.tick(at(91 * DAY_MS + 1_000));
     assert!(nothing.effects.iter().all(|it| !matches!(it, Effect::Destroy(_))));
+}
+
+#[test]
+fn ageing_is_budgeted_by_statements_however_they_were_batched() {
+    for batch in [1, 250] {
+        let mut lone = lone();
+        for first in (0..500).step_by(batch) {
+            let some =
+                (first..first + batch).map(|n| applied((n % 250) as u8, &format!("A-{n}"), at(0)));
+            publish(&mut lone, first as i64, drafts(some.collect()));
+        }
+        let mut ticks = 0;
+        while ticks == 0 || lone.replica.is_erasing() {
+            lone.tick(at(92 * DAY_MS));
+            ticks += 1;
+        }
+        assert!(ticks <= 2, "{ticks} ticks for batches of {batch}");
+        assert_eq!(lone.ledger.all(Column::Evidence).expect("memory"), []);
+    }
 }
 
 #[test]

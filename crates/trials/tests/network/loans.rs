@@ -3,10 +3,11 @@
 use interlock_engine::ledger::rows::LoanStatus::{
     Current, ReportedInError, Settled, Sold, WrittenOff,
 };
-use interlock_engine::ledger::{Column, DESTROYED_LOANS, LOANS, Ledger as _};
+use interlock_engine::ledger::{Column, LOANS, Ledger as _};
 use interlock_engine::local::{LocalSettings, Mode};
 use interlock_engine::replica::{
-    Input, LoanBatch, LoanCaveat, LoanOutcome, LoanReport, LoanResult, NoEffect, StatementOutcome,
+    Effect, Input, LoanBatch, LoanCaveat, LoanOutcome, LoanReport, LoanResult, NoEffect,
+    StatementOutcome,
 };
 use interlock_record::Severity::{Critical, High, Low, Medium};
 use interlock_record::{
@@ -381,10 +382,12 @@ fn rows_expire_and_stale_reports_do_not_return() {
     let count = |lender: &Lender, prefix| {
         lender.lone.ledger.prefix(Column::Retention, prefix).expect("memory").len()
     };
-    lender.step(vec![Input::Tick]);
-    lender.step(vec![Input::Tick]);
-    assert_eq!((count(&lender, LOANS), count(&lender, DESTROYED_LOANS)), (1, 299));
-    lender.step(vec![Input::Destroyed(2)]);
-    assert_eq!(count(&lender, DESTROYED_LOANS), 0);
+    let steps = [(); 2].map(|()| lender.step(vec![Input::Tick]).effects);
+    let destroyed = steps.iter().flatten().filter_map(|effect| match effect {
+        Effect::Destroy(destruction) => Some(destruction.statements.len()),
+        _ => None,
+    });
+    assert_eq!(destroyed.collect::<Vec<_>>(), [299], "one purge for the whole scan");
+    assert_eq!(count(&lender, LOANS), 1);
     assert_eq!(lender.report(overdue(95, 9)).caveat, Some(LoanCaveat::TooOld));
 }

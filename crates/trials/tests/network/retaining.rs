@@ -1,16 +1,18 @@
-//! Retention in rounds: a round costs what is new and what waits, not what is done, and finds all
-//! that one without any mark would find.
+//! Retention in rounds: a round costs what is new and what is due, not what is done, and finds all
+//! that one without any mark would find. A start costs only the erasures that are pending.
 
 use std::cell::Cell;
 
-use interlock_engine::ledger::rows::{RetentionRow, StoredRow as _};
-use interlock_engine::ledger::{Column, Ledger, LedgerFault, MemoryLedger, Row, feed_key};
+use interlock_engine::ledger::rows::{CountersRow, RetentionRow, StoredRow};
+use interlock_engine::ledger::{
+    Column, Draft, Ledger, LedgerFault, MemoryLedger, MetaKey, PENDING_ERASURES, Row, feed_key,
+};
 use interlock_engine::replica::{
-    Input, MAX_OPEN_BEHIND, ROUNDS_TO_A_DAYS_LIMIT, Replica, RetentionRound, record_at,
+    Input, ROUNDS_TO_A_DAYS_LIMIT, Replica, RetentionRound, Start, latest_held, record_at,
 };
 use interlock_record::{
     Erase, EraseGround, FeedHead, FeedId, Reason, Seen, SeenHead, Span, Statement, StatementId,
-    SubjectTag, Time, VerifiedRecord,
+    Time, VerifiedRecord,
 };
 use interlock_trials::consortium::{Consortium, POLICY, Shape, feed, member};
 use interlock_trials::dice::Dice;
@@ -18,7 +20,12 @@ use interlock_trials::network::{Faults, Network};
 use interlock_trials::random_statements::{Topics, statement};
 use proptest::prelude::*;
 
-use crate::network::world::{Lone, RawSigner, at, drafts, flag, flag_of, id, secs, withdraw};
+use crate::network::world::{
+    Lone, RawSigner, at, drafts, flag, flag_of, flag_on, id, secs, withdraw,
+};
+
+const HOUR_MS: i64 = 3_600_000;
+const DAY_MS: i64 = 24 * HOUR_MS;
 
 /// What ended five seconds ago is not kept, if it was kept for five seconds at least.
 fn shape(policy: &str) -> Shape<'_> {
@@ -29,15 +36,16 @@ fn policy(limits: &str) -> String {
     format!("[limits]\nmin_keep = \"5s\"\nretention = \"5s\"\n{limits}{POLICY}")
 }
 
-/// A ledger that counts how many records are read.
+/// A ledger that counts how many records are read, and how many rows of any kind.
 struct Counting<'a> {
     ledger: &'a MemoryLedger,
     records: Cell<usize>,
+    rows: Cell<usize>,
 }
 
 impl<'a> Counting<'a> {
     fn new(ledger: &'a MemoryLedger) -> Self {
-        Self { ledger, records: Cell::new(0) }
+        Self { ledger, records: Cell::new(0), rows: Cell::new(0) }
     }
 }
 
@@ -46,6 +54,7 @@ impl Ledger for Counting<'_> {
         if column == Column::Log {
             self.records.set(self.records.get() + 1);
         }
+        self.rows.set(self.rows.get() + 1);
         self.ledger.get(column, key)
     }
 
@@ -57,7 +66,9 @@ impl Ledger for Counting<'_> {
         most: usize,
     ) -> Result<Vec<Row>, LedgerFault> {
         assert_ne!(column, Column::Log, "it is counted one by one");
-        self.ledger.range(column, from, to, most)
+        let rows = self.ledger.range(column, from, to, most)?;
+        self.rows.set(self.rows.get() + rows.len());
+        Ok(rows)
     }
 }
 
@@ -70,16 +81,20 @@ fn round(
 ) -> (Vec<StatementId>, Vec<Input>) {
     let charters = replica.charters();
     let mut round = RetentionRound::begin(ledger, charters, feed, now).expect("memory");
-    let mut over = Vec::new();
+    let (mut over, mut marks) = (Vec::new(), Vec::new());
     loop {
-        let found = round.scan(ledger, charters, now, 7).expect("memory");
+        let found = round.scan(ledger, charters, 7).expect("memory");
         over.extend(found.expired);
+        marks.extend(found.mark.map(Input::Retained));
         if !found.more {
-            break;
+            return (over, marks);
         }
     }
-    let mark = round.end(ledger).expect("memory");
-    (over, mark.into_iter().map(Input::Retained).collect())
+}
+
+fn sorted(mut ids: Vec<StatementId>) -> Vec<StatementId> {
+    ids.sort();
+    ids
 }
 
 /// What a round would find that looks at everything.
@@ -89,15 +104,21 @@ fn from_the_start(
     feed: FeedId,
     now: Time,
 ) -> Vec<StatementId> {
-    let mut draft = interlock_engine::ledger::Draft::new(ledger);
+    let mut draft = Draft::new(ledger);
     draft.remove(Column::Retention, feed_key(feed));
     round(&draft, replica, feed, now).0
 }
 
+/// The last record that was scanned, and the records with statements in the index.
 fn marked(ledger: &MemoryLedger, feed: FeedId) -> (u64, Vec<u64>) {
     let row = ledger.get(Column::Retention, &feed_key(feed)).expect("memory");
     let row = row.map(|row| RetentionRow::decode(&row).expect("a row")).unwrap_or_default();
-    (row.through, row.open)
+    let index = ledger.prefix(Column::Retention, &[&[0xff, 4], &*feed_key(feed)].concat());
+    let sequence =
+        |(key, _): Row| u64::from_be_bytes(*key[key.len() - 12..].first_chunk().expect("8"));
+    let mut open: Vec<u64> = index.expect("memory").into_iter().map(sequence).collect();
+    open.sort_unstable();
+    (row.scanned(), open)
 }
 
 fn erase(statement: StatementId) -> Statement {
@@ -112,8 +133,11 @@ struct World {
 
 impl World {
     fn new(limits: &str) -> Self {
-        let policy = policy(limits);
-        let lone = Lone::new(Consortium::new(&shape(&policy)), feed(3, 1));
+        Self::with(&policy(limits))
+    }
+
+    fn with(policy: &str) -> Self {
+        let lone = Lone::new(Consortium::new(&shape(policy)), feed(3, 1));
         Self { lone, seen_by: vec![FeedHead::default(); 2] }
     }
 
@@ -141,7 +165,9 @@ impl World {
             self.lone.take(at(ms), &[&said]);
         }
         // Only so much is destroyed in one step.
-        while !self.lone.tick(at(ms)).changes.is_empty() {}
+        while self.lone.replica.is_erasing() {
+            self.lone.tick(at(ms));
+        }
     }
 
     /// One round, and what comes of it; says how many statements it asked for and how many records
@@ -151,8 +177,8 @@ impl World {
         let (over, mark) = round(&counting, &self.lone.replica, self.own(), at(ms));
         let records = counting.records.get();
         assert_eq!(
-            over,
-            from_the_start(&self.lone.ledger, &self.lone.replica, self.own(), at(ms)),
+            sorted(over.clone()),
+            sorted(from_the_start(&self.lone.ledger, &self.lone.replica, self.own(), at(ms))),
             "what a look at everything would find"
         );
         if !over.is_empty() {
@@ -165,6 +191,19 @@ impl World {
     fn record(&self, sequence: u64) -> VerifiedRecord {
         let row = record_at(&self.lone.ledger, self.own(), sequence).expect("memory");
         row.expect("a record").verified().expect("good")
+    }
+
+    /// Changes the ledger as another program would, and starts again.
+    fn restart_after(&mut self, change: impl FnOnce(&mut Draft<'_>)) {
+        let mut draft = Draft::new(&self.lone.ledger);
+        change(&mut draft);
+        let changes = draft.into_changes();
+        self.lone.ledger.commit(&changes);
+        self.lone.reopen_unasked(Start::Forced { reason: "a test".to_owned(), last_signed: None });
+    }
+
+    fn pending(&self) -> usize {
+        self.lone.ledger.prefix(Column::Meta, PENDING_ERASURES).expect("memory").len()
     }
 
     fn marked(&self) -> (u64, Vec<u64>) {
@@ -204,7 +243,7 @@ fn a_round_costs_what_is_new_and_not_what_is_done() {
         world.lone.reopen();
         assert_eq!(world.round(40_100).0, 0);
     }
-    assert!(costs[0].0 <= 2, "{costs:?}");
+    assert!(costs[0].0 <= 3, "{costs:?}");
     assert_eq!(costs[0].0, costs[1].0, "a round with nothing to do");
     // What is new is one flag, its withdrawal, and the records with the erasures so far.
     assert!(costs[1].1 - costs[0].1 <= 1, "{costs:?}");
@@ -265,33 +304,156 @@ fn another_charter_finds_what_is_over_by_its_word() {
     assert_eq!(world.round(61_500).0, 1);
 }
 
+/// Flags that end after 200 days, and are kept for `retention` more.
+fn long_lived(retention: &str, limits: &str) -> World {
+    let policy = POLICY.replace("max_life = \"60s\"", "max_life = \"200d\"");
+    World::with(&format!(
+        "[limits]\nmin_keep = \"1d\"\nretention = \"{retention}\"\n{limits}{policy}"
+    ))
+}
+
 #[test]
-fn so_many_open_records_are_named_and_beyond_that_the_mark_waits() {
-    for open in [MAX_OPEN_BEHIND - 1, MAX_OPEN_BEHIND, MAX_OPEN_BEHIND + 1] {
-        let mut world = World::new("");
-        for number in 0..open {
-            let mut tag = [7; 32];
-            tag[..8].copy_from_slice(&(number as u64).to_be_bytes());
-            let stands = flag_of(
-                |flag| {
-                    flag.subject = SubjectTag(tag);
-                    flag.reason = Reason::FraudSuspected;
-                },
-                1,
-                at(number as i64),
-            );
-            world.publish(number as i64, vec![stands]);
+fn statements_that_are_not_due_cost_nothing_and_fall_due_at_the_start_of_a_day() {
+    let mut world = long_lived("100d", "");
+    for number in 0..1_100 {
+        world.publish(HOUR_MS + i64::from(number), vec![flag_on(number, at(HOUR_MS))]);
+    }
+    assert_eq!(world.round(101 * DAY_MS).0, 0);
+    assert_eq!((world.marked().0, world.marked().1.len()), (1_100, 1_100));
+    let (asked, read) = world.round(102 * DAY_MS);
+    assert!(asked == 0 && read <= 2, "{read} records were read");
+    let flagged = id(&world.record(7), 0);
+    world.publish(103 * DAY_MS + HOUR_MS, vec![withdraw(flagged)]);
+    for (hours, asked) in [(160 * 24, 0), (203 * 24 + 23, 0), (204 * 24, 1), (300 * 24 + 23, 0)] {
+        assert_eq!(world.round(hours * HOUR_MS).0, asked, "after {hours} hours");
+    }
+    assert_eq!(world.round(301 * DAY_MS).0, 1_099);
+}
+
+#[test]
+fn a_backlog_gets_what_the_platform_has_left_unused() {
+    let mut world = long_lived("30d", "statements_a_day = 480\n");
+    world.publish(0, (0..250).map(|number| flag_on(number, at(0))).collect());
+    world.publish(1, (250..480).map(|number| flag_on(number, at(0))).collect());
+    let asked = (0..24).map(|hour| {
+        let ms = 231 * DAY_MS + hour * HOUR_MS;
+        let (over, marks) = round(&world.lone.ledger, &world.lone.replica, world.own(), at(ms));
+        world.publish(ms, over.iter().copied().map(erase).collect());
+        world.lone.step(at(ms), marks);
+        over.len()
+    });
+    assert_eq!(asked.sum::<usize>(), 480 * 9 / 10 * 23 / 24, "fixed shares add up to only half");
+}
+
+#[test]
+fn the_mark_of_a_released_program_is_taken_over_and_sends_that_program_back_to_the_start() {
+    let mut world = World::new("");
+    for number in 0..3 {
+        flag_and_withdraw(&mut world, number * 10);
+    }
+    let key = feed_key(world.own());
+    let released = RetentionRow { through: 6, open: vec![3, 5], ..RetentionRow::default() };
+    world.restart_after(|draft| draft.put(key.clone(), &released));
+    let (over, marks) = round(&world.lone.ledger, &world.lone.replica, world.own(), at(20_000));
+    assert_eq!(over, [3, 5].map(|sequence| id(&world.record(sequence), 0)));
+    world.lone.step(at(20_000), marks);
+    assert_eq!(world.marked(), (6, vec![3, 5]));
+    let row = Draft::new(&world.lone.ledger).row::<RetentionRow>(&key).expect("memory");
+    assert_eq!(row.map(|row| (row.through, row.open)), Some((0, Vec::new())));
+}
+
+/// A world in which so many flags are erased, and the erasure of three more is not final.
+fn with_erasures(done: u32) -> World {
+    let mut world = World::new("");
+    for first in (0..done).step_by(200) {
+        world.publish(first.into(), (first..first + 200).map(|it| flag_on(it, at(0))).collect());
+    }
+    assert_eq!(world.round(70_000).0, done as usize);
+    world.seen(70_500);
+    world.publish(71_000, (1..4).map(|number| flag(number, at(71_000))).collect());
+    assert_eq!((world.round(140_000).0, world.pending()), (3, 3));
+    world
+}
+
+#[test]
+fn the_only_member_carries_out_each_erasure_at_once() {
+    let policy = policy("");
+    let lone = Lone::new(Consortium::new(&Shape { members: 1, ..shape(&policy) }), feed(0, 1));
+    let mut world = World { lone, seen_by: Vec::new() };
+    for ms in [0, 30_000] {
+        flag_and_withdraw(&mut world, ms);
+        assert_eq!((world.round(ms + 20_000).0, world.pending()), (1, 0));
+    }
+}
+
+#[test]
+fn a_start_reads_only_pending_erasures() {
+    let [few, many] = [200, 1_200].map(|done| {
+        let World { lone, .. } = with_erasures(done);
+        let counting = Counting::new(&lone.ledger);
+        let opening = lone.consortium.opening(lone.feed, Start::Careful { last_signed: None });
+        Replica::open(&counting, opening).expect("opens");
+        counting.rows.get()
+    });
+    assert_eq!(few, many);
+}
+
+#[test]
+fn erasures_that_a_released_program_has_accepted_are_indexed_in_bounded_steps() {
+    let mut world = with_erasures(2_200);
+    let counters = CountersRow { has_erasure_index: false, ..world.lone.replica.counters() };
+    let index = world.lone.ledger.prefix(Column::Meta, PENDING_ERASURES).expect("memory");
+    let done = [PENDING_ERASURES, &id(&world.record(1), 0).0].concat();
+    world.restart_after(|draft| {
+        draft.put(MetaKey::Counters.bytes().to_vec(), &counters);
+        for (key, _) in index {
+            draft.remove(Column::Meta, key);
         }
-        flag_and_withdraw(&mut world, 5_000);
-        assert_eq!(world.round(20_000).0, 1, "what lies behind is found all the same");
-        assert_eq!(world.round(21_000).0, 0);
-        world.seen(21_500);
-        world.round(22_000);
-        let (through, named) = world.marked();
-        assert_eq!(named.len(), open.min(MAX_OPEN_BEHIND));
-        let all = open as u64 + 2;
-        let expected = if open > MAX_OPEN_BEHIND { MAX_OPEN_BEHIND as u64 } else { all };
-        assert_eq!(through, expected, "with {open} open records");
+        // And it has carried out one that was pending before the roll-back.
+        draft.put_key(Column::Meta, done);
+    });
+    world.lone.tick(at(141_000));
+    assert!(!world.lone.replica.counters().has_erasure_index, "one step does not read them all");
+    world.restart_after(|_| {});
+    while world.lone.replica.is_erasing() {
+        world.lone.tick(at(141_000));
+    }
+    assert_eq!((world.lone.replica.counters().has_erasure_index, world.pending()), (true, 3));
+    world.seen(142_000);
+    assert_eq!(world.pending(), 0);
+    assert_eq!(world.lone.ledger.all(Column::Evidence).expect("memory"), []);
+}
+
+#[test]
+fn held_records_are_found_without_reading_the_log_also_after_a_roll_back() {
+    let consortium = Consortium::new(&Shape { quota: Some((1, "1s")), ..Shape::default() });
+    let issuer = feed(0, 1);
+    let mut signer = RawSigner::new(&consortium, issuer);
+    let mut world = World { lone: Lone::new(consortium, feed(3, 1)), seen_by: Vec::new() };
+    for sequence in 1..=300 {
+        let now = at(i64::from(sequence) * 10_000);
+        let count = if [3, 280].contains(&sequence) { 2 } else { 1 };
+        let flags: Vec<_> = (0..count).map(|number| flag_on(sequence * 2 + number, now)).collect();
+        world.lone.take(now, &[&signer.sign(now, &flags)]);
+    }
+    let list = |world: &World| {
+        let counting = Counting::new(&world.lone.ledger);
+        let latest = |last| latest_held(&counting, issuer, last).expect("memory").map(|it| it.0);
+        let held: Vec<u64> = std::iter::successors(latest(300), |last| latest(last - 1)).collect();
+        (held, counting.records.get())
+    };
+    assert_eq!(list(&world), (vec![280, 3], 2));
+    let counters = CountersRow { held_indexed: 0, ..world.lone.replica.counters() };
+    let index = world.lone.ledger.prefix(Column::Meta, b"held/").expect("memory");
+    world.restart_after(|draft| {
+        draft.put(MetaKey::Counters.bytes().to_vec(), &counters);
+        for (key, _) in index {
+            draft.remove(Column::Meta, key);
+        }
+    });
+    for read in [300, 2] {
+        world.lone.tick(at(3_000_000));
+        assert_eq!(list(&world), (vec![280, 3], read));
     }
 }
 
@@ -311,17 +473,18 @@ fn a_round_asks_for_no_more_than_its_part_of_the_day() {
 }
 
 #[test]
-fn an_erasure_past_the_days_limit_is_asked_for_again_the_day_after() {
+fn nothing_is_asked_for_past_the_days_limit_and_a_void_request_is_repeated() {
     // A day's statements are used up by flags.
     let mut world = World::new("statements_a_day = 10\n");
     for number in 0..5 {
         flag_and_withdraw(&mut world, number * 10);
     }
-    assert_eq!(world.round(20_000).0, 1);
-    assert_eq!(world.round(21_000).0, 1, "the first was asked for in vain, but not for long yet");
-    let day = 24 * 3_600 * 1_000;
+    assert_eq!(world.round(20_000).0, 0);
+    let flagged = id(&world.record(1), 0);
+    world.publish(21_000, vec![erase(flagged)]);
+    let day = DAY_MS;
     let asked: usize = (1..9).map(|second| world.round(day + second * 1_000).0).sum();
-    assert_eq!(asked, 5, "both again, and the others");
+    assert_eq!(asked, 5, "that one again, and the others");
     world.seen(day + 9_500);
     assert_eq!(world.round(day + 10_000).0, 0);
     let (through, open) = world.marked();
@@ -346,14 +509,10 @@ fn what_takes_records_off_the_line_takes_the_mark_back() {
     let (one, other) = (branch(2, &mut signer), branch(3, &mut rival));
     world.lone.take(at(200), &common.iter().chain(&one).collect::<Vec<_>>());
     // What it finds is not asked for: the feed is signed by the signers here.
-    let look = |world: &World| {
-        let (over, marks) = round(&world.lone.ledger, &world.lone.replica, own, at(20_000));
-        let [Input::Retained(mark)] = &marks[..] else { panic!("there is something to mark") };
-        (over, mark.clone())
-    };
-    let (over, mark) = look(&world);
+    let look = |world: &World| round(&world.lone.ledger, &world.lone.replica, own, at(20_000));
+    let ((over, marks), (_, stale)) = (look(&world), look(&world));
     assert_eq!(over, [id(&common[0], 0), id(&one[0], 0)]);
-    world.lone.step(at(20_000), vec![Input::Retained(mark.clone())]);
+    world.lone.step(at(20_000), marks);
     assert_eq!(world.marked(), (4, vec![1, 3]));
     let head = SeenHead { feed: own, sequence: 4, id: other[1].id() };
     for number in 0..2 {
@@ -363,13 +522,14 @@ fn what_takes_records_off_the_line_takes_the_mark_back() {
     }
     world.lone.take(at(20_200), &other.iter().collect::<Vec<_>>());
     assert_eq!(world.record(4).id(), other[1].id(), "the line is the final branch");
-    assert_eq!(world.marked(), (2, vec![1]));
+    assert_eq!(world.marked().0, 2);
     // What was found on the line that was is not marked any more.
-    world.lone.step(at(20_300), vec![Input::Retained(mark)]);
-    assert_eq!(world.marked(), (2, vec![1]));
-    let (over, mark) = look(&world);
+    world.lone.step(at(20_300), stale);
+    assert_eq!(world.marked().0, 2);
+    let (over, marks) = look(&world);
     assert_eq!(over, [id(&common[0], 0), id(&other[0], 0)]);
-    assert_eq!((mark.through(), mark.open()), (4, &[1, 3][..]));
+    world.lone.step(at(20_400), marks);
+    assert_eq!(world.marked(), (4, vec![1, 3]));
 }
 
 proptest! {
@@ -395,7 +555,7 @@ proptest! {
                 2..=4 => {
                     let (over, mark) = round(network.ledger(member), network.replica(member), own, now);
                     let all = from_the_start(network.ledger(member), network.replica(member), own, now);
-                    prop_assert_eq!(&over, &all, "{} at {}", member, now);
+                    prop_assert_eq!(sorted(over.clone()), sorted(all), "{} at {}", member, now);
                     found += over.len();
                     if !over.is_empty() {
                         network.publish(member, over.into_iter().map(erase).collect(), None);

@@ -78,7 +78,7 @@ fn a_long_row_is_divided_and_only_newer_programs_open_the_ledger() {
         let changes = draft.into_changes();
         written = changes.iter().map(|(.., value)| value.map_or(0, <[u8]>::len)).sum();
         ledger.commit(&changes);
-        let rows = evidence_keys(&ledger, SUBJECT).expect("memory").len();
+        let rows = ledger.prefix(Column::Evidence, SUBJECT.as_bytes()).expect("memory").len();
         let format = ledger.get(Column::Meta, super::super::MetaKey::Format.bytes());
         assert_eq!(rows > 1, format.expect("memory").is_some());
         assert!(

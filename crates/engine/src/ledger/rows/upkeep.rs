@@ -29,6 +29,33 @@ pub struct DestroyingRow {
     /// The number of the last one begun.
     #[prost(uint64, tag = "1")]
     pub number: u64,
+    /// Whether all pending ones are in the purge queue. Released programs have no queue: where this
+    /// row exists, they purge everything.
+    #[prost(bool, tag = "2")]
+    pub is_queued: bool,
+}
+
+/// An entry of the purge queue. The replica adds it, and the owner of each copy of the ledger
+/// removes it after purging that copy.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct PurgeRow {
+    /// The ids of the content keys to destroy, 32 bytes each.
+    #[prost(bytes = "vec", repeated, tag = "1")]
+    pub content_keys: Vec<Vec<u8>>,
+    /// The rows whose old versions must go.
+    #[prost(message, repeated, tag = "2")]
+    pub columns: Vec<PurgedColumnRow>,
+}
+
+/// The rows of one column in a [`PurgeRow`].
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct PurgedColumnRow {
+    /// The column's name.
+    #[prost(string, tag = "1")]
+    pub name: String,
+    /// Prefixes of the rows' keys, too short to identify a borrower.
+    #[prost(bytes = "vec", repeated, tag = "2")]
+    pub prefixes: Vec<Vec<u8>>,
 }
 
 /// The progress of re-evaluating all subjects.
@@ -71,12 +98,27 @@ pub struct RecallTaskRow {
 /// How far retention has scanned a feed of this node's member.
 #[derive(Clone, PartialEq, Eq, Message)]
 pub struct RetentionRow {
-    /// Its records up to this one have nothing left to erase, except those in `open`.
+    /// Written only by released programs: its records up to this one have nothing left to erase,
+    /// except those in `open`. Where it is 0, they scan the whole feed.
     #[prost(uint64, tag = "1")]
     pub through: u64,
-    /// Records that still have content to erase, ascending.
+    /// Written only by released programs: records that still have content to erase, ascending.
     #[prost(uint64, repeated, tag = "2")]
     pub open: Vec<u64>,
+    /// What is left to erase in its records up to this one is in the index of retained statements.
+    #[prost(uint64, tag = "3")]
+    pub indexed: u64,
+    /// The charter version under which that index was last checked in full.
+    #[prost(uint32, tag = "4")]
+    pub charter: u32,
+}
+
+impl RetentionRow {
+    /// The last record that need not be scanned again.
+    pub fn scanned(&self) -> u64 {
+        let done = self.open.first().map_or(self.through, |open| open.saturating_sub(1));
+        self.indexed.max(done)
+    }
 }
 
 /// Commits that this ledger has lost. The row stays until an operator acknowledges the loss.

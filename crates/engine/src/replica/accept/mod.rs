@@ -26,6 +26,7 @@ mod branches;
 mod charters;
 mod clock;
 mod early;
+mod held;
 mod records;
 mod retract;
 mod statements;
@@ -34,6 +35,7 @@ mod volumes;
 pub use branches::MAX_BRANCH_RECORDS;
 pub(crate) use charters::corrupt_charter;
 pub use charters::{CharterReader, signed_charters};
+pub use held::latest_held;
 pub(crate) use records::Acceptance;
 pub use records::MAX_DEFERRED_A_FEED;
 pub(crate) use statements::LoggedRecord;
@@ -149,6 +151,7 @@ impl Feeds {
     pub(crate) fn tick(&mut self, work: &mut Work<'_>) -> Result<(), LedgerFault> {
         self.retry_all_deferred(work)?;
         self.resolve_postponed(work)?;
+        held::index_held(work)?;
         self.gossip.restart_old_searches(&self.heads, work)?;
         let (gossip, now) = (&mut self.gossip, work.now);
         self.holes.ask(|| gossip.ask_for_content(now), work)?;

@@ -231,7 +231,7 @@ impl Feeds {
         let earlier = self.remove_branch_record(feed, (header.sequence, record.id()), work)?;
         let held = self.volumes.hold(&self.charters, record);
         if held {
-            work.counters.held += 1;
+            super::held::note_held(header, work);
             work.events.push(JournalEvent::Tripped { feed, sequence: header.sequence });
         }
         work.counters.arrivals += 1;

@@ -12,12 +12,11 @@ use crate::ledger::{
     Column, EXPIRIES, Feature, Ledger, LedgerFault, evidence_of, expiry_key, number_key,
     record_of_expiry, target_key,
 };
-use crate::replica::erasure::Erasures;
-use crate::replica::interface::{Destruction, Effect};
+use crate::replica::erasure::queue::purge;
 use crate::replica::work::Work;
 
-/// The most records that one step looks through.
-const MAX_RECORDS_A_STEP: usize = 8;
+/// A step starts no further record once it has looked through this many statements.
+const MAX_STATEMENTS_PER_STEP: usize = 256;
 
 /// How long an activity is kept after it was observed: longer than any policy counts it, since records may come late.
 pub const fn activity_kept(kind: ActivityKind) -> Span {
@@ -42,38 +41,51 @@ pub(crate) fn note_expiry(
     work.draft.add_feature(Feature::Activities)
 }
 
-impl Erasures {
-    /// Destroys activities whose last day is over, some records a step. The last step of a day has the old versions of
-    /// their rows purged from the disk.
-    pub(crate) fn destroy_aged(&mut self, work: &mut Work<'_>) -> Result<(), LedgerFault> {
+/// The daily destruction of activities, spread over steps.
+#[derive(Debug, Default)]
+pub(super) struct Ageing {
+    /// The day of the last run.
+    day: Option<i64>,
+    /// Where that run continues. Starting at the first key would read the tombstones of earlier steps.
+    next_key: Option<Vec<u8>>,
+}
+
+impl Ageing {
+    pub(super) const fn is_running(&self) -> bool {
+        self.next_key.is_some()
+    }
+
+    /// Destroys some of the activities whose last day is over.
+    pub(super) fn step(&mut self, work: &mut Work<'_>) -> Result<(), LedgerFault> {
         let today = day_of(work.horizon());
-        if self.aged_until == Some(today) {
-            return Ok(());
+        if self.day.replace(today) != Some(today) {
+            self.next_key = Some(EXPIRIES.to_vec());
         }
-        let due = expiry_key(today, 0);
-        let due = work.draft.range(Column::Holes, EXPIRIES, &due, MAX_RECORDS_A_STEP)?;
-        for (key, _) in &due {
-            if let Some(arrival) = record_of_expiry(key) {
-                self.aged_some |= destroy_in_record(arrival, today, work)?;
+        let Some(from) = self.next_key.take() else { return Ok(()) };
+        let end = expiry_key(today, 0);
+        let mut statements = 0;
+        for (key, _) in work.draft.range(Column::Holes, &from, &end, MAX_STATEMENTS_PER_STEP + 1)? {
+            if statements >= MAX_STATEMENTS_PER_STEP {
+                self.next_key = Some(key);
+                break;
             }
-            work.draft.remove(Column::Holes, key.clone());
-        }
-        if due.len() < MAX_RECORDS_A_STEP {
-            self.aged_until = Some(today);
-            if std::mem::take(&mut self.aged_some) {
-                let aged = Destruction { all_rows: true, ..Destruction::default() };
-                work.effects.push(Effect::Destroy(aged));
-            }
+            let read =
+                record_of_expiry(&key).map(|arrival| destroy_in_record(arrival, today, work));
+            statements += read.transpose()?.unwrap_or(0).max(1);
+            // The key is no secret, but the next run would have to read its tombstone.
+            purge(Column::Holes, &key, work);
+            work.draft.remove(Column::Holes, key);
         }
         Ok(())
     }
 }
 
-/// Destroys the activities of a record whose last day was before `today`; returns whether there was any.
-fn destroy_in_record(arrival: u64, today: i64, work: &mut Work<'_>) -> Result<bool, LedgerFault> {
-    let Some(mut row) = work.draft.row::<LogRow>(&number_key(arrival))? else { return Ok(false) };
+/// Destroys the activities of a record whose last day was before `today`; returns its number of statements.
+fn destroy_in_record(arrival: u64, today: i64, work: &mut Work<'_>) -> Result<usize, LedgerFault> {
+    let Some(mut row) = work.draft.row::<LogRow>(&number_key(arrival))? else { return Ok(0) };
     let mut record = row.verified()?;
     let (id, time) = (record.id(), record.header().time);
+    let statements = record.signed().body.len();
     let body = (0..).zip(&record.signed().body);
     let aged = body.filter_map(|(index, entry)| match decode(entry, time)? {
         activity if last_day(&activity) < today => Some((index, activity.subject)),
@@ -83,14 +95,16 @@ fn destroy_in_record(arrival: u64, today: i64, work: &mut Work<'_>) -> Result<bo
     for (index, subject) in &aged {
         record.erase(*index);
         let statement = statement_id(&id, *index);
+        // Not purged: the row has at most a case number, sealed under the salt that is destroyed here.
         work.draft.remove(Column::Targets, target_key(statement, arrival, *index));
         forget(*subject, (record.position(*index), statement), work)?;
     }
     if !aged.is_empty() {
         row.record = record.into_signed().encode();
         work.draft.put(number_key(arrival), &row);
+        purge(Column::Log, &number_key(arrival), work);
     }
-    Ok(!aged.is_empty())
+    Ok(statements)
 }
 
 fn decode(entry: &Entry, time: Time) -> Option<Activity> {
@@ -114,6 +128,7 @@ fn forget(
     }
     work.draft.remove_evidence(subject, (position, id))?;
     work.draft.drop_empty_evidence(subject)?;
+    purge(Column::Evidence, subject.as_bytes(), work);
     work.touched.insert(subject);
     work.aged.insert(subject);
     Ok(())

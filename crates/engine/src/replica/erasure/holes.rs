@@ -128,6 +128,10 @@ impl HoleSearch {
         free_peer: impl FnOnce() -> Option<MemberId>,
         work: &mut Work<'_>,
     ) -> Result<(), LedgerFault> {
+        // Otherwise every tick would read the tombstones of closed holes.
+        if self.count == 0 {
+            return Ok(());
+        }
         let holes = work.draft.range(Column::Holes, &self.next, EXPIRIES, MAX_HOLES_A_TICK)?;
         let next = match holes.last() {
             Some((last, _)) if holes.len() == MAX_HOLES_A_TICK => after(last),

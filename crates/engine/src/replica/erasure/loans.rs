@@ -1,28 +1,37 @@
 //! Destroys loan rows once their retention has passed.
 
-use interlock_record::{Span, Time};
+use interlock_record::{Span, StatementId, Time};
 
 use crate::ledger::rows::{LoanRow, StoredRow as _};
-use crate::ledger::{Column, DESTROYED_LOANS, LOANS, Ledger as _, LedgerFault, end_of_prefix};
-use crate::replica::interface::{Destruction, Effect};
+use crate::ledger::{Column, LOANS, Ledger as _, LedgerFault, end_of_prefix};
+use crate::replica::erasure::queue::{destroy_key, purge};
 use crate::replica::work::Work;
 
 /// The most rows that one step examines.
 const MAX_ROWS_PER_STEP: usize = 256;
+/// Expired rows are destroyed at the end of a scan, or when there are this many: each purge rewrites
+/// nearly all loan rows.
+const MAX_EXPIRED: usize = 4_096;
 /// The longest pause between two scans. Readers ignore an expired row at once.
 const SCAN_INTERVAL: Span = Span::from_days(1);
 
 /// A periodic scan of all loan rows, spread over steps.
 #[derive(Debug, Default)]
-pub(crate) struct LoanExpiry {
+pub(super) struct LoanExpiry {
     /// When the last scan started.
     started_at: Option<Time>,
     /// Where a running scan continues.
     next_key: Option<Vec<u8>>,
+    /// The keys of the expired rows that it has found.
+    expired: Vec<Vec<u8>>,
 }
 
 impl LoanExpiry {
-    pub(crate) fn step(&mut self, retention: Span, work: &mut Work<'_>) -> Result<(), LedgerFault> {
+    pub(super) const fn is_running(&self) -> bool {
+        self.next_key.is_some()
+    }
+
+    pub(super) fn step(&mut self, retention: Span, work: &mut Work<'_>) -> Result<(), LedgerFault> {
         let now = work.horizon();
         let is_due = |at: Time| now < at || now >= at.plus(SCAN_INTERVAL.min(retention));
         if self.next_key.is_none() && self.started_at.is_none_or(is_due) {
@@ -32,23 +41,29 @@ impl LoanExpiry {
         let end = end_of_prefix(LOANS);
         let rows = work.draft.range(Column::Retention, &from, &end, MAX_ROWS_PER_STEP)?;
         for (key, value) in &rows {
-            let row = LoanRow::decode(value)?;
-            if row.expires_at(retention) <= now {
-                destroy_loan(key, &row, work);
+            if LoanRow::decode(value)?.expires_at(retention) <= now {
+                self.expired.push(key.clone());
             }
         }
         self.next_key = rows.get(MAX_ROWS_PER_STEP - 1).map(|(key, _)| [key, &[0][..]].concat());
+        if self.next_key.is_none() || self.expired.len() >= MAX_EXPIRED {
+            for key in std::mem::take(&mut self.expired) {
+                // A report may have renewed it meanwhile.
+                let row = work.draft.row::<LoanRow>(&key)?;
+                if let Some(row) = row.filter(|row| row.expires_at(retention) <= now) {
+                    destroy_loan(&key, &row, work);
+                }
+            }
+        }
         Ok(())
     }
 }
 
-/// Removes a row. A tombstone tells the node, also after a crash, to destroy its content key and its
-/// old versions on disk.
+/// Removes a row, and has its content key and its old versions on disk destroyed.
 pub(crate) fn destroy_loan(key: &[u8], row: &LoanRow, work: &mut Work<'_>) {
     work.draft.remove(Column::Retention, key.to_vec());
-    let tombstone = [DESTROYED_LOANS, &row.content_id].concat();
-    work.draft.put_bytes(Column::Retention, tombstone, key.to_vec());
-    if !matches!(work.effects.last(), Some(Effect::Destroy(_))) {
-        work.effects.push(Effect::Destroy(Destruction::default()));
+    purge(Column::Retention, key, work);
+    if let Some(id) = StatementId::from_slice(&row.content_id) {
+        destroy_key(id, work);
     }
 }

@@ -4,62 +4,75 @@
 //! Entitled are the statement's issuer after the charter's `min_keep`, or at once where it has taken the statement back
 //! as a mistake, and a quorum of groups at any time.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use interlock_record::{FeedId, Position, Statement, StatementId, SubjectTag, WithdrawCause};
 
 use crate::charter::Charters;
 use crate::evidence::recalls;
-use crate::ledger::rows::{ErasureRow, StatementRow, StoredRow};
-use crate::ledger::{Column, Ledger, LedgerFault, evidence_of};
+use crate::ledger::rows::{ErasureRow, StatementRow};
+use crate::ledger::{Ledger, LedgerFault, evidence_of};
 use crate::replica::forks::Forks;
 use crate::replica::index::{Eligibility, Target, TargetKind, subject_of, target};
-use crate::replica::interface::{Destruction, Effect};
 use crate::replica::work::Work;
 
 mod aged;
 mod destroy;
 mod holes;
 mod loans;
+mod pending;
+mod queue;
 mod retention;
 
 pub use aged::activity_kept;
 pub(crate) use aged::note_expiry;
-pub use destroy::destruction_begun;
-pub(crate) use destroy::{destruction_done, number_destructions};
 pub(crate) use holes::{HoleSearch, holes_of};
 pub(crate) use loans::destroy_loan;
-pub use retention::{ExpiredStatements, MAX_OPEN_BEHIND, ROUNDS_TO_A_DAYS_LIMIT, RetentionRound};
+pub use queue::{destruction_begun, has_unqueued_destruction};
+pub(crate) use queue::{destruction_done, queue_destruction};
+pub use retention::{ExpiredStatements, ROUNDS_TO_A_DAYS_LIMIT, RetentionRound};
 pub(crate) use retention::{advance_mark, rewind_mark};
 
-/// The most erasures that are carried out in one step.
+/// The most erasures that one step carries out, or reads the target of.
 const MAX_ERASED_A_STEP: usize = 64;
+/// The most pending erasures that one step checks.
+const MAX_CHECKED_PER_STEP: usize = 1_024;
 
-/// Erasures whose content is not destroyed yet.
+/// Erasures whose content is not destroyed yet, and what else is destroyed in time.
 #[derive(Debug, Default)]
 pub(crate) struct Erasures {
-    /// The statements to erase.
-    pending: BTreeSet<StatementId>,
-    /// Whether to check them at the end of this step even if no feed became final further up.
+    pending: pending::PendingErasures,
+    /// Whether to check them even if no feed became final further up.
     check_due: bool,
-    /// The day up to which no activity is left to destroy, and whether any was destroyed since the last purge.
-    aged_until: Option<i64>,
-    aged_some: bool,
-    pub loans: loans::LoanExpiry,
+    /// Where a running check continues.
+    next_checked: Option<StatementId>,
+    ageing: aged::Ageing,
+    loans: loans::LoanExpiry,
 }
 
 impl Erasures {
     pub(crate) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerFault> {
-        let mut pending = BTreeSet::new();
-        for (key, value) in ledger.all(Column::Erasures)? {
-            if !ErasureRow::decode(&value)?.done
-                && let Some(id) = StatementId::from_slice(&key)
-            {
-                pending.insert(id);
-            }
-        }
-        let loans = loans::LoanExpiry::default();
-        Ok(Self { pending, check_due: true, aged_until: None, aged_some: false, loans })
+        let pending = pending::PendingErasures::read(ledger)?;
+        Ok(Self { pending, check_due: true, ..Self::default() })
+    }
+
+    /// Whether further ticks have work to do, even if nothing else happens.
+    pub(crate) fn is_busy(&self) -> bool {
+        let is_checking = self.check_due || self.next_checked.is_some();
+        (is_checking && !self.pending.ids().is_empty())
+            || self.pending.is_indexing()
+            || self.ageing.is_running()
+            || self.loans.is_running()
+    }
+
+    /// Destroys some of the activities and loan rows that are too old.
+    pub(crate) fn destroy_expired(
+        &mut self,
+        charters: &Charters,
+        work: &mut Work<'_>,
+    ) -> Result<(), LedgerFault> {
+        self.ageing.step(work)?;
+        self.loans.step(charters.limits_at(work.horizon()).retention, work)
     }
 
     /// Requests a check of the pending erasures at the end of this step.
@@ -82,7 +95,8 @@ impl Erasures {
             work.draft.put(key, &erasure);
         }
         if !erasure.done {
-            self.pending.insert(target);
+            self.pending.insert(target, work);
+            self.check_due = true;
         }
         update_erased(target, charters, work)?;
         subject_of(&work.draft, target)
@@ -94,43 +108,59 @@ impl Erasures {
         charters: &Charters,
         work: &mut Work<'_>,
     ) -> Result<(), LedgerFault> {
-        self.check_due |= !self.pending.is_empty();
-        self.pending.iter().try_for_each(|target| update_erased(*target, charters, work))
+        self.check_due |= !self.pending.ids().is_empty();
+        self.pending.ids().iter().try_for_each(|target| update_erased(*target, charters, work))
     }
 
-    /// Destroys the content of statements whose erasure is final.
+    /// Destroys the content of statements whose erasure is final, some at each step.
     pub(crate) fn destroy_final(
         &mut self,
         charters: &Charters,
         forks: &mut Forks,
         work: &mut Work<'_>,
     ) -> Result<(), LedgerFault> {
-        if self.pending.is_empty()
-            || !(forks.take_height_rose() | std::mem::take(&mut self.check_due))
-        {
+        for id in self.pending.index_more(work)? {
+            // A charter version may have arrived while the index lacked it.
+            update_erased(id, charters, work)?;
+            self.check_due = true;
+        }
+        if self.pending.ids().is_empty() {
+            self.next_checked = None;
             return Ok(());
         }
-        let mut destruction = Destruction::default();
-        for id in self.pending.clone() {
-            let key = id.0.to_vec();
-            let Some(mut erasure) = work.draft.row::<ErasureRow>(&key)? else { continue };
-            let Some(target) = target(&work.draft, id)? else { continue };
-            let by = entitled_erases((id, &target), &erasure, charters, work)?;
-            let is_final = by.iter().all(|(feed, sequence)| forks.final_height(*feed) >= *sequence);
-            if by.is_empty() || !is_final {
-                continue;
-            }
-            if destruction.statements.len() == MAX_ERASED_A_STEP {
-                self.check_due = true;
+        self.check_due |= forks.take_height_rose();
+        let restart = || std::mem::take(&mut self.check_due).then_some(StatementId([0; 32]));
+        let Some(from) = self.next_checked.take().or_else(restart) else { return Ok(()) };
+        let ids = self.pending.ids().range(from..).take(MAX_CHECKED_PER_STEP + 1);
+        // With one group, nobody confirms heads, so no `Seen` statement ever updates the heights.
+        let is_alone = charters.newest().groups().len() <= 1;
+        let is_final =
+            |(feed, sequence): (FeedId, u64)| is_alone || forks.final_height(feed) >= sequence;
+        let mut targets = 0;
+        for (checked, id) in ids.copied().collect::<Vec<_>>().into_iter().enumerate() {
+            if checked == MAX_CHECKED_PER_STEP || targets == MAX_ERASED_A_STEP {
+                self.next_checked = Some(id);
                 break;
             }
-            destroy::destroy(id, &target, &mut destruction, work)?;
-            erasure.done = true;
-            work.draft.put(key, &erasure);
-            self.pending.remove(&id);
-        }
-        if !destruction.statements.is_empty() {
-            work.effects.push(Effect::Destroy(destruction));
+            let erasure = work.draft.row::<ErasureRow>(&id.0)?;
+            // A released program has carried it out, or its `Erase` is on a branch that this node has left.
+            let Some(mut erasure) = erasure.filter(|it| !it.done && !it.erases.is_empty()) else {
+                self.pending.remove(id, work);
+                continue;
+            };
+            // This much is known without reading the target's record.
+            if !erasure.erases.iter().any(|row| is_final((row.feed_id(), row.position.sequence))) {
+                continue;
+            }
+            targets += 1;
+            let Some(target) = target(&work.draft, id)? else { continue };
+            let by = entitled_erases((id, &target), &erasure, charters, work)?;
+            if !by.is_empty() && by.into_iter().all(is_final) {
+                destroy::destroy(id, &target, work)?;
+                erasure.done = true;
+                work.draft.put(id.0.to_vec(), &erasure);
+                self.pending.remove(id, work);
+            }
         }
         Ok(())
     }

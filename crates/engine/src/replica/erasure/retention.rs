@@ -4,98 +4,112 @@
 //! The charter sets how long evidence is kept after its end. Then the node of its issuer requests
 //! the erasure; each member does so only for its own statements.
 //!
-//! A node scans its feeds in rounds. For each feed the ledger stores a mark: up to this record
-//! nothing is left to erase, except in some listed records that are still *open*. So a round costs
-//! only new and open records. A record stays open until all its erasable content *is* erased here
-//! for good: while a flag is in force, while an erasure is not final, or while other members have
-//! content that this node lacks. So whatever happens later (a withdrawal, a new charter, an `Erase`
-//! that turns out not to count) is found in the next round. When this node leaves a branch, the
-//! mark moves back too.
+//! A node works in rounds. Each record is scanned once, when it is a retention period old, and a mark
+//! per feed says how far that has got. Statements that are left go into an index by the time from which
+//! their retention is counted, and stay there until their content *is* destroyed here. So a round costs
+//! only new records and due statements. After a new charter version it checks the whole index, and
+//! when this node leaves a branch, the mark moves back.
 
-use interlock_record::{Entry, FeedId, RecordId, Statement, StatementId, SubjectTag, Time};
+mod check;
 
-use crate::charter::{Charters, day_of};
-use crate::ledger::rows::{ErasureRow, HoleRow, LogRow, RetentionRow};
-use crate::ledger::{Ledger, LedgerFault, feed_key, hole_key, row};
-use crate::replica::heads::{on_line, record_at};
-use crate::replica::index::{Eligibility, Ineligible, subject_evidence, subject_of};
+use std::collections::BTreeSet;
+
+use interlock_record::{FeedId, RecordId, StatementId, Time, VerifiedRecord};
+
+use crate::charter::{Charters, DAY_MICROS, Limits, day_of};
+use crate::ledger::rows::RetentionRow;
+use crate::ledger::{
+    Column, Ledger, LedgerFault, end_of_prefix, feed_key, place_of_retained, retained_key,
+    retained_prefix, row,
+};
+use crate::replica::heads::{head_of, on_line, record_at};
 use crate::replica::interface::RetentionMark;
 use crate::replica::work::Work;
-use crate::timeline::{Setting, Standing, View, explain};
+use check::{Check, Cutoffs, Verdict};
 
-/// The most open records behind a feed's mark. Beyond that the mark stays, and each round scans
-/// what follows it again.
-pub const MAX_OPEN_BEHIND: usize = 1_024;
-/// One round uses at most this fraction of the daily limit of statements for erasures, but at least
-/// one statement: the platform needs the limit too.
+/// However busy the platform is, a round may use this fraction of the daily limit of statements for
+/// erasures, and at least one statement.
 pub const ROUNDS_TO_A_DAYS_LIMIT: u64 = 48;
 
-/// One scan of a feed.
+/// One pass over the feeds of this node's member.
 #[derive(Debug)]
 pub struct RetentionRound {
-    feed: FeedId,
-    before: RetentionRow,
-    /// Open records behind the old mark that are not scanned yet, the first last.
-    waiting: Vec<u64>,
-    open: Vec<u64>,
-    through: Option<(u64, RecordId)>,
-    next: u64,
-    mark: MarkState,
-    /// How many erasures this round may still request.
-    room: u64,
-}
-
-/// Whether the mark advances with the round.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum MarkState {
-    Advancing,
-    /// No longer: there are too many open records behind it.
-    Stopped,
+    cutoffs: Cutoffs,
+    /// The feeds that are not finished, the current one last.
+    feeds: Vec<FeedScan>,
+    /// How many erasures this round may request.
+    room: usize,
+    /// Those that it has requested. After a branch switch, the index may name a statement twice.
+    requested: BTreeSet<StatementId>,
 }
 
 /// The result of a part of a round.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ExpiredStatements {
     /// The statements to be erased.
     pub expired: Vec<StatementId>,
-    /// Whether there are more records to scan.
+    /// What the replica must get as [`Input::Retained`](crate::replica::Input::Retained), before the
+    /// next part's.
+    pub mark: Option<RetentionMark>,
+    /// Whether the round has further parts.
     pub more: bool,
 }
 
-/// What is left to erase in a record.
-enum Remaining {
-    Nothing,
-    Content,
-    /// The record is too young to be erased.
-    TooYoung,
+/// A round's progress in one feed.
+#[derive(Debug)]
+struct FeedScan {
+    feed: FeedId,
+    /// The last record that was scanned.
+    through: Option<(u64, RecordId)>,
+    /// See [`RetentionRow::charter`].
+    charter: u32,
+    /// Where the index is read next; none: the round has moved on to new records.
+    next_key: Option<Vec<u8>>,
+}
+
+/// One part of a round, in one feed.
+struct Part<'a> {
+    check: Check<'a>,
+    room: usize,
+    requested: &'a mut BTreeSet<StatementId>,
+    expired: Vec<StatementId>,
+    removed: Vec<Vec<u8>>,
+    added: Vec<Vec<u8>>,
 }
 
 impl RetentionRound {
-    /// Begins at the mark of earlier rounds.
+    /// Begins a round at the node that signs in `own`.
     ///
     /// # Errors
     /// [`LedgerFault`].
     pub fn begin(
         ledger: &dyn Ledger,
         charters: &Charters,
-        feed: FeedId,
+        own: FeedId,
         now: Time,
     ) -> Result<Self, LedgerFault> {
-        let before: RetentionRow = row(ledger, &feed_key(feed))?.unwrap_or_default();
-        let limit = charters.limits_at(now).statements_a_day;
-        Ok(Self {
-            feed,
-            waiting: before.open.iter().rev().copied().collect(),
-            open: Vec::new(),
-            through: None,
-            next: before.through + 1,
-            mark: MarkState::Advancing,
-            room: (limit / ROUNDS_TO_A_DAYS_LIMIT).max(1),
-            before,
-        })
+        let limits = charters.limits_at(now);
+        let member = charters.newest().members.get(&own.member);
+        let mut feeds = Vec::new();
+        for number in member.iter().flat_map(|member| member.feeds.keys().rev()) {
+            let feed = FeedId { member: own.member, number: *number };
+            let stored: RetentionRow = row(ledger, &feed_key(feed))?.unwrap_or_default();
+            let through =
+                read(ledger, feed, stored.scanned())?.map(|it| (stored.scanned(), it.id()));
+            let next_key = Some(retained_prefix(feed));
+            feeds.push(FeedScan { feed, through, charter: stored.charter, next_key });
+        }
+        let room = room(&limits, used_today(ledger, own, now)?, now);
+        let room = usize::try_from(room).unwrap_or(usize::MAX);
+        Ok(Self { cutoffs: Cutoffs::new(&limits, now), feeds, room, requested: BTreeSet::new() })
     }
 
-    /// Scans up to `most` further records for statements whose retention is over at `now`.
+    /// Whether the round may request no more erasures, so that some may be left for the next one.
+    pub fn is_out_of_room(&self) -> bool {
+        self.requested.len() >= self.room
+    }
+
+    /// Checks about `most` further statements.
     ///
     /// # Errors
     /// [`LedgerFault`].
@@ -103,191 +117,187 @@ impl RetentionRound {
         &mut self,
         ledger: &dyn Ledger,
         charters: &Charters,
-        now: Time,
         most: usize,
     ) -> Result<ExpiredStatements, LedgerFault> {
-        let mut expired = Vec::new();
-        for _ in 0..most {
-            if self.room == 0 {
-                return Ok(ExpiredStatements { expired, more: false });
-            }
-            let behind = self.waiting.pop();
-            let sequence = behind.unwrap_or(self.next);
-            let row = match (record_at(ledger, self.feed, sequence)?, behind) {
-                (Some(row), _) => row,
-                // It is no longer on this node's branch.
-                (None, Some(_)) => continue,
-                (None, None) => return Ok(ExpiredStatements { expired, more: false }),
-            };
-            let record = RecordScan { ledger, charters, feed: self.feed, now };
-            let (remaining, id) = record.scan(&row, &mut expired, &mut self.room)?;
-            match (remaining, behind) {
-                (Remaining::TooYoung, None) => {
-                    return Ok(ExpiredStatements { expired, more: false });
-                }
-                (Remaining::Nothing, Some(_)) => {}
-                (_, Some(_)) => self.open.push(sequence),
-                (remaining, None) => {
-                    self.next += 1;
-                    self.pass((sequence, id), &remaining);
-                }
-            }
-        }
-        Ok(ExpiredStatements { expired, more: true })
-    }
-
-    /// Advances the mark over a record, if it may.
-    fn pass(&mut self, place: (u64, RecordId), remaining: &Remaining) {
-        if matches!(remaining, Remaining::Content) {
-            if self.open.len() >= MAX_OPEN_BEHIND {
-                self.mark = MarkState::Stopped;
-            }
-            if self.mark == MarkState::Advancing {
-                self.open.push(place.0);
-            }
-        }
-        if self.mark == MarkState::Advancing {
-            self.through = Some(place);
-        }
-    }
-
-    /// The new mark, if this round changed it.
-    ///
-    /// # Errors
-    /// [`LedgerFault`].
-    pub fn end(mut self, ledger: &dyn Ledger) -> Result<Option<RetentionMark>, LedgerFault> {
-        // Records that were not reached stay open.
-        self.open.extend(self.waiting.iter().rev());
-        self.open.sort_unstable();
-        let through = match self.through {
-            Some(place) => place,
-            None if self.open == self.before.open => return Ok(None),
-            None => match record_at(ledger, self.feed, self.before.through)? {
-                Some(row) => (self.before.through, row.verified()?.id()),
-                None => return Ok(None),
-            },
+        let Some(mut scan) = self.feeds.pop() else { return Ok(ExpiredStatements::default()) };
+        let (from, checked_under) = (scan.scanned(), scan.charter);
+        let mut part = Part {
+            check: Check { ledger, charters, cutoffs: self.cutoffs },
+            room: self.room,
+            requested: &mut self.requested,
+            expired: Vec::new(),
+            removed: Vec::new(),
+            added: Vec::new(),
         };
-        Ok(Some(RetentionMark { feed: self.feed, through, open: self.open }))
+        let goes_on = if let Some(key) = scan.next_key.take() {
+            part.check_due(&mut scan, &key, most)?;
+            true
+        } else {
+            part.scan_records(&mut scan, most)?
+        };
+        let Part { expired, removed, added, .. } = part;
+        let FeedScan { feed, charter, .. } = scan;
+        let has_moved = (from, checked_under) != (scan.scanned(), charter);
+        let through = scan.through.filter(|_| has_moved || !removed.is_empty());
+        let mark =
+            through.map(|through| RetentionMark { feed, from, through, charter, removed, added });
+        if goes_on {
+            self.feeds.push(scan);
+        }
+        Ok(ExpiredStatements {
+            expired,
+            mark,
+            more: !self.feeds.is_empty() && !self.is_out_of_room(),
+        })
     }
 }
 
-/// Scans one record.
-struct RecordScan<'a> {
-    ledger: &'a dyn Ledger,
-    charters: &'a Charters,
+impl FeedScan {
+    fn scanned(&self) -> u64 {
+        self.through.map_or(0, |(sequence, _)| sequence)
+    }
+}
+
+impl Part<'_> {
+    fn has_room(&self) -> bool {
+        self.requested.len() < self.room
+    }
+
+    /// Checks the statements in the index that are due, from the key `from` on.
+    fn check_due(
+        &mut self,
+        scan: &mut FeedScan,
+        from: &[u8],
+        most: usize,
+    ) -> Result<(), LedgerFault> {
+        let Check { ledger, charters, cutoffs } = self.check;
+        let version = charters.newest().version;
+        let end = if scan.charter == version {
+            retained_key(scan.feed, cutoffs.ended_by, (u64::MAX, u32::MAX))
+        } else {
+            end_of_prefix(&retained_prefix(scan.feed))
+        };
+        let mut record: Option<VerifiedRecord> = None;
+        let rows = ledger.range(Column::Retention, from, &end, most.saturating_add(1))?;
+        for (checked, (key, _)) in rows.into_iter().enumerate() {
+            if checked == most || !self.has_room() {
+                scan.next_key = Some(key);
+                return Ok(());
+            }
+            // An entry beyond the mark is from another branch, or from before a roll-back.
+            let place = place_of_retained(&key).filter(|(sequence, _)| *sequence <= scan.scanned());
+            let mut next = None;
+            if let Some((sequence, index)) = place {
+                if record.as_ref().is_none_or(|it| it.header().sequence != sequence) {
+                    record = read(ledger, scan.feed, sequence)?;
+                }
+                if let Some(record) = &record {
+                    next = self.check(record, index)?;
+                }
+            }
+            if next.as_ref() != Some(&key) {
+                self.removed.push(key);
+                self.added.extend(next);
+            }
+        }
+        scan.charter = version;
+        Ok(())
+    }
+
+    /// Scans the records after the mark that are old enough; returns whether there may be more.
+    fn scan_records(&mut self, scan: &mut FeedScan, most: usize) -> Result<bool, LedgerFault> {
+        let mut checked = 0;
+        while checked < most && self.has_room() {
+            let sequence = scan.scanned() + 1;
+            let record = read(self.check.ledger, scan.feed, sequence)?;
+            let Some(record) = record.filter(|it| it.header().time <= self.check.cutoffs.signed_by)
+            else {
+                return Ok(false);
+            };
+            for index in 0..record.header().statements {
+                let key = self.check(&record, index)?;
+                self.added.extend(key);
+            }
+            checked += record.signed().body.len().max(1);
+            scan.through = Some((sequence, record.id()));
+        }
+        Ok(true)
+    }
+
+    /// Requests a statement's erasure if that is due. Returns the key that it needs in the index.
+    fn check(
+        &mut self,
+        record: &VerifiedRecord,
+        index: u32,
+    ) -> Result<Option<Vec<u8>>, LedgerFault> {
+        let header = record.header();
+        let from = match self.check.statement(record, index)? {
+            Verdict::Done => return Ok(None),
+            Verdict::Retained(from) => from,
+            Verdict::Expired(id) => {
+                if self.has_room() && self.requested.insert(id) {
+                    self.expired.push(id);
+                }
+                // The request may be lost, or turn out not to count.
+                header.time
+            }
+        };
+        Ok(Some(retained_key(header.feed, from, (header.sequence, index))))
+    }
+}
+
+fn read(
+    ledger: &dyn Ledger,
     feed: FeedId,
-    now: Time,
+    sequence: u64,
+) -> Result<Option<VerifiedRecord>, LedgerFault> {
+    record_at(ledger, feed, sequence)?.map(|row| row.verified()).transpose()
 }
 
-impl RecordScan<'_> {
-    /// Returns what is left to erase in a record, and adds to `expired` the statements to erase now.
-    fn scan(
-        &self,
-        found: &LogRow,
-        expired: &mut Vec<StatementId>,
-        room: &mut u64,
-    ) -> Result<(Remaining, RecordId), LedgerFault> {
-        let limits = self.charters.limits_at(self.now);
-        let end_by = self.now.minus(limits.retention);
-        let record = found.verified()?;
-        let (time, sequence) = (record.header().time, record.header().sequence);
-        if time > end_by.min(self.now.minus(limits.min_keep)) {
-            return Ok((Remaining::TooYoung, record.id()));
-        }
-        let mut remaining = Remaining::Nothing;
-        for (index, id, decoded) in record.statements(self.charters.rules_at(time)) {
-            if matches!(record.signed().body[index as usize], Entry::Erased { .. }) {
-                // Other members may still have this content.
-                let hole = hole_key(self.feed, sequence, index);
-                if row::<HoleRow>(self.ledger, &hole)?.is_some() {
-                    remaining = Remaining::Content;
-                }
-                continue;
-            }
-            let is_flag = match decoded {
-                Ok(Statement::Flag(_)) => true,
-                // These end at their own time.
-                Ok(Statement::Cure(_) | Statement::Receipt(_) | Statement::Dispute(_)) => false,
-                // Other statements cannot be erased.
-                _ => continue,
-            };
-            remaining = Remaining::Content;
-            // Without a known subject, other nodes would not apply the erasure.
-            let Some(subject) = subject_of(self.ledger, id)? else { continue };
-            let ended = !is_flag || self.flag_ended(id, subject, end_by)?;
-            if ended && *room > 0 && !self.is_requested(id)? {
-                *room -= 1;
-                expired.push(id);
-            }
-        }
-        Ok((remaining, record.id()))
-    }
-
-    /// Whether this member has already requested the erasure of a statement.
-    fn is_requested(&self, id: StatementId) -> Result<bool, LedgerFault> {
-        let Some(erasure) = row::<ErasureRow>(self.ledger, id.as_bytes())? else {
-            return Ok(false);
-        };
-        let mut eligibility = Eligibility::new(self.ledger, self.charters);
-        for erase in &erasure.erases {
-            if erase.position.member != self.feed.member {
-                continue;
-            }
-            let (placed, ineligible) = eligibility.check(erase)?;
-            // A request that can never count must be repeated. One over the daily limit may be
-            // repeated on another day.
-            let is_void = match ineligible {
-                Some(Ineligible::FeedEnded) => true,
-                Some(Ineligible::TooManyStatements) => {
-                    day_of(placed.position.time) < day_of(self.now)
-                }
-                _ => false,
-            };
-            if !is_void {
-                return Ok(true);
-            }
-        }
-        Ok(false)
-    }
-
-    /// Whether a flag had ended by `at`.
-    fn flag_ended(
-        &self,
-        id: StatementId,
-        subject: SubjectTag,
-        at: Time,
-    ) -> Result<bool, LedgerFault> {
-        let known = subject_evidence(self.ledger, self.charters, subject)?;
-        let Some(index) = known.ids.flags.iter().position(|flag| *flag == id) else {
-            // The flag does not count, and never will again.
-            return Ok(true);
-        };
-        let members = self.charters.member_ids();
-        let view = View::Consortium;
-        let setting = Setting { policies: self.charters.policies(), members, view };
-        let standing = explain(&setting, &known.evidence, at).flags[index].standing;
-        let ended = [Standing::Expired, Standing::TakenBack, Standing::Replaced, Standing::Settled];
-        Ok(ended.contains(&standing))
-    }
+/// How many statements a feed has made on the day of `now`.
+fn used_today(ledger: &dyn Ledger, feed: FeedId, now: Time) -> Result<u64, LedgerFault> {
+    let Some(head) = head_of(ledger, feed)? else { return Ok(0) };
+    let Some(last) = record_at(ledger, feed, head.sequence)? else { return Ok(0) };
+    let record = last.verified()?;
+    let is_today = day_of(record.header().time) >= day_of(now);
+    Ok(if is_today { last.day_before + u64::from(record.header().statements) } else { 0 })
 }
 
-/// Stores the mark of a retention round.
+/// How many erasures a round may request: its fixed share of the daily limit or, if that is more, what
+/// the platform has left unused of the hours that have passed. The rest of the day keeps its share.
+fn room(limits: &Limits, used: u64, now: Time) -> u64 {
+    const HOUR_MICROS: i64 = DAY_MICROS / 24;
+    let hours = (now.micros().rem_euclid(DAY_MICROS) / HOUR_MICROS).unsigned_abs();
+    let unused = (limits.activities_a_day().saturating_mul(hours) / 24).saturating_sub(used);
+    let share = (limits.statements_a_day / ROUNDS_TO_A_DAYS_LIMIT).max(1);
+    share.max(unused).min(limits.statements_a_day.saturating_sub(used))
+}
+
+/// Stores the result of a part of a retention round.
 pub(crate) fn advance_mark(mark: &RetentionMark, work: &mut Work<'_>) -> Result<(), LedgerFault> {
-    let (through, id) = mark.through;
-    if on_line(&work.draft, mark.feed, through, id)? {
-        let row = RetentionRow { through, open: mark.open.clone() };
-        work.draft.put(feed_key(mark.feed), &row);
+    let (key, (indexed, id)) = (feed_key(mark.feed), mark.through);
+    let stored = work.draft.row::<RetentionRow>(&key)?.unwrap_or_default();
+    if stored.scanned() != mark.from || !on_line(&work.draft, mark.feed, indexed, id)? {
+        return Ok(());
     }
+    for key in &mark.removed {
+        work.draft.remove(Column::Retention, key.clone());
+    }
+    for key in &mark.added {
+        work.draft.put_key(Column::Retention, key.clone());
+    }
+    work.draft
+        .put(key, &RetentionRow { indexed, charter: mark.charter, ..RetentionRow::default() });
     Ok(())
 }
 
 /// Moves a feed's mark back: its records from `from` on are no longer on this node's branch.
 pub(crate) fn rewind_mark(feed: FeedId, from: u64, work: &mut Work<'_>) -> Result<(), LedgerFault> {
     let key = feed_key(feed);
-    if let Some(mut row) = work.draft.row::<RetentionRow>(&key)?.filter(|row| row.through >= from) {
-        row.through = from.saturating_sub(1);
-        row.open.retain(|sequence| *sequence < from);
-        work.draft.put(key, &row);
+    if let Some(row) = work.draft.row::<RetentionRow>(&key)? {
+        let indexed = row.scanned().min(from.saturating_sub(1));
+        work.draft
+            .put(key, &RetentionRow { indexed, charter: row.charter, ..RetentionRow::default() });
     }
     Ok(())
 }

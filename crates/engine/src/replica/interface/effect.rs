@@ -126,7 +126,7 @@ pub enum Effect {
     CharterChanged(Arc<Charters>),
     /// A quorum has signed a charter version that this program cannot read: an operator must upgrade it.
     CharterUnreadable(UnreadableCharter),
-    /// Purge overwritten rows from the disk, then report it with
+    /// The purge queue has a new entry: purge its rows from the disk, then report it with
     /// [`Input::Destroyed`](crate::replica::Input::Destroyed).
     Destroy(Destruction),
     /// Rate what a peer sent, for its admission budget.

@@ -151,9 +151,10 @@ pub enum Input {
         /// The version.
         charter: SignedCharter,
     },
-    /// The destruction with this number, and all before it, is done on disk.
+    /// The destruction with this number ([`destruction_begun`](crate::replica::destruction_begun)), and
+    /// all before it, is done on disk.
     Destroyed(u64),
-    /// A retention round over a feed of this node's member has ended.
+    /// A part of a retention round has ended.
     Retained(RetentionMark),
     /// Appends an audit entry for an action that publishes no statement.
     Audit {

@@ -4,40 +4,30 @@ use interlock_record::{FeedId, RecordId, StatementId};
 
 use crate::ledger::Column;
 
-/// Content that must be gone from the disk after a step is committed.
+/// Content that must be gone from the disk after a step is committed. The step has also added it to
+/// the ledger's purge queue.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Destruction {
-    /// Its number, assigned by the step.
-    pub number: u64,
-    /// Whether the old versions of all rows must go: the step has destroyed more than can be named.
-    pub all_rows: bool,
-    /// Rows that the step overwrote or removed: their old versions must go.
+    /// Rows that the step overwrote or removed: their old versions must go. A key stands for all rows
+    /// that begin with it.
     pub rows: Vec<(Column, Vec<u8>)>,
-    /// Statements whose content keys must be destroyed.
+    /// Statements and loans whose content keys must be destroyed.
     pub statements: Vec<StatementId>,
 }
 
-/// How far a retention round has got in a feed, to be stored in the ledger.
+/// What a part of a retention round has found out about a feed, to be stored in the ledger.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RetentionMark {
-    /// The feed.
-    pub feed: FeedId,
+    pub(crate) feed: FeedId,
+    /// The last record that had been scanned before this part.
+    pub(crate) from: u64,
     /// The last record that was scanned, and its id. If the ledger has another record there by now,
     /// the feed's branch was switched meanwhile, and the mark is dropped.
     pub(crate) through: (u64, RecordId),
-    /// Records up to it that still have content to erase.
-    pub(crate) open: Vec<u64>,
-}
-
-impl RetentionMark {
-    /// The last scanned record: up to it only the records in [`Self::open`] have content left to
-    /// erase.
-    pub const fn through(&self) -> u64 {
-        self.through.0
-    }
-
-    /// The records up to there that still have content to erase, ascending.
-    pub fn open(&self) -> &[u64] {
-        &self.open
-    }
+    /// The charter version under which the index was last checked in full.
+    pub(crate) charter: u32,
+    /// Keys to remove from the index of retained statements.
+    pub(crate) removed: Vec<Vec<u8>>,
+    /// Keys to add to it.
+    pub(crate) added: Vec<Vec<u8>>,
 }

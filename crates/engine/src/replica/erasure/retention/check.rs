@@ -1,0 +1,142 @@
+//! Decides whether one statement is past its retention, and otherwise when to check it again.
+
+use interlock_record::{
+    Entry, Span, Statement, StatementId, SubjectTag, Time, VerifiedRecord, statement_id,
+};
+
+use crate::charter::{Charters, DAY_MICROS, Limits, day_of};
+use crate::ledger::rows::{ErasureRow, HoleRow};
+use crate::ledger::{Ledger, LedgerFault, hole_key, row};
+use crate::replica::index::{Eligibility, Ineligible, subject_evidence, subject_of};
+use crate::timeline::{Setting, Standing, View, explain, planned_end};
+
+/// From this retention on, statements fall due at the start of a day (UTC). Every node rewrites
+/// nearly all of its evidence for a batch of erasures, so they should not come every hour.
+const DAILY_FROM: Span = Span::from_days(30);
+
+/// The times that one round goes by.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Cutoffs {
+    now: Time,
+    /// What had ended by this time is past its retention.
+    pub ended_by: Time,
+    /// Later records are too young to be erased.
+    pub signed_by: Time,
+    /// What is not due yet is checked again after half a retention period at the latest. That is in
+    /// time for whatever ends it from now on, and for statements that arrive that late.
+    recheck: Time,
+}
+
+impl Cutoffs {
+    pub(super) fn new(limits: &Limits, now: Time) -> Self {
+        let midnight = Time::from_micros(day_of(now) * DAY_MICROS);
+        let at = midnight.filter(|_| limits.retention >= DAILY_FROM).unwrap_or(now);
+        let ended_by = at.minus(limits.retention);
+        let half = Span::from_micros(limits.retention.micros() / 2).unwrap_or_default();
+        let signed_by = ended_by.min(at.minus(limits.min_keep));
+        Self { now, ended_by, signed_by, recheck: at.minus(half) }
+    }
+}
+
+/// What retention has to do about a statement.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Verdict {
+    /// Nothing, ever.
+    Done,
+    /// Request its erasure.
+    Expired(StatementId),
+    /// Check it again once this time is a retention period ago.
+    Retained(Time),
+}
+
+/// Checks statements of this node's member.
+pub(super) struct Check<'a> {
+    pub ledger: &'a dyn Ledger,
+    pub charters: &'a Charters,
+    pub cutoffs: Cutoffs,
+}
+
+impl Check<'_> {
+    pub(super) fn statement(
+        &self,
+        record: &VerifiedRecord,
+        index: u32,
+    ) -> Result<Verdict, LedgerFault> {
+        let header = record.header();
+        let next_round = Verdict::Retained(header.time);
+        let Some(entry) = record.signed().body.get(index as usize) else {
+            return Ok(Verdict::Done);
+        };
+        let Entry::Kept { statement, .. } = entry else {
+            // Other members may still have this content.
+            let hole = row::<HoleRow>(self.ledger, &hole_key(header.feed, header.sequence, index))?;
+            return Ok(hole.map_or(Verdict::Done, |_| next_round));
+        };
+        let rules = self.charters.rules_at(header.time);
+        let Ok(statement) = Statement::decode(statement, rules, header.time) else {
+            return Ok(Verdict::Done);
+        };
+        if !matches!(
+            statement,
+            Statement::Flag(_) | Statement::Cure(_) | Statement::Receipt(_) | Statement::Dispute(_)
+        ) {
+            // Other statements cannot be erased.
+            return Ok(Verdict::Done);
+        }
+        let id = statement_id(&record.id(), index);
+        if header.time > self.cutoffs.signed_by || self.is_requested(id, record)? {
+            return Ok(next_round);
+        }
+        let end = match statement {
+            Statement::Flag(flag) => self.later_end(id, flag.subject)?,
+            // Without a known subject, other nodes would not apply the erasure.
+            Statement::Dispute(_) => subject_of(self.ledger, id)?.is_none().then_some(Time::MAX),
+            // These end at their own time.
+            _ => None,
+        };
+        Ok(end.map_or(Verdict::Expired(id), |end| Verdict::Retained(end.min(self.cutoffs.recheck))))
+    }
+
+    /// Whether the statement's issuer has already requested its erasure.
+    fn is_requested(&self, id: StatementId, record: &VerifiedRecord) -> Result<bool, LedgerFault> {
+        let Some(erasure) = row::<ErasureRow>(self.ledger, id.as_bytes())? else {
+            return Ok(false);
+        };
+        let mut eligibility = Eligibility::new(self.ledger, self.charters);
+        for erase in &erasure.erases {
+            if erase.position.member != record.header().feed.member {
+                continue;
+            }
+            let (placed, ineligible) = eligibility.check(erase)?;
+            // A request that can never count must be repeated. One over the daily limit may be
+            // repeated on another day.
+            let is_void = match ineligible {
+                Some(Ineligible::FeedEnded) => true,
+                Some(Ineligible::TooManyStatements) => {
+                    day_of(placed.position.time) < day_of(self.cutoffs.now)
+                }
+                _ => false,
+            };
+            if !is_void {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    /// When a flag ends, unless it had ended by the cutoff.
+    fn later_end(&self, id: StatementId, subject: SubjectTag) -> Result<Option<Time>, LedgerFault> {
+        let known = subject_evidence(self.ledger, self.charters, subject)?;
+        let Some(index) = known.ids.flags.iter().position(|flag| *flag == id) else {
+            // The flag does not count, and never will again. If it is inert, it cannot be erased.
+            return Ok(subject_of(self.ledger, id)?.is_none().then_some(Time::MAX));
+        };
+        let (members, at) = (self.charters.member_ids(), self.cutoffs.ended_by);
+        let setting =
+            Setting { policies: self.charters.policies(), members, view: View::Consortium };
+        let standing = explain(&setting, &known.evidence, at).flags[index].standing;
+        let ended = [Standing::Expired, Standing::TakenBack, Standing::Replaced, Standing::Settled];
+        let end = || planned_end(&setting, &known.evidence, index, at).unwrap_or(Time::MAX);
+        Ok((!ended.contains(&standing)).then(end))
+    }
+}

@@ -7,12 +7,14 @@ mod frontier;
 mod growth;
 mod lent;
 mod phase;
+mod years;
 
 pub use curves::{lags, locks_over_time};
 pub use frontier::frontier;
 pub use growth::{Growing, growth};
 pub use lent::money_lent;
 pub use phase::phase;
+pub use years::{Series, over_years};
 
 use plotters::coord::Shift;
 use plotters::drawing::DrawingArea;
@@ -49,9 +51,17 @@ type Drawn<T> = Result<T, Box<dyn std::error::Error>>;
 
 /// Draws on a sheet and gives the SVG.
 fn sheet(draw: impl FnOnce(&Sheet<'_>) -> Drawn<()>) -> Result<String, PlotError> {
+    sheet_of(SIZE, draw)
+}
+
+/// The same on a sheet of another size.
+fn sheet_of(
+    size: (u32, u32),
+    draw: impl FnOnce(&Sheet<'_>) -> Drawn<()>,
+) -> Result<String, PlotError> {
     let mut svg = String::new();
     {
-        let sheet = SVGBackend::with_string(&mut svg, SIZE).into_drawing_area();
+        let sheet = SVGBackend::with_string(&mut svg, size).into_drawing_area();
         sheet.fill(&WHITE).map_err(|error| PlotError::Drawing(error.to_string()))?;
         draw(&sheet).map_err(|error| PlotError::Drawing(error.to_string()))?;
         sheet.present().map_err(|error| PlotError::Drawing(error.to_string()))?;

@@ -3,7 +3,9 @@
 //! RocksDB numbers every row that is written. The number only grows while a store exists, whatever
 //! is flushed, compacted or purged, so a store that has a lower one than before has lost commits.
 
-use interlock_engine::ledger::rows::{CountersRow, JournalFloorRow, JournalRow, LossRow, RestoreRow, StoredRow};
+use interlock_engine::ledger::rows::{
+    CountersRow, JournalFloorRow, JournalRow, LossRow, RestoreRow, StoredRow,
+};
 use interlock_engine::ledger::{Column, Ledger as _, MetaKey, number_key};
 use interlock_record::Time;
 use rocksdb::WriteBatch;

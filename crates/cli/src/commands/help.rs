@@ -153,6 +153,7 @@ mod tests {
             "signer",
             "cluster",
             "clock",
+            "retention",
         ] {
             let header = if table.is_empty() { String::new() } else { format!("[{table}]\n") };
             std::fs::write(wrong.path(), format!("{header}nothing = 1\n")).expect("it is ours");

@@ -18,6 +18,9 @@ pub const NEWEST_FORMAT: u32 = BASE_FORMAT
     + Feature::TrimmedJournal as u32
     + Feature::CompactRows as u32;
 
+// Every version up to the newest is opened, so an unused bit below it could never be given to a feature.
+const _: () = assert!((NEWEST_FORMAT - BASE_FORMAT + 1).is_power_of_two());
+
 /// What some ledgers have, and programs before it cannot read. Its number is added to the version.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[repr(u32)]
@@ -37,9 +40,9 @@ pub enum Feature {
     /// The ledger is one of several copies, and must not be written to on its own. Its owner sets this.
     Replicated = 64,
     /// Retention has removed the first entries of the journal.
-    TrimmedJournal = 256,
+    TrimmedJournal = 128,
     /// Rows may be in [`Encoding::Compact`]. The member opts in to this.
-    CompactRows = 512,
+    CompactRows = 256,
 }
 
 impl Feature {

@@ -222,6 +222,18 @@ pub(crate) async fn flag_borrowers(channel: Channel, count: u64) -> anyhow::Resu
     in_force(channel, Borrower(count - 1)).await
 }
 
+/// Looks up each of the first `count` borrowers, which fills the node's cache as use would.
+pub(crate) async fn look_up_borrowers(channel: Channel, count: u64) -> anyhow::Result<()> {
+    let mut client = PlatformClient::new(channel);
+    for first in (0..count).step_by(usize::try_from(BATCH)?) {
+        let borrowers = first..count.min(first + BATCH);
+        let subjects = borrowers.map(|number| Borrower(number).subject()).collect();
+        let answer = client.lookup(v1::LookupRequest { subjects, ..Default::default() }).await?;
+        check_answer(true, answer.get_ref().decisions.iter().all(|it| it.apply() == MEASURE))?;
+    }
+    Ok(())
+}
+
 /// Waits until a flagged borrower's measure is in force.
 pub(crate) async fn in_force(channel: Channel, borrower: Borrower) -> anyhow::Result<()> {
     let mut client = PlatformClient::new(channel);

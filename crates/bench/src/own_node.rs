@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
 use clap::Args;
-use interlock_torture::consortium::{Consortium, command, own_directory};
+use interlock_torture::consortium::{Consortium, command, own_directory, settled};
 use interlock_torture::node::Node;
 use interlock_torture::ports;
 use interlock_wire::v1::access_client::AccessClient;
@@ -18,7 +18,7 @@ use crate::api::{channels, connect};
 use crate::callers::{Caller, calling};
 use crate::cpu::Processes;
 use crate::harness::Case;
-use crate::load::{Flags, flag_borrowers};
+use crate::load::{Flags, flag_borrowers, look_up_borrowers};
 
 /// The notice delay of a node under load. It is near the least that a charter allows, because
 /// every turn with flags waits for it twice.
@@ -195,10 +195,13 @@ impl OwnNode {
         Ok(created.into_inner().text)
     }
 
-    /// Flags the first `count` borrowers, and waits until their measures are in force.
+    /// Flags the first `count` borrowers, waits until their measures are in force, and looks each up.
     pub(crate) async fn fill(&self, count: u64) -> anyhow::Result<()> {
         flag_borrowers(connect(&self.url()).await?, count).await?;
-        self.process().idle().await
+        self.process().idle().await?;
+        let channel = connect(&self.url()).await?;
+        let warm_up = async || look_up_borrowers(channel.clone(), count).await;
+        settled("all measures take effect", warm_up).await
     }
 }
 

@@ -19,6 +19,20 @@ const SEQUENTIAL_BLOCK_BYTES: usize = 32 * 1024;
 /// The Rust API has no setter for this.
 const COMPRESSION_THRESHOLD: &str = "compression_opts={max_compressed_bytes_per_kb=1000}";
 
+/// RocksDB's size of a table file.
+const TABLE_BYTES: u64 = 64 * 1024 * 1024;
+
+/// The size limit of one compaction, in table files. A flush of `log` or `journal` has a few old rows and
+/// the newest ones. Under this limit RocksDB moves such a file down whole, and then rewrites all that is
+/// between them; over it, the file is split first.
+pub(crate) const fn compaction_files(column: Column) -> u64 {
+    match column {
+        Column::Log | Column::Journal => 3,
+        // The default.
+        _ => 25,
+    }
+}
+
 pub(crate) fn database_options() -> Options {
     let mut options = Options::default();
     options.create_if_missing(true);
@@ -50,6 +64,7 @@ fn column_options(column: Column, cache: &Cache) -> Options {
     let mut options = options.expect("RocksDB knows this option");
     options.set_compression_type(DBCompressionType::Lz4);
     options.set_write_buffer_size(MEMTABLE_BYTES);
+    options.set_max_compaction_bytes(compaction_files(column) * TABLE_BYTES);
     let mut blocks = BlockBasedOptions::default();
     blocks.set_block_cache(cache);
     // Indexes and filters are not partitioned: that makes reads of absent keys 50% slower.

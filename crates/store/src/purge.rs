@@ -113,14 +113,17 @@ impl Store {
     /// # Errors
     /// [`StoreError::Write`].
     pub fn set_table_size(&self, bytes: u64) -> Result<(), StoreError> {
-        // The proportions are RocksDB's defaults.
-        let [file, level, compaction] = [1, 4, 25].map(|files| (files * bytes).to_string());
-        let options = [
-            ("target_file_size_base", file.as_str()),
-            ("max_bytes_for_level_base", &level),
-            ("max_compaction_bytes", &compaction),
-        ];
-        let set = |column: &Column| self.db.set_options_cf(self.handle(*column), &options);
+        let set = |column: &Column| {
+            // By default, the first level has four files.
+            let files = [1, 4, crate::options::compaction_files(*column)];
+            let [file, level, compaction] = files.map(|files| (files * bytes).to_string());
+            let options = [
+                ("target_file_size_base", file.as_str()),
+                ("max_bytes_for_level_base", &level),
+                ("max_compaction_bytes", &compaction),
+            ];
+            self.db.set_options_cf(self.handle(*column), &options)
+        };
         Column::ALL.iter().try_for_each(set).map_err(StoreError::Write)
     }
 

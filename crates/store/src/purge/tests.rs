@@ -225,6 +225,23 @@ fn a_long_queue_survives_a_restart_and_costs_only_the_files_that_it_names() {
     assert_eq!(store.destroy_queued(&keys).unwrap(), None);
 }
 
+#[test]
+fn the_files_between_an_erased_row_and_the_newest_one_stay() {
+    let dir = tempfile::tempdir().unwrap();
+    let store = Store::open(dir.path(), ID).unwrap();
+    store.set_table_size(64 * 1_024).unwrap();
+    commit(&store, |draft| (0..12_000).for_each(|n| draft.put(key(n), &log_row(canary(n)))));
+    store.destroy_all().unwrap();
+    let before = files_of(&store.db, "log").unwrap();
+    commit(&store, |draft| {
+        draft.put(key(7), &log_row(Vec::new()));
+        draft.put(key(12_000), &log_row(canary(12_000)));
+    });
+    store.destroy(&[(Column::Log, key(7))]).unwrap();
+    let gone = before.iter().filter(|file| !path_of(&store.db, file).exists()).count();
+    assert!(before.len() >= 8 && gone <= 2, "{gone} of {} files were rewritten", before.len());
+}
+
 /// As after a crash between the purge and the removal of its entry.
 #[test]
 fn rows_that_are_gone_already_can_be_purged_again() {

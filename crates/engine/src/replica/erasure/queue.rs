@@ -149,7 +149,7 @@ mod tests {
         let mut ledger = MemoryLedger::default();
         let released = DestroyingRow { number: 5, is_queued: false };
         step(&mut ledger, 0, |work| {
-            work.draft.put(MetaKey::Destroying.bytes().to_vec(), &released)
+            work.draft.put(MetaKey::Destroying.bytes().to_vec(), &released);
         });
         step(&mut ledger, 0, erase);
         assert!(has_unqueued_destruction(&ledger).unwrap());

@@ -34,7 +34,7 @@ pub(crate) struct Years {
     #[arg(long = "years", default_value_t = 5, value_parser = clap::value_parser!(u16).range(4..=50))]
     length: u16,
     /// Flags per member and day. Applications, loans and withdrawals are in proportion.
-    #[arg(long, default_value_t = 10, value_parser = clap::value_parser!(u64).range(2..=100))]
+    #[arg(long, default_value_t = 6, value_parser = clap::value_parser!(u64).range(2..=100))]
     flags: u64,
     /// Draw the results into this file, as SVG.
     #[arg(long, value_name = "FILE")]
@@ -59,7 +59,7 @@ const MEASURES: [Measure; 6] = [
     Measure { name: "Look-up", unit: "CPU us", must_be_flat: true, of: |it| it.lookup * 1e6 },
     Measure { name: "Writer", unit: "CPU ms/day", must_be_flat: true, of: |it| it.writer * 1e3 },
     Measure {
-        name: "Rewritten by purges",
+        name: "Store rewritten by purges",
         unit: "MB/day",
         must_be_flat: true,
         of: |it| it.rewritten / MB,
@@ -141,6 +141,7 @@ fn growth(samples: &[Sample]) -> Vec<Row> {
     let parts =
         parts.map(|(name, bytes)| Row::of(format!("growth on disk: {name}"), bytes, "B/statement"));
     let load = [
+        Row::of("content keys, rewritten by each purge", last.content_keys as f64 / MB, "MB"),
         Row::of("load in the last year", statements / 365.0, "statements/day"),
         Row::of(
             "load in the last year",

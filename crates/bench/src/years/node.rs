@@ -1,5 +1,6 @@
 //! The node under test: one replica that runs for all the years, its store, and what is measured on them.
 
+use std::collections::BTreeMap;
 use std::hint::black_box;
 use std::path::{Path, PathBuf};
 
@@ -38,7 +39,7 @@ pub(super) struct Sample {
     pub lookup: f64,
     /// A day's steps and commits.
     pub writer: f64,
-    /// The bytes that a day's purge writes.
+    /// The bytes that a day's purge writes in the store, without the content keys.
     pub rewritten: f64,
     pub statements: u64,
     pub records: u64,
@@ -104,9 +105,12 @@ impl<'a> Node<'a> {
 
     pub(super) fn purge(&mut self) -> anyhow::Result<()> {
         let written = || proc_value("/proc/self/io", "wchar:");
-        let before = written()?;
+        let keys = || tables(&self.directory.join("content-keys"));
+        let (before, old_keys) = (written()?, keys()?);
         let report = destroy(&self.store, &self.keys, Scope::Queued)?;
-        self.purges.push((written()? - before) as f64);
+        let new_keys = keys()?.into_iter().filter(|(path, _)| !old_keys.contains_key(path));
+        let new_keys: u64 = new_keys.map(|(_, bytes)| bytes).sum();
+        self.purges.push((written()? - before).saturating_sub(new_keys) as f64);
         self.step(self.now, report.into_iter().collect()).map(drop)
     }
 
@@ -143,7 +147,7 @@ impl<'a> Node<'a> {
         let counters = replica.counters();
         let sample = Sample {
             columns,
-            content_keys: table_bytes(&directory.join("content-keys"))?,
+            content_keys: tables(&directory.join("content-keys"))?.values().sum(),
             memory,
             start: repeat(|| start(consortium, &directory))?,
             lookup: lookup / borrowers.len() as f64,
@@ -197,13 +201,17 @@ fn proc_value(file: &str, name: &str) -> anyhow::Result<u64> {
     Ok(value.with_context(|| format!("expected {name} in {file}"))?.parse()?)
 }
 
-fn table_bytes(directory: &Path) -> anyhow::Result<u64> {
-    let mut bytes = 0;
+/// The sizes of the table files in a directory.
+fn tables(directory: &Path) -> anyhow::Result<BTreeMap<PathBuf, u64>> {
+    let mut tables = BTreeMap::new();
     for entry in std::fs::read_dir(directory)? {
-        let entry = entry?;
-        if entry.path().extension().is_some_and(|it| it == "sst") {
-            bytes += entry.metadata()?.len();
+        let path = entry?.path();
+        // A compaction may delete one meanwhile.
+        if let Ok(metadata) = path.metadata()
+            && path.extension().is_some_and(|it| it == "sst")
+        {
+            tables.insert(path, metadata.len());
         }
     }
-    Ok(bytes)
+    Ok(tables)
 }

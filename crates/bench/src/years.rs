@@ -21,7 +21,7 @@ const SAMPLES_PER_YEAR: usize = 5;
 const DAILY_PURGES: u16 = 4;
 /// At other times it is purged at this interval, which keeps the run short.
 const PURGE_EVERY_DAYS: u16 = 14;
-/// A cost is flat if its median in the last year is at most this many times that of the third.
+/// A cost is flat if its mean in the last year is at most this many times that of its base year.
 const FLAT: f64 = 1.3;
 /// Columns that grow by less than this share of the total are not listed.
 const LEAST_GROWTH: f64 = 0.005;
@@ -31,7 +31,7 @@ const MB: f64 = 1e6;
 #[derive(Debug, Args)]
 pub(crate) struct Years {
     /// How many years to simulate.
-    #[arg(long = "years", default_value_t = 5, value_parser = clap::value_parser!(u16).range(4..=50))]
+    #[arg(long = "years", default_value_t = 5, value_parser = clap::value_parser!(u16).range(5..=50))]
     length: u16,
     /// Flags per member and day. Applications, loans and withdrawals are in proportion.
     #[arg(long, default_value_t = 6, value_parser = clap::value_parser!(u64).range(2..=100))]
@@ -49,19 +49,53 @@ struct Measure {
     name: &'static str,
     unit: &'static str,
     must_be_flat: bool,
+    /// The first year in which everything that it depends on is destroyed as fast as it arrives.
+    base_year: usize,
     of: fn(&Sample) -> f64,
 }
 
 const MEASURES: [Measure; 6] = [
-    Measure { name: "Disk", unit: "MB", must_be_flat: false, of: |it| it.disk() as f64 / MB },
-    Measure { name: "Memory", unit: "MB", must_be_flat: true, of: |it| it.memory as f64 / MB },
-    Measure { name: "Start", unit: "CPU ms", must_be_flat: true, of: |it| it.start * 1e3 },
-    Measure { name: "Look-up", unit: "CPU us", must_be_flat: true, of: |it| it.lookup * 1e6 },
-    Measure { name: "Writer", unit: "CPU ms/day", must_be_flat: true, of: |it| it.writer * 1e3 },
+    Measure {
+        name: "Disk",
+        unit: "MB",
+        must_be_flat: false,
+        base_year: 3,
+        of: |it| it.disk() as f64 / MB,
+    },
+    Measure {
+        name: "Memory",
+        unit: "MB",
+        must_be_flat: true,
+        base_year: 3,
+        of: |it| it.memory as f64 / MB,
+    },
+    Measure {
+        name: "Start",
+        unit: "CPU ms",
+        must_be_flat: true,
+        base_year: 3,
+        of: |it| it.start * 1e3,
+    },
+    Measure {
+        name: "Look-up",
+        unit: "CPU us",
+        must_be_flat: true,
+        base_year: 3,
+        of: |it| it.lookup * 1e6,
+    },
+    Measure {
+        name: "Writer",
+        unit: "CPU ms/day",
+        must_be_flat: true,
+        base_year: 3,
+        of: |it| it.writer * 1e3,
+    },
     Measure {
         name: "Store rewritten by purges",
         unit: "MB/day",
         must_be_flat: true,
+        // Loans are kept for 1,130 days, so their records are first purged in the fourth year.
+        base_year: 4,
         of: |it| it.rewritten / MB,
     },
 ];
@@ -94,20 +128,19 @@ impl Years {
             std::fs::write(file, over_years(&MEASURES.map(|it| it.series(&samples)))?)?;
         }
         let (mut rows, mut growing) = (Vec::new(), Vec::new());
-        for Measure { name, unit, must_be_flat, of } in MEASURES {
-            let years = samples.chunks(SAMPLES_PER_YEAR);
-            let years: Vec<f64> = years.map(|year| median(year.iter().map(of).collect())).collect();
-            // The third year is the first after retention has set in.
-            let (third, last) = (years[2], years[years.len() - 1]);
-            let row = Row::of(format!("{name}: year {} over year 3", years.len()), last, unit)
-                .over(third);
+        for Measure { name, unit, must_be_flat, base_year, of } in MEASURES {
+            let mean = |year: &[Sample]| year.iter().map(of).sum::<f64>() / year.len() as f64;
+            let years: Vec<f64> = samples.chunks(SAMPLES_PER_YEAR).map(mean).collect();
+            let (base, last) = (years[base_year - 1], years[years.len() - 1]);
+            let label = format!("{name}: year {} over year {base_year}", years.len());
+            let row = Row::of(label, last, unit).over(base);
             rows.push(if must_be_flat { row.aim("1.3") } else { row });
-            growing.extend((must_be_flat && last > third * FLAT).then_some(name));
+            growing.extend((must_be_flat && last > base * FLAT).then_some(name));
         }
         rows.extend(growth(&samples));
         if !growing.is_empty() {
             print_table(&rows);
-            bail!("not flat after the second year: {}", growing.join(", "));
+            bail!("not flat: {}", growing.join(", "));
         }
         Ok(rows)
     }

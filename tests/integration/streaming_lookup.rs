@@ -182,31 +182,28 @@ async fn a_stream_has_no_more_calls_than_its_token_and_ends_with_the_node() {
 #[tokio::test]
 async fn a_brief_answer_enforces_the_same() {
     let consortium = Consortium::start(&["acme", "bolt"], 1).await;
-    let acme = &consortium.nodes[0];
-    acme.raise(flag(tag(1), Severity::High)).await;
-    let mut stream = Asking::open(acme).await;
+    consortium.nodes[0].raise(flag(tag(1), Severity::High)).await;
+    let mut stream = Asking::open(&consortium.nodes[0]).await;
     let bad_tag = v1::Subject { by: Some(By::Tag(vec![1; 3])) };
     let mut full = v1::LookupRequest { partial: true, ..asking([1, 2]) };
     full.applicants =
         vec![v1::Applicant { identifiers: full.subjects.clone(), ..Default::default() }];
     full.subjects.push(bad_tag);
     let brief = v1::LookupRequest { brief: true, ..full.clone() };
-    let (mut full, brief) = eventually("the node is ready and the measure in force", async || {
-        let full = stream.ask(1, full.clone()).await.answer.expect("it is answered");
+    eventually("only the details are missing", async || {
+        let mut full = stream.ask(1, full.clone()).await.answer.expect("it is answered");
         let brief = stream.ask(2, brief.clone()).await.answer.expect("it is answered");
-        let is_ready = |it: &v1::LookupResponse| {
-            it.freshness.as_ref().and_then(|it| it.readiness.as_ref()).is_some_and(|it| it.ready)
-        };
-        let is_settled = is_ready(&full) && is_ready(&brief) && full.decisions[0].apply > 0;
-        if is_settled { Ok((full, brief)) } else { Err(format!("{full:?}")) }
+        for decision in full.decisions.iter_mut().chain(&mut full.applicants[0].identifiers) {
+            assert!(decision.consortium.take().and(decision.own.take()).is_some());
+        }
+        full.cursor.clear();
+        let freshness = full.freshness.as_mut().expect("a full answer");
+        (freshness.as_of, freshness.frontier_digest) = Default::default();
+        freshness.clock.take_if(|it| it.state() == v1::ClockState::Good);
+        let is_settled = freshness.members_unheard == ["bolt"] && full.decisions[0].apply > 0;
+        if is_settled && brief == full { Ok(()) } else { Err(format!("{full:?}\n{brief:?}")) }
     })
     .await;
-    for decision in full.decisions.iter_mut().chain(&mut full.applicants[0].identifiers) {
-        assert!(decision.consortium.take().and(decision.own.take()).is_some());
-    }
-    let readiness = full.freshness.and_then(|it| it.readiness);
-    let freshness = Some(v1::Freshness { readiness, ..Default::default() });
-    assert_eq!(brief, v1::LookupResponse { freshness, cursor: String::new(), ..full });
 }
 
 #[tokio::test]

@@ -38,15 +38,19 @@ impl ReadPoint {
         Self { cursor: Cursor::new(&services.store, journal).to_string(), at, freshness }
     }
 
-    /// The freshness and the cursor of a brief answer. A degraded node gives all details.
-    fn brief(&self) -> (v1::Freshness, String) {
-        let freshness = match &self.freshness.readiness {
-            Some(readiness) if readiness.ready => {
-                v1::Freshness { readiness: Some(readiness.clone()), ..Default::default() }
-            }
-            _ => self.freshness.clone(),
-        };
-        (freshness, String::new())
+    /// The freshness of a brief answer. It keeps every sign of a fault, because JSON would show an omitted
+    /// list or count as empty.
+    fn brief_freshness(&self) -> v1::Freshness {
+        let full = &self.freshness;
+        v1::Freshness {
+            as_of: None,
+            frontier_digest: Vec::new(),
+            clock: full.clock.clone().filter(|it| it.state() != v1::ClockState::Good),
+            members_unheard: full.members_unheard.clone(),
+            unreadable_charter: full.unreadable_charter,
+            missing_statements: full.missing_statements,
+            readiness: full.readiness.clone(),
+        }
     }
 }
 
@@ -119,7 +123,7 @@ impl Services {
             for decision in answers.iter_mut().flat_map(|it| &mut it.identifiers) {
                 (decision.consortium, decision.own) = (None, None);
             }
-            point.brief()
+            (point.brief_freshness(), String::new())
         } else {
             (point.freshness.clone(), point.cursor.clone())
         };

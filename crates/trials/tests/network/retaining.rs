@@ -11,13 +11,13 @@ use interlock_engine::replica::{
     Input, ROUNDS_TO_A_DAYS_LIMIT, Replica, RetentionRound, Start, latest_held, record_at,
 };
 use interlock_record::{
-    Erase, EraseGround, FeedHead, FeedId, Reason, Seen, SeenHead, Span, Statement, StatementId,
-    Time, VerifiedRecord,
+    Cure, CureKind, Dispute, Erase, EraseGround, FeedHead, FeedId, Reason, Seen, SeenHead, Span,
+    Statement, StatementId, Time, VerifiedRecord,
 };
 use interlock_trials::consortium::{Consortium, POLICY, Shape, feed, member};
 use interlock_trials::dice::Dice;
 use interlock_trials::network::{Faults, Network};
-use interlock_trials::random_statements::{Topics, statement};
+use interlock_trials::random_statements::{Topics, statement, subject};
 use proptest::prelude::*;
 
 use crate::network::world::{
@@ -328,6 +328,34 @@ fn statements_that_are_not_due_cost_nothing_and_fall_due_at_the_start_of_a_day()
         assert_eq!(world.round(hours * HOUR_MS).0, asked, "after {hours} hours");
     }
     assert_eq!(world.round(301 * DAY_MS).0, 1_099);
+}
+
+#[test]
+fn cures_are_kept_as_long_as_the_flag_that_they_relieve() {
+    let mut world = long_lived("30d", "");
+    world.publish(HOUR_MS, vec![flag_of(|it| it.reason = Reason::Overdue, 1, at(HOUR_MS))]);
+    let cure = Cure { subject: subject(1), kind: CureKind::Repaid, case_ref: None };
+    for day in [1, 2] {
+        world.publish(day * DAY_MS, vec![Statement::Cure(cure.clone())]);
+    }
+    for day in [40, 199, 229] {
+        assert_eq!(world.round(day * DAY_MS).0, 0, "on day {day}");
+    }
+    assert_eq!(world.round(232 * DAY_MS).0, 3);
+}
+
+#[test]
+fn a_dispute_is_kept_while_the_flag_would_return_without_it() {
+    let mut world = long_lived("30d", "");
+    let consortium = world.lone.consortium.clone();
+    let overdue = flag_of(|it| it.reason = Reason::Overdue, 1, at(HOUR_MS));
+    let flagged = RawSigner::new(&consortium, feed(0, 1)).sign(at(HOUR_MS), &[overdue]);
+    world.lone.take(at(HOUR_MS), &[&flagged]);
+    let dispute = Dispute { flag: id(&flagged, 0), ground: None };
+    world.publish(DAY_MS, vec![Statement::Dispute(dispute)]);
+    for (day, asked) in [(40, 0), (199, 0), (232, 1)] {
+        assert_eq!(world.round(day * DAY_MS).0, asked, "on day {day}");
+    }
 }
 
 #[test]

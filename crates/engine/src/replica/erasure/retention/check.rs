@@ -5,6 +5,7 @@ use interlock_record::{
 };
 
 use crate::charter::{Charters, DAY_MICROS, Limits, day_of};
+use crate::evidence::assemble;
 use crate::ledger::rows::{ErasureRow, HoleRow};
 use crate::ledger::{Ledger, LedgerFault, hole_key, row};
 use crate::replica::index::{Eligibility, Ineligible, subject_evidence, subject_of};
@@ -13,6 +14,10 @@ use crate::timeline::{Setting, Standing, View, explain, planned_end};
 /// From this retention on, statements fall due at the start of a day (UTC). Every node rewrites
 /// nearly all of its evidence for a batch of erasures, so they should not come every hour.
 const DAILY_FROM: Span = Span::from_days(30);
+
+/// The standings of a flag that has ended.
+const ENDED: [Standing; 4] =
+    [Standing::Expired, Standing::TakenBack, Standing::Replaced, Standing::Settled];
 
 /// The times that one round goes by.
 #[derive(Debug, Clone, Copy)]
@@ -87,10 +92,18 @@ impl Check<'_> {
         if header.time > self.cutoffs.signed_by || self.is_requested(id, record)? {
             return Ok(next_round);
         }
+        let relieved = match &statement {
+            Statement::Cure(cure) => Some(cure.subject),
+            Statement::Dispute(_) => subject_of(self.ledger, id)?,
+            _ => None,
+        };
+        if relieved.map_or(Ok(false), |subject| self.has_relieved_flag(subject))? {
+            return Ok(next_round);
+        }
         let end = match statement {
             Statement::Flag(flag) => self.later_end(id, flag.subject)?,
             // Without a known subject, other nodes would not apply the erasure.
-            Statement::Dispute(_) => subject_of(self.ledger, id)?.is_none().then_some(Time::MAX),
+            Statement::Dispute(_) => relieved.is_none().then_some(Time::MAX),
             // These end at their own time.
             _ => None,
         };
@@ -124,6 +137,25 @@ impl Check<'_> {
         Ok(false)
     }
 
+    /// Whether erasing the subject's due cures and disputes would bring back a flag that is still kept. They are
+    /// judged together, because either of two cures is dispensable while the other remains.
+    fn has_relieved_flag(&self, subject: SubjectTag) -> Result<bool, LedgerFault> {
+        let mut known = subject_evidence(self.ledger, self.charters, subject)?;
+        known.statements.retain(|it| {
+            it.position.time > self.cutoffs.signed_by
+                || !matches!(it.statement, Statement::Cure(_) | Statement::Dispute(_))
+        });
+        let accounts = |evidence| explain(&self.setting(), evidence, self.cutoffs.ended_by).flags;
+        let erased = assemble(&known.statements).0;
+        let mut pairs = accounts(&known.evidence).into_iter().zip(accounts(&erased));
+        Ok(pairs.any(|(before, after)| before != after && !ENDED.contains(&after.standing)))
+    }
+
+    fn setting(&self) -> Setting<'_> {
+        let (policies, members) = (self.charters.policies(), self.charters.member_ids());
+        Setting { policies, members, view: View::Consortium }
+    }
+
     /// When a flag ends, unless it had ended by the cutoff.
     fn later_end(&self, id: StatementId, subject: SubjectTag) -> Result<Option<Time>, LedgerFault> {
         let known = subject_evidence(self.ledger, self.charters, subject)?;
@@ -131,12 +163,9 @@ impl Check<'_> {
             // The flag does not count, and never will again. If it is inert, it cannot be erased.
             return Ok(subject_of(self.ledger, id)?.is_none().then_some(Time::MAX));
         };
-        let (members, at) = (self.charters.member_ids(), self.cutoffs.ended_by);
-        let setting =
-            Setting { policies: self.charters.policies(), members, view: View::Consortium };
+        let (setting, at) = (self.setting(), self.cutoffs.ended_by);
         let standing = explain(&setting, &known.evidence, at).flags[index].standing;
-        let ended = [Standing::Expired, Standing::TakenBack, Standing::Replaced, Standing::Settled];
         let end = || planned_end(&setting, &known.evidence, index, at).unwrap_or(Time::MAX);
-        Ok((!ended.contains(&standing)).then(end))
+        Ok((!ENDED.contains(&standing)).then(end))
     }
 }

@@ -80,13 +80,13 @@ async fn who_founds_a_consortium_and_who_joins_it_copy_no_key_and_no_pepper() {
     assert!(proposed.contains(signers), "{proposed}");
     let apply = ["charter", "apply", "next.toml", "--signature", "acme.sig"];
     let apply = [&apply[..], &node].concat();
-    for (member, others) in [("acme", "1 more group, of: bolt"), ("bolt", "1 more group, of: acme")]
-    {
+    for member in ["acme", "bolt"] {
         let (key, out) = (format!("{member}/governance/governance.key"), format!("{member}.sig"));
         let sign =
             ["charter", "sign", "next.toml", "--member", member, "--key", &key, "--out", &out];
         let signed = done(at, &sign);
-        assert!(signed.contains(others), "{signed}");
+        // bolt signs last, and must not be told that acme has yet to sign.
+        assert!(signed.contains("signatures of 2 groups in total, of: acme, bolt\n"), "{signed}");
         if member == "acme" {
             let refused = interlock(at, &apply);
             assert_eq!(refused.status.code(), Some(1), "bolt has not signed");

@@ -10,7 +10,7 @@ use interlock_record::{MemberId, SigningKey};
 use serde::Serialize;
 
 use super::late::Late;
-use super::signers::needed_beside;
+use super::signers::needed_in_total;
 use crate::exit::{Exit, Failure};
 use crate::file::read_text;
 use crate::output::{Output, quoted};
@@ -59,9 +59,10 @@ struct Signed {
     /// The version's document.
     #[serde(skip)]
     document: PathBuf,
-    /// Whose signatures the version takes beside this one, in words; none: no other's.
+    /// Whose signatures the version takes, in words; none: one is enough. The command sees no other
+    /// signature, so it cannot say whose are missing.
     #[serde(skip)]
-    others: Option<String>,
+    needed: Option<String>,
 }
 
 impl Sign {
@@ -99,7 +100,7 @@ impl Sign {
             effective_from: charter.effective_from.map(LocalTime),
             named: named == Some(key.public()),
             document: self.file,
-            others: needed_beside(&charter, self.member),
+            needed: needed_in_total(&charter),
         })?;
         Ok(Exit::Done)
     }
@@ -107,7 +108,7 @@ impl Sign {
 
 impl fmt::Display for Signed {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { file, member, role, version, hash, document, others, .. } = self;
+        let Self { file, member, role, version, hash, document, needed, .. } = self;
         write!(f, "{member} signed version {version}, hash {hash}, with its {role} key")?;
         write!(f, "\nthe signature is in {}", file.display())?;
         if !self.named {
@@ -117,12 +118,12 @@ impl fmt::Display for Signed {
             )?;
         }
         writeln!(f, "\n\nnext:")?;
-        if let Some(others) = others {
-            writeln!(f, "  version {version} needs signatures of {others}")?;
+        if let Some(needed) = needed {
+            writeln!(f, "  version {version} needs signatures of {needed}")?;
         }
         let (document, file) = (quoted(document), quoted(file));
         writeln!(f, "  then one applies it, at any node, with all signatures:")?;
         write!(f, "    interlock charter apply {document} --signature {file}")?;
-        if others.is_some() { f.write_str(" --signature OTHER.sig") } else { Ok(()) }
+        if needed.is_some() { f.write_str(" --signature OTHER.sig") } else { Ok(()) }
     }
 }

@@ -88,13 +88,11 @@ pub(in crate::commands) fn needed(previous: &Charter, next: &Charter) -> String 
     )
 }
 
-/// Whose signatures a version takes beside that of a member, of its own groups; none: no other's.
-pub(super) fn needed_beside(charter: &Charter, member: MemberId) -> Option<String> {
-    let own = charter.group_of(member)?;
-    let others: Vec<&str> = able(charter).into_iter().filter(|group| *group != own).collect();
-    let needed = charter.quorum.checked_sub(1).filter(|needed| *needed > 0)?;
-    let more = if needed == 1 { "1 more group" } else { &format!("{needed} more groups") };
-    Some(format!("{more}, of: {}", others.join(", ")))
+/// Whose signatures a version takes in total, of its own groups; none: one is enough.
+pub(super) fn needed_in_total(charter: &Charter) -> Option<String> {
+    let groups: Vec<&str> = able(charter).into_iter().collect();
+    let quorum = charter.quorum;
+    (quorum > 1).then(|| format!("{quorum} groups in total, of: {}", groups.join(", ")))
 }
 
 /// The version by which a new member would join.

@@ -33,6 +33,7 @@ fn every_line_of_the_tutorial_works() {
     assert!(output.status.success(), "{printed}\n{errors}");
     assert!(printed.contains("bolt is level with the other members"), "{printed}");
     let (before, restored) = printed.split_once("sha256").expect("the backup's");
+    assert!(restored.contains("\nlost    "), "the alarm is cleared: {printed}");
     for part in [before, restored] {
         assert!(part.contains("LOCK   LOCK       LOCK"), "{printed}");
     }

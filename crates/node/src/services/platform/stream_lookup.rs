@@ -7,7 +7,7 @@ use std::sync::{Arc, OnceLock};
 use std::task::{Context, Poll, ready};
 
 use interlock_wire::{retry_delay, v1};
-use tokio::task::JoinSet;
+use tokio::task::{JoinSet, coop};
 use tokio_stream::Stream;
 use tonic::{Status, Streaming};
 use tonic_types::StatusExt as _;
@@ -17,7 +17,7 @@ use super::lookup::ReadPoint;
 use crate::access::{Caller, take_call};
 
 /// How many questions of one stream may wait for the disk, or for their answers to be sent. The node reads no further
-/// question until there is room; HTTP/2 then stops the client.
+/// question until there is room for a whole group; HTTP/2 then stops the client.
 const MAX_IN_FLIGHT: usize = 96;
 
 /// For how many people questions are taken from the stream at once. Their answers are sent before the next are taken, so
@@ -88,7 +88,7 @@ impl LookupAnswers {
 
     /// Takes the questions that have arrived.
     fn take_group(&mut self, cx: &mut Context<'_>) -> Poll<()> {
-        // A client that always has a next question leaves the thread to others now and then.
+        // `Pending` makes tonic send the answers that it has buffered. It does not make the task yield.
         if std::mem::take(&mut self.must_flush) {
             cx.waker().wake_by_ref();
             return Poll::Pending;
@@ -134,6 +134,8 @@ impl Stream for LookupAnswers {
                 Poll::Ready(None) if is_over => return Poll::Ready(None),
                 Poll::Ready(None) | Poll::Pending => {}
             }
+            // A client that always has a next question leaves the thread to others now and then.
+            let turn = ready!(coop::poll_proceed(cx));
             let question = match this.group.pop_front() {
                 Some(Ok(question)) => question,
                 Some(Err(status)) => return Poll::Ready(Some(Err(status))),
@@ -143,6 +145,7 @@ impl Stream for LookupAnswers {
                     continue;
                 }
             };
+            turn.made_progress();
             let mut answering = this.answer(question);
             match answering.as_mut().poll(cx) {
                 Poll::Ready(answer) => return Poll::Ready(Some(Ok(answer))),

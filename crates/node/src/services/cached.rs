@@ -2,9 +2,42 @@
 
 use interlock_engine::ledger::{Column, Ledger, LedgerFault, Row};
 use interlock_store::Store;
+use tonic::Status;
+
+use super::{Services, read_store};
+
+/// The most tags or statements of one call that are read on the task itself: more would delay other calls.
+const MAX_INLINE_ITEMS: usize = 16;
 
 /// The most bytes of evidence that are evaluated on the task itself.
 const MAX_INLINE_BYTES: usize = 8 * 1_024;
+
+/// Where an attempt of [`Services::read_memory_first`] may read.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Source {
+    /// It runs on the task, and fails rather than wait for the disk.
+    Memory,
+    /// It runs on a thread that may block.
+    Disk,
+}
+
+impl Services {
+    /// Reads the rows of `items` tags or statements: from memory if they are few, and from disk if that fails.
+    pub(super) async fn read_memory_first<T: Send + 'static>(
+        &self,
+        items: usize,
+        read: impl Fn(&Self, Source) -> Result<T, LedgerFault> + Send + 'static,
+    ) -> Result<T, Status> {
+        if items <= MAX_INLINE_ITEMS
+            && let Ok(value) = read(self, Source::Memory)
+        {
+            return Ok(value);
+        }
+        let this = self.clone();
+        // Boxed to keep the future small for calls that memory answers.
+        Box::pin(read_store(move || read(&this, Source::Disk))).await
+    }
+}
 
 /// The store's small rows that are in memory. Reading anything else fails.
 pub(super) struct Cached<'a>(pub &'a Store);
@@ -23,6 +56,6 @@ impl Ledger for Cached<'_> {
 }
 
 /// A row cannot be read from memory. Reading it from disk also reports any fault.
-fn cache_miss() -> LedgerFault {
+pub(super) fn cache_miss() -> LedgerFault {
     LedgerFault::Storage("the row is not cached".into())
 }

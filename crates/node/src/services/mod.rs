@@ -61,7 +61,7 @@ use crate::salts::Salts;
 use crate::sandbox::Sandbox;
 use crate::shutdown::Shutdown;
 use crate::threads::run_blocking;
-use crate::writer::{NotQueued, WriterGone, WriterHandle};
+use crate::writer::{Freshness, NotQueued, WriterGone, WriterHandle};
 
 pub(crate) use access::Tokens;
 pub(crate) use backup::BACKUP_ACT;
@@ -166,6 +166,12 @@ impl Services {
 
     /// The node's time, and the freshness of an answer that is read from the store after this call.
     fn freshness(&self) -> (Time, v1::Freshness) {
+        let (now, fresh, brief) = self.brief_freshness();
+        (now, responses::full_freshness(brief, &fresh, now))
+    }
+
+    /// The same for a brief answer, with the state from which a full one is made.
+    fn brief_freshness(&self) -> (Time, Freshness, v1::Freshness) {
         let mut fresh = self.readiness.freshness();
         let (mut now, verdict) = (fresh.clock.time(self.clock.now()), self.readiness.judge(&fresh));
         // Only a leader applies the brake. Without one, measures that fall due would pass it unchecked.
@@ -182,7 +188,8 @@ impl Services {
                 fresh.unheard.push(self.me);
             }
         }
-        (now, responses::freshness(&fresh, verdict.into(), now))
+        let brief = responses::brief_freshness(&fresh, verdict.into());
+        (now, fresh, brief)
     }
 
     /// The epoch of the pepper with which tags are made now.

@@ -1,5 +1,7 @@
 //! What became of the statements of a write, and of the decisions on their subjects.
 
+use std::sync::Arc;
+
 use interlock_engine::charter::Charters;
 use interlock_engine::ledger::rows::{DecisionRow, ScopeRow, measure};
 use interlock_engine::ledger::{Column, LedgerFault};
@@ -8,12 +10,10 @@ use interlock_record::{Flag, Measure, Span, Statement, SubjectTag, Time};
 use interlock_wire::{sentence_and_code, timestamp, v1};
 use tonic::Status;
 
+use super::cached::{Source, cache_miss};
 use super::diagnostics::{NotAchieved, NotCounted};
 use super::requests::Draft;
-use super::{Services, decode_row, read_store, responses};
-
-/// The most statements whose subjects are looked at on the task itself.
-const MAX_INLINE: usize = 16;
+use super::{Services, decode_row, responses};
 
 /// The state of a statement's borrower after the write.
 struct Aftermath {
@@ -29,20 +29,16 @@ impl Services {
         drafts: Vec<Draft>,
         published: &Published,
     ) -> Result<Vec<v1::StatementOutcome>, Status> {
-        let cached = (drafts.len() <= MAX_INLINE)
-            .then(|| drafts.iter().map(|it| self.cached_aftermath(it)).collect::<Option<Vec<_>>>());
-        let (found, drafts) = if let Some(found) = cached.flatten() {
-            (found, drafts)
-        } else {
-            let this = self.clone();
-            read_store(move || {
-                Ok((
-                    drafts.iter().map(|it| this.aftermath(it)).collect::<Result<Vec<_>, _>>()?,
-                    drafts,
-                ))
-            })
-            .await?
-        };
+        let drafts = Arc::new(drafts);
+        let shared = drafts.clone();
+        let found = self.read_memory_first(drafts.len(), move |this, source| {
+            let read = |draft| match source {
+                Source::Memory => this.cached_aftermath(draft).ok_or_else(cache_miss),
+                Source::Disk => this.aftermath(draft),
+            };
+            shared.iter().map(read).collect::<Result<Vec<_>, _>>()
+        });
+        let found = found.await?;
         let charters = self.charters.now();
         let now = self.now();
         let rows = drafts.iter().zip(found).zip(&published.outcomes);

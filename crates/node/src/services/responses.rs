@@ -23,18 +23,40 @@ use interlock_wire::{
 };
 use tonic::{Code, Status};
 
+use super::borrower::Timing;
 use super::diagnostics::SubjectError;
 use crate::writer::Freshness;
 
-pub(super) fn freshness(fresh: &Freshness, readiness: v1::Readiness, now: Time) -> v1::Freshness {
+/// How much a decision says.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Detail {
+    /// Only what is needed to enforce it.
+    Brief,
+    /// Also `consortium` and `own`.
+    Full,
+}
+
+/// The freshness of a brief answer. It has every sign of a fault, because JSON would show an omitted
+/// list or count as empty.
+pub(super) fn brief_freshness(fresh: &Freshness, readiness: v1::Readiness) -> v1::Freshness {
     v1::Freshness {
         readiness: Some(readiness),
-        as_of: Some(timestamp(now)),
-        frontier_digest: fresh.frontier.0.to_vec(),
+        as_of: None,
+        frontier_digest: Vec::new(),
         members_unheard: fresh.unheard.iter().map(ToString::to_string).collect(),
-        clock: Some(clock_status(&fresh.clock)),
+        clock: (fresh.clock.state != ClockState::Good).then(|| clock_status(&fresh.clock)),
         unreadable_charter: fresh.unreadable_charter.as_ref().map(unreadable_charter),
         missing_statements: fresh.missing_statements,
+    }
+}
+
+/// Adds what [`brief_freshness`] omits.
+pub(super) fn full_freshness(brief: v1::Freshness, fresh: &Freshness, now: Time) -> v1::Freshness {
+    v1::Freshness {
+        as_of: Some(timestamp(now)),
+        frontier_digest: fresh.frontier.0.to_vec(),
+        clock: brief.clock.or_else(|| Some(clock_status(&fresh.clock))),
+        ..brief
     }
 }
 
@@ -102,7 +124,6 @@ impl OwnViews {
 }
 
 /// The decision on a subject at `at`.
-#[allow(clippy::redundant_closure_for_method_calls, reason = "the method's path has one lifetime")]
 pub(super) fn subject_decision(
     view: &OwnView,
     subject: SubjectTag,
@@ -110,24 +131,12 @@ pub(super) fn subject_decision(
     local: Option<&LocalRow>,
     at: Time,
 ) -> v1::SubjectDecision {
-    decision_by(|ground, at| ground.apply(at), view, subject, (row, local), at)
+    decision_as((Timing::InForce, Detail::Full), view, subject, (row, local), at)
 }
 
-/// The same without the notice delay.
-#[allow(clippy::redundant_closure_for_method_calls, reason = "the method's path has one lifetime")]
-pub(super) fn decision_at_once(
-    view: &OwnView,
-    subject: SubjectTag,
-    row: Option<&DecisionRow>,
-    local: Option<&LocalRow>,
-    at: Time,
-) -> v1::SubjectDecision {
-    decision_by(|ground, at| ground.apply_at_once(at), view, subject, (row, local), at)
-}
-
-/// `apply` says what is applied on a ground.
-fn decision_by(
-    apply: impl Fn(&Ground<'_>, Time) -> Applied,
+/// The same with any timing and detail.
+pub(super) fn decision_as(
+    (timing, detail): (Timing, Detail),
     view: &OwnView,
     subject: SubjectTag,
     (row, local): (Option<&DecisionRow>, Option<&LocalRow>),
@@ -139,9 +148,13 @@ fn decision_by(
     let own = row.and_then(|row| row.own.as_ref()).unwrap_or(consortium);
     let local = local.unwrap_or(nobody);
     let ground = Ground { scope: own, policies: &view.policies, local };
-    let real = apply(&ground, at);
+    let apply = |ground: &Ground<'_>| match timing {
+        Timing::InForce => ground.apply(at),
+        Timing::Announced => ground.apply_at_once(at),
+    };
+    let real = apply(&ground);
     let would = match &local.simulated {
-        Some(scope) => apply(&Ground { scope, ..ground }, at).measure,
+        Some(scope) => apply(&Ground { scope, ..ground }).measure,
         None => real.measure,
     };
     let simulated = view.mode == Mode::Simulated;
@@ -152,8 +165,8 @@ fn decision_by(
     };
     v1::SubjectDecision {
         subject: subject.0.to_vec(),
-        consortium: Some(decision(consortium, at)),
-        own: Some(decision(own, at)),
+        consortium: (detail == Detail::Full).then(|| decision(consortium, at)),
+        own: (detail == Detail::Full).then(|| decision(own, at)),
         apply: measure_number(applied.measure),
         simulated,
         verify_identity: !simulated && row.is_some_and(|row| row.is_protected(at)),
@@ -199,9 +212,11 @@ pub(super) fn nobody(
     view: &OwnView,
     tag: Option<SubjectTag>,
     problem: Option<&SubjectError>,
+    detail: Detail,
     at: Time,
 ) -> v1::SubjectDecision {
-    let nothing = subject_decision(view, tag.unwrap_or(SubjectTag([0; 32])), None, None, at);
+    let form = (Timing::InForce, detail);
+    let nothing = decision_as(form, view, tag.unwrap_or(SubjectTag([0; 32])), (None, None), at);
     let subject = tag.map(|tag| tag.0.to_vec()).unwrap_or_default();
     let (problem, problem_diagnostic) = sentence_and_code(problem);
     v1::SubjectDecision { subject, problem, problem_diagnostic, ..nothing }

@@ -8,10 +8,11 @@ use interlock_wire::{Violations, timestamp, v1};
 use tonic::{Code, Status};
 use tonic_types::StatusExt as _;
 
+use super::super::Services;
 use super::super::borrower::{Applicant, Names, Resolver, Timing, Usage};
-use super::super::cached::Cached;
+use super::super::cached::{Cached, Source};
 use super::super::requests::{Draft, Validated, non_empty};
-use super::super::{Services, read_store};
+use super::super::responses::Detail;
 use super::drafts::{check_encoding, journey, observed_at};
 
 /// An application as it is recorded.
@@ -130,23 +131,21 @@ impl Services {
             }
         }
         let freshness = Some(v1::Freshness { as_of: Some(timestamp(at)), ..self.freshness().1 });
-        let this = self.clone();
-        let decide = move |ledger: &dyn Ledger| {
+        // The write has just read these rows, so they are usually in memory.
+        let decided = self.read_memory_first(1, move |this, source| {
+            let ledger: &dyn Ledger = match source {
+                Source::Memory => &Cached(&this.store),
+                Source::Disk => &this.store,
+            };
             let mut profile = this.profile_in(ledger, &applicant.borrower)?;
-            let mut decision =
-                this.answer_applicant(&applicant, &mut profile, Timing::Announced, at);
+            let form = (Timing::Announced, Detail::Full);
+            let mut decision = this.answer_applicant(&applicant, &mut profile, form, at);
             if request.attributes {
                 decision.attributes = this.attributes(ledger, &profile, at)?;
             }
             Ok((decision, this.activity_counts(ledger, &profile, subject, at)?))
-        };
-        // The write has just read these rows, so they are usually in memory.
-        let (decision, mut counts) = if let Ok(decided) = decide(&Cached(&self.store)) {
-            decided
-        } else {
-            let store = self.store.clone();
-            Box::pin(read_store(move || decide(&store))).await?
-        };
+        });
+        let (decision, mut counts) = decided.await?;
         let v1::ApplicantDecision {
             apply,
             decided_by,

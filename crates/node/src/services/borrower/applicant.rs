@@ -1,10 +1,13 @@
 //! People in look-ups and application checks, whose answers have an entry for each given identifier.
 
+use std::fmt::Display;
+
 use interlock_engine::local::Profile;
 use interlock_record::{IdType, SubjectTag, Time};
 use interlock_wire::{Violations, v1};
 
 use super::super::diagnostics::{Gap, SubjectError};
+use super::super::responses::Detail;
 use super::super::{Services, responses};
 use super::identifier::Identifier;
 use super::resolver::check_shape;
@@ -56,7 +59,7 @@ impl Resolver {
     /// Resolves an applicant. Malformed identifiers are left to [`Applicant::refuse_malformed`].
     pub(in crate::services) fn applicant(
         &self,
-        field: &str,
+        field: impl Display + Copy,
         given: &mut v1::Applicant,
         usage: Usage,
         violations: &mut Violations,
@@ -114,15 +117,16 @@ impl Services {
         &self,
         applicant: &Applicant,
         profile: &Profile,
-        timing: Timing,
+        (timing, detail): (Timing, Detail),
         at: Time,
     ) -> (v1::ApplicantDecision, Vec<SubjectTag>) {
-        let decision = self.decide(&applicant.borrower, profile, timing, at);
+        let decision = self.decide_as((timing, detail), &applicant.borrower, profile, at);
         let answers = applicant.entries.iter().map(|Entry { tag, problem, .. }| {
             let found =
                 tag.filter(|_| problem.is_none()).and_then(|tag| decision.of_identifier(tag));
-            let mut answer = found
-                .unwrap_or_else(|| responses::nobody(&self.own_view(), *tag, problem.as_ref(), at));
+            let mut answer = found.unwrap_or_else(|| {
+                responses::nobody(&self.own_view(), *tag, problem.as_ref(), detail, at)
+            });
             // Older clients know only `problem`, and may take it to mean that nothing applies.
             if matches!(applicant.borrower.gap, Some(Gap::OldPepper(_)))
                 && problem.is_none()

@@ -11,7 +11,7 @@ use interlock_record::{Measure, Span, SubjectTag, Time};
 use interlock_wire::{sentence_and_code, timestamp, v1};
 
 use super::super::diagnostics::Gap;
-use super::super::responses::OwnView;
+use super::super::responses::{Detail, OwnView};
 use super::super::{Services, responses};
 use super::{Borrower, PersonEvidence};
 
@@ -62,14 +62,22 @@ impl Services {
         timing: Timing,
         at: Time,
     ) -> PersonDecision<'a> {
+        self.decide_as((timing, Detail::Full), borrower, profile, at)
+    }
+
+    /// The same with any detail.
+    pub(super) fn decide_as<'a>(
+        &self,
+        form: (Timing, Detail),
+        borrower: &Borrower,
+        profile: &'a Profile,
+        at: Time,
+    ) -> PersonDecision<'a> {
         let view = self.own_view();
-        let decide = match timing {
-            Timing::InForce => responses::subject_decision,
-            Timing::Announced => responses::decision_at_once,
-        };
         let tags = profile.tags.iter().map(|rows| {
             let local = profile.local(rows, &self.settings);
-            let decision = decide(&view, rows.tag, rows.decision.as_deref(), Some(&local), at);
+            let stored = (rows.decision.as_deref(), Some(&*local));
+            let decision = responses::decision_as(form, &view, rows.tag, stored, at);
             let adjusted = match local {
                 Cow::Owned(adjusted) => Some(Box::new(adjusted)),
                 Cow::Borrowed(_) => None,

@@ -1,6 +1,7 @@
 //! Resolves the people that one request names.
 
 use std::collections::BTreeMap;
+use std::fmt::Display;
 use std::sync::{Arc, OnceLock};
 
 use interlock_engine::ledger::rows::CustomerRow;
@@ -336,7 +337,7 @@ fn sort(identifiers: &mut Vec<Identifier>) {
 
 /// Checks that a person has either a customer reference or a permitted number of identifiers.
 pub(super) fn check_shape(
-    field: &str,
+    field: impl Display,
     count: usize,
     customer: &str,
     violations: &mut Violations,

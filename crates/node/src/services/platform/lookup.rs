@@ -14,42 +14,39 @@ use tonic::Status;
 use super::super::borrower::{
     Applicant, MAX_SUBJECTS, Names, Resolver, Timing, Usage, wipe_identifiers,
 };
-use super::super::cached::Cached;
+use super::super::cached::{Cached, Source};
 use super::super::requests::Validated;
-use super::super::{Cursor, Services, read_store, responses};
-
-/// The most tags of one call that are looked up on the task itself: more would delay other
-/// calls.
-const MAX_INLINE: usize = 16;
+use super::super::responses::Detail;
+use super::super::{Cursor, Services, responses};
+use crate::writer::Freshness;
 
 /// The node's state just before a look-up reads the store. Look-ups that have all arrived by then
 /// can share it.
 pub(super) struct ReadPoint {
     /// What is decided after this entry is told to those who go on from the cursor.
-    cursor: String,
+    cursor: Cursor,
+    /// Formatted for the first full answer.
+    cursor_text: OnceLock<String>,
     at: Time,
-    freshness: v1::Freshness,
+    fresh: Freshness,
+    brief: v1::Freshness,
 }
 
 impl ReadPoint {
     fn now(services: &Services) -> Self {
-        let journal = *services.writer.watch_journal().borrow();
-        let (at, freshness) = services.freshness();
-        Self { cursor: Cursor::new(&services.store, journal).to_string(), at, freshness }
+        let cursor = Cursor::new(&services.store, *services.writer.watch_journal().borrow());
+        let (at, fresh, brief) = services.brief_freshness();
+        Self { cursor, cursor_text: OnceLock::new(), at, fresh, brief }
     }
 
-    /// The freshness of a brief answer. It keeps every sign of a fault, because JSON would show an omitted
-    /// list or count as empty.
-    fn brief_freshness(&self) -> v1::Freshness {
-        let full = &self.freshness;
-        v1::Freshness {
-            as_of: None,
-            frontier_digest: Vec::new(),
-            clock: full.clock.clone().filter(|it| it.state() != v1::ClockState::Good),
-            members_unheard: full.members_unheard.clone(),
-            unreadable_charter: full.unreadable_charter,
-            missing_statements: full.missing_statements,
-            readiness: full.readiness.clone(),
+    /// The freshness and the cursor of an answer.
+    fn describe(&self, detail: Detail) -> (v1::Freshness, String) {
+        match detail {
+            Detail::Brief => (self.brief.clone(), String::new()),
+            Detail::Full => (
+                responses::full_freshness(self.brief.clone(), &self.fresh, self.at),
+                self.cursor_text.get_or_init(|| self.cursor.to_string()).clone(),
+            ),
         }
     }
 }
@@ -74,16 +71,39 @@ fn read_people(resolver: &Resolver, request: &mut v1::LookupRequest) -> Validate
         people.push(person);
     }
     for (index, given) in request.applicants.iter_mut().enumerate() {
-        let field = format!("applicants[{index}]");
         let unknown = resolver.unknown_customer(given).filter(|_| request.partial);
-        let person = unknown
-            .unwrap_or_else(|| resolver.applicant(&field, given, Usage::Read, &mut violations));
+        let person = unknown.unwrap_or_else(|| {
+            resolver.applicant(
+                format_args!("applicants[{index}]"),
+                given,
+                Usage::Read,
+                &mut violations,
+            )
+        });
         if !request.partial {
-            person.refuse_malformed(|at| format!("{field}.identifiers[{at}]"), &mut violations);
+            person.refuse_malformed(
+                |at| format!("applicants[{index}].identifiers[{at}]"),
+                &mut violations,
+            );
         }
         people.push(person);
     }
     violations.finish(Some(people))
+}
+
+/// The decisions for a request's subjects, each of which was answered as a person with one identifier.
+fn subject_decisions(answers: Vec<v1::ApplicantDecision>) -> Vec<v1::SubjectDecision> {
+    let lists = answers.into_iter().map(|mut answer| {
+        if let Some(only) = answer.identifiers.first_mut() {
+            only.attributes = answer.attributes.map(Box::new);
+        }
+        answer.identifiers
+    });
+    let joined = lists.reduce(|mut all, next| {
+        all.extend(next);
+        all
+    });
+    joined.unwrap_or_default()
 }
 
 impl Services {
@@ -101,44 +121,24 @@ impl Services {
         self.sandbox.disturb(tags.iter().copied()).await?;
         let logged = self.log_lookup(&resolver, (request.purpose, request.consent), &people)?;
         let (epoch, attributes, at) = (resolver.epoch, request.attributes, point.at);
-        let from_memory = || {
-            let cached = Cached(&self.store);
-            let evidence = attributes.then_some::<&dyn Ledger>(&cached);
-            self.look_up(&|column, key| cached.get(column, key), evidence, &people, epoch, at)
-        };
-        let mut answers = if tags.len() <= MAX_INLINE
-            && let Ok(answers) = from_memory()
-        {
-            answers
-        } else {
-            let this = self.clone();
-            Box::pin(read_store(move || {
+        let detail = if request.brief { Detail::Brief } else { Detail::Full };
+        let answers = self.read_memory_first(tags.len(), move |this, source| match source {
+            Source::Memory => {
+                let cached = Cached(&this.store);
+                let evidence = attributes.then_some::<&dyn Ledger>(&cached);
+                let get = |column, key: &[u8]| cached.get(column, key);
+                this.look_up(&get, evidence, &people, detail, epoch, at)
+            }
+            Source::Disk => {
                 let evidence = attributes.then_some::<&dyn Ledger>(&this.store);
-                this.look_up_on_disk(&tags, evidence, &people, epoch, at)
-            }))
-            .await?
-        };
+                this.look_up_on_disk(&tags, evidence, &people, detail, epoch, at)
+            }
+        });
+        let mut answers = answers.await?;
         logged.answered(at, answers.iter().flat_map(|it| &it.identifiers).map(|it| it.apply));
-        let (freshness, cursor) = if request.brief {
-            for decision in answers.iter_mut().flat_map(|it| &mut it.identifiers) {
-                (decision.consortium, decision.own) = (None, None);
-            }
-            (point.brief_freshness(), String::new())
-        } else {
-            (point.freshness.clone(), point.cursor.clone())
-        };
+        let (freshness, cursor) = point.describe(detail);
         let applicants = answers.split_off(request.subjects.len());
-        let mut decisions = Vec::new();
-        for v1::ApplicantDecision { mut identifiers, attributes, .. } in answers {
-            if let Some(only) = identifiers.first_mut() {
-                only.attributes = attributes.map(Box::new);
-            }
-            if decisions.is_empty() {
-                decisions = identifiers;
-            } else {
-                decisions.append(&mut identifiers);
-            }
-        }
+        let decisions = subject_decisions(answers);
         Ok(v1::LookupResponse { decisions, applicants, freshness: Some(freshness), cursor })
     }
 
@@ -152,11 +152,11 @@ impl Services {
         &self,
         person: &Applicant,
         profile: &mut Profile,
-        timing: Timing,
+        form: (Timing, Detail),
         at: Time,
     ) -> v1::ApplicantDecision {
         profile.has_unreadable_document = person.has_unreadable_document;
-        let (answer, unqueued) = self.decide_applicant(person, profile, timing, at);
+        let (answer, unqueued) = self.decide_applicant(person, profile, form, at);
         for subject in unqueued {
             self.writer.try_submit(Input::LookedUp(subject));
         }
@@ -169,6 +169,7 @@ impl Services {
         get: &impl Fn(Column, &[u8]) -> Result<Option<Vec<u8>>, LedgerFault>,
         evidence: Option<&dyn Ledger>,
         people: &[Applicant],
+        detail: Detail,
         epoch: u32,
         at: Time,
     ) -> Result<Vec<v1::ApplicantDecision>, LedgerFault> {
@@ -180,7 +181,8 @@ impl Services {
                 borrower.customer.as_deref(),
                 epoch,
             )?;
-            let mut answer = self.answer_applicant(person, &mut profile, Timing::InForce, at);
+            let mut answer =
+                self.answer_applicant(person, &mut profile, (Timing::InForce, detail), at);
             if let Some(ledger) = evidence {
                 answer.attributes = self.attributes(ledger, &profile, at)?;
             }
@@ -195,6 +197,7 @@ impl Services {
         tags: &[SubjectTag],
         evidence: Option<&dyn Ledger>,
         people: &[Applicant],
+        detail: Detail,
         epoch: u32,
         at: Time,
     ) -> Result<Vec<v1::ApplicantDecision>, LedgerFault> {
@@ -207,6 +210,6 @@ impl Services {
             (Column::Local, Some(index)) => Ok(locals[*index].clone()),
             _ => self.store.get(column, key),
         };
-        self.look_up(&get, evidence, people, epoch, at)
+        self.look_up(&get, evidence, people, detail, epoch, at)
     }
 }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use anyhow::bail;
-use interlock_cluster::{Database, Error, Fetched, Head, LEASE, Lease, Position};
+use interlock_cluster::{Error, Fetched, Head, LEASE, Lease, Position};
 
 use interlock_store::StoreError;
 use interlock_wire::sibling::{LeaderState, Step};
@@ -31,7 +31,7 @@ const POLL_EVERY: Duration = Duration::from_millis(50);
 /// The pause after a failed round.
 const RETRY_AFTER: Duration = Duration::from_millis(100);
 /// How long the named successor has the lease to itself.
-const SUCCESSOR_FIRST: Duration = Duration::from_millis(500);
+const SUCCESSOR_FIRST: Duration = Duration::from_secs(1);
 /// How much longer than the others a node waits that has just handed over, or has a fault.
 const OTHERS_FIRST: Duration = Duration::from_secs(1);
 /// How long a node stays out of elections after it failed to start a term.
@@ -44,7 +44,6 @@ const RESEED: &str = "stop all nodes, run `interlock cluster init --replace` on 
 pub(super) struct Candidate<N> {
     pub node: Arc<Node>,
     pub cluster: Arc<Cluster>,
-    pub database: Database,
     pub copy: SharedCopy,
     /// The services that outlast terms.
     pub services: Services,
@@ -84,7 +83,10 @@ impl<N: Network> Candidate<N> {
                 () = stop.begun() => break,
             };
             let due = observed.as_mut().filter(|seen| {
-                is_current && not_before <= Instant::now() && self.is_due(seen, own_term)
+                // An operator may hand back to a node that has just handed over.
+                let is_named = seen.head.successor.as_ref() == Some(&self.cluster.name);
+                let may_lead = is_named || not_before <= Instant::now();
+                is_current && may_lead && self.is_due(seen, own_term)
             });
             if let Some(seen) = due
                 && let Some(lease) = self.acquire(seen).await
@@ -113,8 +115,8 @@ impl<N: Network> Candidate<N> {
     }
 
     async fn acquire(&self, seen: &mut Observed) -> Option<Lease> {
-        let Cluster { name, keys, .. } = &*self.cluster;
-        self.database.acquire(&seen.head, name, keys).await.unwrap_or_else(|error| {
+        let Cluster { name, keys, database, .. } = &*self.cluster;
+        database.acquire(&seen.head, name, keys).await.unwrap_or_else(|error| {
             seen.is_unwritable = true;
             self.note_error(&error);
             None
@@ -145,7 +147,7 @@ impl<N: Network> Candidate<N> {
     async fn follow(&mut self, observed: &mut Option<Observed>) -> anyhow::Result<bool> {
         let (round, started_at) = (self.cluster.rounds.start(), Instant::now());
         let position = self.copy.lock().position;
-        let fetched = match self.database.fetch(position, &self.cluster.keys).await {
+        let fetched = match self.cluster.database.fetch(position, &self.cluster.keys).await {
             Ok(fetched) => fetched,
             Err(error) => return self.fetch_failed(&error, position).await.map(|()| false),
         };
@@ -243,7 +245,7 @@ impl<N: Network> Candidate<N> {
                     self.cluster.name
                 );
                 // The next round finds out whether that has worked.
-                let _ = self.database.halt(position.cluster, &reason).await;
+                let _ = self.cluster.database.halt(position.cluster, &reason).await;
                 self.note_error(&Error::Halted(reason));
             }
             error => self.note_error(error),

@@ -63,7 +63,6 @@ pub(super) async fn require_unique_name(
 /// The periodic work.
 pub(super) struct Membership {
     pub cluster: Arc<Cluster>,
-    pub database: Database,
     pub services: Services,
     pub address: String,
     pub retention: Duration,
@@ -86,7 +85,7 @@ impl Membership {
             idle: Duration::ZERO,
         };
         // The task that follows the log reports the database's faults.
-        if let Ok(roster) = self.database.register(&node).await {
+        if let Ok(roster) = self.cluster.database.register(&node).await {
             self.cluster.view_mut().roster = Some((roster, Instant::now()));
         }
     }
@@ -118,11 +117,11 @@ impl Membership {
 
     async fn prune(&self) -> anyhow::Result<()> {
         let pruned = match self.cluster.term() {
-            Some(_) => self.database.prune(self.retention).await,
+            Some(_) => self.cluster.database.prune(self.retention).await,
             None => Ok(()),
         };
         let keys = self.cluster.keys.clone();
-        let head = self.database.exists().await?;
+        let head = self.cluster.database.exists().await?;
         if let Some(head) = head.filter(|head| head.position.cluster == keys.cluster()) {
             run_blocking(move || keys.forget_before(head.oldest_epoch)).await??;
         }

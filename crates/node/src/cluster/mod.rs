@@ -23,12 +23,12 @@ mod view;
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
-use interlock_cluster::Keys;
+use interlock_cluster::{Database, Keys};
 use interlock_wire::{first_violation, refusal, v1};
 use tokio::sync::{Notify, watch};
-use tokio::time::timeout;
+use tokio::time::{sleep, timeout};
 use tonic::transport::Channel;
 use tonic::{Code, Status};
 
@@ -45,6 +45,10 @@ use crate::services::Services;
 
 /// How long a watch waits at its start for the node to be current.
 const WATCH_TIMEOUT: Duration = Duration::from_secs(1);
+/// How long a step-down waits for a successor. A node registers shortly after it becomes ready.
+const SUCCESSOR_TIMEOUT: Duration = Duration::from_secs(2);
+/// How often it reads the roster meanwhile.
+const ROSTER_POLL_EVERY: Duration = Duration::from_millis(50);
 /// How long a handover may take.
 const HANDOVER_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -52,6 +56,7 @@ const HANDOVER_TIMEOUT: Duration = Duration::from_secs(5);
 pub(crate) struct Cluster {
     name: String,
     keys: Keys,
+    database: Database,
     reads: Reads,
     read_timeout: Duration,
     view: RwLock<View>,
@@ -116,10 +121,17 @@ impl Drop for Overdue<'_> {
 }
 
 impl Cluster {
-    fn new(config: &ClusterConfig, keys: Keys, siblings: Siblings, step: u64) -> Arc<Self> {
+    fn new(
+        config: &ClusterConfig,
+        keys: Keys,
+        database: Database,
+        siblings: Siblings,
+        step: u64,
+    ) -> Arc<Self> {
         Arc::new(Self {
             name: config.name.clone(),
             keys,
+            database,
             reads: config.reads,
             read_timeout: config.read_timeout(),
             view: RwLock::new(View::new(step)),
@@ -217,7 +229,8 @@ impl Cluster {
     }
 
     /// Makes this node hand over to `to`, or to the most advanced standby if that is empty.
-    pub(crate) fn step_down(&self, to: &str) -> Result<(), Status> {
+    pub(crate) async fn step_down(&self, to: &str) -> Result<(), Status> {
+        let _ = timeout(SUCCESSOR_TIMEOUT, self.await_successor(to)).await;
         let successor = self.view().successor(&self.name, to).ok_or_else(|| {
             let who = if to.is_empty() { "no standby can" } else { "that node cannot" };
             let why = format!("{who} take over: see `interlock cluster status`");
@@ -226,6 +239,19 @@ impl Cluster {
         *self.successor.lock().unwrap_or_else(PoisonError::into_inner) = Some(successor);
         self.handover.notify_one();
         Ok(())
+    }
+
+    /// Reads the roster until it has a successor. The view's own may predate a node's start or stop.
+    async fn await_successor(&self, to: &str) {
+        loop {
+            if let Ok(roster) = self.database.roster().await {
+                self.view_mut().roster = Some((roster, Instant::now()));
+                if self.view().successor(&self.name, to).is_some() {
+                    return;
+                }
+            }
+            sleep(ROSTER_POLL_EVERY).await;
+        }
     }
 
     /// Waits until a node other than `old` leads.

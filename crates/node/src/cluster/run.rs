@@ -60,14 +60,14 @@ pub(crate) async fn run<N: Network>(
     let keys = prepare_store(&node, &database, &siblings, &last_signed).await?;
     let (trigger, shutdown) = Shutdown::channel();
     let mut tasks = JoinSet::new();
-    let (services, cluster, copy, queue) = open(&node, keys, siblings, &shutdown, &mut tasks)?;
+    let (services, cluster, copy, queue) =
+        open(&node, keys, database, siblings, &shutdown, &mut tasks)?;
     tasks.spawn(node.transport_keys().keep_valid(credentials.clone(), shutdown));
 
     let mut listeners = JoinSet::new();
     listeners::open_siblings(&config.listen, &transport, &services, &mut listeners).await?;
     let membership = Membership {
         cluster: cluster.clone(),
-        database: database.clone(),
         services: services.clone(),
         address: config.advertise().to_owned(),
         retention: config.log_retention(),
@@ -78,7 +78,6 @@ pub(crate) async fn run<N: Network>(
     let candidate = Candidate {
         node: node.clone(),
         cluster: cluster.clone(),
-        database,
         copy: copy.clone(),
         services: services.clone(),
         network: network.clone(),
@@ -179,6 +178,7 @@ async fn prepare_store(
 fn open(
     node: &Node,
     keys: Keys,
+    database: Database,
     siblings: Siblings,
     shutdown: &Shutdown,
     tasks: &mut JoinSet<()>,
@@ -189,7 +189,8 @@ fn open(
         applied.position.cluster == keys.cluster(),
         "cluster.keys is of another cluster than the store: run `interlock cluster join --replace`, or repeat `interlock cluster init --replace` if that was interrupted"
     );
-    let cluster = Cluster::new(node.cluster_config()?, keys, siblings, applied.position.step);
+    let cluster =
+        Cluster::new(node.cluster_config()?, keys, database, siblings, applied.position.step);
     let mut charters = with_stored(&Charters::first(node.first.clone()), &store)?;
     // Other versions in this node's charter file count once a leader has logged them.
     for signed in &node.later {

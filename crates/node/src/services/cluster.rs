@@ -88,7 +88,7 @@ impl ClusterApi for Services {
             return Ok(Response::new(cluster.status()));
         }
         if cluster.leading().is_some() {
-            cluster.step_down(&request.to)?;
+            cluster.step_down(&request.to).await?;
         } else {
             let channel = cluster.leader_channel().filter(|_| !leader.is_empty());
             let channel = channel.ok_or_else(|| no_leader("there is no leader to step down"))?;

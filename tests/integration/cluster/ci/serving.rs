@@ -113,6 +113,27 @@ async fn leadership_moves_on_request_and_the_metrics_follow() {
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs PostgreSQL and HAProxy"]
+async fn a_step_down_finds_a_node_that_has_just_stopped_started_or_handed_over() {
+    let mut consortium = Consortium::found(&["acme"]);
+    let mut cluster = Cluster::start(&mut consortium).await;
+    let (first, [second, third]) = cluster.roles().await;
+    let step_down =
+        |from: &Node, to: &Node| from.online(&["cluster", "step-down", "--to", &to.name]);
+    for (leader, index) in [(first, second), (second, third), (third, first)] {
+        let [leader, node] = cluster.nodes.get_disjoint_mut([leader, index]).expect("two nodes");
+        assert!(node.terminate().await.success());
+        step_down(leader, node).fails_with("NO_SUCCESSOR");
+        node.start();
+        node.answers().await;
+        assert_eq!(step_down(leader, node).success()["leader"], node.name);
+        node.signs().await;
+    }
+    let (leader, previous) = (&cluster.nodes[first], &cluster.nodes[third]);
+    assert_eq!(step_down(leader, previous).success()["leader"], previous.name);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs PostgreSQL and HAProxy"]
 async fn settings_change_one_node_at_a_time() {
     let mut consortium = Consortium::found(&["acme"]);
     let mut cluster = Cluster::start(&mut consortium).await;

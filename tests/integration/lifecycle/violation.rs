@@ -21,6 +21,7 @@ pub(super) enum Check {
     Answer,
     Audit,
     Lookup,
+    BriefLookup,
     Application,
     Counts,
     Attributes,

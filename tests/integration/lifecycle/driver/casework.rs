@@ -9,7 +9,11 @@ use super::books::time;
 use crate::hostile::reason;
 use crate::lifecycle::cast::{Lender, Loan, PEOPLE, Person};
 use crate::lifecycle::history::{Op, Status};
+use crate::lifecycle::model::policy::DAY;
 use crate::lifecycle::violation::Check;
+
+/// How long after its end a wrongful measure is known to casework.
+const WRONGFUL_WINDOW: i64 = 90 * DAY;
 
 impl Driver<'_> {
     /// `before` has the measures of `PEOPLE` before the operation.
@@ -84,14 +88,16 @@ impl Driver<'_> {
                 && (was_mistake || ended >= self.model.now)
         });
         // A measure may be eased in several steps, and is listed once.
-        let was_remedied = self.remedied.iter().any(|(it, who)| (it.0, *who) == (lender, person));
+        let was_remedied =
+            self.remedied.iter().any(|(it, (who, _))| (it.0, *who) == (lender, person));
         let is_listed = listed.is_some() || was_mistake && was_remedied;
         let expected = was_mistake && self.is_customer(lender, person);
         let what = format!("whether {person:?} needs a remedy at {lender:?}");
         self.compare(Check::Casework, what, &is_listed, &expected);
         if let Some(measure) = listed {
             self.casework(lender).mark_remedied(remedy(measure.id)).await?;
-            self.remedied.insert((lender, measure.id), person);
+            let ended = time(measure.ending.and_then(|ending| ending.at));
+            self.remedied.insert((lender, measure.id), (person, ended));
             self.check_remedied(lender).await?;
         }
         Ok(())
@@ -100,13 +106,15 @@ impl Driver<'_> {
     /// A remedied measure is not listed again, and cannot be marked twice.
     async fn check_remedied(&self, lender: Lender) -> tonic::Result<()> {
         let overview = self.casework(lender).get_overview(v1::GetOverviewRequest {}).await?;
-        for (_, id) in self.remedied.keys().filter(|it| it.0 == lender) {
+        for ((_, id), (_, ended)) in self.remedied.iter().filter(|(it, _)| it.0 == lender) {
             let what = format!("the remedied measure {id} at {lender:?}");
             let is_listed = overview.get_ref().wrongful.iter().any(|it| it.id == *id);
             self.compare(Check::Casework, format!("whether {what} is listed"), &is_listed, &false);
             let again = self.casework(lender).mark_remedied(remedy(*id)).await;
             let refusal = again.err().map(|status| reason(&status));
-            self.compare(Check::Casework, what, &refusal.as_deref(), &Some("ALREADY_REMEDIED"));
+            let is_known = self.model.now < ended + WRONGFUL_WINDOW;
+            let expected = if is_known { "ALREADY_REMEDIED" } else { "UNKNOWN_MEASURE" };
+            self.compare(Check::Casework, what, &refusal.as_deref(), &Some(expected));
         }
         Ok(())
     }

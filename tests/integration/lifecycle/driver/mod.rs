@@ -91,8 +91,8 @@ struct Driver<'a> {
     disputed_flags: BTreeMap<(Loan, Person), Vec<u8>>,
     /// The document in each request, by idempotency key, so that a retry is the same request.
     first_sent_as: BTreeMap<String, Identifier>,
-    /// The wrongful measures that were marked as remedied, by lender and id.
-    remedied: BTreeMap<(Lender, u64), Person>,
+    /// The wrongful measures that were marked as remedied, by lender and id, with the times of their ends.
+    remedied: BTreeMap<(Lender, u64), (Person, i64)>,
     /// The node that will miss the next report.
     unreliable: Option<Lender>,
 }
@@ -258,6 +258,7 @@ impl Driver<'_> {
     ) {
         let property = match check {
             Check::Application
+            | Check::BriefLookup
             | Check::Explanation
             | Check::Notice
             | Check::NoticeStart

@@ -51,9 +51,7 @@ impl Driver<'_> {
     /// Starts the node, and compares its first ready answer with the one after it has every record.
     pub(super) async fn end_outage(&mut self, lender: Lender) -> tonic::Result<()> {
         self.cluster.revive(lender).await;
-        let applicants = PEOPLE.map(|person| self.applicant(lender, person)).into();
-        let request =
-            v1::LookupRequest { applicants, partial: true, attributes: true, ..Default::default() };
+        let request = self.lookup_request(lender);
         let first = soon("the node is ready", async {
             loop {
                 let answer = self.platform(lender).lookup(request.clone()).await?.into_inner();

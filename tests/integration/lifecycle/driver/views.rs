@@ -14,10 +14,40 @@ impl Driver<'_> {
         &self,
         lender: Lender,
     ) -> tonic::Result<Vec<v1::ApplicantDecision>> {
+        let full = self.platform(lender).lookup(self.lookup_request(lender)).await?.into_inner();
+        if (lender == Lender::Acme || self.op.is_maintenance()) && !self.cluster.target.is_released
+        {
+            self.check_brief(lender, &full.applicants).await?;
+        }
+        Ok(full.applicants)
+    }
+
+    pub(super) fn lookup_request(&self, lender: Lender) -> v1::LookupRequest {
         let applicants = PEOPLE.map(|person| self.applicant(lender, person)).into();
-        let request =
-            v1::LookupRequest { applicants, partial: true, attributes: true, ..Default::default() };
-        Ok(self.platform(lender).lookup(request).await?.into_inner().applicants)
+        v1::LookupRequest { applicants, partial: true, attributes: true, ..Default::default() }
+    }
+
+    /// A brief answer is the full one without the parts that it is documented to omit.
+    async fn check_brief(
+        &self,
+        lender: Lender,
+        full: &[v1::ApplicantDecision],
+    ) -> tonic::Result<()> {
+        let (mut platform, request) = (self.platform(lender), self.lookup_request(lender));
+        let brief = v1::LookupRequest { brief: true, ..request.clone() };
+        let brief = platform.lookup(brief).await?.into_inner();
+        let mut expected = abridged(full.to_vec());
+        if brief.applicants != expected {
+            // A record that a node writes by itself may have arrived in between.
+            expected = abridged(platform.lookup(request).await?.into_inner().applicants);
+        }
+        let what = format!("a brief look-up at {lender:?}");
+        self.compare(Check::BriefLookup, &what, &brief.applicants, &expected);
+        let freshness = brief.freshness.unwrap_or_default();
+        let got = (brief.cursor.as_str(), freshness.as_of, freshness.readiness.is_some());
+        let what = format!("(cursor, time, has readiness) of {what}");
+        self.compare(Check::BriefLookup, what, &got, &("", None, true));
+        Ok(())
     }
 
     pub(super) async fn check_views(&mut self, lender: Lender) -> tonic::Result<()> {
@@ -166,6 +196,13 @@ impl Driver<'_> {
         }
         Ok(())
     }
+}
+
+fn abridged(mut applicants: Vec<v1::ApplicantDecision>) -> Vec<v1::ApplicantDecision> {
+    for decision in applicants.iter_mut().flat_map(|it| &mut it.identifiers) {
+        (decision.consortium, decision.own) = (None, None);
+    }
+    applicants
 }
 
 pub(super) fn counts_as_arrears(flag: &v1::FlagAccount) -> bool {

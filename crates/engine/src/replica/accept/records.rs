@@ -340,8 +340,10 @@ impl Feeds {
         for key in holes {
             let Some((_, _, index)) = hole_of_key(&key) else { continue };
             let Some(entry @ Entry::Kept { .. }) = record.signed().body.get(index as usize) else {
-                let own = (&**self.charters.newest(), self.own);
-                self.holes.still_missing((record, index), from, own, work)?;
+                let own = (&*self.charters, self.own);
+                if self.holes.still_missing((record, index), from, own, work)? {
+                    self.erasures.request_check();
+                }
                 continue;
             };
             signed.body[index as usize] = entry.clone();

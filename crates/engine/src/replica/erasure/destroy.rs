@@ -32,10 +32,9 @@ pub(super) fn destroy(
     let mut arrival = index.map_or(0, |index| index.arrival);
     while let Some(mut row) = work.draft.row::<LogRow>(&number_key(arrival))? {
         let mut record = row.verified()?;
-        if let Some(subject) = target.subject
-            && let Some(Entry::Kept { salt, .. }) =
-                record.signed().body.get(position.index as usize)
-        {
+        let entry = record.signed().body.get(position.index as usize);
+        let is_hole = !matches!(entry, Some(Entry::Kept { .. }));
+        if let (Some(subject), Some(Entry::Kept { salt, .. })) = (target.subject, entry) {
             work.erased.push(ErasedStatement { subject, salt: *salt });
         }
         record.erase(position.index);
@@ -43,7 +42,7 @@ pub(super) fn destroy(
         work.draft.put(number_key(arrival), &row);
         purge(Column::Log, &number_key(arrival), work);
         let place = LogPlace { arrival, index: position.index };
-        if let Some(key) = remove_journaled_subject(place, row.journaled, work)? {
+        if let Some(key) = remove_journaled_subject(place, row.journaled, is_hole, work)? {
             purge(Column::Journal, &key, work);
         }
         arrival = row.earlier;
@@ -80,22 +79,27 @@ fn remove_existing(column: Column, key: Vec<u8>, work: &mut Work<'_>) -> Result<
 }
 
 /// Removes the subject from the journal entry of a statement, if the entry has one: only entries of
-/// disputes and the like do.
+/// disputes and the like do. A hole usually has no entry at all, so its search ends at the next record.
 fn remove_journaled_subject(
     place: LogPlace,
     from: u64,
+    is_hole: bool,
     work: &mut Work<'_>,
 ) -> Result<Option<Vec<u8>>, LedgerFault> {
     // The entry is trimmed, or will be with the rest of its record's. A search would read the whole journal.
     if (1..=journal_floor(&work.draft)?.through).contains(&from) {
         return Ok(None);
     }
+    let stops_early = is_hole && from > 0;
     let mut from = from;
     loop {
         let (first, end) = (number_key(from), number_key(u64::MAX));
         let rows = work.draft.range(Column::Journal, &first, &end, ENTRIES_AT_ONCE)?;
         for (key, value) in &rows {
             let mut entry = JournalRow::decode(value)?;
+            if stops_early && entry.arrivals > place.arrival {
+                return Ok(None);
+            }
             if !entry.covers(place) {
                 continue;
             }

@@ -1,14 +1,17 @@
 //! Holes: a record may arrive with the content of some statements left out. Peers are asked for it
 //! until an erasure explains it; otherwise a member that relays records could quietly drop content.
 
-use interlock_record::{Entry, FeedId, MemberId, Span, Time, VerifiedRecord, statement_id};
+use interlock_record::{
+    Entry, FeedId, Header, MemberId, Span, Statement, StatementId, Time, VerifiedRecord,
+    WithdrawCause, statement_id,
+};
 
-use crate::charter::Charter;
+use crate::charter::Charters;
 use crate::finality::needed;
-use crate::ledger::rows::{HoleRow, StoredRow};
+use crate::ledger::rows::{AwaitedRow, ErasureRow, HoleRow, StoredRow};
 use crate::ledger::{Column, EXPIRIES, Ledger, LedgerFault, hole_key, hole_of_key, index_key};
 use crate::replica::erasure::aged::may_be_aged;
-use crate::replica::index::put_target;
+use crate::replica::index::{Eligibility, put_target};
 use crate::replica::interface::{Effect, PullRange};
 use crate::replica::work::Work;
 
@@ -91,35 +94,43 @@ impl HoleSearch {
         work.draft.remove(Column::Holes, key);
     }
 
-    /// A copy of a record from another member lacks the same content. Where it is old, more than half of the groups other
-    /// than that of `own` lack it, and no erasure explains it, it was an activity: those are destroyed everywhere with age.
+    /// A copy of a record from another member lacks the same content. Closes the hole once enough
+    /// groups other than that of `own` lack it; returns whether it did.
     pub(crate) fn still_missing(
         &mut self,
         (record, index): (&VerifiedRecord, u32),
         from: MemberId,
-        (charter, own): (&Charter, FeedId),
+        (charters, own): (&Charters, FeedId),
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
-        let header = record.header();
+    ) -> Result<bool, LedgerFault> {
+        let (header, charter) = (record.header(), charters.newest());
         let key = hole_key(header.feed, header.sequence, index);
+        let id = statement_id(&record.id(), index);
         let own_group = charter.group_of(own.member);
         let other = charter.group_of(from).filter(|group| Some(*group) != own_group);
-        let (Some(group), true) = (other, may_be_aged(header.time, work.horizon())) else {
-            return Ok(());
+        let Some(group) = other else { return Ok(false) };
+        let Some(witnesses) = witnesses_needed(id, header, charters, work)? else {
+            return Ok(false);
         };
-        let Some(mut row) = work.draft.row::<HoleRow>(&key)? else { return Ok(()) };
+        let Some(mut row) = work.draft.row::<HoleRow>(&key)? else { return Ok(false) };
         if !row.missed_by.iter().any(|known| known == group) {
             row.missed_by.push(group.to_owned());
         }
-        if row.missed_by.len() < needed(charter, own) {
-            work.draft.put(key, &row);
-        } else {
+        let lacks = |group: &str| row.missed_by.iter().any(|known| known == group);
+        let is_gone = match witnesses {
+            Witnesses::Majority => row.missed_by.len() >= needed(charter, own),
+            Witnesses::All => {
+                charter.groups().into_iter().all(|group| Some(group) == own_group || lacks(group))
+            }
+        };
+        if is_gone {
             self.close(key, work);
             // Nothing will ever give a meaning to what refers to it.
-            let id = statement_id(&record.id(), index);
             work.draft.remove(Column::Awaited, id.0.to_vec());
+        } else {
+            work.draft.put(key, &row);
         }
-        Ok(())
+        Ok(is_gone)
     }
 
     /// Pulls records for missing content, if there is any and a peer is free.
@@ -167,6 +178,41 @@ impl HoleSearch {
         self.next = next;
         Ok(())
     }
+}
+
+/// How many of the other groups must lack a statement's content before it counts as destroyed.
+enum Witnesses {
+    Majority,
+    All,
+}
+
+/// Which witnesses close a hole that no erasure provably explains; none if it must stay open.
+///
+/// Old content may have been an activity, which is destroyed everywhere with age. And an issuer may
+/// erase a mistake at once, but without the content this node cannot tell whether a recall covered it.
+fn witnesses_needed(
+    id: StatementId,
+    header: &Header,
+    charters: &Charters,
+    work: &Work<'_>,
+) -> Result<Option<Witnesses>, LedgerFault> {
+    if may_be_aged(header.time, work.horizon()) {
+        return Ok(Some(Witnesses::Majority));
+    }
+    let Some(erasure) = work.draft.row::<ErasureRow>(id.as_bytes())? else { return Ok(None) };
+    let references = work.draft.row::<AwaitedRow>(id.as_bytes())?.unwrap_or_default().by;
+    let (mut is_erased, mut is_withdrawn) = (false, false);
+    let mut eligibility = Eligibility::new(&work.draft, charters);
+    let rows = erasure.erases.iter().chain(&references);
+    for row in rows.filter(|row| row.position.member == header.feed.member) {
+        let (placed, None) = eligibility.check(row)? else { continue };
+        match placed.statement {
+            Statement::Erase(_) => is_erased |= charters.rules_at(placed.position.time) >= 2,
+            Statement::Withdraw(it) => is_withdrawn |= it.cause == WithdrawCause::Error,
+            _ => {}
+        }
+    }
+    Ok(is_erased.then_some(if is_withdrawn { Witnesses::Majority } else { Witnesses::All }))
 }
 
 /// The first key after this one.

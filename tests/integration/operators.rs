@@ -43,6 +43,30 @@ async fn a_statement_that_a_quorum_wants_erased_is_gone_at_every_node() {
 }
 
 #[tokio::test]
+async fn an_erasure_that_would_revive_a_replaced_flag_is_refused() {
+    let consortium = Consortium::start_governed(&["acme", "bolt", "cato"], 3).await;
+    let [acme, bolt, _] = &consortium.nodes[..] else { unreachable!("three") };
+    let (replaced, _) = acme.raise(flag(tag(1), Severity::High)).await;
+    let (latest, _) = acme.raise(flag(tag(1), Severity::Low)).await;
+    consortium.agreed().await;
+    let (replaced, latest) = (replaced.to_string(), latest.to_string());
+    let erase = |id: &str, api: &str| say(&["erase", id, "--ground", "LAW", "--node", api]);
+    for api in [acme.api(), bolt.api()] {
+        let refused = erase(&latest, &api);
+        assert_eq!(refused.code, Some(5), "{refused:?}");
+        assert!(refused.stderr.contains("REVIVES_FLAGS"), "{refused:?}");
+        assert!(refused.stderr.contains(&replaced), "{refused:?}");
+    }
+    for node in [bolt, acme] {
+        for id in [&replaced, &latest] {
+            erase(id, &node.api()).success();
+            consortium.agreed().await;
+            assert_eq!(node.decision(tag(1)).await.announced(), Measure::None);
+        }
+    }
+}
+
+#[tokio::test]
 async fn a_fork_is_listed_with_what_is_void_and_its_proof_goes_into_a_file() {
     let consortium = Consortium::start(&["acme", "bolt", "mallory"], 2).await;
     let acme = &consortium.nodes[0];

@@ -338,6 +338,7 @@ string_enum! {
         OwnerOnly = "OWNER_ONLY",
         OwnDecision = "OWN_DECISION",
         OwnRequest = "OWN_REQUEST",
+        RevivesFlags = "REVIVES_FLAGS",
         ShuttingDown = "SHUTTING_DOWN",
         SignerFailed = "SIGNER_FAILED",
         SimulatedApart = "SIMULATED_APART",

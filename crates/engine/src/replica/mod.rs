@@ -47,7 +47,7 @@ pub use decide::{MAX_REVISITS_A_STEP, MAX_TIMERS_A_STEP, own_may_differ, scope_r
 pub use ending::{ending, ending_of};
 pub use erasure::{
     ExpiredStatements, ROUNDS_TO_A_DAYS_LIMIT, RetentionRound, activity_kept, destruction_begun,
-    has_unqueued_destruction,
+    flags_revived_by, has_unqueued_destruction,
 };
 pub use forks::{
     BranchReader, MAX_FORKS_A_FEED, MAX_HEADS_NAMED, SEEN_EVERY, branch_records, final_heights,

@@ -118,11 +118,7 @@ impl RecallPreview {
                 continue;
             }
             let recalled = is_recalled(placed, flag);
-            let counts = !matches!(
-                account.standing,
-                Standing::TakenBack | Standing::Replaced | Standing::Settled | Standing::Expired
-            );
-            self.flags += u64::from(recalled && counts);
+            self.flags += u64::from(recalled && !account.standing.has_ended());
             let case = flag.case_ref.as_deref().filter(|_| policies.at(at.time).has_cases());
             own.entry((flag.reason, case)).or_default().push((placed, flag, recalled));
         }

@@ -32,6 +32,13 @@ pub enum Standing {
     NotPropagated,
 }
 
+impl Standing {
+    /// Whether the flag has ended, for whatever reason.
+    pub const fn has_ended(self) -> bool {
+        matches!(self, Self::Expired | Self::TakenBack | Self::Replaced | Self::Settled)
+    }
+}
+
 /// The factors of a flag's points: `floor(base × confidence × trust × decay × cured / 100^4)`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Factors {

@@ -8,8 +8,10 @@ use interlock_engine::ledger::rows::{ForkRow, HeadRow, LogRow, StatementRow};
 use interlock_engine::ledger::{
     Column, Ledger as _, LedgerFault, feed_key, feed_of_key, index_key, sequence_of_key,
 };
-use interlock_engine::replica::{MAX_VOIDED_RECORDS, latest_held, signed_charters, voided_records};
-use interlock_record::{FeedHead, FeedId, FeedNumber, MemberId};
+use interlock_engine::replica::{
+    MAX_VOIDED_RECORDS, flags_revived_by, latest_held, signed_charters, voided_records,
+};
+use interlock_record::{FeedHead, FeedId, FeedNumber, MemberId, Statement, StatementId};
 use interlock_wire::v1::governance_server::Governance;
 use interlock_wire::{Violations, charter_signature, refusal, timestamp, v1};
 use tokio_stream::Stream;
@@ -21,6 +23,8 @@ use crate::access::Caller;
 
 /// How many held records a listing has by default, and at most.
 const HELD_LISTED: requests::PageSize = (100, 1_000);
+/// How many flags a refused erasure names at most.
+const REVIVED_LISTED: usize = 10;
 
 #[tonic::async_trait]
 impl Governance for Services {
@@ -73,7 +77,9 @@ impl Governance for Services {
     async fn erase(&self, call: Call<v1::EraseRequest>) -> Reply<v1::PublishResponse> {
         let person = person::origin(&call)?.account();
         let mut request = call.into_inner();
-        let statement = requests::erase(&request).map_err(|e| *e)?;
+        let erase = requests::erase(&request).map_err(|e| *e)?;
+        self.check_revives_nothing(erase.statement).await?;
+        let statement = Statement::Erase(erase);
         let key = std::mem::take(&mut request.idempotency_key);
         self.publish("Erase", key, &request, vec![statement], Some(person)).await
     }
@@ -166,6 +172,27 @@ fn wire_signature(signed: &CharterSignature) -> v1::CharterSignature {
 }
 
 impl Services {
+    /// Refuses an erasure that would make ended flags count again.
+    async fn check_revives_nothing(&self, erased: StatementId) -> Result<(), Status> {
+        let this = self.clone();
+        let read = move || flags_revived_by(erased, this.evidence_reader(&this.charters.now()));
+        let revived = read_store(read).await?;
+        if revived.is_empty() {
+            return Ok(());
+        }
+        let mut named: Vec<_> =
+            revived.iter().take(REVIVED_LISTED).map(ToString::to_string).collect();
+        if revived.len() > REVIVED_LISTED {
+            named.push(format!("and {} more", revived.len() - REVIVED_LISTED));
+        }
+        let message = format!(
+            "erasing this flag would make other flags count again: {}. Erase those first, in this \
+             order. Their issuer can also withdraw them with cause ERROR, or replace them with a new flag",
+            named.join(", ")
+        );
+        Err(refusal(Code::FailedPrecondition, "REVIVES_FLAGS", message))
+    }
+
     fn charters_from(&self, version: u32) -> Result<Vec<v1::SignedCharter>, LedgerFault> {
         let charters = self.charters.now();
         let first = charters.chain()[0].clone();

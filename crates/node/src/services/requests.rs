@@ -427,13 +427,13 @@ pub(super) fn release(request: &v1::ReleaseRequest) -> Validated<Statement> {
     }))
 }
 
-pub(super) fn erase(request: &v1::EraseRequest) -> Validated<Statement> {
+pub(super) fn erase(request: &v1::EraseRequest) -> Validated<Erase> {
     let mut violations = Violations::default();
     idempotency_key(&request.idempotency_key, &mut violations);
     let statement = statement_id("statement", &request.statement, &mut violations);
     let ground = violations.check("ground", request.ground().try_into());
     let both = statement.zip(ground);
-    violations.finish(both.map(|(statement, ground)| Statement::Erase(Erase { statement, ground })))
+    violations.finish(both.map(|(statement, ground)| Erase { statement, ground }))
 }
 
 pub(super) fn cure(

@@ -1,21 +1,22 @@
 //! Erasure: as if it had never been, destroyed once final, and nothing left out by anybody else.
 
 use interlock_engine::ledger::rows::LogRow;
-use interlock_engine::ledger::{Column, Ledger as _};
+use interlock_engine::ledger::{Column, Ledger as _, PENDING_ERASURES};
 use interlock_engine::local::Act;
 use interlock_engine::replica::{
-    ActRequest, Effect, Input, JournalEvent, record_at, subject_evidence,
+    ActRequest, Effect, EvidenceReader, Input, JournalEvent, flags_revived_by, record_at,
+    subject_evidence,
 };
 use interlock_record::{
-    Dispute, Erase, EraseGround, Measure, Seen, SeenHead, Span, Statement, StatementId, SubjectTag,
-    VerifiedRecord, Withdraw, WithdrawCause,
+    Dispute, Erase, EraseGround, Measure, Outcome, Reason, Recall, Resolve, Seen, SeenHead, Span,
+    Statement, StatementId, SubjectTag, VerifiedRecord, Withdraw, WithdrawCause,
 };
 use interlock_trials::checks::{agree, count, journal, journal_is_true, verdicts};
 use interlock_trials::consortium::{Consortium, POLICY, Shape, feed, feed_key, member};
 use interlock_trials::network::{Faults, Network};
 
 use crate::network::people::person;
-use crate::network::world::{Lone, RawSigner, at, flag, id, secs};
+use crate::network::world::{Lone, RawSigner, at, flag, flag_of, id, secs, withdraw};
 
 /// A charter that keeps things for ten seconds at least.
 fn short() -> Consortium {
@@ -145,7 +146,7 @@ fn a_dispute_can_be_erased_and_a_withdrawal_cannot() {
         let known = subject_evidence(network.ledger(member(number)), charters, SubjectTag([1; 32]));
         assert!(known.expect("memory").evidence.disputes.is_empty(), "at m{number}");
     }
-    let withdrawal = crate::network::world::withdraw(target);
+    let withdrawal = withdraw(target);
     let ticket = network.publish(member(0), vec![withdrawal], None);
     let withdrawal =
         network.answer(ticket).expect("answered").as_ref().expect("done").statements[0];
@@ -208,6 +209,103 @@ fn who_comes_late_closes_the_hole_when_the_erasure_is_final() {
     let holes = network.ledger(member(3)).all(Column::Holes);
     assert!(holes.expect("memory").is_empty(), "the erasure accounts for it");
     agree(&network).expect("alike");
+}
+
+fn publish(network: &mut Network, by: u32, statement: Statement) -> StatementId {
+    let ticket = network.publish(member(by), vec![statement], None);
+    let id = network.answer(ticket).expect("answered").as_ref().expect("published").statements[0];
+    network.run(secs(1));
+    id
+}
+
+/// A charter under which an issuer may erase a mistake at once.
+fn with_rules_2() -> Consortium {
+    let policy = POLICY.replace("version = 1", "version = 2");
+    Consortium::new(&Shape { policy: &policy, ..Shape::default() })
+}
+
+#[test]
+fn a_late_member_closes_the_hole_of_a_mistake_that_was_erased_early() {
+    for is_recalled in [false, true] {
+        let mut network = Network::new(with_rules_2(), Faults::NONE, 5);
+        network.partition(&std::collections::BTreeMap::from([(member(3), 1)]));
+        let mistake = flag_of(|it| it.reason = Reason::Overdue, 1, at(0));
+        let mistake = publish(&mut network, 0, mistake);
+        let (reason, cause) = (Some(Reason::Overdue), WithdrawCause::Error);
+        let recall = Recall { from: None, to: None, rule_version: None, reason, cause };
+        let retraction = if is_recalled { Statement::Recall(recall) } else { withdraw(mistake) };
+        publish(&mut network, 0, retraction);
+        publish(&mut network, 0, erase(mistake));
+        for number in 1..3 {
+            network.see(member(number));
+            network.run(secs(1));
+        }
+        network.heal();
+        network.run(Span::from_secs(60));
+        let ledger = network.ledger(member(3));
+        for column in [Column::Holes, Column::Awaited] {
+            assert_eq!(ledger.all(column).expect("memory"), [], "recalled: {is_recalled}");
+        }
+        assert_eq!(ledger.prefix(Column::Meta, PENDING_ERASURES).expect("memory"), []);
+        agree(&network).expect("alike");
+    }
+}
+
+/// Otherwise an issuer could hide a flag from some members, with an erasure that means nothing.
+#[test]
+fn a_premature_erasure_keeps_the_hole_open_while_any_group_may_have_the_content() {
+    let mut lone = Lone::new(with_rules_2(), feed(0, 1));
+    let mut signer = RawSigner::new(&lone.consortium.clone(), feed(1, 1));
+    let record = signer.sign(at(1), &[flag(1, at(0))]);
+    let premature = signer.sign(at(2), &[erase(id(&record, 0))]);
+    let records = |from, records| vec![Input::Records { from: member(from), records }];
+    lone.step(at(3), records(1, vec![stripped(&record), premature]));
+    for from in [1, 2] {
+        lone.step(at(4), records(from, vec![stripped(&record)]));
+    }
+    lone.step(at(5), records(3, vec![record]));
+    let known = subject_evidence(&lone.ledger, lone.replica.charters(), SubjectTag([1; 32]));
+    assert_eq!(known.expect("memory").evidence.flags.len(), 1);
+}
+
+fn revived(network: &Network, at: u32, erased: StatementId) -> Vec<StatementId> {
+    let member = member(at);
+    let (ledger, charters) = (network.ledger(member), network.replica(member).charters());
+    let reader = EvidenceReader { ledger, charters, member, now: network.clock(member) };
+    flags_revived_by(erased, reader).expect("memory")
+}
+
+#[test]
+fn replaced_flags_must_be_erased_or_withdrawn_before_their_successor() {
+    let mut network = Network::new(with_rules_2(), Faults::NONE, 6);
+    let [first, second, last] = [(); 3].map(|()| {
+        let now = network.clock(member(0));
+        publish(&mut network, 0, flag(1, now))
+    });
+    assert_eq!(revived(&network, 0, last), [first, second]);
+    assert_eq!(revived(&network, 0, second), [], "the last flag still replaces the first");
+
+    // A vote is enough for another member, but the issuer's premature request is not.
+    for by in [0, 1] {
+        publish(&mut network, by, erase(first));
+    }
+    assert_eq!(revived(&network, 1, last), [second]);
+    assert_eq!(revived(&network, 0, last), [first, second]);
+
+    publish(&mut network, 0, withdraw(second));
+    assert_eq!(revived(&network, 0, last), []);
+}
+
+#[test]
+fn a_flag_that_an_upheld_dispute_ended_must_be_erased_before_the_disputed_one() {
+    let mut network = Network::new(with_rules_2(), Faults::NONE, 7);
+    let disputed = publish(&mut network, 0, flag(1, at(0)));
+    publish(&mut network, 1, Statement::Dispute(Dispute { flag: disputed, ground: None }));
+    let now = network.clock(member(0));
+    let renewed = publish(&mut network, 0, flag(1, now));
+    let upheld = Resolve { flag: disputed, outcome: Outcome::Upheld };
+    publish(&mut network, 0, Statement::Resolve(upheld));
+    assert_eq!(revived(&network, 0, disputed), [renewed]);
 }
 
 #[test]

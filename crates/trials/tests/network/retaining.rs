@@ -1,222 +1,25 @@
 //! Retention in rounds: a round costs what is new and what is due, not what is done, and finds all
-//! that one without any mark would find. A start costs only the erasures that are pending.
+//! that one without any mark would find.
 
-use std::cell::Cell;
-
-use interlock_engine::ledger::rows::{CountersRow, RetentionRow, StoredRow};
-use interlock_engine::ledger::{
-    Column, Draft, Ledger, LedgerFault, MemoryLedger, MetaKey, PENDING_ERASURES, Row, feed_key,
-};
-use interlock_engine::replica::{
-    Input, ROUNDS_TO_A_DAYS_LIMIT, Replica, RetentionRound, Start, latest_held, record_at,
-};
+use interlock_engine::ledger::rows::RetentionRow;
+use interlock_engine::ledger::{Draft, feed_key};
+use interlock_engine::replica::{Input, ROUNDS_TO_A_DAYS_LIMIT};
 use interlock_record::{
-    Cure, CureKind, Dispute, Erase, EraseGround, FeedHead, FeedId, Reason, Seen, SeenHead, Span,
-    Statement, StatementId, Time, VerifiedRecord,
+    Cure, CureKind, Dispute, FeedId, Reason, Seen, SeenHead, Span, Statement, StatementId,
 };
-use interlock_trials::consortium::{Consortium, POLICY, Shape, feed, member};
+use interlock_trials::consortium::{Consortium, POLICY, feed, member};
 use interlock_trials::dice::Dice;
 use interlock_trials::network::{Faults, Network};
 use interlock_trials::random_statements::{Topics, statement, subject};
 use proptest::prelude::*;
 
-use crate::network::world::{
-    Lone, RawSigner, at, drafts, flag, flag_of, flag_on, id, secs, withdraw,
+use crate::network::retention_world::{
+    World, erase, flag_and_withdraw, from_the_start, marked, policy, round, shape, sorted,
 };
+use crate::network::world::{RawSigner, at, flag, flag_of, flag_on, id, secs, withdraw};
 
 const HOUR_MS: i64 = 3_600_000;
 const DAY_MS: i64 = 24 * HOUR_MS;
-
-/// What ended five seconds ago is not kept, if it was kept for five seconds at least.
-fn shape(policy: &str) -> Shape<'_> {
-    Shape { policy, ..Shape::default() }
-}
-
-fn policy(limits: &str) -> String {
-    format!("[limits]\nmin_keep = \"5s\"\nretention = \"5s\"\n{limits}{POLICY}")
-}
-
-/// A ledger that counts how many records are read, and how many rows of any kind.
-struct Counting<'a> {
-    ledger: &'a MemoryLedger,
-    records: Cell<usize>,
-    rows: Cell<usize>,
-}
-
-impl<'a> Counting<'a> {
-    fn new(ledger: &'a MemoryLedger) -> Self {
-        Self { ledger, records: Cell::new(0), rows: Cell::new(0) }
-    }
-}
-
-impl Ledger for Counting<'_> {
-    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerFault> {
-        if column == Column::Log {
-            self.records.set(self.records.get() + 1);
-        }
-        self.rows.set(self.rows.get() + 1);
-        self.ledger.get(column, key)
-    }
-
-    fn range(
-        &self,
-        column: Column,
-        from: &[u8],
-        to: &[u8],
-        most: usize,
-    ) -> Result<Vec<Row>, LedgerFault> {
-        assert_ne!(column, Column::Log, "it is counted one by one");
-        let rows = self.ledger.range(column, from, to, most)?;
-        self.rows.set(self.rows.get() + rows.len());
-        Ok(rows)
-    }
-}
-
-/// One whole round: what is over, and what it marks.
-fn round(
-    ledger: &dyn Ledger,
-    replica: &Replica,
-    feed: FeedId,
-    now: Time,
-) -> (Vec<StatementId>, Vec<Input>) {
-    let charters = replica.charters();
-    let mut round = RetentionRound::begin(ledger, charters, feed, now).expect("memory");
-    let (mut over, mut marks) = (Vec::new(), Vec::new());
-    loop {
-        let found = round.scan(ledger, charters, 7).expect("memory");
-        over.extend(found.expired);
-        marks.extend(found.mark.map(Input::Retained));
-        if !found.more {
-            return (over, marks);
-        }
-    }
-}
-
-fn sorted(mut ids: Vec<StatementId>) -> Vec<StatementId> {
-    ids.sort();
-    ids
-}
-
-/// What a round would find that looks at everything.
-fn from_the_start(
-    ledger: &MemoryLedger,
-    replica: &Replica,
-    feed: FeedId,
-    now: Time,
-) -> Vec<StatementId> {
-    let mut draft = Draft::new(ledger);
-    draft.remove(Column::Retention, feed_key(feed));
-    round(&draft, replica, feed, now).0
-}
-
-/// The last record that was scanned, and the records with statements in the index.
-fn marked(ledger: &MemoryLedger, feed: FeedId) -> (u64, Vec<u64>) {
-    let row = ledger.get(Column::Retention, &feed_key(feed)).expect("memory");
-    let row = row.map(|row| RetentionRow::decode(&row).expect("a row")).unwrap_or_default();
-    let index = ledger.prefix(Column::Retention, &[&[0xff, 4], &*feed_key(feed)].concat());
-    let sequence =
-        |(key, _): Row| u64::from_be_bytes(*key[key.len() - 12..].first_chunk().expect("8"));
-    let mut open: Vec<u64> = index.expect("memory").into_iter().map(sequence).collect();
-    open.sort_unstable();
-    (row.scanned(), open)
-}
-
-fn erase(statement: StatementId) -> Statement {
-    Statement::Erase(Erase { statement, ground: EraseGround::Retention })
-}
-
-/// The member's own feed, and two others who say what they have seen of it.
-struct World {
-    lone: Lone,
-    seen_by: Vec<FeedHead>,
-}
-
-impl World {
-    fn new(limits: &str) -> Self {
-        Self::with(&policy(limits))
-    }
-
-    fn with(policy: &str) -> Self {
-        let lone = Lone::new(Consortium::new(&shape(policy)), feed(3, 1));
-        Self { lone, seen_by: vec![FeedHead::default(); 2] }
-    }
-
-    fn own(&self) -> FeedId {
-        self.lone.feed
-    }
-
-    fn publish(&mut self, ms: i64, statements: Vec<Statement>) -> u64 {
-        let publish = Input::Publish { ticket: 1, statements: drafts(statements), request: None };
-        self.lone.step(at(ms), vec![publish]);
-        self.lone.replica.heads()[&self.own()].sequence
-    }
-
-    /// All that this node has signed is final from now on.
-    fn seen(&mut self, ms: i64) {
-        let own = self.own();
-        let head = &self.lone.replica.heads()[&own];
-        let head = SeenHead { feed: own, sequence: head.sequence, id: head.id.expect("a record") };
-        let consortium = self.lone.consortium.clone();
-        for (number, known) in self.seen_by.iter_mut().enumerate() {
-            let mut signer = RawSigner::new(&consortium, feed(number as u32, 1));
-            signer.head = known.clone();
-            let said = signer.sign(at(ms), &[Statement::Seen(Seen { heads: vec![head.clone()] })]);
-            *known = signer.head.clone();
-            self.lone.take(at(ms), &[&said]);
-        }
-        // Only so much is destroyed in one step.
-        while self.lone.replica.is_erasing() {
-            self.lone.tick(at(ms));
-        }
-    }
-
-    /// One round, and what comes of it; says how many statements it asked for and how many records
-    /// it read.
-    fn round(&mut self, ms: i64) -> (usize, usize) {
-        let counting = Counting::new(&self.lone.ledger);
-        let (over, mark) = round(&counting, &self.lone.replica, self.own(), at(ms));
-        let records = counting.records.get();
-        assert_eq!(
-            sorted(over.clone()),
-            sorted(from_the_start(&self.lone.ledger, &self.lone.replica, self.own(), at(ms))),
-            "what a look at everything would find"
-        );
-        if !over.is_empty() {
-            self.publish(ms, over.iter().copied().map(erase).collect());
-        }
-        self.lone.step(at(ms), mark);
-        (over.len(), records)
-    }
-
-    fn record(&self, sequence: u64) -> VerifiedRecord {
-        let row = record_at(&self.lone.ledger, self.own(), sequence).expect("memory");
-        row.expect("a record").verified().expect("good")
-    }
-
-    /// Changes the ledger as another program would, and starts again.
-    fn restart_after(&mut self, change: impl FnOnce(&mut Draft<'_>)) {
-        let mut draft = Draft::new(&self.lone.ledger);
-        change(&mut draft);
-        let changes = draft.into_changes();
-        self.lone.ledger.commit(&changes);
-        self.lone.reopen_unasked(Start::Forced { reason: "a test".to_owned(), last_signed: None });
-    }
-
-    fn pending(&self) -> usize {
-        self.lone.ledger.prefix(Column::Meta, PENDING_ERASURES).expect("memory").len()
-    }
-
-    fn marked(&self) -> (u64, Vec<u64>) {
-        marked(&self.lone.ledger, self.own())
-    }
-}
-
-/// Flags that are taken back at once.
-fn flag_and_withdraw(world: &mut World, ms: i64) {
-    let sequence = world.publish(ms, vec![flag(1, at(ms))]);
-    let flagged = id(&world.record(sequence), 0);
-    world.publish(ms + 1, vec![withdraw(flagged)]);
-}
 
 #[test]
 fn a_round_costs_what_is_new_and_not_what_is_done() {
@@ -359,6 +162,16 @@ fn a_dispute_is_kept_while_the_flag_would_return_without_it() {
 }
 
 #[test]
+fn a_flag_is_kept_until_the_one_that_it_replaced_is_erased() {
+    let mut world = long_lived("30d", "");
+    world.publish(HOUR_MS, vec![flag(1, at(HOUR_MS))]);
+    flag_and_withdraw(&mut world, DAY_MS);
+    for (hour, asked) in [(0, 1), (1, 1), (2, 0)] {
+        assert_eq!(world.round(40 * DAY_MS + hour * HOUR_MS).0, asked, "in hour {hour}");
+    }
+}
+
+#[test]
 fn a_backlog_gets_what_the_platform_has_left_unused() {
     let mut world = long_lived("30d", "statements_a_day = 480\n");
     world.publish(0, (0..250).map(|number| flag_on(number, at(0))).collect());
@@ -388,101 +201,6 @@ fn the_mark_of_a_released_program_is_taken_over_and_sends_that_program_back_to_t
     assert_eq!(world.marked(), (6, vec![3, 5]));
     let row = Draft::new(&world.lone.ledger).row::<RetentionRow>(&key).expect("memory");
     assert_eq!(row.map(|row| (row.through, row.open)), Some((0, Vec::new())));
-}
-
-/// A world in which so many flags are erased, and the erasure of three more is not final.
-fn with_erasures(done: u32) -> World {
-    let mut world = World::new("");
-    for first in (0..done).step_by(200) {
-        world.publish(first.into(), (first..first + 200).map(|it| flag_on(it, at(0))).collect());
-    }
-    assert_eq!(world.round(70_000).0, done as usize);
-    world.seen(70_500);
-    world.publish(71_000, (1..4).map(|number| flag(number, at(71_000))).collect());
-    assert_eq!((world.round(140_000).0, world.pending()), (3, 3));
-    world
-}
-
-#[test]
-fn the_only_member_carries_out_each_erasure_at_once() {
-    let policy = policy("");
-    let lone = Lone::new(Consortium::new(&Shape { members: 1, ..shape(&policy) }), feed(0, 1));
-    let mut world = World { lone, seen_by: Vec::new() };
-    for ms in [0, 30_000] {
-        flag_and_withdraw(&mut world, ms);
-        assert_eq!((world.round(ms + 20_000).0, world.pending()), (1, 0));
-    }
-}
-
-#[test]
-fn a_start_reads_only_pending_erasures() {
-    let [few, many] = [200, 1_200].map(|done| {
-        let World { lone, .. } = with_erasures(done);
-        let counting = Counting::new(&lone.ledger);
-        let opening = lone.consortium.opening(lone.feed, Start::Careful { last_signed: None });
-        Replica::open(&counting, opening).expect("opens");
-        counting.rows.get()
-    });
-    assert_eq!(few, many);
-}
-
-#[test]
-fn erasures_that_a_released_program_has_accepted_are_indexed_in_bounded_steps() {
-    let mut world = with_erasures(2_200);
-    let counters = CountersRow { has_erasure_index: false, ..world.lone.replica.counters() };
-    let index = world.lone.ledger.prefix(Column::Meta, PENDING_ERASURES).expect("memory");
-    let done = [PENDING_ERASURES, &id(&world.record(1), 0).0].concat();
-    world.restart_after(|draft| {
-        draft.put(MetaKey::Counters.bytes().to_vec(), &counters);
-        for (key, _) in index {
-            draft.remove(Column::Meta, key);
-        }
-        // And it has carried out one that was pending before the roll-back.
-        draft.put_key(Column::Meta, done);
-    });
-    world.lone.tick(at(141_000));
-    assert!(!world.lone.replica.counters().has_erasure_index, "one step does not read them all");
-    world.restart_after(|_| {});
-    while world.lone.replica.is_erasing() {
-        world.lone.tick(at(141_000));
-    }
-    assert_eq!((world.lone.replica.counters().has_erasure_index, world.pending()), (true, 3));
-    world.seen(142_000);
-    assert_eq!(world.pending(), 0);
-    assert_eq!(world.lone.ledger.all(Column::Evidence).expect("memory"), []);
-}
-
-#[test]
-fn held_records_are_found_without_reading_the_log_also_after_a_roll_back() {
-    let consortium = Consortium::new(&Shape { quota: Some((1, "1s")), ..Shape::default() });
-    let issuer = feed(0, 1);
-    let mut signer = RawSigner::new(&consortium, issuer);
-    let mut world = World { lone: Lone::new(consortium, feed(3, 1)), seen_by: Vec::new() };
-    for sequence in 1..=300 {
-        let now = at(i64::from(sequence) * 10_000);
-        let count = if [3, 280].contains(&sequence) { 2 } else { 1 };
-        let flags: Vec<_> = (0..count).map(|number| flag_on(sequence * 2 + number, now)).collect();
-        world.lone.take(now, &[&signer.sign(now, &flags)]);
-    }
-    let list = |world: &World| {
-        let counting = Counting::new(&world.lone.ledger);
-        let latest = |last| latest_held(&counting, issuer, last).expect("memory").map(|it| it.0);
-        let held: Vec<u64> = std::iter::successors(latest(300), |last| latest(last - 1)).collect();
-        (held, counting.records.get())
-    };
-    assert_eq!(list(&world), (vec![280, 3], 2));
-    let counters = CountersRow { held_indexed: 0, ..world.lone.replica.counters() };
-    let index = world.lone.ledger.prefix(Column::Meta, b"held/").expect("memory");
-    world.restart_after(|draft| {
-        draft.put(MetaKey::Counters.bytes().to_vec(), &counters);
-        for (key, _) in index {
-            draft.remove(Column::Meta, key);
-        }
-    });
-    for read in [300, 2] {
-        world.lone.tick(at(3_000_000));
-        assert_eq!(list(&world), (vec![280, 3], read));
-    }
 }
 
 #[test]

@@ -23,6 +23,7 @@ mod loans;
 mod pending;
 mod queue;
 mod retention;
+mod revival;
 
 pub use aged::activity_kept;
 pub(crate) use aged::note_expiry;
@@ -32,6 +33,7 @@ pub use queue::{destruction_begun, has_unqueued_destruction};
 pub(crate) use queue::{destruction_done, queue_destruction};
 pub use retention::{ExpiredStatements, ROUNDS_TO_A_DAYS_LIMIT, RetentionRound};
 pub(crate) use retention::{advance_mark, rewind_mark};
+pub use revival::flags_revived_by;
 
 /// The most erasures that one step carries out, or reads the target of.
 const MAX_ERASED_A_STEP: usize = 64;
@@ -213,7 +215,8 @@ fn was_wrong(
     work: &Work<'_>,
 ) -> Result<bool, LedgerFault> {
     let Some(subject) = target.subject.filter(|_| charters.rules_at(at.time) >= 2) else {
-        return Ok(false);
+        // The other groups have confirmed that its content is gone (`holes`).
+        return Ok(target.kind == TargetKind::Destroyed);
     };
     let mut eligibility = Eligibility::new(&work.draft, charters);
     let known = evidence_of(&work.draft, subject)?.unwrap_or_default().statements;

@@ -25,7 +25,7 @@ use crate::ledger::{
 use crate::replica::heads::{head_of, on_line, record_at};
 use crate::replica::interface::RetentionMark;
 use crate::replica::work::Work;
-use check::{Check, Cutoffs, Verdict};
+use check::{Cutoffs, RetentionCheck, Verdict};
 
 /// However busy the platform is, a round may use this fraction of the daily limit of statements for
 /// erasures, and at least one statement.
@@ -69,7 +69,7 @@ struct FeedScan {
 
 /// One part of a round, in one feed.
 struct Part<'a> {
-    check: Check<'a>,
+    check: RetentionCheck<'a>,
     room: usize,
     requested: &'a mut BTreeSet<StatementId>,
     expired: Vec<StatementId>,
@@ -122,7 +122,7 @@ impl RetentionRound {
         let Some(mut scan) = self.feeds.pop() else { return Ok(ExpiredStatements::default()) };
         let (from, checked_under) = (scan.scanned(), scan.charter);
         let mut part = Part {
-            check: Check { ledger, charters, cutoffs: self.cutoffs },
+            check: RetentionCheck { ledger, charters, cutoffs: self.cutoffs },
             room: self.room,
             requested: &mut self.requested,
             expired: Vec::new(),
@@ -170,7 +170,7 @@ impl Part<'_> {
         from: &[u8],
         most: usize,
     ) -> Result<(), LedgerFault> {
-        let Check { ledger, charters, cutoffs } = self.check;
+        let RetentionCheck { ledger, charters, cutoffs } = self.check;
         let version = charters.newest().version;
         let end = if scan.charter == version {
             retained_key(scan.feed, cutoffs.ended_by, (u64::MAX, u32::MAX))

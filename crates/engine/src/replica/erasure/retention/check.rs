@@ -8,16 +8,14 @@ use crate::charter::{Charters, DAY_MICROS, Limits, day_of};
 use crate::evidence::assemble;
 use crate::ledger::rows::{ErasureRow, HoleRow};
 use crate::ledger::{Ledger, LedgerFault, hole_key, row};
+use crate::replica::erasure::flags_revived_by;
 use crate::replica::index::{Eligibility, Ineligible, subject_evidence, subject_of};
-use crate::timeline::{Setting, Standing, View, explain, planned_end};
+use crate::replica::publish::EvidenceReader;
+use crate::timeline::{Setting, View, explain, planned_end};
 
 /// From this retention on, statements fall due at the start of a day (UTC). Every node rewrites
 /// nearly all of its evidence for a batch of erasures, so they should not come every hour.
 const DAILY_FROM: Span = Span::from_days(30);
-
-/// The standings of a flag that has ended.
-const ENDED: [Standing; 4] =
-    [Standing::Expired, Standing::TakenBack, Standing::Replaced, Standing::Settled];
 
 /// The times that one round goes by.
 #[derive(Debug, Clone, Copy)]
@@ -55,13 +53,13 @@ pub(super) enum Verdict {
 }
 
 /// Checks statements of this node's member.
-pub(super) struct Check<'a> {
+pub(super) struct RetentionCheck<'a> {
     pub ledger: &'a dyn Ledger,
     pub charters: &'a Charters,
     pub cutoffs: Cutoffs,
 }
 
-impl Check<'_> {
+impl RetentionCheck<'_> {
     pub(super) fn statement(
         &self,
         record: &VerifiedRecord,
@@ -107,7 +105,13 @@ impl Check<'_> {
             // These end at their own time.
             _ => None,
         };
-        Ok(end.map_or(Verdict::Expired(id), |end| Verdict::Retained(end.min(self.cutoffs.recheck))))
+        if let Some(end) = end {
+            return Ok(Verdict::Retained(end.min(self.cutoffs.recheck)));
+        }
+        let Self { ledger, charters, cutoffs } = *self;
+        let reader =
+            EvidenceReader { ledger, charters, member: header.feed.member, now: cutoffs.now };
+        Ok(if flags_revived_by(id, reader)?.is_empty() { Verdict::Expired(id) } else { next_round })
     }
 
     /// Whether the statement's issuer has already requested its erasure.
@@ -148,7 +152,7 @@ impl Check<'_> {
         let accounts = |evidence| explain(&self.setting(), evidence, self.cutoffs.ended_by).flags;
         let erased = assemble(&known.statements).0;
         let mut pairs = accounts(&known.evidence).into_iter().zip(accounts(&erased));
-        Ok(pairs.any(|(before, after)| before != after && !ENDED.contains(&after.standing)))
+        Ok(pairs.any(|(before, after)| before != after && !after.standing.has_ended()))
     }
 
     fn setting(&self) -> Setting<'_> {
@@ -166,6 +170,6 @@ impl Check<'_> {
         let (setting, at) = (self.setting(), self.cutoffs.ended_by);
         let standing = explain(&setting, &known.evidence, at).flags[index].standing;
         let end = || planned_end(&setting, &known.evidence, index, at).unwrap_or(Time::MAX);
-        Ok((!ENDED.contains(&standing)).then(end))
+        Ok((!standing.has_ended()).then(end))
     }
 }

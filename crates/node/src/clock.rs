@@ -102,11 +102,16 @@ impl Clock {
 
     /// Waits for this long; a stepped clock has to be moved that far.
     pub async fn sleep(&self, wait: Duration) {
+        self.sleep_from(self.now(), wait).await;
+    }
+
+    /// The same, but a stepped clock's moves since `start` count.
+    pub(crate) async fn sleep_from(&self, start: Time, wait: Duration) {
         match &self.0 {
             TimeSource::Reading(_) => tokio::time::sleep(wait).await,
             TimeSource::Stepped { clock, .. } => {
                 let micros = i64::try_from(wait.as_micros()).unwrap_or(i64::MAX);
-                let until = clock.now().plus(Span::from_micros(micros).unwrap_or(Span::MAX));
+                let until = start.plus(Span::from_micros(micros).unwrap_or(Span::MAX));
                 // The sender is this clock's own: it is there.
                 let _ = clock.0.subscribe().wait_for(|now| *now >= until).await;
             }

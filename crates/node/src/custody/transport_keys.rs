@@ -78,12 +78,14 @@ impl TransportKeys {
 
     /// Renews the transport key until the node shuts down. Open connections keep the old one.
     async fn renew_forever(self, credentials: Arc<Credentials>, shutdown: Shutdown) {
-        let mut wait = TRANSPORT_KEY_RENEWAL;
+        let (mut tried_at, mut wait) = (self.clock.now(), TRANSPORT_KEY_RENEWAL);
         loop {
             tokio::select! {
-                () = self.clock.sleep(wait) => {}
+                () = self.clock.sleep_from(tried_at, wait) => {}
                 () = shutdown.begun() => return,
             }
+            // A stepped clock may move by months while the key is signed.
+            tried_at = self.clock.now();
             let this = self.clone();
             wait = match run_blocking(move || this.fresh()).await {
                 Ok(Ok(identity)) => {
@@ -124,6 +126,47 @@ mod tests {
             }
             Ok(self.0.sign(domain, payload))
         }
+    }
+
+    /// A signer that moves a stepped clock, and counts its signatures.
+    #[derive(Debug)]
+    struct Slow(SigningKey, Clock, tokio::sync::watch::Sender<u32>);
+
+    impl Signer for Slow {
+        fn public(&self) -> PublicKey {
+            self.0.public()
+        }
+
+        fn sign(&self, domain: Domain, payload: &[u8]) -> Result<Signature, SigningFailed> {
+            if *self.2.borrow() == 1 {
+                move_by(&self.1, TRANSPORT_KEY_LIFE);
+            }
+            self.2.send_modify(|count| *count += 1);
+            Ok(self.0.sign(domain, payload))
+        }
+    }
+
+    fn move_by(clock: &Clock, span: Span) {
+        clock.stepped().expect("it is stepped").move_to(clock.now().plus(span));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_key_that_expires_while_it_is_signed_is_renewed_at_once() {
+        let clock = Clock::standing_at(crate::clock::now());
+        let (count, mut signatures) = tokio::sync::watch::channel(0);
+        let keys = TransportKeys {
+            consortium: ConsortiumId([1; 32]),
+            feed: FeedId { member: "acme".parse().expect("valid"), number: FeedNumber(1) },
+            signer: Arc::new(Slow(SigningKey::from_seed([3; 32]), clock.clone(), count)),
+            clock: clock.clone(),
+        };
+        let credentials = Arc::new(Credentials::new(keys.fresh().expect("it signs")));
+        let (_trigger, shutdown) = Shutdown::channel();
+        tokio::spawn(keys.renew_forever(credentials, shutdown));
+        tokio::task::yield_now().await;
+        move_by(&clock, Span::from_days(30));
+        let renewed = signatures.wait_for(|count| *count == 3);
+        assert!(tokio::time::timeout(TRANSPORT_KEY_RETRY, renewed).await.is_ok());
     }
 
     #[tokio::test(start_paused = true)]

@@ -16,7 +16,7 @@ use tonic::transport::Channel;
 use self::siblings::Siblings;
 use super::cast::{LENDERS, Lender, Spelling};
 use super::history::{Machine, Op};
-use super::model::policy;
+use super::model::{JOURNAL_RETENTION, KEY_RETENTION, policy};
 use crate::governed::all_at;
 use crate::node::{Node, program_at};
 use crate::process::reserve_address;
@@ -77,6 +77,7 @@ impl Target {
                     | Op::Restore(..)
                     | Op::StartAlone(_)
                     | Op::Firewall(_)
+                    | Op::ShortenRetention(_)
                     | Op::UseReports(_)
                     | Op::Respell(_, Spelling::Reference)
             ))
@@ -92,11 +93,12 @@ pub(super) struct Cluster<'a> {
     newest_epoch: u32,
     charter_version: u32,
     undialable: Option<Lender>,
+    trimming: Option<Lender>,
     dir: TempDir,
 }
 
 impl<'a> Cluster<'a> {
-    pub(super) async fn start(target: &'a Target, rules: u32) -> Self {
+    pub(super) async fn start(target: &'a Target, rules: u32, now: i64) -> Self {
         let dir = tempfile::tempdir().expect("a temporary directory");
         let (mut addresses, mut siblings) = (target.addresses.clone(), None);
         if target.has_siblings {
@@ -112,10 +114,11 @@ impl<'a> Cluster<'a> {
             nodes,
             siblings,
             channels: Default::default(),
-            now: 0,
+            now,
             newest_epoch: 1,
             charter_version: 1,
             undialable: None,
+            trimming: None,
             dir,
         };
         this.found(rules);
@@ -187,6 +190,11 @@ impl<'a> Cluster<'a> {
         self.restart(&lenders, 1).await;
     }
 
+    pub(super) async fn shorten_retention(&mut self, lender: Lender) {
+        self.trimming = Some(lender);
+        self.restart(&[lender], 1).await;
+    }
+
     /// Kills all nodes and starts one.
     pub(super) async fn start_alone(&mut self, lender: Lender) {
         for lender in LENDERS {
@@ -244,8 +252,15 @@ impl<'a> Cluster<'a> {
             // Two lenders write compact rows, and one plain ones.
             let is_compact = !self.target.is_released && *lender as usize != 2;
             let rows = if is_compact { "compact_rows = true\n" } else { "" };
+            let retention = if self.trimming == Some(*lender) {
+                format!(
+                    "retention = {{ journal = '{JOURNAL_RETENTION}s', idempotency_keys = '{KEY_RETENTION}s' }}\n"
+                )
+            } else {
+                String::new()
+            };
             let config = format!(
-                "{keys}{listen}{rows}member = '{name}'\n\
+                "{keys}{listen}{rows}{retention}member = '{name}'\n\
                  pepper = {{ {peppers} }}\ndata = 'data'\ntime_zone = 'UTC'\n\
                  seen_every = '36500d'\nretention_every = '36500d'\nlocal.groups.good = 'OBSERVE'\n\
                  clock.stands_at = '{now}'\napi.socket = 'interlock.sock'\n"

@@ -131,6 +131,8 @@ pub(super) enum Op {
     RetireFeed(Lender),
     /// Starts a node without its oldest pepper, and then with it again.
     OmitPepper(Lender),
+    /// Restarts a node with the shortest `[retention]`. A history that has this begins with an old store.
+    ShortenRetention(Lender),
     /// As the first operation, founds the consortium under rules 3. Later, switches to them.
     Rules3,
 }
@@ -174,6 +176,7 @@ impl Op {
                 | Self::RetireFeed(_)
                 | Self::Restore(..)
                 | Self::OmitPepper(_)
+                | Self::ShortenRetention(_)
                 | Self::Rules3
         )
     }
@@ -261,7 +264,25 @@ pub(super) fn generate(seed: u64, wanted: impl Fn(Op) -> bool) -> Vec<Op> {
     let ops: Vec<Op> =
         possible(setup.into_iter().chain(random).filter(|op| wanted(*op))).take(LENGTH).collect();
     let ending = repay_everything(&ops).into_iter().filter(|op| wanted(*op));
-    possible(ops.into_iter().chain(ending)).collect()
+    let mut ops: Vec<Op> = ops.into_iter().chain(ending).collect();
+    if let Some(lender) = trimming_lender(seed).filter(|it| wanted(Op::ShortenRetention(*it))) {
+        ops.insert(usize::from(ops.first() == Some(&Op::Rules3)), Op::ShortenRetention(lender));
+        // A single wait of that length would invalidate the cursors of watches.
+        ops.extend([Op::WaitDays(95); 2]);
+        let report = Op::Report(Loan(lender, Person::Ann, 1), Status::Overdue(90));
+        ops.extend([report, Op::Restart(lender), Op::Prove(lender, Person::Ann)]);
+    }
+    possible(ops.into_iter()).collect()
+}
+
+/// In every third history one lender has a short retention, and the history ends by outlasting it.
+fn trimming_lender(seed: u64) -> Option<Lender> {
+    match seed % 12 {
+        0 | 6 => Some(Lender::Acme),
+        3 => Some(Lender::Bolt),
+        9 => Some(Lender::Coil),
+        _ => None,
+    }
 }
 
 /// Adds a disruption after about every fourth operation. Those that wait for the lease to end are rare.

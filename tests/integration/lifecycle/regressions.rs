@@ -22,6 +22,26 @@ async fn check(ops: &[Op]) {
 }
 
 #[tokio::test]
+async fn a_trimmed_journal_changes_no_answer() {
+    check(&[
+        Rules3,
+        ShortenRetention(Acme),
+        Register(Acme, Ann, Ordinary),
+        Report(Loan(Acme, Ann, 1), Overdue(90)),
+        Restore(Acme, New),
+        RotatePepper,
+        Recall(Acme),
+        WaitDays(95),
+        Report(Loan(Acme, Ann, 2), Overdue(60)),
+        RotateKey(Acme),
+        WaitDays(95),
+        RotateKey(Acme),
+        Prove(Acme, Ann),
+    ])
+    .await;
+}
+
+#[tokio::test]
 async fn loans_and_disputes_outlive_a_feed_key() {
     check(&[
         Rules3,

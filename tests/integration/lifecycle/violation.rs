@@ -41,6 +41,7 @@ pub(super) enum Check {
     Disputes,
     MissingPepper,
     LossAlarm,
+    Retention,
 }
 
 #[derive(Debug)]

@@ -150,11 +150,7 @@ impl Cluster<'_> {
         let leader = self.elected().await.expect("Acme is a cluster");
         match disruption {
             Disruption::StepDown => {
-                // A node that has just started has yet to register as eligible.
-                let step_down = async || {
-                    self.cli(Lender::Acme, "cluster step-down").map_err(|it| it.to_string())
-                };
-                eventually("a standby takes over", step_down).await;
+                self.operate("cluster step-down");
             }
             Disruption::StopLeader => {
                 let status = self.sibling(leader).terminate().await;

@@ -12,6 +12,7 @@ mod people;
 mod previews;
 mod reports;
 mod restore;
+mod retention;
 mod stream;
 mod views;
 
@@ -36,8 +37,11 @@ pub(super) async fn run(
     only: Option<Check>,
 ) -> Option<(Violation, usize)> {
     let first = *ops.first()?;
+    let trimming =
+        ops.iter().find_map(|op| if let Op::ShortenRetention(at) = op { Some(*at) } else { None });
+    let founded_at = if trimming.is_some() { retention::FOUNDED_AT } else { 0 };
     let mut driver = Driver {
-        cluster: Cluster::start(target, if first == Op::Rules3 { 3 } else { 2 }).await,
+        cluster: Cluster::start(target, if first == Op::Rules3 { 3 } else { 2 }, founded_at).await,
         model: Model::default(),
         op: first,
         violations: RefCell::default(),
@@ -48,7 +52,11 @@ pub(super) async fn run(
         first_sent_as: BTreeMap::new(),
         remedied: BTreeMap::new(),
         unreliable: None,
+        probe: retention::Probe::FIRST,
     };
+    if let Some(lender) = trimming {
+        driver.write_old_entries(lender).await.expect("a new consortium accepts a flag");
+    }
     for (length, op) in (1..).zip(ops) {
         assert!(driver.model.allows(*op), "operation {length}, {op:?}, is not possible");
         driver.op = *op;
@@ -95,6 +103,7 @@ struct Driver<'a> {
     remedied: BTreeMap<(Lender, u64), (Person, i64)>,
     /// The node that will miss the next report.
     unreliable: Option<Lender>,
+    probe: retention::Probe,
 }
 
 impl Driver<'_> {
@@ -118,6 +127,7 @@ impl Driver<'_> {
             let detail = format!("the answer means {answer:?}, expected {expected:?}");
             self.fail(Property::AnswersAreTrue, Check::Answer, detail);
         }
+        self.check_retention().await?;
         self.cluster.settle(self.model.now + 2 * policy::NOTICE_DELAY).await?;
         for lender in LENDERS {
             if self.op.loan().is_none_or(|loan| loan.0 == lender) {
@@ -186,6 +196,7 @@ impl Driver<'_> {
                 self.check_missing_pepper(lender).await?;
                 self.cluster.restart(&[lender], 1).await;
             }
+            Op::ShortenRetention(lender) => self.cluster.shorten_retention(lender).await,
             Op::Rules3 => self.cluster.switch_rules(3).await,
             Op::Delay(..) | Op::Respell(..) | Op::UseReports(_) | Op::WaitDays(_) => {}
         }

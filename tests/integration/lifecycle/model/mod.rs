@@ -21,7 +21,10 @@ const TICK: i64 = 60;
 /// How long overrides and exemptions last.
 pub(super) const ACTION_LIFE: i64 = 25 * DAY;
 const MAX_ROTATIONS: u32 = 2;
-/// Keeps a history shorter than any retention period.
+/// The shortest `[retention]` that a node accepts.
+pub(super) const JOURNAL_RETENTION: i64 = 180 * DAY;
+pub(super) const KEY_RETENTION: i64 = DAY;
+/// Keeps a history shorter than the retention of evidence.
 const MAX_DURATION: i64 = 1_000 * DAY;
 
 /// What the node must say about a write.
@@ -74,6 +77,8 @@ pub(super) struct Model {
     pub(super) has_rules_3: bool,
     pub(super) rotations: u32,
     pub(super) rotated_at: i64,
+    /// The lender with a short `[retention]`.
+    pub(super) trimming: Option<Lender>,
     pub(super) accounts: BTreeMap<Loan, Account>,
     pub(super) disputes: Vec<Dispute>,
     pub(super) phone_flagged: Option<i64>,
@@ -139,8 +144,10 @@ impl Model {
                 .delayed
                 .get(nth)
                 .is_some_and(|it| it.api == self.api(loan.0) && self.is_recent(*it)),
-            Op::Retry(_, nth) => account.delivered.iter().nth_back(nth).is_some_and(|it| {
-                it.api == Api::Reports || !matches!(it.status, Status::Sold | Status::InError)
+            Op::Retry(loan, nth) => account.delivered.iter().nth_back(nth).is_some_and(|it| {
+                let has_key = self.trimming != Some(loan.0) || self.now < it.as_of + KEY_RETENTION;
+                it.api == Api::Reports
+                    || (has_key && !matches!(it.status, Status::Sold | Status::InError))
             }),
             Op::Batch(lender, _) => self.batch_of(lender).len() > 1,
             Op::Correct(_, change) | Op::Contradict(_, change) => {
@@ -175,6 +182,7 @@ impl Model {
             // Giving up on expired activity takes several rounds of requests, and so a running clock.
             Op::Restore(..) => self.now < 90 * DAY,
             Op::OmitPepper(_) => self.rotations > 0,
+            Op::ShortenRetention(_) => self.trimming.is_none(),
             Op::Rules3 => !self.has_rules_3,
             _ => true,
         }
@@ -215,6 +223,7 @@ impl Model {
             Op::UseReports(lender) => self.apis[lender as usize] = Api::Reports,
             Op::WaitDays(days) => self.advance_to(now + days * DAY),
             Op::RotatePepper => (self.rotations, self.rotated_at) = (self.rotations + 1, now),
+            Op::ShortenRetention(lender) => self.trimming = Some(lender),
             Op::Rules3 => self.has_rules_3 = true,
             _ => {}
         }

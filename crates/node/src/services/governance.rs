@@ -11,7 +11,7 @@ use interlock_engine::ledger::{
 use interlock_engine::replica::{
     MAX_VOIDED_RECORDS, flags_revived_by, latest_held, signed_charters, voided_records,
 };
-use interlock_record::{FeedHead, FeedId, FeedNumber, MemberId, Statement, StatementId};
+use interlock_record::{Erase, FeedHead, FeedId, FeedNumber, MemberId, Statement};
 use interlock_wire::v1::governance_server::Governance;
 use interlock_wire::{Violations, charter_signature, refusal, timestamp, v1};
 use tokio_stream::Stream;
@@ -78,7 +78,7 @@ impl Governance for Services {
         let person = person::origin(&call)?.account();
         let mut request = call.into_inner();
         let erase = requests::erase(&request).map_err(|e| *e)?;
-        self.check_revives_nothing(erase.statement).await?;
+        self.check_revives_nothing(&erase).await?;
         let statement = Statement::Erase(erase);
         let key = std::mem::take(&mut request.idempotency_key);
         self.publish("Erase", key, &request, vec![statement], Some(person)).await
@@ -172,10 +172,10 @@ fn wire_signature(signed: &CharterSignature) -> v1::CharterSignature {
 }
 
 impl Services {
-    /// Refuses an erasure that would make ended flags count again.
-    async fn check_revives_nothing(&self, erased: StatementId) -> Result<(), Status> {
-        let this = self.clone();
-        let read = move || flags_revived_by(erased, this.evidence_reader(&this.charters.now()));
+    /// Refuses an erasure that would make flags count again, or for more.
+    async fn check_revives_nothing(&self, erase: &Erase) -> Result<(), Status> {
+        let (this, erase) = (self.clone(), erase.clone());
+        let read = move || flags_revived_by(&erase, this.evidence_reader(&this.charters.now()));
         let revived = read_store(read).await?;
         if revived.is_empty() {
             return Ok(());
@@ -186,8 +186,9 @@ impl Services {
             named.push(format!("and {} more", revived.len() - REVIVED_LISTED));
         }
         let message = format!(
-            "erasing this flag would make other flags count again: {}. Erase those first, in this \
-             order. Their issuer can also withdraw them with cause ERROR, or replace them with a new flag",
+            "this erasure would make flags count again, or for more: {}. Erase those first, in this \
+             order. It is also enough to withdraw replaced flags with cause ERROR, or to close an \
+             open dispute. To remove the effect of a false cure or dispute, use the ground ERROR",
             named.join(", ")
         );
         Err(refusal(Code::FailedPrecondition, "REVIVES_FLAGS", message))

@@ -8,8 +8,8 @@ use interlock_engine::replica::{
     subject_evidence,
 };
 use interlock_record::{
-    Dispute, Erase, EraseGround, Measure, Outcome, Reason, Recall, Resolve, Seen, SeenHead, Span,
-    Statement, StatementId, SubjectTag, VerifiedRecord, Withdraw, WithdrawCause,
+    Cure, CureKind, Dispute, Erase, EraseGround, Measure, Outcome, Reason, Recall, Resolve, Seen,
+    SeenHead, Span, Statement, StatementId, SubjectTag, VerifiedRecord, Withdraw, WithdrawCause,
 };
 use interlock_trials::checks::{agree, count, journal, journal_is_true, verdicts};
 use interlock_trials::consortium::{Consortium, POLICY, Shape, feed, feed_key, member};
@@ -268,11 +268,15 @@ fn a_premature_erasure_keeps_the_hole_open_while_any_group_may_have_the_content(
     assert_eq!(known.expect("memory").evidence.flags.len(), 1);
 }
 
-fn revived(network: &Network, at: u32, erased: StatementId) -> Vec<StatementId> {
+fn revived(network: &Network, at: u32, statement: StatementId) -> Vec<StatementId> {
+    revived_by(network, at, &Erase { statement, ground: EraseGround::Law })
+}
+
+fn revived_by(network: &Network, at: u32, erase: &Erase) -> Vec<StatementId> {
     let member = member(at);
     let (ledger, charters) = (network.ledger(member), network.replica(member).charters());
     let reader = EvidenceReader { ledger, charters, member, now: network.clock(member) };
-    flags_revived_by(erased, reader).expect("memory")
+    flags_revived_by(erase, reader).expect("memory")
 }
 
 #[test]
@@ -297,15 +301,30 @@ fn replaced_flags_must_be_erased_or_withdrawn_before_their_successor() {
 }
 
 #[test]
-fn a_flag_that_an_upheld_dispute_ended_must_be_erased_before_the_disputed_one() {
+fn a_dispute_that_caps_or_ends_a_later_flag_is_not_erased_before_it() {
     let mut network = Network::new(with_rules_2(), Faults::NONE, 7);
     let disputed = publish(&mut network, 0, flag(1, at(0)));
-    publish(&mut network, 1, Statement::Dispute(Dispute { flag: disputed, ground: None }));
+    let dispute = Statement::Dispute(Dispute { flag: disputed, ground: None });
+    let dispute = publish(&mut network, 1, dispute);
     let now = network.clock(member(0));
     let renewed = publish(&mut network, 0, flag(1, now));
+    assert_eq!(revived(&network, 0, disputed), [renewed], "the dispute is open");
     let upheld = Resolve { flag: disputed, outcome: Outcome::Upheld };
     publish(&mut network, 0, Statement::Resolve(upheld));
     assert_eq!(revived(&network, 0, disputed), [renewed]);
+    assert_eq!(revived(&network, 1, dispute), [disputed, renewed]);
+}
+
+#[test]
+fn a_cure_loses_its_effect_only_if_it_is_erased_as_an_error() {
+    let mut network = Network::new(with_rules_2(), Faults::NONE, 8);
+    let overdue = publish(&mut network, 0, flag_of(|it| it.reason = Reason::Overdue, 1, at(0)));
+    let cure = Cure { subject: SubjectTag([1; 32]), kind: CureKind::Repaid, case_ref: None };
+    let cure = publish(&mut network, 0, Statement::Cure(cure));
+    assert_eq!(revived(&network, 1, cure), [overdue]);
+    assert_eq!(revived_by(&network, 1, &Erase { statement: cure, ground: EraseGround::Error }), []);
+    publish(&mut network, 1, erase(overdue));
+    assert_eq!(revived(&network, 1, cure), [], "it has voted to erase the flag");
 }
 
 #[test]

@@ -11,6 +11,11 @@ use crate::exit::{Exit, Failure};
 use crate::output::Output;
 use crate::term::{term, wire};
 
+/// The node's answer says only that the request is recorded.
+const WHAT_FOLLOWS: &str = "\
+this is one vote towards a quorum, unless the statement is your own and is past min_keep or withdrawn as ERROR
+`interlock journal` shows STATEMENT_ERASED once the content is destroyed";
+
 /// Ask all members to erase a flag, dispute, cure or receipt.
 ///
 /// An erased statement is treated as if it had never existed. Its issuer can request erasure once
@@ -43,7 +48,11 @@ impl Erase {
             ground: wire(self.ground),
             idempotency_key,
         };
-        self.write.publish(output, request, Client::erase).await
+        let exit = self.write.publish(output, request, Client::erase).await?;
+        if !output.is_json() {
+            output.line(WHAT_FOLLOWS)?;
+        }
+        Ok(exit)
     }
 
     /// What will be gone.

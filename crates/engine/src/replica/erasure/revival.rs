@@ -1,69 +1,73 @@
 //! Finds the flags that an erasure would revive.
 //!
-//! An erased flag counts as never raised. So the flags that it replaced count again, and so do those
-//! that a dispute of it ended. Every release decides this way, so such an erasure must not be signed.
+//! An erased statement counts as never made. So flags that it replaced, cured, ended or capped count
+//! again. Every release decides this way, so such an erasure must not be signed.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_record::{Position, StatementId};
+use interlock_record::{Erase, EraseGround, Statement, StatementId};
 
 use crate::evidence::assemble;
 use crate::ledger::rows::{ErasureRow, Placed};
 use crate::ledger::{LedgerFault, row};
 use crate::replica::index::{subject_evidence, subject_of};
 use crate::replica::publish::EvidenceReader;
-use crate::timeline::{Standing, explain};
+use crate::timeline::{FlagAccount, Standing, explain};
 
-/// The ended flags that must be erased before `erased`, because they would count again, oldest first.
+/// The flags that must be erased first because they would count again, or for more, oldest first. A
+/// cure or dispute that is erased as an error is meant to lose its effect, so it has none.
 ///
 /// # Errors
 /// [`LedgerFault`].
 pub fn flags_revived_by(
-    erased: StatementId,
+    erase: &Erase,
     reader: EvidenceReader<'_>,
 ) -> Result<Vec<StatementId>, LedgerFault> {
-    let Some(subject) = subject_of(reader.ledger, erased)? else { return Ok(Vec::new()) };
+    let Some(subject) = subject_of(reader.ledger, erase.statement)? else { return Ok(Vec::new()) };
     let known = subject_evidence(reader.ledger, reader.charters, subject)?;
-    if known.ids.flags.len() < 2 || !known.ids.flags.contains(&erased) {
+    let Some(erased) = known.statements.iter().find(|it| it.id == erase.statement) else {
         return Ok(Vec::new());
+    };
+    let is_intended =
+        erase.ground == EraseGround::Error && !matches!(erased.statement, Statement::Flag(_));
+    if is_intended || known.ids.flags.iter().all(|id| *id == erased.id) {
+        return Ok(Vec::new());
+    }
+    let mut removed = BTreeSet::from([erased.id]);
+    // Every voter asks for the revived flags first, so these reach their quorum first.
+    if erased.position.member != reader.member {
+        for (id, flag) in known.ids.flags.iter().zip(&known.evidence.flags) {
+            if flag.position.member != reader.member && has_voted_to_erase(*id, reader)? {
+                removed.insert(*id);
+            }
+        }
     }
     // A record can be dated slightly ahead of the clock.
     let at = known.statements.last().map_or(reader.now, |last| last.position.time.max(reader.now));
-    let live = |statements: &[Placed]| -> BTreeSet<StatementId> {
+    let accounts = |statements: &[Placed]| -> BTreeMap<StatementId, FlagAccount> {
         let (evidence, ids) = assemble(statements);
-        let accounts = explain(&reader.setting(), &evidence, at).flags;
-        let is_live = |standing: Standing| !standing.has_ended() && standing != Standing::Echo;
-        let flags = ids.flags.into_iter().zip(accounts);
-        flags.filter(|(_, account)| is_live(account.standing)).map(|(id, _)| id).collect()
+        ids.flags.into_iter().zip(explain(&reader.setting(), &evidence, at).flags).collect()
     };
-    let before = live(&known.statements);
-    let mut removed = BTreeSet::from([erased]);
-    for (id, flag) in known.ids.flags.iter().zip(&known.evidence.flags) {
-        if has_voted_to_erase(*id, flag.position, reader)? {
-            removed.insert(*id);
-        }
-    }
-    // Erasing a revived flag may revive the one before it.
+    let before = accounts(&known.statements);
     let mut statements = known.statements;
     let mut revived = BTreeSet::new();
+    // Erasing a revived flag may revive the one before it.
     while !removed.is_empty() {
         statements.retain(|it| !removed.contains(&it.id));
-        removed = &live(&statements) - &before;
+        let after = accounts(&statements).into_iter();
+        removed = after.filter(|(id, it)| is_revived(&before[id], it)).map(|(id, _)| id).collect();
         revived.extend(removed.iter().copied());
     }
     Ok(known.ids.flags.into_iter().filter(|id| revived.contains(id)).collect())
 }
 
-/// Whether this member has asked to erase another member's flag. As every voter asks for the revived
-/// flags first, these reach their quorum no later than the flag that replaced them.
-fn has_voted_to_erase(
-    id: StatementId,
-    flag: Position,
-    reader: EvidenceReader<'_>,
-) -> Result<bool, LedgerFault> {
-    if flag.member == reader.member {
-        return Ok(false);
-    }
+fn is_revived(before: &FlagAccount, after: &FlagAccount) -> bool {
+    let is_live = !after.standing.has_ended() && after.standing != Standing::Echo;
+    let weighs_more = after.points > before.points || after.supports > before.supports;
+    is_live && (before.standing.has_ended() || weighs_more)
+}
+
+fn has_voted_to_erase(id: StatementId, reader: EvidenceReader<'_>) -> Result<bool, LedgerFault> {
     let erasure = row::<ErasureRow>(reader.ledger, id.as_bytes())?.unwrap_or_default();
     Ok(erasure.erases.iter().any(|erase| erase.position.member == reader.member))
 }

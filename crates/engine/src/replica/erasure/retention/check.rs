@@ -1,7 +1,8 @@
 //! Decides whether one statement is past its retention, and otherwise when to check it again.
 
 use interlock_record::{
-    Entry, Span, Statement, StatementId, SubjectTag, Time, VerifiedRecord, statement_id,
+    Entry, Erase, EraseGround, Span, Statement, StatementId, SubjectTag, Time, VerifiedRecord,
+    statement_id,
 };
 
 use crate::charter::{Charters, DAY_MICROS, Limits, day_of};
@@ -111,7 +112,9 @@ impl RetentionCheck<'_> {
         let Self { ledger, charters, cutoffs } = *self;
         let reader =
             EvidenceReader { ledger, charters, member: header.feed.member, now: cutoffs.now };
-        Ok(if flags_revived_by(id, reader)?.is_empty() { Verdict::Expired(id) } else { next_round })
+        let erase = Erase { statement: id, ground: EraseGround::Retention };
+        let revived = flags_revived_by(&erase, reader)?;
+        Ok(if revived.is_empty() { Verdict::Expired(id) } else { next_round })
     }
 
     /// Whether the statement's issuer has already requested its erasure.

@@ -85,8 +85,8 @@ async fn who_founds_a_consortium_and_who_joins_it_copy_no_key_and_no_pepper() {
         let sign =
             ["charter", "sign", "next.toml", "--member", member, "--key", &key, "--out", &out];
         let signed = done(at, &sign);
-        // bolt signs last, and must not be told that acme has yet to sign.
-        assert!(signed.contains("signatures of 2 groups in total, of: acme, bolt\n"), "{signed}");
+        assert!(signed.contains(&format!("apply next.toml --signature {out}")), "{signed}");
+        assert!(!signed.contains("group"), "it cannot know whose signatures are missing: {signed}");
         if member == "acme" {
             let refused = interlock(at, &apply);
             assert_eq!(refused.status.code(), Some(1), "bolt has not signed");

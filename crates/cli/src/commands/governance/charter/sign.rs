@@ -10,7 +10,6 @@ use interlock_record::{MemberId, SigningKey};
 use serde::Serialize;
 
 use super::late::Late;
-use super::signers::needed_in_total;
 use crate::exit::{Exit, Failure};
 use crate::file::read_text;
 use crate::output::{Output, quoted};
@@ -59,10 +58,6 @@ struct Signed {
     /// The version's document.
     #[serde(skip)]
     document: PathBuf,
-    /// Whose signatures the version takes, in words; none: one is enough. The command sees no other
-    /// signature, so it cannot say whose are missing.
-    #[serde(skip)]
-    needed: Option<String>,
 }
 
 impl Sign {
@@ -100,7 +95,6 @@ impl Sign {
             effective_from: charter.effective_from.map(LocalTime),
             named: named == Some(key.public()),
             document: self.file,
-            needed: needed_in_total(&charter),
         })?;
         Ok(Exit::Done)
     }
@@ -108,7 +102,7 @@ impl Sign {
 
 impl fmt::Display for Signed {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { file, member, role, version, hash, document, needed, .. } = self;
+        let Self { file, member, role, version, hash, document, .. } = self;
         write!(f, "{member} signed version {version}, hash {hash}, with its {role} key")?;
         write!(f, "\nthe signature is in {}", file.display())?;
         if !self.named {
@@ -118,12 +112,12 @@ impl fmt::Display for Signed {
             )?;
         }
         writeln!(f, "\n\nnext:")?;
-        if let Some(needed) = needed {
-            writeln!(f, "  version {version} needs signatures of {needed}")?;
-        }
+        // The quorum also depends on the previous version, which this offline command does not see.
+        writeln!(
+            f,
+            "  collect the signatures that `charter propose` named, and apply them at any node:"
+        )?;
         let (document, file) = (quoted(document), quoted(file));
-        writeln!(f, "  then one applies it, at any node, with all signatures:")?;
-        write!(f, "    interlock charter apply {document} --signature {file}")?;
-        if needed.is_some() { f.write_str(" --signature OTHER.sig") } else { Ok(()) }
+        write!(f, "    interlock charter apply {document} --signature {file} --signature OTHER.sig")
     }
 }

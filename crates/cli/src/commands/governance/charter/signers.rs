@@ -88,13 +88,6 @@ pub(in crate::commands) fn needed(previous: &Charter, next: &Charter) -> String 
     )
 }
 
-/// Whose signatures a version takes in total, of its own groups; none: one is enough.
-pub(super) fn needed_in_total(charter: &Charter) -> Option<String> {
-    let groups: Vec<&str> = able(charter).into_iter().collect();
-    let quorum = charter.quorum;
-    (quorum > 1).then(|| format!("{quorum} groups in total, of: {}", groups.join(", ")))
-}
-
 /// The version by which a new member would join.
 ///
 /// # Errors

@@ -38,7 +38,8 @@ pub(crate) struct Restore {
     /// The data directory to create.
     #[arg(long, value_name = "DIR")]
     data: PathBuf,
-    /// The content keys of the node that was backed up. Default: content-keys next to DIR.
+    /// The content keys of the node that was backed up. Default: content-keys next to DIR. The node
+    /// uses only that directory, so move the keys there before you start it.
     #[arg(long, value_name = "DIR")]
     content_keys: Option<PathBuf>,
     /// Restore every statement as erased. Use this if the content keys are lost.

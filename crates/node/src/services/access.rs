@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use interlock_engine::local::Person;
+use interlock_engine::replica::Input;
 use interlock_wire::v1::Role;
 use interlock_wire::v1::access_server::Access as AccessApi;
 use interlock_wire::{Violations, refusal, time, v1};
@@ -42,6 +43,10 @@ impl Tokens {
             let result = run_blocking(move || change(&store)).await.map_err(|_| shutting_down())?;
             if matches!(result, Ok(_) | Err(TokenError::MayReturn(_))) {
                 person::audit(&writer, person, act, None, detail).await?;
+            } else {
+                // A retry is refused because of its first attempt, which a cluster may not have
+                // logged yet. Any commit logs it.
+                writer.commit(Input::Tick).await.map_err(|_| shutting_down())?;
             }
             result.map_err(|error| refused(&error))
         });

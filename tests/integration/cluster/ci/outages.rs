@@ -1,5 +1,6 @@
 //! The database goes away or loses commits, and a node misses more than the log holds.
 
+use interlock_wire::v1::access_client::AccessClient;
 use interlock_wire::v1::{self, DegradedReason, Measure, Severity};
 use tonic::Code;
 
@@ -32,6 +33,25 @@ async fn degraded_by(node: &Node, reason: DegradedReason) -> Measure {
 async fn refuses_writes(node: &Node) {
     let write = node.platform().await.raise_flags(raising(flag(tag(9), Severity::High))).await;
     assert_eq!(write.map(drop).map_err(|status| status.code()), Err(Code::Unavailable));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs PostgreSQL and HAProxy"]
+async fn a_retry_does_not_confirm_a_revocation_that_is_not_logged() {
+    let mut consortium = Consortium::found(&["acme"]);
+    let cluster = Cluster::start(&mut consortium).await;
+    let leader = &cluster.nodes[cluster.roles().await.0];
+    leader.online(&["token", "create", "--name", "leaked", "--role", "lookup"]).success();
+    let client = AccessClient::new(leader.channel().await.expect("it listens"));
+    let revoke = async || {
+        let request = v1::RevokeTokenRequest { name: "leaked".to_owned() };
+        client.clone().revoke_token(request).await.map(drop).map_err(|status| status.code())
+    };
+    cluster.postgres.freeze();
+    // One of the two finds that the other has removed the token.
+    let answers = tokio::join!(revoke(), revoke());
+    cluster.postgres.thaw();
+    assert_eq!(answers, (Err(Code::Unavailable), Err(Code::Unavailable)));
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -175,7 +175,9 @@ impl Services {
     /// Refuses an erasure that would make flags count again, or for more.
     async fn check_revives_nothing(&self, erase: &Erase) -> Result<(), Status> {
         let (this, erase) = (self.clone(), erase.clone());
-        let read = move || flags_revived_by(&erase, this.evidence_reader(&this.charters.now()));
+        let read = move || {
+            flags_revived_by(&this.store, &this.charters.now(), &erase, this.me, this.now())
+        };
         let revived = read_store(read).await?;
         if revived.is_empty() {
             return Ok(());

@@ -4,8 +4,7 @@ use interlock_engine::ledger::rows::LogRow;
 use interlock_engine::ledger::{Column, Ledger as _, PENDING_ERASURES};
 use interlock_engine::local::Act;
 use interlock_engine::replica::{
-    ActRequest, Effect, EvidenceReader, Input, JournalEvent, flags_revived_by, record_at,
-    subject_evidence,
+    ActRequest, Effect, Input, JournalEvent, flags_revived_by, record_at, subject_evidence,
 };
 use interlock_record::{
     Cure, CureKind, Dispute, Erase, EraseGround, Measure, Outcome, Reason, Recall, Resolve, Seen,
@@ -275,8 +274,7 @@ fn revived(network: &Network, at: u32, statement: StatementId) -> Vec<StatementI
 fn revived_by(network: &Network, at: u32, erase: &Erase) -> Vec<StatementId> {
     let member = member(at);
     let (ledger, charters) = (network.ledger(member), network.replica(member).charters());
-    let reader = EvidenceReader { ledger, charters, member, now: network.clock(member) };
-    flags_revived_by(erase, reader).expect("memory")
+    flags_revived_by(ledger, charters, erase, member, network.clock(member)).expect("memory")
 }
 
 #[test]

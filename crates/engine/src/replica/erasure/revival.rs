@@ -5,26 +5,29 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_record::{Erase, EraseGround, Statement, StatementId};
+use interlock_record::{Erase, EraseGround, MemberId, Statement, StatementId, Time};
 
+use crate::charter::Charters;
 use crate::evidence::assemble;
 use crate::ledger::rows::{ErasureRow, Placed};
-use crate::ledger::{LedgerFault, row};
+use crate::ledger::{Ledger, LedgerFault, row};
 use crate::replica::index::{subject_evidence, subject_of};
-use crate::replica::publish::EvidenceReader;
-use crate::timeline::{FlagAccount, Standing, explain};
+use crate::timeline::{FlagAccount, Setting, Standing, View, explain};
 
-/// The flags that must be erased first because they would count again, or for more, oldest first. A
+/// The flags that `member` must erase first because they would count again, or for more, oldest first. A
 /// cure or dispute that is erased as an error is meant to lose its effect, so it has none.
 ///
 /// # Errors
 /// [`LedgerFault`].
 pub fn flags_revived_by(
+    ledger: &dyn Ledger,
+    charters: &Charters,
     erase: &Erase,
-    reader: EvidenceReader<'_>,
+    member: MemberId,
+    now: Time,
 ) -> Result<Vec<StatementId>, LedgerFault> {
-    let Some(subject) = subject_of(reader.ledger, erase.statement)? else { return Ok(Vec::new()) };
-    let known = subject_evidence(reader.ledger, reader.charters, subject)?;
+    let Some(subject) = subject_of(ledger, erase.statement)? else { return Ok(Vec::new()) };
+    let known = subject_evidence(ledger, charters, subject)?;
     let Some(erased) = known.statements.iter().find(|it| it.id == erase.statement) else {
         return Ok(Vec::new());
     };
@@ -35,18 +38,20 @@ pub fn flags_revived_by(
     }
     let mut removed = BTreeSet::from([erased.id]);
     // Every voter asks for the revived flags first, so these reach their quorum first.
-    if erased.position.member != reader.member {
+    if erased.position.member != member {
         for (id, flag) in known.ids.flags.iter().zip(&known.evidence.flags) {
-            if flag.position.member != reader.member && has_voted_to_erase(*id, reader)? {
+            if flag.position.member != member && has_voted_to_erase(ledger, member, *id)? {
                 removed.insert(*id);
             }
         }
     }
     // A record can be dated slightly ahead of the clock.
-    let at = known.statements.last().map_or(reader.now, |last| last.position.time.max(reader.now));
+    let at = known.statements.last().map_or(now, |last| last.position.time.max(now));
+    let (policies, members) = (charters.policies(), charters.member_ids());
+    let setting = Setting { policies, members, view: View::Consortium };
     let accounts = |statements: &[Placed]| -> BTreeMap<StatementId, FlagAccount> {
         let (evidence, ids) = assemble(statements);
-        ids.flags.into_iter().zip(explain(&reader.setting(), &evidence, at).flags).collect()
+        ids.flags.into_iter().zip(explain(&setting, &evidence, at).flags).collect()
     };
     let before = accounts(&known.statements);
     let mut statements = known.statements;
@@ -67,7 +72,11 @@ fn is_revived(before: &FlagAccount, after: &FlagAccount) -> bool {
     is_live && (before.standing.has_ended() || weighs_more)
 }
 
-fn has_voted_to_erase(id: StatementId, reader: EvidenceReader<'_>) -> Result<bool, LedgerFault> {
-    let erasure = row::<ErasureRow>(reader.ledger, id.as_bytes())?.unwrap_or_default();
-    Ok(erasure.erases.iter().any(|erase| erase.position.member == reader.member))
+fn has_voted_to_erase(
+    ledger: &dyn Ledger,
+    member: MemberId,
+    id: StatementId,
+) -> Result<bool, LedgerFault> {
+    let erasure = row::<ErasureRow>(ledger, id.as_bytes())?.unwrap_or_default();
+    Ok(erasure.erases.iter().any(|erase| erase.position.member == member))
 }

@@ -11,7 +11,6 @@ use crate::ledger::rows::{ErasureRow, HoleRow};
 use crate::ledger::{Ledger, LedgerFault, hole_key, row};
 use crate::replica::erasure::flags_revived_by;
 use crate::replica::index::{Eligibility, Ineligible, subject_evidence, subject_of};
-use crate::replica::publish::EvidenceReader;
 use crate::timeline::{Setting, View, explain, planned_end};
 
 /// From this retention on, statements fall due at the start of a day (UTC). Every node rewrites
@@ -109,11 +108,9 @@ impl RetentionCheck<'_> {
         if let Some(end) = end {
             return Ok(Verdict::Retained(end.min(self.cutoffs.recheck)));
         }
-        let Self { ledger, charters, cutoffs } = *self;
-        let reader =
-            EvidenceReader { ledger, charters, member: header.feed.member, now: cutoffs.now };
+        let (member, now) = (header.feed.member, self.cutoffs.now);
         let erase = Erase { statement: id, ground: EraseGround::Retention };
-        let revived = flags_revived_by(&erase, reader)?;
+        let revived = flags_revived_by(self.ledger, self.charters, &erase, member, now)?;
         Ok(if revived.is_empty() { Verdict::Expired(id) } else { next_round })
     }
 

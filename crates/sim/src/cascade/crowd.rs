@@ -41,16 +41,7 @@ impl Crowd {
         let explained = explain(&setting, evidence, now);
         let live = |flag: &usize| {
             let standing = explained.flags.get(*flag).map(|account| account.standing);
-            !matches!(
-                standing,
-                None | Some(
-                    Standing::NotYet
-                        | Standing::Settled
-                        | Standing::TakenBack
-                        | Standing::Replaced
-                        | Standing::Expired
-                )
-            )
+            standing.is_some_and(|it| it != Standing::NotYet && !it.has_ended())
         };
         let mut measures = vec![None; world.members.len()];
         for receipt in evidence.receipts.iter().filter(|receipt| receipt.position.time <= now) {

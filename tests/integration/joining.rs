@@ -58,7 +58,7 @@ async fn who_founds_a_consortium_and_who_joins_it_copy_no_key_and_no_pepper() {
     assert!(founded.contains("interlock node run --config acme/node.toml"), "{founded}");
     let consortium = founded.split_whitespace().nth(3).expect("founded the consortium ID");
     assert_eq!(interlock(at, &founding).status.code(), Some(3), "nothing is overwritten");
-    let _acme = run_node(at, "acme").await;
+    let acme_node = run_node(at, "acme").await;
     let node = ["--node", "unix:acme/interlock.sock"];
     eventually("acme's node signs", async || {
         let status = interlock(at, &[&["status"][..], &node].concat());
@@ -66,6 +66,9 @@ async fn who_founds_a_consortium_and_who_joins_it_copy_no_key_and_no_pepper() {
         if text.contains("signing      yes") { Ok(()) } else { Err(text) }
     })
     .await;
+
+    let alone = done(at, &["join", "--dir", "acme"]);
+    assert!(alone.contains("as the only member in its charter"), "{alone}");
 
     done(at, &["join", "acme/charter.json", "--member", "bolt", "--address", &bolt]);
     let early = interlock(at, &["join", "--dir", "bolt"]);
@@ -121,7 +124,7 @@ async fn who_founds_a_consortium_and_who_joins_it_copy_no_key_and_no_pepper() {
     let mut says = String::new();
     errors.read_line(&mut says).expect("text");
     assert!(says.contains("interlock node run --config bolt/node.toml"), "{says}");
-    let _bolt = run_node(at, "bolt").await;
+    let bolt_node = run_node(at, "bolt").await;
     let level = waiting.wait_with_output().expect("it ends");
     let text = String::from_utf8_lossy(&level.stdout);
     assert!(level.status.success(), "{text}");
@@ -130,6 +133,14 @@ async fn who_founds_a_consortium_and_who_joins_it_copy_no_key_and_no_pepper() {
     errors.read_to_string(&mut says).expect("text");
     let lines: BTreeSet<&str> = says.lines().collect();
     assert_eq!(lines.len(), says.lines().count(), "{says}");
+
+    // A node that has heard from nobody since its start cannot know what it lacks.
+    drop((acme_node, bolt_node));
+    let _bolt = run_node(at, "bolt").await;
+    let isolated = interlock(at, &["join", "--dir", "bolt"]);
+    let text = String::from_utf8_lossy(&isolated.stdout);
+    assert!(text.contains("bolt is not connected to another member"), "{text}");
+    assert_eq!(isolated.status.code(), Some(7));
 }
 
 /// What `interlock doctor` finds wrong or worth a look, by the names for scripts.

@@ -20,6 +20,8 @@ const TIMEOUT: Duration = Duration::from_secs(10);
 pub(super) struct Level {
     /// Why it does not sign yet; none: it does.
     not_signing: Option<String>,
+    /// How many other members its charter has.
+    other_members: usize,
     /// Members that it does not reach.
     not_reached: Vec<NotReached>,
     /// Members that do not reach it.
@@ -74,6 +76,7 @@ pub(super) async fn level(
     });
     Ok(Some(Level {
         not_signing: Some(status.not_signing).filter(|why| !why.is_empty()),
+        other_members: members().count(),
         not_reached: not_reached.collect(),
         not_heard: members().filter(|it| !it.heard).map(|it| it.member.clone()).collect(),
         records_behind: peers.iter().map(|peer| peer.behind_records).max().unwrap_or(0),
@@ -88,6 +91,10 @@ impl fmt::Display for Level {
         if !self.has_all() {
             write!(f, "catches up: it lacks {}", counted(self.records_behind, "record"))?;
             write!(f, " and the content of {}", counted(self.missing_statements, "statement"))?;
+        } else if self.is_isolated() {
+            write!(f, "is not connected to another member, so it may lack records")?;
+        } else if self.is_level() && self.other_members == 0 {
+            write!(f, "is level, as the only member in its charter, and signs")?;
         } else if self.is_level() {
             write!(f, "is level with the other members, and signs")?;
         } else {
@@ -103,8 +110,13 @@ impl Level {
         self.records_behind == 0 && self.missing_statements == 0
     }
 
+    /// Whether there are other members, but none that could announce what this node lacks.
+    const fn is_isolated(&self) -> bool {
+        self.other_members > 0 && self.not_heard.len() == self.other_members
+    }
+
     pub(super) const fn is_level(&self) -> bool {
-        self.not_signing.is_none() && self.has_all()
+        self.not_signing.is_none() && self.has_all() && !self.is_isolated()
     }
 
     /// What keeps the node from being level, or may do so later; one line each.
@@ -138,6 +150,7 @@ mod tests {
     fn who_cannot_reach_the_node_is_named_with_its_address() {
         let level = Level {
             not_signing: None,
+            other_members: 2,
             not_reached: Vec::new(),
             not_heard: vec!["acme".to_owned()],
             records_behind: 0,

@@ -9,6 +9,7 @@ mod coverage;
 pub(crate) use approvals::ApprovalExpiry;
 pub(crate) use brake::{BrakeAnswerRequest, answer_brake};
 
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use interlock_record::{Measure, SubjectTag, Time};
@@ -145,10 +146,16 @@ impl Checked {
         Ok(planned.map(|(terms, changes)| Self { target, act, person, coverage, terms, changes }))
     }
 
-    /// The tag that the audit log and the journal name.
+    /// The changed tag that the audit log and the journal name. A document goes before the other
+    /// identifiers that were not named first, because those may be shared with someone else.
     fn subject(&self) -> SubjectTag {
-        let named = self.target.identifiers[0].current;
-        self.changes.keys().copied().min_by_key(|tag| *tag != named).unwrap_or(named)
+        let named = &self.target.identifiers[0];
+        let rank = |tag: &SubjectTag| {
+            let is_document = self.coverage.profile.documents().any(|rows| rows.tag == *tag);
+            (*tag == named.current, named.all.contains(tag), is_document)
+        };
+        let best = self.changes.keys().copied().min_by_key(|tag| Reverse(rank(tag)));
+        best.unwrap_or(named.current)
     }
 
     /// The person's tags, and any others that the action changes.

@@ -3,16 +3,17 @@
 use interlock_engine::ledger::rows::{AuditHeadRow, DecisionRow, LocalRow, SealedRow, StoredRow};
 use interlock_engine::ledger::{Column, Ledger as _, MetaKey, timer_of_key};
 use interlock_engine::local::{
-    Act, ActKind, AuditChain, AuditHead, Because, LocalDone, LocalRefused, Person,
+    Act, ActKind, ActTarget, AuditChain, AuditHead, Because, LocalDone, LocalRefused, Person,
 };
 use interlock_engine::replica::{
     ActRequest, Effect, Input, JournalEvent, LocalEvent, Repeated, Request, Step,
 };
-use interlock_record::{Digest, Measure, Time};
+use interlock_record::{Digest, IdType, Measure, Time};
 use interlock_trials::checks::{count, journal, journal_is_true};
 use interlock_trials::consortium::{Consortium, POLICY, Shape, feed};
 use interlock_trials::random_statements::subject;
 
+use crate::network::lender::identifier;
 use crate::network::world::{Lone, RawSigner, at, drafts, flag, id, secs, withdraw};
 
 /// Flags do not age, and a lock waits for a person.
@@ -278,6 +279,29 @@ fn an_override_holds_for_a_subject_of_whom_nothing_is_known() {
     );
     assert_eq!(count(&lone.ledger, Column::Local), 0, "nothing is left");
     assert_eq!(count(&lone.ledger, Column::Timers), 0);
+}
+
+#[test]
+fn a_lift_after_a_pepper_rotation_is_logged_under_the_document() {
+    let document = |tags: &[u8]| identifier(IdType::IdNumber, tags);
+    let phone = |tags: &[u8]| identifier(IdType::Phone, tags);
+    let overriding = Act::Override { measure: Measure::Lock, until: at(5_000) };
+    // The document's earlier tag sorts before the phone's, or after it.
+    for earlier in [1, 3] {
+        let mut lone = lone(POLICY);
+        for (identifiers, act) in [
+            (vec![document(&[earlier]), phone(&[2])], overriding.clone()),
+            (vec![document(&[earlier, 4]), phone(&[2, 5])], Act::Lift(ActKind::Override)),
+        ] {
+            let request = ActRequest::new(ActTarget { identifiers, customer: None }, act, person());
+            answer(&lone.step(at(0), vec![Input::Local { ticket: 9, request }])).expect("done");
+        }
+        let logged = journal(&lone.ledger).into_iter().filter_map(|entry| match entry.event {
+            JournalEvent::Local(LocalEvent::Acted { subject, .. }) => Some(subject),
+            _ => None,
+        });
+        assert_eq!(logged.collect::<Vec<_>>(), [subject(earlier); 2]);
+    }
 }
 
 #[test]

@@ -151,11 +151,9 @@ impl<N: Network> Candidate<N> {
         let last_run = previous.as_ref().map(|state| state::time(state.at));
         let replica = run_blocking(move || node.open_replica(start, &store, last_run)).await??;
         let (mut writing, side) = Writing::new(replica, &self.node.clock);
-        // After a vacancy, other members back off for up to 30 s, but try once when they are dialled.
-        // That attempt must not come before the load balancer leads here.
-        if !was_alive {
-            writing.dial_after = BALANCER_DELAY;
-        }
+        // Other members back off for up to 30 s, but try once when they are dialled. If the load
+        // balancer does not lead here by then, that attempt fails and restarts their back-off.
+        writing.dial_after = BALANCER_DELAY;
         let WriterSide { writer, links, charters } = side.clone();
         // These follow one writer's journal and charters.
         let (summaries, views) = Default::default();

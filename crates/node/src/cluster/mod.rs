@@ -161,11 +161,9 @@ impl Cluster {
         if self.reads == Reads::Linearizable { self.catch_up().await } else { Overdue(None) }
     }
 
-    /// Waits until the store has every write that was acknowledged before now, for `read_timeout` at most.
+    /// Waits until the store has every step that any node can have shown, for `read_timeout` at most.
     pub(crate) async fn catch_up(&self) -> Overdue<'_> {
-        let round = self.rounds.started.load(Ordering::SeqCst) + 1;
-        let holds_lease = self.view().holds_lease();
-        if holds_lease || self.completes(round, self.read_timeout).await {
+        if self.is_current_after(self.read_timeout).await {
             return Overdue(None);
         }
         self.rounds.overdue.fetch_add(1, Ordering::SeqCst);
@@ -175,14 +173,14 @@ impl Cluster {
     /// Waits until the store has every step that any node can have shown, so that their cursors and
     /// tokens are valid here.
     pub(crate) async fn require_current(&self) -> Result<(), Status> {
+        if self.is_current_after(WATCH_TIMEOUT).await { Ok(()) } else { Err(not_current()) }
+    }
+
+    /// Whether the store gets those steps within `limit`. A node without the log does not wait.
+    async fn is_current_after(&self, limit: Duration) -> bool {
         let started = self.rounds.started.load(Ordering::SeqCst);
         // A standby may have applied the leader's running commit before the leader has.
         let round = if self.view().holds_lease() { started } else { started + 1 };
-        if self.completes(round, WATCH_TIMEOUT).await { Ok(()) } else { Err(not_current()) }
-    }
-
-    /// Whether `round` completes within `limit`. A node without the log does not wait.
-    async fn completes(&self, round: u64, limit: Duration) -> bool {
         let has_log = self.view().has_log();
         has_log && self.rounds.wait_for(round, limit).await
     }

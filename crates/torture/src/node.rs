@@ -12,7 +12,7 @@ use interlock_wire::v1::operator_client::OperatorClient;
 use interlock_wire::v1::platform_client::PlatformClient;
 use interlock_wire::v1::{self, GetStatusRequest, ListPeersRequest};
 use rustix::process::{Pid, Signal, kill_process};
-use tokio::sync::Notify;
+use tokio::sync::{Notify, RwLock};
 use tonic::Status;
 use tonic::transport::{Channel, Endpoint};
 
@@ -46,6 +46,9 @@ pub struct Node {
     pub clock: Option<WrongClock>,
     /// Told whenever somebody sends it a write.
     pub written_to: Notify,
+    /// Whether it has gone back to a released program, which does not recognise the newer one's
+    /// idempotency keys. Callers hold this from a write's first attempt to its last.
+    pub is_rolled_back: RwLock<bool>,
 }
 
 impl Node {
@@ -61,6 +64,7 @@ impl Node {
             disk: None,
             clock: None,
             written_to: Notify::new(),
+            is_rolled_back: RwLock::new(false),
         }
     }
 

@@ -26,7 +26,7 @@ impl Upgrade<'_> {
     /// When it does not stop or start, or does not catch up.
     pub async fn upgrade(self, node: &Node, figures: &mut Figures) -> anyhow::Result<()> {
         signs(node).await?;
-        replace_program(node, self.to, figures).await?;
+        replace_program(node, self.to, (), figures).await?;
         figures.add(Figure::Upgraded, 1);
         Ok(())
     }
@@ -36,15 +36,27 @@ impl Upgrade<'_> {
     /// # Errors
     /// As [`Self::upgrade`].
     pub async fn go_back_and_forth(self, node: &Node, figures: &mut Figures) -> anyhow::Result<()> {
-        replace_program(node, self.from, figures).await?;
+        // The manual has operators let pending retries finish first.
+        let mut is_rolled_back = node.is_rolled_back.write().await;
+        *is_rolled_back = true;
+        replace_program(node, self.from, is_rolled_back, figures).await?;
         figures.add(Figure::WentBack, 1);
-        replace_program(node, self.to, figures).await
+        replace_program(node, self.to, (), figures).await?;
+        *node.is_rolled_back.write().await = false;
+        Ok(())
     }
 }
 
-async fn replace_program(node: &Node, program: &Path, figures: &mut Figures) -> anyhow::Result<()> {
+/// `guard` is held until the running program has stopped.
+async fn replace_program(
+    node: &Node,
+    program: &Path,
+    guard: impl Sized,
+    figures: &mut Figures,
+) -> anyhow::Result<()> {
     let stopped = Instant::now();
     node.stop().await?;
+    drop(guard);
     node.install(program);
     node.start()?;
     signs(node).await?;

@@ -5,7 +5,7 @@
 //! The system releases a lock when the process that holds it ends, however it ends.
 
 use std::fs::File;
-use std::io;
+use std::io::{self, Read as _};
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -21,6 +21,8 @@ pub const LOCK_WAIT: Duration = Duration::from_secs(1);
 const TRY_EVERY: Duration = Duration::from_millis(50);
 /// The most words of the holder's command line that are shown: its arguments may be secret.
 const MAX_SHOWN_WORDS: usize = 3;
+/// How often `/proc/locks` is searched for the holder.
+const MAX_SEARCHES: usize = 8;
 
 /// A file cannot be locked.
 #[derive(Debug, thiserror::Error)]
@@ -104,11 +106,10 @@ fn lock_within(wait: Duration, file: &File, path: &Path) -> Result<(), LockError
 
 /// The process that holds the lock of a file, in words.
 fn holder_of(file: &File) -> String {
-    let locks = std::fs::read_to_string("/proc/locks").unwrap_or_default();
-    let process = file
-        .metadata()
-        .ok()
-        .and_then(|file| process_in(&locks, (major(file.dev()), minor(file.dev())), file.ino()));
+    let process = file.metadata().ok().and_then(|file| {
+        let device = (major(file.dev()), minor(file.dev()));
+        (0..MAX_SEARCHES).find_map(|_| process_in(&read_locks().ok()?, device, file.ino()))
+    });
     let Some(process) = process else {
         return "a process that this system does not show (in another container, or on another \
                 machine)"
@@ -118,6 +119,14 @@ fn holder_of(file: &File) -> String {
         Ok(command) if !command.is_empty() => format!("process {process} ({})", shown(&command)),
         _ => format!("process {process}"),
     }
+}
+
+/// Reads `/proc/locks` in as few calls as possible. The kernel skips a line if another lock is released
+/// between two calls, and returns at most a page per call, so a long list can still be incomplete.
+fn read_locks() -> io::Result<String> {
+    let mut locks = String::with_capacity(1 << 16);
+    File::open("/proc/locks")?.read_to_string(&mut locks)?;
+    Ok(locks)
 }
 
 /// The process that holds a lock of a file, by the lines of `/proc/locks`.
@@ -187,5 +196,23 @@ mod tests {
         assert!(error.contains(&expected), "{error}");
         drop(first);
         KeyLock::acquire(&path).expect("nobody has it any more");
+    }
+
+    #[test]
+    fn the_holder_is_found_while_other_locks_change() -> io::Result<()> {
+        let held = tempfile::tempfile()?;
+        flock(&held, FlockOperation::LockExclusive)?;
+        let expected = format!("process {} ", std::process::id());
+        std::thread::scope(|scope| {
+            let searches = scope
+                .spawn(|| (0..500).filter(|_| !holder_of(&held).starts_with(&expected)).count());
+            let other = tempfile::tempfile()?;
+            while !searches.is_finished() {
+                flock(&other, FlockOperation::LockExclusive)?;
+                flock(&other, FlockOperation::Unlock)?;
+            }
+            assert_eq!(searches.join().ok(), Some(0), "searches that missed the holder");
+            Ok(())
+        })
     }
 }

@@ -8,6 +8,7 @@ mod ci {
     mod lookup_logs;
     mod membership;
     mod outages;
+    mod reads;
     mod serving;
     mod storage;
 }

@@ -4,7 +4,8 @@ use std::io;
 use std::net::SocketAddr;
 use std::sync::Arc;
 
-use tokio::io::copy_bidirectional;
+use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+use tokio::net::tcp::{ReadHalf, WriteHalf};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
 use tokio::task::JoinSet;
@@ -19,6 +20,8 @@ pub enum Link {
     /// It passes nothing on, and neither side is told. As with TCP's retransmissions, what was sent
     /// meanwhile arrives once the link is open again.
     Dropping,
+    /// It passes on what clients send, and drops the answers.
+    OneWay,
 }
 
 /// A listening relay. Dropping it closes its connections.
@@ -63,33 +66,48 @@ async fn relay(
     mut link: watch::Receiver<Link>,
 ) -> io::Result<()> {
     client.set_nodelay(true)?;
-    let mut copying = Box::pin(async {
+    let (mut requests, answers) = (link.clone(), link.clone());
+    let passes_requests = |link: &Link| matches!(link, Link::Open | Link::OneWay);
+    let copying = async {
+        requests.wait_for(passes_requests).await.map_err(io::Error::other)?;
         let mut server = TcpStream::connect(&*targets).await?;
         server.set_nodelay(true)?;
-        copy_bidirectional(&mut client, &mut server).await
-    });
+        let ((from_client, to_client), (from_server, to_server)) = (client.split(), server.split());
+        tokio::try_join!(
+            copy(from_client, to_server, requests, passes_requests),
+            copy(from_server, to_client, answers, |link| *link == Link::Open),
+        )
+    };
+    tokio::select! {
+        biased;
+        _ = link.wait_for(|link| *link == Link::Resetting) => {}
+        copied = copying => if copied.is_ok() {
+            return Ok(());
+        },
+    }
+    client.set_zero_linger()
+}
+
+/// Copies one direction. Data, its end and errors are held back until the link `passes`.
+async fn copy(
+    mut from: ReadHalf<'_>,
+    mut to: WriteHalf<'_>,
+    mut link: watch::Receiver<Link>,
+    passes: fn(&Link) -> bool,
+) -> io::Result<()> {
+    let mut buffer = vec![0; 8 << 10];
     loop {
-        let state = *link.borrow_and_update();
-        if state == Link::Resetting {
-            break;
-        }
-        tokio::select! {
-            biased;
-            changed = link.changed() => changed.map_err(io::Error::other)?,
-            copied = &mut copying, if state == Link::Open => match copied {
-                Ok(_) => return Ok(()),
-                Err(_) => break,
-            },
+        let read = from.read(&mut buffer).await;
+        link.wait_for(passes).await.map_err(io::Error::other)?;
+        match read? {
+            0 => return to.shutdown().await,
+            length => to.write_all(&buffer[..length]).await?,
         }
     }
-    drop(copying);
-    client.set_zero_linger()
 }
 
 #[cfg(test)]
 mod tests {
-    use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
-
     use super::*;
     use crate::ports::reserve;
 

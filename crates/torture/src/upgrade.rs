@@ -26,7 +26,7 @@ impl Upgrade<'_> {
     /// When it does not stop or start, or does not catch up.
     pub async fn upgrade(self, node: &Node, figures: &mut Figures) -> anyhow::Result<()> {
         signs(node).await?;
-        replace_program(node, self.to, (), figures).await?;
+        start_with(self.to, node, stop(node).await?, figures).await?;
         figures.add(Figure::Upgraded, 1);
         Ok(())
     }
@@ -39,24 +39,29 @@ impl Upgrade<'_> {
         // The manual has operators let pending retries finish first.
         let mut is_rolled_back = node.is_rolled_back.write().await;
         *is_rolled_back = true;
-        replace_program(node, self.from, is_rolled_back, figures).await?;
+        let stopped = stop(node).await?;
+        drop(is_rolled_back);
+        start_with(self.from, node, stopped, figures).await?;
         figures.add(Figure::WentBack, 1);
-        replace_program(node, self.to, (), figures).await?;
+        start_with(self.to, node, stop(node).await?, figures).await?;
         *node.is_rolled_back.write().await = false;
         Ok(())
     }
 }
 
-/// `guard` is held until the running program has stopped.
-async fn replace_program(
-    node: &Node,
-    program: &Path,
-    guard: impl Sized,
-    figures: &mut Figures,
-) -> anyhow::Result<()> {
+/// Returns when the node was told to stop.
+async fn stop(node: &Node) -> anyhow::Result<Instant> {
     let stopped = Instant::now();
     node.stop().await?;
-    drop(guard);
+    Ok(stopped)
+}
+
+async fn start_with(
+    program: &Path,
+    node: &Node,
+    stopped: Instant,
+    figures: &mut Figures,
+) -> anyhow::Result<()> {
     node.install(program);
     node.start()?;
     signs(node).await?;

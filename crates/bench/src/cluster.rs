@@ -25,6 +25,8 @@ use crate::samples::Row;
 
 /// How many borrowers are flagged before look-ups are measured.
 const FLAGGED: u64 = 10_000;
+/// Flags per second that arrive during look-ups, each in a commit of its own.
+const ARRIVING_FLAGS: u32 = 100;
 /// That of [`POLICY`].
 const NOTICE_DELAY: Duration = Duration::from_secs(2);
 
@@ -116,11 +118,22 @@ impl Cluster {
             ("look-ups at a standby, linearizable", standby, ""),
         ];
         let lookup = |channel| Lookups(PlatformClient::new(channel), Applicants::mixed(FLAGGED));
-        let load = Load { callers: 16, caller: lookup, deferral: Duration::ZERO };
-        let mut rows = load.compare(schedule, &deployment, &lookups).await?;
-        let degraded = DEGRADED.load(Ordering::Relaxed) as f64;
-        rows.push(Row::of("  answered as degraded", degraded, "calls"));
-        let load = Load { callers: 256, caller: |it| Flags::new(it, 1), deferral: NOTICE_DELAY };
+        let busy = [
+            ("look-ups while flags arrive, embedded", embedded, ""),
+            ("look-ups while flags arrive, leader", leader, ""),
+            ("look-ups while flags arrive, standby", standby, ""),
+        ];
+        let mut rows = Vec::new();
+        for (nodes, flags_arrive, deferral) in
+            [(&lookups[..], false, Duration::ZERO), (&busy[..], true, NOTICE_DELAY)]
+        {
+            let load = Load { callers: 16, caller: lookup, flags_arrive, deferral };
+            rows.extend(load.compare(schedule, &deployment, nodes).await?);
+            let degraded = DEGRADED.swap(0, Ordering::Relaxed) as f64;
+            rows.push(Row::of("  answered as degraded", degraded, "calls"));
+        }
+        let flag = |channel| Flags::new(channel, 1);
+        let load = Load { callers: 256, caller: flag, flags_arrive: false, deferral: NOTICE_DELAY };
         rows.extend(load.compare(schedule, &deployment, &flags).await?);
         Ok(rows)
     }
@@ -129,6 +142,8 @@ impl Cluster {
 struct Load<C> {
     callers: usize,
     caller: fn(Channel) -> C,
+    /// Whether each node also gets [`ARRIVING_FLAGS`].
+    flags_arrive: bool,
     /// See [`Case::deferring`].
     deferral: Duration,
 }
@@ -146,8 +161,14 @@ impl<C: Caller> Load<C> {
         for (_, node, _) in nodes {
             let channels = channels(&Endpoint::from_shared(node.url())?, self.callers).await?;
             let mut callers = channels.into_iter().map(self.caller).collect();
+            let mut flags = Flags::new(node.connect().await?, 1);
             let case = Case::new(async move |budget| {
-                let mut turn = drive(&mut callers, budget).await?;
+                let calls = drive(&mut callers, budget);
+                let mut turn = if self.flags_arrive {
+                    flags.during(calls, ARRIVING_FLAGS).await?.0
+                } else {
+                    calls.await?
+                };
                 // The standbys' work belongs to this turn, not to the next node's.
                 let ended = Instant::now();
                 replicated(deployment).await?;

@@ -1,6 +1,8 @@
 //! Callers of a node's gRPC API. Each checks its answers, so that errors are never timed.
 
 use std::ops::Range;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
 
 use anyhow::{Context as _, bail, ensure};
 use interlock_torture::consortium::settled;
@@ -8,6 +10,7 @@ use interlock_wire::v1::activities_client::ActivitiesClient;
 use interlock_wire::v1::platform_client::PlatformClient;
 use interlock_wire::{retry_delay, v1};
 use tokio::sync::mpsc;
+use tokio::time::{Instant, sleep_until};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::metadata::{Ascii, MetadataValue};
 use tonic::transport::Channel;
@@ -203,6 +206,30 @@ impl Flags {
         let triggered = answer.outcomes.iter().filter(|outcome| outcome.after() == MEASURE);
         ensure!(triggered.count() == borrowers.count(), "expected {MEASURE:?} for each flag");
         Ok(())
+    }
+
+    /// Raises flags at a steady rate until `work` ends. Returns its result and their number.
+    pub(crate) async fn during<T>(
+        &mut self,
+        work: impl Future<Output = anyhow::Result<T>>,
+        per_second: u32,
+    ) -> anyhow::Result<(T, u64)> {
+        let (begun, is_over) = (Instant::now(), AtomicBool::new(false));
+        let work = async {
+            let result = work.await;
+            is_over.store(true, Ordering::Relaxed);
+            result
+        };
+        let raise = async {
+            let mut raised = 0;
+            while !is_over.load(Ordering::Relaxed) {
+                raised += self.call().await?;
+                let due = raised as f64 / f64::from(per_second);
+                sleep_until(begun + Duration::from_secs_f64(due)).await;
+            }
+            Ok(raised)
+        };
+        tokio::try_join!(work, raise)
     }
 }
 

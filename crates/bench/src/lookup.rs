@@ -4,7 +4,6 @@
 mod attributes;
 mod json;
 
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use clap::{Args, ValueEnum};
@@ -13,7 +12,7 @@ use interlock_wire::v1::Role;
 use self::json::{JsonEmptyCalls, JsonLookups};
 use crate::api::connect;
 use crate::borrowers::Applicants;
-use crate::callers::{Caller as _, drive};
+use crate::callers::drive;
 use crate::harness::{Case, Schedule};
 use crate::http::HttpClient;
 use crate::load::{EmptyCalls, Flags, IN_FLIGHT, Link, Lookups, Questions, StreamedLookups};
@@ -189,21 +188,9 @@ impl Run {
         let mut lookups = vec![Lookups::new(&self.plain, self.questions())];
         let (mut raised, mut took) = (0, Duration::ZERO);
         let busy = Case::new(async |budget| {
-            let (begun, before, is_over) = (Instant::now(), raised, AtomicBool::new(false));
-            let look_up = async {
-                let turn = drive(&mut lookups, budget).await;
-                is_over.store(true, Ordering::Relaxed);
-                turn
-            };
-            let raise = async {
-                while !is_over.load(Ordering::Relaxed) {
-                    raised += flags.call().await?;
-                    let due = (raised - before) as f64 / f64::from(flags_per_second);
-                    tokio::time::sleep_until((begun + Duration::from_secs_f64(due)).into()).await;
-                }
-                anyhow::Ok(())
-            };
-            let (turn, ()) = tokio::try_join!(look_up, raise)?;
+            let begun = Instant::now();
+            let (turn, count) = flags.during(drive(&mut lookups, budget), flags_per_second).await?;
+            raised += count;
             took += begun.elapsed();
             Ok(turn)
         });

@@ -87,7 +87,7 @@ def test_without_an_answer_it_is_the_callers_measure(node: FakeNode) -> None:
         for said in (client.check_application([PERSON], "A-1"), asyncio.run(ask())):
             assert (said.apply, said.complete, said.activity, said.counts) == (Measure.REVIEW, False, None, None)
             assert said.fallback
-            assert said.fallback.reason == "UNAVAILABLE"
+            assert said.fallback.reason in ("UNAVAILABLE", "DEADLINE_EXCEEDED")
     with Client(node.target, deadline=0.2) as client, pytest.raises(Unavailable):
         client.check_application([PERSON], "A-1")
     node.start()

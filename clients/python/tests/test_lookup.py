@@ -136,14 +136,16 @@ def test_a_busy_node_is_asked_again_when_it_wants(node: FakeNode) -> None:
     def busy(question: Any, context: Any) -> Any:
         times.append(time.monotonic())
         if len(times) < 3:
-            context.abort_with_status(refusal(grpc.StatusCode.RESOURCE_EXHAUSTED, "OVERLOADED", "busy", 0.3))
+            context.abort_with_status(refusal(grpc.StatusCode.RESOURCE_EXHAUSTED, "OVERLOADED", "busy", delay))
         return answer(question)
 
     node.answers[PLATFORM + "Lookup"] = busy
+    delay = 0.3
     with Client(node.target, deadline=10) as client:
         assert client.lookup_applicant([device(LOCKED)]).apply is Measure.LOCK
-    assert all(after - before >= 0.3 for before, after in zip(times, times[1:]))
-    with Client(node.target, deadline=0.2, on_unavailable=Measure.REVIEW) as client:
+    assert all(after - before >= delay for before, after in zip(times, times[1:]))
+    delay = 60
+    with Client(node.target, deadline=10, on_unavailable=Measure.REVIEW) as client:
         times.clear()
         said = client.lookup_applicant([device(LOCKED)])
         assert said.fallback

@@ -79,9 +79,10 @@ def follow_through_kills(consortium: Consortium, connect: Connect, database: str
     print("seed", seed)
     chance = random.Random(seed)
     devices = [f"{name}-{number}" for number in range(6)]
+    references = [f"K-{number}" for number in range(len(devices))]
     own = consortium.clients[OWN]
     own.remove_customers([known.reference for known in own.list_customers()])
-    own.add_customers(Customer(f"K-{device_name}", [device(device_name)]) for device_name in devices)
+    own.add_customers(Customer(reference, [device(it)]) for reference, it in zip(references, devices))
     accounts = Accounts(connect)
     flags: dict[tuple[str, str], bytes] = {}
     consortium.clients["lender-2"].raise_flags([locked(devices[0])])  # it stays
@@ -107,7 +108,7 @@ def follow_through_kills(consortium: Consortium, connect: Connect, database: str
             applied = consortium.applied(OWN, [device(device_name) for device_name in devices])
             if applied is None:
                 return False
-            customers = {f"K-{device_name}": measure for device_name, measure in zip(devices, applied) if measure}
+            customers = {reference: measure for reference, measure in zip(references, applied) if measure}
             return accounts.mirror() == customers
 
         until(is_right, "the mirror equals what the node says", 60)

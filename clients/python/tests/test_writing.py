@@ -58,9 +58,9 @@ def test_a_write_is_tried_again_with_its_key(node: FakeNode) -> None:
 
 
 def test_an_unanswered_write_names_its_key(node: FakeNode) -> None:
-    status = refusal(grpc.StatusCode.UNAVAILABLE, "NOT_SIGNING", "the node must not sign now")
+    status = refusal(grpc.StatusCode.UNAVAILABLE, "NOT_SIGNING", "the node must not sign now", retry_after=60)
     node.answers[PLATFORM + "RaiseFlags"] = lambda _, context: context.abort_with_status(status)
-    with Client(node.target, write_deadline=0.2) as client, pytest.raises(Unavailable) as raised:
+    with Client(node.target, write_deadline=30) as client, pytest.raises(Unavailable) as raised:
         client.raise_flags([FLAG])
     assert raised.value.reason == "NOT_SIGNING"
     assert len(raised.value.idempotency_key) == 32

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -46,7 +47,9 @@ class LoanServiceTest {
   private final HttpClient http = HttpClient.newHttpClient();
   private final Map<Integer, InterlockClient> nodes = new HashMap<>();
   private Consortium consortium;
-  private HikariDataSource source;
+  // The test's own queries bypass the pool, which can hand out a connection that was just dropped.
+  private DataSource source;
+  private HikariDataSource pool;
   private LoanService service;
 
   @BeforeEach
@@ -67,7 +70,7 @@ class LoanServiceTest {
   void stop() throws Exception {
     if (service != null) {
       service.close();
-      source.close();
+      pool.close();
     }
     nodes.values().forEach(InterlockClient::close);
     if (consortium != null) {
@@ -76,9 +79,14 @@ class LoanServiceTest {
   }
 
   private void serve(Database database) throws Exception {
-    source = new HikariDataSource();
-    source.setDataSource(database.newSchema());
-    service = new LoanService(nodes.get(1), source, 0);
+    source = database.newSchema();
+    startService();
+  }
+
+  private void startService() throws Exception {
+    pool = new HikariDataSource();
+    pool.setDataSource(source);
+    service = new LoanService(nodes.get(1), pool, 0);
   }
 
   private int post(String path, String form) throws Exception {
@@ -216,7 +224,8 @@ class LoanServiceTest {
         case 0 -> database.dropConnections(source);
         case 1 -> {
           service.close();
-          service = new LoanService(nodes.get(1), source, 0);
+          pool.close();
+          startService();
         }
         default -> {
           consortium.kill(node);

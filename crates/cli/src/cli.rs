@@ -25,7 +25,6 @@ use crate::screen;
     name = "interlock",
     version,
     long_version = crate::version::LONG,
-    help_template = commands::template(),
     after_help = exit::HELP,
     arg_required_else_help = true
 )]
@@ -69,7 +68,19 @@ impl Cli {
     /// # Errors
     /// When it is not understood, or help is asked for.
     pub(crate) fn read(words: impl Iterator<Item = OsString>) -> Result<Self, clap::Error> {
-        let mut program = commands::with_whole_lines(Self::command(), screen::window());
+        let words: Vec<OsString> = words.collect();
+        // Laying out the help takes longer than many commands, and only an error can show it.
+        Self::parse_with(Self::command(), &words)
+            .or_else(|_| Self::parse_with(Self::command_with_help(), &words))
+    }
+
+    /// The command tree, with its help laid out for the terminal.
+    pub(crate) fn command_with_help() -> clap::Command {
+        let program = Self::command().help_template(commands::template());
+        commands::with_whole_lines(program, screen::window())
+    }
+
+    fn parse_with(mut program: clap::Command, words: &[OsString]) -> Result<Self, clap::Error> {
         let matches = program.try_get_matches_from_mut(words)?;
         let cli = Self::from_arg_matches(&matches).map_err(|error| error.format(&mut program))?;
         if cli.node.is_some() && !asks_a_node(&program, &matches) {

@@ -74,7 +74,7 @@ mod tests {
 
     #[test]
     fn every_command_is_in_the_help_once() {
-        let mut program = Cli::command();
+        let mut program = Cli::command_with_help();
         let help = program.render_help().to_string();
         // `help` is clap's own: the page says what it does in words.
         for command in program.get_subcommands().filter(|command| command.get_name() != "help") {
@@ -91,7 +91,7 @@ mod tests {
     fn help_avoids_nonstandard_phrases() {
         const AVOIDED: &str = "grave,graver,gravest,is level,for good,for ever,is away,shut out,\
             open a lock,open the lock,people's acts,mend,anew,bring about,objection,end with exit";
-        let mut left = vec![Cli::command()];
+        let mut left = vec![Cli::command_with_help()];
         while let Some(mut command) = left.pop() {
             left.extend(command.get_subcommands().cloned());
             let help = command.render_long_help().to_string().to_lowercase();

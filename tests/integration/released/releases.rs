@@ -51,18 +51,29 @@ pub(crate) const RELEASE_C1959F6: Release = Release {
     ],
 };
 
-/// Makes one test per release of each named `async fn(&Release)`.
+/// Makes one test per release of each named `async fn(&Release)`. After `ci:`, they run in `scripts/test ci`.
 macro_rules! test_each_release {
-    ($($test:ident),+ $(,)?) => {$(
+    (ci: $($test:ident),+ $(,)?) => {
+        mod ci {
+            use super::{$($test),+};
+
+            $($crate::released::releases::test_each_release!(
+                #[ignore = "slow: runs in `scripts/test ci`"] $test
+            );)+
+        }
+    };
+    ($($(#[$attribute:meta])* $test:ident),+ $(,)?) => {$(
         mod $test {
             use crate::released::releases::{RELEASE_6E89E7C, RELEASE_C1959F6};
 
             #[tokio::test(flavor = "multi_thread")]
+            $(#[$attribute])*
             async fn release_6e89e7c() {
                 super::$test(&RELEASE_6E89E7C).await;
             }
 
             #[tokio::test(flavor = "multi_thread")]
+            $(#[$attribute])*
             async fn release_c1959f6() {
                 super::$test(&RELEASE_C1959F6).await;
             }

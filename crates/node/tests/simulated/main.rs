@@ -189,42 +189,63 @@ fn seeds(seeds: Range<u64>) {
 }
 
 #[test]
-fn seeds_0_to_4() {
-    seeds(0..5);
+fn seed_0() {
+    seeds(0..1);
 }
 
 #[test]
-fn seeds_5_to_9() {
-    seeds(5..10);
+fn seed_50_with_an_undialable_member() {
+    seeds(50..51);
 }
 
 #[test]
-fn seeds_50_to_52_with_an_undialable_member() {
-    seeds(50..53);
-}
-
-#[test]
-fn seeds_90_to_91_with_a_reinstallation() {
-    seeds(90..92);
+fn seed_90_with_a_reinstallation() {
+    seeds(90..91);
 }
 
 mod ci {
     #[test]
-    #[ignore = "takes minutes: scripts/test ci"]
-    fn seeds_53_to_62_with_an_undialable_member() {
-        super::seeds(53..63);
+    #[ignore = "more seeds: scripts/test ci"]
+    fn seeds_1_to_4() {
+        super::seeds(1..5);
     }
 
     #[test]
-    #[ignore = "takes minutes: scripts/test ci"]
+    #[ignore = "more seeds: scripts/test ci"]
+    fn seeds_5_to_9() {
+        super::seeds(5..10);
+    }
+
+    #[test]
+    #[ignore = "more seeds: scripts/test ci"]
+    fn seeds_51_to_52_with_an_undialable_member() {
+        super::seeds(51..53);
+    }
+
+    #[test]
+    #[ignore = "more seeds: scripts/test ci"]
+    fn seed_91_with_a_reinstallation() {
+        super::seeds(91..92);
+    }
+}
+
+mod full {
+    #[test]
+    #[ignore = "takes minutes: scripts/test full"]
     fn seeds_10_to_29() {
         super::seeds(10..30);
     }
 
     #[test]
-    #[ignore = "takes minutes: scripts/test ci"]
+    #[ignore = "takes minutes: scripts/test full"]
     fn seeds_30_to_49() {
         super::seeds(30..50);
+    }
+
+    #[test]
+    #[ignore = "takes minutes: scripts/test full"]
+    fn seeds_53_to_62_with_an_undialable_member() {
+        super::seeds(53..63);
     }
 }
 

@@ -206,22 +206,26 @@ impl Talk {
     }
 }
 
+fn check_talk(seed: u64) -> Result<(), TestCaseError> {
+    let mut talk = Talk::new(seed);
+    for round in 0..500 {
+        talk.round(round);
+        if round % 8 == 0 {
+            check(&talk.lone, talk.subjects)?;
+        }
+    }
+    talk.lone.tick(at(talk.ms));
+    check(&talk.lone, talk.subjects)?;
+    let true_journal = journal_is_true(&talk.lone.replica, &talk.lone.ledger);
+    true_journal.map_err(|wrong| TestCaseError::fail(wrong.to_string()))
+}
+
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 24, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: 3, failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
     fn whatever_is_said_the_decision_is_that_of_all_statements(seed: u64) {
-        let mut talk = Talk::new(seed);
-        for round in 0..500 {
-            talk.round(round);
-            if round % 8 == 0 {
-                check(&talk.lone, talk.subjects)?;
-            }
-        }
-        talk.lone.tick(at(talk.ms));
-        check(&talk.lone, talk.subjects)?;
-        let true_journal = journal_is_true(&talk.lone.replica, &talk.lone.ledger);
-        true_journal.map_err(|wrong| TestCaseError::fail(wrong.to_string()))?;
+        check_talk(seed)?;
     }
 }
 
@@ -283,15 +287,6 @@ fn bytes_for_more_flags(dead: i64, take_back: bool) -> usize {
 }
 
 #[test]
-fn a_flag_costs_no_more_because_thousands_before_it_are_dead() {
-    for take_back in [false, true] {
-        let few = bytes_for_more_flags(1_500, take_back);
-        let many = bytes_for_more_flags(8_000, take_back);
-        assert!(many < few * 3 / 2, "{many} bytes after 8,000 dead flags, {few} after 1,500");
-    }
-}
-
-#[test]
 fn a_dispute_of_a_dead_flag_binds_the_next_one() {
     let consortium = Consortium::new(&Shape::default());
     let mut lone = Lone::new(consortium.clone(), feed(3, 1));
@@ -314,4 +309,30 @@ fn a_dispute_of_a_dead_flag_binds_the_next_one() {
     }
     check(&lone, 2).expect("as in full");
     assert_eq!(count(&lone.ledger, Column::Disputes), 1);
+}
+
+mod ci {
+    use proptest::prelude::*;
+
+    use super::bytes_for_more_flags;
+
+    proptest! {
+        #![proptest_config(ProptestConfig { cases: 21, failure_persistence: None, ..ProptestConfig::default() })]
+
+        #[test]
+        #[ignore = "more seeds: scripts/test ci"]
+        fn whatever_is_said_the_decision_is_that_of_all_statements(seed: u64) {
+            super::check_talk(seed)?;
+        }
+    }
+
+    #[test]
+    #[ignore = "slow: scripts/test ci"]
+    fn a_flag_costs_no_more_because_thousands_before_it_are_dead() {
+        for take_back in [false, true] {
+            let few = bytes_for_more_flags(1_500, take_back);
+            let many = bytes_for_more_flags(8_000, take_back);
+            assert!(many < few * 3 / 2, "{many} bytes after 8,000 dead flags, {few} after 1,500");
+        }
+    }
 }

@@ -6,19 +6,24 @@ use interlock_record::Span;
 use interlock_trials::trial::{Outcome, State, Tally, Trial, TrialShape, Trials};
 
 fn play(shape: TrialShape, seeds: u64) -> Tally {
+    play_until(shape, seeds, |_| false)
+}
+
+/// Plays the seeds in order, and stops early once the tally is enough.
+fn play_until(shape: TrialShape, seeds: u64, is_enough: impl Fn(&Tally) -> bool) -> Tally {
     let jobs = std::thread::available_parallelism().unwrap_or(NonZeroUsize::MIN);
     let mut tally = Tally::default();
-    let take = |trial: Trial, outcome: Outcome| match outcome.wrong {
-        None => {
-            tally.merge(&outcome.tally);
-            Ok(())
+    // An error ends the run: with a message, it is a failure.
+    let take = |trial: Trial, outcome: Outcome| {
+        if let Some(wrong) = outcome.wrong {
+            let (seed, plan) = (trial.seed, trial.plan());
+            return Err(Some(format!("interlock sim chaos --seed {seed}: {wrong}\n{plan}")));
         }
-        Some(wrong) => {
-            Err(format!("interlock sim chaos --seed {}: {wrong}\n{}", trial.seed, trial.plan()))
-        }
+        tally.merge(&outcome.tally);
+        if is_enough(&tally) { Err(None) } else { Ok(()) }
     };
     let played = Trials { shape, from: 1, seeds, jobs }.run(take);
-    assert_eq!(played, Ok(()), "{shape:?}");
+    assert_eq!(played.err().flatten(), None, "{shape:?}");
     tally
 }
 
@@ -31,27 +36,30 @@ fn small_consortia_come_through_whatever_happens() {
 }
 
 #[test]
-fn ten_hours_of_twenty_members_end_well() {
-    play(TrialShape::USUAL, 10);
+fn two_hours_of_twenty_members_end_well() {
+    play(TrialShape::USUAL, 2);
 }
 
-/// More of them: `interlock sim chaos --seeds 10000`.
-fn hours_of_twenty_members_end_well_and_meet_everything(seeds: u64) {
-    let tally = play(TrialShape::USUAL, seeds);
+fn assert_every_state_is_reached(tally: &Tally) {
     let never: Vec<State> = tally.never().collect();
     assert!(never.is_empty(), "{never:?}\n{tally}");
 }
 
 mod ci {
+    use super::{Tally, TrialShape};
+
     #[test]
-    #[ignore = "takes minutes: scripts/test ci"]
-    fn a_hundred_hours_of_twenty_members_end_well_and_meet_everything() {
-        super::hours_of_twenty_members_end_well_and_meet_everything(100);
+    #[ignore = "more seeds: scripts/test ci"]
+    fn a_hundred_hours_of_twenty_members_are_enough_to_meet_everything() {
+        let is_complete = |tally: &Tally| tally.never().next().is_none();
+        let tally = super::play_until(TrialShape::USUAL, 100, is_complete);
+        super::assert_every_state_is_reached(&tally);
     }
 }
 
+/// More of them: `interlock sim chaos --seeds 10000`.
 #[test]
 #[ignore = "takes long: scripts/test full"]
 fn a_thousand_hours_of_twenty_members_end_well_and_meet_everything() {
-    hours_of_twenty_members_end_well_and_meet_everything(1_000);
+    assert_every_state_is_reached(&play(TrialShape::USUAL, 1_000));
 }

@@ -11,8 +11,13 @@ use crate::lifecycle::history::Op;
 use crate::lifecycle::model::ACTION_LIFE;
 use crate::lifecycle::violation::Check;
 
-/// The decision that a lender's node expects for a person.
-pub(super) struct Preview(Lender, Person, v1::SubjectDecision);
+/// The decision that a lender's node expects for a person, given the records that it has of the others.
+pub(super) struct Preview {
+    lender: Lender,
+    person: Person,
+    expected: v1::SubjectDecision,
+    other_heads: Vec<v1::FeedHead>,
+}
 
 impl Driver<'_> {
     /// Previews the current operation, if it is a manual action or a victim marker.
@@ -73,19 +78,34 @@ impl Driver<'_> {
         let borrower = Some(self.borrower(lender, person));
         let request =
             v1::PreviewActionRequest { borrower, action: Some(action), ..Default::default() };
+        let other_heads = self.other_heads(lender).await?;
         let response =
             CaseworkClient::new(self.cluster.channel(lender)).preview_action(request).await?;
-        Ok(Some(Preview(lender, person, response.into_inner().after.unwrap_or_default())))
+        let expected = response.into_inner().after.unwrap_or_default();
+        Ok(Some(Preview { lender, person, expected, other_heads }))
+    }
+
+    /// The last records that a lender's node has of the other lenders.
+    async fn other_heads(&self, lender: Lender) -> tonic::Result<Vec<v1::FeedHead>> {
+        let mut heads = self.cluster.status(lender).await?.frontier;
+        heads.retain(|head| head.member != lender.name());
+        Ok(heads)
     }
 
     pub(super) async fn check_preview(&self, preview: Option<Preview>) -> tonic::Result<()> {
-        let Some(Preview(lender, person, expected)) = preview else { return Ok(()) };
+        let Some(Preview { lender, person, expected, other_heads }) = preview else {
+            return Ok(());
+        };
         // While the clock stands still, records are dated microseconds ahead of it.
         let at = Some(prost_types::Timestamp { nanos: 1_000_000, ..timestamp(self.model.now) });
         let borrower = Some(self.borrower(lender, person));
         let request = v1::ExplainRequest { borrower, at, ..Default::default() };
         let got =
             self.platform(lender).explain(request).await?.into_inner().decision.unwrap_or_default();
+        // The issuer repeats a dispute on the loan's other tags, and that record may already be here.
+        if self.other_heads(lender).await? != other_heads {
+            return Ok(());
+        }
         let summary = |it: v1::SubjectDecision| {
             (it.apply(), it.verify_identity, it.own.map_or(0, |own| own.announced))
         };

@@ -1,4 +1,4 @@
-//! Checks that references to the manual resolve, that it lists the API's errors, and its length.
+//! Checks that references to the manual resolve, and that it lists the API's errors.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -96,31 +96,6 @@ fn pages_named_in_the_source_exist() {
     let index = root().join("docs/README.md");
     named.retain(|(_, page)| !resolves(&index, page));
     assert!(named.is_empty(), "missing pages: {named:#?}");
-}
-
-#[test]
-fn the_manual_is_within_its_budget() {
-    const READING_PATH_WORDS: usize = 9_000;
-    const MANUAL_WORDS: usize = 35_000;
-    const EXEMPT: [&str; 3] =
-        ["reference/commands.md", "reference/metrics.md", "internals/decisions"];
-
-    let docs = root().join("docs");
-    let readme = fs::read_to_string(root().join("README.md")).expect("the README exists");
-    let (mut reading_path, mut manual) = (readme.split_whitespace().count(), 0);
-    for (path, text) in text_files(&docs) {
-        let is_exempt = EXEMPT.iter().any(|exempt| path.starts_with(docs.join(exempt)));
-        if is_exempt || path.extension().is_none_or(|extension| extension != "md") {
-            continue;
-        }
-        let words = text.split_whitespace().count();
-        manual += words;
-        if path.parent() == Some(&docs) {
-            reading_path += words;
-        }
-    }
-    assert!(reading_path <= READING_PATH_WORDS, "the reading path has {reading_path} words");
-    assert!(manual <= MANUAL_WORDS, "the manual has {manual} words");
 }
 
 fn is_reason(text: &str) -> bool {

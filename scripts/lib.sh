@@ -71,13 +71,30 @@ need_packages() {
     [ ${#missing[@]} = 0 ] || install_missing "${missing[@]}"
 }
 
-# install_missing [PACKAGE]...: installs these packages of Debian, or says that they are missing.
-install_missing() {
+# install_missing [PACKAGE]...: installs these packages of Debian, or says that they are missing. Servers among them are
+# not started.
+install_missing() (
     [ $# -gt 0 ] || return 0
     command -v apt-get >/dev/null && [ "$(id -u)" = 0 ] || die_missing "$@"
     say "installing $*"
-    apt-get update -qq >&2 && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq "$@" >&2 \
+    # Scripts that run side by side take turns.
+    exec 9</var/lib/apt
+    flock 9
+    # Debian starts servers unless this program forbids it.
+    local policy=/usr/sbin/policy-rc.d
+    if [ ! -e $policy ]; then
+        trap "rm -f $policy" EXIT
+        printf '#!/bin/sh\nexit 101\n' >$policy
+        chmod 755 $policy
+    fi
+    update_package_lists && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" >&2 9<&- \
         || die "cannot install $*: install them by hand"
+)
+
+# Runs `apt-get update`, unless these scripts did so within the last hour.
+update_package_lists() {
+    local stamp=/var/lib/apt/lists/partial/.interlock-updated
+    [ -n "$(find $stamp -mmin -60 2>/dev/null)" ] || { apt-get update -qq >&2 && touch $stamp; }
 }
 
 # die_missing PACKAGE...: says how to install these packages of Debian, under their names on this system.
@@ -104,17 +121,11 @@ die_missing() {
     die "missing: ${names[*]}. Run: sudo $manager install ${names[*]}"
 }
 
-# install_servers [PACKAGE]...: as install_missing, but does not start them. Debian does, unless policy-rc.d forbids it.
-install_servers() {
-    [ $# -gt 0 ] || return 0
-    command -v apt-get >/dev/null && [ "$(id -u)" = 0 ] || die_missing "$@"
-    say "installing $*"
-    local policy=/usr/sbin/policy-rc.d made=no code=0
-    [ -e "$policy" ] || { printf '#!/bin/sh\nexit 101\n' >"$policy"; chmod 755 "$policy"; made=yes; }
-    apt-get update -qq >&2 && DEBIAN_FRONTEND=noninteractive \
-        apt-get install -y -qq --no-install-recommends "$@" >&2 || code=$?
-    [ $made = no ] || rm -f "$policy"
-    [ $code = 0 ] || die "cannot install $*: install them by hand"
+# conda_install DIRECTORY PACKAGE...: installs these packages of conda-forge into a new directory. Needs micromamba.
+conda_install() {
+    say "installing from conda-forge: ${*:2}"
+    rm -rf "$1"
+    micromamba create --quiet --yes --override-channels --channel conda-forge --prefix "$@" >&2
 }
 
 # The programs of the newest PostgreSQL, which Debian keeps out of PATH.
@@ -126,17 +137,18 @@ need_cluster_servers() {
     PATH=$PATH:/usr/sbin
     [ -x "$(postgres_bin)/postgres" ] || missing+=(postgresql)
     command -v haproxy >/dev/null || missing+=(haproxy)
-    install_servers "${missing[@]}"
+    install_missing "${missing[@]}"
 }
 
-# Installs cargo-deny beside what is built, where it is missing: about a minute on two cores, once.
+# Installs cargo-deny beside what is built, where it is missing: conda-forge's, or else from source, in about a minute.
 need_deny() {
-    local tools=$CARGO_TARGET_DIR/tools version=0.20.2
-    export PATH=$PATH:$tools/bin
+    local tools=$CARGO_TARGET_DIR/tools version=0.19.0
+    export PATH=$PATH:$tools/deny/bin
     cargo deny --version >/dev/null 2>&1 && return
+    command -v micromamba >/dev/null && conda_install "$tools/deny" cargo-deny=$version && return
     say "installing cargo-deny $version"
     CARGO_TARGET_DIR=$tools/build CARGO_PROFILE_DEV_DEBUG=false cargo install cargo-deny --debug --locked --quiet \
-        --version "$version" --root "$tools" >&2 || return
+        --version $version --root "$tools/deny" >&2 || return
     rm -rf "$tools/build"
 }
 
@@ -151,7 +163,7 @@ unpack_package() {
     (
         cd "$dir"
         download=(apt-get download -qq -o APT::Sandbox::User=root "$1")
-        "${download[@]}" || { apt-get update -qq && "${download[@]}"; }
+        "${download[@]}" || { flock /var/lib/apt apt-get update -qq && "${download[@]}"; }
         dpkg -x "$1"_*.deb "$1" && mv "$1" "$tools/"
     ) >/dev/null || true
     rm -rf "$dir"
@@ -170,6 +182,12 @@ use_release() {
     profile=release portable=no BUILD_DIR=$CARGO_TARGET_DIR/release
     [ "${INTERLOCK_PORTABLE:-}" != 1 ] || portable=yes BUILD_DIR=$CARGO_TARGET_DIR/portable/release
     INTERLOCK=$BUILD_DIR/interlock
+}
+
+# Makes sure that INTERLOCK names a program, by a path that is valid in any directory.
+need_program() {
+    [ -x "$INTERLOCK" ] || die "there is no program at $INTERLOCK: run scripts/demo, or set INTERLOCK"
+    INTERLOCK=$(realpath "$INTERLOCK")
 }
 
 # The variable in which cargo looks for this machine's linker.
@@ -211,7 +229,9 @@ use_rocksdb() {
 # at the same place below two checkouts for the same ones, and would run the tests of the other checkout.
 own_target() {
     local built_for="$ROOT ${ROCKSDB_LIB_DIR:-}" marker=$CARGO_TARGET_DIR/checkout-$profile
-    if [ -d "$BUILD_DIR" ] && [ "$(cat "$marker" 2>/dev/null)" != "$built_for" ]; then
+    # Not written again, so that a script which runs beside this one never finds it empty.
+    [ "$(cat "$marker" 2>/dev/null)" != "$built_for" ] || return 0
+    if [ -d "$BUILD_DIR" ]; then
         say "built last for another checkout: our own crates are built again"
         (cd "$ROOT" && cargo clean --profile $profile --locked --quiet -p librocksdb-sys \
             $(sed -n 's/^name = "\(interlock-.*\)"/-p \1/p' crates/*/Cargo.toml)) >&2
@@ -231,6 +251,11 @@ run_cargo() (
     own_target
     cargo "$@"
 )
+
+# cargo_test OPTION...: runs Rust tests. Most wait for nodes and timers, so more of them run at once than there are cores.
+cargo_test() {
+    RUST_TEST_THREADS=${RUST_TEST_THREADS:-$(($(nproc) + 4))} run_cargo test --locked --no-fail-fast "$@"
+}
 
 # Makes sure that librdkafka, which only interlock-forward contains, can be compiled.
 need_openssl() {

@@ -73,29 +73,34 @@ need_packages() {
 
 # install_missing [PACKAGE]...: installs these packages of Debian, or says that they are missing. Servers among them are
 # not started.
-install_missing() (
+install_missing() {
     [ $# -gt 0 ] || return 0
     command -v apt-get >/dev/null && [ "$(id -u)" = 0 ] || die_missing "$@"
     say "installing $*"
+    apt_install "$@" >&2 || die "cannot install $*: install them by hand"
+}
+
+apt_install() (
     # Scripts that run side by side take turns.
     exec 9</var/lib/apt
     flock 9
     # Debian starts servers unless this program forbids it.
-    local policy=/usr/sbin/policy-rc.d
+    local policy=/usr/sbin/policy-rc.d updated=/var/lib/apt/lists/partial/.interlock-updated
     if [ ! -e $policy ]; then
-        trap "rm -f $policy" EXIT
+        trap 'rm -f /usr/sbin/policy-rc.d' EXIT
         printf '#!/bin/sh\nexit 101\n' >$policy
         chmod 755 $policy
     fi
-    update_package_lists && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" >&2 9<&- \
-        || die "cannot install $*: install them by hand"
+    # Package lists that have worked within the last hour are not downloaded again.
+    local is_updated=no
+    [ -n "$(find $updated -mmin -60 2>/dev/null)" ] || { apt-get update -qq && is_updated=yes; }
+    if DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" 9<&-; then
+        [ $is_updated = no ] || touch $updated
+    else
+        rm -f $updated
+        return 1
+    fi
 )
-
-# Runs `apt-get update`, unless these scripts did so within the last hour.
-update_package_lists() {
-    local stamp=/var/lib/apt/lists/partial/.interlock-updated
-    [ -n "$(find $stamp -mmin -60 2>/dev/null)" ] || { apt-get update -qq >&2 && touch $stamp; }
-}
 
 # die_missing PACKAGE...: says how to install these packages of Debian, under their names on this system.
 die_missing() {
@@ -227,18 +232,19 @@ use_rocksdb() {
 
 # Removes our own crates from what was built for another checkout or with another RocksDB. Cargo takes packages
 # at the same place below two checkouts for the same ones, and would run the tests of the other checkout.
-own_target() {
+own_target() (
     local built_for="$ROOT ${ROCKSDB_LIB_DIR:-}" marker=$CARGO_TARGET_DIR/checkout-$profile
-    # Not written again, so that a script which runs beside this one never finds it empty.
-    [ "$(cat "$marker" 2>/dev/null)" != "$built_for" ] || return 0
-    if [ -d "$BUILD_DIR" ]; then
+    mkdir -p "$CARGO_TARGET_DIR"
+    # Of two scripts that run side by side, only the first may clean.
+    exec 9>"$marker.lock"
+    flock 9
+    if [ -d "$BUILD_DIR" ] && [ "$(cat "$marker" 2>/dev/null)" != "$built_for" ]; then
         say "built last for another checkout: our own crates are built again"
         (cd "$ROOT" && cargo clean --profile $profile --locked --quiet -p librocksdb-sys \
             $(sed -n 's/^name = "\(interlock-.*\)"/-p \1/p' crates/*/Cargo.toml)) >&2
     fi
-    mkdir -p "$CARGO_TARGET_DIR"
     printf '%s\n' "$built_for" >"$marker"
-}
+)
 
 # run_cargo ARGUMENT...: runs cargo with the RocksDB of the selected profile. The subshell keeps that choice from
 # leaking into a later build of the other profile.

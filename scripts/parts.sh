@@ -1,9 +1,7 @@
 # Runs the named parts of a long job, times them, and lets an interrupted job resume; to be sourced after lib.sh.
 #
-# The part `some-name` is the function `part_some_name`. It runs in a subshell, and may return $SKIPPED. A failed part
-# does not stop the others.
+# The part `some-name` is the function `part_some_name`. It runs in a subshell. A failed part does not stop the others.
 
-SKIPPED=77
 # The directory with one file for each part that has passed, and the version of the checkout that it is for.
 checkpoints='' checkpoint_version=''
 background_pid=''
@@ -30,11 +28,20 @@ use_checkpoints() {
 
 clear_checkpoints() { [ -z "$checkpoints" ] || rm -rf "$checkpoints"; }
 
+# skip REASON: ends the part that is running, which then has neither passed nor failed.
+skip() {
+    say "SKIPPED: $1"
+    touch "$results/$running_part.skipped"
+    exit 0
+}
+
 # run_part NAME: runs one part, and records its result. Like a part, it must not be called in a condition, where bash
 # would ignore the failures inside it.
 run_part() {
-    local name=$1 TIMEFORMAT='%0R %0U %0S' code wall user system outcome row
+    local name=$1 running_part=$1 TIMEFORMAT='%0R %0U %0S' code wall user system outcome row
     say "== $name"
+    [ -z "$checkpoints" ] || rm -f "$checkpoints/$name"
+    rm -f "$results/$name".{passed,skipped}
     set +e
     # The timing is reported on the shell's stderr, so the part gets the original one. The outer subshell keeps the
     # background's CPU time out of it.
@@ -42,16 +49,20 @@ run_part() {
     code=$?
     set -e
     read -r wall user system < <(tail -n 1 "$results/$name.time")
-    case $code in
-        0) outcome=passed; touch "$results/$name.passed" ;;
-        "$SKIPPED") outcome=skipped ;;
-        *) outcome=FAILED; echo "$name" >>"$results/failed" ;;
-    esac
+    if [ $code != 0 ]; then
+        outcome=FAILED
+        echo "$name" >>"$results/failed"
+    elif [ -e "$results/$name.skipped" ]; then
+        outcome=skipped
+    else
+        outcome=passed
+        touch "$results/$name.passed"
+    fi
     say "== $name: $outcome after $wall s"
     printf -v row '%-20s %7d %7d  %s' "$name" "$wall" $((user + system)) $outcome
     echo "$row" >>"$results/table"
     # The files may have been edited meanwhile.
-    if [ $code = 0 ] && [ -n "$checkpoints" ] && [ "$(clean_commit)" = "$checkpoint_version" ]; then
+    if has_passed "$name" && [ -n "$checkpoints" ] && [ "$(clean_commit)" = "$checkpoint_version" ]; then
         mkdir -p "$checkpoints"
         echo "$row" >"$checkpoints/$name"
     fi

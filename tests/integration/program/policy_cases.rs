@@ -106,8 +106,20 @@ fn the_manual_shows_what_happens() {
     let tested = run(&["policy", "test", "--policy", &policy, &config("cases.jsonl")]);
     let count = tested.ended(0).rsplit(' ').nth(2).expect("a number").to_owned();
     assert!(page.contains(&format!("| {count} ordinary cases")), "there are {count}");
-    let failed = block("$ interlock policy test");
-    assert!(failed.contains(&format!("1 of {count} cases FAILED")), "there are {count}");
+
+    let deleted = block("toml\n[id_type").trim_start_matches("toml").trim();
+    let sample = fs::read_to_string(&policy).expect("the sample is readable");
+    let lines: Vec<&str> = sample.lines().collect();
+    let is_deleted =
+        |pair: &[&str]| pair.iter().zip(deleted.lines()).all(|(it, shown)| it.starts_with(shown));
+    let start = lines.windows(2).position(is_deleted).expect("the sample has these lines");
+    let edited = [&lines[..start], &lines[start + 2..]].concat().join("\n");
+    fs::write(path("mine.toml"), edited).expect("written");
+    let tested = run(&["policy", "test", "--policy", &path("mine.toml"), &config("cases.jsonl")]);
+    let printed = tested.ended(1);
+    for line in block("$ interlock policy test").lines().skip(1).filter(|line| *line != "...") {
+        assert!(printed.contains(line), "{line:?} is not in:\n{printed}");
+    }
 }
 
 /// Each table of a policy with its required keys. `?` marks the place for an unknown key.

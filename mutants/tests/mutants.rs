@@ -5,7 +5,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use interlock_record::Span;
 use interlock_record::mutants::{Mutant, activate};
-use interlock_trials::trial::{Outcome, TrialShape, State, Tally, Trial};
+use interlock_trials::trial::{Outcome, State, Tally, Trial, TrialShape};
 
 /// As in the program: a trial is mostly small allocations.
 #[global_allocator]

@@ -5,7 +5,9 @@ use std::path::{Path, PathBuf};
 
 use interlock_engine::ledger::rows::{DestroyingRow, LogRow, StoredRow};
 use interlock_engine::ledger::{Column, Draft, Ledger as _, MetaKey, number_key, target_key};
-use interlock_engine::replica::{Drafted, Input, Replica, Start, subject_evidence};
+use interlock_engine::replica::{
+    Input, Replica, SaltedDraft, SigningPrecondition, subject_evidence,
+};
 use interlock_node::destroyer::{Scope, destroy};
 use interlock_record::{
     Activity, ActivityKind, Entry, FeedId, IdType, Statement, SubjectTag, Time, statement_id,
@@ -24,8 +26,8 @@ const SUBJECT: SubjectTag = SubjectTag([0x5a; 32]);
 const SALT: [u8; 16] = *b"\xd1\x0c\x97\x3e\x55\xa2\xf8\x61\x0b\xee\x42\x9d\x7c\x38\xc4\x1f";
 const CASE: &str = "Xq7Zk2Vd9Lw4Tn6Yb1Hs";
 
-fn forced() -> Start {
-    Start::Forced { reason: "there is nobody to ask".to_owned(), last_signed: None }
+fn forced() -> SigningPrecondition {
+    SigningPrecondition::Forced { reason: "there is nobody to ask".to_owned(), last_signed: None }
 }
 
 fn at(secs: i64) -> Time {
@@ -56,7 +58,7 @@ impl Member {
         flag.rule_version = Some(case.to_owned());
         let statement = Statement::Flag(flag);
         let bytes = statement.encode().expect("in range");
-        let statements = vec![Drafted::new(salt, statement)];
+        let statements = vec![SaltedDraft::new(salt, statement)];
         let input = Input::Publish { ticket: 1, statements, request: None };
         let step = self.replica.step(&self.store, at(second), vec![input]).expect("it reads");
         self.store.commit(&step.changes).expect("it writes");
@@ -162,7 +164,7 @@ fn aged_applications_leave_the_disk_although_the_node_crashed_in_the_middle_of_a
         let (id_type, kind, observed_at) = (IdType::IdNumber, ActivityKind::Applied, at(0));
         let activity =
             Activity { subject, id_type, kind, observed_at, case_ref: None, journey: None };
-        Drafted::new(salt(number), Statement::Activity(activity))
+        SaltedDraft::new(salt(number), Statement::Activity(activity))
     };
     let statements = (0..512).map(application).collect();
     step(&mut member, 1, Input::Publish { ticket: 1, statements, request: None });

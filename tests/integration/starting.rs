@@ -3,7 +3,7 @@
 use std::net::TcpListener;
 
 use interlock_engine::ledger::rows::StoredRow;
-use interlock_engine::ledger::{Column, Draft, LedgerFault, MetaKey};
+use interlock_engine::ledger::{Column, Draft, LedgerError, MetaKey};
 use interlock_store::{FORMAT, Store};
 use interlock_wire::v1::Severity;
 
@@ -172,7 +172,7 @@ impl StoredRow for Newer {
         (FORMAT + 1).to_be_bytes().to_vec()
     }
 
-    fn decode(_: &[u8]) -> Result<Self, LedgerFault> {
+    fn decode(_: &[u8]) -> Result<Self, LedgerError> {
         Ok(Self)
     }
 }

@@ -6,7 +6,7 @@ use std::io;
 
 use interlock_engine::evidence::{Evidence, Flag};
 use interlock_engine::policy::Schedule;
-use interlock_engine::timeline::{Coverage, Setting, View, attributes, timeline};
+use interlock_engine::timeline::{Coverage, EvaluationContext, Perspective, attributes, timeline};
 use interlock_record::{CureKind, Measure, MemberId, Reason, Time};
 use interlock_tables::clean;
 use serde::Serialize;
@@ -18,8 +18,8 @@ use crate::{Loans, Money, MonthlyLists, Ranking, rows};
 #[derive(Debug)]
 pub struct Backtest<'a> {
     loans: &'a Loans,
-    policy: Setting<'a>,
-    compared: Option<Setting<'a>>,
+    policy: EvaluationContext<'a>,
+    compared: Option<EvaluationContext<'a>>,
     /// The indices of the loans, by subject.
     by_subject: Vec<usize>,
     scores: Vec<Score>,
@@ -98,7 +98,8 @@ impl<'a> Backtest<'a> {
         policy: &'a Schedule,
         compared: Option<&'a Schedule>,
     ) -> Self {
-        let setting = |policies| Setting { policies, members, view: View::Consortium };
+        let setting =
+            |policies| EvaluationContext { policies, members, view: Perspective::Consortium };
         let mut by_subject: Vec<usize> = (0..loans.all.len()).collect();
         by_subject.sort_unstable_by(|a, b| {
             cmp_ignoring_case(&loans.all[*a].subject, &loans.all[*b].subject)

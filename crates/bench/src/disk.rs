@@ -6,7 +6,7 @@ use std::time::Instant;
 
 use anyhow::Context as _;
 use clap::Args;
-use interlock_engine::replica::{Drafted, Input};
+use interlock_engine::replica::{Input, SaltedDraft};
 use interlock_node::clock::{now, random};
 use interlock_node::custody::last_signed::LastSigned;
 use interlock_record::{Statement, SubjectTag};
@@ -49,7 +49,7 @@ impl Disk {
         let Node { store, mut replica } = Node::open(&consortium, &self.directory.join(name))?;
         Ok(Case::repeating(async move || {
             let flag = Statement::Flag(flag(SubjectTag(random()?), now()));
-            let statements = vec![Drafted::new(random()?, flag)];
+            let statements = vec![SaltedDraft::new(random()?, flag)];
             let publish = Input::Publish { ticket: 1, statements, request: None };
             let begun = Instant::now();
             let step = replica.step(&store, now(), vec![publish])?;

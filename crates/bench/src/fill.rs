@@ -7,8 +7,10 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, bail};
 use clap::Args;
-use interlock_engine::replica::{Drafted, Effect, Input, Opening, Replica, Start};
-use interlock_node::config::{Config, Materials};
+use interlock_engine::replica::{
+    Effect, Input, Replica, ReplicaConfig, SaltedDraft, SigningPrecondition,
+};
+use interlock_node::config::{Config, LoadedConfig};
 use interlock_record::{ConsortiumId, Flag, IdType, Measure, Severity, Statement, normalise, tag};
 use interlock_store::Store;
 use interlock_trials::random_statements::hard_flag;
@@ -80,7 +82,7 @@ pub(crate) fn fill(
                 ..hard_flag(tag(&pepper, &id), now)
             };
             let salt = interlock_node::clock::random()?;
-            Ok(Drafted::new(salt, Statement::Flag(flag)))
+            Ok(SaltedDraft::new(salt, Statement::Flag(flag)))
         });
         let statements = statements.collect::<anyhow::Result<_>>()?;
         let input = Input::Publish { ticket: 1, statements, request: None };
@@ -111,13 +113,14 @@ pub(crate) fn fill(
 }
 
 /// The store of a node that does not run, and a replica on it.
-pub(crate) fn open(materials: Materials) -> anyhow::Result<Node> {
-    let Materials { config, first, later, feed, signer, settings, .. } = materials;
+pub(crate) fn open(materials: LoadedConfig) -> anyhow::Result<Node> {
+    let LoadedConfig { config, first, later, feed, signer, settings, .. } = materials;
     std::fs::create_dir_all(&config.data)?;
     let store = Store::open(&config.data, [3; 8])?;
     store.bind(ConsortiumId(first.id().0))?;
-    let start = Start::Forced { reason: "filled for a bench".to_owned(), last_signed: None };
-    let opening = Opening { first, later, feed, signer, start };
+    let start =
+        SigningPrecondition::Forced { reason: "filled for a bench".to_owned(), last_signed: None };
+    let opening = ReplicaConfig { first, later, feed, signer, start };
     // Else the node would decide everybody anew at its start.
     let replica = Replica::open(&store, opening)?.with_settings(&store, settings)?;
     Ok(Node { store, replica: replica.with_encoding(config.encoding()) })

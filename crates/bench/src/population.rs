@@ -2,7 +2,7 @@
 
 use anyhow::Context as _;
 use interlock_engine::ledger::rows::Encoding;
-use interlock_engine::replica::{Input, Replica, Start};
+use interlock_engine::replica::{Input, Replica, SigningPrecondition};
 use interlock_record::{
     Activity, ActivityKind, FeedHead, FeedId, Flag, IdType, MAX_LIST, SALT_BYTES, SealContext,
     Seen, SeenHead, Statement, SubjectTag, TAG_SCHEME, Time, VerifiedRecord, seal,
@@ -194,7 +194,7 @@ pub(crate) struct Node {
 impl Node {
     pub(crate) fn open(consortium: &Consortium, path: &std::path::Path) -> anyhow::Result<Self> {
         let store = Store::open(path, [1; 8])?;
-        let start = Start::Forced { reason: "a bench".to_owned(), last_signed: None };
+        let start = SigningPrecondition::Forced { reason: "a bench".to_owned(), last_signed: None };
         let replica = Replica::open(&store, consortium.opening(feed(0, 1), start))?;
         Ok(Self { store, replica: replica.with_encoding(Encoding::Compact) })
     }

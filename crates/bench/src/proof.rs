@@ -7,8 +7,8 @@ use std::time::Instant;
 use anyhow::{Context as _, ensure};
 use clap::Args;
 use interlock_engine::ledger::MemoryLedger;
-use interlock_engine::proof::{Wanted, export, verify};
-use interlock_engine::replica::{Input, Replica, Start};
+use interlock_engine::proof::{DecisionSelector, export, verify};
+use interlock_engine::replica::{Input, Replica, SigningPrecondition};
 use interlock_record::{Domain, FeedHead, FeedId, Seen, SeenHead, Statement, Time, VerifiedRecord};
 use interlock_trials::consortium::{Consortium, Shape, feed};
 use interlock_trials::dice::Dice;
@@ -39,7 +39,7 @@ impl Proof {
         let consortium = Consortium::new(&Shape { members: FLAGS + 1, ..Shape::default() });
         let (ledger, replica, now) = flagged(&consortium, self.records)?;
         let charters = replica.charters();
-        let (about, wanted) = (subject(0), Wanted::AsOf(now));
+        let (about, wanted) = (subject(0), DecisionSelector::AsOf(now));
         let file = export(&ledger, charters, about, wanted)?;
         let verdict = verify(&file, Some(consortium.id()))?;
         ensure!(verdict.statements.len() == FLAGS as usize, "expected every member's flag");
@@ -79,8 +79,10 @@ fn flagged(consortium: &Consortium, records: u32) -> anyhow::Result<(MemoryLedge
     let mut ledger = MemoryLedger::default();
     let mut replica = Replica::open(
         &ledger,
-        consortium
-            .opening(feed(0, 1), Start::Forced { reason: "a bench".to_owned(), last_signed: None }),
+        consortium.opening(
+            feed(0, 1),
+            SigningPrecondition::Forced { reason: "a bench".to_owned(), last_signed: None },
+        ),
     )?;
     let mut feeds: Vec<(FeedId, FeedHead)> =
         (1..=FLAGS).map(|number| (feed(number, 1), FeedHead::empty())).collect();

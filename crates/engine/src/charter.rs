@@ -17,9 +17,10 @@ use interlock_record::{
 };
 use sha2::{Digest as _, Sha256};
 
-pub use chain::{Charters, MAX_RIVALS, Rivals};
+pub use chain::{Charters, ConflictingCharters, MAX_RIVALS};
 pub use sign::{
-    BadCharter, CharterSignature, MAX_SIGNATURES, Role, SignedCharter, Unsigned, missing_groups,
+    BadCharter, CharterSignature, MAX_SIGNATURES, MissingSignatures, Role, SignedCharter,
+    missing_groups,
 };
 pub use succession::NotASuccessor;
 pub use unreadable::UnreadableCharter;

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use interlock_engine::proof::{self, DIGEST_BYTES, MAGIC, NotVerified, Verdict};
+use interlock_engine::proof::{self, DIGEST_BYTES, MAGIC, Verdict, VerifyError};
 use interlock_engine::replica::frontier_digest;
 use interlock_record::{
     ConsortiumId, Digest, Domain, Entry, FeedId, FeedNumber, Header, Measure, NEWEST_RULES,
@@ -66,7 +66,7 @@ fn judge(file: &[u8]) {
     assert!(named.consortium_checked && named.decided == verdict.decided);
     let other = ConsortiumId(verdict.consortium.0.map(|byte| !byte));
     let refused = proof::verify(file, Some(other)).expect_err("it is of no other");
-    assert!(matches!(refused, NotVerified::OtherConsortium { .. }));
+    assert!(matches!(refused, VerifyError::OtherConsortium { .. }));
     let mut damaged = file.to_vec();
     let middle = file.len() / 2;
     damaged[middle] ^= 1;

@@ -6,7 +6,7 @@ use std::sync::LazyLock;
 use interlock_engine::evidence::Evidence;
 use interlock_engine::evidence::jsonl::EvidenceFile;
 use interlock_engine::policy::{Policy, Schedule};
-use interlock_engine::timeline::{Setting, View, timeline};
+use interlock_engine::timeline::{EvaluationContext, Perspective, timeline};
 use interlock_record::{FeedId, MemberId, PublicKey, SigningKey};
 use interlock_trials::consortium::{Consortium, Shape, feed};
 
@@ -49,7 +49,7 @@ pub(crate) fn decide_by(policy: &Policy) {
 
 /// Decides, and checks that the answer is one: each change goes on from the one before it.
 pub(crate) fn decide(policies: &Schedule, members: &BTreeSet<MemberId>, evidence: &Evidence) {
-    let setting = Setting { policies, members, view: View::Consortium };
+    let setting = EvaluationContext { policies, members, view: Perspective::Consortium };
     let timeline = timeline(&setting, evidence);
     for pair in timeline.transitions.windows(2) {
         assert!(pair[0].at < pair[1].at, "changes come in order of time");

@@ -13,7 +13,7 @@ use interlock_tables::{
 
 use crate::items::{Identifier, Items, Text, hash};
 use crate::refused::ADDED_TITLES;
-use crate::{Error, Fate, Kind, Map, OnProgress, Progress, Rows, Stage, Status};
+use crate::{Error, Kind, Map, OnProgress, Progress, RowOutcome, Rows, Stage, Status};
 
 /// How many cells of unread rows are remembered. Beyond that, any key may be among them.
 const MAX_MENTIONS: usize = 1_000_000;
@@ -222,16 +222,16 @@ impl Input {
                     Skip::OtherSheet if self.map.sheets.is_empty() => self.note_mentions(&row),
                     _ => {}
                 }
-                self.rows.set(id, Fate::Skipped, &skip.to_string());
+                self.rows.set(id, RowOutcome::Skipped, &skip.to_string());
                 Ok(())
             }
         };
         match read {
             Ok(()) => {}
-            Err(Unusable::Skipped(cause)) => self.rows.set(id, Fate::Skipped, cause),
+            Err(Unusable::Skipped(cause)) => self.rows.set(id, RowOutcome::Skipped, cause),
             Err(Unusable::Refused(cause)) => {
                 self.note_unread(reader.key(&row), &row);
-                self.rows.set(id, Fate::Refused, &cause);
+                self.rows.set(id, RowOutcome::Refused, &cause);
             }
             Err(Unusable::Stop(error)) => return Err(error),
         }

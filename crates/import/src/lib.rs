@@ -33,7 +33,7 @@ pub use inspect::{InspectedColumn, Inspection, Kind};
 pub use map::Map;
 pub use measures::Measures;
 pub use progress::{OnProgress, Progress, Stage};
-pub use rows::{Counts, Fate, Remark, Rows};
+pub use rows::{Counts, Remark, RowOutcome, Rows};
 pub use status::Status;
 
 #[cfg(test)]

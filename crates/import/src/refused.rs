@@ -6,7 +6,7 @@ use std::io::{self, Write};
 use csv::{Terminator, WriterBuilder};
 use interlock_tables::{Outcome, Skip, starts_formula};
 
-use crate::{Error, Fate, Input};
+use crate::{Error, Input, RowOutcome};
 
 /// The columns that follow the file's own. Every import ignores them.
 pub(crate) const ADDED_TITLES: [&str; 2] = ["refused_line", "refused_because"];
@@ -56,7 +56,7 @@ impl Input {
             if self.rows.line(id) != Some(row.line) {
                 return Err(changed());
             }
-            if self.rows.fate(id) == Fate::Refused {
+            if self.rows.fate(id) == RowOutcome::Refused {
                 let header = self.headers.iter().position(|it| it == row.titles());
                 // A sheet without a header most likely continues the first one.
                 let places = match &places[header.ok_or_else(changed)?] {

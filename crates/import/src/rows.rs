@@ -10,7 +10,7 @@ const MAX_SHARED_CAUSES: usize = 10_000;
 /// What happens to a row. In a plan, this is what would happen.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Fate {
+pub enum RowOutcome {
     /// It changes the node's state.
     Applied,
     /// The node already has what it says.
@@ -23,7 +23,7 @@ pub enum Fate {
 
 /// The number of rows with each fate. Headers and empty rows are not counted.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
-#[expect(missing_docs, reason = "named after the variants of Fate")]
+#[expect(missing_docs, reason = "named after the variants of RowOutcome")]
 pub struct Counts {
     pub total: u64,
     pub applied: u64,
@@ -36,7 +36,7 @@ pub struct Counts {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Remark<'a> {
     /// What happens to them.
-    pub fate: Fate,
+    pub fate: RowOutcome,
     /// Why.
     pub cause: &'a str,
     /// The sheet; `None` in a text file.
@@ -63,7 +63,7 @@ struct Entry {
     line: u32,
     /// A position in `causes`, from 1; 0 if there is none.
     cause: u32,
-    fate: Fate,
+    fate: RowOutcome,
 }
 
 impl Rows {
@@ -72,10 +72,10 @@ impl Rows {
         let mut counts = Counts { total: self.entries.len() as u64, ..Counts::default() };
         for entry in &self.entries {
             *match entry.fate {
-                Fate::Applied => &mut counts.applied,
-                Fate::Unchanged => &mut counts.unchanged,
-                Fate::Skipped => &mut counts.skipped,
-                Fate::Refused => &mut counts.refused,
+                RowOutcome::Applied => &mut counts.applied,
+                RowOutcome::Unchanged => &mut counts.unchanged,
+                RowOutcome::Skipped => &mut counts.skipped,
+                RowOutcome::Refused => &mut counts.refused,
             } += 1;
         }
         counts
@@ -103,12 +103,12 @@ impl Rows {
             self.sheets.push((row, sheet.map(str::to_owned)));
         }
         let line = u32::try_from(line).unwrap_or(u32::MAX);
-        self.entries.push(Entry { line, cause: 0, fate: Fate::Applied });
+        self.entries.push(Entry { line, cause: 0, fate: RowOutcome::Applied });
         row
     }
 
     /// Sets a row's fate. An empty cause is none.
-    pub(crate) fn set(&mut self, row: RowId, fate: Fate, cause: &str) {
+    pub(crate) fn set(&mut self, row: RowId, fate: RowOutcome, cause: &str) {
         let cause = match self.shared.get(cause) {
             _ if cause.is_empty() => 0,
             Some(known) => *known,
@@ -126,13 +126,13 @@ impl Rows {
     }
 
     /// Changes a row's fate, unless it has that fate already: then its cause stays.
-    pub(crate) fn confirm(&mut self, row: RowId, fate: Fate, cause: &str) {
+    pub(crate) fn confirm(&mut self, row: RowId, fate: RowOutcome, cause: &str) {
         if self.fate(row) != fate {
             self.set(row, fate, cause);
         }
     }
 
-    pub(crate) fn fate(&self, row: RowId) -> Fate {
+    pub(crate) fn fate(&self, row: RowId) -> RowOutcome {
         self.entries[row as usize].fate
     }
 

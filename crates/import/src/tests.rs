@@ -6,7 +6,7 @@ use crate::activity::Book;
 use crate::customers::CustomerList;
 use crate::items::{Items, Text};
 use crate::loans::{LoanList, Options, Quota, hourly_quota};
-use crate::{Error, Fate, Input, Map, Measures, Source};
+use crate::{Error, Input, Map, Measures, RowOutcome, Source};
 
 const ID: &str = "11010519491231002X";
 
@@ -34,7 +34,7 @@ fn customers(text: &str) -> Input {
 }
 
 fn refused_lines(input: &Input) -> Vec<u32> {
-    let refused = input.rows.remarks().into_iter().filter(|it| it.fate == Fate::Refused);
+    let refused = input.rows.remarks().into_iter().filter(|it| it.fate == RowOutcome::Refused);
     let mut lines: Vec<_> = refused.flat_map(|it| it.lines).collect();
     lines.sort_unstable();
     lines

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, ensure};
 use interlock_engine::charter::Charter;
-use interlock_engine::ledger::{Column, Ledger, LedgerFault, Row, RowChange};
+use interlock_engine::ledger::{Column, Ledger, LedgerError, Row, RowChange};
 use interlock_engine::proof::{Recomputed, Scratch, recompute};
 use interlock_record::{ConsortiumId, Time};
 use interlock_store::{ScratchLedger, Store, StoreError};
@@ -34,7 +34,7 @@ pub enum ReplayError {
     Cancelled,
     /// A row cannot be read.
     #[error(transparent)]
-    Unreadable(LedgerFault),
+    Unreadable(LedgerError),
 }
 
 /// Recomputes the decision on every subject from the log of the stopped node in `data`, and compares
@@ -92,7 +92,7 @@ impl GuardedScratch<'_> {
 }
 
 impl Ledger for GuardedScratch<'_> {
-    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerFault> {
+    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerError> {
         self.ledger.get(column, key)
     }
 
@@ -102,7 +102,7 @@ impl Ledger for GuardedScratch<'_> {
         from: &[u8],
         to: &[u8],
         most: usize,
-    ) -> Result<Vec<Row>, LedgerFault> {
+    ) -> Result<Vec<Row>, LedgerError> {
         // The comparison at the end only reads.
         self.check_cancelled()?;
         self.ledger.range(column, from, to, most)
@@ -110,7 +110,7 @@ impl Ledger for GuardedScratch<'_> {
 }
 
 impl Scratch for GuardedScratch<'_> {
-    fn write(&mut self, rows: &mut dyn Iterator<Item = RowChange<'_>>) -> Result<(), LedgerFault> {
+    fn write(&mut self, rows: &mut dyn Iterator<Item = RowChange<'_>>) -> Result<(), LedgerError> {
         self.check_cancelled()?;
         self.check_space()?;
         Ok(self.ledger.write(rows).map_err(|error| unwritable(self.path, error))?)
@@ -125,8 +125,8 @@ fn unwritable(path: &Path, error: StoreError) -> ReplayError {
     }
 }
 
-// The engine knows only `LedgerFault`, so a `ReplayError` passes through it inside one.
-impl From<ReplayError> for LedgerFault {
+// The engine knows only `LedgerError`, so a `ReplayError` passes through it inside one.
+impl From<ReplayError> for LedgerError {
     fn from(error: ReplayError) -> Self {
         match error {
             ReplayError::Unreadable(fault) => fault,
@@ -135,10 +135,10 @@ impl From<ReplayError> for LedgerFault {
     }
 }
 
-impl From<LedgerFault> for ReplayError {
-    fn from(fault: LedgerFault) -> Self {
-        let LedgerFault::Storage(cause) = fault else { return Self::Unreadable(fault) };
-        cause.downcast().map_or_else(|it| Self::Unreadable(LedgerFault::Storage(it)), |it| *it)
+impl From<LedgerError> for ReplayError {
+    fn from(fault: LedgerError) -> Self {
+        let LedgerError::Storage(cause) = fault else { return Self::Unreadable(fault) };
+        cause.downcast().map_or_else(|it| Self::Unreadable(LedgerError::Storage(it)), |it| *it)
     }
 }
 

@@ -34,7 +34,7 @@ pub use environment::{DEFAULT_PATH, Environment};
 pub use files::{FileUse, UsedFile};
 pub use keyholder::SignerConfig;
 pub use local::{BrakeConfig, LocalConfig};
-pub use materials::Materials;
+pub use materials::LoadedConfig;
 pub use problems::{Problem, Requirement};
 pub use retention::RetentionConfig;
 

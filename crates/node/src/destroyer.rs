@@ -39,13 +39,13 @@ impl Scope {
 
 /// A handle to the destroyer. Cheap to clone.
 #[derive(Debug, Clone, Default)]
-pub struct Destructions {
+pub struct PurgeHandle {
     /// The scope of the purge with which it starts.
     first: Scope,
     queued: Arc<Notify>,
 }
 
-impl Destructions {
+impl PurgeHandle {
     pub(crate) fn new(first: Scope) -> Self {
         Self { first, queued: Arc::default() }
     }
@@ -65,7 +65,7 @@ impl Destructions {
 
 /// Destroys queued content until the node shuts down, beginning with what the last run has left.
 pub(crate) async fn destroy_forever(
-    destructions: Destructions,
+    destructions: PurgeHandle,
     store: Store,
     keys: ContentKeys,
     writer: WriterHandle,
@@ -128,7 +128,7 @@ mod tests {
     async fn a_purge_waits_for_the_end_of_a_burst_but_not_for_ever() {
         let tick = Duration::from_millis(100);
         for (steps, expected) in [(1, QUIET), (11, tick * 10 + QUIET), (u32::MAX, MAX_DELAY)] {
-            let (destructions, start) = (Destructions::default(), Instant::now());
+            let (destructions, start) = (PurgeHandle::default(), Instant::now());
             let burst = async {
                 for _ in 0..steps {
                     destructions.wake();

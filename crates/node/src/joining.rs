@@ -20,7 +20,7 @@ use crate::transport::{
 
 /// What a member tells a new one.
 #[derive(Debug)]
-pub struct Welcome {
+pub struct JoinResponse {
     /// Who answered.
     pub from: MemberId,
     /// The charter versions after the first that it knows, with their signatures.
@@ -62,7 +62,7 @@ pub async fn ask_members(
     feed: FeedId,
     signer: Arc<dyn Signer>,
     network: impl Network,
-) -> Result<Result<Welcome, Vec<NoAnswer>>, IdentityError> {
+) -> Result<Result<JoinResponse, Vec<NoAnswer>>, IdentityError> {
     let (clock, consortium) = (Clock::system(), known.consortium());
     let keys = TransportKeys { consortium, feed, signer, clock: clock.clone() };
     let credentials = Arc::new(Credentials::new(keys.fresh()?));
@@ -96,7 +96,7 @@ async fn welcome(
     dialled: &Dialled,
     from: MemberId,
     consortium: ConsortiumId,
-) -> Result<Welcome, tonic::Status> {
+) -> Result<JoinResponse, tonic::Status> {
     let consortium = consortium.0.to_vec();
     let mut gossip = GossipClient::new(dialled.channel.clone())
         .max_decoding_message_size(MAX_CHARTER_MESSAGE_BYTES);
@@ -118,7 +118,7 @@ async fn welcome(
         Err(status) if status.code() == Code::Unimplemented => None,
         Err(status) => return Err(status),
     };
-    Ok(Welcome { from, charters, peppers })
+    Ok(JoinResponse { from, charters, peppers })
 }
 
 fn bad_answer(error: impl std::fmt::Display) -> tonic::Status {

@@ -2,7 +2,7 @@
 
 use std::sync::{Arc, OnceLock};
 
-use interlock_engine::ledger::LedgerFault;
+use interlock_engine::ledger::LedgerError;
 use interlock_engine::replica::{EntryFilter, JournalEvent, read_retained_journal};
 use interlock_record::{Span, Time};
 use interlock_store::Store;
@@ -71,7 +71,7 @@ impl EarlierBackup {
     }
 }
 
-fn look(store: &Store, through: u64, now: Time) -> Result<Found, LedgerFault> {
+fn look(store: &Store, through: u64, now: Time) -> Result<Found, LedgerError> {
     let first = through.saturating_sub(ENTRIES_AT_ONCE - 1).max(1);
     let most = usize::try_from(through - first + 1).unwrap_or(usize::MAX);
     let page = read_retained_journal(store, first, most, EntryFilter::Changes)?;

@@ -42,10 +42,10 @@ pub mod writer;
 
 pub use backup::{RestoreOptions, restore};
 pub use charter_watch::CharterWatch;
-pub use config::{Config, Materials};
+pub use config::{Config, LoadedConfig};
 pub use interlock_store::StoreError;
 pub use listeners::certificate_end;
 pub use run::{FirstSignature, run};
 pub use sandbox::{SLOW_LOOKUP, Sandbox};
-pub use start_fault::StartFault;
+pub use start_fault::StartFailureKind;
 pub use store_files::{check_store, repair_store};

@@ -4,7 +4,7 @@
 
 use std::time::Duration;
 
-use interlock_engine::replica::{Drafted, Input, RetentionRound};
+use interlock_engine::replica::{Input, RetentionRound, SaltedDraft};
 use interlock_record::{Erase, EraseGround, FeedId, Statement, StatementId};
 use interlock_store::Store;
 
@@ -83,10 +83,10 @@ impl Retention {
     }
 
     async fn erase(&self, over: Vec<StatementId>) -> anyhow::Result<()> {
-        let erase = |statement| -> anyhow::Result<Drafted> {
+        let erase = |statement| -> anyhow::Result<SaltedDraft> {
             let ground = EraseGround::Retention;
             let statement = Statement::Erase(Erase { statement, ground });
-            Ok(Drafted::new(random()?, statement))
+            Ok(SaltedDraft::new(random()?, statement))
         };
         let drafts = over.into_iter().map(erase).collect::<anyhow::Result<Vec<_>>>()?;
         let statements = drafts.len();

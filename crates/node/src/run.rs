@@ -8,8 +8,8 @@ use interlock_engine::replica::has_unqueued_destruction;
 use tokio::sync::oneshot;
 use tokio::task::JoinSet;
 
-use crate::config::Materials;
-use crate::destroyer::{Destructions, Scope};
+use crate::config::LoadedConfig;
+use crate::destroyer::{PurgeHandle, Scope};
 use crate::lookup_log::LookupLog;
 use crate::metrics::{self, WriterMeters};
 use crate::services::Services;
@@ -38,7 +38,7 @@ pub enum FirstSignature {
 /// # Errors
 /// When the node cannot start, or its disk fails; says why and where.
 pub async fn run(
-    materials: Materials,
+    materials: LoadedConfig,
     first_signature: FirstSignature,
     network: impl Network,
     stop: impl Future<Output = ()>,
@@ -57,7 +57,7 @@ pub async fn run(
     last_commit.follow(&store)?;
     config.check_peppers_at_start(&node.peppers, replica.charters())?;
     let (writing, side) = Writing::new(replica, &node.clock);
-    let destructions = Destructions::new(Scope::of(has_unqueued_destruction(&store)?));
+    let destructions = PurgeHandle::new(Scope::of(has_unqueued_destruction(&store)?));
     let (shutdown_trigger, shutdown) = Shutdown::channel();
     let (mut listeners, mut peers) = (JoinSet::new(), JoinSet::new());
     let stores = (store.clone(), content_keys, last_commit.salts());

@@ -6,7 +6,7 @@
 
 use std::io;
 
-use interlock_engine::replica::{REQUEST_MARK_BYTES, Request};
+use interlock_engine::replica::{IdempotencyKey, REQUEST_MARK_BYTES};
 use interlock_record::SALT_BYTES;
 use sha2::{Digest as _, Sha256};
 use zeroize::Zeroizing;
@@ -33,7 +33,11 @@ impl Salts {
     ///
     /// # Errors
     /// When the system has no random bytes.
-    pub fn salt(&self, request: Option<&Request>, index: u32) -> io::Result<[u8; SALT_BYTES]> {
+    pub fn salt(
+        &self,
+        request: Option<&IdempotencyKey>,
+        index: u32,
+    ) -> io::Result<[u8; SALT_BYTES]> {
         let mut salt: [u8; SALT_BYTES] = random()?;
         if let Some(request) = request {
             let mut hash = Sha256::new();
@@ -62,7 +66,7 @@ mod tests {
 
     #[test]
     fn only_the_mark_of_a_retried_request_is_the_same() {
-        let request = |key: &str| Request::new(key.to_owned(), Digest([1; 32]));
+        let request = |key: &str| IdempotencyKey::new(key.to_owned(), Digest([1; 32]));
         let salts = Salts::new([7; 32]);
         let salt = |key: &str, index| salts.salt(Some(&request(key)), index).expect("randomness");
         let split = |salt: [u8; SALT_BYTES]| {

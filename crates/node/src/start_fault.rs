@@ -11,7 +11,7 @@ use crate::custody::last_signed::LastSignedError;
 
 /// What another start would find.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum StartFault {
+pub enum StartFailureKind {
     /// The same, until somebody has corrected a file, its owner or its mode.
     Lasting,
     /// Perhaps nothing: a full disk has room again, a signer is there, another process has ended.
@@ -23,33 +23,37 @@ pub enum StartFault {
 #[error("{0}")]
 pub(crate) struct NeedsOperator(pub String);
 
-impl StartFault {
+impl StartFailureKind {
     /// Of the error with which a start ended; none: that does not tell.
     pub fn of(error: &anyhow::Error) -> Option<Self> {
         error.chain().find_map(of_cause)
     }
 }
 
-fn of_cause(cause: &(dyn Error + 'static)) -> Option<StartFault> {
+fn of_cause(cause: &(dyn Error + 'static)) -> Option<StartFailureKind> {
     if cause.is::<NeedsOperator>() || is_wrong_password(cause) {
-        return Some(StartFault::Lasting);
+        return Some(StartFailureKind::Lasting);
     }
     if let Some(error) = cause.downcast_ref::<io::Error>() {
         return of_io(error);
     }
     if let Some(error) = cause.downcast_ref::<StoreError>() {
-        return Some(if error.is_lasting() { StartFault::Lasting } else { StartFault::Passing });
+        return Some(if error.is_lasting() {
+            StartFailureKind::Lasting
+        } else {
+            StartFailureKind::Passing
+        });
     }
     if let Some(error) = cause.downcast_ref::<SigningFailed>() {
         let is_away = matches!(error, SigningFailed::Unavailable(_) | SigningFailed::Unanswered(_));
-        return Some(if is_away { StartFault::Passing } else { StartFault::Lasting });
+        return Some(if is_away { StartFailureKind::Passing } else { StartFailureKind::Lasting });
     }
     if let Some(error) = cause.downcast_ref::<LastSignedError>() {
         return match error {
             LastSignedError::Io { error, .. } => of_io(error),
             LastSignedError::Lock(error) => of_lock(error),
             LastSignedError::Damaged { .. } | LastSignedError::OtherFeed { .. } => {
-                Some(StartFault::Lasting)
+                Some(StartFailureKind::Lasting)
             }
         };
     }
@@ -61,18 +65,20 @@ pub(crate) fn is_wrong_password(cause: &(dyn Error + 'static)) -> bool {
     matches!(cause.downcast_ref(), Some(interlock_cluster::Error::WrongPassword(_)))
 }
 
-fn of_lock(error: &LockError) -> Option<StartFault> {
+fn of_lock(error: &LockError) -> Option<StartFailureKind> {
     match error {
-        LockError::Held { .. } => Some(StartFault::Passing),
+        LockError::Held { .. } => Some(StartFailureKind::Passing),
         LockError::Io { error, .. } => of_io(error),
     }
 }
 
-fn of_io(error: &io::Error) -> Option<StartFault> {
+fn of_io(error: &io::Error) -> Option<StartFailureKind> {
     match error.kind() {
-        ErrorKind::PermissionDenied | ErrorKind::ReadOnlyFilesystem => Some(StartFault::Lasting),
+        ErrorKind::PermissionDenied | ErrorKind::ReadOnlyFilesystem => {
+            Some(StartFailureKind::Lasting)
+        }
         ErrorKind::StorageFull | ErrorKind::QuotaExceeded | ErrorKind::AddrInUse => {
-            Some(StartFault::Passing)
+            Some(StartFailureKind::Passing)
         }
         _ => None,
     }
@@ -93,11 +99,17 @@ mod tests {
 
     #[test]
     fn a_full_disk_passes_and_a_wrong_owner_lasts() {
-        assert_eq!(StartFault::of(&signed(ErrorKind::PermissionDenied)), Some(StartFault::Lasting));
-        assert_eq!(StartFault::of(&signed(ErrorKind::StorageFull)), Some(StartFault::Passing));
+        assert_eq!(
+            StartFailureKind::of(&signed(ErrorKind::PermissionDenied)),
+            Some(StartFailureKind::Lasting)
+        );
+        assert_eq!(
+            StartFailureKind::of(&signed(ErrorKind::StorageFull)),
+            Some(StartFailureKind::Passing)
+        );
         let listening = Err::<(), _>(io::Error::from(ErrorKind::AddrInUse)).context("listening");
         let error = listening.expect_err("it is in use");
-        assert_eq!(StartFault::of(&error), Some(StartFault::Passing));
-        assert_eq!(StartFault::of(&anyhow::anyhow!("something else")), None);
+        assert_eq!(StartFailureKind::of(&error), Some(StartFailureKind::Passing));
+        assert_eq!(StartFailureKind::of(&anyhow::anyhow!("something else")), None);
     }
 }

@@ -7,7 +7,9 @@ use anyhow::{Context as _, anyhow, ensure};
 use interlock_engine::charter::{Charter, SignedCharter};
 use interlock_engine::ledger::MetaKey;
 use interlock_engine::local::{LocalSettings, Mode};
-use interlock_engine::replica::{MissingHead, Opening, Replica, SEEN_EVERY, Start, head_of};
+use interlock_engine::replica::{
+    MissingHead, Replica, ReplicaConfig, SEEN_EVERY, SigningPrecondition, head_of,
+};
 use interlock_record::{ConsortiumId, FeedId, Placeholders, Signer, Time};
 use interlock_store::{ContentKeys, Store};
 use tokio::sync::{mpsc, oneshot, watch};
@@ -17,13 +19,13 @@ use crate::access::Access;
 use crate::charter_watch::CharterWatch;
 use crate::clock::{Clock, random};
 use crate::cluster::Cluster;
-use crate::config::{ClusterConfig, Config, Materials};
+use crate::config::{ClusterConfig, Config, LoadedConfig};
 use crate::custody::TransportKeys;
 use crate::custody::file_lock::KeyLock;
 use crate::custody::last_commit::LastCommitFile;
 use crate::custody::last_signed::LastSigned;
 use crate::custody::unconfirmed::UnconfirmedMarker;
-use crate::destroyer::{Destructions, destroy_forever};
+use crate::destroyer::{PurgeHandle, destroy_forever};
 use crate::disk_space::DiskWatch;
 use crate::lookup_log::LookupLog;
 use crate::metrics::WriterMeters;
@@ -46,7 +48,7 @@ use crate::writer::{self, AfterCommit, WriterHandle, WriterParts, WriterQueue};
 /// How many pulls are queued at most.
 const MAX_WAITING_PULLS: usize = 1_024;
 
-/// A node's [`Materials`], ready to be shared.
+/// A node's [`LoadedConfig`], ready to be shared.
 pub(crate) struct Node {
     pub config: Config,
     pub first: Charter,
@@ -60,9 +62,9 @@ pub(crate) struct Node {
     sandbox: Arc<Sandbox>,
 }
 
-impl From<Materials> for Node {
-    fn from(materials: Materials) -> Self {
-        let Materials { config, first, later, feed, signer, clock, .. } = materials;
+impl From<LoadedConfig> for Node {
+    fn from(materials: LoadedConfig) -> Self {
+        let LoadedConfig { config, first, later, feed, signer, clock, .. } = materials;
         let (peppers, placeholders) = (materials.peppers.into(), materials.placeholders.into());
         let (settings, sandbox) = (materials.settings.into(), materials.sandbox.into());
         Self { config, first, later, feed, signer, peppers, placeholders, settings, clock, sandbox }
@@ -105,12 +107,12 @@ impl Node {
     /// Opens the replica. After a restore it first rebuilds everything that is derived from the log.
     pub(crate) fn open_replica(
         &self,
-        start: Start,
+        start: SigningPrecondition,
         store: &Store,
         last_run: Option<Time>,
     ) -> anyhow::Result<Replica> {
         let (first, later, signer) = (self.first.clone(), self.later.clone(), self.signer.clone());
-        let opening = Opening { first, later, feed: self.feed, signer, start };
+        let opening = ReplicaConfig { first, later, feed: self.feed, signer, start };
         let settings = LocalSettings::clone(&self.settings);
         let mut replica = Replica::open(store, opening)?.with_settings(store, settings)?;
         replica = replica.with_last_run(last_run).with_encoding(self.config.encoding());
@@ -237,7 +239,7 @@ impl Writing {
         context: &PeerContext,
         disk: impl Disk<AfterCommit>,
         (destructions, unconfirmed, meters): (
-            Option<Destructions>,
+            Option<PurgeHandle>,
             Option<UnconfirmedMarker>,
             WriterMeters,
         ),
@@ -278,7 +280,7 @@ impl Writing {
 /// Starts the tasks that look after this node's own files.
 pub(crate) fn spawn_local_tasks(
     services: &Services,
-    destructions: Destructions,
+    destructions: PurgeHandle,
     last_commit: &LastCommitFile,
     tasks: &mut JoinSet<()>,
 ) -> std::io::Result<()> {
@@ -323,11 +325,14 @@ pub(crate) fn start_of(
     last_signed: &mut LastSigned,
     store: &Store,
     feed: FeedId,
-) -> anyhow::Result<(Start, Option<UnconfirmedMarker>)> {
+) -> anyhow::Result<(SigningPrecondition, Option<UnconfirmedMarker>)> {
     let marker = UnconfirmedMarker::open(last_signed)?;
     if let FirstSignature::Forced(reason) = first {
         tracing::warn!(reason, "signs without having asked the others first");
-        return Ok((Start::Forced { reason, last_signed: last_signed.head() }, marker));
+        return Ok((
+            SigningPrecondition::Forced { reason, last_signed: last_signed.head() },
+            marker,
+        ));
     }
     if last_signed.head().is_none()
         && let Some(head) = head_of(store, feed)?
@@ -339,8 +344,8 @@ pub(crate) fn start_of(
         last_signed.remember(head)?;
     }
     let start = match last_signed.head() {
-        Some(head) if marker.is_some() => Start::Unconfirmed { head },
-        last_signed => Start::Careful { last_signed },
+        Some(head) if marker.is_some() => SigningPrecondition::Unconfirmed { head },
+        last_signed => SigningPrecondition::Careful { last_signed },
     };
     Ok((start, marker))
 }

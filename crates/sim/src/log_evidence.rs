@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::evidence::{Cure, Evidence, Flag, Origin};
 use interlock_engine::policy::Schedule;
-use interlock_engine::timeline::{Setting, View, timeline};
+use interlock_engine::timeline::{EvaluationContext, Perspective, timeline};
 use interlock_record::{CureKind, FeedNumber, Measure, MemberId, Position, Time};
 
 use crate::events::{FlagContent, Op};
@@ -107,7 +107,8 @@ impl LogEvidence {
 
     /// What the consortium decides under these policies, as far as it is about `measure`.
     pub fn outcome(&self, policies: &Schedule, measure: Measure) -> Outcome {
-        let setting = Setting { policies, members: &self.members, view: View::Consortium };
+        let setting =
+            EvaluationContext { policies, members: &self.members, view: Perspective::Consortium };
         let mut outcome = Outcome::default();
         for evidence in self.subjects.values() {
             let timeline = timeline(&setting, evidence);

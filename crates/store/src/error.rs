@@ -3,7 +3,7 @@
 use std::io::ErrorKind as IoErrorKind;
 use std::path::PathBuf;
 
-use interlock_engine::ledger::LedgerFault;
+use interlock_engine::ledger::LedgerError;
 use interlock_record::ConsortiumId;
 use rocksdb::ErrorKind;
 
@@ -151,7 +151,7 @@ pub enum StoreError {
     },
     /// A row cannot be read.
     #[error(transparent)]
-    Unreadable(LedgerFault),
+    Unreadable(LedgerError),
     /// The system has no random bytes to give.
     #[error("cannot get random bytes: {0}")]
     NoRandomness(#[source] std::io::Error),

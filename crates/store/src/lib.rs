@@ -23,7 +23,7 @@ use std::path::Path;
 use std::sync::{Arc, LazyLock, RwLock};
 
 use interlock_engine::ledger::{
-    BASE_FORMAT, Changes, Column, Layers, Ledger, LedgerFault, MetaKey, NEWEST_FORMAT, Row,
+    BASE_FORMAT, Changes, Column, Layers, Ledger, LedgerError, MetaKey, NEWEST_FORMAT, Row,
 };
 use interlock_record::ConsortiumId;
 use rocksdb::{
@@ -212,12 +212,12 @@ impl Store {
     /// have to be read.
     ///
     /// # Errors
-    /// [`LedgerFault::Storage`].
+    /// [`LedgerError::Storage`].
     pub fn cached_many(
         &self,
         column: Column,
         keys: &[&[u8]],
-    ) -> Result<Option<Vec<Option<Vec<u8>>>>, LedgerFault> {
+    ) -> Result<Option<Vec<Option<Vec<u8>>>>, LedgerError> {
         if self.preview.is_some() {
             return Ok(None);
         }
@@ -237,12 +237,12 @@ impl Store {
     /// `false`.
     ///
     /// # Errors
-    /// [`LedgerFault::Storage`].
+    /// [`LedgerError::Storage`].
     pub fn scan(
         &self,
         column: Column,
         mut visit: impl FnMut(&[u8], &[u8]) -> bool,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         for row in self.db.iterator_cf(self.handle(column), IteratorMode::Start) {
             let (key, value) = row.map_err(fault)?;
             if !visit(&key, &value) {
@@ -272,12 +272,12 @@ fn known_format(path: &Path, found: u32) -> Result<(), StoreError> {
     }
 }
 
-fn fault(error: rocksdb::Error) -> LedgerFault {
-    LedgerFault::Storage(Box::new(error))
+fn fault(error: rocksdb::Error) -> LedgerError {
+    LedgerError::Storage(Box::new(error))
 }
 
 impl Ledger for Store {
-    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerFault> {
+    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerError> {
         if let Some(layers) = &self.preview {
             return layers.get(column, key);
         }
@@ -288,7 +288,7 @@ impl Ledger for Store {
         &self,
         column: Column,
         keys: &[&[u8]],
-    ) -> Result<Vec<Option<Vec<u8>>>, LedgerFault> {
+    ) -> Result<Vec<Option<Vec<u8>>>, LedgerError> {
         if self.preview.is_some() || keys.len() < MIN_BATCH_KEYS {
             return keys.iter().map(|key| self.get(column, key)).collect();
         }
@@ -303,7 +303,7 @@ impl Ledger for Store {
         from: &[u8],
         to: &[u8],
         most: usize,
-    ) -> Result<Vec<Row>, LedgerFault> {
+    ) -> Result<Vec<Row>, LedgerError> {
         if let Some(layers) = &self.preview {
             return layers.range(column, from, to, most);
         }

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 
 use chacha20poly1305::aead::{Aead as _, KeyInit as _};
 use chacha20poly1305::{ChaCha20Poly1305, Nonce};
-use interlock_engine::ledger::{Column, Ledger, LedgerFault, Row, RowChange};
+use interlock_engine::ledger::{Column, Ledger, LedgerError, Row, RowChange};
 use rocksdb::{
     BlockBasedIndexType, BlockBasedOptions, Cache, ColumnFamily, ColumnFamilyDescriptor, DB,
     DBCompressionType, IteratorMode, Options, ReadOptions, WriteBatch, WriteOptions,
@@ -93,10 +93,10 @@ impl ScratchLedger {
         [&number[..], &sealed.expect("a row is shorter than the cipher's limit")].concat()
     }
 
-    fn unseal(&self, stored: &[u8]) -> Result<Vec<u8>, LedgerFault> {
+    fn unseal(&self, stored: &[u8]) -> Result<Vec<u8>, LedgerError> {
         let parts = stored.split_first_chunk();
         let value = parts.and_then(|(number, it)| self.cipher.decrypt(&nonce(*number), it).ok());
-        value.ok_or_else(|| LedgerFault::Storage("a temporary file is damaged".into()))
+        value.ok_or_else(|| LedgerError::Storage("a temporary file is damaged".into()))
     }
 
     fn handle(&self, column: Column) -> &ColumnFamily {
@@ -105,7 +105,7 @@ impl ScratchLedger {
 }
 
 impl Ledger for ScratchLedger {
-    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerFault> {
+    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerError> {
         let stored = self.db.get_pinned_cf(self.handle(column), key).map_err(fault)?;
         stored.map(|stored| self.unseal(&stored)).transpose()
     }
@@ -116,7 +116,7 @@ impl Ledger for ScratchLedger {
         from: &[u8],
         to: &[u8],
         most: usize,
-    ) -> Result<Vec<Row>, LedgerFault> {
+    ) -> Result<Vec<Row>, LedgerError> {
         if from >= to {
             return Ok(Vec::new());
         }

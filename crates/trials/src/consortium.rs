@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use std::sync::Arc;
 
 use interlock_engine::charter::{Charter, CharterSignature, Role, SignedCharter};
-use interlock_engine::replica::{Opening, Start};
+use interlock_engine::replica::{ReplicaConfig, SigningPrecondition};
 use interlock_record::{ConsortiumId, FeedId, FeedNumber, MemberId, Pepper, SigningKey, Time, hex};
 
 /// A policy under which little is needed to see every measure: two of three hard flags lock.
@@ -169,10 +169,10 @@ impl Consortium {
     ///
     /// # Panics
     /// When the charter does not name the feed.
-    pub fn opening(&self, feed: FeedId, start: Start) -> Opening {
+    pub fn opening(&self, feed: FeedId, start: SigningPrecondition) -> ReplicaConfig {
         let first = Charter::clone(&self.charter);
         let signer = Arc::new(self.key(feed));
-        Opening { first, later: Vec::new(), feed, signer, start }
+        ReplicaConfig { first, later: Vec::new(), feed, signer, start }
     }
 
     /// The consortium's id.

@@ -19,7 +19,7 @@ use std::collections::BTreeMap;
 
 use interlock_engine::ledger::MemoryLedger;
 use interlock_engine::replica::{
-    Drafted, Effect, Input, PublishRefused, Published, Replica, Request,
+    Effect, IdempotencyKey, Input, PublishRefused, Published, Replica, SaltedDraft,
 };
 use interlock_record::{FeedNumber, MemberId, SALT_BYTES, Span, Statement, StatementId, Time};
 
@@ -195,7 +195,7 @@ impl Network {
         &mut self,
         member: MemberId,
         statements: Vec<Statement>,
-        request: Option<Request>,
+        request: Option<IdempotencyKey>,
     ) -> u64 {
         self.tickets += 1;
         let ticket = self.tickets;
@@ -226,8 +226,8 @@ impl Network {
         self.now = end;
     }
 
-    fn salted(&mut self, statements: Vec<Statement>) -> Vec<Drafted> {
-        let drafted = |statement| Drafted::new(self.salt(), statement);
+    fn salted(&mut self, statements: Vec<Statement>) -> Vec<SaltedDraft> {
+        let drafted = |statement| SaltedDraft::new(self.salt(), statement);
         statements.into_iter().map(drafted).collect()
     }
 
@@ -356,7 +356,7 @@ impl Network {
             Effect::CharterChanged(_)
             | Effect::CharterUnreadable(_)
             | Effect::Destroy(_)
-            | Effect::LocalDone { .. }
+            | Effect::ActionOutcome { .. }
             | Effect::Previewed { .. }
             | Effect::BrakeAnswered { .. }
             | Effect::LoansReported { .. }

@@ -8,7 +8,8 @@ use anyhow::{Context as _, bail};
 use interlock_engine::ledger::rows::{LoanState, LoanStatus};
 use interlock_engine::local::IdentifierTags;
 use interlock_engine::replica::{
-    Drafted, Effect, Input, LoanBatch, LoanReport, LoanResult, Request, RetentionRound, Seed,
+    Effect, IdempotencyKey, Input, LoanBatch, LoanReport, LoanResult, RetentionRound, SaltedDraft,
+    Seed,
 };
 use interlock_record::{
     Activity, ActivityKind, Digest, Erase, EraseGround, FeedHead, FeedId, Flag, IdType,
@@ -188,8 +189,8 @@ impl<'a> Load<'a> {
         let mut statements = self.news(own());
         statements.extend(self.planned.remove(&(self.day, own())).unwrap_or_default());
         let calls = (0..).zip(&statements).map(|(ticket, statement)| {
-            let request = Some(Request::new(hex(&self.bytes::<16>()), Digest(self.bytes())));
-            let statements = vec![Drafted::new(self.bytes(), statement.clone())];
+            let request = Some(IdempotencyKey::new(hex(&self.bytes::<16>()), Digest(self.bytes())));
+            let statements = vec![SaltedDraft::new(self.bytes(), statement.clone())];
             Input::Publish { ticket, statements, request }
         });
         let calls = calls.collect();
@@ -271,7 +272,8 @@ impl<'a> Load<'a> {
         if statements.is_empty() {
             return Ok(());
         }
-        let statements = statements.into_iter().map(|it| Drafted::new(self.bytes(), it)).collect();
+        let statements =
+            statements.into_iter().map(|it| SaltedDraft::new(self.bytes(), it)).collect();
         for effect in
             node.step(self.now(), vec![Input::Publish { ticket: 0, statements, request: None }])?
         {

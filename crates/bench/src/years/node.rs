@@ -8,7 +8,7 @@ use anyhow::{Context as _, ensure};
 use interlock_engine::ledger::rows::Encoding;
 use interlock_engine::ledger::{Column, Ledger as _, PENDING_ERASURES, decision_of};
 use interlock_engine::local::{LocalSettings, RetentionSettings};
-use interlock_engine::replica::{Effect, Input, Replica, Seed, Start};
+use interlock_engine::replica::{Effect, Input, Replica, Seed, SigningPrecondition};
 use interlock_node::destroyer::{Scope, destroy};
 use interlock_record::{SubjectTag, Time};
 use interlock_store::{ContentKeys, DEFAULT_CACHE_BYTES, Store};
@@ -168,7 +168,7 @@ fn start(
     let store =
         Store::open_with_cache(&directory.join("data"), [1; 8], DEFAULT_CACHE_BYTES / SCALE)?;
     let keys = ContentKeys::open(&directory.join("content-keys"))?;
-    let start = Start::Forced { reason: "a benchmark".to_owned(), last_signed: None };
+    let start = SigningPrecondition::Forced { reason: "a benchmark".to_owned(), last_signed: None };
     let retention =
         RetentionSettings { journal: Some(RETENTION), idempotency_keys: Some(RETENTION) };
     let mut replica = Replica::open(&store, consortium.opening(feed(0, 1), start))?

@@ -2,7 +2,7 @@
 
 use anyhow::{Context as _, anyhow};
 use interlock_node::transport::Tcp;
-use interlock_node::{FirstSignature, Materials};
+use interlock_node::{FirstSignature, LoadedConfig};
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 
@@ -15,7 +15,7 @@ pub(crate) struct Nodes {
 
 impl Nodes {
     /// Starts a node for each member.
-    pub(crate) fn start(members: Vec<(&'static str, Materials)>) -> Self {
+    pub(crate) fn start(members: Vec<(&'static str, LoadedConfig)>) -> Self {
         let (stop, stopped) = watch::channel(false);
         let mut running = JoinSet::new();
         for (member, materials) in members {

@@ -11,9 +11,9 @@ pub use jiff::tz::TimeZone;
 
 pub use self::sections::percent;
 pub use self::summary::activity_reason;
-use crate::view::{Account, Term};
+use crate::view::{ExplanationView, Term};
 
-/// An [`Account`] as sentences and tables.
+/// An [`ExplanationView`] as sentences and tables.
 ///
 /// All strings are plain text and may contain user input: escape them for a terminal or for HTML.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -102,7 +102,7 @@ pub enum ColumnKind {
 
 impl Explanation {
     /// Explains `account` in `language`, with all times in `zone`.
-    pub fn new(account: &Account, language: Language, zone: &TimeZone) -> Self {
+    pub fn new(account: &ExplanationView, language: Language, zone: &TimeZone) -> Self {
         let writer = Writer { account, language, zone };
         let render = |message: Message| message.text(language);
         Self {
@@ -120,7 +120,7 @@ impl Explanation {
 const ABSENT: &str = "-";
 
 struct Writer<'a> {
-    account: &'a Account,
+    account: &'a ExplanationView,
     language: Language,
     zone: &'a TimeZone,
 }

@@ -7,7 +7,7 @@ use interlock_i18n::{Message, msg};
 use super::ColumnKind::{self, Number, Prose, Text};
 use super::{ABSENT, Body, Column, Section, Topic, Writer, duration, name};
 use crate::view::{
-    Account, Amounts, FlagView, LocalActView, RuleView, SeenView, Standing, TransitionView,
+    Amounts, ExplanationView, FlagView, LocalActView, RuleView, SeenView, Standing, TransitionView,
 };
 
 /// A column's title and kind, and its cell in one row.
@@ -81,7 +81,7 @@ impl Writer<'_> {
     }
 
     fn rules(&self) -> Option<(Message, Body)> {
-        let Account { measures, flags, .. } = self.account;
+        let ExplanationView { measures, flags, .. } = self.account;
         if flags.is_empty() {
             return None;
         }
@@ -127,7 +127,7 @@ impl Writer<'_> {
     }
 
     fn changes(&self) -> (Message, Body) {
-        let Account { at, freshness, transitions, .. } = self.account;
+        let ExplanationView { at, freshness, transitions, .. } = self.account;
         let now = freshness.as_of.max(*at);
         let rows = transitions.iter().map(|change| {
             vec![
@@ -167,7 +167,7 @@ impl Writer<'_> {
     }
 
     fn ids(&self) -> (Message, Body) {
-        let Account { decision, flags, .. } = self.account;
+        let ExplanationView { decision, flags, .. } = self.account;
         let flags =
             (1u32..).zip(flags).map(|(number, it)| (msg!(explain_flag, number), &it.statement));
         let ids = iter::once((msg!(explain_borrower), &decision.subject)).chain(flags);

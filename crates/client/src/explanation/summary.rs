@@ -7,14 +7,16 @@ use interlock_record::{ActivityKind, Measure, Reason, Time};
 
 use super::{Writer, duration, name};
 use crate::diagnostic;
-use crate::view::{Account, ActivityView, AppliedBecause, DecisionView, EndingView, Hint, Term};
+use crate::view::{
+    ActivityView, AppliedBecause, DecisionView, EndingView, ExplanationView, Hint, Term,
+};
 
 /// The headline names the explained instant if it is further than this from the present.
 const PRESENT_MICROS: u64 = 60_000_000;
 
 impl Writer<'_> {
     pub(super) fn headline(&self) -> Message {
-        let Account { at, decision, freshness, .. } = self.account;
+        let ExplanationView { at, decision, freshness, .. } = self.account;
         let times = at.zip(freshness.as_of);
         let times = times.filter(|(at, now)| at.micros().abs_diff(now.micros()) > PRESENT_MICROS);
         let how = match decision.because {
@@ -36,7 +38,7 @@ impl Writer<'_> {
     }
 
     fn period(&self) -> Option<Message> {
-        let Account { decision, borrower, transitions, local, .. } = self.account;
+        let ExplanationView { decision, borrower, transitions, local, .. } = self.account;
         let since = borrower.since.map(|since| self.minute(since));
         let Some(end) = decision.apply_until else {
             return (decision.apply != Measure::None).then(|| msg!(explain_period_open, since));
@@ -54,7 +56,7 @@ impl Writer<'_> {
     }
 
     fn reasons(&self) -> Option<Message> {
-        let Account { decision, borrower, activities, .. } = self.account;
+        let ExplanationView { decision, borrower, activities, .. } = self.account;
         if decision.apply == Measure::None {
             return None;
         }
@@ -68,7 +70,7 @@ impl Writer<'_> {
 
     /// A reason and its reporters. There are none if only this member's own decision counts it.
     fn reported(&self, reason: Term<Reason>) -> Message {
-        let Account { decision, flags, .. } = self.account;
+        let ExplanationView { decision, flags, .. } = self.account;
         let flags = flags.iter().filter(|flag| {
             flag.reason == reason && flag.points > 0 && flag.supports >= decision.apply
         });
@@ -98,7 +100,7 @@ impl Writer<'_> {
     }
 
     pub(super) fn notes(&self) -> Vec<Message> {
-        let Account { decision, borrower, hints, .. } = self.account;
+        let ExplanationView { decision, borrower, hints, .. } = self.account;
         let is_suspected = decision.apply != Measure::None
             && borrower.reasons.iter().any(|principal| principal.reason == Reason::FraudSuspected);
         let caution = is_suspected.then(|| msg!(explain_note_suspicion));

@@ -31,7 +31,7 @@ fn every_api_name_has_its_wording() {
         }
     }
     for measure in Measure::ALL {
-        let mut account = Account::from(v1::ExplainResponse::default());
+        let mut account = ExplanationView::from(v1::ExplainResponse::default());
         account.decision.apply = Term::Known(*measure);
         let text = Explanation::new(&account, Language::English, &TimeZone::UTC).headline;
         assert!(text.contains("here: "), "{text}");
@@ -70,7 +70,7 @@ fn a_clock_problem_is_translated_if_it_has_a_code() {
     {
         let problem = "the sentence".to_owned();
         let clock = v1::ClockStatus { problem, problem_diagnostic, ..Default::default() };
-        let mut account = Account::from(v1::ExplainResponse::default());
+        let mut account = ExplanationView::from(v1::ExplainResponse::default());
         account.freshness.clock = Some(clock.into());
         let explanation = Explanation::new(&account, Language::Chinese, &TimeZone::UTC);
         let warning = explanation.clock_warning.expect(expected);

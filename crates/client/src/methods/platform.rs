@@ -7,7 +7,9 @@ use interlock_i18n::Language;
 use interlock_record::Time;
 use interlock_wire::{timestamp, v1};
 
-use crate::view::{Account, ApplicationView, CustomerPage, FlagPage, FlagView, LookupView, Notice};
+use crate::view::{
+    ApplicationView, CustomerPage, ExplanationView, FlagPage, FlagView, LookupView, Notice,
+};
 use crate::{Borrower, Client, Error, Paged as _};
 
 /// The page size when reading all customers.
@@ -41,7 +43,7 @@ impl Client {
         &self,
         borrower: impl Into<Borrower>,
         at: Option<Time>,
-    ) -> Result<Account, Error> {
+    ) -> Result<ExplanationView, Error> {
         let (subject, borrower) = borrower.into().into_fields();
         let request =
             v1::ExplainRequest { subject, borrower, at: at.map(timestamp), ..Default::default() };

@@ -11,7 +11,7 @@ use super::{
 
 /// One subject's decision, the arithmetic behind it, and what people did about it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-pub struct Account {
+pub struct ExplanationView {
     /// The instant that is explained.
     pub at: Option<Time>,
     /// The resulting decision.
@@ -39,7 +39,10 @@ pub struct Account {
     pub freshness: FreshnessView,
 }
 
-impl From<v1::ExplainResponse> for Account {
+/// The name of [`ExplanationView`] in version 0.2.
+pub type Account = ExplanationView;
+
+impl From<v1::ExplainResponse> for ExplanationView {
     fn from(response: v1::ExplainResponse) -> Self {
         let mut account = Self {
             at: time(response.at),

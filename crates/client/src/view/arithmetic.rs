@@ -167,11 +167,11 @@ impl From<v1::MeasureAccount> for MeasureView {
     }
 }
 
-impl From<&timeline::MeasureAccount> for MeasureView {
-    fn from(account: &timeline::MeasureAccount) -> Self {
-        let timeline::MeasureAccount { points, issuers, peer_permille, .. } = *account;
+impl From<&timeline::MeasureScore> for MeasureView {
+    fn from(account: &timeline::MeasureScore) -> Self {
+        let timeline::MeasureScore { points, issuers, peer_permille, .. } = *account;
         let sums = Amounts { points, issuers, peer_permille };
-        let rule = |account: &timeline::RuleAccount| {
+        let rule = |account: &timeline::RuleEvaluation| {
             let Rule { points, issuers, peer_permille, .. } = account.rule;
             let needs = Amounts { points, issuers, peer_permille };
             RuleView {

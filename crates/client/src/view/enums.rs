@@ -362,19 +362,19 @@ string_enum! {
     }
 }
 
-impl From<timeline::Standing> for Standing {
-    fn from(standing: timeline::Standing) -> Self {
+impl From<timeline::FlagStatus> for Standing {
+    fn from(standing: timeline::FlagStatus) -> Self {
         match standing {
-            timeline::Standing::Counts => Self::Counts,
-            timeline::Standing::NotYet => Self::NotYet,
-            timeline::Standing::Expired => Self::Expired,
-            timeline::Standing::TakenBack => Self::TakenBack,
-            timeline::Standing::Replaced => Self::Replaced,
-            timeline::Standing::Settled => Self::Settled,
-            timeline::Standing::Echo => Self::Echo,
-            timeline::Standing::Held => Self::Held,
-            timeline::Standing::ReasonUnnamed => Self::ReasonUnnamed,
-            timeline::Standing::NotPropagated => Self::NotPropagated,
+            timeline::FlagStatus::Counts => Self::Counts,
+            timeline::FlagStatus::NotYet => Self::NotYet,
+            timeline::FlagStatus::Expired => Self::Expired,
+            timeline::FlagStatus::TakenBack => Self::TakenBack,
+            timeline::FlagStatus::Replaced => Self::Replaced,
+            timeline::FlagStatus::Settled => Self::Settled,
+            timeline::FlagStatus::Echo => Self::Echo,
+            timeline::FlagStatus::Held => Self::Held,
+            timeline::FlagStatus::ReasonUnnamed => Self::ReasonUnnamed,
+            timeline::FlagStatus::NotPropagated => Self::NotPropagated,
         }
     }
 }

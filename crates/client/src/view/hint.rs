@@ -7,7 +7,8 @@ use interlock_record::{Measure, Reason, Time};
 use serde::{Serialize, Serializer};
 
 use super::{
-    Account, AppliedBecause, ReadinessView, Standing, SubjectView, Term, UnreadableCharterView,
+    AppliedBecause, ExplanationView, ReadinessView, Standing, SubjectView, Term,
+    UnreadableCharterView,
 };
 
 /// One such thing.
@@ -105,7 +106,7 @@ pub enum Hint {
 
 impl Hint {
     /// What there is to say about an account.
-    pub(super) fn all(account: &Account) -> Vec<Self> {
+    pub(super) fn all(account: &ExplanationView) -> Vec<Self> {
         let mut hints = Vec::new();
         let SubjectView { apply, consortium, own, because, simulated, would_apply, .. } =
             &account.decision;
@@ -148,7 +149,7 @@ impl Hint {
         hints
     }
 
-    fn about_flags(account: &Account) -> Vec<Self> {
+    fn about_flags(account: &ExplanationView) -> Vec<Self> {
         let mut hints = Vec::new();
         for (number, flag) in (1u32..).zip(&account.flags) {
             if let Some(deadline) = flag.dispute_deadline {

@@ -31,7 +31,7 @@ use interlock_record::{Time, hex};
 use prost_types::Timestamp;
 
 pub use crate::term::Term;
-pub use account::Account;
+pub use account::{Account, ExplanationView};
 pub use activity::{ActivityView, SeenView};
 pub use approval::{ApprovalPage, ApprovalView};
 pub use arithmetic::{Amounts, FlagView, MeasureView, RuleView};

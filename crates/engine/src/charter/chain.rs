@@ -22,7 +22,7 @@ pub const MAX_RIVALS: usize = 16;
 
 /// Two or more successors of one version, each signed by a quorum.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Rivals {
+pub struct ConflictingCharters {
     /// The version before them, which stays in force.
     pub of: u32,
     /// Their hashes.
@@ -38,7 +38,7 @@ pub struct Charters {
     digest: Digest,
     /// The versions in force, from the first to the newest, without gaps; never empty.
     chain: Vec<Arc<Charter>>,
-    rivals: Option<Rivals>,
+    rivals: Option<ConflictingCharters>,
     policies: Schedule,
     /// Every member that any version lists: members stay listed for good.
     members: BTreeSet<MemberId>,
@@ -115,7 +115,7 @@ impl Charters {
                 }
                 Ok(None) => break,
                 Err(ids) => {
-                    rivals = Some(Rivals { of: newest.version, ids });
+                    rivals = Some(ConflictingCharters { of: newest.version, ids });
                     break;
                 }
             }
@@ -150,7 +150,7 @@ impl Charters {
     }
 
     /// The rival versions that block the chain, if there are any.
-    pub const fn rivals(&self) -> Option<&Rivals> {
+    pub const fn rivals(&self) -> Option<&ConflictingCharters> {
         self.rivals.as_ref()
     }
 

@@ -76,7 +76,7 @@ pub struct SignedCharter {
 /// Which groups' signatures are missing.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("version {version}: signed by {have} of the {need} groups that are needed of version {of}")]
-pub struct Unsigned {
+pub struct MissingSignatures {
     /// The version that is not signed by enough.
     pub version: u32,
     /// The version whose groups are counted.
@@ -104,7 +104,7 @@ pub enum BadCharter {
     NotASuccessor(#[from] NotASuccessor),
     /// Too few groups have signed it.
     #[error(transparent)]
-    Unsigned(#[from] Unsigned),
+    Unsigned(#[from] MissingSignatures),
     /// There are too many signatures, versions or rivals.
     #[error("expected at most {most} {what}")]
     TooMany {
@@ -132,17 +132,22 @@ impl BadCharter {
 /// Checks that enough groups have signed `next`, of the version before it and of its own.
 ///
 /// # Errors
-/// [`Unsigned`] where they have not.
+/// [`MissingSignatures`] where they have not.
 pub(super) fn check(
     previous: &Charter,
     next: &Charter,
     signatures: &[CharterSignature],
-) -> Result<(), Unsigned> {
+) -> Result<(), MissingSignatures> {
     for of in [previous, next] {
         let have = u32::try_from(signed_groups(of, previous, next, signatures).len());
         let have = have.unwrap_or(u32::MAX);
         if have < of.quorum {
-            return Err(Unsigned { version: next.version, of: of.version, have, need: of.quorum });
+            return Err(MissingSignatures {
+                version: next.version,
+                of: of.version,
+                have,
+                need: of.quorum,
+            });
         }
     }
     Ok(())

@@ -6,19 +6,19 @@ use interlock_record::mutants::{Mutant, mutated};
 use interlock_record::{FeedId, MemberId, Recall, Statement, StatementId, Time};
 
 use super::{
-    Activity, Cure, Dispute, Evidence, Flag, Ground, Hold, Ids, Origin, Receipt, Resolve,
+    Activity, Cure, Dispute, Evidence, Flag, Hold, Ids, Origin, Receipt, ReceiptBasis, Resolve,
     Withdrawal, recalls,
 };
-use crate::ledger::rows::Placed;
+use crate::ledger::rows::PositionedStatement;
 
 /// The statements that say something about others.
 #[derive(Default)]
 struct References<'a> {
-    withdrawals: BTreeMap<StatementId, Vec<&'a Placed>>,
+    withdrawals: BTreeMap<StatementId, Vec<&'a PositionedStatement>>,
     /// In the order of statements.
-    recalls: Vec<(&'a Recall, &'a Placed)>,
+    recalls: Vec<(&'a Recall, &'a PositionedStatement)>,
     /// By the record that they release.
-    releases: BTreeMap<(FeedId, u64), Vec<&'a Placed>>,
+    releases: BTreeMap<(FeedId, u64), Vec<&'a PositionedStatement>>,
 }
 
 /// What a statement's id leads to, as index into the evidence.
@@ -30,11 +30,11 @@ enum Target {
 
 /// The evidence that statements make, and the ids of its flags and activities. `statements` are those that
 /// concern one subject, in their order; what their issuer may not say means nothing.
-pub fn assemble(statements: &[Placed]) -> (Evidence, Ids<StatementId>) {
+pub fn assemble(statements: &[PositionedStatement]) -> (Evidence, Ids<StatementId>) {
     let mut evidence = Evidence::default();
     let mut ids = Ids { flags: Vec::with_capacity(statements.len()), activities: Vec::new() };
     // Of most subjects there are flags and nothing else.
-    let others: Vec<&Placed> = statements
+    let others: Vec<&PositionedStatement> = statements
         .iter()
         .filter(|placed| !matches!(placed.statement, Statement::Flag(_)))
         .collect();
@@ -100,7 +100,7 @@ pub fn assemble(statements: &[Placed]) -> (Evidence, Ids<StatementId>) {
 
 fn add(
     evidence: &mut Evidence,
-    placed: &Placed,
+    placed: &PositionedStatement,
     references: &References<'_>,
     places: &BTreeMap<StatementId, Target>,
 ) {
@@ -136,13 +136,13 @@ fn add(
         },
         Statement::Receipt(receipt) => {
             let ground = if receipt.caused_by.is_empty() {
-                Ground::Unnamed
+                ReceiptBasis::Unnamed
             } else {
                 let known = receipt.caused_by.iter().filter_map(|id| match places.get(id) {
                     Some(Target::Flag(index)) => Some(*index),
                     Some(Target::Activity(_)) | None => None,
                 });
-                Ground::Flags(known.collect())
+                ReceiptBasis::Flags(known.collect())
             };
             evidence.receipts.push(Receipt { position, measure: receipt.measure, ground });
         }
@@ -157,7 +157,7 @@ fn add(
 }
 
 impl<'a> References<'a> {
-    fn among(others: &[&'a Placed]) -> Self {
+    fn among(others: &[&'a PositionedStatement]) -> Self {
         let mut references = Self::default();
         for placed in others {
             match &placed.statement {
@@ -177,9 +177,13 @@ impl<'a> References<'a> {
     }
 
     /// When its issuer first withdrew the statement or, where it is a flag, recalled it.
-    fn taken_back(&self, target: &Placed, flag: Option<&interlock_record::Flag>) -> Withdrawal {
+    fn taken_back(
+        &self,
+        target: &PositionedStatement,
+        flag: Option<&interlock_record::Flag>,
+    ) -> Withdrawal {
         let at = target.position;
-        let by_issuer = |placed: &&&Placed| {
+        let by_issuer = |placed: &&&PositionedStatement| {
             placed.position.member == at.member
                 && (placed.position.feed == at.feed
                     || !mutated(Mutant::WithdrawalOfOtherFeedIgnored))
@@ -206,7 +210,7 @@ impl<'a> References<'a> {
     }
 
     /// Who released the flag's record, and when.
-    fn releases(&self, target: &Placed) -> Vec<(Time, MemberId)> {
+    fn releases(&self, target: &PositionedStatement) -> Vec<(Time, MemberId)> {
         let at = target.position;
         let record = (FeedId { member: at.member, number: at.feed }, at.sequence);
         let releases = self.releases.get(&record).into_iter().flatten();

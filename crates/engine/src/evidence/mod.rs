@@ -160,12 +160,12 @@ pub struct Receipt {
     /// What the member did.
     pub measure: Measure,
     /// On what ground.
-    pub ground: Ground,
+    pub ground: ReceiptBasis,
 }
 
 /// On what ground a member acted.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Ground {
+pub enum ReceiptBasis {
     /// It named none: the receipt counts until the member's next.
     Unnamed,
     /// It named flags: the receipt counts while one of them is live. Indices into

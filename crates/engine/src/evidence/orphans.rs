@@ -5,10 +5,12 @@ use std::collections::BTreeSet;
 use interlock_record::{Release, Statement};
 
 use super::recalls;
-use crate::ledger::rows::Placed;
+use crate::ledger::rows::PositionedStatement;
 
 /// Those of a subject's statements that refer to none of the others. They count nowhere.
-pub(crate) fn orphans(statements: &[Placed]) -> impl Iterator<Item = &Placed> {
+pub(crate) fn orphans(
+    statements: &[PositionedStatement],
+) -> impl Iterator<Item = &PositionedStatement> {
     let ids: BTreeSet<_> = statements.iter().map(|it| it.id).collect();
     let flags = || {
         statements.iter().filter_map(|placed| match &placed.statement {

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use interlock_record::SubjectTag;
 
 use super::rows::{DecisionRow, ScopeRow, StoredRow as _};
-use super::{Column, Ledger, LedgerFault, row};
+use super::{Column, Ledger, LedgerError, row};
 
 /// Rows with earlier changes, by their number.
 pub(crate) type History = BTreeMap<u32, ScopeRow>;
@@ -16,11 +16,11 @@ pub(crate) type History = BTreeMap<u32, ScopeRow>;
 /// The decision on a subject with all changes from the beginning on, if there is one.
 ///
 /// # Errors
-/// [`LedgerFault`].
+/// [`LedgerError`].
 pub fn decision_of(
     ledger: &dyn Ledger,
     subject: SubjectTag,
-) -> Result<Option<DecisionRow>, LedgerFault> {
+) -> Result<Option<DecisionRow>, LedgerError> {
     let decided = row::<DecisionRow>(ledger, subject.as_bytes())?;
     if decided.as_ref().is_none_or(|decided| !decided.is_divided()) {
         return Ok(decided);
@@ -38,7 +38,7 @@ pub fn decision_of(
 pub(crate) fn with_history(
     ledger: &dyn Ledger,
     subject: SubjectTag,
-) -> Result<(Option<DecisionRow>, History), LedgerFault> {
+) -> Result<(Option<DecisionRow>, History), LedgerError> {
     let (mut first, mut history) = (None, History::new());
     for (key, value) in ledger.prefix(Column::Decisions, subject.as_bytes())? {
         let row = DecisionRow::decode(&value)?;
@@ -66,11 +66,11 @@ impl DecisionRow {
 
 impl ScopeRow {
     /// Puts the earlier changes back to the front.
-    pub(crate) fn complete(&mut self, history: &History) -> Result<(), LedgerFault> {
+    pub(crate) fn complete(&mut self, history: &History) -> Result<(), LedgerError> {
         let Some(earlier) = self.earlier.take() else { return Ok(()) };
         let (mut transitions, mut effective) = (Vec::new(), Vec::new());
         for number in earlier.rows {
-            let part = history.get(&number).ok_or_else(|| LedgerFault::Corrupt {
+            let part = history.get(&number).ok_or_else(|| LedgerError::Corrupt {
                 column: Column::Decisions.name(),
                 what: "a row with earlier changes is missing".to_owned(),
             })?;

@@ -4,7 +4,7 @@ use interlock_record::SubjectTag;
 
 use super::layers::{merged, merged_values};
 use super::rows::{Encoding, StatementRow, StoredRow};
-use super::{Changes, Column, Ledger, LedgerFault, Row};
+use super::{Changes, Column, Ledger, LedgerError, Row};
 
 /// What a step reads from and writes to: a ledger with the step's own changes on top.
 pub struct Draft<'a> {
@@ -69,8 +69,8 @@ impl<'a> Draft<'a> {
     /// Reads a row.
     ///
     /// # Errors
-    /// [`LedgerFault`].
-    pub fn row<R: StoredRow>(&self, key: &[u8]) -> Result<Option<R>, LedgerFault> {
+    /// [`LedgerError`].
+    pub fn row<R: StoredRow>(&self, key: &[u8]) -> Result<Option<R>, LedgerError> {
         match self.in_memory(R::COLUMN, key) {
             Some(bytes) => bytes.map(R::decode).transpose(),
             None => row(self.ledger, key),
@@ -82,7 +82,7 @@ impl<'a> Draft<'a> {
         &mut self,
         column: Column,
         subjects: &[SubjectTag],
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         let keys = subjects.iter().map(|subject| subject.0.as_slice());
         let keys: Vec<&[u8]> = keys.filter(|key| self.in_memory(column, key).is_none()).collect();
         for (key, value) in keys.iter().zip(self.ledger.get_many(column, &keys)?) {
@@ -100,13 +100,13 @@ impl<'a> Draft<'a> {
 /// Reads a row of any ledger.
 ///
 /// # Errors
-/// [`LedgerFault`].
-pub(crate) fn row<R: StoredRow>(ledger: &dyn Ledger, key: &[u8]) -> Result<Option<R>, LedgerFault> {
+/// [`LedgerError`].
+pub(crate) fn row<R: StoredRow>(ledger: &dyn Ledger, key: &[u8]) -> Result<Option<R>, LedgerError> {
     ledger.get(R::COLUMN, key)?.map(|bytes| R::decode(&bytes)).transpose()
 }
 
 impl Ledger for Draft<'_> {
-    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerFault> {
+    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerError> {
         match self.in_memory(column, key) {
             Some(bytes) => Ok(bytes.map(<[u8]>::to_vec)),
             None => self.ledger.get(column, key),
@@ -117,7 +117,7 @@ impl Ledger for Draft<'_> {
         &self,
         column: Column,
         keys: &[&[u8]],
-    ) -> Result<Vec<Option<Vec<u8>>>, LedgerFault> {
+    ) -> Result<Vec<Option<Vec<u8>>>, LedgerError> {
         merged_values(self.ledger, |key| self.in_memory(column, key), column, keys)
     }
 
@@ -127,7 +127,7 @@ impl Ledger for Draft<'_> {
         from: &[u8],
         to: &[u8],
         most: usize,
-    ) -> Result<Vec<Row>, LedgerFault> {
+    ) -> Result<Vec<Row>, LedgerError> {
         let changed = self.changes.range(column, from, to).collect();
         merged(self.ledger, changed, (column, from, to), most)
     }

@@ -7,7 +7,7 @@
 use interlock_record::{Position, StatementId, SubjectTag};
 
 use super::rows::{EvidenceRow, StatementRow};
-use super::{Column, Draft, Feature, Ledger, LedgerFault};
+use super::{Column, Draft, Feature, Ledger, LedgerError};
 
 /// A row that grows beyond this is divided.
 const MAX_WHOLE_BYTES: usize = 128 * 1_024;
@@ -23,11 +23,11 @@ const HEAD_BYTES: usize = 1 + size_of::<u32>();
 /// The statements that concern a subject, if there are any.
 ///
 /// # Errors
-/// [`LedgerFault`].
+/// [`LedgerError`].
 pub fn evidence_of(
     ledger: &dyn Ledger,
     subject: SubjectTag,
-) -> Result<Option<EvidenceRow>, LedgerFault> {
+) -> Result<Option<EvidenceRow>, LedgerError> {
     let Some(bytes) = ledger.get(Column::Evidence, subject.as_bytes())? else { return Ok(None) };
     if !is_divided(&bytes) {
         return EvidenceRow::from_bytes(subject, &bytes).map(Some);
@@ -52,7 +52,7 @@ fn head_bytes(bytes: &[u8]) -> usize {
     if is_divided(bytes) { HEAD_BYTES.min(bytes.len()) } else { 0 }
 }
 
-fn statements_of(subject: SubjectTag, bytes: &[u8]) -> Result<Vec<StatementRow>, LedgerFault> {
+fn statements_of(subject: SubjectTag, bytes: &[u8]) -> Result<Vec<StatementRow>, LedgerError> {
     Ok(EvidenceRow::from_bytes(subject, &bytes[head_bytes(bytes)..])?.statements)
 }
 
@@ -71,12 +71,12 @@ impl Draft<'_> {
     /// was there already.
     ///
     /// # Errors
-    /// [`LedgerFault`].
+    /// [`LedgerError`].
     pub(crate) fn insert_evidence(
         &mut self,
         subject: SubjectTag,
         row: &StatementRow,
-    ) -> Result<Option<EvidenceSize>, LedgerFault> {
+    ) -> Result<Option<EvidenceSize>, LedgerError> {
         let mut head = self.get(Column::Evidence, subject.as_bytes())?.unwrap_or_default();
         let statements = head.split_off(head_bytes(&head));
         let Some(statements) = EvidenceRow::insert(subject, statements, row, self.encoding)? else {
@@ -99,7 +99,7 @@ impl Draft<'_> {
         subject: SubjectTag,
         head: &[u8],
         statements: &[u8],
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         // An older program would take the first row for all.
         self.add_feature(Feature::DividedEvidence)?;
         let mut earlier = EvidenceRow::from_bytes(subject, statements)?.statements;
@@ -125,13 +125,13 @@ impl Draft<'_> {
     /// Marks a statement in a subject's evidence as erased or not; returns whether that is new.
     ///
     /// # Errors
-    /// [`LedgerFault`].
+    /// [`LedgerError`].
     pub(crate) fn set_erased(
         &mut self,
         subject: SubjectTag,
         statement: (Position, StatementId),
         erased: bool,
-    ) -> Result<bool, LedgerFault> {
+    ) -> Result<bool, LedgerError> {
         let changed = self.edit_evidence(subject, statement, |rows, index| {
             std::mem::replace(&mut rows[index].erased, erased) != erased
         })?;
@@ -141,12 +141,12 @@ impl Draft<'_> {
     /// Removes a statement from a subject's evidence; returns the keys of the rows that had it.
     ///
     /// # Errors
-    /// [`LedgerFault`].
+    /// [`LedgerError`].
     pub fn remove_evidence(
         &mut self,
         subject: SubjectTag,
         statement: (Position, StatementId),
-    ) -> Result<Vec<Vec<u8>>, LedgerFault> {
+    ) -> Result<Vec<Vec<u8>>, LedgerError> {
         self.edit_evidence(subject, statement, |rows, index| {
             rows.remove(index);
             true
@@ -160,7 +160,7 @@ impl Draft<'_> {
         subject: SubjectTag,
         (position, id): (Position, StatementId),
         edit: impl Fn(&mut Vec<StatementRow>, usize) -> bool,
-    ) -> Result<Vec<Vec<u8>>, LedgerFault> {
+    ) -> Result<Vec<Vec<u8>>, LedgerError> {
         let mut changed = Vec::new();
         for (key, mut bytes) in self.prefix(Column::Evidence, subject.as_bytes())? {
             if !EvidenceRow::has(&bytes[head_bytes(&bytes)..], position)? {
@@ -188,8 +188,8 @@ impl Draft<'_> {
     /// whether there is none.
     ///
     /// # Errors
-    /// [`LedgerFault`].
-    pub(crate) fn drop_empty_evidence(&mut self, subject: SubjectTag) -> Result<bool, LedgerFault> {
+    /// [`LedgerError`].
+    pub(crate) fn drop_empty_evidence(&mut self, subject: SubjectTag) -> Result<bool, LedgerError> {
         let is_empty = |bytes: &[u8]| bytes.len() == head_bytes(bytes);
         let Some(first) = self.get(Column::Evidence, subject.as_bytes())? else { return Ok(true) };
         if !is_empty(&first) {

@@ -2,7 +2,7 @@
 //! more: so an older program opens a ledger again as soon as it can, and refuses it as long as it cannot.
 
 use super::rows::Encoding;
-use super::{Column, Draft, Ledger, LedgerFault, MetaKey};
+use super::{Column, Draft, Ledger, LedgerError, MetaKey};
 
 /// The version of a ledger without any [`Feature`].
 pub const BASE_FORMAT: u32 = 2;
@@ -62,7 +62,7 @@ pub const fn format_of_backup(format: u32) -> u32 {
     Feature::Replicated.without(Feature::DividedEvidence.without(format))
 }
 
-fn format_of(ledger: &dyn Ledger) -> Result<u32, LedgerFault> {
+fn format_of(ledger: &dyn Ledger) -> Result<u32, LedgerError> {
     let bytes = ledger.get(Column::Meta, MetaKey::Format.bytes())?;
     let format = bytes.and_then(|bytes| bytes.try_into().ok()).map(u32::from_be_bytes);
     Ok(format.unwrap_or(BASE_FORMAT))
@@ -70,7 +70,7 @@ fn format_of(ledger: &dyn Ledger) -> Result<u32, LedgerFault> {
 
 impl Draft<'_> {
     /// Notes that the ledger has a feature from this step on.
-    pub(crate) fn add_feature(&mut self, feature: Feature) -> Result<(), LedgerFault> {
+    pub(crate) fn add_feature(&mut self, feature: Feature) -> Result<(), LedgerError> {
         let format = format_of(self)?;
         if !feature.is_in(format) {
             self.put_format(format + feature as u32);
@@ -79,7 +79,7 @@ impl Draft<'_> {
     }
 
     /// Sets how the rest of this step's rows are written.
-    pub(crate) fn set_encoding(&mut self, encoding: Encoding) -> Result<(), LedgerFault> {
+    pub(crate) fn set_encoding(&mut self, encoding: Encoding) -> Result<(), LedgerError> {
         self.encoding = encoding;
         match encoding {
             Encoding::Plain => Ok(()),
@@ -88,7 +88,7 @@ impl Draft<'_> {
     }
 
     /// Notes that the ledger no longer has a feature.
-    pub(crate) fn remove_feature(&mut self, feature: Feature) -> Result<(), LedgerFault> {
+    pub(crate) fn remove_feature(&mut self, feature: Feature) -> Result<(), LedgerError> {
         let format = format_of(self)?;
         if feature.is_in(format) {
             self.put_format(format - feature as u32);

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
-use super::{Changes, Column, Ledger, LedgerFault, Row};
+use super::{Changes, Column, Ledger, LedgerError, Row};
 
 /// A ledger with the changes of steps that are not committed yet. The next step reads from it.
 #[derive(Debug)]
@@ -42,7 +42,7 @@ impl<L: Ledger> Layers<L> {
 }
 
 impl<L: Ledger> Ledger for Layers<L> {
-    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerFault> {
+    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerError> {
         match self.changed(column, key) {
             Some(changed) => Ok(changed.map(<[u8]>::to_vec)),
             None => self.ledger.get(column, key),
@@ -53,7 +53,7 @@ impl<L: Ledger> Ledger for Layers<L> {
         &self,
         column: Column,
         keys: &[&[u8]],
-    ) -> Result<Vec<Option<Vec<u8>>>, LedgerFault> {
+    ) -> Result<Vec<Option<Vec<u8>>>, LedgerError> {
         merged_values(&self.ledger, |key| self.changed(column, key), column, keys)
     }
 
@@ -63,7 +63,7 @@ impl<L: Ledger> Ledger for Layers<L> {
         from: &[u8],
         to: &[u8],
         most: usize,
-    ) -> Result<Vec<Row>, LedgerFault> {
+    ) -> Result<Vec<Row>, LedgerError> {
         if from >= to {
             return Ok(Vec::new());
         }
@@ -79,7 +79,7 @@ pub(super) fn merged_values<'a>(
     changed: impl Fn(&[u8]) -> Option<Option<&'a [u8]>>,
     column: Column,
     keys: &[&[u8]],
-) -> Result<Vec<Option<Vec<u8>>>, LedgerFault> {
+) -> Result<Vec<Option<Vec<u8>>>, LedgerError> {
     let changes: Vec<_> = keys.iter().map(|key| changed(key)).collect();
     let unchanged = keys.iter().zip(&changes).filter(|(_, change)| change.is_none());
     let unchanged: Vec<&[u8]> = unchanged.map(|(key, _)| *key).collect();
@@ -97,7 +97,7 @@ pub(super) fn merged(
     changed: BTreeMap<&[u8], Option<&[u8]>>,
     (column, from, to): (Column, &[u8], &[u8]),
     most: usize,
-) -> Result<Vec<Row>, LedgerFault> {
+) -> Result<Vec<Row>, LedgerError> {
     if changed.is_empty() {
         return ledger.range(column, from, to, most);
     }

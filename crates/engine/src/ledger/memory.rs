@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::ops::Bound;
 
-use super::{Changes, Column, Ledger, LedgerFault, Row, RowChange};
+use super::{Changes, Column, Ledger, LedgerError, Row, RowChange};
 
 /// A ledger in memory.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -42,7 +42,7 @@ impl MemoryLedger {
 }
 
 impl Ledger for MemoryLedger {
-    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerFault> {
+    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerError> {
         Ok(self.0.get(&column).and_then(|rows| rows.get(key)).cloned())
     }
 
@@ -52,7 +52,7 @@ impl Ledger for MemoryLedger {
         from: &[u8],
         to: &[u8],
         most: usize,
-    ) -> Result<Vec<Row>, LedgerFault> {
+    ) -> Result<Vec<Row>, LedgerError> {
         if from >= to {
             return Ok(Vec::new());
         }

@@ -172,7 +172,7 @@ impl Column {
 /// The ledger cannot be read: the disk failed, or the data on it is damaged. Nothing has changed;
 /// the caller must stop.
 #[derive(Debug, thiserror::Error)]
-pub enum LedgerFault {
+pub enum LedgerError {
     /// The storage below failed.
     #[error("cannot read the ledger: {0}")]
     Storage(#[source] Box<dyn std::error::Error + Send + Sync>),
@@ -219,59 +219,59 @@ pub trait Ledger {
     /// The value at `key`.
     ///
     /// # Errors
-    /// [`LedgerFault::Storage`].
-    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerFault>;
+    /// [`LedgerError::Storage`].
+    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerError>;
 
     /// The values at `keys`, in their order.
     ///
     /// # Errors
-    /// [`LedgerFault::Storage`].
+    /// [`LedgerError::Storage`].
     fn get_many(
         &self,
         column: Column,
         keys: &[&[u8]],
-    ) -> Result<Vec<Option<Vec<u8>>>, LedgerFault> {
+    ) -> Result<Vec<Option<Vec<u8>>>, LedgerError> {
         keys.iter().map(|key| self.get(column, key)).collect()
     }
 
     /// At most `most` rows with `from <= key < to`, ascending.
     ///
     /// # Errors
-    /// [`LedgerFault::Storage`].
+    /// [`LedgerError::Storage`].
     fn range(
         &self,
         column: Column,
         from: &[u8],
         to: &[u8],
         most: usize,
-    ) -> Result<Vec<Row>, LedgerFault>;
+    ) -> Result<Vec<Row>, LedgerError>;
 
     /// At most `most` rows of a column from the key `from` on, ascending.
     ///
     /// # Errors
-    /// [`LedgerFault::Storage`].
+    /// [`LedgerError::Storage`].
     fn range_from(
         &self,
         column: Column,
         from: &[u8],
         most: usize,
-    ) -> Result<Vec<Row>, LedgerFault> {
+    ) -> Result<Vec<Row>, LedgerError> {
         self.range(column, from, &KEYS_END, most)
     }
 
     /// Every row of a column, ascending.
     ///
     /// # Errors
-    /// [`LedgerFault::Storage`].
-    fn all(&self, column: Column) -> Result<Vec<Row>, LedgerFault> {
+    /// [`LedgerError::Storage`].
+    fn all(&self, column: Column) -> Result<Vec<Row>, LedgerError> {
         self.range_from(column, &[], usize::MAX)
     }
 
     /// Every row whose key begins with `prefix`, ascending.
     ///
     /// # Errors
-    /// [`LedgerFault::Storage`].
-    fn prefix(&self, column: Column, prefix: &[u8]) -> Result<Vec<Row>, LedgerFault> {
+    /// [`LedgerError::Storage`].
+    fn prefix(&self, column: Column, prefix: &[u8]) -> Result<Vec<Row>, LedgerError> {
         self.range(column, prefix, &end_of_prefix(prefix), usize::MAX)
     }
 }

@@ -23,7 +23,9 @@ pub use customers::{
     MembershipRow,
 };
 pub use decisions::{DecisionRow, EarlierRow, EffectiveRow, ScopeRow, TransitionRow, measure};
-pub use evidence::{AwaitedRow, DisputeDayRow, ErasureRow, EvidenceRow, Placed, StatementRow};
+pub use evidence::{
+    AwaitedRow, DisputeDayRow, ErasureRow, EvidenceRow, PositionedStatement, StatementRow,
+};
 pub use journal::{CountersRow, JournalRow, MeasureCountsRow, OutcomeRow, RequestRow};
 pub use loans::{GrantRow, LoanIdentifierRow, LoanRow, LoanState, LoanStatus};
 pub use local::{
@@ -32,13 +34,13 @@ pub use local::{
 };
 pub use records::{BranchRow, ForkRow, HeadRow, IndexRow, LogRow};
 pub use retention::{FeedPlaceRow, JournalFloorRow, JournaledStateRow, SweepRow};
-pub use trust::{CharterRow, CharterSignatureRow, HoleRow, SeenMark, SeenRow};
+pub use trust::{CharterRow, CharterSignatureRow, MissingContentRow, SeenMark, SeenRow};
 pub use upkeep::{
     ClockRow, DestroyingRow, JumpRow, LossRow, PurgeRow, PurgedColumnRow, RecallTaskRow,
     RestoreRow, RetentionRow, ReturnedRow, RevisitRow, ShownHeadRow,
 };
 
-use super::{Column, LedgerFault};
+use super::{Column, LedgerError};
 use compact::Writer;
 
 /// How rows are written. Both encodings are always read, and a ledger may mix them.
@@ -67,8 +69,8 @@ pub trait StoredRow: Sized {
     /// The row of these bytes.
     ///
     /// # Errors
-    /// [`LedgerFault::Corrupt`].
-    fn decode(bytes: &[u8]) -> Result<Self, LedgerFault>;
+    /// [`LedgerError::Corrupt`].
+    fn decode(bytes: &[u8]) -> Result<Self, LedgerError>;
 }
 
 macro_rules! stored {
@@ -80,7 +82,7 @@ macro_rules! stored {
                 self.encode_to_vec()
             }
 
-            fn decode(bytes: &[u8]) -> Result<Self, LedgerFault> {
+            fn decode(bytes: &[u8]) -> Result<Self, LedgerError> {
                 Message::decode(bytes).map_err(|error| corrupt(Column::$column, &error))
             }
         }
@@ -100,7 +102,7 @@ stored! {
     BranchRow => Branches,
     CharterRow => Charters,
     SeenRow => Seen,
-    HoleRow => Holes,
+    MissingContentRow => Holes,
     CustomerRow => Local,
     CustomerCountsRow => Meta,
     BrakeRow => Meta,
@@ -137,7 +139,7 @@ macro_rules! stored_compact {
                 $encode(self)
             }
 
-            fn decode(bytes: &[u8]) -> Result<Self, LedgerFault> {
+            fn decode(bytes: &[u8]) -> Result<Self, LedgerError> {
                 match bytes {
                     [COMPACT, rest @ ..] => $decode(rest)
                         .ok_or_else(|| corrupt(Column::$column, &"a malformed compact row")),
@@ -171,6 +173,6 @@ fn encode_decision(row: &DecisionRow) -> Vec<u8> {
     out.into_bytes()
 }
 
-fn corrupt(column: Column, what: &dyn std::fmt::Display) -> LedgerFault {
-    LedgerFault::Corrupt { column: column.name(), what: what.to_string() }
+fn corrupt(column: Column, what: &dyn std::fmt::Display) -> LedgerError {
+    LedgerError::Corrupt { column: column.name(), what: what.to_string() }
 }

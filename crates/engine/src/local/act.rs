@@ -7,7 +7,7 @@ use crate::ledger::rows::{ActRow, LocalRow};
 
 /// A person's act on a subject.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Act {
+pub enum ManualAction {
     /// Confirms a measure that waits for a person.
     Confirm {
         /// The measure.
@@ -20,7 +20,7 @@ pub enum Act {
     Refuse {
         /// The measure.
         measure: Measure,
-        /// As in [`Act::Confirm`].
+        /// As in [`ManualAction::Confirm`].
         seen_since: Option<Time>,
     },
     /// Limits what is applied to this measure, until it ends.
@@ -59,13 +59,13 @@ impl From<SubjectTag> for ActTarget {
 /// A kind of act that stays in force.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ActKind {
-    /// [`Act::Exempt`].
+    /// [`ManualAction::Exempt`].
     Exemption,
-    /// [`Act::Override`].
+    /// [`ManualAction::Override`].
     Override,
-    /// [`Act::Confirm`], all of the subject's.
+    /// [`ManualAction::Confirm`], all of the subject's.
     Confirmation,
-    /// [`Act::Refuse`].
+    /// [`ManualAction::Refuse`].
     Refusal,
 }
 
@@ -85,7 +85,7 @@ impl ActKind {
     }
 }
 
-impl Act {
+impl ManualAction {
     /// A stable name of what was done.
     pub const fn name(&self) -> &'static str {
         match self {
@@ -125,7 +125,7 @@ impl Act {
 
 /// A performed act: it is in the ledger and in the audit log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct LocalDone {
+pub struct ActionOutcome {
     /// The number of its entry in the audit log.
     pub audit: u64,
     /// What is applied to the subject now.
@@ -136,7 +136,7 @@ pub struct LocalDone {
 
 /// Why an act was not performed. Nothing has changed, except that [`Self::Pending`] has stored a request.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum LocalRefused {
+pub enum ActionError {
     /// The measure does not wait for a person.
     #[error("{measure} does not wait for a person here: {announced} is announced")]
     NotProposed {

@@ -18,7 +18,7 @@ pub(crate) const LEAST_GUARDED: Measure = Measure::Freeze;
 
 /// Everything that determines what is applied to a subject.
 #[derive(Debug, Clone, Copy)]
-pub struct Ground<'a> {
+pub struct ApplyInputs<'a> {
     /// This member's own decision over time.
     pub scope: &'a ScopeRow,
     /// The policies that apply to it.
@@ -33,12 +33,12 @@ pub struct Applied {
     /// The measure.
     pub measure: Measure,
     /// Why.
-    pub because: Because,
+    pub because: AppliedReason,
 }
 
 /// Why a measure is the one that is applied.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Because {
+pub enum AppliedReason {
     /// It was decided, and needs no confirmation.
     Decided,
     /// It was decided, and a person confirmed it.
@@ -57,7 +57,7 @@ pub enum Because {
     Group,
 }
 
-impl Because {
+impl AppliedReason {
     /// Every ground.
     pub const ALL: &'static [Self] = &[
         Self::Decided,
@@ -94,7 +94,7 @@ pub struct Proposal {
     pub since: Time,
 }
 
-impl Ground<'_> {
+impl ApplyInputs<'_> {
     /// What is applied at `at`: an override first, then the decision, up to what an exemption and the customers' groups
     /// allow.
     pub fn apply(&self, at: Time) -> Applied {
@@ -110,7 +110,7 @@ impl Ground<'_> {
         let decided = self.decided(in_force, at);
         if let Some(act) = holding(self.local.overriding.as_ref(), decided.measure, at) {
             let measure = act.measure().min(MAX_OVERRIDE);
-            return Applied { measure, because: Because::Overridden };
+            return Applied { measure, because: AppliedReason::Overridden };
         }
         self.limit(decided.measure, at)
             .filter(|limit| limit.measure < decided.measure)
@@ -120,8 +120,8 @@ impl Ground<'_> {
     /// The greatest measure that an exemption or the customers' groups allow of `decided` at `at`.
     fn limit(&self, decided: Measure, at: Time) -> Option<Applied> {
         let exemption = holding(self.local.exemption.as_ref(), decided, at);
-        let exemption = exemption.map(|act| (act.measure(), Because::Exempted));
-        let group = self.local.group_limit.map(|limit| (measure(limit), Because::Group));
+        let exemption = exemption.map(|act| (act.measure(), AppliedReason::Exempted));
+        let group = self.local.group_limit.map(|limit| (measure(limit), AppliedReason::Group));
         let limits = exemption.into_iter().chain(group);
         let (measure, because) = limits.min_by_key(|(measure, _)| *measure)?;
         Some(Applied { measure, because })
@@ -133,11 +133,11 @@ impl Ground<'_> {
         let measure = measure.unwrap_or(Measure::None);
         let because = if measure < in_force {
             let refused = self.refusal(in_force, at).is_some();
-            if refused { Because::Refused } else { Because::Waits }
+            if refused { AppliedReason::Refused } else { AppliedReason::Waits }
         } else if self.is_manual(measure, at) {
-            Because::Confirmed
+            AppliedReason::Confirmed
         } else {
-            Because::Decided
+            AppliedReason::Decided
         };
         Applied { measure, because }
     }

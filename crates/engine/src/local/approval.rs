@@ -2,7 +2,7 @@
 
 use interlock_record::{Span, Time};
 
-use super::{Act, ActKind, ActTarget, Person};
+use super::{ActKind, ActTarget, Actor, ManualAction};
 use crate::ledger::rows::{ApprovalRow, LoanIdentifierRow};
 
 /// The most requests that can be pending at once.
@@ -24,16 +24,16 @@ impl ApprovalRow {
     }
 
     /// The requested action.
-    pub fn act(&self) -> Act {
+    pub fn act(&self) -> ManualAction {
         let (measure, until) = (self.terms.measure(), self.terms.ends_at().unwrap_or(Time::MIN));
         match (self.is_lift, self.is_override) {
-            (true, _) => Act::Lift(self.kind()),
-            (false, true) => Act::Override { measure, until },
-            (false, false) => Act::Exempt { greatest: measure, until },
+            (true, _) => ManualAction::Lift(self.kind()),
+            (false, true) => ManualAction::Override { measure, until },
+            (false, false) => ManualAction::Exempt { greatest: measure, until },
         }
     }
 
-    pub(crate) fn requester(&self) -> Person {
-        Person::from_stored(self.terms.by.clone(), self.terms.why.clone(), self.uid)
+    pub(crate) fn requester(&self) -> Actor {
+        Actor::from_stored(self.terms.by.clone(), self.terms.why.clone(), self.uid)
     }
 }

@@ -9,9 +9,9 @@ use interlock_record::{Digest, Measure, SubjectTag, Time};
 use prost::Message as _;
 use sha2::{Digest as _, Sha256};
 
-use super::Person;
+use super::Actor;
 use crate::ledger::rows::{AuditHeadRow, AuditRow, SealedRow};
-use crate::ledger::{Draft, LedgerFault, MetaKey, number_key};
+use crate::ledger::{Draft, LedgerError, MetaKey, number_key};
 
 const DOMAIN: &[u8] = b"interlock/audit/v1\0";
 
@@ -19,7 +19,7 @@ const DOMAIN: &[u8] = b"interlock/audit/v1\0";
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AuditEntry<'a> {
     /// Who and why.
-    pub person: &'a Person,
+    pub person: &'a Actor,
     /// What: a stable name.
     pub act: &'a str,
     /// The subject.
@@ -81,12 +81,12 @@ fn hash_of(entry: &[u8]) -> Digest {
 /// Appends an entry; returns its number.
 ///
 /// # Errors
-/// [`LedgerFault`].
+/// [`LedgerError`].
 pub fn append_audit(
     draft: &mut Draft<'_>,
     now: Time,
     entry: AuditEntry<'_>,
-) -> Result<u64, LedgerFault> {
+) -> Result<u64, LedgerError> {
     let key = MetaKey::AuditHead.bytes();
     let head = AuditHead::of_row(draft.row::<AuditHeadRow>(key)?.as_ref());
     let AuditEntry { person, act, subject, detail } = entry;

@@ -8,7 +8,7 @@ use interlock_record::{ActivityKind, CureKind, IdType, Measure, MemberId, Positi
 
 use crate::evidence::{Activity, Cure, Evidence, Flag};
 use crate::timeline::{
-    DisputeState, Disputes, Explanation, FlagAccount, Period, Setting, Standing, explain,
+    DisputeState, Disputes, EvaluationContext, Explanation, FlagScore, FlagStatus, Period, explain,
     may_dispute_activity, periods, timeline,
 };
 
@@ -38,7 +38,7 @@ pub struct PrincipalReason {
 /// The reports under all of a person's tags, as one member evaluates them at one instant.
 #[derive(Debug)]
 pub struct Reports<'a> {
-    setting: &'a Setting<'a>,
+    setting: &'a EvaluationContext<'a>,
     member: MemberId,
     at: Time,
     /// The tags, in the order in which they were added.
@@ -62,7 +62,7 @@ pub struct TagReports<'a> {
 
 impl TagReports<'_> {
     /// The flags that have points, with their indices.
-    pub fn counting(&self) -> impl Iterator<Item = (usize, &Flag, &FlagAccount)> {
+    pub fn counting(&self) -> impl Iterator<Item = (usize, &Flag, &FlagScore)> {
         let accounts = self.explanation.flags.iter().enumerate().filter(|(_, it)| it.points > 0);
         accounts.map(|(index, account)| (index, &self.evidence.flags[index], account))
     }
@@ -70,7 +70,7 @@ impl TagReports<'_> {
 
 impl<'a> Reports<'a> {
     /// Begins without tags.
-    pub const fn new(setting: &'a Setting<'a>, member: MemberId, at: Time) -> Self {
+    pub const fn new(setting: &'a EvaluationContext<'a>, member: MemberId, at: Time) -> Self {
         Self { setting, member, at, tags: Vec::new() }
     }
 
@@ -193,7 +193,7 @@ impl<'a> Reports<'a> {
         for (index, tag) in self.tags.iter().enumerate() {
             let valid = periods(self.setting, tag.evidence, reason).into_iter().filter(|period| {
                 period.from <= self.at
-                    && tag.explanation.flags[period.flag].standing != Standing::TakenBack
+                    && tag.explanation.flags[period.flag].standing != FlagStatus::TakenBack
             });
             all.extend(valid.map(|period| (index, &tag.evidence.flags[period.flag], period)));
         }

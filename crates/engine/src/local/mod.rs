@@ -1,7 +1,7 @@
 //! Local state: acts of this member's people, its overlay of the policy, simulated mode, and the
 //! audit log. None of it ever leaves the node.
 //!
-//! Only [`Ground::apply`] combines the decision with local acts: an override comes first, then an
+//! Only [`ApplyInputs::apply`] combines the decision with local acts: an override comes first, then an
 //! exemption, then the decision as far as it needs no confirmation or has one.
 
 mod act;
@@ -16,14 +16,14 @@ mod profile;
 mod settings;
 mod since;
 
-pub use act::{Act, ActKind, ActTarget, LocalDone, LocalRefused};
+pub use act::{ActKind, ActTarget, ActionError, ActionOutcome, ManualAction};
 pub(crate) use apply::LEAST_GUARDED;
-pub use apply::{Applied, Because, Ground, LEAST_BRAKED, MAX_OVERRIDE, Proposal};
+pub use apply::{Applied, AppliedReason, ApplyInputs, LEAST_BRAKED, MAX_OVERRIDE, Proposal};
 pub use approval::{APPROVAL_LIFETIME, MAX_PENDING_APPROVALS};
 pub use audit::{AuditBroken, AuditChain, AuditDetail, AuditEntry, AuditHead, append_audit};
 pub use borrower::{MAX_PRINCIPAL_REASONS, PrincipalReason, Reports, TagReports};
 pub use identifier::{ID_PREFERENCE, IdentifierTags};
 pub use overlay::Overlay;
-pub use person::{BadPerson, MAX_BY_BYTES, MAX_WHY_BYTES, Person, identifier_in};
+pub use person::{Actor, InvalidActor, MAX_BY_BYTES, MAX_WHY_BYTES, identifier_in};
 pub use profile::{Profile, TagRows};
 pub use settings::{BrakeSettings, LocalSettings, Mode, RetentionSettings};

@@ -13,7 +13,7 @@ const NO_REASON: &str = "(no reason given)";
 
 /// The author of an act, and the reason.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Person {
+pub struct Actor {
     by: String,
     why: String,
     uid: Option<u32>,
@@ -21,7 +21,7 @@ pub struct Person {
 
 /// Why a name or a reason is refused.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum BadPerson {
+pub enum InvalidActor {
     /// It is empty or too long.
     #[error("expected 1 to {most} bytes, got {got}")]
     Length {
@@ -40,12 +40,16 @@ pub enum BadPerson {
     Identifier(IdType),
 }
 
-impl Person {
+impl Actor {
     /// Checks a name and a reason. `uid` is the user id of the calling process.
     ///
     /// # Errors
     /// The name of the field that is wrong, and what is wrong with it.
-    pub fn new(by: &str, why: &str, uid: Option<u32>) -> Result<Self, (&'static str, BadPerson)> {
+    pub fn new(
+        by: &str,
+        why: &str,
+        uid: Option<u32>,
+    ) -> Result<Self, (&'static str, InvalidActor)> {
         check(by, MAX_BY_BYTES).map_err(|error| ("by", error))?;
         check(why, MAX_WHY_BYTES).map_err(|error| ("why", error))?;
         Ok(Self { by: by.to_owned(), why: why.to_owned(), uid })
@@ -83,14 +87,14 @@ impl Person {
     }
 }
 
-fn check(text: &str, most: usize) -> Result<(), BadPerson> {
+fn check(text: &str, most: usize) -> Result<(), InvalidActor> {
     if text.trim().is_empty() || text.len() > most {
-        return Err(BadPerson::Length { most, got: text.trim().len().max(text.len()) });
+        return Err(InvalidActor::Length { most, got: text.trim().len().max(text.len()) });
     }
     if text.chars().any(char::is_control) {
-        return Err(BadPerson::Control);
+        return Err(InvalidActor::Control);
     }
-    identifier_in(text).map_or(Ok(()), |found| Err(BadPerson::Identifier(found)))
+    identifier_in(text).map_or(Ok(()), |found| Err(InvalidActor::Identifier(found)))
 }
 
 /// Finds an identifier in a text and returns its kind: an identity number, a bank card or a Chinese
@@ -203,7 +207,7 @@ mod tests {
 
     #[test]
     fn names_and_grounds_have_a_length() {
-        let ok = |by: &str, why: &str| Person::new(by, why, None).map(|_| ()).map_err(|(f, _)| f);
+        let ok = |by: &str, why: &str| Actor::new(by, why, None).map(|_| ()).map_err(|(f, _)| f);
         assert_eq!(ok("li", "w"), Ok(()));
         assert_eq!(ok(&"b".repeat(MAX_BY_BYTES), &"w".repeat(MAX_WHY_BYTES)), Ok(()));
         assert_eq!(ok(&"b".repeat(MAX_BY_BYTES + 1), "w"), Err("by"));
@@ -213,8 +217,8 @@ mod tests {
             assert_eq!(ok("li", empty), Err("why"));
         }
         assert_eq!(ok("li\n", "w"), Err("by"));
-        let (field, error) = Person::new("li", "id 11010519491231002X", None).expect_err("refused");
-        assert_eq!((field, &error), ("why", &BadPerson::Identifier(IdType::IdNumber)));
+        let (field, error) = Actor::new("li", "id 11010519491231002X", None).expect_err("refused");
+        assert_eq!((field, &error), ("why", &InvalidActor::Identifier(IdType::IdNumber)));
         assert!(!error.to_string().contains("110105"), "an error does not repeat it: {error}");
     }
 }

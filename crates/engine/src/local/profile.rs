@@ -12,7 +12,7 @@ use super::{ActKind, IdentifierTags, LEAST_GUARDED, LocalSettings};
 use crate::ledger::rows::{
     ActRow, CustomerRow, DecisionRow, IdentifierRow, LocalRow, ScopeRow, StoredRow,
 };
-use crate::ledger::{Column, Ledger, LedgerFault, customer_key};
+use crate::ledger::{Column, Ledger, LedgerError, customer_key};
 
 /// What this member has stored about one person.
 #[derive(Debug, Default)]
@@ -70,13 +70,13 @@ impl Profile {
     /// `epoch` is the current pepper's.
     ///
     /// # Errors
-    /// [`LedgerFault`].
+    /// [`LedgerError`].
     pub fn read(
         ledger: &dyn Ledger,
         given: &[IdentifierTags],
         customer: Option<&str>,
         epoch: u32,
-    ) -> Result<Self, LedgerFault> {
+    ) -> Result<Self, LedgerError> {
         Self::read_with(&|column, key| ledger.get(column, key), given, customer, epoch)
     }
 
@@ -84,7 +84,7 @@ impl Profile {
     ///
     /// # Errors
     /// Those of `get`, or a row that cannot be decoded.
-    pub fn read_with<E: From<LedgerFault>>(
+    pub fn read_with<E: From<LedgerError>>(
         get: &impl Fn(Column, &[u8]) -> Result<Option<Vec<u8>>, E>,
         given: &[IdentifierTags],
         customer: Option<&str>,
@@ -246,7 +246,7 @@ impl Profile {
         (index, added)
     }
 
-    fn add_tags<E: From<LedgerFault>>(
+    fn add_tags<E: From<LedgerError>>(
         &mut self,
         get: &impl Fn(Column, &[u8]) -> Result<Option<Vec<u8>>, E>,
         identifier: usize,
@@ -260,7 +260,7 @@ impl Profile {
     }
 }
 
-fn read<R: StoredRow, E: From<LedgerFault>>(
+fn read<R: StoredRow, E: From<LedgerError>>(
     get: &impl Fn(Column, &[u8]) -> Result<Option<Vec<u8>>, E>,
     key: &[u8],
 ) -> Result<Option<Box<R>>, E> {

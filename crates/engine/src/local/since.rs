@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 
 use interlock_record::{Measure, Time};
 
-use super::{ActKind, Ground, LocalSettings, Mode, Profile, TagRows};
+use super::{ActKind, ApplyInputs, LocalSettings, Mode, Profile, TagRows};
 use crate::ledger::rows::{DecisionRow, LocalRow, measure};
 use crate::policy::Schedule;
 
@@ -73,8 +73,8 @@ struct TagHistory<'a> {
 }
 
 impl TagHistory<'_> {
-    fn ground(&self) -> Ground<'_> {
-        Ground { scope: self.rows.scope(), policies: self.policies, local: &self.local }
+    fn ground(&self) -> ApplyInputs<'_> {
+        ApplyInputs { scope: self.rows.scope(), policies: self.policies, local: &self.local }
     }
 
     fn applied(&self, at: Time) -> Measure {

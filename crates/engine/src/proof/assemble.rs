@@ -13,19 +13,19 @@ use super::countersign;
 use super::evaluate::claim_of;
 use super::file;
 use super::moment::{self, Snapshot};
-use super::verdict::{NotVerified, verify};
+use super::verdict::{VerifyError, verify};
 use super::{OptionalContent, proto};
 use crate::breaker;
 use crate::charter::Charters;
 use crate::ledger::rows::{ForkRow, IndexRow, StoredRow as _};
 use crate::ledger::{
-    Column, Ledger, LedgerFault, decision_of, evidence_of, fork_key, index_key, row,
+    Column, Ledger, LedgerError, decision_of, evidence_of, fork_key, index_key, row,
 };
 use crate::replica::{disputes_counted_before, record_at};
 
 /// Which decision on a subject to export.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Wanted {
+pub enum DecisionSelector {
     /// The current one, as of this instant.
     AsOf(Time),
     /// The one that this journal entry is about.
@@ -37,7 +37,7 @@ pub enum Wanted {
 pub enum ExportError {
     /// The ledger cannot be read.
     #[error(transparent)]
-    Ledger(#[from] LedgerFault),
+    Ledger(#[from] LedgerError),
     /// There is no evidence on the subject.
     #[error("nothing is known on this subject")]
     NothingKnown,
@@ -85,7 +85,7 @@ pub enum ExportError {
     /// The ledger does not prove the decision: content was erased since, or a step is being
     /// written.
     #[error("what is known here does not prove the decision: {0}")]
-    Unprovable(#[from] NotVerified),
+    Unprovable(#[from] VerifyError),
 }
 
 /// What to include of a record.
@@ -105,7 +105,7 @@ pub fn export(
     ledger: &dyn Ledger,
     charters: &Charters,
     subject: SubjectTag,
-    wanted: Wanted,
+    wanted: DecisionSelector,
 ) -> Result<Vec<u8>, ExportError> {
     export_within(&OptionalContent::LIMITS, ledger, charters, subject, wanted)
 }
@@ -116,7 +116,7 @@ pub(super) fn export_within(
     ledger: &dyn Ledger,
     charters: &Charters,
     subject: SubjectTag,
-    wanted: Wanted,
+    wanted: DecisionSelector,
 ) -> Result<Vec<u8>, ExportError> {
     let snapshot = moment::snapshot(ledger, charters, subject, wanted)?;
     let evidence = evidence_of(ledger, subject)?;
@@ -160,7 +160,7 @@ pub(super) fn export_within(
     };
     let checked = check::check(&bundle, None)?;
     bundle.claim = Some(claim_of(&checked.decided, checked.taken.at));
-    if let Wanted::AsOf(_) = wanted {
+    if let DecisionSelector::AsOf(_) = wanted {
         check_against_stored(ledger, subject, &bundle)?;
     }
     let bytes = file::seal(&bundle);
@@ -182,7 +182,7 @@ fn check_against_stored(
     }
     let why =
         "the decision kept here is another: it is being decided anew, or the store is damaged";
-    Err(NotVerified::at("claim", why).into())
+    Err(VerifyError::at("claim", why).into())
 }
 
 /// Adds the last counted record of ended feeds: the charter has its id.
@@ -191,7 +191,7 @@ fn show_ends(
     snapshot: &Snapshot,
     concerned: &BTreeMap<FeedId, (u64, u64)>,
     selected: &mut SelectedRecords,
-) -> Result<(), LedgerFault> {
+) -> Result<(), LedgerError> {
     for (feed, (low, _)) in concerned {
         let last = snapshot.charters.feed(*feed).and_then(|feed| feed.last);
         let Some(last) = last.filter(|last| last.sequence >= *low) else { continue };
@@ -210,7 +210,7 @@ fn show_windows(
     ledger: &dyn Ledger,
     snapshot: &Snapshot,
     selected: &mut SelectedRecords,
-) -> Result<(), LedgerFault> {
+) -> Result<(), LedgerError> {
     let mut left = room.run_bytes;
     for (feed, records) in selected.iter_mut() {
         let concerned: Vec<u64> = records
@@ -257,7 +257,7 @@ fn feed_of(
     snapshot: &Snapshot,
     feed: FeedId,
     selected: &BTreeMap<u64, SelectedRecord>,
-) -> Result<proto::Feed, LedgerFault> {
+) -> Result<proto::Feed, LedgerError> {
     let last = selected.last_key_value().map_or(0, |(sequence, _)| *sequence);
     let provable = last <= room.proven_feed;
     let mut paths =
@@ -302,7 +302,7 @@ fn feed_paths(
     feed: FeedId,
     last: u64,
     selected: &BTreeMap<u64, SelectedRecord>,
-) -> Result<BTreeMap<u64, Vec<Digest>>, LedgerFault> {
+) -> Result<BTreeMap<u64, Vec<Digest>>, LedgerError> {
     let wanted: Vec<u64> = selected
         .keys()
         .copied()
@@ -333,7 +333,7 @@ fn statements_of(
     snapshot: &Snapshot,
     record: &VerifiedRecord,
     indices: &BTreeSet<u32>,
-) -> Result<Vec<proto::Statement>, LedgerFault> {
+) -> Result<Vec<proto::Statement>, LedgerError> {
     let body = &record.signed().body;
     let leaves: Vec<Digest> = body.iter().map(Entry::leaf).collect();
     let header = record.header();
@@ -363,7 +363,7 @@ fn disputes_before(
     ledger: &dyn Ledger,
     snapshot: &Snapshot,
     position: Position,
-) -> Result<u64, LedgerFault> {
+) -> Result<u64, LedgerError> {
     disputes_counted_before(ledger, &snapshot.charters, position)
 }
 
@@ -373,7 +373,7 @@ fn forks_of(
     ledger: &dyn Ledger,
     snapshot: &Snapshot,
     concerned: &BTreeMap<FeedId, (u64, u64)>,
-) -> Result<Vec<Vec<u8>>, LedgerFault> {
+) -> Result<Vec<Vec<u8>>, LedgerError> {
     let mut proofs = Vec::new();
     for (feed, (_, high)) in concerned {
         let Some(selected) = snapshot.forks.get(feed) else { continue };

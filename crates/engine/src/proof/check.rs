@@ -12,7 +12,7 @@ use super::evaluate::{self, BundleRow};
 use super::feeds::{self, FeedRecords, feed_id};
 use super::proto;
 use super::record_status::{FinalityCheck, check_hold_and_day};
-use super::verdict::{BundleStatement, DecidingEntry, DecisionMoment, NotVerified};
+use super::verdict::{BundleStatement, DecidingEntry, DecisionMoment, VerifyError};
 use crate::charter::{
     Charter, CharterSignature, Charters, MAX_CHARTER_BYTES, MAX_SIGNATURES, Role, SignedCharter,
 };
@@ -44,21 +44,21 @@ pub(super) type Heads = BTreeMap<FeedId, (u64, RecordId)>;
 pub(super) fn check(
     bundle: &proto::Bundle,
     expected: Option<ConsortiumId>,
-) -> Result<CheckedBundle, NotVerified> {
+) -> Result<CheckedBundle, VerifyError> {
     let mut signatures = 0;
     let charters = charters(bundle, &mut signatures)?;
     let found = charters.consortium();
     if let Some(expected) = expected.filter(|expected| *expected != found) {
-        return Err(NotVerified::OtherConsortium { found, expected });
+        return Err(VerifyError::OtherConsortium { found, expected });
     }
     let subject = SubjectTag::from_slice(&bundle.subject)
-        .ok_or_else(|| NotVerified::at("subject", "expected a tag of 32 bytes"))?;
+        .ok_or_else(|| VerifyError::at("subject", "expected a tag of 32 bytes"))?;
     let (taken, heads) = moment(bundle, &charters)?;
     let mut lines: BTreeMap<FeedId, FeedRecords<'_>> = BTreeMap::new();
     for feed in &bundle.feeds {
         let line = feeds::check_feed(feed, &found, &charters, &mut signatures)?;
         if lines.last_key_value().is_some_and(|(last, _)| *last >= line.feed) {
-            return Err(NotVerified::at(line.feed, "feeds are not in their order"));
+            return Err(VerifyError::at(line.feed, "feeds are not in their order"));
         }
         within(&line, &heads)?;
         lines.insert(line.feed, line);
@@ -71,7 +71,7 @@ pub(super) fn check(
     let voids: Vec<(FeedId, u64)> =
         lines.values().filter_map(|line| Some((line.feed, line.void_from?))).collect();
     let decided = evaluate::decide(&charters, &rows, &voids, taken.at)
-        .map_err(|error| NotVerified::at("statements", error))?;
+        .map_err(|error| VerifyError::at("statements", error))?;
     let statements = decided
         .checked
         .into_iter()
@@ -104,29 +104,29 @@ pub(super) fn check(
 }
 
 /// Checks the chain of charters, from the first on.
-fn charters(bundle: &proto::Bundle, signatures: &mut u32) -> Result<Charters, NotVerified> {
+fn charters(bundle: &proto::Bundle, signatures: &mut u32) -> Result<Charters, VerifyError> {
     let mut versions = bundle.charters.iter();
-    let first = versions.next().ok_or_else(|| NotVerified::at("charters", "there is none"))?;
+    let first = versions.next().ok_or_else(|| VerifyError::at("charters", "there is none"))?;
     let at = |version: usize| format!("charter version {version}");
     if !first.signatures.is_empty() {
-        return Err(NotVerified::at(at(1), "nobody signs the first: its hash is the consortium"));
+        return Err(VerifyError::at(at(1), "nobody signs the first: its hash is the consortium"));
     }
     let charter = Charter::parse("charter", &first.document)
-        .map_err(|error| NotVerified::at(at(1), error))?;
+        .map_err(|error| VerifyError::at(at(1), error))?;
     if charter.id().0.as_slice() != bundle.consortium || charter.version != 1 {
-        return Err(NotVerified::at(at(1), "it is not the consortium's first"));
+        return Err(VerifyError::at(at(1), "it is not the consortium's first"));
     }
     let mut charters = Charters::first(charter);
     for (version, signed) in (2..).zip(versions) {
         let signed = signed_charter(signed)
-            .ok_or_else(|| NotVerified::at(at(version), "a signature that cannot be"))?;
+            .ok_or_else(|| VerifyError::at(at(version), "a signature that cannot be"))?;
         *signatures += u32::try_from(signed.signatures.len()).unwrap_or(u32::MAX);
         charters = charters
             .with("charter", &signed)
-            .map_err(|error| NotVerified::at(at(version), error))?
-            .ok_or_else(|| NotVerified::at(at(version), "it is here twice"))?;
+            .map_err(|error| VerifyError::at(at(version), error))?
+            .ok_or_else(|| VerifyError::at(at(version), "it is here twice"))?;
         if charters.chain().len() != version || charters.rivals().is_some() {
-            return Err(NotVerified::at(at(version), "it does not follow the one before it"));
+            return Err(VerifyError::at(at(version), "it does not follow the one before it"));
         }
     }
     Ok(charters)
@@ -154,8 +154,8 @@ fn signed_charter(signed: &proto::Charter) -> Option<SignedCharter> {
 fn moment(
     bundle: &proto::Bundle,
     charters: &Charters,
-) -> Result<(DecisionMoment, Heads), NotVerified> {
-    let wrong = |why: &str| NotVerified::at("moment", why);
+) -> Result<(DecisionMoment, Heads), VerifyError> {
+    let wrong = |why: &str| VerifyError::at("moment", why);
     let moment = bundle.moment.as_ref().ok_or_else(|| wrong("it is missing"))?;
     let mut heads = Heads::new();
     for head in &moment.heads {
@@ -183,8 +183,8 @@ fn moment(
     Ok((DecisionMoment { at, arrivals: moment.arrivals, frontier, entry }, heads))
 }
 
-fn deciding_entry(moment: &proto::Moment) -> Result<Option<DecidingEntry>, NotVerified> {
-    let wrong = |why: &str| NotVerified::at("moment", why);
+fn deciding_entry(moment: &proto::Moment) -> Result<Option<DecidingEntry>, VerifyError> {
+    let wrong = |why: &str| VerifyError::at("moment", why);
     let none = (moment.kind, moment.from, moment.to, moment.changed_at) == (0, 0, 0, 0);
     if moment.entry == 0 {
         return if none {
@@ -205,7 +205,7 @@ fn deciding_entry(moment: &proto::Moment) -> Result<Option<DecidingEntry>, NotVe
 }
 
 /// Checks that all records of a feed had arrived before the decision.
-fn within(line: &FeedRecords<'_>, heads: &Heads) -> Result<(), NotVerified> {
+fn within(line: &FeedRecords<'_>, heads: &Heads) -> Result<(), VerifyError> {
     let head = heads.get(&line.feed);
     for (sequence, checked_record) in &line.records {
         let known = head.is_some_and(|(last, id)| {
@@ -213,7 +213,7 @@ fn within(line: &FeedRecords<'_>, heads: &Heads) -> Result<(), NotVerified> {
         });
         if !known {
             let place = format!("{} #{sequence}", line.feed);
-            return Err(NotVerified::at(place, "it had not come by the moment of the decision"));
+            return Err(VerifyError::at(place, "it had not come by the moment of the decision"));
         }
     }
     Ok(())
@@ -223,11 +223,11 @@ fn forks(
     bundle: &proto::Bundle,
     charters: &Charters,
     signatures: &mut u32,
-) -> Result<BTreeMap<FeedId, ForkPoints>, NotVerified> {
+) -> Result<BTreeMap<FeedId, ForkPoints>, VerifyError> {
     let mut places: BTreeMap<FeedId, ForkPoints> = BTreeMap::new();
     let mut last = None;
     for bytes in &bundle.forks {
-        let wrong = |why: &dyn std::fmt::Display| NotVerified::at("forks", why);
+        let wrong = |why: &dyn std::fmt::Display| VerifyError::at("forks", why);
         let proof = ForkProof::decode(bytes).map_err(|error| wrong(&error))?;
         if proof.encode() != *bytes {
             return Err(wrong(&"a proof that is not in its one spelling"));
@@ -262,7 +262,7 @@ fn statements(
     charters: &Charters,
     subject: SubjectTag,
     on_its_word: &mut Vec<String>,
-) -> Result<(Vec<BundleRow>, Vec<SeenAt>), NotVerified> {
+) -> Result<(Vec<BundleRow>, Vec<SeenAt>), VerifyError> {
     let (mut rows, mut seen) = (Vec::new(), Vec::new());
     for line in lines.values() {
         for (sequence, checked_record) in &line.records {
@@ -273,7 +273,7 @@ fn statements(
             for statement in &record.statements {
                 let place = format!("{} #{sequence}[{}]", line.feed, statement.index);
                 let decoded = Statement::decode(&statement.statement, rules, header.time)
-                    .map_err(|inert| NotVerified::at(&place, inert.code()))?;
+                    .map_err(|inert| VerifyError::at(&place, inert.code()))?;
                 if matches!(decoded, Statement::Flag(_)) {
                     flags += 1;
                 } else {
@@ -288,12 +288,12 @@ fn statements(
                     Statement::Cure(cure) => Some(cure.subject),
                     Statement::Receipt(receipt) => Some(receipt.subject),
                     Statement::Erase(_) => {
-                        return Err(NotVerified::at(place, "an Erase has no place here"));
+                        return Err(VerifyError::at(place, "an Erase has no place here"));
                     }
                     _ => None,
                 };
                 if about.is_some_and(|about| about != subject) {
-                    return Err(NotVerified::at(place, "it is about somebody else"));
+                    return Err(VerifyError::at(place, "it is about somebody else"));
                 }
                 let id = statement_id(&checked_record.id, statement.index);
                 let position = interlock_record::Position {
@@ -322,13 +322,13 @@ fn statements(
             // With a wrong count of flags, all statements of the record would be inert.
             if flags > header.flags || others > header.statements - header.flags {
                 let place = format!("{} #{sequence}", line.feed);
-                return Err(NotVerified::at(place, "its count of flags is wrong"));
+                return Err(VerifyError::at(place, "its count of flags is wrong"));
             }
             if rows.len() > before {
                 check_hold_and_day(line, *sequence, charters, on_its_word)?;
             } else if record.held || record.day_before > 0 {
                 let place = format!("{} #{sequence}", line.feed);
-                return Err(NotVerified::at(
+                return Err(VerifyError::at(
                     place,
                     "a standing of a record that says nothing here",
                 ));
@@ -340,7 +340,7 @@ fn statements(
 
 impl CheckedBundle {
     /// Checks that the decision matches the journal entry that the bundle names.
-    pub(super) fn check_entry(&self) -> Result<(), NotVerified> {
+    pub(super) fn check_entry(&self) -> Result<(), VerifyError> {
         let Some(entry) = &self.taken.entry else { return Ok(()) };
         let (scope, at) = (&self.decided, entry.changed_at);
         let so = match entry.kind {
@@ -355,6 +355,6 @@ impl CheckedBundle {
             return Ok(());
         }
         let place = format!("journal entry {}", entry.entry);
-        Err(NotVerified::at(place, "the statements do not make the decision that it tells of"))
+        Err(VerifyError::at(place, "the statements do not make the decision that it tells of"))
     }
 }

@@ -9,7 +9,7 @@ use super::OptionalContent;
 use super::moment::Snapshot;
 use crate::finality::{last_counted, needed, witnesses};
 use crate::ledger::rows::SeenRow;
-use crate::ledger::{Ledger, LedgerFault, row, seen_key};
+use crate::ledger::{Ledger, LedgerError, row, seen_key};
 use crate::replica::{ForkPoints, on_line, record_at};
 
 /// The bytes that one `Seen` statement needs besides itself: signature, the header that it names,
@@ -33,7 +33,7 @@ pub(super) fn select_seen(
     ledger: &dyn Ledger,
     snapshot: &Snapshot,
     concerned: &BTreeMap<FeedId, (u64, u64)>,
-) -> Result<Vec<SelectedSeen>, LedgerFault> {
+) -> Result<Vec<SelectedSeen>, LedgerError> {
     let newest = snapshot.charters.newest();
     let mut left = candidates(room, ledger, snapshot, concerned)?;
     let mut missing: BTreeMap<FeedId, usize> =
@@ -81,7 +81,7 @@ fn seen_of_other_branches(
     snapshot: &Snapshot,
     concerned: &BTreeMap<FeedId, (u64, u64)>,
     selected: &[SelectedSeen],
-) -> Result<Vec<SelectedSeen>, LedgerFault> {
+) -> Result<Vec<SelectedSeen>, LedgerError> {
     let newest = snapshot.charters.newest();
     let mut seen_of_other_branches = Vec::new();
     for (feed, from) in snapshot.voids.iter().filter(|(feed, _)| concerned.contains_key(feed)) {
@@ -116,7 +116,7 @@ fn seen_of_other_branch(
     (feed, from): (FeedId, u64),
     member: MemberId,
     group: &str,
-) -> Result<Option<SelectedSeen>, LedgerFault> {
+) -> Result<Option<SelectedSeen>, LedgerError> {
     let Some(seen) = row::<SeenRow>(ledger, &seen_key(feed, member))? else { return Ok(None) };
     for mark in seen.heads.iter().filter(|mark| mark.sequence >= from) {
         let source = FeedId { member, number: FeedNumber(mark.source) };
@@ -155,7 +155,7 @@ fn candidates(
     ledger: &dyn Ledger,
     snapshot: &Snapshot,
     concerned: &BTreeMap<FeedId, (u64, u64)>,
-) -> Result<Vec<SelectedSeen>, LedgerFault> {
+) -> Result<Vec<SelectedSeen>, LedgerError> {
     let mut found = Vec::new();
     let newest = snapshot.charters.newest();
     for (member, state) in newest.active() {
@@ -219,7 +219,7 @@ fn seen_in(
     record: &VerifiedRecord,
     concerned: &BTreeMap<FeedId, (u64, u64)>,
     group: &str,
-) -> Result<Vec<SeenIn>, LedgerFault> {
+) -> Result<Vec<SeenIn>, LedgerError> {
     let mut found = Vec::new();
     let rules = snapshot.charters.rules_at(record.header().time);
     for (index, _, decoded) in record.statements(rules) {

@@ -5,13 +5,15 @@ use std::collections::BTreeMap;
 use interlock_record::{FeedHead, FeedId, Measure, StatementId, Time};
 
 use super::proto;
-use super::verdict::DecidedAs;
+use super::verdict::VerifiedDecision;
 use crate::charter::Charters;
 use crate::evidence::assemble;
-use crate::ledger::rows::{HeadRow, Placed, ScopeRow, StatementRow, TransitionRow, measure};
-use crate::ledger::{Draft, LedgerFault, MemoryLedger, feed_key};
+use crate::ledger::rows::{
+    HeadRow, PositionedStatement, ScopeRow, StatementRow, TransitionRow, measure,
+};
+use crate::ledger::{Draft, LedgerError, MemoryLedger, feed_key};
 use crate::replica::{Ineligible, check_eligibility, scope_row};
-use crate::timeline::{Explanation, Setting, View, explain, timeline};
+use crate::timeline::{EvaluationContext, Explanation, Perspective, explain, timeline};
 
 /// A statement of a bundle, as a ledger would store it.
 #[derive(Debug)]
@@ -27,7 +29,7 @@ pub(super) struct BundleRow {
 /// The result of evaluating the statements.
 #[derive(Debug)]
 pub(super) struct Evaluated {
-    pub checked: Vec<(Placed, Option<Ineligible>)>,
+    pub checked: Vec<(PositionedStatement, Option<Ineligible>)>,
     pub scope: ScopeRow,
     pub explanation: Explanation,
 }
@@ -38,7 +40,7 @@ pub(super) fn decide(
     rows: &[BundleRow],
     voids: &[(FeedId, u64)],
     at: Time,
-) -> Result<Evaluated, LedgerFault> {
+) -> Result<Evaluated, LedgerError> {
     let mut ledger = MemoryLedger::default();
     let mut statements: Vec<StatementRow> = rows.iter().map(|row| row.stored.clone()).collect();
     statements.sort_by_key(|row| row.position);
@@ -62,11 +64,11 @@ pub(super) fn decide(
         }
     }
     let eligible = checked.iter().filter(|(_, ineligible)| ineligible.is_none());
-    let eligible: Vec<Placed> = eligible.map(|(placed, _)| placed.clone()).collect();
+    let eligible: Vec<PositionedStatement> = eligible.map(|(placed, _)| placed.clone()).collect();
     let (evidence, ids) = assemble(&eligible);
     let members = charters.member_ids();
     let policies = charters.policies();
-    let setting = Setting { policies, members, view: View::Consortium };
+    let setting = EvaluationContext { policies, members, view: Perspective::Consortium };
     let scope = scope_row(&timeline(&setting, &evidence), &ids, charters.policies());
     let explanation = explain(&setting, &evidence, at);
     Ok(Evaluated { checked, scope, explanation })
@@ -91,7 +93,7 @@ pub(super) fn claim_of(scope: &ScopeRow, at: Time) -> proto::Claim {
 }
 
 /// The decision in the engine's terms.
-pub(super) fn decided_as(scope: &ScopeRow, at: Time) -> DecidedAs {
+pub(super) fn decided_as(scope: &ScopeRow, at: Time) -> VerifiedDecision {
     let ids = |step: &TransitionRow| -> Vec<StatementId> {
         let because = step.because.iter().chain(&step.activities);
         because.filter_map(|id| StatementId::from_slice(id)).collect()
@@ -103,7 +105,7 @@ pub(super) fn decided_as(scope: &ScopeRow, at: Time) -> DecidedAs {
         .map(|step| (time(step.at), measure(step.from), measure(step.to), ids(step)));
     let effective: Vec<(Time, Measure)> =
         scope.effective.iter().map(|step| (time(step.at), measure(step.measure))).collect();
-    DecidedAs {
+    VerifiedDecision {
         transitions: transitions.collect(),
         effective,
         announced_now: scope.announced(at),

@@ -8,7 +8,7 @@ use interlock_record::{
     record_id, verify_header, verify_inclusion,
 };
 
-use super::NotVerified;
+use super::VerifyError;
 use super::proto;
 use crate::charter::Charters;
 
@@ -48,11 +48,11 @@ pub(super) fn check_feed<'a>(
     consortium: &ConsortiumId,
     charters: &Charters,
     signatures: &mut u32,
-) -> Result<FeedRecords<'a>, NotVerified> {
+) -> Result<FeedRecords<'a>, VerifyError> {
     let id = feed_id(&feed.member, feed.feed)
-        .ok_or_else(|| NotVerified::at("feeds", "a feed of a member that cannot be"))?;
+        .ok_or_else(|| VerifyError::at("feeds", "a feed of a member that cannot be"))?;
     let Some(named) = charters.feed(id) else {
-        return Err(NotVerified::at(id, "the charter names no such feed"));
+        return Err(VerifyError::at(id, "the charter names no such feed"));
     };
     let mut records: BTreeMap<u64, CheckedRecord<'a>> = BTreeMap::new();
     for record in &feed.records {
@@ -61,14 +61,14 @@ pub(super) fn check_feed<'a>(
         let sequence = checked_record.header.sequence;
         let place = format!("{id} #{sequence}");
         if checked_record.header.charter_version > charters.newest().version {
-            return Err(NotVerified::at(place, "it names a charter version that is not here"));
+            return Err(VerifyError::at(place, "it names a charter version that is not here"));
         }
         if let Some((last, before)) = records.last_key_value() {
             if *last >= sequence {
-                return Err(NotVerified::at(place, "records are not in their order"));
+                return Err(VerifyError::at(place, "records are not in their order"));
             }
             if before.header.time >= checked_record.header.time {
-                return Err(NotVerified::at(place, "it is not later than a record before it"));
+                return Err(VerifyError::at(place, "it is not later than a record before it"));
             }
         }
         records.insert(sequence, checked_record);
@@ -83,8 +83,8 @@ fn checked_record<'a>(
     feed: FeedId,
     consortium: &ConsortiumId,
     key: &interlock_record::PublicKey,
-) -> Result<CheckedRecord<'a>, NotVerified> {
-    let refuse = |why: &dyn std::fmt::Display| NotVerified::at(feed, why);
+) -> Result<CheckedRecord<'a>, VerifyError> {
+    let refuse = |why: &dyn std::fmt::Display| VerifyError::at(feed, why);
     let signed = !record.signature.is_empty();
     let header = if signed {
         let signature = Signature::from_slice(&record.signature)
@@ -107,36 +107,36 @@ fn checked_record<'a>(
 }
 
 /// Whether the statements are in the record's body.
-fn included(checked_record: &CheckedRecord<'_>) -> Result<(), NotVerified> {
+fn included(checked_record: &CheckedRecord<'_>) -> Result<(), VerifyError> {
     let CheckedRecord { header, record, .. } = checked_record;
     let mut next = 0;
     for statement in &record.statements {
         let place = format!("{} #{}[{}]", header.feed, header.sequence, statement.index);
         if statement.index < next {
-            return Err(NotVerified::at(place, "statements are not in their order"));
+            return Err(VerifyError::at(place, "statements are not in their order"));
         }
         next = statement.index.saturating_add(1);
         let salt = statement.salt.as_slice().try_into();
-        let salt = salt.map_err(|_| NotVerified::at(&place, "a salt of the wrong length"))?;
+        let salt = salt.map_err(|_| VerifyError::at(&place, "a salt of the wrong length"))?;
         let leaf = Entry::Kept { salt, statement: statement.statement.clone() }.leaf();
         let path = digests(&statement.path);
         let (index, size) = (u64::from(statement.index), u64::from(header.statements));
         let shown =
             path.is_some_and(|path| verify_inclusion(&header.body_root, &leaf, index, size, &path));
         if !shown {
-            return Err(NotVerified::at(place, "it is not in the record's body"));
+            return Err(VerifyError::at(place, "it is not in the record's body"));
         }
     }
     Ok(())
 }
 
 /// Sees which records are on the line of the last: those before it by name, and those in its tree.
-fn link(feed: FeedId, records: &mut BTreeMap<u64, CheckedRecord<'_>>) -> Result<(), NotVerified> {
+fn link(feed: FeedId, records: &mut BTreeMap<u64, CheckedRecord<'_>>) -> Result<(), VerifyError> {
     let Some((last, anchor)) = records.last_key_value() else {
-        return Err(NotVerified::at(feed, "a feed without records"));
+        return Err(VerifyError::at(feed, "a feed without records"));
     };
     if !anchor.signed || !anchor.record.feed_path.is_empty() {
-        return Err(NotVerified::at(feed, "its last record here is not signed, or has a path"));
+        return Err(VerifyError::at(feed, "its last record here is not signed, or has a path"));
     }
     let (last, root) = (*last, anchor.header.feed_root);
     let mut next: Option<(u64, Option<RecordId>, bool)> = None;
@@ -145,7 +145,7 @@ fn link(feed: FeedId, records: &mut BTreeMap<u64, CheckedRecord<'_>>) -> Result<
         let mut linked = *sequence == last;
         if let Some((_, previous, next_linked)) = next.filter(|(next, ..)| *next - 1 == *sequence) {
             if previous != Some(checked_record.id) {
-                return Err(NotVerified::at(place, "the record after it follows another"));
+                return Err(VerifyError::at(place, "the record after it follows another"));
             }
             linked |= next_linked;
         }
@@ -155,12 +155,12 @@ fn link(feed: FeedId, records: &mut BTreeMap<u64, CheckedRecord<'_>>) -> Result<
             let shown = path
                 .is_some_and(|path| verify_inclusion(&root, &leaf, sequence - 1, last - 1, &path));
             if !shown {
-                return Err(NotVerified::at(place, "it is not where its path leads"));
+                return Err(VerifyError::at(place, "it is not where its path leads"));
             }
             linked = true;
         }
         if !linked && !checked_record.signed {
-            return Err(NotVerified::at(place, "neither signed nor named by a later record"));
+            return Err(VerifyError::at(place, "neither signed nor named by a later record"));
         }
         checked_record.linked = linked;
         next = Some((*sequence, checked_record.header.previous, linked));

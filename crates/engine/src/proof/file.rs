@@ -3,7 +3,7 @@
 use prost::Message as _;
 use sha2::{Digest as _, Sha256};
 
-use super::NotVerified;
+use super::VerifyError;
 use super::proto::Bundle;
 
 /// The first bytes of the file.
@@ -27,9 +27,9 @@ pub(super) fn seal(bundle: &Bundle) -> Vec<u8> {
 /// Decodes the bundle in a file.
 ///
 /// # Errors
-/// [`NotVerified::Unreadable`] for what is no bundle, else what is wrong with it.
-pub(super) fn open(bytes: &[u8]) -> Result<Bundle, NotVerified> {
-    let unreadable = |what| NotVerified::Unreadable { what };
+/// [`VerifyError::Unreadable`] for what is no bundle, else what is wrong with it.
+pub(super) fn open(bytes: &[u8]) -> Result<Bundle, VerifyError> {
+    let unreadable = |what| VerifyError::Unreadable { what };
     if bytes.len() > MAX_BUNDLE_BYTES {
         return Err(unreadable("a file that is larger than any bundle"));
     }
@@ -41,14 +41,14 @@ pub(super) fn open(bytes: &[u8]) -> Result<Bundle, NotVerified> {
     };
     let signed = &bytes[..bytes.len() - DIGEST_BYTES];
     if Sha256::digest(signed).as_slice() != digest {
-        return Err(NotVerified::Damaged);
+        return Err(VerifyError::Damaged);
     }
     let bundle = Bundle::decode(message).map_err(|_| unreadable("bytes that are no bundle"))?;
     if bundle.version != BUNDLE_VERSION {
         return Err(unreadable("a bundle of another version"));
     }
     if bundle.encode_to_vec() != message {
-        return Err(NotVerified::NotCanonical);
+        return Err(VerifyError::NotCanonical);
     }
     Ok(bundle)
 }

@@ -16,12 +16,12 @@ mod recompute;
 mod record_status;
 mod verdict;
 
-pub use assemble::{ExportError, Wanted, export};
+pub use assemble::{DecisionSelector, ExportError, export};
 pub use file::{DIGEST_BYTES, MAGIC, MAX_BUNDLE_BYTES};
 pub use recompute::{Difference, Recomputed, Scratch, recompute};
 pub use verdict::{
-    BundleStatement, CANNOT_SHOW, Countersigned, DecidedAs, DecidingEntry, DecisionMoment,
-    NotVerified, Verdict, verify,
+    BundleStatement, CANNOT_SHOW, Countersigned, DecidingEntry, DecisionMoment, Verdict,
+    VerifiedDecision, VerifyError, verify,
 };
 
 #[cfg(test)]

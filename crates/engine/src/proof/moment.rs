@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use interlock_record::{Digest, FeedId, RecordId, SubjectTag, Time};
 
-use super::assemble::{ExportError, Wanted};
+use super::assemble::{DecisionSelector, ExportError};
 use super::proto;
 use crate::charter::{Charter, Charters, SignedCharter};
 use crate::ledger::rows::{
@@ -14,7 +14,7 @@ use crate::ledger::rows::{
     StoredRow as _,
 };
 use crate::ledger::{
-    Column, Ledger, LedgerFault, MetaKey, charter_key, feed_of_key, index_key, number_key, row,
+    Column, Ledger, LedgerError, MetaKey, charter_key, feed_of_key, index_key, number_key, row,
 };
 use crate::replica::{ForkPoints, JournalEntry, JournalEvent, frontier_digest, journal_floor};
 
@@ -36,11 +36,11 @@ pub(super) fn snapshot(
     ledger: &dyn Ledger,
     charters: &Charters,
     subject: SubjectTag,
-    wanted: Wanted,
+    wanted: DecisionSelector,
 ) -> Result<Snapshot, ExportError> {
     match wanted {
-        Wanted::AsOf(at) => current(ledger, charters, at),
-        Wanted::Entry(entry) => at_entry(ledger, charters, subject, entry),
+        DecisionSelector::AsOf(at) => current(ledger, charters, at),
+        DecisionSelector::Entry(entry) => at_entry(ledger, charters, subject, entry),
     }
 }
 
@@ -138,7 +138,7 @@ pub(super) fn index(
     ledger: &dyn Ledger,
     feed: FeedId,
     sequence: u64,
-) -> Result<Option<(u64, RecordId)>, LedgerFault> {
+) -> Result<Option<(u64, RecordId)>, LedgerError> {
     let index: Option<IndexRow> = row(ledger, &index_key(feed, sequence))?;
     Ok(index.and_then(|index| Some((index.arrival, RecordId::from_slice(&index.id)?))))
 }
@@ -148,7 +148,7 @@ pub(super) fn index(
 fn heads_at(
     ledger: &dyn Ledger,
     arrivals: u64,
-) -> Result<BTreeMap<FeedId, (u64, RecordId)>, LedgerFault> {
+) -> Result<BTreeMap<FeedId, (u64, RecordId)>, LedgerError> {
     let mut heads = BTreeMap::new();
     for (key, value) in ledger.all(Column::Heads)? {
         let Some(feed) = feed_of_key(&key) else { continue };
@@ -177,7 +177,7 @@ fn heads_at(
     Ok(heads)
 }
 
-fn voids(ledger: &dyn Ledger) -> Result<BTreeMap<FeedId, u64>, LedgerFault> {
+fn voids(ledger: &dyn Ledger) -> Result<BTreeMap<FeedId, u64>, LedgerError> {
     let mut voids = BTreeMap::new();
     for (key, value) in ledger.all(Column::Heads)? {
         if let (Some(feed), Some(from)) = (feed_of_key(&key), HeadRow::decode(&value)?.void_from) {
@@ -235,14 +235,14 @@ fn chain_up_to(
     ledger: &dyn Ledger,
     charters: &Charters,
     version: u32,
-) -> Result<Charters, LedgerFault> {
+) -> Result<Charters, LedgerError> {
     let first = Charter::clone(&charters.chain()[0]);
     let mut chain = Charters::first(first);
     for signed in signed(ledger, charters)?.into_iter().skip(1) {
         if chain.newest().version >= version {
             break;
         }
-        let next = chain.with("charter", &signed).map_err(|error| LedgerFault::Corrupt {
+        let next = chain.with("charter", &signed).map_err(|error| LedgerError::Corrupt {
             column: Column::Charters.name(),
             what: error.to_string(),
         })?;
@@ -252,7 +252,7 @@ fn chain_up_to(
 }
 
 /// The chain's documents and signatures; the first version has no signatures.
-fn signed(ledger: &dyn Ledger, charters: &Charters) -> Result<Vec<SignedCharter>, LedgerFault> {
+fn signed(ledger: &dyn Ledger, charters: &Charters) -> Result<Vec<SignedCharter>, LedgerError> {
     let mut all = Vec::with_capacity(charters.chain().len());
     for (index, charter) in charters.chain().iter().enumerate() {
         if index == 0 {
@@ -260,7 +260,7 @@ fn signed(ledger: &dyn Ledger, charters: &Charters) -> Result<Vec<SignedCharter>
             continue;
         }
         let row: Option<CharterRow> = row(ledger, &charter_key(charter.version, charter.id()))?;
-        let row = row.ok_or_else(|| LedgerFault::Corrupt {
+        let row = row.ok_or_else(|| LedgerError::Corrupt {
             column: Column::Charters.name(),
             what: format!("version {} is not there", charter.version),
         })?;

@@ -14,7 +14,7 @@ use crate::ledger::rows::{
     EvidenceRow, ForkRow, HeadRow, LogRow, ScopeRow, StatementRow, StoredRow, measure,
 };
 use crate::ledger::{
-    Column, Ledger, LedgerFault, MemoryLedger, RowChange, decision_of, evidence_of, feed_of_key,
+    Column, Ledger, LedgerError, MemoryLedger, RowChange, decision_of, evidence_of, feed_of_key,
     number_key, number_of_key,
 };
 use crate::replica::{Input, Replica, signed_charters};
@@ -125,12 +125,12 @@ pub trait Scratch: Ledger {
     /// Writes rows. They need not be durable.
     ///
     /// # Errors
-    /// [`LedgerFault::Storage`], which ends the recomputation.
-    fn write(&mut self, rows: &mut dyn Iterator<Item = RowChange<'_>>) -> Result<(), LedgerFault>;
+    /// [`LedgerError::Storage`], which ends the recomputation.
+    fn write(&mut self, rows: &mut dyn Iterator<Item = RowChange<'_>>) -> Result<(), LedgerError>;
 }
 
 impl Scratch for MemoryLedger {
-    fn write(&mut self, rows: &mut dyn Iterator<Item = RowChange<'_>>) -> Result<(), LedgerFault> {
+    fn write(&mut self, rows: &mut dyn Iterator<Item = RowChange<'_>>) -> Result<(), LedgerError> {
         self.apply(rows);
         Ok(())
     }
@@ -141,13 +141,13 @@ impl Scratch for MemoryLedger {
 /// earlier than the records' times.
 ///
 /// # Errors
-/// [`LedgerFault`].
+/// [`LedgerError`].
 pub fn recompute(
     ledger: &dyn Ledger,
     fresh: &mut dyn Scratch,
     first: Charter,
     now: Time,
-) -> Result<Recomputed, LedgerFault> {
+) -> Result<Recomputed, LedgerError> {
     let feeds = first.members.iter().filter_map(|(member, state)| {
         let number = state.feeds.keys().next()?;
         Some(FeedId { member: *member, number: *number })
@@ -183,7 +183,7 @@ struct Recomputation<'a> {
 }
 
 impl Recomputation<'_> {
-    fn step(&mut self, inputs: Vec<Input>) -> Result<(), LedgerFault> {
+    fn step(&mut self, inputs: Vec<Input>) -> Result<(), LedgerError> {
         let mut inputs = inputs;
         loop {
             let step = self.replica.step(&*self.fresh, self.now, std::mem::take(&mut inputs))?;
@@ -197,7 +197,7 @@ impl Recomputation<'_> {
 
     /// Applies charters and proofs of forks first: their effect does not depend on when they
     /// arrive.
-    fn begin(&mut self) -> Result<(), LedgerFault> {
+    fn begin(&mut self) -> Result<(), LedgerError> {
         let charters = signed_charters(self.ledger, 0)?;
         for (ticket, charter) in (0..).zip(charters) {
             self.step(vec![Input::ApplyCharter { ticket, charter }])?;
@@ -218,7 +218,7 @@ impl Recomputation<'_> {
 
     /// Accepts the records of the log that are new; then, if a feed follows another branch than the
     /// ledger's, the whole log once more.
-    fn catch_up(&mut self) -> Result<(), LedgerFault> {
+    fn catch_up(&mut self) -> Result<(), LedgerError> {
         let new = self.read_through;
         self.accept_from(new)?;
         for _ in 1..MAX_PASSES {
@@ -230,7 +230,7 @@ impl Recomputation<'_> {
         Ok(())
     }
 
-    fn accept_from(&mut self, after: u64) -> Result<(), LedgerFault> {
+    fn accept_from(&mut self, after: u64) -> Result<(), LedgerError> {
         let mut from = number_key(after + 1);
         loop {
             let rows = self.ledger.range_from(Column::Log, &from, MAX_RECORDS_A_STEP)?;
@@ -267,12 +267,12 @@ impl Recomputation<'_> {
             .map_err(|error| error.to_string())
     }
 
-    fn last_arrival(&self, after: u64) -> Result<u64, LedgerFault> {
+    fn last_arrival(&self, after: u64) -> Result<u64, LedgerError> {
         let rows = self.ledger.range_from(Column::Log, &number_key(after + 1), 1)?;
         Ok(rows.first().and_then(|(key, _)| number_of_key(key)).unwrap_or(after))
     }
 
-    fn heads_differ(&self) -> Result<Vec<Difference>, LedgerFault> {
+    fn heads_differ(&self) -> Result<Vec<Difference>, LedgerError> {
         let mut differ = Vec::new();
         for (key, value) in self.ledger.all(Column::Heads)? {
             let Some(feed) = feed_of_key(&key) else { continue };
@@ -287,7 +287,7 @@ impl Recomputation<'_> {
         Ok(differ)
     }
 
-    fn compare(&mut self) -> Result<Recomputed, LedgerFault> {
+    fn compare(&mut self) -> Result<Recomputed, LedgerError> {
         let mut result = Recomputed { records: self.read_through, ..self.damaged.clone() };
         for difference in self.heads_differ()? {
             result.differs(difference);
@@ -313,7 +313,7 @@ impl Recomputation<'_> {
     }
 
     /// The next page of the keys under which either ledger has a decision or evidence.
-    fn subject_keys(&self, from: &[u8]) -> Result<Vec<Vec<u8>>, LedgerFault> {
+    fn subject_keys(&self, from: &[u8]) -> Result<Vec<Vec<u8>>, LedgerError> {
         let mut keys = BTreeSet::new();
         for ledger in [self.ledger, &*self.fresh] {
             for column in [Column::Decisions, Column::Evidence] {
@@ -325,7 +325,7 @@ impl Recomputation<'_> {
         Ok(keys.into_iter().take(MAX_ROWS_AT_ONCE).collect())
     }
 
-    fn subject_differs(&self, subject: SubjectTag) -> Result<Vec<Difference>, LedgerFault> {
+    fn subject_differs(&self, subject: SubjectTag) -> Result<Vec<Difference>, LedgerError> {
         let mut differ = Vec::new();
         if evidence(self.ledger, subject)? != evidence(&*self.fresh, subject)? {
             differ.push(Difference::Evidence { subject });
@@ -342,7 +342,7 @@ impl Recomputation<'_> {
 
 /// The statements that are not erased, and do not only refer to erased ones: each node destroys
 /// content at its own time.
-fn evidence(ledger: &dyn Ledger, subject: SubjectTag) -> Result<EvidenceRow, LedgerFault> {
+fn evidence(ledger: &dyn Ledger, subject: SubjectTag) -> Result<EvidenceRow, LedgerError> {
     let mut row = evidence_of(ledger, subject)?.unwrap_or_default();
     row.statements.retain(|statement| !statement.erased);
     let placed = row.statements.iter().map(StatementRow::placed).collect::<Result<Vec<_>, _>>()?;
@@ -352,7 +352,7 @@ fn evidence(ledger: &dyn Ledger, subject: SubjectTag) -> Result<EvidenceRow, Led
 }
 
 /// The consortium's decision, without the fields about its journaling.
-fn decision(ledger: &dyn Ledger, subject: SubjectTag) -> Result<ScopeRow, LedgerFault> {
+fn decision(ledger: &dyn Ledger, subject: SubjectTag) -> Result<ScopeRow, LedgerError> {
     let row = decision_of(ledger, subject)?;
     let mut scope = row.and_then(|row| row.consortium).unwrap_or_default();
     (scope.journaled_measure, scope.journaled_through) = (0, 0);

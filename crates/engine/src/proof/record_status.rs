@@ -8,7 +8,7 @@ use interlock_record::{FeedId, FeedNumber, MAX_STATEMENTS, Position, Span};
 use super::check::{Heads, SeenAt};
 use super::evaluate::BundleRow;
 use super::feeds::FeedRecords;
-use super::verdict::{Countersigned, NotVerified};
+use super::verdict::{Countersigned, VerifyError};
 use crate::breaker::{self, Window};
 use crate::charter::{Charters, day_of};
 use crate::finality::{NamedHeights, last_counted, needed, other_groups};
@@ -34,7 +34,7 @@ pub(super) fn check_hold_and_day(
     sequence: u64,
     charters: &Charters,
     on_its_word: &mut Vec<String>,
-) -> Result<(), NotVerified> {
+) -> Result<(), VerifyError> {
     let placement = &line.records[&sequence];
     let (header, record) = (&placement.header, placement.record);
     let place = format!("{} #{sequence}", line.feed);
@@ -67,7 +67,7 @@ pub(super) fn check_hold_and_day(
     };
     match held {
         Some(held) if held != record.held => {
-            return Err(NotVerified::at(place, "whether the breaker held it is not as claimed"));
+            return Err(VerifyError::at(place, "whether the breaker held it is not as claimed"));
         }
         Some(_) => {}
         None => on_its_word.push(format!(
@@ -77,7 +77,7 @@ pub(super) fn check_hold_and_day(
     }
     let most = charters.limits_at(header.time).statements_a_day;
     if record.day_before > at_most(sequence - 1) || (day_whole && record.day_before != day) {
-        return Err(NotVerified::at(
+        return Err(VerifyError::at(
             place,
             "how many statements stood before it that day is wrong",
         ));
@@ -172,7 +172,7 @@ impl<'a> FinalityCheck<'a> {
         &self,
         rows: &[BundleRow],
         on_its_word: &mut Vec<String>,
-    ) -> Result<(), NotVerified> {
+    ) -> Result<(), VerifyError> {
         let mut tops: BTreeMap<FeedId, u64> = BTreeMap::new();
         for row in rows {
             let top = tops.entry(row.feed).or_default();
@@ -200,17 +200,17 @@ impl<'a> FinalityCheck<'a> {
         top: Option<u64>,
         rows: &[BundleRow],
         on_its_word: &mut Vec<String>,
-    ) -> Result<(), NotVerified> {
+    ) -> Result<(), VerifyError> {
         let feed = line.feed;
         let ended = self.charters.feed(feed).and_then(|named| named.last);
         let none = ForkPoints::default();
         let places = self.forks.get(&feed).unwrap_or(&none);
         if let Some(from) = line.void_from {
             if ended.is_none() && places.lowest_above(from - 1) != Some(from) {
-                return Err(NotVerified::at(feed, "it is said to be void, and no fork is shown"));
+                return Err(VerifyError::at(feed, "it is said to be void, and no fork is shown"));
             }
             if ended.is_none() && self.is_final(feed, from) {
-                return Err(NotVerified::at(feed, "it is said to be void where it is final"));
+                return Err(VerifyError::at(feed, "it is said to be void where it is final"));
             }
             let both = ended.is_none() && self.are_enough(feed, self.groups_at(feed, from));
             on_its_word.push(if both {
@@ -228,7 +228,7 @@ impl<'a> FinalityCheck<'a> {
             let at_end = line.records.get(&last.sequence).filter(|record| record.linked);
             match at_end {
                 Some(record) if line.void_from.is_none() && Some(record.id) != last.id => {
-                    return Err(NotVerified::at(feed, "it ended with another record"));
+                    return Err(VerifyError::at(feed, "it ended with another record"));
                 }
                 None if line.void_from.is_none() && counts => on_its_word.push(format!(
                     "{feed}: its records here lead to #{}, the last that counts",
@@ -242,14 +242,14 @@ impl<'a> FinalityCheck<'a> {
         for place in places.up_to(counted) {
             if !self.is_final(feed, place) {
                 let place = format!("{feed} #{place}");
-                return Err(NotVerified::at(
+                return Err(VerifyError::at(
                     place,
                     "the feed forked there, and it is not shown that this branch is final",
                 ));
             }
             let of_line = |row: &&BundleRow| row.feed == feed && row.sequence >= place;
             if !rows.iter().filter(of_line).all(|row| line.records[&row.sequence].linked) {
-                return Err(NotVerified::at(feed, "it forked, and a record's branch is not shown"));
+                return Err(VerifyError::at(feed, "it forked, and a record's branch is not shown"));
             }
         }
         Ok(())

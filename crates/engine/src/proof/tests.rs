@@ -16,7 +16,7 @@ use super::file::{open, seal};
 use super::*;
 use crate::charter::{Charter, Charters};
 use crate::ledger::MemoryLedger;
-use crate::replica::{Input, Opening, Replica, Start};
+use crate::replica::{Input, Replica, ReplicaConfig, SigningPrecondition};
 use interlock_record::{Domain, Signature, Statement, SubjectTag, Time};
 
 const SUBJECT: SubjectTag = SubjectTag([7; 32]);
@@ -96,12 +96,12 @@ impl World {
         let charter = Charter::parse("c.toml", &charter_text(3)).expect("no mistake");
         let ledger = MemoryLedger::default();
         let first = charter.clone();
-        let opening = Opening {
+        let opening = ReplicaConfig {
             first,
             later: Vec::new(),
             feed: feed(0),
             signer: Arc::new(key(0)),
-            start: Start::Forced { reason: "alone".into(), last_signed: None },
+            start: SigningPrecondition::Forced { reason: "alone".into(), last_signed: None },
         };
         let replica = Replica::open(&ledger, opening).expect("it opens");
         Self { charter, ledger, replica, heads: Default::default() }
@@ -144,13 +144,13 @@ impl World {
     }
 
     fn bundle(&self) -> Vec<u8> {
-        let wanted = Wanted::AsOf(at(100));
+        let wanted = DecisionSelector::AsOf(at(100));
         export(&self.ledger, self.replica.charters(), SUBJECT, wanted).expect("it is proven")
     }
 }
 
 /// What is made of a file in which something was changed by one who knows how it is made.
-fn tampered(file: &[u8], change: impl FnOnce(&mut proto::Bundle)) -> Result<Verdict, NotVerified> {
+fn tampered(file: &[u8], change: impl FnOnce(&mut proto::Bundle)) -> Result<Verdict, VerifyError> {
     let mut bundle = open(file).expect("a bundle");
     change(&mut bundle);
     verify(&seal(&bundle), None)
@@ -216,10 +216,10 @@ fn what_is_not_in_the_one_spelling_or_of_another_version_is_refused() {
     };
     let message = file[MAGIC.len()..file.len() - DIGEST_BYTES].to_vec();
     let unknown = [message.as_slice(), &[0x78, 0x01]].concat();
-    assert_eq!(reseal(unknown), NotVerified::NotCanonical);
-    assert!(matches!(reseal(vec![0xff; 9]), NotVerified::Unreadable { .. }));
+    assert_eq!(reseal(unknown), VerifyError::NotCanonical);
+    assert!(matches!(reseal(vec![0xff; 9]), VerifyError::Unreadable { .. }));
     let newer = tampered(&file, |bundle| bundle.version = 2).expect_err("refused");
-    assert!(matches!(newer, NotVerified::Unreadable { .. }));
+    assert!(matches!(newer, VerifyError::Unreadable { .. }));
 }
 
 /// A change to a bundle that must make it prove nothing.
@@ -408,7 +408,7 @@ fn an_entry_of_before_arrivals_were_noted_is_refused_with_the_reason() {
         .into_iter()
         .find(|(_, row)| row.kind == 3 && row.subject == SUBJECT.0)
         .expect("a lock");
-    let wanted = Wanted::Entry(number);
+    let wanted = DecisionSelector::Entry(number);
     let charters = world.replica.charters().clone();
     export(&world.ledger, &charters, SUBJECT, wanted).expect("it is noted");
     row.arrivals = 0;

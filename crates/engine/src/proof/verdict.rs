@@ -20,7 +20,7 @@ pub const CANNOT_SHOW: [&str; 4] = [
 
 /// Why a file is refused.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum NotVerified {
+pub enum VerifyError {
     /// It is not a bundle, or one of a newer version.
     #[error("unreadable: expected a bundle, got {what}")]
     Unreadable {
@@ -51,7 +51,7 @@ pub enum NotVerified {
     },
 }
 
-impl NotVerified {
+impl VerifyError {
     // By value, so that the many callers need no `&`.
     #[allow(clippy::needless_pass_by_value)]
     pub(super) fn at(place: impl ToString, why: impl ToString) -> Self {
@@ -126,7 +126,7 @@ pub struct BundleStatement {
 
 /// The decision that follows from the statements.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct DecidedAs {
+pub struct VerifiedDecision {
     /// Changes of the announced measure: when, from, to, because of which flags.
     pub transitions: Vec<(Time, Measure, Measure, Vec<StatementId>)>,
     /// Changes of the measure in force.
@@ -157,7 +157,7 @@ pub struct Verdict {
     /// The calculation at that instant: one account for each flag that counts, in order.
     pub explanation: Explanation,
     /// The decision.
-    pub decided: DecidedAs,
+    pub decided: VerifiedDecision,
     /// The forks that the bundle proves.
     pub forks: Vec<(FeedId, u64)>,
     /// From where on feeds were void, as claimed by the exporting node.
@@ -172,16 +172,16 @@ pub struct Verdict {
 /// consortium could be made up.
 ///
 /// # Errors
-/// [`NotVerified`] with the first thing that does not hold.
-pub fn verify(bytes: &[u8], expected: Option<ConsortiumId>) -> Result<Verdict, NotVerified> {
+/// [`VerifyError`] with the first thing that does not hold.
+pub fn verify(bytes: &[u8], expected: Option<ConsortiumId>) -> Result<Verdict, VerifyError> {
     let bundle = file::open(bytes)?;
     let checked = check::check(&bundle, expected)?;
     let decided = &checked.decided;
     let Some(claim) = &bundle.claim else {
-        return Err(NotVerified::at("claim", "it is missing"));
+        return Err(VerifyError::at("claim", "it is missing"));
     };
     if *claim != claim_of(decided, checked.taken.at) {
-        return Err(NotVerified::at(
+        return Err(VerifyError::at(
             "claim",
             "what was decided is not what the engine makes of the statements",
         ));

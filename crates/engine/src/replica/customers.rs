@@ -8,7 +8,7 @@ use interlock_record::{Measure, SubjectTag, Time};
 use crate::ledger::rows::{
     CustomerRow, DecisionRow, IdentifierRow, LocalRow, MembershipRow, measure,
 };
-use crate::ledger::{Column, Feature, LedgerFault, MetaKey, customer_key};
+use crate::ledger::{Column, Feature, LedgerError, MetaKey, customer_key};
 use crate::replica::accept::Feeds;
 use crate::replica::decide::{Decisions, RevisitCause, recheck_queue, revisit_all};
 use crate::replica::interface::{
@@ -29,7 +29,7 @@ pub(crate) fn change_customers(
     decisions: &mut Decisions,
     feeds: &Feeds,
     work: &mut Work<'_>,
-) -> Result<CustomersChanged, LedgerFault> {
+) -> Result<CustomersChanged, LedgerError> {
     let had_some = decisions.has_customers();
     let mut changed = CustomersChanged::default();
     match change {
@@ -63,7 +63,7 @@ fn add(
     decisions: &mut Decisions,
     feeds: &Feeds,
     work: &mut Work<'_>,
-) -> Result<(), LedgerFault> {
+) -> Result<(), LedgerError> {
     let CustomerDraft { reference, group, identifiers, epoch } = customer;
     let tags = identifiers.iter().flat_map(|identifier| &identifier.tags);
     let tags: BTreeSet<SubjectTag> = tags.map(|(_, tag)| *tag).collect();
@@ -106,7 +106,7 @@ fn remove(
     decisions: &mut Decisions,
     feeds: &Feeds,
     work: &mut Work<'_>,
-) -> Result<bool, LedgerFault> {
+) -> Result<bool, LedgerError> {
     let key = customer_key(reference);
     let Some(known) = work.draft.row::<CustomerRow>(&key)? else { return Ok(false) };
     decisions.count_customer(known.epoch, false);
@@ -139,7 +139,7 @@ fn set_membership(
     decisions: &mut Decisions,
     feeds: &Feeds,
     work: &mut Work<'_>,
-) -> Result<(), LedgerFault> {
+) -> Result<(), LedgerError> {
     let key = subject.0.to_vec();
     let before = work.draft.row::<LocalRow>(&key)?;
     let mut local = before.clone().unwrap_or_default();
@@ -199,7 +199,7 @@ fn journal(
     subject: SubjectTag,
     (reference, is_added, before): (&str, bool, Measure),
     work: &mut Work<'_>,
-) -> Result<(), LedgerFault> {
+) -> Result<(), LedgerError> {
     let now = work.draft.row::<DecisionRow>(subject.as_bytes())?;
     let now = now.map_or(Measure::None, |decided| measure(decided.applied));
     let measure = if is_added { now } else { before };
@@ -219,7 +219,7 @@ pub(crate) fn note_lookup(
     decisions: &mut Decisions,
     feeds: &Feeds,
     work: &mut Work<'_>,
-) -> Result<(), LedgerFault> {
+) -> Result<(), LedgerError> {
     let key = subject.0.to_vec();
     let mut local = work.draft.row::<LocalRow>(&key)?.unwrap_or_default();
     local.stranger_waits = local.for_stranger() != local;

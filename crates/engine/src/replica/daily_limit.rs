@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 use interlock_record::{FeedId, Statement, SubjectTag, Time};
 
 use crate::charter::day_of;
-use crate::ledger::{Ledger, LedgerFault, evidence_of};
-use crate::replica::interface::{Drafted, MAX_FLAGS_ON_SUBJECT_A_DAY, PublishRefused};
+use crate::ledger::{Ledger, LedgerError, evidence_of};
+use crate::replica::interface::{MAX_FLAGS_ON_SUBJECT_A_DAY, PublishRefused, SaltedDraft};
 
 /// From so many statements on a subject on, the number of flags among them is remembered and not counted
 /// again.
@@ -39,11 +39,11 @@ impl FlagsToday {
     /// Adds a request's flags to `pending`; refuses all of them if one is over the limit.
     pub(crate) fn check(
         &mut self,
-        drafts: &[Drafted],
+        drafts: &[SaltedDraft],
         pending: &mut PendingFlags,
         (feed, now): (FeedId, Time),
         ledger: &dyn Ledger,
-    ) -> Result<Result<(), PublishRefused>, LedgerFault> {
+    ) -> Result<Result<(), PublishRefused>, LedgerError> {
         if self.is_unlimited {
             return Ok(Ok(()));
         }
@@ -69,7 +69,7 @@ impl FlagsToday {
         subject: SubjectTag,
         (feed, now): (FeedId, Time),
         ledger: &dyn Ledger,
-    ) -> Result<u64, LedgerFault> {
+    ) -> Result<u64, LedgerError> {
         let day = day_of(now);
         if day != self.day {
             (self.day, self.counts) = (day, BTreeMap::new());

@@ -5,15 +5,15 @@ use std::sync::Arc;
 
 use interlock_record::SigningKey;
 
-use crate::ledger::LedgerFault;
-use crate::local::LocalRefused;
+use crate::ledger::LedgerError;
+use crate::local::ActionError;
 use crate::replica::Replica;
 use crate::replica::acts;
 use crate::replica::decide::Decisions;
 use crate::replica::interface::{
-    ActRequest, Action, Drafted, Effect, Preview, PreviewRequest, PreviewResult, PublishRefused,
+    ActRequest, Action, Effect, Preview, PreviewRequest, PreviewResult, PublishRefused, SaltedDraft,
 };
-use crate::replica::publish::{PublishRequest, Publisher, SigningGate, Start};
+use crate::replica::publish::{PublishRequest, Publisher, SigningGate, SigningPrecondition};
 use crate::replica::work::Work;
 
 impl Replica {
@@ -22,7 +22,7 @@ impl Replica {
         &self,
         requests: Vec<(u64, PreviewRequest)>,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         for (ticket, request) in requests {
             let trial = Work::new(&work.draft, work.now, work.counters, false, work.mode);
             let mut trial = Work { trusted: work.trusted, ..trial };
@@ -44,10 +44,10 @@ impl Replica {
         request: ActRequest,
         decisions: &mut Decisions,
         work: &mut Work<'_>,
-    ) -> Result<PreviewResult, LedgerFault> {
+    ) -> Result<PreviewResult, LedgerError> {
         let person = request.person.clone();
         let result = acts::perform(request, decisions, &self.feeds, work)?;
-        let Err(LocalRefused::Pending(id)) = result else { return Ok(PreviewResult::Act(result)) };
+        let Err(ActionError::Pending(id)) = result else { return Ok(PreviewResult::Act(result)) };
         let approval =
             ActRequest { action: Action::Approve(id), person, token: None, request: None };
         Ok(match acts::perform(approval, decisions, &self.feeds, work)? {
@@ -58,12 +58,12 @@ impl Replica {
 
     fn try_publish(
         &self,
-        drafts: Vec<Drafted>,
+        drafts: Vec<SaltedDraft>,
         decisions: &mut Decisions,
         work: &mut Work<'_>,
-    ) -> Result<PreviewResult, LedgerFault> {
+    ) -> Result<PreviewResult, LedgerError> {
         let mut feeds = self.feeds.for_preview(&work.draft)?;
-        let start = Start::Forced { reason: String::new(), last_signed: None };
+        let start = SigningPrecondition::Forced { reason: String::new(), last_signed: None };
         let gate = SigningGate::new(feeds.charters.newest(), &feeds, start, &work.draft)?;
         // Never the node's own key: a second record with this sequence number would prove a fork.
         let mut publisher = Publisher::new(Arc::new(SigningKey::from_seed([0; 32])), gate);

@@ -6,8 +6,8 @@ use interlock_record::{
 
 use crate::charter::Charters;
 use crate::evidence::recalls;
-use crate::ledger::rows::{DecisionRow, Placed, ScopeRow, measure};
-use crate::ledger::{Ledger, LedgerFault, decision_of};
+use crate::ledger::rows::{DecisionRow, PositionedStatement, ScopeRow, measure};
+use crate::ledger::{Ledger, LedgerError, decision_of};
 use crate::replica::index::{SubjectEvidence, subject_evidence};
 use crate::replica::interface::{EndCause, Ending};
 use crate::replica::journal::{JournalEvent, LocalEvent};
@@ -16,12 +16,12 @@ use crate::timeline::{Disputes, FlagDispute};
 /// Why the measure of a journal event ended, if the event ends one.
 ///
 /// # Errors
-/// [`LedgerFault`].
+/// [`LedgerError`].
 pub fn ending_of(
     ledger: &dyn Ledger,
     charters: &Charters,
     event: &JournalEvent,
-) -> Result<Option<Ending>, LedgerFault> {
+) -> Result<Option<Ending>, LedgerError> {
     let (subject, from, to, at) = match event {
         JournalEvent::Announced(it) | JournalEvent::Effective(it) => {
             (it.subject, it.from, it.to, it.at)
@@ -41,13 +41,13 @@ pub fn ending_of(
 /// Why the measure `from` ended at `at`; none where no decision ended it then, but a person.
 ///
 /// # Errors
-/// [`LedgerFault`].
+/// [`LedgerError`].
 pub fn ending(
     ledger: &dyn Ledger,
     charters: &Charters,
     (subject, row): (SubjectTag, &DecisionRow),
     (from, at): (Measure, Time),
-) -> Result<Option<Ending>, LedgerFault> {
+) -> Result<Option<Ending>, LedgerError> {
     let Some(scope) = row.own.as_ref().or(row.consortium.as_ref()) else { return Ok(None) };
     let step = scope.transitions.iter().find(|step| step.at == at.micros() && step.to < step.from);
     let Some(step) = step else { return Ok(None) };
@@ -126,7 +126,10 @@ impl SubjectEvidence {
     }
 
     /// What a statement did to a flag.
-    fn cause_by(by: &Placed, (placed, flag): (&Placed, &Flag)) -> Option<EndCause> {
+    fn cause_by(
+        by: &PositionedStatement,
+        (placed, flag): (&PositionedStatement, &Flag),
+    ) -> Option<EndCause> {
         let issuer = placed.position.member;
         let own = by.position.member == issuer;
         match &by.statement {

@@ -8,7 +8,7 @@ use sha2::{Digest as _, Sha256};
 
 use crate::ledger::rows::{HeadRow, IndexRow, LogRow, StoredRow as _};
 use crate::ledger::{
-    Column, Ledger, LedgerFault, feed_key, feed_of_key, index_key, number_key, row,
+    Column, Ledger, LedgerError, feed_key, feed_of_key, index_key, number_key, row,
 };
 use crate::replica::interface::{HeadClaim, SignedHead};
 
@@ -25,8 +25,8 @@ pub(crate) struct Heads {
 
 impl Heads {
     /// Reads every head from a ledger, and from where on feeds are void.
-    pub(crate) fn read(ledger: &dyn Ledger) -> Result<(Self, Voids), LedgerFault> {
-        let corrupt = |what: String| LedgerFault::Corrupt { column: Column::Heads.name(), what };
+    pub(crate) fn read(ledger: &dyn Ledger) -> Result<(Self, Voids), LedgerError> {
+        let corrupt = |what: String| LedgerError::Corrupt { column: Column::Heads.name(), what };
         let (mut feeds, mut voids) = (BTreeMap::new(), Voids::new());
         for (key, value) in ledger.all(Column::Heads)? {
             let feed = feed_of_key(&key).ok_or_else(|| corrupt("a key that is no feed".into()))?;
@@ -95,12 +95,12 @@ pub fn frontier_digest(heads: impl Iterator<Item = (FeedId, u64, Option<RecordId
 /// The log row of a record, by feed and sequence.
 ///
 /// # Errors
-/// [`LedgerFault`].
+/// [`LedgerError`].
 pub fn record_at(
     ledger: &dyn Ledger,
     feed: FeedId,
     sequence: u64,
-) -> Result<Option<LogRow>, LedgerFault> {
+) -> Result<Option<LogRow>, LedgerError> {
     let Some(index) = row::<IndexRow>(ledger, &index_key(feed, sequence))? else {
         return Ok(None);
     };
@@ -113,7 +113,7 @@ pub(crate) fn on_line(
     feed: FeedId,
     sequence: u64,
     id: RecordId,
-) -> Result<bool, LedgerFault> {
+) -> Result<bool, LedgerError> {
     let known: Option<IndexRow> = row(ledger, &index_key(feed, sequence))?;
     Ok(known.is_some_and(|known| known.id == id.0))
 }
@@ -121,8 +121,8 @@ pub(crate) fn on_line(
 /// The head of a feed in a ledger, if the feed has a record.
 ///
 /// # Errors
-/// [`LedgerFault`].
-pub fn head_of(ledger: &dyn Ledger, feed: FeedId) -> Result<Option<SignedHead>, LedgerFault> {
+/// [`LedgerError`].
+pub fn head_of(ledger: &dyn Ledger, feed: FeedId) -> Result<Option<SignedHead>, LedgerError> {
     let (heads, _) = Heads::read(ledger)?;
     let head = heads.get(feed);
     Ok(head.and_then(|head| Some(SignedHead { sequence: head.sequence, id: head.id? })))

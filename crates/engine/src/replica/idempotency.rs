@@ -2,8 +2,8 @@
 //! answer.
 
 use crate::ledger::rows::RequestRow;
-use crate::ledger::{Draft, LedgerFault};
-use crate::replica::interface::{Published, Request};
+use crate::ledger::{Draft, LedgerError};
+use crate::replica::interface::{IdempotencyKey, Published};
 
 /// What was executed before under a request's idempotency key.
 pub(crate) enum PriorRequest {
@@ -17,7 +17,10 @@ pub(crate) enum PriorRequest {
 
 impl PriorRequest {
     /// Looks the request's key up; a request without a key is always new.
-    pub(crate) fn of(request: Option<&Request>, draft: &Draft<'_>) -> Result<Self, LedgerFault> {
+    pub(crate) fn of(
+        request: Option<&IdempotencyKey>,
+        draft: &Draft<'_>,
+    ) -> Result<Self, LedgerError> {
         let Some(request) = request else { return Ok(Self::None) };
         // Released programs stored the key itself.
         for key in request.key_digests.iter().chain([&request.key]) {
@@ -36,7 +39,11 @@ fn digest_of(row: &RequestRow) -> &[u8] {
 }
 
 /// Stores the result of a request under its key.
-pub(crate) fn remember(request: Option<Request>, published: &Published, draft: &mut Draft<'_>) {
+pub(crate) fn remember(
+    request: Option<IdempotencyKey>,
+    published: &Published,
+    draft: &mut Draft<'_>,
+) {
     if let Some(request) = request {
         let outcomes = published.outcomes.iter().enumerate();
         let row = RequestRow {

@@ -6,7 +6,7 @@ use interlock_record::{MemberId, Time};
 
 use crate::charter::Charter;
 use crate::ledger::rows::LossRow;
-use crate::ledger::{Column, Ledger, LedgerFault, MetaKey, row};
+use crate::ledger::{Column, Ledger, LedgerError, MetaKey, row};
 use crate::replica::Replica;
 use crate::replica::heads::Heads;
 use crate::replica::journal::JournalEvent;
@@ -18,7 +18,7 @@ use crate::replica::work::Work;
 pub(crate) struct Loss(Option<LossRow>);
 
 impl Loss {
-    pub(crate) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerFault> {
+    pub(crate) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerError> {
         Ok(Self(row(ledger, MetaKey::Loss.bytes())?))
     }
 
@@ -47,7 +47,7 @@ impl Loss {
         (previous, next): (&Charter, &Charter),
         heads: &Heads,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         for (feed, last) in next.retired_since(previous).filter(|(feed, _)| feed.member == member) {
             let records = voided_records(&work.draft, feed, last)?;
             let Some(first) = records.first() else { continue };

@@ -50,12 +50,12 @@ pub use erasure::{
     flags_revived_by, has_unqueued_destruction,
 };
 pub use forks::{
-    BranchReader, MAX_FORKS_A_FEED, MAX_HEADS_NAMED, SEEN_EVERY, branch_records, final_heights,
+    BranchReader, MAX_FORKS_PER_FEED, MAX_HEADS_NAMED, SEEN_EVERY, branch_records, final_heights,
 };
 pub(crate) use forks::{ForkPoint, ForkPoints};
 pub use gossip::{
     ASKED_LAST, EXCHANGE_CHARTERS_EVERY, FeedGap, HIDDEN_FEED_PEERS, LATE_AFTER, LATE_BURST_FLAGS,
-    LATE_BURST_WINDOW, OWN_FEED_PATIENCE, PULL_GRACE, PeerView, UNDELIVERED_IN_A_ROW,
+    LATE_BURST_WINDOW, OWN_FEED_TIMEOUT, PULL_GRACE, PeerView, UNDELIVERED_IN_A_ROW,
     WITHHOLDING_AFTER, Withholding, WithholdingSign,
 };
 pub(crate) use heads::on_line;
@@ -67,12 +67,12 @@ pub use index::{
 pub(crate) use index::{check_eligibility, disputes_counted_before};
 pub use interface::{
     ActRequest, Action, BrakeAnswered, BrakeState, CharterClaim, CustomerDraft, CustomerIdentifier,
-    CustomersChange, CustomersChanged, Destruction, Drafted, Effect, EndCause, Ending, Extent,
-    HeadClaim, Input, LoanBatch, LoanCaveat, LoanOutcome, LoanReport, LoanResult, LoansReported,
-    MAX_FLAGS_ON_SUBJECT_A_DAY, MissingHead, NoEffect, OBSERVED_WHEN_SIGNED, Preview,
-    PreviewRequest, PreviewResult, PublishRefused, Published, PullEnd, PullRange, QuotaUse,
-    REQUEST_MARK_BYTES, Repeated, Request, RetentionMark, Seed, SignedHead, StatementOutcome, Step,
-    Terms,
+    CustomersChange, CustomersChanged, Destruction, Effect, EndCause, Ending, FrontierCompleteness,
+    HeadClaim, IdempotencyKey, Input, LoanBatch, LoanCaveat, LoanOutcome, LoanReport, LoanResult,
+    LoansReported, MAX_FLAGS_ON_SUBJECT_A_DAY, MissingHead, NoEffect, OBSERVED_WHEN_SIGNED,
+    Preview, PreviewRequest, PreviewResult, PublishOptions, PublishRefused, Published, PullEnd,
+    PullRange, QuotaUse, REQUEST_MARK_BYTES, Repeated, RetentionMark, SaltedDraft, Seed,
+    SignedHead, StatementOutcome, Step,
 };
 pub use journal::{
     DecidedMeasure, DisputeEnd, EntryFilter, JournalEntry, JournalEvent, JournalFloor, JournalPage,
@@ -83,10 +83,10 @@ pub use not_signing::NotSigning;
 pub use preview::{RecallPreview, preview_recall, recall_statements};
 pub use publish::{
     ActivityChange, ActivityPreview, ActivityPreviewer, ActivityState, EvidenceReader,
-    MAX_SIMULATED_FLAGS, OwnActivity, Shortfall, Start, activities_of_case, case_number, is_case,
-    notice_ref, numbered_activities, own_case_number,
+    MAX_SIMULATED_FLAGS, OwnActivity, SigningPrecondition, WriteWarning, activities_of_case,
+    case_number, is_case, notice_ref, numbered_activities, own_case_number,
 };
-pub use start::{OpenError, Opening};
+pub use start::{OpenError, ReplicaConfig};
 pub use trim::MAX_TRIMMED_PER_STEP;
 pub use voided::{MAX_VOIDED_RECORDS, VoidedRecord, voided_records};
 
@@ -97,7 +97,7 @@ use interlock_record::{Span, SubjectTag, Time, VerifiedHeader};
 
 use crate::charter::Charter;
 use crate::ledger::rows::{CountersRow, Encoding};
-use crate::ledger::{Changes, Ledger, LedgerFault, MetaKey};
+use crate::ledger::{Changes, Ledger, LedgerError, MetaKey};
 use crate::local::{AuditEntry, append_audit};
 use accept::Feeds;
 use acts::{ApprovalExpiry, BrakeAnswerRequest};
@@ -143,13 +143,13 @@ impl Replica {
     /// Handles `inputs` in order, when this node's clock shows `clock`.
     ///
     /// # Errors
-    /// [`LedgerFault`] when the ledger cannot be read. The replica must not be used again then.
+    /// [`LedgerError`] when the ledger cannot be read. The replica must not be used again then.
     pub fn step(
         &mut self,
         ledger: &dyn Ledger,
         clock: Time,
         inputs: Vec<Input>,
-    ) -> Result<Step, LedgerFault> {
+    ) -> Result<Step, LedgerError> {
         let before = self.decisions.counts;
         // First, so that the confirmation does not cover a jump that this step detects.
         if inputs.iter().any(|input| matches!(input, Input::ConfirmClock)) {
@@ -251,7 +251,7 @@ impl Replica {
         input: Input,
         requests: &mut Requests,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         let Self { feeds, publisher, .. } = self;
         match input {
             Input::Publish { ticket, statements, request } => {
@@ -335,7 +335,7 @@ impl Replica {
     }
 
     /// Raises the loss alarm if a new charter version voids records of this member.
-    fn check_charter(&mut self, work: &mut Work<'_>) -> Result<(), LedgerFault> {
+    fn check_charter(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
         let newest = self.feeds.charters.newest();
         if newest.id() == self.checked_charter.id() {
             return Ok(());
@@ -344,7 +344,7 @@ impl Replica {
         self.loss.note_voided(self.feeds.own.member, (&previous, newest), &self.feeds.heads, work)
     }
 
-    fn begin<'a>(&self, ledger: &'a dyn Ledger, now: Time) -> Result<Work<'a>, LedgerFault> {
+    fn begin<'a>(&self, ledger: &'a dyn Ledger, now: Time) -> Result<Work<'a>, LedgerError> {
         let mode = self.decisions.settings.mode;
         let mut work = Work::new(ledger, now, self.counters, self.decisions.revisiting, mode);
         work.draft.set_encoding(self.encoding)?;

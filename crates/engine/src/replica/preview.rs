@@ -8,10 +8,10 @@ use interlock_record::{
 
 use crate::charter::Charters;
 use crate::evidence::{assemble, recalls};
-use crate::ledger::rows::Placed;
-use crate::ledger::{Ledger, LedgerFault};
+use crate::ledger::rows::PositionedStatement;
+use crate::ledger::{Ledger, LedgerError};
 use crate::replica::index::{RecalledSubjects, SearchLimits, recalled_subjects, subject_evidence};
-use crate::timeline::{Setting, Standing, View, explain, timeline};
+use crate::timeline::{EvaluationContext, FlagStatus, Perspective, explain, timeline};
 
 /// How much one call looks at.
 const LIMITS: SearchLimits = SearchLimits { statements: 4_096, subjects: 256 };
@@ -40,14 +40,14 @@ pub struct RecallPreview {
 /// `seen` before.
 ///
 /// # Errors
-/// [`LedgerFault`].
+/// [`LedgerError`].
 pub fn preview_recall(
     ledger: &dyn Ledger,
     charters: &Charters,
     (member, recall): (MemberId, &Recall),
     (from, seen): (&[u8], &mut BTreeSet<SubjectTag>),
     now: Time,
-) -> Result<RecallPreview, LedgerFault> {
+) -> Result<RecallPreview, LedgerError> {
     let at = Position::last(member, now);
     let mut limits = LIMITS;
     let found = recalled_subjects((recall, at), from, &mut limits, charters, ledger)?;
@@ -63,13 +63,13 @@ pub fn preview_recall(
 /// so where it could reach one, it becomes one recall for each other reason.
 ///
 /// # Errors
-/// [`LedgerFault`].
+/// [`LedgerError`].
 pub fn recall_statements(
     ledger: &dyn Ledger,
     charters: &Charters,
     (member, recall): (MemberId, &Recall),
     now: Time,
-) -> Result<Vec<Statement>, LedgerFault> {
+) -> Result<Vec<Statement>, LedgerError> {
     if recall.reason.is_none() && charters.rules_at(now) >= VICTIM.since_rules() {
         let markers = Recall { reason: Some(VICTIM), ..recall.clone() };
         // Records can be dated slightly ahead of the clock.
@@ -96,19 +96,23 @@ impl RecallPreview {
         charters: &Charters,
         (recall, at): (&Recall, Position),
         subject: SubjectTag,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         let known = subject_evidence(ledger, charters, subject)?;
         let policies = charters.policies();
-        let setting = Setting { policies, members: charters.member_ids(), view: View::Consortium };
+        let setting = EvaluationContext {
+            policies,
+            members: charters.member_ids(),
+            view: Perspective::Consortium,
+        };
         let parts: Vec<_> = by_reason(recall).collect();
-        let is_recalled = |placed: &Placed, flag: &Flag| {
+        let is_recalled = |placed: &PositionedStatement, flag: &Flag| {
             let version = flag.rule_version.as_deref();
             placed.position.member == at.member
                 && parts.iter().any(|it| recalls(it, placed.position.time, flag.reason, version))
         };
         let standings = explain(&setting, &known.evidence, at.time).flags;
         // This member's flags, by reason and case, with what the recall does to each.
-        let mut own: BTreeMap<_, Vec<(&Placed, &Flag, bool)>> = BTreeMap::new();
+        let mut own: BTreeMap<_, Vec<(&PositionedStatement, &Flag, bool)>> = BTreeMap::new();
         let flags = known.statements.iter().filter_map(|placed| match &placed.statement {
             Statement::Flag(flag) => Some((placed, flag)),
             _ => None,
@@ -128,7 +132,7 @@ impl RecallPreview {
         self.subjects += 1;
 
         let mut statements = known.statements.clone();
-        statements.extend(parts.into_iter().map(|part| Placed {
+        statements.extend(parts.into_iter().map(|part| PositionedStatement {
             position: at,
             statement: Statement::Recall(part),
             id: StatementId([0xff; 32]),
@@ -151,7 +155,7 @@ impl RecallPreview {
             let place = known.ids.flags.iter().position(|id| *id == placed.id);
             let stood = place.is_some_and(|place| {
                 let account = &explain(&setting, &known.evidence, just_before).flags[place];
-                matches!(account.standing, Standing::Counts | Standing::NotPropagated)
+                matches!(account.standing, FlagStatus::Counts | FlagStatus::NotPropagated)
             });
             if stood && flag.expires_at.is_none_or(|end| end > at.time) {
                 self.replaced.push((placed.id, (*flag).clone()));

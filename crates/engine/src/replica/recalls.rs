@@ -11,7 +11,7 @@ use interlock_record::{Position, Statement};
 use crate::charter::Charters;
 use crate::ledger::rows::{ErasureRow, RecallTaskRow, StatementRow, StoredRow as _};
 use crate::ledger::{
-    Column, Feature, Ledger, LedgerFault, RECALL_TASKS, evidence_of, recall_of_task,
+    Column, Feature, Ledger, LedgerError, RECALL_TASKS, evidence_of, recall_of_task,
     recall_task_key,
 };
 use crate::replica::erasure::update_erased;
@@ -22,7 +22,7 @@ use crate::replica::work::Work;
 const A_STEP: SearchLimits = SearchLimits { statements: 4_096, subjects: 256 };
 
 /// Begins to carry out the recall at this position, or begins anew: it has become void or valid again.
-pub(crate) fn begin_recall(at: Position, work: &mut Work<'_>) -> Result<(), LedgerFault> {
+pub(crate) fn begin_recall(at: Position, work: &mut Work<'_>) -> Result<(), LedgerError> {
     let key = recall_task_key(work.counters.arrivals, at);
     work.draft.put(key, &RecallTaskRow::default());
     work.revisits = true;
@@ -34,7 +34,7 @@ pub(crate) fn begin_recall(at: Position, work: &mut Work<'_>) -> Result<(), Ledg
 pub(crate) fn continue_recalls(
     charters: &Charters,
     work: &mut Work<'_>,
-) -> Result<bool, LedgerFault> {
+) -> Result<bool, LedgerError> {
     let mut limits = A_STEP;
     loop {
         let first = work.draft.range_from(Column::Revisits, RECALL_TASKS, 1)?.pop();
@@ -54,7 +54,7 @@ pub(crate) fn continue_recalls(
 }
 
 /// Whether a ledger has recalls that are not carried out completely.
-pub(crate) fn has_unfinished_recalls(ledger: &dyn Ledger) -> Result<bool, LedgerFault> {
+pub(crate) fn has_unfinished_recalls(ledger: &dyn Ledger) -> Result<bool, LedgerError> {
     Ok(!ledger.range_from(Column::Revisits, RECALL_TASKS, 1)?.is_empty())
 }
 
@@ -65,7 +65,7 @@ fn carry_out(
     limits: &mut SearchLimits,
     charters: &Charters,
     work: &mut Work<'_>,
-) -> Result<Option<Vec<u8>>, LedgerFault> {
+) -> Result<Option<Vec<u8>>, LedgerError> {
     // Without the row, the recall was retracted meanwhile.
     let Some(bytes) = work.draft.get(Column::Recalls, recall)? else { return Ok(None) };
     let row = StatementRow::from_bytes(Column::Recalls, &bytes)?;

@@ -9,12 +9,12 @@ use interlock_record::{
 };
 
 use crate::ledger::rows::ReturnedRow;
-use crate::ledger::{Ledger, LedgerFault, MetaKey, row};
+use crate::ledger::{Ledger, LedgerError, MetaKey, row};
 use crate::replica::accept::Feeds;
 use crate::replica::heads::record_at;
 use crate::replica::idempotency::{PriorRequest, remember};
 use crate::replica::interface::{
-    Drafted, Effect, Published, REQUEST_MARK_BYTES, Repeated, Request,
+    Effect, IdempotencyKey, Published, REQUEST_MARK_BYTES, Repeated, SaltedDraft,
 };
 use crate::replica::publish::{PublishRequest, is_case, is_signed_case};
 use crate::replica::work::Work;
@@ -43,7 +43,7 @@ struct Returned {
 
 impl Returned {
     /// Whether it is what a request asked for before. A flag without a time is given one each time.
-    fn is(&self, draft: &Drafted, member: MemberId) -> bool {
+    fn is(&self, draft: &SaltedDraft, member: MemberId) -> bool {
         match (&self.statement, &draft.statement) {
             (Statement::Flag(known), Statement::Flag(drafted)) => {
                 let same_case = is_case(known, member, drafted.case_ref.as_deref())
@@ -65,7 +65,7 @@ impl Returned {
 }
 
 impl ReturnedRecords {
-    pub(crate) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerFault> {
+    pub(crate) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerError> {
         Ok(Self { range: row(ledger, MetaKey::Returned.bytes())?, statements: None })
     }
 
@@ -86,7 +86,7 @@ impl ReturnedRecords {
         requests: Vec<PublishRequest>,
         feeds: &Feeds,
         work: &mut Work<'_>,
-    ) -> Result<Vec<PublishRequest>, LedgerFault> {
+    ) -> Result<Vec<PublishRequest>, LedgerError> {
         let Some(range) = self.range else { return Ok(requests) };
         let mut others = Vec::with_capacity(requests.len());
         for asked in requests {
@@ -124,7 +124,7 @@ impl ReturnedRecords {
         Some(Published {
             statements: found.iter().map(|returned| returned.id).collect(),
             outcomes: Vec::new(),
-            unknown: Request::unknown(asked.request.as_ref()),
+            unknown: IdempotencyKey::unknown(asked.request.as_ref()),
             time: last.time,
             sequence: last.sequence,
             repeated: Repeated::Yes,
@@ -141,7 +141,7 @@ fn read_statements(
     range: ReturnedRow,
     feeds: &Feeds,
     work: &Work<'_>,
-) -> Result<BTreeMap<Mark, Vec<Returned>>, LedgerFault> {
+) -> Result<BTreeMap<Mark, Vec<Returned>>, LedgerError> {
     let (mut statements, mut count) = (BTreeMap::<Mark, Vec<Returned>>::new(), 0);
     for sequence in (range.first..=range.last).rev() {
         let Some(row) = record_at(&work.draft, feeds.own, sequence)? else { continue };

@@ -9,7 +9,7 @@ use interlock_record::{
 
 use crate::charter::{Charters, UnreadableCharter};
 use crate::ledger::rows::CountersRow;
-use crate::ledger::{Column, Ledger, LedgerFault, timer_key, timer_of_key};
+use crate::ledger::{Column, Ledger, LedgerError, timer_key, timer_of_key};
 use crate::replica::Replica;
 use crate::replica::accept::Feeds;
 use crate::replica::clock::{ClockSample, ClockStatus};
@@ -234,8 +234,8 @@ impl Replica {
     /// When the earliest timer in `ledger` is due, in the replica's [time](Self::time).
     ///
     /// # Errors
-    /// [`LedgerFault`].
-    pub fn next_due(&self, ledger: &dyn Ledger) -> Result<Option<Time>, LedgerFault> {
+    /// [`LedgerError`].
+    pub fn next_due(&self, ledger: &dyn Ledger) -> Result<Option<Time>, LedgerError> {
         let from = timer_key(self.decisions.fired_through, SubjectTag([0; 32]));
         let first = ledger.range_from(Column::Timers, &from, 1)?;
         Ok(first.first().and_then(|(key, _)| timer_of_key(key)).map(|(due, _)| due))

@@ -6,7 +6,7 @@ use interlock_record::{FeedId, MemberId, NEWEST_RULES, Statement, Time};
 
 use crate::charter::Charter;
 use crate::ledger::rows::RequestRow;
-use crate::ledger::{Ledger, LedgerFault};
+use crate::ledger::{Ledger, LedgerError};
 use crate::replica::heads::record_at;
 
 /// The most records that [`voided_records`] returns.
@@ -27,12 +27,12 @@ pub struct VoidedRecord {
 /// skipped: an idle node writes them too, and no caller relies on them.
 ///
 /// # Errors
-/// [`LedgerFault`].
+/// [`LedgerError`].
 pub fn voided_records(
     ledger: &dyn Ledger,
     feed: FeedId,
     last: u64,
-) -> Result<Vec<VoidedRecord>, LedgerFault> {
+) -> Result<Vec<VoidedRecord>, LedgerError> {
     let (mut records, mut sequence) = (Vec::new(), last.saturating_add(1));
     while records.len() < MAX_VOIDED_RECORDS
         && let Some(row) = record_at(ledger, feed, sequence)?
@@ -58,7 +58,7 @@ pub(crate) fn is_request_voided(
     member: MemberId,
     charter: &Charter,
     ledger: &dyn Ledger,
-) -> Result<bool, LedgerFault> {
+) -> Result<bool, LedgerError> {
     // The row does not name the feed; the record's time identifies it.
     for (feed, last) in charter.retired_feeds() {
         if feed.member == member

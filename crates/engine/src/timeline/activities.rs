@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{ActivityKind, Measure, MemberId, Outcome, Span, Time};
 
-use super::Setting;
+use super::EvaluationContext;
 use crate::evidence::{Activity, Evidence};
 use crate::policy::{ActivityRule, Policy, Schedule};
 
@@ -53,7 +53,7 @@ fn decrement<K: Ord>(counts: &mut BTreeMap<K, u64>, key: &K) {
 /// The activities of a subject, and when each ends.
 #[derive(Debug)]
 pub(super) struct Activities<'a> {
-    setting: &'a Setting<'a>,
+    setting: &'a EvaluationContext<'a>,
     known: &'a [Activity],
     ends: Vec<Option<Time>>,
 }
@@ -84,7 +84,7 @@ pub struct ActivityCounts {
 const TOLD_WITHIN: Span = Span::from_days(7);
 
 impl<'a> Activities<'a> {
-    pub(super) fn new(setting: &'a Setting<'a>, evidence: &'a Evidence) -> Self {
+    pub(super) fn new(setting: &'a EvaluationContext<'a>, evidence: &'a Evidence) -> Self {
         let known = &evidence.activities;
         let ends = known.iter().map(|activity| end(setting.policies, activity)).collect();
         Self { setting, known, ends }
@@ -292,7 +292,11 @@ fn disproved_at(policies: &Schedule, activity: &Activity) -> Option<Time> {
 }
 
 /// How many lenders have seen a subject at `at`.
-pub fn activity_counts(setting: &Setting<'_>, evidence: &Evidence, at: Time) -> ActivityCounts {
+pub fn activity_counts(
+    setting: &EvaluationContext<'_>,
+    evidence: &Evidence,
+    at: Time,
+) -> ActivityCounts {
     Activities::new(setting, evidence).counts(at)
 }
 

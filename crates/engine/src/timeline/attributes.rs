@@ -9,7 +9,7 @@ use super::activities::Activities;
 use super::fate::{Identity, identity};
 use super::tally::{Peers, Tally};
 use super::weigh::Scales;
-use super::{Setting, Standing};
+use super::{EvaluationContext, FlagStatus};
 use crate::evidence::{Evidence, Flag, Origin};
 
 const MONTH: Span = Span::from_days(30);
@@ -83,7 +83,7 @@ pub struct Coverage {
 /// The attributes of the person who has these tags, from what had been reported by `at`. Statements
 /// about identifiers other than identity documents are ignored.
 pub fn attributes(
-    setting: &Setting<'_>,
+    setting: &EvaluationContext<'_>,
     tags: &[&Evidence],
     coverage: Coverage,
     at: Time,
@@ -158,8 +158,8 @@ impl Findings {
         for (index, flag) in flags.iter().enumerate().filter(|(_, it)| it.id_type.is_document()) {
             let group = policy.group_of(flag.position.member);
             let weight = scales.is_live(index, at).then(|| scales.weigh(index, at));
-            let is_current =
-                weight.is_some_and(|it| it.standing == Standing::Counts && it.factors.cured == 100);
+            let is_current = weight
+                .is_some_and(|it| it.standing == FlagStatus::Counts && it.factors.cured == 100);
             match (flag.reason, weight) {
                 (Reason::IdentityTheftVictim, Some(weight)) => self.is_victim |= weight.points > 0,
                 (_, Some(weight)) => tally.add(group, flag, &weight),

@@ -6,12 +6,12 @@ use interlock_record::{Measure, Time};
 
 use super::activities::Activities;
 use super::walk::FlagTransition;
-use super::{Setting, Transition};
+use super::{EvaluationContext, Transition};
 use crate::evidence::Evidence;
 
 /// All changes; `flags` are those that the flags bring about.
 pub(super) fn all(
-    setting: &Setting<'_>,
+    setting: &EvaluationContext<'_>,
     evidence: &Evidence,
     flags: Vec<FlagTransition>,
 ) -> Vec<Transition> {
@@ -20,7 +20,7 @@ pub(super) fn all(
 
 /// The changes after `at`, where the flags had brought about `measure` by then, and `flags` are their changes since.
 pub(super) fn after(
-    setting: &Setting<'_>,
+    setting: &EvaluationContext<'_>,
     evidence: &Evidence,
     (at, measure): (Time, Measure),
     flags: Vec<FlagTransition>,
@@ -29,7 +29,7 @@ pub(super) fn after(
 }
 
 fn combine(
-    setting: &Setting<'_>,
+    setting: &EvaluationContext<'_>,
     evidence: &Evidence,
     (after, by_flags): (Option<Time>, Measure),
     flags: Vec<FlagTransition>,

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use interlock_record::{Outcome, Position, Time};
 
-use super::Setting;
+use super::EvaluationContext;
 use super::fate::{Identity, identity};
 use crate::evidence::{Dispute, Evidence, Flag, Resolve};
 use crate::policy::Schedule;
@@ -74,7 +74,7 @@ pub struct ClosedDispute {
 
 /// The state at `at` of the dispute whose scope contains `flag`, an index into [`Evidence::flags`].
 pub fn dispute_state(
-    setting: &Setting<'_>,
+    setting: &EvaluationContext<'_>,
     evidence: &Evidence,
     flag: usize,
     at: Time,
@@ -85,7 +85,7 @@ pub fn dispute_state(
 
 /// The disputes that had closed by `at` and whose scope contains `flag`, oldest first.
 pub fn closed_disputes(
-    setting: &Setting<'_>,
+    setting: &EvaluationContext<'_>,
     evidence: &Evidence,
     flag: usize,
     at: Time,

@@ -2,10 +2,10 @@
 
 use interlock_record::{Measure, Time};
 
-use super::Setting;
+use super::EvaluationContext;
 use super::activities::{Activities, ActivityAccount, ActivityCounts};
 use super::tally::{Peers, Tally, Threshold};
-use super::weigh::{Factors, Scales, Standing};
+use super::weigh::{Factors, FlagStatus, Scales};
 use crate::evidence::Evidence;
 use crate::policy::Rule;
 
@@ -13,9 +13,9 @@ use crate::policy::Rule;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Explanation {
     /// One for each of the evidence's flags, in their order.
-    pub flags: Vec<FlagAccount>,
+    pub flags: Vec<FlagScore>,
     /// One for each measure that has a rule, the gravest first.
-    pub measures: Vec<MeasureAccount>,
+    pub measures: Vec<MeasureScore>,
     /// One for each of the policy's rules about activities, in their order.
     pub activities: Vec<ActivityAccount>,
     /// How many lenders have seen the subject.
@@ -24,9 +24,9 @@ pub struct Explanation {
 
 /// What one flag weighs, and why.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct FlagAccount {
+pub struct FlagScore {
     /// Whether and why it counts.
-    pub standing: Standing,
+    pub standing: FlagStatus,
     /// The factors of its points.
     pub factors: Factors,
     /// Its points: those of the factors if it counts, else 0.
@@ -39,7 +39,7 @@ pub struct FlagAccount {
 
 /// What comes together for one measure.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct MeasureAccount {
+pub struct MeasureScore {
     /// The measure.
     pub measure: Measure,
     /// Points over all groups, each capped.
@@ -49,12 +49,12 @@ pub struct MeasureAccount {
     /// How many in a thousand peers act at least so.
     pub peer_permille: u64,
     /// Its rules.
-    pub rules: Vec<RuleAccount>,
+    pub rules: Vec<RuleEvaluation>,
 }
 
 /// Whether one rule is met.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct RuleAccount {
+pub struct RuleEvaluation {
     /// The rule.
     pub rule: Rule,
     /// The points that keep the measure.
@@ -66,7 +66,7 @@ pub struct RuleAccount {
 }
 
 /// Accounts for every flag and rule at `at`.
-pub fn explain(setting: &Setting<'_>, evidence: &Evidence, at: Time) -> Explanation {
+pub fn explain(setting: &EvaluationContext<'_>, evidence: &Evidence, at: Time) -> Explanation {
     let scales = Scales::new(setting, evidence);
     let policy = setting.policies.at(at);
     let mut tally = Tally::default();
@@ -74,7 +74,7 @@ pub fn explain(setting: &Setting<'_>, evidence: &Evidence, at: Time) -> Explanat
     for (index, flag) in evidence.flags.iter().enumerate() {
         let weight = scales.weigh(index, at);
         tally.add(policy.group_of(flag.position.member), flag, &weight);
-        flags.push(FlagAccount {
+        flags.push(FlagScore {
             standing: weight.standing,
             factors: weight.factors,
             points: weight.points,
@@ -85,13 +85,13 @@ pub fn explain(setting: &Setting<'_>, evidence: &Evidence, at: Time) -> Explanat
     let peers = Peers::at(&scales, policy, at);
     let account = |measure: Measure| {
         let sum = tally.sum(policy, measure, &peers);
-        let rules = policy.rules_of(measure).iter().map(|rule| RuleAccount {
+        let rules = policy.rules_of(measure).iter().map(|rule| RuleEvaluation {
             rule: *rule,
             exit_points: rule.exit_points(policy.exit_percent),
             entered: sum.meets(rule, policy, Threshold::Enter),
             kept: sum.meets(rule, policy, Threshold::Keep),
         });
-        MeasureAccount {
+        MeasureScore {
             measure,
             points: sum.points,
             issuers: sum.issuers,

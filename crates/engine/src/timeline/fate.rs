@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use interlock_record::mutants::{Mutant, mutated};
 use interlock_record::{MemberId, Reason, Time};
 
-use super::{Disputes, Setting};
+use super::{Disputes, EvaluationContext};
 use crate::evidence::{Evidence, Flag, Hold, Origin};
 use crate::policy::Schedule;
 
@@ -42,7 +42,7 @@ pub(super) fn identity(flag: &Flag) -> Identity {
 }
 
 impl<'a> Fates<'a> {
-    pub(super) fn of(setting: &Setting<'_>, evidence: &'a Evidence) -> Self {
+    pub(super) fn of(setting: &EvaluationContext<'_>, evidence: &'a Evidence) -> Self {
         let disputes = Disputes::new(setting.policies, evidence);
         let mut flags: Vec<Fate> = evidence
             .flags
@@ -55,7 +55,11 @@ impl<'a> Fates<'a> {
 }
 
 /// The flag is live from its time to its end; a held one has points only from its release.
-fn before_replacement(setting: &Setting<'_>, flag: &Flag, disputes: &Disputes<'_>) -> Fate {
+fn before_replacement(
+    setting: &EvaluationContext<'_>,
+    flag: &Flag,
+    disputes: &Disputes<'_>,
+) -> Fate {
     let annulled_at = flag
         .withdrawn_at
         .into_iter()
@@ -77,7 +81,11 @@ fn before_replacement(setting: &Setting<'_>, flag: &Flag, disputes: &Disputes<'_
 }
 
 /// When enough groups, without the issuer's, have released the flag's record.
-fn released_at(setting: &Setting<'_>, flag: &Flag, releases: &[(Time, MemberId)]) -> Option<Time> {
+fn released_at(
+    setting: &EvaluationContext<'_>,
+    flag: &Flag,
+    releases: &[(Time, MemberId)],
+) -> Option<Time> {
     let mut groups = std::collections::BTreeSet::new();
     for (at, member) in releases {
         let policy = setting.policies.at(*at);

@@ -32,10 +32,10 @@ pub use disputes::{
     ClosedDispute, DisputeScope, DisputeState, Disputes, FlagDispute, closed_disputes,
     dispute_state,
 };
-pub use explain::{Explanation, FlagAccount, MeasureAccount, RuleAccount, explain};
+pub use explain::{Explanation, FlagScore, MeasureScore, RuleEvaluation, explain};
 pub use periods::{Period, periods, protection};
-pub use tally::{Sum, entered, peer_permille};
-pub use weigh::{Factors, Standing};
+pub use tally::{MeasureTotals, entered, peer_permille};
+pub use weigh::{Factors, FlagStatus};
 
 use crate::evidence::{Evidence, Ids};
 use crate::policy::Schedule;
@@ -45,18 +45,18 @@ use walk::Start;
 
 /// What an evaluation rests on beside the evidence.
 #[derive(Debug, Clone)]
-pub struct Setting<'a> {
+pub struct EvaluationContext<'a> {
     /// The policies over time.
     pub policies: &'a Schedule,
     /// The members of the consortium.
     pub members: &'a BTreeSet<MemberId>,
     /// Who asks.
-    pub view: View,
+    pub view: Perspective,
 }
 
 /// Who asks for a decision.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum View {
+pub enum Perspective {
     /// The consortium: the answer is the same at every member.
     Consortium,
     /// One member: flags of its own that do not propagate count too, and it is not its own peer.
@@ -101,7 +101,7 @@ pub struct Timeline {
 }
 
 /// The timeline of one subject: the same for the same evidence, however it came.
-pub fn timeline(setting: &Setting<'_>, evidence: &Evidence) -> Timeline {
+pub fn timeline(setting: &EvaluationContext<'_>, evidence: &Evidence) -> Timeline {
     let flags = if reach::can_announce(setting.policies, evidence) {
         walk::transitions(setting, evidence, Start::Beginning)
     } else {
@@ -113,7 +113,7 @@ pub fn timeline(setting: &Setting<'_>, evidence: &Evidence) -> Timeline {
 /// What [`timeline`] says of the time after `at`, where the flags had brought about `flags` by then. Flags and
 /// activities for which [`over_at`] is true may be missing in the evidence, or end at `at` there.
 pub fn timeline_after(
-    setting: &Setting<'_>,
+    setting: &EvaluationContext<'_>,
     evidence: &Evidence,
     (at, flags): (Time, Measure),
 ) -> Timeline {
@@ -124,7 +124,7 @@ pub fn timeline_after(
 /// The measure that the flags alone have brought about at `at`; `known` says the same of an earlier time, from which
 /// it goes on as [`timeline_after`] does.
 pub fn flags_at(
-    setting: &Setting<'_>,
+    setting: &EvaluationContext<'_>,
     evidence: &Evidence,
     known: Option<(Time, Measure)>,
     at: Time,
@@ -137,7 +137,7 @@ pub fn flags_at(
 
 /// For each flag, whether it is live neither at `at` nor later, whatever is said after `at`; then the same for each
 /// activity.
-pub fn over_at(setting: &Setting<'_>, evidence: &Evidence, at: Time) -> Ids<bool> {
+pub fn over_at(setting: &EvaluationContext<'_>, evidence: &Evidence, at: Time) -> Ids<bool> {
     let fates = Fates::of(setting, evidence);
     let flags = evidence.flags.iter().zip(&fates.flags);
     let flags = flags.map(|(flag, fate)| is_over(setting.policies, flag, fate, at)).collect();
@@ -146,7 +146,7 @@ pub fn over_at(setting: &Setting<'_>, evidence: &Evidence, at: Time) -> Ids<bool
 
 /// When a flag that is live at `at` ends if nothing more is said; none: never.
 pub(crate) fn planned_end(
-    setting: &Setting<'_>,
+    setting: &EvaluationContext<'_>,
     evidence: &Evidence,
     index: usize,
     at: Time,

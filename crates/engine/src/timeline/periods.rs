@@ -2,7 +2,7 @@
 
 use interlock_record::{Reason, Time};
 
-use super::Setting;
+use super::EvaluationContext;
 use super::walk::breakpoints;
 use super::weigh::Scales;
 use crate::evidence::Evidence;
@@ -19,7 +19,11 @@ pub struct Period {
 }
 
 /// The past and planned periods of all flags for `reason`, ordered by their start.
-pub fn periods(setting: &Setting<'_>, evidence: &Evidence, reason: Reason) -> Vec<Period> {
+pub fn periods(
+    setting: &EvaluationContext<'_>,
+    evidence: &Evidence,
+    reason: Reason,
+) -> Vec<Period> {
     let has_reason = |flag: &usize| evidence.flags[*flag].reason == reason;
     let all: Vec<usize> = (0..evidence.flags.len()).filter(has_reason).collect();
     let mut periods: Vec<Period> = Vec::new();
@@ -46,7 +50,7 @@ pub fn periods(setting: &Setting<'_>, evidence: &Evidence, reason: Reason) -> Ve
 }
 
 /// The times at which protection by victim markers alternately begins and ends.
-pub fn protection(setting: &Setting<'_>, evidence: &Evidence) -> Vec<Time> {
+pub fn protection(setting: &EvaluationContext<'_>, evidence: &Evidence) -> Vec<Time> {
     let mut changes: Vec<Time> = Vec::new();
     for Period { from, until, .. } in periods(setting, evidence, Reason::IdentityTheftVictim) {
         match changes.last_mut() {

@@ -4,10 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{Measure, MemberId, Time};
 
-use super::View;
+use super::Perspective;
 use super::fate::{Identity, identity};
 use super::weigh::{Scales, Weight};
-use crate::evidence::{Flag, Ground};
+use crate::evidence::{Flag, ReceiptBasis};
 use crate::policy::{PeerReceipts, Policy, Rule};
 
 /// How many measures there are, `NONE` included.
@@ -36,7 +36,7 @@ pub(super) enum Threshold {
 
 /// What the flags and receipts bring together for one measure: what its rules are asked about.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct Sum {
+pub struct MeasureTotals {
     /// Points over all groups, each capped.
     pub points: u64,
     /// How many groups are witnesses.
@@ -46,7 +46,7 @@ pub struct Sum {
 }
 
 /// Whether any rule of `measure` is met by what comes together for it.
-pub fn entered(policy: &Policy, measure: Measure, sum: &Sum) -> bool {
+pub fn entered(policy: &Policy, measure: Measure, sum: &MeasureTotals) -> bool {
     sum.meets_any(policy, measure, Threshold::Enter)
 }
 
@@ -99,8 +99,11 @@ impl Tally {
     }
 
     /// What comes together for `measure` under `policy`.
-    pub(super) fn sum(&self, policy: &Policy, measure: Measure, peers: &Peers) -> Sum {
-        let mut sum = Sum { peer_permille: peers.permille(policy, measure), ..Sum::default() };
+    pub(super) fn sum(&self, policy: &Policy, measure: Measure, peers: &Peers) -> MeasureTotals {
+        let mut sum = MeasureTotals {
+            peer_permille: peers.permille(policy, measure),
+            ..MeasureTotals::default()
+        };
         for sums in self.groups.values() {
             let capped = sums[usize::from(measure.number())].min(policy.issuer_cap);
             sum.points += capped;
@@ -141,7 +144,7 @@ fn weightiest(cases: &[(Measure, u64)]) -> ByMeasure {
     points
 }
 
-impl Sum {
+impl MeasureTotals {
     fn meets_any(&self, policy: &Policy, measure: Measure, threshold: Threshold) -> bool {
         policy.rules_of(measure).iter().any(|rule| self.meets(rule, policy, threshold))
     }
@@ -177,7 +180,7 @@ impl Peers {
             .iter()
             .copied()
             .filter(|member| policy.peers.is_empty() || policy.peers.contains(member))
-            .filter(|member| scales.setting.view != View::Member(*member))
+            .filter(|member| scales.setting.view != Perspective::Member(*member))
             .collect();
         let mut latest = BTreeMap::new();
         for receipt in &scales.evidence.receipts {
@@ -188,8 +191,8 @@ impl Peers {
         let measures = latest
             .values()
             .filter(|receipt| match &receipt.ground {
-                Ground::Unnamed => true,
-                Ground::Flags(flags) => flags.iter().any(|flag| scales.is_live(*flag, at)),
+                ReceiptBasis::Unnamed => true,
+                ReceiptBasis::Flags(flags) => flags.iter().any(|flag| scales.is_live(*flag, at)),
             })
             .map(|receipt| receipt.measure)
             .collect();

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{Measure, MemberId, Time};
 
-use super::Setting;
+use super::EvaluationContext;
 use super::tally::{Peers, Tally, Threshold};
 use super::weigh::{Scales, Weight};
 use crate::evidence::Evidence;
@@ -36,7 +36,7 @@ pub(super) enum Start {
 
 /// The transitions after the start.
 pub(super) fn transitions(
-    setting: &Setting<'_>,
+    setting: &EvaluationContext<'_>,
     evidence: &Evidence,
     start: Start,
 ) -> Vec<FlagTransition> {

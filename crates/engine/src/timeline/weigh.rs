@@ -3,13 +3,13 @@
 use interlock_record::{Measure, Time};
 
 use super::fate::{Fates, is_live};
-use super::{Setting, View};
+use super::{EvaluationContext, Perspective};
 use crate::evidence::{Cure, Evidence, Flag, Origin};
 use crate::policy::{CureScope, Policy};
 
 /// Why a flag has points, or has none.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Standing {
+pub enum FlagStatus {
     /// It counts.
     Counts,
     /// Its time has not come.
@@ -32,7 +32,7 @@ pub enum Standing {
     NotPropagated,
 }
 
-impl Standing {
+impl FlagStatus {
     /// Whether the flag has ended, for whatever reason.
     pub const fn has_ended(self) -> bool {
         matches!(self, Self::Expired | Self::TakenBack | Self::Replaced | Self::Settled)
@@ -64,7 +64,7 @@ impl Factors {
 /// What one flag weighs at one instant.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Weight {
-    pub standing: Standing,
+    pub standing: FlagStatus,
     pub factors: Factors,
     /// Its points; 0 unless it counts.
     pub points: u64,
@@ -74,7 +74,7 @@ pub(super) struct Weight {
 
 impl Weight {
     pub(super) const NOTHING: Self = Self {
-        standing: Standing::NotYet,
+        standing: FlagStatus::NotYet,
         factors: Factors { base: 0, confidence: 0, trust: 0, decay: 0, cured: 0 },
         points: 0,
         top: Measure::None,
@@ -89,13 +89,13 @@ impl Weight {
 /// A subject's evidence with everything that is needed to weigh it at any instant.
 #[derive(Debug)]
 pub(super) struct Scales<'a> {
-    pub setting: &'a Setting<'a>,
+    pub setting: &'a EvaluationContext<'a>,
     pub evidence: &'a Evidence,
     pub fates: Fates<'a>,
 }
 
 impl<'a> Scales<'a> {
-    pub(super) fn new(setting: &'a Setting<'a>, evidence: &'a Evidence) -> Self {
+    pub(super) fn new(setting: &'a EvaluationContext<'a>, evidence: &'a Evidence) -> Self {
         Self { setting, evidence, fates: Fates::of(setting, evidence) }
     }
 
@@ -119,38 +119,38 @@ impl<'a> Scales<'a> {
             decay: reason.decay_at(at.since(flag.observed_at)),
             cured: self.cured(policy, flag, |cure| in_force(cure, at)),
         };
-        let points = if standing == Standing::Counts { factors.points() } else { 0 };
+        let points = if standing == FlagStatus::Counts { factors.points() } else { 0 };
         let top = if points == 0 { Measure::None } else { self.top(policy, flag, at) };
         Weight { standing, factors, points, top }
     }
 
-    fn standing(&self, index: usize, at: Time) -> Standing {
+    fn standing(&self, index: usize, at: Time) -> FlagStatus {
         let flag = &self.evidence.flags[index];
         let fate = &self.fates.flags[index];
         let past = |end: Option<Time>| end.is_some_and(|end| end <= at);
         let reason = self.setting.policies.at(at).reasons.get(&flag.reason);
         if at < flag.position.time {
-            Standing::NotYet
+            FlagStatus::NotYet
         } else if fate.settled {
-            Standing::Settled
+            FlagStatus::Settled
         } else if past(fate.annulled_at) {
-            Standing::TakenBack
+            FlagStatus::TakenBack
         } else if past(fate.replaced_at) {
-            Standing::Replaced
+            FlagStatus::Replaced
         } else if !self.is_live(index, at) {
-            Standing::Expired
+            FlagStatus::Expired
         } else if flag.origin == Origin::Echo {
-            Standing::Echo
+            FlagStatus::Echo
         } else if fate.counts_from.is_none_or(|from| at < from) {
-            Standing::Held
+            FlagStatus::Held
         } else {
             match reason {
-                None => Standing::ReasonUnnamed,
-                Some(reason) if reason.propagates => Standing::Counts,
-                Some(_) if self.setting.view == View::Member(flag.position.member) => {
-                    Standing::Counts
+                None => FlagStatus::ReasonUnnamed,
+                Some(reason) if reason.propagates => FlagStatus::Counts,
+                Some(_) if self.setting.view == Perspective::Member(flag.position.member) => {
+                    FlagStatus::Counts
                 }
-                Some(_) => Standing::NotPropagated,
+                Some(_) => FlagStatus::NotPropagated,
             }
         }
     }

@@ -5,7 +5,7 @@ use std::fmt;
 
 use interlock_engine::evidence::jsonl::{EvidenceFile, SubjectEvidence};
 use interlock_engine::policy::{Policy, Schedule};
-use interlock_engine::timeline::{Setting, View, timeline};
+use interlock_engine::timeline::{EvaluationContext, Perspective, timeline};
 use interlock_record as record;
 
 use crate::reading::cases::Case;
@@ -120,8 +120,11 @@ fn of_engine(case: &Case, moments: &BTreeSet<Time>) -> Result<Answers, String> {
     let file = EvidenceFile::parse("evidence.jsonl", &case.evidence.join("\n"))
         .map_err(|error| error.to_string())?;
     let members = case.members.iter().map(|member| id(member)).collect();
-    let view = case.view.as_ref().map_or(View::Consortium, |member| View::Member(id(member)));
-    let setting = Setting { policies: &policies, members: &members, view };
+    let view = case
+        .view
+        .as_ref()
+        .map_or(Perspective::Consortium, |member| Perspective::Member(id(member)));
+    let setting = EvaluationContext { policies: &policies, members: &members, view };
     let subjects = file.subjects(&members);
     let answers = subjects.into_iter().map(|(name, subject)| {
         let answer = of_engine_on(&setting, &subject, moments);
@@ -131,7 +134,7 @@ fn of_engine(case: &Case, moments: &BTreeSet<Time>) -> Result<Answers, String> {
 }
 
 fn of_engine_on(
-    setting: &Setting<'_>,
+    setting: &EvaluationContext<'_>,
     subject: &SubjectEvidence,
     moments: &BTreeSet<Time>,
 ) -> Answer {

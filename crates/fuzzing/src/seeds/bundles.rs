@@ -1,6 +1,6 @@
 //! Decision bundles: a lock as it is, as a journal entry tells of it, and where a feed has forked.
 
-use interlock_engine::proof::{Wanted, export};
+use interlock_engine::proof::{DecisionSelector, export};
 use interlock_engine::replica::{Input, JournalEvent};
 use interlock_record::{Flag, Span, Statement, SubjectTag, Time};
 use interlock_trials::checks::journal;
@@ -28,14 +28,14 @@ pub(super) fn bundles() -> Vec<Whole> {
         |entry| matches!(&entry.event, JournalEvent::Effective(told) if told.subject == SUBJECT),
     );
     let effective = effective.expect("the lock came into force").number;
-    let lock = proof(&network, Wanted::AsOf(network.now()));
-    let entry = proof(&network, Wanted::Entry(effective));
+    let lock = proof(&network, DecisionSelector::AsOf(network.now()));
+    let entry = proof(&network, DecisionSelector::Entry(effective));
     // The second member has signed another first record.
     let rival = sealed(feed(1, 1), &FeedHead::empty(), 1);
     let input = Input::Records { from: member(1), records: vec![rival] };
     network.inject(me, vec![input]);
     network.run(Span::from_secs(1));
-    let forked = proof(&network, Wanted::AsOf(network.now()));
+    let forked = proof(&network, DecisionSelector::AsOf(network.now()));
     vec![("bundle", "lock", lock), ("bundle", "entry", entry), ("bundle", "forked", forked)]
 }
 
@@ -46,7 +46,7 @@ fn flag() -> Statement {
     Statement::Flag(Flag { subject: SUBJECT, observed_at: time(), ..flag })
 }
 
-fn proof(network: &Network, wanted: Wanted) -> Vec<u8> {
+fn proof(network: &Network, wanted: DecisionSelector) -> Vec<u8> {
     let (ledger, replica) = (network.ledger(member(3)), network.replica(member(3)));
     export(ledger, replica.charters(), SUBJECT, wanted).expect("it is proven")
 }

@@ -11,7 +11,7 @@ use super::{Changes, NO_MATCH, Plan};
 use crate::items::ItemId;
 use crate::node::{MAX_BATCH, one_each};
 use crate::progress::Meter;
-use crate::{Error, Fate, OnProgress, Stage};
+use crate::{Error, OnProgress, RowOutcome, Stage};
 
 /// How many new rows one call records. They fit one record, by which an undo recognises the call.
 /// The number is prime, so that a book of a round size does not end with a full call.
@@ -29,11 +29,11 @@ impl Plan {
         let mut selected = std::mem::take(&mut self.selected);
         // Known rows are sent too: a node that was restored from a backup recovers their numbers.
         selected.retain(|id| match self.fate(*id) {
-            Fate::Applied => true,
-            Fate::Unchanged | Fate::Skipped => self.end(*id).is_none(),
-            Fate::Refused => false,
+            RowOutcome::Applied => true,
+            RowOutcome::Unchanged | RowOutcome::Skipped => self.end(*id).is_none(),
+            RowOutcome::Refused => false,
         });
-        let step = |id: &ItemId| (self.end(*id), self.fate(*id) == Fate::Applied);
+        let step = |id: &ItemId| (self.end(*id), self.fate(*id) == RowOutcome::Applied);
         selected.sort_by_key(|id| (step(id).0.map(WithdrawCause::number), step(id).1));
         let steps: Vec<_> =
             selected.chunk_by(|a, b| step(a) == step(b)).map(|ids| (step(&ids[0]), ids)).collect();
@@ -65,7 +65,7 @@ impl Plan {
         let Some(answer) = self.send(node, &request, batch, pending).await? else { return Ok(()) };
         if answer.simulated {
             for id in batch {
-                self.set(*id, Fate::Skipped, "a node in simulated mode records no activity");
+                self.set(*id, RowOutcome::Skipped, "a node in simulated mode records no activity");
             }
             return Ok(());
         }
@@ -77,17 +77,17 @@ impl Plan {
                 }
                 StatementEffect::NoEffect => {
                     self.changes.known += 1;
-                    if self.fate(id) == Fate::Applied {
-                        self.set(id, Fate::Unchanged, "");
+                    if self.fate(id) == RowOutcome::Applied {
+                        self.set(id, RowOutcome::Unchanged, "");
                     }
                 }
                 StatementEffect::Inert => {
                     self.changes.recorded += 1;
-                    self.set(id, Fate::Applied, &outcome.why);
+                    self.set(id, RowOutcome::Applied, &outcome.why);
                 }
                 _ => {
                     self.changes.recorded += 1;
-                    self.input.rows.confirm(self.items.get(id).row, Fate::Applied, "");
+                    self.input.rows.confirm(self.items.get(id).row, RowOutcome::Applied, "");
                 }
             }
         }
@@ -107,7 +107,7 @@ impl Plan {
         let Some(answer) = self.send(node, &request, batch, pending).await? else { return Ok(()) };
         self.changes.closed += u64::from(answer.closed);
         for id in answer.unknown.iter().filter_map(|index| batch.get(*index as usize)) {
-            self.set(*id, Fate::Skipped, &format!("{NO_MATCH}, or was closed before"));
+            self.set(*id, RowOutcome::Skipped, &format!("{NO_MATCH}, or was closed before"));
         }
         Ok(())
     }

@@ -19,7 +19,7 @@ pub(crate) use self::read::COLUMNS;
 use self::read::{Activity, ActivityReader};
 use crate::items::{ItemId, Items};
 use crate::status::Statuses;
-use crate::{Error, Fate, Input, Map, Measures, OnProgress, Source};
+use crate::{Error, Input, Map, Measures, OnProgress, RowOutcome, Source};
 
 const NO_DATE: &str = "expected the day of the loan or application (observed_at, 放款日期)";
 const IN_DOUBT: &str = "not ended, because a row that was not read may be about the same loan";
@@ -159,7 +159,9 @@ impl Plan {
                     let cause = format!(
                         "{rows} disagree on whether this loan has ended: keep one row per loan"
                     );
-                    items.rows(&same).for_each(|row| input.rows.set(row, Fate::Refused, &cause));
+                    items
+                        .rows(&same)
+                        .for_each(|row| input.rows.set(row, RowOutcome::Refused, &cause));
                 }
             }
         }
@@ -169,15 +171,15 @@ impl Plan {
         for id in self.items.ids() {
             let Activity { kind, observed_at, end, .. } = self.items.get(id).data;
             match end {
-                _ if self.fate(id) != Fate::Applied => {}
+                _ if self.fate(id) != RowOutcome::Applied => {}
                 Some(_) if self.input.may_contradict(&self.items.text(id)) => {
-                    self.set(id, Fate::Refused, IN_DOUBT);
+                    self.set(id, RowOutcome::Refused, IN_DOUBT);
                 }
                 // Counted from today, an old loan would speak against its borrower.
-                None if observed_at == Time::MIN => self.set(id, Fate::Refused, NO_DATE),
+                None if observed_at == Time::MIN => self.set(id, RowOutcome::Refused, NO_DATE),
                 None if observed_at.plus(activity_kept(kind)) <= now => {
                     self.changes.too_old += 1;
-                    self.set(id, Fate::Skipped, "too old to count");
+                    self.set(id, RowOutcome::Skipped, "too old to count");
                 }
                 _ => {}
             }
@@ -191,20 +193,20 @@ impl Plan {
             let mut seen = BTreeSet::new();
             for &id in group {
                 let item = items.get(id);
-                if rows.fate(item.row) != Fate::Applied {
+                if rows.fate(item.row) != RowOutcome::Applied {
                     continue;
                 }
                 if group.len() > 1 {
                     let kind = item.data.kind.number();
                     if !seen.insert((kind, items.text(id).borrower())) {
                         self.repeats += u64::from(item.data.end.is_none());
-                        rows.set(item.row, Fate::Skipped, "it repeats an earlier row");
+                        rows.set(item.row, RowOutcome::Skipped, "it repeats an earlier row");
                         continue;
                     }
                     if seen.iter().filter(|it| it.0 == kind).nth(1).is_some() {
                         rows.set(
                             item.row,
-                            Fate::Applied,
+                            RowOutcome::Applied,
                             &format!("{OTHER_BORROWER} in this file"),
                         );
                     }
@@ -215,11 +217,11 @@ impl Plan {
         selected.sort_unstable();
     }
 
-    fn fate(&self, id: ItemId) -> Fate {
+    fn fate(&self, id: ItemId) -> RowOutcome {
         self.input.rows.fate(self.items.get(id).row)
     }
 
-    fn set(&mut self, id: ItemId, fate: Fate, cause: &str) {
+    fn set(&mut self, id: ItemId, fate: RowOutcome, cause: &str) {
         self.input.rows.set(self.items.get(id).row, fate, cause);
     }
 

@@ -10,7 +10,7 @@ use super::{NO_MATCH, OTHER_BORROWER, Plan};
 use crate::items::ItemId;
 use crate::node::{MAX_BATCH, NO_PREVIEW, if_supported, one_each, refused_cell};
 use crate::progress::Meter;
-use crate::{Error, Fate, OnProgress, Stage};
+use crate::{Error, OnProgress, RowOutcome, Stage};
 
 pub(super) const STAYS_ENDED: &str = "it was repaid or successfully disputed before, and stays ended. If a repaid loan runs again, \
     use `interlock loan report` with --status CURRENT, a current --as-of and --record-activity";
@@ -77,16 +77,16 @@ impl Plan {
             (None, ActivityState::Unknown | ActivityState::Withdrawn) => self.changes.recorded += 1,
             (None, ActivityState::Open) => {
                 self.changes.known += 1;
-                self.set(id, Fate::Unchanged, "");
+                self.set(id, RowOutcome::Unchanged, "");
             }
             (None, ActivityState::Ended) => {
                 self.changes.known += 1;
-                self.set(id, Fate::Skipped, STAYS_ENDED);
+                self.set(id, RowOutcome::Skipped, STAYS_ENDED);
             }
             (Some(_), ActivityState::Open) => self.changes.closed += 1,
-            (Some(_), ActivityState::Unknown) => self.set(id, Fate::Skipped, NO_MATCH),
+            (Some(_), ActivityState::Unknown) => self.set(id, RowOutcome::Skipped, NO_MATCH),
             (Some(_), ActivityState::Ended | ActivityState::Withdrawn) => {
-                self.set(id, Fate::Unchanged, "");
+                self.set(id, RowOutcome::Unchanged, "");
             }
         }
     }
@@ -97,7 +97,7 @@ impl Plan {
             "observed_at" => Some(self.items.get(id).data.observed_at.to_string()),
             _ => None,
         });
-        self.set(id, Fate::Refused, &cause);
+        self.set(id, RowOutcome::Refused, &cause);
     }
 
     /// Warns of numbers that are new for their row's borrower, but open under another tag.

@@ -18,7 +18,7 @@ use super::{Book, Plan};
 use crate::items::ItemId;
 use crate::node::MAX_BATCH;
 use crate::progress::Meter;
-use crate::{Error, Fate, OnProgress, Stage};
+use crate::{Error, OnProgress, RowOutcome, Stage};
 
 /// The longest pause between two calls of one import.
 const MAX_PAUSE: Span = Span::from_secs(60);
@@ -50,7 +50,7 @@ impl Book {
         plan.select();
         if plan.skip_earlier_imports(node, since, progress).await? {
             let mut selected = std::mem::take(&mut plan.selected);
-            selected.retain(|id| plan.fate(*id) == Fate::Applied);
+            selected.retain(|id| plan.fate(*id) == RowOutcome::Applied);
             plan.selected = selected;
         } else {
             let warning = "the node cannot tell which import recorded a row, so all of the file's rows are withdrawn";
@@ -82,9 +82,11 @@ impl Plan {
                 }
                 match preview.state() {
                     ActivityState::Open => open.push((id, at)),
-                    ActivityState::Ended => self.set(id, Fate::Skipped, STAYS_ENDED),
-                    ActivityState::Withdrawn => self.set(id, Fate::Unchanged, ""),
-                    ActivityState::Unknown => self.set(id, Fate::Skipped, "it is not recorded"),
+                    ActivityState::Ended => self.set(id, RowOutcome::Skipped, STAYS_ENDED),
+                    ActivityState::Withdrawn => self.set(id, RowOutcome::Unchanged, ""),
+                    ActivityState::Unknown => {
+                        self.set(id, RowOutcome::Skipped, "it is not recorded");
+                    }
                     ActivityState::Unspecified => {
                         let diagnostic = DiagnosticView::from_wire(preview.why_diagnostic);
                         self.refuse(id, &preview.why, diagnostic.as_ref());
@@ -100,7 +102,7 @@ impl Plan {
                 "an earlier import recorded it. To withdraw it too, add --since {earliest}"
             );
             for (id, _) in open {
-                self.set(id, Fate::Skipped, &cause);
+                self.set(id, RowOutcome::Skipped, &cause);
             }
         }
         Ok(true)

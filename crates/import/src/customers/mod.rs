@@ -14,7 +14,7 @@ use self::read::{CustomerReader, merge, refusal};
 use crate::items::{ItemId, Items};
 use crate::node::{MAX_BATCH, NO_PREVIEW, if_supported, refused_cell};
 use crate::progress::Meter;
-use crate::{Error, Fate, Input, Map, Measures, OnProgress, Source, Stage};
+use crate::{Error, Input, Map, Measures, OnProgress, RowOutcome, Source, Stage};
 
 /// The page size when reading the registered customers.
 const CUSTOMERS_PER_PAGE: u32 = 10_000;
@@ -91,7 +91,7 @@ impl CustomerList {
                 None
             };
             if let Some(cause) = problem.map(|it| refusal(key, &it)) {
-                items.rows(group).for_each(|row| input.rows.set(row, Fate::Refused, &cause));
+                items.rows(group).for_each(|row| input.rows.set(row, RowOutcome::Refused, &cause));
             }
         }
         Ok(Self { input, items })
@@ -110,8 +110,9 @@ impl CustomerList {
         let Self { input, items } = self;
         input.check_columns()?;
         let firsts = items.groups().map(|group| group[0]);
-        let mut customers: Vec<_> =
-            firsts.filter(|id| input.rows.fate(items.get(*id).row) != Fate::Refused).collect();
+        let mut customers: Vec<_> = firsts
+            .filter(|id| input.rows.fate(items.get(*id).row) != RowOutcome::Refused)
+            .collect();
         customers.sort_unstable();
         let (changes, measures) = (Changes::default(), Some(Measures::default()));
         let mut plan =
@@ -125,12 +126,12 @@ impl CustomerList {
                 break;
             };
             for id in preview.unchanged.iter().filter_map(|index| batch.get(*index as usize)) {
-                plan.set(*id, Fate::Unchanged, "");
+                plan.set(*id, RowOutcome::Unchanged, "");
             }
             plan.count(batch, preview.add.unwrap_or_default());
             meter.advance(batch.len());
         }
-        customers.retain(|id| plan.input.rows.fate(plan.items.get(*id).row) != Fate::Refused);
+        customers.retain(|id| plan.input.rows.fate(plan.items.get(*id).row) != RowOutcome::Refused);
         plan.customers = customers;
         if let Others::Remove { at_most } = others {
             plan.plan_removals(node, at_most).await?;
@@ -160,7 +161,7 @@ impl Plan {
             let answer = node.call(&request).await?;
             if answer.added + answer.changed == 0 {
                 for id in batch {
-                    self.set(*id, Fate::Unchanged, "");
+                    self.set(*id, RowOutcome::Unchanged, "");
                 }
             }
             self.count(batch, answer);
@@ -257,14 +258,14 @@ impl Plan {
                 diagnostic.is_some_and(|it| it.code == v1::DiagnosticCode::ContainsIdentifier);
             self.set(
                 *id,
-                Fate::Refused,
+                RowOutcome::Refused,
                 &if is_sensitive { why } else { refusal(&text.key, &why) },
             );
         }
     }
 
     /// Sets the fate of all rows of a customer.
-    fn set(&mut self, first: ItemId, fate: Fate, cause: &str) {
+    fn set(&mut self, first: ItemId, fate: RowOutcome, cause: &str) {
         let rows = self.items.rows(self.items.find(self.items.key(first)));
         rows.for_each(|row| self.input.rows.set(row, fate, cause));
     }

@@ -11,7 +11,7 @@ use crate::items::ItemId;
 use crate::node::{MAX_BATCH, one_each};
 use crate::progress::Meter;
 use crate::status::DAY;
-use crate::{Error, Fate, OnProgress, Stage};
+use crate::{Error, OnProgress, RowOutcome, Stage};
 
 const WAITING: &str = "waiting for room in the quota or the daily limit";
 
@@ -63,7 +63,7 @@ impl Plan {
                 }
                 self.note(queued.id, &outcome);
                 let is_applied =
-                    self.input.rows.fate(self.items.get(queued.id).row) == Fate::Applied;
+                    self.input.rows.fate(self.items.get(queued.id).row) == RowOutcome::Applied;
                 *self.sent.of(queued.class) += u64::from(is_applied);
                 self.not_in_effect += u64::from(matches!(
                     outcome.result(),
@@ -128,8 +128,8 @@ impl Plan {
             // The plan's warning about a row is worth more than the reminder that it waits.
             let warning = self.input.rows.cause(row).filter(|it| !it.starts_with(WAITING));
             match warning.map(|it| format!("{WAITING}; {it}")) {
-                Some(cause) => self.input.rows.set(row, Fate::Skipped, &cause),
-                None => self.input.rows.confirm(row, Fate::Skipped, WAITING),
+                Some(cause) => self.input.rows.set(row, RowOutcome::Skipped, &cause),
+                None => self.input.rows.confirm(row, RowOutcome::Skipped, WAITING),
             }
         }
         let flags = waiting.iter().map(|it| u64::from(it.flags)).sum();

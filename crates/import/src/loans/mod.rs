@@ -19,7 +19,7 @@ use self::read::{Loan, LoanReader};
 pub use self::states::LoanState;
 use crate::items::{ItemId, Items};
 use crate::status::Statuses;
-use crate::{Error, Fate, Input, Map, Measures, OnProgress, Source};
+use crate::{Error, Input, Map, Measures, OnProgress, RowOutcome, Source};
 
 const IN_DOUBT: &str = "a row that was not read may be about the same loan";
 
@@ -143,11 +143,11 @@ impl LoanList {
                 IN_DOUBT.to_owned()
             } else {
                 items.rows(&group[1..]).for_each(|row| {
-                    input.rows.set(row, Fate::Skipped, "it repeats an earlier row");
+                    input.rows.set(row, RowOutcome::Skipped, "it repeats an earlier row");
                 });
                 continue;
             };
-            items.rows(group).for_each(|row| input.rows.set(row, Fate::Refused, &refusal));
+            items.rows(group).for_each(|row| input.rows.set(row, RowOutcome::Refused, &refusal));
         }
         Ok(Self { input, items, options })
     }
@@ -205,7 +205,7 @@ impl Plan {
         v1::ReportLoansRequest { loans: ids.map(report).collect(), ..Default::default() }
     }
 
-    fn set(&mut self, id: ItemId, fate: Fate, cause: &str) {
+    fn set(&mut self, id: ItemId, fate: RowOutcome, cause: &str) {
         self.input.rows.set(self.items.get(id).row, fate, cause);
     }
 }

@@ -13,7 +13,7 @@ use super::{Changes, Class, LoanList, Options, Plan, Queued};
 use crate::items::ItemId;
 use crate::node::{one_each, refused_cell};
 use crate::progress::Meter;
-use crate::{Error, Fate, Measures, OnProgress, Stage};
+use crate::{Error, Measures, OnProgress, RowOutcome, Stage};
 
 const OTHER_BORROWER: &str = "this loan was reported for another borrower before: sending it withdraws everything about that person's loan as a mistake";
 const NO_MATCH: &str = "it is repaid, but matches no flag or running loan of this borrower";
@@ -75,7 +75,7 @@ impl Plan {
         let ids = self
             .items
             .ids()
-            .filter(|id| self.input.rows.fate(self.items.get(*id).row) == Fate::Applied);
+            .filter(|id| self.input.rows.fate(self.items.get(*id).row) == RowOutcome::Applied);
         let batches = self.items.batches_by_borrower(ids);
         let mut meter = Meter::start(Stage::Planning, batches.iter().map(Vec::len).sum(), progress);
         for batch in batches {
@@ -165,9 +165,9 @@ impl Plan {
                 } else {
                     NO_MATCH
                 };
-                rows.set(item.row, Fate::Applied, cause);
+                rows.set(item.row, RowOutcome::Applied, cause);
             }
-            *self.planned.of(queued.class) += u64::from(rows.fate(item.row) == Fate::Applied);
+            *self.planned.of(queued.class) += u64::from(rows.fate(item.row) == RowOutcome::Applied);
         }
         self.queue.sort_unstable();
     }
@@ -178,15 +178,19 @@ impl Plan {
         match outcome.result() {
             LoanResult::Refused | LoanResult::Unspecified => {
                 let diagnostic = DiagnosticView::from_wire(outcome.why_diagnostic.clone());
-                self.set(id, Fate::Refused, &refused_cell(why, diagnostic.as_ref(), |_| None));
+                self.set(
+                    id,
+                    RowOutcome::Refused,
+                    &refused_cell(why, diagnostic.as_ref(), |_| None),
+                );
             }
-            LoanResult::Unchanged => self.set(id, Fate::Unchanged, why),
-            LoanResult::Superseded => self.set(id, Fate::Skipped, why),
-            _ if outcome.borrower_corrected => self.set(id, Fate::Applied, OTHER_BORROWER),
+            LoanResult::Unchanged => self.set(id, RowOutcome::Unchanged, why),
+            LoanResult::Superseded => self.set(id, RowOutcome::Skipped, why),
+            _ if outcome.borrower_corrected => self.set(id, RowOutcome::Applied, OTHER_BORROWER),
             _ if why.is_empty() => {
-                self.input.rows.confirm(self.items.get(id).row, Fate::Applied, "");
+                self.input.rows.confirm(self.items.get(id).row, RowOutcome::Applied, "");
             }
-            _ => self.set(id, Fate::Applied, why),
+            _ => self.set(id, RowOutcome::Applied, why),
         }
     }
 }

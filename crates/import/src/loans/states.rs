@@ -4,7 +4,7 @@ use interlock_record::{IdType, Measure};
 use interlock_wire::v1::LoanStatus;
 
 use super::LoanList;
-use crate::Fate;
+use crate::RowOutcome;
 
 /// What a list says about one loan.
 pub struct LoanState {
@@ -27,7 +27,7 @@ impl LoanList {
     pub fn states(&self) -> impl Iterator<Item = LoanState> {
         self.items.ids().filter_map(|id| {
             let (item, text) = (self.items.get(id), self.items.text(id));
-            (self.input.rows.fate(item.row) == Fate::Applied).then_some(LoanState {
+            (self.input.rows.fate(item.row) == RowOutcome::Applied).then_some(LoanState {
                 line: self.input.rows.line(item.row)?,
                 loan: text.key,
                 borrower: text.identifiers,

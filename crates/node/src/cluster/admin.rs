@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, bail, ensure};
 use interlock_cluster::{Database, Error, Head, Keys, LEASE};
 use interlock_engine::ledger::MetaKey;
-use interlock_engine::replica::{Start, has_unqueued_destruction, head_of};
+use interlock_engine::replica::{SigningPrecondition, has_unqueued_destruction, head_of};
 use interlock_record::hex;
 use interlock_store::Store;
 use interlock_wire::sibling::{LeaderState, Step};
@@ -18,7 +18,7 @@ use super::snapshot;
 use super::step::{Applied, ungroup};
 use crate::access::Access;
 use crate::clock::random;
-use crate::config::Materials;
+use crate::config::LoadedConfig;
 use crate::custody::unconfirmed::UnconfirmedMarker;
 use crate::destroyer::{Scope, destroy};
 use crate::start_fault::is_wrong_password;
@@ -65,7 +65,7 @@ pub struct Detached {
 ///
 /// # Errors
 /// When the node runs, the database cannot be used, or it holds a cluster that must not be replaced.
-pub async fn init(materials: Materials, replace: bool) -> anyhow::Result<Initialised> {
+pub async fn init(materials: LoadedConfig, replace: bool) -> anyhow::Result<Initialised> {
     let node = Node::from(materials);
     let config = node.cluster_config()?;
     let (_lock, last_signed) = node.lock()?;
@@ -95,7 +95,11 @@ pub async fn init(materials: Materials, replace: bool) -> anyhow::Result<Initial
         UnconfirmedMarker::set(&last_signed)?;
     } else {
         // This completes a restore, whose steps are not for the log.
-        node.open_replica(Start::Careful { last_signed: last_signed.head() }, &store, None)?;
+        node.open_replica(
+            SigningPrecondition::Careful { last_signed: last_signed.head() },
+            &store,
+            None,
+        )?;
     }
     let keys = Keys::generate(&config.keys)
         .with_context(|| format!("cannot write {}", config.keys.display()))?;
@@ -123,7 +127,7 @@ pub async fn init(materials: Materials, replace: bool) -> anyhow::Result<Initial
 ///
 /// # Errors
 /// When the node runs, it has a store, or no other node can be reached.
-pub async fn join(materials: Materials, replace: bool) -> anyhow::Result<Joined> {
+pub async fn join(materials: LoadedConfig, replace: bool) -> anyhow::Result<Joined> {
     let node = Node::from(materials);
     let (_lock, last_signed) = node.lock()?;
     let database = node.cluster_config()?.connect(node.config.secret_access())?;
@@ -152,7 +156,7 @@ pub(super) fn is_blank(store: &Store) -> anyhow::Result<bool> {
 ///
 /// # Errors
 /// When the node runs, another one leads, or the log cannot be read and `force` is not set.
-pub async fn detach(materials: Materials, force: bool) -> anyhow::Result<Detached> {
+pub async fn detach(materials: LoadedConfig, force: bool) -> anyhow::Result<Detached> {
     let node = Node::from(materials);
     let config = node.cluster_config()?;
     let (_lock, mut last_signed) = node.lock()?;

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use interlock_engine::local::Person;
+use interlock_engine::local::Actor;
 use interlock_engine::replica::Input;
 use interlock_record::{Digest, SubjectTag};
 use interlock_wire::sibling::sibling_client::SiblingClient;
@@ -89,7 +89,7 @@ pub(crate) fn submitted_input(request: SubmitRequest) -> Option<Input> {
     Some(match request.input? {
         Submitted::LookedUp(subject) => Input::LookedUp(SubjectTag::from_slice(&subject)?),
         Submitted::BackupStarted(BackupStarted { account, uid, detail }) => {
-            let person = Person::account(account, uid);
+            let person = Actor::account(account, uid);
             Input::Audit { person, act: BACKUP_ACT, subject: None, detail }
         }
         Submitted::BackupMade(BackupMade { sha256, records }) => {

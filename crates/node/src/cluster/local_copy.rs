@@ -20,7 +20,7 @@ use super::step::{Applied, ungroup};
 use crate::access::Access;
 use crate::clock::Clock;
 use crate::custody::last_commit::LastCommitFile;
-use crate::destroyer::Destructions;
+use crate::destroyer::PurgeHandle;
 use crate::writer::{Mirror, Report};
 
 /// The copy, shared by the task that follows the log and the leader's commit thread.
@@ -46,7 +46,7 @@ pub(super) struct LocalCopy {
     pub mirror: Mirror,
     pub charters: watch::Sender<Arc<Charters>>,
     pub access: Access,
-    pub destructions: Destructions,
+    pub destructions: PurgeHandle,
     /// See [`Applied::needs_purge`].
     pub needs_purge: bool,
     pub clock: Clock,

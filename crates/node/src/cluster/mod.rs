@@ -36,7 +36,7 @@ pub use self::admin::{Detached, Initialised, Joined, detach, init, join};
 pub(crate) use self::delegate::submitted_input;
 pub(crate) use self::run::run;
 use self::siblings::Siblings;
-pub use self::standing::{Standing, standing};
+pub use self::standing::{MembershipState, standing};
 use self::term::Term;
 pub(crate) use self::view::Health;
 use self::view::View;

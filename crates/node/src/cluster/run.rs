@@ -24,7 +24,7 @@ use super::view::MAX_LAG;
 use super::{Cluster, Leader, delegate, snapshot};
 use crate::charter_watch::CharterWatch;
 use crate::custody::last_signed::LastSigned;
-use crate::destroyer::{Destructions, Scope};
+use crate::destroyer::{PurgeHandle, Scope};
 use crate::listeners;
 use crate::metrics::{self, WriterMeters};
 use crate::run::{FirstSignature, close};
@@ -210,7 +210,7 @@ fn open(
     let side = WriterSide { writer, links: Arc::default(), charters: CharterWatch::new(watched) };
     let stores = (store.clone(), content_keys, last_commit.salts());
     let services = node.services(stores, side, Some(cluster.clone()), shutdown, tasks)?;
-    let destructions = Destructions::new(Scope::of(applied.needs_purge));
+    let destructions = PurgeHandle::new(Scope::of(applied.needs_purge));
     spawn_local_tasks(&services, destructions.clone(), &last_commit, tasks)?;
     let copy = LocalCopy {
         cluster: cluster.clone(),

@@ -7,7 +7,7 @@ use crate::config::Config;
 
 /// How a node relates to the cluster in its database.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Standing {
+pub enum MembershipState {
     /// The database cannot be used, for this reason.
     Unavailable(String),
     /// The database holds no cluster.
@@ -29,25 +29,27 @@ pub enum Standing {
 ///
 /// # Errors
 /// When `[cluster]` is missing or invalid, or a file that it names cannot be read.
-pub async fn standing(config: &Config) -> anyhow::Result<Standing> {
+pub async fn standing(config: &Config) -> anyhow::Result<MembershipState> {
     let cluster = config.cluster.as_ref().context("there is no [cluster]")?;
     let database = cluster.connect(config.secret_access())?;
     let keys = Keys::load(&cluster.keys)
         .with_context(|| format!("cannot read {}", cluster.keys.display()))?;
     Ok(read(&database, keys).await.unwrap_or_else(|error| match error {
-        Error::Unavailable(cause) | Error::WrongPassword(cause) => Standing::Unavailable(cause),
-        error => Standing::Diverged(error.to_string()),
+        Error::Unavailable(cause) | Error::WrongPassword(cause) => {
+            MembershipState::Unavailable(cause)
+        }
+        error => MembershipState::Diverged(error.to_string()),
     }))
 }
 
-async fn read(database: &Database, keys: Option<Keys>) -> Result<Standing, Error> {
-    let Some(head) = database.exists().await? else { return Ok(Standing::NotInitialised) };
-    let Some(keys) = keys else { return Ok(Standing::NotJoined) };
+async fn read(database: &Database, keys: Option<Keys>) -> Result<MembershipState, Error> {
+    let Some(head) = database.exists().await? else { return Ok(MembershipState::NotInitialised) };
+    let Some(keys) = keys else { return Ok(MembershipState::NotJoined) };
     if keys.cluster() != head.position.cluster {
-        return Ok(Standing::OtherCluster);
+        return Ok(MembershipState::OtherCluster);
     }
     // This fails if the log is halted.
     database.fetch(head.position, &keys).await?;
     let synchronous_replication = database.roster().await?.synchronous_replication;
-    Ok(Standing::Member { synchronous_replication })
+    Ok(MembershipState::Member { synchronous_replication })
 }

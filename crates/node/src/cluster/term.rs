@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use anyhow::Context as _;
 use interlock_cluster::Lease;
 use interlock_engine::ledger::MetaKey;
-use interlock_engine::replica::{Start, destruction_begun, head_of};
+use interlock_engine::replica::{SigningPrecondition, destruction_begun, head_of};
 use interlock_store::StoreError;
 use interlock_wire::sibling::LeaderState;
 use interlock_wire::v1::DegradedReason;
@@ -124,13 +124,17 @@ impl<N: Network> Candidate<N> {
     }
 
     /// How the replica starts. `is_confirmed`: the last leader knew the feed's last record.
-    fn start(&mut self, resumes: bool, is_confirmed: bool) -> anyhow::Result<Start> {
+    fn start(&mut self, resumes: bool, is_confirmed: bool) -> anyhow::Result<SigningPrecondition> {
         let (store, feed) = (&self.services.store, self.node.feed);
         let first = std::mem::replace(&mut self.first_signature, FirstSignature::Careful);
         let start = if is_confirmed && first == FirstSignature::Careful {
             self.last_signed.catch_up(head_of(store, feed)?)?;
             let last_signed = self.last_signed.head();
-            if resumes { Start::Resumed { last_signed } } else { Start::Careful { last_signed } }
+            if resumes {
+                SigningPrecondition::Resumed { last_signed }
+            } else {
+                SigningPrecondition::Careful { last_signed }
+            }
         } else {
             start_of(first, &mut self.last_signed, store, feed)?.0
         };

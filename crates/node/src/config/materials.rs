@@ -18,7 +18,7 @@ use crate::sandbox::Sandbox;
 
 /// Everything that the configuration names, read and checked.
 #[derive(Debug)]
-pub struct Materials {
+pub struct LoadedConfig {
     /// The configuration, its paths made whole.
     pub config: Config,
     /// The consortium's first charter.
@@ -46,7 +46,7 @@ impl Config {
     ///
     /// # Errors
     /// When a file cannot be read or is wrong, or when they do not fit together.
-    pub fn materials(self) -> anyhow::Result<Materials> {
+    pub fn materials(self) -> anyhow::Result<LoadedConfig> {
         let (first, later, charters) = self.charters()?;
         let (feed, key) = self.named_in(&charters)?;
         let signer = self.signer_of(feed, key)?;
@@ -58,7 +58,7 @@ impl Config {
         let clock = self.clock.as_ref();
         let clock =
             clock.map_or_else(|| Ok(Clock::system()), |own| own.clock(charters.newest()))?;
-        Ok(Materials {
+        Ok(LoadedConfig {
             config: self,
             first,
             later,

@@ -1,7 +1,7 @@
 //! What waits for this member's people: measures to confirm, and disputes to answer.
 
 use interlock_engine::ledger::rows::{ApprovalRow, DisputeRow, StoredRow as _};
-use interlock_engine::ledger::{Column, DisputeOf, Ledger as _, LedgerFault, timer_of_key};
+use interlock_engine::ledger::{Column, DisputeOf, Ledger as _, LedgerError, timer_of_key};
 use interlock_record::Time;
 use interlock_store::Store;
 
@@ -25,7 +25,7 @@ pub(super) struct ReviewBacklog {
 
 impl ReviewBacklog {
     /// Reads it. Both columns are in the order of time, so their first rows are the oldest and the most urgent.
-    pub(super) fn read(store: &Store, now: Time) -> Result<Self, LedgerFault> {
+    pub(super) fn read(store: &Store, now: Time) -> Result<Self, LedgerError> {
         let queue = store.range_from(Column::Queue, &[], MAX_BACKLOG_COUNTED)?;
         let oldest = queue.first().and_then(|(key, _)| timer_of_key(key));
         let after_own = [DisputeOf::Others as u8];

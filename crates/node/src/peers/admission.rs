@@ -16,7 +16,7 @@ use tokio::time::Instant;
 use tonic::{Code, Status};
 
 use super::budget::{
-    AccountState, Budget, Cost, Harm, Penalty, SHUT_OUT, STREAM_COST, refusal_cost,
+    AccountState, Budget, Cost, Penalty, SHUT_OUT, STREAM_COST, ViolationKind, refusal_cost,
 };
 
 /// Connections that a member may have open at once, or fewer if few files may be open. Further ones
@@ -243,8 +243,8 @@ impl Admission {
     pub(super) fn charge(&self, member: MemberId, cost: Cost) {
         let (harm, cost) = match cost {
             Cost::Nothing => return,
-            Cost::Stale(cost) => (Harm::Stale, cost),
-            Cost::Refused(cost) => (Harm::Refusals, cost),
+            Cost::Stale(cost) => (ViolationKind::Stale, cost),
+            Cost::Refused(cost) => (ViolationKind::Refusals, cost),
         };
         let penalty = self.with_account(member, |account, now| {
             let penalty = account.budget.charge_harm(harm, cost, now);
@@ -311,7 +311,7 @@ impl Admission {
             AccountView {
                 standing,
                 left,
-                overdrawn: account.budget.overdrawn_by().map(Harm::name),
+                overdrawn: account.budget.overdrawn_by().map(ViolationKind::name),
                 pauses: account.budget.pauses(),
                 shut_outs: account.budget.shut_outs(),
                 refused: account.refused.iter().map(|(code, count)| (*code, *count)).collect(),

@@ -139,14 +139,14 @@ fn millionths(tokens: u64) -> i64 {
 
 /// A bucket whose overdraft has a penalty.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Harm {
+pub enum ViolationKind {
     /// Frames and records that were refused.
     Refusals,
     /// Records that were known already, and frames without news.
     Stale,
 }
 
-impl Harm {
+impl ViolationKind {
     /// A stable name.
     pub const fn name(self) -> &'static str {
         match self {
@@ -191,7 +191,7 @@ pub struct Budget {
     stale: Bucket,
     pulls: Bucket,
     state: AccountState,
-    overdrawn_by: Option<Harm>,
+    overdrawn_by: Option<ViolationKind>,
     /// Pauses in a row, and when the last of them ended or will end.
     in_a_row: u32,
     last_pause: Duration,
@@ -224,13 +224,18 @@ impl Budget {
     }
 
     /// Charges for harm, and returns the penalty if the bucket is overdrawn.
-    pub fn charge_harm(&mut self, harm: Harm, cost: u64, now: Duration) -> Option<Penalty> {
+    pub fn charge_harm(
+        &mut self,
+        harm: ViolationKind,
+        cost: u64,
+        now: Duration,
+    ) -> Option<Penalty> {
         if cost == 0 {
             return None;
         }
         let bucket = match harm {
-            Harm::Refusals => &mut self.refusals,
-            Harm::Stale => &mut self.stale,
+            ViolationKind::Refusals => &mut self.refusals,
+            ViolationKind::Stale => &mut self.stale,
         };
         let overdrawn = bucket.charge(cost, now);
         // Frames that were under way when the pause began cause no second penalty.
@@ -251,7 +256,7 @@ impl Budget {
         granted
     }
 
-    fn penalise(&mut self, harm: Harm, now: Duration) -> Penalty {
+    fn penalise(&mut self, harm: ViolationKind, now: Duration) -> Penalty {
         if now >= self.last_pause.saturating_add(CALM_AFTER) {
             self.in_a_row = 0;
         }
@@ -297,7 +302,7 @@ impl Budget {
     }
 
     /// The bucket that was overdrawn last.
-    pub const fn overdrawn_by(&self) -> Option<Harm> {
+    pub const fn overdrawn_by(&self) -> Option<ViolationKind> {
         self.overdrawn_by
     }
 

@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use interlock_engine::charter::Charters;
-use interlock_engine::replica::{Effect, Extent, Input, PullEnd};
+use interlock_engine::replica::{Effect, FrontierCompleteness, Input, PullEnd};
 use interlock_record::{FeedId, FeedNumber, MemberId};
 use interlock_wire::peer::{self, push_frame, reply_frame};
 use tokio::sync::{Notify, mpsc, watch};
@@ -256,7 +256,7 @@ impl PeerEffects {
             Effect::Announce { to, heads, extent, signed, charters } => {
                 let frontier = peer::Frontier {
                     heads: interlock_wire::frontier_heads(&heads, &signed),
-                    complete: extent == Extent::Complete,
+                    complete: extent == FrontierCompleteness::Complete,
                     charter_version: charters.version,
                     charters: charters.known.0.to_vec(),
                     // Set when it leaves the queue.
@@ -305,7 +305,7 @@ impl PeerEffects {
             // The writer replies to callers, and the destroyer destroys.
             Effect::Published { .. }
             | Effect::CharterApplied { .. }
-            | Effect::LocalDone { .. }
+            | Effect::ActionOutcome { .. }
             | Effect::Previewed { .. }
             | Effect::BrakeAnswered { .. }
             | Effect::LoansReported { .. }

@@ -2,7 +2,7 @@
 //! record follows its feed is checked by the replica.
 
 use interlock_engine::charter::Charters;
-use interlock_engine::replica::{Extent, HeadClaim, Input};
+use interlock_engine::replica::{FrontierCompleteness, HeadClaim, Input};
 use interlock_record::{
     BadFork, FeedId, ForkProof, Header, MemberId, RecordError, SignedRecord, VerifiedFork,
     VerifiedHeader, VerifiedRecord, peek_header, verify,
@@ -145,7 +145,11 @@ fn read_frontier(
         heads.push(claim);
     }
     let charters = interlock_wire::charter_claim(frontier).map_err(refused)?;
-    let extent = if frontier.complete { Extent::Complete } else { Extent::Changes };
+    let extent = if frontier.complete {
+        FrontierCompleteness::Complete
+    } else {
+        FrontierCompleteness::Changes
+    };
     Ok(Input::Frontier { from, heads, charters, extent, signed })
 }
 

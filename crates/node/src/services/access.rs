@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use interlock_engine::local::Person;
+use interlock_engine::local::Actor;
 use interlock_engine::replica::Input;
 use interlock_wire::v1::Role;
 use interlock_wire::v1::access_server::Access as AccessApi;
@@ -33,7 +33,7 @@ impl Tokens {
     /// Changes the tokens and audits it, even if the caller disconnects in between.
     async fn change<T: Send + 'static>(
         &self,
-        person: Person,
+        person: Actor,
         act: &'static str,
         detail: String,
         change: impl FnOnce(&TokenStore) -> Result<T, TokenError> + Send + 'static,

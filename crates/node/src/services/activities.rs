@@ -8,7 +8,7 @@ mod preview;
 
 use std::pin::pin;
 
-use interlock_engine::ledger::LedgerFault;
+use interlock_engine::ledger::LedgerError;
 use interlock_engine::local::Mode;
 use interlock_engine::replica::{Published, Repeated, StatementOutcome, subject_evidence};
 use interlock_engine::timeline::may_dispute_activity;
@@ -227,7 +227,7 @@ impl Services {
         subject: SubjectTag,
         kind: Option<ActivityKind>,
         at: Time,
-    ) -> Result<Vec<StatementId>, LedgerFault> {
+    ) -> Result<Vec<StatementId>, LedgerError> {
         let charters = self.charters.now();
         let known = subject_evidence(&self.store, &charters, subject)?;
         let activities = known.evidence.activities.iter().zip(&known.ids.activities);

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use interlock_engine::ledger::rows::ApprovalRow;
-use interlock_engine::ledger::{Column, Ledger as _, LedgerFault, number_key};
-use interlock_engine::local::{ActTarget, IdentifierTags, LocalRefused, TagRows};
+use interlock_engine::ledger::{Column, Ledger as _, LedgerError, number_key};
+use interlock_engine::local::{ActTarget, ActionError, IdentifierTags, TagRows};
 use interlock_engine::replica::{ActRequest, Action};
 use interlock_record::{SubjectTag, Time};
 use interlock_wire::v1::approvals_server::Approvals;
@@ -79,7 +79,7 @@ impl Services {
         &self,
         borrower: &Borrower,
         token: Option<&str>,
-    ) -> Result<Vec<v1::Approval>, LedgerFault> {
+    ) -> Result<Vec<v1::Approval>, LedgerError> {
         let mut rows = ApprovalRow::pending(&self.store, self.now())?;
         self.retain_person(&mut rows, borrower)?;
         rows.iter().map(|row| self.approval(row, token)).collect()
@@ -101,7 +101,7 @@ impl Services {
         let subject = entry.await?.and_then(|entry| SubjectTag::from_slice(&entry.subject));
         subject
             .map(Borrower::of_tag)
-            .ok_or_else(|| responses::act_refused(&LocalRefused::NotPending(id)))
+            .ok_or_else(|| responses::act_refused(&ActionError::NotPending(id)))
     }
 
     async fn answer_approval(
@@ -125,7 +125,7 @@ impl Services {
         &self,
         rows: &mut Vec<ApprovalRow>,
         borrower: &Borrower,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         let tags = self.profile(borrower)?.subjects();
         rows.retain(|row| row.subjects().any(|tag| tags.contains(&tag)));
         Ok(())
@@ -135,7 +135,7 @@ impl Services {
         &self,
         row: &ApprovalRow,
         token: Option<&str>,
-    ) -> Result<v1::Approval, LedgerFault> {
+    ) -> Result<v1::Approval, LedgerError> {
         let borrower = borrower_of(row);
         let profile = self.profile(&borrower)?;
         let mut customers: BTreeSet<&String> = profile.customers.keys().collect();

@@ -1,6 +1,6 @@
 //! Reads of the store on an async task, which must not wait for the disk.
 
-use interlock_engine::ledger::{Column, Ledger, LedgerFault, Row};
+use interlock_engine::ledger::{Column, Ledger, LedgerError, Row};
 use interlock_store::Store;
 use tonic::Status;
 
@@ -26,7 +26,7 @@ impl Services {
     pub(super) async fn read_memory_first<T: Send + 'static>(
         &self,
         items: usize,
-        read: impl Fn(&Self, Source) -> Result<T, LedgerFault> + Send + 'static,
+        read: impl Fn(&Self, Source) -> Result<T, LedgerError> + Send + 'static,
     ) -> Result<T, Status> {
         if items <= MAX_INLINE_ITEMS
             && let Ok(value) = read(self, Source::Memory)
@@ -43,19 +43,19 @@ impl Services {
 pub(super) struct Cached<'a>(pub &'a Store);
 
 impl Ledger for Cached<'_> {
-    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerFault> {
+    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerError> {
         let row = self.0.cached_many(column, &[key])?.and_then(|mut rows| rows.pop());
         let is_small =
             |bytes: &Vec<u8>| column != Column::Evidence || bytes.len() <= MAX_INLINE_BYTES;
         row.filter(|row| row.as_ref().is_none_or(is_small)).ok_or_else(cache_miss)
     }
 
-    fn range(&self, _: Column, _: &[u8], _: &[u8], _: usize) -> Result<Vec<Row>, LedgerFault> {
+    fn range(&self, _: Column, _: &[u8], _: &[u8], _: usize) -> Result<Vec<Row>, LedgerError> {
         Err(cache_miss())
     }
 }
 
 /// A row cannot be read from memory. Reading it from disk also reports any fault.
-pub(super) fn cache_miss() -> LedgerFault {
-    LedgerFault::Storage("the row is not cached".into())
+pub(super) fn cache_miss() -> LedgerError {
+    LedgerError::Storage("the row is not cached".into())
 }

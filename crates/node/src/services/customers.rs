@@ -7,7 +7,7 @@ use std::pin::pin;
 
 use interlock_engine::ledger::rows::{CustomerRow, StoredRow as _};
 use interlock_engine::ledger::{
-    CUSTOMERS, Column, Ledger as _, LedgerFault, customer_key, end_of_prefix, reference_of_key,
+    CUSTOMERS, Column, Ledger as _, LedgerError, customer_key, end_of_prefix, reference_of_key,
 };
 use interlock_engine::replica::{CustomerDraft, CustomersChange, CustomersChanged};
 use interlock_record::{Time, hex, unhex};
@@ -198,7 +198,7 @@ impl Services {
         &self,
         after: &[u8],
         size: usize,
-    ) -> Result<v1::ListCustomersResponse, LedgerFault> {
+    ) -> Result<v1::ListCustomersResponse, LedgerError> {
         let from = [CUSTOMERS, after].concat();
         let rows = self.store.range(Column::Local, &from, &end_of_prefix(CUSTOMERS), size)?;
         let mut listed = v1::ListCustomersResponse::default();
@@ -216,7 +216,7 @@ impl Services {
     fn customers_named(
         &self,
         references: Vec<String>,
-    ) -> Result<v1::ListCustomersResponse, LedgerFault> {
+    ) -> Result<v1::ListCustomersResponse, LedgerError> {
         let mut listed = v1::ListCustomersResponse::default();
         for reference in references {
             let row = self.customer(&reference)?;
@@ -225,7 +225,7 @@ impl Services {
         Ok(listed)
     }
 
-    pub(super) fn customer(&self, reference: &str) -> Result<Option<CustomerRow>, LedgerFault> {
+    pub(super) fn customer(&self, reference: &str) -> Result<Option<CustomerRow>, LedgerError> {
         let row = self.store.get(Column::Local, &customer_key(reference))?;
         row.map(|bytes| CustomerRow::decode(&bytes)).transpose()
     }
@@ -235,7 +235,7 @@ impl Services {
         &self,
         reference: &str,
         at: Time,
-    ) -> Result<(v1::CustomerDecision, Vec<v1::SubjectDecision>), LedgerFault> {
+    ) -> Result<(v1::CustomerDecision, Vec<v1::SubjectDecision>), LedgerError> {
         let borrower = Borrower::of_customer(reference);
         let profile = self.profile(&borrower)?;
         let person = self.decide(&borrower, &profile, Timing::InForce, at);

@@ -1,7 +1,7 @@
 //! Problems with statements and request fields, each with its sentence and its code.
 
-use interlock_engine::local::BadPerson;
-use interlock_engine::replica::{NoEffect, Shortfall};
+use interlock_engine::local::InvalidActor;
+use interlock_engine::replica::{NoEffect, WriteWarning};
 use interlock_record::{IdType, IdentifierError};
 use interlock_wire::v1::{Diagnostic, DiagnosticCode as Code};
 use interlock_wire::{Diagnose, Unspecified, first_violation};
@@ -57,29 +57,31 @@ impl Diagnose for NotCounted {
 
 /// What a written cure or withdrawal left in place.
 #[derive(Debug)]
-pub(super) struct NotAchieved(pub Shortfall);
+pub(super) struct NotAchieved(pub WriteWarning);
 
 impl std::fmt::Display for NotAchieved {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match &self.0 {
-            Shortfall::NoCureRule => {
+            WriteWarning::NoCureRule => {
                 write!(f, "nothing was lifted: the policy gives this cure no effect")
             }
-            Shortfall::NothingMatched(cases) if cases.is_empty() => {
+            WriteWarning::NothingMatched(cases) if cases.is_empty() => {
                 write!(f, "nothing matched: this member has no open case on this borrower")
             }
-            Shortfall::NothingMatched(cases) => {
+            WriteWarning::NothingMatched(cases) => {
                 let cases = quoted(cases).replace("\"\"", "a flag without a case number");
                 write!(
                     f,
                     "nothing matched this case number, so nothing was lifted; still open: {cases}"
                 )
             }
-            Shortfall::SharedIdentifier { .. } => write!(
+            WriteWarning::SharedIdentifier { .. } => write!(
                 f,
                 "flags on an identifier that someone else also uses were not cured: name the case, or that identifier alone"
             ),
-            Shortfall::StillFlagged(_) => write!(f, "withdrawn, but a later flag had replaced it"),
+            WriteWarning::StillFlagged(_) => {
+                write!(f, "withdrawn, but a later flag had replaced it")
+            }
         }
     }
 }
@@ -87,11 +89,13 @@ impl std::fmt::Display for NotAchieved {
 impl Diagnose for NotAchieved {
     fn diagnostic(&self) -> Diagnostic {
         match &self.0 {
-            Shortfall::NoCureRule => Code::NoCureRule.into(),
-            Shortfall::NothingMatched(cases) if cases.is_empty() => Code::NoFlagToCure.into(),
-            Shortfall::NothingMatched(cases) => Code::NoMatchingCase.with("cases", quoted(cases)),
-            Shortfall::SharedIdentifier { .. } => Code::SharedIdentifier.into(),
-            Shortfall::StillFlagged(flag) => Code::StillFlagged.with("flag", flag),
+            WriteWarning::NoCureRule => Code::NoCureRule.into(),
+            WriteWarning::NothingMatched(cases) if cases.is_empty() => Code::NoFlagToCure.into(),
+            WriteWarning::NothingMatched(cases) => {
+                Code::NoMatchingCase.with("cases", quoted(cases))
+            }
+            WriteWarning::SharedIdentifier { .. } => Code::SharedIdentifier.into(),
+            WriteWarning::StillFlagged(flag) => Code::StillFlagged.with("flag", flag),
         }
     }
 }
@@ -202,15 +206,15 @@ impl Diagnose for ContainsIdentifier {
 #[derive(Debug, thiserror::Error)]
 #[error("{error}{note}")]
 pub(super) struct InvalidPerson {
-    pub error: BadPerson,
+    pub error: InvalidActor,
     pub note: &'static str,
 }
 
 impl Diagnose for InvalidPerson {
     fn diagnostic(&self) -> Diagnostic {
         match self.error {
-            BadPerson::Identifier(id_type) => ContainsIdentifier(id_type).diagnostic(),
-            BadPerson::Length { .. } | BadPerson::Control => Code::InvalidField.into(),
+            InvalidActor::Identifier(id_type) => ContainsIdentifier(id_type).diagnostic(),
+            InvalidActor::Length { .. } | InvalidActor::Control => Code::InvalidField.into(),
         }
     }
 }

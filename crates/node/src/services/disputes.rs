@@ -1,10 +1,11 @@
 //! What a dispute is about, and what opening or answering it did.
 
-use interlock_engine::ledger::LedgerFault;
+use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::DisputeRow;
 use interlock_engine::replica::{SubjectEvidence, own_case_number, subject_evidence, subject_of};
 use interlock_engine::timeline::{
-    DisputeScope, Disputes, FlagDispute, Setting, Standing, View, dispute_of, explain,
+    DisputeScope, Disputes, EvaluationContext, FlagDispute, FlagStatus, Perspective, dispute_of,
+    explain,
 };
 use interlock_record::{
     Dispute, DisputeGround, Outcome, Position, Statement, StatementId, SubjectTag, Time, hex,
@@ -142,7 +143,7 @@ impl Services {
     }
 
     /// Whether a written dispute counts, rather than exceeding a daily limit. Blocks.
-    pub(super) fn dispute_counts(&self, id: StatementId) -> Result<bool, LedgerFault> {
+    pub(super) fn dispute_counts(&self, id: StatementId) -> Result<bool, LedgerError> {
         Ok(position_of(&self.evidence_with(id)?, &id.0).is_some())
     }
 
@@ -151,7 +152,7 @@ impl Services {
         &self,
         row: DisputeRow,
         at: Time,
-    ) -> Result<v1::OpenDispute, LedgerFault> {
+    ) -> Result<v1::OpenDispute, LedgerError> {
         let customers = SubjectTag::from_slice(&row.subject).map(|it| self.references(it));
         let mut listed = v1::OpenDispute {
             customers: customers.transpose()?.unwrap_or_default(),
@@ -199,7 +200,7 @@ impl Services {
         &self,
         known: &SubjectEvidence,
         index: usize,
-    ) -> Result<String, LedgerFault> {
+    ) -> Result<String, LedgerError> {
         let named = &known.evidence.flags[index];
         if named.position.member != self.me || named.case.is_none() {
             return Ok(String::new());
@@ -208,14 +209,14 @@ impl Services {
     }
 
     /// The evidence on the subject of a statement; empty if that is unknown.
-    pub(super) fn evidence_with(&self, id: StatementId) -> Result<SubjectEvidence, LedgerFault> {
+    pub(super) fn evidence_with(&self, id: StatementId) -> Result<SubjectEvidence, LedgerError> {
         match subject_of(&self.store, id)? {
             Some(subject) => subject_evidence(&self.store, &self.charters.now(), subject),
             None => Ok(SubjectEvidence::default()),
         }
     }
 
-    fn why_not_opened(&self, dispute: &Dispute, id: &[u8]) -> Result<Option<Caveat>, LedgerFault> {
+    fn why_not_opened(&self, dispute: &Dispute, id: &[u8]) -> Result<Option<Caveat>, LedgerError> {
         let (known, charters) = (self.evidence_with(dispute.flag)?, self.charters.now());
         let Some(position) = position_of(&known, id) else {
             return Ok(Some(Caveat::OverLimit {
@@ -241,7 +242,7 @@ impl Services {
         &self,
         flag: StatementId,
         id: &[u8],
-    ) -> Result<Vec<v1::FlaggedCase>, LedgerFault> {
+    ) -> Result<Vec<v1::FlaggedCase>, LedgerError> {
         let known = self.evidence_with(flag)?;
         let position = position_of(&known, id);
         let disputes = Disputes::new(self.charters.now().policies(), &known.evidence);
@@ -261,22 +262,22 @@ impl Services {
         dispute: &FlagDispute<'_>,
         named: usize,
         at: Time,
-    ) -> Result<Vec<v1::FlaggedCase>, LedgerFault> {
+    ) -> Result<Vec<v1::FlaggedCase>, LedgerError> {
         if dispute.scope != DisputeScope::Identity {
             return Ok(Vec::new());
         }
         let charters = self.charters.now();
-        let setting = Setting {
+        let setting = EvaluationContext {
             policies: charters.policies(),
             members: charters.member_ids(),
-            view: View::Member(self.me),
+            view: Perspective::Member(self.me),
         };
         let accounts = explain(&setting, &known.evidence, at).flags;
         let (flags, named) = (&known.evidence.flags, &known.evidence.flags[named]);
         let others = flags.iter().zip(accounts).enumerate().filter(|(_, (flag, account))| {
             (flag.position.member, flag.reason) == (named.position.member, named.reason)
                 && flag.case != named.case
-                && matches!(account.standing, Standing::Counts | Standing::Held)
+                && matches!(account.standing, FlagStatus::Counts | FlagStatus::Held)
                 && account.factors.cured > 0
         });
         let cases = others.take(MAX_OTHER_CASES).map(|(index, (flag, _))| {

@@ -6,7 +6,7 @@ use std::pin::Pin;
 use interlock_engine::charter::{BadCharter, CharterSignature, SignedCharter};
 use interlock_engine::ledger::rows::{ForkRow, HeadRow, LogRow, StatementRow};
 use interlock_engine::ledger::{
-    Column, Ledger as _, LedgerFault, feed_key, feed_of_key, index_key, sequence_of_key,
+    Column, Ledger as _, LedgerError, feed_key, feed_of_key, index_key, sequence_of_key,
 };
 use interlock_engine::replica::{
     MAX_VOIDED_RECORDS, flags_revived_by, latest_held, signed_charters, voided_records,
@@ -196,7 +196,7 @@ impl Services {
         Err(refusal(Code::FailedPrecondition, "REVIVES_FLAGS", message))
     }
 
-    fn charters_from(&self, version: u32) -> Result<Vec<v1::SignedCharter>, LedgerFault> {
+    fn charters_from(&self, version: u32) -> Result<Vec<v1::SignedCharter>, LedgerError> {
         let charters = self.charters.now();
         let first = charters.chain()[0].clone();
         let first = SignedCharter { document: first.text.clone(), signatures: Vec::new() };
@@ -220,7 +220,7 @@ impl Services {
         member: Option<MemberId>,
         after: Option<(FeedId, u64)>,
         limit: usize,
-    ) -> Result<v1::ListHeldResponse, LedgerFault> {
+    ) -> Result<v1::ListHeldResponse, LedgerError> {
         let charters = self.charters.now();
         let mut listed = v1::ListHeldResponse::default();
         let members = &charters.newest().members;
@@ -255,7 +255,7 @@ impl Services {
         feed: FeedId,
         sequence: u64,
         row: &LogRow,
-    ) -> Result<v1::HeldRecord, LedgerFault> {
+    ) -> Result<v1::HeldRecord, LedgerError> {
         let header = row.verified()?.header().clone();
         let (from, to) = (index_key(feed, sequence), index_key(feed, sequence + 1));
         let releases = self.store.range(Column::Releases, &from, &to, usize::MAX)?;
@@ -276,7 +276,7 @@ impl Services {
         })
     }
 
-    fn forks(&self) -> Result<Vec<v1::Fork>, LedgerFault> {
+    fn forks(&self) -> Result<Vec<v1::Fork>, LedgerError> {
         let mut forks = Vec::new();
         for (key, value) in self.store.all(Column::Forks)? {
             let (Some(feed), Some(sequence)) = (feed_of_key(&key), sequence_of_key(&key)) else {

@@ -7,7 +7,7 @@ use std::fmt;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use interlock_engine::ledger::LedgerFault;
+use interlock_engine::ledger::LedgerError;
 use interlock_engine::replica::{
     EntryFilter, JournalEntry, JournalFloor, JournalPage, ending_of, journal_floor, read_journal,
     read_retained_journal,
@@ -227,7 +227,7 @@ pub(super) fn last_recorded_before(
     store: &Store,
     since: Time,
     mut end: u64,
-) -> Result<u64, LedgerFault> {
+) -> Result<u64, LedgerError> {
     let mut before = journal_floor(store)?.through;
     while before < end {
         let middle = before + (end - before).div_ceil(2);
@@ -261,7 +261,7 @@ async fn next_page(
     let (store, charters) = (services.store.clone(), services.charters.now());
     let read = read_store_in(turn, move || {
         let mut page = match read_journal(&store, from, ENTRIES_AT_ONCE, entries) {
-            Err(LedgerFault::JournalTrimmed { first }) => {
+            Err(LedgerError::JournalTrimmed { first }) => {
                 return Ok(Err(BadCursor::Trimmed { number: from - 1, first }));
             }
             page => page?,

@@ -5,7 +5,7 @@ mod report;
 
 use std::pin::pin;
 
-use interlock_engine::ledger::LedgerFault;
+use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::{LoanRow, measure};
 use interlock_engine::replica::{LoanBatch, LoansReported, StoredLoan};
 use interlock_record::Time;
@@ -134,7 +134,7 @@ impl Services {
         Ok(())
     }
 
-    pub(super) fn loan(&self, loan: String) -> Result<Option<v1::Loan>, LedgerFault> {
+    pub(super) fn loan(&self, loan: String) -> Result<Option<v1::Loan>, LedgerError> {
         let charters = self.charters.now();
         let reader = self.evidence_reader(&charters);
         let Some(StoredLoan { row, identifier, flag, is_running }) = reader.loan(&loan)? else {

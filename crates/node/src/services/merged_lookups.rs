@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use interlock_engine::ledger::LedgerFault;
+use interlock_engine::ledger::LedgerError;
 use interlock_record::{Measure, SubjectTag, Time, unhex};
 use interlock_wire::sibling::sibling_client::SiblingClient;
 use interlock_wire::sibling::{ReadLookupsRequest, ReadLookupsResponse};
@@ -250,7 +250,7 @@ async fn send(
 async fn read<T: Send + 'static>(
     work: impl FnOnce() -> std::io::Result<T> + Send + 'static,
 ) -> Result<T, Status> {
-    let read = read_for_stream(move || Ok::<_, LedgerFault>(work())).await?;
+    let read = read_for_stream(move || Ok::<_, LedgerError>(work())).await?;
     read.map_err(|error| {
         tracing::error!(%error, "cannot read the log of look-ups");
         refusal(

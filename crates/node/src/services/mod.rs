@@ -37,7 +37,7 @@ use std::sync::Arc;
 
 use interlock_engine::charter::Charters;
 use interlock_engine::ledger::rows::StoredRow;
-use interlock_engine::ledger::{Column, Ledger as _, LedgerFault, Row};
+use interlock_engine::ledger::{Column, Ledger as _, LedgerError, Row};
 use interlock_engine::local::LocalSettings;
 use interlock_engine::replica::{EvidenceReader, Seed};
 use interlock_record::{FeedId, MemberId, Placeholders, Span, SubjectTag, Time};
@@ -202,14 +202,14 @@ impl Services {
     }
 
     /// A subject's row in the column of `R`.
-    fn row<R: StoredRow>(&self, subject: SubjectTag) -> Result<Option<R>, LedgerFault> {
+    fn row<R: StoredRow>(&self, subject: SubjectTag) -> Result<Option<R>, LedgerError> {
         let bytes = self.store.get(R::COLUMN, subject.as_bytes())?;
         bytes.map(|bytes| decode_row::<R>(&bytes)).transpose()
     }
 }
 
 /// Decodes a row. Rows are protobuf messages too, whose `decode` has another signature.
-fn decode_row<R: StoredRow>(bytes: &[u8]) -> Result<R, LedgerFault> {
+fn decode_row<R: StoredRow>(bytes: &[u8]) -> Result<R, LedgerError> {
     <R as StoredRow>::decode(bytes)
 }
 
@@ -234,7 +234,7 @@ impl SubjectScan {
     }
 
     /// Reads the next rows; `None` at the end. Blocks.
-    fn next(&mut self) -> Result<Option<Vec<Row>>, LedgerFault> {
+    fn next(&mut self) -> Result<Option<Vec<Row>>, LedgerError> {
         let Some(from) = self.from.take() else { return Ok(None) };
         let rows = self.store.range_from(self.column, &from, self.rows_at_once)?;
         if rows.len() == self.rows_at_once {
@@ -253,7 +253,7 @@ static STREAMS: Semaphore = Semaphore::const_new(4);
 
 /// Runs work that reads the store for a call, off the tasks that serve others. Requires a caller.
 async fn read_store<T: Send + 'static>(
-    work: impl FnOnce() -> Result<T, LedgerFault> + Send + 'static,
+    work: impl FnOnce() -> Result<T, LedgerError> + Send + 'static,
 ) -> Result<T, Status> {
     Caller::require()?;
     let read = move || {
@@ -267,7 +267,7 @@ async fn read_store<T: Send + 'static>(
 
 /// As [`read_store`], for a part of a stream: calls do not wait for that.
 async fn read_for_stream<T: Send + 'static>(
-    work: impl FnOnce() -> Result<T, LedgerFault> + Send + 'static,
+    work: impl FnOnce() -> Result<T, LedgerError> + Send + 'static,
 ) -> Result<T, Status> {
     read_store_in(turn(&STREAMS).await, work).await
 }
@@ -279,7 +279,7 @@ async fn turn(readers: &'static Semaphore) -> SemaphorePermit<'static> {
 /// Reads the store, in the turn of a caller who may go away before the thread is done.
 async fn read_store_in<T: Send + 'static>(
     turn: SemaphorePermit<'static>,
-    work: impl FnOnce() -> Result<T, LedgerFault> + Send + 'static,
+    work: impl FnOnce() -> Result<T, LedgerError> + Send + 'static,
 ) -> Result<T, Status> {
     let read = move || {
         let _turn = turn;
@@ -287,7 +287,7 @@ async fn read_store_in<T: Send + 'static>(
     };
     match run_blocking(read).await {
         Ok(Ok(value)) => Ok(value),
-        Ok(Err(error @ LedgerFault::JournalTrimmed { .. })) => {
+        Ok(Err(error @ LedgerError::JournalTrimmed { .. })) => {
             Err(refusal(Code::FailedPrecondition, "JOURNAL_CUT", error))
         }
         Ok(Err(error)) => {

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use interlock_engine::charter::Charters;
 use interlock_engine::ledger::rows::{DecisionRow, ScopeRow, measure};
-use interlock_engine::ledger::{Column, LedgerFault};
-use interlock_engine::replica::{Published, Shortfall, StatementOutcome, subject_of};
+use interlock_engine::ledger::{Column, LedgerError};
+use interlock_engine::replica::{Published, StatementOutcome, WriteWarning, subject_of};
 use interlock_record::{Flag, Measure, Span, Statement, SubjectTag, Time};
 use interlock_wire::{sentence_and_code, timestamp, v1};
 use tonic::Status;
@@ -19,7 +19,7 @@ use super::{Services, decode_row, responses};
 struct Aftermath {
     /// The decisions on those of the borrower's tags that have one.
     rows: Vec<DecisionRow>,
-    shortfall: Option<Shortfall>,
+    shortfall: Option<WriteWarning>,
 }
 
 impl Services {
@@ -70,7 +70,7 @@ impl Services {
         Some(Aftermath { rows: rows.collect::<Option<_>>()?, shortfall: None })
     }
 
-    fn aftermath(&self, draft: &Draft) -> Result<Aftermath, LedgerFault> {
+    fn aftermath(&self, draft: &Draft) -> Result<Aftermath, LedgerError> {
         let mut tags = named_tags(draft);
         if let Some(target) = draft.statement.target() {
             tags.extend(subject_of(&self.store, target)?);
@@ -90,16 +90,16 @@ fn named_tags(draft: &Draft) -> Vec<SubjectTag> {
     draft.borrower.iter().flat_map(|it| it.all.iter().copied()).collect()
 }
 
-fn add_shortfall(outcome: &mut v1::StatementOutcome, shortfall: Shortfall) {
+fn add_shortfall(outcome: &mut v1::StatementOutcome, shortfall: WriteWarning) {
     match &shortfall {
-        Shortfall::NoCureRule => outcome.nothing_matched = true,
-        Shortfall::NothingMatched(cases) => {
+        WriteWarning::NoCureRule => outcome.nothing_matched = true,
+        WriteWarning::NothingMatched(cases) => {
             (outcome.nothing_matched, outcome.open_cases) = (true, cases.clone());
         }
-        Shortfall::SharedIdentifier { cases, nothing_matched } => {
+        WriteWarning::SharedIdentifier { cases, nothing_matched } => {
             (outcome.nothing_matched, outcome.open_cases) = (*nothing_matched, cases.clone());
         }
-        Shortfall::StillFlagged(flag) => outcome.stands = flag.0.to_vec(),
+        WriteWarning::StillFlagged(flag) => outcome.stands = flag.0.to_vec(),
     }
     (outcome.why, outcome.why_diagnostic) = sentence_and_code(Some(&NotAchieved(shortfall)));
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 
-use interlock_engine::local::Person;
+use interlock_engine::local::Actor;
 use interlock_engine::replica::Input;
 use interlock_record::SubjectTag;
 use interlock_wire::Violations;
@@ -35,9 +35,9 @@ impl Origin {
     }
 
     /// The caller's token, or else its system user.
-    pub(super) fn account(&self) -> Person {
+    pub(super) fn account(&self) -> Actor {
         let name = self.caller.name().map(str::to_owned).or_else(|| self.uid.map(user_name));
-        Person::account(name.unwrap_or_else(|| "(anonymous)".to_owned()), self.uid)
+        Actor::account(name.unwrap_or_else(|| "(anonymous)".to_owned()), self.uid)
     }
 }
 
@@ -56,21 +56,21 @@ pub(super) fn required(
     why: &str,
     origin: &Origin,
     violations: &mut Violations,
-) -> Option<Person> {
+) -> Option<Actor> {
     // Who has a token may say which person it was, and no more.
     let (by, note) = match (origin.caller.name(), by) {
         (None, by) => (by.to_owned(), ""),
         (Some(name), "") => (name.to_owned(), ""),
         (Some(name), by) => (format!("{name}: {by}"), " (the token's name stands before `by`)"),
     };
-    let person = Person::new(&by, why, origin.uid);
+    let person = Actor::new(&by, why, origin.uid);
     person
         .map_err(|(field, error)| violations.add_coded(field, &InvalidPerson { error, note }))
         .ok()
 }
 
 /// Who asks and why, or the caller's account if the request says neither.
-pub(super) fn or_account(by: &str, why: &str, origin: &Origin) -> Result<Person, Status> {
+pub(super) fn or_account(by: &str, why: &str, origin: &Origin) -> Result<Actor, Status> {
     if by.is_empty() && why.is_empty() {
         return Ok(origin.account());
     }
@@ -82,7 +82,7 @@ pub(super) fn or_account(by: &str, why: &str, origin: &Origin) -> Result<Person,
 /// Appends an audit entry for an action that publishes no statement, and waits until it is on disk.
 pub(super) async fn audit(
     writer: &WriterHandle,
-    person: Person,
+    person: Actor,
     act: &'static str,
     subject: Option<SubjectTag>,
     detail: String,

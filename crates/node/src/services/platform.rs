@@ -16,9 +16,9 @@ mod watch_people;
 use std::pin::{Pin, pin};
 use std::sync::OnceLock;
 
-use interlock_engine::local::Person;
+use interlock_engine::local::Actor;
 use interlock_engine::replica::{
-    Drafted, Published, Repeated, Request, StatementOutcome, recall_statements,
+    IdempotencyKey, Published, Repeated, SaltedDraft, StatementOutcome, recall_statements,
 };
 use interlock_record::Statement;
 use interlock_wire::v1::platform_server::Platform;
@@ -322,7 +322,7 @@ impl Services {
         key: String,
         request: &M,
         statements: Vec<Statement>,
-        person: Option<Person>,
+        person: Option<Actor>,
     ) -> Reply<v1::PublishResponse> {
         let statements = statements.into_iter().enumerate();
         let drafts = statements.map(|(index, it)| Draft::new(index, it, Vec::new())).collect();
@@ -337,9 +337,9 @@ impl Services {
     /// The same for statements about borrowers.
     pub(super) async fn publish_drafts(
         &self,
-        request: Option<Request>,
+        request: Option<IdempotencyKey>,
         statements: Vec<Draft>,
-        person: Option<Person>,
+        person: Option<Actor>,
     ) -> Reply<v1::PublishResponse> {
         let published = self.write(request, &statements, person).await?;
         self.publish_response(statements, published).await
@@ -387,9 +387,9 @@ impl Services {
     /// Writes statements with their places in a request, and returns once they are on disk.
     pub(super) async fn write(
         &self,
-        request: Option<Request>,
+        request: Option<IdempotencyKey>,
         statements: &[Draft],
-        person: Option<Person>,
+        person: Option<Actor>,
     ) -> Result<Published, Status> {
         let statements = self.salted(request.as_ref(), statements)?;
         let request = PublishRequest { statements, request, person };
@@ -400,9 +400,9 @@ impl Services {
     /// Adds salts to statements, if the node can write at all.
     pub(super) fn salted(
         &self,
-        request: Option<&Request>,
+        request: Option<&IdempotencyKey>,
         statements: &[Draft],
-    ) -> Result<Vec<Drafted>, Status> {
+    ) -> Result<Vec<SaltedDraft>, Status> {
         Caller::require()?;
         self.disk.check()?;
         crate::readiness::check_charter(&self.writer, &self.links)?;
@@ -412,7 +412,7 @@ impl Services {
             let salt = self.salts.salt(request, place)?;
             let (notice, borrower) = (notice.clone(), borrower.clone());
             let (terms, seed) = (*terms, Some(seed.split()));
-            Ok(Drafted { salt, statement: statement.clone(), terms, notice, borrower, seed })
+            Ok(SaltedDraft { salt, statement: statement.clone(), terms, notice, borrower, seed })
         };
         let drafts = statements.iter().map(drafted).collect::<std::io::Result<_>>();
         drafts.map_err(|error| no_randomness(&error))
@@ -422,9 +422,9 @@ impl Services {
     /// key under which that would be remembered.
     pub(super) async fn publish_some(
         &self,
-        request: Option<Request>,
+        request: Option<IdempotencyKey>,
         statements: Vec<Draft>,
-        person: Option<Person>,
+        person: Option<Actor>,
     ) -> Result<Option<Published>, Status> {
         if statements.is_empty() && request.is_none() {
             return Ok(None);

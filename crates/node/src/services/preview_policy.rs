@@ -5,10 +5,10 @@ use std::sync::Arc;
 
 use interlock_engine::charter::Charters;
 use interlock_engine::ledger::rows::LocalRow;
-use interlock_engine::ledger::{Column, LedgerFault};
+use interlock_engine::ledger::{Column, LedgerError};
 use interlock_engine::policy::{Policy, Schedule};
 use interlock_engine::replica::subject_evidence;
-use interlock_engine::timeline::{Setting, View, timeline};
+use interlock_engine::timeline::{EvaluationContext, Perspective, timeline};
 use interlock_record::{Measure, SubjectTag, Time};
 use interlock_wire::{Violations, timestamp, v1};
 use tokio_stream::wrappers::ReceiverStream;
@@ -109,17 +109,17 @@ impl Preview {
     }
 
     /// Returns whether there was a page. Blocks.
-    fn read_page(&mut self) -> Result<bool, LedgerFault> {
+    fn read_page(&mut self) -> Result<bool, LedgerError> {
         let Some(rows) = self.scan.next()? else { return Ok(false) };
         // Longer keys are further rows of the same subject.
         for tag in rows.iter().filter_map(|(key, _)| SubjectTag::from_slice(key)) {
             self.subjects += 1;
             let evidence = subject_evidence(&self.services.store, &self.charters, tag)?.evidence;
             let measure = |policies| {
-                let setting = Setting {
+                let setting = EvaluationContext {
                     policies,
                     members: self.charters.member_ids(),
-                    view: View::Consortium,
+                    view: Perspective::Consortium,
                 };
                 timeline(&setting, &evidence).announced(self.at)
             };

@@ -5,8 +5,8 @@ use std::pin::Pin;
 
 use interlock_engine::charter::Charter;
 use interlock_engine::ledger::rows::JournalRow;
-use interlock_engine::ledger::{Column, Ledger as _, LedgerFault, number_key};
-use interlock_engine::proof::{Difference, ExportError, Wanted, export, verify};
+use interlock_engine::ledger::{Column, Ledger as _, LedgerError, number_key};
+use interlock_engine::proof::{DecisionSelector, Difference, ExportError, export, verify};
 use interlock_engine::replica::statement_names_lender;
 use interlock_record::SubjectTag;
 use interlock_wire::v1::proof_server::Proof;
@@ -123,7 +123,7 @@ impl Services {
         &self,
         borrower: &Borrower,
         event: u64,
-    ) -> Result<(SubjectTag, i32), LedgerFault> {
+    ) -> Result<(SubjectTag, i32), LedgerError> {
         let profile = self.profile(borrower)?;
         let entry = self.store.get(Column::Journal, &number_key(event))?;
         let entry = entry.map(|bytes| decode_row::<JournalRow>(&bytes)).transpose()?;
@@ -151,7 +151,11 @@ impl Services {
     fn bundle(&self, subject: SubjectTag, event: u64) -> Result<Vec<u8>, ExportError> {
         let mut attempt = 1;
         loop {
-            let wanted = if event == 0 { Wanted::AsOf(self.now()) } else { Wanted::Entry(event) };
+            let wanted = if event == 0 {
+                DecisionSelector::AsOf(self.now())
+            } else {
+                DecisionSelector::Entry(event)
+            };
             match export(&self.store, &self.charters.now(), subject, wanted) {
                 Err(ExportError::Unprovable(_)) if attempt < MAX_ATTEMPTS => attempt += 1,
                 made => return made,

@@ -2,7 +2,7 @@
 //! tags.
 
 use interlock_engine::local::IdentifierTags;
-use interlock_engine::replica::{OBSERVED_WHEN_SIGNED, Request, Terms};
+use interlock_engine::replica::{IdempotencyKey, OBSERVED_WHEN_SIGNED, PublishOptions};
 use interlock_record::{
     Cure, Digest, Dispute, Erase, FeedId, FeedNumber, Flag, IdType, Measure, Recall, Receipt,
     Release, Resolve, Statement, StatementId, Time, Withdraw, find_identifier, hex,
@@ -70,7 +70,7 @@ pub(super) struct Draft {
     /// Its index in the request.
     pub index: usize,
     pub statement: Statement,
-    pub terms: Terms,
+    pub terms: PublishOptions,
     /// The reference of the borrower's notice, which is not signed.
     pub notice: Option<String>,
     /// The identifiers of the person it is about, if the request named one.
@@ -79,7 +79,7 @@ pub(super) struct Draft {
 
 impl Draft {
     pub(super) fn new(index: usize, statement: Statement, borrower: Vec<IdentifierTags>) -> Self {
-        Self { index, statement, terms: Terms::default(), notice: None, borrower }
+        Self { index, statement, terms: PublishOptions::default(), notice: None, borrower }
     }
 }
 
@@ -174,11 +174,14 @@ pub(super) fn idempotency(
     method: &str,
     key: String,
     request: &impl Message,
-) -> Option<Request> {
+) -> Option<IdempotencyKey> {
     (!key.is_empty()).then(|| {
         // 128 bits rule out collisions, and take no more room than a generated key.
         let digests = peppers.all().map(|(_, pepper)| hex(&pepper.key_digest(&key).0[..16]));
-        Request { key_digests: digests.collect(), ..Request::new(key, digest(method, request)) }
+        IdempotencyKey {
+            key_digests: digests.collect(),
+            ..IdempotencyKey::new(key, digest(method, request))
+        }
     })
 }
 
@@ -238,7 +241,7 @@ pub(super) fn flags(
     let mut first = None;
     for (index, draft) in request.flags.iter_mut().enumerate() {
         let field = format!("flags[{index}]");
-        let terms = Terms { is_new: draft.is_new, within_quota };
+        let terms = PublishOptions { is_new: draft.is_new, within_quota };
         let notice = non_empty(&draft.notice_ref);
         let drafted = |(statement, borrower)| Draft { index, statement, terms, notice, borrower };
         if !request.partial {

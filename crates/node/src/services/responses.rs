@@ -8,14 +8,14 @@ use interlock_engine::ledger::rows::{
     ActRow, DecisionRow, LocalRow, ScopeRow, TransitionRow, measure,
 };
 use interlock_engine::local::{
-    ActKind, Applied, Because, Ground, LocalRefused, LocalSettings, Mode,
+    ActKind, ActionError, Applied, AppliedReason, ApplyInputs, LocalSettings, Mode,
 };
 use interlock_engine::policy::Schedule;
 use interlock_engine::replica::{
     ClockState, ClockStatus, EndCause, Ending, PublishRefused, QuotaUse, SubjectEvidence,
 };
 use interlock_engine::timeline::{
-    ActivityAccount, ActivityCounts, FlagAccount, MeasureAccount, Standing,
+    ActivityAccount, ActivityCounts, FlagScore, FlagStatus, MeasureScore,
 };
 use interlock_record::{Measure, Span, Statement, SubjectTag, Time};
 use interlock_wire::{
@@ -147,19 +147,19 @@ pub(super) fn decision_as(
     let consortium = row.and_then(|row| row.consortium.as_ref()).unwrap_or(nothing);
     let own = row.and_then(|row| row.own.as_ref()).unwrap_or(consortium);
     let local = local.unwrap_or(nobody);
-    let ground = Ground { scope: own, policies: &view.policies, local };
-    let apply = |ground: &Ground<'_>| match timing {
+    let ground = ApplyInputs { scope: own, policies: &view.policies, local };
+    let apply = |ground: &ApplyInputs<'_>| match timing {
         Timing::InForce => ground.apply(at),
         Timing::Announced => ground.apply_at_once(at),
     };
     let real = apply(&ground);
     let would = match &local.simulated {
-        Some(scope) => apply(&Ground { scope, ..ground }).measure,
+        Some(scope) => apply(&ApplyInputs { scope, ..ground }).measure,
         None => real.measure,
     };
     let simulated = view.mode == Mode::Simulated;
     let applied = if simulated {
-        Applied { measure: Measure::None, because: Because::Simulated }
+        Applied { measure: Measure::None, because: AppliedReason::Simulated }
     } else {
         real
     };
@@ -264,16 +264,16 @@ pub(super) const fn ended_because(cause: EndCause) -> v1::EndedBecause {
     }
 }
 
-pub(super) fn because(because: Because) -> v1::AppliedBecause {
+pub(super) fn because(because: AppliedReason) -> v1::AppliedBecause {
     match because {
-        Because::Decided => v1::AppliedBecause::Decided,
-        Because::Confirmed => v1::AppliedBecause::Confirmed,
-        Because::Waits => v1::AppliedBecause::Waits,
-        Because::Refused => v1::AppliedBecause::Refused,
-        Because::Exempted => v1::AppliedBecause::Exempted,
-        Because::Overridden => v1::AppliedBecause::Overridden,
-        Because::Simulated => v1::AppliedBecause::Simulated,
-        Because::Group => v1::AppliedBecause::Group,
+        AppliedReason::Decided => v1::AppliedBecause::Decided,
+        AppliedReason::Confirmed => v1::AppliedBecause::Confirmed,
+        AppliedReason::Waits => v1::AppliedBecause::Waits,
+        AppliedReason::Refused => v1::AppliedBecause::Refused,
+        AppliedReason::Exempted => v1::AppliedBecause::Exempted,
+        AppliedReason::Overridden => v1::AppliedBecause::Overridden,
+        AppliedReason::Simulated => v1::AppliedBecause::Simulated,
+        AppliedReason::Group => v1::AppliedBecause::Group,
     }
 }
 
@@ -307,7 +307,7 @@ fn count_of_activities(step: &TransitionRow) -> u32 {
 /// The account of every flag on a subject, in the order of the statements.
 pub(super) fn flag_accounts(
     known: &SubjectEvidence,
-    accounts: &[FlagAccount],
+    accounts: &[FlagScore],
 ) -> Vec<v1::FlagAccount> {
     let mut accounts = accounts.iter();
     known
@@ -351,22 +351,22 @@ fn percent(value: u64) -> u32 {
     u32::try_from(value).unwrap_or(u32::MAX)
 }
 
-fn standing(standing: Standing) -> v1::Standing {
+fn standing(standing: FlagStatus) -> v1::Standing {
     match standing {
-        Standing::Counts => v1::Standing::Counts,
-        Standing::NotYet => v1::Standing::NotYet,
-        Standing::Expired => v1::Standing::Expired,
-        Standing::TakenBack => v1::Standing::TakenBack,
-        Standing::Replaced => v1::Standing::Replaced,
-        Standing::Settled => v1::Standing::Settled,
-        Standing::Echo => v1::Standing::Echo,
-        Standing::Held => v1::Standing::Held,
-        Standing::ReasonUnnamed => v1::Standing::ReasonUnnamed,
-        Standing::NotPropagated => v1::Standing::NotPropagated,
+        FlagStatus::Counts => v1::Standing::Counts,
+        FlagStatus::NotYet => v1::Standing::NotYet,
+        FlagStatus::Expired => v1::Standing::Expired,
+        FlagStatus::TakenBack => v1::Standing::TakenBack,
+        FlagStatus::Replaced => v1::Standing::Replaced,
+        FlagStatus::Settled => v1::Standing::Settled,
+        FlagStatus::Echo => v1::Standing::Echo,
+        FlagStatus::Held => v1::Standing::Held,
+        FlagStatus::ReasonUnnamed => v1::Standing::ReasonUnnamed,
+        FlagStatus::NotPropagated => v1::Standing::NotPropagated,
     }
 }
 
-pub(super) fn measure_account(account: &MeasureAccount) -> v1::MeasureAccount {
+pub(super) fn measure_account(account: &MeasureScore) -> v1::MeasureAccount {
     let rules = account.rules.iter().map(|rule| v1::RuleAccount {
         points: rule.rule.points,
         issuers: rule.rule.issuers,
@@ -447,26 +447,26 @@ pub(super) fn publish_refused(refused: &PublishRefused, now: Time) -> Status {
 }
 
 /// The status for a person's act that was refused.
-pub(super) fn act_refused(refused: &LocalRefused) -> Status {
+pub(super) fn act_refused(refused: &ActionError) -> Status {
     let (code, reason) = match refused {
-        LocalRefused::NotProposed { .. } => (Code::FailedPrecondition, "NOT_PROPOSED"),
-        LocalRefused::AnotherProposal { .. } => (Code::FailedPrecondition, "ANOTHER_PROPOSAL"),
-        LocalRefused::NothingToLift(_) | LocalRefused::HolderNotNamed(_) => {
+        ActionError::NotProposed { .. } => (Code::FailedPrecondition, "NOT_PROPOSED"),
+        ActionError::AnotherProposal { .. } => (Code::FailedPrecondition, "ANOTHER_PROPOSAL"),
+        ActionError::NothingToLift(_) | ActionError::HolderNotNamed(_) => {
             (Code::NotFound, "NOTHING_TO_LIFT")
         }
-        LocalRefused::UntilPast { .. } => (Code::InvalidArgument, "UNTIL_PAST"),
-        LocalRefused::OverrideTooGrave => (Code::InvalidArgument, "OVERRIDE_TOO_GRAVE"),
-        LocalRefused::NotBraked => (Code::FailedPrecondition, "NOT_BRAKED"),
-        LocalRefused::KeyReused => (Code::AlreadyExists, "IDEMPOTENCY_KEY_REUSED"),
-        LocalRefused::Pending(id) => return refusal_for_approval("APPROVAL_PENDING", refused, *id),
-        LocalRefused::Rejected(id) => {
+        ActionError::UntilPast { .. } => (Code::InvalidArgument, "UNTIL_PAST"),
+        ActionError::OverrideTooGrave => (Code::InvalidArgument, "OVERRIDE_TOO_GRAVE"),
+        ActionError::NotBraked => (Code::FailedPrecondition, "NOT_BRAKED"),
+        ActionError::KeyReused => (Code::AlreadyExists, "IDEMPOTENCY_KEY_REUSED"),
+        ActionError::Pending(id) => return refusal_for_approval("APPROVAL_PENDING", refused, *id),
+        ActionError::Rejected(id) => {
             return refusal_for_approval("APPROVAL_REJECTED", refused, *id);
         }
-        LocalRefused::Expired(id) => return refusal_for_approval("APPROVAL_EXPIRED", refused, *id),
-        LocalRefused::NotPending(_) => (Code::NotFound, "NOT_PENDING"),
-        LocalRefused::OwnRequest(_) => (Code::PermissionDenied, "OWN_REQUEST"),
-        LocalRefused::TooManyPending => (Code::FailedPrecondition, "TOO_MANY_APPROVALS"),
-        LocalRefused::Conflict { .. } | LocalRefused::Outdated(_) => {
+        ActionError::Expired(id) => return refusal_for_approval("APPROVAL_EXPIRED", refused, *id),
+        ActionError::NotPending(_) => (Code::NotFound, "NOT_PENDING"),
+        ActionError::OwnRequest(_) => (Code::PermissionDenied, "OWN_REQUEST"),
+        ActionError::TooManyPending => (Code::FailedPrecondition, "TOO_MANY_APPROVALS"),
+        ActionError::Conflict { .. } | ActionError::Outdated(_) => {
             (Code::FailedPrecondition, "ACTION_CONFLICT")
         }
     };

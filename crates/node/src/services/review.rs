@@ -10,7 +10,7 @@ use std::pin::Pin;
 
 use interlock_engine::ledger::rows::{AuditHeadRow, AuditRow, LocalRow, SealedRow, StoredRow};
 use interlock_engine::ledger::{
-    CUSTOMERS, Column, Ledger as _, LedgerFault, MetaKey, number_key, number_of_key,
+    CUSTOMERS, Column, Ledger as _, LedgerError, MetaKey, number_key, number_of_key,
 };
 use interlock_engine::local::AuditHead;
 use interlock_engine::replica::Repeated;
@@ -127,7 +127,7 @@ impl Review for Services {
 
 impl Services {
     /// The manual actions that apply to a person, if there are any.
-    fn local_of(&self, borrower: &Borrower) -> Result<Option<v1::LocalPart>, LedgerFault> {
+    fn local_of(&self, borrower: &Borrower) -> Result<Option<v1::LocalPart>, LedgerError> {
         let profile = self.profile(borrower)?;
         let acts = self.decide(borrower, &profile, Timing::InForce, self.now()).actions();
         let stored =
@@ -137,19 +137,19 @@ impl Services {
             .map(|rows| v1::LocalPart { subject: rows.tag.0.to_vec(), acts }))
     }
 
-    fn local_acts(&self, limit: usize, from: &[u8]) -> Result<v1::ListLocalResponse, LedgerFault> {
+    fn local_acts(&self, limit: usize, from: &[u8]) -> Result<v1::ListLocalResponse, LedgerError> {
         let rows = self.store.range(Column::Local, from, CUSTOMERS, MAX_SCANNED)?;
         acts_page(&rows, limit)
     }
 
     /// The last entry of the audit log. Blocks.
-    pub(super) fn audit_head(&self) -> Result<AuditHead, LedgerFault> {
+    pub(super) fn audit_head(&self) -> Result<AuditHead, LedgerError> {
         let head = self.store.get(Column::Meta, MetaKey::AuditHead.bytes())?;
         let head = head.map(|bytes| decode_row::<AuditHeadRow>(&bytes)).transpose()?;
         Ok(AuditHead::of_row(head.as_ref()))
     }
 
-    fn audit(&self, from: u64, limit: usize) -> Result<v1::ListAuditResponse, LedgerFault> {
+    fn audit(&self, from: u64, limit: usize) -> Result<v1::ListAuditResponse, LedgerError> {
         let head = self.audit_head()?;
         let rows = self.store.range_from(Column::Audit, &number_key(from), limit)?;
         let entries = rows.iter().map(|(key, value)| audit_entry(key, value));

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use interlock_engine::charter::Charters;
-use interlock_engine::replica::{Replica, SEEN_EVERY, Start};
+use interlock_engine::replica::{Replica, SEEN_EVERY, SigningPrecondition};
 use interlock_record::{Signer, SubjectTag};
 use interlock_store::{ContentKeys, Store};
 use interlock_trials::consortium::{Consortium, Shape, feed};
@@ -25,7 +25,7 @@ use crate::charter_watch::CharterWatch;
 use crate::clock::Clock;
 use crate::custody::last_commit::LastCommitFile;
 use crate::custody::last_signed::LastSigned;
-use crate::destroyer::Destructions;
+use crate::destroyer::PurgeHandle;
 use crate::disk_space::DiskWatch;
 use crate::lookup_log::LookupLog;
 use crate::metrics::WriterMeters;
@@ -52,7 +52,7 @@ impl StoppedNode {
     pub(super) fn new(store: Store, directory: &Path) -> Self {
         let feed = feed(0, 1);
         let reason = "there are no others".to_owned();
-        let start = Start::Forced { reason, last_signed: None };
+        let start = SigningPrecondition::Forced { reason, last_signed: None };
         let opening = Consortium::new(&Shape::default()).opening(feed, start);
         let signer = opening.signer.clone();
         let replica = Replica::open(&store, opening).expect("it opens");
@@ -116,7 +116,7 @@ impl StoppedNode {
         };
         let parts = WriterParts {
             peers: PeerEffects::new(links, writer, mpsc::channel(1).0, charters),
-            destructions: Some(Destructions::default()),
+            destructions: Some(PurgeHandle::default()),
             unconfirmed: None,
             seen_every: SEEN_EVERY,
             meters: WriterMeters::default(),

@@ -9,7 +9,7 @@ use tokio::sync::{oneshot, watch};
 use super::queue::ReportCaller;
 use super::{ActResult, BrakeResult, CharterResult, Freshness, LoansResult, PublishResult, Report};
 use crate::custody::unconfirmed::UnconfirmedMarker;
-use crate::destroyer::Destructions;
+use crate::destroyer::PurgeHandle;
 use crate::peers::PeerEffects;
 
 /// What to do once a step is on disk.
@@ -55,7 +55,7 @@ pub(super) struct EffectRunner {
     pub(super) freshness: watch::Sender<Freshness>,
     pub(super) report: watch::Sender<Arc<Report>>,
     pub(super) peers: PeerEffects,
-    pub(super) destructions: Option<Destructions>,
+    pub(super) destructions: Option<PurgeHandle>,
 }
 
 impl EffectRunner {

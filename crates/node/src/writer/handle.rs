@@ -4,10 +4,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use interlock_engine::charter::{BadCharter, SignedCharter};
-use interlock_engine::local::{LocalDone, LocalRefused, Person};
+use interlock_engine::local::{ActionError, ActionOutcome, Actor};
 use interlock_engine::replica::{
-    ActRequest, BrakeAnswered, CustomersChange, CustomersChanged, Drafted, Input, LoanBatch,
-    LoansReported, Preview, PreviewRequest, PublishRefused, Published, Request,
+    ActRequest, BrakeAnswered, CustomersChange, CustomersChanged, IdempotencyKey, Input, LoanBatch,
+    LoansReported, Preview, PreviewRequest, PublishRefused, Published, SaltedDraft,
 };
 use interlock_record::Time;
 use tokio::sync::mpsc::error::TrySendError;
@@ -29,9 +29,9 @@ pub type LoansResult = Result<LoansReported, PublishRefused>;
 /// The version that holds after a charter was applied, or why it was refused.
 pub type CharterResult = Result<u32, BadCharter>;
 /// The audit entry of a person's act, or why it was refused.
-pub type ActResult = Result<LocalDone, LocalRefused>;
+pub type ActResult = Result<ActionOutcome, ActionError>;
 /// The audit entry of a person's answer to the brake, or why it was refused.
-pub type BrakeResult = Result<BrakeAnswered, LocalRefused>;
+pub type BrakeResult = Result<BrakeAnswered, ActionError>;
 
 /// An entry of the writer's queue, with the channel for its reply.
 #[derive(Debug)]
@@ -72,7 +72,7 @@ impl Command {
     /// an overload.
     fn is_by_person(&self) -> bool {
         match self {
-            Self::Publish(request, _) => request.person.as_ref().is_some_and(Person::gave_reason),
+            Self::Publish(request, _) => request.person.as_ref().is_some_and(Actor::gave_reason),
             Self::ApplyCharter(..) | Self::Act(..) | Self::Preview(..) | Self::AnswerBrake(..) => {
                 true
             }
@@ -100,11 +100,11 @@ impl Command {
 #[derive(Debug)]
 pub struct PublishRequest {
     /// The statements.
-    pub statements: Vec<Drafted>,
+    pub statements: Vec<SaltedDraft>,
     /// The idempotency key, and a digest of the API's request.
-    pub request: Option<Request>,
+    pub request: Option<IdempotencyKey>,
     /// Who asks for it and why, for the audit log.
-    pub person: Option<Person>,
+    pub person: Option<Actor>,
 }
 
 /// A person's answer to the brake.
@@ -113,9 +113,9 @@ pub struct BrakeAnswerRequest {
     /// Whether the measures that wait are applied. Else they are refused.
     pub lets_through: bool,
     /// Who answers and why.
-    pub person: Person,
+    pub person: Actor,
     /// The idempotency key, and a digest of the API's request.
-    pub request: Option<Request>,
+    pub request: Option<IdempotencyKey>,
 }
 
 /// The writer has ended: its disk failed, or the node shuts down.

@@ -22,7 +22,8 @@ use anyhow::Context as _;
 use interlock_engine::ledger::rows::CountersRow;
 use interlock_engine::ledger::{Column, timer_of_key};
 use interlock_engine::replica::{
-    BrakeState, CustomersChanged, Drafted, Effect, Input, MissingHead, Preview, Replica, Seed, Step,
+    BrakeState, CustomersChanged, Effect, Input, MissingHead, Preview, Replica, SaltedDraft, Seed,
+    Step,
 };
 use interlock_record::{Span, Time};
 use interlock_store::Store;
@@ -31,7 +32,7 @@ use tokio::time::Instant;
 
 use crate::clock::{Clock, random};
 use crate::custody::unconfirmed::UnconfirmedMarker;
-use crate::destroyer::Destructions;
+use crate::destroyer::PurgeHandle;
 use crate::metrics::WriterMeters;
 use crate::peers::PeerEffects;
 use crate::readiness::SyncTracker;
@@ -106,7 +107,7 @@ pub struct WriterParts {
     /// Runs the replica's effects on peers.
     pub peers: PeerEffects,
     /// Woken when a step has queued a purge, except in a cluster, where each copy sees to that.
-    pub destructions: Option<Destructions>,
+    pub destructions: Option<PurgeHandle>,
     /// Removed once the replica has confirmed the head of its feed.
     pub unconfirmed: Option<UnconfirmedMarker>,
     /// How often the node publishes which heads it has seen.
@@ -376,7 +377,7 @@ impl Writer {
             Effect::CharterApplied { ticket, result } => {
                 Action::ReplyToCharter(self.charter_callers.remove(&ticket), result)
             }
-            Effect::LocalDone { ticket, result } => {
+            Effect::ActionOutcome { ticket, result } => {
                 Action::ReplyToAct(self.act_callers.remove(&ticket), result)
             }
             Effect::Previewed { ticket, preview } => {
@@ -403,7 +404,7 @@ impl Writer {
         }
         let statements = seen
             .into_iter()
-            .map(|statement| Ok(Drafted::new(random()?, statement)))
+            .map(|statement| Ok(SaltedDraft::new(random()?, statement)))
             .collect::<anyhow::Result<Vec<_>>>()?;
         // Ticket 0 has no caller.
         Ok(Some(Input::Publish { ticket: 0, statements, request: None }))

@@ -126,7 +126,7 @@ impl Batch {
 
 #[cfg(test)]
 mod tests {
-    use interlock_engine::replica::{Drafted, PullEnd};
+    use interlock_engine::replica::{PullEnd, SaltedDraft};
     use interlock_record::{Dispute, SALT_BYTES, Statement, StatementId};
 
     use super::super::PublishRequest;
@@ -139,7 +139,7 @@ mod tests {
 
     fn write(statements: usize) -> Command {
         let statement = Statement::Dispute(Dispute { flag: StatementId([1; 32]), ground: None });
-        let statements = vec![Drafted::new([0; SALT_BYTES], statement); statements];
+        let statements = vec![SaltedDraft::new([0; SALT_BYTES], statement); statements];
         let request = PublishRequest { statements, request: None, person: None };
         Command::Publish(request, oneshot::channel().0)
     }

@@ -9,7 +9,7 @@ use std::sync::atomic::{AtomicI64, Ordering};
 use interlock_engine::local::LocalSettings;
 use interlock_node::clock::Clock;
 use interlock_node::peppers::Peppers;
-use interlock_node::{Config, FirstSignature, Materials, Sandbox};
+use interlock_node::{Config, FirstSignature, LoadedConfig, Sandbox};
 use interlock_record::{Pepper, Placeholders, Span, Time};
 use interlock_trials::consortium::{self, Consortium};
 use interlock_trials::dice::Dice;
@@ -72,7 +72,7 @@ impl Member {
         format!("m{number}.invalid")
     }
 
-    fn materials(&self) -> Materials {
+    fn materials(&self) -> LoadedConfig {
         let feed = consortium::feed(self.number, 1);
         let (directory, port) = (self.directory.display(), self.port);
         let config = format!(
@@ -82,7 +82,7 @@ impl Member {
             feed.member
         );
         let config: Config = toml::from_str(&config).expect("a configuration");
-        Materials {
+        LoadedConfig {
             config,
             first: self.consortium.charter.as_ref().clone(),
             later: Vec::new(),

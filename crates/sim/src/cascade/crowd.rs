@@ -4,9 +4,9 @@
 //! The engine adds what receipts bring about to a decision in one way only: a rule is met from a
 //! share of peers on. As long as no rule's answer changes, neither does the decision.
 
-use interlock_engine::evidence::{Evidence, Ground};
+use interlock_engine::evidence::{Evidence, ReceiptBasis};
 use interlock_engine::policy::{PeerReceipts, Policy, Schedule};
-use interlock_engine::timeline::{Setting, Standing, View, explain};
+use interlock_engine::timeline::{EvaluationContext, FlagStatus, Perspective, explain};
 use interlock_record::{Measure, MemberId, Time};
 
 use super::plan::Plan;
@@ -33,21 +33,21 @@ pub(super) struct PeerRule {
 impl Crowd {
     /// What receipts say at `now`.
     pub(super) fn at(world: &World<'_>, evidence: &Evidence, now: Time) -> Self {
-        let setting = Setting {
+        let setting = EvaluationContext {
             policies: &world.scenario.policies,
             members: &world.all,
-            view: View::Consortium,
+            view: Perspective::Consortium,
         };
         let explained = explain(&setting, evidence, now);
         let live = |flag: &usize| {
             let standing = explained.flags.get(*flag).map(|account| account.standing);
-            standing.is_some_and(|it| it != Standing::NotYet && !it.has_ended())
+            standing.is_some_and(|it| it != FlagStatus::NotYet && !it.has_ended())
         };
         let mut measures = vec![None; world.members.len()];
         for receipt in evidence.receipts.iter().filter(|receipt| receipt.position.time <= now) {
             let counts = match &receipt.ground {
-                Ground::Unnamed => true,
-                Ground::Flags(flags) => flags.iter().any(live),
+                ReceiptBasis::Unnamed => true,
+                ReceiptBasis::Flags(flags) => flags.iter().any(live),
             };
             if let Ok(platform) = world.members.binary_search(&receipt.position.member) {
                 measures[platform] = counts.then_some(receipt.measure);

@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 use std::collections::{BinaryHeap, VecDeque};
 
 use interlock_engine::evidence::{Activity, Evidence};
-use interlock_engine::timeline::{Setting, View, timeline};
+use interlock_engine::timeline::{EvaluationContext, Perspective, timeline};
 use interlock_record::{ActivityKind, IdType, Measure, Position, Span, Time};
 
 use super::applications::{Applicant, Application};
@@ -301,7 +301,8 @@ impl Lending<'_> {
         });
         let evidence = Evidence { activities: known.collect(), ..Evidence::default() };
         let policies = &self.world.kind(platform).schedule;
-        let setting = Setting { policies, members: &self.world.all, view: View::Consortium };
+        let setting =
+            EvaluationContext { policies, members: &self.world.all, view: Perspective::Consortium };
         without_person(policies.at(now), timeline(&setting, &evidence).announced(now))
     }
 }

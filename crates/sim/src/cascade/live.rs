@@ -4,9 +4,9 @@
 use std::collections::BTreeSet;
 
 use interlock_engine::evidence::{Hold, assemble};
-use interlock_engine::ledger::rows::Placed;
+use interlock_engine::ledger::rows::PositionedStatement;
 use interlock_engine::policy::Schedule;
-use interlock_engine::timeline::{Setting, Timeline, View, timeline};
+use interlock_engine::timeline::{EvaluationContext, Perspective, Timeline, timeline};
 use interlock_record::{Statement, Time};
 
 use super::enforcement::{Change, push};
@@ -19,7 +19,7 @@ pub(super) struct Viewer {
     /// Their kind of policy.
     pub kind: usize,
     /// How they ask the engine.
-    pub view: View,
+    pub view: Perspective,
     /// Which platform it is, where it stands alone.
     pub alone: Option<u32>,
 }
@@ -27,7 +27,7 @@ pub(super) struct Viewer {
 /// What is known at some instant, in the order of statements.
 #[derive(Debug, Default)]
 pub(super) struct KnownStatements {
-    pub placed: Vec<Placed>,
+    pub placed: Vec<PositionedStatement>,
     /// The acts of the plan that have not arrived, the next one last.
     waiting: Vec<usize>,
 }
@@ -67,7 +67,7 @@ pub(super) fn viewers(world: &World<'_>, plan: &Plan) -> Vec<Viewer> {
     let kinds = world.kinds.iter().enumerate();
     let mut viewers: Vec<Viewer> = kinds
         .filter(|(_, kind)| !kind.platforms.is_empty())
-        .map(|(kind, _)| Viewer { kind, view: View::Consortium, alone: None })
+        .map(|(kind, _)| Viewer { kind, view: Perspective::Consortium, alone: None })
         .collect();
     let private: BTreeSet<u32> = plan
         .acts
@@ -79,7 +79,7 @@ pub(super) fn viewers(world: &World<'_>, plan: &Plan) -> Vec<Viewer> {
         .map(|act| act.platform)
         .collect();
     for platform in private {
-        let view = View::Member(world.members[platform as usize]);
+        let view = Perspective::Member(world.members[platform as usize]);
         let kind = world.kind_of[platform as usize];
         viewers.push(Viewer { kind, view, alone: Some(platform) });
     }
@@ -97,7 +97,8 @@ pub(super) fn in_force(world: &World<'_>, plan: &Plan, viewers: &[Viewer]) -> Ve
         let (evidence, _) = assemble(&known.placed);
         for (viewer, changes) in viewers.iter().zip(&mut changes) {
             let schedule = &world.kinds[viewer.kind].schedule;
-            let setting = Setting { policies: schedule, members: &world.all, view: viewer.view };
+            let setting =
+                EvaluationContext { policies: schedule, members: &world.all, view: viewer.view };
             let timeline = timeline(&setting, &evidence);
             within(&timeline, schedule, (now, until.min(end)), changes);
         }
@@ -133,7 +134,7 @@ pub(super) fn own(world: &World<'_>, plan: &Plan) -> Vec<(u32, Vec<Change>)> {
     platforms
         .into_iter()
         .map(|platform| {
-            let acts: Vec<Placed> = plan
+            let acts: Vec<PositionedStatement> = plan
                 .acts
                 .iter()
                 .filter(|act| act.platform == platform || act.flag.is_none())
@@ -143,8 +144,8 @@ pub(super) fn own(world: &World<'_>, plan: &Plan) -> Vec<(u32, Vec<Change>)> {
             for flag in &mut evidence.flags {
                 flag.hold = Hold::Free;
             }
-            let view = View::Member(world.members[platform as usize]);
-            let setting = Setting { policies: &world.own, members: &world.all, view };
+            let view = Perspective::Member(world.members[platform as usize]);
+            let setting = EvaluationContext { policies: &world.own, members: &world.all, view };
             let timeline = timeline(&setting, &evidence);
             let end = world.scenario.end();
             let changes = timeline.transitions.iter().filter(|step| step.at <= end);

@@ -5,7 +5,7 @@
 
 mod cause;
 
-use interlock_engine::ledger::rows::Placed;
+use interlock_engine::ledger::rows::PositionedStatement;
 use interlock_record::{
     FeedId, FeedNumber, Measure, MemberId, Position, Release, Statement, StatementId, SubjectTag,
     Time,
@@ -41,7 +41,7 @@ pub struct Plan {
 pub struct Act {
     /// The statement, where it stands, and whether the breaker holds it. Its id is made up; the
     /// statements of the plan name each other by these.
-    pub placed: Placed,
+    pub placed: PositionedStatement,
     /// Which platform says it.
     pub platform: u32,
     /// When everybody else has it.
@@ -238,7 +238,7 @@ impl Script<'_> {
             index: 0,
         };
         let arrives = time.plus(self.scenario.delays.of(platform).gossip.draw(dice));
-        let placed = Placed { position, id, statement, held: false };
+        let placed = PositionedStatement { position, id, statement, held: false };
         self.plan.acts.push(Act { placed, platform, arrives, flag: None });
         (index, id)
     }

@@ -11,9 +11,9 @@ mod layout;
 mod overlays;
 
 use interlock_engine::evidence::assemble;
-use interlock_engine::ledger::rows::Placed;
+use interlock_engine::ledger::rows::PositionedStatement;
 use interlock_engine::policy::{Confirm, Policy};
-use interlock_engine::timeline::{Setting, View, timeline};
+use interlock_engine::timeline::{EvaluationContext, Perspective, timeline};
 use interlock_record::{Measure, Receipt, Span, Statement, StatementId, Time};
 
 use super::enforcement::{Change, push, without_person};
@@ -105,7 +105,7 @@ impl Play {
         for plan in &plans {
             let (platforms, receipts) = platforms(&world, plan, &taken)?;
             taken.extend(receipts.iter().map(|said| (said.platform, said.position.time)));
-            let receipts: Vec<(u32, Placed)> =
+            let receipts: Vec<(u32, PositionedStatement)> =
                 (0u32..).zip(&receipts).map(|(index, said)| placed(plan, index, said)).collect();
             decided.push(Decided::of(&world, plan, &receipts, platforms, &mut answers));
             lines.extend(receipts.into_iter().map(|(platform, receipt)| Line {
@@ -150,7 +150,7 @@ fn platforms(
 }
 
 /// A receipt as a statement of the plan; `index` counts them.
-fn placed(plan: &Plan, index: u32, said: &ReceiptSent) -> (u32, Placed) {
+fn placed(plan: &Plan, index: u32, said: &ReceiptSent) -> (u32, PositionedStatement) {
     let receipt = Receipt {
         subject: tag(plan.borrower),
         measure: said.measure,
@@ -159,25 +159,26 @@ fn placed(plan: &Plan, index: u32, said: &ReceiptSent) -> (u32, Placed) {
     // Plans number what is in them from 0, and have far fewer statements than that.
     let id = statement_id(plan.borrower, u32::MAX - index);
     let statement = Statement::Receipt(receipt);
-    (said.platform, Placed { position: said.position, id, statement, held: false })
+    (said.platform, PositionedStatement { position: said.position, id, statement, held: false })
 }
 
 impl Decided {
     fn of(
         world: &World<'_>,
         plan: &Plan,
-        receipts: &[(u32, Placed)],
+        receipts: &[(u32, PositionedStatement)],
         platforms: Vec<Vec<Change>>,
         answers: &mut Vec<Answer>,
     ) -> Self {
         let end = world.scenario.end();
         let acts = plan.acts.iter().map(|act| act.placed.clone());
-        let mut said: Vec<Placed> =
+        let mut said: Vec<PositionedStatement> =
             acts.chain(receipts.iter().map(|(_, receipt)| receipt.clone())).collect();
         said.sort_by_key(|placed| placed.position);
         let (evidence, ids) = assemble(&said);
         let policies = &world.scenario.policies;
-        let setting = Setting { policies, members: &world.all, view: View::Consortium };
+        let setting =
+            EvaluationContext { policies, members: &world.all, view: Perspective::Consortium };
         let timeline = timeline(&setting, &evidence);
         let steps = timeline.transitions.iter().filter(|step| step.at <= end);
         let announced = steps.map(|step| Announced {

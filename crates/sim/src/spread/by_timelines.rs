@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use interlock_engine::evidence::{Evidence, Flag, Ground, Receipt};
+use interlock_engine::evidence::{Evidence, Flag, Receipt, ReceiptBasis};
 use interlock_engine::policy::{Policy, Schedule};
-use interlock_engine::timeline::{Setting, View, timeline};
+use interlock_engine::timeline::{EvaluationContext, Perspective, timeline};
 use interlock_record::{Measure, MemberId};
 
 use crate::plain::{member, position, second};
@@ -24,7 +24,7 @@ pub fn lock_waves(policies: &[Policy], issuers: &[u32], waves: &[Option<u32>]) -
         .zip(waves)
         .filter_map(|(number, wave)| {
             let position = position(number, (*wave)? + 1);
-            Some(Receipt { position, measure: Measure::Lock, ground: Ground::Unnamed })
+            Some(Receipt { position, measure: Measure::Lock, ground: ReceiptBasis::Unnamed })
         })
         .collect();
     receipts.sort_unstable_by_key(|receipt| receipt.position);
@@ -32,9 +32,11 @@ pub fn lock_waves(policies: &[Policy], issuers: &[u32], waves: &[Option<u32>]) -
     let last = waves.iter().flatten().max().map_or(0, |last| last + 2);
     let wave_of = |(number, policy): (u32, &Policy)| {
         let policies = Schedule::constant(policy.clone());
-        let view = View::Member(member(number));
-        let timeline =
-            timeline(&Setting { policies: &policies, members: &members, view }, &evidence);
+        let view = Perspective::Member(member(number));
+        let timeline = timeline(
+            &EvaluationContext { policies: &policies, members: &members, view },
+            &evidence,
+        );
         let locks = timeline.transitions.into_iter().find(|step| step.to >= Measure::Lock)?.at;
         (0..=last).find(|wave| second(*wave) == locks)
     };

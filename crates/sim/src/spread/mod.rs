@@ -9,7 +9,9 @@ mod by_timelines;
 use std::sync::Arc;
 
 use interlock_engine::policy::{Policy, Schedule};
-use interlock_engine::timeline::{Setting, Sum, View, entered, peer_permille, timeline};
+use interlock_engine::timeline::{
+    EvaluationContext, MeasureTotals, Perspective, entered, peer_permille, timeline,
+};
 use interlock_record::Measure;
 
 pub use by_timelines::lock_waves;
@@ -31,7 +33,11 @@ impl Thresholds {
     pub fn of_receipts(policy: &Policy, most: u32) -> Self {
         let locks = |acting: u32, peers: u32| {
             let peer_permille = peer_permille(policy, u64::from(acting), u64::from(peers));
-            entered(policy, Measure::Lock, &Sum { peer_permille, ..Sum::default() })
+            entered(
+                policy,
+                Measure::Lock,
+                &MeasureTotals { peer_permille, ..MeasureTotals::default() },
+            )
         };
         // More peers that act never make a rule unmet, so the first number that does is found by halves.
         let least = |peers: u32| {
@@ -55,8 +61,11 @@ impl Thresholds {
         let mut least = NEVER;
         for flags in 0..=most {
             let (members, evidence) = plain::flagged(flags);
-            let setting =
-                Setting { policies: &policies, members: &members, view: View::Consortium };
+            let setting = EvaluationContext {
+                policies: &policies,
+                members: &members,
+                view: Perspective::Consortium,
+            };
             let steps = timeline(&setting, &evidence).transitions;
             if steps.iter().any(|step| step.to >= Measure::Lock) {
                 least = flags;

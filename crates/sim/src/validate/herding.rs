@@ -9,10 +9,10 @@
 
 use std::collections::BTreeSet;
 
-use interlock_engine::evidence::{Evidence, Ground, Receipt};
+use interlock_engine::evidence::{Evidence, Receipt, ReceiptBasis};
 use interlock_engine::local::Overlay;
 use interlock_engine::policy::{Policy, Schedule};
-use interlock_engine::timeline::{Setting, View, timeline};
+use interlock_engine::timeline::{EvaluationContext, Perspective, timeline};
 use interlock_record::{Measure, MemberId};
 
 use super::arithmetic::binomial_at_least;
@@ -167,7 +167,7 @@ fn engine_locks(policy: &Policy, earlier: u32, locking: u32, sign: bool) -> bool
     let receipt = |number: u32| {
         // Who locked stands first: in which order makes no difference.
         let measure = if number < locking { Measure::Lock } else { Measure::None };
-        Receipt { position: position(number, number), measure, ground: Ground::Unnamed }
+        Receipt { position: position(number, number), measure, ground: ReceiptBasis::Unnamed }
     };
     let own = plain::flag(position(earlier, earlier));
     let evidence = Evidence {
@@ -176,8 +176,8 @@ fn engine_locks(policy: &Policy, earlier: u32, locking: u32, sign: bool) -> bool
         ..Evidence::default()
     };
     let policies = Schedule::constant(policy.clone());
-    let view = View::Member(member(earlier));
-    let setting = Setting { policies: &policies, members: &members, view };
+    let view = Perspective::Member(member(earlier));
+    let setting = EvaluationContext { policies: &policies, members: &members, view };
     timeline(&setting, &evidence).announced(plain::second(earlier)) >= Measure::Lock
 }
 

@@ -2,7 +2,7 @@
 
 use interlock_engine::evidence::Evidence;
 use interlock_engine::policy::Schedule;
-use interlock_engine::timeline::{Setting, View, timeline};
+use interlock_engine::timeline::{EvaluationContext, Perspective, timeline};
 use interlock_record::Measure;
 
 use super::arithmetic::binomial_at_least;
@@ -45,6 +45,6 @@ pub(super) fn locks(policies: &Schedule, n: u32, issuers: impl Iterator<Item = u
     // Who says nothing plays no part in this decision: receipts are not counted.
     let members = evidence.flags.iter().map(|flag| flag.position.member).collect();
     debug_assert!(evidence.flags.iter().all(|flag| flag.position.member < member(n)));
-    let setting = Setting { policies, members: &members, view: View::Consortium };
+    let setting = EvaluationContext { policies, members: &members, view: Perspective::Consortium };
     timeline(&setting, &evidence).transitions.iter().any(|step| step.to >= Measure::Lock)
 }

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 
 use interlock_engine::evidence::jsonl::EvidenceFile;
 use interlock_engine::policy::{Confirm, Policy};
-use interlock_engine::timeline::{Setting, View, timeline};
+use interlock_engine::timeline::{EvaluationContext, Perspective, timeline};
 use interlock_record::{Measure, MemberId, Statement, StatementId, Time};
 use interlock_sim::cascade::{Change, Play, Scenario, tag};
 
@@ -114,15 +114,15 @@ fn check(scenario: &Scenario) -> usize {
     let mut transitions = 0;
     for decided in &play.decided {
         let evidence = &subjects[&tag(decided.borrower).to_string()];
-        let ask = |view: View| {
-            let setting = Setting { policies: &policies, members: &members, view };
+        let ask = |view: Perspective| {
+            let setting = EvaluationContext { policies: &policies, members: &members, view };
             let timeline = timeline(&setting, &evidence.evidence);
             let in_force = timeline.effective_changes(&policies);
             let in_force: Vec<(Time, Measure)> =
                 in_force.into_iter().filter(|(at, _)| *at <= play.end).collect();
             (timeline, in_force)
         };
-        let (timeline, in_force) = ask(View::Consortium);
+        let (timeline, in_force) = ask(Perspective::Consortium);
         let steps = timeline.transitions.iter().filter(|step| step.at <= play.end);
         let announced: Vec<_> = steps
             .map(|step| {
@@ -140,7 +140,7 @@ fn check(scenario: &Scenario) -> usize {
         };
         assert_eq!(pairs(&decided.in_force), in_force);
         for (platform, told) in (0u32..).zip(&decided.applied) {
-            let (_, in_force) = ask(View::Member(scenario.member(platform)));
+            let (_, in_force) = ask(Perspective::Member(scenario.member(platform)));
             let mut expected: Vec<(Time, Measure)> = in_force
                 .into_iter()
                 .map(|(at, measure)| (at, applied(policies.at(at), measure)))

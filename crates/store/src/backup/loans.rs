@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use chacha20poly1305::aead::{Aead as _, KeyInit as _, Payload};
 use chacha20poly1305::{ChaCha20Poly1305, Nonce};
 use interlock_engine::ledger::rows::{LoanRow, PurgeRow, StoredRow};
-use interlock_engine::ledger::{Column, LOANS, LedgerFault, PURGES};
+use interlock_engine::ledger::{Column, LOANS, LedgerError, PURGES};
 use interlock_record::StatementId;
 use prost::Message as _;
 use rocksdb::WriteBatch;
@@ -82,7 +82,7 @@ pub(super) fn seal_loans(rows: &mut Vec<KeyValue>, keys: &ContentKeys) -> Result
     let ids = loans.iter().map(|row| {
         let id = StatementId::from_slice(&<LoanRow as StoredRow>::decode(&row.value)?.content_id);
         let (column, what) = (Column::Retention.name(), "a loan without a content id");
-        id.ok_or_else(|| LedgerFault::Corrupt { column, what: what.to_owned() })
+        id.ok_or_else(|| LedgerError::Corrupt { column, what: what.to_owned() })
     });
     let ids = ids.collect::<Result<Vec<_>, _>>()?;
     for ((row, id), key) in loans.iter().zip(&ids).zip(keys.for_backup(&ids)?) {

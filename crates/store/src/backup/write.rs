@@ -6,7 +6,7 @@ use std::sync::PoisonError;
 
 use interlock_engine::ledger::rows::{LogRow, StoredRow};
 use interlock_engine::ledger::{
-    BASE_FORMAT, Column, LedgerFault, MetaKey, Origin, format_of_backup,
+    BASE_FORMAT, Column, LedgerError, MetaKey, Origin, format_of_backup,
 };
 use interlock_record::{Digest, Entry, Statement, StatementId, Time, VerifiedRecord, statement_id};
 use prost::Message as _;
@@ -47,7 +47,7 @@ pub enum BackupError {
     Write(#[from] io::Error),
     /// The store cannot be read.
     #[error(transparent)]
-    Ledger(#[from] LedgerFault),
+    Ledger(#[from] LedgerError),
     /// The content keys cannot be read or written.
     #[error(transparent)]
     Keys(#[from] StoreError),

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::ledger::rows::{LogRow, PurgeRow, StoredRow};
-use interlock_engine::ledger::{Column, Ledger as _, LedgerFault, PURGES, end_of_prefix};
+use interlock_engine::ledger::{Column, Ledger as _, LedgerError, PURGES, end_of_prefix};
 use interlock_record::{StatementId, statement_id};
 use rocksdb::WriteBatch;
 
@@ -30,11 +30,11 @@ impl Batch {
         self.entries.len() + self.content_keys.len() + prefixes >= MAX_BATCH_ITEMS
     }
 
-    fn add(&mut self, key: Vec<u8>, value: &[u8]) -> Result<(), LedgerFault> {
+    fn add(&mut self, key: Vec<u8>, value: &[u8]) -> Result<(), LedgerError> {
         let PurgeRow { content_keys, columns } = StoredRow::decode(value)?;
         self.content_keys.extend(content_keys.iter().filter_map(|id| StatementId::from_slice(id)));
         for rows in columns {
-            let column = Column::named(&rows.name).ok_or_else(|| LedgerFault::Corrupt {
+            let column = Column::named(&rows.name).ok_or_else(|| LedgerError::Corrupt {
                 column: Column::Retention.name(),
                 what: format!("a purge of the unknown column {:?}", rows.name),
             })?;
@@ -104,7 +104,7 @@ impl Store {
     }
 
     /// The ids of the content keys in the queue.
-    pub(crate) fn queued_content_keys(&self) -> Result<BTreeSet<StatementId>, LedgerFault> {
+    pub(crate) fn queued_content_keys(&self) -> Result<BTreeSet<StatementId>, LedgerError> {
         let mut all = Batch::default();
         for (key, value) in self.prefix(Column::Retention, PURGES)? {
             all.add(key, &value)?;
@@ -112,7 +112,7 @@ impl Store {
         Ok(all.content_keys.into_iter().collect())
     }
 
-    fn next_batch(&self) -> Result<Batch, LedgerFault> {
+    fn next_batch(&self) -> Result<Batch, LedgerError> {
         let (mut batch, mut from, end) = (Batch::default(), PURGES.to_vec(), end_of_prefix(PURGES));
         while !batch.is_full() {
             let page = self.range(Column::Retention, &from, &end, PAGE_ROWS)?;

@@ -2,7 +2,7 @@
 
 use interlock_engine::ledger::{Changes, Column, MemoryLedger, timer_of_key};
 use interlock_engine::replica::{
-    Effect, FrameTimes, Input, LastFrames, Replica, SignedHead, Start,
+    Effect, FrameTimes, Input, LastFrames, Replica, SignedHead, SigningPrecondition,
 };
 use interlock_record::mutants::{Mutant, mutated};
 use interlock_record::{FeedId, MemberId, Span, Statement, Time};
@@ -288,6 +288,6 @@ fn open(
     last_signed: Option<SignedHead>,
 ) -> Replica {
     let feed = FeedId { member, number: FIRST_FEED };
-    Replica::open(ledger, consortium.opening(feed, Start::Careful { last_signed }))
+    Replica::open(ledger, consortium.opening(feed, SigningPrecondition::Careful { last_signed }))
         .expect("the charter names every member's first feed")
 }

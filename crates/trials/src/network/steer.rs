@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use interlock_engine::charter::SignedCharter;
 use interlock_engine::ledger::MemoryLedger;
-use interlock_engine::replica::{CharterClaim, Extent, HeadClaim, Input, PullEnd};
+use interlock_engine::replica::{CharterClaim, FrontierCompleteness, HeadClaim, Input, PullEnd};
 use interlock_record::{MemberId, Span};
 
 use super::host::Power;
@@ -145,7 +145,7 @@ impl Network {
             }
             Delivery::Heads(heads) => {
                 let charters = CharterClaim::of(self.replica(from).charters());
-                let (extent, signed) = (Extent::Changes, BTreeMap::new());
+                let (extent, signed) = (FrontierCompleteness::Changes, BTreeMap::new());
                 Frame::Frontier { heads, charters, extent, signed }
             }
             Delivery::Forks(proofs) => Frame::Forks(proofs.into_iter().map(Arc::new).collect()),

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use interlock_engine::charter::{Charters, SignedCharter};
 use interlock_engine::replica::{
-    CharterClaim, Extent, FrameTimes, HeadClaim, Input, PullEnd, PullRange, Replica,
+    CharterClaim, FrameTimes, FrontierCompleteness, HeadClaim, Input, PullEnd, PullRange, Replica,
     branch_records, signed_charters,
 };
 use interlock_record::{FeedId, SignedHeader, VerifiedHeader};
@@ -27,7 +27,7 @@ pub(super) enum Frame {
     Frontier {
         heads: Vec<HeadClaim>,
         charters: CharterClaim,
-        extent: Extent,
+        extent: FrontierCompleteness,
         /// The signed headers of the receiver's own feeds.
         signed: BTreeMap<FeedId, SignedHeader>,
     },
@@ -85,7 +85,9 @@ impl Arrival {
     /// Whether a node steps at once for it. Heads that tell it nothing new wait for whatever comes next.
     pub(super) fn wakes(&self, node: &Replica) -> bool {
         let Self::Pushed { frame, .. } = self else { return true };
-        let Frame::Frontier { heads, extent: Extent::Changes, .. } = &**frame else { return true };
+        let Frame::Frontier { heads, extent: FrontierCompleteness::Changes, .. } = &**frame else {
+            return true;
+        };
         heads.iter().any(|claim| {
             let own = node.heads().get(&claim.feed);
             own.is_none_or(|own| {

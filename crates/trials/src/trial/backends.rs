@@ -2,7 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_engine::replica::{Input, PublishRefused, Repeated, Request, StatementOutcome};
+use interlock_engine::replica::{
+    IdempotencyKey, Input, PublishRefused, Repeated, StatementOutcome,
+};
 use interlock_record::{
     Activity, Cure, CureKind, Digest, Dispute, FeedId, FeedNumber, Flag, IdType, Measure, MemberId,
     Recall, Receipt, Release, Resolve, Statement, StatementId, SubjectTag, Time, VerifiedRecord,
@@ -126,7 +128,7 @@ impl Backends {
         let number = u64::try_from(index).unwrap_or(0);
         let mut digest = [0; 32];
         digest[..8].copy_from_slice(&number.to_be_bytes());
-        let request = Request::new(format!("line-{index}"), Digest(digest));
+        let request = IdempotencyKey::new(format!("line-{index}"), Digest(digest));
         self.progress[index] = Progress::Asked(network.publish(member, statements, Some(request)));
         self.answer(index, network, tally);
     }

@@ -4,7 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::ledger::rows::{ForkRow, IndexRow, StatementRow, StoredRow as _};
 use interlock_engine::ledger::{Column, Ledger as _, MemoryLedger, index_key};
-use interlock_engine::replica::{Input, MAX_DEFERRED_A_FEED, Replica, Start, final_heights};
+use interlock_engine::replica::{
+    Input, MAX_DEFERRED_A_FEED, Replica, SigningPrecondition, final_heights,
+};
 use interlock_record::{
     FeedId, ForkProof, MemberId, RecordId, Time, VerifiedRecord, hex, statement_id,
 };
@@ -180,7 +182,8 @@ impl Reader {
     fn new(network: &Network, from: MemberId) -> Self {
         let ledger = MemoryLedger::default();
         let feed = FeedId { member: from, number: FIRST_FEED };
-        let opening = network.consortium().opening(feed, Start::Careful { last_signed: None });
+        let opening =
+            network.consortium().opening(feed, SigningPrecondition::Careful { last_signed: None });
         let replica = Replica::open(&ledger, opening).expect("it opened before");
         Self { replica, ledger, from, now: network.clock(from) }
     }

@@ -2,8 +2,8 @@
 
 use interlock_engine::ledger::{Column, EXPIRIES, Ledger as _, evidence_of};
 use interlock_engine::replica::{
-    Drafted, Effect, Input, JournalEvent, NoEffect, PublishRefused, Published, PullEnd, Repeated,
-    Request, StatementOutcome, own_case_number,
+    Effect, IdempotencyKey, Input, JournalEvent, NoEffect, PublishRefused, Published, PullEnd,
+    Repeated, SaltedDraft, StatementOutcome, own_case_number,
 };
 use interlock_record::{
     Activity, ActivityKind, Digest, Dispute, Erase, EraseGround, IdType, Measure, MemberId,
@@ -116,7 +116,7 @@ fn an_objection_is_open_where_it_must_be_answered_and_nowhere_else() {
     assert_eq!([0, 1, 2].map(|who| open(&network, who)), [0; 3]);
 }
 
-fn publish(lone: &mut Lone, ms: i64, drafts: Vec<Drafted>) -> Published {
+fn publish(lone: &mut Lone, ms: i64, drafts: Vec<SaltedDraft>) -> Published {
     let ask = Input::Publish { ticket: 1, statements: drafts, request: None };
     done(&lone.step(at(ms), vec![ask]), 1).clone()
 }
@@ -163,7 +163,7 @@ fn case(lone: &Lone, id: StatementId) -> Option<String> {
 #[test]
 fn its_case_number_stays_at_its_own_node_and_goes_with_it() {
     let mut lone = lone();
-    let draft = |number, case| Drafted::new([number; 16], applied(number, case, at(0)));
+    let draft = |number, case| SaltedDraft::new([number; 16], applied(number, case, at(0)));
     let two = vec![draft(1, "A-4711"), draft(2, "B-4711")];
     let ids = publish(&mut lone, 0, two).statements;
     assert_eq!(case(&lone, ids[0]).as_deref(), Some("A-4711"));
@@ -198,10 +198,13 @@ fn a_case_number_that_was_lost_comes_back_when_the_activity_is_recorded_again() 
 #[test]
 fn a_repeated_request_gets_the_same_answer_where_there_was_nothing_to_write() {
     let mut lone = lone();
-    let ask = |statements: Vec<Drafted>, unknown: Vec<u32>| Input::Publish {
+    let ask = |statements: Vec<SaltedDraft>, unknown: Vec<u32>| Input::Publish {
         ticket: 1,
         statements,
-        request: Some(Request { unknown, ..Request::new("k".to_owned(), Digest([1; 32])) }),
+        request: Some(IdempotencyKey {
+            unknown,
+            ..IdempotencyKey::new("k".to_owned(), Digest([1; 32]))
+        }),
     };
     let first = done(&lone.step(at(0), vec![ask(Vec::new(), vec![0, 2])]), 1).clone();
     assert_eq!((&first.unknown[..], first.repeated), (&[0, 2][..], Repeated::No));

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 
 use interlock_engine::charter::{Charter, NEWEST_CHARTER_RULES, SignedCharter};
 use interlock_engine::replica::{
-    EXCHANGE_CHARTERS_EVERY, Effect, Extent, HeadClaim, Input, JournalEvent, MAX_DEFERRED_A_FEED,
-    Step,
+    EXCHANGE_CHARTERS_EVERY, Effect, FrontierCompleteness, HeadClaim, Input, JournalEvent,
+    MAX_DEFERRED_A_FEED, Step,
 };
 use interlock_record::{Digest, MemberId, Time};
 use interlock_trials::checks::{agree, journal};
@@ -316,7 +316,9 @@ fn records_that_wait_for_an_upgrade_are_neither_refused_nor_pulled_again_and_aga
         count(&lone.take(at(time), &[&record]));
         let (feed, sequence) = (record.header().feed, record.header().sequence);
         let heads = vec![HeadClaim { feed, sequence, id: record.id() }];
-        count(&lone.step(at(time), vec![frontier(member(1), heads, Extent::Changes)]));
+        count(
+            &lone.step(at(time), vec![frontier(member(1), heads, FrontierCompleteness::Changes)]),
+        );
     }
     assert_eq!((refused, pulled), (0, 0));
     assert_eq!(lone.replica.waiting().map(|(.., count)| count).sum::<usize>(), MAX_DEFERRED_A_FEED);

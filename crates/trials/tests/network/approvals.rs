@@ -2,9 +2,10 @@
 
 use interlock_engine::ledger::{APPROVALS, Column, Ledger as _};
 use interlock_engine::local::{
-    APPROVAL_LIFETIME, Act, LocalDone, LocalRefused, LocalSettings, MAX_PENDING_APPROVALS,
+    APPROVAL_LIFETIME, ActionError, ActionOutcome, LocalSettings, MAX_PENDING_APPROVALS,
+    ManualAction,
 };
-use interlock_engine::replica::{ActRequest, Action, Effect, Input, Request};
+use interlock_engine::replica::{ActRequest, Action, Effect, IdempotencyKey, Input};
 use interlock_record::{Digest, Measure, Time};
 use interlock_trials::checks::count;
 use interlock_trials::consortium::{Consortium, Shape, feed};
@@ -23,8 +24,8 @@ fn replica() -> Lone {
 }
 
 fn lock(until: Time, key: &str) -> ActRequest {
-    let act = Act::Override { measure: Measure::Lock, until };
-    let request = Some(Request::new(key.to_owned(), Digest([1; 32])));
+    let act = ManualAction::Override { measure: Measure::Lock, until };
+    let request = Some(IdempotencyKey::new(key.to_owned(), Digest([1; 32])));
     ActRequest {
         token: Some("li".to_owned()),
         request,
@@ -41,11 +42,11 @@ fn send(
     lone: &mut Lone,
     now: Time,
     requests: Vec<ActRequest>,
-) -> Vec<Result<LocalDone, LocalRefused>> {
+) -> Vec<Result<ActionOutcome, ActionError>> {
     let inputs = requests.into_iter().map(|request| Input::Local { ticket: 1, request });
     let effects = lone.step(now, inputs.collect()).effects.into_iter();
     let results = effects.filter_map(|effect| match effect {
-        Effect::LocalDone { result, .. } => Some(result),
+        Effect::ActionOutcome { result, .. } => Some(result),
         _ => None,
     });
     results.collect()
@@ -58,12 +59,12 @@ fn a_request_expires_with_its_action_or_its_lifetime_and_leaves_nothing() {
         for now in [at(0), end.just_before()] {
             assert_eq!(
                 send(&mut lone, now, vec![lock(until, "a")]),
-                [Err(LocalRefused::Pending(1))]
+                [Err(ActionError::Pending(1))]
             );
         }
         assert_eq!(
             send(&mut lone, end, vec![answer(Action::Approve(1)), lock(until, "a")]),
-            [Err(LocalRefused::NotPending(1)), Err(LocalRefused::Expired(1))]
+            [Err(ActionError::NotPending(1)), Err(ActionError::Expired(1))]
         );
         assert_eq!(lone.ledger.prefix(Column::Meta, APPROVALS).expect("memory"), []);
         assert_eq!(
@@ -80,24 +81,24 @@ fn of_two_answers_in_one_step_the_first_counts() {
     let results =
         send(&mut lone, at(0), vec![lock(at(9_000), "a"), reject, approve, lock(at(9_000), "a")]);
     assert_eq!(results[1].as_ref().map(|done| done.applied), Ok(Measure::None));
-    assert_eq!(results[2..], [Err(LocalRefused::NotPending(1)), Err(LocalRefused::Rejected(1))]);
+    assert_eq!(results[2..], [Err(ActionError::NotPending(1)), Err(ActionError::Rejected(1))]);
 }
 
 #[test]
 fn pending_requests_are_limited() {
     let requests = (0..=MAX_PENDING_APPROVALS).map(|key| lock(at(9_000), &key.to_string()));
     let results = send(&mut replica(), at(0), requests.collect());
-    let last = LocalRefused::Pending(MAX_PENDING_APPROVALS as u64);
-    assert_eq!(
-        results[MAX_PENDING_APPROVALS - 1..],
-        [Err(last), Err(LocalRefused::TooManyPending)]
-    );
+    let last = ActionError::Pending(MAX_PENDING_APPROVALS as u64);
+    assert_eq!(results[MAX_PENDING_APPROVALS - 1..], [Err(last), Err(ActionError::TooManyPending)]);
 }
 
 #[test]
 fn a_mild_action_needs_no_approval_but_cannot_prevent_a_later_lock() {
     let (measure, until) = (Measure::None, at(60_000));
-    for act in [Act::Override { measure, until }, Act::Exempt { greatest: measure, until }] {
+    for act in [
+        ManualAction::Override { measure, until },
+        ManualAction::Exempt { greatest: measure, until },
+    ] {
         let mut lone = replica();
         let mild = || ActRequest {
             token: Some("li".to_owned()),
@@ -115,7 +116,7 @@ fn a_mild_action_needs_no_approval_but_cannot_prevent_a_later_lock() {
             journal_lines(&lone)[1..],
             ["proposed LOCK at 3", "applied NONE>FREEZE at 5 WAITS"]
         );
-        assert_eq!(send(&mut lone, at(6_000), vec![mild()]), [Err(LocalRefused::Pending(2))]);
+        assert_eq!(send(&mut lone, at(6_000), vec![mild()]), [Err(ActionError::Pending(2))]);
         let approved = send(&mut lone, at(6_000), vec![answer(Action::Approve(2))]);
         assert_eq!(approved[0].as_ref().map(|done| done.applied), Ok(Measure::None));
     }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use interlock_engine::charter::Charter;
 use interlock_engine::ledger::MemoryLedger;
-use interlock_engine::proof::{ExportError, Verdict, Wanted, export, recompute, verify};
+use interlock_engine::proof::{DecisionSelector, ExportError, Verdict, export, recompute, verify};
 use interlock_engine::replica::{Ineligible, Input, JournalEvent};
 use interlock_record::{Measure, Seen, SeenHead, Statement, SubjectTag, VerifiedRecord};
 use interlock_trials::checks::{journal, journal_is_true};
@@ -20,7 +20,7 @@ fn see(signer: &mut RawSigner, ms: i64, record: &VerifiedRecord) -> VerifiedReco
     signer.sign(at(ms), &[Statement::Seen(Seen { heads: vec![head] })])
 }
 
-fn proven(lone: &Lone, subject: u8, wanted: Wanted) -> Result<Verdict, ExportError> {
+fn proven(lone: &Lone, subject: u8, wanted: DecisionSelector) -> Result<Verdict, ExportError> {
     let subject = SubjectTag([subject; 32]);
     let file = export(&lone.ledger, lone.replica.charters(), subject, wanted)?;
     Ok(verify(&file, Some(lone.consortium.id())).expect("what was exported verifies"))
@@ -45,14 +45,15 @@ fn a_bundle_shows_that_both_branches_are_final() {
             lone.take(at(8), &[&seen]);
         }
         lone.take(at(9), &[&rival[0]]);
-        let stands = proven(&lone, 2, Wanted::AsOf(at(10))).expect("it is final");
+        let stands = proven(&lone, 2, DecisionSelector::AsOf(at(10))).expect("it is final");
         assert_eq!((stands.statements[0].ineligible, stands.voids.len()), (None, 0));
         for seer in &mut seers {
             let seen = see(seer, 11, rival.last().expect("one"));
             lone.take(at(12), &[&seen]);
         }
         lone.take(at(13), &rival.iter().collect::<Vec<_>>());
-        let void = proven(&lone, 2, Wanted::AsOf(at(14))).expect("both are shown to be final");
+        let void =
+            proven(&lone, 2, DecisionSelector::AsOf(at(14))).expect("both are shown to be final");
         assert_eq!(
             (void.statements[0].ineligible, void.voids),
             (Some(Ineligible::Void), vec![(feed(1, 1), 2)])
@@ -60,13 +61,14 @@ fn a_bundle_shows_that_both_branches_are_final() {
         assert_eq!(void.decided.announced_now, Measure::None);
         let word = "both branches being final";
         assert!(void.on_its_word.iter().any(|it| it.contains(word)), "{:?}", void.on_its_word);
-        let before = proven(&lone, 1, Wanted::AsOf(at(14))).expect("it stands before the fork");
+        let before =
+            proven(&lone, 1, DecisionSelector::AsOf(at(14))).expect("it stands before the fork");
         assert_eq!(before.decided.announced_now, Measure::Review);
         let revised = journal(&lone.ledger).into_iter().rev().find(|entry| {
             matches!(&entry.event, JournalEvent::Revised { decided, .. }
                 if decided.subject == SubjectTag([2; 32]))
         });
-        let revised = Wanted::Entry(revised.expect("it was revised").number);
+        let revised = DecisionSelector::Entry(revised.expect("it was revised").number);
         let then = proven(&lone, 2, revised).expect("it is shown as it was taken");
         assert_eq!(then.decided.announced_now, Measure::None);
         let first = Charter::clone(&consortium.charter);
@@ -90,7 +92,7 @@ fn where_there_is_no_other_group_both_branches_are_void() {
     let line = signer.sign(at(2), &[flag(2, at(0))]);
     let rival = other.sign(at(3), &[flag(3, at(0))]);
     lone.take(at(5), &[&line, &rival]);
-    let void = proven(&lone, 2, Wanted::AsOf(at(10))).expect("it is proven");
+    let void = proven(&lone, 2, DecisionSelector::AsOf(at(10))).expect("it is proven");
     assert_eq!(
         (void.statements[0].ineligible, void.voids),
         (Some(Ineligible::Void), vec![(feed(1, 1), 1)])
@@ -149,7 +151,8 @@ fn where_both_branches_are_final_both_are_void_everywhere() {
         journal_is_true(replica, ledger).expect("true");
         let known = if number == 0 { 1 } else { 2 };
         let subject = SubjectTag([known; 32]);
-        let file = export(ledger, replica.charters(), subject, Wanted::AsOf(network.now()));
+        let file =
+            export(ledger, replica.charters(), subject, DecisionSelector::AsOf(network.now()));
         let verdict = verify(&file.expect("it is proven"), Some(consortium.id()));
         let verdict = verdict.expect("it verifies");
         assert_eq!(verdict.decided.announced_now, Measure::None, "at m{number}");

@@ -3,7 +3,8 @@
 use std::collections::BTreeMap;
 
 use interlock_engine::replica::{
-    CharterClaim, Extent, HeadClaim, Input, JournalEvent, PublishRefused, SignedHead, Start,
+    CharterClaim, FrontierCompleteness, HeadClaim, Input, JournalEvent, PublishRefused, SignedHead,
+    SigningPrecondition,
 };
 use interlock_record::{Digest, RecordId};
 use interlock_trials::checks::{agree, journal};
@@ -14,19 +15,19 @@ use proptest::prelude::*;
 
 use crate::network::world::{Lone, RawSigner, at, drafts, flag, frontier, knows_nothing, secs};
 
-fn careful(last_signed: Option<SignedHead>) -> Start {
-    Start::Careful { last_signed }
+fn careful(last_signed: Option<SignedHead>) -> SigningPrecondition {
+    SigningPrecondition::Careful { last_signed }
 }
 
 /// Why an operator forces a start.
 const GONE: &str = "the others are gone";
 
-fn forced(last_signed: Option<SignedHead>) -> Start {
-    Start::Forced { reason: GONE.to_owned(), last_signed }
+fn forced(last_signed: Option<SignedHead>) -> SigningPrecondition {
+    SigningPrecondition::Forced { reason: GONE.to_owned(), last_signed }
 }
 
 /// A replica that was opened just now, in a consortium of so many members and this many a group.
-fn opened(members: u32, group: u32, start: Start) -> Lone {
+fn opened(members: u32, group: u32, start: SigningPrecondition) -> Lone {
     let shape = Shape { members, group, ..Shape::default() };
     let mut lone = Lone::new(Consortium::new(&shape), feed(0, 1));
     lone.reopen_unasked(start);
@@ -58,7 +59,7 @@ fn a_quorum_of_groups_must_have_answered() {
 fn only_a_complete_answer_of_another_group_counts_and_only_once() {
     // m0 and m1 are of one group, m2 and m3 of another, m4 and m5, m6 and m7: 3 of 4 are a quorum.
     let mut lone = opened(8, 2, careful(None));
-    let changes = frontier(member(2), vec![], Extent::Changes);
+    let changes = frontier(member(2), vec![], FrontierCompleteness::Changes);
     let strangers = [changes, knows_nothing(member(1)), knows_nothing(member(77))];
     lone.step(at(0), strangers.into());
     assert!(why(&lone).contains("0 of the 2 groups"), "{}", why(&lone));
@@ -112,7 +113,7 @@ fn until_then_a_write_is_refused_and_changes_nothing() {
 fn an_answer_that_knows_more_is_caught_up_with_first() {
     let mut lone = opened(4, 1, careful(None));
     let heads = vec![HeadClaim { feed: feed(0, 1), sequence: 3, id: RecordId([1; 32]) }];
-    let knows = frontier(member(1), heads, Extent::Complete);
+    let knows = frontier(member(1), heads, FrontierCompleteness::Complete);
     lone.step(at(0), vec![knows, knows_nothing(member(2))]);
     assert!(why(&lone).contains("others know record 3"), "{}", why(&lone));
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use interlock_engine::ledger::rows::LoanStatus;
 use interlock_engine::replica::{
-    Drafted, Input, NoEffect, Published, Seed, Shortfall, StatementOutcome, preview_recall,
+    Input, NoEffect, Published, SaltedDraft, Seed, StatementOutcome, WriteWarning, preview_recall,
 };
 use interlock_record::Severity::{Critical, High, Low, Medium};
 use interlock_record::{
@@ -65,7 +65,7 @@ fn a_replaced_flag_is_withdrawn_as_a_mistake_and_names_its_successor() {
         [1, 2].map(|it| lender.publish(case_flag(1, "L-1", High, day(it))).statements[0]);
     assert_eq!(skipped(&lender.publish(withdraw(old))), None);
     let shortfall = lender.reader().shortfall(&withdraw(old), &[]).expect("memory");
-    assert_eq!(shortfall, Some(Shortfall::StillFlagged(new)));
+    assert_eq!(shortfall, Some(WriteWarning::StillFlagged(new)));
 }
 
 #[test]
@@ -181,12 +181,16 @@ fn a_cure_without_a_case_spares_a_phone_flagged_with_another_document() {
     let cure =
         Statement::Cure(Cure { subject: subject(3), kind: CureKind::Repaid, case_ref: None });
     let borrower = vec![identifier(IdType::IdNumber, &[3]), identifier(IdType::Phone, &[2])];
-    let draft = Drafted { borrower, seed: Some(Seed::new([4; 32])), ..Drafted::new([9; 16], cure) };
+    let draft =
+        SaltedDraft { borrower, seed: Some(Seed::new([4; 32])), ..SaltedDraft::new([9; 16], cure) };
     lender.step(vec![Input::Publish { ticket: 1, statements: vec![draft.clone()], request: None }]);
     assert_eq!(lender.flags(2), [High]);
     assert_eq!(
         lender.reader().left_on_shared(&draft.statement, &draft.borrower).expect("memory"),
-        Some(Shortfall::SharedIdentifier { cases: vec!["L-1".to_owned()], nothing_matched: true })
+        Some(WriteWarning::SharedIdentifier {
+            cases: vec!["L-1".to_owned()],
+            nothing_matched: true
+        })
     );
 }
 

@@ -2,8 +2,8 @@
 
 use interlock_engine::ledger::rows::{DecisionRow, LocalRow, StoredRow, measure};
 use interlock_engine::ledger::{Ledger as _, evidence_of};
-use interlock_engine::local::Act;
-use interlock_engine::replica::{ActRequest, ClockSample, Input, Start};
+use interlock_engine::local::ManualAction;
+use interlock_engine::replica::{ActRequest, ClockSample, Input, SigningPrecondition};
 use interlock_record::{Measure, Span};
 use interlock_trials::consortium::{Consortium, Shape, feed, member};
 use interlock_trials::random_statements::subject;
@@ -25,12 +25,12 @@ fn jump(lone: &mut Lone, to: i64) {
 }
 
 fn restart(lone: &mut Lone, to: i64) {
-    lone.reopen_unasked(Start::Careful { last_signed: None });
+    lone.reopen_unasked(SigningPrecondition::Careful { last_signed: None });
     jump(lone, to);
     lone.step(at(to), lone.consortium.members().into_iter().skip(1).map(knows_nothing).collect());
 }
 
-fn act(lone: &mut Lone, act: Act) {
+fn act(lone: &mut Lone, act: ManualAction) {
     let target = subject(1).into();
     lone.step(
         lone.now,
@@ -39,7 +39,7 @@ fn act(lone: &mut Lone, act: Act) {
 }
 
 fn lock_until(lone: &mut Lone, until: i64) {
-    act(lone, Act::Override { measure: Measure::Lock, until: at(until) });
+    act(lone, ManualAction::Override { measure: Measure::Lock, until: at(until) });
 }
 
 /// A replica with an application, and an override that lasts four hours.
@@ -170,7 +170,10 @@ fn after_downtime_a_node_signs_if_forced_or_among_peers_that_send_no_times() {
     assert!(!signs(&lone) && !is_degraded(&lone));
     lone.step(at(DAY), vec![Input::ClockUntimed(member(1))]);
     assert!(signs(&lone));
-    lone.reopen_unasked(Start::Forced { reason: "alone".to_owned(), last_signed: None });
+    lone.reopen_unasked(SigningPrecondition::Forced {
+        reason: "alone".to_owned(),
+        last_signed: None,
+    });
     lone.tick(at(DAY));
     assert_eq!((stored(&lone), signs(&lone)), ([true; 2], true));
 }

@@ -3,8 +3,10 @@
 use std::cell::Cell;
 
 use interlock_engine::ledger::rows::Encoding;
-use interlock_engine::ledger::{Column, Feature, Ledger, LedgerFault, MemoryLedger, MetaKey, Row};
-use interlock_engine::replica::{Input, OBSERVED_WHEN_SIGNED, Replica, Start, own_case_number};
+use interlock_engine::ledger::{Column, Feature, Ledger, LedgerError, MemoryLedger, MetaKey, Row};
+use interlock_engine::replica::{
+    Input, OBSERVED_WHEN_SIGNED, Replica, SigningPrecondition, own_case_number,
+};
 use interlock_record::{Flag, Statement};
 use interlock_trials::checks::{decision, evidence, journal, records};
 use interlock_trials::consortium::{Consortium, Shape, feed};
@@ -47,7 +49,7 @@ impl Counting<'_> {
 }
 
 impl Ledger for Counting<'_> {
-    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerFault> {
+    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerError> {
         self.call().get(column, key)
     }
 
@@ -55,7 +57,7 @@ impl Ledger for Counting<'_> {
         &self,
         column: Column,
         keys: &[&[u8]],
-    ) -> Result<Vec<Option<Vec<u8>>>, LedgerFault> {
+    ) -> Result<Vec<Option<Vec<u8>>>, LedgerError> {
         self.call().get_many(column, keys)
     }
 
@@ -65,7 +67,7 @@ impl Ledger for Counting<'_> {
         from: &[u8],
         to: &[u8],
         most: usize,
-    ) -> Result<Vec<Row>, LedgerFault> {
+    ) -> Result<Vec<Row>, LedgerError> {
         self.call().range(column, from, to, most)
     }
 }
@@ -94,7 +96,8 @@ fn has_compact_rows(lone: &Lone) -> bool {
 }
 
 fn reopen(lone: &mut Lone, encoding: Encoding) {
-    let opening = lone.consortium.opening(lone.feed, Start::Careful { last_signed: None });
+    let opening =
+        lone.consortium.opening(lone.feed, SigningPrecondition::Careful { last_signed: None });
     let replica = Replica::open(&lone.ledger, opening).expect("opens");
     lone.replica = replica.with_encoding(encoding);
     lone.answered();

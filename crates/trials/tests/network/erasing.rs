@@ -2,7 +2,7 @@
 
 use interlock_engine::ledger::rows::LogRow;
 use interlock_engine::ledger::{Column, Ledger as _, PENDING_ERASURES};
-use interlock_engine::local::Act;
+use interlock_engine::local::ManualAction;
 use interlock_engine::replica::{
     ActRequest, Effect, Input, JournalEvent, flags_revived_by, record_at, subject_evidence,
 };
@@ -388,7 +388,7 @@ fn what_people_did_about_a_subject_outlives_what_was_said_of_it() {
         (0..3).map(|n| RawSigner::new(&consortium, feed(n, 1))).collect();
     let record = signers[0].sign(at(0), &[flag(1, at(0))]);
     lone.take(at(0), &[&record]);
-    let act = Act::Override { measure: Measure::Freeze, until: at(20_000) };
+    let act = ManualAction::Override { measure: Measure::Freeze, until: at(20_000) };
     let subject = SubjectTag([1; 32]);
     lone.step(
         at(1_000),

@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 use interlock_engine::charter::Charter;
 use interlock_engine::ledger::rows::{DecisionRow, LocalRow, StoredRow};
 use interlock_engine::ledger::{Column, Draft, Ledger as _, MemoryLedger, evidence_of};
-use interlock_engine::local::{Act, ActKind, LocalSettings};
+use interlock_engine::local::{ActKind, LocalSettings, ManualAction};
 use interlock_engine::proof::recompute;
 use interlock_engine::replica::{
-    ActRequest, CustomerDraft, CustomerIdentifier, CustomersChange, Drafted, Effect, Input,
-    Request, RetentionRound, Seed, Step, notice_ref, own_case_number,
+    ActRequest, CustomerDraft, CustomerIdentifier, CustomersChange, Effect, IdempotencyKey, Input,
+    RetentionRound, SaltedDraft, Seed, Step, notice_ref, own_case_number,
 };
 use interlock_record::{
     Digest, Erase, EraseGround, FeedId, IdType, Measure, Reason, Seen, SeenHead, Severity, Span,
@@ -90,15 +90,16 @@ impl World {
     /// Publishes with a notice and an idempotency key, for a borrower with these tags.
     fn publish(&mut self, statement: Statement, tags: &[u8]) -> Vec<StatementId> {
         self.requests += 1;
-        let draft = Drafted {
+        let draft = SaltedDraft {
             notice: matches!(statement, Statement::Flag(_)).then(|| format!("N-{}", self.requests)),
             borrower: Vec::from_iter(
                 (!tags.is_empty()).then(|| identifier(IdType::IdNumber, tags)),
             ),
             seed: Some(Seed::new([self.requests as u8; 32])),
-            ..Drafted::new(u128::from(self.requests).to_be_bytes(), statement)
+            ..SaltedDraft::new(u128::from(self.requests).to_be_bytes(), statement)
         };
-        let request = Some(Request::new(format!("key-{}", self.requests), Digest([0xaa; 32])));
+        let request =
+            Some(IdempotencyKey::new(format!("key-{}", self.requests), Digest([0xaa; 32])));
         let step = self.step(Input::Publish { ticket: 1, statements: vec![draft], request });
         let published = step.effects.into_iter().filter_map(|effect| match effect {
             Effect::Published { result, .. } => result.ok(),
@@ -154,7 +155,7 @@ impl World {
         self.finalise();
     }
 
-    fn act(&mut self, number: u8, act: Act) {
+    fn act(&mut self, number: u8, act: ManualAction) {
         let request = ActRequest::new(subject(number).into(), act, person());
         self.step(Input::Local { ticket: 1, request });
     }
@@ -197,10 +198,10 @@ impl World {
                 report.state.as_of = now.micros();
                 self.step(Input::Loans { ticket: 1, batch: batch(vec![report]) });
             }
-            16 => self.act(one, Act::Override { measure: Measure::Freeze, until }),
-            17 => self.act(one, Act::Exempt { greatest: Measure::Review, until }),
-            18 => self.act(one, Act::Lift(ActKind::Override)),
-            19 => self.act(one, Act::Confirm { measure: Measure::Lock, seen_since: None }),
+            16 => self.act(one, ManualAction::Override { measure: Measure::Freeze, until }),
+            17 => self.act(one, ManualAction::Exempt { greatest: Measure::Review, until }),
+            18 => self.act(one, ManualAction::Lift(ActKind::Override)),
+            19 => self.act(one, ManualAction::Confirm { measure: Measure::Lock, seen_since: None }),
             20 => self.register([one, other]),
             21 => _ = self.step(Input::LookedUp(subject(one))),
             _ => self.pass_to(now.plus(secs(dice.below(8) as u32))),
@@ -306,7 +307,7 @@ fn customers_live_actions_and_live_flags_keep_their_rows() {
     let mut world = World::new(3, keeping(16));
     let flag = world.flag("L-1");
     world.register([2, 2]);
-    world.act(3, Act::Exempt { greatest: Measure::Review, until: day(29) });
+    world.act(3, ManualAction::Exempt { greatest: Measure::Review, until: day(29) });
     world.pass_to(day(1));
     let rows = |world: &World| [1, 2, 3].map(|it| world.row::<LocalRow>(it).expect("a row"));
     let before = rows(&world);
@@ -318,7 +319,7 @@ fn customers_live_actions_and_live_flags_keep_their_rows() {
 #[test]
 fn a_lifted_action_stays_void_until_no_older_one_is_left() {
     let mut world = World::new(3, keeping(16));
-    world.act(2, Act::Exempt { greatest: Measure::Review, until: day(10) });
+    world.act(2, ManualAction::Exempt { greatest: Measure::Review, until: day(10) });
     // As a lift by a bare tag leaves it, which voids older actions under the identifier's other tags.
     let mut draft = Draft::new(&world.lone.ledger);
     draft.put(subject(1).0.to_vec(), &LocalRow { exemptions_from: 2, ..LocalRow::default() });

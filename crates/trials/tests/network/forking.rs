@@ -7,7 +7,7 @@ mod named;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_engine::replica::{Input, JournalEvent, MAX_FORKS_A_FEED};
+use interlock_engine::replica::{Input, JournalEvent, MAX_FORKS_PER_FEED};
 use interlock_record::{FeedId, RecordId, Seen, SeenHead, Span, Statement, VerifiedRecord};
 use interlock_trials::checks::{journal, journal_is_true};
 use interlock_trials::consortium::{Consortium, Shape, feed, member};
@@ -176,7 +176,7 @@ fn a_feed_that_forks_without_end_keeps_what_is_final_and_proofs_are_bounded() {
     let consortium = stage.network.consortium().clone();
     let (mut signer, mut line) = (RawSigner::new(&consortium, feed(4, 1)), Vec::new());
     let mut forks = Vec::new();
-    for _ in 0..MAX_FORKS_A_FEED + 6 {
+    for _ in 0..MAX_FORKS_PER_FEED + 6 {
         let mut other = signer.clone();
         more(&mut signer, &mut line, 1, 1);
         forks.push(other.sign(at(1_000), &[flag(2, at(0))]));
@@ -195,10 +195,10 @@ fn a_feed_that_forks_without_end_keeps_what_is_final_and_proofs_are_bounded() {
     stage.partition(&[]);
     stage.network.run(secs(30));
     stage.alike().expect("alike");
-    assert_eq!(stage.known(3).lines[&feed(4, 1).to_string()].len(), MAX_FORKS_A_FEED + 6);
+    assert_eq!(stage.known(3).lines[&feed(4, 1).to_string()].len(), MAX_FORKS_PER_FEED + 6);
     for number in 0..4 {
         let proofs = stage.network.replica(member(number)).counters().equivocations;
-        assert_eq!(proofs, MAX_FORKS_A_FEED as u64, "m{number}");
+        assert_eq!(proofs, MAX_FORKS_PER_FEED as u64, "m{number}");
     }
 }
 

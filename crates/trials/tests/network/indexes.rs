@@ -3,7 +3,7 @@
 
 use interlock_engine::ledger::rows::CountersRow;
 use interlock_engine::ledger::{Column, Ledger as _, MetaKey, PENDING_ERASURES};
-use interlock_engine::replica::{Replica, Start, latest_held};
+use interlock_engine::replica::{Replica, SigningPrecondition, latest_held};
 use interlock_trials::consortium::{Consortium, Shape, feed};
 
 use crate::network::retention_world::{Counting, World, flag_and_withdraw, policy, shape};
@@ -38,7 +38,8 @@ fn a_start_reads_only_pending_erasures() {
     let [few, many] = [200, 1_200].map(|done| {
         let World { lone, .. } = with_erasures(done);
         let counting = Counting::new(&lone.ledger);
-        let opening = lone.consortium.opening(lone.feed, Start::Careful { last_signed: None });
+        let opening =
+            lone.consortium.opening(lone.feed, SigningPrecondition::Careful { last_signed: None });
         Replica::open(&counting, opening).expect("opens");
         counting.rows.get()
     });

@@ -5,9 +5,9 @@ use std::cell::Cell;
 
 use interlock_engine::charter::Charters;
 use interlock_engine::ledger::rows::ScopeRow;
-use interlock_engine::ledger::{Column, Ledger, LedgerFault, MemoryLedger, Row};
-use interlock_engine::replica::{Input, Start, scope_row, subject_evidence};
-use interlock_engine::timeline::{Setting, View, protection, timeline};
+use interlock_engine::ledger::{Column, Ledger, LedgerError, MemoryLedger, Row};
+use interlock_engine::replica::{Input, SigningPrecondition, scope_row, subject_evidence};
+use interlock_engine::timeline::{EvaluationContext, Perspective, protection, timeline};
 use interlock_record::{
     Digest, Dispute, Erase, EraseGround, FeedId, MemberId, Reason, Seen, SeenHead, Statement,
     StatementId, SubjectTag, Time, VerifiedRecord,
@@ -25,11 +25,11 @@ fn in_full(
     ledger: &MemoryLedger,
     charters: &Charters,
     subject: SubjectTag,
-    view: View,
+    view: Perspective,
 ) -> ScopeRow {
     let known = subject_evidence(ledger, charters, subject).expect("memory does not fail");
     let policies = charters.policies();
-    let setting = Setting { policies, members: charters.member_ids(), view };
+    let setting = EvaluationContext { policies, members: charters.member_ids(), view };
     scope_row(&timeline(&setting, &known.evidence), &known.ids, policies)
 }
 
@@ -46,14 +46,20 @@ fn check(lone: &Lone, subjects: u8) -> Result<(), TestCaseError> {
     for subject in (0..subjects).map(subject) {
         let row = decision(&lone.ledger, subject).unwrap_or_default();
         let consortium = without_journal(row.consortium);
-        prop_assert_eq!(&consortium, &in_full(&lone.ledger, charters, subject, View::Consortium));
+        prop_assert_eq!(
+            &consortium,
+            &in_full(&lone.ledger, charters, subject, Perspective::Consortium)
+        );
         let own = row.own.map_or(consortium, |own| without_journal(Some(own)));
-        let view = View::Member(lone.feed.member);
+        let view = Perspective::Member(lone.feed.member);
         prop_assert_eq!(own, in_full(&lone.ledger, charters, subject, view));
         let known =
             subject_evidence(&lone.ledger, charters, subject).expect("memory does not fail");
-        let setting =
-            Setting { policies: charters.policies(), members: charters.member_ids(), view };
+        let setting = EvaluationContext {
+            policies: charters.policies(),
+            members: charters.member_ids(),
+            view,
+        };
         let changes = protection(&setting, &known.evidence);
         prop_assert_eq!(row.protection, changes.iter().map(|at| at.micros()).collect::<Vec<_>>());
     }
@@ -186,7 +192,7 @@ impl Talk {
             self.amend(round, now);
         }
         if self.dice.permille(10) {
-            self.lone.reopen_unasked(Start::Careful { last_signed: None });
+            self.lone.reopen_unasked(SigningPrecondition::Careful { last_signed: None });
             self.lone.answered();
         }
         while self.lone.replica.is_revisiting() {
@@ -236,7 +242,7 @@ struct Counted<'a> {
 }
 
 impl Ledger for Counted<'_> {
-    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerFault> {
+    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerError> {
         let value = self.ledger.get(column, key)?;
         self.read.set(self.read.get() + value.as_ref().map_or(0, Vec::len));
         Ok(value)
@@ -248,7 +254,7 @@ impl Ledger for Counted<'_> {
         from: &[u8],
         to: &[u8],
         most: usize,
-    ) -> Result<Vec<Row>, LedgerFault> {
+    ) -> Result<Vec<Row>, LedgerError> {
         let rows = self.ledger.range(column, from, to, most)?;
         let bytes: usize = rows.iter().map(|(key, value)| key.len() + value.len()).sum();
         self.read.set(self.read.get() + bytes);

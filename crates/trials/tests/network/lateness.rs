@@ -2,7 +2,8 @@
 //! what a node catches up with is not.
 
 use interlock_engine::replica::{
-    Extent, HeadClaim, Input, JournalEvent, LATE_AFTER, LATE_BURST_FLAGS, PullEnd, Start,
+    FrontierCompleteness, HeadClaim, Input, JournalEvent, LATE_AFTER, LATE_BURST_FLAGS, PullEnd,
+    SigningPrecondition,
 };
 use interlock_record::{Time, VerifiedRecord};
 use interlock_trials::checks::journal;
@@ -26,7 +27,7 @@ fn tells(lone: &mut Lone, now: Time, head: Option<&VerifiedRecord>) {
         id: record.id(),
     });
     let heads = head.into_iter().collect();
-    lone.step(now, vec![frontier(member(1), heads, Extent::Changes)]);
+    lone.step(now, vec![frontier(member(1), heads, FrontierCompleteness::Changes)]);
 }
 
 fn late(lone: &Lone) -> Vec<(u64, Time)> {
@@ -126,7 +127,7 @@ fn what_is_caught_up_with_is_not_late() {
     assert_eq!(lone.replica.heads()[&feed(1, 1)].sequence, 48);
     assert!(late(&lone).is_empty());
     // A node that starts again, or from nothing, has not been level with anybody.
-    lone.reopen_unasked(Start::Careful { last_signed: None });
+    lone.reopen_unasked(SigningPrecondition::Careful { last_signed: None });
     let next = signer.sign(at(50 * HOUR), &[flag(1, at(50 * HOUR))]);
     lone.take(at(now + 10 * HOUR), &[&next]);
     assert!(late(&lone).is_empty());
@@ -142,7 +143,7 @@ fn it_is_the_issuers_own_word_that_counts() {
     lone.take(at(10), &[&first]);
     // Another member that knows no more proves nothing of what the issuer had signed.
     let claim = HeadClaim { feed: feed(1, 1), sequence: 1, id: first.id() };
-    lone.step(at(9 * HOUR), vec![frontier(member(2), vec![claim], Extent::Changes)]);
+    lone.step(at(9 * HOUR), vec![frontier(member(2), vec![claim], FrontierCompleteness::Changes)]);
     // And the issuer says that there is more.
     tells(&mut lone, at(9 * HOUR), Some(&second));
     lone.take(at(10 * HOUR), &[&second]);

@@ -3,10 +3,10 @@
 use interlock_engine::ledger::rows::{LoanState, LoanStatus};
 use interlock_engine::local::IdentifierTags;
 use interlock_engine::replica::{
-    Drafted, Effect, EvidenceReader, Input, LoanBatch, LoanOutcome, LoanReport, LoansReported,
-    PublishRefused, Published, Seed, Step, StoredLoan, subject_evidence,
+    Effect, EvidenceReader, Input, LoanBatch, LoanOutcome, LoanReport, LoansReported,
+    PublishRefused, Published, SaltedDraft, Seed, Step, StoredLoan, subject_evidence,
 };
-use interlock_engine::timeline::{Setting, View, explain};
+use interlock_engine::timeline::{EvaluationContext, Perspective, explain};
 use interlock_record::{
     Cure, CureKind, Dispute, Flag, IdType, Measure, Outcome, Resolve, Severity, Span, Statement,
     StatementId, Time,
@@ -134,7 +134,7 @@ impl Lender {
         let names = statement.subject().is_some() || matches!(statement, Statement::Dispute(_));
         let borrower = Vec::from_iter(names.then(|| identifier(IdType::IdNumber, &self.tags)));
         let seed = Some(Seed::new([4; 32]));
-        let draft = Drafted { borrower, seed, ..Drafted::new([9; 16], statement) };
+        let draft = SaltedDraft { borrower, seed, ..SaltedDraft::new([9; 16], statement) };
         Input::Publish { ticket, statements: vec![draft], request: None }
     }
 
@@ -148,7 +148,8 @@ impl Lender {
             unreachable!()
         };
         let phone = Flag { subject: subject(2), id_type: IdType::Phone, ..flag.clone() };
-        let statements = [flag, phone].map(|it| Drafted::new([8; 16], Statement::Flag(it))).into();
+        let statements =
+            [flag, phone].map(|it| SaltedDraft::new([8; 16], Statement::Flag(it))).into();
         done(&self.step(vec![Input::Publish { ticket: 1, statements, request: None }]), 1)
             .statements[0]
     }
@@ -174,8 +175,11 @@ impl Lender {
         let EvidenceReader { ledger, charters, .. } = self.reader();
         let evidence = subject_evidence(ledger, charters, subject(tag)).expect("memory").evidence;
         let (policies, members) = (charters.policies(), charters.member_ids());
-        let explained =
-            explain(&Setting { policies, members, view: View::Consortium }, &evidence, self.now);
+        let explained = explain(
+            &EvaluationContext { policies, members, view: Perspective::Consortium },
+            &evidence,
+            self.now,
+        );
         let flags = evidence.flags.iter().zip(&explained.flags).filter(|(_, it)| it.points > 0);
         (flags.map(|(flag, _)| flag.severity).collect(), explained.counts.loans)
     }

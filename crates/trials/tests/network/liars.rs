@@ -2,7 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use interlock_engine::replica::{Effect, Extent, HeadClaim, Input, OWN_FEED_PATIENCE, PullEnd};
+use interlock_engine::replica::{
+    Effect, FrontierCompleteness, HeadClaim, Input, OWN_FEED_TIMEOUT, PullEnd,
+};
 use interlock_record::{RecordId, Span};
 use interlock_trials::checks::{agree, journal_is_true};
 use interlock_trials::consortium::{Consortium, Shape, feed, member};
@@ -17,7 +19,7 @@ fn claim(feed: interlock_record::FeedId, sequence: u64) -> HeadClaim {
 }
 
 fn tells(from: interlock_record::MemberId, heads: Vec<HeadClaim>) -> Input {
-    frontier(from, heads, Extent::Changes)
+    frontier(from, heads, FrontierCompleteness::Changes)
 }
 
 fn lone() -> Lone {
@@ -34,7 +36,7 @@ fn a_false_claim_of_a_longer_own_feed_silences_a_replica_only_for_a_while() {
     let lie = || vec![tells(member(1), vec![claim(feed(0, 1), 7)])];
     lone.step(at(0), lie());
     assert!(lone.replica.not_signing(at(0)).is_some());
-    let patience = OWN_FEED_PATIENCE.micros() / 1_000;
+    let patience = OWN_FEED_TIMEOUT.micros() / 1_000;
     lone.step(at(patience / 2), lie());
     assert!(lone.replica.not_signing(at(patience - 1)).is_some());
     assert!(lone.replica.not_signing(at(patience)).is_none());
@@ -46,7 +48,7 @@ fn a_false_claim_of_a_longer_own_feed_silences_a_replica_only_for_a_while() {
 #[test]
 fn a_liar_that_always_claims_one_more_silences_a_replica_only_once() {
     let mut network = Network::new(Consortium::new(&Shape::default()), Faults::NONE, 1);
-    let patience = OWN_FEED_PATIENCE.micros() / 1_000_000;
+    let patience = OWN_FEED_TIMEOUT.micros() / 1_000_000;
     let mut refused = 0;
     for round in 0..2 * patience {
         let own =

@@ -1,7 +1,8 @@
 //! Who publishes a statement is told what became of it, and nothing is written that would only do harm.
 
 use interlock_engine::replica::{
-    Drafted, Input, NoEffect, PublishRefused, Published, Request, StatementOutcome, Terms,
+    IdempotencyKey, Input, NoEffect, PublishOptions, PublishRefused, Published, SaltedDraft,
+    StatementOutcome,
 };
 use interlock_record::{
     Cure, CureKind, Digest, NEWEST_RULES, Outcome, Resolve, Span, Statement, StatementId, Withdraw,
@@ -18,7 +19,7 @@ fn lone(quota: Option<(u64, &str)>) -> Lone {
     Lone::new(Consortium::new(&Shape { members: 2, quota, ..Shape::default() }), feed(0, 1))
 }
 
-fn publish(lone: &mut Lone, ms: i64, drafts: Vec<Drafted>) -> Published {
+fn publish(lone: &mut Lone, ms: i64, drafts: Vec<SaltedDraft>) -> Published {
     let ask = Input::Publish { ticket: 1, statements: drafts, request: None };
     done(&lone.step(at(ms), vec![ask]), 1).clone()
 }
@@ -89,7 +90,7 @@ fn a_repaid_loan_that_is_reported_again_locks_nobody() {
             "by cure: {repaid_by_cure}"
         );
         let mut new = drafts(vec![case("L-1", 500)]);
-        new[0].terms = Terms { is_new: true, ..Terms::default() };
+        new[0].terms = PublishOptions { is_new: true, ..PublishOptions::default() };
         assert_eq!(publish(&mut lone, 3_500, new).outcomes, [StatementOutcome::InEffect]);
         assert_eq!(one(&mut lone, 4_000, case("L-2", 500)).1, StatementOutcome::InEffect);
         assert_eq!(one(&mut lone, 5_000, case("L-1", 2_500)).1, StatementOutcome::InEffect);
@@ -111,7 +112,7 @@ fn an_upheld_objection_settles_what_was_observed_before() {
     let upheld = Statement::Resolve(Resolve { flag: raised, outcome: Outcome::Upheld });
     let (settled, _) = one(&mut lone, 3_000, upheld);
     let mut again = drafts(vec![flag(1, at(500))]);
-    again[0].terms = Terms { is_new: true, ..Terms::default() };
+    again[0].terms = PublishOptions { is_new: true, ..PublishOptions::default() };
     let again = publish(&mut lone, 4_000, again);
     assert_eq!(
         (again.statements[0], again.outcomes[0]),
@@ -125,7 +126,7 @@ fn of_one_flag_twice_in_a_request_the_last_counts() {
     let mut lone = lone(None);
     let confident = |confidence| flag_of(|flag| flag.confidence = confidence, 1, at(0));
     let asked = vec![confident(10), flag(2, at(0)), confident(90)];
-    let request = Some(Request::new("k".to_owned(), Digest([1; 32])));
+    let request = Some(IdempotencyKey::new("k".to_owned(), Digest([1; 32])));
     let ask = |ticket| Input::Publish {
         ticket,
         statements: drafts(asked.clone()),

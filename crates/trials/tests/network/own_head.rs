@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 
 use interlock_engine::ledger::MemoryLedger;
 use interlock_engine::replica::{
-    Effect, Extent, HeadClaim, Input, JournalEvent, MissingHead, OWN_FEED_PATIENCE, SignedHead,
-    Start, Step,
+    Effect, FrontierCompleteness, HeadClaim, Input, JournalEvent, MissingHead, OWN_FEED_TIMEOUT,
+    SignedHead, SigningPrecondition, Step,
 };
 use interlock_record::{
     FeedId, MemberId, Seen, SeenHead, Span, Statement, VerifiedHeader, VerifiedRecord,
@@ -73,7 +73,7 @@ fn records(consortium: &Consortium, count: i64) -> Vec<VerifiedRecord> {
 fn shows(from: MemberId, record: &VerifiedRecord) -> Input {
     let (feed, sequence) = (record.header().feed, record.header().sequence);
     let heads = vec![HeadClaim { feed, sequence, id: record.id() }];
-    let (charters, extent) = (None, Extent::Complete);
+    let (charters, extent) = (None, FrontierCompleteness::Complete);
     let signed = vec![VerifiedHeader::from(record)];
     Input::Frontier { from, heads, charters, extent, signed }
 }
@@ -109,7 +109,7 @@ fn a_shown_head_is_kept_outside_the_ledger_and_named_with_who_showed_it() {
     assert_eq!(step.signed, None, "that is no news");
 
     // m2 is gone, and the replica restarts.
-    lone.reopen_unasked(Start::Careful { last_signed: Some(head) });
+    lone.reopen_unasked(SigningPrecondition::Careful { last_signed: Some(head) });
     lone.answered();
     assert!(why(&lone, MUCH_LATER).contains(&expected[1]), "{}", why(&lone, MUCH_LATER));
     let missing = MissingHead { head, shown_by: Some(member(2)), ledger_ends: 0 };
@@ -152,9 +152,9 @@ fn headers_of_other_feeds_and_claims_without_headers_do_not_last() {
     }
     let records = records(&lone.consortium, 3);
     let claim = HeadClaim { feed: feed(0, 1), sequence: 3, id: records[2].id() };
-    let claims = || vec![frontier(member(1), vec![claim], Extent::Complete)];
+    let claims = || vec![frontier(member(1), vec![claim], FrontierCompleteness::Complete)];
     assert_eq!(lone.step(at(2), claims()).signed, None);
-    let patience = OWN_FEED_PATIENCE.micros() / 1_000;
+    let patience = OWN_FEED_TIMEOUT.micros() / 1_000;
     let said = why(&lone, 1 + patience);
     assert!(said.contains("others know record 3") && said.contains("m1 says so"), "{said}");
     assert_eq!(why(&lone, 2 + patience), "");
@@ -171,7 +171,10 @@ fn a_forced_start_gives_up_what_it_names_and_nothing_later() {
     lone.take(at(5), &[&records[0]]);
     lone.step(at(6), vec![shows(member(1), &records[3])]);
     let (reason, head) = ("m1 is gone for good".to_owned(), signed_head(&records[3]));
-    lone.reopen_unasked(Start::Forced { reason: reason.clone(), last_signed: Some(head) });
+    lone.reopen_unasked(SigningPrecondition::Forced {
+        reason: reason.clone(),
+        last_signed: Some(head),
+    });
     assert_eq!(why(&lone, 7), "");
     let given_up = Some(MissingHead { head, shown_by: Some(member(1)), ledger_ends: 1 });
     assert_eq!(lone.replica.given_up(), given_up);
@@ -206,7 +209,7 @@ fn a_replica_stops_when_another_process_signs_with_its_key() {
     assert_eq!(publish(&mut lone, 4), None);
 
     // Its operator has stopped the copy, and restarts it.
-    lone.reopen_unasked(Start::Careful { last_signed: Some(first) });
+    lone.reopen_unasked(SigningPrecondition::Careful { last_signed: Some(first) });
     lone.answered();
     assert_eq!(publish(&mut lone, 5).map(|head| head.sequence), Some(3));
     assert_eq!(lone.replica.signed_elsewhere(), None, "its own records are no other's");
@@ -239,11 +242,11 @@ fn a_member_is_shown_its_own_head_when_it_is_reached_and_when_it_claims_less() {
     let heads = |from, heads, extent| vec![frontier(from, heads, extent)];
     let shown = [(Some(member(0)), true)];
     for (ms, input, expected) in [
-        (4_000, heads(member(0), vec![equal], Extent::Complete), &[][..]),
-        (4_001, heads(member(2), vec![less], Extent::Changes), &[]),
-        (4_002, heads(member(0), vec![], Extent::Changes), &[]),
-        (4_003, heads(member(0), vec![less], Extent::Changes), &shown),
-        (5_000, heads(member(0), vec![less], Extent::Changes), &[]),
+        (4_000, heads(member(0), vec![equal], FrontierCompleteness::Complete), &[][..]),
+        (4_001, heads(member(2), vec![less], FrontierCompleteness::Changes), &[]),
+        (4_002, heads(member(0), vec![], FrontierCompleteness::Changes), &[]),
+        (4_003, heads(member(0), vec![less], FrontierCompleteness::Changes), &shown),
+        (5_000, heads(member(0), vec![less], FrontierCompleteness::Changes), &[]),
         (6_003, vec![knows_nothing(member(0))], &shown),
     ] {
         assert_eq!(announced(&other.step(at(ms), input), own), expected, "at {ms}");
@@ -295,7 +298,7 @@ fn a_branch_that_a_replica_has_left_is_not_waited_for() {
     let heads = forked.lone.replica.heads();
     assert_eq!(heads[&feed(0, 1)].id, Some(short[3].id()), "it has switched to the final branch");
     let last_signed = Some(signed_head(&long[5]));
-    forked.lone.reopen_unasked(Start::Careful { last_signed });
+    forked.lone.reopen_unasked(SigningPrecondition::Careful { last_signed });
     forked.lone.answered();
     forked.lone.tick(at(200));
     assert_eq!(why(&forked.lone, 200), "");
@@ -322,7 +325,7 @@ fn the_header_of_another_branch_is_waited_for_until_the_branch_is_here() {
     assert!(pulled, "{:?}", step.effects);
     lone.step(at(202), vec![Input::Records { from: member(1), records: long[2..].to_vec() }]);
     lone.tick(at(203));
-    assert_eq!(why(lone, 203 + OWN_FEED_PATIENCE.micros() / 1_000), "");
+    assert_eq!(why(lone, 203 + OWN_FEED_TIMEOUT.micros() / 1_000), "");
 }
 
 #[test]

@@ -3,10 +3,11 @@
 use interlock_engine::ledger::rows::{AuditHeadRow, DecisionRow, LocalRow, SealedRow, StoredRow};
 use interlock_engine::ledger::{Column, Ledger as _, MetaKey, timer_of_key};
 use interlock_engine::local::{
-    Act, ActKind, ActTarget, AuditChain, AuditHead, Because, LocalDone, LocalRefused, Person,
+    ActKind, ActTarget, ActionError, ActionOutcome, Actor, AppliedReason, AuditChain, AuditHead,
+    ManualAction,
 };
 use interlock_engine::replica::{
-    ActRequest, Effect, Input, JournalEvent, LocalEvent, Repeated, Request, Step,
+    ActRequest, Effect, IdempotencyKey, Input, JournalEvent, LocalEvent, Repeated, Step,
 };
 use interlock_record::{Digest, IdType, Measure, Time};
 use interlock_trials::checks::{count, journal, journal_is_true};
@@ -30,24 +31,24 @@ fn lone(policy: &str) -> Lone {
     Lone::new(Consortium::new(&shape), feed(3, 1))
 }
 
-pub(crate) fn person() -> Person {
-    Person::new("li", "case 7", Some(1_000)).expect("a person")
+pub(crate) fn person() -> Actor {
+    Actor::new("li", "case 7", Some(1_000)).expect("a person")
 }
 
-fn ask(number: u8, act: Act, request: Option<Request>) -> Input {
+fn ask(number: u8, act: ManualAction, request: Option<IdempotencyKey>) -> Input {
     let request = ActRequest { request, ..ActRequest::new(subject(number).into(), act, person()) };
     Input::Local { ticket: 9, request }
 }
 
-fn answer(step: &Step) -> Result<LocalDone, LocalRefused> {
+fn answer(step: &Step) -> Result<ActionOutcome, ActionError> {
     let done = step.effects.iter().find_map(|effect| match effect {
-        Effect::LocalDone { ticket: 9, result } => Some(result.clone()),
+        Effect::ActionOutcome { ticket: 9, result } => Some(result.clone()),
         _ => None,
     });
     done.expect("it was answered")
 }
 
-fn act(lone: &mut Lone, now: Time, act: Act) -> Result<LocalDone, LocalRefused> {
+fn act(lone: &mut Lone, now: Time, act: ManualAction) -> Result<ActionOutcome, ActionError> {
     let step = lone.step(now, vec![ask(1, act, None)]);
     answer(&step)
 }
@@ -140,8 +141,8 @@ fn locked_twice(lone: &mut Lone, first: i64, opened: i64, again: i64) {
     }
 }
 
-pub(crate) fn confirm(measure: Measure) -> Act {
-    Act::Confirm { measure, seen_since: None }
+pub(crate) fn confirm(measure: Measure) -> ManualAction {
+    ManualAction::Confirm { measure, seen_since: None }
 }
 
 #[test]
@@ -206,13 +207,13 @@ fn a_confirmation_within_the_notice_holds_from_when_the_measure_is_in_force() {
 fn a_refused_measure_leaves_the_queue_and_may_be_confirmed_after_all() {
     let mut lone = waiting();
     lone.tick(at(2_000));
-    let refuse = Act::Refuse { measure: Measure::Lock, seen_since: Some(at(0)) };
+    let refuse = ManualAction::Refuse { measure: Measure::Lock, seen_since: Some(at(0)) };
     assert_eq!(act(&mut lone, at(3_000), refuse).expect("it waits").applied, Measure::Freeze);
     assert_eq!(queue(&lone), []);
     lone.reopen();
     lone.tick(at(4_000));
     act(&mut lone, at(5_000), confirm(Measure::Lock)).expect("a person may think again");
-    act(&mut lone, at(6_000), Act::Lift(ActKind::Confirmation)).expect("it holds");
+    act(&mut lone, at(6_000), ManualAction::Lift(ActKind::Confirmation)).expect("it holds");
     assert_eq!(
         journal_lines(&lone)[1..],
         [
@@ -232,10 +233,10 @@ fn a_refused_measure_leaves_the_queue_and_may_be_confirmed_after_all() {
 fn acts_end_by_themselves_at_their_instant_also_where_nothing_else_happens() {
     let mut lone = waiting();
     lone.tick(at(2_000));
-    let exempt = Act::Exempt { greatest: Measure::Observe, until: at(9_000) };
+    let exempt = ManualAction::Exempt { greatest: Measure::Observe, until: at(9_000) };
     act(&mut lone, at(3_000), exempt).expect("it may");
     assert_eq!(queue(&lone), [], "somebody has seen to it");
-    let overriding = Act::Override { measure: Measure::Review, until: at(5_000) };
+    let overriding = ManualAction::Override { measure: Measure::Review, until: at(5_000) };
     act(&mut lone, at(4_000), overriding).expect("it may");
     let due = lone.replica.next_due(&lone.ledger).expect("memory");
     assert_eq!(due, Some(at(5_000)), "the writer wakes for it");
@@ -264,7 +265,7 @@ fn acts_end_by_themselves_at_their_instant_also_where_nothing_else_happens() {
 #[test]
 fn an_override_holds_for_a_subject_of_whom_nothing_is_known() {
     let mut lone = lone(POLICY);
-    let overriding = Act::Override { measure: Measure::Lock, until: at(5_000) };
+    let overriding = ManualAction::Override { measure: Measure::Lock, until: at(5_000) };
     assert_eq!(act(&mut lone, at(0), overriding).expect("it may").applied, Measure::Lock);
     lone.tick(at(4_999));
     lone.tick(at(5_000));
@@ -285,13 +286,13 @@ fn an_override_holds_for_a_subject_of_whom_nothing_is_known() {
 fn a_lift_after_a_pepper_rotation_is_logged_under_the_document() {
     let document = |tags: &[u8]| identifier(IdType::IdNumber, tags);
     let phone = |tags: &[u8]| identifier(IdType::Phone, tags);
-    let overriding = Act::Override { measure: Measure::Lock, until: at(5_000) };
+    let overriding = ManualAction::Override { measure: Measure::Lock, until: at(5_000) };
     // The document's earlier tag sorts before the phone's, or after it.
     for earlier in [1, 3] {
         let mut lone = lone(POLICY);
         for (identifiers, act) in [
             (vec![document(&[earlier]), phone(&[2])], overriding.clone()),
-            (vec![document(&[earlier, 4]), phone(&[2, 5])], Act::Lift(ActKind::Override)),
+            (vec![document(&[earlier, 4]), phone(&[2, 5])], ManualAction::Lift(ActKind::Override)),
         ] {
             let request = ActRequest::new(ActTarget { identifiers, customer: None }, act, person());
             answer(&lone.step(at(0), vec![Input::Local { ticket: 9, request }])).expect("done");
@@ -314,31 +315,37 @@ fn what_cannot_be_done_is_refused_and_leaves_nothing() {
         (confirm(Measure::Freeze), "FREEZE does not wait for a person here: LOCK is announced"),
         (confirm(Measure::Close), "CLOSE does not wait for a person here"),
         (confirm(Measure::None), "NONE does not wait"),
-        (Act::Confirm { measure: Measure::Lock, seen_since: seen }, "look at it again"),
-        (Act::Refuse { measure: Measure::Lock, seen_since: seen }, "look at it again"),
+        (ManualAction::Confirm { measure: Measure::Lock, seen_since: seen }, "look at it again"),
+        (ManualAction::Refuse { measure: Measure::Lock, seen_since: seen }, "look at it again"),
         (
-            Act::Override { measure: Measure::Close, until: at(9_000) },
+            ManualAction::Override { measure: Measure::Close, until: at(9_000) },
             "CLOSE is only ever confirmed",
         ),
-        (Act::Override { measure: Measure::Lock, until: at(3_000) }, "expected a time after now"),
-        (Act::Exempt { greatest: Measure::None, until: at(3_000) }, "expected a time after now"),
-        (Act::Lift(ActKind::Override), "there is no OVERRIDE to lift"),
-        (Act::Lift(ActKind::Exemption), "there is no EXEMPTION to lift"),
-        (Act::Lift(ActKind::Confirmation), "there is no CONFIRMATION to lift"),
-        (Act::Lift(ActKind::Refusal), "there is no REFUSAL to lift"),
+        (
+            ManualAction::Override { measure: Measure::Lock, until: at(3_000) },
+            "expected a time after now",
+        ),
+        (
+            ManualAction::Exempt { greatest: Measure::None, until: at(3_000) },
+            "expected a time after now",
+        ),
+        (ManualAction::Lift(ActKind::Override), "there is no OVERRIDE to lift"),
+        (ManualAction::Lift(ActKind::Exemption), "there is no EXEMPTION to lift"),
+        (ManualAction::Lift(ActKind::Confirmation), "there is no CONFIRMATION to lift"),
+        (ManualAction::Lift(ActKind::Refusal), "there is no REFUSAL to lift"),
     ] {
         let refused = act(&mut lone, at(3_000), wanted).expect_err(expected).to_string();
         assert!(refused.contains(expected), "{expected:?}: {refused}");
         assert_eq!(lone.ledger, before, "{expected}");
     }
-    let soon = Act::Exempt { greatest: Measure::None, until: at(3_000).plus(secs(0)) };
+    let soon = ManualAction::Exempt { greatest: Measure::None, until: at(3_000).plus(secs(0)) };
     assert!(act(&mut lone, at(2_999), soon).is_ok(), "one millisecond is enough");
 }
 
 #[test]
 fn an_act_tried_again_is_one_act() {
     let mut lone = waiting();
-    let request = |digest: u8| Some(Request::new("k".to_owned(), Digest([digest; 32])));
+    let request = |digest: u8| Some(IdempotencyKey::new("k".to_owned(), Digest([digest; 32])));
     let once = |digest| ask(1, confirm(Measure::Lock), request(digest));
     let step = lone.step(at(2_500), vec![once(1)]);
     assert_eq!(answer(&step).expect("it waits").repeated, Repeated::No);
@@ -347,7 +354,7 @@ fn an_act_tried_again_is_one_act() {
     let again = answer(&step).expect("it was done");
     assert_eq!((again.repeated, again.audit, again.applied), (Repeated::Yes, 1, Measure::Lock));
     let step = lone.step(at(2_700), vec![once(2)]);
-    assert_eq!(answer(&step), Err(LocalRefused::KeyReused));
+    assert_eq!(answer(&step), Err(ActionError::KeyReused));
     assert_eq!(audited(&lone), 1);
 }
 
@@ -362,7 +369,7 @@ fn a_signed_statement_of_a_person_is_in_the_log_once_and_only_if_it_was_done() {
     let attested = |statement, key: &str| Input::Attested {
         ticket: 2,
         statements: drafts(vec![statement]),
-        request: Some(Request::new(key.to_owned(), Digest([1; 32]))),
+        request: Some(IdempotencyKey::new(key.to_owned(), Digest([1; 32]))),
         person: person(),
     };
     lone.step(at(1), vec![attested(withdraw(own), "k")]);
@@ -391,6 +398,6 @@ fn the_queue_is_by_since_when_it_waits() {
         lone.take(at(ms), &[&one, &two]);
     }
     assert_eq!(queue(&lone), [at(0), at(1_000), at(2_000)]);
-    let because = Because::ALL.iter().map(|because| because.name());
-    assert_eq!(because.collect::<std::collections::BTreeSet<_>>().len(), Because::ALL.len());
+    let because = AppliedReason::ALL.iter().map(|because| because.name());
+    assert_eq!(because.collect::<std::collections::BTreeSet<_>>().len(), AppliedReason::ALL.len());
 }

@@ -5,7 +5,7 @@ use interlock_engine::charter::Charter;
 use interlock_engine::ledger::rows::{DecisionRow, StoredRow as _};
 use interlock_engine::ledger::{Column, Draft, Ledger as _, MemoryLedger};
 use interlock_engine::proof::{
-    Difference, ExportError, NotVerified, Verdict, Wanted, export, recompute, verify,
+    DecisionSelector, Difference, ExportError, Verdict, VerifyError, export, recompute, verify,
 };
 use interlock_engine::replica::{Ineligible, JournalEvent};
 use interlock_record::{
@@ -34,7 +34,7 @@ fn prove_all(network: &Network, me: MemberId) -> Result<u32, TestCaseError> {
     let consortium = Some(network.consortium().id());
     let now = network.clock(me);
     for subject in subjects(ledger) {
-        let file = export(ledger, replica.charters(), subject, Wanted::AsOf(now))
+        let file = export(ledger, replica.charters(), subject, DecisionSelector::AsOf(now))
             .map_err(|error| TestCaseError::fail(format!("{me}: {error}")))?;
         let verdict = verify(&file, consortium).map_err(|e| TestCaseError::fail(e.to_string()))?;
         let stored = ledger.get(Column::Decisions, subject.as_bytes()).expect("memory");
@@ -51,7 +51,12 @@ fn prove_all(network: &Network, me: MemberId) -> Result<u32, TestCaseError> {
         else {
             continue;
         };
-        let file = export(ledger, replica.charters(), decided.subject, Wanted::Entry(entry.number));
+        let file = export(
+            ledger,
+            replica.charters(),
+            decided.subject,
+            DecisionSelector::Entry(entry.number),
+        );
         if decided.own {
             let own = matches!(file, Err(ExportError::OwnDecision { .. }));
             prop_assert!(own);
@@ -104,7 +109,7 @@ proptest! {
 }
 
 fn bundle(lone: &Lone, subject: u8, now: Time) -> Result<Vec<u8>, ExportError> {
-    let wanted = Wanted::AsOf(now);
+    let wanted = DecisionSelector::AsOf(now);
     export(&lone.ledger, lone.replica.charters(), SubjectTag([subject; 32]), wanted)
 }
 
@@ -131,7 +136,7 @@ fn a_lock_is_proven_as_it_was_taken_before_and_after_its_withdrawal() {
     let mut seen = Vec::new();
     for entry in journal(ledger) {
         let JournalEvent::Effective(decided) = &entry.event else { continue };
-        let wanted = Wanted::Entry(entry.number);
+        let wanted = DecisionSelector::Entry(entry.number);
         let file = export(ledger, charters, decided.subject, wanted).expect("it is proven");
         let verdict = verify(&file, Some(network.consortium().id())).expect("it verifies");
         let told = verdict.taken.entry.expect("an entry");
@@ -140,9 +145,10 @@ fn a_lock_is_proven_as_it_was_taken_before_and_after_its_withdrawal() {
     }
     let expected = [(Measure::Review, 2), (Measure::Lock, 2), (Measure::Review, 3)];
     assert_eq!(seen, expected, "what had come by then, and no more");
-    let wrong = export(ledger, charters, SubjectTag([1; 32]), Wanted::Entry(1));
+    let wrong = export(ledger, charters, SubjectTag([1; 32]), DecisionSelector::Entry(1));
     assert!(matches!(wrong, Err(ExportError::NoSuchEntry { entry: 1 })));
-    let nobody = export(ledger, charters, SubjectTag([8; 32]), Wanted::AsOf(network.now()));
+    let nobody =
+        export(ledger, charters, SubjectTag([8; 32]), DecisionSelector::AsOf(network.now()));
     assert!(matches!(nobody, Err(ExportError::NothingKnown)));
 }
 
@@ -203,7 +209,7 @@ fn a_line_that_was_exchanged_is_proven_as_it_is_and_follows_from_the_log() {
     lone.take(at(9), &[&seen[0], &seen[1]]);
     lone.take(at(9), &[&rival]);
     assert_eq!(proven(&lone, 3, at(10)).decided.announced_now, Measure::Review);
-    let then = Wanted::Entry(entry.number);
+    let then = DecisionSelector::Entry(entry.number);
     let then = export(&lone.ledger, lone.replica.charters(), SubjectTag([2; 32]), then);
     assert!(matches!(then, Err(ExportError::LineExchanged { .. })), "said, not made up: {then:?}");
     let first = Charter::clone(&consortium.charter);
@@ -238,7 +244,7 @@ fn what_stands_after_a_feeds_end_is_there_and_means_nothing() {
     let (ledger, charters) = (network.ledger(member(0)), network.replica(member(0)).charters());
     for (subject, ineligible) in [(1, None), (2, Some(Ineligible::FeedEnded))] {
         let subject = SubjectTag([subject; 32]);
-        let file = export(ledger, charters, subject, Wanted::AsOf(network.now()));
+        let file = export(ledger, charters, subject, DecisionSelector::AsOf(network.now()));
         let verdict = verify(&file.expect("it is proven"), Some(network.consortium().id()));
         let verdict = verdict.expect("it verifies");
         assert_eq!((verdict.statements[0].ineligible, verdict.charter_version), (ineligible, 2));
@@ -250,7 +256,7 @@ fn what_stands_after_a_feeds_end_is_there_and_means_nothing() {
     });
     let entry = entry.expect("it was announced").number;
     assert!(entry <= before);
-    let file = export(ledger, charters, SubjectTag([2; 32]), Wanted::Entry(entry));
+    let file = export(ledger, charters, SubjectTag([2; 32]), DecisionSelector::Entry(entry));
     let verdict = verify(&file.expect("it is proven"), None).expect("it verifies");
     assert_eq!((verdict.charter_version, verdict.statements[0].ineligible), (1, None));
     assert_eq!(gone_through(&network, member(0)), vec![]);
@@ -341,7 +347,7 @@ fn another_consortium_and_changed_files_prove_nothing() {
     let file = bundle(&lone, 1, at(10)).expect("it is proven");
     let other = Consortium::new(&Shape { members: 5, ..Shape::default() });
     let wrong = verify(&file, Some(other.id())).expect_err("another's");
-    assert!(matches!(wrong, NotVerified::OtherConsortium { .. }));
+    assert!(matches!(wrong, VerifyError::OtherConsortium { .. }));
     assert!(verify(&file, Some(ConsortiumId([0; 32]))).is_err());
     let unnamed = verify(&file, None).expect("it verifies");
     assert!(!unnamed.consortium_checked);
@@ -376,7 +382,7 @@ fn a_store_that_was_tampered_with_is_found_out() {
     );
     // And no bundle is made of it.
     let charters = network.replica(me).charters();
-    let made = export(&ledger, charters, subject, Wanted::AsOf(network.now()));
+    let made = export(&ledger, charters, subject, DecisionSelector::AsOf(network.now()));
     assert!(matches!(made, Err(ExportError::Unprovable(_))));
     // A byte of a record.
     let (key, mut row) = ledger.range_from(Column::Log, &[], 1).expect("memory").remove(0);

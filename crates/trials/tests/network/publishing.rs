@@ -2,8 +2,8 @@
 
 use interlock_engine::ledger::Column;
 use interlock_engine::replica::{
-    Effect, Input, MAX_FLAGS_ON_SUBJECT_A_DAY, OBSERVED_WHEN_SIGNED, PublishRefused, Published,
-    Repeated, Request, Step,
+    Effect, IdempotencyKey, Input, MAX_FLAGS_ON_SUBJECT_A_DAY, OBSERVED_WHEN_SIGNED,
+    PublishRefused, Published, Repeated, Step,
 };
 use interlock_record::{
     Digest, Dispute, MAX_BODY_BYTES, MAX_STATEMENTS, NEWEST_RULES, SALT_BYTES, Span, Statement,
@@ -24,7 +24,7 @@ fn ask(ticket: u64, statements: Vec<Statement>) -> Input {
 }
 
 fn ask_as(ticket: u64, key: &str, digest: u8, statements: Vec<Statement>) -> Input {
-    let request = Some(Request::new(key.to_owned(), Digest([digest; 32])));
+    let request = Some(IdempotencyKey::new(key.to_owned(), Digest([digest; 32])));
     Input::Publish { ticket, statements: drafts(statements), request }
 }
 

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use interlock_engine::ledger::rows::{DecisionRow, LogRow, RestoreRow, StoredRow};
 use interlock_engine::ledger::{Column, Draft, Ledger, MemoryLedger, MetaKey, Origin, Row};
-use interlock_engine::replica::{JournalEvent, Replica, Start};
+use interlock_engine::replica::{JournalEvent, Replica, SigningPrecondition};
 use interlock_record::{FeedId, Header, Span, Time, VerifiedRecord};
 use interlock_trials::checks::{journal, journal_is_true, records};
 use interlock_trials::consortium::{Consortium, Shape, feed};
@@ -60,8 +60,11 @@ fn rebuild(
     dice: &mut Dice,
 ) -> Replica {
     let open = |ledger: &MemoryLedger| {
-        Replica::open(ledger, consortium.opening(feed, Start::Careful { last_signed: None }))
-            .expect("opens")
+        Replica::open(
+            ledger,
+            consortium.opening(feed, SigningPrecondition::Careful { last_signed: None }),
+        )
+        .expect("opens")
     };
     let mut replica = open(ledger);
     while let Some(changes) = replica.rebuild(ledger, now).expect("memory does not fail") {
@@ -112,8 +115,9 @@ fn a_restored_record_that_its_member_did_not_sign_is_refused() {
             let changes = draft.into_changes();
             let mut ledger = good.clone();
             ledger.commit(&changes);
-            let opening =
-                network.consortium().opening(feed(0, 1), Start::Careful { last_signed: None });
+            let opening = network
+                .consortium()
+                .opening(feed(0, 1), SigningPrecondition::Careful { last_signed: None });
             let mut replica = Replica::open(&ledger, opening).expect("opens");
             let refused = loop {
                 match replica.rebuild(&ledger, network.clock(member)) {

@@ -2,7 +2,7 @@
 //! come to, whatever happens meanwhile.
 
 use interlock_engine::ledger::{BASE_FORMAT, Column, Feature, Ledger as _, MetaKey};
-use interlock_engine::replica::{JournalEvent, Replica, Start};
+use interlock_engine::replica::{JournalEvent, Replica, SigningPrecondition};
 use interlock_record::{
     Dispute, Measure, Recall, Statement, SubjectTag, Time, VerifiedRecord, WithdrawCause,
 };
@@ -123,7 +123,7 @@ fn killed_at_any_step_a_recall_ends_where_it_would_have_ended() {
         // What this step would have changed is lost.
         let inputs = vec![interlock_engine::replica::Input::Tick];
         lone.replica.step(&lone.ledger, now(), inputs).expect("memory does not fail");
-        lone.reopen_unasked(Start::Careful { last_signed: None });
+        lone.reopen_unasked(SigningPrecondition::Careful { last_signed: None });
         finish(&mut lone);
         assert!(lone.ledger == undisturbed.ledger, "killed in step {killed}");
     }

@@ -4,12 +4,13 @@ use std::cell::Cell;
 
 use interlock_engine::ledger::rows::{DecisionRow, IndexRow, StoredRow as _, measure};
 use interlock_engine::ledger::{
-    BRAKE_WINDOW, Column, Draft, Ledger, LedgerFault, MemoryLedger, Row,
+    BRAKE_WINDOW, Column, Draft, Ledger, LedgerError, MemoryLedger, Row,
 };
 use interlock_engine::local::{BrakeSettings, LocalSettings};
 use interlock_engine::replica::{
     CustomerDraft, CustomerIdentifier, CustomersChange, Effect, Input, MAX_FLAGS_ON_SUBJECT_A_DAY,
-    NotSigning, PublishRefused, Published, Replica, SEEN_EVERY, SignedHead, Start, head_of,
+    NotSigning, PublishRefused, Published, Replica, SEEN_EVERY, SignedHead, SigningPrecondition,
+    head_of,
 };
 use interlock_record::{FeedId, Measure, Seen, SeenHead, Statement, Time};
 use interlock_trials::consortium::{Consortium, Shape, feed};
@@ -26,7 +27,7 @@ fn replica(quota: Option<(u64, &str)>) -> Lone {
 /// Replaces the replica as a takeover does. No peer has answered the new one.
 fn take_over(lone: &mut Lone, settings: LocalSettings, last_run: Time) {
     let last_signed = head_of(&lone.ledger, lone.feed).expect("memory does not fail");
-    let opening = lone.consortium.opening(lone.feed, Start::Resumed { last_signed });
+    let opening = lone.consortium.opening(lone.feed, SigningPrecondition::Resumed { last_signed });
     lone.replica = Replica::open(&lone.ledger, opening)
         .and_then(|replica| replica.with_settings(&lone.ledger, settings))
         .expect("opens")
@@ -83,7 +84,7 @@ fn it_does_not_sign_on_a_ledger_without_its_last_record() {
     publish(&mut lone, at(0), vec![flag(1, at(0))]).expect("signed");
     let last_signed: Option<SignedHead> = head_of(&lone.ledger, lone.feed).expect("readable");
     lone.ledger = stale;
-    lone.reopen_unasked(Start::Resumed { last_signed });
+    lone.reopen_unasked(SigningPrecondition::Resumed { last_signed });
     assert!(matches!(lone.replica.not_signing(at(1)), Some(NotSigning::OwnRecordsMissing(_))));
 }
 
@@ -102,7 +103,7 @@ fn the_daily_limit_of_flags_still_holds() {
 struct Counting<'a>(&'a MemoryLedger, Cell<usize>);
 
 impl Ledger for Counting<'_> {
-    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerFault> {
+    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerError> {
         self.1.set(self.1.get() + usize::from(column == Column::Log));
         self.0.get(column, key)
     }
@@ -113,7 +114,7 @@ impl Ledger for Counting<'_> {
         from: &[u8],
         to: &[u8],
         most: usize,
-    ) -> Result<Vec<Row>, LedgerFault> {
+    ) -> Result<Vec<Row>, LedgerError> {
         self.0.range(column, from, to, most)
     }
 }
@@ -128,7 +129,8 @@ fn the_quota_is_restored_from_the_index_or_from_an_older_programs_records() {
     let used = |lone: &Lone| lone.replica.quota_use(lone.now).expect("it has a quota").used;
     assert_eq!(used(&lone), 600);
     let counting = Counting(&lone.ledger, Cell::new(0));
-    let opening = lone.consortium.opening(lone.feed, Start::Resumed { last_signed: None });
+    let opening =
+        lone.consortium.opening(lone.feed, SigningPrecondition::Resumed { last_signed: None });
     lone.replica = Replica::open(&counting, opening).expect("opens");
     assert!(counting.1.get() < 5, "{} records were read", counting.1.get());
     assert_eq!(used(&lone), 600);

@@ -4,9 +4,9 @@ use std::cell::Cell;
 
 use interlock_engine::ledger::rows::{RetentionRow, StoredRow};
 use interlock_engine::ledger::{
-    Column, Draft, Ledger, LedgerFault, MemoryLedger, PENDING_ERASURES, Row, feed_key,
+    Column, Draft, Ledger, LedgerError, MemoryLedger, PENDING_ERASURES, Row, feed_key,
 };
-use interlock_engine::replica::{Input, Replica, RetentionRound, Start, record_at};
+use interlock_engine::replica::{Input, Replica, RetentionRound, SigningPrecondition, record_at};
 use interlock_record::{
     Erase, EraseGround, FeedHead, FeedId, Seen, SeenHead, Statement, StatementId, Time,
     VerifiedRecord,
@@ -38,7 +38,7 @@ impl<'a> Counting<'a> {
 }
 
 impl Ledger for Counting<'_> {
-    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerFault> {
+    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerError> {
         if column == Column::Log {
             self.records.set(self.records.get() + 1);
         }
@@ -52,7 +52,7 @@ impl Ledger for Counting<'_> {
         from: &[u8],
         to: &[u8],
         most: usize,
-    ) -> Result<Vec<Row>, LedgerFault> {
+    ) -> Result<Vec<Row>, LedgerError> {
         assert_ne!(column, Column::Log, "it is counted one by one");
         let rows = self.ledger.range(column, from, to, most)?;
         self.rows.set(self.rows.get() + rows.len());
@@ -187,7 +187,10 @@ impl World {
         change(&mut draft);
         let changes = draft.into_changes();
         self.lone.ledger.commit(&changes);
-        self.lone.reopen_unasked(Start::Forced { reason: "a test".to_owned(), last_signed: None });
+        self.lone.reopen_unasked(SigningPrecondition::Forced {
+            reason: "a test".to_owned(),
+            last_signed: None,
+        });
     }
 
     pub(super) fn pending(&self) -> usize {

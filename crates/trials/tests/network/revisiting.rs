@@ -7,7 +7,7 @@ use interlock_engine::charter::SignedCharter;
 use interlock_engine::ledger::rows::{DecisionRow, RevisitRow, SettingsRow, StoredRow as _};
 use interlock_engine::ledger::{Column, Draft, Ledger as _, MemoryLedger, MetaKey};
 use interlock_engine::local::{LocalSettings, Overlay};
-use interlock_engine::replica::{Input, MAX_REVISITS_A_STEP, Replica, Start};
+use interlock_engine::replica::{Input, MAX_REVISITS_A_STEP, Replica, SigningPrecondition};
 use interlock_record::{MemberId, Statement, SubjectTag, Time, VerifiedRecord};
 use interlock_trials::checks::journal_is_true;
 use interlock_trials::consortium::{Consortium, Shape, feed, member};
@@ -83,7 +83,8 @@ fn amend(lone: &mut Lone) {
 }
 
 fn open(lone: &Lone, settings: &LocalSettings) -> Replica {
-    let opening = lone.consortium.opening(lone.feed, Start::Careful { last_signed: None });
+    let opening =
+        lone.consortium.opening(lone.feed, SigningPrecondition::Careful { last_signed: None });
     Replica::open(&lone.ledger, opening)
         .and_then(|replica| replica.with_settings(&lone.ledger, settings.clone()))
         .expect("opens")

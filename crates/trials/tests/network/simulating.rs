@@ -5,8 +5,8 @@ use interlock_engine::ledger::rows::{DecisionRow, LocalRow, StoredRow as _, meas
 use interlock_engine::ledger::{Column, Ledger as _};
 use interlock_engine::local::{LocalSettings, Mode, Overlay};
 use interlock_engine::replica::{
-    Effect, Input, MAX_REVISITS_A_STEP, MAX_SIMULATED_FLAGS, PublishRefused, Published, Replica,
-    Request, Start, Step,
+    Effect, IdempotencyKey, Input, MAX_REVISITS_A_STEP, MAX_SIMULATED_FLAGS, PublishRefused,
+    Published, Replica, SigningPrecondition, Step,
 };
 use interlock_record::{Digest, Measure, Reason, Statement};
 use interlock_trials::checks::{count, journal, journal_is_true};
@@ -21,7 +21,7 @@ pub(crate) fn set(lone: &mut Lone, settings: LocalSettings) {
     let consortium = lone.consortium.clone();
     lone.replica = Replica::open(
         &lone.ledger,
-        consortium.opening(lone.feed, Start::Careful { last_signed: None }),
+        consortium.opening(lone.feed, SigningPrecondition::Careful { last_signed: None }),
     )
     .and_then(|replica| replica.with_settings(&lone.ledger, settings))
     .expect("opens");
@@ -102,7 +102,7 @@ fn flags_for_a_simulated_reason_are_decided_and_journaled_and_never_leave() {
 fn a_simulated_flag_tried_again_is_one_and_they_are_bounded() {
     let (mut lone, _) = simulating(Mode::Real, &[Reason::Overdue]);
     let once = |lone: &mut Lone, ms, statement, key: &str, digest: u8| {
-        let request = Some(Request::new(key.to_owned(), Digest([digest; 32])));
+        let request = Some(IdempotencyKey::new(key.to_owned(), Digest([digest; 32])));
         let statements = drafts(vec![statement]);
         published(&lone.step(at(ms), vec![Input::Publish { ticket: 1, statements, request }]))
     };

@@ -1,11 +1,12 @@
 //! Retention of the journal and of idempotency keys.
 
-use interlock_engine::ledger::{BASE_FORMAT, Column, Feature, Ledger as _, LedgerFault, MetaKey};
-use interlock_engine::local::{Act, LocalRefused, LocalSettings, RetentionSettings};
-use interlock_engine::proof::{ExportError, Wanted, export};
+use interlock_engine::ledger::{BASE_FORMAT, Column, Feature, Ledger as _, LedgerError, MetaKey};
+use interlock_engine::local::{ActionError, LocalSettings, ManualAction, RetentionSettings};
+use interlock_engine::proof::{DecisionSelector, ExportError, export};
 use interlock_engine::replica::{
-    ActRequest, Effect, EntryFilter, Input, JournalEvent, MAX_TRIMMED_PER_STEP, Repeated, Replica,
-    Request, Start, Step, journal_floor, read_journal, read_retained_journal,
+    ActRequest, Effect, EntryFilter, IdempotencyKey, Input, JournalEvent, MAX_TRIMMED_PER_STEP,
+    Repeated, Replica, SigningPrecondition, Step, journal_floor, read_journal,
+    read_retained_journal,
 };
 use interlock_record::{Digest, Measure, Severity, Span, Statement, Time};
 use interlock_trials::checks::{count, journal};
@@ -26,7 +27,8 @@ pub(crate) fn keeping(days: u16) -> LocalSettings {
 
 /// Opens the replica again with these settings.
 pub(crate) fn restart(lone: &mut Lone, settings: LocalSettings) {
-    let opening = lone.consortium.opening(lone.feed, Start::Careful { last_signed: None });
+    let opening =
+        lone.consortium.opening(lone.feed, SigningPrecondition::Careful { last_signed: None });
     let replica = Replica::open(&lone.ledger, opening);
     lone.replica = replica.and_then(|it| it.with_settings(&lone.ledger, settings)).expect("opens");
     lone.answered();
@@ -69,7 +71,7 @@ fn purges(steps: &[Step]) -> usize {
 }
 
 fn publish(lone: &mut Lone, now: Time, key: &str, statement: Statement) -> Repeated {
-    let request = Some(Request::new(key.to_owned(), Digest([1; 32])));
+    let request = Some(IdempotencyKey::new(key.to_owned(), Digest([1; 32])));
     let input = Input::Publish { ticket: 1, statements: drafts(vec![statement]), request };
     done(&lone.step(now, vec![input]), 1).repeated
 }
@@ -120,7 +122,7 @@ fn a_reader_below_the_floor_is_told_also_if_nothing_is_left() {
         for (from, filter) in [(1, EntryFilter::All), (through, EntryFilter::Changes)] {
             let refused = read_journal(&lone.ledger, from, 10, filter);
             assert!(
-                matches!(refused, Err(LedgerFault::JournalTrimmed { first }) if first == through + 1)
+                matches!(refused, Err(LedgerError::JournalTrimmed { first }) if first == through + 1)
             );
         }
         let kept = read_journal(&lone.ledger, through + 1, 10, EntryFilter::All).expect("no gap");
@@ -156,7 +158,7 @@ fn a_jump_at_a_start_is_noticed_although_the_journal_is_empty() {
     add_entries(&mut lone, day(0), 1);
     trim(&mut lone, day(401));
     assert_eq!(count(&lone.ledger, Column::Journal), 0);
-    lone.reopen_unasked(Start::Careful { last_signed: None });
+    lone.reopen_unasked(SigningPrecondition::Careful { last_signed: None });
     lone.now = day(5_000);
     lone.tick(day(5_000));
     assert!(lone.replica.horizon(day(5_000)) <= day(401));
@@ -198,7 +200,7 @@ fn a_kept_entry_has_the_same_proof_after_a_charter_and_a_fork_were_trimmed() {
     );
     let [old, new] = [announced.next(), announced.next_back()].map(|it| it.expect("both").number);
     let prove = |lone: &Lone, entry| {
-        export(&lone.ledger, lone.replica.charters(), subject(1), Wanted::Entry(entry))
+        export(&lone.ledger, lone.replica.charters(), subject(1), DecisionSelector::Entry(entry))
     };
     let before = prove(&lone, new).expect("it is proven");
     trim(&mut lone, day(402));
@@ -251,15 +253,15 @@ fn the_key_of_a_pending_approval_stays() {
     settings.retention.idempotency_keys = Some(secs(1));
     let mut lone = replica(settings);
     let ask = |lone: &mut Lone, now: Time| {
-        let act = Act::Override { measure: Measure::Lock, until: day(20) };
+        let act = ManualAction::Override { measure: Measure::Lock, until: day(20) };
         let request = ActRequest {
             token: Some("li".to_owned()),
-            request: Some(Request::new("key".to_owned(), Digest([1; 32]))),
+            request: Some(IdempotencyKey::new("key".to_owned(), Digest([1; 32]))),
             ..ActRequest::new(subject(1).into(), act, person())
         };
         let effects = lone.step(now, vec![Input::Local { ticket: 1, request }]).effects;
         let is_pending = |it: &Effect| {
-            matches!(it, Effect::LocalDone { result: Err(LocalRefused::Pending(1)), .. })
+            matches!(it, Effect::ActionOutcome { result: Err(ActionError::Pending(1)), .. })
         };
         assert!(effects.iter().any(is_pending), "{effects:?}");
     };

@@ -4,10 +4,10 @@
 use std::sync::{Arc, Mutex};
 
 use interlock_engine::ledger::rows::LoanStatus;
-use interlock_engine::local::Person;
+use interlock_engine::local::Actor;
 use interlock_engine::replica::{
-    Effect, Input, Opening, PublishRefused, Published, Repeated, Replica, Request, Seed, Start,
-    Step, own_case_number,
+    Effect, IdempotencyKey, Input, PublishRefused, Published, Repeated, Replica, ReplicaConfig,
+    Seed, SigningPrecondition, Step, own_case_number,
 };
 use interlock_record::{
     Digest, Dispute, Domain, Header, PendingRequest, PublicKey, Signature, Signer, SigningFailed,
@@ -111,8 +111,9 @@ fn lone_in(consortium: Consortium) -> (Lone, Arc<Strict>) {
 
 /// Starts the node on what its ledger and the signer have.
 fn start(lone: &mut Lone, strict: &Arc<Strict>) {
-    let opening = lone.consortium.opening(lone.feed, Start::Careful { last_signed: None });
-    let opening = Opening { signer: strict.clone(), ..opening };
+    let opening =
+        lone.consortium.opening(lone.feed, SigningPrecondition::Careful { last_signed: None });
+    let opening = ReplicaConfig { signer: strict.clone(), ..opening };
     lone.replica = Replica::open(&lone.ledger, opening).expect("it opens");
     lone.answered();
 }
@@ -123,7 +124,7 @@ fn comes(strict: &Strict, ways: &[Way]) {
 
 fn asks(ticket: u64, statements: Vec<Statement>) -> Input {
     let key = format!("key {ticket}");
-    let request = Some(Request::new(key, Digest([1; 32])));
+    let request = Some(IdempotencyKey::new(key, Digest([1; 32])));
     Input::Publish { ticket, statements: drafts(statements), request }
 }
 
@@ -228,11 +229,11 @@ fn a_record_that_came_back_from_others_is_not_asked_for_again() {
 #[test]
 fn what_a_person_asked_for_is_in_the_audit_log_once_it_is_done() {
     let (mut lone, strict) = lone();
-    let person = Person::new("li.na", "C-1", Some(1_000)).expect("a person");
+    let person = Actor::new("li.na", "C-1", Some(1_000)).expect("a person");
     let attested = |ticket| Input::Attested {
         ticket,
         statements: drafts(flags(1)),
-        request: Some(Request::new("k".into(), Digest([1; 32]))),
+        request: Some(IdempotencyKey::new("k".into(), Digest([1; 32]))),
         person: person.clone(),
     };
     comes(&strict, &[Way::Lost, Way::Lost]);
@@ -288,8 +289,8 @@ fn the_case_number_of_an_application_outlives_a_crash_before_it_is_signed() {
 #[test]
 fn a_signature_that_came_and_was_not_committed_is_asked_for_again() {
     let (mut lone, strict) = lone();
-    let person = Person::new("li.na", "C-1", Some(1_000)).expect("a person");
-    let request = Some(Request::new("k".into(), Digest([1; 32])));
+    let person = Actor::new("li.na", "C-1", Some(1_000)).expect("a person");
+    let request = Some(IdempotencyKey::new("k".into(), Digest([1; 32])));
     let asked = Input::Attested { ticket: 1, statements: drafts(flags(3)), request, person };
     lone.replica.step(&lone.ledger, at(1), vec![asked]).expect("memory does not fail");
     start(&mut lone, &strict);

@@ -1,7 +1,9 @@
 //! Helpers of these tests: short ways to say things.
 
 use interlock_engine::ledger::MemoryLedger;
-use interlock_engine::replica::{Drafted, Effect, Extent, HeadClaim, Input, Replica, Start, Step};
+use interlock_engine::replica::{
+    Effect, FrontierCompleteness, HeadClaim, Input, Replica, SaltedDraft, SigningPrecondition, Step,
+};
 use interlock_record::{
     FeedId, Flag, MemberId, Span, Statement, StatementId, SubjectTag, Time, VerifiedRecord,
     Withdraw, WithdrawCause, statement_id,
@@ -59,19 +61,20 @@ impl Lone {
     /// A replica that may sign: all others have told it that they know nothing.
     pub(crate) fn new(consortium: Consortium, feed: FeedId) -> Self {
         let ledger = MemoryLedger::default();
-        let replica = open(&consortium, &ledger, feed, Start::Careful { last_signed: None });
+        let replica =
+            open(&consortium, &ledger, feed, SigningPrecondition::Careful { last_signed: None });
         let mut lone = Self { consortium, feed, replica, ledger, now: at(0) };
         lone.asked();
         lone
     }
 
     pub(crate) fn reopen(&mut self) {
-        self.reopen_unasked(Start::Careful { last_signed: None });
+        self.reopen_unasked(SigningPrecondition::Careful { last_signed: None });
         self.asked();
     }
 
     /// Opens it again; nobody has answered it yet.
-    pub(crate) fn reopen_unasked(&mut self, start: Start) {
+    pub(crate) fn reopen_unasked(&mut self, start: SigningPrecondition) {
         self.replica = open(&self.consortium, &self.ledger, self.feed, start);
     }
 
@@ -108,22 +111,31 @@ impl Lone {
     }
 }
 
-fn open(consortium: &Consortium, ledger: &MemoryLedger, feed: FeedId, start: Start) -> Replica {
+fn open(
+    consortium: &Consortium,
+    ledger: &MemoryLedger,
+    feed: FeedId,
+    start: SigningPrecondition,
+) -> Replica {
     Replica::open(ledger, consortium.opening(feed, start)).expect("opens")
 }
 
 /// A peer announces heads, without signatures.
-pub(crate) fn frontier(from: MemberId, heads: Vec<HeadClaim>, extent: Extent) -> Input {
+pub(crate) fn frontier(
+    from: MemberId,
+    heads: Vec<HeadClaim>,
+    extent: FrontierCompleteness,
+) -> Input {
     Input::Frontier { from, heads, charters: None, extent, signed: Vec::new() }
 }
 
 /// A peer tells that it knows no record at all.
 pub(crate) fn knows_nothing(from: MemberId) -> Input {
-    frontier(from, Vec::new(), Extent::Complete)
+    frontier(from, Vec::new(), FrontierCompleteness::Complete)
 }
 
-pub(crate) fn drafts(statements: Vec<Statement>) -> Vec<Drafted> {
-    statements.into_iter().map(|statement| Drafted::new([9; 16], statement)).collect()
+pub(crate) fn drafts(statements: Vec<Statement>) -> Vec<SaltedDraft> {
+    statements.into_iter().map(|statement| SaltedDraft::new([9; 16], statement)).collect()
 }
 
 pub(crate) fn pulls(step: &Step) -> usize {

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use clap::{Args, Subcommand};
-use interlock_node::{Config, Materials, StartFault, cluster};
+use interlock_node::{Config, LoadedConfig, StartFailureKind, cluster};
 use serde::Serialize;
 
 use super::config_args::ConfigArgs;
@@ -152,7 +152,7 @@ impl ClusterCommand {
 }
 
 /// Reads the configuration and the keys, as a start of the node does.
-fn load(args: &ConfigArgs) -> anyhow::Result<Materials> {
+fn load(args: &ConfigArgs) -> anyhow::Result<LoadedConfig> {
     let config = Config::load(args.path()).map_err(|error| bad_input(&error))?;
     if config.cluster.is_none() {
         let (path, section) = (quoted(args.path()), manual::CLUSTER_SETUP);
@@ -164,14 +164,14 @@ fn load(args: &ConfigArgs) -> anyhow::Result<Materials> {
 
 /// Gives an error that retrying cannot fix the exit code that `node run` has for it.
 fn classified(error: anyhow::Error) -> anyhow::Error {
-    match StartFault::of(&error) {
-        Some(StartFault::Lasting) => bad_input(&error),
-        Some(StartFault::Passing) | None => error,
+    match StartFailureKind::of(&error) {
+        Some(StartFailureKind::Lasting) => bad_input(&error),
+        Some(StartFailureKind::Passing) | None => error,
     }
 }
 
 impl Init {
-    async fn run(&self, materials: Materials, output: &mut Output) -> anyhow::Result<Exit> {
+    async fn run(&self, materials: LoadedConfig, output: &mut Output) -> anyhow::Result<Exit> {
         if self.replace {
             self.consent.ask(REPLACE_CLUSTER).await?;
         }
@@ -189,7 +189,7 @@ impl Init {
 }
 
 impl Join {
-    async fn run(&self, materials: Materials, output: &mut Output) -> anyhow::Result<Exit> {
+    async fn run(&self, materials: LoadedConfig, output: &mut Output) -> anyhow::Result<Exit> {
         if self.replace {
             self.consent.ask(REPLACE_STORE).await?;
         }
@@ -217,7 +217,7 @@ impl StepDown {
 }
 
 impl Detach {
-    async fn run(&self, materials: Materials, output: &mut Output) -> anyhow::Result<Exit> {
+    async fn run(&self, materials: LoadedConfig, output: &mut Output) -> anyhow::Result<Exit> {
         self.consent.ask(if self.force { FORCE_DETACH } else { DETACH }).await?;
         let cluster::Detached { step, forced } =
             Box::pin(cluster::detach(materials, self.force)).await.map_err(classified)?;

@@ -9,7 +9,7 @@ use interlock_node::hardening;
 use interlock_node::open_files;
 use interlock_node::service_manager;
 use interlock_node::transport::Tcp;
-use interlock_node::{Config, FirstSignature, Materials, StartFault};
+use interlock_node::{Config, FirstSignature, LoadedConfig, StartFailureKind};
 use tokio::signal::unix::{SignalKind, signal};
 use tracing_subscriber::EnvFilter;
 use tracing_subscriber::filter::{FilterExt as _, filter_fn};
@@ -114,9 +114,9 @@ impl Run {
                 is_ready.set(true);
                 tokio::spawn(service_manager::report(services));
             });
-            ended.await.map_err(|error| match StartFault::of(&error) {
+            ended.await.map_err(|error| match StartFailureKind::of(&error) {
                 // A service manager need not try again.
-                Some(StartFault::Lasting) if !is_ready.get() => bad_input(&error),
+                Some(StartFailureKind::Lasting) if !is_ready.get() => bad_input(&error),
                 _ => error,
             })
         })?;
@@ -125,11 +125,11 @@ impl Run {
 }
 
 /// Hardens this process, then reads the keys and the other files that the configuration names.
-pub(super) fn materials(config: Config) -> anyhow::Result<Materials> {
+pub(super) fn materials(config: Config) -> anyhow::Result<LoadedConfig> {
     harden(config.allow_core_dumps)?;
-    config.materials().map_err(|error| match StartFault::of(&error) {
-        Some(StartFault::Passing) => error,
-        Some(StartFault::Lasting) | None => bad_input(&error),
+    config.materials().map_err(|error| match StartFailureKind::of(&error) {
+        Some(StartFailureKind::Passing) => error,
+        Some(StartFailureKind::Lasting) | None => bad_input(&error),
     })
 }
 

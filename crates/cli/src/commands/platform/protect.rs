@@ -2,7 +2,7 @@
 
 use clap::Args;
 use interlock_client::Client;
-use interlock_client::view::Account;
+use interlock_client::view::ExplanationView;
 use interlock_record::{IdType, Reason};
 use interlock_wire::v1;
 
@@ -71,7 +71,7 @@ impl Protect {
     }
 }
 
-fn remaining_markers(account: &Account) -> Vec<String> {
+fn remaining_markers(account: &ExplanationView) -> Vec<String> {
     let markers = account
         .flags
         .iter()
@@ -81,7 +81,7 @@ fn remaining_markers(account: &Account) -> Vec<String> {
         .collect()
 }
 
-fn next_steps(Account { borrower, flags, .. }: &Account) -> Vec<String> {
+fn next_steps(ExplanationView { borrower, flags, .. }: &ExplanationView) -> Vec<String> {
     let protection = borrower.protection.iter();
     let mut notes: Vec<String> =
         protection.map(|it| format!("protected until {}", time_or_dash(it.until))).collect();

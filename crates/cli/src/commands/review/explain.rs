@@ -6,7 +6,7 @@ use std::fmt;
 
 use clap::Args;
 use interlock_client::explanation::Explanation;
-use interlock_client::view::{Account, DecisionView, EndingView, Standing};
+use interlock_client::view::{DecisionView, EndingView, ExplanationView, Standing};
 use interlock_i18n::Language;
 use jiff::tz::TimeZone;
 
@@ -80,7 +80,7 @@ impl Explain {
 }
 
 /// The fixed form, for programs. People get the text for staff.
-impl Render for Account {
+impl Render for ExplanationView {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let decision = &self.decision;
         writeln!(f, "subject  {}", decision.subject)?;

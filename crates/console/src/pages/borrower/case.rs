@@ -1,6 +1,8 @@
 //! Everything that the node returns on one person, as typed views.
 
-use interlock_client::view::{Account, ActivityView, FlagView, LoanView, Notice, Standing, Term};
+use interlock_client::view::{
+    ActivityView, ExplanationView, FlagView, LoanView, Notice, Standing, Term,
+};
 use interlock_client::{Error, Language, Reason, Severity, v1};
 use interlock_i18n::{Message, msg};
 use interlock_report::history::{Dispute, FlagHistory};
@@ -11,7 +13,7 @@ use crate::pages::action::Task;
 use crate::staff::Staff;
 
 pub(crate) struct Case {
-    pub account: Account,
+    pub account: ExplanationView,
     pub notice: Notice,
     /// The rules on applications and loans that trigger the measure.
     pub activity_rules: Vec<ActivityView>,

@@ -8,7 +8,7 @@ use interlock_client::explanation::duration;
 use interlock_client::view::Term;
 use interlock_i18n::{Message, msg};
 use interlock_import::loans::{self, Quota, Remaining};
-use interlock_import::{Counts, Fate, Input, Kind, Measures, activity, customers};
+use interlock_import::{Counts, Input, Kind, Measures, RowOutcome, activity, customers};
 
 use super::answers::Trouble;
 use super::causes::Cause;
@@ -229,10 +229,10 @@ fn remarks(input: &Input) -> Vec<Remark> {
     for remark in input.rows.remarks() {
         let cause = Cause::of(remark.cause);
         let rank = match remark.fate {
-            Fate::Refused => 0,
-            Fate::Applied | Fate::Unchanged => 1,
-            Fate::Skipped if cause.is_waiting() => 2,
-            Fate::Skipped => 3,
+            RowOutcome::Refused => 0,
+            RowOutcome::Applied | RowOutcome::Unchanged => 1,
+            RowOutcome::Skipped if cause.is_waiting() => 2,
+            RowOutcome::Skipped => 3,
         };
         let sheet = remark.sheet.filter(|_| has_sheets);
         groups.entry((rank, cause, sheet)).or_default().extend(remark.lines);

@@ -7,7 +7,7 @@ use interlock_record::{MemberId, Position, Recall, Time};
 use super::lines::{ActivityLine, FlagLine, Kind, Line};
 use super::{EvidenceFile, SubjectEvidence};
 use crate::evidence::{
-    Activity, Cure, Dispute, Flag, Ground, Hold, Receipt, Resolve, Withdrawal, recalls,
+    Activity, Cure, Dispute, Flag, Hold, Receipt, ReceiptBasis, Resolve, Withdrawal, recalls,
 };
 
 /// Yields each subject of a file with its evidence. Lines are named by their indices.
@@ -117,9 +117,9 @@ impl<'a> Assembly<'a> {
                 Kind::Receipt { measure, caused_by, .. } => {
                     let known = caused_by.iter().filter_map(|id| flags.get(id).copied());
                     let ground = if caused_by.is_empty() {
-                        Ground::Unnamed
+                        ReceiptBasis::Unnamed
                     } else {
-                        Ground::Flags(known.collect())
+                        ReceiptBasis::Flags(known.collect())
                     };
                     evidence.receipts.push(Receipt { position, measure: *measure, ground });
                 }

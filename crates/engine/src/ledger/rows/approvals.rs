@@ -4,7 +4,7 @@ use interlock_record::{SubjectTag, Time};
 use prost::Message;
 
 use super::{ActRow, LoanIdentifierRow, StoredRow};
-use crate::ledger::{APPROVALS, Column, Ledger, LedgerFault, approval_key, row};
+use crate::ledger::{APPROVALS, Column, Ledger, LedgerError, approval_key, row};
 
 /// A request for approval. It exists until it is approved, rejected or expired.
 #[derive(Clone, PartialEq, Eq, Message)]
@@ -62,16 +62,16 @@ impl ApprovalRow {
     /// The request with this id, if it is pending at `now`.
     ///
     /// # Errors
-    /// [`LedgerFault`].
-    pub fn find(ledger: &dyn Ledger, id: u64, now: Time) -> Result<Option<Self>, LedgerFault> {
+    /// [`LedgerError`].
+    pub fn find(ledger: &dyn Ledger, id: u64, now: Time) -> Result<Option<Self>, LedgerError> {
         Ok(row::<Self>(ledger, &approval_key(id))?.filter(|it| !it.is_expired(now)))
     }
 
     /// The requests that can still be approved at `now`, the oldest first.
     ///
     /// # Errors
-    /// [`LedgerFault`].
-    pub fn pending(ledger: &dyn Ledger, now: Time) -> Result<Vec<Self>, LedgerFault> {
+    /// [`LedgerError`].
+    pub fn pending(ledger: &dyn Ledger, now: Time) -> Result<Vec<Self>, LedgerError> {
         let mut rows = Self::stored(ledger)?;
         rows.retain(|it| !it.is_expired(now) && it.superseded_by.is_none());
         Ok(rows)
@@ -88,7 +88,7 @@ impl ApprovalRow {
     }
 
     /// All requests, including expired ones that have not been removed yet.
-    pub(crate) fn stored(ledger: &dyn Ledger) -> Result<Vec<Self>, LedgerFault> {
+    pub(crate) fn stored(ledger: &dyn Ledger) -> Result<Vec<Self>, LedgerError> {
         let rows = ledger.prefix(Column::Meta, APPROVALS)?;
         rows.iter().map(|(_, value)| <Self as StoredRow>::decode(value)).collect()
     }

@@ -6,7 +6,7 @@ use interlock_record::{FeedId, Position, Statement, StatementId, SubjectTag};
 use super::compact::{Reader, Writer};
 use super::packed::{pack, unpack};
 use super::{Encoding, StoredRow, corrupt};
-use crate::ledger::{Column, LedgerFault};
+use crate::ledger::{Column, LedgerError};
 
 /// An accepted statement and its position.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -27,7 +27,7 @@ pub struct StatementRow {
 
 /// A decoded statement.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Placed {
+pub struct PositionedStatement {
     /// Its position among all statements.
     pub position: Position,
     /// Its id.
@@ -69,11 +69,11 @@ impl StatementRow {
     /// Decodes the statement. It was checked under the charter's rules before it was stored.
     ///
     /// # Errors
-    /// [`LedgerFault::Corrupt`].
-    pub fn placed(&self) -> Result<Placed, LedgerFault> {
+    /// [`LedgerError::Corrupt`].
+    pub fn placed(&self) -> Result<PositionedStatement, LedgerError> {
         let statement = Statement::reread(&self.statement)
             .ok_or_else(|| corrupt(Column::Evidence, &"a statement that does not decode"))?;
-        Ok(Placed { position: self.position, id: self.id, statement, held: self.held })
+        Ok(PositionedStatement { position: self.position, id: self.id, statement, held: self.held })
     }
 
     /// The row's bytes.
@@ -86,8 +86,8 @@ impl StatementRow {
     /// The row of these bytes, which stand in `column`.
     ///
     /// # Errors
-    /// [`LedgerFault::Corrupt`].
-    pub fn from_bytes(column: Column, bytes: &[u8]) -> Result<Self, LedgerFault> {
+    /// [`LedgerError::Corrupt`].
+    pub fn from_bytes(column: Column, bytes: &[u8]) -> Result<Self, LedgerError> {
         let mut from = Reader::new(bytes);
         let row = Self::read(None, &mut from).filter(|_| from.is_empty());
         row.ok_or_else(|| corrupt(column, &"no statement"))
@@ -172,7 +172,7 @@ fn read_all(
     column: Column,
     bytes: &[u8],
     subject: Option<SubjectTag>,
-) -> Result<Vec<StatementRow>, LedgerFault> {
+) -> Result<Vec<StatementRow>, LedgerError> {
     let mut from = Reader::new(bytes);
     let mut statements = Vec::new();
     while !from.is_empty() {
@@ -206,7 +206,7 @@ impl EvidenceRow {
     }
 
     /// Whether an encoded row has a statement at this position.
-    pub(crate) fn has(bytes: &[u8], position: Position) -> Result<bool, LedgerFault> {
+    pub(crate) fn has(bytes: &[u8], position: Position) -> Result<bool, LedgerError> {
         let mut from = Reader::new(bytes);
         while !from.is_empty() {
             let other = StatementRow::skip(&mut from);
@@ -220,21 +220,21 @@ impl EvidenceRow {
     /// The row of these bytes, kept under `subject`.
     ///
     /// # Errors
-    /// [`LedgerFault::Corrupt`].
-    pub fn from_bytes(subject: SubjectTag, bytes: &[u8]) -> Result<Self, LedgerFault> {
+    /// [`LedgerError::Corrupt`].
+    pub fn from_bytes(subject: SubjectTag, bytes: &[u8]) -> Result<Self, LedgerError> {
         Ok(Self { statements: read_all(Column::Evidence, bytes, Some(subject))? })
     }
 
     /// Inserts a statement into an encoded row; none if the row has it already.
     ///
     /// # Errors
-    /// [`LedgerFault::Corrupt`].
+    /// [`LedgerError::Corrupt`].
     pub fn insert(
         subject: SubjectTag,
         mut bytes: Vec<u8>,
         row: &StatementRow,
         encoding: Encoding,
-    ) -> Result<Option<Vec<u8>>, LedgerFault> {
+    ) -> Result<Option<Vec<u8>>, LedgerError> {
         let mut from = Reader::new(&bytes);
         let mut place = 0;
         while !from.is_empty() {
@@ -270,7 +270,7 @@ impl StoredRow for AwaitedRow {
         write_all(&self.by, None, Encoding::Plain)
     }
 
-    fn decode(bytes: &[u8]) -> Result<Self, LedgerFault> {
+    fn decode(bytes: &[u8]) -> Result<Self, LedgerError> {
         Ok(Self { by: read_all(Self::COLUMN, bytes, None)? })
     }
 }
@@ -293,7 +293,7 @@ impl StoredRow for ErasureRow {
         bytes
     }
 
-    fn decode(bytes: &[u8]) -> Result<Self, LedgerFault> {
+    fn decode(bytes: &[u8]) -> Result<Self, LedgerError> {
         let (done, erases) =
             bytes.split_first().ok_or_else(|| corrupt(Self::COLUMN, &"an empty row"))?;
         Ok(Self { erases: read_all(Self::COLUMN, erases, None)?, done: *done != 0 })
@@ -319,7 +319,7 @@ impl StoredRow for DisputeDayRow {
         out.into_bytes()
     }
 
-    fn decode(bytes: &[u8]) -> Result<Self, LedgerFault> {
+    fn decode(bytes: &[u8]) -> Result<Self, LedgerError> {
         let mut from = Reader::new(bytes);
         let subject = from.bytes().map(SubjectTag::from_slice);
         let dispute = StatementRow::read(None, &mut from).filter(|_| from.is_empty());

@@ -5,7 +5,7 @@ use interlock_record::{Digest, Measure, SubjectTag, Time};
 use prost::Message;
 
 use super::{MembershipRow, ScopeRow, StoredRow, measure};
-use crate::ledger::{Column, LedgerFault};
+use crate::ledger::{Column, LedgerError};
 
 /// This member's local state on a subject.
 #[derive(Clone, PartialEq, Eq, Message)]
@@ -276,13 +276,13 @@ impl StoredRow for SealedRow {
         [&self.hash.0[..], &self.entry].concat()
     }
 
-    fn decode(bytes: &[u8]) -> Result<Self, LedgerFault> {
+    fn decode(bytes: &[u8]) -> Result<Self, LedgerError> {
         let split = bytes.split_at_checked(32);
         split
             .and_then(|(hash, entry)| {
                 Some(Self { hash: Digest::from_slice(hash)?, entry: entry.to_vec() })
             })
-            .ok_or_else(|| LedgerFault::Corrupt {
+            .ok_or_else(|| LedgerError::Corrupt {
                 column: Column::Audit.name(),
                 what: "an entry without its hash".to_owned(),
             })

@@ -4,7 +4,7 @@ use interlock_record::{SignedRecord, VerifiedRecord};
 use prost::Message;
 
 use super::corrupt;
-use crate::ledger::{Column, LedgerFault};
+use crate::ledger::{Column, LedgerError};
 
 /// A record as it arrived.
 #[derive(Clone, PartialEq, Eq, Message)]
@@ -34,8 +34,8 @@ impl LogRow {
     /// The record.
     ///
     /// # Errors
-    /// [`LedgerFault::Corrupt`].
-    pub fn verified(&self) -> Result<VerifiedRecord, LedgerFault> {
+    /// [`LedgerError::Corrupt`].
+    pub fn verified(&self) -> Result<VerifiedRecord, LedgerError> {
         SignedRecord::decode(&self.record)
             .and_then(VerifiedRecord::from_trusted_store)
             .map_err(|error| corrupt(Column::Log, &error))

@@ -60,7 +60,7 @@ pub struct SeenMark {
 
 /// A statement whose content is missing.
 #[derive(Clone, PartialEq, Eq, Message)]
-pub struct HoleRow {
+pub struct MissingContentRow {
     /// When another member was last asked for it, µs.
     #[prost(sint64, tag = "1")]
     pub asked_at: i64,

@@ -116,7 +116,7 @@ proptest! {
     fn an_override_comes_first_an_exemption_caps_and_nothing_is_above_what_is_in_force(
         (scope, policies, local, at) in worlds()
     ) {
-        let ground = Ground { scope: &scope, policies: &policies, local: &local };
+        let ground = ApplyInputs { scope: &scope, policies: &policies, local: &local };
         let at = second(at);
         let applied = ground.apply(at).measure;
         if let Some(act) = local.overriding.as_ref().filter(|act| act.holds(at)) {
@@ -133,7 +133,7 @@ proptest! {
     fn close_is_never_applied_without_a_confirmation_of_this_very_close(
         (scope, policies, local, at) in worlds()
     ) {
-        let ground = Ground { scope: &scope, policies: &policies, local: &local };
+        let ground = ApplyInputs { scope: &scope, policies: &policies, local: &local };
         let at = second(at);
         if ground.apply(at).measure == Measure::Close {
             let run = scope.transitions.iter().rev().find(|step| step.at <= at.micros());
@@ -150,7 +150,7 @@ proptest! {
         (scope, policies, mut local, at) in worlds()
     ) {
         (local.exemption, local.overriding) = (None, None);
-        let ground = Ground { scope: &scope, policies: &policies, local: &local };
+        let ground = ApplyInputs { scope: &scope, policies: &policies, local: &local };
         let at = second(at);
         let in_force = scope.in_force(at);
         let free = |measure: Measure| {
@@ -163,7 +163,7 @@ proptest! {
         let between = Measure::ALL.iter().filter(|m| applied.measure < **m && **m <= in_force);
         prop_assert!(between.into_iter().all(|measure| !free(*measure)));
         prop_assert_eq!(
-            matches!(applied.because, Because::Waits | Because::Refused),
+            matches!(applied.because, AppliedReason::Waits | AppliedReason::Refused),
             applied.measure < in_force
         );
     }
@@ -176,7 +176,7 @@ proptest! {
             *slot = slot.take().filter(|act| act.holds(now));
         }
         let apply = |local: &LocalRow| {
-            Ground { scope: &scope, policies: &policies, local }.apply(now)
+            ApplyInputs { scope: &scope, policies: &policies, local }.apply(now)
         };
         prop_assert_eq!(apply(&local), apply(&fresh));
     }
@@ -192,7 +192,7 @@ proptest! {
             *slot = slot.take().filter(|act| act.at <= now.micros());
         }
         local.confirmations.retain(|act| act.at <= now.micros());
-        let ground = Ground { scope: &scope, policies: &policies, local: &local };
+        let ground = ApplyInputs { scope: &scope, policies: &policies, local: &local };
         let applied = ground.apply(now).measure;
         let until = ground.until(now);
         let half = Span::from_millis(500);
@@ -214,7 +214,7 @@ proptest! {
     fn what_is_proposed_is_announced_unanswered_and_answerable(
         (scope, policies, local, at) in worlds()
     ) {
-        let ground = Ground { scope: &scope, policies: &policies, local: &local };
+        let ground = ApplyInputs { scope: &scope, policies: &policies, local: &local };
         let at = second(at);
         let Some(Proposal { measure, since }) = ground.proposal(at) else { return Ok(()) };
         prop_assert_eq!(scope.announced(at), measure);
@@ -225,17 +225,17 @@ proptest! {
         let mut confirmed = local.clone();
         confirmed.confirmations.push(answer.clone());
         (confirmed.exemption, confirmed.overriding) = (None, None);
-        let ground = Ground { scope: &scope, policies: &policies, local: &confirmed };
+        let ground = ApplyInputs { scope: &scope, policies: &policies, local: &confirmed };
         prop_assert_eq!(ground.proposal(at), None);
         if scope.in_force(at) >= measure {
             prop_assert!(ground.apply(at).measure >= measure);
         }
         let mut refused = local.clone();
         refused.refusal = Some(answer);
-        let ground = Ground { scope: &scope, policies: &policies, local: &refused };
+        let ground = ApplyInputs { scope: &scope, policies: &policies, local: &refused };
         prop_assert_eq!(ground.proposal(at), None);
         prop_assert!(ground.apply(at).measure != measure
-            || matches!(ground.apply(at).because, Because::Overridden | Because::Exempted));
+            || matches!(ground.apply(at).because, AppliedReason::Overridden | AppliedReason::Exempted));
     }
 }
 
@@ -243,7 +243,7 @@ proptest! {
 fn applied(steps: &[(i64, Measure)], manual: &[Measure], local: &LocalRow, at: &[i64]) -> String {
     let policies = policies(manual);
     let scope = scope(steps, &policies);
-    let ground = Ground { scope: &scope, policies: &policies, local };
+    let ground = ApplyInputs { scope: &scope, policies: &policies, local };
     let told = at.iter().map(|at| {
         let Applied { measure, because } = ground.apply(second(*at));
         format!("{at} {measure} {}", because.name())

@@ -14,7 +14,7 @@ fn written(entries: u64) -> (Log, AuditHead) {
     let mut ledger = MemoryLedger::default();
     for number in 1..=entries {
         let mut draft = Draft::new(&ledger);
-        let person = Person::new("li", "a test", Some(1_000)).expect("a person");
+        let person = Actor::new("li", "a test", Some(1_000)).expect("a person");
         let subject = (number % 2 == 0).then_some(SubjectTag([7; 32]));
         let entry =
             AuditEntry { person: &person, act: "CONFIRMED", subject, detail: "LOCK".to_owned() };

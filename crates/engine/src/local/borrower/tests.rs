@@ -7,7 +7,7 @@ use interlock_record::MemberId;
 use super::*;
 use crate::evidence::jsonl::EvidenceFile;
 use crate::policy::{Policy, Schedule};
-use crate::timeline::{Setting, View};
+use crate::timeline::{EvaluationContext, Perspective};
 
 const REASONS: [(&str, u64); 5] = [
     ("OVERDUE", 10),
@@ -42,7 +42,8 @@ fn told(count: usize, measure: Measure) -> Vec<(&'static str, u64)> {
     let file = EvidenceFile::parse("e", &lines).expect("good evidence");
     let members: BTreeSet<MemberId> = file.issuers();
     let evidence = file.subjects(&members).remove("s").expect("it is there").evidence;
-    let setting = Setting { policies: &policies, members: &members, view: View::Consortium };
+    let setting =
+        EvaluationContext { policies: &policies, members: &members, view: Perspective::Consortium };
     let at = "2026-02-01T00:00:00Z".parse().expect("a time");
     let mut reports = Reports::new(&setting, "acme".parse().expect("an id"), at);
     reports.add(0, &evidence, measure);

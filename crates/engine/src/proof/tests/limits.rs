@@ -8,14 +8,18 @@ use crate::proof::recompute::MAX_DIFFERENCES;
 use crate::replica::{EntryFilter, JournalEvent, read_journal};
 
 /// What is proven with so much room.
-fn within(world: &World, wanted: Wanted, change: impl FnOnce(&mut OptionalContent)) -> Verdict {
+fn within(
+    world: &World,
+    wanted: DecisionSelector,
+    change: impl FnOnce(&mut OptionalContent),
+) -> Verdict {
     let mut room = OptionalContent::LIMITS;
     change(&mut room);
     let file = export_within(&room, &world.ledger, world.replica.charters(), SUBJECT, wanted);
     verify(&file.expect("it is proven"), None).expect("it verifies")
 }
 
-const NOW: fn() -> Wanted = || Wanted::AsOf(at(900));
+const NOW: fn() -> DecisionSelector = || DecisionSelector::AsOf(at(900));
 
 /// How many groups have seen the first statement's record, as far as it is shown.
 fn seen(verdict: &Verdict) -> u64 {
@@ -125,7 +129,7 @@ fn what_was_seen_at_an_earlier_entry_is_looked_for_in_as_many_records_as_max_see
         JournalEvent::Announced(told) if told.to == Measure::Lock => Some(entry.number),
         _ => None,
     });
-    let entry = Wanted::Entry(lock.expect("it was announced"));
+    let entry = DecisionSelector::Entry(lock.expect("it was announced"));
     // What it says later takes the place of what it had said.
     let later = world.say(1, at(21), &[flag(SubjectTag([8; 32]), at(21))]);
     world.say(2, at(22), &[Statement::Seen(Seen { heads: vec![head_of(&later)] })]);

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use super::*;
 use crate::ledger::rows::LogRow;
-use crate::ledger::{Column, Draft, Ledger, LedgerFault, Row, number_key};
+use crate::ledger::{Column, Draft, Ledger, LedgerError, Row, number_key};
 use crate::proof::recompute::{MAX_DIFFERENCES, MAX_ROWS_AT_ONCE};
 
 const SUBJECTS: usize = 5 * MAX_ROWS_AT_ONCE;
@@ -18,7 +18,7 @@ struct Observed<'a> {
 }
 
 impl Ledger for Observed<'_> {
-    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerFault> {
+    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerError> {
         (self.on_get)(column, key);
         self.world.borrow().ledger.get(column, key)
     }
@@ -29,7 +29,7 @@ impl Ledger for Observed<'_> {
         from: &[u8],
         to: &[u8],
         most: usize,
-    ) -> Result<Vec<Row>, LedgerFault> {
+    ) -> Result<Vec<Row>, LedgerError> {
         let rows = self.world.borrow().ledger.range(column, from, to, most)?;
         (self.on_range)(column, &rows);
         Ok(rows)

@@ -4,7 +4,7 @@
 use interlock_record::{FeedId, Seen, VerifiedRecord};
 
 use crate::ledger::rows::{BranchRow, HeadRow, IndexRow, LogRow};
-use crate::ledger::{Column, LedgerFault, branch_key, feed_key, index_key, number_key};
+use crate::ledger::{Column, LedgerError, branch_key, feed_key, index_key, number_key};
 use crate::replica::accept::Feeds;
 use crate::replica::accept::records::fork_proof;
 use crate::replica::decide::revisit_feed;
@@ -21,7 +21,7 @@ pub const MAX_BRANCH_RECORDS: usize = 65_536;
 impl Feeds {
     /// Recomputes the finality of every feed, after a charter change: other members may count, or a
     /// feed may have ended.
-    pub(crate) fn update_all_finality(&mut self, work: &mut Work<'_>) -> Result<(), LedgerFault> {
+    pub(crate) fn update_all_finality(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
         self.forks.clear_line_cache();
         let heads: Vec<(FeedId, u64)> =
             self.heads.all().iter().map(|(feed, head)| (*feed, head.sequence)).collect();
@@ -36,7 +36,7 @@ impl Feeds {
     }
 
     /// Resolves the forks that had to wait.
-    pub(crate) fn resolve_postponed(&mut self, work: &mut Work<'_>) -> Result<(), LedgerFault> {
+    pub(crate) fn resolve_postponed(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
         let unresolved = std::mem::take(&mut self.forks.unresolved);
         unresolved.into_iter().try_for_each(|feed| self.update_finality(feed, work))
     }
@@ -46,7 +46,7 @@ impl Feeds {
         &mut self,
         feed: FeedId,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         let branches =
             self.forks.update_finality(feed, &self.charters, &self.heads, &work.draft)?;
         if self.forks.may_resolve(feed) { self.resolve_fork(feed, branches, work) } else { Ok(()) }
@@ -59,7 +59,7 @@ impl Feeds {
         feed: FeedId,
         branches: FeedBranches,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         let head = self.heads.sequence(feed);
         // The two records where a branch starts prove the exact place of the fork.
         if let Some(place) = self.forks.unproven_branch(feed, head, &branches)
@@ -89,7 +89,7 @@ impl Feeds {
         &mut self,
         record: Option<RecordRef>,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         let awaited = record.map(|record| (self.own, record));
         if std::mem::replace(&mut self.forks.awaited, awaited) != awaited
             && self.forks.is_forked(self.own)
@@ -100,7 +100,7 @@ impl Feeds {
     }
 
     /// Re-reads all `Seen` statements of a feed, after fewer of them count than before.
-    fn reread_seen(&mut self, source: FeedId, work: &mut Work<'_>) -> Result<(), LedgerFault> {
+    fn reread_seen(&mut self, source: FeedId, work: &mut Work<'_>) -> Result<(), LedgerError> {
         let named = self.forks.reread_seen(source, &self.charters, &self.heads, work)?;
         named.into_iter().try_for_each(|feed| self.update_finality(feed, work))
     }
@@ -112,7 +112,7 @@ impl Feeds {
         source: FeedId,
         source_sequence: u64,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         if !self.forks.is_seen_counted(&self.charters, source, source_sequence) {
             return Ok(());
         }
@@ -141,7 +141,7 @@ impl Feeds {
         feed: FeedId,
         from: Option<u64>,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         let Some(changed) = self.forks.set_void(feed, from) else { return Ok(()) };
         self.put_head(feed, work);
         work.events.push(JournalEvent::Void { feed, from: from.unwrap_or(0) });
@@ -162,7 +162,7 @@ impl Feeds {
         feed: FeedId,
         lowest: Option<u64>,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         if self.forks.lowest_fork(feed) != lowest {
             // The feed's own `Seen` statements count only from before its lowest fork.
             self.reread_seen(feed, work)?;
@@ -175,7 +175,7 @@ impl Feeds {
         &mut self,
         record: &VerifiedRecord,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         let header = record.header();
         let feed = header.feed;
         let place = (header.sequence, record.id());
@@ -207,7 +207,7 @@ impl Feeds {
         feed: FeedId,
         place: RecordRef,
         work: &mut Work<'_>,
-    ) -> Result<u64, LedgerFault> {
+    ) -> Result<u64, LedgerError> {
         if !self.forks.links.remove(feed, place) {
             return Ok(0);
         }
@@ -228,7 +228,7 @@ impl Feeds {
         feed: FeedId,
         (sequence, id): RecordRef,
         work: &mut Work<'_>,
-    ) -> Result<bool, LedgerFault> {
+    ) -> Result<bool, LedgerError> {
         let line = record_at(&work.draft, feed, sequence)?;
         let branch = branch_record(&work.draft, feed, sequence, id)?;
         let (Some(line), Some(branch)) = (line, branch) else { return Ok(false) };
@@ -243,7 +243,7 @@ impl Feeds {
         feed: FeedId,
         head: RecordRef,
         work: &mut Work<'_>,
-    ) -> Result<bool, LedgerFault> {
+    ) -> Result<bool, LedgerError> {
         let Lineage::Known(steps) = self.forks.links.lineage(&work.draft, feed, head)? else {
             return Ok(false);
         };
@@ -290,7 +290,7 @@ impl Feeds {
         from: u64,
         to: u64,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         rewind_mark(feed, from, work)?;
         // The latest first: a recall finds the flags that it names only as long as these are there.
         for sequence in (from..=to).rev() {

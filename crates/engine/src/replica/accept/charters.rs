@@ -9,7 +9,7 @@ use crate::charter::{
     BadCharter, CharterSignature, Charters, Role, SignedCharter, UnreadableCharter,
 };
 use crate::ledger::rows::{CharterRow, CharterSignatureRow, StoredRow as _};
-use crate::ledger::{Column, Ledger, LedgerFault, charter_key};
+use crate::ledger::{Column, Ledger, LedgerError, charter_key};
 use crate::replica::accept::Feeds;
 use crate::replica::decide::{RevisitCause, revisit_all};
 use crate::replica::interface::{CharterClaim, Effect};
@@ -112,7 +112,7 @@ impl Feeds {
         from: MemberId,
         charters: Vec<SignedCharter>,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         self.gossip.note_alive(from, work.now);
         for charter in charters {
             if let Err(error) = self.apply_charter(&charter, work)? {
@@ -135,7 +135,7 @@ impl Feeds {
         &mut self,
         signed: &SignedCharter,
         work: &mut Work<'_>,
-    ) -> Result<Result<u32, BadCharter>, LedgerFault> {
+    ) -> Result<Result<u32, BadCharter>, LedgerError> {
         let charters = match self.charters.with("charter", signed) {
             Ok(Some(charters)) => charters,
             Ok(None) => return Ok(Ok(self.charters.newest().version)),
@@ -183,7 +183,7 @@ impl Feeds {
     }
 
     /// Stores the versions from the configuration in the ledger.
-    pub(crate) fn save_charters(&mut self, work: &mut Work<'_>) -> Result<(), LedgerFault> {
+    pub(crate) fn save_charters(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
         if self.unsaved.is_empty() {
             return Ok(());
         }
@@ -224,8 +224,8 @@ impl CharterRow {
     /// The signed version in this row.
     ///
     /// # Errors
-    /// [`LedgerFault::Corrupt`].
-    pub fn signed(self) -> Result<SignedCharter, LedgerFault> {
+    /// [`LedgerError::Corrupt`].
+    pub fn signed(self) -> Result<SignedCharter, LedgerError> {
         let read = |row: CharterSignatureRow| {
             Some(CharterSignature {
                 member: row.member.parse().ok()?,
@@ -240,18 +240,18 @@ impl CharterRow {
     }
 }
 
-pub(crate) fn corrupt_charter(what: &dyn std::fmt::Display) -> LedgerFault {
-    LedgerFault::Corrupt { column: Column::Charters.name(), what: what.to_string() }
+pub(crate) fn corrupt_charter(what: &dyn std::fmt::Display) -> LedgerError {
+    LedgerError::Corrupt { column: Column::Charters.name(), what: what.to_string() }
 }
 
 /// Reads every signed version in a ledger from `version` on, lower ones first.
 ///
 /// # Errors
-/// [`LedgerFault`].
+/// [`LedgerError`].
 pub fn signed_charters(
     ledger: &dyn Ledger,
     version: u32,
-) -> Result<Vec<SignedCharter>, LedgerFault> {
+) -> Result<Vec<SignedCharter>, LedgerError> {
     let from = charter_key(version, Digest([0; 32]));
     let rows = ledger.range_from(Column::Charters, &from, usize::MAX)?;
     rows.iter().map(|(_, value)| CharterRow::decode(value)?.signed()).collect()
@@ -273,8 +273,8 @@ impl CharterReader {
     /// The next version; nothing at the end.
     ///
     /// # Errors
-    /// [`LedgerFault`].
-    pub fn next(&mut self, ledger: &dyn Ledger) -> Result<Option<SignedCharter>, LedgerFault> {
+    /// [`LedgerError`].
+    pub fn next(&mut self, ledger: &dyn Ledger) -> Result<Option<SignedCharter>, LedgerError> {
         let Some((key, value)) = ledger.range_from(Column::Charters, &self.next, 1)?.pop() else {
             return Ok(None);
         };

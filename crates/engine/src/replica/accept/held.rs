@@ -7,7 +7,7 @@ use interlock_record::{FeedId, Header};
 
 use crate::ledger::rows::{CountersRow, LogRow, StoredRow as _};
 use crate::ledger::{
-    Column, Ledger, LedgerFault, MetaKey, end_of_prefix, feed_key, number_key, number_of_key, row,
+    Column, Ledger, LedgerError, MetaKey, end_of_prefix, feed_key, number_key, number_of_key, row,
 };
 use crate::replica::heads::record_at;
 use crate::replica::work::Work;
@@ -21,12 +21,12 @@ const MAX_SCANNED_PER_TICK: usize = 256;
 /// feed's head.
 ///
 /// # Errors
-/// [`LedgerFault`].
+/// [`LedgerError`].
 pub fn latest_held(
     ledger: &dyn Ledger,
     feed: FeedId,
     mut last: u64,
-) -> Result<Option<(u64, LogRow)>, LedgerFault> {
+) -> Result<Option<(u64, LogRow)>, LedgerError> {
     let counters: CountersRow = row(ledger, MetaKey::Counters.bytes())?.unwrap_or_default();
     let end = end_of_prefix(&prefix(feed));
     while last > 0 {
@@ -53,7 +53,7 @@ pub(super) fn note_held(header: &Header, work: &mut Work<'_>) {
 }
 
 /// Continues to rebuild the index, if it is incomplete.
-pub(super) fn index_held(work: &mut Work<'_>) -> Result<(), LedgerFault> {
+pub(super) fn index_held(work: &mut Work<'_>) -> Result<(), LedgerError> {
     if work.counters.held_indexed == work.counters.held {
         return Ok(());
     }

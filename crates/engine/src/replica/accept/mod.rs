@@ -10,7 +10,7 @@ use std::sync::Arc;
 use interlock_record::{FeedId, MemberId, RecordId, Time, VerifiedRecord};
 
 use crate::charter::{Charters, SignedCharter, UnreadableCharter};
-use crate::ledger::{Ledger, LedgerFault};
+use crate::ledger::{Ledger, LedgerError};
 use crate::replica::accept::early::EarlyRecords;
 use crate::replica::accept::volumes::Volumes;
 use crate::replica::clock::ClockCheck;
@@ -73,7 +73,7 @@ impl Feeds {
         own: FeedId,
         charters: Charters,
         unsaved: Vec<SignedCharter>,
-    ) -> Result<Self, LedgerFault> {
+    ) -> Result<Self, LedgerError> {
         let (heads, voids) = Heads::read(ledger)?;
         Ok(Self {
             own,
@@ -94,7 +94,7 @@ impl Feeds {
     }
 
     /// A throwaway copy with enough state to accept this node's next records.
-    pub(crate) fn for_preview(&self, ledger: &dyn Ledger) -> Result<Self, LedgerFault> {
+    pub(crate) fn for_preview(&self, ledger: &dyn Ledger) -> Result<Self, LedgerError> {
         let mut clock = ClockCheck::read(ledger)?;
         clock.switch_off();
         clock.is_start_forced = true;
@@ -148,7 +148,7 @@ impl Feeds {
     }
 
     /// Time has passed: accepts deferred records that are due, and announces changed heads.
-    pub(crate) fn tick(&mut self, work: &mut Work<'_>) -> Result<(), LedgerFault> {
+    pub(crate) fn tick(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
         self.retry_all_deferred(work)?;
         self.resolve_postponed(work)?;
         held::index_held(work)?;

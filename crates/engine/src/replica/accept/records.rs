@@ -7,7 +7,7 @@ use interlock_record::{
 };
 
 use crate::ledger::rows::{ForkRow, IndexRow, LogRow};
-use crate::ledger::{LedgerFault, fork_key, hole_of_key, index_key, number_key};
+use crate::ledger::{LedgerError, fork_key, hole_of_key, index_key, number_key};
 use crate::replica::accept::{Feeds, LoggedRecord};
 use crate::replica::erasure::holes_of;
 use crate::replica::forks::ForkPoint;
@@ -45,7 +45,7 @@ impl Feeds {
         from: MemberId,
         records: Vec<VerifiedRecord>,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         self.gossip.note_alive(from, work.now);
         let (mut new, mut stale) = (0, 0);
         for record in records {
@@ -75,7 +75,7 @@ impl Feeds {
         from: MemberId,
         record: VerifiedRecord,
         work: &mut Work<'_>,
-    ) -> Result<RecordOutcome, LedgerFault> {
+    ) -> Result<RecordOutcome, LedgerError> {
         let header = record.header();
         let feed = header.feed;
         let sequence = header.sequence;
@@ -153,7 +153,7 @@ impl Feeds {
     }
 
     /// Accepts the early records that follow a feed's head now.
-    fn retry_early(&mut self, feed: FeedId, work: &mut Work<'_>) -> Result<(), LedgerFault> {
+    fn retry_early(&mut self, feed: FeedId, work: &mut Work<'_>) -> Result<(), LedgerError> {
         while let Some((from, record)) = self.early.take(feed, self.heads.sequence(feed) + 1) {
             self.receive_record(from, record, work)?;
             self.retry_deferred(feed, work)?;
@@ -168,7 +168,7 @@ impl Feeds {
         from: MemberId,
         record: VerifiedRecord,
         work: &mut Work<'_>,
-    ) -> Result<RecordOutcome, LedgerFault> {
+    ) -> Result<RecordOutcome, LedgerError> {
         let (feed, sequence) = (record.header().feed, record.header().sequence);
         let newer_charter = record.header().charter_version > self.charters.newest().version;
         let waiting = self.deferred.entry(feed).or_default();
@@ -191,7 +191,7 @@ impl Feeds {
     }
 
     /// Accepts the deferred records of a feed that are due.
-    fn retry_deferred(&mut self, feed: FeedId, work: &mut Work<'_>) -> Result<(), LedgerFault> {
+    fn retry_deferred(&mut self, feed: FeedId, work: &mut Work<'_>) -> Result<(), LedgerError> {
         if mutated(Mutant::FutureRecordForgotten) {
             return Ok(());
         }
@@ -214,7 +214,7 @@ impl Feeds {
         }
     }
 
-    pub(crate) fn retry_all_deferred(&mut self, work: &mut Work<'_>) -> Result<(), LedgerFault> {
+    pub(crate) fn retry_all_deferred(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
         let feeds: Vec<FeedId> = self.deferred.keys().copied().collect();
         feeds.into_iter().try_for_each(|feed| self.retry_deferred(feed, work))
     }
@@ -225,7 +225,7 @@ impl Feeds {
         record: &VerifiedRecord,
         head: FeedHead,
         work: &mut Work<'_>,
-    ) -> Result<Acceptance, LedgerFault> {
+    ) -> Result<Acceptance, LedgerError> {
         let header = record.header();
         let feed = header.feed;
         let earlier = self.remove_branch_record(feed, (header.sequence, record.id()), work)?;
@@ -267,7 +267,7 @@ impl Feeds {
         from: MemberId,
         record: &VerifiedRecord,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         let header = record.header();
         let (feed, sequence) = (header.feed, header.sequence);
         let Some(known) = work.draft.row::<IndexRow>(&index_key(feed, sequence))? else {
@@ -296,7 +296,7 @@ impl Feeds {
         &mut self,
         header: &VerifiedHeader,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         let (feed, sequence) = (header.header().feed, header.header().sequence);
         let Some(row) = record_at(&work.draft, feed, sequence)? else { return Ok(()) };
         let known = row.verified()?;
@@ -327,7 +327,7 @@ impl Feeds {
         record: &VerifiedRecord,
         from: MemberId,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         let header = record.header();
         let (feed, sequence) = (header.feed, header.sequence);
         let holes = holes_of(feed, sequence, &work.draft)?;
@@ -365,7 +365,7 @@ impl Feeds {
         &mut self,
         forks: &[VerifiedFork],
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         for fork in forks {
             self.note_fork(fork.feed(), fork.sequence(), fork.proof(), work)?;
         }
@@ -380,7 +380,7 @@ impl Feeds {
         sequence: u64,
         proof: &ForkProof,
         work: &mut Work<'_>,
-    ) -> Result<bool, LedgerFault> {
+    ) -> Result<bool, LedgerError> {
         let lowest = self.forks.lowest_fork(feed);
         if !self.forks.note_proof(feed, sequence, ForkPoint::proven_by(proof)) {
             return Ok(false);
@@ -407,7 +407,7 @@ fn replace_log_row(
     sequence: u64,
     row: &LogRow,
     work: &mut Work<'_>,
-) -> Result<Option<u64>, LedgerFault> {
+) -> Result<Option<u64>, LedgerError> {
     let index = work.draft.row::<IndexRow>(&index_key(feed, sequence))?;
     let arrival = index.map(|index| index.arrival);
     if let Some(arrival) = arrival {

@@ -4,7 +4,7 @@ use interlock_record::{FeedId, Position, Statement, StatementId, SubjectTag, Ver
 
 use crate::ledger::rows::{AwaitedRow, DisputeDayRow, ErasureRow, SeenRow};
 use crate::ledger::{
-    Column, LedgerFault, dispute_day_key, hole_key, recall_key, release_key, seen_key, target_key,
+    Column, LedgerError, dispute_day_key, hole_key, recall_key, release_key, seen_key, target_key,
 };
 use crate::replica::accept::Feeds;
 use crate::replica::erasure::update_erased;
@@ -19,7 +19,7 @@ impl Feeds {
         arrival: u64,
         record: &VerifiedRecord,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         let feed = record.header().feed;
         let sequence = record.header().sequence;
         let rules = self.charters.rules_at(record.header().time);
@@ -97,7 +97,7 @@ fn remove_reference(
     position: Position,
     id: StatementId,
     work: &mut Work<'_>,
-) -> Result<(), LedgerFault> {
+) -> Result<(), LedgerError> {
     if let Some(subject) = subject_of(&work.draft, target)? {
         return remove_evidence(subject, position, id, work);
     }
@@ -114,7 +114,7 @@ fn remove_evidence(
     position: Position,
     id: StatementId,
     work: &mut Work<'_>,
-) -> Result<(), LedgerFault> {
+) -> Result<(), LedgerError> {
     if !work.draft.remove_evidence(subject, (position, id))?.is_empty() {
         work.touched.insert(subject);
     }
@@ -127,7 +127,7 @@ fn remove_seen(
     source: FeedId,
     sequence: u64,
     work: &mut Work<'_>,
-) -> Result<(), LedgerFault> {
+) -> Result<(), LedgerError> {
     let key = seen_key(of, source.member);
     let Some(mut row) = work.draft.row::<SeenRow>(&key)? else { return Ok(()) };
     row.heads.retain(|mark| mark.source != source.number.0 || mark.source_sequence != sequence);

@@ -11,7 +11,7 @@ use crate::ledger::rows::{
     AwaitedRow, DisputeDayRow, ErasureRow, LogRow, StatementRow, StoredRow as _,
 };
 use crate::ledger::{
-    Column, Draft, Ledger, LedgerFault, dispute_day_key, end_of_prefix, index_key, recall_key,
+    Column, Draft, Ledger, LedgerError, dispute_day_key, end_of_prefix, index_key, recall_key,
     release_key,
 };
 use crate::replica::accept::Feeds;
@@ -51,7 +51,7 @@ impl Feeds {
         logged: &LoggedRecord<'_>,
         indices: &[u32],
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         let LoggedRecord { arrival, row: log, record } = *logged;
         let feed = record.header().feed;
         let sequence = record.header().sequence;
@@ -140,7 +140,7 @@ fn apply_statement(
     accepted: &AcceptedStatement<'_>,
     charters: &Charters,
     work: &mut Work<'_>,
-) -> Result<Option<SubjectTag>, LedgerFault> {
+) -> Result<Option<SubjectTag>, LedgerError> {
     match statement {
         Statement::Flag(flag) => {
             add_target(flag.subject, accepted, work)?;
@@ -250,7 +250,7 @@ fn add_target(
     subject: SubjectTag,
     accepted: &AcceptedStatement<'_>,
     work: &mut Work<'_>,
-) -> Result<(), LedgerFault> {
+) -> Result<(), LedgerError> {
     put_target(accepted.id, accepted.place(), None, work);
     add_evidence(subject, accepted.row, work)?;
     let Some(awaited) = accepted.awaited else { return Ok(()) };
@@ -276,7 +276,7 @@ fn count_dispute(
     subject: Option<SubjectTag>,
     accepted: &AcceptedStatement<'_>,
     work: &mut Work<'_>,
-) -> Result<(), LedgerFault> {
+) -> Result<(), LedgerError> {
     let row = DisputeDayRow { dispute: accepted.row.clone(), subject };
     put_target(accepted.id, accepted.place(), subject, work);
     work.draft.put(dispute_day_key(accepted.position), &row);
@@ -288,7 +288,7 @@ fn add_reference(
     named: StatementId,
     accepted: &AcceptedStatement<'_>,
     work: &mut Work<'_>,
-) -> Result<Named, LedgerFault> {
+) -> Result<Named, LedgerError> {
     let target = target(&work.draft, named)?;
     match target.as_ref().map(|target| (target.kind, target.subject)) {
         Some((TargetKind::Flag | TargetKind::Cure, Some(subject))) => {
@@ -317,7 +317,7 @@ fn add_reference(
 fn later_recalls(
     accepted: &AcceptedStatement<'_>,
     work: &Work<'_>,
-) -> Result<Vec<StatementRow>, LedgerFault> {
+) -> Result<Vec<StatementRow>, LedgerError> {
     let from = recall_key(accepted.position);
     let to = end_of_prefix(&from[..MemberId::MAX_LEN]);
     statement_rows(&work.draft, Column::Recalls, &from, &to)
@@ -328,7 +328,7 @@ fn statement_rows(
     column: Column,
     from: &[u8],
     to: &[u8],
-) -> Result<Vec<StatementRow>, LedgerFault> {
+) -> Result<Vec<StatementRow>, LedgerError> {
     let rows = draft.range(column, from, to, usize::MAX)?;
     rows.iter().map(|(_, value)| StatementRow::from_bytes(column, value)).collect()
 }
@@ -339,7 +339,7 @@ fn apply_release(
     accepted: &AcceptedStatement<'_>,
     charters: &Charters,
     work: &mut Work<'_>,
-) -> Result<(), LedgerFault> {
+) -> Result<(), LedgerError> {
     let key = release_key(release.feed, release.sequence, accepted.position);
     work.draft.put_statement(Column::Releases, key, accepted.row);
     for subject in subjects_flagged_in(release, charters, &work.draft)? {

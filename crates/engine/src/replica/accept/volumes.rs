@@ -8,7 +8,7 @@ use interlock_record::{FeedId, Time, VerifiedRecord};
 use crate::breaker::Window;
 use crate::charter::{Charters, day_of};
 use crate::ledger::rows::{IndexRow, LogRow, StoredRow as _};
-use crate::ledger::{Column, Ledger, LedgerFault, index_key, number_key, row};
+use crate::ledger::{Column, Ledger, LedgerError, index_key, number_key, row};
 use crate::replica::heads::{Heads, record_at};
 use crate::replica::interface::QuotaUse;
 
@@ -29,7 +29,7 @@ impl Volumes {
         ledger: &dyn Ledger,
         charters: &Charters,
         heads: &Heads,
-    ) -> Result<Self, LedgerFault> {
+    ) -> Result<Self, LedgerError> {
         let mut volumes = Self::default();
         for (feed, head) in heads.all() {
             volumes.fill(ledger, charters, *feed, head.sequence)?;
@@ -52,7 +52,7 @@ impl Volumes {
         charters: &Charters,
         feed: FeedId,
         sequence: u64,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         self.windows.remove(&feed);
         self.days.remove(&feed);
         let Some(last) = record_at(ledger, feed, sequence)? else { return Ok(()) };
@@ -134,7 +134,7 @@ fn read_window(
     feed: FeedId,
     mut last: u64,
     start: Time,
-) -> Result<Window, LedgerFault> {
+) -> Result<Window, LedgerError> {
     let mut window = Window::new();
     while last > 0 {
         let before = last.saturating_sub(INDEX_PAGE_ROWS);
@@ -153,7 +153,7 @@ fn read_window(
 fn time_and_flags(
     ledger: &dyn Ledger,
     index: &IndexRow,
-) -> Result<Option<(Time, u32)>, LedgerFault> {
+) -> Result<Option<(Time, u32)>, LedgerError> {
     if let Some(time) = index.time.and_then(Time::from_micros) {
         return Ok(Some((time, index.flags)));
     }

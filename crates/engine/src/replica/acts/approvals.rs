@@ -9,14 +9,14 @@ use super::{Checked, Performed, applied_to, audit_after, authored, conflict, det
 use crate::ledger::rows::{
     ApprovalRow, CustomerRow, DecisionRow, LocalRow, RequestRow, UnapprovedRow, measure,
 };
-use crate::ledger::{Column, LedgerFault, approval_key, customer_key};
+use crate::ledger::{Column, LedgerError, approval_key, customer_key};
 use crate::local::{
-    APPROVAL_LIFETIME, Act, ActKind, AuditEntry, LEAST_GUARDED, LocalDone, LocalRefused,
-    MAX_PENDING_APPROVALS, Person, append_audit,
+    APPROVAL_LIFETIME, ActKind, ActionError, ActionOutcome, Actor, AuditEntry, LEAST_GUARDED,
+    MAX_PENDING_APPROVALS, ManualAction, append_audit,
 };
 use crate::replica::accept::Feeds;
 use crate::replica::decide::Decisions;
-use crate::replica::interface::{Repeated, Request};
+use crate::replica::interface::{IdempotencyKey, Repeated};
 use crate::replica::work::Work;
 
 /// Removes expired requests.
@@ -27,12 +27,12 @@ pub(crate) struct ApprovalExpiry {
 }
 
 impl ApprovalExpiry {
-    pub(super) fn run(&mut self, work: &mut Work<'_>) -> Result<(), LedgerFault> {
+    pub(super) fn run(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
         let horizon = work.horizon();
         if self.next.is_some_and(|next| horizon.micros() < next) {
             return Ok(());
         }
-        let (mut next, node) = (i64::MAX, Person::account("(node)".to_owned(), None));
+        let (mut next, node) = (i64::MAX, Actor::account("(node)".to_owned(), None));
         for row in ApprovalRow::stored(&work.draft)? {
             if row.is_expired(horizon) {
                 close(&row, "APPROVAL_EXPIRED", &node, work)?;
@@ -46,23 +46,27 @@ impl ApprovalExpiry {
 }
 
 /// Whether an action can impose, lift or bring back FREEZE or more.
-pub(super) fn is_needed(checked: &Checked, work: &Work<'_>) -> Result<bool, LedgerFault> {
+pub(super) fn is_needed(checked: &Checked, work: &Work<'_>) -> Result<bool, LedgerError> {
     match checked.act {
-        Act::Exempt { .. } | Act::Override { .. } if checked.terms.measure >= LEAST_GUARDED => {
+        ManualAction::Exempt { .. } | ManualAction::Override { .. }
+            if checked.terms.measure >= LEAST_GUARDED =>
+        {
             Ok(true)
         }
         // After a pepper rotation, the action may cover tags that are unknown here.
-        Act::Exempt { .. }
-        | Act::Override { .. }
-        | Act::Lift(ActKind::Exemption | ActKind::Override) => {
+        ManualAction::Exempt { .. }
+        | ManualAction::Override { .. }
+        | ManualAction::Lift(ActKind::Exemption | ActKind::Override) => {
             Ok(checked.coverage.has_other_tags || involves_guarded(checked, work)?)
         }
-        Act::Lift(_) | Act::Confirm { .. } | Act::Refuse { .. } => Ok(false),
+        ManualAction::Lift(_) | ManualAction::Confirm { .. } | ManualAction::Refuse { .. } => {
+            Ok(false)
+        }
     }
 }
 
 /// Whether FREEZE or more is set by an override, announced or scheduled, on any tag that the action may cover.
-fn involves_guarded(checked: &Checked, work: &Work<'_>) -> Result<bool, LedgerFault> {
+fn involves_guarded(checked: &Checked, work: &Work<'_>) -> Result<bool, LedgerError> {
     let mut tags = checked.subjects();
     for member in checked.changes.values().flat_map(|local| &local.customers) {
         let customer = work.draft.row::<CustomerRow>(&customer_key(&member.reference))?;
@@ -91,7 +95,7 @@ pub(super) fn perform_alone(
     decisions: &mut Decisions,
     feeds: &Feeds,
     work: &mut Work<'_>,
-) -> Result<LocalDone, LedgerFault> {
+) -> Result<ActionOutcome, LedgerError> {
     let audit = audit_after(&work.draft)?;
     for local in checked.changes.values_mut() {
         let acts = local.exemption.iter_mut().chain(&mut local.overriding);
@@ -104,18 +108,21 @@ pub(super) fn perform_alone(
 pub(super) fn request(
     checked: &Checked,
     token: String,
-    request: Option<Request>,
+    request: Option<IdempotencyKey>,
     work: &mut Work<'_>,
-) -> Result<LocalRefused, LedgerFault> {
+) -> Result<ActionError, LedgerError> {
     if ApprovalRow::stored(&work.draft)?.len() >= MAX_PENDING_APPROVALS {
-        return Ok(LocalRefused::TooManyPending);
+        return Ok(ActionError::TooManyPending);
     }
     let Checked { target, act, person, terms, .. } = checked;
     let end = work.now.plus(APPROVAL_LIFETIME).min(terms.until.unwrap_or(Time::MAX));
     let row = ApprovalRow {
         terms: terms.fill(&authored(person, work)?),
-        is_override: matches!(act, Act::Override { .. } | Act::Lift(ActKind::Override)),
-        is_lift: matches!(act, Act::Lift(_)),
+        is_override: matches!(
+            act,
+            ManualAction::Override { .. } | ManualAction::Lift(ActKind::Override)
+        ),
+        is_lift: matches!(act, ManualAction::Lift(_)),
         identifiers: target.identifiers.iter().map(Into::into).collect(),
         customer: target.customer.clone(),
         tags: checked.subjects().iter().map(|tag| tag.0.to_vec()).collect(),
@@ -136,16 +143,16 @@ pub(super) fn request(
         let stored = RequestRow { unapproved: Some(unapproved), ..RequestRow::default() };
         work.draft.put(request.stored_key().into(), &stored);
     }
-    Ok(LocalRefused::Pending(id))
+    Ok(ActionError::Pending(id))
 }
 
 /// The answer to a retry of an action that has not been approved.
-pub(super) fn state(row: &UnapprovedRow, work: &Work<'_>) -> Result<LocalRefused, LedgerFault> {
+pub(super) fn state(row: &UnapprovedRow, work: &Work<'_>) -> Result<ActionError, LedgerError> {
     Ok(match ApprovalRow::find(&work.draft, row.id, work.now)? {
         Some(ApprovalRow { superseded_by: Some(audit), .. }) => conflict::with(audit, work)?,
-        Some(_) => LocalRefused::Pending(row.id),
-        None if row.is_rejected => LocalRefused::Rejected(row.id),
-        None => LocalRefused::Expired(row.id),
+        Some(_) => ActionError::Pending(row.id),
+        None if row.is_rejected => ActionError::Rejected(row.id),
+        None => ActionError::Expired(row.id),
     })
 }
 
@@ -155,7 +162,7 @@ pub(super) fn bypass(
     decisions: &mut Decisions,
     feeds: &Feeds,
     work: &mut Work<'_>,
-) -> Result<LocalDone, LedgerFault> {
+) -> Result<ActionOutcome, LedgerError> {
     let done = checked.apply(decisions, feeds, work)?;
     audit_bypass(&checked.person, checked.subject(), done.audit, work)?;
     Ok(done)
@@ -164,17 +171,17 @@ pub(super) fn bypass(
 /// Performs a pending action in the requester's name, after checking it again.
 pub(super) fn approve(
     id: u64,
-    (approver, token): (&Person, Option<&str>),
+    (approver, token): (&Actor, Option<&str>),
     decisions: &mut Decisions,
     feeds: &Feeds,
     work: &mut Work<'_>,
-) -> Result<Performed, LedgerFault> {
+) -> Result<Performed, LedgerError> {
     let Some(row) = ApprovalRow::find(&work.draft, id, work.now)? else {
-        return Ok(Err(LocalRefused::NotPending(id)));
+        return Ok(Err(ActionError::NotPending(id)));
     };
     // By name, which survives re-creating the token.
     if token == Some(row.token.as_str()) {
-        return Ok(Err(LocalRefused::OwnRequest(id)));
+        return Ok(Err(ActionError::OwnRequest(id)));
     }
     let (target, act) = (row.target(), row.act());
     let coverage = Coverage::read(&target, &act, &feeds.charters, work)?;
@@ -204,11 +211,11 @@ pub(super) fn approve(
 /// Discards a pending action.
 pub(super) fn reject(
     id: u64,
-    person: &Person,
+    person: &Actor,
     work: &mut Work<'_>,
-) -> Result<Performed, LedgerFault> {
+) -> Result<Performed, LedgerError> {
     let Some(row) = ApprovalRow::find(&work.draft, id, work.now)? else {
-        return Ok(Err(LocalRefused::NotPending(id)));
+        return Ok(Err(ActionError::NotPending(id)));
     };
     let audit = close(&row, "APPROVAL_REJECTED", person, work)?;
     update_request(&row, work, |unapproved| RequestRow {
@@ -216,7 +223,7 @@ pub(super) fn reject(
         ..RequestRow::default()
     })?;
     let applied = applied_to(&work.draft, row.target().identifiers[0].current)?;
-    Ok(Ok(LocalDone { audit, applied, repeated: Repeated::No }))
+    Ok(Ok(ActionOutcome { audit, applied, repeated: Repeated::No }))
 }
 
 /// Marks the requests on any of these tags as overtaken by the action with this audit number.
@@ -224,7 +231,7 @@ pub(super) fn supersede(
     tags: &BTreeSet<SubjectTag>,
     audit: u64,
     work: &mut Work<'_>,
-) -> Result<(), LedgerFault> {
+) -> Result<(), LedgerError> {
     for row in ApprovalRow::stored(&work.draft)? {
         if row.subjects().any(|tag| tags.contains(&tag)) {
             work.draft
@@ -238,9 +245,9 @@ pub(super) fn supersede(
 fn close(
     row: &ApprovalRow,
     act: &str,
-    person: &Person,
+    person: &Actor,
     work: &mut Work<'_>,
-) -> Result<u64, LedgerFault> {
+) -> Result<u64, LedgerError> {
     work.draft.remove(Column::Meta, approval_key(row.id()));
     let requested = read_audit(&work.draft, row.id())?.unwrap_or_default();
     let detail = format!("request {}, {}", row.id(), requested.detail);
@@ -249,11 +256,11 @@ fn close(
 }
 
 fn audit_bypass(
-    person: &Person,
+    person: &Actor,
     subject: SubjectTag,
     audit: u64,
     work: &mut Work<'_>,
-) -> Result<(), LedgerFault> {
+) -> Result<(), LedgerError> {
     let detail = format!("entry {audit}, without a second token");
     let entry = AuditEntry { person, act: "APPROVAL_BYPASSED", subject: Some(subject), detail };
     append_audit(&mut work.draft, work.now, entry).map(drop)
@@ -264,7 +271,7 @@ fn update_request(
     row: &ApprovalRow,
     work: &mut Work<'_>,
     answer: impl FnOnce(UnapprovedRow) -> RequestRow,
-) -> Result<(), LedgerFault> {
+) -> Result<(), LedgerError> {
     let Some(key) = &row.request_key else { return Ok(()) };
     let stored = work.draft.row::<RequestRow>(key.as_bytes())?;
     if let Some(unapproved) = stored.and_then(|stored| stored.unapproved) {

@@ -3,20 +3,20 @@
 use interlock_record::SubjectTag;
 
 use crate::ledger::rows::BrakeAnswerRow;
-use crate::ledger::{BRAKED, Column, Ledger as _, LedgerFault, MetaKey};
-use crate::local::{AuditEntry, LocalRefused, Person, append_audit};
+use crate::ledger::{BRAKED, Column, Ledger as _, LedgerError, MetaKey};
+use crate::local::{ActionError, Actor, AuditEntry, append_audit};
 use crate::replica::acts::{audit_after, remember_audited};
 use crate::replica::decide::Decisions;
 use crate::replica::idempotency::PriorRequest;
-use crate::replica::interface::{BrakeAnswered, Repeated, Request};
+use crate::replica::interface::{BrakeAnswered, IdempotencyKey, Repeated};
 use crate::replica::work::Work;
 
 /// A person's answer to the brake.
 pub(crate) struct BrakeAnswerRequest {
     pub ticket: u64,
     pub lets_through: bool,
-    pub person: Person,
-    pub request: Option<Request>,
+    pub person: Actor,
+    pub request: Option<IdempotencyKey>,
 }
 
 /// Notes the answer. Those who wait are decided again in the next steps.
@@ -24,7 +24,7 @@ pub(crate) fn answer_brake(
     asked: BrakeAnswerRequest,
     decisions: &mut Decisions,
     work: &mut Work<'_>,
-) -> Result<Result<BrakeAnswered, LocalRefused>, LedgerFault> {
+) -> Result<Result<BrakeAnswered, ActionError>, LedgerError> {
     let BrakeAnswerRequest { lets_through, person, request, .. } = asked;
     match PriorRequest::of(request.as_ref(), &work.draft)? {
         PriorRequest::None => {}
@@ -32,11 +32,11 @@ pub(crate) fn answer_brake(
             let repeated = Repeated::Yes;
             return Ok(Ok(BrakeAnswered { audit: done.sequence, subjects: 0, repeated }));
         }
-        PriorRequest::KeyReused => return Ok(Err(LocalRefused::KeyReused)),
+        PriorRequest::KeyReused => return Ok(Err(ActionError::KeyReused)),
     }
     let waiting = work.draft.prefix(Column::Local, BRAKED)?;
     if waiting.is_empty() {
-        return Ok(Err(LocalRefused::NotBraked));
+        return Ok(Err(ActionError::NotBraked));
     }
     let subjects = u64::try_from(waiting.len()).unwrap_or(u64::MAX);
     for (key, _) in waiting {

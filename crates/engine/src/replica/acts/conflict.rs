@@ -1,8 +1,8 @@
 //! Detects manual actions that were taken on a person after the caller last looked.
 
 use super::{audit_after, read_audit};
-use crate::ledger::LedgerFault;
-use crate::local::{Act, ActKind, LocalRefused, Profile};
+use crate::ledger::LedgerError;
+use crate::local::{ActKind, ActionError, ManualAction, Profile};
 use crate::replica::work::Work;
 
 /// The most audit entries that are searched for a conflict. An older view is refused.
@@ -13,11 +13,11 @@ pub(super) fn since(
     seen: u64,
     profile: &Profile,
     work: &Work<'_>,
-) -> Result<Option<LocalRefused>, LedgerFault> {
+) -> Result<Option<ActionError>, LedgerError> {
     let next = audit_after(&work.draft)?;
     let first = seen.saturating_add(1);
     if next.saturating_sub(first) > MAX_SEARCHED {
-        return Ok(Some(LocalRefused::Outdated(seen)));
+        return Ok(Some(ActionError::Outdated(seen)));
     }
     let mut tags = profile.subjects();
     tags.extend(profile.also_covered(ActKind::Override));
@@ -25,7 +25,7 @@ pub(super) fn since(
     // Lifting leaves no row, so only the audit log shows it.
     for number in (first..next).rev() {
         if let Some(entry) = read_audit(&work.draft, number)?
-            && Act::NAMES.contains(&entry.act.as_str())
+            && ManualAction::NAMES.contains(&entry.act.as_str())
             && entry.subject().is_some_and(|tag| tags.contains(&tag))
         {
             return with(number, work).map(Some);
@@ -43,7 +43,7 @@ pub(super) fn latest_stored(profile: &Profile) -> Option<u64> {
 }
 
 /// The conflict with the action that has this audit number.
-pub(super) fn with(audit: u64, work: &Work<'_>) -> Result<LocalRefused, LedgerFault> {
+pub(super) fn with(audit: u64, work: &Work<'_>) -> Result<ActionError, LedgerError> {
     let entry = read_audit(&work.draft, audit)?.unwrap_or_default();
-    Ok(LocalRefused::Conflict { audit, by: entry.by, act: entry.act })
+    Ok(ActionError::Conflict { audit, by: entry.by, act: entry.act })
 }

@@ -9,8 +9,10 @@ use interlock_record::{Measure, SubjectTag, Time};
 
 use crate::charter::Charters;
 use crate::ledger::rows::{ActRow, CustomerRow, LocalRow, ScopeRow};
-use crate::ledger::{LedgerFault, customer_key};
-use crate::local::{Act, ActKind, ActTarget, IdentifierTags, LocalRefused, Profile, TagRows};
+use crate::ledger::{LedgerError, customer_key};
+use crate::local::{
+    ActKind, ActTarget, ActionError, IdentifierTags, ManualAction, Profile, TagRows,
+};
 use crate::replica::work::Work;
 
 const MICROS_PER_SECOND: i64 = 1_000_000;
@@ -30,10 +32,10 @@ pub(super) struct Coverage {
 impl Coverage {
     pub(super) fn read(
         target: &ActTarget,
-        act: &Act,
+        act: &ManualAction,
         charters: &Charters,
         work: &Work<'_>,
-    ) -> Result<Self, LedgerFault> {
+    ) -> Result<Self, LedgerError> {
         let epoch = charters.at(work.now).pepper_epoch;
         let bare_tag = match (&target.identifiers[..], &target.customer) {
             ([IdentifierTags { id_type: None, current, .. }], None) => Some(*current),
@@ -41,9 +43,9 @@ impl Coverage {
         };
         let is_answer = matches!(
             act,
-            Act::Confirm { .. }
-                | Act::Refuse { .. }
-                | Act::Lift(ActKind::Confirmation | ActKind::Refusal)
+            ManualAction::Confirm { .. }
+                | ManualAction::Refuse { .. }
+                | ManualAction::Lift(ActKind::Confirmation | ActKind::Refusal)
         );
         let registered = bare_tag
             .filter(|_| !is_answer)
@@ -62,7 +64,7 @@ impl Coverage {
         kind: ActKind,
         mut act: ActRow,
         work: &Work<'_>,
-    ) -> Result<Changes, LedgerFault> {
+    ) -> Result<Changes, LedgerError> {
         let (mut covers, mut holder) = (self.profile.subjects(), self.holder());
         for (source, earlier) in self.live(kind, work.now) {
             let may_identify = holder.contains(&source.tag)
@@ -101,7 +103,7 @@ impl Coverage {
         kind: ActKind,
         audit: u64,
         work: &Work<'_>,
-    ) -> Result<Result<(Measure, Changes), LocalRefused>, LedgerFault> {
+    ) -> Result<Result<(Measure, Changes), ActionError>, LedgerError> {
         let is_direct = |(source, _): &(&TagRows, &ActRow)| {
             self.is_named(source.tag) || self.profile.identifiers[source.identifier].is_document()
         };
@@ -113,9 +115,9 @@ impl Coverage {
         let lifted = if direct.is_empty() && self.bare_tag.is_none() { others } else { direct };
         let Some((_, latest)) = lifted.iter().max_by_key(|(_, act)| act.audit) else {
             return Ok(Err(if foreign.is_empty() {
-                LocalRefused::NothingToLift(kind)
+                ActionError::NothingToLift(kind)
             } else {
-                LocalRefused::HolderNotNamed(kind)
+                ActionError::HolderNotNamed(kind)
             }));
         };
         let copies = lifted.iter().flat_map(|(source, act)| tags(&act.covers).chain([source.tag]));
@@ -191,7 +193,7 @@ fn registered(
     tag: SubjectTag,
     epoch: u32,
     work: &Work<'_>,
-) -> Result<Option<IdentifierTags>, LedgerFault> {
+) -> Result<Option<IdentifierTags>, LedgerError> {
     for member in work.draft.row::<LocalRow>(&tag.0)?.unwrap_or_default().customers {
         let customer = work.draft.row::<CustomerRow>(&customer_key(&member.reference))?;
         let mut identifiers = customer.unwrap_or_default().identifier_tags(epoch).into_iter();

@@ -19,20 +19,20 @@ use self::coverage::{Changes, Coverage};
 use crate::ledger::rows::{
     ActRow, AuditRow, DecisionRow, LocalRow, RequestRow, ScopeRow, SealedRow,
 };
-use crate::ledger::{Column, Draft, LedgerFault, MetaKey, number_key};
+use crate::ledger::{Column, Draft, LedgerError, MetaKey, number_key};
 use crate::local::{
-    Act, ActKind, ActTarget, AuditEntry, Ground, LocalDone, LocalRefused, MAX_OVERRIDE, Person,
-    append_audit,
+    ActKind, ActTarget, ActionError, ActionOutcome, Actor, ApplyInputs, AuditEntry, MAX_OVERRIDE,
+    ManualAction, append_audit,
 };
 use crate::policy::Schedule;
 use crate::replica::accept::Feeds;
 use crate::replica::decide::Decisions;
 use crate::replica::idempotency::{PriorRequest, remember};
-use crate::replica::interface::{ActRequest, Action, Effect, Published, Repeated, Request};
+use crate::replica::interface::{ActRequest, Action, Effect, IdempotencyKey, Published, Repeated};
 use crate::replica::journal::{JournalEvent, LocalEvent};
 use crate::replica::work::Work;
 
-type Performed = Result<LocalDone, LocalRefused>;
+type Performed = Result<ActionOutcome, ActionError>;
 
 /// Expires requests for approval, then performs the requested acts in order.
 pub(crate) fn perform_all(
@@ -41,14 +41,14 @@ pub(crate) fn perform_all(
     decisions: &mut Decisions,
     feeds: &Feeds,
     work: &mut Work<'_>,
-) -> Result<(), LedgerFault> {
+) -> Result<(), LedgerError> {
     expiry.run(work)?;
     for (ticket, act) in acts {
         let result = perform(act, decisions, feeds, work)?;
-        if matches!(result, Err(LocalRefused::Pending(_))) {
+        if matches!(result, Err(ActionError::Pending(_))) {
             *expiry = ApprovalExpiry::default();
         }
-        work.effects.push(Effect::LocalDone { ticket, result });
+        work.effects.push(Effect::ActionOutcome { ticket, result });
     }
     Ok(())
 }
@@ -59,7 +59,7 @@ pub(crate) fn perform(
     decisions: &mut Decisions,
     feeds: &Feeds,
     work: &mut Work<'_>,
-) -> Result<Performed, LedgerFault> {
+) -> Result<Performed, LedgerError> {
     let ActRequest { action, person, token, request } = request;
     match PriorRequest::of(request.as_ref(), &work.draft)? {
         PriorRequest::None => {}
@@ -69,9 +69,9 @@ pub(crate) fn perform(
         PriorRequest::Done(RequestRow { sequence: audit, .. }) => {
             let subject = read_audit(&work.draft, audit)?.and_then(|entry| entry.subject());
             let applied = subject.map_or(Ok(Measure::None), |it| applied_to(&work.draft, it))?;
-            return Ok(Ok(LocalDone { audit, applied, repeated: Repeated::Yes }));
+            return Ok(Ok(ActionOutcome { audit, applied, repeated: Repeated::Yes }));
         }
-        PriorRequest::KeyReused => return Ok(Err(LocalRefused::KeyReused)),
+        PriorRequest::KeyReused => return Ok(Err(ActionError::KeyReused)),
     }
     let performed = match action {
         Action::Take { target, act, unchanged_since } => {
@@ -103,14 +103,14 @@ pub(crate) fn perform(
         }
         Action::Reject(id) => approvals::reject(id, &person, work)?,
     };
-    if let Ok(LocalDone { audit, .. }) = performed {
+    if let Ok(ActionOutcome { audit, .. }) = performed {
         remember_audited(request, audit, work);
     }
     Ok(performed)
 }
 
 /// Stores under a request's idempotency key that this audit entry records its result.
-fn remember_audited(request: Option<Request>, audit: u64, work: &mut Work<'_>) {
+fn remember_audited(request: Option<IdempotencyKey>, audit: u64, work: &mut Work<'_>) {
     let done = Published {
         statements: Vec::new(),
         outcomes: Vec::new(),
@@ -126,8 +126,8 @@ fn remember_audited(request: Option<Request>, audit: u64, work: &mut Work<'_>) {
 /// audited in between.
 struct Checked {
     target: ActTarget,
-    act: Act,
-    person: Person,
+    act: ManualAction,
+    person: Actor,
     coverage: Coverage,
     terms: ActTerms,
     changes: Changes,
@@ -135,12 +135,12 @@ struct Checked {
 
 impl Checked {
     fn of(
-        (target, act, person): (ActTarget, Act, Person),
+        (target, act, person): (ActTarget, ManualAction, Actor),
         coverage: Coverage,
         decisions: &mut Decisions,
         feeds: &Feeds,
         work: &Work<'_>,
-    ) -> Result<Result<Self, LocalRefused>, LedgerFault> {
+    ) -> Result<Result<Self, ActionError>, LedgerError> {
         let policies = decisions.own_policies(&feeds.charters);
         let planned = plan(&act, &authored(&person, work)?, &coverage, &policies, work)?;
         Ok(planned.map(|(terms, changes)| Self { target, act, person, coverage, terms, changes }))
@@ -168,7 +168,7 @@ impl Checked {
         decisions: &mut Decisions,
         feeds: &Feeds,
         work: &mut Work<'_>,
-    ) -> Result<LocalDone, LedgerFault> {
+    ) -> Result<ActionOutcome, LedgerError> {
         let (act, subject) = (self.act.name(), self.subject());
         let detail = detail(&self.act, self.terms);
         let entry = AuditEntry { person: &self.person, act, subject: Some(subject), detail };
@@ -193,12 +193,16 @@ impl Checked {
         for tag in self.changes.keys() {
             decisions.redecide(*tag, &feeds.charters, &feeds.heads, work)?;
         }
-        Ok(LocalDone { audit, applied: applied_to(&work.draft, subject)?, repeated: Repeated::No })
+        Ok(ActionOutcome {
+            audit,
+            applied: applied_to(&work.draft, subject)?,
+            repeated: Repeated::No,
+        })
     }
 }
 
 /// A row with the author, the time and the next audit number.
-fn authored(person: &Person, work: &Work<'_>) -> Result<ActRow, LedgerFault> {
+fn authored(person: &Actor, work: &Work<'_>) -> Result<ActRow, LedgerError> {
     Ok(ActRow {
         at: work.now.micros(),
         by: person.by().to_owned(),
@@ -209,38 +213,45 @@ fn authored(person: &Person, work: &Work<'_>) -> Result<ActRow, LedgerFault> {
 }
 
 /// An action's terms and the rows that it changes, or why it is refused.
-type Planned = Result<(ActTerms, Changes), LocalRefused>;
+type Planned = Result<(ActTerms, Changes), ActionError>;
 
 /// Checks an action. `row` has its author, time and audit number.
 fn plan(
-    act: &Act,
+    act: &ManualAction,
     row: &ActRow,
     coverage: &Coverage,
     policies: &Schedule,
     work: &Work<'_>,
-) -> Result<Planned, LedgerFault> {
+) -> Result<Planned, LedgerError> {
     let now = work.now;
     let (kind, measure, until) = match *act {
-        Act::Override { measure, .. } if measure > MAX_OVERRIDE => {
-            return Ok(Err(LocalRefused::OverrideTooGrave));
+        ManualAction::Override { measure, .. } if measure > MAX_OVERRIDE => {
+            return Ok(Err(ActionError::OverrideTooGrave));
         }
-        Act::Override { measure, until } => (ActKind::Override, measure, until),
-        Act::Exempt { greatest, until } => (ActKind::Exemption, greatest, until),
-        Act::Lift(kind @ (ActKind::Exemption | ActKind::Override)) => {
+        ManualAction::Override { measure, until } => (ActKind::Override, measure, until),
+        ManualAction::Exempt { greatest, until } => (ActKind::Exemption, greatest, until),
+        ManualAction::Lift(kind @ (ActKind::Exemption | ActKind::Override)) => {
             let lifted = coverage.lift(kind, row.audit, work)?;
             return Ok(lifted.map(|(measure, changes)| {
                 (ActTerms { measure, until: None, announced_since: None }, changes)
             }));
         }
-        Act::Lift(kind) => {
+        ManualAction::Lift(kind) => {
             return Ok(on_each_tag(act, row, coverage, |_, local| check_lift(local, kind, now)));
         }
-        Act::Confirm { measure, seen_since } | Act::Refuse { measure, seen_since } => {
-            let refuses = matches!(act, Act::Refuse { .. });
+        ManualAction::Confirm { measure, seen_since }
+        | ManualAction::Refuse { measure, seen_since } => {
+            let refuses = matches!(act, ManualAction::Refuse { .. });
             let answer = |seen: Option<Time>| {
                 on_each_tag(act, row, coverage, |scope, local| {
                     let seen = seen.map(|seen| coverage.exact_since(seen, scope, now));
-                    check_answer(&Ground { scope, policies, local }, measure, seen, refuses, now)
+                    check_answer(
+                        &ApplyInputs { scope, policies, local },
+                        measure,
+                        seen,
+                        refuses,
+                        now,
+                    )
                 })
             };
             // The reviewer saw the proposal under one tag, and answers it under all.
@@ -248,7 +259,7 @@ fn plan(
         }
     };
     if until <= now {
-        return Ok(Err(LocalRefused::UntilPast { until, now }));
+        return Ok(Err(ActionError::UntilPast { until, now }));
     }
     let terms = ActTerms { measure, until: Some(until), announced_since: None };
     Ok(Ok((terms, coverage.set(kind, terms.fill(row), work)?)))
@@ -256,10 +267,10 @@ fn plan(
 
 /// Applies an action to each of the person's tags that passes `check`. It is refused if none does.
 fn on_each_tag(
-    act: &Act,
+    act: &ManualAction,
     row: &ActRow,
     coverage: &Coverage,
-    check: impl Fn(&ScopeRow, &LocalRow) -> Result<ActTerms, LocalRefused>,
+    check: impl Fn(&ScopeRow, &LocalRow) -> Result<ActTerms, ActionError>,
 ) -> Planned {
     let mut changes = Changes::new();
     let results = coverage.profile.tags.iter().map(|rows| {
@@ -270,7 +281,7 @@ fn on_each_tag(
         Ok(terms)
     });
     let most_relevant = results.max_by_key(|result| match result {
-        Err(LocalRefused::NotProposed { announced, .. }) => (0, *announced),
+        Err(ActionError::NotProposed { announced, .. }) => (0, *announced),
         Err(_) => (1, Measure::None),
         Ok(ActTerms { measure, .. }) => (2, *measure),
     });
@@ -299,14 +310,14 @@ impl ActTerms {
 /// Checks a confirmation or a refusal: the measure must be announced, and the policy must require a
 /// person for it.
 fn check_answer(
-    ground: &Ground<'_>,
+    ground: &ApplyInputs<'_>,
     measure: Measure,
     seen_since: Option<Time>,
     refuses: bool,
     now: Time,
-) -> Result<ActTerms, LocalRefused> {
+) -> Result<ActTerms, ActionError> {
     let announced = ground.scope.announced(now);
-    let not_proposed = LocalRefused::NotProposed { measure, announced };
+    let not_proposed = ActionError::NotProposed { measure, announced };
     let latest = ground.scope.latest(now).and_then(|step| Time::from_micros(step.at));
     let Some(since) = latest.filter(|_| ground.answerable(measure, now).is_some()) else {
         return Err(not_proposed);
@@ -317,13 +328,13 @@ fn check_answer(
         return Err(not_proposed);
     }
     if let Some(seen) = seen_since.filter(|seen| *seen != since) {
-        return Err(LocalRefused::AnotherProposal { measure, since, seen });
+        return Err(ActionError::AnotherProposal { measure, since, seen });
     }
     Ok(ActTerms { measure, until: None, announced_since: Some(since) })
 }
 
 /// Checks that an act of this kind is in force, so that it can be lifted.
-fn check_lift(local: &LocalRow, kind: ActKind, now: Time) -> Result<ActTerms, LocalRefused> {
+fn check_lift(local: &LocalRow, kind: ActKind, now: Time) -> Result<ActTerms, ActionError> {
     let act = match kind {
         ActKind::Exemption => local.exemption.as_ref(),
         ActKind::Override => local.overriding.as_ref(),
@@ -331,34 +342,34 @@ fn check_lift(local: &LocalRow, kind: ActKind, now: Time) -> Result<ActTerms, Lo
         ActKind::Refusal => local.refusal.as_ref().filter(|act| !act.ended),
     };
     let act = act.filter(|act| act.ends_at().is_none_or(|end| end > now));
-    let act = act.ok_or(LocalRefused::NothingToLift(kind))?;
+    let act = act.ok_or(ActionError::NothingToLift(kind))?;
     Ok(ActTerms { measure: act.measure(), until: None, announced_since: None })
 }
 
-fn detail(act: &Act, terms: ActTerms) -> String {
+fn detail(act: &ManualAction, terms: ActTerms) -> String {
     let ActTerms { measure, until, announced_since } = terms;
     let until = until.map(|until| format!(" until {until}")).unwrap_or_default();
     let since = announced_since.map(|at| format!(", announced since {at}")).unwrap_or_default();
     match act {
-        Act::Exempt { .. } => format!("at most {measure}{until}"),
-        Act::Override { .. } => format!("{measure}{until}"),
-        Act::Confirm { .. } | Act::Refuse { .. } => format!("{measure}{since}"),
-        Act::Lift(kind) => format!("{} of {measure}", kind.name()),
+        ManualAction::Exempt { .. } => format!("at most {measure}{until}"),
+        ManualAction::Override { .. } => format!("{measure}{until}"),
+        ManualAction::Confirm { .. } | ManualAction::Refuse { .. } => format!("{measure}{since}"),
+        ManualAction::Lift(kind) => format!("{} of {measure}", kind.name()),
     }
 }
 
 /// The number that the next entry of the audit log gets.
-fn audit_after(draft: &Draft<'_>) -> Result<u64, LedgerFault> {
+fn audit_after(draft: &Draft<'_>) -> Result<u64, LedgerError> {
     let head = draft.row(MetaKey::AuditHead.bytes())?;
     Ok(crate::local::AuditHead::of_row(head.as_ref()).number + 1)
 }
 
-fn read_audit(draft: &Draft<'_>, number: u64) -> Result<Option<AuditRow>, LedgerFault> {
+fn read_audit(draft: &Draft<'_>, number: u64) -> Result<Option<AuditRow>, LedgerError> {
     let sealed = draft.row::<SealedRow>(&number_key(number))?;
     Ok(sealed.and_then(|sealed| AuditRow::decode(sealed.entry.as_slice()).ok()))
 }
 
-fn applied_to(draft: &Draft<'_>, subject: SubjectTag) -> Result<Measure, LedgerFault> {
+fn applied_to(draft: &Draft<'_>, subject: SubjectTag) -> Result<Measure, LedgerError> {
     let row = draft.row::<DecisionRow>(subject.as_bytes())?;
     Ok(row.map_or(Measure::None, |row| crate::ledger::rows::measure(row.applied)))
 }

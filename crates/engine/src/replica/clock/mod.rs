@@ -22,7 +22,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use interlock_record::{MemberId, Span, Time};
 
 use crate::ledger::rows::{ClockRow, CountersRow, JournalFloorRow, JournalRow, JumpRow};
-use crate::ledger::{Ledger, LedgerFault, MetaKey, number_key, row};
+use crate::ledger::{Ledger, LedgerError, MetaKey, number_key, row};
 use compare::PeerSamples;
 use confirm::Witnesses;
 use jump::JUMP;
@@ -112,7 +112,7 @@ pub(crate) struct StepTime {
 }
 
 impl ClockCheck {
-    pub(crate) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerFault> {
+    pub(crate) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerError> {
         let counters = row::<CountersRow>(ledger, MetaKey::Counters.bytes())?.unwrap_or_default();
         let last = row::<JournalRow>(ledger, &number_key(counters.journal))?;
         let floor = row::<JournalFloorRow>(ledger, MetaKey::JournalFloor.bytes())?;

@@ -12,10 +12,10 @@ use crate::ledger::rows::{
     ActRow, BrakeRow, BrakeWindowRow, CustomerRow, LocalRow, ScopeRow, StoredRow as _,
 };
 use crate::ledger::{
-    BRAKE_WINDOW, Column, Ledger, LedgerFault, MetaKey, brake_window_key, braked_key, customer_key,
+    BRAKE_WINDOW, Column, Ledger, LedgerError, MetaKey, brake_window_key, braked_key, customer_key,
     row,
 };
-use crate::local::{Applied, Because, BrakeSettings, LEAST_BRAKED};
+use crate::local::{Applied, AppliedReason, BrakeSettings, LEAST_BRAKED};
 use crate::replica::interface::BrakeState;
 use crate::replica::journal::{JournalEvent, LocalEvent};
 use crate::replica::work::Work;
@@ -41,7 +41,7 @@ pub(super) struct Newly<'a> {
 }
 
 impl Brake {
-    pub(super) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerFault> {
+    pub(super) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerError> {
         let row = row::<BrakeRow>(ledger, MetaKey::Brake.bytes())?.unwrap_or_default();
         let mut window = BTreeMap::new();
         for (_, value) in ledger.prefix(Column::Meta, BRAKE_WINDOW)? {
@@ -62,7 +62,7 @@ impl Brake {
         settings: Option<BrakeSettings>,
         newly: &Newly<'_>,
         work: &mut Work<'_>,
-    ) -> Result<bool, LedgerFault> {
+    ) -> Result<bool, LedgerError> {
         let &Newly { from, to, at, local } = newly;
         let (Some(BrakeSettings { customers, within }), Some(customer)) =
             (settings, local.customers.first())
@@ -70,7 +70,7 @@ impl Brake {
             return Ok(false);
         };
         let is_newly = from < LEAST_BRAKED && to.measure >= LEAST_BRAKED;
-        if !is_newly || to.because != Because::Decided || self.lets_through(within, at) {
+        if !is_newly || to.because != AppliedReason::Decided || self.lets_through(within, at) {
             return Ok(false);
         }
         let key = customer_key(&customer.reference);

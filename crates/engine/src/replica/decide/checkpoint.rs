@@ -14,11 +14,11 @@ use interlock_record::{
 };
 
 use crate::evidence::{Evidence, Ids, assemble};
-use crate::ledger::rows::{LocalRow, Placed, ScopeRow, StatementRow};
-use crate::ledger::{Draft, LedgerFault};
+use crate::ledger::rows::{LocalRow, PositionedStatement, ScopeRow, StatementRow};
+use crate::ledger::{Draft, LedgerError};
 use crate::replica::decide::{scope_row, without_entry_numbers};
 use crate::replica::index::{Eligibility, SubjectEvidence, subject_evidence_by};
-use crate::timeline::{Setting, flags_at, over_at, timeline, timeline_after};
+use crate::timeline::{EvaluationContext, flags_at, over_at, timeline, timeline_after};
 
 /// A subject with fewer statements gets no checkpoint.
 const MIN_STATEMENTS: usize = 64;
@@ -33,7 +33,7 @@ struct Checkpoint {
     /// What was decided of the time until then stays.
     through: Time,
     /// The statements that may matter for the time after it, in order.
-    statements: Vec<Placed>,
+    statements: Vec<PositionedStatement>,
     /// In each setting, the flags and activities among them that are over, but that other statements name.
     over: Vec<BTreeSet<StatementId>>,
     /// In each setting, what the flags alone had brought about by then.
@@ -88,7 +88,7 @@ impl Checkpoints {
         added: Option<&[StatementRow]>,
         eligibility: &mut Eligibility<'_>,
         draft: &Draft<'_>,
-    ) -> Result<Known, LedgerFault> {
+    ) -> Result<Known, LedgerError> {
         if let Some(mut checkpoint) = self.take(subject)
             && let Some(added) = added
             && !has_simulated_flags(subject, draft)?
@@ -108,7 +108,7 @@ impl Checkpoints {
         &mut self,
         subject: SubjectTag,
         known: Known,
-        settings: &[Setting<'_>],
+        settings: &[EvaluationContext<'_>],
         now: Time,
     ) {
         if let Some(checkpoint) = known.into_checkpoint(settings, now) {
@@ -118,7 +118,7 @@ impl Checkpoints {
 }
 
 /// The decision with simulated flags needs all evidence.
-fn has_simulated_flags(subject: SubjectTag, draft: &Draft<'_>) -> Result<bool, LedgerFault> {
+fn has_simulated_flags(subject: SubjectTag, draft: &Draft<'_>) -> Result<bool, LedgerError> {
     let local = draft.row::<LocalRow>(subject.as_bytes())?;
     Ok(local.is_some_and(|local| !local.simulated_flags.is_empty() || local.simulated.is_some()))
 }
@@ -129,7 +129,7 @@ impl Checkpoint {
         &mut self,
         added: &[StatementRow],
         eligibility: &mut Eligibility<'_>,
-    ) -> Result<bool, LedgerFault> {
+    ) -> Result<bool, LedgerError> {
         for row in added {
             let (placed, ineligible) = eligibility.check(row)?;
             // A dispute or an answer may name a flag that is not here.
@@ -161,7 +161,7 @@ impl Known {
     pub(super) fn decide(
         &self,
         index: usize,
-        setting: &Setting<'_>,
+        setting: &EvaluationContext<'_>,
         earlier: &ScopeRow,
     ) -> ScopeRow {
         let SubjectEvidence { evidence, ids, .. } = &self.evidence;
@@ -187,7 +187,7 @@ impl Known {
     }
 
     /// Before when no change matters for decisions that go on from the checkpoint.
-    pub(super) fn settled_before(&self, settings: &[Setting<'_>]) -> Option<Time> {
+    pub(super) fn settled_before(&self, settings: &[EvaluationContext<'_>]) -> Option<Time> {
         let policies = settings.iter().flat_map(|setting| setting.policies.all());
         let notice = policies.map(|policy| policy.notice_delay).max().unwrap_or_default();
         self.checkpoint.as_ref().map(|checkpoint| checkpoint.through.minus(notice))
@@ -215,7 +215,7 @@ impl Known {
 
     /// The checkpoint from which the next decision can go on: another one, if there are many more
     /// statements than the last one began with.
-    fn into_checkpoint(self, settings: &[Setting<'_>], now: Time) -> Option<Checkpoint> {
+    fn into_checkpoint(self, settings: &[EvaluationContext<'_>], now: Time) -> Option<Checkpoint> {
         let statements = self.evidence.statements.len();
         let began_with = self.checkpoint.as_ref().map_or(0, |last| last.began_with);
         let latest = self.evidence.statements.last()?.position.time;
@@ -317,7 +317,7 @@ impl Needed {
         needed
     }
 
-    fn has(&self, placed: &Placed) -> bool {
+    fn has(&self, placed: &PositionedStatement) -> bool {
         placed.position.time > self.through
             || match &placed.statement {
                 Statement::Flag(_) | Statement::Cure(_) | Statement::Activity(_) => {
@@ -336,7 +336,7 @@ impl Needed {
 }
 
 /// The flag or activity that a dispute or an answer to one names.
-fn disputed(placed: &Placed) -> Option<StatementId> {
+fn disputed(placed: &PositionedStatement) -> Option<StatementId> {
     match &placed.statement {
         Statement::Dispute(dispute) => Some(dispute.flag),
         Statement::Resolve(resolve) => Some(resolve.flag),

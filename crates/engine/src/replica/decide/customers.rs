@@ -7,8 +7,8 @@ use interlock_record::Measure;
 
 use crate::charter::Charters;
 use crate::ledger::rows::{CustomerRow, EffectiveRow, LocalRow, measure};
-use crate::ledger::{LedgerFault, customer_key};
-use crate::local::{Because, Ground, Mode, Profile, TagRows};
+use crate::ledger::{LedgerError, customer_key};
+use crate::local::{AppliedReason, ApplyInputs, Mode, Profile, TagRows};
 use crate::policy::Schedule;
 use crate::replica::decide::Decisions;
 use crate::replica::journal::{JournalEvent, LocalEvent};
@@ -20,7 +20,7 @@ impl Decisions {
         &mut self,
         charters: &Charters,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         let touched = std::mem::take(&mut self.touched_customers);
         if touched.is_empty() {
             return Ok(());
@@ -28,7 +28,7 @@ impl Decisions {
         let (now, policies, mode) = (work.now, self.own_policies(charters), self.settings.mode);
         let apply = |rows: &TagRows, local: &LocalRow| match mode {
             Mode::Real => {
-                Ground { scope: rows.scope(), policies: &policies, local }.apply(now).measure
+                ApplyInputs { scope: rows.scope(), policies: &policies, local }.apply(now).measure
             }
             Mode::Simulated => Measure::None,
         };
@@ -83,8 +83,8 @@ impl Decisions {
         // A new customer's limit leaves no trace under a shared tag.
         let is_capped = |rows| {
             let local = profile.local(rows, &self.settings);
-            let ground = Ground { scope: rows.scope(), policies, local: &local };
-            profile.is_shared(rows) && ground.apply(work.now).because == Because::Group
+            let ground = ApplyInputs { scope: rows.scope(), policies, local: &local };
+            profile.is_shared(rows) && ground.apply(work.now).because == AppliedReason::Group
         };
         let mut adjusted = profile.tags.iter().filter(|rows| work.adjusted.contains(&rows.tag));
         let start = if adjusted.any(|rows| before.is_some() || is_capped(rows)) {

@@ -4,7 +4,7 @@
 use interlock_record::{Span, SubjectTag, Time};
 
 use crate::ledger::rows::{ActRow, LocalRow, ScopeRow};
-use crate::local::{ActKind, Ground, LEAST_BRAKED};
+use crate::local::{ActKind, ApplyInputs, LEAST_BRAKED};
 use crate::policy::Schedule;
 use crate::replica::clock::MAX_SET_BACK;
 use crate::replica::journal::{JournalEvent, LocalEvent};
@@ -47,7 +47,7 @@ pub(super) fn end_acts(
     }
     // A confirmation or refusal ends with the measure that it answers.
     let whole = local.clone();
-    let ground = Ground { scope, policies, local: &whole };
+    let ground = ApplyInputs { scope, policies, local: &whole };
     let keep = |act: &mut ActRow, holds: &dyn Fn(&ActRow, Time) -> bool| {
         let taken_at = Time::from_micros(act.at).unwrap_or(now);
         act.ended = !holds(act, now.max(taken_at));

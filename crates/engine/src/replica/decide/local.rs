@@ -9,10 +9,10 @@ use sha2::{Digest as _, Sha256};
 use crate::charter::Charters;
 use crate::evidence::assemble;
 use crate::ledger::rows::{
-    DecisionRow, DisputeRow, LocalRow, Placed, ScopeRow, SettingsRow, StatementRow,
+    DecisionRow, DisputeRow, LocalRow, PositionedStatement, ScopeRow, SettingsRow, StatementRow,
 };
-use crate::ledger::{Column, DisputeOf, Ledger, LedgerFault, MetaKey, dispute_key, row};
-use crate::local::{Applied, Because, Ground, LocalSettings, Mode, Proposal};
+use crate::ledger::{Column, DisputeOf, Ledger, LedgerError, MetaKey, dispute_key, row};
+use crate::local::{Applied, AppliedReason, ApplyInputs, LocalSettings, Mode, Proposal};
 use crate::policy::Schedule;
 use crate::replica::decide::brake::{Newly, WHILE_BRAKED};
 use crate::replica::decide::expiry::{end_acts, next_cleanup};
@@ -21,7 +21,9 @@ use crate::replica::decide::{Decisions, RevisitCause, next_change, revisit_all, 
 use crate::replica::index::SubjectEvidence;
 use crate::replica::journal::{DisputeEnd, JournalEvent, LocalEvent};
 use crate::replica::work::Work;
-use crate::timeline::{DisputeScope, Disputes, Setting, View, dispute_of, timeline};
+use crate::timeline::{
+    DisputeScope, Disputes, EvaluationContext, Perspective, dispute_of, timeline,
+};
 
 /// The local part of evaluating a subject, where its evidence was read.
 #[derive(Default)]
@@ -73,7 +75,7 @@ impl Decisions {
         &mut self,
         ledger: &dyn Ledger,
         settings: LocalSettings,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         let known = row::<SettingsRow>(ledger, MetaKey::LocalSettings.bytes())?;
         let known = known.and_then(|row| Digest::from_slice(&row.digest));
         let known = known.unwrap_or_else(|| LocalSettings::default().digest());
@@ -85,7 +87,7 @@ impl Decisions {
 
     /// Starts the re-evaluation of all subjects after the settings have changed, and stores the new
     /// settings' digest.
-    pub(crate) fn note_settings(&mut self, work: &mut Work<'_>) -> Result<(), LedgerFault> {
+    pub(crate) fn note_settings(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
         if std::mem::take(&mut self.settings_changed) {
             let digest = self.settings.digest().0.to_vec();
             work.draft.put(MetaKey::LocalSettings.bytes().to_vec(), &SettingsRow { digest });
@@ -116,7 +118,7 @@ impl Decisions {
         (before, found): (Option<LocalRow>, LocalEvidence),
         charters: &Charters,
         work: &mut Work<'_>,
-    ) -> Result<LocalDecision, LedgerFault> {
+    ) -> Result<LocalDecision, LedgerError> {
         let now = work.now;
         let policies = self.own_policies(charters);
         let mut local = before.clone().unwrap_or_default();
@@ -192,11 +194,13 @@ impl Decisions {
         local: &LocalRow,
         now: Time,
     ) -> Combined {
-        let ground = Ground { scope, policies, local };
+        let ground = ApplyInputs { scope, policies, local };
         Combined {
             applied: match self.settings.mode {
                 Mode::Real => ground.apply(now),
-                Mode::Simulated => Applied { measure: Measure::None, because: Because::Simulated },
+                Mode::Simulated => {
+                    Applied { measure: Measure::None, because: AppliedReason::Simulated }
+                }
             },
             proposal: ground.proposal(now),
             due: ground.next_change(now),
@@ -215,7 +219,7 @@ impl Decisions {
     ) -> Option<(Measure, Time)> {
         let simulates = self.settings.mode == Mode::Simulated || local.simulated.is_some();
         let scope = local.simulated.as_ref().unwrap_or(scope);
-        let ground = Ground { scope, policies, local };
+        let ground = ApplyInputs { scope, policies, local };
         simulates.then(|| (ground.apply(now).measure, ground.last_change(now).unwrap_or(now)))
     }
 
@@ -228,7 +232,7 @@ impl Decisions {
         local: Option<&LocalRow>,
         charters: &Charters,
         now: Time,
-    ) -> Result<LocalEvidence, LedgerFault> {
+    ) -> Result<LocalEvidence, LedgerError> {
         let own = self.own_policies(charters);
         let members = charters.member_ids();
         // A dispute from a clock that is slightly ahead arrives before its own time, and no timer
@@ -274,11 +278,12 @@ impl Decisions {
             }
         }
         let scope = (!simulated.is_empty()).then(|| {
-            let mut statements: Vec<Placed> = known.statements.clone();
+            let mut statements: Vec<PositionedStatement> = known.statements.clone();
             statements.extend(simulated);
             statements.sort_by_key(|placed| placed.position);
             let (evidence, ids) = assemble(&statements);
-            let setting = Setting { policies: &own, members, view: View::Member(self.me) };
+            let setting =
+                EvaluationContext { policies: &own, members, view: Perspective::Member(self.me) };
             scope_row(&timeline(&setting, &evidence), &ids, &own)
         });
         found.simulated = SimulatedDecision::Now(scope);

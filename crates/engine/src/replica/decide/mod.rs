@@ -12,7 +12,7 @@ use crate::ledger::rows::{
     CustomerCountsRow, DecisionRow, EffectiveRow, LocalRow, ScopeRow, TransitionRow, measure,
 };
 use crate::ledger::{
-    Column, Draft, Ledger, LedgerFault, MetaKey, row, timer_key, timer_of_key, timers_through,
+    Column, Draft, Ledger, LedgerError, MetaKey, row, timer_key, timer_of_key, timers_through,
 };
 use crate::local::LocalSettings;
 use crate::policy::{PeerReceipts, Schedule};
@@ -23,7 +23,7 @@ use crate::replica::decide::local::{LocalEvidence, OwnPolicies};
 use crate::replica::heads::Heads;
 use crate::replica::index::{Eligibility, Voids};
 use crate::replica::work::Work;
-use crate::timeline::{Setting, Timeline, View, effective_changes, protection};
+use crate::timeline::{EvaluationContext, Perspective, Timeline, effective_changes, protection};
 
 mod brake;
 mod checkpoint;
@@ -85,12 +85,12 @@ struct Stored {
 }
 
 impl Stored {
-    fn prefetch(subjects: &[SubjectTag], draft: &mut Draft<'_>) -> Result<(), LedgerFault> {
+    fn prefetch(subjects: &[SubjectTag], draft: &mut Draft<'_>) -> Result<(), LedgerError> {
         draft.prefetch(Column::Decisions, subjects)?;
         draft.prefetch(Column::Local, subjects)
     }
 
-    fn read(subject: SubjectTag, draft: &Draft<'_>) -> Result<Self, LedgerFault> {
+    fn read(subject: SubjectTag, draft: &Draft<'_>) -> Result<Self, LedgerError> {
         Ok(Self { decision: draft.row(subject.as_bytes())?, local: draft.row(subject.as_bytes())? })
     }
 }
@@ -117,7 +117,7 @@ pub fn own_may_differ(charters: &Charters) -> bool {
 }
 
 impl Decisions {
-    pub(crate) fn read(ledger: &dyn Ledger, me: MemberId) -> Result<Self, LedgerFault> {
+    pub(crate) fn read(ledger: &dyn Ledger, me: MemberId) -> Result<Self, LedgerError> {
         Ok(Self {
             me,
             settings: LocalSettings::default(),
@@ -157,7 +157,7 @@ impl Decisions {
         charters: &Charters,
         heads: &Heads,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         work.write_events();
         if work.revisits || std::mem::take(&mut work.voids_changed) {
             // The past of subjects that are not evaluated in this step may have changed.
@@ -174,8 +174,16 @@ impl Decisions {
         let own_too = own_may_differ(charters) || self.settings.overlay.is_some();
         let mut voids = Voids::new();
         let settings = [
-            Setting { policies: charters.policies(), members, view: View::Consortium },
-            Setting { policies: &own_policies, members, view: View::Member(self.me) },
+            EvaluationContext {
+                policies: charters.policies(),
+                members,
+                view: Perspective::Consortium,
+            },
+            EvaluationContext {
+                policies: &own_policies,
+                members,
+                view: Perspective::Member(self.me),
+            },
         ];
         let settings = if own_too { &settings[..] } else { &settings[..1] };
         let all = touched.iter().chain(grown.keys()).copied().collect::<BTreeSet<_>>();
@@ -226,7 +234,7 @@ impl Decisions {
         charters: &Charters,
         heads: &Heads,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         work.write_events();
         let to = timers_through(work.now);
         // Start after the fired timers: a range from the start would read their tombstones.
@@ -266,7 +274,7 @@ impl Decisions {
         charters: &Charters,
         heads: &Heads,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         let stored = Stored::read(subject, &work.draft)?;
         let evaluated =
             Evaluated::unchanged(stored.decision.as_ref().unwrap_or(&DecisionRow::default()));
@@ -285,7 +293,7 @@ impl Decisions {
         (stored, evaluated): (Stored, Evaluated),
         (charters, frontier): (&Charters, Digest),
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         let Evaluated { mut consortium, mut own, local, protection, settled_before } = evaluated;
         let key = subject.as_bytes().to_vec();
         let known = stored.decision.is_some();
@@ -362,7 +370,7 @@ fn is_forgotten(
     decided: &DecisionRow,
     subject: SubjectTag,
     draft: &Draft<'_>,
-) -> Result<bool, LedgerFault> {
+) -> Result<bool, LedgerError> {
     Ok(decided.consortium.as_ref().is_none_or(|scope| scope.transitions.is_empty())
         && draft.get(Column::Evidence, subject.as_bytes())?.is_none()
         && draft

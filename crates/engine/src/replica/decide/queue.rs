@@ -4,8 +4,8 @@
 use interlock_record::{Span, SubjectTag, Time};
 
 use crate::ledger::rows::{LocalRow, QueueRow, ScopeRow};
-use crate::ledger::{Column, Ledger as _, LedgerFault, evidence_of, timer_key};
-use crate::local::{Ground, Proposal};
+use crate::ledger::{Column, Ledger as _, LedgerError, evidence_of, timer_key};
+use crate::local::{ApplyInputs, Proposal};
 use crate::policy::Schedule;
 use crate::replica::decide::Decisions;
 use crate::replica::journal::{JournalEvent, LocalEvent};
@@ -22,7 +22,7 @@ impl Decisions {
         subject: SubjectTag,
         local: &LocalRow,
         work: &Work<'_>,
-    ) -> Result<bool, LedgerFault> {
+    ) -> Result<bool, LedgerError> {
         let is_applicant = local
             .looked_up_at
             .and_then(Time::from_micros)
@@ -43,13 +43,13 @@ pub(super) fn stranger_proposal(
     now: Time,
 ) -> Option<Proposal> {
     let stranger = local.stranger_waits.then(|| local.for_stranger())?;
-    let proposal = Ground { scope, policies, local: &stranger }.proposal(now);
+    let proposal = ApplyInputs { scope, policies, local: &stranger }.proposal(now);
     local.stranger_waits = proposal.is_some();
     proposal
 }
 
 /// Has everybody who is in the queue decided again.
-pub(crate) fn recheck_queue(work: &mut Work<'_>) -> Result<(), LedgerFault> {
+pub(crate) fn recheck_queue(work: &mut Work<'_>) -> Result<(), LedgerError> {
     for (key, _) in work.draft.all(Column::Queue)? {
         if let Some((_, subject)) = crate::ledger::timer_of_key(&key) {
             work.revisit(subject);

@@ -18,7 +18,7 @@ use interlock_record::{FeedId, Position, Statement, SubjectTag};
 use crate::charter::Charters;
 use crate::ledger::rows::RevisitRow;
 use crate::ledger::{
-    Column, Draft, Ledger, LedgerFault, MetaKey, RECALL_TASKS, end_of_prefix, row,
+    Column, Draft, Ledger, LedgerError, MetaKey, RECALL_TASKS, end_of_prefix, row,
 };
 use crate::replica::erasure::update_erased;
 use crate::replica::heads::{Heads, record_at};
@@ -51,7 +51,7 @@ impl RevisitRow {
 }
 
 /// The stored progress, while a re-evaluation of all subjects is under way.
-fn progress(ledger: &dyn Ledger) -> Result<Option<RevisitRow>, LedgerFault> {
+fn progress(ledger: &dyn Ledger) -> Result<Option<RevisitRow>, LedgerError> {
     let all = row::<RevisitRow>(ledger, MetaKey::Revisit.bytes())?;
     Ok(all.filter(|all| !all.done))
 }
@@ -60,13 +60,13 @@ fn progress(ledger: &dyn Ledger) -> Result<Option<RevisitRow>, LedgerFault> {
 pub(crate) fn is_revisited_for(
     cause: RevisitCause,
     draft: &Draft<'_>,
-) -> Result<bool, LedgerFault> {
+) -> Result<bool, LedgerError> {
     Ok(progress(draft)?.is_some_and(|all| all.is_for(cause)))
 }
 
 /// Starts to re-evaluate all subjects, some at each step. If that is under way, it starts over,
 /// with this cause added.
-pub(crate) fn revisit_all(cause: RevisitCause, work: &mut Work<'_>) -> Result<(), LedgerFault> {
+pub(crate) fn revisit_all(cause: RevisitCause, work: &mut Work<'_>) -> Result<(), LedgerError> {
     let mut all = progress(&work.draft)?.unwrap_or_default();
     all.next.clear();
     if !all.is_for(cause) {
@@ -78,7 +78,7 @@ pub(crate) fn revisit_all(cause: RevisitCause, work: &mut Work<'_>) -> Result<()
 }
 
 /// Marks some waiting subjects as touched, so that this step evaluates them, and goes on with recalls.
-pub(crate) fn revisit(charters: &Charters, work: &mut Work<'_>) -> Result<(), LedgerFault> {
+pub(crate) fn revisit(charters: &Charters, work: &mut Work<'_>) -> Result<(), LedgerError> {
     if work.revisits {
         mark_waiting(work)?;
         work.revisits |= continue_recalls(charters, work)?;
@@ -86,7 +86,7 @@ pub(crate) fn revisit(charters: &Charters, work: &mut Work<'_>) -> Result<(), Le
     Ok(())
 }
 
-fn mark_waiting(work: &mut Work<'_>) -> Result<(), LedgerFault> {
+fn mark_waiting(work: &mut Work<'_>) -> Result<(), LedgerError> {
     let some = work.draft.range(Column::Revisits, &[], RECALL_TASKS, MAX_REVISITS_A_STEP)?;
     let room = MAX_REVISITS_A_STEP - some.len();
     for (key, _) in some {
@@ -102,7 +102,7 @@ fn mark_waiting(work: &mut Work<'_>) -> Result<(), LedgerFault> {
 }
 
 /// Marks the next of all subjects; after the last one the row is removed.
-fn revisit_next(mut all: RevisitRow, room: usize, work: &mut Work<'_>) -> Result<(), LedgerFault> {
+fn revisit_next(mut all: RevisitRow, room: usize, work: &mut Work<'_>) -> Result<(), LedgerError> {
     let subjects = next_subjects(&work.draft, &all.next, room)?;
     work.touched.extend(&subjects);
     if all.is_for(RevisitCause::Settings) {
@@ -128,7 +128,7 @@ fn next_subjects(
     ledger: &dyn Ledger,
     from: &[u8],
     most: usize,
-) -> Result<BTreeSet<SubjectTag>, LedgerFault> {
+) -> Result<BTreeSet<SubjectTag>, LedgerError> {
     let mut subjects = BTreeSet::new();
     for column in [Column::Evidence, Column::Local, Column::Decisions] {
         subjects.extend(next_subjects_in(column, ledger, from, most)?);
@@ -145,7 +145,7 @@ fn next_subjects_in(
     ledger: &dyn Ledger,
     from: &[u8],
     most: usize,
-) -> Result<Vec<SubjectTag>, LedgerFault> {
+) -> Result<Vec<SubjectTag>, LedgerError> {
     let mut subjects = Vec::new();
     let mut from = from.to_vec();
     while subjects.len() < most {
@@ -162,7 +162,7 @@ fn next_subjects_in(
 }
 
 /// Whether subjects wait in a ledger to be re-evaluated.
-pub(crate) fn has_revisits(ledger: &dyn Ledger) -> Result<bool, LedgerFault> {
+pub(crate) fn has_revisits(ledger: &dyn Ledger) -> Result<bool, LedgerError> {
     Ok(progress(ledger)?.is_some() || !ledger.range_from(Column::Revisits, &[], 1)?.is_empty())
 }
 
@@ -173,7 +173,7 @@ pub(crate) fn revisit_feed(
     charters: &Charters,
     heads: &Heads,
     work: &mut Work<'_>,
-) -> Result<(), LedgerFault> {
+) -> Result<(), LedgerError> {
     work.voids_changed = true;
     if mutated(Mutant::VoidNotDecidedAgain) {
         return Ok(());
@@ -196,7 +196,7 @@ fn revisit_statement(
     position: Position,
     charters: &Charters,
     work: &mut Work<'_>,
-) -> Result<(), LedgerFault> {
+) -> Result<(), LedgerError> {
     let subjects: Vec<SubjectTag> = match statement {
         Statement::Flag(flag) => vec![flag.subject],
         Statement::Cure(cure) => vec![cure.subject],

@@ -9,7 +9,7 @@ use interlock_record::{
 use crate::charter::day_of;
 use crate::ledger::rows::LogRow;
 use crate::ledger::{
-    Column, EXPIRIES, Feature, Ledger, LedgerFault, evidence_of, expiry_key, number_key,
+    Column, EXPIRIES, Feature, Ledger, LedgerError, evidence_of, expiry_key, number_key,
     record_of_expiry, target_key,
 };
 use crate::replica::erasure::queue::purge;
@@ -36,7 +36,7 @@ pub(crate) fn note_expiry(
     activity: &Activity,
     arrival: u64,
     work: &mut Work<'_>,
-) -> Result<(), LedgerFault> {
+) -> Result<(), LedgerError> {
     work.draft.put_key(Column::Holes, expiry_key(last_day(activity), arrival));
     work.draft.add_feature(Feature::Activities)
 }
@@ -56,7 +56,7 @@ impl Ageing {
     }
 
     /// Destroys some of the activities whose last day is over.
-    pub(super) fn step(&mut self, work: &mut Work<'_>) -> Result<(), LedgerFault> {
+    pub(super) fn step(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
         let today = day_of(work.horizon());
         if self.day.replace(today) != Some(today) {
             self.next_key = Some(EXPIRIES.to_vec());
@@ -81,7 +81,7 @@ impl Ageing {
 }
 
 /// Destroys the activities of a record whose last day was before `today`; returns its number of statements.
-fn destroy_in_record(arrival: u64, today: i64, work: &mut Work<'_>) -> Result<usize, LedgerFault> {
+fn destroy_in_record(arrival: u64, today: i64, work: &mut Work<'_>) -> Result<usize, LedgerError> {
     let Some(mut row) = work.draft.row::<LogRow>(&number_key(arrival))? else { return Ok(0) };
     let mut record = row.verified()?;
     let (id, time) = (record.id(), record.header().time);
@@ -119,7 +119,7 @@ fn forget(
     subject: SubjectTag,
     (position, id): (Position, StatementId),
     work: &mut Work<'_>,
-) -> Result<(), LedgerFault> {
+) -> Result<(), LedgerError> {
     let known = evidence_of(&work.draft, subject)?.unwrap_or_default();
     for row in &known.statements {
         if row.id == id || row.placed()?.statement.target() == Some(id) {

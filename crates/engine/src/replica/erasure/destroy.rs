@@ -8,7 +8,7 @@ use interlock_record::{Entry, StatementId};
 
 use crate::ledger::rows::{IndexRow, JournalRow, LogRow, StoredRow};
 use crate::ledger::{
-    Column, Ledger, LedgerFault, dispute_day_key, hole_key, index_key, number_key, number_of_key,
+    Column, Ledger, LedgerError, dispute_day_key, hole_key, index_key, number_key, number_of_key,
 };
 use crate::replica::erasure::queue::{destroy_key, purge};
 use crate::replica::index::{Target, TargetKind};
@@ -23,7 +23,7 @@ pub(super) fn destroy(
     id: StatementId,
     target: &Target,
     work: &mut Work<'_>,
-) -> Result<(), LedgerFault> {
+) -> Result<(), LedgerError> {
     destroy_key(id, work);
     let (feed, position) = (target.feed(), target.position);
     let sequence = position.sequence;
@@ -71,7 +71,7 @@ pub(super) fn destroy(
 }
 
 /// Removes a row if it exists. Needless tombstones would slow down every scan of the column.
-fn remove_existing(column: Column, key: Vec<u8>, work: &mut Work<'_>) -> Result<(), LedgerFault> {
+fn remove_existing(column: Column, key: Vec<u8>, work: &mut Work<'_>) -> Result<(), LedgerError> {
     if work.draft.get(column, &key)?.is_some() {
         work.draft.remove(column, key);
     }
@@ -85,7 +85,7 @@ fn remove_journaled_subject(
     from: u64,
     is_hole: bool,
     work: &mut Work<'_>,
-) -> Result<Option<Vec<u8>>, LedgerFault> {
+) -> Result<Option<Vec<u8>>, LedgerError> {
     // The entry is trimmed, or will be with the rest of its record's. A search would read the whole journal.
     if (1..=journal_floor(&work.draft)?.through).contains(&from) {
         return Ok(None);

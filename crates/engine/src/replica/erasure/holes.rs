@@ -8,8 +8,8 @@ use interlock_record::{
 
 use crate::charter::Charters;
 use crate::finality::needed;
-use crate::ledger::rows::{AwaitedRow, ErasureRow, HoleRow, StoredRow};
-use crate::ledger::{Column, EXPIRIES, Ledger, LedgerFault, hole_key, hole_of_key, index_key};
+use crate::ledger::rows::{AwaitedRow, ErasureRow, MissingContentRow, StoredRow};
+use crate::ledger::{Column, EXPIRIES, Ledger, LedgerError, hole_key, hole_of_key, index_key};
 use crate::replica::erasure::aged::may_be_aged;
 use crate::replica::index::{Eligibility, put_target};
 use crate::replica::interface::{Effect, PullRange};
@@ -29,7 +29,7 @@ fn note_holes(arrival: u64, record: &VerifiedRecord, work: &mut Work<'_>) -> u64
             continue;
         }
         let key = hole_key(header.feed, header.sequence, index);
-        work.draft.put(key, &HoleRow { asked_at: i64::MIN, missed_by: Vec::new() });
+        work.draft.put(key, &MissingContentRow { asked_at: i64::MIN, missed_by: Vec::new() });
         let id = statement_id(&record.id(), index);
         put_target(id, (arrival, index), None, work);
         missing += 1;
@@ -42,7 +42,7 @@ pub(crate) fn holes_of(
     feed: FeedId,
     sequence: u64,
     ledger: &dyn Ledger,
-) -> Result<Vec<Vec<u8>>, LedgerFault> {
+) -> Result<Vec<Vec<u8>>, LedgerError> {
     let rows = ledger.prefix(Column::Holes, &index_key(feed, sequence))?;
     Ok(rows.into_iter().map(|(key, _)| key).collect())
 }
@@ -58,7 +58,7 @@ pub(crate) struct HoleSearch {
 
 impl HoleSearch {
     /// Begins with the first, and counts them all.
-    pub(crate) fn open(ledger: &dyn Ledger) -> Result<Self, LedgerFault> {
+    pub(crate) fn open(ledger: &dyn Ledger) -> Result<Self, LedgerError> {
         let mut count = 0;
         let mut next = Vec::new();
         loop {
@@ -102,7 +102,7 @@ impl HoleSearch {
         from: MemberId,
         (charters, own): (&Charters, FeedId),
         work: &mut Work<'_>,
-    ) -> Result<bool, LedgerFault> {
+    ) -> Result<bool, LedgerError> {
         let (header, charter) = (record.header(), charters.newest());
         let key = hole_key(header.feed, header.sequence, index);
         let id = statement_id(&record.id(), index);
@@ -112,7 +112,7 @@ impl HoleSearch {
         let Some(witnesses) = witnesses_needed(id, header, charters, work)? else {
             return Ok(false);
         };
-        let Some(mut row) = work.draft.row::<HoleRow>(&key)? else { return Ok(false) };
+        let Some(mut row) = work.draft.row::<MissingContentRow>(&key)? else { return Ok(false) };
         if !row.missed_by.iter().any(|known| known == group) {
             row.missed_by.push(group.to_owned());
         }
@@ -138,7 +138,7 @@ impl HoleSearch {
         &mut self,
         free_peer: impl FnOnce() -> Option<MemberId>,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         // Otherwise every tick would read the tombstones of closed holes.
         if self.count == 0 {
             return Ok(());
@@ -154,7 +154,7 @@ impl HoleSearch {
         let mut asked = Vec::new();
         let mut ranges: Vec<PullRange> = Vec::new();
         for (key, value) in holes {
-            let row = HoleRow::decode(&value)?;
+            let row = MissingContentRow::decode(&value)?;
             let retry_due = Time::from_micros(row.asked_at)
                 .is_none_or(|at| work.now.since(at).max(at.since(work.now)) >= HOLE_BACKOFF);
             let Some((feed, sequence, _)) = hole_of_key(&key).filter(|_| retry_due) else {
@@ -166,7 +166,7 @@ impl HoleSearch {
                 }
                 _ => ranges.push(PullRange { feed, first: sequence, last: sequence, head: None }),
             }
-            asked.push((key, HoleRow { asked_at: work.now.micros(), ..row }));
+            asked.push((key, MissingContentRow { asked_at: work.now.micros(), ..row }));
         }
         if !ranges.is_empty() {
             let Some(from) = free_peer() else { return Ok(()) };
@@ -195,7 +195,7 @@ fn witnesses_needed(
     header: &Header,
     charters: &Charters,
     work: &Work<'_>,
-) -> Result<Option<Witnesses>, LedgerFault> {
+) -> Result<Option<Witnesses>, LedgerError> {
     if may_be_aged(header.time, work.horizon()) {
         return Ok(Some(Witnesses::Majority));
     }

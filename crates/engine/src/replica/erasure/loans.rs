@@ -3,7 +3,7 @@
 use interlock_record::{Span, StatementId, Time};
 
 use crate::ledger::rows::{LoanRow, StoredRow as _};
-use crate::ledger::{Column, LOANS, Ledger as _, LedgerFault, end_of_prefix};
+use crate::ledger::{Column, LOANS, Ledger as _, LedgerError, end_of_prefix};
 use crate::replica::erasure::queue::{destroy_key, purge};
 use crate::replica::work::Work;
 
@@ -31,7 +31,7 @@ impl LoanExpiry {
         self.next_key.is_some()
     }
 
-    pub(super) fn step(&mut self, retention: Span, work: &mut Work<'_>) -> Result<(), LedgerFault> {
+    pub(super) fn step(&mut self, retention: Span, work: &mut Work<'_>) -> Result<(), LedgerError> {
         let now = work.horizon();
         let is_due = |at: Time| now < at || now >= at.plus(SCAN_INTERVAL.min(retention));
         if self.next_key.is_none() && self.started_at.is_none_or(is_due) {

@@ -11,7 +11,7 @@ use interlock_record::{FeedId, Position, Statement, StatementId, SubjectTag, Wit
 use crate::charter::Charters;
 use crate::evidence::recalls;
 use crate::ledger::rows::{ErasureRow, StatementRow};
-use crate::ledger::{Ledger, LedgerFault, evidence_of};
+use crate::ledger::{Ledger, LedgerError, evidence_of};
 use crate::replica::forks::Forks;
 use crate::replica::index::{Eligibility, Target, TargetKind, subject_of, target};
 use crate::replica::work::Work;
@@ -53,7 +53,7 @@ pub(crate) struct Erasures {
 }
 
 impl Erasures {
-    pub(crate) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerFault> {
+    pub(crate) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerError> {
         let pending = pending::PendingErasures::read(ledger)?;
         Ok(Self { pending, check_due: true, ..Self::default() })
     }
@@ -72,7 +72,7 @@ impl Erasures {
         &mut self,
         charters: &Charters,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         self.ageing.step(work)?;
         self.loans.step(charters.limits_at(work.horizon()).retention, work)
     }
@@ -89,7 +89,7 @@ impl Erasures {
         row: &StatementRow,
         charters: &Charters,
         work: &mut Work<'_>,
-    ) -> Result<Option<SubjectTag>, LedgerFault> {
+    ) -> Result<Option<SubjectTag>, LedgerError> {
         let key = target.0.to_vec();
         let mut erasure = work.draft.row::<ErasureRow>(&key)?.unwrap_or_default();
         if !erasure.erases.iter().any(|known| known.id == row.id) {
@@ -109,7 +109,7 @@ impl Erasures {
         &mut self,
         charters: &Charters,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         self.check_due |= !self.pending.ids().is_empty();
         self.pending.ids().iter().try_for_each(|target| update_erased(*target, charters, work))
     }
@@ -120,7 +120,7 @@ impl Erasures {
         charters: &Charters,
         forks: &mut Forks,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         for id in self.pending.index_more(work)? {
             // A charter version may have arrived while the index lacked it.
             update_erased(id, charters, work)?;
@@ -175,7 +175,7 @@ fn entitled_erases(
     erasure: &ErasureRow,
     charters: &Charters,
     work: &Work<'_>,
-) -> Result<Vec<(FeedId, u64)>, LedgerFault> {
+) -> Result<Vec<(FeedId, u64)>, LedgerError> {
     let mut eligibility = Eligibility::new(&work.draft, charters);
     let mut groups: BTreeMap<&str, (FeedId, u64)> = BTreeMap::new();
     let mut quorum = usize::MAX;
@@ -213,7 +213,7 @@ fn was_wrong(
     at: Position,
     charters: &Charters,
     work: &Work<'_>,
-) -> Result<bool, LedgerFault> {
+) -> Result<bool, LedgerError> {
     let Some(subject) = target.subject.filter(|_| charters.rules_at(at.time) >= 2) else {
         // The other groups have confirmed that its content is gone (`holes`).
         return Ok(target.kind == TargetKind::Destroyed);
@@ -245,7 +245,7 @@ pub(crate) fn update_erased(
     id: StatementId,
     charters: &Charters,
     work: &mut Work<'_>,
-) -> Result<(), LedgerFault> {
+) -> Result<(), LedgerError> {
     let Some(erasure) = work.draft.row::<ErasureRow>(id.as_bytes())? else { return Ok(()) };
     let Some(target) = target(&work.draft, id)? else { return Ok(()) };
     let Some(subject) = target.subject else { return Ok(()) };

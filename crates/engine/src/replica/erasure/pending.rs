@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use interlock_record::StatementId;
 
 use crate::ledger::rows::{CountersRow, ErasureRow, StoredRow as _};
-use crate::ledger::{Column, Ledger, LedgerFault, MetaKey, PENDING_ERASURES, row};
+use crate::ledger::{Column, Ledger, LedgerError, MetaKey, PENDING_ERASURES, row};
 use crate::replica::work::Work;
 
 /// The most erasures that one step reads to rebuild the index.
@@ -23,7 +23,7 @@ pub(super) struct PendingErasures {
 }
 
 impl PendingErasures {
-    pub(super) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerFault> {
+    pub(super) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerError> {
         let rows = ledger.prefix(Column::Meta, PENDING_ERASURES)?;
         let ids = rows.iter().map(|(key, _)| &key[PENDING_ERASURES.len()..]);
         let counters: CountersRow = row(ledger, MetaKey::Counters.bytes())?.unwrap_or_default();
@@ -58,7 +58,7 @@ impl PendingErasures {
     pub(super) fn index_more(
         &mut self,
         work: &mut Work<'_>,
-    ) -> Result<Vec<StatementId>, LedgerFault> {
+    ) -> Result<Vec<StatementId>, LedgerError> {
         let mut found = Vec::new();
         if let Some(from) = self.next_key.take() {
             let mut rows =

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use interlock_record::StatementId;
 
 use crate::ledger::rows::{DestroyingRow, PurgeRow, PurgedColumnRow};
-use crate::ledger::{Column, EXPIRIES, LOANS, Ledger, LedgerFault, MetaKey, PURGES, row};
+use crate::ledger::{Column, EXPIRIES, LOANS, Ledger, LedgerError, MetaKey, PURGES, row};
 use crate::replica::interface::{Destruction, Effect};
 use crate::replica::work::Work;
 
@@ -22,20 +22,20 @@ const NUMBER_PREFIX_BYTES: usize = 7;
 /// The number of the last pending destruction, if there is one.
 ///
 /// # Errors
-/// [`LedgerFault`].
-pub fn destruction_begun(ledger: &dyn Ledger) -> Result<Option<u64>, LedgerFault> {
+/// [`LedgerError`].
+pub fn destruction_begun(ledger: &dyn Ledger) -> Result<Option<u64>, LedgerError> {
     Ok(pending(ledger)?.map(|row| row.number))
 }
 
 /// Whether a released program has left a destruction unfinished, which is in no queue.
 ///
 /// # Errors
-/// [`LedgerFault`].
-pub fn has_unqueued_destruction(ledger: &dyn Ledger) -> Result<bool, LedgerFault> {
+/// [`LedgerError`].
+pub fn has_unqueued_destruction(ledger: &dyn Ledger) -> Result<bool, LedgerError> {
     Ok(pending(ledger)?.is_some_and(|row| !row.is_queued))
 }
 
-fn pending(ledger: &dyn Ledger) -> Result<Option<DestroyingRow>, LedgerFault> {
+fn pending(ledger: &dyn Ledger) -> Result<Option<DestroyingRow>, LedgerError> {
     row(ledger, MetaKey::Destroying.bytes())
 }
 
@@ -50,7 +50,7 @@ pub(super) fn destroy_key(id: StatementId, work: &mut Work<'_>) {
 }
 
 /// Adds what a step has destroyed to the queue.
-pub(crate) fn queue_destruction(work: &mut Work<'_>) -> Result<(), LedgerFault> {
+pub(crate) fn queue_destruction(work: &mut Work<'_>) -> Result<(), LedgerError> {
     let destruction = std::mem::take(&mut work.destruction);
     if destruction == Destruction::default() {
         return Ok(());
@@ -67,7 +67,7 @@ pub(crate) fn queue_destruction(work: &mut Work<'_>) -> Result<(), LedgerFault> 
 }
 
 /// A destruction, and all before it, is done: clears the mark, unless a later one is pending.
-pub(crate) fn destruction_done(number: u64, work: &mut Work<'_>) -> Result<(), LedgerFault> {
+pub(crate) fn destruction_done(number: u64, work: &mut Work<'_>) -> Result<(), LedgerError> {
     let key = MetaKey::Destroying.bytes().to_vec();
     match pending(&work.draft)? {
         Some(row) if row.number == number => work.draft.remove(Column::Meta, key),

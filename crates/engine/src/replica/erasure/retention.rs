@@ -19,7 +19,7 @@ use interlock_record::{FeedId, RecordId, StatementId, Time, VerifiedRecord};
 use crate::charter::{Charters, DAY_MICROS, Limits, day_of};
 use crate::ledger::rows::RetentionRow;
 use crate::ledger::{
-    Column, Ledger, LedgerFault, end_of_prefix, feed_key, place_of_retained, retained_key,
+    Column, Ledger, LedgerError, end_of_prefix, feed_key, place_of_retained, retained_key,
     retained_prefix, row,
 };
 use crate::replica::heads::{head_of, on_line, record_at};
@@ -81,13 +81,13 @@ impl RetentionRound {
     /// Begins a round at the node that signs in `own`.
     ///
     /// # Errors
-    /// [`LedgerFault`].
+    /// [`LedgerError`].
     pub fn begin(
         ledger: &dyn Ledger,
         charters: &Charters,
         own: FeedId,
         now: Time,
-    ) -> Result<Self, LedgerFault> {
+    ) -> Result<Self, LedgerError> {
         let limits = charters.limits_at(now);
         let member = charters.newest().members.get(&own.member);
         let mut feeds = Vec::new();
@@ -112,13 +112,13 @@ impl RetentionRound {
     /// Checks about `most` further statements.
     ///
     /// # Errors
-    /// [`LedgerFault`].
+    /// [`LedgerError`].
     pub fn scan(
         &mut self,
         ledger: &dyn Ledger,
         charters: &Charters,
         most: usize,
-    ) -> Result<ExpiredStatements, LedgerFault> {
+    ) -> Result<ExpiredStatements, LedgerError> {
         let Some(mut scan) = self.feeds.pop() else { return Ok(ExpiredStatements::default()) };
         let (from, checked_under) = (scan.scanned(), scan.charter);
         let mut part = Part {
@@ -169,7 +169,7 @@ impl Part<'_> {
         scan: &mut FeedScan,
         from: &[u8],
         most: usize,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         let RetentionCheck { ledger, charters, cutoffs } = self.check;
         let version = charters.newest().version;
         let end = if scan.charter == version {
@@ -205,7 +205,7 @@ impl Part<'_> {
     }
 
     /// Scans the records after the mark that are old enough; returns whether there may be more.
-    fn scan_records(&mut self, scan: &mut FeedScan, most: usize) -> Result<bool, LedgerFault> {
+    fn scan_records(&mut self, scan: &mut FeedScan, most: usize) -> Result<bool, LedgerError> {
         let mut checked = 0;
         while checked < most && self.has_room() {
             let sequence = scan.scanned() + 1;
@@ -229,7 +229,7 @@ impl Part<'_> {
         &mut self,
         record: &VerifiedRecord,
         index: u32,
-    ) -> Result<Option<Vec<u8>>, LedgerFault> {
+    ) -> Result<Option<Vec<u8>>, LedgerError> {
         let header = record.header();
         let from = match self.check.statement(record, index)? {
             Verdict::Done => return Ok(None),
@@ -250,12 +250,12 @@ fn read(
     ledger: &dyn Ledger,
     feed: FeedId,
     sequence: u64,
-) -> Result<Option<VerifiedRecord>, LedgerFault> {
+) -> Result<Option<VerifiedRecord>, LedgerError> {
     record_at(ledger, feed, sequence)?.map(|row| row.verified()).transpose()
 }
 
 /// How many statements a feed has made on the day of `now`.
-fn used_today(ledger: &dyn Ledger, feed: FeedId, now: Time) -> Result<u64, LedgerFault> {
+fn used_today(ledger: &dyn Ledger, feed: FeedId, now: Time) -> Result<u64, LedgerError> {
     let Some(head) = head_of(ledger, feed)? else { return Ok(0) };
     let Some(last) = record_at(ledger, feed, head.sequence)? else { return Ok(0) };
     let record = last.verified()?;
@@ -274,7 +274,7 @@ fn room(limits: &Limits, used: u64, now: Time) -> u64 {
 }
 
 /// Stores the result of a part of a retention round.
-pub(crate) fn advance_mark(mark: &RetentionMark, work: &mut Work<'_>) -> Result<(), LedgerFault> {
+pub(crate) fn advance_mark(mark: &RetentionMark, work: &mut Work<'_>) -> Result<(), LedgerError> {
     let (key, (indexed, id)) = (feed_key(mark.feed), mark.through);
     let stored = work.draft.row::<RetentionRow>(&key)?.unwrap_or_default();
     if stored.scanned() != mark.from || !on_line(&work.draft, mark.feed, indexed, id)? {
@@ -292,7 +292,7 @@ pub(crate) fn advance_mark(mark: &RetentionMark, work: &mut Work<'_>) -> Result<
 }
 
 /// Moves a feed's mark back: its records from `from` on are no longer on this node's branch.
-pub(crate) fn rewind_mark(feed: FeedId, from: u64, work: &mut Work<'_>) -> Result<(), LedgerFault> {
+pub(crate) fn rewind_mark(feed: FeedId, from: u64, work: &mut Work<'_>) -> Result<(), LedgerError> {
     let key = feed_key(feed);
     if let Some(row) = work.draft.row::<RetentionRow>(&key)? {
         let indexed = row.scanned().min(from.saturating_sub(1));

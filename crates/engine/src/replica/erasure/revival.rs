@@ -9,23 +9,23 @@ use interlock_record::{Erase, EraseGround, MemberId, Statement, StatementId, Tim
 
 use crate::charter::Charters;
 use crate::evidence::assemble;
-use crate::ledger::rows::{ErasureRow, Placed};
-use crate::ledger::{Ledger, LedgerFault, row};
+use crate::ledger::rows::{ErasureRow, PositionedStatement};
+use crate::ledger::{Ledger, LedgerError, row};
 use crate::replica::index::{subject_evidence, subject_of};
-use crate::timeline::{FlagAccount, Setting, Standing, View, explain};
+use crate::timeline::{EvaluationContext, FlagScore, FlagStatus, Perspective, explain};
 
 /// The flags that `member` must erase first because they would count again, or for more, oldest first. A
 /// cure or dispute that is erased as an error is meant to lose its effect, so it has none.
 ///
 /// # Errors
-/// [`LedgerFault`].
+/// [`LedgerError`].
 pub fn flags_revived_by(
     ledger: &dyn Ledger,
     charters: &Charters,
     erase: &Erase,
     member: MemberId,
     now: Time,
-) -> Result<Vec<StatementId>, LedgerFault> {
+) -> Result<Vec<StatementId>, LedgerError> {
     let Some(subject) = subject_of(ledger, erase.statement)? else { return Ok(Vec::new()) };
     let known = subject_evidence(ledger, charters, subject)?;
     let Some(erased) = known.statements.iter().find(|it| it.id == erase.statement) else {
@@ -48,8 +48,8 @@ pub fn flags_revived_by(
     // A record can be dated slightly ahead of the clock.
     let at = known.statements.last().map_or(now, |last| last.position.time.max(now));
     let (policies, members) = (charters.policies(), charters.member_ids());
-    let setting = Setting { policies, members, view: View::Consortium };
-    let accounts = |statements: &[Placed]| -> BTreeMap<StatementId, FlagAccount> {
+    let setting = EvaluationContext { policies, members, view: Perspective::Consortium };
+    let accounts = |statements: &[PositionedStatement]| -> BTreeMap<StatementId, FlagScore> {
         let (evidence, ids) = assemble(statements);
         ids.flags.into_iter().zip(explain(&setting, &evidence, at).flags).collect()
     };
@@ -66,8 +66,8 @@ pub fn flags_revived_by(
     Ok(known.ids.flags.into_iter().filter(|id| revived.contains(id)).collect())
 }
 
-fn is_revived(before: &FlagAccount, after: &FlagAccount) -> bool {
-    let is_live = !after.standing.has_ended() && after.standing != Standing::Echo;
+fn is_revived(before: &FlagScore, after: &FlagScore) -> bool {
+    let is_live = !after.standing.has_ended() && after.standing != FlagStatus::Echo;
     let weighs_more = after.points > before.points || after.supports > before.supports;
     is_live && (before.standing.has_ended() || weighs_more)
 }
@@ -76,7 +76,7 @@ fn has_voted_to_erase(
     ledger: &dyn Ledger,
     member: MemberId,
     id: StatementId,
-) -> Result<bool, LedgerFault> {
+) -> Result<bool, LedgerError> {
     let erasure = row::<ErasureRow>(ledger, id.as_bytes())?.unwrap_or_default();
     Ok(erasure.erases.iter().any(|erase| erase.position.member == member))
 }

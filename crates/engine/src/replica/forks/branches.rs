@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::FeedId;
 
-use crate::ledger::{Ledger, LedgerFault};
+use crate::ledger::{Ledger, LedgerError};
 use crate::replica::forks::finality::NamedHeads;
 use crate::replica::forks::links::{Links, RecordRef};
 
@@ -50,7 +50,7 @@ impl FeedBranches {
         links: &Links,
         feed: FeedId,
         named: NamedHeads,
-    ) -> Result<Self, LedgerFault> {
+    ) -> Result<Self, LedgerError> {
         let NamedHeads { mut line, others, needed, .. } = named;
         let mut branches = Self::default();
         let mut off_line = BTreeSet::new();

@@ -14,7 +14,7 @@ use line_cache::CachedLine;
 use crate::charter::Charters;
 use crate::finality::{NamedHeights, last_counted, needed, witnesses};
 use crate::ledger::rows::{SeenMark, SeenRow, StoredRow};
-use crate::ledger::{Column, Draft, Ledger, LedgerFault, feed_key, feed_of_key, seen_key};
+use crate::ledger::{Column, Draft, Ledger, LedgerError, feed_key, feed_of_key, seen_key};
 use crate::replica::forks::unnamed::unnamed_feeds;
 use crate::replica::forks::{FeedBranches, Forks, RecordRef};
 use crate::replica::heads::{Heads, on_line, record_at};
@@ -48,11 +48,11 @@ pub(crate) struct Finality {
 /// The height up to which each feed's line is final.
 ///
 /// # Errors
-/// [`LedgerFault`].
+/// [`LedgerError`].
 pub fn final_heights(
     ledger: &dyn Ledger,
     charters: &Charters,
-) -> Result<BTreeMap<FeedId, u64>, LedgerFault> {
+) -> Result<BTreeMap<FeedId, u64>, LedgerError> {
     let (heads, voids) = Heads::read(ledger)?;
     Ok(Forks::read(ledger, charters, &heads, voids)?.finality.heights)
 }
@@ -89,7 +89,7 @@ fn read_named_heads(
     charters: &Charters,
     forks: &Forks,
     feed: FeedId,
-) -> Result<NamedHeads, LedgerFault> {
+) -> Result<NamedHeads, LedgerError> {
     let newest = charters.newest();
     let mut named = NamedHeads { needed: needed(newest, feed), ..NamedHeads::default() };
     let rows: BTreeMap<Vec<u8>, Vec<u8>> =
@@ -139,7 +139,7 @@ impl Forks {
         ledger: &dyn Ledger,
         charters: &Charters,
         heads: &Heads,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         self.finality.height_rose = true;
         for (feed, head) in heads.all() {
             let named = read_named_heads(ledger, charters, self, *feed)?;
@@ -177,7 +177,7 @@ impl Forks {
         charters: &Charters,
         heads: &Heads,
         draft: &Draft<'_>,
-    ) -> Result<FeedBranches, LedgerFault> {
+    ) -> Result<FeedBranches, LedgerError> {
         let named = read_named_heads(draft, charters, self, feed)?;
         self.cache_line(charters, feed, &named);
         let head = heads.sequence(feed);
@@ -213,7 +213,7 @@ impl Forks {
         ledger: &dyn Ledger,
         (charters, heads): (&Charters, &Heads),
         member: MemberId,
-    ) -> Result<Option<Time>, LedgerFault> {
+    ) -> Result<Option<Time>, LedgerError> {
         let unnamed = unnamed_feeds(ledger, charters, heads, member)?;
         self.finality.unnamed.extend(unnamed.iter().map(|(feed, _)| *feed));
         Ok(unnamed.iter().map(|(_, time)| *time).min())
@@ -254,7 +254,7 @@ impl Forks {
         charters: &Charters,
         heads: &Heads,
         work: &mut Work<'_>,
-    ) -> Result<BTreeSet<FeedId>, LedgerFault> {
+    ) -> Result<BTreeSet<FeedId>, LedgerError> {
         let mut named = BTreeSet::new();
         for (key, value) in work.draft.all(Column::Seen)? {
             let Some(feed) = feed_of_key(&key) else { continue };
@@ -296,7 +296,7 @@ impl Forks {
         source: FeedId,
         source_sequence: u64,
         (heads, work): (&Heads, &mut Work<'_>),
-    ) -> Result<SeenOrder, LedgerFault> {
+    ) -> Result<SeenOrder, LedgerError> {
         let key = seen_key(head.feed, source.member);
         let row = work.draft.row::<SeenRow>(&key)?.unwrap_or_default();
         let own = |mark: &&SeenMark| mark.source == source.number.0;
@@ -346,7 +346,7 @@ impl Forks {
 }
 
 /// Whether a named head is on this node's line. Nearly always it is the feed's last record.
-fn is_on_line(head: &SeenHead, heads: &Heads, work: &Work<'_>) -> Result<bool, LedgerFault> {
+fn is_on_line(head: &SeenHead, heads: &Heads, work: &Work<'_>) -> Result<bool, LedgerError> {
     let SeenHead { feed, sequence, id } = *head;
     match heads.get(feed) {
         Some(last) if last.sequence == sequence => Ok(last.id == Some(id)),
@@ -366,6 +366,6 @@ pub(crate) enum SeenOrder {
     Late,
 }
 
-fn corrupt(what: &str) -> LedgerFault {
-    LedgerFault::Corrupt { column: Column::Seen.name(), what: what.to_owned() }
+fn corrupt(what: &str) -> LedgerError {
+    LedgerError::Corrupt { column: Column::Seen.name(), what: what.to_owned() }
 }

@@ -10,11 +10,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use interlock_record::{FeedId, ForkProof, Header};
 
 use crate::ledger::rows::{ForkRow, StoredRow as _};
-use crate::ledger::{Column, Ledger, LedgerFault, feed_of_key, sequence_of_key};
+use crate::ledger::{Column, Ledger, LedgerError, feed_of_key, sequence_of_key};
 
 /// The most proofs that are kept of one feed. For a feed with so many forks, only final records
 /// count, and none of its `Seen` statements; further proofs would change nothing.
-pub const MAX_FORKS_A_FEED: usize = 64;
+pub const MAX_FORKS_PER_FEED: usize = 64;
 
 /// Where a proof of equivocation shows a fork.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -47,7 +47,7 @@ impl ForkPoints {
     pub(crate) fn read(
         ledger: &dyn Ledger,
         count: impl Fn(FeedId, u64) -> bool,
-    ) -> Result<BTreeMap<FeedId, Self>, LedgerFault> {
+    ) -> Result<BTreeMap<FeedId, Self>, LedgerError> {
         let mut all: BTreeMap<FeedId, Self> = BTreeMap::new();
         for (key, value) in ledger.all(Column::Forks)? {
             let (Some(feed), Some(sequence)) = (feed_of_key(&key), sequence_of_key(&key)) else {
@@ -55,7 +55,7 @@ impl ForkPoints {
             };
             if count(feed, sequence) {
                 let proof = ForkProof::decode(&ForkRow::decode(&value)?.proof);
-                let proof = proof.map_err(|error| LedgerFault::Corrupt {
+                let proof = proof.map_err(|error| LedgerError::Corrupt {
                     column: Column::Forks.name(),
                     what: error.to_string(),
                 })?;
@@ -81,7 +81,7 @@ impl ForkPoints {
 
     /// Whether no more proofs are kept.
     fn is_full(&self) -> bool {
-        self.here.len() + self.below.len() >= MAX_FORKS_A_FEED
+        self.here.len() + self.below.len() >= MAX_FORKS_PER_FEED
     }
 
     /// Whether a proof of this exact place would change nothing.
@@ -176,7 +176,7 @@ mod tests {
 
     #[test]
     fn of_a_feed_that_has_forked_too_often_only_what_is_final_counts() {
-        let most = MAX_FORKS_A_FEED as u64;
+        let most = MAX_FORKS_PER_FEED as u64;
         let mut places = places(&(11..most + 10).map(|at| (at, Here)).collect::<Vec<_>>());
         assert_eq!((places.lowest(), places.lowest_above(2 * most)), (Some(11), None));
         assert!(!places.needs_no_proof(500) && places.note_proof(500, Below));
@@ -186,6 +186,6 @@ mod tests {
                 && !places.note_proof(501, Here)
                 && !places.note_proof(2, Here)
         );
-        assert_eq!((places.up_to(7), places.proven_up_to(7).len()), (vec![7], MAX_FORKS_A_FEED));
+        assert_eq!((places.up_to(7), places.proven_up_to(7).len()), (vec![7], MAX_FORKS_PER_FEED));
     }
 }

@@ -3,7 +3,7 @@
 use interlock_record::{FeedHead, FeedId, RecordId, leaf_hash};
 
 use crate::ledger::rows::{BranchRow, IndexRow, LogRow};
-use crate::ledger::{Column, Ledger, LedgerFault, branch_key, index_key, number_key, row};
+use crate::ledger::{Column, Ledger, LedgerError, branch_key, index_key, number_key, row};
 use crate::replica::heads::{on_line, record_at};
 
 /// Reads a record of any branch.
@@ -12,7 +12,7 @@ pub(crate) fn branch_record(
     feed: FeedId,
     sequence: u64,
     id: RecordId,
-) -> Result<Option<LogRow>, LedgerFault> {
+) -> Result<Option<LogRow>, LedgerError> {
     if on_line(ledger, feed, sequence, id)? {
         return record_at(ledger, feed, sequence);
     }
@@ -28,7 +28,7 @@ fn lineage(
     ledger: &dyn Ledger,
     feed: FeedId,
     head: (u64, RecordId),
-) -> Result<Option<Vec<(u64, RecordId)>>, LedgerFault> {
+) -> Result<Option<Vec<(u64, RecordId)>>, LedgerError> {
     let mut steps = Vec::new();
     let (mut sequence, mut id) = head;
     while !on_line(ledger, feed, sequence, id)? {
@@ -59,13 +59,13 @@ impl BranchReader {
     /// where no head is named.
     ///
     /// # Errors
-    /// [`LedgerFault`].
+    /// [`LedgerError`].
     pub fn new(
         ledger: &dyn Ledger,
         feed: FeedId,
         (first, last): (u64, u64),
         head: Option<RecordId>,
-    ) -> Result<Self, LedgerFault> {
+    ) -> Result<Self, LedgerError> {
         let off_line = match head {
             None => Some(Vec::new()),
             Some(head) => lineage(ledger, feed, (last, head))?,
@@ -82,8 +82,8 @@ impl BranchReader {
     /// The next record; none at the end, or where it is missing.
     ///
     /// # Errors
-    /// [`LedgerFault`].
-    pub fn next(&mut self, ledger: &dyn Ledger) -> Result<Option<LogRow>, LedgerFault> {
+    /// [`LedgerError`].
+    pub fn next(&mut self, ledger: &dyn Ledger) -> Result<Option<LogRow>, LedgerError> {
         if self.next <= self.last {
             let row = record_at(ledger, self.feed, self.next)?;
             self.next += 1;
@@ -103,14 +103,14 @@ impl BranchReader {
 /// Passes the records of a [`BranchReader`] to `take` until that returns false.
 ///
 /// # Errors
-/// [`LedgerFault`].
+/// [`LedgerError`].
 pub fn branch_records(
     ledger: &dyn Ledger,
     feed: FeedId,
     span: (u64, u64),
     head: Option<RecordId>,
     mut take: impl FnMut(LogRow) -> bool,
-) -> Result<(), LedgerFault> {
+) -> Result<(), LedgerError> {
     let mut reader = BranchReader::new(ledger, feed, span, head)?;
     while let Some(row) = reader.next(ledger)? {
         if !take(row) {
@@ -125,11 +125,11 @@ pub(crate) fn head_at(
     ledger: &dyn Ledger,
     feed: FeedId,
     sequence: u64,
-) -> Result<FeedHead, LedgerFault> {
+) -> Result<FeedHead, LedgerError> {
     let mut head = FeedHead::default();
     for at in 1..=sequence {
         let Some(index) = row::<IndexRow>(ledger, &index_key(feed, at))? else { break };
-        let id = RecordId::from_slice(&index.id).ok_or_else(|| LedgerFault::Corrupt {
+        let id = RecordId::from_slice(&index.id).ok_or_else(|| LedgerError::Corrupt {
             column: Column::Index.name(),
             what: "a record id of the wrong length".to_owned(),
         })?;

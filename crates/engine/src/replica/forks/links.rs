@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use interlock_record::{FeedId, Header, RecordId};
 
 use crate::ledger::rows::{BranchRow, LogRow, StoredRow as _};
-use crate::ledger::{Column, Ledger, LedgerFault, feed_of_key, number_key, row, sequence_of_key};
+use crate::ledger::{Column, Ledger, LedgerError, feed_of_key, number_key, row, sequence_of_key};
 use crate::replica::heads::on_line;
 
 /// A record by its sequence number and id.
@@ -29,7 +29,7 @@ pub(crate) enum Lineage {
 }
 
 impl Links {
-    pub(crate) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerFault> {
+    pub(crate) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerError> {
         let mut links = Self::default();
         for (key, value) in ledger.all(Column::Branches)? {
             let id = key.len().checked_sub(32).and_then(|at| RecordId::from_slice(&key[at..]));
@@ -70,7 +70,7 @@ impl Links {
         ledger: &dyn Ledger,
         feed: FeedId,
         place: RecordRef,
-    ) -> Result<bool, LedgerFault> {
+    ) -> Result<bool, LedgerError> {
         if place.0 == 0 {
             return Ok(true);
         }
@@ -83,7 +83,7 @@ impl Links {
         ledger: &dyn Ledger,
         feed: FeedId,
         head: RecordRef,
-    ) -> Result<Lineage, LedgerFault> {
+    ) -> Result<Lineage, LedgerError> {
         let (mut steps, mut at) = (Vec::new(), head);
         while !self.is_on_line(ledger, feed, at)? {
             let Some(parent) = self.parent(feed, at) else { return Ok(Lineage::Missing(at)) };

@@ -20,7 +20,7 @@ mod wanted;
 pub(crate) use branches::FeedBranches;
 pub(crate) use finality::SeenOrder;
 pub use finality::{MAX_HEADS_NAMED, SEEN_EVERY, final_heights};
-pub use fork_points::MAX_FORKS_A_FEED;
+pub use fork_points::MAX_FORKS_PER_FEED;
 pub(crate) use fork_points::{ForkPoint, ForkPoints};
 pub use lineage::{BranchReader, branch_records};
 pub(crate) use lineage::{branch_record, head_at};
@@ -32,7 +32,7 @@ use interlock_record::FeedId;
 use interlock_record::mutants::{Mutant, mutated};
 
 use crate::charter::Charters;
-use crate::ledger::{Draft, Ledger, LedgerFault};
+use crate::ledger::{Draft, Ledger, LedgerError};
 use crate::replica::forks::finality::Finality;
 use crate::replica::forks::links::Links;
 use crate::replica::forks::wanted::WantedRecords;
@@ -79,7 +79,7 @@ impl Forks {
         charters: &Charters,
         heads: &Heads,
         voids: BTreeMap<FeedId, u64>,
-    ) -> Result<Self, LedgerFault> {
+    ) -> Result<Self, LedgerError> {
         let fork_points = ForkPoints::read(ledger, |_, _| true)?;
         let unresolved = fork_points.keys().chain(voids.keys()).copied().collect();
         let links = Links::read(ledger)?;
@@ -151,7 +151,7 @@ impl Forks {
         &self,
         feed: FeedId,
         draft: &Draft<'_>,
-    ) -> Result<Option<RecordRef>, LedgerFault> {
+    ) -> Result<Option<RecordRef>, LedgerError> {
         let Some((_, place)) = self.awaited.filter(|(own, _)| *own == feed && self.is_forked(feed))
         else {
             return Ok(None);
@@ -170,7 +170,7 @@ impl Forks {
         branches: FeedBranches,
         (charters, head): (&Charters, u64),
         draft: &Draft<'_>,
-    ) -> Result<ForkOutcome, LedgerFault> {
+    ) -> Result<ForkOutcome, LedgerError> {
         let FeedBranches { height, final_branches, missing, .. } = branches;
         let places = self.fork_points.get(&feed);
         let mut outcome = ForkOutcome::default();

@@ -6,7 +6,7 @@
 use interlock_record::{FeedId, MemberId, Span, Time};
 
 use crate::ledger::rows::IndexRow;
-use crate::ledger::{LedgerFault, index_key};
+use crate::ledger::{LedgerError, index_key};
 use crate::replica::forks::ForkPoint;
 use crate::replica::gossip::Gossip;
 use crate::replica::heads::Heads;
@@ -126,7 +126,7 @@ impl Gossip {
         &mut self,
         feed: FeedId,
         work: &Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         let peers: Vec<MemberId> = self.peers.keys().copied().collect();
         peers.into_iter().try_for_each(|peer| self.restart_search(peer, feed, work))
     }
@@ -137,7 +137,7 @@ impl Gossip {
         peer: MemberId,
         feed: FeedId,
         work: &Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         self.divergences.remove(&(feed, peer));
         let claim = self.peers.get(&peer).and_then(|peer| peer.claims.get(&feed)).copied();
         let Some((sequence, id)) = claim else { return Ok(()) };
@@ -153,7 +153,7 @@ impl Gossip {
         &mut self,
         heads: &Heads,
         work: &Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         let is_old = |(feed, peer): &(FeedId, MemberId), divergence: &Divergence| {
             let Some(at) = divergence.found_at else { return false };
             let own = heads.sequence(*feed);

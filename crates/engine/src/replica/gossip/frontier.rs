@@ -9,11 +9,11 @@ use interlock_record::mutants::{Mutant, mutated};
 
 use crate::charter::Charters;
 use crate::ledger::rows::{ForkRow, IndexRow, StoredRow};
-use crate::ledger::{Column, Ledger, LedgerFault, index_key};
+use crate::ledger::{Column, Ledger, LedgerError, index_key};
 use crate::replica::gossip::Gossip;
 use crate::replica::gossip::own_feed::signed_heads_of;
 use crate::replica::heads::Heads;
-use crate::replica::interface::{CharterClaim, Effect, Extent, HeadClaim};
+use crate::replica::interface::{CharterClaim, Effect, FrontierCompleteness, HeadClaim};
 use crate::replica::work::Work;
 
 impl Gossip {
@@ -25,7 +25,7 @@ impl Gossip {
         charters: &Charters,
         heads: &Heads,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         if let Some(state) = self.peers.get_mut(&peer) {
             state.dialled = true;
             self.next_pull_check = None;
@@ -37,7 +37,7 @@ impl Gossip {
         work.effects.push(Effect::Announce {
             to: Some(peer),
             heads: heads.claims(heads.all().keys().copied()),
-            extent: Extent::Complete,
+            extent: FrontierCompleteness::Complete,
             signed: signed_heads_of(peer, charters, heads, &work.draft)?,
             charters: CharterClaim::of(charters),
         });
@@ -58,7 +58,7 @@ impl Gossip {
             work.effects.push(Effect::Announce {
                 to: None,
                 heads: heads.claims(moved.into_iter()),
-                extent: Extent::Changes,
+                extent: FrontierCompleteness::Changes,
                 signed: BTreeMap::new(),
                 charters: CharterClaim::of(charters),
             });
@@ -70,13 +70,13 @@ impl Gossip {
     pub(crate) fn receive_frontier(
         &mut self,
         from: MemberId,
-        (claims, extent): (Vec<HeadClaim>, Extent),
+        (claims, extent): (Vec<HeadClaim>, FrontierCompleteness),
         charters: &Charters,
         heads: &Heads,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         let checks_level = self.is_level_check_due(from, work.now);
-        if claims.is_empty() && extent == Extent::Changes {
+        if claims.is_empty() && extent == FrontierCompleteness::Changes {
             // Most announcements are heartbeats without heads.
             if checks_level {
                 self.note_level(from, charters, heads, work.now);
@@ -127,7 +127,7 @@ impl Gossip {
 }
 
 /// Every known proof of equivocation.
-fn fork_proofs(work: &Work<'_>) -> Result<Vec<Arc<Vec<u8>>>, LedgerFault> {
+fn fork_proofs(work: &Work<'_>) -> Result<Vec<Arc<Vec<u8>>>, LedgerError> {
     let rows = work.draft.all(Column::Forks)?;
     rows.iter().map(|(_, value)| Ok(Arc::new(ForkRow::decode(value)?.proof))).collect()
 }

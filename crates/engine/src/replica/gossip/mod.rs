@@ -15,7 +15,7 @@ mod withholding;
 
 pub use gaps::FeedGap;
 pub use lateness::{LATE_AFTER, LATE_BURST_FLAGS, LATE_BURST_WINDOW};
-pub use own_feed::OWN_FEED_PATIENCE;
+pub use own_feed::OWN_FEED_TIMEOUT;
 pub(crate) use own_feed::UnprovenClaim;
 pub use withholding::{
     ASKED_LAST, HIDDEN_FEED_PEERS, UNDELIVERED_IN_A_ROW, WITHHOLDING_AFTER, Withholding,

@@ -7,17 +7,17 @@ use std::collections::BTreeMap;
 use interlock_record::{FeedId, FeedNumber, MemberId, SignedHeader, Span, Time, VerifiedHeader};
 
 use crate::charter::Charters;
-use crate::ledger::{Ledger, LedgerFault};
+use crate::ledger::{Ledger, LedgerError};
 use crate::replica::gossip::{Gossip, HEARTBEAT};
 use crate::replica::heads::{Heads, record_at};
-use crate::replica::interface::{CharterClaim, Effect, Extent, HeadClaim};
+use crate::replica::interface::{CharterClaim, Effect, FrontierCompleteness, HeadClaim};
 use crate::replica::work::Work;
 
 /// How long the replica does not sign because a peer claims records of its own feed without showing
 /// a signature, counted from the first claim or from the last record of the feed that arrived. Long
 /// enough for a slow peer to send a whole frame and be asked again, and for others to get the
 /// records from a peer that this node cannot reach.
-pub const OWN_FEED_PATIENCE: Span = Span::from_secs(60);
+pub const OWN_FEED_TIMEOUT: Span = Span::from_secs(60);
 
 /// A peer's claim, without a signature, to have records of this node's own feed that are missing
 /// here.
@@ -36,13 +36,14 @@ impl Gossip {
     pub(crate) fn show_missing_heads(
         &mut self,
         member: MemberId,
-        (claims, extent): (&[HeadClaim], Extent),
+        (claims, extent): (&[HeadClaim], FrontierCompleteness),
         (charters, heads): (&Charters, &Heads),
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         let lacks = |feed: FeedId, sequence: u64| {
             let claim = claims.iter().find(|claim| claim.feed == feed);
-            claim.map_or(extent == Extent::Complete, |claim| claim.sequence < sequence)
+            claim
+                .map_or(extent == FrontierCompleteness::Complete, |claim| claim.sequence < sequence)
         };
         let missing: Vec<FeedId> = feeds_of(member, heads)
             .filter(|(feed, sequence)| lacks(*feed, *sequence))
@@ -59,7 +60,7 @@ impl Gossip {
         work.effects.push(Effect::Announce {
             to: Some(member),
             heads: heads.claims(missing.into_iter()),
-            extent: Extent::Changes,
+            extent: FrontierCompleteness::Changes,
             signed: signed_heads_of(member, charters, heads, &work.draft)?,
             charters: CharterClaim::of(charters),
         });
@@ -77,7 +78,7 @@ impl Gossip {
     /// not lapsed.
     pub(crate) fn claimed_own_head(&self, head: u64, now: Time) -> Option<UnprovenClaim> {
         let claims = self.peers.iter().filter_map(|(member, peer)| {
-            let lapses_at = peer.own_ahead_since?.plus(OWN_FEED_PATIENCE);
+            let lapses_at = peer.own_ahead_since?.plus(OWN_FEED_TIMEOUT);
             let (sequence, _) = *peer.claims.get(&self.own)?;
             Some(UnprovenClaim { peer: *member, sequence, lapses_at })
         });
@@ -100,7 +101,7 @@ pub(super) fn signed_heads_of(
     charters: &Charters,
     heads: &Heads,
     ledger: &dyn Ledger,
-) -> Result<BTreeMap<FeedId, SignedHeader>, LedgerFault> {
+) -> Result<BTreeMap<FeedId, SignedHeader>, LedgerError> {
     let mut signed = BTreeMap::new();
     for (feed, sequence) in feeds_of(member, heads) {
         if charters.feed(feed).is_some_and(|named| named.last.is_none())

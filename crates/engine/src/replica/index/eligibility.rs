@@ -9,8 +9,10 @@ use std::collections::BTreeMap;
 use interlock_record::{FeedId, Position, Statement};
 
 use crate::charter::Charters;
-use crate::ledger::rows::{DisputeDayRow, HeadRow, Placed, StatementRow, StoredRow as _};
-use crate::ledger::{Column, Ledger, LedgerFault, dispute_day, dispute_day_key, feed_key, row};
+use crate::ledger::rows::{
+    DisputeDayRow, HeadRow, PositionedStatement, StatementRow, StoredRow as _,
+};
+use crate::ledger::{Column, Ledger, LedgerError, dispute_day, dispute_day_key, feed_key, row};
 
 /// Why a well-formed statement does not count.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -46,12 +48,12 @@ impl Ineligible {
 /// Decodes statements, and returns with each why it does not count, if so.
 ///
 /// # Errors
-/// [`LedgerFault`].
+/// [`LedgerError`].
 pub(crate) fn check_eligibility(
     ledger: &dyn Ledger,
     charters: &Charters,
     rows: &[StatementRow],
-) -> Result<Vec<(Placed, Option<Ineligible>)>, LedgerFault> {
+) -> Result<Vec<(PositionedStatement, Option<Ineligible>)>, LedgerError> {
     let mut eligibility = Eligibility::new(ledger, charters);
     rows.iter().map(|row| eligibility.check(row)).collect()
 }
@@ -59,12 +61,12 @@ pub(crate) fn check_eligibility(
 /// How many of the member's disputes of that day count before the position `at`.
 ///
 /// # Errors
-/// [`LedgerFault`].
+/// [`LedgerError`].
 pub(crate) fn disputes_counted_before(
     ledger: &dyn Ledger,
     charters: &Charters,
     at: Position,
-) -> Result<u64, LedgerFault> {
+) -> Result<u64, LedgerError> {
     Eligibility::new(ledger, charters).disputes_before(at)
 }
 
@@ -87,7 +89,7 @@ impl<'a> Eligibility<'a> {
     pub(crate) fn check(
         &mut self,
         row: &StatementRow,
-    ) -> Result<(Placed, Option<Ineligible>), LedgerFault> {
+    ) -> Result<(PositionedStatement, Option<Ineligible>), LedgerError> {
         let placed = row.placed()?;
         let why = match self.check_place(row)? {
             None if !self.charters.may_issue(row.feed_id(), &placed.statement) => {
@@ -106,7 +108,7 @@ impl<'a> Eligibility<'a> {
     }
 
     /// Why no statement at this place counts, whatever its content.
-    fn check_place(&mut self, row: &StatementRow) -> Result<Option<Ineligible>, LedgerFault> {
+    fn check_place(&mut self, row: &StatementRow) -> Result<Option<Ineligible>, LedgerError> {
         if row.erased {
             return Ok(Some(Ineligible::Erased));
         }
@@ -123,7 +125,7 @@ impl<'a> Eligibility<'a> {
         Ok((row.of_day > most).then_some(Ineligible::TooManyStatements))
     }
 
-    fn void_from(&mut self, feed: FeedId) -> Result<Option<u64>, LedgerFault> {
+    fn void_from(&mut self, feed: FeedId) -> Result<Option<u64>, LedgerError> {
         if let Some(known) = self.voids.get(&feed) {
             return Ok(*known);
         }
@@ -134,12 +136,12 @@ impl<'a> Eligibility<'a> {
     }
 
     /// Checks the daily limit of the dispute's member.
-    fn check_dispute(&mut self, at: Position) -> Result<Option<Ineligible>, LedgerFault> {
+    fn check_dispute(&mut self, at: Position) -> Result<Option<Ineligible>, LedgerError> {
         let most = self.charters.limits_at(at.time).disputes_a_day;
         Ok((self.disputes_before(at)? >= most).then_some(Ineligible::TooManyDisputes))
     }
 
-    fn disputes_before(&mut self, at: Position) -> Result<u64, LedgerFault> {
+    fn disputes_before(&mut self, at: Position) -> Result<u64, LedgerError> {
         let (from, _) = dispute_day(at.member, at.time);
         let mut before = 0;
         for (_, value) in

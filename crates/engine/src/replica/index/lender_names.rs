@@ -4,18 +4,18 @@
 use interlock_record::{Entry, NEWEST_RULES, Statement};
 
 use crate::ledger::rows::LogRow;
-use crate::ledger::{Ledger, LedgerFault, number_key, row};
+use crate::ledger::{Ledger, LedgerError, number_key, row};
 use crate::replica::index::targets::{TargetKind, target};
 use crate::replica::journal::JournalEvent;
 
 /// Whether a statement is an activity, or refers to something that may be one.
 ///
 /// # Errors
-/// [`LedgerFault`].
+/// [`LedgerError`].
 pub fn statement_names_lender(
     ledger: &dyn Ledger,
     statement: &Statement,
-) -> Result<bool, LedgerFault> {
+) -> Result<bool, LedgerError> {
     let Some(id) = statement.target() else {
         return Ok(matches!(statement, Statement::Activity(_)));
     };
@@ -27,8 +27,8 @@ pub fn statement_names_lender(
 /// Whether the feed in a journal event may be that of a lender where someone applied or borrowed.
 ///
 /// # Errors
-/// [`LedgerFault`].
-pub fn event_names_lender(ledger: &dyn Ledger, event: &JournalEvent) -> Result<bool, LedgerFault> {
+/// [`LedgerError`].
+pub fn event_names_lender(ledger: &dyn Ledger, event: &JournalEvent) -> Result<bool, LedgerError> {
     // With a subject, these are about a flag or a cure.
     let JournalEvent::Statement {
         kind: "withdraw" | "dispute" | "resolve",

@@ -8,7 +8,7 @@ use crate::charter::Charters;
 use crate::evidence::recalls;
 use crate::ledger::rows::{IndexRow, LogRow, StoredRow};
 use crate::ledger::{
-    Column, Ledger, LedgerFault, end_of_prefix, feed_key, index_key, number_key, row,
+    Column, Ledger, LedgerError, end_of_prefix, feed_key, index_key, number_key, row,
 };
 use crate::replica::heads::record_at;
 
@@ -46,7 +46,7 @@ pub(crate) fn recalled_subjects(
     limits: &mut SearchLimits,
     charters: &Charters,
     ledger: &dyn Ledger,
-) -> Result<RecalledSubjects, LedgerFault> {
+) -> Result<RecalledSubjects, LedgerError> {
     // The index is sorted by member, feed and sequence.
     let mut next = at.member.padded().as_slice().max(from).to_vec();
     let end = end_of_prefix(at.member.padded());
@@ -98,8 +98,8 @@ fn first_since(
     feed: FeedId,
     earlier: u64,
     ledger: &dyn Ledger,
-) -> Result<u64, LedgerFault> {
-    let is_earlier = |sequence: u64| -> Result<bool, LedgerFault> {
+) -> Result<u64, LedgerError> {
+    let is_earlier = |sequence: u64| -> Result<bool, LedgerError> {
         let row = record_at(ledger, feed, sequence)?;
         row.map_or(Ok(false), |row| Ok(row.verified()?.header().time < time))
     };
@@ -116,9 +116,9 @@ fn first_since(
     Ok(first)
 }
 
-fn record_of_index(ledger: &dyn Ledger, value: &[u8]) -> Result<LogRow, LedgerFault> {
+fn record_of_index(ledger: &dyn Ledger, value: &[u8]) -> Result<LogRow, LedgerError> {
     let arrival = IndexRow::decode(value)?.arrival;
-    row::<LogRow>(ledger, &number_key(arrival))?.ok_or_else(|| LedgerFault::Corrupt {
+    row::<LogRow>(ledger, &number_key(arrival))?.ok_or_else(|| LedgerError::Corrupt {
         column: Column::Index.name(),
         what: format!("no record with arrival number {arrival}"),
     })
@@ -129,7 +129,7 @@ pub(crate) fn subjects_flagged_in(
     release: &Release,
     charters: &Charters,
     ledger: &dyn Ledger,
-) -> Result<Vec<SubjectTag>, LedgerFault> {
+) -> Result<Vec<SubjectTag>, LedgerError> {
     let row = record_at(ledger, release.feed, release.sequence)?;
     let Some(row) = row.filter(|row| row.held) else { return Ok(Vec::new()) };
     let record = row.verified()?;

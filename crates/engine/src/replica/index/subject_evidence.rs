@@ -4,8 +4,8 @@ use interlock_record::{StatementId, SubjectTag};
 
 use crate::charter::Charters;
 use crate::evidence::{Evidence, Ids, assemble};
-use crate::ledger::rows::{Placed, StatementRow};
-use crate::ledger::{EvidenceSize, Ledger, LedgerFault, evidence_of};
+use crate::ledger::rows::{PositionedStatement, StatementRow};
+use crate::ledger::{EvidenceSize, Ledger, LedgerError, evidence_of};
 use crate::replica::index::Eligibility;
 use crate::replica::work::Work;
 
@@ -13,7 +13,7 @@ use crate::replica::work::Work;
 #[derive(Debug, Clone, Default)]
 pub struct SubjectEvidence {
     /// The statements that count, in order.
-    pub statements: Vec<Placed>,
+    pub statements: Vec<PositionedStatement>,
     /// The evidence.
     pub evidence: Evidence,
     /// The ids of the evidence's flags and activities.
@@ -23,12 +23,12 @@ pub struct SubjectEvidence {
 /// Reads the evidence on a subject: the statements that concern it and count.
 ///
 /// # Errors
-/// [`LedgerFault`].
+/// [`LedgerError`].
 pub fn subject_evidence(
     ledger: &dyn Ledger,
     charters: &Charters,
     subject: SubjectTag,
-) -> Result<SubjectEvidence, LedgerFault> {
+) -> Result<SubjectEvidence, LedgerError> {
     subject_evidence_by(&mut Eligibility::new(ledger, charters), ledger, subject)
 }
 
@@ -36,7 +36,7 @@ pub(crate) fn subject_evidence_by(
     eligibility: &mut Eligibility<'_>,
     ledger: &dyn Ledger,
     subject: SubjectTag,
-) -> Result<SubjectEvidence, LedgerFault> {
+) -> Result<SubjectEvidence, LedgerError> {
     let Some(rows) = evidence_of(ledger, subject)? else { return Ok(SubjectEvidence::default()) };
     let mut statements = Vec::with_capacity(rows.statements.len());
     for row in &rows.statements {
@@ -53,7 +53,7 @@ pub(crate) fn add_evidence(
     subject: SubjectTag,
     row: &StatementRow,
     work: &mut Work<'_>,
-) -> Result<(), LedgerFault> {
+) -> Result<(), LedgerError> {
     match work.draft.insert_evidence(subject, row)? {
         None => {}
         Some(EvidenceSize::Small) => _ = work.touched.insert(subject),

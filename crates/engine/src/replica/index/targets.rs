@@ -6,9 +6,9 @@ use interlock_record::{
     VerifiedRecord,
 };
 
-use crate::ledger::rows::{HoleRow, LogRow};
+use crate::ledger::rows::{LogRow, MissingContentRow};
 use crate::ledger::{
-    Column, Ledger, LedgerFault, hole_key, number_key, place_of_target, row, target_key,
+    Column, Ledger, LedgerError, hole_key, number_key, place_of_target, row, target_key,
     target_prefix,
 };
 use crate::replica::work::Work;
@@ -47,8 +47,8 @@ impl Target {
 /// Finds a statement by its id, if its record has arrived.
 ///
 /// # Errors
-/// [`LedgerFault`].
-pub(crate) fn target(ledger: &dyn Ledger, id: StatementId) -> Result<Option<Target>, LedgerFault> {
+/// [`LedgerError`].
+pub(crate) fn target(ledger: &dyn Ledger, id: StatementId) -> Result<Option<Target>, LedgerError> {
     let Some(KnownStatement { key, value, record, index }) = known_statement(ledger, id)? else {
         return Ok(None);
     };
@@ -59,7 +59,7 @@ pub(crate) fn target(ledger: &dyn Ledger, id: StatementId) -> Result<Option<Targ
     } else {
         let header = record.header();
         let hole = hole_key(header.feed, header.sequence, index);
-        let missing = row::<HoleRow>(ledger, &hole)?.is_some();
+        let missing = row::<MissingContentRow>(ledger, &hole)?.is_some();
         (if missing { TargetKind::Missing } else { TargetKind::Destroyed }, None)
     };
     Ok(Some(Target { key, position, kind, subject }))
@@ -68,11 +68,11 @@ pub(crate) fn target(ledger: &dyn Ledger, id: StatementId) -> Result<Option<Targ
 /// The salt of a statement, unless its content is missing or destroyed.
 ///
 /// # Errors
-/// [`LedgerFault`].
+/// [`LedgerError`].
 pub(crate) fn salt_of(
     ledger: &dyn Ledger,
     id: StatementId,
-) -> Result<Option<[u8; SALT_BYTES]>, LedgerFault> {
+) -> Result<Option<[u8; SALT_BYTES]>, LedgerError> {
     Ok(known_statement(ledger, id)?.and_then(|known| Some(known.kept()?.0)))
 }
 
@@ -98,7 +98,7 @@ impl KnownStatement {
 pub(crate) fn known_statement(
     ledger: &dyn Ledger,
     id: StatementId,
-) -> Result<Option<KnownStatement>, LedgerFault> {
+) -> Result<Option<KnownStatement>, LedgerError> {
     for (key, value) in ledger.prefix(Column::Targets, target_prefix(&id))? {
         let Some((arrival, index)) = place_of_target(&key) else { continue };
         let Some(log) = row::<LogRow>(ledger, &number_key(arrival))? else { continue };
@@ -114,8 +114,8 @@ pub(crate) fn known_statement(
 /// The subject that a statement concerns, if that is known.
 ///
 /// # Errors
-/// [`LedgerFault`].
-pub fn subject_of(ledger: &dyn Ledger, id: StatementId) -> Result<Option<SubjectTag>, LedgerFault> {
+/// [`LedgerError`].
+pub fn subject_of(ledger: &dyn Ledger, id: StatementId) -> Result<Option<SubjectTag>, LedgerError> {
     Ok(target(ledger, id)?.and_then(|target| target.subject))
 }
 

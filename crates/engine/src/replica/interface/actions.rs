@@ -1,8 +1,10 @@
 //! Requests for manual actions, and previews.
 
 use crate::ledger::Changes;
-use crate::local::{Act, ActTarget, LocalDone, LocalRefused, Person};
-use crate::replica::interface::publishing::{Drafted, PublishRefused, Published, Request};
+use crate::local::{ActTarget, ActionError, ActionOutcome, Actor, ManualAction};
+use crate::replica::interface::publishing::{
+    IdempotencyKey, PublishRefused, Published, SaltedDraft,
+};
 
 /// A manual action, or an answer to a request for approval.
 #[derive(Debug)]
@@ -10,16 +12,16 @@ pub struct ActRequest {
     /// What to do.
     pub action: Action,
     /// Who does it and why.
-    pub person: Person,
+    pub person: Actor,
     /// The name of the caller's token. A caller without one needs no approval.
     pub token: Option<String>,
     /// The idempotency key, and a digest of the API's request.
-    pub request: Option<Request>,
+    pub request: Option<IdempotencyKey>,
 }
 
 impl ActRequest {
     /// An unconditional action by a caller without a token.
-    pub const fn new(target: ActTarget, act: Act, person: Person) -> Self {
+    pub const fn new(target: ActTarget, act: ManualAction, person: Actor) -> Self {
         let action = Action::Take { target, act, unchanged_since: None };
         Self { action, person, token: None, request: None }
     }
@@ -33,7 +35,7 @@ pub enum Action {
         /// Whom it is about.
         target: ActTarget,
         /// The action.
-        act: Act,
+        act: ManualAction,
         /// Refuses it if the person has a manual action with a later audit number.
         unchanged_since: Option<u64>,
     },
@@ -49,7 +51,7 @@ pub enum PreviewRequest {
     /// A manual action.
     Act(Box<ActRequest>),
     /// Statements to publish.
-    Publish(Vec<Drafted>),
+    Publish(Vec<SaltedDraft>),
 }
 
 /// What a write would do.
@@ -65,7 +67,7 @@ pub struct Preview {
 #[derive(Debug)]
 pub enum PreviewResult {
     /// The action would be performed or refused.
-    Act(Result<LocalDone, LocalRefused>),
+    Act(Result<ActionOutcome, ActionError>),
     /// The action would wait for a second person. The changes are those after approval.
     NeedsApproval,
     /// The statements would be published or refused.

@@ -38,7 +38,7 @@ pub struct HeadClaim {
 
 /// Whether a list of heads is complete.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Extent {
+pub enum FrontierCompleteness {
     /// All its sender's heads: it has no record of a feed that is not listed.
     Complete,
     /// Only heads that changed.

@@ -7,9 +7,11 @@ use interlock_record::{FeedId, MemberId, SignedHeader};
 
 use crate::charter::{BadCharter, Charters, UnreadableCharter};
 use crate::ledger::Changes;
-use crate::local::{LocalDone, LocalRefused};
+use crate::local::{ActionError, ActionOutcome};
 use crate::replica::interface::actions::Preview;
-use crate::replica::interface::claims::{CharterClaim, Extent, HeadClaim, PullRange, SignedHead};
+use crate::replica::interface::claims::{
+    CharterClaim, FrontierCompleteness, HeadClaim, PullRange, SignedHead,
+};
 use crate::replica::interface::customers::{BrakeAnswered, CustomersChanged};
 use crate::replica::interface::loans::LoansReported;
 use crate::replica::interface::publishing::{PublishRefused, Published};
@@ -26,11 +28,11 @@ pub enum Effect {
         result: Result<Published, PublishRefused>,
     },
     /// Answer a person's act.
-    LocalDone {
+    ActionOutcome {
         /// The caller.
         ticket: u64,
         /// The result.
-        result: Result<LocalDone, LocalRefused>,
+        result: Result<ActionOutcome, ActionError>,
     },
     /// Answer a request for a preview.
     Previewed {
@@ -44,7 +46,7 @@ pub enum Effect {
         /// The caller.
         ticket: u64,
         /// The result.
-        result: Result<BrakeAnswered, LocalRefused>,
+        result: Result<BrakeAnswered, ActionError>,
     },
     /// Answer a change of the platform's customers.
     CustomersChanged {
@@ -69,7 +71,7 @@ pub enum Effect {
         /// The heads.
         heads: Vec<HeadClaim>,
         /// Whether these are all.
-        extent: Extent,
+        extent: FrontierCompleteness,
         /// Of the heads of the peer's own feeds, the signed headers. They prove to it what its keys
         /// have signed.
         signed: BTreeMap<FeedId, SignedHeader>,

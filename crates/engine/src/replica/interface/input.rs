@@ -5,13 +5,13 @@ use interlock_record::{
 };
 
 use crate::charter::SignedCharter;
-use crate::local::Person;
+use crate::local::Actor;
 use crate::replica::clock::ClockSample;
 use crate::replica::interface::actions::{ActRequest, PreviewRequest};
-use crate::replica::interface::claims::{CharterClaim, Extent, HeadClaim};
+use crate::replica::interface::claims::{CharterClaim, FrontierCompleteness, HeadClaim};
 use crate::replica::interface::customers::CustomersChange;
 use crate::replica::interface::loans::LoanBatch;
-use crate::replica::interface::publishing::{Drafted, Request};
+use crate::replica::interface::publishing::{IdempotencyKey, SaltedDraft};
 use crate::replica::interface::upkeep::RetentionMark;
 
 /// An input of the replica.
@@ -22,9 +22,9 @@ pub enum Input {
         /// Names the caller; comes back in [`Effect::Published`](crate::replica::Effect::Published).
         ticket: u64,
         /// The statements, with fresh salts.
-        statements: Vec<Drafted>,
+        statements: Vec<SaltedDraft>,
         /// What makes a second try the same write.
-        request: Option<Request>,
+        request: Option<IdempotencyKey>,
     },
     /// The platform reports the state of loans.
     Loans {
@@ -59,7 +59,7 @@ pub enum Input {
         /// Its charter versions, if it named them.
         charters: Option<CharterClaim>,
         /// Whether the list of heads is complete.
-        extent: Extent,
+        extent: FrontierCompleteness,
         /// The headers of records of this node's own feed, where the peer has sent them: their
         /// signatures are verified.
         signed: Vec<VerifiedHeader>,
@@ -90,15 +90,15 @@ pub enum Input {
         /// Names the caller; comes back in [`Effect::Published`](crate::replica::Effect::Published).
         ticket: u64,
         /// The statements, with fresh salts.
-        statements: Vec<Drafted>,
+        statements: Vec<SaltedDraft>,
         /// What makes a second try the same write.
-        request: Option<Request>,
+        request: Option<IdempotencyKey>,
         /// Who and why.
-        person: Person,
+        person: Actor,
     },
     /// A person acts on a subject at this node: an exemption, an override, a confirmation.
     Local {
-        /// Names the caller; comes back in [`Effect::LocalDone`](crate::replica::Effect::LocalDone).
+        /// Names the caller; comes back in [`Effect::ActionOutcome`](crate::replica::Effect::ActionOutcome).
         ticket: u64,
         /// The action and its author.
         request: ActRequest,
@@ -117,9 +117,9 @@ pub enum Input {
         /// Whether they are applied. Else they are refused.
         lets_through: bool,
         /// Who and why.
-        person: Person,
+        person: Actor,
         /// What makes a second try the same answer.
-        request: Option<Request>,
+        request: Option<IdempotencyKey>,
     },
     /// The platform names its customers, or takes some back.
     Customers {
@@ -159,7 +159,7 @@ pub enum Input {
     /// Appends an audit entry for an action that publishes no statement.
     Audit {
         /// Who and why.
-        person: Person,
+        person: Actor,
         /// The action's stable name.
         act: &'static str,
         /// The subject that it concerns.

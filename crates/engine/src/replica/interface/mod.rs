@@ -12,7 +12,9 @@ mod publishing;
 mod upkeep;
 
 pub use actions::{ActRequest, Action, Preview, PreviewRequest, PreviewResult};
-pub use claims::{CharterClaim, Extent, HeadClaim, MissingHead, PullRange, SignedHead};
+pub use claims::{
+    CharterClaim, FrontierCompleteness, HeadClaim, MissingHead, PullRange, SignedHead,
+};
 pub use customers::{
     BrakeAnswered, BrakeState, CustomerDraft, CustomerIdentifier, CustomersChange, CustomersChanged,
 };
@@ -22,7 +24,7 @@ pub use input::{Input, PullEnd};
 pub use loans::{LoanBatch, LoanCaveat, LoanOutcome, LoanReport, LoanResult, LoansReported};
 pub use outcome::{NoEffect, StatementOutcome};
 pub use publishing::{
-    Drafted, MAX_FLAGS_ON_SUBJECT_A_DAY, OBSERVED_WHEN_SIGNED, PublishRefused, Published, QuotaUse,
-    REQUEST_MARK_BYTES, Repeated, Request, Seed, Terms,
+    IdempotencyKey, MAX_FLAGS_ON_SUBJECT_A_DAY, OBSERVED_WHEN_SIGNED, PublishOptions,
+    PublishRefused, Published, QuotaUse, REQUEST_MARK_BYTES, Repeated, SaltedDraft, Seed,
 };
 pub use upkeep::{Destruction, RetentionMark};

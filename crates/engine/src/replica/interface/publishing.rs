@@ -20,14 +20,14 @@ pub const OBSERVED_WHEN_SIGNED: Time = Time::MAX;
 
 /// A statement to be published, with its salt.
 #[derive(Debug, Clone)]
-pub struct Drafted {
+pub struct SaltedDraft {
     /// Sixteen fresh random bytes. If the request has an idempotency key, the last
     /// [`REQUEST_MARK_BYTES`] of them follow from the key and a secret of this node instead.
     pub salt: [u8; SALT_BYTES],
     /// The statement.
     pub statement: Statement,
     /// On which terms it is to be published.
-    pub terms: Terms,
+    pub terms: PublishOptions,
     /// The platform's reference of the notice that the borrower got about a flag. It is not signed.
     pub notice: Option<String>,
     /// The identifiers of the borrower that the statement is about; empty if the caller named none.
@@ -36,13 +36,13 @@ pub struct Drafted {
     pub seed: Option<Seed>,
 }
 
-impl Drafted {
+impl SaltedDraft {
     /// A statement that is to be published on the usual terms.
     pub fn new(salt: [u8; SALT_BYTES], statement: Statement) -> Self {
         Self {
             salt,
             statement,
-            terms: Terms::default(),
+            terms: PublishOptions::default(),
             notice: None,
             borrower: Vec::new(),
             seed: None,
@@ -95,7 +95,7 @@ impl Seed {
 
 /// On which terms a statement is to be published.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct Terms {
+pub struct PublishOptions {
     /// The flag is new, although its ground was observed before its case was repaid.
     pub is_new: bool,
     /// The flag is not to be written if the breaker would hold it.
@@ -115,7 +115,7 @@ pub struct QuotaUse {
 
 /// An idempotency key: a retry with the same key is not executed again.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Request {
+pub struct IdempotencyKey {
     /// The key, chosen by the caller.
     pub key: String,
     /// Keyed digests of the key, one for each pepper. A new result is stored under the last.
@@ -128,7 +128,7 @@ pub struct Request {
     pub unknown: Vec<u32>,
 }
 
-impl Request {
+impl IdempotencyKey {
     /// A request in which everything is known that it names.
     pub const fn new(key: String, digest: Digest) -> Self {
         Self {

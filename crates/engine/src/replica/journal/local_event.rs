@@ -6,7 +6,7 @@ use std::ops::RangeInclusive;
 use interlock_record::{Measure, MemberId, Reason, StatementId, SubjectTag, Time};
 
 use crate::ledger::rows::{JournalRow, measure};
-use crate::local::{Act, ActKind, Because};
+use crate::local::{ActKind, AppliedReason, ManualAction};
 
 /// The kinds of these entries in the journal.
 pub(crate) const KINDS: RangeInclusive<u32> = 30..=39;
@@ -37,7 +37,7 @@ pub enum LocalEvent {
         /// When.
         at: Time,
         /// Why it is that.
-        because: Because,
+        because: AppliedReason,
     },
     /// What this member would apply, if nothing were simulated, has changed.
     Simulated {
@@ -264,13 +264,13 @@ impl LocalEvent {
         let reason = || Reason::from_number(row.reason);
         Some(match row.kind {
             APPLIED => {
-                let mut grounds = Because::ALL.iter().copied();
+                let mut grounds = AppliedReason::ALL.iter().copied();
                 let because = grounds.find(|because| because.name() == row.code)?;
                 Self::Applied { subject, from, to, at: at()?, because }
             }
             SIMULATED => Self::Simulated { subject, from, to, at: at()? },
             ACTED => Self::Acted {
-                act: Act::NAMES.into_iter().find(|name| *name == row.code)?,
+                act: ManualAction::NAMES.into_iter().find(|name| *name == row.code)?,
                 subject,
                 measure: to,
                 until: row.until.and_then(Time::from_micros),

@@ -16,7 +16,7 @@ use interlock_record::{
 };
 
 use crate::ledger::rows::{JournalRow, LogRow, StoredRow as _};
-use crate::ledger::{Column, Draft, Ledger, LedgerFault, number_key, number_of_key, row};
+use crate::ledger::{Column, Draft, Ledger, LedgerError, number_key, number_of_key, row};
 use crate::replica::journal::event::{INERT, STATEMENT, kind_of};
 
 /// Where a statement is in this node's log.
@@ -50,13 +50,13 @@ pub struct JournalPage {
 /// At most `most` entries from number `from` on.
 ///
 /// # Errors
-/// [`LedgerFault::JournalTrimmed`] if retention has removed entry `from`, or another fault.
+/// [`LedgerError::JournalTrimmed`] if retention has removed entry `from`, or another fault.
 pub fn read_journal(
     ledger: &dyn Ledger,
     from: u64,
     most: usize,
     filter: EntryFilter,
-) -> Result<JournalPage, LedgerFault> {
+) -> Result<JournalPage, LedgerError> {
     let end = number_key(u64::MAX);
     let mut page = JournalPage::default();
     let mut reader = StatementReader { ledger, last: None };
@@ -66,7 +66,7 @@ pub fn read_journal(
     if rows.first().is_none_or(|(key, _)| number_of_key(key) != Some(from)) {
         let first = journal_floor(ledger)?.through + 1;
         if from.max(1) < first {
-            return Err(LedgerFault::JournalTrimmed { first });
+            return Err(LedgerError::JournalTrimmed { first });
         }
     }
     for (key, value) in rows {
@@ -95,16 +95,16 @@ pub fn read_journal(
 /// recent entries, or that report the [`journal_floor`] with their result.
 ///
 /// # Errors
-/// [`LedgerFault`].
+/// [`LedgerError`].
 pub fn read_retained_journal(
     ledger: &dyn Ledger,
     mut from: u64,
     most: usize,
     filter: EntryFilter,
-) -> Result<JournalPage, LedgerFault> {
+) -> Result<JournalPage, LedgerError> {
     loop {
         match read_journal(ledger, from, most, filter) {
-            Err(LedgerFault::JournalTrimmed { first }) => from = first,
+            Err(LedgerError::JournalTrimmed { first }) => from = first,
             page => return page,
         }
     }
@@ -145,8 +145,8 @@ impl StatementReader<'_> {
         number: u64,
         last: u64,
         row: &JournalRow,
-    ) -> Result<JournalEntry, LedgerFault> {
-        let corrupt = || LedgerFault::Corrupt {
+    ) -> Result<JournalEntry, LedgerError> {
+        let corrupt = || LedgerError::Corrupt {
             column: Column::Journal.name(),
             what: format!("entry {number}"),
         };
@@ -168,7 +168,7 @@ impl StatementReader<'_> {
         Ok(JournalEntry { number, recorded_at, event, simulated: row.simulated, ended: None })
     }
 
-    fn record(&mut self, arrival: u64) -> Result<Option<&VerifiedRecord>, LedgerFault> {
+    fn record(&mut self, arrival: u64) -> Result<Option<&VerifiedRecord>, LedgerError> {
         if self.last.as_ref().is_none_or(|(of, _)| *of != arrival) {
             let log = row::<LogRow>(self.ledger, &number_key(arrival))?;
             let record = log.map(|log| log.verified()).transpose()?;

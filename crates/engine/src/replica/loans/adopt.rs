@@ -2,7 +2,7 @@
 
 use interlock_record::{Reason, WithdrawCause};
 
-use crate::ledger::LedgerFault;
+use crate::ledger::LedgerError;
 use crate::ledger::rows::{LoanRow, LoanStatus};
 use crate::local::{IdentifierTags, Profile};
 use crate::replica::loans::activity::grants;
@@ -14,13 +14,13 @@ pub(super) fn adopt<'a>(
     number: &str,
     loan: &mut MergedLoan,
     reader: EvidenceReader<'a>,
-) -> Result<History<'a>, LedgerFault> {
+) -> Result<History<'a>, LedgerError> {
     let epoch = reader.charters.at(reader.now).pepper_epoch;
     let related = |identifiers: &[IdentifierTags]| {
         let mut history =
             reader.history(Profile::read(reader.ledger, identifiers, None, epoch)?.subjects())?;
         history.add_siblings(number, |id| !loan.stored.has_derived(id))?;
-        Ok::<_, LedgerFault>(history)
+        Ok::<_, LedgerError>(history)
     };
     let (mut history, former) = (related(&loan.borrower)?, related(&loan.former)?);
     loan.retracted = former.tags.iter().map(|on| on.tag).collect();

@@ -15,7 +15,7 @@ use crate::replica::interface::LoanCaveat;
 use crate::replica::loans::activity::grants;
 use crate::replica::loans::merge::{MergedLoan, time};
 use crate::replica::publish::{FanOut, History, KnownFlag, TagHistory, is_signed_case, withdrawal};
-use crate::timeline::{DisputeState, Standing};
+use crate::timeline::{DisputeState, FlagStatus};
 
 /// A flag observed this shortly before its record was raised without `observed_at`.
 const UNDATED_WITHIN: Span = Span::from_secs(1);
@@ -168,7 +168,7 @@ impl<'a> Derivation<'a> {
             .is_some_and(|it| self.loan.row.corrections.is_empty() || self.is_open(&it))
             || self.loan.row.flagged_as_of == Some(state.as_of);
         if let Some(same) = same.filter(|it| self.is_open(it) && it.flag.id_type == id_type) {
-            if same.account().standing == Standing::Held {
+            if same.account().standing == FlagStatus::Held {
                 return Err(LoanCaveat::Held(same.placed.position.sequence));
             }
         } else {

@@ -12,12 +12,12 @@ mod plan;
 use interlock_record::{Reason, Statement, StatementId};
 
 use crate::ledger::rows::LoanRow;
-use crate::ledger::{Feature, LedgerFault, loan_key};
+use crate::ledger::{Feature, LedgerError, loan_key};
 use crate::local::{IdentifierTags, LocalSettings};
 use crate::replica::accept::Feeds;
 use crate::replica::erasure::destroy_loan;
 use crate::replica::interface::{
-    Drafted, LoanBatch, LoanCaveat, LoansReported, PublishRefused, Seed,
+    LoanBatch, LoanCaveat, LoansReported, PublishRefused, SaltedDraft, Seed,
 };
 use crate::replica::loans::activity::{grants, is_disproved};
 use crate::replica::loans::merge::borrower_of;
@@ -51,8 +51,8 @@ impl EvidenceReader<'_> {
     /// The loan with this number, unless it was never reported or has expired.
     ///
     /// # Errors
-    /// [`LedgerFault`].
-    pub fn loan(self, number: &str) -> Result<Option<StoredLoan>, LedgerFault> {
+    /// [`LedgerError`].
+    pub fn loan(self, number: &str) -> Result<Option<StoredLoan>, LedgerError> {
         let Some(row) = self.loan_row(number)? else { return Ok(None) };
         let borrower = borrower_of(&row);
         let history = self.history(borrower.iter().flat_map(|it| it.all.iter().copied()))?;
@@ -76,7 +76,7 @@ pub(crate) fn report_loans(
     feeds: &mut Feeds,
     settings: &LocalSettings,
     work: &mut Work<'_>,
-) -> Result<Result<LoansReported, PublishRefused>, LedgerFault> {
+) -> Result<Result<LoansReported, PublishRefused>, LedgerError> {
     // Even a report that derives nothing needs all of this feed's records: one may flag the loan.
     if let Err(refused) = publisher.check_up_to_date(feeds, work)? {
         return Ok(Err(refused));
@@ -128,9 +128,9 @@ pub(crate) fn report_loans(
     Ok(Ok(answer))
 }
 
-fn draft(statement: &Statement, write: &LoanWrite, seed: &mut Seed) -> Drafted {
+fn draft(statement: &Statement, write: &LoanWrite, seed: &mut Seed) -> SaltedDraft {
     let notice = write.loan.row.payment().and_then(|state| state.notice.clone());
-    Drafted { notice, ..Drafted::new(seed.bytes(), statement.clone()) }
+    SaltedDraft { notice, ..SaltedDraft::new(seed.bytes(), statement.clone()) }
 }
 
 fn store(
@@ -138,7 +138,7 @@ fn store(
     LoanWrite { loan, derived, .. }: &LoanWrite,
     seed: &mut Seed,
     work: &mut Work<'_>,
-) -> Result<(), LedgerFault> {
+) -> Result<(), LedgerError> {
     let (key, mut row) = (loan_key(number), loan.to_row());
     if row.content_id.is_empty() || !loan.retracted.is_empty() {
         // The previous row has expired or named the wrong person: it must leave the disk and backups.

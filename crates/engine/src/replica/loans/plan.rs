@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use interlock_record::{CureKind, Measure, Reason, Statement, StatementId, SubjectTag};
 
 use crate::charter::day_of;
-use crate::ledger::LedgerFault;
+use crate::ledger::LedgerError;
 use crate::ledger::rows::LoanRow;
 use crate::local::{LocalSettings, Mode};
 use crate::replica::accept::Feeds;
@@ -43,7 +43,7 @@ pub(super) fn plan(
     feeds: &Feeds,
     settings: &LocalSettings,
     reader: EvidenceReader<'_>,
-) -> Result<Plan, LedgerFault> {
+) -> Result<Plan, LedgerError> {
     let mut by_loan: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
     for (index, report) in batch.reports.iter().enumerate() {
         by_loan.entry(&report.loan).or_default().push(index);
@@ -104,7 +104,7 @@ struct Planner<'a> {
 }
 
 impl Planner<'_> {
-    fn add(&mut self, number: &str, reports: &[usize]) -> Result<(), LedgerFault> {
+    fn add(&mut self, number: &str, reports: &[usize]) -> Result<(), LedgerError> {
         let mut loan = MergedLoan::new(self.reader.loan_row(number)?);
         let report = self.merge(&mut loan, reports);
         let history = adopt(number, &mut loan, self.reader)?;
@@ -297,7 +297,7 @@ fn similar_cases(
     number: &str,
     row: &LoanRow,
     history: &History<'_>,
-) -> Result<Vec<String>, LedgerFault> {
+) -> Result<Vec<String>, LedgerError> {
     if row.payment().is_none_or(|it| it.status().is_in_arrears())
         || !history.own_flags(|it| it.has_case(Some(number))).is_empty()
     {

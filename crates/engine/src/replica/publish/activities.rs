@@ -9,7 +9,7 @@ use interlock_record::{
 use sha2::{Digest as _, Sha256};
 
 use crate::replica::index::SubjectEvidence;
-use crate::replica::interface::Drafted;
+use crate::replica::interface::SaltedDraft;
 use crate::replica::publish::history::{History, TagHistory};
 
 /// So many bytes tell the cases of one member and subject apart.
@@ -35,7 +35,7 @@ pub(crate) fn identity_of(activity: &Activity) -> Option<ActivityIdentity> {
 }
 
 /// The identities of a request's activities.
-pub(crate) fn identities(drafts: &[Drafted]) -> BTreeSet<ActivityIdentity> {
+pub(crate) fn identities(drafts: &[SaltedDraft]) -> BTreeSet<ActivityIdentity> {
     let activities = drafts.iter().filter_map(|draft| match &draft.statement {
         Statement::Activity(activity) => identity_of(activity),
         _ => None,

@@ -14,10 +14,10 @@ use interlock_record::{
 
 use crate::ledger::rows::{IndexRow, LocalRow};
 use crate::ledger::{
-    Column, Ledger, LedgerFault, evidence_of, index_key, row, target_key, target_prefix,
+    Column, Ledger, LedgerError, evidence_of, index_key, row, target_key, target_prefix,
 };
 use crate::replica::index::{KnownStatement, known_statement};
-use crate::replica::interface::{Drafted, NoEffect, StatementOutcome};
+use crate::replica::interface::{NoEffect, SaltedDraft, StatementOutcome};
 use crate::replica::publish::activities::activity_case;
 use crate::replica::publish::cases::{case_number, hash_of, is_digest};
 use crate::replica::publish::skip::{AnswerTarget, SkippedStatement};
@@ -39,7 +39,7 @@ pub(super) fn keep_cases(
     record: &VerifiedRecord,
     cases: &SealedCases,
     work: &mut Work<'_>,
-) -> Result<(), LedgerFault> {
+) -> Result<(), LedgerError> {
     if cases.is_empty() {
         return Ok(());
     }
@@ -60,10 +60,10 @@ pub(super) fn keep_cases(
 /// Keeps the case numbers of activities that were recorded before and are not written again. After a restore from a
 /// backup the node has only their digests.
 pub(super) fn keep_known_cases(
-    drafts: &[Drafted],
+    drafts: &[SaltedDraft],
     skipped: &[SkippedStatement],
     work: &mut Work<'_>,
-) -> Result<(), LedgerFault> {
+) -> Result<(), LedgerError> {
     for SkippedStatement { index, about, outcome } in skipped {
         if let StatementOutcome::NoEffect { why: NoEffect::Recorded, .. } = outcome
             && let AnswerTarget::Statement(id) = about
@@ -81,7 +81,7 @@ pub(crate) fn keep_known_case(
     id: StatementId,
     case: &str,
     work: &mut Work<'_>,
-) -> Result<(), LedgerFault> {
+) -> Result<(), LedgerError> {
     if !has_note(id, work)?
         && let Some(known) = known_statement(&work.draft, id)?
         && let Some((salt, _)) = known.kept()
@@ -92,7 +92,7 @@ pub(crate) fn keep_known_case(
 }
 
 /// Whether something stands in a statement's row, which is much quicker to see than to read its record.
-fn has_note(id: StatementId, work: &Work<'_>) -> Result<bool, LedgerFault> {
+fn has_note(id: StatementId, work: &Work<'_>) -> Result<bool, LedgerError> {
     let rows = work.draft.prefix(Column::Targets, target_prefix(&id))?;
     Ok(rows.iter().any(|(_, value)| !value.is_empty()))
 }
@@ -100,11 +100,11 @@ fn has_note(id: StatementId, work: &Work<'_>) -> Result<bool, LedgerFault> {
 /// This member's case number of its own flag, application or loan, if this node has it.
 ///
 /// # Errors
-/// [`LedgerFault`].
+/// [`LedgerError`].
 pub fn own_case_number(
     ledger: &dyn Ledger,
     id: StatementId,
-) -> Result<Option<String>, LedgerFault> {
+) -> Result<Option<String>, LedgerError> {
     let Some(known) = known_statement(ledger, id)? else { return Ok(None) };
     let Some((salt, statement)) = known.kept() else { return Ok(None) };
     match Statement::reread(statement) {
@@ -135,11 +135,11 @@ pub fn own_case_number(
 /// The activities in one of this member's records whose case numbers this node has, with those numbers.
 ///
 /// # Errors
-/// [`LedgerFault`].
+/// [`LedgerError`].
 pub fn numbered_activities(
     ledger: &dyn Ledger,
     record: &VerifiedRecord,
-) -> Result<Vec<(Activity, String)>, LedgerFault> {
+) -> Result<Vec<(Activity, String)>, LedgerError> {
     let (feed, mut found) = (record.header().feed, Vec::new());
     let index = row::<IndexRow>(ledger, &index_key(feed, record.header().sequence))?;
     let Some(IndexRow { arrival, .. }) = index else { return Ok(found) };

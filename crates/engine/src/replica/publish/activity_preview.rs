@@ -6,7 +6,7 @@ use interlock_record::{
     Activity, ActivityKind, Measure, Statement, SubjectTag, Time, WithdrawCause,
 };
 
-use crate::ledger::LedgerFault;
+use crate::ledger::LedgerError;
 use crate::replica::publish::activities::{activities_of_case, recorded};
 use crate::replica::publish::fan_out::withdrawal;
 use crate::replica::publish::history::{EvidenceReader, History, TagHistory};
@@ -62,12 +62,12 @@ impl<'a> ActivityPreviewer<'a> {
     /// Previews a change for the borrower with these tags.
     ///
     /// # Errors
-    /// [`LedgerFault`].
+    /// [`LedgerError`].
     pub fn preview(
         &mut self,
         tags: impl IntoIterator<Item = SubjectTag>,
         change: ActivityChange,
-    ) -> Result<ActivityPreview, LedgerFault> {
+    ) -> Result<ActivityPreview, LedgerError> {
         let history = self.reader.history(tags)?;
         let (kind, case) = match &change {
             ActivityChange::Record(it) => (Some(it.kind), it.case_ref.clone().unwrap_or_default()),

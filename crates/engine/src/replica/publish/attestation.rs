@@ -2,10 +2,10 @@
 
 use interlock_record::{Statement, StatementId, SubjectTag};
 
-use crate::ledger::LedgerFault;
-use crate::local::{AuditEntry, Person, append_audit};
+use crate::ledger::LedgerError;
+use crate::local::{Actor, AuditEntry, append_audit};
 use crate::replica::index::subject_of;
-use crate::replica::interface::{Drafted, Effect, Repeated};
+use crate::replica::interface::{Effect, Repeated, SaltedDraft};
 use crate::replica::publish::Publisher;
 use crate::replica::publish::pack::Caller;
 use crate::replica::work::Work;
@@ -15,7 +15,7 @@ use crate::replica::work::Work;
 #[derive(Debug)]
 pub(crate) struct Attestation {
     pub(crate) ticket: u64,
-    pub(crate) person: Person,
+    pub(crate) person: Actor,
     pub(crate) act: String,
     pub(crate) subject: Option<SubjectTag>,
     pub(crate) detail: String,
@@ -26,10 +26,10 @@ impl Publisher {
     pub(crate) fn note_attestation(
         &mut self,
         ticket: u64,
-        statements: &[Drafted],
-        person: Person,
+        statements: &[SaltedDraft],
+        person: Actor,
         work: &Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         let Some(first) = statements.first() else { return Ok(()) };
         let statement = &first.statement;
         let target = target(statement);
@@ -44,7 +44,7 @@ impl Publisher {
     }
 
     /// Writes an audit entry for every person's request that was published in this step.
-    pub(crate) fn audit_attestations(&mut self, work: &mut Work<'_>) -> Result<(), LedgerFault> {
+    pub(crate) fn audit_attestations(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
         for attestation in std::mem::take(&mut self.attestations) {
             let Attestation { ticket, person, act, subject, detail } = attestation;
             let done = work.effects.iter().find_map(|effect| match effect {

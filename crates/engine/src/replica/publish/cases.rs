@@ -14,10 +14,10 @@ use interlock_record::{
 use sha2::{Digest as _, Sha256};
 
 use crate::ledger::rows::{CaseRow, LocalRow, NoticeRow};
-use crate::ledger::{Ledger, LedgerFault, evidence_of};
+use crate::ledger::{Ledger, LedgerError, evidence_of};
 use crate::replica::accept::Feeds;
 use crate::replica::index::salt_of;
-use crate::replica::interface::Drafted;
+use crate::replica::interface::SaltedDraft;
 use crate::replica::publish::SaltedStatement;
 use crate::replica::publish::activities::activity_case;
 use crate::replica::publish::activity_cases::{SealedCases, sealed};
@@ -69,7 +69,7 @@ pub(crate) fn seal_cases(
     statements: &mut [SaltedStatement],
     feeds: &Feeds,
     work: &mut Work<'_>,
-) -> Result<SealedCases, LedgerFault> {
+) -> Result<SealedCases, LedgerError> {
     let mut of_activities = SealedCases::new();
     for (salt, bytes) in statements {
         let mut flag = match Statement::decode(bytes, NEWEST_RULES, work.now) {
@@ -123,7 +123,7 @@ fn was_signed(
     subject: SubjectTag,
     feeds: &Feeds,
     work: &Work<'_>,
-) -> Result<bool, LedgerFault> {
+) -> Result<bool, LedgerError> {
     for row in evidence_of(&work.draft, subject)?.unwrap_or_default().statements {
         if row.position.member == feeds.own.member
             && let Statement::Flag(known) = row.placed()?.statement
@@ -138,12 +138,12 @@ fn was_signed(
 /// The case number of a flag that this node has signed with a digest, if it still has it.
 ///
 /// # Errors
-/// [`LedgerFault`].
+/// [`LedgerError`].
 pub fn case_number(
     ledger: &dyn Ledger,
     local: &LocalRow,
     (flag, digest): (StatementId, &str),
-) -> Result<Option<String>, LedgerFault> {
+) -> Result<Option<String>, LedgerError> {
     let Some(known) = local.cases.iter().find(|known| known.digest == digest) else {
         return Ok(None);
     };
@@ -152,11 +152,11 @@ pub fn case_number(
 
 /// Keeps the references of the notices about flags that are being written.
 pub(crate) fn seal_notices(
-    drafts: &[Drafted],
+    drafts: &[SaltedDraft],
     written: &[SaltedStatement],
     work: &mut Work<'_>,
-) -> Result<(), LedgerFault> {
-    for Drafted { salt, statement, notice, .. } in drafts {
+) -> Result<(), LedgerError> {
+    for SaltedDraft { salt, statement, notice, .. } in drafts {
         let (Some(notice), Statement::Flag(flag)) = (notice, statement) else { continue };
         if !written.iter().any(|(other, _)| other == salt) {
             continue;
@@ -173,12 +173,12 @@ pub(crate) fn seal_notices(
 /// The reference of the notice that the borrower got about a flag of this member, if there is one.
 ///
 /// # Errors
-/// [`LedgerFault`].
+/// [`LedgerError`].
 pub fn notice_ref(
     ledger: &dyn Ledger,
     local: &LocalRow,
     flag: StatementId,
-) -> Result<Option<String>, LedgerFault> {
+) -> Result<Option<String>, LedgerError> {
     if local.notices.is_empty() {
         return Ok(None);
     }

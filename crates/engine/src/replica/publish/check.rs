@@ -7,7 +7,7 @@ use interlock_record::{
     Activity, Flag, MemberId, Release, SealError, Span, Statement, StatementId, SubjectTag, Time,
 };
 
-use crate::ledger::LedgerFault;
+use crate::ledger::LedgerError;
 use crate::local::IdentifierTags;
 use crate::replica::accept::Feeds;
 use crate::replica::clock::MAX_SET_BACK;
@@ -15,7 +15,7 @@ use crate::replica::heads::record_at;
 use crate::replica::idempotency::PriorRequest;
 use crate::replica::index::{TargetKind, subject_evidence, target};
 use crate::replica::interface::{
-    Drafted, OBSERVED_WHEN_SIGNED, PublishRefused, Published, Request,
+    IdempotencyKey, OBSERVED_WHEN_SIGNED, PublishRefused, Published, SaltedDraft,
 };
 use crate::replica::publish::{Publisher, SaltedStatement};
 use crate::replica::voided::is_request_voided;
@@ -34,11 +34,11 @@ impl Publisher {
     /// Checks a request; returns the encoded statements to sign.
     pub(crate) fn check(
         &self,
-        drafts: &[Drafted],
-        request: Option<&Request>,
+        drafts: &[SaltedDraft],
+        request: Option<&IdempotencyKey>,
         feeds: &Feeds,
         work: &Work<'_>,
-    ) -> Result<Result<CheckedRequest, PublishRefused>, LedgerFault> {
+    ) -> Result<Result<CheckedRequest, PublishRefused>, LedgerError> {
         match PriorRequest::of(request, &work.draft)? {
             PriorRequest::None => {}
             PriorRequest::Done(row) => {
@@ -101,7 +101,7 @@ fn check_meaning(
     borrower: &[IdentifierTags],
     feeds: &Feeds,
     work: &Work<'_>,
-) -> Result<Result<(), PublishRefused>, LedgerFault> {
+) -> Result<Result<(), PublishRefused>, LedgerError> {
     let not_entitled = |why| Ok(Err(PublishRefused::NotEntitled { index, why }));
     if !feeds.charters.may_issue(feeds.own, statement) {
         return not_entitled("a trustee only withdraws, recalls and resolves");
@@ -173,7 +173,7 @@ fn check_release(
     release: &Release,
     feeds: &Feeds,
     work: &Work<'_>,
-) -> Result<Result<(), PublishRefused>, LedgerFault> {
+) -> Result<Result<(), PublishRefused>, LedgerError> {
     let not_entitled = |why| Ok(Err(PublishRefused::NotEntitled { index, why }));
     if is_own_group(feeds, release.feed.member) {
         return not_entitled("a record of this member's own group is released by others");
@@ -193,7 +193,7 @@ fn check_dispute(
     borrower: &[IdentifierTags],
     feeds: &Feeds,
     work: &Work<'_>,
-) -> Result<Result<(), PublishRefused>, LedgerFault> {
+) -> Result<Result<(), PublishRefused>, LedgerError> {
     if !matches!(statement, Statement::Dispute(_) | Statement::Resolve(_)) {
         return Ok(Ok(()));
     }

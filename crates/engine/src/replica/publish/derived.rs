@@ -3,9 +3,9 @@
 use interlock_record::{Dispute, Span, Statement, StatementId, SubjectTag};
 
 use crate::ledger::rows::{DisputeRow, StoredRow as _};
-use crate::ledger::{Column, DisputeOf, LedgerFault};
+use crate::ledger::{Column, DisputeOf, LedgerError};
 use crate::replica::accept::Feeds;
-use crate::replica::interface::{Drafted, Effect, PublishRefused};
+use crate::replica::interface::{Effect, PublishRefused, SaltedDraft};
 use crate::replica::publish::cases::{seal_cases, seal_notices};
 use crate::replica::publish::fan_out::copies_of_dispute;
 use crate::replica::publish::pack::{Pack, split_into_bodies};
@@ -28,7 +28,7 @@ impl Publisher {
         &mut self,
         feeds: &mut Feeds,
         work: &mut Work<'_>,
-    ) -> Result<Result<(), PublishRefused>, LedgerFault> {
+    ) -> Result<Result<(), PublishRefused>, LedgerError> {
         self.retry_pending(feeds, work)?;
         Ok(match (self.not_signing(feeds, work.now), &self.pending) {
             (Some(why), _) => Err(PublishRefused::NotSigning(why.to_string())),
@@ -43,7 +43,7 @@ impl Publisher {
         &mut self,
         feeds: &mut Feeds,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         let mut disputes = std::mem::take(&mut work.disputes);
         if self.seed.is_some() && !self.disputes_restored {
             disputes.extend(open_disputes(reader(feeds, work))?);
@@ -66,7 +66,7 @@ impl Publisher {
             self.retry_pending(feeds, work)?;
             let Some(seed) = &mut self.seed else { return Ok(()) };
             let copies = copies_of_dispute(&dispute, reader(feeds, work))?.into_iter();
-            let drafts: Vec<_> = copies.map(|copy| Drafted::new(seed.bytes(), copy)).collect();
+            let drafts: Vec<_> = copies.map(|copy| SaltedDraft::new(seed.bytes(), copy)).collect();
             if self.sign_derived(&drafts, feeds, work)?.is_err() {
                 self.disputes.insert(flag, dispute);
                 self.disputes_failed_at = Some(work.now);
@@ -79,10 +79,10 @@ impl Publisher {
     /// Signs all of the statements or none. Call [`Self::check_up_to_date`] first.
     pub(crate) fn sign_derived(
         &mut self,
-        drafts: &[Drafted],
+        drafts: &[SaltedDraft],
         feeds: &mut Feeds,
         work: &mut Work<'_>,
-    ) -> Result<Result<Signed, PublishRefused>, LedgerFault> {
+    ) -> Result<Result<Signed, PublishRefused>, LedgerError> {
         let encoded = drafts.iter().enumerate().map(|(index, draft)| {
             let bytes = Statement::encode(&draft.statement);
             Ok((draft.salt, bytes.map_err(|error| PublishRefused::Statement { index, error })?))
@@ -111,7 +111,7 @@ impl Publisher {
 }
 
 /// The dispute statements on each tag where this member has a dispute to answer, since that was opened.
-fn open_disputes(reader: EvidenceReader<'_>) -> Result<Vec<Dispute>, LedgerFault> {
+fn open_disputes(reader: EvidenceReader<'_>) -> Result<Vec<Dispute>, LedgerError> {
     let mut disputes = Vec::new();
     for (_, value) in reader.ledger.prefix(Column::Disputes, &[DisputeOf::Own as u8])? {
         let row = DisputeRow::decode(&value)?;

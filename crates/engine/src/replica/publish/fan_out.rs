@@ -8,11 +8,11 @@ use interlock_record::{
     WithdrawCause,
 };
 
-use crate::ledger::rows::{CaseLinkRow, CustomerRow, LocalRow, Placed};
-use crate::ledger::{Draft, LedgerFault, customer_key, row};
+use crate::ledger::rows::{CaseLinkRow, CustomerRow, LocalRow, PositionedStatement};
+use crate::ledger::{Draft, LedgerError, customer_key, row};
 use crate::local::IdentifierTags;
 use crate::replica::index::{subject_of, target};
-use crate::replica::interface::Drafted;
+use crate::replica::interface::SaltedDraft;
 use crate::replica::publish::activity_cases::own_case_number;
 use crate::replica::publish::history::{EvidenceReader, KnownFlag, TagHistory};
 use crate::timeline::DisputeState;
@@ -28,7 +28,7 @@ pub(crate) struct FanOut {
 }
 
 impl FanOut {
-    pub(super) fn of(draft: &Drafted, reader: EvidenceReader<'_>) -> Result<Self, LedgerFault> {
+    pub(super) fn of(draft: &SaltedDraft, reader: EvidenceReader<'_>) -> Result<Self, LedgerError> {
         let mut fan_out = Self::default();
         match &draft.statement {
             Statement::Flag(flag) if flag.derived_from.is_empty() && draft.has_several_tags() => {
@@ -100,7 +100,7 @@ impl FanOut {
         self.links.push([signed(one, case), signed(other, case)]);
     }
 
-    pub(crate) fn store_links(&self, draft: &mut Draft<'_>) -> Result<(), LedgerFault> {
+    pub(crate) fn store_links(&self, draft: &mut Draft<'_>) -> Result<(), LedgerError> {
         let pairs = self.links.iter().flat_map(|[one, other]| [(one, other), (other, one)]);
         for ((tag, case), (other, other_case)) in pairs {
             let (case, other_case) = (case.clone(), other_case.clone());
@@ -134,7 +134,7 @@ fn signed(on: &TagHistory<'_>, case: Option<&str>) -> SignedCase {
 pub(super) fn copies_of_dispute(
     dispute: &Dispute,
     reader: EvidenceReader<'_>,
-) -> Result<Vec<Statement>, LedgerFault> {
+) -> Result<Vec<Statement>, LedgerError> {
     let own = target(reader.ledger, dispute.flag)?.filter(|it| it.position.member == reader.member);
     let Some(tag) = own.and_then(|it| it.subject).filter(|_| reader.policy().own_disputes()) else {
         return Ok(Vec::new());
@@ -156,7 +156,7 @@ fn on_linked_tags(
     target: StatementId,
     borrower: &[IdentifierTags],
     reader: EvidenceReader<'_>,
-) -> Result<Vec<Statement>, LedgerFault> {
+) -> Result<Vec<Statement>, LedgerError> {
     let Some(tag) = subject_of(reader.ledger, target)? else { return Ok(Vec::new()) };
     let local = row::<LocalRow>(reader.ledger, tag.as_bytes())?.unwrap_or_default();
     let mut links = local.case_links;
@@ -225,7 +225,11 @@ fn on_linked_tags(
 }
 
 /// What `statement` about the flag `target` means for that flag's copies on one tag.
-fn on_copies(statement: &Statement, target: &Placed, copies: &[KnownFlag<'_>]) -> Vec<Statement> {
+fn on_copies(
+    statement: &Statement,
+    target: &PositionedStatement,
+    copies: &[KnownFlag<'_>],
+) -> Vec<Statement> {
     let mut live = copies.iter().rev().filter(|it| it.is_live());
     match statement {
         Statement::Withdraw(withdraw) => {

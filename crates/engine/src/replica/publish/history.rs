@@ -10,14 +10,14 @@ use interlock_record::{
 
 use crate::charter::Charters;
 use crate::evidence::assemble;
-use crate::ledger::rows::{LoanRow, Placed};
-use crate::ledger::{Ledger, LedgerFault, loan_key, row};
+use crate::ledger::rows::{LoanRow, PositionedStatement};
+use crate::ledger::{Ledger, LedgerError, loan_key, row};
 use crate::policy::{CureScope, Policy};
 use crate::replica::index::{SubjectEvidence, known_statement, subject_evidence};
 use crate::replica::publish::cases::{case_digest, is_case, is_signed_case};
 use crate::timeline::{
-    ClosedDispute, DisputeState, FlagAccount, Setting, Standing, View, closed_disputes,
-    dispute_state, explain,
+    ClosedDispute, DisputeState, EvaluationContext, FlagScore, FlagStatus, Perspective,
+    closed_disputes, dispute_state, explain,
 };
 
 /// Reads evidence on behalf of one member at one time.
@@ -38,17 +38,17 @@ impl<'a> EvidenceReader<'a> {
         self.charters.policy_at(self.now)
     }
 
-    pub(crate) const fn setting(self) -> Setting<'a> {
+    pub(crate) const fn setting(self) -> EvaluationContext<'a> {
         let (policies, members) = (self.charters.policies(), self.charters.member_ids());
-        Setting { policies, members, view: View::Consortium }
+        EvaluationContext { policies, members, view: Perspective::Consortium }
     }
 
-    pub(crate) fn tag(self, tag: SubjectTag) -> Result<TagHistory<'a>, LedgerFault> {
+    pub(crate) fn tag(self, tag: SubjectTag) -> Result<TagHistory<'a>, LedgerError> {
         Ok(TagHistory::new(self, tag, subject_evidence(self.ledger, self.charters, tag)?))
     }
 
     /// The row of a loan, unless it has expired.
-    pub(crate) fn loan_row(self, number: &str) -> Result<Option<LoanRow>, LedgerFault> {
+    pub(crate) fn loan_row(self, number: &str) -> Result<Option<LoanRow>, LedgerError> {
         let retention = self.charters.limits_at(self.now).retention;
         let row = row::<LoanRow>(self.ledger, &loan_key(number))?;
         Ok(row.filter(|row| self.now < row.expires_at(retention)))
@@ -56,7 +56,7 @@ impl<'a> EvidenceReader<'a> {
 
     /// The flags of the same case that this member raised in one record with the flag `id`, under other
     /// types of identifier: an ID number and a phone, say.
-    pub(crate) fn siblings(self, id: StatementId, case: &str) -> Result<Vec<Flag>, LedgerFault> {
+    pub(crate) fn siblings(self, id: StatementId, case: &str) -> Result<Vec<Flag>, LedgerError> {
         let known = known_statement(self.ledger, id)?;
         let Some(known) = known.filter(|it| it.record.header().feed.member == self.member) else {
             return Ok(Vec::new());
@@ -85,7 +85,7 @@ impl<'a> EvidenceReader<'a> {
     pub(crate) fn history(
         self,
         tags: impl IntoIterator<Item = SubjectTag>,
-    ) -> Result<History<'a>, LedgerFault> {
+    ) -> Result<History<'a>, LedgerError> {
         let mut history = History { reader: self, tags: Vec::new() };
         history.extend(tags)?;
         Ok(history)
@@ -106,7 +106,7 @@ impl History<'_> {
     pub(crate) fn extend(
         &mut self,
         tags: impl IntoIterator<Item = SubjectTag>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         for tag in tags {
             if self.tag(tag).is_none() {
                 self.tags.push(self.reader.tag(tag)?);
@@ -120,7 +120,7 @@ impl History<'_> {
         &mut self,
         case: &str,
         filter: impl Fn(StatementId) -> bool,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         let siblings = self.siblings(case, filter)?;
         self.extend(siblings.iter().map(|flag| flag.subject))
     }
@@ -131,10 +131,10 @@ impl History<'_> {
         &self,
         case: &str,
         filter: impl Fn(StatementId) -> bool,
-    ) -> Result<Vec<Flag>, LedgerFault> {
+    ) -> Result<Vec<Flag>, LedgerError> {
         let mut siblings = Vec::new();
         for it in self.own_flags(|it| filter(it.placed.id) && it.has_case(Some(case))) {
-            let is_renewed = matches!(it.account().standing, Standing::Replaced)
+            let is_renewed = matches!(it.account().standing, FlagStatus::Replaced)
                 && self.withdrawals(it.placed.id).next().is_none();
             if it.is_live() || is_renewed {
                 siblings.extend(self.reader.siblings(it.placed.id, case)?);
@@ -151,7 +151,7 @@ impl History<'_> {
         flags
     }
 
-    pub(crate) fn own_statements(&self) -> impl Iterator<Item = &Placed> {
+    pub(crate) fn own_statements(&self) -> impl Iterator<Item = &PositionedStatement> {
         let statements = self.tags.iter().flat_map(|on| &on.known.statements);
         statements.filter(|placed| placed.position.member == self.reader.member)
     }
@@ -160,7 +160,7 @@ impl History<'_> {
     pub(crate) fn withdrawals(
         &self,
         id: StatementId,
-    ) -> impl Iterator<Item = (&Placed, WithdrawCause)> {
+    ) -> impl Iterator<Item = (&PositionedStatement, WithdrawCause)> {
         self.own_statements().filter_map(move |placed| match &placed.statement {
             Statement::Withdraw(it) if it.statement == id => Some((placed, it.cause)),
             _ => None,
@@ -168,7 +168,11 @@ impl History<'_> {
     }
 
     /// This member's latest statement that a case was repaid: a cure in force, or a withdrawal.
-    pub(crate) fn repayment(&self, reason: Reason, case: Option<&str>) -> Option<&Placed> {
+    pub(crate) fn repayment(
+        &self,
+        reason: Reason,
+        case: Option<&str>,
+    ) -> Option<&PositionedStatement> {
         let flags = self.own_flags(|it| it.flag.reason == reason);
         let covers = |cure: &Cure, at: Position| {
             let policy = self.reader.charters.policy_at(at.time);
@@ -205,7 +209,7 @@ pub(crate) struct TagHistory<'a> {
     pub known: SubjectEvidence,
     /// When the evidence is evaluated. Records can be dated slightly ahead of the clock.
     pub at: Time,
-    accounts: OnceCell<Vec<FlagAccount>>,
+    accounts: OnceCell<Vec<FlagScore>>,
 }
 
 impl<'a> TagHistory<'a> {
@@ -234,7 +238,12 @@ impl<'a> TagHistory<'a> {
             }
             let (member, feed) = (self.reader.member, FeedNumber(u32::MAX));
             let position = Position { time, member, feed, sequence: u64::MAX, index };
-            placed.push(Placed { position, statement, id: StatementId([0xff; 32]), held: false });
+            placed.push(PositionedStatement {
+                position,
+                statement,
+                id: StatementId([0xff; 32]),
+                held: false,
+            });
         }
         let (evidence, ids) = assemble(&placed);
         Self::new(self.reader, self.tag, SubjectEvidence { statements: placed, evidence, ids })
@@ -268,12 +277,12 @@ impl<'a> TagHistory<'a> {
 pub(crate) struct KnownFlag<'a> {
     pub on: &'a TagHistory<'a>,
     index: usize,
-    pub placed: &'a Placed,
+    pub placed: &'a PositionedStatement,
     pub flag: &'a Flag,
 }
 
 impl KnownFlag<'_> {
-    pub(crate) fn account(&self) -> &FlagAccount {
+    pub(crate) fn account(&self) -> &FlagScore {
         let TagHistory { reader, known, at, accounts, .. } = self.on;
         &accounts.get_or_init(|| explain(&reader.setting(), &known.evidence, *at).flags)[self.index]
     }
@@ -284,7 +293,7 @@ impl KnownFlag<'_> {
 
     /// Whether the flag has not ended. It may be held or cured.
     pub(crate) fn is_live(&self) -> bool {
-        use Standing::{Echo, Expired, Replaced, Settled, TakenBack};
+        use FlagStatus::{Echo, Expired, Replaced, Settled, TakenBack};
         !matches!(self.account().standing, Expired | TakenBack | Replaced | Settled | Echo)
     }
 

@@ -4,7 +4,7 @@
 //! The proof needs no clock: a record of this node's feed follows one that this process signed, and
 //! this process did not sign it.
 
-use crate::ledger::{Ledger, LedgerFault};
+use crate::ledger::{Ledger, LedgerError};
 use crate::replica::accept::Feeds;
 use crate::replica::heads::on_line;
 use crate::replica::interface::SignedHead;
@@ -25,7 +25,7 @@ impl KeyUse {
     }
 
     /// Looks at the feed's head before anything is signed on top of it.
-    pub(crate) fn check(&mut self, feeds: &Feeds, ledger: &dyn Ledger) -> Result<(), LedgerFault> {
+    pub(crate) fn check(&mut self, feeds: &Feeds, ledger: &dyn Ledger) -> Result<(), LedgerError> {
         let Some(own) = self.own else { return Ok(()) };
         let head = feeds.heads.get(feeds.own).filter(|head| head.sequence > own.sequence);
         if let Some(head) = head

@@ -6,10 +6,10 @@ use std::sync::Arc;
 
 use interlock_record::{Dispute, SALT_BYTES, Signer, StatementId, Time};
 
-use crate::ledger::{Column, LedgerFault};
+use crate::ledger::{Column, LedgerError};
 use crate::replica::accept::Feeds;
 use crate::replica::gossip::UnprovenClaim;
-use crate::replica::interface::{Drafted, Effect, Request, Seed};
+use crate::replica::interface::{Effect, IdempotencyKey, SaltedDraft, Seed};
 use crate::replica::not_signing::NotSigning;
 use crate::replica::publish::activity_cases::keep_known_cases;
 use crate::replica::publish::attestation::Attestation;
@@ -51,9 +51,9 @@ pub(crate) use cases::{is_signed_case, remove_sealed_under};
 pub(crate) use fan_out::{FanOut, withdrawal};
 pub use history::EvidenceReader;
 pub(crate) use history::{History, KnownFlag, TagHistory};
-pub use shortfall::Shortfall;
+pub use shortfall::WriteWarning;
 pub(crate) use signing_gate::SigningGate;
-pub use signing_gate::Start;
+pub use signing_gate::SigningPrecondition;
 pub use simulated::MAX_SIMULATED_FLAGS;
 pub(crate) use simulated::drop_simulated_case;
 
@@ -83,9 +83,9 @@ pub(crate) type SaltedStatement = ([u8; SALT_BYTES], Vec<u8>);
 pub(crate) struct PublishRequest {
     /// Names the caller.
     pub ticket: u64,
-    pub drafts: Vec<Drafted>,
+    pub drafts: Vec<SaltedDraft>,
     /// The idempotency key.
-    pub request: Option<Request>,
+    pub request: Option<IdempotencyKey>,
 }
 
 impl Publisher {
@@ -115,7 +115,7 @@ impl Publisher {
     /// number twice forks its own feed.
     ///
     /// Only the signed header of a record proves that it exists. A claim without one is ignored after
-    /// [`OWN_FEED_PATIENCE`](crate::replica::OWN_FEED_PATIENCE), and so are further claims by the
+    /// [`OWN_FEED_TIMEOUT`](crate::replica::OWN_FEED_TIMEOUT), and so are further claims by the
     /// same peer: otherwise a lying peer could stop this node from signing.
     pub(crate) fn not_signing(&self, feeds: &Feeds, now: Time) -> Option<NotSigning> {
         let named = feeds.charters.feed(feeds.own);
@@ -149,7 +149,7 @@ impl Publisher {
         requests: Vec<PublishRequest>,
         feeds: &mut Feeds,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         if !requests.is_empty() {
             self.retry_pending(feeds, work)?;
             prefetch(&requests, work)?;
@@ -225,9 +225,9 @@ impl Publisher {
 }
 
 /// Reads ahead the rows that checking the requests reads several times.
-fn prefetch(requests: &[PublishRequest], work: &mut Work<'_>) -> Result<(), LedgerFault> {
+fn prefetch(requests: &[PublishRequest], work: &mut Work<'_>) -> Result<(), LedgerError> {
     let drafts = requests.iter().flat_map(|request| &request.drafts);
-    let tags: Vec<_> = drafts.flat_map(Drafted::tags).collect();
+    let tags: Vec<_> = drafts.flat_map(SaltedDraft::tags).collect();
     work.draft.prefetch(Column::Evidence, &tags)?;
     work.draft.prefetch(Column::Local, &tags)
 }

@@ -7,22 +7,22 @@ use interlock_record::{
     Flag, Outcome, Reason, Statement, StatementId, SubjectTag, Withdraw, WithdrawCause,
 };
 
-use crate::ledger::LedgerFault;
+use crate::ledger::LedgerError;
 use crate::ledger::rows::LoanRow;
 use crate::local::Profile;
 use crate::replica::index::subject_of;
-use crate::replica::interface::{Drafted, NoEffect, OBSERVED_WHEN_SIGNED, StatementOutcome};
+use crate::replica::interface::{NoEffect, OBSERVED_WHEN_SIGNED, SaltedDraft, StatementOutcome};
 use crate::replica::publish::activities::{ActivityIdentity, identity_of, recorded};
 use crate::replica::publish::fan_out::is_at_most;
 use crate::replica::publish::history::{EvidenceReader, History};
 use crate::replica::publish::skip::{AnswerTarget, SkippedStatement};
-use crate::timeline::Standing;
+use crate::timeline::FlagStatus;
 
 /// A request's statements that would have no effect, by their place.
 pub(crate) fn without_effect(
-    drafts: &[Drafted],
+    drafts: &[SaltedDraft],
     reader: EvidenceReader<'_>,
-) -> Result<Vec<SkippedStatement>, LedgerFault> {
+) -> Result<Vec<SkippedStatement>, LedgerError> {
     let mut skipped = Vec::new();
     let has_cases = reader.policy().has_cases();
     // Of flags with one identity, the last one counts; where cases are told apart, of each case the one
@@ -85,9 +85,9 @@ type InVain = Option<(AnswerTarget, NoEffect, Option<StatementId>)>;
 /// A flag that would end a live one without taking its place, or that reports again what is settled.
 fn flag_in_vain(
     flag: &Flag,
-    draft: &Drafted,
+    draft: &SaltedDraft,
     reader: EvidenceReader<'_>,
-) -> Result<InVain, LedgerFault> {
+) -> Result<InVain, LedgerError> {
     let has_expired = flag.expires_at.is_some_and(|end| end <= reader.now);
     if flag.observed_at == OBSERVED_WHEN_SIGNED && !has_expired {
         return Ok(None);
@@ -133,7 +133,7 @@ fn upheld_later(flag: &Flag, history: &History<'_>) -> InVain {
     })
 }
 
-fn repaid_later(flag: &Flag, history: &History<'_>) -> Result<InVain, LedgerFault> {
+fn repaid_later(flag: &Flag, history: &History<'_>) -> Result<InVain, LedgerError> {
     let case = flag.case_ref.as_deref();
     let loan = case.filter(|_| flag.reason == Reason::Overdue);
     let row = loan.map_or(Ok(None), |number| history.reader.loan_row(number))?;
@@ -161,14 +161,14 @@ fn repaid_later(flag: &Flag, history: &History<'_>) -> Result<InVain, LedgerFaul
 fn withdrawn_in_vain(
     withdraw: &Withdraw,
     reader: EvidenceReader<'_>,
-) -> Result<InVain, LedgerFault> {
+) -> Result<InVain, LedgerError> {
     let id = withdraw.statement;
     let Some(subject) = subject_of(reader.ledger, id)? else { return Ok(None) };
     let on = reader.tag(subject)?;
     let Some(flag) = on.flags().find(|it| it.placed.id == id) else { return Ok(None) };
     let why = match flag.account().standing {
-        Standing::Replaced if withdraw.cause != WithdrawCause::Error => NoEffect::Replaced,
-        Standing::TakenBack | Standing::Settled => NoEffect::TakenBack,
+        FlagStatus::Replaced if withdraw.cause != WithdrawCause::Error => NoEffect::Replaced,
+        FlagStatus::TakenBack | FlagStatus::Settled => NoEffect::TakenBack,
         _ => return Ok(None),
     };
     Ok(Some((AnswerTarget::Statement(id), why, reader.successor(&flag)?)))

@@ -5,10 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{MAX_BODY_BYTES, MAX_STATEMENTS, Statement, SubjectTag, Time};
 
-use crate::ledger::{Ledger, LedgerFault};
+use crate::ledger::{Ledger, LedgerError};
 use crate::replica::daily_limit::PendingFlags;
 use crate::replica::index::subject_of;
-use crate::replica::interface::{Drafted, OBSERVED_WHEN_SIGNED, Request};
+use crate::replica::interface::{IdempotencyKey, OBSERVED_WHEN_SIGNED, SaltedDraft};
 use crate::replica::publish::SaltedStatement;
 use crate::replica::publish::activities::ActivityIdentity;
 use crate::replica::publish::activity_cases::SealedCases;
@@ -40,7 +40,7 @@ pub(crate) struct Pack {
 pub(crate) struct Caller {
     pub ticket: u64,
     pub statements: usize,
-    pub request: Option<Request>,
+    pub request: Option<IdempotencyKey>,
     /// Those of its statements that are not written.
     pub skipped: Vec<SkippedStatement>,
 }
@@ -55,9 +55,9 @@ pub(super) struct ConcernedTag {
 }
 
 pub(super) fn concerned_tags(
-    drafts: &[Drafted],
+    drafts: &[SaltedDraft],
     ledger: &dyn Ledger,
-) -> Result<Vec<ConcernedTag>, LedgerFault> {
+) -> Result<Vec<ConcernedTag>, LedgerError> {
     let mut concerned = Vec::new();
     for draft in drafts {
         let observed_at = match &draft.statement {
@@ -88,8 +88,8 @@ impl Pack {
         }
     }
 
-    pub(super) fn has_key_of(&self, request: &Request) -> bool {
-        let same = |other: &Request| other.key == request.key;
+    pub(super) fn has_key_of(&self, request: &IdempotencyKey) -> bool {
+        let same = |other: &IdempotencyKey| other.key == request.key;
         self.callers.iter().any(|caller| caller.request.as_ref().is_some_and(same))
     }
 
@@ -106,7 +106,7 @@ impl Pack {
         &mut self,
         ticket: u64,
         WrittenPart { statements, skipped, flags }: WrittenPart,
-        request: Option<Request>,
+        request: Option<IdempotencyKey>,
     ) {
         self.callers.push(Caller { ticket, statements: statements.len(), request, skipped });
         self.bytes += statements.iter().map(size).sum::<usize>();

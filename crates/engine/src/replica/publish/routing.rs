@@ -6,9 +6,9 @@
 
 use interlock_record::{ActivityKind, Flag, Statement, SubjectTag};
 
-use crate::ledger::LedgerFault;
+use crate::ledger::LedgerError;
 use crate::local::IdentifierTags;
-use crate::replica::interface::Drafted;
+use crate::replica::interface::SaltedDraft;
 use crate::replica::publish::history::{EvidenceReader, History, TagHistory};
 use crate::timeline::DisputeState;
 
@@ -16,11 +16,14 @@ use crate::timeline::DisputeState;
 const FOLLOWS_FROM_RULES: u32 = 3;
 
 /// Sets the subject of each draft whose identifier has several tags.
-pub(super) fn route(drafts: &mut [Drafted], reader: EvidenceReader<'_>) -> Result<(), LedgerFault> {
+pub(super) fn route(
+    drafts: &mut [SaltedDraft],
+    reader: EvidenceReader<'_>,
+) -> Result<(), LedgerError> {
     drafts.iter_mut().try_for_each(|draft| route_one(draft, reader))
 }
 
-fn route_one(draft: &mut Drafted, reader: EvidenceReader<'_>) -> Result<(), LedgerFault> {
+fn route_one(draft: &mut SaltedDraft, reader: EvidenceReader<'_>) -> Result<(), LedgerError> {
     let identifier = draft.statement.subject().and_then(|tag| draft.identifier_of(tag));
     let Some(identifier) = identifier.filter(|it| it.all.len() > 1).cloned() else { return Ok(()) };
     let history = reader.history(identifier.all.iter().copied())?;

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use interlock_record::{Cure, Flag, SubjectTag};
 
 use crate::ledger::rows::LocalRow;
-use crate::ledger::{LedgerFault, row};
+use crate::ledger::{LedgerError, row};
 use crate::local::IdentifierTags;
 use crate::replica::publish::activity_cases::own_case_number;
 use crate::replica::publish::history::{EvidenceReader, History, TagHistory};
@@ -16,7 +16,7 @@ impl EvidenceReader<'_> {
         self,
         cure: &Cure,
         borrower: &[IdentifierTags],
-    ) -> Result<Vec<SubjectTag>, LedgerFault> {
+    ) -> Result<Vec<SubjectTag>, LedgerError> {
         let mut shared = Vec::new();
         if cure.case_ref.is_some() {
             return Ok(shared);
@@ -37,7 +37,7 @@ impl EvidenceReader<'_> {
     fn customers_with(
         self,
         identifiers: &[&IdentifierTags],
-    ) -> Result<BTreeSet<String>, LedgerFault> {
+    ) -> Result<BTreeSet<String>, LedgerError> {
         let mut references = BTreeSet::new();
         for tag in identifiers.iter().flat_map(|it| &it.all) {
             let local = row::<LocalRow>(self.ledger, tag.as_bytes())?.unwrap_or_default();
@@ -50,7 +50,7 @@ impl EvidenceReader<'_> {
         self,
         identifier: &IdentifierTags,
         borrower: &[IdentifierTags],
-    ) -> Result<bool, LedgerFault> {
+    ) -> Result<bool, LedgerError> {
         let is_another = |flag: &Flag| {
             flag.id_type.is_document()
                 && borrower.iter().any(|it| it.id_type == Some(flag.id_type))
@@ -75,7 +75,7 @@ impl History<'_> {
         cure: &Cure,
         on: &TagHistory<'_>,
         shared: &[SubjectTag],
-    ) -> Result<BTreeSet<String>, LedgerFault> {
+    ) -> Result<BTreeSet<String>, LedgerError> {
         let mut cases = BTreeSet::new();
         if !self.reader.policy().has_cases() {
             return Ok(cases);

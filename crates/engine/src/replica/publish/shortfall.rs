@@ -3,7 +3,7 @@
 use interlock_record::{Cure, CureKind, Statement, StatementId, SubjectTag};
 
 use crate::ledger::rows::LocalRow;
-use crate::ledger::{LedgerFault, row};
+use crate::ledger::{LedgerError, row};
 use crate::local::IdentifierTags;
 use crate::replica::index::subject_of;
 use crate::replica::publish::activity_cases::own_case_number;
@@ -14,7 +14,7 @@ const MAX_OPEN_CASES: usize = 16;
 
 /// What a written statement left in place.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Shortfall {
+pub enum WriteWarning {
     /// The policy gives this kind of cure no effect.
     NoCureRule,
     /// The cure matched no flag. These cases of this member are open; an empty one is a flag without a case.
@@ -34,12 +34,12 @@ impl EvidenceReader<'_> {
     /// The shortfall of a statement about the borrower with these tags, if it has one.
     ///
     /// # Errors
-    /// [`LedgerFault`].
+    /// [`LedgerError`].
     pub fn shortfall(
         self,
         statement: &Statement,
         tags: &[SubjectTag],
-    ) -> Result<Option<Shortfall>, LedgerFault> {
+    ) -> Result<Option<WriteWarning>, LedgerError> {
         match statement {
             Statement::Cure(cure) => self.unmatched(cure, tags),
             Statement::Withdraw(withdraw) => {
@@ -49,7 +49,7 @@ impl EvidenceReader<'_> {
                 let on = self.tag(tag)?;
                 let flag = on.flags().find(|it| it.placed.id == withdraw.statement);
                 let Some(flag) = flag else { return Ok(None) };
-                Ok(self.successor(&flag)?.map(Shortfall::StillFlagged))
+                Ok(self.successor(&flag)?.map(WriteWarning::StillFlagged))
             }
             _ => Ok(None),
         }
@@ -58,12 +58,12 @@ impl EvidenceReader<'_> {
     /// The shortfall of a cure that left flags on a shared identifier, if `statement` is one.
     ///
     /// # Errors
-    /// [`LedgerFault`].
+    /// [`LedgerError`].
     pub fn left_on_shared(
         self,
         statement: &Statement,
         borrower: &[IdentifierTags],
-    ) -> Result<Option<Shortfall>, LedgerFault> {
+    ) -> Result<Option<WriteWarning>, LedgerError> {
         let Statement::Cure(cure) = statement else { return Ok(None) };
         let shared = self.history(self.shared_tags(cure, borrower)?)?;
         if !shared
@@ -77,14 +77,14 @@ impl EvidenceReader<'_> {
         let tags = borrower.iter().flat_map(|it| it.all.iter().copied());
         let reached: Vec<_> = tags.filter(|tag| shared.tag(*tag).is_none()).collect();
         let nothing_matched = self.unmatched(cure, &reached)?.is_some();
-        Ok(Some(Shortfall::SharedIdentifier {
+        Ok(Some(WriteWarning::SharedIdentifier {
             cases: shared.open_cases(cure.kind)?,
             nothing_matched,
         }))
     }
 
     /// The live flag that has taken the place of `old`, on its tag or a linked one.
-    pub(super) fn successor(self, old: &KnownFlag<'_>) -> Result<Option<StatementId>, LedgerFault> {
+    pub(super) fn successor(self, old: &KnownFlag<'_>) -> Result<Option<StatementId>, LedgerError> {
         let find = |on: &TagHistory<'_>, case: &Option<String>| {
             let same = on.flags().filter(|it| {
                 it.is_own()
@@ -104,21 +104,25 @@ impl EvidenceReader<'_> {
         Ok(found)
     }
 
-    fn unmatched(self, cure: &Cure, tags: &[SubjectTag]) -> Result<Option<Shortfall>, LedgerFault> {
+    fn unmatched(
+        self,
+        cure: &Cure,
+        tags: &[SubjectTag],
+    ) -> Result<Option<WriteWarning>, LedgerError> {
         if !self.policy().cures.contains_key(&cure.kind) {
-            return Ok(Some(Shortfall::NoCureRule));
+            return Ok(Some(WriteWarning::NoCureRule));
         }
         let history = self.history(tags.iter().copied())?;
         if history.tags.iter().flat_map(TagHistory::flags).any(|it| it.is_covered_by(cure)) {
             return Ok(None);
         }
-        Ok(Some(Shortfall::NothingMatched(history.open_cases(cure.kind)?)))
+        Ok(Some(WriteWarning::NothingMatched(history.open_cases(cure.kind)?)))
     }
 }
 
 impl History<'_> {
     /// The numbers of this member's latest cases that a cure of this kind would lower.
-    pub(crate) fn open_cases(&self, kind: CureKind) -> Result<Vec<String>, LedgerFault> {
+    pub(crate) fn open_cases(&self, kind: CureKind) -> Result<Vec<String>, LedgerError> {
         let open = self.own_flags(|it| {
             it.is_covered_by(&Cure { subject: it.on.tag, kind, case_ref: None }) && !it.is_cured()
         });

@@ -17,11 +17,11 @@ use interlock_record::{
     UnsignedRecord, VerifiedRecord, statement_id,
 };
 
-use crate::ledger::LedgerFault;
+use crate::ledger::LedgerError;
 use crate::replica::accept::{Acceptance, Feeds};
 use crate::replica::idempotency::remember;
 use crate::replica::interface::{
-    Effect, PublishRefused, Published, Repeated, Request, SignedHead, StatementOutcome,
+    Effect, IdempotencyKey, PublishRefused, Published, Repeated, SignedHead, StatementOutcome,
 };
 use crate::replica::publish::activity_cases::{SealedCases, keep_cases};
 use crate::replica::publish::attestation::Attestation;
@@ -68,7 +68,7 @@ impl Publisher {
         pack: Pack,
         feeds: &mut Feeds,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         if pack.callers.is_empty() {
             return Ok(());
         }
@@ -91,7 +91,7 @@ impl Publisher {
         &mut self,
         feeds: &mut Feeds,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         if self.not_signing(feeds, work.now).is_some() {
             return Ok(());
         }
@@ -114,7 +114,7 @@ impl Publisher {
         mut pending: Option<UnsignedRecord>,
         feeds: &mut Feeds,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         let mut may_be_signed = pending.is_some();
         loop {
             let next =
@@ -209,7 +209,7 @@ fn accept_signed(
     batch: SigningBatch,
     feeds: &mut Feeds,
     work: &mut Work<'_>,
-) -> Result<(), LedgerFault> {
+) -> Result<(), LedgerError> {
     let mut places = Vec::new();
     let mut pushes = Vec::new();
     for record in &batch.sealed {
@@ -242,7 +242,7 @@ fn accept_signed(
         let (time, sequence) = (last.time, last.sequence);
         let written = own.into_iter().map(|(written, _)| written).collect();
         let (statements, outcomes) = merged(written, &caller.skipped);
-        let unknown = Request::unknown(caller.request.as_ref());
+        let unknown = IdempotencyKey::unknown(caller.request.as_ref());
         let repeated = Repeated::No;
         let published = Published { statements, outcomes, unknown, time, sequence, repeated };
         let request = caller.request.filter(|_| !mutated(Mutant::RequestForgotten));

@@ -4,7 +4,7 @@
 use interlock_record::{MemberId, RecordId, VerifiedHeader};
 
 use crate::ledger::rows::ShownHeadRow;
-use crate::ledger::{Ledger, LedgerFault, MetaKey, row};
+use crate::ledger::{Ledger, LedgerError, MetaKey, row};
 use crate::replica::accept::Feeds;
 use crate::replica::forks::Lineage;
 use crate::replica::heads::on_line;
@@ -44,7 +44,7 @@ impl Awaited {
         awaited: &mut Option<Self>,
         feeds: &Feeds,
         ledger: &dyn Ledger,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         if let Some(record) = awaited {
             record.place = place_of(record.head, feeds, ledger)?;
         }
@@ -70,7 +70,7 @@ impl Awaited {
     }
 }
 
-fn place_of(head: SignedHead, feeds: &Feeds, ledger: &dyn Ledger) -> Result<Place, LedgerFault> {
+fn place_of(head: SignedHead, feeds: &Feeds, ledger: &dyn Ledger) -> Result<Place, LedgerError> {
     let SignedHead { sequence, id } = head;
     let own = feeds.heads.sequence(feeds.own);
     let forked = feeds.forks.lowest_fork(feeds.own).is_some_and(|fork| fork <= sequence);
@@ -91,7 +91,7 @@ fn place_of(head: SignedHead, feeds: &Feeds, ledger: &dyn Ledger) -> Result<Plac
 pub(super) fn shown_by(
     head: SignedHead,
     ledger: &dyn Ledger,
-) -> Result<Option<MemberId>, LedgerFault> {
+) -> Result<Option<MemberId>, LedgerError> {
     let shown: Option<ShownHeadRow> = row(ledger, MetaKey::ShownHead.bytes())?;
     let same = |shown: &ShownHeadRow| {
         shown.sequence == head.sequence && RecordId::from_slice(&shown.id) == Some(head.id)
@@ -105,7 +105,7 @@ impl Publisher {
         &mut self,
         feeds: &mut Feeds,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         let replaced = self.gate.check_awaited(feeds, &work.draft)?;
         work.signed = replaced.or(work.signed);
         self.gate.try_confirm_head(feeds, work.now);
@@ -121,7 +121,7 @@ impl Publisher {
         headers: &[VerifiedHeader],
         feeds: &mut Feeds,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         let own = feeds.own;
         for header in headers.iter().filter(|header| header.header().feed == own) {
             let head = SignedHead { sequence: header.header().sequence, id: header.id() };

@@ -15,16 +15,16 @@ use interlock_record::mutants::{Mutant, mutated};
 use interlock_record::{FeedId, MemberId, Time};
 
 use crate::charter::Charter;
-use crate::ledger::{Ledger, LedgerFault};
+use crate::ledger::{Ledger, LedgerError};
 use crate::replica::accept::Feeds;
-use crate::replica::interface::{CharterClaim, Extent, MissingHead, SignedHead};
+use crate::replica::interface::{CharterClaim, FrontierCompleteness, MissingHead, SignedHead};
 use crate::replica::journal::JournalEvent;
 use crate::replica::not_signing::NotSigning;
 use crate::replica::publish::signed_record::{Awaited, shown_by};
 
 /// What a replica waits for before it signs.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Start {
+pub enum SigningPrecondition {
     /// It signs once it has the record that it signed last, if one is known, and a quorum of groups
     /// has sent all their heads. If none is known and the feed turns out to have records, it waits
     /// for every active member.
@@ -85,20 +85,23 @@ impl SigningGate {
     pub(crate) fn new(
         charter: &Charter,
         feeds: &Feeds,
-        start: Start,
+        start: SigningPrecondition,
         ledger: &dyn Ledger,
-    ) -> Result<Self, LedgerFault> {
+    ) -> Result<Self, LedgerError> {
         let (groups, needed) = Self::groups_to_ask(charter, feeds.own);
-        let needed = if matches!(start, Start::Resumed { .. }) { 0 } else { needed };
-        let unconfirmed =
-            matches!(start, Start::Careful { last_signed: None } | Start::Unconfirmed { .. })
-                && !mutated(Mutant::OthersNotAsked);
+        let needed = if matches!(start, SigningPrecondition::Resumed { .. }) { 0 } else { needed };
+        let unconfirmed = matches!(
+            start,
+            SigningPrecondition::Careful { last_signed: None }
+                | SigningPrecondition::Unconfirmed { .. }
+        ) && !mutated(Mutant::OthersNotAsked);
         let (last_signed, forced) = match start {
-            Start::Unconfirmed { head } => (Some(head), None),
-            Start::Careful { last_signed } | Start::Resumed { last_signed } => {
+            SigningPrecondition::Unconfirmed { head } => (Some(head), None),
+            SigningPrecondition::Careful { last_signed }
+            | SigningPrecondition::Resumed { last_signed } => {
                 (last_signed.filter(|_| !mutated(Mutant::LastSignedForgotten)), None)
             }
-            Start::Forced { reason, last_signed } => (last_signed, Some(reason)),
+            SigningPrecondition::Forced { reason, last_signed } => (last_signed, Some(reason)),
         };
         let mut awaited = match last_signed {
             Some(head) => Some(Awaited::new(head, shown_by(head, ledger)?)),
@@ -154,15 +157,15 @@ impl SigningGate {
         &mut self,
         charter: &Charter,
         from: MemberId,
-        extent: Extent,
+        extent: FrontierCompleteness,
         claim: Option<CharterClaim>,
     ) {
         if let Some(answers) = &mut self.unconfirmed
-            && (extent == Extent::Complete || answers.contains_key(&from))
+            && (extent == FrontierCompleteness::Complete || answers.contains_key(&from))
         {
             answers.insert(from, claim.map_or(0, |claim| claim.version));
         }
-        if extent != Extent::Complete {
+        if extent != FrontierCompleteness::Complete {
             return;
         }
         let group = charter.group_of(from).and_then(|group| self.groups.get_mut(group));
@@ -177,7 +180,7 @@ impl SigningGate {
         &mut self,
         feeds: &Feeds,
         ledger: &dyn Ledger,
-    ) -> Result<Option<SignedHead>, LedgerFault> {
+    ) -> Result<Option<SignedHead>, LedgerError> {
         let was_replaced = self.last_signed.is_some_and(|awaited| awaited.is_replaced());
         Awaited::check(&mut self.last_signed, feeds, ledger)?;
         Awaited::check(&mut self.shown, feeds, ledger)?;

@@ -3,13 +3,13 @@
 use interlock_record::{Position, Reason, Statement, StatementId, SubjectTag};
 use sha2::{Digest as _, Sha256};
 
-use crate::ledger::rows::{LocalRow, Placed, StatementRow};
-use crate::ledger::{Column, Ledger, LedgerFault};
+use crate::ledger::rows::{LocalRow, PositionedStatement, StatementRow};
+use crate::ledger::{Column, Ledger, LedgerError};
 use crate::local::LocalSettings;
 use crate::replica::accept::Feeds;
 use crate::replica::idempotency::{PriorRequest, remember};
 use crate::replica::interface::{
-    Drafted, Effect, PublishRefused, Published, Repeated, Request, StatementOutcome,
+    Effect, IdempotencyKey, PublishRefused, Published, Repeated, SaltedDraft, StatementOutcome,
 };
 use crate::replica::journal::{JournalEvent, LocalEvent};
 use crate::replica::publish::check::CheckedRequest;
@@ -28,7 +28,7 @@ impl Publisher {
         feeds: &Feeds,
         settings: &LocalSettings,
         work: &mut Work<'_>,
-    ) -> Result<Vec<PublishRequest>, LedgerFault> {
+    ) -> Result<Vec<PublishRequest>, LedgerError> {
         let mut to_publish = Vec::with_capacity(requests.len());
         for PublishRequest { ticket, mut drafts, request } in requests {
             if let Some(flag) = withdrawn_flag(&drafts, work)? {
@@ -36,7 +36,7 @@ impl Publisher {
                 work.effects.push(Effect::Published { ticket, result });
                 continue;
             }
-            let simulated = |draft: &Drafted| match &draft.statement {
+            let simulated = |draft: &SaltedDraft| match &draft.statement {
                 Statement::Flag(flag) => settings.simulates(flag.reason),
                 _ => false,
             };
@@ -58,11 +58,11 @@ impl Publisher {
 
     pub(crate) fn raise_simulated(
         &self,
-        drafts: &[Drafted],
-        request: Option<Request>,
+        drafts: &[SaltedDraft],
+        request: Option<IdempotencyKey>,
         feeds: &Feeds,
         work: &mut Work<'_>,
-    ) -> Result<Result<Published, PublishRefused>, LedgerFault> {
+    ) -> Result<Result<Published, PublishRefused>, LedgerError> {
         let salted = match self.check(drafts, request.as_ref(), feeds, work)? {
             Ok(CheckedRequest::Sign(salted)) => salted,
             Ok(CheckedRequest::Repeated(published)) => return Ok(Ok(published)),
@@ -102,10 +102,10 @@ impl Publisher {
 
 fn withdraw_simulated(
     flag: (StatementId, SubjectTag),
-    draft: &Drafted,
-    request: Option<Request>,
+    draft: &SaltedDraft,
+    request: Option<IdempotencyKey>,
     work: &mut Work<'_>,
-) -> Result<Result<Published, PublishRefused>, LedgerFault> {
+) -> Result<Result<Published, PublishRefused>, LedgerError> {
     match PriorRequest::of(request.as_ref(), &work.draft)? {
         PriorRequest::None => {}
         PriorRequest::Done(row) => return Ok(Ok(Published::earlier(&row, work.now))),
@@ -122,7 +122,7 @@ pub(crate) fn drop_simulated_case(
     subject: SubjectTag,
     case: &str,
     work: &mut Work<'_>,
-) -> Result<(), LedgerFault> {
+) -> Result<(), LedgerError> {
     drop_simulated(subject, work, |placed| {
         matches!(&placed.statement, Statement::Flag(flag)
             if flag.reason == Reason::Overdue && flag.case_ref.as_deref() == Some(case))
@@ -132,8 +132,8 @@ pub(crate) fn drop_simulated_case(
 fn drop_simulated(
     subject: SubjectTag,
     work: &mut Work<'_>,
-    matches: impl Fn(&Placed) -> bool,
-) -> Result<(), LedgerFault> {
+    matches: impl Fn(&PositionedStatement) -> bool,
+) -> Result<(), LedgerError> {
     let key = subject.0.to_vec();
     let Some(mut local) = work.draft.row::<LocalRow>(&key)? else { return Ok(()) };
     for row in std::mem::take(&mut local.simulated_flags) {
@@ -147,7 +147,11 @@ fn drop_simulated(
 }
 
 /// The answer to a request that was handled here; a retry gets the same.
-fn local_answer(ids: Vec<StatementId>, request: Option<Request>, work: &mut Work<'_>) -> Published {
+fn local_answer(
+    ids: Vec<StatementId>,
+    request: Option<IdempotencyKey>,
+    work: &mut Work<'_>,
+) -> Published {
     let published = Published {
         outcomes: vec![StatementOutcome::InEffect; ids.len()],
         unknown: Vec::new(),
@@ -162,10 +166,10 @@ fn local_answer(ids: Vec<StatementId>, request: Option<Request>, work: &mut Work
 
 /// The simulated flag that a request withdraws, if it is a single withdrawal of one.
 fn withdrawn_flag(
-    drafts: &[Drafted],
+    drafts: &[SaltedDraft],
     work: &Work<'_>,
-) -> Result<Option<(StatementId, SubjectTag)>, LedgerFault> {
-    let [Drafted { statement: Statement::Withdraw(withdraw), .. }] = drafts else {
+) -> Result<Option<(StatementId, SubjectTag)>, LedgerError> {
+    let [SaltedDraft { statement: Statement::Withdraw(withdraw), .. }] = drafts else {
         return Ok(None);
     };
     let subject = work.draft.get(Column::Simulated, withdraw.statement.as_bytes())?;

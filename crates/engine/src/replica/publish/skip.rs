@@ -2,12 +2,12 @@
 
 use interlock_record::{Statement, StatementId};
 
-use crate::ledger::LedgerFault;
+use crate::ledger::LedgerError;
 use crate::replica::accept::Feeds;
 use crate::replica::idempotency::remember;
 use crate::replica::index::target;
 use crate::replica::interface::{
-    Drafted, PublishRefused, Published, Repeated, Request, StatementOutcome,
+    IdempotencyKey, PublishRefused, Published, Repeated, SaltedDraft, StatementOutcome,
 };
 use crate::replica::publish::fan_out::FanOut;
 use crate::replica::publish::no_effect::without_effect;
@@ -44,12 +44,12 @@ pub(crate) struct WrittenPart {
 impl WrittenPart {
     /// Leaves out what would have no effect, and what the breaker would hold where the caller does not want that.
     pub(crate) fn of(
-        drafts: &[Drafted],
+        drafts: &[SaltedDraft],
         statements: Vec<SaltedStatement>,
         room: QuotaRoom,
         feeds: &Feeds,
         work: &Work<'_>,
-    ) -> Result<Result<Self, PublishRefused>, LedgerFault> {
+    ) -> Result<Result<Self, PublishRefused>, LedgerError> {
         let mut skipped = without_effect(drafts, reader(feeds, work))?;
         let is_flag = |index: usize| matches!(drafts[index].statement, Statement::Flag(_));
         if drafts.iter().any(|draft| draft.terms.within_quota) {
@@ -87,10 +87,10 @@ impl WrittenPart {
     /// Appends what the written statements call for on their borrowers' other tags.
     pub(crate) fn fan_out(
         &mut self,
-        drafts: &[Drafted],
+        drafts: &[SaltedDraft],
         feeds: &Feeds,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         for (index, draft) in drafts.iter().enumerate() {
             let is_written = self.skipped.binary_search_by_key(&index, |it| it.index).is_err();
             let Some(mut seed) = draft.seed.clone().filter(|_| is_written) else { continue };
@@ -108,9 +108,9 @@ impl WrittenPart {
 /// Answers a request of which nothing is written: with the record and time of what stands.
 pub(crate) fn answer(
     skipped: &[SkippedStatement],
-    request: Option<Request>,
+    request: Option<IdempotencyKey>,
     work: &mut Work<'_>,
-) -> Result<Published, LedgerFault> {
+) -> Result<Published, LedgerError> {
     let (statements, outcomes) = merged(Vec::new(), skipped);
     let (mut time, mut sequence) = (work.now, 0);
     for (id, outcome) in statements.iter().zip(&outcomes) {
@@ -124,7 +124,7 @@ pub(crate) fn answer(
             (time, sequence) = (target.position.time, target.position.sequence);
         }
     }
-    let unknown = Request::unknown(request.as_ref());
+    let unknown = IdempotencyKey::unknown(request.as_ref());
     let repeated = Repeated::No;
     let published = Published { statements, outcomes, unknown, time, sequence, repeated };
     remember(request, &published, &mut work.draft);

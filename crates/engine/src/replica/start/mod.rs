@@ -7,14 +7,14 @@ use interlock_record::{FeedId, Signer, SigningKey, Time};
 
 use crate::charter::{BadCharter, Charter, Charters, SignedCharter};
 use crate::ledger::rows::{CountersRow, Encoding};
-use crate::ledger::{Ledger, LedgerFault, MetaKey, row};
+use crate::ledger::{Ledger, LedgerError, MetaKey, row};
 use crate::local::LocalSettings;
 use crate::replica::Replica;
 use crate::replica::accept::{Feeds, corrupt_charter, signed_charters};
 use crate::replica::acts::ApprovalExpiry;
 use crate::replica::decide::Decisions;
 use crate::replica::loss::Loss;
-use crate::replica::publish::{Publisher, SigningGate, Start};
+use crate::replica::publish::{Publisher, SigningGate, SigningPrecondition};
 use crate::replica::returned::ReturnedRecords;
 use crate::replica::trim::Trimmer;
 
@@ -22,7 +22,7 @@ mod rebuild;
 
 /// What a replica needs beside its ledger.
 #[derive(Debug)]
-pub struct Opening {
+pub struct ReplicaConfig {
     /// The consortium's first charter.
     pub first: Charter,
     /// Later versions from the configuration; the ledger may have more.
@@ -32,14 +32,14 @@ pub struct Opening {
     /// What signs with that feed's key.
     pub signer: Arc<dyn Signer>,
     /// What it waits for before it signs.
-    pub start: Start,
+    pub start: SigningPrecondition,
 }
 
 /// The feed in which a replica signs, its signer, and what it waits for.
 struct Signing {
     feed: FeedId,
     signer: Arc<dyn Signer>,
-    start: Start,
+    start: SigningPrecondition,
 }
 
 /// The replica cannot be opened.
@@ -47,7 +47,7 @@ struct Signing {
 pub enum OpenError {
     /// The ledger cannot be read.
     #[error(transparent)]
-    Ledger(#[from] LedgerFault),
+    Ledger(#[from] LedgerError),
     /// A later charter version is refused.
     #[error("a charter version is refused")]
     Charter(#[from] BadCharter),
@@ -64,8 +64,8 @@ impl Replica {
     ///
     /// # Errors
     /// [`OpenError`]; nothing has changed.
-    pub fn open(ledger: &dyn Ledger, opening: Opening) -> Result<Self, OpenError> {
-        let Opening { first, later, feed, signer, start } = opening;
+    pub fn open(ledger: &dyn Ledger, opening: ReplicaConfig) -> Result<Self, OpenError> {
+        let ReplicaConfig { first, later, feed, signer, start } = opening;
         let mut charters = stored_charters(ledger, Charters::first(first))?;
         let stored = charters.newest().clone();
         let mut unsaved = Vec::new();
@@ -78,7 +78,7 @@ impl Replica {
         if charters.feed(feed).is_none_or(|named| named.key != signer.public()) {
             return Err(OpenError::NotInCharter { feed });
         }
-        let is_resumed = matches!(start, Start::Resumed { .. });
+        let is_resumed = matches!(start, SigningPrecondition::Resumed { .. });
         let signing = Signing { feed, signer, start };
         let mut replica = Self::resume(ledger, charters, unsaved, signing)?;
         let Feeds { charters, heads, forks, clock, .. } = &mut replica.feeds;
@@ -99,9 +99,10 @@ impl Replica {
         ledger: &dyn Ledger,
         first: Charter,
         feed: FeedId,
-    ) -> Result<Self, LedgerFault> {
+    ) -> Result<Self, LedgerError> {
         let signer = Arc::new(SigningKey::from_seed([0; 32]));
-        let signing = Signing { feed, signer, start: Start::Careful { last_signed: None } };
+        let signing =
+            Signing { feed, signer, start: SigningPrecondition::Careful { last_signed: None } };
         let replica = Self::resume(ledger, Charters::first(first), Vec::new(), signing)?;
         Ok(replica.without_clock_check())
     }
@@ -111,14 +112,14 @@ impl Replica {
         charters: Charters,
         unsaved: Vec<SignedCharter>,
         signing: Signing,
-    ) -> Result<Self, LedgerFault> {
+    ) -> Result<Self, LedgerError> {
         let Signing { feed, signer, start } = signing;
         let mut counters: CountersRow = row(ledger, MetaKey::Counters.bytes())?.unwrap_or_default();
         if mutated(Mutant::JournalNumberForgotten) {
             counters.journal = counters.journal.saturating_sub(1);
         }
         let mut feeds = Feeds::read(ledger, feed, charters, unsaved)?;
-        feeds.clock.is_start_forced = matches!(start, Start::Forced { .. });
+        feeds.clock.is_start_forced = matches!(start, SigningPrecondition::Forced { .. });
         let gate = SigningGate::new(feeds.charters.newest(), &feeds, start, ledger)?;
         let decisions = Decisions::read(ledger, feed.member)?;
         let (publisher, loss) = (Publisher::new(signer, gate), Loss::read(ledger)?);
@@ -147,7 +148,7 @@ impl Replica {
     }
 
     /// Tells when the node last ran, to detect a jump of the clock although the journal is empty.
-    /// After [`Start::Resumed`] it is the previous replica's last checked time, which also shows that
+    /// After [`SigningPrecondition::Resumed`] it is the previous replica's last checked time, which also shows that
     /// the time since the last journal entry was neither downtime nor a jump.
     #[must_use]
     pub fn with_last_run(mut self, at: Option<Time>) -> Self {

@@ -13,7 +13,7 @@ use interlock_record::{Digest, Header, Time, VerifiedRecord, verify_header};
 
 use crate::ledger::rows::{IndexRow, LogRow, RestoreRow, StoredRow};
 use crate::ledger::{
-    Changes, Column, Ledger, LedgerFault, MetaKey, index_key, number_key, number_of_key, row,
+    Changes, Column, Ledger, LedgerError, MetaKey, index_key, number_key, number_of_key, row,
 };
 use crate::replica::Replica;
 use crate::replica::accept::LoggedRecord;
@@ -31,12 +31,12 @@ impl Replica {
     /// step's changes before it calls again, and finishes the rebuild before anything else.
     ///
     /// # Errors
-    /// [`LedgerFault`] when the ledger cannot be read. The replica must not be used again then.
+    /// [`LedgerError`] when the ledger cannot be read. The replica must not be used again then.
     pub fn rebuild(
         &mut self,
         ledger: &dyn Ledger,
         now: Time,
-    ) -> Result<Option<Changes>, LedgerFault> {
+    ) -> Result<Option<Changes>, LedgerError> {
         let Some(mut restore) = row::<RestoreRow>(ledger, MetaKey::Restore.bytes())? else {
             return Ok(None);
         };
@@ -68,7 +68,7 @@ impl Replica {
         &mut self,
         restore: &mut RestoreRow,
         work: &mut Work<'_>,
-    ) -> Result<bool, LedgerFault> {
+    ) -> Result<bool, LedgerError> {
         if has_unfinished_recalls(&work.draft)? {
             if restore.rebuilt == 0 {
                 // The backup was made while a recall was being carried out, so some of its decisions
@@ -88,7 +88,7 @@ impl Replica {
             let record = row.verified()?;
             self.check_signature(&record)?;
             let header = record.header();
-            let arrival = number_of_key(key).ok_or_else(|| LedgerFault::Corrupt {
+            let arrival = number_of_key(key).ok_or_else(|| LedgerError::Corrupt {
                 column: Column::Log.name(),
                 what: "a key that is no arrival number".to_owned(),
             })?;
@@ -115,9 +115,9 @@ impl Replica {
     }
 
     /// Whoever can change a backup can make its digests fit, but cannot forge a member's signature.
-    fn check_signature(&self, record: &VerifiedRecord) -> Result<(), LedgerFault> {
+    fn check_signature(&self, record: &VerifiedRecord) -> Result<(), LedgerError> {
         let Header { feed, sequence, .. } = *record.header();
-        let corrupt = |why: &dyn std::fmt::Display| LedgerFault::Corrupt {
+        let corrupt = |why: &dyn std::fmt::Display| LedgerError::Corrupt {
             column: Column::Log.name(),
             what: format!(
                 "record {sequence} of feed {feed} is not what its member signed ({why}): the backup that it was restored from was changed"
@@ -138,7 +138,7 @@ impl Replica {
         &mut self,
         restore: &RestoreRow,
         work: &mut Work<'_>,
-    ) -> Result<bool, LedgerFault> {
+    ) -> Result<bool, LedgerError> {
         if restore.erased == 0 {
             return Ok(false);
         }

@@ -5,7 +5,7 @@ use interlock_record::{Span, Time};
 use super::{MAX_TRIMMED_PER_STEP, purge};
 use crate::ledger::rows::{JournalFloorRow, JournalRow, StoredRow as _};
 use crate::ledger::{
-    Column, Feature, Ledger as _, LedgerFault, MetaKey, number_key, number_of_key,
+    Column, Feature, Ledger as _, LedgerError, MetaKey, number_key, number_of_key,
 };
 use crate::replica::work::Work;
 
@@ -34,7 +34,7 @@ struct Run {
 
 impl JournalTrim {
     /// Continues a run, or starts one that is due; returns whether it did.
-    pub(super) fn step(&mut self, keep: Span, work: &mut Work<'_>) -> Result<bool, LedgerFault> {
+    pub(super) fn step(&mut self, keep: Span, work: &mut Work<'_>) -> Result<bool, LedgerError> {
         let horizon = work.horizon();
         if self.run.is_none() {
             if self.started_at.is_some_and(|at| (at..at.plus(TRIM_INTERVAL)).contains(&horizon)) {
@@ -75,7 +75,7 @@ impl JournalTrim {
 
 impl Run {
     /// Looks for further entries that were written before `cutoff`.
-    fn scan(&mut self, cutoff: Time, work: &Work<'_>) -> Result<(), LedgerFault> {
+    fn scan(&mut self, cutoff: Time, work: &Work<'_>) -> Result<(), LedgerError> {
         let rows = rows_between(self.scanned, work.counters.journal, work)?;
         self.is_scanned = rows.len() < MAX_TRIMMED_PER_STEP;
         for (number, row) in rows {
@@ -97,7 +97,7 @@ fn rows_between(
     after: u64,
     last: u64,
     work: &Work<'_>,
-) -> Result<Vec<(u64, JournalRow)>, LedgerFault> {
+) -> Result<Vec<(u64, JournalRow)>, LedgerError> {
     let (from, to) = (number_key(after + 1), number_key(last + 1));
     let rows = work.draft.range(Column::Journal, &from, &to, MAX_TRIMMED_PER_STEP)?;
     let decoded = rows.iter().map(|(key, value)| {

@@ -9,7 +9,7 @@ mod requests;
 mod subjects;
 mod sweep;
 
-use crate::ledger::{Column, LedgerFault};
+use crate::ledger::{Column, LedgerError};
 use crate::local::RetentionSettings;
 use crate::replica::accept::Feeds;
 use crate::replica::publish::Publisher;
@@ -35,7 +35,7 @@ impl Trimmer {
         settings: RetentionSettings,
         (feeds, publisher): (&Feeds, &Publisher),
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         self.is_busy = false;
         if let Some(keep) = settings.journal {
             self.is_busy = self.journal.step(keep, work)?
@@ -52,7 +52,7 @@ impl Trimmer {
 pub(crate) fn remove_leftovers(
     (feeds, publisher): (&Feeds, &Publisher),
     work: &mut Work<'_>,
-) -> Result<(), LedgerFault> {
+) -> Result<(), LedgerError> {
     Leftovers { feeds, publisher }.after_erasure(work)
 }
 

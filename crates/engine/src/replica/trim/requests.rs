@@ -5,7 +5,7 @@ use interlock_record::Span;
 use super::MAX_TRIMMED_PER_STEP;
 use super::sweep::Sweep;
 use crate::ledger::rows::{ApprovalRow, RequestRow, StoredRow as _};
-use crate::ledger::{Column, LedgerFault, MetaKey};
+use crate::ledger::{Column, LedgerError, MetaKey};
 use crate::replica::work::Work;
 
 const SWEEP: Sweep = Sweep {
@@ -17,7 +17,7 @@ const SWEEP: Sweep = Sweep {
 };
 
 /// Continues the sweep, or starts one that is due; returns whether it did.
-pub(super) fn sweep(keep: Span, work: &mut Work<'_>) -> Result<bool, LedgerFault> {
+pub(super) fn sweep(keep: Span, work: &mut Work<'_>) -> Result<bool, LedgerError> {
     SWEEP.step(keep, work, |page, _, work| {
         let cutoff = work.horizon().minus(keep).micros();
         let latest = work.now.max(work.trusted.unwrap_or(work.now)).micros();
@@ -41,7 +41,7 @@ fn executed_by(row: &RequestRow) -> Option<i64> {
     row.swept_at.or((row.time != 0 && row.outcomes.is_empty()).then_some(row.time))
 }
 
-fn awaits_approval(row: &RequestRow, work: &Work<'_>) -> Result<bool, LedgerFault> {
+fn awaits_approval(row: &RequestRow, work: &Work<'_>) -> Result<bool, LedgerError> {
     let Some(unapproved) = &row.unapproved else { return Ok(false) };
     Ok(ApprovalRow::find(&work.draft, unapproved.id, work.horizon())?.is_some())
 }

@@ -10,14 +10,16 @@ use interlock_record::{Span, Statement, SubjectTag, Time};
 
 use super::sweep::{Page, Sweep};
 use crate::evidence::{assemble, orphans};
-use crate::ledger::rows::{AuditHeadRow, LocalRow, Placed, StatementRow, StoredRow as _, SweepRow};
-use crate::ledger::{Column, Ledger as _, LedgerFault, MetaKey, end_of_prefix, evidence_of};
+use crate::ledger::rows::{
+    AuditHeadRow, LocalRow, PositionedStatement, StatementRow, StoredRow as _, SweepRow,
+};
+use crate::ledger::{Column, Ledger as _, LedgerError, MetaKey, end_of_prefix, evidence_of};
 use crate::replica::accept::Feeds;
 use crate::replica::decide::APPLICANT_FOR;
 use crate::replica::index::{TargetKind, target};
 use crate::replica::publish::{Publisher, remove_sealed_under};
 use crate::replica::work::{ErasedStatement, Work};
-use crate::timeline::{Setting, Standing, View, explain};
+use crate::timeline::{EvaluationContext, FlagStatus, Perspective, explain};
 
 const SWEEP: Sweep = Sweep {
     key: MetaKey::SubjectSweep,
@@ -47,7 +49,7 @@ pub(super) struct Leftovers<'a> {
 
 impl Leftovers<'_> {
     /// Removes what belonged to the statements that this step has destroyed.
-    pub(super) fn after_erasure(&self, work: &mut Work<'_>) -> Result<(), LedgerFault> {
+    pub(super) fn after_erasure(&self, work: &mut Work<'_>) -> Result<(), LedgerError> {
         let erased = std::mem::take(&mut work.erased);
         for ErasedStatement { subject, salt } in &erased {
             edit_local(*subject, work, |local| remove_sealed_under(salt, local))?;
@@ -62,7 +64,7 @@ impl Leftovers<'_> {
     }
 
     /// Continues the sweep, or starts one that is due; returns whether it did.
-    pub(super) fn sweep(&self, keep: Span, work: &mut Work<'_>) -> Result<bool, LedgerFault> {
+    pub(super) fn sweep(&self, keep: Span, work: &mut Work<'_>) -> Result<bool, LedgerError> {
         SWEEP.step(keep, work, |page, progress, work| self.sweep_page(page, progress, work))
     }
 
@@ -71,7 +73,7 @@ impl Leftovers<'_> {
         page: &Page,
         progress: &mut SweepRow,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         if page.is_first {
             let head = work.draft.row::<AuditHeadRow>(MetaKey::AuditHead.bytes())?;
             let next_action = head.unwrap_or_default().number + 1;
@@ -111,7 +113,7 @@ impl Leftovers<'_> {
         subject: SubjectTag,
         local: &LocalRow,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         let has_none =
             local.cases.is_empty() && local.notices.is_empty() && local.case_links.is_empty();
         if has_none || self.expects_own_statements(work)? {
@@ -141,7 +143,7 @@ impl Leftovers<'_> {
 
     /// Whether case numbers may be stored for statements that are not in the evidence yet: a record
     /// waits for its signature, or a restored node is still fetching its own from other members.
-    fn expects_own_statements(&self, work: &Work<'_>) -> Result<bool, LedgerFault> {
+    fn expects_own_statements(&self, work: &Work<'_>) -> Result<bool, LedgerError> {
         let member = self.feeds.own.member.padded();
         let has_peers = self.feeds.charters.member_ids().len() > 1;
         Ok(self.publisher.has_pending_record()
@@ -156,7 +158,7 @@ impl Leftovers<'_> {
         local: &LocalRow,
         progress: &mut SweepRow,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         for act in local.exemption.iter().chain(&local.overriding) {
             progress.oldest_action_so_far = progress.oldest_action_so_far.min(act.audit);
         }
@@ -183,7 +185,7 @@ impl Leftovers<'_> {
     }
 
     /// Whether there are simulated flags, and all ended so long ago that real ones would be erased.
-    fn is_simulation_over(&self, local: &LocalRow, horizon: Time) -> Result<bool, LedgerFault> {
+    fn is_simulation_over(&self, local: &LocalRow, horizon: Time) -> Result<bool, LedgerError> {
         let flags = local.simulated_flags.iter();
         let flags = flags.map(|bytes| StatementRow::from_bytes(Column::Local, bytes)?.placed());
         let flags = flags.collect::<Result<Vec<_>, _>>()?;
@@ -193,18 +195,20 @@ impl Leftovers<'_> {
             return Ok(false);
         }
         let (policies, members) = (charters.policies(), charters.member_ids());
-        let setting = Setting { policies, members, view: View::Consortium };
+        let setting = EvaluationContext { policies, members, view: Perspective::Consortium };
         let accounts = explain(&setting, &assemble(&flags).0, ended_by).flags;
-        Ok(accounts.iter().all(|it| matches!(it.standing, Standing::Expired | Standing::Replaced)))
+        Ok(accounts
+            .iter()
+            .all(|it| matches!(it.standing, FlagStatus::Expired | FlagStatus::Replaced)))
     }
 }
 
 /// Removes from a subject's evidence the statements that cannot be erased, and that only refer to
 /// destroyed ones. They count nowhere, and a ledger that is rebuilt from the log lacks them too.
-fn remove_orphans(subject: SubjectTag, work: &mut Work<'_>) -> Result<(), LedgerFault> {
+fn remove_orphans(subject: SubjectTag, work: &mut Work<'_>) -> Result<(), LedgerError> {
     let statements = statements_on(subject, work)?;
     let mut is_changed = false;
-    for Placed { statement, position, id, .. } in orphans(&statements) {
+    for PositionedStatement { statement, position, id, .. } in orphans(&statements) {
         let is_removed = match (statement, statement.target()) {
             // Its own erasure removes it, and needs its subject.
             (Statement::Dispute(_), _) => false,
@@ -228,7 +232,10 @@ fn remove_orphans(subject: SubjectTag, work: &mut Work<'_>) -> Result<(), Ledger
 }
 
 /// All stored statements on a subject, including those that do not count.
-fn statements_on(subject: SubjectTag, work: &Work<'_>) -> Result<Vec<Placed>, LedgerFault> {
+fn statements_on(
+    subject: SubjectTag,
+    work: &Work<'_>,
+) -> Result<Vec<PositionedStatement>, LedgerError> {
     let known = evidence_of(&work.draft, subject)?.unwrap_or_default();
     known.statements.iter().map(StatementRow::placed).collect()
 }
@@ -238,7 +245,7 @@ fn edit_local(
     subject: SubjectTag,
     work: &mut Work<'_>,
     edit: impl FnOnce(&mut LocalRow),
-) -> Result<(), LedgerFault> {
+) -> Result<(), LedgerError> {
     let key = subject.0.to_vec();
     let Some(before) = work.draft.row::<LocalRow>(&key)? else { return Ok(()) };
     let mut local = before.clone();

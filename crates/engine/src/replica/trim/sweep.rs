@@ -7,7 +7,7 @@ use interlock_record::Span;
 
 use super::purge;
 use crate::ledger::rows::SweepRow;
-use crate::ledger::{Column, Ledger as _, LedgerFault, MetaKey, Row};
+use crate::ledger::{Column, Ledger as _, LedgerError, MetaKey, Row};
 use crate::replica::work::Work;
 
 /// How many sweeps start in one retention period.
@@ -40,8 +40,8 @@ impl Sweep {
         &self,
         keep: Span,
         work: &mut Work<'_>,
-        visit: impl FnOnce(&Page, &mut SweepRow, &mut Work<'_>) -> Result<(), LedgerFault>,
-    ) -> Result<bool, LedgerFault> {
+        visit: impl FnOnce(&Page, &mut SweepRow, &mut Work<'_>) -> Result<(), LedgerError>,
+    ) -> Result<bool, LedgerError> {
         let (key, horizon) = (self.key.bytes().to_vec(), work.horizon());
         let stored = work.draft.row::<SweepRow>(&key)?;
         if stored.is_none() && work.counters.arrivals == 0 && work.counters.journal == 0 {

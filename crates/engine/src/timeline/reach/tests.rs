@@ -6,8 +6,8 @@ use interlock_record::{FeedNumber, IdType, Measure, MemberId, Position, Reason, 
 use proptest::prelude::*;
 
 use super::*;
-use crate::evidence::{Ground, Hold, Origin, Receipt};
-use crate::timeline::{Setting, View, walk};
+use crate::evidence::{Hold, Origin, Receipt, ReceiptBasis};
+use crate::timeline::{EvaluationContext, Perspective, walk};
 
 fn policy(points: u64, issuers: u64, peer_permille: u64, peer_receipts: &str) -> Schedule {
     let text = format!(
@@ -68,7 +68,7 @@ fn a_rule_is_within_reach_from_its_very_points_and_witnesses_on() {
 #[test]
 fn peers_alone_can_bring_a_measure_about_where_they_count() {
     let receipt =
-        Receipt { position: position(1, 1), measure: Measure::Lock, ground: Ground::Unnamed };
+        Receipt { position: position(1, 1), measure: Measure::Lock, ground: ReceiptBasis::Unnamed };
     let evidence = Evidence { receipts: vec![receipt], ..Evidence::default() };
     for (counts, within) in [("count", true), ("ignore", false)] {
         assert_eq!(can_announce(&policy(0, 0, 500, counts), &evidence), within, "{counts}");
@@ -91,7 +91,7 @@ proptest! {
         let evidence = Evidence { flags, ..Evidence::default() };
         let policies = policy(points, issuers, 0, "ignore");
         let members: BTreeSet<MemberId> = (1..4).map(member).collect();
-        let setting = Setting { policies: &policies, members: &members, view: View::Consortium };
+        let setting = EvaluationContext { policies: &policies, members: &members, view: Perspective::Consortium };
         let found = walk::transitions(&setting, &evidence, walk::Start::Beginning);
         prop_assert!(found.is_empty() || can_announce(&policies, &evidence), "{:?}", found);
     }

@@ -4,7 +4,7 @@ use interlock_record::Outcome;
 
 use super::story::{Example, POLICY, day, example};
 use crate::timeline::{
-    ClosedDispute, DisputeState, Standing, closed_disputes, dispute_state, explain,
+    ClosedDispute, DisputeState, FlagStatus, closed_disputes, dispute_state, explain,
 };
 
 /// Two loans, of which the first is disputed. The policy version changes on day 3.
@@ -20,7 +20,7 @@ fn states(example: &Example, on: &str) -> String {
     let flags = explain(&setting, &example.evidence, at).flags;
     let states = flags.iter().enumerate().map(|(index, flag)| {
         match dispute_state(&setting, &example.evidence, index, at) {
-            _ if flag.standing != Standing::Counts => "ended",
+            _ if flag.standing != FlagStatus::Counts => "ended",
             DisputeState::Quiet => "counts",
             DisputeState::Open { .. } => "open",
             DisputeState::Resting { .. } => "rests",

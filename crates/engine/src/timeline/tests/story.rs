@@ -8,7 +8,7 @@ use interlock_record::{MemberId, Time};
 use crate::evidence::jsonl::EvidenceFile;
 use crate::evidence::{Evidence, Ids};
 use crate::policy::{Policy, Schedule};
-use crate::timeline::{Setting, Timeline, View, timeline};
+use crate::timeline::{EvaluationContext, Perspective, Timeline, timeline};
 
 /// Two hard flags of two members lock, one is reviewed; half of the points keep what was entered.
 pub(super) const POLICY: &str = r#"version = 1
@@ -144,7 +144,7 @@ pub(super) struct Example {
     pub(super) evidence: Evidence,
     names: Ids<String>,
     members: BTreeSet<MemberId>,
-    view: View,
+    view: Perspective,
 }
 
 pub(super) fn example(policy: &str, story: &str) -> Example {
@@ -160,13 +160,13 @@ pub(super) fn example(policy: &str, story: &str) -> Example {
         evidence: subject.evidence,
         names,
         members,
-        view: View::Consortium,
+        view: Perspective::Consortium,
     }
 }
 
 impl Example {
     pub(super) fn seen_by(mut self, member: &str) -> Self {
-        self.view = View::Member(member.parse().expect("an id"));
+        self.view = Perspective::Member(member.parse().expect("an id"));
         self
     }
 
@@ -176,8 +176,8 @@ impl Example {
         self
     }
 
-    pub(super) fn setting(&self) -> Setting<'_> {
-        Setting { policies: &self.policies, members: &self.members, view: self.view }
+    pub(super) fn setting(&self) -> EvaluationContext<'_> {
+        EvaluationContext { policies: &self.policies, members: &self.members, view: self.view }
     }
 
     pub(super) fn timeline(&self) -> Timeline {

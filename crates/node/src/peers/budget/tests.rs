@@ -14,34 +14,34 @@ fn paused(budget: &Budget, now: Duration) -> bool {
 #[test]
 fn refusals_are_borne_up_to_the_burst() {
     let mut budget = Budget::new(START);
-    assert_eq!(budget.charge_harm(Harm::Refusals, REFUSALS_BURST - 1, START), None);
-    assert_eq!(budget.charge_harm(Harm::Refusals, 1, START), None);
+    assert_eq!(budget.charge_harm(ViolationKind::Refusals, REFUSALS_BURST - 1, START), None);
+    assert_eq!(budget.charge_harm(ViolationKind::Refusals, 1, START), None);
     assert_eq!(budget.state(START), AccountState::Open);
-    let first = budget.charge_harm(Harm::Refusals, 1, START);
+    let first = budget.charge_harm(ViolationKind::Refusals, 1, START);
     assert_eq!(first, Some(Penalty::Paused(FIRST_PAUSE)));
-    assert_eq!(budget.overdrawn_by(), Some(Harm::Refusals));
+    assert_eq!(budget.overdrawn_by(), Some(ViolationKind::Refusals));
     assert_eq!(budget.pauses(), 1);
     // Each second gives back so much and no more.
     let mut budget = Budget::new(START);
-    budget.charge_harm(Harm::Refusals, REFUSALS_BURST, START);
+    budget.charge_harm(ViolationKind::Refusals, REFUSALS_BURST, START);
     let later = START + Duration::from_secs(10);
-    assert_eq!(budget.charge_harm(Harm::Refusals, 10 * REFUSALS_A_SECOND, later), None);
-    assert!(budget.charge_harm(Harm::Refusals, 1, later).is_some());
+    assert_eq!(budget.charge_harm(ViolationKind::Refusals, 10 * REFUSALS_A_SECOND, later), None);
+    assert!(budget.charge_harm(ViolationKind::Refusals, 1, later).is_some());
 }
 
 #[test]
 fn stale_records_are_borne_up_to_the_burst_and_new_ones_pay_for_them() {
     let mut budget = Budget::new(START);
-    assert_eq!(budget.charge_harm(Harm::Stale, STALE_BURST, START), None);
+    assert_eq!(budget.charge_harm(ViolationKind::Stale, STALE_BURST, START), None);
     budget.credit_new(7, START);
-    assert_eq!(budget.charge_harm(Harm::Stale, 7, START), None);
-    let one = budget.charge_harm(Harm::Stale, 1, START);
+    assert_eq!(budget.charge_harm(ViolationKind::Stale, 7, START), None);
+    let one = budget.charge_harm(ViolationKind::Stale, 1, START);
     assert_eq!(one, Some(Penalty::Paused(FIRST_PAUSE)));
-    assert_eq!(budget.overdrawn_by(), Some(Harm::Stale));
+    assert_eq!(budget.overdrawn_by(), Some(ViolationKind::Stale));
     // New records cannot fill the bucket beyond its burst.
     let mut budget = Budget::new(START);
     budget.credit_new(u64::MAX, START);
-    assert!(budget.charge_harm(Harm::Stale, STALE_BURST + 1, START).is_some());
+    assert!(budget.charge_harm(ViolationKind::Stale, STALE_BURST + 1, START).is_some());
 }
 
 #[test]
@@ -80,13 +80,17 @@ fn pauses_double_up_to_the_longest_and_then_the_member_is_shut_out() {
     let mut now = START;
     let mut pauses = Vec::new();
     loop {
-        match budget.charge_harm(Harm::Refusals, REFUSALS_BURST + 1, now) {
+        match budget.charge_harm(ViolationKind::Refusals, REFUSALS_BURST + 1, now) {
             Some(Penalty::Paused(pause)) => {
                 assert!(paused(&budget, (now + pause).saturating_sub(MICRO)));
                 assert_eq!(budget.next_frame_delay(now), Some(pause));
                 // What was still under way costs, and lengthens nothing.
                 assert_eq!(
-                    budget.charge_harm(Harm::Refusals, 1, (now + pause).saturating_sub(MICRO)),
+                    budget.charge_harm(
+                        ViolationKind::Refusals,
+                        1,
+                        (now + pause).saturating_sub(MICRO)
+                    ),
                     None
                 );
                 pauses.push(pause.as_millis());
@@ -106,7 +110,7 @@ fn pauses_double_up_to_the_longest_and_then_the_member_is_shut_out() {
     assert_eq!((budget.pauses(), budget.shut_outs()), (u64::from(MAX_PAUSES), 1));
     // It begins anew, with what five minutes have filled.
     let now = now + SHUT_OUT;
-    let again = budget.charge_harm(Harm::Stale, STALE_BURST + 1, now);
+    let again = budget.charge_harm(ViolationKind::Stale, STALE_BURST + 1, now);
     assert_eq!(again, Some(Penalty::Paused(FIRST_PAUSE)));
 }
 
@@ -115,14 +119,14 @@ fn pauses_far_apart_are_not_in_a_row() {
     let mut budget = Budget::new(START);
     let mut now = START;
     for _ in 0..20 {
-        let pause = budget.charge_harm(Harm::Stale, STALE_BURST * 2, now);
+        let pause = budget.charge_harm(ViolationKind::Stale, STALE_BURST * 2, now);
         assert_eq!(pause, Some(Penalty::Paused(FIRST_PAUSE)));
         now += FIRST_PAUSE + CALM_AFTER;
     }
     let mut budget = Budget::new(START);
-    budget.charge_harm(Harm::Stale, STALE_BURST * 2, START);
+    budget.charge_harm(ViolationKind::Stale, STALE_BURST * 2, START);
     let soon = (START + FIRST_PAUSE + CALM_AFTER).saturating_sub(MICRO);
-    let second = budget.charge_harm(Harm::Stale, STALE_BURST * 2, soon);
+    let second = budget.charge_harm(ViolationKind::Stale, STALE_BURST * 2, soon);
     assert_eq!(second, Some(Penalty::Paused(FIRST_PAUSE * 2)));
 }
 
@@ -134,7 +138,7 @@ fn a_catch_up_of_a_million_records_costs_nothing() {
         // Pulled, and pushed as well for good measure.
         budget.charge_volume(256 << 10, 501, now);
         budget.credit_new(500, now);
-        assert_eq!(budget.charge_harm(Harm::Stale, 500, now), None);
+        assert_eq!(budget.charge_harm(ViolationKind::Stale, 500, now), None);
         now += budget.next_frame_delay(now).expect("it is not shut out");
     }
     assert_eq!(budget.pauses(), 0);
@@ -184,20 +188,20 @@ proptest! {
                     budget.credit_new(records, now);
                 }
                 Honest::Frontier => {
-                    budget.charge_harm(Harm::Stale, 1, now);
+                    budget.charge_harm(ViolationKind::Stale, 1, now);
                 }
                 Honest::Lost(records) => {
                     budget.charge_volume(records * 400, records, now);
-                    budget.charge_harm(Harm::Stale, records, now);
+                    budget.charge_harm(ViolationKind::Stale, records, now);
                     budget.credit_new(records, now);
                 }
                 Honest::Overtaken(records) => {
                     budget.credit_new(records, now);
                     budget.charge_volume(records * 400, records, now);
-                    budget.charge_harm(Harm::Stale, records, now);
+                    budget.charge_harm(ViolationKind::Stale, records, now);
                 }
                 Honest::Again => {
-                    budget.charge_harm(Harm::Stale, STREAM_COST, now);
+                    budget.charge_harm(ViolationKind::Stale, STREAM_COST, now);
                 }
             }
             prop_assert_eq!(budget.pauses(), 0);
@@ -213,8 +217,8 @@ proptest! {
             let now = Duration::from_micros(micros);
             match deed {
                 0 => budget.charge_volume(cost, cost, now),
-                1 => drop(budget.charge_harm(Harm::Refusals, cost, now)),
-                2 => drop(budget.charge_harm(Harm::Stale, cost, now)),
+                1 => drop(budget.charge_harm(ViolationKind::Refusals, cost, now)),
+                2 => drop(budget.charge_harm(ViolationKind::Stale, cost, now)),
                 3 => budget.credit_new(cost, now),
                 _ => drop(budget.start_pull(now)),
             }
@@ -233,7 +237,7 @@ proptest! {
             }
             now += Duration::from_millis(100);
             now += budget.next_frame_delay(now).expect("it is not shut out");
-            budget.charge_harm(Harm::Refusals, *cost, now);
+            budget.charge_harm(ViolationKind::Refusals, *cost, now);
         }
         prop_assert_eq!(budget.shut_outs(), 1);
         prop_assert!(now < START + Duration::from_secs(60), "{now:?}");

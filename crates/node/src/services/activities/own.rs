@@ -1,6 +1,6 @@
 //! This member's own applications and loans, found by their numbers.
 
-use interlock_engine::ledger::LedgerFault;
+use interlock_engine::ledger::LedgerError;
 use interlock_engine::replica::{activities_of_case, subject_evidence};
 use interlock_record::{ActivityKind, StatementId};
 use interlock_wire::{Violations, v1};
@@ -59,7 +59,7 @@ impl Services {
     pub(super) fn own_activities(
         &self,
         case: OwnCase,
-    ) -> Result<(Vec<StatementId>, Borrower), LedgerFault> {
+    ) -> Result<(Vec<StatementId>, Borrower), LedgerError> {
         let borrower = self.expand(case.borrower)?;
         let charters = self.charters.now();
         let mut found = Vec::new();

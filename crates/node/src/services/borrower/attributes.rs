@@ -4,10 +4,10 @@ use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use interlock_engine::charter::Charters;
-use interlock_engine::ledger::{Ledger, LedgerFault};
+use interlock_engine::ledger::{Ledger, LedgerError};
 use interlock_engine::local::Profile;
 use interlock_engine::replica::{record_at, subject_evidence};
-use interlock_engine::timeline::{Coverage, Setting, View, attributes};
+use interlock_engine::timeline::{Coverage, EvaluationContext, Perspective, attributes};
 use interlock_record::Time;
 use interlock_wire::v1;
 use tokio::time::Instant;
@@ -23,7 +23,7 @@ pub struct FirstRecord(Mutex<Option<(Time, Instant)>>);
 
 impl FirstRecord {
     /// [`Time::MAX`] while there is no record.
-    fn time(&self, ledger: &dyn Ledger, charters: &Charters) -> Result<Time, LedgerFault> {
+    fn time(&self, ledger: &dyn Ledger, charters: &Charters) -> Result<Time, LedgerError> {
         let cache = || self.0.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some((time, _)) = cache().filter(|(_, read)| read.elapsed() < FIRST_RECORD_TTL) {
             return Ok(time);
@@ -46,13 +46,13 @@ impl Services {
         ledger: &dyn Ledger,
         profile: &Profile,
         at: Time,
-    ) -> Result<Option<v1::Attributes>, LedgerFault> {
+    ) -> Result<Option<v1::Attributes>, LedgerError> {
         let charters = self.charters.now();
         let documents =
             profile.identifiers.iter().filter(|it| it.id_type.is_none() || it.is_document());
         let read = |tag| Ok(subject_evidence(ledger, &charters, tag)?.evidence);
         let tags = documents.flat_map(|it| it.all.iter().copied());
-        let evidence = tags.map(read).collect::<Result<Vec<_>, LedgerFault>>()?;
+        let evidence = tags.map(read).collect::<Result<Vec<_>, LedgerError>>()?;
         if evidence.is_empty() {
             return Ok(None);
         }
@@ -64,7 +64,7 @@ impl Services {
                 .map_or(Time::MAX, |it| it.effective_from.unwrap_or(first).max(first)),
         };
         let (policies, members) = (charters.policies(), charters.member_ids());
-        let setting = Setting { policies, members, view: View::Consortium };
+        let setting = EvaluationContext { policies, members, view: Perspective::Consortium };
         Ok(Some(attributes(&setting, &evidence.iter().collect::<Vec<_>>(), coverage, at).into()))
     }
 }

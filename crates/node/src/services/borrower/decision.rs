@@ -6,7 +6,7 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use interlock_engine::ledger::rows::{LocalRow, measure};
-use interlock_engine::local::{ActKind, Ground, LocalSettings, Profile, TagRows};
+use interlock_engine::local::{ActKind, ApplyInputs, LocalSettings, Profile, TagRows};
 use interlock_record::{Measure, Span, SubjectTag, Time};
 use interlock_wire::{sentence_and_code, timestamp, v1};
 
@@ -235,8 +235,8 @@ impl<'a> PersonDecision<'a> {
         changes.skip(1).filter_map(|at| Some((at, measure(at)?))).find(|(_, then)| *then != now)
     }
 
-    fn ground<'b>(&'b self, tag: &'b TagDecision<'a>) -> Ground<'b> {
-        Ground { scope: tag.rows.scope(), policies: &self.view.policies, local: tag.local() }
+    fn ground<'b>(&'b self, tag: &'b TagDecision<'a>) -> ApplyInputs<'b> {
+        ApplyInputs { scope: tag.rows.scope(), policies: &self.view.policies, local: tag.local() }
     }
 
     /// Orders tags by their measures, and those without one by when their last measure ended.

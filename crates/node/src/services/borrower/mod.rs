@@ -14,10 +14,10 @@ mod resolver;
 use std::collections::BTreeMap;
 
 use interlock_engine::evidence::Evidence;
-use interlock_engine::ledger::{Ledger, LedgerFault};
+use interlock_engine::ledger::{Ledger, LedgerError};
 use interlock_engine::local::{IdentifierTags, Profile};
 use interlock_engine::replica::{SubjectEvidence, subject_evidence};
-use interlock_engine::timeline::{Setting, View, activity_counts};
+use interlock_engine::timeline::{EvaluationContext, Perspective, activity_counts};
 use interlock_record::{SubjectTag, Time};
 use interlock_wire::v1;
 use tonic::Status;
@@ -81,7 +81,7 @@ impl Borrower {
 
 impl Services {
     /// Reads a borrower's rows, including those of the registered customer. Blocks.
-    pub(super) fn profile(&self, borrower: &Borrower) -> Result<Profile, LedgerFault> {
+    pub(super) fn profile(&self, borrower: &Borrower) -> Result<Profile, LedgerError> {
         self.profile_in(&self.store, borrower)
     }
 
@@ -90,13 +90,13 @@ impl Services {
         &self,
         ledger: &dyn Ledger,
         borrower: &Borrower,
-    ) -> Result<Profile, LedgerFault> {
+    ) -> Result<Profile, LedgerError> {
         Profile::read(ledger, &borrower.identifiers, borrower.customer.as_deref(), self.epoch())
             .inspect(|profile| _ = warning::note(self.customer_gap(profile)))
     }
 
     /// Reads the evidence under all of a person's tags. Blocks.
-    pub(super) fn evidence(&self, profile: &Profile) -> Result<PersonEvidence, LedgerFault> {
+    pub(super) fn evidence(&self, profile: &Profile) -> Result<PersonEvidence, LedgerError> {
         let charters = self.charters.now();
         let read = |tag| Ok((tag, subject_evidence(&self.store, &charters, tag)?));
         profile.subjects().into_iter().map(read).collect()
@@ -110,7 +110,7 @@ impl Services {
         profile: &Profile,
         recorded: SubjectTag,
         at: Time,
-    ) -> Result<v1::ActivityCounts, LedgerFault> {
+    ) -> Result<v1::ActivityCounts, LedgerError> {
         let charters = self.charters.now();
         // Any tag of a customer registered without types may be a document.
         let may_be_document = |it: &IdentifierTags| {
@@ -126,16 +126,16 @@ impl Services {
                 .activities
                 .extend(subject_evidence(ledger, &charters, *tag)?.evidence.activities);
         }
-        let setting = Setting {
+        let setting = EvaluationContext {
             policies: charters.policies(),
             members: charters.member_ids(),
-            view: View::Consortium,
+            view: Perspective::Consortium,
         };
         Ok(responses::activity_counts(&activity_counts(&setting, &merged, at)))
     }
 
     /// Appends the other identifiers of the customer that the borrower is. Blocks.
-    pub(super) fn expand(&self, borrower: Borrower) -> Result<Borrower, LedgerFault> {
+    pub(super) fn expand(&self, borrower: Borrower) -> Result<Borrower, LedgerError> {
         let profile = self.profile(&borrower)?;
         let gap = borrower.gap.or_else(|| self.customer_gap(&profile));
         Ok(Borrower { identifiers: profile.identifiers, gap, ..borrower })

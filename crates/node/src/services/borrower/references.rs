@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_engine::replica::Request;
+use interlock_engine::replica::IdempotencyKey;
 use interlock_record::characters::ascii_form;
 use interlock_record::{IdType, Normalised, SubjectTag, has_id_number, normalise, tag};
 use interlock_wire::Violations;
@@ -100,7 +100,7 @@ impl Resolver {
         method: &str,
         key: String,
         request: &impl Message,
-    ) -> Option<Request> {
+    ) -> Option<IdempotencyKey> {
         let mut idempotency = requests::idempotency(&self.peppers, method, key, request)?;
         for (epoch, _) in self.peppers.all() {
             for rules in BTreeSet::from([self.first_rules, self.rules]) {

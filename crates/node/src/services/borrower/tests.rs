@@ -1,4 +1,4 @@
-use interlock_engine::replica::Request;
+use interlock_engine::replica::IdempotencyKey;
 use interlock_record::Pepper;
 use interlock_wire::Violations;
 use interlock_wire::v1::IdType::{Device, Passport, Phone};
@@ -7,7 +7,7 @@ use super::*;
 use crate::peppers::Peppers;
 
 /// Resolves a borrower at a node whose peppers go up to `epoch`.
-fn resolve(epoch: u8, rules: u32, given: &[(v1::IdType, &str)]) -> (Borrower, Request) {
+fn resolve(epoch: u8, rules: u32, given: &[(v1::IdType, &str)]) -> (Borrower, IdempotencyKey) {
     let identifiers = given.iter().map(|&(id_type, value)| v1::Identifier {
         id_type: id_type.into(),
         by: Some(v1::identifier::By::Value(value.to_owned())),

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
-use interlock_engine::ledger::{Column, Ledger as _, LedgerFault, number_key};
+use interlock_engine::ledger::{Column, Ledger as _, LedgerError, number_key};
 use interlock_engine::local::AuditDetail;
 use interlock_record::{Measure, SubjectTag, Time};
 
@@ -46,7 +46,7 @@ pub(super) fn remedy_detail(measure: Measure, ended: Time) -> String {
 }
 
 impl Summary for AuditIndex {
-    fn step(&mut self, services: &Services) -> Result<Progress, LedgerFault> {
+    fn step(&mut self, services: &Services) -> Result<Progress, LedgerError> {
         let from = number_key(self.last + 1);
         let rows = services.store.range_from(Column::Audit, &from, ROWS_PER_STEP)?;
         for (key, value) in &rows {

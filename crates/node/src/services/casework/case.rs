@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 use std::iter::once;
 
-use interlock_engine::ledger::{Column, Ledger as _, LedgerFault, number_key};
-use interlock_engine::local::{Act, AuditDetail, Profile, TagRows};
+use interlock_engine::ledger::{Column, Ledger as _, LedgerError, number_key};
+use interlock_engine::local::{AuditDetail, ManualAction, Profile, TagRows};
 use interlock_i18n::Language;
 use interlock_record::{SubjectTag, Time};
 use interlock_wire::v1::Role;
@@ -48,7 +48,7 @@ impl Services {
     }
 
     /// Prefers the registered customer, whose tags follow a pepper rotation.
-    fn borrower_of_loan(&self, number: &str) -> Result<Option<v1::Borrower>, LedgerFault> {
+    fn borrower_of_loan(&self, number: &str) -> Result<Option<v1::Borrower>, LedgerError> {
         let charters = self.charters.now();
         let Some(loan) = self.evidence_reader(&charters).loan(number)? else { return Ok(None) };
         let identifiers = loan.identifiers();
@@ -126,7 +126,7 @@ impl Services {
         &self,
         borrower: &Borrower,
         at: Time,
-    ) -> Result<(v1::GetCaseResponse, Search), LedgerFault> {
+    ) -> Result<(v1::GetCaseResponse, Search), LedgerError> {
         // Read first: an action that is committed meanwhile must count as unseen.
         let audit_head = self.audit_head()?.number;
         let mut explanation = self.explanation(borrower, at, (None, MAX_LISTED))?;
@@ -167,7 +167,7 @@ impl Services {
         &self,
         profile: &Profile,
         at: Time,
-    ) -> Result<Vec<v1::CustomerDecision>, LedgerFault> {
+    ) -> Result<Vec<v1::CustomerDecision>, LedgerError> {
         let references: BTreeSet<_> = profile.tags.iter().flat_map(TagRows::references).collect();
         let decide = |reference: &String| {
             let borrower = Borrower::of_customer(reference);
@@ -220,7 +220,8 @@ fn keep_latest<T>(list: &mut Vec<T>, time: fn(&T) -> Option<prost_types::Timesta
 /// Fills in the measure and end of a manual action from its detail, such as `at most REVIEW until
 /// TIME`. Once the action has ended, only the journal has them otherwise.
 fn with_terms(mut action: v1::PersonAction) -> v1::PersonAction {
-    if let Some(entry) = action.entry.as_ref().filter(|it| Act::NAMES.contains(&&*it.act)) {
+    if let Some(entry) = action.entry.as_ref().filter(|it| ManualAction::NAMES.contains(&&*it.act))
+    {
         let detail = AuditDetail(&entry.detail);
         action.measure = detail.measure().map(measure_number);
         action.until = detail.time_after("until").map(timestamp);

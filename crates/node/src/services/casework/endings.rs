@@ -8,7 +8,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use interlock_engine::ledger::rows::{DecisionRow, measure};
-use interlock_engine::ledger::{LedgerFault, decision_of};
+use interlock_engine::ledger::{LedgerError, decision_of};
 use interlock_engine::replica::{
     EndCause, Ending, EntryFilter, JournalEntry, JournalEvent, LocalEvent, ending, subject_evidence,
 };
@@ -73,7 +73,7 @@ enum Verdict {
 }
 
 impl Summary for Endings {
-    fn step(&mut self, services: &Services) -> Result<Progress, LedgerFault> {
+    fn step(&mut self, services: &Services) -> Result<Progress, LedgerError> {
         let first_day = self.prune(services);
         let (entries, progress) = self.cursor.next(services, EntryFilter::Changes)?;
         for entry in &entries {
@@ -107,7 +107,7 @@ impl Endings {
         services: &Services,
         entry: &JournalEntry,
         first_day: Date,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         let changed = match &entry.event {
             &JournalEvent::Local(LocalEvent::Applied { subject, from, to, at, .. }) => {
                 let day = services.date_of(entry.recorded_at);
@@ -135,7 +135,7 @@ impl Endings {
         undecided.into_iter().try_for_each(|lifted| self.judge(services, lifted))
     }
 
-    fn judge(&mut self, services: &Services, lifted: Lifted) -> Result<(), LedgerFault> {
+    fn judge(&mut self, services: &Services, lifted: Lifted) -> Result<(), LedgerError> {
         match services.verdict(&lifted)? {
             Verdict::Justified => {}
             Verdict::Undecided if self.undecided.len() >= MAX_KEPT => self.overflow(lifted),
@@ -175,7 +175,7 @@ impl Endings {
 
 impl Services {
     /// Whether a measure rested on a mistake, by what is known now. Blocks.
-    fn verdict(&self, lifted: &Lifted) -> Result<Verdict, LedgerFault> {
+    fn verdict(&self, lifted: &Lifted) -> Result<Verdict, LedgerError> {
         let &Lifted { subject, measure: from, at, .. } = lifted;
         let Some(row) = decision_of(&self.store, subject)? else { return Ok(Verdict::Justified) };
         let since = enforced_since(&row, lifted);
@@ -207,14 +207,14 @@ impl Services {
         &self,
         subject: SubjectTag,
         flag: StatementId,
-    ) -> Result<Option<(Time, v1::EndedBecause)>, LedgerFault> {
+    ) -> Result<Option<(Time, v1::EndedBecause)>, LedgerError> {
         let known = subject_evidence(&self.store, &self.charters.now(), subject)?;
         let index = known.ids.flags.iter().position(|id| *id == flag);
         Ok(index.and_then(|index| self.taken_back(&known)[index]))
     }
 
     /// The subject's customers, except those whom another identifier kept under the measure.
-    fn relieved_customers(&self, lifted: &Lifted) -> Result<Vec<String>, LedgerFault> {
+    fn relieved_customers(&self, lifted: &Lifted) -> Result<Vec<String>, LedgerError> {
         let mut relieved = Vec::new();
         for reference in self.references(lifted.subject)? {
             let profile = self.profile(&Borrower::of_customer(&reference))?;

@@ -3,7 +3,7 @@
 use std::sync::{Arc, Once};
 use std::time::Duration;
 
-use interlock_engine::ledger::LedgerFault;
+use interlock_engine::ledger::LedgerError;
 use interlock_engine::replica::{EntryFilter, JournalEntry, read_retained_journal};
 use interlock_record::{Span, Time};
 use jiff::Timestamp;
@@ -34,7 +34,7 @@ pub(super) enum Progress {
 /// State that is derived from a log in the store.
 pub(super) trait Summary: Default + Send + 'static {
     /// Reads at most [`ROWS_PER_STEP`] further entries. Blocks.
-    fn step(&mut self, services: &Services) -> Result<Progress, LedgerFault>;
+    fn step(&mut self, services: &Services) -> Result<Progress, LedgerError>;
 }
 
 /// A summary and its background task.
@@ -116,7 +116,7 @@ impl JournalCursor {
         &mut self,
         services: &Services,
         filter: EntryFilter,
-    ) -> Result<(Vec<JournalEntry>, Progress), LedgerFault> {
+    ) -> Result<(Vec<JournalEntry>, Progress), LedgerError> {
         let end = *services.writer.watch_journal().borrow();
         let last = match self.last {
             Some(last) => last,

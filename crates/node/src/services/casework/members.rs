@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use interlock_engine::ledger::LedgerFault;
+use interlock_engine::ledger::LedgerError;
 use interlock_engine::replica::{
     EntryFilter, JournalEntry, JournalEvent, SubjectEvidence, journal_floor, read_retained_journal,
     record_at, subject_evidence,
@@ -52,7 +52,7 @@ struct RecallScan {
 }
 
 impl Summary for MemberTally {
-    fn step(&mut self, services: &Services) -> Result<Progress, LedgerFault> {
+    fn step(&mut self, services: &Services) -> Result<Progress, LedgerError> {
         if let Some(recall) = self.recalls.pop_front() {
             self.scan_recall(services, recall)?;
             return Ok(Progress::Behind);
@@ -74,7 +74,7 @@ impl MemberTally {
         self.counts.entry((day, member)).or_default()
     }
 
-    fn read(&mut self, services: &Services, entry: &JournalEntry) -> Result<(), LedgerFault> {
+    fn read(&mut self, services: &Services, entry: &JournalEntry) -> Result<(), LedgerError> {
         let JournalEvent::Statement { kind, id, subject, feed, sequence, place } = entry.event
         else {
             return Ok(());
@@ -127,7 +127,7 @@ impl MemberTally {
         &mut self,
         services: &Services,
         mut scan: RecallScan,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         let (entries, progress) = scan.cursor.next(services, EntryFilter::All)?;
         for entry in entries.iter().filter(|entry| entry.number < scan.end) {
             if let JournalEvent::Statement { kind: "flag", id, subject, feed, .. } = entry.event
@@ -182,7 +182,7 @@ impl Services {
         &self,
         id: StatementId,
         subject: Option<SubjectTag>,
-    ) -> Result<SubjectEvidence, LedgerFault> {
+    ) -> Result<SubjectEvidence, LedgerError> {
         match subject {
             Some(subject) => subject_evidence(&self.store, &self.charters.now(), subject),
             None => self.evidence_with(id),
@@ -193,7 +193,7 @@ impl Services {
     fn recall_of_mistakes(
         &self,
         (feed, sequence, index): (FeedId, u64, u32),
-    ) -> Result<Option<(Time, Time)>, LedgerFault> {
+    ) -> Result<Option<(Time, Time)>, LedgerError> {
         let Some(row) = record_at(&self.store, feed, sequence)? else { return Ok(None) };
         let record = row.verified()?;
         let bytes = record.signed().body.get(index as usize).and_then(Entry::statement);

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use interlock_engine::ledger::{Column, DisputeOf, LedgerFault};
-use interlock_engine::local::Person;
+use interlock_engine::ledger::{Column, DisputeOf, LedgerError};
+use interlock_engine::local::Actor;
 use interlock_wire::v1::Role;
 use interlock_wire::{Violations, refusal, refusal_for_now, timestamp, v1};
 use tonic::{Code, Status};
@@ -59,7 +59,7 @@ impl Services {
         Ok(overview)
     }
 
-    fn dispute_counts_by_issuer(&self) -> Result<v1::GetOverviewResponse, LedgerFault> {
+    fn dispute_counts_by_issuer(&self) -> Result<v1::GetOverviewResponse, LedgerError> {
         let (mut own_disputes, mut other_disputes) = (0, 0);
         self.store.scan(Column::Disputes, |key, _| {
             let is_own = key.first() == Some(&(DisputeOf::Own as u8));
@@ -69,7 +69,7 @@ impl Services {
         Ok(v1::GetOverviewResponse { own_disputes, other_disputes, ..Default::default() })
     }
 
-    fn queue_length(&self) -> Result<u64, LedgerFault> {
+    fn queue_length(&self) -> Result<u64, LedgerError> {
         let mut length = 0;
         self.store.scan(Column::Queue, |_, _| {
             length += 1;
@@ -92,7 +92,7 @@ impl Services {
         tokio::spawn(mark).await.map_err(|_| shutting_down())?
     }
 
-    async fn mark_once(&self, id: u64, person: Person) -> Result<(), Status> {
+    async fn mark_once(&self, id: u64, person: Actor) -> Result<(), Status> {
         let _marking = self.summaries.marking.lock().await;
         let (endings, of_journal) = self.summaries.endings.read(self).await?;
         let start = self.now().minus(WINDOW);

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::ledger::rows::{CustomerRow, MembershipRow};
-use interlock_engine::ledger::{Ledger as _, LedgerFault, customer_key};
+use interlock_engine::ledger::{Ledger as _, LedgerError, customer_key};
 use interlock_engine::local::Profile;
 use interlock_engine::replica::CustomerDraft;
 use interlock_record::SubjectTag;
@@ -27,7 +27,7 @@ impl Services {
         mut add: v1::AddCustomersResponse,
         customers: &[NewCustomer],
         remove: &[String],
-    ) -> Result<v1::PreviewCustomersResponse, LedgerFault> {
+    ) -> Result<v1::PreviewCustomersResponse, LedgerError> {
         let (mut unchanged, mut moves) = (Vec::new(), BTreeMap::new());
         let applied =
             |reference| self.customer_decision(reference, self.now()).map(|it| it.0.apply);
@@ -74,7 +74,7 @@ impl Services {
         reference: &str,
         row: CustomerRow,
         borrower: &Borrower,
-    ) -> Result<i32, LedgerFault> {
+    ) -> Result<i32, LedgerError> {
         let replaced = customer_key(reference);
         let get = |column, key: &[u8]| {
             if key == replaced { Ok(None) } else { self.store.get(column, key) }

@@ -1,6 +1,6 @@
 //! Converts the outcome of a loan report, with a sentence and a code for each caveat.
 
-use interlock_engine::replica::{LoanCaveat, LoanOutcome, LoanResult, Shortfall};
+use interlock_engine::replica::{LoanCaveat, LoanOutcome, LoanResult, WriteWarning};
 use interlock_record::Statement;
 use interlock_wire::v1::{self, DerivedKind, DiagnosticCode as Code};
 use interlock_wire::{sentence_and_code, timestamp};
@@ -21,9 +21,9 @@ pub(super) fn of(outcome: LoanOutcome, gap: Option<&Gap>, groups: u32) -> v1::Lo
     let (why, why_diagnostic) = match outcome.caveat {
         Some(caveat) => describe(caveat, groups),
         None if outcome.similar_cases.is_empty() => sentence_and_code(gap),
-        None => {
-            sentence_and_code(Some(&NotAchieved(Shortfall::NothingMatched(outcome.similar_cases))))
-        }
+        None => sentence_and_code(Some(&NotAchieved(WriteWarning::NothingMatched(
+            outcome.similar_cases,
+        )))),
     };
     let statements = outcome.statements.iter().enumerate().map(|(index, statement)| {
         let id = outcome.ids.get(index).map(|id| id.0.to_vec());
@@ -80,7 +80,7 @@ fn describe(caveat: LoanCaveat, groups: u32) -> (String, Option<v1::Diagnostic>)
         LoanCaveat::Held(sequence) => return shared(NotCounted::Held { groups, sequence }),
         LoanCaveat::OverQuota(_) => return shared(NotCounted::OverQuota),
         LoanCaveat::NoAppliedMeasure => return shared(NotCounted::NoAppliedMeasure),
-        LoanCaveat::NoCureRule => return sentence_and_code(Some(&NotAchieved(Shortfall::NoCureRule))),
+        LoanCaveat::NoCureRule => return sentence_and_code(Some(&NotAchieved(WriteWarning::NoCureRule))),
         LoanCaveat::NoWeight => (Code::NoWeight.into(), "the policy gives these arrears no weight".into()),
         LoanCaveat::OverDailyLimit => (
             Code::OverDailyLimit.into(),

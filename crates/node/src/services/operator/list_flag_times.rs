@@ -3,7 +3,7 @@
 //! the writer.
 
 use interlock_engine::charter::Charters;
-use interlock_engine::ledger::{Column, LedgerFault, Row};
+use interlock_engine::ledger::{Column, LedgerError, Row};
 use interlock_engine::replica::subject_evidence;
 use interlock_record::{Statement, SubjectTag};
 use interlock_store::Store;
@@ -78,7 +78,7 @@ fn flags_on(
     store: &Store,
     charters: &Charters,
     rows: &[Row],
-) -> Result<Vec<v1::FlagTime>, LedgerFault> {
+) -> Result<Vec<v1::FlagTime>, LedgerError> {
     let mut flags = Vec::new();
     for subject in rows.iter().filter_map(|(key, _)| SubjectTag::from_slice(key)) {
         for placed in subject_evidence(store, charters, subject)?.statements {

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use interlock_engine::ledger::LedgerFault;
+use interlock_engine::ledger::LedgerError;
 use interlock_engine::replica::{
     DecidedMeasure, EntryFilter, JournalEntry, JournalEvent, JournalPage, LocalEvent,
     event_names_lender,
@@ -77,7 +77,7 @@ pub(super) async fn watch_journal(
 fn message(
     services: &Services,
     entry: &JournalEntry,
-) -> Result<v1::WatchJournalResponse, LedgerFault> {
+) -> Result<v1::WatchJournalResponse, LedgerError> {
     let mut detail = detail(&entry.event);
     if let JournalEvent::Statement { feed, .. } = &entry.event
         && feed.member != services.me

@@ -3,11 +3,11 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_engine::ledger::LedgerFault;
+use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::{DecisionRow, measure};
 use interlock_engine::local::{PrincipalReason, Reports};
 use interlock_engine::replica::{SubjectEvidence, disputes_resume_at, ending};
-use interlock_engine::timeline::{ActivityAccount, Setting, View, dispute_of};
+use interlock_engine::timeline::{ActivityAccount, EvaluationContext, Perspective, dispute_of};
 use interlock_record::{IdType, Measure, MemberId, Outcome, Span, SubjectTag, Time};
 use interlock_wire::{timestamp, v1};
 use prost_types::Timestamp;
@@ -29,7 +29,7 @@ impl Services {
         row: Option<&DecisionRow>,
         applied: i32,
         at: Time,
-    ) -> Result<Option<v1::Ending>, LedgerFault> {
+    ) -> Result<Option<v1::Ending>, LedgerError> {
         let Some(row) = row else { return Ok(None) };
         let scope = row.own.as_ref().or(row.consortium.as_ref());
         let steps = scope.map_or(&[][..], |scope| &scope.transitions[..]);
@@ -56,10 +56,14 @@ impl Services {
         all: &PersonEvidence,
         decision: &v1::SubjectDecision,
         at: Time,
-    ) -> Result<v1::BorrowerPart, LedgerFault> {
+    ) -> Result<v1::BorrowerPart, LedgerError> {
         let (charters, view) = (self.charters.now(), self.own_view());
         let members = charters.member_ids();
-        let setting = Setting { policies: &view.policies, members, view: View::Member(self.me) };
+        let setting = EvaluationContext {
+            policies: &view.policies,
+            members,
+            view: Perspective::Member(self.me),
+        };
         let known: Vec<_> = person.tags.iter().map(|tag| &all[&tag.rows.tag]).collect();
         let mut reports = Reports::new(&setting, self.me, at);
         for (tag, known) in person.tags.iter().zip(&known) {
@@ -128,7 +132,7 @@ impl Services {
         &self,
         part: &mut v1::BorrowerPart,
         at: Time,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         if (!part.disputable_flags.is_empty() || part.disputable_activities > 0)
             && let Some(reset) = disputes_resume_at(&self.store, &self.charters.now(), self.me, at)?
         {
@@ -174,7 +178,7 @@ impl Services {
         reports: &Reports<'_>,
         known: &[&SubjectEvidence],
         at: Time,
-    ) -> Result<Vec<v1::BorrowerDispute>, LedgerFault> {
+    ) -> Result<Vec<v1::BorrowerDispute>, LedgerError> {
         let mut shown = Vec::new();
         for (tag, known) in reports.tags.iter().zip(known) {
             for dispute in tag.disputes.all().filter(|dispute| dispute.since() <= at) {
@@ -248,7 +252,7 @@ fn met_rules(reports: &Reports<'_>) -> Vec<v1::ActivityAccount> {
 /// The disputes of applications and loans, without names. Those that were opened together and have
 /// the same result form one entry.
 fn activity_disputes(
-    setting: &Setting<'_>,
+    setting: &EvaluationContext<'_>,
     reports: &Reports<'_>,
     at: Time,
 ) -> Vec<v1::BorrowerDispute> {

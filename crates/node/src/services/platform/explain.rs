@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use interlock_engine::ledger::rows::LocalRow;
-use interlock_engine::ledger::{LedgerFault, decision_of};
+use interlock_engine::ledger::{LedgerError, decision_of};
 use interlock_engine::replica::{SubjectEvidence, case_number, notice_ref};
-use interlock_engine::timeline::{Explanation, Setting, View, explain};
+use interlock_engine::timeline::{EvaluationContext, Explanation, Perspective, explain};
 use interlock_record::{Position, StatementId, SubjectTag, Time};
 use interlock_wire::{timestamp, v1};
 
@@ -22,7 +22,7 @@ impl Services {
         asked: &Borrower,
         at: Time,
         (after, size): (Option<Position>, usize),
-    ) -> Result<v1::ExplainResponse, LedgerFault> {
+    ) -> Result<v1::ExplainResponse, LedgerError> {
         let profile = self.profile(asked)?;
         let all = self.evidence(&profile)?;
         let person = self.decide(asked, &profile, Timing::InForce, at);
@@ -73,7 +73,7 @@ impl Services {
         all: &PersonEvidence,
         at: Time,
         (after, size): (Option<Position>, usize),
-    ) -> Result<(Vec<v1::FlagAccount>, String), LedgerFault> {
+    ) -> Result<(Vec<v1::FlagAccount>, String), LedgerError> {
         let mut merged = BTreeMap::new();
         for (tag, known) in all {
             let positions = known.evidence.flags.iter().map(|flag| flag.position);
@@ -97,7 +97,11 @@ impl Services {
     ) -> (Vec<v1::FlagAccount>, Explanation) {
         let charters = self.charters.now();
         let members = charters.member_ids();
-        let setting = Setting { policies: charters.policies(), members, view: View::Consortium };
+        let setting = EvaluationContext {
+            policies: charters.policies(),
+            members,
+            view: Perspective::Consortium,
+        };
         let explanation = explain(&setting, &known.evidence, at);
         (responses::flag_accounts(known, &explanation.flags), explanation)
     }
@@ -108,7 +112,7 @@ impl Services {
         &self,
         subject: SubjectTag,
         flags: &mut [v1::FlagAccount],
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         let Some(local) = self.row::<LocalRow>(subject)? else { return Ok(()) };
         if local.cases.is_empty() && local.notices.is_empty() {
             return Ok(());

@@ -4,7 +4,7 @@
 use std::collections::HashMap;
 use std::sync::{Arc, OnceLock};
 
-use interlock_engine::ledger::{Column, Ledger, LedgerFault};
+use interlock_engine::ledger::{Column, Ledger, LedgerError};
 use interlock_engine::local::Profile;
 use interlock_engine::replica::Input;
 use interlock_record::{SubjectTag, Time};
@@ -166,13 +166,13 @@ impl Services {
     /// With `evidence`, the answers have attributes from it.
     fn look_up(
         &self,
-        get: &impl Fn(Column, &[u8]) -> Result<Option<Vec<u8>>, LedgerFault>,
+        get: &impl Fn(Column, &[u8]) -> Result<Option<Vec<u8>>, LedgerError>,
         evidence: Option<&dyn Ledger>,
         people: &[Applicant],
         detail: Detail,
         epoch: u32,
         at: Time,
-    ) -> Result<Vec<v1::ApplicantDecision>, LedgerFault> {
+    ) -> Result<Vec<v1::ApplicantDecision>, LedgerError> {
         let answers = people.iter().map(|person| {
             let borrower = &person.borrower;
             let mut profile = Profile::read_with(
@@ -200,7 +200,7 @@ impl Services {
         detail: Detail,
         epoch: u32,
         at: Time,
-    ) -> Result<Vec<v1::ApplicantDecision>, LedgerFault> {
+    ) -> Result<Vec<v1::ApplicantDecision>, LedgerError> {
         let keys: Vec<&[u8]> = tags.iter().map(|tag| tag.0.as_slice()).collect();
         let decisions = self.store.get_many(Column::Decisions, &keys)?;
         let locals = self.store.get_many(Column::Local, &keys)?;

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, btree_map};
 
 use interlock_engine::charter::Charters;
 use interlock_engine::ledger::rows::HeadRow;
-use interlock_engine::ledger::{Column, Ledger as _, LedgerFault, feed_key};
+use interlock_engine::ledger::{Column, Ledger as _, LedgerError, feed_key};
 use interlock_engine::replica::{
     SubjectEvidence, is_case, record_at, subject_evidence, subject_of,
 };
@@ -48,7 +48,7 @@ pub(super) struct OwnFlags {
 
 impl Services {
     /// Flags of this node's member, the latest first.
-    pub(super) fn own_flags(&self, asked: &OwnFlags) -> Result<v1::ListFlagsResponse, LedgerFault> {
+    pub(super) fn own_flags(&self, asked: &OwnFlags) -> Result<v1::ListFlagsResponse, LedgerError> {
         let charters = self.charters.now();
         let feed_ended = charters.feed(self.feed).is_some_and(|feed| feed.last.is_some());
         let mut listed = v1::ListFlagsResponse { feed_ended, ..v1::ListFlagsResponse::default() };
@@ -70,7 +70,7 @@ impl Services {
         asked: &OwnFlags,
         feeds: &[FeedId],
         listed: &mut v1::ListFlagsResponse,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         let mut merged = BTreeMap::new();
         for (subject, known) in self.evidence(&self.profile(borrower)?)? {
             let flags = known.statements.iter().filter(|placed| {
@@ -99,7 +99,7 @@ impl Services {
         asked: &OwnFlags,
         feeds: Vec<FeedId>,
         listed: &mut v1::ListFlagsResponse,
-    ) -> Result<(), LedgerFault> {
+    ) -> Result<(), LedgerError> {
         let charters = self.charters.now();
         let mut accounts = AccountsBySubject::new();
         let mut records = LatestRecords::of(&self.store, feeds, asked.before)?;
@@ -136,7 +136,7 @@ impl Services {
     pub(in crate::services) fn flags_by_id(
         &self,
         ids: &[StatementId],
-    ) -> Result<Vec<v1::FlagAccount>, LedgerFault> {
+    ) -> Result<Vec<v1::FlagAccount>, LedgerError> {
         let mut accounts = AccountsBySubject::new();
         let mut found = Vec::new();
         for id in ids {
@@ -154,7 +154,7 @@ impl Services {
         subject: SubjectTag,
         filter: impl Fn(&v1::FlagAccount) -> bool,
         known: &'a mut AccountsBySubject,
-    ) -> Result<Option<&'a v1::FlagAccount>, LedgerFault> {
+    ) -> Result<Option<&'a v1::FlagAccount>, LedgerError> {
         let accounts = match known.entry(subject) {
             btree_map::Entry::Occupied(entry) => entry.into_mut(),
             btree_map::Entry::Vacant(entry) => {
@@ -176,7 +176,7 @@ impl Services {
         &self,
         subject: SubjectTag,
         known: &SubjectEvidence,
-    ) -> Result<Vec<v1::FlagAccount>, LedgerFault> {
+    ) -> Result<Vec<v1::FlagAccount>, LedgerError> {
         let (mut accounts, _) = self.flag_accounts(known, self.now());
         self.show_cases(subject, &mut accounts)?;
         Ok(accounts)
@@ -234,16 +234,16 @@ impl<'a> LatestRecords<'a> {
         store: &'a Store,
         feeds: Vec<FeedId>,
         last: Option<Position>,
-    ) -> Result<Self, LedgerFault> {
+    ) -> Result<Self, LedgerError> {
         let first = |feed| {
             let head = head(store, feed)?;
             last.map_or(Ok(head), |last| last_until(store, feed, head, last.time))
         };
         let begun = feeds.into_iter().map(|feed| Ok((feed, first(feed)?, None)));
-        Ok(Self { store, feeds: begun.collect::<Result<_, LedgerFault>>()? })
+        Ok(Self { store, feeds: begun.collect::<Result<_, LedgerError>>()? })
     }
 
-    fn next(&mut self) -> Result<Option<VerifiedRecord>, LedgerFault> {
+    fn next(&mut self) -> Result<Option<VerifiedRecord>, LedgerError> {
         for (feed, next, read) in &mut self.feeds {
             while read.is_none() && *next > 0 {
                 let row = record_at(self.store, *feed, *next)?;
@@ -258,7 +258,7 @@ impl<'a> LatestRecords<'a> {
 }
 
 /// The number of a feed's last record that is not later than `time`. Times rise along a feed.
-fn last_until(store: &Store, feed: FeedId, head: u64, time: Time) -> Result<u64, LedgerFault> {
+fn last_until(store: &Store, feed: FeedId, head: u64, time: Time) -> Result<u64, LedgerError> {
     let (mut until, mut later) = (0, head + 1);
     while later - until > 1 {
         let middle = until + (later - until) / 2;
@@ -274,7 +274,7 @@ fn last_until(store: &Store, feed: FeedId, head: u64, time: Time) -> Result<u64,
 }
 
 /// The number of a feed's last record; 0: it has none.
-fn head(store: &Store, feed: FeedId) -> Result<u64, LedgerFault> {
+fn head(store: &Store, feed: FeedId) -> Result<u64, LedgerError> {
     let Some(row) = store.get(Column::Heads, &feed_key(feed))? else { return Ok(0) };
     let head = decode_row::<HeadRow>(&row)?.head;
     Ok(FeedHead::from_bytes(&head).map_or(0, |head| head.sequence))

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_engine::ledger::LedgerFault;
+use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::LocalRow;
 use interlock_engine::replica::{RecallPreview, case_number, preview_recall};
 use interlock_record::{Flag, Measure, Recall, StatementId};
@@ -43,7 +43,7 @@ async fn send(
             let by = (this.me, &recall);
             let found = preview_recall(&this.store, &charters, by, (&from, &mut seen), this.now())?;
             let replaced = found.replaced.iter().map(|(id, flag)| this.again(*id, flag));
-            let replaced = replaced.collect::<Result<Vec<_>, LedgerFault>>()?;
+            let replaced = replaced.collect::<Result<Vec<_>, LedgerError>>()?;
             Ok(((found, replaced), seen))
         })
         .await?;
@@ -76,7 +76,7 @@ async fn send(
 
 impl Services {
     /// What raises a flag again.
-    fn again(&self, id: StatementId, flag: &Flag) -> Result<v1::FlagDraft, LedgerFault> {
+    fn again(&self, id: StatementId, flag: &Flag) -> Result<v1::FlagDraft, LedgerError> {
         let signed = flag.case_ref.clone().unwrap_or_default();
         let local = self.row::<LocalRow>(flag.subject)?.unwrap_or_default();
         let case = case_number(&self.store, &local, (id, &signed))?;

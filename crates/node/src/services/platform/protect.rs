@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use interlock_engine::ledger::LedgerFault;
+use interlock_engine::ledger::LedgerError;
 use interlock_engine::local::IdentifierTags;
 use interlock_engine::replica::{OBSERVED_WHEN_SIGNED, record_at, subject_evidence};
-use interlock_engine::timeline::{Setting, View, over_at};
+use interlock_engine::timeline::{EvaluationContext, Perspective, over_at};
 use interlock_record::{
     Digest, FeedId, Flag, Measure, Position, Reason, Severity, Statement, SubjectTag, Withdraw,
     WithdrawCause,
@@ -93,12 +93,12 @@ impl Services {
 
     /// Withdraws this member's markers under all of the borrower's tags, and under those that were
     /// marked together with them. Blocks.
-    fn marker_withdrawals(&self, borrower: &Borrower) -> Result<Vec<Draft>, LedgerFault> {
+    fn marker_withdrawals(&self, borrower: &Borrower) -> Result<Vec<Draft>, LedgerError> {
         let charters = self.charters.now();
-        let setting = Setting {
+        let setting = EvaluationContext {
             policies: charters.policies(),
             members: charters.member_ids(),
-            view: View::Consortium,
+            view: Perspective::Consortium,
         };
         let mut drafts = Vec::new();
         let mut pending: BTreeSet<_> = borrower.tags().collect();
@@ -136,7 +136,7 @@ impl Services {
     }
 
     /// The tags that one call marked, given one of its markers. Blocks.
-    fn marked_with(&self, marker: Position) -> Result<Vec<SubjectTag>, LedgerFault> {
+    fn marked_with(&self, marker: Position) -> Result<Vec<SubjectTag>, LedgerError> {
         let feed = FeedId { member: marker.member, number: marker.feed };
         let Some(row) = record_at(&self.store, feed, marker.sequence)? else {
             return Ok(Vec::new());

@@ -2,7 +2,7 @@
 //! `WatchDecisions` with `customers`.
 
 use interlock_engine::ledger::rows::LocalRow;
-use interlock_engine::ledger::{LedgerFault, Row, reference_of_key};
+use interlock_engine::ledger::{LedgerError, Row, reference_of_key};
 use interlock_engine::replica::{JournalEvent, JournalPage, LocalEvent};
 use interlock_record::{Measure, SubjectTag};
 use interlock_wire::v1;
@@ -15,7 +15,7 @@ pub(super) fn customers_state(
     services: &Services,
     filter: &Filter,
     rows: &[Row],
-) -> Result<Vec<v1::SubjectDecision>, LedgerFault> {
+) -> Result<Vec<v1::SubjectDecision>, LedgerError> {
     let at = services.now();
     let mut state = Vec::new();
     for (key, _) in rows {
@@ -50,7 +50,7 @@ pub(super) fn customers_events(
     services: &Services,
     filter: &Filter,
     page: &JournalPage,
-) -> Result<Vec<(u64, v1::DecisionEvent)>, LedgerFault> {
+) -> Result<Vec<(u64, v1::DecisionEvent)>, LedgerError> {
     let mut events = Vec::new();
     for entry in &page.entries {
         let (event, named) = match &entry.event {

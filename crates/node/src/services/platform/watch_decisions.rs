@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use interlock_engine::ledger::rows::{DecisionRow, LocalRow, measure};
-use interlock_engine::ledger::{CUSTOMERS, Column, LedgerFault, Row};
+use interlock_engine::ledger::{CUSTOMERS, Column, LedgerError, Row};
 use interlock_engine::replica::{
     DecidedMeasure, EntryFilter, JournalEntry, JournalEvent, JournalPage, LocalEvent,
 };
@@ -231,7 +231,7 @@ fn wanted_decisions(
     services: &Services,
     filter: &Filter,
     rows: &[Row],
-) -> Result<Vec<v1::SubjectDecision>, LedgerFault> {
+) -> Result<Vec<v1::SubjectDecision>, LedgerError> {
     let at = services.now();
     let view = services.own_view();
     let mut decisions = Vec::new();

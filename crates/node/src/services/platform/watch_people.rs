@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, PoisonError};
 
-use interlock_engine::ledger::LedgerFault;
+use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::LocalRow;
 use interlock_engine::local::Profile;
 use interlock_engine::replica::{JournalEntry, JournalEvent, JournalPage, LocalEvent};
@@ -48,7 +48,7 @@ impl WatchedPeople {
         &self,
         services: &Services,
         filter: &Filter,
-    ) -> Result<Vec<v1::SubjectDecision>, LedgerFault> {
+    ) -> Result<Vec<v1::SubjectDecision>, LedgerError> {
         let mut people = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let mut state = BTreeMap::new();
         for index in 0..people.all.len() {
@@ -78,7 +78,7 @@ impl WatchedPeople {
         services: &Services,
         filter: &Filter,
         page: &JournalPage,
-    ) -> Result<Vec<(u64, v1::DecisionEvent)>, LedgerFault> {
+    ) -> Result<Vec<(u64, v1::DecisionEvent)>, LedgerError> {
         let mut people = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let mut all = Vec::new();
         for entry in &page.entries {
@@ -102,7 +102,7 @@ impl WatchedPeople {
 }
 
 impl People {
-    fn profile(&mut self, services: &Services, index: usize) -> Result<Profile, LedgerFault> {
+    fn profile(&mut self, services: &Services, index: usize) -> Result<Profile, LedgerError> {
         let profile = services.profile(&self.all[index].borrower)?;
         for rows in &profile.tags {
             self.by_tag.entry(rows.tag).or_default().insert(index);
@@ -115,7 +115,7 @@ impl People {
         &self,
         services: &Services,
         tag: SubjectTag,
-    ) -> Result<BTreeSet<usize>, LedgerFault> {
+    ) -> Result<BTreeSet<usize>, LedgerError> {
         let mut tags = vec![tag];
         if services.writer.has_customers() {
             for member in services.row::<LocalRow>(tag)?.unwrap_or_default().customers {

@@ -1,7 +1,7 @@
 //! The rows of the exports.
 
 use interlock_engine::ledger::rows::{DecisionRow, LocalRow};
-use interlock_engine::ledger::{CUSTOMERS, Column, LedgerFault, reference_of_key};
+use interlock_engine::ledger::{CUSTOMERS, Column, LedgerError, reference_of_key};
 use interlock_record::SubjectTag;
 use interlock_wire::{time, v1};
 use prost_types::Timestamp;
@@ -89,7 +89,7 @@ impl Services {
         &self,
         subject: SubjectTag,
         row: &DecisionRow,
-    ) -> Result<Option<v1::SubjectDecision>, LedgerFault> {
+    ) -> Result<Option<v1::SubjectDecision>, LedgerError> {
         let (at, local) = (self.now(), self.row::<LocalRow>(subject)?);
         let mut decision =
             responses::subject_decision(&self.own_view(), subject, Some(row), local.as_ref(), at);
@@ -109,7 +109,7 @@ impl Services {
     fn exported_customer(
         &self,
         reference: &str,
-    ) -> Result<Option<v1::SubjectDecision>, LedgerFault> {
+    ) -> Result<Option<v1::SubjectDecision>, LedgerError> {
         let borrower = Borrower::of_customer(reference);
         let profile = self.profile(&borrower)?;
         if profile.tags.is_empty() {
@@ -125,7 +125,7 @@ impl Services {
     pub(in crate::services) fn references(
         &self,
         subject: SubjectTag,
-    ) -> Result<Vec<String>, LedgerFault> {
+    ) -> Result<Vec<String>, LedgerError> {
         let local = self.row::<LocalRow>(subject)?.unwrap_or_default();
         Ok(local.customers.into_iter().map(|customer| customer.reference).collect())
     }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use interlock_engine::evidence::{Activity, recalls};
-use interlock_engine::ledger::{LedgerFault, Row, evidence_of};
+use interlock_engine::ledger::{LedgerError, Row, evidence_of};
 use interlock_engine::replica::{SubjectEvidence, own_case_number, subject_evidence};
 use interlock_engine::timeline::{Disputes, dispute_of};
 use interlock_record::{
@@ -89,7 +89,7 @@ impl Services {
     pub(super) fn involving_me(
         &self,
         rows: &[Row],
-    ) -> impl Iterator<Item = Result<(SubjectTag, SubjectEvidence), LedgerFault>> {
+    ) -> impl Iterator<Item = Result<(SubjectTag, SubjectEvidence), LedgerError>> {
         let charters = self.charters.now();
         let read = move |subject| {
             let stored = evidence_of(&self.store, subject)?.unwrap_or_default();
@@ -126,7 +126,7 @@ impl Services {
         &self,
         subject: SubjectTag,
         known: &SubjectEvidence,
-    ) -> Result<Vec<v1::FlagHistory>, LedgerFault> {
+    ) -> Result<Vec<v1::FlagHistory>, LedgerError> {
         let (mut accounts, _) = self.flag_accounts(known, self.now());
         self.show_cases(subject, &mut accounts)?;
         let flags = known.evidence.flags.iter().zip(accounts).zip(self.taken_back(known));
@@ -151,7 +151,7 @@ impl Services {
         &self,
         subject: SubjectTag,
         known: &SubjectEvidence,
-    ) -> Result<Vec<(Course, v1::DisputeHistory)>, LedgerFault> {
+    ) -> Result<Vec<(Course, v1::DisputeHistory)>, LedgerError> {
         let mut all = self.activity_dispute_histories(subject, known)?;
         for dispute in Disputes::new(self.charters.now().policies(), &known.evidence).all() {
             let flag = &known.evidence.flags[dispute.opened_by.flag];
@@ -176,7 +176,7 @@ impl Services {
         &self,
         subject: SubjectTag,
         known: &SubjectEvidence,
-    ) -> Result<Vec<(Course, v1::DisputeHistory)>, LedgerFault> {
+    ) -> Result<Vec<(Course, v1::DisputeHistory)>, LedgerError> {
         let (mut own, mut others) = (Vec::new(), BTreeMap::new());
         for (activity, id) in known.evidence.activities.iter().zip(&known.ids.activities) {
             let Some(course) = self.activity_course(activity) else { continue };

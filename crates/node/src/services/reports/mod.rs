@@ -9,7 +9,7 @@ mod scan;
 
 use std::iter::once;
 
-use interlock_engine::local::Person;
+use interlock_engine::local::Actor;
 use interlock_record::Time;
 use interlock_wire::v1::reports_server::Reports;
 use interlock_wire::{Violations, v1};
@@ -118,7 +118,7 @@ impl Reports for Services {
 }
 
 impl Services {
-    async fn audit_export(&self, requester: Person, detail: String) -> Result<(), Status> {
+    async fn audit_export(&self, requester: Actor, detail: String) -> Result<(), Status> {
         audit(&self.writer, requester, "EXPORT", None, detail).await
     }
 

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use interlock_engine::ledger::rows::measure;
-use interlock_engine::ledger::{Column, LedgerFault, Row, decision_of};
+use interlock_engine::ledger::{Column, LedgerError, Row, decision_of};
 use interlock_engine::replica::{JournalEntry, JournalEvent, LocalEvent, SubjectEvidence};
 use interlock_record::{CureKind, Measure, Reason, Severity, SubjectTag, Time};
 use interlock_wire::{timestamp, v1};
@@ -129,7 +129,7 @@ impl Services {
         subject: SubjectTag,
         known: &SubjectEvidence,
         period: Period,
-    ) -> Result<Vec<v1::Mistake>, LedgerFault> {
+    ) -> Result<Vec<v1::Mistake>, LedgerError> {
         let mut cases = BTreeMap::new();
         let flags = known.evidence.flags.iter().zip(self.taken_back(known)).enumerate();
         for (index, (flag, taken_back)) in flags {
@@ -162,7 +162,7 @@ impl Services {
         subject: SubjectTag,
         from: Time,
         to: Time,
-    ) -> Result<Measure, LedgerFault> {
+    ) -> Result<Measure, LedgerError> {
         let scope =
             decision_of(&self.store, subject)?.and_then(|row| row.consortium).unwrap_or_default();
         let during =

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use interlock_engine::evidence::assemble;
 use interlock_engine::ledger::rows::{LoanIdentifierRow, LoanRow, StatementRow};
 use interlock_engine::ledger::{
-    Column, LOANS, Ledger as _, LedgerFault, Row, evidence_of, loan_key,
+    Column, LOANS, Ledger as _, LedgerError, Row, evidence_of, loan_key,
 };
 use interlock_engine::local::{IdentifierTags, Profile, TagRows};
 use interlock_engine::replica::{
@@ -157,7 +157,7 @@ impl Search {
         &self,
         services: &Services,
         limit: usize,
-    ) -> Result<Vec<v1::Loan>, LedgerFault> {
+    ) -> Result<Vec<v1::Loan>, LedgerError> {
         let read = |key: &Vec<u8>| match services.store.get(Column::Retention, key)? {
             Some(value) => self.loan(services, key, &value),
             None => Ok(None),
@@ -171,7 +171,7 @@ impl Search {
         services: &Services,
         key: &[u8],
         value: &[u8],
-    ) -> Result<Option<v1::Loan>, LedgerFault> {
+    ) -> Result<Option<v1::Loan>, LedgerError> {
         let row: LoanRow = decode_row(value)?;
         let Some((subject, id_type)) = self.borrower_of(&row) else { return Ok(None) };
         let loan = match self.loan_numbers.get(key) {
@@ -197,7 +197,7 @@ impl Search {
 
 impl Services {
     /// Reads the rows under a person's tags. Blocks.
-    pub(super) fn person_file(&self, mut borrower: Borrower) -> Result<PersonFile, LedgerFault> {
+    pub(super) fn person_file(&self, mut borrower: Borrower) -> Result<PersonFile, LedgerError> {
         // A reference stands for one account, and its documents for all of the person's accounts.
         if borrower.identifiers.iter().any(IdentifierTags::is_document) {
             borrower.customer = None;
@@ -233,7 +233,7 @@ impl Services {
         profile: &Profile,
         person: &PersonDecision<'_>,
         all: &PersonEvidence,
-    ) -> Result<(Part, Search), LedgerFault> {
+    ) -> Result<(Part, Search), LedgerError> {
         let mut found = Part { follow_ups: self.follow_ups(all), ..Part::default() };
         for (subject, known) in all {
             found.flags.extend(self.flag_histories(*subject, known)?);
@@ -257,7 +257,7 @@ impl Services {
         Ok((found, search))
     }
 
-    fn void_statements(&self, all: &PersonEvidence) -> Result<u32, LedgerFault> {
+    fn void_statements(&self, all: &PersonEvidence) -> Result<u32, LedgerError> {
         let mut count = 0;
         for (subject, known) in all {
             let stored = evidence_of(&self.store, *subject)?.unwrap_or_default().statements;
@@ -298,7 +298,7 @@ impl Services {
         &self,
         subject: SubjectTag,
         known: &SubjectEvidence,
-    ) -> Result<Vec<v1::RecordedActivity>, LedgerFault> {
+    ) -> Result<Vec<v1::RecordedActivity>, LedgerError> {
         let activities = known.evidence.activities.iter().zip(&known.ids.activities);
         let own = activities.filter(|(it, _)| it.position.member == self.me).map(|(it, id)| {
             Ok(v1::RecordedActivity {
@@ -312,7 +312,7 @@ impl Services {
         own.collect()
     }
 
-    fn simulated_flags(&self, rows: &TagRows) -> Result<Vec<v1::FlagHistory>, LedgerFault> {
+    fn simulated_flags(&self, rows: &TagRows) -> Result<Vec<v1::FlagHistory>, LedgerError> {
         let stored = rows.local.iter().flat_map(|local| &local.simulated_flags);
         let statements =
             stored.map(|bytes| StatementRow::from_bytes(Column::Local, bytes)?.placed());

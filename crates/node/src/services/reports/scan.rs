@@ -3,7 +3,7 @@
 use std::ops::Range;
 use std::time::Duration;
 
-use interlock_engine::ledger::{LedgerFault, Row};
+use interlock_engine::ledger::{LedgerError, Row};
 use interlock_engine::local::Mode;
 use interlock_engine::replica::{EntryFilter, JournalEntry, read_retained_journal};
 use interlock_record::Time;
@@ -45,7 +45,7 @@ macro_rules! parts {
 parts!(ExportResponse, ReportPersonResponse, ReportMonthResponse);
 
 /// The messages that a step has produced.
-pub(super) type Found<M> = Result<Vec<M>, LedgerFault>;
+pub(super) type Found<M> = Result<Vec<M>, LedgerError>;
 
 /// Reads the store for one client.
 pub(super) struct Scanner<M> {

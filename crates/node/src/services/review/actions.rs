@@ -1,6 +1,6 @@
 //! What all manual actions have in common: whom they are about, who takes them, and the answer.
 
-use interlock_engine::local::{Act, ActKind, ActTarget, IdentifierTags};
+use interlock_engine::local::{ActKind, ActTarget, IdentifierTags, ManualAction};
 use interlock_engine::replica::{ActRequest, Action, Repeated};
 use interlock_record::{Measure, Time};
 use interlock_wire::{Violations, time, v1};
@@ -24,7 +24,7 @@ pub(in crate::services) struct Common<'a> {
 /// The request of a manual action.
 pub(in crate::services) trait ActionRequest: Message {
     fn common(&mut self) -> Common<'_>;
-    fn act(&self, violations: &mut Violations) -> Option<Act>;
+    fn act(&self, violations: &mut Violations) -> Option<ManualAction>;
 }
 
 macro_rules! action_requests {
@@ -36,7 +36,7 @@ macro_rules! action_requests {
                 Common { subject, borrower: borrower.as_mut(), by, why, key, unchanged_since }
             }
 
-            fn act(&self, violations: &mut Violations) -> Option<Act> {
+            fn act(&self, violations: &mut Violations) -> Option<ManualAction> {
                 $read(self, violations)
             }
         }
@@ -94,10 +94,10 @@ impl Services {
     /// After a lift, the answer must show what applies again under every identifier that was covered.
     pub(in crate::services) async fn affected_by(
         &self,
-        act: &Act,
+        act: &ManualAction,
         mut borrower: Borrower,
     ) -> Result<Borrower, Status> {
-        if let (&Act::Lift(kind), false) = (act, borrower.by_tag) {
+        if let (&ManualAction::Lift(kind), false) = (act, borrower.by_tag) {
             let (this, named) = (self.clone(), borrower.clone());
             let covered = read_store(move || Ok(this.profile(&named)?.also_covered(kind))).await?;
             borrower
@@ -138,29 +138,29 @@ impl Services {
     }
 }
 
-fn confirmation(request: &v1::ConfirmRequest, violations: &mut Violations) -> Option<Act> {
+fn confirmation(request: &v1::ConfirmRequest, violations: &mut Violations) -> Option<ManualAction> {
     let (measure, seen_since) = seen(request.measure, request.since.as_ref(), violations)?;
-    Some(Act::Confirm { measure, seen_since })
+    Some(ManualAction::Confirm { measure, seen_since })
 }
 
-fn refusal(request: &v1::RefuseRequest, violations: &mut Violations) -> Option<Act> {
+fn refusal(request: &v1::RefuseRequest, violations: &mut Violations) -> Option<ManualAction> {
     let (measure, seen_since) = seen(request.measure, request.since.as_ref(), violations)?;
-    Some(Act::Refuse { measure, seen_since })
+    Some(ManualAction::Refuse { measure, seen_since })
 }
 
-fn exemption(request: &v1::ExemptRequest, violations: &mut Violations) -> Option<Act> {
+fn exemption(request: &v1::ExemptRequest, violations: &mut Violations) -> Option<ManualAction> {
     let greatest = requests::measure("greatest", request.greatest, violations);
     let until = required_time("until", request.until.as_ref(), violations);
-    Some(Act::Exempt { greatest: greatest?, until: until? })
+    Some(ManualAction::Exempt { greatest: greatest?, until: until? })
 }
 
-fn overriding(request: &v1::OverrideRequest, violations: &mut Violations) -> Option<Act> {
+fn overriding(request: &v1::OverrideRequest, violations: &mut Violations) -> Option<ManualAction> {
     let measure = requests::measure("measure", request.measure, violations);
     let until = required_time("until", request.until.as_ref(), violations);
-    Some(Act::Override { measure: measure?, until: until? })
+    Some(ManualAction::Override { measure: measure?, until: until? })
 }
 
-fn lift(request: &v1::LiftRequest, violations: &mut Violations) -> Option<Act> {
+fn lift(request: &v1::LiftRequest, violations: &mut Violations) -> Option<ManualAction> {
     let kind = match request.kind() {
         v1::ActKind::Exemption => Ok(ActKind::Exemption),
         v1::ActKind::Override => Ok(ActKind::Override),
@@ -168,7 +168,7 @@ fn lift(request: &v1::LiftRequest, violations: &mut Violations) -> Option<Act> {
         v1::ActKind::Refusal => Ok(ActKind::Refusal),
         v1::ActKind::Unspecified => Err("expected a kind of act"),
     };
-    violations.check("kind", kind).map(Act::Lift)
+    violations.check("kind", kind).map(ManualAction::Lift)
 }
 
 /// What a person saw who confirms or refuses: the measure, and since when it was announced.

@@ -1,7 +1,7 @@
 //! Lists open disputes.
 
 use interlock_engine::ledger::rows::{DisputeRow, LocalRow};
-use interlock_engine::ledger::{Column, DisputeOf, KEYS_END, LedgerFault};
+use interlock_engine::ledger::{Column, DisputeOf, KEYS_END, LedgerError};
 use interlock_engine::replica::subject_of;
 use interlock_engine::timeline::Disputes;
 use interlock_record::{Reason, StatementId, Time};
@@ -63,7 +63,7 @@ impl Services {
         limit: usize,
         from: &[u8],
         at: Time,
-    ) -> Result<v1::ListDisputesResponse, LedgerFault> {
+    ) -> Result<v1::ListDisputesResponse, LedgerError> {
         let keep = |row: DisputeRow| filter.matches(&row, self).then_some(row);
         let (rows, next_page) = if let Some(flag) = filter.flag {
             (self.dispute_row_of(flag, at)?.and_then(keep).into_iter().collect(), String::new())
@@ -85,7 +85,7 @@ impl Services {
     }
 
     /// The open dispute that covers a statement. Its row may name a renewal of the flag.
-    fn dispute_row_of(&self, id: StatementId, at: Time) -> Result<Option<DisputeRow>, LedgerFault> {
+    fn dispute_row_of(&self, id: StatementId, at: Time) -> Result<Option<DisputeRow>, LedgerError> {
         let Some(subject) = subject_of(&self.store, id)? else { return Ok(None) };
         let (known, charters) = (self.evidence_with(id)?, self.charters.now());
         let disputes = Disputes::new(charters.policies(), &known.evidence);

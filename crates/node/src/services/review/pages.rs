@@ -1,7 +1,7 @@
 //! Pages of lists: their size, and the key at which the next one begins.
 
 use interlock_engine::ledger::rows::LocalRow;
-use interlock_engine::ledger::{Column, KEYS_END, Ledger, LedgerFault, Row};
+use interlock_engine::ledger::{Column, KEYS_END, Ledger, LedgerError, Row};
 use interlock_record::{Measure, SubjectTag, hex, unhex};
 use interlock_wire::{Violations, v1};
 use tonic::Status;
@@ -46,8 +46,8 @@ pub(super) fn filtered_page<T>(
     ledger: &dyn Ledger,
     (column, from, to): (Column, &[u8], &[u8]),
     limit: usize,
-    select: impl Fn(&[u8], &[u8]) -> Result<Option<T>, LedgerFault>,
-) -> Result<(Vec<T>, String), LedgerFault> {
+    select: impl Fn(&[u8], &[u8]) -> Result<Option<T>, LedgerError>,
+) -> Result<(Vec<T>, String), LedgerError> {
     let (mut selected, mut from, mut scanned) = (Vec::new(), from.to_vec(), 0);
     // Without a filter, the first read fills the page.
     for count in [limit, MAX_SCANNED.saturating_sub(limit)] {
@@ -66,7 +66,7 @@ pub(super) fn filtered_page<T>(
 }
 
 /// A page of acts from rows of which many may have no act.
-pub(super) fn acts_page(rows: &[Row], limit: usize) -> Result<v1::ListLocalResponse, LedgerFault> {
+pub(super) fn acts_page(rows: &[Row], limit: usize) -> Result<v1::ListLocalResponse, LedgerError> {
     let mut listed = v1::ListLocalResponse::default();
     for (read, (key, value)) in (1..).zip(rows) {
         let local = decode_row::<LocalRow>(value)?;
@@ -122,7 +122,7 @@ mod tests {
     struct Numbers(u16);
 
     impl Ledger for Numbers {
-        fn get(&self, _: Column, _: &[u8]) -> Result<Option<Vec<u8>>, LedgerFault> {
+        fn get(&self, _: Column, _: &[u8]) -> Result<Option<Vec<u8>>, LedgerError> {
             Ok(None)
         }
 
@@ -132,7 +132,7 @@ mod tests {
             from: &[u8],
             _: &[u8],
             most: usize,
-        ) -> Result<Vec<Row>, LedgerFault> {
+        ) -> Result<Vec<Row>, LedgerError> {
             let rows = (0..self.0).map(|number| (number.to_be_bytes().to_vec(), Vec::new()));
             Ok(rows.filter(|(key, _)| key.as_slice() >= from).take(most).collect())
         }

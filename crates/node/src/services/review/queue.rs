@@ -2,10 +2,10 @@
 
 use interlock_engine::ledger::rows::{DecisionRow, LocalRow, QueueRow, ScopeRow, measure};
 use interlock_engine::ledger::{
-    Column, KEYS_END, Ledger as _, LedgerFault, timer_key, timer_of_key,
+    Column, KEYS_END, Ledger as _, LedgerError, timer_key, timer_of_key,
 };
 use interlock_engine::replica::subject_evidence;
-use interlock_engine::timeline::{Setting, View, explain};
+use interlock_engine::timeline::{EvaluationContext, Perspective, explain};
 use interlock_record::{Measure, SubjectTag, Time};
 use interlock_wire::{Violations, timestamp, v1};
 use tonic::Status;
@@ -50,7 +50,7 @@ impl Services {
         &self,
         subject: SubjectTag,
         at: Time,
-    ) -> Result<Option<v1::QueueItem>, LedgerFault> {
+    ) -> Result<Option<v1::QueueItem>, LedgerError> {
         let queued = self.row::<LocalRow>(subject)?.and_then(|local| local.queued);
         let Some(since) = queued.and_then(Time::from_micros) else { return Ok(None) };
         let Some(row) = self.store.get(Column::Queue, &timer_key(since, subject))? else {
@@ -66,7 +66,7 @@ impl Services {
         measure: Measure,
         since: Time,
         at: Time,
-    ) -> Result<Option<v1::QueueItem>, LedgerFault> {
+    ) -> Result<Option<v1::QueueItem>, LedgerError> {
         let charters = self.charters.now();
         let known = subject_evidence(&self.store, &charters, subject)?;
         let decided = self.row::<DecisionRow>(subject)?.unwrap_or_default();
@@ -74,7 +74,11 @@ impl Services {
         let scope: ScopeRow = decided.own.or(decided.consortium).unwrap_or_default();
         let view = self.own_view();
         let members = charters.member_ids();
-        let setting = Setting { policies: &view.policies, members, view: View::Member(self.me) };
+        let setting = EvaluationContext {
+            policies: &view.policies,
+            members,
+            view: Perspective::Member(self.me),
+        };
         let explanation = explain(&setting, &known.evidence, at);
         let mut flags = responses::flag_accounts(&known, &explanation.flags);
         self.show_cases(subject, &mut flags)?;

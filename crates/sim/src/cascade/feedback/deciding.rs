@@ -3,8 +3,8 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_engine::evidence::{Evidence, Ground, Receipt, assemble};
-use interlock_engine::timeline::{Setting, Timeline, Transition, View, timeline};
+use interlock_engine::evidence::{Evidence, Receipt, ReceiptBasis, assemble};
+use interlock_engine::timeline::{EvaluationContext, Perspective, Timeline, Transition, timeline};
 use interlock_record::{StatementId, Time, limits::MAX_LIST};
 
 use super::{Evaluation, Event, FIRST_RECEIPT, ReceiptSent, Table};
@@ -79,10 +79,10 @@ impl Table<'_> {
                 flag.position.member == member && private.contains(&flag.reason)
             };
             let evaluate = || {
-                let setting = Setting {
+                let setting = EvaluationContext {
                     policies: &self.eyes.schedules[schedule],
                     members: &self.eyes.members[schedule],
-                    view: View::Member(member),
+                    view: Perspective::Member(member),
                 };
                 timeline(&setting, &self.evidence)
             };
@@ -156,10 +156,10 @@ fn said<'a>(receipts: &'a [ReceiptSent], receipt: &Receipt) -> Option<&'a Receip
 }
 
 /// What a receipt that names these flags rests on.
-fn ground(named: &[StatementId], known: &[StatementId]) -> Ground {
+fn ground(named: &[StatementId], known: &[StatementId]) -> ReceiptBasis {
     if named.is_empty() {
-        return Ground::Unnamed;
+        return ReceiptBasis::Unnamed;
     }
     let index = |id: &StatementId| known.iter().position(|other| other == id);
-    Ground::Flags(named.iter().filter_map(index).collect())
+    ReceiptBasis::Flags(named.iter().filter_map(index).collect())
 }

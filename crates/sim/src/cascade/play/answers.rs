@@ -3,9 +3,9 @@
 
 use interlock_engine::evidence::{Evidence, Ids};
 use interlock_engine::ledger::rows::{ActRow, LocalRow};
-use interlock_engine::local::{Act, Ground, Proposal};
+use interlock_engine::local::{ApplyInputs, ManualAction, Proposal};
 use interlock_engine::replica::scope_row;
-use interlock_engine::timeline::{Setting, View, timeline};
+use interlock_engine::timeline::{EvaluationContext, Perspective, timeline};
 use interlock_record::{Measure, StatementId, Time};
 
 use crate::cascade::draw::{Stream, dice};
@@ -39,8 +39,8 @@ pub(super) fn applied(
     known: (&Evidence, &Ids<StatementId>),
 ) -> (Vec<Change>, Vec<Answer>) {
     let policies = &world.kind(platform).schedule;
-    let view = View::Member(world.members[platform as usize]);
-    let setting = Setting { policies, members: &world.all, view };
+    let view = Perspective::Member(world.members[platform as usize]);
+    let setting = EvaluationContext { policies, members: &world.all, view };
     let scope = scope_row(&timeline(&setting, known.0), known.1, policies);
     let mut dice =
         dice(world.seed, Stream::Enforcement, u64::from(plan.borrower), u64::from(platform));
@@ -50,7 +50,7 @@ pub(super) fn applied(
     let mut due: Option<Answer> = None;
     let mut now = world.scenario.start;
     loop {
-        let proposal = Ground { scope: &scope, policies, local: &local }.proposal(now);
+        let proposal = ApplyInputs { scope: &scope, policies, local: &local }.proposal(now);
         if proposal != waits {
             waits = proposal;
             due = proposal.map(|waits| drawn(world, plan, platform, (waits, now), &mut dice));
@@ -59,7 +59,7 @@ pub(super) fn applied(
             note(&answer, &mut local);
             answers.push(answer);
         }
-        let ground = Ground { scope: &scope, policies, local: &local };
+        let ground = ApplyInputs { scope: &scope, policies, local: &local };
         push(&mut applied, Change { at: now, measure: ground.apply(now).measure });
         let next = ground.next_change(now).into_iter().chain(due.map(|answer| answer.at)).min();
         match next.filter(|next| *next <= world.scenario.end()) {
@@ -91,9 +91,9 @@ fn note(answer: &Answer, local: &mut LocalRow) {
     };
     let (measure, seen_since) = (answer.measure, Some(answer.since));
     let act = if answer.confirms {
-        Act::Confirm { measure, seen_since }
+        ManualAction::Confirm { measure, seen_since }
     } else {
-        Act::Refuse { measure, seen_since }
+        ManualAction::Refuse { measure, seen_since }
     };
     act.keep(row, local);
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use interlock_client::view::ClusterView;
 use interlock_i18n::{Message, msg};
-use interlock_node::cluster::{self, Standing};
+use interlock_node::cluster::{self, MembershipState};
 
 use super::finding::{Finding, State, see};
 use super::site::Site;
@@ -94,12 +94,14 @@ pub(super) async fn check_stopped(site: &Site<'_>, findings: &mut Vec<Finding>) 
         }
     };
     let finding = match standing {
-        Standing::Unavailable(error) => database_down(site, &error),
-        Standing::NotInitialised => outside(msg!(doctor_no_cluster), command("init")),
-        Standing::NotJoined => outside(msg!(doctor_not_joined), command("join")),
-        Standing::OtherCluster => outside(msg!(doctor_other_cluster), command("join --replace")),
-        Standing::Diverged(why) => diverged(&why),
-        Standing::Member { synchronous_replication } => {
+        MembershipState::Unavailable(error) => database_down(site, &error),
+        MembershipState::NotInitialised => outside(msg!(doctor_no_cluster), command("init")),
+        MembershipState::NotJoined => outside(msg!(doctor_not_joined), command("join")),
+        MembershipState::OtherCluster => {
+            outside(msg!(doctor_other_cluster), command("join --replace"))
+        }
+        MembershipState::Diverged(why) => diverged(&why),
+        MembershipState::Member { synchronous_replication } => {
             findings.push(Finding::good("CLUSTER_DATABASE", msg!(doctor_database_up)));
             replication(synchronous_replication)
         }

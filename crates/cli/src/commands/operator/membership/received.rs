@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use interlock_node::joining::Welcome;
+use interlock_node::joining::JoinResponse;
 use zeroize::Zeroizing;
 
 use super::configuration::Configuration;
@@ -15,7 +15,7 @@ use crate::secret::{Secret, write_public, write_secret};
 
 /// The peppers that a member has sent, each checked against the charter; none: it sent none.
 pub(super) fn secrets(
-    welcome: &Welcome,
+    welcome: &JoinResponse,
     chain: &Chain,
 ) -> anyhow::Result<Option<Vec<(u32, Secret)>>> {
     let Some(peppers) = &welcome.peppers else { return Ok(None) };

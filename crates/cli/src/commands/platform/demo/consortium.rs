@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
 use interlock_client::{Client, Options};
-use interlock_node::{Config, Materials};
+use interlock_node::{Config, LoadedConfig};
 use tempfile::TempDir;
 use tokio::time::{Instant, sleep};
 
@@ -78,7 +78,7 @@ impl Consortium {
         ended
     }
 
-    fn materials(&self, member: &str, settings: &str) -> anyhow::Result<Materials> {
+    fn materials(&self, member: &str, settings: &str) -> anyhow::Result<LoadedConfig> {
         let config = self.directory.path().join(member).join("node.toml");
         std::fs::write(
             &config,

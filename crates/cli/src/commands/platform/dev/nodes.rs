@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use interlock_client::{Client, Options};
-use interlock_node::{Config, Materials, Sandbox};
+use interlock_node::{Config, LoadedConfig, Sandbox};
 use interlock_record::{Pepper, SubjectTag, normalise, tag};
 use interlock_wire::v1;
 
@@ -40,7 +40,7 @@ pub(super) fn start(home: &Home) -> anyhow::Result<Nodes> {
     Ok(Nodes::start(members))
 }
 
-fn materials(home: &Home, member: &str) -> anyhow::Result<Materials> {
+fn materials(home: &Home, member: &str) -> anyhow::Result<LoadedConfig> {
     Config::load_file(&home.config(member))?.materials()
 }
 

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use interlock_import::{Counts, Fate, Input, Measures, Remark};
+use interlock_import::{Counts, Input, Measures, Remark, RowOutcome};
 use serde::Serialize;
 
 use super::Summary;
@@ -153,10 +153,10 @@ pub(in crate::commands) fn remarks(input: &Input) -> Vec<String> {
         None => format!("{}:{line}", input.name()),
     };
     let (refused, others): (Vec<_>, Vec<_>) =
-        input.rows.remarks().into_iter().partition(|it| it.fate == Fate::Refused);
+        input.rows.remarks().into_iter().partition(|it| it.fate == RowOutcome::Refused);
     let mut text = Vec::new();
     for Remark { fate, cause, sheet, lines } in others.iter().take(MAX_NAMED) {
-        let label = if *fate == Fate::Skipped { "skipped" } else { "warning" };
+        let label = if *fate == RowOutcome::Skipped { "skipped" } else { "warning" };
         text.push(format!("{}: {label}: {cause}{}", place(*sheet, lines[0]), also(&lines[1..])));
     }
     let mut unnamed: usize = others.iter().skip(MAX_NAMED).map(|it| it.lines.len()).sum();

@@ -5,7 +5,7 @@ use std::fmt;
 use interlock_client::view::{FlagView, MeasureView, Standing, TransitionView};
 use interlock_engine::proof::{BundleStatement, CANNOT_SHOW, Verdict};
 use interlock_engine::replica::Ineligible;
-use interlock_engine::timeline::FlagAccount;
+use interlock_engine::timeline::FlagScore;
 use interlock_record::{FeedId, Flag, Measure, Statement};
 use serde::ser::SerializeStruct as _;
 use serde::{Serialize, Serializer};
@@ -216,7 +216,7 @@ fn says(statement: &Statement) -> String {
 }
 
 /// A flag that means something, with its account.
-fn weighed(said: &BundleStatement, flag: &Flag, account: &FlagAccount) -> WeighedFlag {
+fn weighed(said: &BundleStatement, flag: &Flag, account: &FlagScore) -> WeighedFlag {
     let percent = |value: u64| u32::try_from(value).unwrap_or(u32::MAX);
     let factors = account.factors;
     WeighedFlag(FlagView {

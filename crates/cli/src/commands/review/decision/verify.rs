@@ -6,7 +6,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use interlock_engine::charter::file as charter_file;
-use interlock_engine::proof::{MAX_BUNDLE_BYTES, NotVerified, verify};
+use interlock_engine::proof::{MAX_BUNDLE_BYTES, VerifyError, verify};
 use interlock_record::ConsortiumId;
 use serde::Serialize;
 
@@ -64,7 +64,7 @@ impl Verify {
                 output.result(&VerdictView::of(&verdict))?;
                 Ok(Exit::Done)
             }
-            Err(error @ NotVerified::Unreadable { .. }) => {
+            Err(error @ VerifyError::Unreadable { .. }) => {
                 Err(Failure::bad_input(format!("{name}: {error}")).into())
             }
             Err(error) => {

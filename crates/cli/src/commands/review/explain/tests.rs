@@ -86,7 +86,7 @@ pub(super) fn response() -> v1::ExplainResponse {
 
 #[test]
 fn the_arithmetic_is_readable() {
-    let text = Account::from(response()).shown().to_string();
+    let text = ExplanationView::from(response()).shown().to_string();
     for expected in [
         "LOCK announced, REVIEW in force",
         "flag 2 is 0202",
@@ -104,14 +104,14 @@ fn the_arithmetic_is_readable() {
 
 #[test]
 fn a_subject_of_whom_nothing_is_known_is_explained_too() {
-    let text = Account::from(v1::ExplainResponse::default()).shown().to_string();
+    let text = ExplanationView::from(v1::ExplainResponse::default()).shown().to_string();
     assert!(text.contains("no flag is known"), "{text}");
     assert!(text.contains("no measure was ever announced"), "{text}");
 }
 
 #[test]
 fn json_has_what_is_missing() {
-    let json = serde_json::to_value(Account::from(response())).expect("it is JSON");
+    let json = serde_json::to_value(ExplanationView::from(response())).expect("it is JSON");
     assert_eq!(json["measures"][0]["rules"][0]["missing"]["points"], 38);
     assert_eq!(json["flags"][0]["standing"], "COUNTS");
 }

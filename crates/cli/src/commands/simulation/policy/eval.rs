@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use interlock_engine::evidence::jsonl::{EvidenceFile, InertLine, SubjectEvidence};
 use interlock_engine::policy::{Policy, Schedule};
-use interlock_engine::timeline::{Setting, View, timeline};
+use interlock_engine::timeline::{EvaluationContext, Perspective, timeline};
 use interlock_record::{Measure, MemberId, Time};
 use serde::Serialize;
 
@@ -79,8 +79,8 @@ impl Eval {
         for InertLine { number, why } in file.inert_lines(&members) {
             say(&format!("{}:{number}: this line means nothing: {why}", self.evidence.display()));
         }
-        let view = self.view.map_or(View::Consortium, View::Member);
-        let setting = Setting { policies: &policies, members: &members, view };
+        let view = self.view.map_or(Perspective::Consortium, Perspective::Member);
+        let setting = EvaluationContext { policies: &policies, members: &members, view };
         let at = self.at.map_or_else(clock::now, |at| at.told("--at"));
         for (subject, evidence) in &file.subjects(&members) {
             let row = row(&setting, subject, evidence, at);
@@ -116,7 +116,7 @@ pub(super) fn distinct(listed: &[MemberId]) -> Result<BTreeSet<MemberId>, Failur
 }
 
 fn row<'a>(
-    setting: &Setting<'_>,
+    setting: &EvaluationContext<'_>,
     subject: &'a str,
     evidence: &'a SubjectEvidence,
     at: Time,

@@ -7,11 +7,11 @@ use interlock_record::{
 
 use crate::charter::{Charters, DAY_MICROS, Limits, day_of};
 use crate::evidence::assemble;
-use crate::ledger::rows::{ErasureRow, HoleRow};
-use crate::ledger::{Ledger, LedgerFault, hole_key, row};
+use crate::ledger::rows::{ErasureRow, MissingContentRow};
+use crate::ledger::{Ledger, LedgerError, hole_key, row};
 use crate::replica::erasure::flags_revived_by;
 use crate::replica::index::{Eligibility, Ineligible, subject_evidence, subject_of};
-use crate::timeline::{Setting, View, explain, planned_end};
+use crate::timeline::{EvaluationContext, Perspective, explain, planned_end};
 
 /// From this retention on, statements fall due at the start of a day (UTC). Every node rewrites
 /// nearly all of its evidence for a batch of erasures, so they should not come every hour.
@@ -64,7 +64,7 @@ impl RetentionCheck<'_> {
         &self,
         record: &VerifiedRecord,
         index: u32,
-    ) -> Result<Verdict, LedgerFault> {
+    ) -> Result<Verdict, LedgerError> {
         let header = record.header();
         let next_round = Verdict::Retained(header.time);
         let Some(entry) = record.signed().body.get(index as usize) else {
@@ -72,7 +72,10 @@ impl RetentionCheck<'_> {
         };
         let Entry::Kept { statement, .. } = entry else {
             // Other members may still have this content.
-            let hole = row::<HoleRow>(self.ledger, &hole_key(header.feed, header.sequence, index))?;
+            let hole = row::<MissingContentRow>(
+                self.ledger,
+                &hole_key(header.feed, header.sequence, index),
+            )?;
             return Ok(hole.map_or(Verdict::Done, |_| next_round));
         };
         let rules = self.charters.rules_at(header.time);
@@ -115,7 +118,7 @@ impl RetentionCheck<'_> {
     }
 
     /// Whether the statement's issuer has already requested its erasure.
-    fn is_requested(&self, id: StatementId, record: &VerifiedRecord) -> Result<bool, LedgerFault> {
+    fn is_requested(&self, id: StatementId, record: &VerifiedRecord) -> Result<bool, LedgerError> {
         let Some(erasure) = row::<ErasureRow>(self.ledger, id.as_bytes())? else {
             return Ok(false);
         };
@@ -143,7 +146,7 @@ impl RetentionCheck<'_> {
 
     /// Whether erasing the subject's due cures and disputes would bring back a flag that is still kept. They are
     /// judged together, because either of two cures is dispensable while the other remains.
-    fn has_relieved_flag(&self, subject: SubjectTag) -> Result<bool, LedgerFault> {
+    fn has_relieved_flag(&self, subject: SubjectTag) -> Result<bool, LedgerError> {
         let mut known = subject_evidence(self.ledger, self.charters, subject)?;
         known.statements.retain(|it| {
             it.position.time > self.cutoffs.signed_by
@@ -155,13 +158,13 @@ impl RetentionCheck<'_> {
         Ok(pairs.any(|(before, after)| before != after && !after.standing.has_ended()))
     }
 
-    fn setting(&self) -> Setting<'_> {
+    fn setting(&self) -> EvaluationContext<'_> {
         let (policies, members) = (self.charters.policies(), self.charters.member_ids());
-        Setting { policies, members, view: View::Consortium }
+        EvaluationContext { policies, members, view: Perspective::Consortium }
     }
 
     /// When a flag ends, unless it had ended by the cutoff.
-    fn later_end(&self, id: StatementId, subject: SubjectTag) -> Result<Option<Time>, LedgerFault> {
+    fn later_end(&self, id: StatementId, subject: SubjectTag) -> Result<Option<Time>, LedgerError> {
         let known = subject_evidence(self.ledger, self.charters, subject)?;
         let Some(index) = known.ids.flags.iter().position(|flag| *flag == id) else {
             // The flag does not count, and never will again. If it is inert, it cannot be erased.

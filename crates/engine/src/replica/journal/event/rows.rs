@@ -4,7 +4,7 @@ use interlock_record::{
     Digest, FeedId, FeedNumber, MemberId, RecordId, StatementId, SubjectTag, Time,
 };
 
-use crate::ledger::LedgerFault;
+use crate::ledger::LedgerError;
 use crate::ledger::rows::{JournalRow, measure};
 use crate::replica::interface::{MissingHead, SignedHead};
 use crate::replica::journal::contains_subject;
@@ -182,14 +182,14 @@ impl JournalEntry {
     /// [`read_journal`](crate::replica::read_journal).
     ///
     /// # Errors
-    /// [`LedgerFault::Corrupt`].
-    pub(crate) fn from_row(number: u64, row: &JournalRow) -> Result<Self, LedgerFault> {
+    /// [`LedgerError::Corrupt`].
+    pub(crate) fn from_row(number: u64, row: &JournalRow) -> Result<Self, LedgerError> {
         read(row)
             .and_then(|event| {
                 let recorded_at = Time::from_micros(row.recorded_at)?;
                 Some(Self { number, recorded_at, event, simulated: row.simulated, ended: None })
             })
-            .ok_or_else(|| LedgerFault::Corrupt {
+            .ok_or_else(|| LedgerError::Corrupt {
                 column: crate::ledger::Column::Journal.name(),
                 what: format!("entry {number}"),
             })
@@ -263,12 +263,12 @@ mod tests {
     use std::collections::BTreeSet;
 
     use super::*;
-    use crate::local::{Act, ActKind, Because};
+    use crate::local::{ActKind, AppliedReason, ManualAction};
 
     /// Rows of all kinds that there may be.
     fn rows() -> impl Iterator<Item = JournalRow> {
-        let codes = Act::NAMES.into_iter().chain(["ANSWERED", ""]);
-        let codes = codes.chain(Because::ALL.iter().map(|because| because.name()));
+        let codes = ManualAction::NAMES.into_iter().chain(["ANSWERED", ""]);
+        let codes = codes.chain(AppliedReason::ALL.iter().map(|because| because.name()));
         let codes: Vec<&str> = codes.chain(ActKind::ALL.iter().map(|kind| kind.name())).collect();
         let row = move |kind: u32, code: &str, is_first: bool| JournalRow {
             kind,

@@ -9,9 +9,9 @@ use interlock_record::{
 use prost::Message;
 
 use crate::ledger::rows::OutcomeRow;
-use crate::local::Person;
+use crate::local::Actor;
 use crate::replica::accept::Feeds;
-use crate::replica::interface::{Request, StatementOutcome};
+use crate::replica::interface::{IdempotencyKey, StatementOutcome};
 use crate::replica::publish::attestation::Attestation;
 use crate::replica::publish::pack::Caller;
 use crate::replica::publish::sign::{PendingSignature, SigningBatch};
@@ -217,7 +217,7 @@ impl Publisher {
                 ticket,
                 statements: usize::try_from(caller.statements).ok()?,
                 request: caller.request.and_then(|request| {
-                    Some(Request::new(request.key, Digest::from_slice(&request.digest)?))
+                    Some(IdempotencyKey::new(request.key, Digest::from_slice(&request.digest)?))
                 }),
                 skipped: caller.skipped.into_iter().filter_map(read_skipped).collect(),
             });
@@ -239,7 +239,7 @@ fn read_body(body: StoredBody) -> Option<Vec<SaltedStatement>> {
 fn read_attestation(ticket: u64, kept: StoredAttestation) -> Attestation {
     Attestation {
         ticket,
-        person: Person::from_stored(kept.by, kept.why, kept.uid),
+        person: Actor::from_stored(kept.by, kept.why, kept.uid),
         act: kept.act,
         subject: SubjectTag::from_slice(&kept.subject),
         detail: kept.detail,

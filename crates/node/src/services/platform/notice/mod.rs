@@ -1,7 +1,7 @@
 //! `GetNotice`: a `BorrowerPart` as a letter. It says what applies, why, what comes next and what the
 //! borrower can do. It never shows points.
 
-use interlock_engine::ledger::LedgerFault;
+use interlock_engine::ledger::LedgerError;
 use interlock_i18n::{Language, Message, UnknownLanguage, msg};
 use interlock_record::{Reason, StatementId, Time};
 use interlock_wire::v1;
@@ -270,7 +270,7 @@ impl Services {
         asked: &Borrower,
         at: Time,
         language: Language,
-    ) -> Result<v1::GetNoticeResponse, LedgerFault> {
+    ) -> Result<v1::GetNoticeResponse, LedgerError> {
         let readiness = Some(self.readiness.verdict().into());
         let explained = self.explanation(asked, at, (None, 1))?;
         let borrower = explained.borrower.unwrap_or_default();

@@ -1,7 +1,7 @@
 //! An explanation as a risk officer reads it.
 
 use interlock_client::explanation::TimeZone;
-use interlock_client::view::Account;
+use interlock_client::view::ExplanationView;
 use interlock_i18n::{Language, msg};
 use interlock_wire::v1;
 
@@ -12,7 +12,7 @@ const LANGUAGES: [Language; 2] = [Language::Chinese, Language::English];
 
 fn told(response: v1::ExplainResponse, language: Language) -> String {
     let zone = TimeZone::get("Asia/Shanghai").expect("a time zone");
-    ForStaff(Explanation::new(&Account::from(response), language, &zone)).to_string()
+    ForStaff(Explanation::new(&ExplanationView::from(response), language, &zone)).to_string()
 }
 
 #[test]

@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::evidence::jsonl::SubjectEvidence;
-use interlock_engine::timeline::View;
+use interlock_engine::timeline::Perspective;
 use interlock_record::{Measure, MemberId, Time};
 use interlock_tables::{FileErrors, Mistakes};
 use serde::Deserialize;
@@ -39,7 +39,7 @@ pub(super) struct Case {
 pub(super) struct Expectation {
     pub at: Time,
     pub subject: String,
-    pub view: View,
+    pub view: Perspective,
     pub stage: Stage,
     pub least: Measure,
     pub most: Measure,
@@ -205,8 +205,8 @@ fn expectation(
         return Err(wrong(message));
     }
     let view = match written.view {
-        None => View::Consortium,
-        Some(member) => View::Member(
+        None => Perspective::Consortium,
+        Some(member) => Perspective::Member(
             member
                 .parse()
                 .ok()

@@ -3,8 +3,8 @@
 use interlock_engine::evidence::jsonl::SubjectEvidence;
 use interlock_engine::policy::Schedule;
 use interlock_engine::timeline::{
-    ActivityAccount, Explanation, Factors, FlagAccount, MeasureAccount, RuleAccount, Setting,
-    Standing, View, explain, timeline,
+    ActivityAccount, EvaluationContext, Explanation, Factors, FlagScore, FlagStatus, MeasureScore,
+    Perspective, RuleEvaluation, explain, timeline,
 };
 use interlock_record::{Measure, MemberId, Time};
 use serde::Serialize;
@@ -58,7 +58,7 @@ pub(super) fn outcome<'a>(file: &'a str, case: &'a Case, policies: &Schedule) ->
 fn finding<'a>(case: &'a Case, expected: &'a Expectation, policies: &Schedule) -> Finding<'a> {
     let Expectation { at, view, stage, least, most, .. } = *expected;
     let known = &case.subjects[&expected.subject];
-    let setting = Setting { policies, members: &case.members, view };
+    let setting = EvaluationContext { policies, members: &case.members, view };
     let timeline = timeline(&setting, &known.evidence);
     let announced = timeline.announced(at);
     let measure = match stage {
@@ -81,8 +81,8 @@ fn finding<'a>(case: &'a Case, expected: &'a Expectation, policies: &Schedule) -
         at,
         subject: &expected.subject,
         view: match view {
-            View::Consortium => None,
-            View::Member(member) => Some(member),
+            Perspective::Consortium => None,
+            Perspective::Member(member) => Some(member),
         },
         effective: stage == Stage::Effective,
         at_least: least,
@@ -111,9 +111,9 @@ fn rules(account: &Explanation, measure: Measure, least: Measure) -> Vec<String>
     by_flags.flat_map(flag_rules).chain(by_activities.map(activity_rule)).collect()
 }
 
-fn flag_rules(account: &MeasureAccount) -> Vec<String> {
-    let MeasureAccount { measure, points, issuers, peer_permille, .. } = *account;
-    let rule = |account: &RuleAccount| {
+fn flag_rules(account: &MeasureScore) -> Vec<String> {
+    let MeasureScore { measure, points, issuers, peer_permille, .. } = *account;
+    let rule = |account: &RuleEvaluation| {
         let rule = account.rule;
         let mut takes = Vec::new();
         let mut has = Vec::new();
@@ -172,23 +172,23 @@ fn flags(account: &Explanation, known: &SubjectEvidence) -> Vec<String> {
     told
 }
 
-fn weight(account: &FlagAccount) -> Option<String> {
+fn weight(account: &FlagScore) -> Option<String> {
     let without = match account.standing {
-        Standing::Counts => return Some(points(account)),
-        Standing::NotYet | Standing::Replaced => return None,
-        Standing::Expired => "too old",
-        Standing::TakenBack => "taken back",
-        Standing::Settled => "settled by a dispute",
-        Standing::Echo => "derived from other flags",
-        Standing::Held => "held by the breaker",
-        Standing::ReasonUnnamed => "the policy does not name its reason",
-        Standing::NotPropagated => "its reason does not propagate",
+        FlagStatus::Counts => return Some(points(account)),
+        FlagStatus::NotYet | FlagStatus::Replaced => return None,
+        FlagStatus::Expired => "too old",
+        FlagStatus::TakenBack => "taken back",
+        FlagStatus::Settled => "settled by a dispute",
+        FlagStatus::Echo => "derived from other flags",
+        FlagStatus::Held => "held by the breaker",
+        FlagStatus::ReasonUnnamed => "the policy does not name its reason",
+        FlagStatus::NotPropagated => "its reason does not propagate",
     };
     Some(format!("no points, {without}"))
 }
 
 /// The points of a flag that counts, what they are made of, and what they are good for.
-fn points(account: &FlagAccount) -> String {
+fn points(account: &FlagScore) -> String {
     let Factors { base, confidence, trust, decay, cured } = account.factors;
     let factors = [(confidence, "confidence"), (trust, "trust"), (decay, "age"), (cured, "a cure")];
     let factors = factors.iter().filter(|(percent, _)| *percent != 100);

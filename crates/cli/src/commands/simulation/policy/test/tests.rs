@@ -1,7 +1,7 @@
 //! Files of cases as people write them, and mistakes in them.
 
 use interlock_engine::policy::{Policy, Schedule};
-use interlock_engine::timeline::View;
+use interlock_engine::timeline::Perspective;
 use interlock_record::Measure;
 
 use super::file::{Case, Stage, read};
@@ -119,7 +119,7 @@ fn an_expectation_says_whose_measure_is_meant() {
     assert_eq!((first.least, first.most), (Measure::Review, Measure::Review));
     assert_eq!(
         (first.view, first.stage),
-        (View::Member("acme".parse().expect("an id")), Stage::Effective)
+        (Perspective::Member("acme".parse().expect("an id")), Stage::Effective)
     );
 }
 

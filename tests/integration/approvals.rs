@@ -34,7 +34,7 @@ pub(crate) fn overriding(borrower: v1::Borrower, measure: Measure) -> v1::Overri
     v1::OverrideRequest {
         borrower: Some(borrower),
         measure: measure.into(),
-        until: Some(timestamp(interlock_node::clock::now().plus(Span::from_days(30)))),
+        until: Some(timestamp(interlock_node::system::clock::now().plus(Span::from_days(30)))),
         by: "clerk".to_owned(),
         why: "case 7".to_owned(),
         ..Default::default()

@@ -8,7 +8,7 @@ use interlock_engine::ledger::{Column, Draft, Ledger as _, MetaKey, number_key, 
 use interlock_engine::replica::{
     Input, Replica, SaltedDraft, SigningPrecondition, subject_evidence,
 };
-use interlock_node::destroyer::{Scope, destroy};
+use interlock_node::storage::destroyer::{Scope, destroy};
 use interlock_record::{
     Activity, ActivityKind, Entry, FeedId, IdType, Statement, SubjectTag, Time, statement_id,
 };

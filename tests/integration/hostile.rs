@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use interlock_node::clock::{Clock, now};
+use interlock_node::system::clock::{Clock, now};
 use interlock_node::transport::{
     Binding, Credentials, Dial as _, DialError, Tcp, Transport, TransportIdentity,
 };

@@ -53,7 +53,7 @@ fn overriding(tag: SubjectTag, until: Time) -> v1::OverrideRequest {
 }
 
 fn in_seconds(seconds: u32) -> Time {
-    interlock_node::clock::now().plus(Span::from_secs(seconds))
+    interlock_node::system::clock::now().plus(Span::from_secs(seconds))
 }
 
 #[tokio::test]
@@ -142,7 +142,7 @@ async fn overrides_end_by_themselves_and_writes_by_people_are_in_the_log_with_th
     review.r#override(overriding(subject, until)).await.expect("it may");
     consortium.nodes[0].kill();
     eventually("the end has come", async || {
-        let now = interlock_node::clock::now();
+        let now = interlock_node::system::clock::now();
         if now > until { Ok(()) } else { Err(format!("{now}")) }
     })
     .await;

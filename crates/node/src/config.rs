@@ -10,6 +10,7 @@ mod local;
 mod materials;
 mod problems;
 mod retention;
+pub(crate) mod sandbox;
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -23,9 +24,9 @@ use interlock_store::{DEFAULT_CACHE_BYTES, Store};
 use jiff::tz::TimeZone;
 use serde::Deserialize;
 
-use crate::clock::ClockConfig;
 use crate::custody::passphrase::{PassphraseConfig, PassphraseSource};
-pub use crate::lookup_log::LookupsConfig;
+pub use crate::storage::lookup_log::LookupsConfig;
+use crate::system::clock::ClockConfig;
 
 pub use api::ApiConfig;
 pub(crate) use api::ApiTlsFiles;
@@ -244,7 +245,7 @@ impl Config {
     /// Opens the store, or creates it.
     pub(crate) fn open_store(&self) -> anyhow::Result<Store> {
         let cache_bytes = self.cache_mib.map_or(DEFAULT_CACHE_BYTES, |mib| mib << 20);
-        Ok(Store::open_with_cache(&self.data, crate::clock::random()?, cache_bytes)?)
+        Ok(Store::open_with_cache(&self.data, crate::system::clock::random()?, cache_bytes)?)
     }
 
     /// Where the content keys are.

@@ -39,7 +39,7 @@ impl CrowdSec {
         let address = reserve_address()?;
         std::fs::write(directory.join("profiles.yaml"), PROFILES)?;
         std::fs::write(directory.join("config.yaml"), configuration(directory, address))?;
-        let secret = interlock_record::hex(&interlock_node::clock::random::<16>()?);
+        let secret = interlock_record::hex(&interlock_node::system::clock::random::<16>()?);
         for arguments in [
             &["machines", "add", "bench", "--password", &secret, "--file", "machine.yaml"][..],
             &["bouncers", "add", "bench", "--key", &secret],

@@ -9,7 +9,7 @@ use interlock_engine::ledger::rows::Encoding;
 use interlock_engine::ledger::{Column, Ledger as _, PENDING_ERASURES, decision_of};
 use interlock_engine::local::{LocalSettings, RetentionSettings};
 use interlock_engine::replica::{Effect, Input, Replica, Seed, SigningPrecondition};
-use interlock_node::destroyer::{Scope, destroy};
+use interlock_node::storage::destroyer::{Scope, destroy};
 use interlock_record::{SubjectTag, Time};
 use interlock_store::{ContentKeys, DEFAULT_CACHE_BYTES, Store};
 use interlock_trials::consortium::{Consortium, feed};

@@ -12,7 +12,7 @@ use tonic::body::Body;
 use tonic::{Code, Status};
 
 use super::{AdmittedCall, CountedCall, OpenStream, Token};
-use crate::clock::Clock;
+use crate::system::clock::Clock;
 
 /// How often it is checked whether a token has expired, which the node's clock says.
 const CHECK_EVERY: Duration = Duration::from_secs(1);

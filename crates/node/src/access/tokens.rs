@@ -16,8 +16,8 @@ use sha2::{Digest as _, Sha256};
 use tokio::sync::watch;
 
 use super::rate::Rate;
-use crate::clock::random;
 use crate::custody::{SecretAccess, sync_parent};
+use crate::system::clock::random;
 
 /// How the text of a token begins, so that people and scanners know what they found.
 const PREFIX: &str = "ilk_";

@@ -17,12 +17,12 @@ use super::siblings::{self, Siblings};
 use super::snapshot;
 use super::step::{Applied, ungroup};
 use crate::access::Access;
-use crate::clock::random;
 use crate::config::LoadedConfig;
 use crate::custody::unconfirmed::UnconfirmedMarker;
-use crate::destroyer::{Scope, destroy};
-use crate::start_fault::is_wrong_password;
-use crate::startup::Node;
+use crate::runtime::start_fault::is_wrong_password;
+use crate::runtime::startup::Node;
+use crate::storage::destroyer::{Scope, destroy};
+use crate::system::clock::random;
 use crate::transport::{Credentials, Tcp};
 
 /// How often the head is read to find out whether its leader is alive.

@@ -15,7 +15,7 @@ use tokio::time::{sleep, timeout};
 use super::local_copy::SharedCopy;
 use super::{Cluster, Leader};
 use crate::services::BACKUP_ACT;
-use crate::threads::run_blocking;
+use crate::system::threads::run_blocking;
 use crate::writer::{Delegated, MirrorQueue};
 
 /// How many inputs are on their way to the leader at most. Beyond it, look-ups are dropped: the

@@ -19,11 +19,11 @@ use super::view::MAX_LAG;
 use super::{Cluster, Leader};
 use crate::custody::last_signed::LastSigned;
 use crate::metrics::WriterMeters;
-use crate::run::FirstSignature;
+use crate::runtime::run::FirstSignature;
+use crate::runtime::startup::Node;
 use crate::services::Services;
-use crate::shutdown::Shutdown;
-use crate::startup::Node;
-use crate::threads::run_blocking;
+use crate::system::shutdown::Shutdown;
+use crate::system::threads::run_blocking;
 use crate::transport::{Credentials, Network};
 
 /// How often a standby reads the log when no call waits for it.

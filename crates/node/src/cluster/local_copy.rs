@@ -18,9 +18,9 @@ use super::Cluster;
 use super::state::{self, ClockOffset, MAX_CLOCK_OFFSET};
 use super::step::{Applied, ungroup};
 use crate::access::Access;
-use crate::clock::Clock;
 use crate::custody::last_commit::LastCommitFile;
-use crate::destroyer::PurgeHandle;
+use crate::storage::destroyer::PurgeHandle;
+use crate::system::clock::Clock;
 use crate::writer::{Mirror, Report};
 
 /// The copy, shared by the task that follows the log and the leader's commit thread.

@@ -17,7 +17,7 @@ use super::siblings::Siblings;
 use super::view::MAX_LAG;
 use crate::config::ClusterConfig;
 use crate::services::Services;
-use crate::threads::run_blocking;
+use crate::system::threads::run_blocking;
 
 /// How often a node registers.
 const REGISTER_EVERY: Duration = Duration::from_secs(1);

@@ -22,17 +22,17 @@ use super::state::{self, ClockOffset};
 use super::step::Applied;
 use super::view::MAX_LAG;
 use super::{Cluster, Leader, delegate, snapshot};
-use crate::charter_watch::CharterWatch;
 use crate::custody::last_signed::LastSigned;
-use crate::destroyer::{PurgeHandle, Scope};
 use crate::listeners;
 use crate::metrics::{self, WriterMeters};
-use crate::run::{FirstSignature, close};
+use crate::runtime::run::{FirstSignature, close};
+use crate::runtime::start_fault::NeedsOperator;
+use crate::runtime::startup::{Node, WriterSide, spawn_local_tasks};
 use crate::services::Services;
-use crate::shutdown::Shutdown;
-use crate::start_fault::NeedsOperator;
-use crate::startup::{Node, WriterSide, spawn_local_tasks};
+use crate::storage::destroyer::{PurgeHandle, Scope};
+use crate::system::shutdown::Shutdown;
 use crate::transport::{Credentials, Network};
+use crate::writer::charter_watch::CharterWatch;
 use crate::writer::{self, Report};
 
 /// How long a starting node waits to be current and to hear a leader before it opens its API.

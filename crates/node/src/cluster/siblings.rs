@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use interlock_record::{ConsortiumId, FeedId, PublicKey};
 use tonic::transport::Channel;
 
-use crate::startup::Node;
+use crate::runtime::startup::Node;
 use crate::transport::{Credentials, Network, Roster, Transport};
 
 /// Admits this node's own key and no other. The charter has no say: other members can add a feed to
@@ -57,8 +57,8 @@ mod tests {
     use interlock_trials::consortium::feed;
 
     use super::*;
-    use crate::clock::Clock;
     use crate::custody::TransportKeys;
+    use crate::system::clock::Clock;
     use crate::transport::verify_certificate;
 
     #[test]

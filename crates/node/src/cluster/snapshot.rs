@@ -19,12 +19,12 @@ use super::Joined;
 use super::membership::current_status;
 use super::siblings::Siblings;
 use super::step::{Applied, push, ungroup};
-use crate::clock::random;
 use crate::config::ClusterConfig;
 use crate::custody::last_signed::LastSigned;
 use crate::custody::unconfirmed::UnconfirmedMarker;
-use crate::startup::Node;
-use crate::threads::run_blocking;
+use crate::runtime::startup::Node;
+use crate::system::clock::random;
+use crate::system::threads::run_blocking;
 
 /// The size from which a part is sent, in bytes.
 const PART_BYTES: usize = 2 * 1_024 * 1_024;

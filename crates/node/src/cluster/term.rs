@@ -22,11 +22,11 @@ use super::state;
 use crate::custody::unconfirmed::UnconfirmedMarker;
 use crate::listeners;
 use crate::readiness::Readiness;
-use crate::run::{FirstSignature, close};
+use crate::runtime::run::{FirstSignature, close};
+use crate::runtime::startup::{WriterSide, Writing, start_of};
 use crate::services::{ServiceState, Services};
-use crate::shutdown::{Shutdown, ShutdownTrigger};
-use crate::startup::{WriterSide, Writing, start_of};
-use crate::threads::run_blocking;
+use crate::system::shutdown::{Shutdown, ShutdownTrigger};
+use crate::system::threads::run_blocking;
 use crate::transport::Network;
 use crate::writer::WriterHandle;
 

@@ -8,7 +8,7 @@ use interlock_record::Span;
 use serde::Deserialize;
 
 use super::address;
-use crate::private_socket;
+use crate::system::private_socket;
 
 /// Where the platform's backend reaches the node. At least one of the two.
 #[derive(Debug, Clone, Deserialize)]

@@ -11,10 +11,10 @@ use interlock_record::{FeedId, FeedNumber, Pepper, Placeholders, PublicKey, Sign
 use zeroize::{Zeroize as _, Zeroizing};
 
 use super::{BrakeConfig, Config, PepperFiles};
-use crate::clock::Clock;
+use crate::config::sandbox::Sandbox;
 use crate::custody::SecretAccess;
-use crate::peppers::{MissingPepper, Peppers};
-use crate::sandbox::Sandbox;
+use crate::custody::peppers::{MissingPepper, Peppers};
+use crate::system::clock::Clock;
 
 /// Everything that the configuration names, read and checked.
 #[derive(Debug)]

@@ -14,7 +14,7 @@ use crate::custody::external::SignerAddress;
 use crate::custody::key_file::KeyFile;
 use crate::custody::passphrase::PassphraseSource;
 use crate::listeners;
-use crate::private_socket;
+use crate::system::private_socket;
 
 /// What a node needs for its start.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

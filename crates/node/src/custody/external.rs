@@ -16,7 +16,7 @@ use interlock_record::{Domain, PendingRequest, PublicKey, Signature, Signer, Sig
 use interlock_wire::signer::{SignerRequest, SignerResponse, read_line};
 
 use super::pending_request::PendingRequestFile;
-use crate::service_manager;
+use crate::runtime::service_manager;
 
 /// How long a signer may take to respond; then the request is sent once more. The writer is blocked
 /// meanwhile.

@@ -22,10 +22,10 @@ use interlock_record::{Time, hex, unhex};
 use interlock_store::{LastCommit, Store, StoreError};
 use sha2::{Digest as _, Sha256};
 
-use crate::clock::{Clock, random};
-use crate::salts::Salts;
-use crate::shutdown::Shutdown;
-use crate::threads::run_blocking;
+use crate::custody::salts::Salts;
+use crate::system::clock::{Clock, random};
+use crate::system::shutdown::Shutdown;
+use crate::system::threads::run_blocking;
 
 /// The file has two places of this size, written in turn: one of them is whole whenever a write
 /// breaks off.

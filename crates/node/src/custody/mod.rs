@@ -9,6 +9,8 @@ pub mod last_commit;
 pub mod last_signed;
 pub mod passphrase;
 pub mod pending_request;
+pub mod peppers;
+pub mod salts;
 pub mod serve;
 mod transport_keys;
 pub mod unconfirmed;

@@ -6,9 +6,9 @@ use std::time::Duration;
 
 use interlock_record::{ConsortiumId, FeedId, Signer, Span, Time};
 
-use crate::clock::Clock;
-use crate::shutdown::Shutdown;
-use crate::threads::run_blocking;
+use crate::system::clock::Clock;
+use crate::system::shutdown::Shutdown;
+use crate::system::threads::run_blocking;
 use crate::transport::{Binding, Credentials, IdentityError, TransportIdentity};
 
 /// The validity of a transport key.
@@ -152,7 +152,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_key_that_expires_while_it_is_signed_is_renewed_at_once() {
-        let clock = Clock::standing_at(crate::clock::now());
+        let clock = Clock::standing_at(crate::system::clock::now());
         let (count, mut signatures) = tokio::sync::watch::channel(0);
         let keys = TransportKeys {
             consortium: ConsortiumId([1; 32]),

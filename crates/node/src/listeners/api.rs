@@ -28,12 +28,12 @@ use super::connections::ApiListener;
 use super::counted_calls::Gate;
 use super::encrypted::{ApiCertificate, TlsIncoming, acceptor};
 use super::path_authority::PathAuthority;
-use crate::clock_watch::watch_clock;
 use crate::config::ApiConfig;
-use crate::open_files::OpenFiles;
-use crate::private_socket::{self, SocketFile};
+use crate::readiness::clock_watch::watch_clock;
 use crate::readiness::probes;
 use crate::services::{ServiceState, Services, Stepper, Tokens};
+use crate::system::open_files::OpenFiles;
+use crate::system::private_socket::{self, SocketFile};
 use crate::transport::{Connections, Network};
 
 /// Serves the platform's API at an address and at a Unix socket. Returns the address's certificate, if it has one.

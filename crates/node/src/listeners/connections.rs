@@ -27,7 +27,7 @@ use super::json::JsonGateway;
 use super::server::{builder, serve_one};
 use crate::peers::Links;
 use crate::readiness::probes::VerdictSource;
-use crate::shutdown::Shutdown;
+use crate::system::shutdown::Shutdown;
 use crate::transport::AcceptFailures;
 
 /// How long a connection has had no call before it may be closed to make room for another.

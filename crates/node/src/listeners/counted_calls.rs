@@ -14,9 +14,9 @@ use tower::util::Either;
 
 use super::connections::Connection;
 use crate::access::{Access, CallBody, Caller};
-use crate::clock::Clock;
 use crate::cluster::{Cluster, router};
 use crate::services::warning;
+use crate::system::clock::Clock;
 
 type Answer = Pin<Box<dyn Future<Output = Result<Response<Body>, Infallible>> + Send>>;
 

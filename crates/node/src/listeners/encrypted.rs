@@ -27,7 +27,7 @@ use x509_parser::certificate::X509Certificate;
 use x509_parser::prelude::FromDer as _;
 
 use crate::config::ApiTlsFiles;
-use crate::open_files::OpenFiles;
+use crate::system::open_files::OpenFiles;
 use crate::transport::{ALPN, HANDSHAKE_TIMEOUT, MAX_HANDSHAKES};
 
 /// The shortest interval between warnings about client certificates.

@@ -25,7 +25,7 @@ use crate::config::{Config, MetricsConfig};
 use crate::metrics;
 use crate::peers::PeerContext;
 use crate::services::Services;
-use crate::shutdown::Shutdown;
+use crate::system::shutdown::Shutdown;
 use crate::transport::{Network, Transport};
 
 /// Opens the listeners for the API and for metrics.

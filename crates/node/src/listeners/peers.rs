@@ -15,13 +15,13 @@ use tokio_stream::wrappers::ReceiverStream;
 use tokio_stream::{Stream, StreamExt as _};
 use tonic::transport::Server;
 
-use crate::open_files::OpenFiles;
+use crate::custody::peppers::Peppers;
 use crate::peers::admission::MAX_CONNECTIONS_A_MEMBER;
 use crate::peers::link_error::NotListening;
 use crate::peers::retired::IncludingRetired;
 use crate::peers::{Links, PeerContext, PeerService, PepperService};
-use crate::peppers::Peppers;
-use crate::shutdown::{Shutdown, ShutdownTrigger};
+use crate::system::open_files::OpenFiles;
+use crate::system::shutdown::{Shutdown, ShutdownTrigger};
 use crate::transport::{
     Network, PeerConnection, Refusals, RefusedConnection, Transport, with_limits,
 };

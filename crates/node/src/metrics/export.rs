@@ -10,13 +10,13 @@ use prometheus_client::encoding::prometheus_text;
 use super::builder::MetricsBuilder;
 use super::leader::LeaderScrape;
 use super::{WriterMeters, cluster};
-use crate::disk_space::{DiskSpace, DiskState};
-use crate::last_backup::EarlierBackup;
 use crate::listeners::ApiCertificate;
-use crate::lookup_log::LookupLogState;
+use crate::metrics::last_backup::EarlierBackup;
+use crate::readiness::disk_space::{DiskSpace, DiskState};
 use crate::readiness::{Verdict, reason_name};
 use crate::services::{ServiceState, Services};
-use crate::threads::run_blocking;
+use crate::storage::lookup_log::LookupLogState;
+use crate::system::threads::run_blocking;
 use crate::writer::Report;
 
 /// Timers that are due are counted up to this.

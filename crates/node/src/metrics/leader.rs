@@ -13,9 +13,9 @@ use super::MAX_DUE_COUNTED;
 use super::builder::{Labels, MetricsBuilder};
 use super::review_backlog::ReviewBacklog;
 use crate::peers::admission::AccountView;
+use crate::peers::withholding::lag_seconds;
 use crate::services::Services;
-use crate::threads::run_blocking;
-use crate::withholding::lag_seconds;
+use crate::system::threads::run_blocking;
 use crate::writer::Report;
 
 /// The values of one scrape of a single node, or of a cluster's leader.

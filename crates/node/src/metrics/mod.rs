@@ -6,6 +6,7 @@
 mod builder;
 mod cluster;
 mod export;
+mod last_backup;
 mod leader;
 mod review_backlog;
 mod serve;

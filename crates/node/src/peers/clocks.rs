@@ -8,7 +8,7 @@ use interlock_engine::replica::{ClockSample, Input, LastFrames};
 use interlock_record::{FeedId, FeedNumber};
 use interlock_wire::peer::{self, push_frame};
 
-use crate::clock::Clock;
+use crate::system::clock::Clock;
 
 /// Puts times into frames, and reads those of peers.
 #[derive(Debug)]

@@ -22,7 +22,7 @@ use super::push::LinkKind;
 use super::retired::confirm_retirement;
 use super::timeouts::HELLO_TIMEOUT;
 use super::{MAX_MESSAGE_BYTES, MAX_WAITING_FRAMES, PeerContext};
-use crate::shutdown::Shutdown;
+use crate::system::shutdown::Shutdown;
 use crate::transport::Dialled;
 
 /// The first back-off before a peer is dialled again; it doubles with each failure.

@@ -11,6 +11,7 @@ mod callback;
 mod clocks;
 mod dial;
 mod inbound;
+pub mod joining;
 pub(crate) mod link_error;
 mod offer_charters;
 mod pull;
@@ -22,6 +23,7 @@ mod serve_pull;
 mod service;
 mod timeouts;
 mod verify_frames;
+pub(crate) mod withholding;
 
 use std::sync::Arc;
 
@@ -37,11 +39,11 @@ pub use push::{Links, PeerEffects};
 pub use serve_peppers::PepperService;
 pub use service::{PeerServer, PeerService};
 
-use crate::charter_watch::CharterWatch;
-use crate::disk_space::DiskWatch;
-use crate::shutdown::Shutdown;
+use crate::readiness::disk_space::DiskWatch;
+use crate::system::shutdown::Shutdown;
 use crate::transport::{Dial, DialError, Dialled, Roster};
 use crate::writer::WriterHandle;
+use crate::writer::charter_watch::CharterWatch;
 
 /// The largest frame between nodes, in bytes.
 pub const MAX_FRAME_BYTES: usize = 256 * 1_024;

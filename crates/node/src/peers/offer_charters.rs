@@ -18,7 +18,7 @@ use super::budget::Cost;
 use super::service::PeerService;
 use super::timeouts::TransferTimeout;
 use super::{MAX_CHARTER_MESSAGE_BYTES, PeerContext};
-use crate::threads::run_blocking;
+use crate::system::threads::run_blocking;
 
 /// How many versions are offered at once. The peer then names what it has, and is offered the rest.
 const MAX_OFFERED: usize = 16;

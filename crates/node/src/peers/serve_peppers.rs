@@ -9,7 +9,7 @@ use tonic::{Request, Response, Status};
 
 use super::PeerContext;
 use super::service::PeerService;
-use crate::peppers::Peppers;
+use crate::custody::peppers::Peppers;
 
 /// Gives the node's peppers to other members.
 pub struct PepperService {

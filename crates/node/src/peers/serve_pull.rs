@@ -17,7 +17,7 @@ use tonic::Status;
 use super::MAX_FRAME_BYTES;
 use super::admission::Permit;
 use super::timeouts::TransferTimeout;
-use crate::threads::run_blocking;
+use crate::system::threads::run_blocking;
 
 /// How many chunks are queued for a peer, beside the one that is being sent.
 const MAX_WAITING_CHUNKS: usize = 1;

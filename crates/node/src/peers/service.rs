@@ -22,7 +22,7 @@ use super::serve_pull::{CharterChunks, RecordChunks, stream_chunks};
 use super::timeouts::HELLO_TIMEOUT;
 use super::verify_frames::{FrameRefused, frame_weight, verify_frame};
 use super::{MAX_FRAME_BYTES, PROTOCOL, PeerContext};
-use crate::shutdown::Shutdown;
+use crate::system::shutdown::Shutdown;
 use crate::transport::PeerIdentity;
 
 /// How many replies are queued for a peer.

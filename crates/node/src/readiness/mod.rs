@@ -2,6 +2,8 @@
 //!
 //! Every answer, probe and metric takes it from `Readiness::judge`.
 
+pub(crate) mod clock_watch;
+pub mod disk_space;
 pub(crate) mod probes;
 mod sync;
 
@@ -17,14 +19,14 @@ use tonic::{Code, Status};
 
 pub use self::sync::SyncStatus;
 pub(crate) use self::sync::{Observation, SyncTracker};
-use crate::charter_watch::CharterWatch;
-use crate::clock::Clock;
 use crate::cluster::{Cluster, Health};
-use crate::disk_space::DiskWatch;
+use crate::custody::peppers::Peppers;
 use crate::peers::Links;
-use crate::peppers::Peppers;
-use crate::shutdown::Shutdown;
-use crate::startup::WriterSide;
+use crate::readiness::disk_space::DiskWatch;
+use crate::runtime::startup::WriterSide;
+use crate::system::clock::Clock;
+use crate::system::shutdown::Shutdown;
+use crate::writer::charter_watch::CharterWatch;
 use crate::writer::{Freshness, WriterHandle};
 
 /// How often the verdict is published to those who wait for it to change.

@@ -12,7 +12,7 @@ use tonic_health::ServingStatus;
 use tonic_health::server::HealthReporter;
 
 use super::Verdict;
-use crate::shutdown::Shutdown;
+use crate::system::shutdown::Shutdown;
 
 /// The services that answer about borrowers. Their health follows `/readyz`.
 pub(crate) const BORROWER_SERVICES: [&str; 8] = [

@@ -11,8 +11,8 @@ use tonic::{Code, Request, Response, Status};
 
 use super::{Reply, person, shutting_down};
 use crate::access::{Access, Caller, TokenError, TokenStore, role_name};
-use crate::clock::Clock;
-use crate::threads::run_blocking;
+use crate::system::clock::Clock;
+use crate::system::threads::run_blocking;
 use crate::writer::WriterHandle;
 
 /// The longest name of a token, in bytes.

@@ -24,7 +24,7 @@ use self::own::OwnCase;
 use super::borrower::{Borrower, Names, Resolver, Usage};
 use super::requests::Draft;
 use super::{Reply, Services, person, read_store};
-use crate::threads::run_batch;
+use crate::system::threads::run_batch;
 
 #[tonic::async_trait]
 impl Activities for Services {

@@ -21,7 +21,7 @@ use super::diagnostics::InvalidItem;
 use super::requests::{page_limit, reference_format};
 use super::{Reply, Services, not_queued, read_store, requests};
 use crate::access::Caller;
-use crate::threads::run_batch;
+use crate::system::threads::run_batch;
 
 /// The most customers of one request.
 const MAX_CUSTOMERS: usize = 1_000;

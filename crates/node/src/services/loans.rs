@@ -17,7 +17,7 @@ use super::borrower::{Names, wipe_borrowers};
 use super::diagnostics::InvalidItem;
 use super::{Reply, Services, not_queued, random_seed, read_store, responses};
 use crate::access::Caller;
-use crate::threads::run_batch;
+use crate::system::threads::run_batch;
 
 /// The most loans in one request.
 const MAX_LOANS: usize = 1_000;

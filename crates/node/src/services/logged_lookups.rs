@@ -13,7 +13,7 @@ use super::journal_stream::{MAX_WAITING, MessageSender, stream};
 use super::merged_lookups::{MergedLookups, no_lookup_log};
 use super::{Services, requests};
 use crate::access::Caller;
-use crate::lookup_log::{PendingLookup, RequiredField};
+use crate::storage::lookup_log::{PendingLookup, RequiredField};
 
 /// The longest text that says what a look-up is for, in bytes.
 const MAX_PURPOSE_BYTES: usize = 64;

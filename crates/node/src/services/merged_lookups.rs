@@ -18,7 +18,7 @@ use tonic::{Code, Status};
 
 use super::journal_stream::{MessageSender, stream};
 use super::{Services, read_for_stream, responses};
-use crate::lookup_log::{LogLine, LogQuery, LogReader};
+use crate::storage::lookup_log::{LogLine, LogQuery, LogReader};
 
 /// The most messages that are read ahead from one log.
 const MAX_QUEUED: usize = 2;

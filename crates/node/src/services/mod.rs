@@ -49,18 +49,18 @@ use tonic::{Code, Response, Status};
 use tonic_types::StatusExt as _;
 
 use crate::access::{Access, Caller};
-use crate::charter_watch::CharterWatch;
-use crate::clock::{Clock, random};
 use crate::cluster::{Cluster, no_leader};
-use crate::disk_space::DiskWatch;
-use crate::lookup_log::LookupLog;
+use crate::config::sandbox::Sandbox;
+use crate::custody::peppers::Peppers;
+use crate::custody::salts::Salts;
 use crate::peers::Links;
-use crate::peppers::Peppers;
 use crate::readiness::Readiness;
-use crate::salts::Salts;
-use crate::sandbox::Sandbox;
-use crate::shutdown::Shutdown;
-use crate::threads::run_blocking;
+use crate::readiness::disk_space::DiskWatch;
+use crate::storage::lookup_log::LookupLog;
+use crate::system::clock::{Clock, random};
+use crate::system::shutdown::Shutdown;
+use crate::system::threads::run_blocking;
+use crate::writer::charter_watch::CharterWatch;
 use crate::writer::{Freshness, NotQueued, WriterGone, WriterHandle};
 
 pub(crate) use access::Tokens;

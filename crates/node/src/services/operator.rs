@@ -17,9 +17,9 @@ use tonic::{Code, Request, Response, Status};
 
 use super::{Cursor, Reply, Services, person, requests, responses, shutting_down};
 use crate::access::Caller;
-use crate::disk_space::DiskSpace;
 use crate::peers::admission::AccountView;
-use crate::withholding::lag_seconds;
+use crate::peers::withholding::lag_seconds;
+use crate::readiness::disk_space::DiskSpace;
 use crate::writer::Report;
 
 /// The longest reason that an operator may give, in bytes.

@@ -39,7 +39,7 @@ use super::{
     responses, shutting_down,
 };
 use crate::access::Caller;
-use crate::threads::run_batch;
+use crate::system::threads::run_batch;
 use crate::writer::PublishRequest;
 
 /// How many flags a listing has by default, and at most.

@@ -18,8 +18,8 @@ use tonic::{Code, Request as Call, Response, Status};
 use super::borrower::{Borrower, Names, Timing, Usage};
 use super::{Reply, Services, decode_row, person, read_store, read_store_in, turn};
 use crate::access::Caller;
-use crate::audit::{ReplayError, replay_store};
-use crate::shutdown::Shutdown;
+use crate::storage::audit::{ReplayError, replay_store};
+use crate::system::shutdown::Shutdown;
 
 /// How much of a file goes into one message.
 const CHUNK_BYTES: usize = 64 * 1024;

@@ -16,7 +16,7 @@ use tonic::Status;
 
 use super::borrower::{Borrower, Resolver, Usage, wipe_identifiers};
 use super::diagnostics::{ContainsIdentifier, InvalidItem};
-use crate::peppers::Peppers;
+use crate::custody::peppers::Peppers;
 
 /// The most flags of one request.
 pub(super) const MAX_FLAGS: usize = 1_000;

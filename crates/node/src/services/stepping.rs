@@ -10,7 +10,7 @@ use tonic::{Request, Response, Status};
 
 use super::shutting_down;
 use crate::access::Caller;
-use crate::clock::SteppedClock;
+use crate::system::clock::SteppedClock;
 use crate::writer::{WriterGone, WriterHandle};
 
 /// The most records for which a step waits.

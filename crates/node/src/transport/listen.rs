@@ -22,7 +22,7 @@ use super::accept_failures::AcceptFailures;
 use super::tls::{CALLBACK_ALPN, HandshakeError, PeerVerifier, server_config};
 use super::verify_certificate::PeerIdentity;
 use super::{Listener, Network, Transport};
-use crate::open_files::OpenFiles;
+use crate::system::open_files::OpenFiles;
 
 /// How many handshakes run at once, or fewer if few files may be open. Further connections wait in
 /// the kernel's queue.

@@ -26,7 +26,7 @@ use std::sync::Arc;
 
 use interlock_record::{ConsortiumId, FeedId, PublicKey};
 
-use crate::clock::Clock;
+use crate::system::clock::Clock;
 
 pub use accept_failures::{ACCEPT_PAUSE, AcceptFailures};
 pub use binding::{BINDING_OID, Binding};

@@ -23,7 +23,7 @@ use tonic_health::pb::health_client::HealthClient;
 use super::binding::{SignedBinding, transport_key_digest};
 use super::certificate::{self, Label};
 use super::*;
-use crate::clock::Clock;
+use crate::system::clock::Clock;
 
 const HOME: ConsortiumId = ConsortiumId([1; 32]);
 const ELSEWHERE: ConsortiumId = ConsortiumId([2; 32]);

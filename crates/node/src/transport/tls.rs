@@ -19,7 +19,7 @@ use rustls::{
     Error, OtherError, PeerMisbehaved, ServerConfig, SignatureScheme,
 };
 
-use crate::clock::Clock;
+use crate::system::clock::Clock;
 
 use super::Roster;
 use super::identity::Credentials;

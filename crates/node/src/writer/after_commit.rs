@@ -9,8 +9,8 @@ use tokio::sync::{oneshot, watch};
 use super::queue::ReportCaller;
 use super::{ActResult, BrakeResult, CharterResult, Freshness, LoansResult, PublishResult, Report};
 use crate::custody::unconfirmed::UnconfirmedMarker;
-use crate::destroyer::PurgeHandle;
 use crate::peers::PeerEffects;
+use crate::storage::destroyer::PurgeHandle;
 
 /// What to do once a step is on disk.
 pub struct AfterCommit {

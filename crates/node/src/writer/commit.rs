@@ -15,8 +15,8 @@ use tokio::sync::{mpsc, oneshot};
 use crate::custody::last_commit::LastCommitFile;
 use crate::custody::last_signed::LastSigned;
 use crate::metrics::WriterMeters;
-use crate::shutdown::Shutdown;
-use crate::threads;
+use crate::system::shutdown::Shutdown;
+use crate::system::threads;
 use crate::writer::Progress;
 
 /// How many steps may be uncommitted when the next one is taken.

@@ -7,6 +7,7 @@
 
 mod after_commit;
 mod backlog;
+pub(crate) mod charter_watch;
 pub mod commit;
 mod handle;
 mod mirror;
@@ -30,14 +31,14 @@ use interlock_store::Store;
 use tokio::sync::{oneshot, watch};
 use tokio::time::Instant;
 
-use crate::clock::{Clock, random};
 use crate::custody::unconfirmed::UnconfirmedMarker;
-use crate::destroyer::PurgeHandle;
 use crate::metrics::WriterMeters;
 use crate::peers::PeerEffects;
+use crate::peers::withholding::WithholdingLog;
 use crate::readiness::SyncTracker;
-use crate::threads;
-use crate::withholding::WithholdingLog;
+use crate::storage::destroyer::PurgeHandle;
+use crate::system::clock::{Clock, random};
+use crate::system::threads;
 
 pub use after_commit::AfterCommit;
 use after_commit::{Action, EffectRunner};

@@ -7,8 +7,8 @@ use std::rc::Rc;
 use std::sync::atomic::{AtomicI64, Ordering};
 
 use interlock_engine::local::LocalSettings;
-use interlock_node::clock::Clock;
-use interlock_node::peppers::Peppers;
+use interlock_node::custody::peppers::Peppers;
+use interlock_node::system::clock::Clock;
 use interlock_node::{Config, FirstSignature, LoadedConfig, Sandbox};
 use interlock_record::{Pepper, Placeholders, Span, Time};
 use interlock_trials::consortium::{self, Consortium};

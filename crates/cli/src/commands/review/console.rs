@@ -9,7 +9,8 @@ use clap::Args;
 use interlock_client::NodeAddress;
 use interlock_console::{Config, Error, Transport};
 use interlock_i18n::Language;
-use interlock_node::{hardening, open_files, service_manager};
+use interlock_node::runtime::service_manager;
+use interlock_node::system::{hardening, open_files};
 use interlock_record::Span;
 use serde::Serialize;
 

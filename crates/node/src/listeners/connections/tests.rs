@@ -14,9 +14,9 @@ use tonic_types::StatusExt as _;
 
 use super::*;
 use crate::access::Access;
-use crate::clock::Clock;
 use crate::listeners::silent_stream::{PREFACE_TIMEOUT, RefusesSilence, WRITE_TIMEOUT};
-use crate::shutdown::ShutdownTrigger;
+use crate::system::clock::Clock;
+use crate::system::shutdown::ShutdownTrigger;
 
 /// A listener to which tests connect through memory.
 struct TestListener {

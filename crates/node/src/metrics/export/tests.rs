@@ -11,9 +11,9 @@ use interlock_record::{MemberId, Span};
 use interlock_wire::v1::ClusterNode;
 
 use super::*;
-use crate::clock::now;
 use crate::metrics::review_backlog::ReviewBacklog;
 use crate::peers::admission::AccountView;
+use crate::system::clock::now;
 
 /// The part of a scrape that a standby lacks.
 fn leader() -> LeaderScrape {

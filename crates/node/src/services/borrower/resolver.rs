@@ -16,7 +16,7 @@ use super::super::{Services, read_store, warning};
 use super::identifier::Identifier;
 use super::references::Spellings;
 use super::{Borrower, MAX_IDENTIFIERS, MAX_SUBJECTS, Names, wipe_borrowers, wipe_identifiers};
-use crate::peppers::Peppers;
+use crate::custody::peppers::Peppers;
 
 /// What a call needs of a borrower. Placeholders beside a real identifier are always dropped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

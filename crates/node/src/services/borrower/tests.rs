@@ -4,7 +4,7 @@ use interlock_wire::Violations;
 use interlock_wire::v1::IdType::{Device, Passport, Phone};
 
 use super::*;
-use crate::peppers::Peppers;
+use crate::custody::peppers::Peppers;
 
 /// Resolves a borrower at a node whose peppers go up to `epoch`.
 fn resolve(epoch: u8, rules: u32, given: &[(v1::IdType, &str)]) -> (Borrower, IdempotencyKey) {

@@ -18,7 +18,7 @@ use self::follower::Follower;
 use self::members::MemberTally;
 use super::{Reply, Services, person};
 use crate::access::Caller;
-use crate::lookup_log::RequiredField;
+use crate::storage::lookup_log::RequiredField;
 
 /// The summaries behind the service. Each stays empty until a call needs it.
 #[derive(Default)]

@@ -16,7 +16,7 @@ use tonic::{Code, Response, Status};
 use super::super::borrower::{Borrower, Names, Resolver, Usage};
 use super::super::requests::Draft;
 use super::super::{Reply, Services, no_randomness, person, read_store};
-use crate::clock::random;
+use crate::system::clock::random;
 
 const VICTIM: Reason = Reason::IdentityTheftVictim;
 

@@ -8,7 +8,7 @@ use interlock_wire::{peer, timestamp};
 
 use super::super::borrower::{MAX_SUBJECTS, Names};
 use super::*;
-use crate::peppers::Peppers;
+use crate::custody::peppers::Peppers;
 
 const ID_NUMBER: &str = "11010519491231002X";
 

@@ -10,7 +10,7 @@ use interlock_i18n::{Message, msg};
 use interlock_node::Config;
 use interlock_node::config::{Environment, FileUse, PepperFiles, Problem, Requirement};
 use interlock_node::custody::SecretAccess;
-use interlock_node::peppers::MissingPepper;
+use interlock_node::custody::peppers::MissingPepper;
 
 use super::finding::{Finding, see};
 use super::site::{Site, paths};

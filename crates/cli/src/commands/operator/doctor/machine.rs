@@ -7,8 +7,8 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use interlock_i18n::{Message, msg};
-use interlock_node::disk_space::{DiskSpace, DiskState};
-use interlock_node::open_files::{ENOUGH_OPEN_FILES, most_open_files};
+use interlock_node::readiness::disk_space::{DiskSpace, DiskState};
+use interlock_node::system::open_files::{ENOUGH_OPEN_FILES, most_open_files};
 
 use super::files::has_wrong_owner;
 use super::finding::Finding;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use interlock_node::Config;
 use interlock_node::config::PepperFiles;
 use interlock_node::custody::key_file::KeyFile;
-use interlock_node::joining::{NoAnswer, ask_members};
+use interlock_node::peers::joining::{NoAnswer, ask_members};
 use interlock_node::transport::Tcp;
 use interlock_record::{FeedId, FeedNumber, Signer, SigningKey};
 

@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use interlock_node::joining::JoinResponse;
+use interlock_node::peers::joining::JoinResponse;
 use zeroize::Zeroizing;
 
 use super::configuration::Configuration;

@@ -10,7 +10,7 @@ use std::pin::pin;
 use anyhow::Context as _;
 use clap::Args;
 use interlock_i18n::Language;
-use interlock_node::{hardening, open_files};
+use interlock_node::system::{hardening, open_files};
 
 use self::consortium::{Consortium, Members, PerLender};
 use self::story::Story;

@@ -14,7 +14,7 @@ use std::pin::pin;
 
 use anyhow::{Context as _, anyhow};
 use clap::Args;
-use interlock_node::{hardening, open_files};
+use interlock_node::system::{hardening, open_files};
 use tokio::signal::unix::{SignalKind, signal};
 
 use crate::commands::operator::node::log_to_stderr;

@@ -3,9 +3,9 @@
 use anyhow::Context as _;
 use interlock_store::{Checked, Repaired, StoreError};
 
-use crate::clock::{Clock, random};
 use crate::config::Config;
 use crate::custody::last_commit::LastCommitFile;
+use crate::system::clock::{Clock, random};
 
 /// Reads the whole store, and changes nothing.
 ///

@@ -8,7 +8,7 @@ use interlock_record::{Span, Time};
 use interlock_store::Store;
 
 use crate::services::Services;
-use crate::threads::run_blocking;
+use crate::system::threads::run_blocking;
 
 /// How many entries are read at once.
 const ENTRIES_AT_ONCE: u64 = 4_096;

@@ -16,32 +16,32 @@ use tokio::sync::{mpsc, oneshot, watch};
 use tokio::task::JoinSet;
 
 use crate::access::Access;
-use crate::charter_watch::CharterWatch;
-use crate::clock::{Clock, random};
 use crate::cluster::Cluster;
+use crate::config::sandbox::Sandbox;
 use crate::config::{ClusterConfig, Config, LoadedConfig};
 use crate::custody::TransportKeys;
 use crate::custody::file_lock::KeyLock;
 use crate::custody::last_commit::LastCommitFile;
 use crate::custody::last_signed::LastSigned;
+use crate::custody::peppers::Peppers;
+use crate::custody::salts::Salts;
 use crate::custody::unconfirmed::UnconfirmedMarker;
-use crate::destroyer::{PurgeHandle, destroy_forever};
-use crate::disk_space::DiskWatch;
-use crate::lookup_log::LookupLog;
 use crate::metrics::WriterMeters;
 use crate::peers::{
     FrameClock, Links, PeerContext, PeerEffects, PullTask, dial_members, run_pulls,
 };
-use crate::peppers::Peppers;
 use crate::readiness::Readiness;
-use crate::retention::{RETENTION_EVERY, Retention};
-use crate::run::FirstSignature;
-use crate::salts::Salts;
-use crate::sandbox::Sandbox;
+use crate::readiness::disk_space::DiskWatch;
+use crate::runtime::run::FirstSignature;
+use crate::runtime::start_fault::NeedsOperator;
 use crate::services::{ServiceState, Services};
-use crate::shutdown::Shutdown;
-use crate::start_fault::NeedsOperator;
+use crate::storage::destroyer::{PurgeHandle, destroy_forever};
+use crate::storage::lookup_log::LookupLog;
+use crate::storage::retention::{RETENTION_EVERY, Retention};
+use crate::system::clock::{Clock, random};
+use crate::system::shutdown::Shutdown;
 use crate::transport::{Credentials, Network, Transport};
+use crate::writer::charter_watch::CharterWatch;
 use crate::writer::commit::Disk;
 use crate::writer::{self, AfterCommit, WriterHandle, WriterParts, WriterQueue};
 

@@ -13,8 +13,8 @@ use interlock_wire::refusal;
 use tokio::sync::watch;
 use tonic::{Code, Status};
 
-use crate::shutdown::Shutdown;
-use crate::threads::run_blocking;
+use crate::system::shutdown::Shutdown;
+use crate::system::threads::run_blocking;
 
 /// From this use of the disk on, in percent, the node warns.
 pub const WARN_FROM_PERCENT: u64 = 90;

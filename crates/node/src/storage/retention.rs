@@ -8,10 +8,10 @@ use interlock_engine::replica::{Input, RetentionRound, SaltedDraft};
 use interlock_record::{Erase, EraseGround, FeedId, Statement, StatementId};
 use interlock_store::Store;
 
-use crate::charter_watch::CharterWatch;
-use crate::clock::{Clock, random};
-use crate::shutdown::Shutdown;
-use crate::threads::run_blocking;
+use crate::system::clock::{Clock, random};
+use crate::system::shutdown::Shutdown;
+use crate::system::threads::run_blocking;
+use crate::writer::charter_watch::CharterWatch;
 use crate::writer::{PublishRequest, WriterHandle};
 
 /// The default interval between rounds.

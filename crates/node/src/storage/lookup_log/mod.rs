@@ -24,8 +24,8 @@ pub(crate) use files::LogLine;
 pub(crate) use read::{LogQuery, LogReader};
 
 use crate::access::Caller;
-use crate::shutdown::Shutdown;
-use crate::threads::spawn_thread;
+use crate::system::shutdown::Shutdown;
+use crate::system::threads::spawn_thread;
 use crate::writer::WriterHandle;
 use files::LogFiles;
 

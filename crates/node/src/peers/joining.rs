@@ -11,9 +11,9 @@ use interlock_wire::peer::peppers_client::PeppersClient;
 use interlock_wire::peer::{FetchChartersRequest, FetchPeppersRequest};
 use tonic::Code;
 
-use crate::clock::Clock;
 use crate::custody::TransportKeys;
 use crate::peers::MAX_CHARTER_MESSAGE_BYTES;
+use crate::system::clock::Clock;
 use crate::transport::{
     Credentials, Dial as _, Dialled, IdentityError, Network, Roster, Transport,
 };

@@ -8,8 +8,8 @@ use anyhow::ensure;
 use interlock_engine::charter::Charters;
 use interlock_record::{Pepper, Time};
 
-use crate::charter_watch::CharterWatch;
-use crate::shutdown::Shutdown;
+use crate::system::shutdown::Shutdown;
+use crate::writer::charter_watch::CharterWatch;
 
 /// The peppers that this node holds, by epoch.
 #[derive(Debug)]

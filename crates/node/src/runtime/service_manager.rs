@@ -15,9 +15,9 @@ use sd_notify::NotifyState;
 use tokio::time::Instant;
 
 use crate::cluster::Cluster;
-use crate::disk_space::{DiskState, DiskWatch};
+use crate::readiness::disk_space::{DiskState, DiskWatch};
 use crate::services::Services;
-use crate::threads::run_blocking;
+use crate::system::threads::run_blocking;
 use crate::writer::{Report, WriterHandle};
 
 /// The address of the service manager.

@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use anyhow::Context as _;
 use interlock_store::{ContentKeys, Restored};
 
-use crate::clock::random;
+use crate::system::clock::random;
 
 /// What to restore, and where.
 #[derive(Debug, Clone)]

@@ -9,8 +9,8 @@ use interlock_store::{ContentKeys, Store, StoreError};
 use tokio::sync::Notify;
 use tokio::time::{sleep, timeout};
 
-use crate::shutdown::Shutdown;
-use crate::threads::run_blocking;
+use crate::system::shutdown::Shutdown;
+use crate::system::threads::run_blocking;
 use crate::writer::WriterHandle;
 
 /// A purge starts when the queue has not grown for this long. Erasures and ageing take many steps, and

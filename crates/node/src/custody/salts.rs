@@ -11,7 +11,7 @@ use interlock_record::SALT_BYTES;
 use sha2::{Digest as _, Sha256};
 use zeroize::Zeroizing;
 
-use crate::clock::random;
+use crate::system::clock::random;
 
 const DOMAIN: &[u8] = b"interlock/request-mark/v1\0";
 

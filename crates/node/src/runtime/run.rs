@@ -9,12 +9,12 @@ use tokio::sync::oneshot;
 use tokio::task::JoinSet;
 
 use crate::config::LoadedConfig;
-use crate::destroyer::{PurgeHandle, Scope};
-use crate::lookup_log::LookupLog;
 use crate::metrics::{self, WriterMeters};
+use crate::runtime::startup::{Node, Writing, spawn_local_tasks, start_of};
 use crate::services::Services;
-use crate::shutdown::{Shutdown, ShutdownTrigger};
-use crate::startup::{Node, Writing, spawn_local_tasks, start_of};
+use crate::storage::destroyer::{PurgeHandle, Scope};
+use crate::storage::lookup_log::LookupLog;
+use crate::system::shutdown::{Shutdown, ShutdownTrigger};
 use crate::transport::{Credentials, Network};
 use crate::writer::WriterHandle;
 use crate::writer::commit::StoreDisk;

@@ -10,9 +10,9 @@ use interlock_engine::proof::{Recomputed, Scratch, recompute};
 use interlock_record::{ConsortiumId, Time};
 use interlock_store::{ScratchLedger, Store, StoreError};
 
-use crate::clock::{now, random};
-use crate::disk_space::{DiskSpace, DiskState};
-use crate::shutdown::Shutdown;
+use crate::readiness::disk_space::{DiskSpace, DiskState};
+use crate::system::clock::{now, random};
+use crate::system::shutdown::Shutdown;
 
 /// A replay stops when less than this many times the node's reserve is free, so that it never makes
 /// the node refuse writes.
@@ -147,7 +147,7 @@ mod tests {
     #![allow(clippy::unwrap_used)]
 
     use super::*;
-    use crate::disk_space::RESERVED_BYTES;
+    use crate::readiness::disk_space::RESERVED_BYTES;
 
     #[expect(clippy::unnecessary_wraps, reason = "it stands in for a system call")]
     fn disk<const FREE: u64>(_: &Path) -> io::Result<DiskSpace> {

@@ -2,7 +2,7 @@
 
 use interlock_engine::replica::{ClockState, ClockStatus};
 
-use crate::shutdown::Shutdown;
+use crate::system::shutdown::Shutdown;
 use crate::writer::WriterHandle;
 
 /// Follows the verdict until the node shuts down.

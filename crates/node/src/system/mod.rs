@@ -1,0 +1,8 @@
+//! The operating system as the node uses it: the clock, threads, sockets, limits and shutdown.
+
+pub mod clock;
+pub mod hardening;
+pub mod open_files;
+pub(crate) mod private_socket;
+pub mod shutdown;
+pub(crate) mod threads;

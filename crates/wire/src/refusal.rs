@@ -148,10 +148,10 @@ impl Violations {
     ///
     /// # Errors
     /// `INVALID_ARGUMENT` with the first violations, and how many more there are.
-    pub fn finish<T>(self, value: Option<T>) -> Result<T, Box<Status>> {
+    pub fn finish<T>(self, value: Option<T>) -> Result<T, Status> {
         match value {
             Some(value) if self.count == 0 => Ok(value),
-            _ => Err(Box::new(self.into_status())),
+            _ => Err(self.into_status()),
         }
     }
 

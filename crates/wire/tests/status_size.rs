@@ -73,7 +73,7 @@ fn check(texts: &[(String, String)], call: &Call) -> Result<(), TestCaseError> {
     for (field, what) in texts {
         violations.add(field, what);
     }
-    let status = *violations.finish::<()>(None).expect_err("nothing was given");
+    let status = violations.finish::<()>(None).expect_err("nothing was given");
     let (got, taken) = call.refused_with(status);
     prop_assert!(taken <= MAX_STATUS_BYTES, "{taken} bytes");
     prop_assert_eq!(got.code(), Code::InvalidArgument);
@@ -118,7 +118,7 @@ fn a_code_and_its_arguments_fit_in_a_full_status() {
     for length in 1..64 {
         let mut violations = Violations::default();
         (0..100).for_each(|_| violations.add_coded("f".repeat(length), &problem));
-        let (_, taken) = call.refused_with(*violations.finish::<()>(None).expect_err("invalid"));
+        let (_, taken) = call.refused_with(violations.finish::<()>(None).expect_err("invalid"));
         assert!(taken <= MAX_STATUS_BYTES, "{taken} bytes");
     }
 }

@@ -107,7 +107,7 @@ impl AccessApi for Tokens {
                 violations.check("expires_at", at).map(Some)
             }
         };
-        let expires_at = violations.finish(expires_at).map_err(|e| *e)?;
+        let expires_at = violations.finish(expires_at)?;
         let roles: Vec<_> = request.roles().map(role_name).collect();
         let detail = format!("{name}, roles {}", roles.join(","));
         let create = move |store: &TokenStore| store.create(&request, (now, expires_at));

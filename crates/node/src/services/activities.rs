@@ -56,7 +56,7 @@ impl Activities for Services {
         resolver.check_key(&request.idempotency_key, &mut violations);
         let cause = violations.check("cause", request.cause().try_into());
         let cases = OwnCase::read_all(&resolver, &mut request.activities, &mut violations);
-        let (cause, cases) = violations.finish(cause.zip(cases)).map_err(|e| *e)?;
+        let (cause, cases) = violations.finish(cause.zip(cases))?;
         need_rules(resolver.rules)?;
         let this = self.clone();
         let found =
@@ -168,7 +168,7 @@ impl Services {
         let names = Names::default().subjects(subjects).borrowers(borrowers);
         let resolver = self.resolver(names).await?;
         let latest = self.latest_observation();
-        let (drafted, malformed) = statements(&resolver, &mut request, latest).map_err(|e| *e)?;
+        let (drafted, malformed) = statements(&resolver, &mut request, latest)?;
         if self.settings.mode == Mode::Simulated {
             return Ok(Response::new(v1::PublishResponse {
                 simulated: true,
@@ -199,7 +199,7 @@ impl Services {
         let borrower = resolver.either("", fields, Usage::Write, &mut violations);
         let kind = optional_kind("kind", request.kind, &mut violations);
         let ground = super::disputes::ground(request.ground, &mut violations);
-        let (borrower, kind) = violations.finish(borrower.zip(kind)).map_err(|e| *e)?;
+        let (borrower, kind) = violations.finish(borrower.zip(kind))?;
         need_rules(resolver.rules)?;
         let (this, at) = (self.clone(), self.now());
         let disputes = read_store(move || {

@@ -35,7 +35,7 @@ impl Approvals for Services {
             page => page.parse::<u64>().map_err(|_| "expected `next_page` of the previous page"),
         };
         let after = violations.check("page", after);
-        let after = violations.finish(after).map_err(|e| *e)?;
+        let after = violations.finish(after)?;
         let (this, id) = (self.clone(), request.id);
         let listed = read_store(move || {
             let mut rows = ApprovalRow::pending(&this.store, this.now())?;
@@ -113,7 +113,7 @@ impl Services {
         let mut violations = Violations::default();
         requests::idempotency_key(&request.idempotency_key, &mut violations);
         let person = person::required(&request.by, &request.why, origin, &mut violations);
-        let person = violations.finish(person).map_err(|e| *e)?;
+        let person = violations.finish(person)?;
         let borrower = self.borrower_of_approval(request.id).await?;
         let (action, key) = (action(request.id), std::mem::take(&mut request.idempotency_key));
         let request = requests::idempotency(&self.peppers, method, key, &request);

@@ -78,7 +78,7 @@ impl Customers for Services {
             let message = format!("expected 1 to {MAX_CUSTOMERS} references, got {count}");
             violations.add("references", message);
         }
-        violations.finish(Some(())).map_err(|e| *e)?;
+        violations.finish(Some(()))?;
         let change = CustomersChange::Remove(references);
         let changed = self.writer.change_customers(change).await.map_err(not_queued)?;
         Ok(Response::new(v1::RemoveCustomersResponse { removed: changed.removed }))
@@ -97,7 +97,7 @@ impl Customers for Services {
         }
         let after = unhex(&request.page_token).ok_or("expected a token as the node gave it");
         let after = violations.check("page_token", after);
-        let after = violations.finish(after).map_err(|e| *e)?;
+        let after = violations.finish(after)?;
         let this = self.clone();
         let listed = read_store(move || {
             if request.references.is_empty() {
@@ -162,7 +162,7 @@ impl Services {
             violations.add("customers", message);
             let all = request.customers.iter_mut().flat_map(|customer| &mut customer.identifiers);
             wipe_identifiers(all);
-            return violations.finish(None).map_err(|e| *e);
+            return violations.finish(None);
         }
         let identifiers = request.customers.iter().flat_map(|customer| &customer.identifiers);
         let names = Names::default().subjects(identifiers);
@@ -181,7 +181,7 @@ impl Services {
                 Err(status) => {
                     let all = request.customers.iter_mut();
                     wipe_identifiers(all.flat_map(|customer| &mut customer.identifiers));
-                    return Err(*status);
+                    return Err(status);
                 }
             }
         }

@@ -222,7 +222,7 @@ impl Diagnose for InvalidPerson {
 /// An invalid item of a partial write: the error that the item would cause on its own.
 #[derive(Debug, thiserror::Error)]
 #[error("{}", .0.message())]
-pub(super) struct InvalidItem(pub Box<Status>);
+pub(super) struct InvalidItem(pub Status);
 
 impl Diagnose for InvalidItem {
     fn diagnostic(&self) -> Diagnostic {

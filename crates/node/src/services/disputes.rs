@@ -104,7 +104,7 @@ impl Services {
         {
             violations.add_coded("borrower", &SubjectError::Mismatch);
         }
-        violations.finish(Some(borrower)).map_err(|e| *e)
+        violations.finish(Some(borrower))
     }
 
     /// Adds to the response to a `Dispute` or `Resolve` what the statement did to the dispute.

@@ -54,7 +54,7 @@ impl Governance for Services {
     async fn release(&self, call: Call<v1::ReleaseRequest>) -> Reply<v1::PublishResponse> {
         let person = person::origin(&call)?.account();
         let mut request = call.into_inner();
-        let statement = requests::release(&request).map_err(|e| *e)?;
+        let statement = requests::release(&request)?;
         let key = std::mem::take(&mut request.idempotency_key);
         self.publish("Release", key, &request, vec![statement], Some(person)).await
     }
@@ -69,7 +69,7 @@ impl Governance for Services {
         let limit = requests::page_limit(request.limit, HELD_LISTED, &mut violations);
         let after = held_place(&request.page_token).ok_or("expected a token as the node gave it");
         let after = violations.check("page_token", after);
-        let (member, after) = violations.finish(member.zip(after)).map_err(|e| *e)?;
+        let (member, after) = violations.finish(member.zip(after))?;
         let this = self.clone();
         Ok(Response::new(read_store(move || this.held(member, after, limit)).await?))
     }
@@ -77,7 +77,7 @@ impl Governance for Services {
     async fn erase(&self, call: Call<v1::EraseRequest>) -> Reply<v1::PublishResponse> {
         let person = person::origin(&call)?.account();
         let mut request = call.into_inner();
-        let erase = requests::erase(&request).map_err(|e| *e)?;
+        let erase = requests::erase(&request)?;
         self.check_revives_nothing(&erase).await?;
         let statement = Statement::Erase(erase);
         let key = std::mem::take(&mut request.idempotency_key);
@@ -94,7 +94,7 @@ impl Governance for Services {
         if feed == 0 {
             violations.add("feed", "expected a feed number from 1");
         }
-        let member = violations.finish(member).map_err(|e| *e)?;
+        let member = violations.finish(member)?;
         let (feed, store) = (FeedId { member, number: FeedNumber(feed) }, self.store.clone());
         let records = read_store(move || voided_records(&store, feed, after_sequence)).await?;
         let more = records.len() == MAX_VOIDED_RECORDS;

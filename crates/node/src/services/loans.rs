@@ -173,5 +173,5 @@ fn check_count(count: usize) -> Result<(), Status> {
     if !(1..=MAX_LOANS).contains(&count) {
         violations.add("loans", format!("expected 1 to {MAX_LOANS} loans, got {count}"));
     }
-    violations.finish(Some(())).map_err(|status| *status)
+    violations.finish(Some(()))
 }

@@ -68,7 +68,7 @@ impl Services {
         }
         requests::free_text("purpose", purpose, &mut violations);
         resolver.check_text("consent", consent, &mut violations);
-        violations.finish(Some(())).map_err(|e| *e)
+        violations.finish(Some(()))
     }
 
     /// The look-ups of the log that a request asks for.
@@ -94,7 +94,7 @@ impl Services {
                 &mut violations,
             );
         }
-        let (from, to) = violations.finish(from.zip(to)).map_err(|e| *e)?;
+        let (from, to) = violations.finish(from.zip(to))?;
         let subjects = match borrower {
             Some(borrower) => {
                 self.with_customer(borrower).await?.tags().map(|tag| tag.0.to_vec()).collect()

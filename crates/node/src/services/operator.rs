@@ -111,7 +111,7 @@ impl Operator for Services {
             violations.add("reason", format!("expected 1 to {MAX_REASON_BYTES} bytes"));
         }
         requests::free_text("reason", &reason, &mut violations);
-        violations.finish(Some(())).map_err(|status| *status)?;
+        violations.finish(Some(()))?;
         let report = self.writer.report().await.map_err(|_| shutting_down())?;
         let lost = report.loss.ok_or_else(|| {
             let why = "the store has lost nothing, or that was acknowledged before";

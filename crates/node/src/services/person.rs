@@ -76,7 +76,7 @@ pub(super) fn or_account(by: &str, why: &str, origin: &Origin) -> Result<Actor, 
     }
     let mut violations = Violations::default();
     let person = required(by, why, origin, &mut violations);
-    violations.finish(person).map_err(|e| *e)
+    violations.finish(person)
 }
 
 /// Appends an audit entry for an action that publishes no statement, and waits until it is on disk.

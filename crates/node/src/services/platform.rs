@@ -58,7 +58,7 @@ impl Platform for Services {
     async fn withdraw(&self, call: Call<v1::WithdrawRequest>) -> Reply<v1::PublishResponse> {
         let origin = person::origin(&call)?;
         let mut request = call.into_inner();
-        let statement = requests::withdraw(&request).map_err(|e| *e)?;
+        let statement = requests::withdraw(&request)?;
         let person = Some(person::or_account(&request.by, &request.why, &origin)?);
         let key = std::mem::take(&mut request.idempotency_key);
         self.publish("Withdraw", key, &request, vec![statement], person).await
@@ -67,7 +67,7 @@ impl Platform for Services {
     async fn recall(&self, call: Call<v1::RecallRequest>) -> Reply<v1::PublishResponse> {
         let origin = person::origin(&call)?;
         let mut request = call.into_inner();
-        let recall = requests::recall(&request).map_err(|e| *e)?;
+        let recall = requests::recall(&request)?;
         let person = Some(person::or_account(&request.by, &request.why, &origin)?);
         let key = std::mem::take(&mut request.idempotency_key);
         let this = self.clone();
@@ -85,7 +85,7 @@ impl Platform for Services {
         &self,
         call: Call<v1::RecallRequest>,
     ) -> Reply<Self::PreviewRecallStream> {
-        let recall = requests::recall(call.get_ref()).map_err(|e| *e)?;
+        let recall = requests::recall(call.get_ref())?;
         Ok(Response::new(Box::pin(preview_recall::preview(self, &Caller::require()?, recall))))
     }
 
@@ -93,7 +93,7 @@ impl Platform for Services {
         let origin = person::origin(&call)?;
         let mut request = call.into_inner();
         let resolver = self.resolver(Names::of(None, request.borrower.as_ref())).await?;
-        let (statement, borrower) = requests::dispute(&resolver, &mut request).map_err(|e| *e)?;
+        let (statement, borrower) = requests::dispute(&resolver, &mut request)?;
         let person = Some(person::or_account(&request.by, &request.why, &origin)?);
         let key = std::mem::take(&mut request.idempotency_key);
         let request = resolver.idempotency("OpenDispute", key, &request);
@@ -112,7 +112,7 @@ impl Platform for Services {
     ) -> Reply<v1::PublishResponse> {
         let origin = person::origin(&call)?;
         let mut request = call.into_inner();
-        let statement = requests::resolve(&request).map_err(|e| *e)?;
+        let statement = requests::resolve(&request)?;
         let person = Some(person::or_account(&request.by, &request.why, &origin)?);
         let key = std::mem::take(&mut request.idempotency_key);
         let response =
@@ -129,7 +129,7 @@ impl Platform for Services {
         let mut request = call.into_inner();
         let names = Names::of(request.subject.as_ref(), request.borrower.as_ref());
         let resolver = self.resolver(names).await?;
-        let (statement, borrower) = requests::cure(&resolver, &mut request).map_err(|e| *e)?;
+        let (statement, borrower) = requests::cure(&resolver, &mut request)?;
         let key = std::mem::take(&mut request.idempotency_key);
         let request = resolver.idempotency("RaiseCure", key, &request);
         let borrower = self.with_customer(borrower).await?;
@@ -151,7 +151,7 @@ impl Platform for Services {
     ) -> Reply<v1::PublishResponse> {
         let mut request = call.into_inner();
         let resolver = self.resolver(Names::of(request.subject.as_ref(), None)).await?;
-        let draft = requests::receipt(&resolver, &mut request).map_err(|e| *e)?;
+        let draft = requests::receipt(&resolver, &mut request)?;
         let key = std::mem::take(&mut request.idempotency_key);
         self.publish_drafts(resolver.idempotency("ReportReceipt", key, &request), vec![draft], None)
             .await
@@ -176,7 +176,7 @@ impl Platform for Services {
         let size = requests::page_limit(request.page_size, FLAGS_EXPLAINED, &mut violations);
         let after = place(&request.page_token, &mut violations);
         let asked = borrower.zip(at).zip(after);
-        let ((borrower, at), after) = violations.finish(asked).map_err(|e| *e)?;
+        let ((borrower, at), after) = violations.finish(asked)?;
         let this = self.clone();
         let logged = self.log_explanation(borrower.preferred().current)?;
         let mut answer = read_store(move || this.explanation(&borrower, at, (after, size))).await?;
@@ -207,7 +207,7 @@ impl Platform for Services {
             Some(at) => violations.check("at", time(at)),
         };
         let asked = violations.finish(borrower.zip(at).zip(language));
-        let ((borrower, at), language) = asked.map_err(|e| *e)?;
+        let ((borrower, at), language) = asked?;
         let this = self.clone();
         let logged = self.log_explanation(borrower.preferred().current)?;
         let answer = read_store(move || this.notice(&borrower, at, language)).await?;
@@ -224,7 +224,7 @@ impl Platform for Services {
         };
         let limit = requests::page_limit(request.limit, FLAGS_LISTED, &mut violations);
         let before = place(&request.page_token, &mut violations);
-        let before = violations.finish(before).map_err(|e| *e)?;
+        let before = violations.finish(before)?;
         let v1::ListFlagsRequest { live_only, all_feeds, .. } = request;
         let asked = OwnFlags { borrower, live_only, case: None, all_feeds, limit, before };
         let this = self.clone();
@@ -248,7 +248,7 @@ impl Platform for Services {
         let live_only = request.live_only;
         let limit = requests::page_limit(request.page_size, FLAGS_LISTED, &mut violations);
         let before = place(&request.page_token, &mut violations);
-        let (before, ids) = violations.finish(before.zip(ids)).map_err(|e| *e)?;
+        let (before, ids) = violations.finish(before.zip(ids))?;
         let this = self.clone();
         let found = read_store(move || {
             if !is_search {
@@ -271,7 +271,7 @@ impl Platform for Services {
     ) -> Reply<Self::WatchDecisionsStream> {
         let mut request = call.into_inner();
         let resolver = self.resolver(Names::default().subjects(&request.subjects)).await?;
-        let mut subjects = resolver.subjects(&mut request.subjects).map_err(|e| *e)?;
+        let mut subjects = resolver.subjects(&mut request.subjects)?;
         if request.customers && !subjects.is_empty() {
             let this = self.clone();
             subjects = read_store(move || subjects.into_iter().map(|it| this.expand(it)).collect())
@@ -307,7 +307,7 @@ impl Services {
         let resolver = self.resolver(names).await?;
         let latest = resolver.now.plus(self.charters.now().newest().limits.max_clock_skew);
         let rules = FlagRules { latest, needs_notice: self.needs_notice };
-        let flags = requests::flags(&resolver, &mut request, rules).map_err(|e| *e)?;
+        let flags = requests::flags(&resolver, &mut request, rules)?;
         let FlagStatements { statements, malformed } = flags;
         let key = std::mem::take(&mut request.idempotency_key);
         let request = resolver.idempotency("RaiseFlags", key, &request);

@@ -43,7 +43,7 @@ impl Services {
             named => self.resolve((None, named), Usage::Read, &mut violations).await?,
         };
         let action = violations.check("action", action.ok_or("required, but not given"));
-        let action = violations.finish(action).map_err(|e| *e)?;
+        let action = violations.finish(action)?;
         require_role_of(method(&action), &caller)?;
         let Write { request, drafts, borrower } =
             Box::pin(self.read_write(action, &origin)).await?;
@@ -132,8 +132,7 @@ impl Services {
             Asked::OpenDispute(mut request) => {
                 request.idempotency_key.clear();
                 let resolver = self.resolver(Names::of(None, request.borrower.as_ref())).await?;
-                let (dispute, named) =
-                    requests::dispute(&resolver, &mut request).map_err(|e| *e)?;
+                let (dispute, named) = requests::dispute(&resolver, &mut request)?;
                 let borrower = match named {
                     Some(named) => Some(self.disputant(&dispute, named).await?),
                     None => None,
@@ -142,11 +141,11 @@ impl Services {
             }
             Asked::ResolveDispute(mut request) => {
                 request.idempotency_key.clear();
-                (requests::resolve(&request).map_err(|e| *e)?, None)
+                (requests::resolve(&request)?, None)
             }
             Asked::Withdraw(mut request) => {
                 request.idempotency_key.clear();
-                (requests::withdraw(&request).map_err(|e| *e)?, None)
+                (requests::withdraw(&request)?, None)
             }
         };
         let identifiers = borrower.as_ref().map(|it| it.identifiers.clone()).unwrap_or_default();
@@ -164,7 +163,7 @@ impl Services {
     ) -> Result<Write, Status> {
         let mut violations = Violations::default();
         let (_, read) = self.read_action(&mut request, &mut violations).await?;
-        let (borrower, action) = violations.finish(read).map_err(|e| *e)?;
+        let (borrower, action) = violations.finish(read)?;
         Ok(Write::manual(action, borrower, origin, origin.token_name()))
     }
 

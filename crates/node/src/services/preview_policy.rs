@@ -56,7 +56,7 @@ impl Services {
             .map(|it| charters.policies().clone().before(at).then(at, charters.newest().adopt(it)));
         let proposed = proposed.and_then(|it| violations.check("policy", it));
         let preview = Preview {
-            proposed: violations.finish(proposed).map_err(|e| *e)?,
+            proposed: violations.finish(proposed)?,
             services: self.clone(),
             charters,
             at,

@@ -52,7 +52,7 @@ impl Proof for Services {
         let mut violations = Violations::default();
         let fields = (request.subject.as_mut(), request.borrower.as_mut());
         let borrower = resolver.either("", fields, Usage::Read, &mut violations);
-        let borrower = violations.finish(borrower).map_err(|e| *e)?;
+        let borrower = violations.finish(borrower)?;
         let texts = (request.purpose, request.consent);
         // Other proofs are logged like explanations, which need neither text.
         let required = if request.names_lenders { self.lookup_log.required() } else { &[] };

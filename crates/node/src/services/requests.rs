@@ -30,7 +30,7 @@ pub(super) type PageSize = (u32, u32);
 const STATEMENTS_ASKED: usize = 1_000;
 
 /// A value of a request whose fields are right, or the status that lists what is wrong.
-pub(super) type Validated<T> = Result<T, Box<Status>>;
+pub(super) type Validated<T> = Result<T, Status>;
 
 /// The path of a field below another. It is formatted only if the field is wrong.
 struct FieldPath<'a>(&'a str, &'a str);

@@ -54,7 +54,7 @@ impl Review for Services {
 
     async fn list_local(&self, call: Call<v1::ListLocalRequest>) -> Reply<v1::ListLocalResponse> {
         let mut request = call.into_inner();
-        let (limit, page) = page(request.limit, &request.page, ANY_PAGE).map_err(|e| *e)?;
+        let (limit, page) = page(request.limit, &request.page, ANY_PAGE)?;
         let this = self.clone();
         let filtered_by_borrower = request.borrower.is_some();
         if request.subject.is_empty() && !filtered_by_borrower {
@@ -65,7 +65,7 @@ impl Review for Services {
             self.resolver(Names::of_tag(&request.subject, request.borrower.as_ref())).await?;
         let borrower =
             resolver.tag_or_borrower(&request.subject, request.borrower.as_mut(), &mut violations);
-        let borrower = violations.finish(borrower).map_err(|e| *e)?;
+        let borrower = violations.finish(borrower)?;
         let subjects = read_store(move || this.local_of(&borrower)).await?.into_iter().collect();
         Ok(Response::new(v1::ListLocalResponse {
             subjects,
@@ -83,7 +83,7 @@ impl Review for Services {
 
     async fn list_audit(&self, call: Call<v1::ListAuditRequest>) -> Reply<v1::ListAuditResponse> {
         let request = call.into_inner();
-        let (limit, _) = page(request.limit, "", ANY_PAGE).map_err(|e| *e)?;
+        let (limit, _) = page(request.limit, "", ANY_PAGE)?;
         let this = self.clone();
         let listed = read_store(move || this.audit(request.from.max(1), limit)).await?;
         Ok(Response::new(listed))
@@ -98,7 +98,7 @@ impl Review for Services {
         let mut violations = Violations::default();
         requests::idempotency_key(&request.idempotency_key, &mut violations);
         let person = person::required(&request.by, &request.why, &origin, &mut violations);
-        let person = violations.finish(person).map_err(|e| *e)?;
+        let person = violations.finish(person)?;
         let key = std::mem::take(&mut request.idempotency_key);
         let answer = BrakeAnswerRequest {
             lets_through: request.let_through,

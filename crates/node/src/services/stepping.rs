@@ -38,7 +38,7 @@ impl Stepping for Stepper {
         let to = to.and_then(|to| time(to).map_err(|error| error.to_string()));
         let to = violations.check("to", to.and_then(|to| not_before(clock.now(), to)));
         let after = violations.check("after", awaited(&request.after));
-        let (to, after) = violations.finish(to.zip(after)).map_err(|e| *e)?;
+        let (to, after) = violations.finish(to.zip(after))?;
         self.wait_for_records(&after).await.map_err(|WriterGone| shutting_down())?;
         self.advance(&clock, to).await.map_err(|WriterGone| shutting_down())?;
         Ok(Response::new(v1::StepResponse {}))

@@ -38,7 +38,7 @@ pub(super) fn read_json(message: MessageDescriptor, text: &[u8]) -> Result<Dynam
     let mut violations = Violations::default();
     let wrong = |error| format!("{} (GET /openapi.json has the names)", without_values(&error));
     let message = violations.check("body", message.map_err(wrong));
-    violations.finish(message).map_err(|refused| *refused)
+    violations.finish(message)
 }
 
 /// What is wrong with a text, and where, without the values that it has: one may be a borrower's identifier. Names

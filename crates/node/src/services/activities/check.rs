@@ -102,7 +102,7 @@ impl Services {
     ) -> Result<v1::CheckApplicationResponse, Status> {
         let resolver = self.resolver(Names::default().applicants(&request.applicant)).await?;
         let application = Application::read(&resolver, &mut request, self.latest_observation());
-        let Application { activity, recorded, applicant } = application.map_err(|e| *e)?;
+        let Application { activity, recorded, applicant } = application?;
         let tags: Vec<SubjectTag> = applicant.borrower.tags().collect();
         self.sandbox.disturb(tags.into_iter()).await?;
         let texts = (request.purpose, request.consent);

@@ -19,7 +19,7 @@ impl Services {
         let after = if page_token.is_empty() { Ok(0) } else { page_token.parse::<u64>() };
         let after = after.map_err(|_| "expected a token from the previous page");
         let after = violations.check("page_token", after);
-        let after = violations.finish(after).map_err(|status| *status)?;
+        let after = violations.finish(after)?;
         let this = self.clone();
         read_store(move || {
             let (mut page, mut read) = (v1::ListActivityResponse::default(), 0);

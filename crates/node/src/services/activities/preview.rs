@@ -35,7 +35,7 @@ impl Services {
             let mut violations = Violations::default();
             violations
                 .add("record", format!("expected 1 to {MAX_ACTIVITIES} changes, got {count}"));
-            return violations.finish(None).map_err(|status| *status);
+            return violations.finish(None);
         }
         let names = Names::default()
             .subjects(record.iter().filter_map(|it| it.subject.as_ref()))

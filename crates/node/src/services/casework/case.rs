@@ -36,7 +36,7 @@ impl Services {
         if reference.is_empty() {
             violations.add("reference", "required, but not given");
         }
-        violations.finish(Some(())).map_err(|e| *e)?;
+        violations.finish(Some(()))?;
         let this = self.clone();
         read_store(move || {
             Ok(v1::FindBorrowerResponse {
@@ -84,7 +84,7 @@ impl Services {
         let language = Some(&request.notice_language).filter(|code| !code.is_empty());
         let language = language.map(|code| code.parse::<Language>()).transpose();
         let language = violations.check("notice_language", language);
-        let (borrower, language) = violations.finish(borrower.zip(language)).map_err(|e| *e)?;
+        let (borrower, language) = violations.finish(borrower.zip(language))?;
         let texts = (request.purpose, request.consent);
         self.check_lookup_texts(&resolver, &texts, self.lookup_log.required())?;
         let tags: Vec<SubjectTag> = borrower.tags().collect();

@@ -85,7 +85,7 @@ impl Services {
     ) -> Result<(), Status> {
         let mut violations = Violations::default();
         let person = person::required(&request.by, &request.why, origin, &mut violations);
-        let person = violations.finish(person).map_err(|e| *e)?;
+        let person = violations.finish(person)?;
         let (this, id) = (self.clone(), request.id);
         // On its own task, so that the lock outlives a caller who disconnects.
         let mark = Caller::require()?.scope(async move { this.mark_once(id, person).await });

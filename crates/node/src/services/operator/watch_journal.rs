@@ -30,7 +30,7 @@ pub(super) async fn watch_journal(
     let end = *services.writer.watch_journal().borrow();
     let mut violations = Violations::default();
     let since = requests::optional_time("since", request.since.as_ref(), &mut violations);
-    let since = violations.finish(since).map_err(|error| *error)?;
+    let since = violations.finish(since)?;
     let after = match (request.cursor.as_str(), since) {
         ("", None) => 0,
         ("", Some(since)) => last_before(services, since).await?,

@@ -115,7 +115,7 @@ impl Services {
     ) -> Result<v1::LookupResponse, Status> {
         let names = Names::default().subjects(&request.subjects).applicants(&request.applicants);
         let resolver = self.resolver(names).await?;
-        let people = read_people(&resolver, &mut request).map_err(|e| *e)?;
+        let people = read_people(&resolver, &mut request)?;
         let point = point.get_or_init(|| ReadPoint::now(self));
         let tags: Vec<SubjectTag> = people.iter().flat_map(|it| it.borrower.tags()).collect();
         self.sandbox.disturb(tags.iter().copied()).await?;

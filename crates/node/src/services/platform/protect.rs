@@ -64,7 +64,7 @@ impl Services {
         let usage = if request.end { Usage::Write } else { Usage::Record };
         let borrower =
             resolver.borrower("borrower", request.borrower.as_mut(), usage, &mut violations);
-        let borrower = self.with_customer(violations.finish(borrower).map_err(|e| *e)?).await?;
+        let borrower = self.with_customer(violations.finish(borrower)?).await?;
         let drafts = if request.end {
             let (this, borrower) = (self.clone(), borrower.clone());
             read_store(move || this.marker_withdrawals(&borrower)).await?

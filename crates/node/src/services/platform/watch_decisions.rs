@@ -71,7 +71,7 @@ pub(super) async fn watch_decisions(
     let at_least = requests::measure("at_least", request.at_least, &mut violations);
     let begin = v1::WatchStart::try_from(request.start).map_err(|_| "expected a start");
     let begin = violations.check("start", begin);
-    let (at_least, begin) = violations.finish(at_least.zip(begin)).map_err(|e| *e)?;
+    let (at_least, begin) = violations.finish(at_least.zip(begin))?;
     let changes = request.changes.clone();
     let customers = request.customers;
     let (subjects, people) = if customers || subjects.iter().all(|it| it.by_tag) {

@@ -89,7 +89,7 @@ impl Reports for Services {
         let mut violations = Violations::default();
         let borrower =
             resolver.borrower("borrower", request.borrower.as_mut(), Usage::Read, &mut violations);
-        let borrower = violations.finish(borrower).map_err(|e| *e)?;
+        let borrower = violations.finish(borrower)?;
         let requester = or_account(&request.by, &request.why, &origin)?;
         let texts = (request.purpose, request.consent);
         self.check_lookup_texts(&resolver, &texts, &[])?;
@@ -110,7 +110,7 @@ impl Reports for Services {
         let requester = or_account(by, why, &origin(&call)?)?;
         let mut violations = Violations::default();
         let month = violations.check("month", Month::read(month, &self.time_zone, self.now()));
-        let Month { name, period } = violations.finish(month).map_err(|e| *e)?;
+        let Month { name, period } = violations.finish(month)?;
         check_retained(floor(self).await?, period.from)?;
         audit(&self.writer, requester, "REPORT", None, format!("month {name}")).await?;
         Ok(self.respond(move |scanner| month::send(scanner, period)))
@@ -146,7 +146,7 @@ impl Period {
         if period.is_some_and(|period| period.to <= period.from) {
             violations.add("to", "expected a time after `from`");
         }
-        violations.finish(period).map_err(|e| *e)
+        violations.finish(period)
     }
 
     fn contains(self, at: Time) -> bool {

@@ -65,7 +65,7 @@ impl Services {
         let Common { by, why, key, .. } = request.common();
         resolver.check_key(key, &mut violations);
         let person = person::required(by, why, &origin, &mut violations);
-        let ((borrower, action), person) = violations.finish(read.zip(person)).map_err(|e| *e)?;
+        let ((borrower, action), person) = violations.finish(read.zip(person))?;
         let request = resolver.idempotency(method, key.to_owned(), &request);
         self.submit(borrower, ActRequest { action, person, token: origin.token_name(), request })
             .await

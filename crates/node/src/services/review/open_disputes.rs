@@ -37,7 +37,7 @@ impl Filter {
         if flag.is_none() && !request.flag.is_empty() {
             violations.add("flag", "expected an id of 32 bytes");
         }
-        violations.finish(Some(Self { whose, reason, flag })).map_err(|e| *e)
+        violations.finish(Some(Self { whose, reason, flag }))
     }
 
     fn matches(&self, row: &DisputeRow, services: &Services) -> bool {
@@ -52,7 +52,7 @@ impl Services {
         &self,
         request: &v1::ListDisputesRequest,
     ) -> Result<v1::ListDisputesResponse, Status> {
-        let (limit, from) = page(request.limit, &request.page, ANY_PAGE).map_err(|e| *e)?;
+        let (limit, from) = page(request.limit, &request.page, ANY_PAGE)?;
         let (filter, this) = (Filter::read(request)?, self.clone());
         read_store(move || this.dispute_page(&filter, limit, &from, this.now())).await
     }

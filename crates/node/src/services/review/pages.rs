@@ -19,11 +19,7 @@ const MAX_ITEM_FLAGS: usize = 16;
 pub(super) const MAX_SCANNED: usize = 4_096;
 
 /// The size of a page, and the key from which to read it.
-pub(super) fn page(
-    limit: u32,
-    page: &str,
-    size: PageSize,
-) -> Result<(usize, Vec<u8>), Box<Status>> {
+pub(super) fn page(limit: u32, page: &str, size: PageSize) -> Result<(usize, Vec<u8>), Status> {
     let mut violations = Violations::default();
     let limit = page_limit(limit, size, &mut violations);
     let from = match page {

@@ -19,10 +19,10 @@ impl Services {
         &self,
         request: &v1::ListQueueRequest,
     ) -> Result<v1::ListQueueResponse, Status> {
-        let (limit, from) = page(request.limit, &request.page, QUEUE_PAGE).map_err(|e| *e)?;
+        let (limit, from) = page(request.limit, &request.page, QUEUE_PAGE)?;
         let mut violations = Violations::default();
         let only = request.measure.and_then(|it| requests::measure("measure", it, &mut violations));
-        violations.finish(Some(())).map_err(|e| *e)?;
+        violations.finish(Some(()))?;
         let (this, customers_only) = (self.clone(), request.customers_only);
         read_store(move || {
             let at = this.now();

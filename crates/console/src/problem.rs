@@ -77,8 +77,8 @@ impl Problem {
     fn status(&self) -> StatusCode {
         match self {
             Self::Node(error) if error.is_unavailable() => StatusCode::SERVICE_UNAVAILABLE,
-            Self::Node(error) => match error.reason().map(ErrorReason::name) {
-                Some("MISSING_ROLE") => StatusCode::FORBIDDEN,
+            Self::Node(error) => match error.reason() {
+                Some(ErrorReason::MissingRole) => StatusCode::FORBIDDEN,
                 _ if matches!(error.code(), None | Some(Code::Internal)) => StatusCode::BAD_GATEWAY,
                 _ => StatusCode::UNPROCESSABLE_ENTITY,
             },

@@ -4,6 +4,7 @@
 mod attributes;
 mod codec;
 mod diagnostic;
+mod error_reason;
 mod generated;
 mod peer_frames;
 mod refusal;
@@ -13,13 +14,14 @@ mod time;
 pub mod signer;
 
 pub use diagnostic::{Diagnose, WARNING_CODE_HEADER, WARNING_HEADER, sentence_and_code};
+pub use error_reason::ErrorReason;
 pub use generated::cluster::v1 as sibling;
 pub use generated::{DESCRIPTORS, peer, v1};
 pub use peer_frames::{
     BadFrame, charter_claim, charter_signature, frame_times, frontier_heads, signed_header,
 };
 pub use refusal::{
-    DOMAIN, MAX_STATUS_BYTES, Violations, approval_id, first_violation, refusal,
+    DOMAIN, MAX_STATUS_BYTES, Violations, approval_id, first_violation, peer_refusal, refusal,
     refusal_for_approval, refusal_for_now, retry_delay,
 };
 pub use terms::Unspecified;

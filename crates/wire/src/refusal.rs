@@ -9,8 +9,8 @@ use std::time::Duration;
 use tonic::{Code, Status};
 use tonic_types::{ErrorDetails, FieldViolation, StatusExt as _};
 
-use crate::Diagnose;
 use crate::v1::{Diagnostic, DiagnosticCode};
+use crate::{Diagnose, ErrorReason};
 
 /// The domain of every reason.
 pub const DOMAIN: &str = "interlock";
@@ -44,19 +44,20 @@ const STATUS_OVERHEAD: usize = 256;
 /// What protobuf adds to each field that is named, in bytes.
 const VIOLATION_OVERHEAD: usize = 12;
 
-/// A status with a stable reason.
-pub fn refusal(code: Code, reason: &str, message: impl Display) -> Status {
-    status(code, message, ErrorDetails::with_error_info(reason, DOMAIN, HashMap::new()))
+/// An error of the API.
+pub fn refusal(reason: ErrorReason, message: impl Display) -> Status {
+    status(reason, HashMap::new(), message, ErrorDetails::new())
+}
+
+/// An error of the peer protocol. Most of its reasons are the engine's codes for rejected records.
+pub fn peer_refusal(code: Code, reason: &str, message: impl Display) -> Status {
+    bounded_status(code, message, ErrorDetails::with_error_info(reason, DOMAIN, HashMap::new()))
 }
 
 /// A status for an action that was not performed because of the request for approval `id`.
-pub fn refusal_for_approval(reason: &str, message: impl Display, id: u64) -> Status {
+pub fn refusal_for_approval(reason: ErrorReason, message: impl Display, id: u64) -> Status {
     let metadata = HashMap::from([(APPROVAL_KEY.to_owned(), id.to_string())]);
-    status(
-        Code::FailedPrecondition,
-        message,
-        ErrorDetails::with_error_info(reason, DOMAIN, metadata),
-    )
+    status(reason, metadata, message, ErrorDetails::new())
 }
 
 /// The id in a status from [`refusal_for_approval`].
@@ -67,10 +68,10 @@ pub fn approval_id(status: &Status) -> Option<u64> {
 /// A status with a stable reason that tells the caller to send the same request again after `delay`.
 /// gRPC libraries that retry by themselves read the trailer `grpc-retry-pushback-ms` instead of the details. They would
 /// hold the call back for that long, so that a longer delay forbids them to retry.
-pub fn refusal_for_now(reason: &str, message: impl Display, delay: Duration) -> Status {
+pub fn refusal_for_now(reason: ErrorReason, message: impl Display, delay: Duration) -> Status {
     let mut details = ErrorDetails::with_retry_info(Some(delay));
     details.set_error_info(reason, DOMAIN, HashMap::new());
-    let mut status = status(Code::ResourceExhausted, message, details);
+    let mut status = bounded_status(Code::ResourceExhausted, message, details);
     let delay_ms = i32::try_from(delay.as_millis()).unwrap_or(i32::MAX);
     let delay_ms = if delay > MAX_PUSHBACK { -1 } else { delay_ms };
     status.metadata_mut().insert(PUSHBACK, delay_ms.into());
@@ -95,8 +96,19 @@ pub fn first_violation(status: &Status) -> Option<Diagnostic> {
     Some(diagnostic)
 }
 
+fn status(
+    reason: ErrorReason,
+    metadata: HashMap<String, String>,
+    message: impl Display,
+    mut details: ErrorDetails,
+) -> Status {
+    let code = reason.code();
+    details.set_error_info(reason, DOMAIN, metadata);
+    bounded_status(code, message, details)
+}
+
 /// Every status is made here.
-fn status(code: Code, message: impl Display, details: ErrorDetails) -> Status {
+fn bounded_status(code: Code, message: impl Display, details: ErrorDetails) -> Status {
     let message = shortened(message.to_string(), MAX_MESSAGE_BYTES);
     Status::with_error_details(code, message, details)
 }
@@ -179,9 +191,8 @@ impl Violations {
         let mut metadata =
             HashMap::from([(CODE_KEY.to_owned(), diagnostic.code().name().to_owned())]);
         metadata.extend(diagnostic.args);
-        let mut details = ErrorDetails::with_bad_request(self.first);
-        details.set_error_info("BAD_REQUEST", DOMAIN, metadata);
-        status(Code::InvalidArgument, message, details)
+        let details = ErrorDetails::with_bad_request(self.first);
+        status(ErrorReason::BadRequest, metadata, message, details)
     }
 }
 

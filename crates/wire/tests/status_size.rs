@@ -8,7 +8,7 @@ use interlock_record::{IdType, IdentifierError};
 use interlock_wire::v1::stepping_client::SteppingClient;
 use interlock_wire::v1::stepping_server::{Stepping, SteppingServer};
 use interlock_wire::v1::{StepRequest, StepResponse};
-use interlock_wire::{MAX_STATUS_BYTES, Violations, refusal, refusal_for_now};
+use interlock_wire::{ErrorReason, MAX_STATUS_BYTES, Violations, refusal, refusal_for_now};
 use proptest::prelude::*;
 use proptest::test_runner::{Config, TestCaseError, TestRunner};
 use tokio::net::TcpListener;
@@ -129,8 +129,8 @@ fn a_message_of_any_length_is_told() {
     let told = |message: String| {
         let forever = Duration::from_secs(315_576_000_000);
         let statuses = [
-            (refusal(Code::NotFound, "UNKNOWN_STATEMENT", &message), Code::NotFound),
-            (refusal_for_now("OVERLOADED", &message, forever), Code::ResourceExhausted),
+            (refusal(ErrorReason::UnknownStatement, &message), Code::NotFound),
+            (refusal_for_now(ErrorReason::Overloaded, &message, forever), Code::ResourceExhausted),
         ];
         for (status, code) in statuses {
             let (got, taken) = call.refused_with(status);

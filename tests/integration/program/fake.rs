@@ -8,12 +8,12 @@ use std::pin::Pin;
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, SystemTime};
 
-use interlock_wire::refusal_for_now;
 use interlock_wire::v1::governance_server::GovernanceServer;
 use interlock_wire::v1::operator_server::{Operator, OperatorServer};
 use interlock_wire::v1::platform_server::{Platform, PlatformServer};
 use interlock_wire::v1::watch_decisions_response::Kind;
 use interlock_wire::v1::{self, subject::By};
+use interlock_wire::{ErrorReason, refusal_for_now};
 use tokio::net::TcpListener;
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
@@ -96,7 +96,11 @@ impl Memory {
         }
         if self.busy > 0 {
             self.busy -= 1;
-            return Err(refusal_for_now("OVERLOADED", "later", Duration::from_millis(20)));
+            return Err(refusal_for_now(
+                ErrorReason::Overloaded,
+                "later",
+                Duration::from_millis(20),
+            ));
         }
         if let Some(response) = self.keys.get(key) {
             return Ok(Response::new(v1::PublishResponse {

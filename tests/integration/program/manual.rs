@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use interlock_wire::ErrorReason;
 use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
 
 /// Directories that hold build output or installed dependencies.
@@ -102,20 +103,6 @@ fn is_reason(text: &str) -> bool {
     !text.is_empty() && text.chars().all(|c| c.is_ascii_uppercase() || c == '_')
 }
 
-/// The gRPC codes and reasons that a source file pairs, as in `Code::NotFound, "UNKNOWN_TOKEN"`.
-/// Codes are returned in upper case without underscores.
-fn errors_in(source: &str) -> Vec<(String, String)> {
-    let source: String = source.split_whitespace().collect();
-    let source = source.replace("refusal_for_now(", "Code::ResourceExhausted,");
-    let pairs = source.split("Code::").skip(1).filter_map(|rest| {
-        let (code, rest) = rest.split_once(',')?;
-        let (reason, _) = rest.strip_prefix('"')?.split_once('"')?;
-        let code = code.to_uppercase();
-        (is_reason(&code) && is_reason(reason)).then(|| (code, reason.to_owned()))
-    });
-    pairs.collect()
-}
-
 #[test]
 fn api_errors_match_the_source() {
     let read = |page: &str| fs::read_to_string(root().join(page)).expect("the page exists");
@@ -127,23 +114,18 @@ fn api_errors_match_the_source() {
         documented.extend(reasons.map(|reason| (code.replace('_', ""), reason.to_owned())));
     }
 
-    let sources = ["node", "wire", "engine"]
-        .map(|name| text_files(&root().join("crates").join(name).join("src")))
-        .concat();
-    for (_, reason) in &documented {
-        let literal = format!("\"{reason}\"");
-        assert!(sources.iter().any(|(_, text)| text.contains(&literal)), "{reason} is obsolete");
-    }
+    // It has a retry delay if the flags will fit later.
+    assert!(documented.remove(&("RESOURCEEXHAUSTED".to_owned(), "OVER_QUOTA".to_owned())));
 
-    let (node, json_guide) = (root().join("crates/node/src"), read("docs/guides/json.md"));
-    let mut checked = 0;
-    for (path, text) in sources.iter().filter(|(path, _)| !path.starts_with(node.join("peers"))) {
-        let is_http = path.starts_with(node.join("listeners/json"));
-        for error in errors_in(text) {
-            let in_json_guide = is_http && json_guide.contains(&format!("| `{}` |", error.1));
-            assert!(in_json_guide || documented.contains(&error), "{error:?} is undocumented");
-            checked += 1;
-        }
+    let json_guide = read("docs/guides/json.md");
+    let is_grpc = |reason: &&ErrorReason| !json_guide.contains(&format!("| `{reason}` |"));
+    let pair = |it: &ErrorReason| (format!("{:?}", it.code()).to_uppercase(), it.to_string());
+    assert_eq!(documented, ErrorReason::ALL.iter().filter(is_grpc).map(pair).collect());
+
+    let sources =
+        ["node", "wire"].map(|it| text_files(&root().join("crates").join(it).join("src")));
+    for reason in ErrorReason::ALL {
+        let used = format!("ErrorReason::{reason:?}");
+        assert!(sources.iter().flatten().any(|(_, it)| it.contains(&used)), "{reason} is obsolete");
     }
-    assert!(checked > 50, "only {checked} errors found in the source");
 }

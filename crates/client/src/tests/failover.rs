@@ -4,7 +4,6 @@ use std::time::Duration;
 
 use interlock_wire::refusal;
 use tokio::time::Instant;
-use tonic::Code;
 
 use super::node::{Call, Node, Reply, reply};
 use super::{send, unavailable};
@@ -24,7 +23,7 @@ fn times(count: usize, reply: impl Fn() -> Reply) -> Vec<Reply> {
 }
 
 fn no_leader() -> Reply {
-    Reply::Error(refusal(Code::Unavailable, "NO_LEADER", "no leader"))
+    Reply::Error(refusal(ErrorReason::NoLeader, "no leader"))
 }
 
 /// The answer's cursor, and how many milliseconds it took.

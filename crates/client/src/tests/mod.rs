@@ -18,7 +18,7 @@ fn unavailable() -> Reply {
 }
 
 fn busy(seconds: u64) -> Reply {
-    Reply::Error(refusal_for_now("OVERLOADED", "busy", Duration::from_secs(seconds)))
+    Reply::Error(refusal_for_now(ErrorReason::Overloaded, "busy", Duration::from_secs(seconds)))
 }
 
 fn waits_ms(calls: &[Call]) -> Vec<u128> {
@@ -53,7 +53,7 @@ async fn a_requested_delay_is_honoured_unless_it_is_long() {
 
 #[tokio::test(start_paused = true)]
 async fn refusals_timeouts_and_new_tokens_are_not_retried() {
-    let refused = Reply::Error(refusal(Code::FailedPrecondition, "NOT_PROPOSED", "no"));
+    let refused = Reply::Error(refusal(ErrorReason::NotProposed, "no"));
     let (node, client) = Node::start([refused, Reply::Silence, unavailable()]);
     let error = send(client.confirm(v1::ConfirmRequest::default())).await.expect_err("refused");
     assert!(matches!(error, Error::Refused { .. }));

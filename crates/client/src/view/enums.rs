@@ -280,88 +280,6 @@ string_enum! {
     }
 }
 
-string_enum! {
-    /// The stable reason of an error response; see `docs/reference/errors.md`.
-    ErrorReason {
-        ActionConflict = "ACTION_CONFLICT",
-        AlreadyRemedied = "ALREADY_REMEDIED",
-        AnotherProposal = "ANOTHER_PROPOSAL",
-        ApiIsOpen = "API_IS_OPEN",
-        ApprovalExpired = "APPROVAL_EXPIRED",
-        ApprovalPending = "APPROVAL_PENDING",
-        ApprovalRejected = "APPROVAL_REJECTED",
-        BackupFailed = "BACKUP_FAILED",
-        BadCharter = "BAD_CHARTER",
-        BadCursor = "BAD_CURSOR",
-        BadRequest = "BAD_REQUEST",
-        BadStatement = "BAD_STATEMENT",
-        BadToken = "BAD_TOKEN",
-        CannotSeal = "CANNOT_SEAL",
-        CannotWrite = "CANNOT_WRITE",
-        ClockWrong = "CLOCK_WRONG",
-        CursorInFuture = "CURSOR_IN_FUTURE",
-        CursorOfOtherStore = "CURSOR_OF_OTHER_STORE",
-        DiskFull = "DISK_FULL",
-        IdempotencyKeyReused = "IDEMPOTENCY_KEY_REUSED",
-        JournalCut = "JOURNAL_CUT",
-        LineExchanged = "LINE_EXCHANGED",
-        LookupLogFull = "LOOKUP_LOG_FULL",
-        MissingRole = "MISSING_ROLE",
-        NamesLenders = "NAMES_LENDERS",
-        NameTaken = "NAME_TAKEN",
-        NeedsRules = "NEEDS_RULES",
-        NothingKnown = "NOTHING_KNOWN",
-        NothingToLift = "NOTHING_TO_LIFT",
-        NotASuccessor = "NOT_A_SUCCESSOR",
-        NotBraked = "NOT_BRAKED",
-        NotCurrent = "NOT_CURRENT",
-        NotEntitled = "NOT_ENTITLED",
-        NotInCluster = "NOT_IN_CLUSTER",
-        NotNoted = "NOT_NOTED",
-        NotPending = "NOT_PENDING",
-        NotProposed = "NOT_PROPOSED",
-        NotSigning = "NOT_SIGNING",
-        NoCaller = "NO_CALLER",
-        NoLeader = "NO_LEADER",
-        NoLookupLog = "NO_LOOKUP_LOG",
-        NoLoss = "NO_LOSS",
-        NoPepper = "NO_PEPPER",
-        NoRandomness = "NO_RANDOMNESS",
-        NoSuccessor = "NO_SUCCESSOR",
-        NoSuchDispute = "NO_SUCH_DISPUTE",
-        NoSuchEntry = "NO_SUCH_ENTRY",
-        NoToken = "NO_TOKEN",
-        ObservedInFuture = "OBSERVED_IN_FUTURE",
-        Overloaded = "OVERLOADED",
-        OverrideTooGrave = "OVERRIDE_TOO_GRAVE",
-        OverQuota = "OVER_QUOTA",
-        OwnerOnly = "OWNER_ONLY",
-        OwnDecision = "OWN_DECISION",
-        OwnRequest = "OWN_REQUEST",
-        RevivesFlags = "REVIVES_FLAGS",
-        ShuttingDown = "SHUTTING_DOWN",
-        SignerFailed = "SIGNER_FAILED",
-        SimulatedApart = "SIMULATED_APART",
-        StillCounting = "STILL_COUNTING",
-        StoreFailed = "STORE_FAILED",
-        TooMany = "TOO_MANY",
-        TooManyActivities = "TOO_MANY_ACTIVITIES",
-        TooManyApprovals = "TOO_MANY_APPROVALS",
-        TooManyCalls = "TOO_MANY_CALLS",
-        TooManyConnections = "TOO_MANY_CONNECTIONS",
-        TooManyFlags = "TOO_MANY_FLAGS",
-        TooManyStreams = "TOO_MANY_STREAMS",
-        UnknownMeasure = "UNKNOWN_MEASURE",
-        UnknownPrevious = "UNKNOWN_PREVIOUS",
-        UnknownStatement = "UNKNOWN_STATEMENT",
-        UnknownToken = "UNKNOWN_TOKEN",
-        Unprovable = "UNPROVABLE",
-        UnreadableCharter = "UNREADABLE_CHARTER",
-        Unsigned = "UNSIGNED",
-        UntilPast = "UNTIL_PAST",
-    }
-}
-
 impl From<timeline::FlagStatus> for Standing {
     fn from(standing: timeline::FlagStatus) -> Self {
         match standing {
@@ -401,17 +319,5 @@ mod tests {
     #[test]
     fn a_dispute_without_a_reason_has_a_dash() {
         assert_eq!(json!(DisputeView::from(v1::OpenDispute::default()))["reason"], "-");
-    }
-
-    #[test]
-    fn every_documented_error_reason_has_a_variant() {
-        let manual = include_str!("../../../../docs/reference/errors.md");
-        let items = manual.lines().filter_map(|line| line.strip_prefix("- `")?.split(':').next());
-        let names: Vec<&str> =
-            items.flat_map(|item| item.split_terminator('`').step_by(2)).collect();
-        assert!(names.contains(&"BAD_TOKEN"));
-        for name in names {
-            assert!(!matches!(name.to_owned().into(), ErrorReason::Other(_)), "{name}");
-        }
     }
 }

@@ -44,11 +44,12 @@ pub use decision::{
 pub use diagnostic::DiagnosticView;
 pub use enums::{
     ActKind, AppliedBecause, ClockState, DecisionChange, DegradedReason, DerivedKind, DiskState,
-    EndedBecause, ErrorReason, LoanResult, LoanStatus, PeerBudget, PeerStanding, Scope, Standing,
+    EndedBecause, LoanResult, LoanStatus, PeerBudget, PeerStanding, Scope, Standing,
     StatementEffect, Withholding,
 };
 pub use hint::Hint;
 pub use interlock_engine::timeline::{Attributes, LenderWindow, OverdueWindow};
+pub use interlock_wire::ErrorReason;
 pub use journal::{
     AcceptedView, AppliedView, JournalEntryView, JournalEventView, MeasureChangeView, RecordView,
     StatementKind,

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use hyper::HeaderMap;
 use hyper::body::{Bytes, Frame, SizeHint};
-use interlock_wire::refusal;
+use interlock_wire::{ErrorReason, refusal};
 use tonic::body::Body;
 use tonic::{Code, Status};
 
@@ -81,7 +81,7 @@ impl<R: Unpin> hyper::body::Body for CallBody<R> {
             this.call.code = Code::Unauthenticated;
             let why = "the token with which this stream was opened was revoked, or has expired";
             let mut trailers = HeaderMap::new();
-            refusal(Code::Unauthenticated, "BAD_TOKEN", why).add_header(&mut trailers)?;
+            refusal(ErrorReason::BadToken, why).add_header(&mut trailers)?;
             return Poll::Ready(Some(Ok(Frame::trailers(trailers))));
         }
         let frame = Pin::new(&mut this.body).poll_frame(cx);

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use interlock_wire::refusal;
 use interlock_wire::v1::Role;
-use tonic::{Code, Status};
+use interlock_wire::{ErrorReason, refusal};
+use tonic::Status;
 
 use super::Token;
 
@@ -41,7 +41,7 @@ impl Caller {
             Ok(caller @ (Self::Anonymous | Self::Owner | Self::Token(_))) => Ok(caller),
             Ok(Self::Guest) | Err(_) => {
                 let why = "the request has no authorised caller";
-                Err(refusal(Code::PermissionDenied, "NO_CALLER", why))
+                Err(refusal(ErrorReason::NoCaller, why))
             }
         }
     }

@@ -17,8 +17,8 @@ use hyper::HeaderMap;
 use hyper::header::{AUTHORIZATION, HeaderValue};
 use interlock_record::Time;
 use interlock_wire::v1::Role;
-use interlock_wire::{refusal, refusal_for_now};
-use tonic::{Code, Status};
+use interlock_wire::{ErrorReason, refusal, refusal_for_now};
+use tonic::Status;
 
 use crate::custody::SecretAccess;
 
@@ -119,7 +119,7 @@ impl Access {
             }
             Callers::Owner => {
                 let why = "only the node's own system user may call it, at the Unix socket and without a token: see --node and INTERLOCK_TOKEN";
-                return Err(refusal(Code::PermissionDenied, "OWNER_ONLY", why));
+                return Err(refusal(ErrorReason::OwnerOnly, why));
             }
             Callers::AnyToken => None,
             Callers::Roles(roles) => Some(roles),
@@ -129,12 +129,12 @@ impl Access {
                 return Ok((Caller::Owner, None));
             }
             let why = "expected a token: send the header `authorization: Bearer TOKEN`";
-            return Err(refusal(Code::Unauthenticated, "NO_TOKEN", why));
+            return Err(refusal(ErrorReason::NoToken, why));
         };
         let text = bearer(given);
         if text.is_none() {
             let why = "expected the header `authorization: Bearer TOKEN`, got another form";
-            return Err(refusal(Code::Unauthenticated, "BAD_TOKEN", why));
+            return Err(refusal(ErrorReason::BadToken, why));
         }
         let token = text.and_then(|text| tokens.find(text));
         let token = token.filter(|token| token.expires_at.is_none_or(|end| now < end));
@@ -148,7 +148,7 @@ impl Access {
         let stream = stream.transpose().map_err(|()| {
             let why =
                 format!("the token {:?} has as many streams open as it may", token.shown.name);
-            refusal_for_now("TOO_MANY_STREAMS", why, STREAM_RETRY)
+            refusal_for_now(ErrorReason::TooManyStreams, why, STREAM_RETRY)
         })?;
         Ok((Caller::Token(token), stream))
     }
@@ -162,7 +162,7 @@ fn bearer(header: &HeaderValue) -> Option<&str> {
 
 fn bad_token() -> Status {
     let why = "this token does not hold: it is unknown, revoked or expired";
-    refusal(Code::Unauthenticated, "BAD_TOKEN", why)
+    refusal(ErrorReason::BadToken, why)
 }
 
 /// Takes one of the calls that a token has a second.
@@ -172,7 +172,7 @@ fn bad_token() -> Status {
 pub(crate) fn take_call(token: &Token) -> Result<(), Status> {
     token.rate.take().map_err(|wait| {
         let why = format!("the token {:?} has used up its calls a second", token.shown.name);
-        refusal_for_now("TOO_MANY_CALLS", why, wait)
+        refusal_for_now(ErrorReason::TooManyCalls, why, wait)
     })
 }
 
@@ -201,7 +201,7 @@ fn lacks_role(path: &str, roles: &[Role], token: &Token) -> Status {
     let needed: Vec<String> = roles.iter().copied().map(role_name).collect();
     let (name, needed) = (&token.shown.name, needed.join(" or "));
     let why = format!("the token {name:?} may not call {method}: it needs the role {needed}");
-    refusal(Code::PermissionDenied, "MISSING_ROLE", why)
+    refusal(ErrorReason::MissingRole, why)
 }
 
 #[cfg(test)]

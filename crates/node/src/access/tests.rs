@@ -1,5 +1,7 @@
 //! The caller that a request without a token gets.
 
+use tonic::Code;
+
 use super::*;
 
 const LOOKUP: &str = "/interlock.v1.Platform/Lookup";

@@ -26,11 +26,11 @@ use std::sync::{Arc, Mutex, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGua
 use std::time::{Duration, Instant};
 
 use interlock_cluster::{Database, Keys};
-use interlock_wire::{first_violation, refusal, v1};
+use interlock_wire::{ErrorReason, first_violation, refusal, v1};
 use tokio::sync::{Notify, watch};
 use tokio::time::{sleep, timeout};
+use tonic::Status;
 use tonic::transport::Channel;
-use tonic::{Code, Status};
 
 pub use self::admin::{Detached, Initialised, Joined, detach, init, join};
 pub(crate) use self::delegate::submitted_input;
@@ -232,7 +232,7 @@ impl Cluster {
         let successor = self.view().successor(&self.name, to).ok_or_else(|| {
             let who = if to.is_empty() { "no standby can" } else { "that node cannot" };
             let why = format!("{who} take over: see `interlock cluster status`");
-            refusal(Code::FailedPrecondition, "NO_SUCCESSOR", why)
+            refusal(ErrorReason::NoSuccessor, why)
         })?;
         *self.successor.lock().unwrap_or_else(PoisonError::into_inner) = Some(successor);
         self.handover.notify_one();
@@ -307,12 +307,12 @@ impl std::fmt::Debug for Cluster {
 
 /// The status for a call that needs the leader and has not got its answer.
 pub(crate) fn no_leader(why: impl std::fmt::Display) -> Status {
-    refusal(Code::Unavailable, "NO_LEADER", why)
+    refusal(ErrorReason::NoLeader, why)
 }
 
 /// The status for a watch on a node that may lack entries of the journal.
 pub(crate) fn not_current() -> Status {
     let why =
         "this node cannot confirm that it has the latest writes: use another node, or try again";
-    refusal(Code::Unavailable, "NOT_CURRENT", why)
+    refusal(ErrorReason::NotCurrent, why)
 }

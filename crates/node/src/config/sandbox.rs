@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use interlock_record::SubjectTag;
-use interlock_wire::refusal;
-use tonic::{Code, Status};
+use interlock_wire::{ErrorReason, refusal};
+use tonic::Status;
 
 /// How long a slow look-up takes: longer than most backends wait.
 pub const SLOW_LOOKUP: Duration = Duration::from_secs(5);
@@ -35,7 +35,7 @@ impl Sandbox {
         }
         if !self.unavailable.is_empty() && { subjects }.any(|tag| self.unavailable.contains(&tag)) {
             let why = "this identifier of the sandbox always brings this error";
-            return Err(refusal(Code::Unavailable, "SHUTTING_DOWN", why));
+            return Err(refusal(ErrorReason::ShuttingDown, why));
         }
         Ok(())
     }

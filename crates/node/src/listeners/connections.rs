@@ -12,15 +12,15 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use interlock_wire::refusal;
+use interlock_wire::{ErrorReason, refusal};
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::sync::Notify;
 use tokio::task::{self, JoinSet};
 use tokio::time::{Instant, sleep};
 use tokio_stream::{Stream, StreamExt as _};
+use tonic::Status;
 use tonic::service::Routes;
 use tonic::transport::server::Connected;
-use tonic::{Code, Status};
 
 use super::counted_calls::{CountedCalls, Gate};
 use super::json::JsonGateway;
@@ -225,7 +225,7 @@ impl ApiListener {
         let detail = format!(
             "the {name} has {most} connections open, as many as it may, and none is idle: use fewer, or raise api.max_connections"
         );
-        refusal(Code::ResourceExhausted, "TOO_MANY_CONNECTIONS", detail)
+        refusal(ErrorReason::TooManyConnections, detail)
     }
 
     fn count_refused(&self, next_log: &mut Instant) {

@@ -10,7 +10,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use interlock_record::MemberId;
-use interlock_wire::refusal;
+use interlock_wire::peer_refusal;
 use tokio::sync::watch;
 use tokio::time::Instant;
 use tonic::{Code, Status};
@@ -87,7 +87,7 @@ pub(super) struct ShutOut {
 
 impl From<ShutOut> for Status {
     fn from(shut: ShutOut) -> Self {
-        refusal(Code::ResourceExhausted, SHUT_OUT_CODE, shut)
+        peer_refusal(Code::ResourceExhausted, SHUT_OUT_CODE, shut)
     }
 }
 
@@ -203,7 +203,7 @@ impl Admission {
     fn too_many(&self, member: MemberId, code: &'static str, most: usize) -> Rejected {
         self.charge_refusal(member, code, refusal_cost(code));
         let detail = format!("expected at most {most} at once, and fewer a second");
-        Rejected { code, status: refusal(Code::ResourceExhausted, code, detail) }
+        Rejected { code, status: peer_refusal(Code::ResourceExhausted, code, detail) }
     }
 
     /// Charges a member for the size of a frame, in bytes and in records.

@@ -9,7 +9,7 @@ use interlock_engine::replica::CharterReader;
 use interlock_record::{ConsortiumId, FeedId, MemberId, PublicKey};
 use interlock_store::Store;
 use interlock_wire::peer::{FetchChartersRequest, FetchChartersResponse};
-use interlock_wire::refusal;
+use interlock_wire::peer_refusal;
 use tonic::{Code, Request, Status};
 
 use super::PeerContext;
@@ -79,7 +79,7 @@ impl PeerService {
     /// Refuses a retired key without charging its member, from whom it may have been stolen.
     pub(super) fn refuse_retired(&self) -> Status {
         self.context.links.count_refusal(FEED_ENDED);
-        refusal(Code::FailedPrecondition, FEED_ENDED, "the charter has ended this feed")
+        peer_refusal(Code::FailedPrecondition, FEED_ENDED, "the charter has ended this feed")
     }
 
     /// Answers a fetch if the caller's feed is retired.

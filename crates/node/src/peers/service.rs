@@ -7,7 +7,7 @@ use interlock_engine::replica::{Input, PullRange};
 use interlock_record::MemberId;
 use interlock_wire::peer::gossip_server::Gossip;
 use interlock_wire::peer::{self, push_frame, reply_frame};
-use interlock_wire::refusal;
+use interlock_wire::peer_refusal;
 use prost::Message as _;
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
@@ -144,7 +144,7 @@ impl PeerService {
     /// The caller, unless its feed is retired. The handshake does not check that.
     pub(super) fn authorize<T>(&self, request: &Request<T>) -> Result<PeerIdentity, Status> {
         let identity = *request.extensions().get::<PeerIdentity>().ok_or_else(|| {
-            refusal(Code::Unauthenticated, "NO_CERTIFICATE", "expected a certificate")
+            peer_refusal(Code::Unauthenticated, "NO_CERTIFICATE", "expected a certificate")
         })?;
         if self.context.roster.key(identity.feed()).is_some() {
             return Ok(identity);
@@ -190,7 +190,7 @@ impl PeerService {
         self.context.links.count_refusal(reason);
         let admission = &self.context.links.admission;
         admission.charge_refusal(member, reason, refusal_cost(reason));
-        refusal(Code::FailedPrecondition, reason, detail)
+        peer_refusal(Code::FailedPrecondition, reason, detail)
     }
 }
 
@@ -203,7 +203,11 @@ fn stream_error(context: &PeerContext, member: MemberId, status: Status) -> Stat
     }
     context.links.count_refusal(CODE);
     context.links.admission.charge_refusal(member, CODE, refusal_cost(CODE));
-    refusal(Code::OutOfRange, CODE, format!("expected frames of at most {MAX_FRAME_BYTES} bytes"))
+    peer_refusal(
+        Code::OutOfRange,
+        CODE,
+        format!("expected frames of at most {MAX_FRAME_BYTES} bytes"),
+    )
 }
 
 /// Receives a peer's frames, verifies them and submits them to the writer, until the stream ends.
@@ -238,7 +242,7 @@ async fn receive_frames(
                             continue;
                         }
                         let detail = "the charter has ended this feed";
-                        break Some(refusal(Code::PermissionDenied, "FEED_ENDED", detail));
+                        break Some(peer_refusal(Code::PermissionDenied, "FEED_ENDED", detail));
                     }
                     frame = next => frame,
                     shut_out = &mut shut_out => break Some(shut_out.into()),

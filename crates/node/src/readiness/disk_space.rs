@@ -9,9 +9,9 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use interlock_wire::refusal;
+use interlock_wire::{ErrorReason, refusal};
 use tokio::sync::watch;
-use tonic::{Code, Status};
+use tonic::Status;
 
 use crate::system::shutdown::Shutdown;
 use crate::system::threads::run_blocking;
@@ -140,7 +140,7 @@ impl DiskWatch {
         let why = format!(
             "the node's disk is full ({free} of {total} bytes are free): retry once there is room"
         );
-        Err(refusal(Code::ResourceExhausted, "DISK_FULL", why))
+        Err(refusal(ErrorReason::DiskFull, why))
     }
 }
 

@@ -12,10 +12,10 @@ use std::time::Duration;
 
 use interlock_engine::replica::ClockState;
 use interlock_record::{FeedId, Span};
-use interlock_wire::refusal;
 use interlock_wire::v1::{self, DegradedReason};
+use interlock_wire::{ErrorReason, refusal};
 use tokio::sync::watch;
-use tonic::{Code, Status};
+use tonic::Status;
 
 pub use self::sync::SyncStatus;
 pub(crate) use self::sync::{Observation, SyncTracker};
@@ -204,5 +204,5 @@ pub(crate) fn check_charter(writer: &WriterHandle, links: &Links) -> Result<(), 
     }
     let why = "the store is empty, and feeds that the charter file does not name are connecting: \
                install a peer's `interlock charter export` and restart, or use --force-sign if the consortium is new";
-    Err(refusal(Code::Unavailable, "NOT_SIGNING", why))
+    Err(refusal(ErrorReason::NotSigning, why))
 }

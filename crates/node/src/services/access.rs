@@ -6,8 +6,8 @@ use interlock_engine::local::Actor;
 use interlock_engine::replica::Input;
 use interlock_wire::v1::Role;
 use interlock_wire::v1::access_server::Access as AccessApi;
-use interlock_wire::{Violations, refusal, time, v1};
-use tonic::{Code, Request, Response, Status};
+use interlock_wire::{ErrorReason, Violations, refusal, time, v1};
+use tonic::{Request, Response, Status};
 
 use super::{Reply, person, shutting_down};
 use crate::access::{Access, Caller, TokenError, TokenStore, role_name};
@@ -56,18 +56,18 @@ impl Tokens {
     fn store(&self) -> Result<Arc<TokenStore>, Status> {
         self.access.tokens().cloned().ok_or_else(|| {
             let why = "whoever reaches this node's API may call all of it: set api.tokens in node.toml to a file, such as \"tokens.toml\", and restart the node";
-            refusal(Code::FailedPrecondition, "API_IS_OPEN", why)
+            refusal(ErrorReason::ApiIsOpen, why)
         })
     }
 }
 
 fn refused(error: &TokenError) -> Status {
-    let (code, reason) = match error {
-        TokenError::NameTaken(_) => (Code::AlreadyExists, "NAME_TAKEN"),
-        TokenError::Unknown(_) => (Code::NotFound, "UNKNOWN_TOKEN"),
-        TokenError::File(_) | TokenError::MayReturn(_) => (Code::Internal, "CANNOT_WRITE"),
+    let reason = match error {
+        TokenError::NameTaken(_) => ErrorReason::NameTaken,
+        TokenError::Unknown(_) => ErrorReason::UnknownToken,
+        TokenError::File(_) | TokenError::MayReturn(_) => ErrorReason::CannotWrite,
     };
-    refusal(code, reason, error)
+    refusal(reason, error)
 }
 
 #[tonic::async_trait]

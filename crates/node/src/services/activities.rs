@@ -16,8 +16,8 @@ use interlock_record::{
     Activity, ActivityKind, Dispute, Statement, StatementId, SubjectTag, Time, Withdraw,
 };
 use interlock_wire::v1::activities_server::Activities;
-use interlock_wire::{Violations, refusal, timestamp, v1};
-use tonic::{Code, Request as Call, Response, Status};
+use interlock_wire::{ErrorReason, Violations, refusal, timestamp, v1};
+use tonic::{Request as Call, Response, Status};
 
 use self::drafts::{optional_kind, statements};
 use self::own::OwnCase;
@@ -147,7 +147,7 @@ fn need_rules(rules: u32) -> Result<(), Status> {
     let message = format!(
         "applications and loans mean nothing under the consortium's charter, which has rules = {rules}: expected rules = {needed}"
     );
-    Err(refusal(Code::FailedPrecondition, "NEEDS_RULES", message))
+    Err(refusal(ErrorReason::NeedsRules, message))
 }
 
 /// How many statements of a write count: those past the charter's limit of a day do not.

@@ -6,11 +6,11 @@ use std::time::Duration;
 use interlock_engine::replica::Input;
 use interlock_wire::v1::backup_server::Backup;
 use interlock_wire::v1::make_backup_response::Kind;
-use interlock_wire::{refusal, v1};
+use interlock_wire::{ErrorReason, refusal, v1};
 use tokio::runtime::Handle;
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
-use tonic::{Code, Request, Response, Status};
+use tonic::{Request, Response, Status};
 
 use super::{Services, person};
 
@@ -67,7 +67,7 @@ impl Services {
             }
             Err(error) => {
                 tracing::error!(%error, "no backup was made");
-                Err(refusal(Code::Aborted, "BACKUP_FAILED", error))
+                Err(refusal(ErrorReason::BackupFailed, error))
             }
         };
         let last = last.map(|kind| v1::MakeBackupResponse { kind: Some(kind) });

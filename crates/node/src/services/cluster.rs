@@ -8,10 +8,10 @@ use interlock_wire::v1::cluster_client::ClusterClient;
 use interlock_wire::v1::cluster_server::Cluster as ClusterApi;
 use interlock_wire::v1::operator_client::OperatorClient;
 use interlock_wire::v1::operator_server::Operator;
-use interlock_wire::{refusal, sibling, v1};
+use interlock_wire::{ErrorReason, refusal, sibling, v1};
 use tokio::time::timeout;
 use tokio_stream::wrappers::ReceiverStream;
-use tonic::{Code, Request, Response, Status};
+use tonic::{Request, Response, Status};
 
 use super::{Reply, Services, shutting_down};
 use crate::access::Caller;
@@ -26,7 +26,7 @@ impl Services {
         Caller::require()?;
         self.cluster.as_ref().ok_or_else(|| {
             let why = "this node is in no cluster: its configuration has no [cluster]";
-            refusal(Code::FailedPrecondition, "NOT_IN_CLUSTER", why)
+            refusal(ErrorReason::NotInCluster, why)
         })
     }
 

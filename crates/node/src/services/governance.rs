@@ -13,10 +13,10 @@ use interlock_engine::replica::{
 };
 use interlock_record::{Erase, FeedHead, FeedId, FeedNumber, MemberId, Statement};
 use interlock_wire::v1::governance_server::Governance;
-use interlock_wire::{Violations, charter_signature, refusal, timestamp, v1};
+use interlock_wire::{ErrorReason, Violations, charter_signature, refusal, timestamp, v1};
 use tokio_stream::Stream;
 use tokio_stream::wrappers::ReceiverStream;
-use tonic::{Code, Request as Call, Response, Status};
+use tonic::{Request as Call, Response, Status};
 
 use super::{Reply, Services, decode_row, not_queued, person, read_store, requests};
 use crate::access::Caller;
@@ -139,7 +139,7 @@ fn held_place(token: &str) -> Option<Option<(FeedId, u64)>> {
 
 /// The charter version of a request.
 fn signed(request: v1::ApplyCharterRequest) -> Result<SignedCharter, Status> {
-    let bad = |detail: String| refusal(Code::InvalidArgument, "BAD_REQUEST", detail);
+    let bad = |detail: String| refusal(ErrorReason::BadRequest, detail);
     let document = String::from_utf8(request.document)
         .map_err(|_| bad("document: expected a charter in UTF-8".into()))?;
     let signatures = request
@@ -155,11 +155,15 @@ fn signed(request: v1::ApplyCharterRequest) -> Result<SignedCharter, Status> {
 }
 
 fn refused(error: &BadCharter) -> Status {
-    let code = match error {
-        BadCharter::Document(_) => Code::InvalidArgument,
-        _ => Code::FailedPrecondition,
+    let reason = match error {
+        BadCharter::Document(_) => ErrorReason::BadCharter,
+        BadCharter::Unreadable(_) => ErrorReason::UnreadableCharter,
+        BadCharter::UnknownPrevious(_) => ErrorReason::UnknownPrevious,
+        BadCharter::NotASuccessor(_) => ErrorReason::NotASuccessor,
+        BadCharter::Unsigned(_) => ErrorReason::Unsigned,
+        BadCharter::TooMany { .. } => ErrorReason::TooMany,
     };
-    refusal(code, error.code(), error)
+    refusal(reason, error)
 }
 
 fn wire_signature(signed: &CharterSignature) -> v1::CharterSignature {
@@ -193,7 +197,7 @@ impl Services {
              open dispute. To remove the effect of a false cure or dispute, use the ground ERROR",
             named.join(", ")
         );
-        Err(refusal(Code::FailedPrecondition, "REVIVES_FLAGS", message))
+        Err(refusal(ErrorReason::RevivesFlags, message))
     }
 
     fn charters_from(&self, version: u32) -> Result<Vec<v1::SignedCharter>, LedgerError> {

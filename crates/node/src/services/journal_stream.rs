@@ -14,11 +14,11 @@ use interlock_engine::replica::{
 };
 use interlock_record::{Time, hex, unhex};
 use interlock_store::{STORE_ID_BYTES, Store};
-use interlock_wire::refusal;
+use interlock_wire::{ErrorReason, refusal};
 use tokio::sync::mpsc;
 use tokio::time::Instant;
 use tokio_stream::wrappers::ReceiverStream;
-use tonic::{Code, Status};
+use tonic::Status;
 
 use super::{STREAMS, Services, read_for_stream, read_store_in, shutting_down, turn};
 use crate::access::Caller;
@@ -212,7 +212,7 @@ pub(super) fn check_retained(floor: JournalFloor, since: Time) -> Result<(), Sta
     let why = format!(
         "retention.journal has removed the journal's entries up to {trimmed}: ask for a period that begins later"
     );
-    Err(refusal(Code::FailedPrecondition, "JOURNAL_CUT", why))
+    Err(refusal(ErrorReason::JournalCut, why))
 }
 
 /// The number of the last entry that was written before `since`; 0: there is none. Trimmed entries
@@ -356,14 +356,12 @@ impl fmt::Display for Cursor {
 
 impl From<BadCursor> for Status {
     fn from(error: BadCursor) -> Self {
-        let (code, reason) = match error {
-            BadCursor::Malformed => (Code::InvalidArgument, "BAD_CURSOR"),
+        let reason = match error {
+            BadCursor::Malformed => ErrorReason::BadCursor,
             // Released clients recover from no reason that they do not know.
-            BadCursor::OtherStore | BadCursor::Trimmed { .. } => {
-                (Code::FailedPrecondition, "CURSOR_OF_OTHER_STORE")
-            }
-            BadCursor::InFuture { .. } => (Code::OutOfRange, "CURSOR_IN_FUTURE"),
+            BadCursor::OtherStore | BadCursor::Trimmed { .. } => ErrorReason::CursorOfOtherStore,
+            BadCursor::InFuture { .. } => ErrorReason::CursorInFuture,
         };
-        refusal(code, reason, error)
+        refusal(reason, error)
     }
 }

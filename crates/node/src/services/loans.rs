@@ -10,8 +10,8 @@ use interlock_engine::ledger::rows::{LoanRow, measure};
 use interlock_engine::replica::{LoanBatch, LoansReported, StoredLoan};
 use interlock_record::Time;
 use interlock_wire::v1::loans_server::Loans;
-use interlock_wire::{Violations, refusal, timestamp, v1};
-use tonic::{Code, Request as Call, Response, Status};
+use interlock_wire::{ErrorReason, Violations, refusal, timestamp, v1};
+use tonic::{Request as Call, Response, Status};
 
 use super::borrower::{Names, wipe_borrowers};
 use super::diagnostics::InvalidItem;
@@ -125,11 +125,11 @@ impl Services {
             let message = format!(
                 "loan reports need rules = 2 and policy version 2, or later; the charter has rules = {rules} and policy version 1"
             );
-            return Err(refusal(Code::FailedPrecondition, "NEEDS_RULES", message));
+            return Err(refusal(ErrorReason::NeedsRules, message));
         }
         if charters.feed(self.feed).is_some_and(|feed| feed.trustee.is_some()) {
             let message = "a trustee only withdraws, recalls and resolves";
-            return Err(refusal(Code::PermissionDenied, "NOT_ENTITLED", message));
+            return Err(refusal(ErrorReason::NotEntitled, message));
         }
         Ok(())
     }

@@ -4,9 +4,9 @@ use std::iter::once;
 
 use interlock_record::{SubjectTag, Time};
 use interlock_wire::sibling::ReadLookupsRequest;
-use interlock_wire::{Violations, refusal, v1};
+use interlock_wire::{ErrorReason, Violations, refusal, v1};
 use tokio_stream::Stream;
-use tonic::{Code, Status};
+use tonic::Status;
 
 use super::borrower::{Applicant, Names, Resolver};
 use super::journal_stream::{MAX_WAITING, MessageSender, stream};
@@ -135,5 +135,5 @@ async fn send(
     let Some(first) = logs.damaged else { return Ok(()) };
     let why =
         format!("all look-ups were sent but those in damaged parts of the log, first in {first}");
-    Err(refusal(Code::Internal, "STORE_FAILED", why))
+    Err(refusal(ErrorReason::StoreFailed, why))
 }

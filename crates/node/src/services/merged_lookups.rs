@@ -9,7 +9,7 @@ use interlock_engine::ledger::LedgerError;
 use interlock_record::{Measure, SubjectTag, Time, unhex};
 use interlock_wire::sibling::sibling_client::SiblingClient;
 use interlock_wire::sibling::{ReadLookupsRequest, ReadLookupsResponse};
-use interlock_wire::{refusal, timestamp, v1};
+use interlock_wire::{ErrorReason, refusal, timestamp, v1};
 use tokio::sync::mpsc;
 use tokio::time::{Instant, timeout};
 use tokio_stream::wrappers::ReceiverStream;
@@ -180,7 +180,7 @@ impl MergedLookups {
 
 pub(super) fn no_lookup_log() -> Status {
     let why = "this node does not log look-ups: set `log` under [lookups] in its configuration";
-    refusal(Code::FailedPrecondition, "NO_LOOKUP_LOG", why)
+    refusal(ErrorReason::NoLookupLog, why)
 }
 
 fn read_sibling(channel: Channel, request: ReadLookupsRequest) -> Messages {
@@ -253,11 +253,7 @@ async fn read<T: Send + 'static>(
     let read = read_for_stream(move || Ok::<_, LedgerError>(work())).await?;
     read.map_err(|error| {
         tracing::error!(%error, "cannot read the log of look-ups");
-        refusal(
-            Code::Internal,
-            "STORE_FAILED",
-            "the log of look-ups cannot be read, see the node's log",
-        )
+        refusal(ErrorReason::StoreFailed, "the log of look-ups cannot be read, see the node's log")
     })
 }
 

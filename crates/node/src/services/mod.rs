@@ -42,10 +42,10 @@ use interlock_engine::local::LocalSettings;
 use interlock_engine::replica::{EvidenceReader, Seed};
 use interlock_record::{FeedId, MemberId, Placeholders, Span, SubjectTag, Time};
 use interlock_store::{ContentKeys, Store};
-use interlock_wire::{refusal, refusal_for_now, v1};
+use interlock_wire::{ErrorReason, refusal, refusal_for_now, v1};
 use jiff::tz::TimeZone;
 use tokio::sync::{Semaphore, SemaphorePermit};
-use tonic::{Code, Response, Status};
+use tonic::{Response, Status};
 use tonic_types::StatusExt as _;
 
 use crate::access::{Access, Caller};
@@ -151,9 +151,6 @@ pub struct ServiceState {
 
 /// How far the time of an answer may be ahead of the leader's last step, if the brake is on.
 const MAX_UNBRAKED: Span = Span::from_secs(1);
-
-/// The reason of a call that found the writer gone.
-const SHUTTING_DOWN: &str = "SHUTTING_DOWN";
 
 /// The result of a call.
 type Reply<T> = Result<Response<T>, Status>;
@@ -288,15 +285,11 @@ async fn read_store_in<T: Send + 'static>(
     match run_blocking(read).await {
         Ok(Ok(value)) => Ok(value),
         Ok(Err(error @ LedgerError::JournalTrimmed { .. })) => {
-            Err(refusal(Code::FailedPrecondition, "JOURNAL_CUT", error))
+            Err(refusal(ErrorReason::JournalCut, error))
         }
         Ok(Err(error)) => {
             tracing::error!(%error, "cannot read the store");
-            Err(refusal(
-                Code::Internal,
-                "STORE_FAILED",
-                "the store cannot be read, see the node's log",
-            ))
+            Err(refusal(ErrorReason::StoreFailed, "the store cannot be read, see the node's log"))
         }
         Err(_) => Err(shutting_down()),
     }
@@ -307,7 +300,7 @@ fn random_seed() -> Result<Seed, Status> {
 }
 
 fn no_randomness(error: &std::io::Error) -> Status {
-    refusal(Code::Internal, "NO_RANDOMNESS", format!("cannot get random bytes: {error}"))
+    refusal(ErrorReason::NoRandomness, format!("cannot get random bytes: {error}"))
 }
 
 /// The status for a write that the writer did not take.
@@ -316,19 +309,19 @@ fn not_queued(error: NotQueued) -> Status {
         NotQueued::Gone(_) => shutting_down(),
         NotQueued::NoLeader => no_leader(error),
         NotQueued::Overloaded(overloaded) => {
-            refusal_for_now("OVERLOADED", overloaded, overloaded.retry_after)
+            refusal_for_now(ErrorReason::Overloaded, overloaded, overloaded.retry_after)
         }
     }
 }
 
 fn shutting_down() -> Status {
-    refusal(Code::Unavailable, SHUTTING_DOWN, WriterGone)
+    refusal(ErrorReason::ShuttingDown, WriterGone)
 }
 
 /// Whether a response is [`shutting_down`]. In a cluster, the leader's term ended during the call.
 pub(crate) fn is_writer_gone(headers: &hyper::HeaderMap) -> bool {
     let info = Status::from_header_map(headers).and_then(|status| status.get_details_error_info());
-    info.is_some_and(|info| info.reason == SHUTTING_DOWN)
+    info.is_some_and(|info| info.reason == ErrorReason::ShuttingDown.name())
 }
 
 #[cfg(test)]

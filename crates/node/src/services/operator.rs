@@ -11,9 +11,9 @@ use interlock_engine::local::BrakeSettings;
 use interlock_engine::replica::{ClockState, Input, MissingHead, PeerView, Withholding};
 use interlock_record::{FeedHead, FeedId, RecordId, Span, Time};
 use interlock_wire::v1::operator_server::Operator;
-use interlock_wire::{Violations, refusal, sentence_and_code, timestamp, v1};
+use interlock_wire::{ErrorReason, Violations, refusal, sentence_and_code, timestamp, v1};
 use tokio_stream::Stream;
-use tonic::{Code, Request, Response, Status};
+use tonic::{Request, Response, Status};
 
 use super::{Cursor, Reply, Services, person, requests, responses, shutting_down};
 use crate::access::Caller;
@@ -115,7 +115,7 @@ impl Operator for Services {
         let report = self.writer.report().await.map_err(|_| shutting_down())?;
         let lost = report.loss.ok_or_else(|| {
             let why = "the store has lost nothing, or that was acknowledged before";
-            refusal(Code::FailedPrecondition, "NO_LOSS", why)
+            refusal(ErrorReason::NoLoss, why)
         })?;
         tracing::warn!(reason, "an operator acknowledged that the store has lost commits");
         person::audit(
@@ -139,7 +139,7 @@ impl Operator for Services {
         let clock = self.writer.report().await.map_err(|_| shutting_down())?.clock;
         let is_outvoted = matches!(clock.state, ClockState::Apart | ClockState::BehindRecords);
         if let Some(problem) = clock.problem().filter(|_| is_outvoted) {
-            return Err(refusal(Code::FailedPrecondition, "CLOCK_WRONG", problem));
+            return Err(refusal(ErrorReason::ClockWrong, problem));
         }
         let time = self.clock.now();
         let was_unconfirmed = clock.jump.is_some() || clock.state == ClockState::Unconfirmed;

@@ -10,10 +10,10 @@ use interlock_engine::proof::{DecisionSelector, Difference, ExportError, export,
 use interlock_engine::replica::statement_names_lender;
 use interlock_record::SubjectTag;
 use interlock_wire::v1::proof_server::Proof;
-use interlock_wire::{Violations, refusal, sentence_and_code, v1};
+use interlock_wire::{ErrorReason, Violations, refusal, sentence_and_code, v1};
 use tokio::sync::Semaphore;
 use tokio_stream::Stream;
-use tonic::{Code, Request as Call, Response, Status};
+use tonic::{Request as Call, Response, Status};
 
 use super::borrower::{Borrower, Names, Timing, Usage};
 use super::{Reply, Services, decode_row, person, read_store, read_store_in, turn};
@@ -44,7 +44,7 @@ impl Proof for Services {
             && !origin.has_role(v1::Role::Disclose)
         {
             let why = "a proof that names lenders needs a token with the role disclose, because api.restrict_lender_names is set";
-            return Err(refusal(Code::PermissionDenied, "MISSING_ROLE", why));
+            return Err(refusal(ErrorReason::MissingRole, why));
         }
         let person = person::or_account(&request.by, &request.why, &origin)?;
         let resolver =
@@ -74,7 +74,7 @@ impl Proof for Services {
         let (names_lenders, file) = made.await?.map_err(|error| refused(&error))?;
         if names_lenders && !request.names_lenders {
             let why = "the file names the lenders at which this person has applied or has loans: ask for it with names_lenders (--names-lenders) if whoever gets it may know";
-            return Err(refusal(Code::FailedPrecondition, "NAMES_LENDERS", why));
+            return Err(refusal(ErrorReason::NamesLenders, why));
         }
         let detail = if names_lenders { "proof that names lenders" } else { "proof" };
         person::audit(&self.writer, person, "EXPORT", Some(subject), detail.to_owned()).await?;
@@ -99,8 +99,8 @@ impl Proof for Services {
             replayed => Ok(replayed),
         };
         let again = read_store_in(turn, replay).await?.map_err(|error| match error {
-            ReplayError::DiskFull(_) => refusal(Code::ResourceExhausted, "DISK_FULL", error),
-            _ => refusal(Code::Internal, "STORE_FAILED", error),
+            ReplayError::DiskFull(_) => refusal(ErrorReason::DiskFull, error),
+            _ => refusal(ErrorReason::StoreFailed, error),
         })?;
         Ok(Response::new(v1::ReplayLogResponse {
             records: again.records,
@@ -165,15 +165,15 @@ impl Services {
 }
 
 fn refused(error: &ExportError) -> Status {
-    let (code, reason) = match error {
-        ExportError::Ledger(_) => (Code::Internal, "STORE_FAILED"),
-        ExportError::NothingKnown => (Code::NotFound, "NOTHING_KNOWN"),
-        ExportError::NoSuchEntry { .. } => (Code::NotFound, "NO_SUCH_ENTRY"),
-        ExportError::OwnDecision { .. } => (Code::FailedPrecondition, "OWN_DECISION"),
-        ExportError::NotNoted { .. } => (Code::FailedPrecondition, "NOT_NOTED"),
-        ExportError::JournalCut { .. } => (Code::FailedPrecondition, "JOURNAL_CUT"),
-        ExportError::LineExchanged { .. } => (Code::FailedPrecondition, "LINE_EXCHANGED"),
-        ExportError::Unprovable(_) => (Code::FailedPrecondition, "UNPROVABLE"),
+    let reason = match error {
+        ExportError::Ledger(_) => ErrorReason::StoreFailed,
+        ExportError::NothingKnown => ErrorReason::NothingKnown,
+        ExportError::NoSuchEntry { .. } => ErrorReason::NoSuchEntry,
+        ExportError::OwnDecision { .. } => ErrorReason::OwnDecision,
+        ExportError::NotNoted { .. } => ErrorReason::NotNoted,
+        ExportError::JournalCut { .. } => ErrorReason::JournalCut,
+        ExportError::LineExchanged { .. } => ErrorReason::LineExchanged,
+        ExportError::Unprovable(_) => ErrorReason::Unprovable,
     };
-    refusal(code, reason, error)
+    refusal(reason, error)
 }

@@ -19,9 +19,9 @@ use interlock_engine::timeline::{
 };
 use interlock_record::{Measure, Span, Statement, SubjectTag, Time};
 use interlock_wire::{
-    refusal, refusal_for_approval, refusal_for_now, sentence_and_code, timestamp, v1,
+    ErrorReason, refusal, refusal_for_approval, refusal_for_now, sentence_and_code, timestamp, v1,
 };
-use tonic::{Code, Status};
+use tonic::Status;
 
 use super::borrower::Timing;
 use super::diagnostics::SubjectError;
@@ -423,52 +423,54 @@ pub(super) fn quota_use(quota: QuotaUse) -> v1::QuotaUse {
 
 /// The status for statements that were refused at `now`.
 pub(super) fn publish_refused(refused: &PublishRefused, now: Time) -> Status {
-    let (code, reason) = match refused {
+    let reason = match refused {
         PublishRefused::OverQuota { room_at: Some(room_at) } => {
             let micros = room_at.since(now).micros().unsigned_abs();
-            return refusal_for_now("OVER_QUOTA", refused, Duration::from_micros(micros));
+            return refusal_for_now(ErrorReason::OverQuota, refused, Duration::from_micros(micros));
         }
-        PublishRefused::OverQuota { room_at: None } => (Code::FailedPrecondition, "OVER_QUOTA"),
-        PublishRefused::Statement { .. } => (Code::InvalidArgument, "BAD_STATEMENT"),
-        PublishRefused::ObservedLater { .. } => (Code::InvalidArgument, "OBSERVED_IN_FUTURE"),
-        PublishRefused::UnknownTarget { .. } => (Code::NotFound, "UNKNOWN_STATEMENT"),
-        PublishRefused::NotEntitled { .. } => (Code::PermissionDenied, "NOT_ENTITLED"),
-        PublishRefused::NeedsRules { .. } => (Code::FailedPrecondition, "NEEDS_RULES"),
-        PublishRefused::NoSuchDispute { .. } => (Code::FailedPrecondition, "NO_SUCH_DISPUTE"),
-        PublishRefused::TooManyFlags { .. } => (Code::FailedPrecondition, "TOO_MANY_FLAGS"),
-        PublishRefused::TooManyActivities => (Code::FailedPrecondition, "TOO_MANY_ACTIVITIES"),
-        PublishRefused::SimulatedApart { .. } => (Code::FailedPrecondition, "SIMULATED_APART"),
-        PublishRefused::KeyReused => (Code::AlreadyExists, "IDEMPOTENCY_KEY_REUSED"),
-        PublishRefused::NotSigning(_) => (Code::Unavailable, "NOT_SIGNING"),
-        PublishRefused::SignerFailed(_) => (Code::Unavailable, "SIGNER_FAILED"),
-        PublishRefused::Seal(_) => (Code::Internal, "CANNOT_SEAL"),
+        PublishRefused::OverQuota { room_at: None } => ErrorReason::OverQuota,
+        PublishRefused::Statement { .. } => ErrorReason::BadStatement,
+        PublishRefused::ObservedLater { .. } => ErrorReason::ObservedInFuture,
+        PublishRefused::UnknownTarget { .. } => ErrorReason::UnknownStatement,
+        PublishRefused::NotEntitled { .. } => ErrorReason::NotEntitled,
+        PublishRefused::NeedsRules { .. } => ErrorReason::NeedsRules,
+        PublishRefused::NoSuchDispute { .. } => ErrorReason::NoSuchDispute,
+        PublishRefused::TooManyFlags { .. } => ErrorReason::TooManyFlags,
+        PublishRefused::TooManyActivities => ErrorReason::TooManyActivities,
+        PublishRefused::SimulatedApart { .. } => ErrorReason::SimulatedApart,
+        PublishRefused::KeyReused => ErrorReason::IdempotencyKeyReused,
+        PublishRefused::NotSigning(_) => ErrorReason::NotSigning,
+        PublishRefused::SignerFailed(_) => ErrorReason::SignerFailed,
+        PublishRefused::Seal(_) => ErrorReason::CannotSeal,
     };
-    refusal(code, reason, refused)
+    refusal(reason, refused)
 }
 
 /// The status for a person's act that was refused.
 pub(super) fn act_refused(refused: &ActionError) -> Status {
-    let (code, reason) = match refused {
-        ActionError::NotProposed { .. } => (Code::FailedPrecondition, "NOT_PROPOSED"),
-        ActionError::AnotherProposal { .. } => (Code::FailedPrecondition, "ANOTHER_PROPOSAL"),
+    let reason = match refused {
+        ActionError::NotProposed { .. } => ErrorReason::NotProposed,
+        ActionError::AnotherProposal { .. } => ErrorReason::AnotherProposal,
         ActionError::NothingToLift(_) | ActionError::HolderNotNamed(_) => {
-            (Code::NotFound, "NOTHING_TO_LIFT")
+            ErrorReason::NothingToLift
         }
-        ActionError::UntilPast { .. } => (Code::InvalidArgument, "UNTIL_PAST"),
-        ActionError::OverrideTooGrave => (Code::InvalidArgument, "OVERRIDE_TOO_GRAVE"),
-        ActionError::NotBraked => (Code::FailedPrecondition, "NOT_BRAKED"),
-        ActionError::KeyReused => (Code::AlreadyExists, "IDEMPOTENCY_KEY_REUSED"),
-        ActionError::Pending(id) => return refusal_for_approval("APPROVAL_PENDING", refused, *id),
+        ActionError::UntilPast { .. } => ErrorReason::UntilPast,
+        ActionError::OverrideTooGrave => ErrorReason::OverrideTooGrave,
+        ActionError::NotBraked => ErrorReason::NotBraked,
+        ActionError::KeyReused => ErrorReason::IdempotencyKeyReused,
+        ActionError::Pending(id) => {
+            return refusal_for_approval(ErrorReason::ApprovalPending, refused, *id);
+        }
         ActionError::Rejected(id) => {
-            return refusal_for_approval("APPROVAL_REJECTED", refused, *id);
+            return refusal_for_approval(ErrorReason::ApprovalRejected, refused, *id);
         }
-        ActionError::Expired(id) => return refusal_for_approval("APPROVAL_EXPIRED", refused, *id),
-        ActionError::NotPending(_) => (Code::NotFound, "NOT_PENDING"),
-        ActionError::OwnRequest(_) => (Code::PermissionDenied, "OWN_REQUEST"),
-        ActionError::TooManyPending => (Code::FailedPrecondition, "TOO_MANY_APPROVALS"),
-        ActionError::Conflict { .. } | ActionError::Outdated(_) => {
-            (Code::FailedPrecondition, "ACTION_CONFLICT")
+        ActionError::Expired(id) => {
+            return refusal_for_approval(ErrorReason::ApprovalExpired, refused, *id);
         }
+        ActionError::NotPending(_) => ErrorReason::NotPending,
+        ActionError::OwnRequest(_) => ErrorReason::OwnRequest,
+        ActionError::TooManyPending => ErrorReason::TooManyApprovals,
+        ActionError::Conflict { .. } | ActionError::Outdated(_) => ErrorReason::ActionConflict,
     };
-    refusal(code, reason, refused)
+    refusal(reason, refused)
 }

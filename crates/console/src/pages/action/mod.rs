@@ -238,7 +238,11 @@ impl Work {
             }
             if self.is_own_request() {
                 if choice.value == YES {
-                    let refusal = msg!(ui_error_refused, reason = "OWN_REQUEST", detail = "");
+                    let refusal = msg!(
+                        ui_error_refused,
+                        reason = ErrorReason::OwnRequest.to_string(),
+                        detail = ""
+                    );
                     choices.push((choice, Err(refusal)));
                     continue;
                 }

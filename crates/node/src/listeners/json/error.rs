@@ -5,7 +5,7 @@ use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD_NO_PAD;
 use hyper::header::{ALLOW, HeaderValue, RETRY_AFTER, WWW_AUTHENTICATE};
 use hyper::{Response, StatusCode};
-use interlock_wire::{refusal, retry_delay};
+use interlock_wire::{ErrorReason, refusal, retry_delay};
 use prost::Message as _;
 use prost_reflect::DynamicMessage;
 use serde::Serialize;
@@ -38,7 +38,7 @@ impl HttpError {
 
     /// The request is none for an API of this kind.
     pub(super) fn unacceptable(http: StatusCode, why: String) -> Self {
-        Self { http, status: refusal(Code::Unimplemented, "BAD_HTTP_REQUEST", why) }
+        Self { http, status: refusal(ErrorReason::BadHttpRequest, why) }
     }
 
     pub(super) fn into_response(self) -> Response<Body> {

@@ -9,13 +9,13 @@ use hyper::header::{
 };
 use hyper::http::request::Parts;
 use hyper::{Method, Request, StatusCode, Version};
-use interlock_wire::refusal;
+use interlock_wire::{ErrorReason, refusal};
 use prost::Message as _;
 use prost_reflect::{MessageDescriptor, MethodDescriptor};
 use tokio::time::Instant;
 use tokio_stream::{StreamExt as _, once};
+use tonic::Status;
 use tonic::body::Body;
-use tonic::{Code, Status};
 
 use super::codec::read_json;
 use super::descriptors;
@@ -61,7 +61,7 @@ impl Asked {
         // another site from it.
         if is_open && head.headers.contains_key(ORIGIN) {
             let why = "pages in browsers may not call an API without tokens: set api.tokens, or leave the header `origin` out";
-            return Err(refusal(Code::PermissionDenied, "CROSS_ORIGIN", why).into());
+            return Err(refusal(ErrorReason::CrossOrigin, why).into());
         }
         let path = head.uri.path();
         let Some(method) = descriptors::method(path) else {
@@ -116,7 +116,7 @@ fn deadline(headers: &HeaderMap) -> Result<Option<Instant>, HttpError> {
     });
     let Some(millis) = digits.and_then(|digits| digits.parse().ok()) else {
         let why = format!("{CONNECT_TIMEOUT}: expected at most 10 digits");
-        return Err(refusal(Code::InvalidArgument, "BAD_REQUEST", why).into());
+        return Err(refusal(ErrorReason::BadRequest, why).into());
     };
     Ok(Some(Instant::now() + Duration::from_millis(millis)))
 }

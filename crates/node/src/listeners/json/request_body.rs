@@ -10,10 +10,10 @@ use hyper::Version;
 use hyper::body::{Body as _, Bytes};
 use hyper::header::{CONTENT_ENCODING, EXPECT};
 use hyper::http::request::Parts;
-use interlock_wire::refusal;
+use interlock_wire::{ErrorReason, refusal};
 use tokio::time::timeout;
+use tonic::Status;
 use tonic::body::Body;
-use tonic::{Code, Status};
 
 /// The largest body, before and after decompression: as much as gRPC accepts in a message.
 const MAX_BYTES: usize = 4 << 20;
@@ -51,7 +51,7 @@ impl RequestBody {
                 // What has not come by now is not waited for.
                 self.comes_anyway = false;
                 let why = format!("the request's body did not arrive in {TIMEOUT:?}");
-                Err(refusal(Code::DeadlineExceeded, "BODY_TOO_SLOW", why))
+                Err(refusal(ErrorReason::BodyTooSlow, why))
             }
         }
     }
@@ -60,20 +60,14 @@ impl RequestBody {
 fn decompress(body: &[u8]) -> Result<Bytes, Status> {
     let mut plain = Vec::new();
     MultiGzDecoder::new(body).take(MAX_BYTES as u64 + 1).read_to_end(&mut plain).map_err(
-        |error| {
-            refusal(
-                Code::InvalidArgument,
-                "BAD_REQUEST",
-                format!("body: invalid gzip data: {error}"),
-            )
-        },
+        |error| refusal(ErrorReason::BadRequest, format!("body: invalid gzip data: {error}")),
     )?;
     if plain.len() > MAX_BYTES { Err(too_large()) } else { Ok(plain.into()) }
 }
 
 fn too_large() -> Status {
     let why = format!("expected a body of at most {MAX_BYTES} bytes");
-    refusal(Code::OutOfRange, "BODY_TOO_LARGE", why)
+    refusal(ErrorReason::BodyTooLarge, why)
 }
 
 impl Drop for RequestBody {

@@ -7,8 +7,8 @@ use std::sync::{Arc, OnceLock};
 use interlock_engine::ledger::rows::CustomerRow;
 use interlock_engine::replica::CustomerIdentifier;
 use interlock_record::{IdType, Placeholders, SubjectTag, Time};
-use interlock_wire::{Violations, refusal, v1};
-use tonic::{Code, Status};
+use interlock_wire::{ErrorReason, Violations, refusal, v1};
+use tonic::Status;
 
 use super::super::diagnostics::{Gap, SubjectError};
 use super::super::requests::Validated;
@@ -58,7 +58,7 @@ impl Services {
         let (epoch, rules) = (in_force.pepper_epoch, in_force.rules);
         if self.peppers.of(epoch).is_none() && !names.raw.is_empty() {
             let message = format!("the pepper of epoch {epoch}, in force now, is not on this node");
-            return Err(refusal(Code::FailedPrecondition, "NO_PEPPER", message));
+            return Err(refusal(ErrorReason::NoPepper, message));
         }
         let references = std::mem::take(&mut names.customers);
         let mut customers = BTreeMap::new();

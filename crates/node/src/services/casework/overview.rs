@@ -5,8 +5,8 @@ use std::time::Duration;
 use interlock_engine::ledger::{Column, DisputeOf, LedgerError};
 use interlock_engine::local::Actor;
 use interlock_wire::v1::Role;
-use interlock_wire::{Violations, refusal, refusal_for_now, timestamp, v1};
-use tonic::{Code, Status};
+use interlock_wire::{ErrorReason, Violations, refusal, refusal_for_now, timestamp, v1};
+use tonic::Status;
 
 use super::super::person::{self, Origin};
 use super::super::{Services, read_store, responses, shutting_down};
@@ -101,15 +101,15 @@ impl Services {
         let (audit, of_audit) = self.summaries.audit.read(self).await?;
         if of_audit == Progress::Behind || (found.is_none() && of_journal == Progress::Behind) {
             let why = "the node is still reading its journal and audit log";
-            return Err(refusal_for_now("STILL_COUNTING", why, COUNTING_RETRY));
+            return Err(refusal_for_now(ErrorReason::StillCounting, why, COUNTING_RETRY));
         }
         let Some(Lifted { subject, measure, at, .. }) = found else {
             let why = format!("no wrongful measure of the last 90 days has the id {id}");
-            return Err(refusal(Code::NotFound, "UNKNOWN_MEASURE", why));
+            return Err(refusal(ErrorReason::UnknownMeasure, why));
         };
         if audit.is_remedied(subject, at) {
             let why = "this measure is already marked as remedied";
-            return Err(refusal(Code::AlreadyExists, "ALREADY_REMEDIED", why));
+            return Err(refusal(ErrorReason::AlreadyRemedied, why));
         }
         drop(audit);
         let detail = remedy_detail(measure, at);

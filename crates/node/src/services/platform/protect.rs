@@ -10,8 +10,8 @@ use interlock_record::{
     Digest, FeedId, Flag, Measure, Position, Reason, Severity, Statement, SubjectTag, Withdraw,
     WithdrawCause,
 };
-use interlock_wire::{Violations, refusal, timestamp, v1};
-use tonic::{Code, Response, Status};
+use interlock_wire::{ErrorReason, Violations, refusal, timestamp, v1};
+use tonic::{Response, Status};
 
 use super::super::borrower::{Borrower, Names, Resolver, Usage};
 use super::super::requests::Draft;
@@ -88,7 +88,7 @@ impl Services {
             _ => format!("a policy with points for [reason.{VICTIM}]"),
         };
         let message = format!("the victim marker needs {problem}: see interlock charter propose");
-        Err(refusal(Code::FailedPrecondition, "NEEDS_RULES", message))
+        Err(refusal(ErrorReason::NeedsRules, message))
     }
 
     /// Withdraws this member's markers under all of the borrower's tags, and under those that were
@@ -164,7 +164,7 @@ impl Services {
 /// The status for ending a protection that does not exist.
 pub(in crate::services) fn no_marker() -> Status {
     let why = "this member has no victim marker on the borrower; only the member that raised one can end it";
-    refusal(Code::NotFound, "NOTHING_TO_LIFT", why)
+    refusal(ErrorReason::NothingToLift, why)
 }
 
 /// One marker for each identity document, since an impostor may present any of them. Several

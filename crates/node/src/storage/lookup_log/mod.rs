@@ -13,7 +13,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use interlock_record::{SubjectTag, Time};
-use interlock_wire::refusal_for_now;
+use interlock_wire::{ErrorReason, refusal_for_now};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
 use tokio::time::timeout;
 use tonic::Status;
@@ -162,7 +162,7 @@ impl LookupLog {
                 return Ok(PendingLookup(None));
             }
             let why = "the log of look-ups cannot be written fast enough, and nobody is looked up without it";
-            return Err(refusal_for_now("LOOKUP_LOG_FULL", why, RETRY_AFTER));
+            return Err(refusal_for_now(ErrorReason::LookupLogFull, why, RETRY_AFTER));
         };
         let caller = caller.name().unwrap_or_default().to_owned();
         let at = Time::MIN;

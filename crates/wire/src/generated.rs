@@ -1,4 +1,4 @@
-//! What `build.rs` made of `proto/`. The comments on its items are those of the proto files.
+//! What the build script made of `proto/`. The comments on its items are those of the proto files.
 #![allow(missing_docs, clippy::pedantic, unreachable_pub)]
 
 /// The platform's and the operator's API.
@@ -18,6 +18,8 @@ pub mod cluster {
         tonic::include_proto!("interlock.cluster.v1");
     }
 }
+
+include!(concat!(env!("OUT_DIR"), "/methods.rs"));
 
 /// All descriptors, for the reflection service.
 pub const DESCRIPTORS: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/interlock.binpb"));

@@ -11,6 +11,7 @@ mod refusal;
 mod terms;
 mod time;
 
+pub mod methods;
 pub mod signer;
 
 pub use diagnostic::{Diagnose, WARNING_CODE_HEADER, WARNING_HEADER, sentence_and_code};

@@ -2,4 +2,5 @@
 
 mod compatibility;
 mod diagnostics;
+mod methods;
 mod status_size;

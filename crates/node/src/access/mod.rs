@@ -5,7 +5,6 @@ mod call_body;
 mod caller;
 mod counts;
 mod forwarded;
-mod methods;
 mod rate;
 mod tokens;
 
@@ -16,6 +15,7 @@ use std::time::Duration;
 use hyper::HeaderMap;
 use hyper::header::{AUTHORIZATION, HeaderValue};
 use interlock_record::Time;
+use interlock_wire::methods::{Callers, Method};
 use interlock_wire::v1::Role;
 use interlock_wire::{ErrorReason, refusal, refusal_for_now};
 use tonic::Status;
@@ -26,12 +26,20 @@ pub(crate) use call_body::CallBody;
 pub(crate) use caller::Caller;
 pub(crate) use counts::{CallCounts, CountedCall};
 pub(crate) use forwarded::SystemUser;
-pub(crate) use methods::Callers;
-use methods::{is_stream, method};
 pub(crate) use tokens::{OpenStream, Token, TokenError, TokenStore};
 
 /// How long a caller waits who has too many streams open.
 const STREAM_RETRY: Duration = Duration::from_secs(5);
+
+/// The standard gRPC methods that load balancers and tools call. They show only the public proto files
+/// and whether the node works, so they need no token.
+const PUBLIC_METHODS: [&str; 5] = [
+    "/grpc.health.v1.Health/Check",
+    "/grpc.health.v1.Health/List",
+    "/grpc.health.v1.Health/Watch",
+    "/grpc.reflection.v1.ServerReflection/ServerReflectionInfo",
+    "/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo",
+];
 
 /// Who may call this node's API. Cheap to clone.
 #[derive(Debug, Clone)]
@@ -144,7 +152,8 @@ impl Access {
             return Err(lacks_role(path, roles, &token));
         }
         take_call(&token)?;
-        let stream = is_stream(path).then(|| token.open_stream().ok_or(()));
+        let stream = Method::from_path(path).is_some_and(Method::is_stream);
+        let stream = stream.then(|| token.open_stream().ok_or(()));
         let stream = stream.transpose().map_err(|()| {
             let why =
                 format!("the token {:?} has as many streams open as it may", token.shown.name);
@@ -152,6 +161,12 @@ impl Access {
         })?;
         Ok((Caller::Token(token), stream))
     }
+}
+
+/// A method's path, and who may call it; `None` if it is not served.
+fn method(path: &str) -> Option<(&'static str, Callers)> {
+    let public = || Some((*PUBLIC_METHODS.iter().find(|it| **it == path)?, Callers::Anybody));
+    Method::from_path(path).map(|it| (it.path(), it.spec().callers)).or_else(public)
 }
 
 /// The token in an `authorization` header.
@@ -181,14 +196,16 @@ pub(crate) fn callers(path: &str) -> Option<Callers> {
     method(path).map(|(_, callers)| callers)
 }
 
-/// Refuses a caller who may not call the method at this path.
+/// Refuses a caller who may not call this method.
 ///
 /// # Errors
 /// The status that the call itself would get.
-pub(crate) fn require_role_of(path: &str, caller: &Caller) -> Result<(), Status> {
-    let Some(Callers::Roles(roles)) = callers(path) else { return Err(Status::unimplemented("")) };
+pub(crate) fn require_role_of(method: Method, caller: &Caller) -> Result<(), Status> {
+    let Callers::Roles(roles) = method.spec().callers else {
+        return Err(Status::unimplemented(""));
+    };
     let denied = caller.token().filter(|token| !token.has_any(roles));
-    denied.map_or(Ok(()), |token| Err(lacks_role(path, roles, token)))
+    denied.map_or(Ok(()), |token| Err(lacks_role(method.path(), roles, token)))
 }
 
 /// A role as people write it.

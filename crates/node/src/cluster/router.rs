@@ -8,7 +8,8 @@ use http_body_util::{BodyExt as _, BodyStream, Full, LengthLimitError, Limited, 
 use hyper::body::{Body as _, Bytes, Frame};
 use hyper::header::{CONTENT_TYPE, HeaderValue, TE};
 use hyper::http::request::Parts;
-use hyper::{HeaderMap, Method, Request, Response};
+use hyper::{HeaderMap, Request, Response};
+use interlock_wire::methods::{Method, Placement};
 use tokio::time::{Instant, sleep};
 use tokio_stream::StreamExt as _;
 use tonic::Status;
@@ -37,44 +38,6 @@ const MAX_REQUEST_BYTES: usize = 4 * 1_024 * 1_024 + 5;
 /// The header with which a node says that it does not lead and has not run a forwarded call.
 const NOT_RUN: &str = "interlock-not-run";
 
-/// Where a method runs.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Placement {
-    /// Here, at once.
-    Local,
-    /// Here, once the node is current. Otherwise the answer is marked as degraded.
-    Read,
-    /// Here, and only if the node is current.
-    Watch,
-    /// At the leader, or else here without recording.
-    Application,
-    /// At the leader. A read about borrowers that cannot be marked as degraded belongs here.
-    Leader,
-}
-
-/// The methods that do not simply run at the leader.
-const PLACEMENTS: &[(&str, Placement)] = &[
-    // A stream of look-ups waits before each question.
-    ("Platform/StreamLookup", Placement::Local),
-    ("Cluster/GetClusterStatus", Placement::Local),
-    ("Cluster/StepDown", Placement::Local),
-    ("Platform/Lookup", Placement::Read),
-    ("Platform/Explain", Placement::Read),
-    ("Operator/GetStatus", Placement::Read),
-    ("Governance/ListCharters", Placement::Read),
-    ("Casework/GetCaller", Placement::Read),
-    ("Platform/WatchDecisions", Placement::Watch),
-    ("Operator/WatchJournal", Placement::Watch),
-    ("Backup/MakeBackup", Placement::Watch),
-    ("Activities/CheckApplication", Placement::Application),
-];
-
-fn placement(path: &str) -> Placement {
-    let Some(method) = path.strip_prefix("/interlock.v1.") else { return Placement::Local };
-    let listed = PLACEMENTS.iter().find(|(name, _)| *name == method);
-    listed.map_or(Placement::Leader, |(_, placement)| *placement)
-}
-
 /// A request that can be sent more than once.
 struct Buffered {
     head: Parts,
@@ -100,7 +63,7 @@ impl Buffered {
     /// The request for another node: who the caller is, and none of its own headers.
     fn forwarded(&self, caller: &Caller) -> Request<Body> {
         let mut request = Request::new(Body::new(Full::new(self.body.clone())));
-        (*request.method_mut(), *request.uri_mut()) = (Method::POST, self.head.uri.clone());
+        (*request.method_mut(), *request.uri_mut()) = (hyper::Method::POST, self.head.uri.clone());
         let headers = request.headers_mut();
         headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/grpc"));
         headers.insert(TE, HeaderValue::from_static("trailers"));
@@ -116,12 +79,14 @@ pub(crate) async fn route(
     request: Request<Body>,
 ) -> Response<Body> {
     let run = async {
-        match placement(request.uri().path()) {
+        // Health checks and reflection are not in the method table.
+        let method = Method::from_path(request.uri().path());
+        match method.map_or(Placement::Local, |it| it.spec().placement) {
             Placement::Local => {}
-            Placement::Read => return read_here(&cluster, local, request).await,
-            Placement::Watch => cluster.require_current().await?,
+            Placement::Current => return read_here(&cluster, local, request).await,
+            Placement::OnlyCurrent => cluster.require_current().await?,
             Placement::Leader => return at_leader(&cluster, &Buffered::read(request).await?).await,
-            Placement::Application => {
+            Placement::LeaderOrLocal => {
                 return check_application(&cluster, local, &Buffered::read(request).await?).await;
             }
         }
@@ -273,29 +238,4 @@ pub(crate) fn own_request<T>(message: T) -> tonic::Request<T> {
     Caller::Owner.forward(None, &mut headers);
     let metadata = tonic::metadata::MetadataMap::from_headers(headers);
     tonic::Request::from_parts(metadata, tonic::Extensions::default(), message)
-}
-
-#[cfg(test)]
-mod tests {
-    use prost::Message as _;
-    use prost_types::FileDescriptorSet;
-
-    use super::*;
-
-    #[test]
-    fn every_placed_method_exists_and_no_stream_of_requests_is_buffered() {
-        let files = FileDescriptorSet::decode(interlock_wire::DESCRIPTORS).expect("descriptors");
-        let ours = files.file.iter().filter(|file| file.package() == "interlock.v1");
-        let mut unknown: Vec<_> = PLACEMENTS.iter().map(|(name, _)| *name).collect();
-        for service in ours.flat_map(|file| &file.service) {
-            for method in &service.method {
-                let name = format!("{}/{}", service.name(), method.name());
-                unknown.retain(|placed| *placed != name);
-                let placement = placement(&format!("/interlock.v1.{name}"));
-                let is_buffered = matches!(placement, Placement::Leader | Placement::Application);
-                assert!(!(method.client_streaming() && is_buffered), "{name} needs a placement");
-            }
-        }
-        assert!(unknown.is_empty(), "{unknown:?}");
-    }
 }

@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use interlock_record::Time;
+use interlock_wire::methods::Method;
 use interlock_wire::v1::{ClusterStatus, DegradedReason};
 use prometheus_client::encoding::prometheus_text;
 
@@ -73,7 +74,7 @@ impl Source {
             anyhow::Ok((bytes_in(&data)?, ends))
         })
         .await??;
-        let last_backup = access.counts().last_success("MakeBackup");
+        let last_backup = access.counts().last_success(Method::MakeBackup.name());
         let scrape = Scrape {
             report: leader.as_ref().map_or_else(|| writer.last_report(), |it| it.report.clone()),
             verdict: readiness.verdict(),

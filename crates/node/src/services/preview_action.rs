@@ -6,6 +6,7 @@ use interlock_engine::replica::{
     ActRequest, Action, Preview, PreviewRequest, PreviewResult, Published, subject_of,
 };
 use interlock_record::{Statement, SubjectTag};
+use interlock_wire::methods::Method;
 use interlock_wire::v1::preview_action_request::Action as Asked;
 use interlock_wire::{Violations, time, v1};
 use tonic::{Request as Call, Response, Status};
@@ -201,19 +202,19 @@ impl Write {
     }
 }
 
-/// The path of the call that would perform an action.
-const fn method(action: &Asked) -> &'static str {
+/// The method that would perform an action.
+const fn method(action: &Asked) -> Method {
     match action {
-        Asked::Confirm(_) => "/interlock.v1.Review/Confirm",
-        Asked::Refuse(_) => "/interlock.v1.Review/Refuse",
-        Asked::Exempt(_) => "/interlock.v1.Review/Exempt",
-        Asked::Override(_) => "/interlock.v1.Review/Override",
-        Asked::Lift(_) => "/interlock.v1.Review/Lift",
-        Asked::Approve(_) => "/interlock.v1.Approvals/Approve",
-        Asked::OpenDispute(_) => "/interlock.v1.Platform/OpenDispute",
-        Asked::ResolveDispute(_) => "/interlock.v1.Platform/ResolveDispute",
-        Asked::DisputeActivity(_) => "/interlock.v1.Activities/DisputeActivity",
-        Asked::Protect(_) => "/interlock.v1.Platform/Protect",
-        Asked::Withdraw(_) => "/interlock.v1.Platform/Withdraw",
+        Asked::Confirm(_) => Method::Confirm,
+        Asked::Refuse(_) => Method::Refuse,
+        Asked::Exempt(_) => Method::Exempt,
+        Asked::Override(_) => Method::Override,
+        Asked::Lift(_) => Method::Lift,
+        Asked::Approve(_) => Method::Approve,
+        Asked::OpenDispute(_) => Method::OpenDispute,
+        Asked::ResolveDispute(_) => Method::ResolveDispute,
+        Asked::DisputeActivity(_) => Method::DisputeActivity,
+        Asked::Protect(_) => Method::Protect,
+        Asked::Withdraw(_) => Method::Withdraw,
     }
 }

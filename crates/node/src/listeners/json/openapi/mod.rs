@@ -6,6 +6,7 @@ mod schemas;
 use std::sync::LazyLock;
 
 use hyper::body::Bytes;
+use interlock_wire::methods::Callers;
 use prost_reflect::MethodDescriptor;
 use serde_json::{Map, Value, json};
 
@@ -13,7 +14,7 @@ use self::comments::Comments;
 use self::schemas::{Schemas, schema_name};
 use super::descriptors::DESCRIPTORS;
 use super::error::connect_codes;
-use crate::access::{Callers, callers, role_name};
+use crate::access::{callers, role_name};
 
 /// Where the document is.
 pub(super) const PATH: &str = "/openapi.json";

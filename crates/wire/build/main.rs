@@ -1,5 +1,7 @@
 //! Generates the gRPC types without a `protoc`.
 
+mod methods;
+
 use std::path::PathBuf;
 
 fn main() -> Result<(), Box<dyn std::error::Error>> {
@@ -25,8 +27,9 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     let root = "../../proto";
     println!("cargo:rerun-if-changed={root}");
     let descriptors = protox::compile(files, [root])?;
-    let out = PathBuf::from(std::env::var("OUT_DIR")?).join("interlock.binpb");
-    std::fs::write(out, prost::Message::encode_to_vec(&descriptors))?;
+    let out = PathBuf::from(std::env::var("OUT_DIR")?);
+    std::fs::write(out.join("interlock.binpb"), prost::Message::encode_to_vec(&descriptors))?;
+    std::fs::write(out.join("methods.rs"), methods::generate(&descriptors)?)?;
     let rare = ".interlock.v1.SubjectDecision.attributes";
     let builder = tonic_prost_build::configure().codec_path("crate::codec::SmallBufferCodec");
     builder.btree_map(".").boxed(rare).compile_fds(descriptors)?;

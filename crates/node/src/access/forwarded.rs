@@ -4,11 +4,11 @@
 use hyper::HeaderMap;
 use hyper::header::HeaderValue;
 use hyper::http::Extensions;
+use interlock_wire::{ErrorReason, refusal};
 use tonic::Status;
 use tonic::transport::server::UdsConnectInfo;
 
 use super::{Access, Caller, bad_token};
-use crate::cluster::no_leader;
 
 /// `anonymous`, `owner`, or the hash of a token.
 const CALLER: &str = "interlock-caller";
@@ -54,7 +54,8 @@ impl Access {
         match (name, &self.tokens) {
             ("owner", _) => Ok(Caller::Owner),
             ("anonymous", None) => Ok(Caller::Anonymous),
-            ("anonymous", Some(_)) | (_, None) => Err(no_leader(
+            ("anonymous", Some(_)) | (_, None) => Err(refusal(
+                ErrorReason::NoLeader,
                 "the call was not run: api.tokens is set at only one of this node and the leader",
             )),
             (hash, Some(tokens)) => {

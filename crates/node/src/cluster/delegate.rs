@@ -58,7 +58,7 @@ async fn purged(number: u64, cluster: &Cluster, copy: SharedCopy) {
     }
     let leader = cluster.leader.borrow().clone();
     if let Leader::Local(term) = leader {
-        let _ = term.services.writer.submit(Input::Destroyed(number)).await;
+        let _ = term.handles.writer.submit(Input::Destroyed(number)).await;
     }
 }
 

@@ -19,9 +19,9 @@ use super::view::MAX_LAG;
 use super::{Cluster, Leader};
 use crate::custody::last_signed::LastSigned;
 use crate::metrics::WriterMeters;
+use crate::runtime::handles::NodeHandles;
 use crate::runtime::run::FirstSignature;
 use crate::runtime::startup::Node;
-use crate::services::Services;
 use crate::system::shutdown::Shutdown;
 use crate::system::threads::run_blocking;
 use crate::transport::{Credentials, Network};
@@ -45,8 +45,8 @@ pub(super) struct Candidate<N> {
     pub node: Arc<Node>,
     pub cluster: Arc<Cluster>,
     pub copy: SharedCopy,
-    /// The services that outlast terms.
-    pub services: Services,
+    /// The handles that outlast terms.
+    pub handles: NodeHandles,
     pub network: N,
     pub credentials: Arc<Credentials>,
     pub meters: WriterMeters,
@@ -77,7 +77,7 @@ impl<N: Network> Candidate<N> {
     pub(super) async fn run(mut self, stop: Shutdown) -> anyhow::Result<()> {
         let (mut observed, mut not_before, mut own_term) = (None, Instant::now(), None);
         while !stop.has_begun() {
-            self.services.writer.progress().note();
+            self.handles.writer.progress().note();
             let is_current = tokio::select! {
                 is_current = self.follow(&mut observed) => is_current?,
                 () = stop.begun() => break,
@@ -124,7 +124,7 @@ impl<N: Network> Candidate<N> {
     }
 
     pub(super) fn is_draining(&self) -> bool {
-        self.services.readiness.published.borrow().is_draining
+        self.handles.read.readiness.published.borrow().is_draining
     }
 
     /// Whether to try to take over. `own_term` is the last one in which this process led.
@@ -140,7 +140,7 @@ impl<N: Network> Candidate<N> {
         let waited = since.elapsed();
         waited >= wait
             && !self.is_draining()
-            && (waited >= wait + OTHERS_FIRST || is_eligible(&self.cluster, &self.services))
+            && (waited >= wait + OTHERS_FIRST || is_eligible(&self.cluster, &self.handles))
     }
 
     /// Runs one round. Returns whether it has completed.

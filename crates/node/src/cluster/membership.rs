@@ -16,7 +16,8 @@ use super::Cluster;
 use super::siblings::Siblings;
 use super::view::MAX_LAG;
 use crate::config::ClusterConfig;
-use crate::services::Services;
+use crate::readiness::cluster::ClusterNode as _;
+use crate::runtime::handles::NodeHandles;
 use crate::system::threads::run_blocking;
 
 /// How often a node registers.
@@ -29,17 +30,17 @@ const STATUS_TIMEOUT: Duration = Duration::from_millis(500);
 const MAX_PRUNE_INTERVAL: Duration = Duration::from_secs(20);
 
 /// Whether this node would make a good leader.
-pub(super) fn is_eligible(cluster: &Cluster, services: &Services) -> bool {
-    let is_draining = services.readiness.published.borrow().is_draining;
+pub(super) fn is_eligible(cluster: &Cluster, handles: &NodeHandles) -> bool {
+    let is_draining = handles.read.readiness.published.borrow().is_draining;
     // The verdict would not do: it includes the leader's faults, which are a reason to replace it.
-    let charters = services.charters.now();
-    let lacks_pepper = services.peppers.missing(&charters).is_some();
-    let is_retired = charters.retired_by(services.feed).is_some();
+    let charters = handles.read.charters.now();
+    let lacks_pepper = handles.read.peppers.missing(&charters).is_some();
+    let is_retired = charters.retired_by(handles.read.feed).is_some();
     let view = cluster.view();
     view.has_log()
         && view.is_current_within(MAX_LAG)
         && !(view.is_mistimed || lacks_pepper || is_retired)
-        && !(is_draining || services.disk.is_full())
+        && !(is_draining || handles.disk.is_full())
 }
 
 /// Fails if a running node has this one's name, as after copying its configuration.
@@ -63,7 +64,7 @@ pub(super) async fn require_unique_name(
 /// The periodic work.
 pub(super) struct Membership {
     pub cluster: Arc<Cluster>,
-    pub services: Services,
+    pub handles: NodeHandles,
     pub address: String,
     pub retention: Duration,
 }
@@ -93,7 +94,7 @@ impl Membership {
     async fn keep_registered(&self) {
         let mut last: Option<(bool, Instant)> = None;
         loop {
-            let eligible = is_eligible(&self.cluster, &self.services);
+            let eligible = is_eligible(&self.cluster, &self.handles);
             let is_due =
                 last.is_none_or(|(was, at)| was != eligible || at.elapsed() >= REGISTER_EVERY);
             if is_due {

@@ -13,8 +13,9 @@ mod local_copy;
 mod membership;
 pub(crate) mod router;
 mod run;
+mod service;
 mod siblings;
-pub(crate) mod snapshot;
+mod snapshot;
 mod standing;
 mod state;
 mod step;
@@ -26,6 +27,8 @@ use std::sync::{Arc, Mutex, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGua
 use std::time::{Duration, Instant};
 
 use interlock_cluster::{Database, Keys};
+use interlock_wire::v1::operator_client::OperatorClient;
+use interlock_wire::v1::operator_server::Operator as _;
 use interlock_wire::{ErrorReason, first_violation, refusal, v1};
 use tokio::sync::{Notify, watch};
 use tokio::time::{sleep, timeout};
@@ -33,15 +36,15 @@ use tonic::Status;
 use tonic::transport::Channel;
 
 pub use self::admin::{Detached, Initialised, Joined, detach, init, join};
-pub(crate) use self::delegate::submitted_input;
 pub(crate) use self::run::run;
+pub(crate) use self::service::{ClusterService, SiblingService};
 use self::siblings::Siblings;
 pub use self::standing::{MembershipState, standing};
 use self::term::Term;
-pub(crate) use self::view::Health;
 use self::view::View;
 use crate::config::{ClusterConfig, Reads};
-use crate::services::Services;
+use crate::readiness::cluster::{ClusterNode, Health, Overdue, not_current};
+use crate::runtime::handles::NodeHandles;
 
 /// How long a watch waits at its start for the node to be current.
 const WATCH_TIMEOUT: Duration = Duration::from_secs(1);
@@ -105,18 +108,6 @@ impl Rounds {
 
     fn is_overdue(&self) -> bool {
         self.overdue.load(Ordering::SeqCst) > 0
-    }
-}
-
-/// Keeps the node's answers degraded during a read that may lack acknowledged writes.
-#[must_use = "it must be held until the read has its answer"]
-pub(crate) struct Overdue<'a>(Option<&'a AtomicU64>);
-
-impl Drop for Overdue<'_> {
-    fn drop(&mut self) {
-        if let Some(count) = self.0 {
-            count.fetch_sub(1, Ordering::SeqCst);
-        }
     }
 }
 
@@ -185,27 +176,15 @@ impl Cluster {
         has_log && self.rounds.wait_for(round, limit).await
     }
 
-    /// Corrects a read's refusal, which cannot be marked as degraded: a node that is behind cannot tell
-    /// that a customer is unknown.
-    pub(crate) fn correct_refusal(&self, status: &Status) -> Option<Status> {
-        let code = first_violation(status).map(|violation| violation.code());
-        let is_behind = || self.view().is_behind(self.rounds.is_overdue());
-        (code == Some(v1::DiagnosticCode::CustomerUnknown) && is_behind()).then(not_current)
-    }
-
     /// This node's term, while its lease certainly holds.
     fn term(&self) -> Option<Arc<Term>> {
         let Leader::Local(term) = self.leader.borrow().clone() else { return None };
         self.view().holds_lease().then_some(term)
     }
 
-    pub(crate) fn has_leader(&self) -> bool {
-        self.view().has_leader()
-    }
-
-    /// The services of this node's term, if it leads.
-    pub(crate) fn leading(&self) -> Option<Services> {
-        self.term().map(|term| term.services.clone())
+    /// The handles of this node's term, if it leads.
+    pub(crate) fn leading(&self) -> Option<NodeHandles> {
+        self.term().map(|term| term.handles.clone())
     }
 
     /// A channel to the leader, if another node leads.
@@ -217,13 +196,6 @@ impl Cluster {
     fn channel_to(&self, name: &str) -> Option<Channel> {
         let address = self.view().node(name)?.address.clone();
         Some(self.siblings.channel(&address))
-    }
-
-    /// A channel to every other registered node, by name. It connects with its first call.
-    pub(crate) fn siblings(&self) -> Vec<(String, Channel)> {
-        let view = self.view();
-        let others = view.nodes().iter().filter(|node| node.name != self.name);
-        others.map(|node| (node.name.clone(), self.siblings.channel(&node.address))).collect()
     }
 
     /// Makes this node hand over to `to`, or to the most advanced standby if that is empty.
@@ -267,9 +239,40 @@ impl Cluster {
     fn take_successor(&self) -> Option<String> {
         self.successor.lock().unwrap_or_else(PoisonError::into_inner).take()
     }
+}
 
-    /// This node's place in the cluster. Adds why it is degraded to `reasons`.
-    pub(crate) fn health(&self, reasons: &mut Vec<v1::DegradedReason>) -> Health {
+#[tonic::async_trait]
+impl ClusterNode for Cluster {
+    async fn before_read(&self) -> Overdue<'_> {
+        Self::before_read(self).await
+    }
+
+    async fn leader_status(&self) -> Option<v1::GetStatusResponse> {
+        let request = router::own_request(v1::GetStatusRequest {});
+        let response = match self.leading() {
+            Some(term) => term.operator_service().get_status(request).await,
+            None => OperatorClient::new(self.leader_channel()?).get_status(request).await,
+        };
+        Some(response.ok()?.into_inner())
+    }
+
+    fn correct_refusal(&self, status: &Status) -> Option<Status> {
+        let code = first_violation(status).map(|violation| violation.code());
+        let is_behind = || self.view().is_behind(self.rounds.is_overdue());
+        (code == Some(v1::DiagnosticCode::CustomerUnknown) && is_behind()).then(not_current)
+    }
+
+    fn has_leader(&self) -> bool {
+        self.view().has_leader()
+    }
+
+    fn siblings(&self) -> Vec<(String, Channel)> {
+        let view = self.view();
+        let others = view.nodes().iter().filter(|node| node.name != self.name);
+        others.map(|node| (node.name.clone(), self.siblings.channel(&node.address))).collect()
+    }
+
+    fn health(&self, reasons: &mut Vec<v1::DegradedReason>) -> Health {
         let is_overdue = self.rounds.is_overdue();
         let is_serving = matches!(*self.leader.borrow(), Leader::Local(_));
         let view = self.view();
@@ -279,8 +282,7 @@ impl Cluster {
         view.health(is_serving)
     }
 
-    /// The cluster as this node sees it.
-    pub(crate) fn status(&self) -> v1::ClusterStatus {
+    fn status(&self) -> v1::ClusterStatus {
         let is_leader = self.term().is_some();
         let leader = match &*self.leader.borrow() {
             Leader::Remote { name, .. } => name.clone(),
@@ -308,11 +310,4 @@ impl std::fmt::Debug for Cluster {
 /// The status for a call that needs the leader and has not got its answer.
 pub(crate) fn no_leader(why: impl std::fmt::Display) -> Status {
     refusal(ErrorReason::NoLeader, why)
-}
-
-/// The status for a watch on a node that may lack entries of the journal.
-pub(crate) fn not_current() -> Status {
-    let why =
-        "this node cannot confirm that it has the latest writes: use another node, or try again";
-    refusal(ErrorReason::NotCurrent, why)
 }

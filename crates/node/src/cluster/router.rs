@@ -9,6 +9,7 @@ use hyper::body::{Body as _, Bytes, Frame};
 use hyper::header::{CONTENT_TYPE, HeaderValue, TE};
 use hyper::http::request::Parts;
 use hyper::{HeaderMap, Request, Response};
+use interlock_wire::ErrorReason;
 use interlock_wire::methods::{Method, Placement};
 use tokio::time::{Instant, sleep};
 use tokio_stream::StreamExt as _;
@@ -16,11 +17,12 @@ use tonic::Status;
 use tonic::body::Body;
 use tonic::service::Routes;
 use tonic::transport::Channel;
+use tonic_types::StatusExt as _;
 use tower::ServiceExt as _;
 
 use super::{Cluster, Leader, no_leader};
 use crate::access::{Caller, SystemUser};
-use crate::services::is_writer_gone;
+use crate::readiness::cluster::ClusterNode as _;
 use crate::transport::DialError;
 
 /// How long a call waits for an election.
@@ -224,6 +226,12 @@ fn ending_in_status(body: Body) -> Body {
         interrupted().add_header(&mut trailers).map(|()| Frame::trailers(trailers))
     };
     Body::new(StreamBody::new(BodyStream::new(body).map(move |frame| frame.or_else(trailers))))
+}
+
+/// Whether a response is `SHUTTING_DOWN`, which means that the leader's term ended during the call.
+fn is_writer_gone(headers: &HeaderMap) -> bool {
+    let info = Status::from_header_map(headers).and_then(|status| status.get_details_error_info());
+    info.is_some_and(|info| info.reason == ErrorReason::ShuttingDown.name())
 }
 
 fn interrupted() -> Status {

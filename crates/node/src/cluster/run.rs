@@ -25,15 +25,15 @@ use super::{Cluster, Leader, delegate, snapshot};
 use crate::custody::last_signed::LastSigned;
 use crate::listeners;
 use crate::metrics::{self, WriterMeters};
+use crate::runtime::handles::NodeHandles;
 use crate::runtime::run::{FirstSignature, close};
 use crate::runtime::start_fault::NeedsOperator;
-use crate::runtime::startup::{Node, WriterSide, spawn_local_tasks};
-use crate::services::Services;
+use crate::runtime::startup::{Node, spawn_local_tasks};
 use crate::storage::destroyer::{PurgeHandle, Scope};
 use crate::system::shutdown::Shutdown;
 use crate::transport::{Credentials, Network};
 use crate::writer::charter_watch::CharterWatch;
-use crate::writer::{self, Report};
+use crate::writer::{self, Report, WriterSide};
 
 /// How long a starting node waits to be current and to hear a leader before it opens its API.
 const SETTLE_TIMEOUT: Duration = RENEW_EVERY.saturating_mul(4);
@@ -46,7 +46,7 @@ pub(crate) async fn run<N: Network>(
     first_signature: FirstSignature,
     network: N,
     stop: impl Future<Output = ()>,
-    ready: impl FnOnce(&Services),
+    ready: impl FnOnce(&NodeHandles),
 ) -> anyhow::Result<()> {
     let node = Arc::new(node);
     let config = node.cluster_config()?;
@@ -60,15 +60,16 @@ pub(crate) async fn run<N: Network>(
     let keys = prepare_store(&node, &database, &siblings, &last_signed).await?;
     let (trigger, shutdown) = Shutdown::channel();
     let mut tasks = JoinSet::new();
-    let (services, cluster, copy, queue) =
+    let (handles, cluster, copy, queue) =
         open(&node, keys, database, siblings, &shutdown, &mut tasks)?;
     tasks.spawn(node.transport_keys().keep_valid(credentials.clone(), shutdown));
 
     let mut listeners = JoinSet::new();
-    listeners::open_siblings(&config.listen, &transport, &services, &mut listeners).await?;
+    listeners::open_siblings(&config.listen, &transport, (&handles, &cluster), &mut listeners)
+        .await?;
     let membership = Membership {
         cluster: cluster.clone(),
-        services: services.clone(),
+        handles: handles.clone(),
         address: config.advertise().to_owned(),
         retention: config.log_retention(),
     };
@@ -79,7 +80,7 @@ pub(crate) async fn run<N: Network>(
         node: node.clone(),
         cluster: cluster.clone(),
         copy: copy.clone(),
-        services: services.clone(),
+        handles: handles.clone(),
         network: network.clone(),
         credentials,
         meters: meters.clone(),
@@ -95,12 +96,12 @@ pub(crate) async fn run<N: Network>(
     let mut candidate = tokio::spawn(candidate.run(following));
     let serve = async {
         settle(&cluster).await;
-        let source = metrics::Source::of(&services, &meters, &node.config.data);
-        tasks.spawn(source.earlier_backup.clone().find(&services));
-        listeners::open_api(&node.config, &network, &services, source, &mut listeners).await?;
+        let source = metrics::Source::of(&handles, &meters, &node.config.data);
+        tasks.spawn(source.earlier_backup.clone().find(&handles));
+        listeners::open_api(&node.config, &network, &handles, source, &mut listeners).await?;
         tracing::info!(member = %node.feed.member, node = config.name, consortium = %node.consortium(), "ready");
-        ready(&services);
-        services.readiness.drain_after(stop, node.config.api.drain).await;
+        ready(&handles);
+        handles.read.readiness.drain_after(stop, node.config.api.drain).await;
         anyhow::Ok(())
     };
     let (served, failed) = tokio::select! {
@@ -114,7 +115,7 @@ pub(crate) async fn run<N: Network>(
     trigger.shut_down();
     let deregister = timeout(RENEW_EVERY, membership.register(false));
     let _ = tokio::join!(close(listeners, "the listeners"), deregister);
-    services.lookup_log.flush().await;
+    handles.read.lookup_log.flush().await;
     stop_following.shut_down();
     let ended = match failed {
         Some(ended) => ended,
@@ -182,7 +183,7 @@ fn open(
     siblings: Siblings,
     shutdown: &Shutdown,
     tasks: &mut JoinSet<()>,
-) -> anyhow::Result<(Services, Arc<Cluster>, SharedCopy, writer::MirrorQueue)> {
+) -> anyhow::Result<(NodeHandles, Arc<Cluster>, SharedCopy, writer::MirrorQueue)> {
     let (store, last_commit, content_keys) = node.open_stores()?;
     let applied = Applied::read(&store)?.context("the store is an incomplete copy")?;
     ensure!(
@@ -209,9 +210,9 @@ fn open(
     let (writer, mirror, queue) = writer::mirror(fresh, report);
     let side = WriterSide { writer, links: Arc::default(), charters: CharterWatch::new(watched) };
     let stores = (store.clone(), content_keys, last_commit.salts());
-    let services = node.services(stores, side, Some(cluster.clone()), shutdown, tasks)?;
+    let handles = node.handles(stores, side, Some(cluster.clone()), shutdown, tasks)?;
     let destructions = PurgeHandle::new(Scope::of(applied.needs_purge));
-    spawn_local_tasks(&services, destructions.clone(), &last_commit, tasks)?;
+    spawn_local_tasks(&handles, destructions.clone(), &last_commit, tasks)?;
     let copy = LocalCopy {
         cluster: cluster.clone(),
         store,
@@ -219,7 +220,7 @@ fn open(
         last_commit,
         mirror,
         charters,
-        access: services.access.clone(),
+        access: handles.access.clone(),
         destructions,
         needs_purge: applied.needs_purge,
         clock: node.clock.clone(),
@@ -230,7 +231,7 @@ fn open(
         are_tokens_stale: false,
     };
     copy.load_tokens()?;
-    Ok((services, cluster, SharedCopy::new(copy), queue))
+    Ok((handles, cluster, SharedCopy::new(copy), queue))
 }
 
 /// A digest of the settings that all nodes must share.

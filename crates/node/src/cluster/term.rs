@@ -22,9 +22,10 @@ use super::state;
 use crate::custody::unconfirmed::UnconfirmedMarker;
 use crate::listeners;
 use crate::readiness::Readiness;
+use crate::runtime::handles::NodeHandles;
 use crate::runtime::run::{FirstSignature, close};
-use crate::runtime::startup::{WriterSide, Writing, start_of};
-use crate::services::{ServiceState, Services};
+use crate::runtime::startup::{Writing, start_of};
+use crate::services::ReadState;
 use crate::system::shutdown::{Shutdown, ShutdownTrigger};
 use crate::system::threads::run_blocking;
 use crate::transport::Network;
@@ -52,7 +53,7 @@ const SHARED_FAULT_PATIENCE: Duration = Duration::from_secs(600);
 
 /// What calls need of a term.
 pub(super) struct Term {
-    pub services: Services,
+    pub handles: NodeHandles,
     pub routes: Routes,
     /// Read-locked by each running call, and write-locked for a handover.
     pub calls: RwLock<()>,
@@ -125,7 +126,7 @@ impl<N: Network> Candidate<N> {
 
     /// How the replica starts. `is_confirmed`: the last leader knew the feed's last record.
     fn start(&mut self, resumes: bool, is_confirmed: bool) -> anyhow::Result<SigningPrecondition> {
-        let (store, feed) = (&self.services.store, self.node.feed);
+        let (store, feed) = (&self.handles.read.store, self.node.feed);
         let first = std::mem::replace(&mut self.first_signature, FirstSignature::Careful);
         let start = if is_confirmed && first == FirstSignature::Careful {
             self.last_signed.catch_up(head_of(store, feed)?)?;
@@ -150,7 +151,7 @@ impl<N: Network> Candidate<N> {
         }
         let confirmed = previous.as_ref().and_then(|state| state.confirmed_feed);
         let start = self.start(resumes, confirmed == Some(self.node.feed.number.0))?;
-        let (node, store) = (self.node.clone(), self.services.store.clone());
+        let (node, store) = (self.node.clone(), self.handles.read.store.clone());
         let inherited = previous.as_ref().map(|state| state.degraded.clone()).unwrap_or_default();
         let last_run = previous.as_ref().map(|state| state::time(state.at));
         let replica = run_blocking(move || node.open_replica(start, &store, last_run)).await??;
@@ -158,26 +159,14 @@ impl<N: Network> Candidate<N> {
         // Other members back off for up to 30 s, but try once when they are dialled. If the load
         // balancer does not lead here by then, that attempt fails and restarts their back-off.
         writing.dial_after = BALANCER_DELAY;
-        let WriterSide { writer, links, charters } = side.clone();
-        // These follow one writer's journal and charters.
-        let (summaries, views) = Default::default();
-        let base = ServiceState::clone(&self.services);
-        let services = Services::from(ServiceState {
-            charters,
-            writer,
-            links,
-            views,
-            summaries,
-            shutdown,
-            ..base
-        });
-        let ServiceState { feed, disk, peppers, clock, .. } = &*services;
-        let readiness = Readiness::new(*feed, side, disk, peppers, clock, None);
-        let context = self.node.peer_context(&self.network, &self.credentials, &services);
-        listeners::open_peers(&self.node.config, &context, &services, tasks).await?;
+        let handles = self.handles.for_term(side.clone(), shutdown);
+        let ReadState { feed, peppers, clock, .. } = &*handles.read;
+        let readiness = Readiness::new(*feed, side, &handles.disk, peppers, clock, None);
+        let context = self.node.peer_context(&self.network, &self.credentials, &handles);
+        listeners::open_peers(&self.node.config, &context, &handles, tasks).await?;
         self.copy.lock().load_tokens()?;
-        let (tokens, writer) = (services.access.tokens().cloned(), services.writer.clone());
-        let has_tokens = services.store.meta(MetaKey::Tokens)?.is_some();
+        let (tokens, writer) = (handles.access.tokens().cloned(), handles.writer.clone());
+        let has_tokens = handles.read.store.meta(MetaKey::Tokens)?.is_some();
         let settings = self.copy.lock().settings.clone();
         let disk = LogDisk {
             lease,
@@ -195,12 +184,12 @@ impl<N: Network> Candidate<N> {
             logged_tokens: tokens.as_ref().filter(|_| has_tokens).map(|it| it.version()),
             tokens,
             meters: self.meters.clone(),
-            progress: self.services.writer.progress().clone(),
+            progress: self.handles.writer.progress().clone(),
         };
         let parts = (None, None, self.meters.clone());
         let writer_ended = writing.spawn(&self.node, &context.1, disk, parts, tasks)?;
-        let routes = listeners::member_routes(&services).routes().prepare();
-        let term = Arc::new(Term { services, routes, calls: RwLock::default() });
+        let routes = handles.member_routes().routes().prepare();
+        let term = Arc::new(Term { handles, routes, calls: RwLock::default() });
         Ok(Running { term, readiness, inherited, writer, writer_ended })
     }
 
@@ -215,7 +204,7 @@ impl<N: Network> Candidate<N> {
         self.cluster.leader.send_replace(Leader::Local(term.clone()));
         // The previous leader may not have finished a destruction. This node has purged that content
         // or is doing so, and its destroyer then tells the replica.
-        if matches!(destruction_begun(&self.services.store), Ok(Some(_))) {
+        if matches!(destruction_begun(&self.handles.read.store), Ok(Some(_))) {
             self.copy.lock().destructions.wake();
         }
         let (end, failed) = tokio::select! {

@@ -8,6 +8,7 @@ use interlock_cluster::{LEASE, Node, Roster};
 use interlock_wire::v1::{self, DegradedReason};
 
 use super::state::RECONNECT_GRACE;
+use crate::readiness::cluster::Health;
 
 /// How long after its last complete round a node is degraded, whether or not a read waits.
 pub(super) const MAX_LAG: Duration = Duration::from_secs(1);
@@ -39,16 +40,6 @@ pub(super) struct View {
     pub has_current_sibling: bool,
     pub roster: Option<(Roster, Instant)>,
     started_at: Instant,
-}
-
-/// A node's place in its cluster.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) struct Health {
-    pub is_leader: bool,
-    /// Whether the node has not been current for so long that its watches must end.
-    pub is_cut_off: bool,
-    /// Whether another node would give better answers.
-    pub is_outpaced: bool,
 }
 
 impl View {

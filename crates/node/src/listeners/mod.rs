@@ -11,7 +11,6 @@ mod server;
 mod siblings;
 mod silent_stream;
 
-pub(crate) use api::member_routes;
 pub use encrypted::certificate_end;
 pub(crate) use encrypted::check_certificate;
 pub(crate) use siblings::open as open_siblings;
@@ -24,7 +23,7 @@ pub(crate) use encrypted::ApiCertificate;
 use crate::config::{Config, MetricsConfig};
 use crate::metrics;
 use crate::peers::PeerContext;
-use crate::services::Services;
+use crate::runtime::handles::NodeHandles;
 use crate::system::shutdown::Shutdown;
 use crate::transport::{Network, Transport};
 
@@ -35,13 +34,13 @@ use crate::transport::{Network, Transport};
 pub(crate) async fn open_api(
     config: &Config,
     network: &impl Network,
-    services: &Services,
+    handles: &NodeHandles,
     mut source: metrics::Source,
     listeners: &mut JoinSet<()>,
 ) -> anyhow::Result<()> {
-    source.certificate = api::serve(&config.api, network, services, listeners).await?;
+    source.certificate = api::serve(&config.api, network, handles, listeners).await?;
     if let Some(metrics) = &config.metrics {
-        serve_metrics(metrics, network, source, &services.shutdown, listeners).await?;
+        serve_metrics(metrics, network, source, &handles.read.shutdown, listeners).await?;
     }
     Ok(())
 }
@@ -53,10 +52,11 @@ pub(crate) async fn open_api(
 pub(crate) async fn open_peers<N: Network>(
     config: &Config,
     (transport, context): &(Transport<N>, PeerContext),
-    services: &Services,
+    handles: &NodeHandles,
     listeners: &mut JoinSet<()>,
 ) -> anyhow::Result<String> {
-    peers::serve(config.listen.as_deref(), transport, (context, &services.peppers), listeners).await
+    peers::serve(config.listen.as_deref(), transport, (context, &handles.read.peppers), listeners)
+        .await
 }
 
 /// Serves the metrics.

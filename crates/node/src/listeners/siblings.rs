@@ -1,6 +1,7 @@
 //! The listener for the other nodes of this node's cluster.
 
 use std::convert::Infallible;
+use std::sync::Arc;
 
 use anyhow::Context as _;
 use hyper::{Request, Response};
@@ -17,7 +18,9 @@ use tower::ServiceExt as _;
 use super::server::{builder, serve_one};
 use crate::access::{Caller, SystemUser};
 use crate::cluster::router::run_forwarded;
-use crate::services::{Services, warning};
+use crate::cluster::{Cluster, ClusterService, SiblingService};
+use crate::runtime::handles::NodeHandles;
+use crate::services::warning;
 use crate::transport::{Network, Refusals, Transport};
 
 /// How many refused connections wait to be logged.
@@ -30,20 +33,22 @@ const MAX_WAITING_REFUSALS: usize = 16;
 pub(crate) async fn open<N: Network>(
     address: &str,
     transport: &Transport<N>,
-    services: &Services,
+    (handles, cluster): (&NodeHandles, &Arc<Cluster>),
     listeners: &mut JoinSet<()>,
 ) -> anyhow::Result<()> {
     let (refused, mut refusals) = mpsc::channel(MAX_WAITING_REFUSALS);
-    let listening = transport.listen(address, Refusals::new(refused), services.shutdown.begun());
+    let listening =
+        transport.listen(address, Refusals::new(refused), handles.read.shutdown.begun());
     let (_, mut incoming) =
         listening.await.with_context(|| format!("cannot listen at {address} for the cluster"))?;
-    let own = Routes::new(SiblingServer::new(services.clone()));
-    let own = own.add_service(ClusterServer::new(services.clone())).prepare();
-    let (shutdown, services) = (services.shutdown.clone(), std::sync::Arc::new(services.clone()));
+    let sibling = SiblingService { cluster: cluster.clone(), read: handles.read.clone() };
+    let own = Routes::new(SiblingServer::new(sibling));
+    let own = own.add_service(ClusterServer::new(ClusterService(Some(cluster.clone())))).prepare();
+    let (shutdown, handles) = (handles.read.shutdown.clone(), Arc::new(handles.clone()));
     let calls = tower::service_fn(move |request| {
-        let (services, own) = (services.clone(), own.clone());
+        let (handles, own) = (handles.clone(), own.clone());
         async move {
-            let response = answer(&services, own, request).await;
+            let response = answer(&handles, own, request).await;
             Ok::<_, Infallible>(response.unwrap_or_else(Status::into_http))
         }
     });
@@ -74,17 +79,17 @@ pub(crate) async fn open<N: Network>(
 }
 
 async fn answer(
-    services: &Services,
+    handles: &NodeHandles,
     own: Routes,
     mut request: Request<Body>,
 ) -> Result<Response<Body>, Status> {
     let is_own = ["/interlock.cluster.v1.Sibling/", "/interlock.v1.Cluster/"];
     let is_own = is_own.iter().any(|service| request.uri().path().starts_with(service));
-    let Some(cluster) = services.cluster.as_ref().filter(|_| !is_own) else {
+    let Some(cluster) = handles.cluster.as_ref().filter(|_| !is_own) else {
         let Ok(response) = Caller::Owner.scope(own.oneshot(request)).await;
         return Ok(response);
     };
-    let caller = services.access.forwarded_caller(request.headers())?;
+    let caller = handles.access.forwarded_caller(request.headers())?;
     if let Some(user) = SystemUser::forwarded(request.headers()) {
         request.extensions_mut().insert(user);
     }

@@ -13,9 +13,10 @@ use super::leader::LeaderScrape;
 use super::{WriterMeters, cluster};
 use crate::listeners::ApiCertificate;
 use crate::metrics::last_backup::EarlierBackup;
+use crate::readiness::cluster::ClusterNode as _;
 use crate::readiness::disk_space::{DiskSpace, DiskState};
 use crate::readiness::{Verdict, reason_name};
-use crate::services::{ServiceState, Services};
+use crate::runtime::handles::NodeHandles;
 use crate::storage::lookup_log::LookupLogState;
 use crate::system::threads::run_blocking;
 use crate::writer::Report;
@@ -25,7 +26,7 @@ pub const MAX_DUE_COUNTED: usize = 10_000;
 
 /// Where the metrics come from.
 pub struct Source {
-    pub(super) services: Services,
+    pub(super) handles: NodeHandles,
     meters: WriterMeters,
     /// Where the store is.
     data: PathBuf,
@@ -52,10 +53,10 @@ struct Scrape {
 }
 
 impl Source {
-    /// The metrics of a node with these services.
-    pub(crate) fn of(services: &Services, meters: &WriterMeters, data: &Path) -> Self {
+    /// The metrics of a node with these handles.
+    pub(crate) fn of(handles: &NodeHandles, meters: &WriterMeters, data: &Path) -> Self {
         Self {
-            services: services.clone(),
+            handles: handles.clone(),
             meters: meters.clone(),
             data: data.to_owned(),
             certificate: None,
@@ -65,8 +66,7 @@ impl Source {
 
     /// The metrics as Prometheus reads them.
     pub(super) async fn text(&self) -> anyhow::Result<String> {
-        let ServiceState { writer, access, lookup_log, readiness, disk, cluster, .. } =
-            &*self.services;
+        let NodeHandles { read, writer, access, disk, cluster, .. } = &self.handles;
         let leader = self.leader().await?;
         let (data, certificate) = (self.data.clone(), self.certificate.clone());
         let (store_bytes, certificate_ends) = run_blocking(move || {
@@ -77,9 +77,9 @@ impl Source {
         let last_backup = access.counts().last_success(Method::MakeBackup.name());
         let scrape = Scrape {
             report: leader.as_ref().map_or_else(|| writer.last_report(), |it| it.report.clone()),
-            verdict: readiness.verdict(),
+            verdict: read.readiness.verdict(),
             calls: access.counts().all(),
-            lookup_log: lookup_log.state(),
+            lookup_log: read.lookup_log.state(),
             store_bytes,
             disk: disk.now(),
             certificate_ends,
@@ -91,9 +91,9 @@ impl Source {
     }
 
     async fn leader(&self) -> anyhow::Result<Option<LeaderScrape>> {
-        let Some(cluster) = &self.services.cluster else {
-            let report = self.services.writer.report().await?;
-            return LeaderScrape::read(&self.services, report).await.map(Some);
+        let Some(cluster) = &self.handles.cluster else {
+            let report = self.handles.writer.report().await?;
+            return LeaderScrape::read(&self.handles, report).await.map(Some);
         };
         let Some(term) = cluster.leading() else { return Ok(None) };
         // The term may have ended meanwhile, and its writer with it.

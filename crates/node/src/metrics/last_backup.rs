@@ -7,7 +7,7 @@ use interlock_engine::replica::{EntryFilter, JournalEvent, read_retained_journal
 use interlock_record::{Span, Time};
 use interlock_store::Store;
 
-use crate::services::Services;
+use crate::runtime::handles::NodeHandles;
 use crate::system::threads::run_blocking;
 
 /// How many entries are read at once.
@@ -37,10 +37,10 @@ impl EarlierBackup {
     }
 
     /// Looks for it among the entries that are there now, until the node shuts down.
-    pub(crate) fn find(self, services: &Services) -> impl Future<Output = ()> + Send + use<> {
-        let last = *services.writer.watch_journal().borrow();
-        let (store, now) = (services.store.clone(), services.started_at);
-        self.find_through(last, store, now, services.shutdown.begun())
+    pub(crate) fn find(self, handles: &NodeHandles) -> impl Future<Output = ()> + Send + use<> {
+        let last = *handles.writer.watch_journal().borrow();
+        let (store, now) = (handles.read.store.clone(), handles.started_at);
+        self.find_through(last, store, now, handles.read.shutdown.begun())
     }
 
     async fn find_through(

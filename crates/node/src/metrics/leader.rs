@@ -14,7 +14,7 @@ use super::builder::{Labels, MetricsBuilder};
 use super::review_backlog::ReviewBacklog;
 use crate::peers::admission::AccountView;
 use crate::peers::withholding::lag_seconds;
-use crate::services::Services;
+use crate::runtime::handles::NodeHandles;
 use crate::system::threads::run_blocking;
 use crate::writer::Report;
 
@@ -56,11 +56,11 @@ fn peer_and(member: MemberId, label: &'static str, value: &str) -> Labels {
 }
 
 impl LeaderScrape {
-    /// Reads the values from the services whose writer made this report.
-    pub(super) async fn read(services: &Services, report: Arc<Report>) -> anyhow::Result<Self> {
-        let (writer, links) = (&services.writer, &services.links);
-        let at = report.clock.time(services.clock.now());
-        let store = services.store.clone();
+    /// Reads the values from the handles whose writer made this report.
+    pub(super) async fn read(handles: &NodeHandles, report: Arc<Report>) -> anyhow::Result<Self> {
+        let (writer, links) = (&handles.writer, &handles.links);
+        let at = report.clock.time(handles.read.clock.now());
+        let store = handles.read.store.clone();
         // A range from the first key would read the tombstones of all fired timers.
         let next = timer_key(report.due.unwrap_or(at), SubjectTag([0; 32]));
         let (timers_due, backlog) = run_blocking(move || {

@@ -74,7 +74,7 @@ where
 }
 
 async fn respond(request: &Request<Incoming>, source: &Source) -> Response<Full<Bytes>> {
-    let verdict = || source.services.readiness.verdict();
+    let verdict = || source.handles.read.readiness.verdict();
     if let Some(response) = probes::http(request.method(), request.uri().path(), verdict) {
         return response;
     }

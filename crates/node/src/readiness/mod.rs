@@ -3,6 +3,7 @@
 //! Every answer, probe and metric takes it from `Readiness::judge`.
 
 pub(crate) mod clock_watch;
+pub(crate) mod cluster;
 pub mod disk_space;
 pub(crate) mod probes;
 mod sync;
@@ -17,17 +18,16 @@ use interlock_wire::{ErrorReason, refusal};
 use tokio::sync::watch;
 use tonic::Status;
 
+use self::cluster::{ClusterNode, Health};
 pub use self::sync::SyncStatus;
 pub(crate) use self::sync::{Observation, SyncTracker};
-use crate::cluster::{Cluster, Health};
 use crate::custody::peppers::Peppers;
 use crate::peers::Links;
 use crate::readiness::disk_space::DiskWatch;
-use crate::runtime::startup::WriterSide;
 use crate::system::clock::Clock;
 use crate::system::shutdown::Shutdown;
 use crate::writer::charter_watch::CharterWatch;
-use crate::writer::{Freshness, WriterHandle};
+use crate::writer::{Freshness, WriterHandle, WriterSide};
 
 /// How often the verdict is published to those who wait for it to change.
 const PUBLISH_INTERVAL: Duration = Duration::from_millis(100);
@@ -86,7 +86,7 @@ pub(crate) struct Readiness {
     disk: DiskWatch,
     links: Arc<Links>,
     clock: Clock,
-    cluster: Option<Arc<Cluster>>,
+    cluster: Option<Arc<dyn ClusterNode>>,
     /// The verdict as of its last change.
     pub published: watch::Sender<Verdict>,
 }
@@ -98,7 +98,7 @@ impl Readiness {
         disk: &DiskWatch,
         peppers: &Arc<Peppers>,
         clock: &Clock,
-        cluster: Option<Arc<Cluster>>,
+        cluster: Option<Arc<dyn ClusterNode>>,
     ) -> Arc<Self> {
         let WriterSide { writer, links, charters } = side;
         let (disk, peppers, clock) = (disk.clone(), peppers.clone(), clock.clone());

@@ -1,5 +1,6 @@
 //! Starting and stopping a node.
 
+pub(crate) mod handles;
 pub(crate) mod run;
 pub mod service_manager;
 pub(crate) mod start_fault;

@@ -10,8 +10,8 @@ use tokio::task::JoinSet;
 
 use crate::config::LoadedConfig;
 use crate::metrics::{self, WriterMeters};
+use crate::runtime::handles::NodeHandles;
 use crate::runtime::startup::{Node, Writing, spawn_local_tasks, start_of};
-use crate::services::Services;
 use crate::storage::destroyer::{PurgeHandle, Scope};
 use crate::storage::lookup_log::LookupLog;
 use crate::system::shutdown::{Shutdown, ShutdownTrigger};
@@ -42,7 +42,7 @@ pub async fn run(
     first_signature: FirstSignature,
     network: impl Network,
     stop: impl Future<Output = ()>,
-    ready: impl FnOnce(&Services),
+    ready: impl FnOnce(&NodeHandles),
 ) -> anyhow::Result<()> {
     let node = Node::from(materials);
     if node.config.cluster.is_some() {
@@ -61,16 +61,16 @@ pub async fn run(
     let (shutdown_trigger, shutdown) = Shutdown::channel();
     let (mut listeners, mut peers) = (JoinSet::new(), JoinSet::new());
     let stores = (store.clone(), content_keys, last_commit.salts());
-    let services = node.services(stores, side, None, &shutdown, &mut peers)?;
+    let handles = node.handles(stores, side, None, &shutdown, &mut peers)?;
 
     let meters = WriterMeters::default();
-    let context = node.peer_context(&network, &credentials, &services);
-    let source = metrics::Source::of(&services, &meters, &config.data);
+    let context = node.peer_context(&network, &credentials, &handles);
+    let source = metrics::Source::of(&handles, &meters, &config.data);
     let earlier_backup = source.earlier_backup.clone();
-    listeners::open_api(config, &network, &services, source, &mut listeners).await?;
-    let listen = listeners::open_peers(config, &context, &services, &mut listeners).await?;
-    spawn_local_tasks(&services, destructions.clone(), &last_commit, &mut peers)?;
-    let writer = services.writer.clone();
+    listeners::open_api(config, &network, &handles, source, &mut listeners).await?;
+    let listen = listeners::open_peers(config, &context, &handles, &mut listeners).await?;
+    spawn_local_tasks(&handles, destructions.clone(), &last_commit, &mut peers)?;
+    let writer = handles.writer.clone();
     let disk = StoreDisk {
         store,
         last_signed: last_signed.signed_by(node.signer.clone()),
@@ -82,12 +82,12 @@ pub async fn run(
     let parts = (Some(destructions), unconfirmed, meters);
     let writer_ended = writing.spawn(&node, &context.1, disk, parts, &mut peers)?;
     peers.spawn(node.transport_keys().keep_valid(credentials, shutdown));
-    peers.spawn(earlier_backup.find(&services));
+    peers.spawn(earlier_backup.find(&handles));
     tracing::info!(member = %node.feed.member, listen, consortium = %node.consortium(), "ready");
-    ready(&services);
+    ready(&handles);
 
-    let stop = services.readiness.drain_after(stop, config.api.drain);
-    let lookup_log = services.lookup_log.clone();
+    let stop = handles.read.readiness.drain_after(stop, config.api.drain);
+    let lookup_log = handles.read.lookup_log.clone();
     let tasks = Tasks { listeners, lookup_log, peers, writer, writer_ended };
     tasks.run_until(stop, &shutdown_trigger).await
 }

@@ -15,8 +15,9 @@ use sd_notify::NotifyState;
 use tokio::time::Instant;
 
 use crate::cluster::Cluster;
+use crate::readiness::cluster::ClusterNode as _;
 use crate::readiness::disk_space::{DiskState, DiskWatch};
-use crate::services::Services;
+use crate::runtime::handles::NodeHandles;
 use crate::system::threads::run_blocking;
 use crate::writer::{Report, WriterHandle};
 
@@ -32,8 +33,8 @@ const LOOK_EVERY: Duration = Duration::from_secs(1);
 const KEEP_ALIVES: u32 = 4;
 
 /// Tells the service manager that the node is ready, and then how it does, until it has ended.
-pub fn report(services: &Services) -> impl Future<Output = ()> + Send + use<> {
-    report_on(services.writer.clone(), services.disk.clone(), services.cluster.clone())
+pub fn report(handles: &NodeHandles) -> impl Future<Output = ()> + Send + use<> {
+    report_on(handles.writer.clone(), handles.disk.clone(), handles.cluster.clone())
 }
 
 /// Tells the service manager that a process other than a node is ready.

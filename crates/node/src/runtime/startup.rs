@@ -31,10 +31,12 @@ use crate::peers::{
     FrameClock, Links, PeerContext, PeerEffects, PullTask, dial_members, run_pulls,
 };
 use crate::readiness::Readiness;
+use crate::readiness::cluster::ClusterNode;
 use crate::readiness::disk_space::DiskWatch;
+use crate::runtime::handles::NodeHandles;
 use crate::runtime::run::FirstSignature;
 use crate::runtime::start_fault::NeedsOperator;
-use crate::services::{ServiceState, Services};
+use crate::services::ReadState;
 use crate::storage::destroyer::{PurgeHandle, destroy_forever};
 use crate::storage::lookup_log::LookupLog;
 use crate::storage::retention::{RETENTION_EVERY, Retention};
@@ -43,7 +45,7 @@ use crate::system::shutdown::Shutdown;
 use crate::transport::{Credentials, Network, Transport};
 use crate::writer::charter_watch::CharterWatch;
 use crate::writer::commit::Disk;
-use crate::writer::{self, AfterCommit, WriterHandle, WriterParts, WriterQueue};
+use crate::writer::{self, AfterCommit, WriterParts, WriterQueue, WriterSide, WriterView};
 
 /// How many pulls are queued at most.
 const MAX_WAITING_PULLS: usize = 1_024;
@@ -69,14 +71,6 @@ impl From<LoadedConfig> for Node {
         let (settings, sandbox) = (materials.settings.into(), materials.sandbox.into());
         Self { config, first, later, feed, signer, peppers, placeholders, settings, clock, sandbox }
     }
-}
-
-/// What services need of a writer and its peers.
-#[derive(Clone)]
-pub(crate) struct WriterSide {
-    pub writer: WriterHandle,
-    pub links: Arc<Links>,
-    pub charters: CharterWatch,
 }
 
 impl Node {
@@ -131,49 +125,62 @@ impl Node {
         Ok(if self.sandbox.unlimited_flags { replica.without_flag_limit() } else { replica })
     }
 
-    /// Makes the services, and starts watching the disk.
-    pub(crate) fn services(
+    /// Makes the handles, and starts watching the disk.
+    pub(crate) fn handles(
         &self,
         (store, content_keys, salts): (Store, ContentKeys, Salts),
         side: WriterSide,
         cluster: Option<Arc<Cluster>>,
         shutdown: &Shutdown,
         tasks: &mut JoinSet<()>,
-    ) -> anyhow::Result<Services> {
+    ) -> anyhow::Result<NodeHandles> {
         let Self { config, feed, peppers, clock, .. } = self;
         warn_of_simulation(&self.settings, clock);
         let (disk, disk_task) = DiskWatch::begin(&config.data, shutdown)?;
         tasks.spawn(disk_task);
-        Ok(Services::from(ServiceState {
-            readiness: Readiness::new(*feed, side.clone(), &disk, peppers, clock, cluster.clone()),
-            cluster,
+        let in_cluster = cluster.clone().map(|it| it as Arc<dyn ClusterNode>);
+        let access = Access::open(config.tokens_file())?;
+        let read = ReadState {
+            readiness: Readiness::new(
+                *feed,
+                side.clone(),
+                &disk,
+                peppers,
+                clock,
+                in_cluster.clone(),
+            ),
+            cluster: in_cluster,
             me: feed.member,
             feed: *feed,
-            access: Access::open(config.tokens_file())?,
             charters: side.charters,
             peppers: peppers.clone(),
             placeholders: self.placeholders.clone(),
             store,
-            disk,
-            salts,
             lookup_log: LookupLog::open(config.lookups.as_ref())?,
-            content_keys,
-            writer: side.writer,
-            links: side.links,
+            writer: WriterView::clone(&side.writer),
             settings: self.settings.clone(),
             sandbox: self.sandbox.clone(),
             views: Arc::default(),
             recent_pages: Arc::default(),
             first_record: Arc::default(),
-            summaries: Arc::default(),
             clock: clock.clone(),
-            needs_notice: config.local.require_notice,
-            restrict_lender_names: config.api.restrict_lender_names,
-            started_at: clock.now(),
             time_zone: config.time_zone()?,
             borrower_contact: config.borrower_contact.as_deref().map(Into::into),
             shutdown: shutdown.clone(),
-        }))
+        };
+        Ok(NodeHandles {
+            read: read.into(),
+            writer: side.writer,
+            cluster,
+            access,
+            disk,
+            salts,
+            content_keys,
+            links: side.links,
+            needs_notice: config.local.require_notice,
+            restrict_lender_names: config.api.restrict_lender_names,
+            started_at: clock.now(),
+        })
     }
 
     /// The transport, and what the tasks for peers share.
@@ -181,11 +188,10 @@ impl Node {
         &self,
         network: &N,
         credentials: &Arc<Credentials>,
-        services: &Services,
+        handles: &NodeHandles,
     ) -> (Transport<N>, PeerContext) {
-        let ServiceState {
-            me, feed, writer, store, disk, links, clock, charters, shutdown, ..
-        } = ServiceState::clone(services);
+        let NodeHandles { read, writer, disk, links, .. } = handles.clone();
+        let ReadState { me, feed, store, clock, charters, shutdown, .. } = ReadState::clone(&read);
         let transport = Transport {
             network: network.clone(),
             credentials: credentials.clone(),
@@ -279,14 +285,13 @@ impl Writing {
 
 /// Starts the tasks that look after this node's own files.
 pub(crate) fn spawn_local_tasks(
-    services: &Services,
+    handles: &NodeHandles,
     destructions: PurgeHandle,
     last_commit: &LastCommitFile,
     tasks: &mut JoinSet<()>,
 ) -> std::io::Result<()> {
-    let ServiceState {
-        peppers, charters, lookup_log, store, content_keys, writer, shutdown, ..
-    } = ServiceState::clone(services);
+    let NodeHandles { read, content_keys, writer, .. } = handles.clone();
+    let ReadState { peppers, charters, lookup_log, store, shutdown, .. } = ReadState::clone(&read);
     tasks.spawn(last_commit.sync_forever(&shutdown)?);
     tasks.spawn(peppers.warn_of_missing(charters, shutdown.clone()));
     tasks.spawn(lookup_log.expire_forever(writer.clone(), shutdown.clone()));

@@ -2,55 +2,36 @@
 
 use std::sync::Arc;
 
-use interlock_engine::local::Actor;
-use interlock_engine::replica::Input;
 use interlock_wire::v1::Role;
 use interlock_wire::v1::access_server::Access as AccessApi;
 use interlock_wire::{ErrorReason, Violations, refusal, time, v1};
 use tonic::{Request, Response, Status};
 
-use super::{Reply, person, shutting_down};
+use super::write::TokenChange;
+use super::{Reply, WriteContext, person};
 use crate::access::{Access, Caller, TokenError, TokenStore, role_name};
-use crate::system::clock::Clock;
-use crate::system::threads::run_blocking;
-use crate::writer::WriterHandle;
 
 /// The longest name of a token, in bytes.
 const MAX_NAME_BYTES: usize = 32;
 
-/// The service for tokens.
-pub(crate) struct Tokens {
-    access: Access,
-    clock: Clock,
-    writer: WriterHandle,
+/// The `Access` service.
+pub(crate) struct AccessService {
+    pub access: Access,
+    pub write: WriteContext,
 }
 
-impl Tokens {
-    pub(crate) const fn new(access: Access, clock: Clock, writer: WriterHandle) -> Self {
-        Self { access, clock, writer }
-    }
-
-    /// Changes the tokens and audits it, even if the caller disconnects in between.
+impl AccessService {
+    /// Changes the tokens, and audits that.
     async fn change<T: Send + 'static>(
         &self,
-        person: Actor,
+        origin: &person::Origin,
         act: &'static str,
         detail: String,
         change: impl FnOnce(&TokenStore) -> Result<T, TokenError> + Send + 'static,
     ) -> Result<T, Status> {
-        let (store, writer) = (self.store()?, self.writer.clone());
-        let task = tokio::spawn(async move {
-            let result = run_blocking(move || change(&store)).await.map_err(|_| shutting_down())?;
-            if matches!(result, Ok(_) | Err(TokenError::MayReturn(_))) {
-                person::audit(&writer, person, act, None, detail).await?;
-            } else {
-                // A retry is refused because of its first attempt, which a cluster may not have
-                // logged yet. Any commit logs it.
-                writer.commit(Input::Tick).await.map_err(|_| shutting_down())?;
-            }
-            result.map_err(|error| refused(&error))
-        });
-        task.await.map_err(|_| shutting_down())?
+        let store = self.store()?;
+        let change = TokenChange(origin.entry(act, detail), move || change(&store));
+        self.write.submit(origin, change).await?.map_err(|error| refused(&error))
     }
 
     fn store(&self) -> Result<Arc<TokenStore>, Status> {
@@ -71,12 +52,12 @@ fn refused(error: &TokenError) -> Status {
 }
 
 #[tonic::async_trait]
-impl AccessApi for Tokens {
+impl AccessApi for AccessService {
     async fn create_token(
         &self,
         call: Request<v1::CreateTokenRequest>,
     ) -> Reply<v1::CreateTokenResponse> {
-        let person = person::origin(&call)?.account();
+        let origin = person::origin(&call)?;
         let request = call.into_inner();
         let mut violations = Violations::default();
         let begins = |name: &str| name.starts_with(|first: char| first.is_ascii_alphanumeric());
@@ -96,7 +77,7 @@ impl AccessApi for Tokens {
         if !request.roles.iter().all(is_role) {
             violations.add("roles", "expected known roles: this node may be older than its caller");
         }
-        let now = self.clock.now();
+        let now = self.write.clock.now();
         let expires_at = match &request.expires_at {
             None => Some(None),
             Some(at) => {
@@ -111,7 +92,7 @@ impl AccessApi for Tokens {
         let roles: Vec<_> = request.roles().map(role_name).collect();
         let detail = format!("{name}, roles {}", roles.join(","));
         let create = move |store: &TokenStore| store.create(&request, (now, expires_at));
-        let (token, text) = self.change(person, "TOKEN_CREATED", detail, create).await?;
+        let (token, text) = self.change(&origin, "TOKEN_CREATED", detail, create).await?;
         tracing::info!(name = token.name, "made a token of the API");
         Ok(Response::new(v1::CreateTokenResponse { token: Some(token), text }))
     }
@@ -128,11 +109,11 @@ impl AccessApi for Tokens {
         &self,
         call: Request<v1::RevokeTokenRequest>,
     ) -> Reply<v1::RevokeTokenResponse> {
-        let person = person::origin(&call)?.account();
+        let origin = person::origin(&call)?;
         let name = call.into_inner().name;
         let revoked = name.clone();
         let revoke = move |store: &TokenStore| store.revoke(&revoked);
-        let token = self.change(person, "TOKEN_REVOKED", name.clone(), revoke).await?;
+        let token = self.change(&origin, "TOKEN_REVOKED", name.clone(), revoke).await?;
         tracing::info!(name, "revoked a token of the API");
         Ok(Response::new(v1::RevokeTokenResponse { token: Some(token) }))
     }

@@ -23,30 +23,42 @@ use self::drafts::{optional_kind, statements};
 use self::own::OwnCase;
 use super::borrower::{Borrower, Names, Resolver, Usage};
 use super::requests::Draft;
-use super::{Reply, Services, person, read_store};
+use super::{ReadContext, Reply, WriteContext, deref_to_read_context, person, read_store};
 use crate::system::threads::run_batch;
 
+/// The `Activities` service.
+#[derive(Clone)]
+pub(crate) struct ActivitiesService {
+    pub read: ReadContext,
+    pub write: WriteContext,
+}
+
+deref_to_read_context!(ActivitiesService);
+
 #[tonic::async_trait]
-impl Activities for Services {
+impl Activities for ActivitiesService {
     async fn check_application(
         &self,
         call: Call<v1::CheckApplicationRequest>,
     ) -> Reply<v1::CheckApplicationResponse> {
-        Ok(Response::new(self.answer_application(call.into_inner()).await?))
+        let origin = person::origin(&call)?;
+        Ok(Response::new(self.answer_application(call.into_inner(), &origin).await?))
     }
 
     async fn record_activity(
         &self,
         call: Call<v1::RecordActivityRequest>,
     ) -> Reply<v1::PublishResponse> {
+        let origin = person::origin(&call)?;
         let request = call.into_inner();
-        run_batch(request.activities.len(), pin!(self.publish_activities(request))).await
+        run_batch(request.activities.len(), pin!(self.publish_activities(request, &origin))).await
     }
 
     async fn close_activity(
         &self,
         call: Call<v1::CloseActivityRequest>,
     ) -> Reply<v1::CloseActivityResponse> {
+        let origin = person::origin(&call)?;
         let mut request = call.into_inner();
         let subjects = request.activities.iter().filter_map(|case| case.subject.as_ref());
         let borrowers = request.activities.iter().filter_map(|it| it.borrower.as_ref());
@@ -77,11 +89,11 @@ impl Activities for Services {
             }
         }
         let key = std::mem::take(&mut request.idempotency_key);
-        let mut asked = resolver.idempotency("CloseActivity", key, &request);
+        let mut asked = resolver.idempotency(origin.method.name(), key, &request);
         if let Some(asked) = &mut asked {
             asked.unknown.clone_from(&unknown);
         }
-        let published = self.publish_some(asked, withdrawn, None).await?;
+        let published = self.write.publish_some(&origin, asked, withdrawn, None).await?;
         let closed = published.as_ref().map_or(0, in_effect);
         let repeated = published.filter(|published| published.repeated == Repeated::Yes);
         let unknown = repeated.map_or(unknown, |first| first.unknown);
@@ -111,8 +123,8 @@ impl Activities for Services {
         let (resolver, _, disputes) = self.activity_disputes(&mut request).await?;
         let person = Some(person::or_account(&request.by, &request.why, &origin)?);
         let key = std::mem::take(&mut request.idempotency_key);
-        let asked = resolver.idempotency("DisputeActivity", key, &request);
-        let published = self.publish_some(asked, disputes, person).await?;
+        let asked = resolver.idempotency(origin.method.name(), key, &request);
+        let published = self.write.publish_some(&origin, asked, disputes, person).await?;
         let Some(published) = published.filter(|published| in_effect(published) > 0) else {
             return Ok(Response::new(v1::DisputeActivityResponse {
                 ground: request.ground,
@@ -158,10 +170,11 @@ fn in_effect(published: &Published) -> u32 {
     u32::try_from(published.statements.len() - inert).unwrap_or(u32::MAX)
 }
 
-impl Services {
+impl ActivitiesService {
     async fn publish_activities(
         &self,
         mut request: v1::RecordActivityRequest,
+        origin: &person::Origin,
     ) -> Reply<v1::PublishResponse> {
         let subjects = request.activities.iter().filter_map(|draft| draft.subject.as_ref());
         let borrowers = request.activities.iter().filter_map(|it| it.borrower.as_ref());
@@ -176,11 +189,13 @@ impl Services {
             }));
         }
         let key = std::mem::take(&mut request.idempotency_key);
-        let request = resolver.idempotency("RecordActivity", key, &request);
-        let answer = self.publish_drafts(request, drafted, None).await?;
-        Ok(answer.map(|answer| super::platform::with_malformed(answer, malformed)))
+        let request = resolver.idempotency(origin.method.name(), key, &request);
+        let answer = self.write.publish_drafts(origin, request, drafted, None).await?;
+        Ok(answer.map(|answer| super::publish::with_malformed(answer, malformed)))
     }
+}
 
+impl ReadContext {
     /// When something was observed at the latest that is recorded now: other clocks may be a little ahead.
     pub(super) fn latest_observation(&self) -> Time {
         self.now().plus(self.charters.now().newest().limits.max_clock_skew)

@@ -14,11 +14,23 @@ use tonic::{Request as Call, Response, Status};
 use super::borrower::{Borrower, MAX_IDENTIFIERS, Usage};
 use super::review::audit_entry;
 use super::review::pages::ANY_PAGE;
-use super::{Reply, Services, person, read_store, requests, responses};
+use super::{
+    ReadContext, Reply, WriteContext, deref_to_read_context, person, read_store, requests,
+    responses,
+};
 use crate::access::Caller;
 
+/// The `Approvals` service.
+#[derive(Clone)]
+pub(crate) struct ApprovalsService {
+    pub read: ReadContext,
+    pub write: WriteContext,
+}
+
+deref_to_read_context!(ApprovalsService);
+
 #[tonic::async_trait]
-impl Approvals for Services {
+impl Approvals for ApprovalsService {
     async fn list_approvals(
         &self,
         call: Call<v1::ListApprovalsRequest>,
@@ -57,18 +69,42 @@ impl Approvals for Services {
 
     async fn approve(&self, call: Call<v1::ApproveRequest>) -> Reply<v1::ActResponse> {
         let origin = person::origin(&call)?;
-        self.answer_approval(("Approve", Action::Approve), call.into_inner(), &origin).await
+        self.answer_approval(Action::Approve, call.into_inner(), &origin).await
     }
 
     async fn reject(&self, call: Call<v1::RejectRequest>) -> Reply<v1::ActResponse> {
         let origin = person::origin(&call)?;
         let v1::RejectRequest { id, by, why, idempotency_key } = call.into_inner();
         let request = v1::ApproveRequest { id, by, why, idempotency_key };
-        self.answer_approval(("Reject", Action::Reject), request, &origin).await
+        self.answer_approval(Action::Reject, request, &origin).await
     }
 }
 
-impl Services {
+impl ApprovalsService {
+    async fn answer_approval(
+        &self,
+        action: fn(u64) -> Action,
+        mut request: v1::ApproveRequest,
+        origin: &person::Origin,
+    ) -> Reply<v1::ActResponse> {
+        let mut violations = Violations::default();
+        requests::idempotency_key(&request.idempotency_key, &mut violations);
+        let person = person::required(&request.by, &request.why, origin, &mut violations);
+        let person = violations.finish(person)?;
+        let borrower = self.borrower_of_approval(request.id).await?;
+        let (action, key) = (action(request.id), std::mem::take(&mut request.idempotency_key));
+        let request = requests::idempotency(&self.peppers, origin.method.name(), key, &request);
+        self.write
+            .take_action(
+                origin,
+                borrower,
+                ActRequest { action, person, token: origin.token_name(), request },
+            )
+            .await
+    }
+}
+
+impl ReadContext {
     /// Whether overrides and exemptions wait for a second token.
     pub(super) fn four_eyes(&self) -> bool {
         self.settings.four_eyes
@@ -102,23 +138,6 @@ impl Services {
         subject
             .map(Borrower::of_tag)
             .ok_or_else(|| responses::act_refused(&ActionError::NotPending(id)))
-    }
-
-    async fn answer_approval(
-        &self,
-        (method, action): (&str, fn(u64) -> Action),
-        mut request: v1::ApproveRequest,
-        origin: &person::Origin,
-    ) -> Reply<v1::ActResponse> {
-        let mut violations = Violations::default();
-        requests::idempotency_key(&request.idempotency_key, &mut violations);
-        let person = person::required(&request.by, &request.why, origin, &mut violations);
-        let person = violations.finish(person)?;
-        let borrower = self.borrower_of_approval(request.id).await?;
-        let (action, key) = (action(request.id), std::mem::take(&mut request.idempotency_key));
-        let request = requests::idempotency(&self.peppers, method, key, &request);
-        self.submit(borrower, ActRequest { action, person, token: origin.token_name(), request })
-            .await
     }
 
     fn retain_person(

@@ -3,7 +3,7 @@
 use std::io::{self, Write};
 use std::time::Duration;
 
-use interlock_engine::replica::Input;
+use interlock_store::ContentKeys;
 use interlock_wire::v1::backup_server::Backup;
 use interlock_wire::v1::make_backup_response::Kind;
 use interlock_wire::{ErrorReason, refusal, v1};
@@ -12,7 +12,8 @@ use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Response, Status};
 
-use super::{Services, person};
+use super::write::{BackupMade, Disclosure};
+use super::{ReadContext, WriteContext, deref_to_read_context, person};
 
 /// The name of a backup in the audit log.
 pub(crate) const BACKUP_ACT: &str = "BACKUP";
@@ -26,8 +27,19 @@ const MAX_STALL: Duration = Duration::from_secs(60);
 
 type Sent = mpsc::Sender<Result<v1::MakeBackupResponse, Status>>;
 
+/// The `Backup` service.
+#[derive(Clone)]
+pub(crate) struct BackupService {
+    pub read: ReadContext,
+    pub write: WriteContext,
+    /// The content keys, for backups.
+    pub content_keys: ContentKeys,
+}
+
+deref_to_read_context!(BackupService);
+
 #[tonic::async_trait]
-impl Backup for Services {
+impl Backup for BackupService {
     type MakeBackupStream = ReceiverStream<Result<v1::MakeBackupResponse, Status>>;
 
     async fn make_backup(
@@ -35,35 +47,33 @@ impl Backup for Services {
         call: Request<v1::MakeBackupRequest>,
     ) -> Result<Response<Self::MakeBackupStream>, Status> {
         // Audited first: a download that breaks off has disclosed data too.
-        let person = person::origin(&call)?.account();
-        person::audit(&self.writer, person, BACKUP_ACT, None, "download started".to_owned())
-            .await?;
+        let origin = person::origin(&call)?;
+        let entry = origin.entry(BACKUP_ACT, "download started".to_owned());
+        self.write.submit(&origin, Disclosure(entry)).await?;
         let (sender, pieces) = mpsc::channel(MAX_WAITING);
         let (this, runtime) = (self.clone(), Handle::current());
-        tokio::task::spawn_blocking(move || this.make_backup_now(&sender, &runtime));
+        tokio::task::spawn_blocking(move || this.make_backup_now(&origin, &sender, &runtime));
         Ok(Response::new(ReceiverStream::new(pieces)))
     }
 }
 
-impl Services {
+impl BackupService {
     /// Blocks: must run on a thread of its own.
-    fn make_backup_now(&self, sender: &Sent, runtime: &Handle) {
+    fn make_backup_now(&self, origin: &person::Origin, sender: &Sent, runtime: &Handle) {
         let mut pieces = Pieces { sender, runtime: runtime.clone(), piece: Vec::new() };
         let last = match self.store.back_up(&self.content_keys, self.now(), &mut pieces) {
             Ok(made) => {
-                let noted = Input::BackedUp { backup: made.digest, records: made.records };
-                if runtime.block_on(self.writer.commit(noted)).is_err() {
-                    Err(super::shutting_down())
-                } else {
-                    Ok(Kind::Summary(v1::BackupSummary {
+                let noted = BackupMade { backup: made.digest, records: made.records };
+                runtime.block_on(self.write.submit(origin, noted)).map(|()| {
+                    Kind::Summary(v1::BackupSummary {
                         sha256: made.digest.0.to_vec(),
                         bytes: made.bytes,
                         records: made.records,
                         statements: made.statements,
                         erased: made.erased,
                         rows: made.rows,
-                    }))
-                }
+                    })
+                })
             }
             Err(error) => {
                 tracing::error!(%error, "no backup was made");

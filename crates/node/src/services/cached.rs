@@ -4,7 +4,7 @@ use interlock_engine::ledger::{Column, Ledger, LedgerError, Row};
 use interlock_store::Store;
 use tonic::Status;
 
-use super::{Services, read_store};
+use super::{ReadContext, read_store};
 
 /// The most tags or statements of one call that are read on the task itself: more would delay other calls.
 const MAX_INLINE_ITEMS: usize = 16;
@@ -12,7 +12,7 @@ const MAX_INLINE_ITEMS: usize = 16;
 /// The most bytes of evidence that are evaluated on the task itself.
 const MAX_INLINE_BYTES: usize = 8 * 1_024;
 
-/// Where an attempt of [`Services::read_memory_first`] may read.
+/// Where an attempt of [`ReadContext::read_memory_first`] may read.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Source {
     /// It runs on the task, and fails rather than wait for the disk.
@@ -21,7 +21,7 @@ pub(super) enum Source {
     Disk,
 }
 
-impl Services {
+impl ReadContext {
     /// Reads the rows of `items` tags or statements: from memory if they are few, and from disk if that fails.
     pub(super) async fn read_memory_first<T: Send + 'static>(
         &self,

@@ -19,8 +19,9 @@ use self::preview::NewCustomer;
 use super::borrower::{Borrower, Names, Resolver, Timing, wipe_identifiers};
 use super::diagnostics::InvalidItem;
 use super::requests::{page_limit, reference_format};
-use super::{Reply, Services, not_queued, read_store, requests};
-use crate::access::Caller;
+use super::{
+    ReadContext, Reply, WriteContext, deref_to_read_context, person, read_store, requests,
+};
 use crate::system::threads::run_batch;
 
 /// The most customers of one request.
@@ -30,13 +31,22 @@ const MAX_GROUP_BYTES: usize = 32;
 /// How many customers a listing has by default, and at most.
 const CUSTOMERS_LISTED: requests::PageSize = (1_000, 10_000);
 
+/// The `Customers` service.
+#[derive(Clone)]
+pub(crate) struct CustomersService {
+    pub read: ReadContext,
+    pub write: WriteContext,
+}
+
+deref_to_read_context!(CustomersService);
+
 #[tonic::async_trait]
-impl Customers for Services {
+impl Customers for CustomersService {
     async fn add_customers(
         &self,
         call: Call<v1::AddCustomersRequest>,
     ) -> Reply<v1::AddCustomersResponse> {
-        Caller::require()?;
+        let origin = person::origin(&call)?;
         let mut request = call.into_inner();
         let count = request.customers.len();
         let (customers, answer) =
@@ -45,9 +55,8 @@ impl Customers for Services {
         let changed = if drafts.is_empty() {
             CustomersChanged::default()
         } else {
-            self.disk.check()?;
             let change = CustomersChange::Add(drafts);
-            self.writer.change_customers(change).await.map_err(not_queued)?
+            self.write.submit(&origin, change).await?
         };
         let CustomersChanged { added, changed, unchanged, .. } = changed;
         Ok(Response::new(v1::AddCustomersResponse { added, changed, unchanged, ..answer }))
@@ -70,7 +79,7 @@ impl Customers for Services {
         &self,
         call: Call<v1::RemoveCustomersRequest>,
     ) -> Reply<v1::RemoveCustomersResponse> {
-        Caller::require()?;
+        let origin = person::origin(&call)?;
         let references = call.into_inner().references;
         let mut violations = Violations::default();
         let count = references.len();
@@ -80,7 +89,7 @@ impl Customers for Services {
         }
         violations.finish(Some(()))?;
         let change = CustomersChange::Remove(references);
-        let changed = self.writer.change_customers(change).await.map_err(not_queued)?;
+        let changed = self.write.submit(&origin, change).await?;
         Ok(Response::new(v1::RemoveCustomersResponse { removed: changed.removed }))
     }
 
@@ -148,7 +157,7 @@ fn known(reference: &str, row: CustomerRow) -> v1::KnownCustomer {
     v1::KnownCustomer { reference: reference.to_owned(), group: row.group, tags: row.tags }
 }
 
-impl Services {
+impl CustomersService {
     /// The valid customers of a request that also has `others` items, and its answer without the counts.
     async fn read_customers(
         &self,
@@ -224,7 +233,9 @@ impl Services {
         }
         Ok(listed)
     }
+}
 
+impl ReadContext {
     pub(super) fn customer(&self, reference: &str) -> Result<Option<CustomerRow>, LedgerError> {
         let row = self.store.get(Column::Local, &customer_key(reference))?;
         row.map(|bytes| CustomerRow::decode(&bytes)).transpose()

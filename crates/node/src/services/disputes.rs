@@ -16,7 +16,7 @@ use tonic::{Response, Status};
 
 use super::borrower::Borrower;
 use super::diagnostics::SubjectError;
-use super::{Reply, Services, read_store};
+use super::{ReadContext, Reply, read_store};
 
 const MAX_OTHER_CASES: usize = 16;
 const MICROS_PER_SECOND: i64 = 1_000_000;
@@ -82,7 +82,7 @@ fn is_about_another(statement: &Statement, borrower: &Borrower) -> bool {
     is_comparable && has_all_tags && borrower.tags().all(|tag| tag != subject)
 }
 
-impl Services {
+impl ReadContext {
     /// The borrower who opens a dispute, with the registered customer's identifiers.
     ///
     /// # Errors

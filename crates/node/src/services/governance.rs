@@ -18,23 +18,34 @@ use tokio_stream::Stream;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request as Call, Response, Status};
 
-use super::{Reply, Services, decode_row, not_queued, person, read_store, requests};
-use crate::access::Caller;
+use super::{
+    ReadContext, Reply, WriteContext, decode_row, deref_to_read_context, person, read_store,
+    requests,
+};
 
 /// How many held records a listing has by default, and at most.
 const HELD_LISTED: requests::PageSize = (100, 1_000);
 /// How many flags a refused erasure names at most.
 const REVIVED_LISTED: usize = 10;
 
+/// The `Governance` service.
+#[derive(Clone)]
+pub(crate) struct GovernanceService {
+    pub read: ReadContext,
+    pub write: WriteContext,
+}
+
+deref_to_read_context!(GovernanceService);
+
 #[tonic::async_trait]
-impl Governance for Services {
+impl Governance for GovernanceService {
     async fn apply_charter(
         &self,
         call: Call<v1::ApplyCharterRequest>,
     ) -> Reply<v1::ApplyCharterResponse> {
-        Caller::require()?;
+        let origin = person::origin(&call)?;
         let charter = signed(call.into_inner())?;
-        let applied = self.writer.apply_charter(charter).await.map_err(not_queued)?;
+        let applied = self.write.submit(&origin, charter).await?;
         let version = applied.map_err(|error| refused(&error))?;
         Ok(Response::new(v1::ApplyCharterResponse { version }))
     }
@@ -52,11 +63,11 @@ impl Governance for Services {
     }
 
     async fn release(&self, call: Call<v1::ReleaseRequest>) -> Reply<v1::PublishResponse> {
-        let person = person::origin(&call)?.account();
+        let origin = person::origin(&call)?;
         let mut request = call.into_inner();
         let statement = requests::release(&request)?;
         let key = std::mem::take(&mut request.idempotency_key);
-        self.publish("Release", key, &request, vec![statement], Some(person)).await
+        self.write.publish(&origin, key, &request, vec![statement], Some(origin.account())).await
     }
 
     async fn list_held(&self, call: Call<v1::ListHeldRequest>) -> Reply<v1::ListHeldResponse> {
@@ -75,13 +86,13 @@ impl Governance for Services {
     }
 
     async fn erase(&self, call: Call<v1::EraseRequest>) -> Reply<v1::PublishResponse> {
-        let person = person::origin(&call)?.account();
+        let origin = person::origin(&call)?;
         let mut request = call.into_inner();
         let erase = requests::erase(&request)?;
         self.check_revives_nothing(&erase).await?;
         let statement = Statement::Erase(erase);
         let key = std::mem::take(&mut request.idempotency_key);
-        self.publish("Erase", key, &request, vec![statement], Some(person)).await
+        self.write.publish(&origin, key, &request, vec![statement], Some(origin.account())).await
     }
 
     async fn list_voided_records(
@@ -175,7 +186,7 @@ fn wire_signature(signed: &CharterSignature) -> v1::CharterSignature {
     }
 }
 
-impl Services {
+impl GovernanceService {
     /// Refuses an erasure that would make flags count again, or for more.
     async fn check_revives_nothing(&self, erase: &Erase) -> Result<(), Status> {
         let (this, erase) = (self.clone(), erase.clone());

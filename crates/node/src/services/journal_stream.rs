@@ -20,7 +20,7 @@ use tokio::time::Instant;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::Status;
 
-use super::{STREAMS, Services, read_for_stream, read_store_in, shutting_down, turn};
+use super::{ReadContext, STREAMS, read_for_stream, read_store_in, shutting_down, turn};
 use crate::access::Caller;
 use crate::readiness::Verdict;
 
@@ -37,7 +37,7 @@ const PAGES_KEPT: usize = 8;
 /// The pages of the journal that were read last, each with the number from which it was read. All
 /// clients that have received everything want the same next page, and it is read once.
 #[derive(Debug, Default)]
-pub struct RecentPages(Mutex<VecDeque<(u64, Arc<JournalPage>)>>);
+pub(crate) struct RecentPages(Mutex<VecDeque<(u64, Arc<JournalPage>)>>);
 
 impl RecentPages {
     fn get(&self, from: u64) -> Option<Arc<JournalPage>> {
@@ -107,7 +107,7 @@ pub(super) struct Heartbeat<F> {
 /// `heartbeat` with the number of the last entry when nothing happens. Returns the status to end
 /// the stream with, or `None` once the client has gone.
 pub(super) async fn send_journal<M: Send + 'static>(
-    services: &Services,
+    context: &ReadContext,
     range: JournalRange,
     sender: &MessageSender<M>,
     message: impl Fn(&JournalEntry) -> Option<M> + Send + Sync,
@@ -117,12 +117,12 @@ pub(super) async fn send_journal<M: Send + 'static>(
         let messages = page.entries.iter().filter_map(&message).collect();
         std::future::ready(Ok(messages))
     };
-    send_journal_pages(services, range, sender, messages, heartbeat).await
+    send_journal_pages(context, range, sender, messages, heartbeat).await
 }
 
 /// As [`send_journal`], with all messages of a page made at once: that may take reading the store.
 pub(super) async fn send_journal_pages<M: Send + 'static, F>(
-    services: &Services,
+    context: &ReadContext,
     JournalRange { after, entries, through: last }: JournalRange,
     sender: &MessageSender<M>,
     messages: impl Fn(Arc<JournalPage>) -> F + Send + Sync,
@@ -131,22 +131,22 @@ pub(super) async fn send_journal_pages<M: Send + 'static, F>(
 where
     F: Future<Output = Result<Vec<M>, Status>> + Send,
 {
-    let mut journal = services.writer.watch_journal();
-    let shutdown = services.shutdown.begun();
+    let mut journal = context.writer.watch_journal();
+    let shutdown = context.shutdown.begun();
     tokio::pin!(shutdown);
     let mut sent = after;
     let mut last_message = Instant::now();
-    let mut verdicts = services.readiness.published.subscribe();
+    let mut verdicts = context.readiness.published.subscribe();
     let mut told = heartbeat.verdict.reasons;
     loop {
         // Read first, so that "ready" follows the entries that made it true.
-        let verdict = services.readiness.verdict();
+        let verdict = context.readiness.verdict();
         if verdict.cluster.is_some_and(|health| health.is_cut_off) {
-            return Some(crate::cluster::not_current());
+            return Some(crate::readiness::cluster::not_current());
         }
         let end = *journal.borrow_and_update();
         while sent < end {
-            let page = match next_page(services, sent + 1, entries).await {
+            let page = match next_page(context, sent + 1, entries).await {
                 Ok(page) => page,
                 Err(status) => return Some(status),
             };
@@ -193,8 +193,8 @@ where
 }
 
 /// Where the journal begins now.
-pub(super) async fn floor(services: &Services) -> Result<JournalFloor, Status> {
-    let store = services.store.clone();
+pub(super) async fn floor(context: &ReadContext) -> Result<JournalFloor, Status> {
+    let store = context.store.clone();
     read_for_stream(move || journal_floor(&store)).await
 }
 
@@ -217,8 +217,8 @@ pub(super) fn check_retained(floor: JournalFloor, since: Time) -> Result<(), Sta
 
 /// The number of the last entry that was written before `since`; 0: there is none. Trimmed entries
 /// count as earlier, so the caller needs [`check_retained`] afterwards.
-pub(super) async fn last_before(services: &Services, since: Time) -> Result<u64, Status> {
-    let (store, end) = (services.store.clone(), *services.writer.watch_journal().borrow());
+pub(super) async fn last_before(context: &ReadContext, since: Time) -> Result<u64, Status> {
+    let (store, end) = (context.store.clone(), *context.writer.watch_journal().borrow());
     read_for_stream(move || last_recorded_before(&store, since, end)).await
 }
 
@@ -243,12 +243,12 @@ pub(super) fn last_recorded_before(
 
 /// The entries from number `from` on.
 async fn next_page(
-    services: &Services,
+    context: &ReadContext,
     from: u64,
     entries: EntryFilter,
 ) -> Result<Arc<JournalPage>, Status> {
     // Pages with statements are not kept, since a statement may be erased.
-    let shared = (entries == EntryFilter::Changes).then_some(&services.recent_pages);
+    let shared = (entries == EntryFilter::Changes).then_some(&context.recent_pages);
     let recent = || shared.and_then(|pages| pages.get(from));
     if let Some(page) = recent() {
         return Ok(page);
@@ -258,7 +258,7 @@ async fn next_page(
     if let Some(page) = recent() {
         return Ok(page);
     }
-    let (store, charters) = (services.store.clone(), services.charters.now());
+    let (store, charters) = (context.store.clone(), context.charters.now());
     let read = read_store_in(turn, move || {
         let mut page = match read_journal(&store, from, ENTRIES_AT_ONCE, entries) {
             Err(LedgerError::JournalTrimmed { first }) => {
@@ -284,7 +284,7 @@ async fn next_page(
 
 /// The last journal entry that a client has received, and the store whose journal it is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Cursor {
+pub(crate) struct Cursor {
     store: [u8; STORE_ID_BYTES],
     /// The entry's number; 0 before the first.
     pub number: u64,
@@ -323,7 +323,7 @@ pub enum BadCursor {
 
 impl Cursor {
     /// The cursor of an entry of `store`.
-    pub fn new(store: &Store, number: u64) -> Self {
+    pub(crate) fn new(store: &Store, number: u64) -> Self {
         Self { store: store.id(), number }
     }
 
@@ -331,7 +331,7 @@ impl Cursor {
     ///
     /// # Errors
     /// [`BadCursor`].
-    pub fn read(text: &str, store: &Store, end: u64) -> Result<Self, BadCursor> {
+    pub(crate) fn read(text: &str, store: &Store, end: u64) -> Result<Self, BadCursor> {
         // The text is not quoted in the error: it may be anything.
         let malformed = || BadCursor::Malformed;
         let (id, number) = text.split_once('.').ok_or_else(malformed)?;

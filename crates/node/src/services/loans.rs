@@ -15,28 +15,45 @@ use tonic::{Request as Call, Response, Status};
 
 use super::borrower::{Names, wipe_borrowers};
 use super::diagnostics::InvalidItem;
-use super::{Reply, Services, not_queued, random_seed, read_store, responses};
+use super::person::{self, Origin};
+use super::{
+    ReadContext, Reply, WriteContext, deref_to_read_context, random_seed, read_store, responses,
+};
 use crate::access::Caller;
 use crate::system::threads::run_batch;
 
 /// The most loans in one request.
 const MAX_LOANS: usize = 1_000;
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Action {
-    Report,
+#[derive(Clone, Copy)]
+enum Action<'a> {
+    Report(&'a Origin),
     Preview,
 }
 
+/// The `Loans` service.
+#[derive(Clone)]
+pub(crate) struct LoansService {
+    pub read: ReadContext,
+    pub write: WriteContext,
+    /// Whether this member's flags need the reference of a notice to the borrower.
+    pub needs_notice: bool,
+}
+
+deref_to_read_context!(LoansService);
+
 #[tonic::async_trait]
-impl Loans for Services {
+impl Loans for LoansService {
     async fn report_loans(
         &self,
         call: Call<v1::ReportLoansRequest>,
     ) -> Reply<v1::ReportLoansResponse> {
+        let origin = person::origin(&call)?;
         let request = call.into_inner();
         let count = request.loans.len();
-        run_batch(count, pin!(self.submit_loans(request, Action::Report))).await.map(Response::new)
+        run_batch(count, pin!(self.submit_loans(request, Action::Report(&origin))))
+            .await
+            .map(Response::new)
     }
 
     async fn preview_loans(
@@ -59,11 +76,11 @@ impl Loans for Services {
     }
 }
 
-impl Services {
+impl LoansService {
     async fn submit_loans(
         &self,
         mut request: v1::ReportLoansRequest,
-        action: Action,
+        action: Action<'_>,
     ) -> Result<v1::ReportLoansResponse, Status> {
         let measures_hidden = !Caller::require()?.may_look_up();
         if let Err(status) = check_count(request.loans.len()).and_then(|()| self.check_may_report())
@@ -84,18 +101,17 @@ impl Services {
                 Err(status) => invalid.push((index, InvalidItem(status))),
             }
         }
-        if action == Action::Report {
-            self.disk.check()?;
-            crate::readiness::check_charter(&self.writer, &self.links)?;
-        }
         let batch = LoanBatch {
             reports,
             within_quota: request.over_quota() == v1::OverQuota::Refuse,
-            is_preview: action == Action::Preview,
+            is_preview: false,
             ignores_quota: request.ignore_quota,
             seed: random_seed()?,
         };
-        let answer = self.writer.report_loans(batch).await.map_err(not_queued)?;
+        let answer = match action {
+            Action::Report(origin) => self.write.submit(origin, batch).await?,
+            Action::Preview => self.write.preview_loans(batch).await?,
+        };
         let LoansReported { outcomes, sequence } =
             answer.map_err(|refused| responses::publish_refused(&refused, self.now()))?;
         let groups = self.charters.now().newest().release_k;
@@ -133,7 +149,9 @@ impl Services {
         }
         Ok(())
     }
+}
 
+impl ReadContext {
     pub(super) fn loan(&self, loan: String) -> Result<Option<v1::Loan>, LedgerError> {
         let charters = self.charters.now();
         let reader = self.evidence_reader(&charters);

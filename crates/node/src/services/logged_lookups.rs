@@ -11,7 +11,7 @@ use tonic::Status;
 use super::borrower::{Applicant, Names, Resolver};
 use super::journal_stream::{MAX_WAITING, MessageSender, stream};
 use super::merged_lookups::{MergedLookups, no_lookup_log};
-use super::{Services, requests};
+use super::{ReadContext, requests};
 use crate::access::Caller;
 use crate::storage::lookup_log::{PendingLookup, RequiredField};
 
@@ -20,7 +20,7 @@ const MAX_PURPOSE_BYTES: usize = 64;
 /// The longest reference of a borrower's consent, in bytes.
 const MAX_CONSENT_BYTES: usize = 128;
 
-impl Services {
+impl ReadContext {
     /// Finds room in the log for a look-up that is about to be answered.
     ///
     /// # Errors

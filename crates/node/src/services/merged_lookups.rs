@@ -17,7 +17,7 @@ use tonic::transport::Channel;
 use tonic::{Code, Status};
 
 use super::journal_stream::{MessageSender, stream};
-use super::{Services, read_for_stream, responses};
+use super::{ReadContext, read_for_stream, responses};
 use crate::storage::lookup_log::{LogLine, LogQuery, LogReader};
 
 /// The most messages that are read ahead from one log.
@@ -48,7 +48,7 @@ struct Source {
     lookups: VecDeque<v1::LoggedLookup>,
 }
 
-impl Services {
+impl ReadContext {
     /// Streams the matching entries of this node's log. The last message has the coverage.
     ///
     /// # Errors

@@ -4,6 +4,8 @@ mod list_flag_times;
 mod watch_journal;
 
 use std::pin::Pin;
+use std::sync::Arc;
+use std::time::Duration;
 
 use interlock_engine::charter::NEWEST_CHARTER_RULES;
 use interlock_engine::ledger::rows::LossRow;
@@ -12,21 +14,48 @@ use interlock_engine::replica::{ClockState, Input, MissingHead, PeerView, Withho
 use interlock_record::{FeedHead, FeedId, RecordId, Span, Time};
 use interlock_wire::v1::operator_server::Operator;
 use interlock_wire::{ErrorReason, Violations, refusal, sentence_and_code, timestamp, v1};
+use tokio::time::timeout;
 use tokio_stream::Stream;
 use tonic::{Request, Response, Status};
 
-use super::{Cursor, Reply, Services, person, requests, responses, shutting_down};
+use super::write::AuditedChange;
+use super::{
+    Cursor, ReadContext, Reply, WriteContext, deref_to_read_context, person, requests, responses,
+    shutting_down,
+};
+use crate::access::Access;
 use crate::access::Caller;
+use crate::peers::Links;
 use crate::peers::admission::AccountView;
 use crate::peers::withholding::lag_seconds;
 use crate::readiness::disk_space::DiskSpace;
+use crate::readiness::disk_space::DiskWatch;
 use crate::writer::Report;
 
+/// How long the leader has to report its status. It may itself wait a second for its writer.
+const STATUS_TIMEOUT: Duration = Duration::from_millis(1_500);
 /// The longest reason that an operator may give, in bytes.
 const MAX_REASON_BYTES: usize = 512;
 
+/// The `Operator` service.
+#[derive(Clone)]
+pub(crate) struct OperatorService {
+    pub read: ReadContext,
+    pub write: WriteContext,
+    /// Who may call the API.
+    pub access: Access,
+    /// The room on the disk that holds the store.
+    pub disk: DiskWatch,
+    /// The streams to and from peers.
+    pub links: Arc<Links>,
+    /// When the node started.
+    pub started_at: Time,
+}
+
+deref_to_read_context!(OperatorService);
+
 #[tonic::async_trait]
-impl Operator for Services {
+impl Operator for OperatorService {
     async fn get_status(&self, _: Request<v1::GetStatusRequest>) -> Reply<v1::GetStatusResponse> {
         Caller::require()?;
         let report = self.writer.report().await.map_err(|_| shutting_down())?;
@@ -104,7 +133,7 @@ impl Operator for Services {
         &self,
         call: Request<v1::AcknowledgeLossRequest>,
     ) -> Reply<v1::AcknowledgeLossResponse> {
-        let person = person::origin(&call)?.account();
+        let origin = person::origin(&call)?;
         let reason = call.into_inner().reason.trim().to_owned();
         let mut violations = Violations::default();
         if reason.is_empty() || reason.len() > MAX_REASON_BYTES {
@@ -118,16 +147,10 @@ impl Operator for Services {
             refusal(ErrorReason::NoLoss, why)
         })?;
         tracing::warn!(reason, "an operator acknowledged that the store has lost commits");
-        person::audit(
-            &self.writer,
-            person,
-            "LOSS_ACKNOWLEDGED",
-            None,
-            reason.replace(char::is_control, " "),
-        )
-        .await?;
-        let acknowledged = self.writer.commit(Input::AcknowledgeLoss(reason)).await;
-        acknowledged.map_err(|_| shutting_down())?;
+        let entry = origin.entry("LOSS_ACKNOWLEDGED", reason.replace(char::is_control, " "));
+        self.write
+            .submit(&origin, AuditedChange(entry, Some(Input::AcknowledgeLoss(reason))))
+            .await?;
         Ok(Response::new(v1::AcknowledgeLossResponse { loss: Some(loss(&lost)) }))
     }
 
@@ -135,7 +158,7 @@ impl Operator for Services {
         &self,
         call: Request<v1::ConfirmClockRequest>,
     ) -> Reply<v1::ConfirmClockResponse> {
-        let person = person::origin(&call)?.account();
+        let origin = person::origin(&call)?;
         let clock = self.writer.report().await.map_err(|_| shutting_down())?.clock;
         let is_outvoted = matches!(clock.state, ClockState::Apart | ClockState::BehindRecords);
         if let Some(problem) = clock.problem().filter(|_| is_outvoted) {
@@ -145,8 +168,8 @@ impl Operator for Services {
         let was_unconfirmed = clock.jump.is_some() || clock.state == ClockState::Unconfirmed;
         if was_unconfirmed && !call.get_ref().preview {
             tracing::warn!(%time, "an operator confirmed the clock");
-            person::audit(&self.writer, person, "CLOCK_CONFIRMED", None, time.to_string()).await?;
-            self.writer.commit(Input::ConfirmClock).await.map_err(|_| shutting_down())?;
+            let entry = origin.entry("CLOCK_CONFIRMED", time.to_string());
+            self.write.submit(&origin, AuditedChange(entry, Some(Input::ConfirmClock))).await?;
         }
         Ok(Response::new(v1::ConfirmClockResponse { time: Some(timestamp(time)), was_unconfirmed }))
     }
@@ -219,7 +242,32 @@ fn refusals(counts: Vec<(&'static str, u64)>) -> Vec<v1::Refusal> {
     counts.into_iter().map(refusal).collect()
 }
 
-impl Services {
+impl OperatorService {
+    /// Completes a node's own status with what only the leader of its cluster knows.
+    async fn with_leaders_status(&self, own: v1::GetStatusResponse) -> v1::GetStatusResponse {
+        let Some(cluster) = self.cluster.as_ref().filter(|_| self.writer.is_mirror()) else {
+            return own;
+        };
+        let leaders = timeout(STATUS_TIMEOUT, cluster.leader_status()).await.ok().flatten();
+        let cluster = Some(cluster.status());
+        let Some(leaders) = leaders else {
+            let not_signing = "this node reaches no leader: see `interlock cluster status`".into();
+            return v1::GetStatusResponse { not_signing, brake: None, cluster, ..own };
+        };
+        v1::GetStatusResponse {
+            version: own.version,
+            started_at: own.started_at,
+            readiness: own.readiness,
+            disk: own.disk,
+            missing_pepper: own.missing_pepper,
+            missing_old_peppers: own.missing_old_peppers,
+            api_is_open: own.api_is_open,
+            newest_rules: own.newest_rules,
+            cluster,
+            ..leaders
+        }
+    }
+
     /// The platform's customers; none: it has named none.
     fn customers_status(&self, report: &Report) -> Option<v1::CustomersStatus> {
         let charters = self.charters.now();

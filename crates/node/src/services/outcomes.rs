@@ -13,7 +13,7 @@ use tonic::Status;
 use super::cached::{Source, cache_miss};
 use super::diagnostics::{NotAchieved, NotCounted};
 use super::requests::Draft;
-use super::{Services, decode_row, responses};
+use super::{ReadContext, decode_row, responses};
 
 /// The state of a statement's borrower after the write.
 struct Aftermath {
@@ -22,7 +22,7 @@ struct Aftermath {
     shortfall: Option<WriteWarning>,
 }
 
-impl Services {
+impl ReadContext {
     /// What became of each statement of a write.
     pub(super) async fn outcomes(
         &self,

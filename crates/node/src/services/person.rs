@@ -4,20 +4,20 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 
 use interlock_engine::local::Actor;
-use interlock_engine::replica::Input;
-use interlock_record::SubjectTag;
 use interlock_wire::Violations;
+use interlock_wire::methods::{Method, MethodRequest};
 use interlock_wire::v1::Role;
 use nix::unistd::User;
 use tonic::{Request, Status};
 
 use super::diagnostics::InvalidPerson;
-use super::shutting_down;
+use super::write::AuditEntry;
 use crate::access::{Caller, SystemUser};
-use crate::writer::WriterHandle;
 
-/// Where a call came from.
+/// The method of a call, and where the call came from.
+#[derive(Clone)]
 pub(super) struct Origin {
+    pub method: Method,
     caller: Caller,
     /// The system user id, if the call came through the Unix socket.
     uid: Option<u32>,
@@ -39,15 +39,20 @@ impl Origin {
         let name = self.caller.name().map(str::to_owned).or_else(|| self.uid.map(user_name));
         Actor::account(name.unwrap_or_else(|| "(anonymous)".to_owned()), self.uid)
     }
+
+    /// An audit entry in the name of the caller's account, about no borrower.
+    pub(super) fn entry(&self, act: &'static str, detail: String) -> AuditEntry {
+        AuditEntry { person: self.account(), act, subject: None, detail }
+    }
 }
 
 /// The origin of the current call.
 ///
 /// # Errors
 /// When the call has no authorised caller.
-pub(super) fn origin<T>(call: &Request<T>) -> Result<Origin, Status> {
+pub(super) fn origin<T: MethodRequest>(call: &Request<T>) -> Result<Origin, Status> {
     let uid = SystemUser::of(call.extensions()).map(|SystemUser(uid)| uid);
-    Ok(Origin { caller: Caller::require()?, uid })
+    Ok(Origin { method: T::METHOD, caller: Caller::require()?, uid })
 }
 
 /// Who asks and why; both are required.
@@ -77,17 +82,6 @@ pub(super) fn or_account(by: &str, why: &str, origin: &Origin) -> Result<Actor, 
     let mut violations = Violations::default();
     let person = required(by, why, origin, &mut violations);
     violations.finish(person)
-}
-
-/// Appends an audit entry for an action that publishes no statement, and waits until it is on disk.
-pub(super) async fn audit(
-    writer: &WriterHandle,
-    person: Actor,
-    act: &'static str,
-    subject: Option<SubjectTag>,
-    detail: String,
-) -> Result<(), Status> {
-    writer.commit(Input::Audit { person, act, subject, detail }).await.map_err(|_| shutting_down())
 }
 
 /// A system user's name. It is cached because the user database may be remote; only the socket's

@@ -16,14 +16,9 @@ mod watch_people;
 use std::pin::{Pin, pin};
 use std::sync::OnceLock;
 
-use interlock_engine::local::Actor;
-use interlock_engine::replica::{
-    IdempotencyKey, Published, Repeated, SaltedDraft, StatementOutcome, recall_statements,
-};
-use interlock_record::Statement;
+use interlock_engine::replica::recall_statements;
 use interlock_wire::v1::platform_server::Platform;
-use interlock_wire::{Violations, sentence_and_code, time, timestamp, v1};
-use prost::Message;
+use interlock_wire::{Violations, sentence_and_code, time, v1};
 use tokio_stream::Stream;
 use tonic::{Request as Call, Response, Status, Streaming};
 
@@ -31,16 +26,14 @@ pub(super) use self::borrower_part::remove_reporters;
 use self::own_flags::OwnFlags;
 use self::stream_lookup::LookupAnswers;
 use super::borrower::{Names, Usage};
-use super::diagnostics::InvalidItem;
 use super::place_token::place;
+use super::publish::with_malformed;
 use super::requests::{Draft, FlagRules, FlagStatements};
 use super::{
-    Reply, Services, no_randomness, not_queued, person, random_seed, read_store, requests,
-    responses, shutting_down,
+    ReadContext, Reply, WriteContext, deref_to_read_context, person, read_store, requests,
 };
 use crate::access::Caller;
 use crate::system::threads::run_batch;
-use crate::writer::PublishRequest;
 
 /// How many flags a listing has by default, and at most.
 const FLAGS_LISTED: requests::PageSize = (100, 1_000);
@@ -48,11 +41,23 @@ const FLAGS_LISTED: requests::PageSize = (100, 1_000);
 /// How many flags an explanation has by default, and at most: more would not fit into an answer.
 const FLAGS_EXPLAINED: requests::PageSize = (5_000, 5_000);
 
+/// The `Platform` service.
+#[derive(Clone)]
+pub(crate) struct PlatformService {
+    pub read: ReadContext,
+    pub write: WriteContext,
+    /// Whether this member's flags need the reference of a notice to the borrower.
+    pub needs_notice: bool,
+}
+
+deref_to_read_context!(PlatformService);
+
 #[tonic::async_trait]
-impl Platform for Services {
+impl Platform for PlatformService {
     async fn raise_flags(&self, call: Call<v1::RaiseFlagsRequest>) -> Reply<v1::PublishResponse> {
+        let origin = person::origin(&call)?;
         let request = call.into_inner();
-        run_batch(request.flags.len(), pin!(self.publish_flags(request))).await
+        run_batch(request.flags.len(), pin!(self.publish_flags(request, &origin))).await
     }
 
     async fn withdraw(&self, call: Call<v1::WithdrawRequest>) -> Reply<v1::PublishResponse> {
@@ -61,7 +66,7 @@ impl Platform for Services {
         let statement = requests::withdraw(&request)?;
         let person = Some(person::or_account(&request.by, &request.why, &origin)?);
         let key = std::mem::take(&mut request.idempotency_key);
-        self.publish("Withdraw", key, &request, vec![statement], person).await
+        self.write.publish(&origin, key, &request, vec![statement], person).await
     }
 
     async fn recall(&self, call: Call<v1::RecallRequest>) -> Reply<v1::PublishResponse> {
@@ -75,7 +80,7 @@ impl Platform for Services {
             recall_statements(&this.store, &this.charters.now(), (this.me, &recall), this.now())
         })
         .await?;
-        self.publish("Recall", key, &request, statements, person).await
+        self.write.publish(&origin, key, &request, statements, person).await
     }
 
     type PreviewRecallStream =
@@ -96,13 +101,13 @@ impl Platform for Services {
         let (statement, borrower) = requests::dispute(&resolver, &mut request)?;
         let person = Some(person::or_account(&request.by, &request.why, &origin)?);
         let key = std::mem::take(&mut request.idempotency_key);
-        let request = resolver.idempotency("OpenDispute", key, &request);
+        let request = resolver.idempotency(origin.method.name(), key, &request);
         let identifiers = match borrower {
             Some(borrower) => self.disputant(&statement, borrower).await?.identifiers,
             None => Vec::new(),
         };
         let drafts = vec![Draft::new(0, statement.clone(), identifiers)];
-        let response = self.publish_drafts(request, drafts, person).await?;
+        let response = self.write.publish_drafts(&origin, request, drafts, person).await?;
         self.with_dispute_outcome(statement, response).await
     }
 
@@ -116,7 +121,7 @@ impl Platform for Services {
         let person = Some(person::or_account(&request.by, &request.why, &origin)?);
         let key = std::mem::take(&mut request.idempotency_key);
         let response =
-            self.publish("ResolveDispute", key, &request, vec![statement.clone()], person).await?;
+            self.write.publish(&origin, key, &request, vec![statement.clone()], person).await?;
         self.with_dispute_outcome(statement, response).await
     }
 
@@ -126,15 +131,16 @@ impl Platform for Services {
     }
 
     async fn raise_cure(&self, call: Call<v1::RaiseCureRequest>) -> Reply<v1::PublishResponse> {
+        let origin = person::origin(&call)?;
         let mut request = call.into_inner();
         let names = Names::of(request.subject.as_ref(), request.borrower.as_ref());
         let resolver = self.resolver(names).await?;
         let (statement, borrower) = requests::cure(&resolver, &mut request)?;
         let key = std::mem::take(&mut request.idempotency_key);
-        let request = resolver.idempotency("RaiseCure", key, &request);
+        let request = resolver.idempotency(origin.method.name(), key, &request);
         let borrower = self.with_customer(borrower).await?;
         let draft = Draft::new(0, statement, borrower.identifiers);
-        let mut answer = self.publish_drafts(request, vec![draft], None).await?;
+        let mut answer = self.write.publish_drafts(&origin, request, vec![draft], None).await?;
         if let Some(gap) = borrower.gap {
             // The flag to cure may be under a tag that the cure did not reach.
             let outcomes = answer.get_mut().outcomes.iter_mut();
@@ -149,11 +155,18 @@ impl Platform for Services {
         &self,
         call: Call<v1::ReportReceiptRequest>,
     ) -> Reply<v1::PublishResponse> {
+        let origin = person::origin(&call)?;
         let mut request = call.into_inner();
         let resolver = self.resolver(Names::of(request.subject.as_ref(), None)).await?;
         let draft = requests::receipt(&resolver, &mut request)?;
         let key = std::mem::take(&mut request.idempotency_key);
-        self.publish_drafts(resolver.idempotency("ReportReceipt", key, &request), vec![draft], None)
+        self.write
+            .publish_drafts(
+                &origin,
+                resolver.idempotency(origin.method.name(), key, &request),
+                vec![draft],
+                None,
+            )
             .await
     }
 
@@ -282,25 +295,11 @@ impl Platform for Services {
     }
 }
 
-/// Adds the outcomes of statements that were malformed, with their places in the request, and why.
-pub(super) fn with_malformed(
-    mut answer: v1::PublishResponse,
-    malformed: Vec<(usize, InvalidItem)>,
-) -> v1::PublishResponse {
-    for (index, item) in malformed {
-        let (why, why_diagnostic) = sentence_and_code(Some(&item));
-        let effect = v1::StatementEffect::Refused.into();
-        let refused = v1::StatementOutcome { effect, why, why_diagnostic, ..Default::default() };
-        answer.outcomes.insert(index, refused);
-        answer.statements.insert(index, Vec::new());
-    }
-    answer
-}
-
-impl Services {
+impl PlatformService {
     async fn publish_flags(
         &self,
         mut request: v1::RaiseFlagsRequest,
+        origin: &person::Origin,
     ) -> Reply<v1::PublishResponse> {
         let subjects = request.flags.iter().filter_map(|draft| draft.subject.as_ref());
         let names = Names::default().subjects(subjects);
@@ -310,131 +309,8 @@ impl Services {
         let flags = requests::flags(&resolver, &mut request, rules)?;
         let FlagStatements { statements, malformed } = flags;
         let key = std::mem::take(&mut request.idempotency_key);
-        let request = resolver.idempotency("RaiseFlags", key, &request);
-        let answer = self.publish_drafts(request, statements, None).await?;
+        let request = resolver.idempotency(origin.method.name(), key, &request);
+        let answer = self.write.publish_drafts(origin, request, statements, None).await?;
         Ok(answer.map(|answer| with_malformed(answer, malformed)))
-    }
-
-    /// Publishes statements through the writer, once for each idempotency key.
-    pub(super) async fn publish<M: Message>(
-        &self,
-        method: &str,
-        key: String,
-        request: &M,
-        statements: Vec<Statement>,
-        person: Option<Actor>,
-    ) -> Reply<v1::PublishResponse> {
-        let statements = statements.into_iter().enumerate();
-        let drafts = statements.map(|(index, it)| Draft::new(index, it, Vec::new())).collect();
-        self.publish_drafts(
-            requests::idempotency(&self.peppers, method, key, request),
-            drafts,
-            person,
-        )
-        .await
-    }
-
-    /// The same for statements about borrowers.
-    pub(super) async fn publish_drafts(
-        &self,
-        request: Option<IdempotencyKey>,
-        statements: Vec<Draft>,
-        person: Option<Actor>,
-    ) -> Reply<v1::PublishResponse> {
-        let published = self.write(request, &statements, person).await?;
-        self.publish_response(statements, published).await
-    }
-
-    /// The answer to a write, with what became of each statement.
-    pub(super) async fn publish_response(
-        &self,
-        statements: Vec<Draft>,
-        mut published: Published,
-    ) -> Reply<v1::PublishResponse> {
-        // Copies on the borrower's other tags are not the caller's concern.
-        published.statements.truncate(statements.len());
-        published.outcomes.truncate(statements.len());
-        let mut outcomes = self.outcomes(statements, &published).await?;
-        let measures_hidden = !Caller::require()?.may_look_up();
-        if measures_hidden {
-            for outcome in &mut outcomes {
-                (outcome.before, outcome.after, outcome.in_force_at) = Default::default();
-            }
-        }
-        let is_held = published.outcomes.contains(&StatementOutcome::Held);
-        let quota = if is_held { self.quota().await? } else { None };
-        let named = published.statements.iter().zip(&published.outcomes);
-        let is_refused = |it: &StatementOutcome| matches!(it, StatementOutcome::OverQuota { .. });
-        let named = named.map(|(id, it)| if is_refused(it) { Vec::new() } else { id.0.to_vec() });
-        Ok(Response::new(v1::PublishResponse {
-            statements: if published.outcomes.is_empty() {
-                published.statements.iter().map(|id| id.0.to_vec()).collect()
-            } else {
-                named.collect()
-            },
-            time: Some(timestamp(published.time)),
-            sequence: published.sequence,
-            repeated_request: published.repeated == Repeated::Yes,
-            // Sequence numbers begin at 1: a simulated flag has none.
-            simulated: published.sequence == 0
-                && published.outcomes.iter().all(|it| *it == StatementOutcome::InEffect),
-            outcomes,
-            quota,
-            measures_hidden,
-        }))
-    }
-
-    /// Writes statements with their places in a request, and returns once they are on disk.
-    pub(super) async fn write(
-        &self,
-        request: Option<IdempotencyKey>,
-        statements: &[Draft],
-        person: Option<Actor>,
-    ) -> Result<Published, Status> {
-        let statements = self.salted(request.as_ref(), statements)?;
-        let request = PublishRequest { statements, request, person };
-        let published = self.writer.publish(request).await.map_err(not_queued)?;
-        published.map_err(|refused| responses::publish_refused(&refused, self.now()))
-    }
-
-    /// Adds salts to statements, if the node can write at all.
-    pub(super) fn salted(
-        &self,
-        request: Option<&IdempotencyKey>,
-        statements: &[Draft],
-    ) -> Result<Vec<SaltedDraft>, Status> {
-        Caller::require()?;
-        self.disk.check()?;
-        crate::readiness::check_charter(&self.writer, &self.links)?;
-        let mut seed = random_seed()?;
-        let drafted = |Draft { index, statement, terms, notice, borrower }: &Draft| {
-            let place = u32::try_from(*index).unwrap_or(u32::MAX);
-            let salt = self.salts.salt(request, place)?;
-            let (notice, borrower) = (notice.clone(), borrower.clone());
-            let (terms, seed) = (*terms, Some(seed.split()));
-            Ok(SaltedDraft { salt, statement: statement.clone(), terms, notice, borrower, seed })
-        };
-        let drafts = statements.iter().map(drafted).collect::<std::io::Result<_>>();
-        drafts.map_err(|error| no_randomness(&error))
-    }
-
-    /// Writes statements that the node has worked out from a request. None: there was nothing to write, and no idempotency
-    /// key under which that would be remembered.
-    pub(super) async fn publish_some(
-        &self,
-        request: Option<IdempotencyKey>,
-        statements: Vec<Draft>,
-        person: Option<Actor>,
-    ) -> Result<Option<Published>, Status> {
-        if statements.is_empty() && request.is_none() {
-            return Ok(None);
-        }
-        self.write(request, &statements, person).await.map(Some)
-    }
-
-    /// How much of its quota this node's feed has used.
-    pub(super) async fn quota(&self) -> Result<Option<v1::QuotaUse>, Status> {
-        let report = self.writer.report().await.map_err(|_| shutting_down())?;
-        Ok(report.quota.map(responses::quota_use))
     }
 }

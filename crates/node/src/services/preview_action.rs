@@ -16,7 +16,7 @@ use super::person::{self, Origin};
 use super::platform::protect::no_marker;
 use super::requests::{self, Draft};
 use super::review::actions::ActionRequest;
-use super::{Reply, Services, not_queued, read_store, responses};
+use super::{CaseworkService, ReadContext, Reply, read_store, responses};
 use crate::access::{Caller, require_role_of};
 
 /// A validated action.
@@ -28,7 +28,7 @@ struct Write {
     borrower: Option<Borrower>,
 }
 
-impl Services {
+impl CaseworkService {
     /// Returns what an action would change, or the error with which it would fail.
     pub(super) async fn action_preview(
         &self,
@@ -48,9 +48,8 @@ impl Services {
         require_role_of(method(&action), &caller)?;
         let Write { request, drafts, borrower } =
             Box::pin(self.read_write(action, &origin)).await?;
-        let Preview { result, changes } = self.writer.preview(request).await.map_err(not_queued)?;
-        let store = self.store.with_changes(changes);
-        let after = Self::from(super::ServiceState { store, ..super::ServiceState::clone(self) });
+        let Preview { result, changes } = self.write.preview(request).await?;
+        let after = self.with_store(self.store.with_changes(changes));
         let (now, mut response) = (self.now(), v1::PreviewActionResponse::default());
         let mut then = now;
         match result {
@@ -78,31 +77,6 @@ impl Services {
             response.after = Some(decision);
         }
         Ok(Response::new(response))
-    }
-
-    async fn previewed_outcomes(
-        &self,
-        drafts: Vec<Draft>,
-        published: Published,
-    ) -> Result<Vec<v1::StatementOutcome>, Status> {
-        let statements: Vec<Statement> = drafts.iter().map(|it| it.statement.clone()).collect();
-        let all = self.publish_response(drafts, published).await?.into_inner();
-        if !matches!(statements[..], [Statement::Dispute(_) | Statement::Resolve(_), ..]) {
-            return Ok(all.outcomes);
-        }
-        let mut outcomes = Vec::new();
-        for ((statement, id), outcome) in
-            statements.into_iter().zip(all.statements).zip(all.outcomes)
-        {
-            let one = v1::PublishResponse {
-                statements: vec![id],
-                outcomes: vec![outcome],
-                ..Default::default()
-            };
-            let one = self.with_dispute_outcome(statement, Response::new(one)).await?;
-            outcomes.extend(one.into_inner().outcomes);
-        }
-        Ok(outcomes)
     }
 
     async fn read_write(&self, action: Asked, origin: &Origin) -> Result<Write, Status> {
@@ -173,8 +147,9 @@ impl Services {
         drafts: Vec<Draft>,
         borrower: Option<Borrower>,
     ) -> Result<Write, Status> {
+        self.write.check_can_sign()?;
         Ok(Write {
-            request: PreviewRequest::Publish(self.salted(None, &drafts)?),
+            request: PreviewRequest::Publish(self.write.salted(None, &drafts)?),
             drafts,
             borrower,
         })
@@ -188,6 +163,33 @@ impl Services {
             None => subject_of(&store, id),
         })
         .await
+    }
+}
+
+impl ReadContext {
+    async fn previewed_outcomes(
+        &self,
+        drafts: Vec<Draft>,
+        published: Published,
+    ) -> Result<Vec<v1::StatementOutcome>, Status> {
+        let statements: Vec<Statement> = drafts.iter().map(|it| it.statement.clone()).collect();
+        let all = self.publish_response(drafts, published).await?.into_inner();
+        if !matches!(statements[..], [Statement::Dispute(_) | Statement::Resolve(_), ..]) {
+            return Ok(all.outcomes);
+        }
+        let mut outcomes = Vec::new();
+        for ((statement, id), outcome) in
+            statements.into_iter().zip(all.statements).zip(all.outcomes)
+        {
+            let one = v1::PublishResponse {
+                statements: vec![id],
+                outcomes: vec![outcome],
+                ..Default::default()
+            };
+            let one = self.with_dispute_outcome(statement, Response::new(one)).await?;
+            outcomes.extend(one.into_inner().outcomes);
+        }
+        Ok(outcomes)
     }
 }
 

@@ -15,7 +15,7 @@ use tokio_stream::wrappers::ReceiverStream;
 use tonic::Status;
 
 use super::journal_stream::{MAX_WAITING, MessageSender, stream};
-use super::{Services, SubjectScan, read_for_stream, responses};
+use super::{ReadContext, SubjectScan, read_for_stream, responses};
 use crate::access::Caller;
 
 const ROWS_PER_PAGE: usize = 1_000;
@@ -26,7 +26,7 @@ type Message = v1::PreviewPolicyResponse;
 type Change = (Measure, Measure);
 
 struct Preview {
-    services: Services,
+    context: ReadContext,
     charters: Arc<Charters>,
     proposed: Schedule,
     at: Time,
@@ -39,7 +39,7 @@ struct Preview {
 #[derive(Default)]
 struct Moves(BTreeMap<Change, (u64, Vec<String>)>);
 
-impl Services {
+impl ReadContext {
     pub(super) fn policy_preview(
         &self,
         policy: &str,
@@ -57,7 +57,7 @@ impl Services {
         let proposed = proposed.and_then(|it| violations.check("policy", it));
         let preview = Preview {
             proposed: violations.finish(proposed)?,
-            services: self.clone(),
+            context: self.clone(),
             charters,
             at,
             scan: SubjectScan::new(&self.store, Column::Evidence, ROWS_PER_PAGE),
@@ -77,7 +77,7 @@ impl Preview {
         shows_examples: bool,
         sender: &MessageSender<Message>,
     ) -> Result<(), Status> {
-        let readiness = Some(self.services.readiness.verdict().into());
+        let readiness = Some(self.context.readiness.verdict().into());
         loop {
             let has_more;
             (has_more, self) = read_for_stream(move || Ok((self.read_page()?, self))).await?;
@@ -114,7 +114,7 @@ impl Preview {
         // Longer keys are further rows of the same subject.
         for tag in rows.iter().filter_map(|(key, _)| SubjectTag::from_slice(key)) {
             self.subjects += 1;
-            let evidence = subject_evidence(&self.services.store, &self.charters, tag)?.evidence;
+            let evidence = subject_evidence(&self.context.store, &self.charters, tag)?.evidence;
             let measure = |policies| {
                 let setting = EvaluationContext {
                     policies,
@@ -128,7 +128,7 @@ impl Preview {
                 continue;
             }
             self.borrowers.add((from, to), || tag.to_string());
-            for customer in self.services.row::<LocalRow>(tag)?.unwrap_or_default().customers {
+            for customer in self.context.row::<LocalRow>(tag)?.unwrap_or_default().customers {
                 let known = self.customers.entry(customer.reference).or_insert((from, to));
                 *known = (known.0.max(from), known.1.max(to));
             }

@@ -16,7 +16,11 @@ use tokio_stream::Stream;
 use tonic::{Request as Call, Response, Status};
 
 use super::borrower::{Borrower, Names, Timing, Usage};
-use super::{Reply, Services, decode_row, person, read_store, read_store_in, turn};
+use super::write::{AuditEntry, Disclosure};
+use super::{
+    ReadContext, Reply, WriteContext, decode_row, deref_to_read_context, person, read_store,
+    read_store_in, turn,
+};
 use crate::access::Caller;
 use crate::storage::audit::{ReplayError, replay_store};
 use crate::system::shutdown::Shutdown;
@@ -28,8 +32,19 @@ const MAX_ATTEMPTS: u32 = 3;
 /// Replays run one after another: each needs a temporary copy of the store.
 static REPLAYS: Semaphore = Semaphore::const_new(1);
 
+/// The `Proof` service.
+#[derive(Clone)]
+pub(crate) struct ProofService {
+    pub read: ReadContext,
+    pub write: WriteContext,
+    /// Whether proofs that name lenders need the role `disclose`.
+    pub restrict_lender_names: bool,
+}
+
+deref_to_read_context!(ProofService);
+
 #[tonic::async_trait]
-impl Proof for Services {
+impl Proof for ProofService {
     type ExportDecisionStream =
         Pin<Box<dyn Stream<Item = Result<v1::ExportDecisionResponse, Status>> + Send>>;
 
@@ -77,7 +92,9 @@ impl Proof for Services {
             return Err(refusal(ErrorReason::NamesLenders, why));
         }
         let detail = if names_lenders { "proof that names lenders" } else { "proof" };
-        person::audit(&self.writer, person, "EXPORT", Some(subject), detail.to_owned()).await?;
+        let entry =
+            AuditEntry { person, act: "EXPORT", subject: Some(subject), detail: detail.into() };
+        self.write.submit(&origin, Disclosure(entry)).await?;
         logged.answered(self.now(), once(apply));
         let chunks: Vec<_> = file
             .chunks(CHUNK_BYTES)
@@ -117,7 +134,7 @@ fn difference(difference: &Difference) -> v1::Difference {
     v1::Difference { subject, detail, detail_diagnostic }
 }
 
-impl Services {
+impl ProofService {
     /// The borrower's tag that a journal entry is about, or else the deciding tag; and the measure to apply.
     fn tag_to_prove(
         &self,

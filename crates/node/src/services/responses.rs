@@ -104,7 +104,7 @@ pub(super) struct OwnView {
 
 /// Keeps the member's own view until the charters change, because every look-up needs it.
 #[derive(Default)]
-pub struct OwnViews(RwLock<Option<(Arc<Charters>, Arc<OwnView>)>>);
+pub(crate) struct OwnViews(RwLock<Option<(Arc<Charters>, Arc<OwnView>)>>);
 
 impl OwnViews {
     pub(super) fn under(&self, charters: &Arc<Charters>, settings: &LocalSettings) -> Arc<OwnView> {

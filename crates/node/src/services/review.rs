@@ -22,34 +22,46 @@ use tokio_stream::Stream;
 use tonic::{Request as Call, Response, Status};
 
 use super::borrower::{Borrower, Names, Timing};
-use super::{Reply, Services, decode_row, not_queued, person, read_store, requests, responses};
+use super::{
+    ReadContext, Reply, WriteContext, decode_row, deref_to_read_context, person, read_store,
+    requests, responses,
+};
 use crate::writer::BrakeAnswerRequest;
 use pages::{ANY_PAGE, MAX_SCANNED, acts_page, page};
 
+/// The `Review` service.
+#[derive(Clone)]
+pub(crate) struct ReviewService {
+    pub read: ReadContext,
+    pub write: WriteContext,
+}
+
+deref_to_read_context!(ReviewService);
+
 #[tonic::async_trait]
-impl Review for Services {
+impl Review for ReviewService {
     async fn list_queue(&self, call: Call<v1::ListQueueRequest>) -> Reply<v1::ListQueueResponse> {
         self.queue(call.get_ref()).await.map(Response::new)
     }
 
     async fn confirm(&self, call: Call<v1::ConfirmRequest>) -> Reply<v1::ActResponse> {
-        self.act("Confirm", call).await
+        self.act(call).await
     }
 
     async fn refuse(&self, call: Call<v1::RefuseRequest>) -> Reply<v1::ActResponse> {
-        self.act("Refuse", call).await
+        self.act(call).await
     }
 
     async fn exempt(&self, call: Call<v1::ExemptRequest>) -> Reply<v1::ActResponse> {
-        self.act("Exempt", call).await
+        self.act(call).await
     }
 
     async fn r#override(&self, call: Call<v1::OverrideRequest>) -> Reply<v1::ActResponse> {
-        self.act("Override", call).await
+        self.act(call).await
     }
 
     async fn lift(&self, call: Call<v1::LiftRequest>) -> Reply<v1::ActResponse> {
-        self.act("Lift", call).await
+        self.act(call).await
     }
 
     async fn list_local(&self, call: Call<v1::ListLocalRequest>) -> Reply<v1::ListLocalResponse> {
@@ -103,9 +115,9 @@ impl Review for Services {
         let answer = BrakeAnswerRequest {
             lets_through: request.let_through,
             person,
-            request: requests::idempotency(&self.peppers, "AnswerBrake", key, &request),
+            request: requests::idempotency(&self.peppers, origin.method.name(), key, &request),
         };
-        let done = self.writer.answer_brake(answer).await.map_err(not_queued)?;
+        let done = self.write.submit(&origin, answer).await?;
         let done = done.map_err(|refused| responses::act_refused(&refused))?;
         Ok(Response::new(v1::AnswerBrakeResponse {
             audit: done.audit,
@@ -125,7 +137,7 @@ impl Review for Services {
     }
 }
 
-impl Services {
+impl ReviewService {
     /// The manual actions that apply to a person, if there are any.
     fn local_of(&self, borrower: &Borrower) -> Result<Option<v1::LocalPart>, LedgerError> {
         let profile = self.profile(borrower)?;
@@ -142,13 +154,6 @@ impl Services {
         acts_page(&rows, limit)
     }
 
-    /// The last entry of the audit log. Blocks.
-    pub(super) fn audit_head(&self) -> Result<AuditHead, LedgerError> {
-        let head = self.store.get(Column::Meta, MetaKey::AuditHead.bytes())?;
-        let head = head.map(|bytes| decode_row::<AuditHeadRow>(&bytes)).transpose()?;
-        Ok(AuditHead::of_row(head.as_ref()))
-    }
-
     fn audit(&self, from: u64, limit: usize) -> Result<v1::ListAuditResponse, LedgerError> {
         let head = self.audit_head()?;
         let rows = self.store.range_from(Column::Audit, &number_key(from), limit)?;
@@ -158,6 +163,15 @@ impl Services {
             head_number: head.number,
             head_hash: head.hash.0.to_vec(),
         })
+    }
+}
+
+impl ReadContext {
+    /// The last entry of the audit log. Blocks.
+    pub(super) fn audit_head(&self) -> Result<AuditHead, LedgerError> {
+        let head = self.store.get(Column::Meta, MetaKey::AuditHead.bytes())?;
+        let head = head.map(|bytes| decode_row::<AuditHeadRow>(&bytes)).transpose()?;
+        Ok(AuditHead::of_row(head.as_ref()))
     }
 }
 

@@ -11,21 +11,21 @@ use tonic::{Request, Response, Status};
 use super::shutting_down;
 use crate::access::Caller;
 use crate::system::clock::SteppedClock;
-use crate::writer::{WriterGone, WriterHandle};
+use crate::writer::{WriterGone, WriterView};
 
 /// The most records for which a step waits.
 const MAX_AWAITED: usize = 1_024;
 
 /// Steps the clock, one call after another.
-pub(crate) struct Stepper {
+pub(crate) struct SteppingService {
     clock: Mutex<SteppedClock>,
-    writer: WriterHandle,
+    writer: WriterView,
     /// Whether other nodes take their time from this one's commits.
     has_standbys: bool,
 }
 
 #[tonic::async_trait]
-impl Stepping for Stepper {
+impl Stepping for SteppingService {
     async fn step(
         &self,
         call: Request<v1::StepRequest>,
@@ -45,8 +45,8 @@ impl Stepping for Stepper {
     }
 }
 
-impl Stepper {
-    pub(crate) fn new(clock: SteppedClock, writer: WriterHandle, has_standbys: bool) -> Self {
+impl SteppingService {
+    pub(crate) fn new(clock: SteppedClock, writer: WriterView, has_standbys: bool) -> Self {
         Self { clock: Mutex::new(clock), writer, has_standbys }
     }
 

@@ -19,7 +19,8 @@ use tokio_stream::StreamExt as _;
 use tonic::{Code, Request, Response, Status};
 use tonic_types::StatusExt as _;
 
-use super::{ServiceState, Services};
+use super::person::origin;
+use super::{ReadState, ReviewService};
 use crate::access::{Access, Caller};
 use crate::custody::last_commit::LastCommitFile;
 use crate::custody::last_signed::LastSigned;
@@ -29,18 +30,20 @@ use crate::metrics::WriterMeters;
 use crate::peers::PeerEffects;
 use crate::readiness::Readiness;
 use crate::readiness::disk_space::DiskWatch;
-use crate::runtime::startup::WriterSide;
+use crate::runtime::handles::NodeHandles;
 use crate::storage::destroyer::PurgeHandle;
 use crate::storage::lookup_log::LookupLog;
 use crate::system::clock::Clock;
 use crate::system::shutdown::Shutdown;
 use crate::writer::charter_watch::CharterWatch;
 use crate::writer::commit::StoreDisk;
-use crate::writer::{self, MAX_QUEUED, WriterParts, WriterQueue};
+use crate::writer::{
+    self, MAX_QUEUED, PublishRequest, WriterParts, WriterQueue, WriterSide, WriterView,
+};
 
 /// A node of which nothing runs.
 pub(super) struct StoppedNode {
-    pub(super) services: Services,
+    pub(super) handles: NodeHandles,
     replica: Replica,
     queue: WriterQueue,
     charters: watch::Sender<Arc<Charters>>,
@@ -65,45 +68,49 @@ impl StoppedNode {
         let peppers = Arc::new(Peppers::new(BTreeMap::new()));
         let side =
             WriterSide { writer: writer.clone(), links: Arc::default(), charters: watched.clone() };
-        let services = Services::from(ServiceState {
+        let read = ReadState {
             readiness: Readiness::new(feed, side, &disk, &peppers, &clock, None),
             cluster: None,
             me: feed.member,
             feed,
-            access: Access::open(None).expect("no file to read"),
             charters: watched,
             peppers,
             placeholders: Arc::default(),
             store,
-            disk,
-            salts: Salts::new([0; 32]),
             lookup_log: LookupLog::default(),
-            content_keys: ContentKeys::open(&directory.join("keys")).expect("it opens"),
-            writer,
-            links: Arc::default(),
+            writer: WriterView::clone(&writer),
             settings: Arc::default(),
             sandbox: Arc::default(),
             views: Arc::default(),
             recent_pages: Arc::default(),
             first_record: Arc::default(),
-            summaries: Arc::default(),
+            time_zone: jiff::tz::TimeZone::UTC,
+            borrower_contact: None,
+            clock: clock.clone(),
+            shutdown,
+        };
+        let handles = NodeHandles {
+            read: read.into(),
+            writer,
+            cluster: None,
+            access: Access::open(None).expect("no file to read"),
+            disk,
+            salts: Salts::new([0; 32]),
+            content_keys: ContentKeys::open(&directory.join("keys")).expect("it opens"),
+            links: Arc::default(),
             needs_notice: false,
             restrict_lender_names: false,
             started_at: clock.now(),
-            time_zone: jiff::tz::TimeZone::UTC,
-            borrower_contact: None,
-            clock,
-            shutdown,
-        });
+        };
         let directory = directory.to_owned();
-        Self { services, replica, queue, charters, signer, directory }
+        Self { handles, replica, queue, charters, signer, directory }
     }
 
     /// Starts its writer.
     fn write(self) {
-        let Self { services, replica, queue, charters, signer, directory } = self;
-        let ServiceState { links, writer, store, clock, feed, shutdown, .. } =
-            ServiceState::clone(&services);
+        let Self { handles, replica, queue, charters, signer, directory } = self;
+        let NodeHandles { read, links, writer, .. } = handles;
+        let ReadState { store, clock, feed, shutdown, .. } = ReadState::clone(&read);
         let last_signed = LastSigned::open(&directory.join("last-signed"), feed);
         let last_commit = LastCommitFile::open(&directory.join("last-commit"), clock.clone());
         let disk = StoreDisk {
@@ -123,6 +130,25 @@ impl StoppedNode {
             clock,
         };
         let _ended = writer::spawn(replica, store, disk, queue, parts).expect("it starts");
+    }
+}
+
+/// The source files below a directory.
+fn sources(directory: &Path) -> Vec<PathBuf> {
+    let paths =
+        std::fs::read_dir(directory).expect("a directory").map(|it| it.expect("read").path());
+    paths.flat_map(|path| if path.is_dir() { sources(&path) } else { vec![path] }).collect()
+}
+
+#[test]
+fn handlers_reach_neither_the_writer_nor_the_cluster_directly() {
+    let services = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/services");
+    for path in sources(&services).iter().filter(|path| !path.ends_with("tests.rs")) {
+        let source = std::fs::read_to_string(path).expect("a source file");
+        for name in ["crate::cluster", "crate::runtime", "WriterHandle"] {
+            let is_allowed = name == "WriterHandle" && path.ends_with("services/write.rs");
+            assert!(is_allowed || !source.contains(name), "{} uses {name}", path.display());
+        }
     }
 }
 
@@ -152,8 +178,11 @@ fn flag_request(number: usize) -> Request<v1::RaiseFlagsRequest> {
     Request::new(request)
 }
 
-async fn raise(services: Services, number: usize) -> Result<Response<v1::PublishResponse>, Status> {
-    Caller::Anonymous.scope(services.raise_flags(flag_request(number))).await
+async fn raise(
+    handles: NodeHandles,
+    number: usize,
+) -> Result<Response<v1::PublishResponse>, Status> {
+    Caller::Anonymous.scope(handles.platform_service().raise_flags(flag_request(number))).await
 }
 
 /// An answer that must not wait for the writer.
@@ -169,30 +198,31 @@ async fn a_busy_node_answers_and_refuses_what_it_cannot_write_in_time() {
     let directory = tempfile::tempdir().expect("a directory");
     let store = Store::open(&directory.path().join("data"), [1; 8]).expect("it opens");
     let node = StoppedNode::new(store, directory.path());
-    let services = node.services.clone();
+    let handles = node.handles.clone();
+    let (platform, operator) = (handles.platform_service(), handles.operator_service());
     let queued: Vec<_> =
-        (0..MAX_QUEUED).map(|number| tokio::spawn(raise(services.clone(), number))).collect();
-    while services.writer.queued() < MAX_QUEUED {
+        (0..MAX_QUEUED).map(|number| tokio::spawn(raise(handles.clone(), number))).collect();
+    while handles.writer.queued() < MAX_QUEUED {
         tokio::task::yield_now().await;
     }
 
     let refused =
-        unhindered(raise(services.clone(), MAX_QUEUED)).await.expect_err("there is no room");
+        unhindered(raise(handles.clone(), MAX_QUEUED)).await.expect_err("there is no room");
     assert_eq!(refused.code(), Code::ResourceExhausted);
     let details = refused.get_error_details();
     assert_eq!(details.error_info().map(|info| info.reason.as_str()), Some("OVERLOADED"));
     let delay = details.retry_info().and_then(|info| info.retry_delay).expect("it is told when");
     assert!(delay > Duration::ZERO);
-    let status = unhindered(Caller::Anonymous.scope(services.get_status(empty())))
+    let status = unhindered(Caller::Anonymous.scope(operator.get_status(empty())))
         .await
         .expect("it answers");
     assert_eq!((status.records, status.not_signing.as_str()), (0, ""));
-    let peers = unhindered(Caller::Anonymous.scope(services.list_peers(empty())))
+    let peers = unhindered(Caller::Anonymous.scope(operator.list_peers(empty())))
         .await
         .expect("it answers");
     assert_eq!(peers.peers.len(), 3);
     let request = v1::LookupRequest { subjects: vec![subject(0)], ..Default::default() };
-    let lookup = Caller::Anonymous.scope(services.lookup(Request::new(request)));
+    let lookup = Caller::Anonymous.scope(platform.lookup(Request::new(request)));
     let found = unhindered(lookup).await.expect("it answers");
     assert_eq!(found.decisions.len(), 1);
 
@@ -200,13 +230,13 @@ async fn a_busy_node_answers_and_refuses_what_it_cannot_write_in_time() {
     for write in queued {
         write.await.expect("it does not panic").expect("what was queued is written");
     }
-    let status = unhindered(Caller::Anonymous.scope(services.get_status(empty())))
+    let status = unhindered(Caller::Anonymous.scope(operator.get_status(empty())))
         .await
         .expect("it answers");
     assert!(status.records > 0, "what was acknowledged is in it");
     // Nothing of the refused request was written: sent again, it is the first with its key.
     for repeated in [false, true] {
-        let raised = unhindered(raise(services.clone(), MAX_QUEUED)).await.expect("there is room");
+        let raised = unhindered(raise(handles.clone(), MAX_QUEUED)).await.expect("there is room");
         assert_eq!(raised.repeated_request, repeated);
     }
 }
@@ -216,27 +246,55 @@ async fn a_request_without_a_caller_is_refused() {
     let directory = tempfile::tempdir().expect("a directory");
     let store = Store::open(&directory.path().join("data"), [1; 8]).expect("it opens");
     let node = StoppedNode::new(store, directory.path());
-    let all_refused = |services: Services| async move {
+    let all_refused = |handles: NodeHandles| async move {
         let lookup = v1::LookupRequest { subjects: vec![subject(0)], ..Default::default() };
         let explain = v1::ExplainRequest { subject: Some(subject(0)), ..Default::default() };
-        let mut journal = unhindered(services.watch_journal(empty())).await.expect("a stream");
+        let (platform, operator) = (handles.platform_service(), handles.operator_service());
+        let review = ReviewService { read: handles.read.clone(), write: handles.write_context() };
+        let mut journal = unhindered(operator.watch_journal(empty())).await.expect("a stream");
         for error in [
-            unhindered(services.lookup(Request::new(lookup))).await.err(),
-            unhindered(services.explain(Request::new(explain))).await.err(),
-            unhindered(services.raise_flags(flag_request(0))).await.err(),
-            unhindered(services.exempt(empty())).await.err(),
-            unhindered(services.list_audit(empty())).await.err(),
-            unhindered(services.get_status(empty())).await.err(),
+            unhindered(platform.lookup(Request::new(lookup))).await.err(),
+            unhindered(platform.explain(Request::new(explain))).await.err(),
+            unhindered(platform.raise_flags(flag_request(0))).await.err(),
+            unhindered(review.exempt(empty())).await.err(),
+            unhindered(review.list_audit(empty())).await.err(),
+            unhindered(operator.get_status(empty())).await.err(),
             journal.next().await.and_then(Result::err),
         ] {
             assert_eq!(error.map(|status| status.code()), Some(Code::PermissionDenied));
         }
-        assert_eq!(services.writer.queued(), 0);
+        assert_eq!(handles.writer.queued(), 0);
     };
-    all_refused(node.services.clone()).await;
-    Caller::Guest.scope(all_refused(node.services.clone())).await;
-    let spawned = async { tokio::spawn(all_refused(node.services.clone())).await };
+    all_refused(node.handles.clone()).await;
+    Caller::Guest.scope(all_refused(node.handles.clone())).await;
+    let spawned = async { tokio::spawn(all_refused(node.handles.clone())).await };
     Caller::Owner.scope(spawned).await.expect("a spawned task does not inherit the caller");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_write_that_contradicts_the_method_table_is_refused() {
+    let directory = tempfile::tempdir().expect("a directory");
+    let store = Store::open(&directory.path().join("data"), [1; 8]).expect("it opens");
+    let handles = StoppedNode::new(store, directory.path()).handles;
+    let write = handles.write_context();
+    let refusals = Caller::Owner.scope(async {
+        let read = origin(&empty::<v1::LookupRequest>()).expect("a caller");
+        let export = origin(&empty::<v1::ExportFlagsRequest>()).expect("a caller");
+        let unaudited = origin(&empty::<v1::RaiseFlagsRequest>()).expect("a caller");
+        let audited = origin(&empty::<v1::WithdrawRequest>()).expect("a caller");
+        let publish = |person| PublishRequest { statements: Vec::new(), request: None, person };
+        [
+            write.submit(&read, publish(None)).await.err(),
+            write.submit(&export, publish(Some(export.account()))).await.err(),
+            write.submit(&audited, publish(None)).await.err(),
+            write.submit(&unaudited, publish(Some(unaudited.account()))).await.err(),
+        ]
+    });
+    let refusals = tokio::time::timeout(Duration::from_secs(1), refusals).await;
+    for refusal in refusals.expect("none reaches the stopped writer") {
+        assert_eq!(refusal.map(|status| status.code()), Some(Code::Internal));
+    }
+    assert_eq!(handles.writer.queued(), 0);
 }
 
 #[tokio::test(start_paused = true)]
@@ -244,11 +302,12 @@ async fn the_verdict_does_not_wait_for_the_writer() {
     use v1::DegradedReason::{Behind, Clock};
     let directory = tempfile::tempdir().expect("a directory");
     let store = Store::open(&directory.path().join("data"), [1; 8]).expect("it opens");
-    let services = StoppedNode::new(store, directory.path()).services;
-    let has =
-        |fresh: &_| [Behind, Clock].map(|it| services.readiness.judge(fresh).reasons.contains(&it));
-    let mut fresh = services.writer.freshness();
-    fresh.at = services.now();
+    let handles = StoppedNode::new(store, directory.path()).handles;
+    let has = |fresh: &_| {
+        [Behind, Clock].map(|it| handles.read.readiness.judge(fresh).reasons.contains(&it))
+    };
+    let mut fresh = handles.writer.freshness();
+    fresh.at = handles.read.now();
     assert_eq!(has(&fresh), [false, false]);
     fresh.at = fresh.at.minus(interlock_record::Span::from_days(1));
     assert_eq!(has(&fresh), [false, true]);

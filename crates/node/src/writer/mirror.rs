@@ -9,7 +9,7 @@ use tokio::sync::{oneshot, watch};
 use super::backlog::Backlog;
 use super::handle::Command;
 use super::queue::{self, Queue};
-use super::{Freshness, Progress, Report, WriterHandle};
+use super::{Freshness, Progress, Report, WriterHandle, WriterView};
 
 /// Publishes to the holders of the handle.
 pub(crate) struct Mirror {
@@ -38,7 +38,7 @@ pub(crate) fn mirror(fresh: Freshness, first: Report) -> (WriterHandle, Mirror, 
         freshness: watch::Sender::new(fresh),
         report: watch::Sender::new(Arc::new(first)),
     };
-    let handle = WriterHandle {
+    let handle = WriterHandle(WriterView {
         queue: sender,
         backlog: Arc::new(Backlog::new()),
         progress: Progress::default(),
@@ -46,7 +46,7 @@ pub(crate) fn mirror(fresh: Freshness, first: Report) -> (WriterHandle, Mirror, 
         freshness: mirror.freshness.subscribe(),
         report: mirror.report.subscribe(),
         is_mirror: true,
-    };
+    });
     let queue = MirrorQueue { queue, report: mirror.report.subscribe() };
     (handle, mirror, queue)
 }

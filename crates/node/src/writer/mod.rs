@@ -14,6 +14,7 @@ mod mirror;
 mod progress;
 mod queue;
 mod report;
+mod view;
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -33,8 +34,8 @@ use tokio::time::Instant;
 
 use crate::custody::unconfirmed::UnconfirmedMarker;
 use crate::metrics::WriterMeters;
-use crate::peers::PeerEffects;
 use crate::peers::withholding::WithholdingLog;
+use crate::peers::{Links, PeerEffects};
 use crate::readiness::SyncTracker;
 use crate::storage::destroyer::PurgeHandle;
 use crate::system::clock::{Clock, random};
@@ -44,6 +45,7 @@ pub use after_commit::AfterCommit;
 use after_commit::{Action, EffectRunner};
 use backlog::{Backlog, Fill};
 pub use backlog::{MAX_WAIT, Overloaded};
+use charter_watch::CharterWatch;
 use commit::{CommitPipeline, Disk};
 use handle::Command;
 pub use handle::{
@@ -55,6 +57,7 @@ pub use progress::Progress;
 use queue::{Batch, Queue};
 pub use queue::{MAX_BATCH, MAX_BATCH_STATEMENTS, MAX_QUEUED};
 pub use report::{Freshness, Report};
+pub use view::WriterView;
 
 /// How often the replica gets a tick.
 const TICK: Duration = Duration::from_millis(100);
@@ -73,7 +76,7 @@ pub fn channel(replica: &Replica, clock: &Clock) -> (WriterHandle, WriterQueue) 
     let (freshness_sender, freshness) = watch::channel(Freshness::of(replica, sync.status(), time));
     let (report_sender, report) = watch::channel(Arc::new(Report::of(replica, None, at)));
     let backlog = Arc::new(Backlog::new());
-    let handle = WriterHandle {
+    let handle = WriterHandle(WriterView {
         queue: sender,
         backlog: backlog.clone(),
         progress: Progress::default(),
@@ -81,7 +84,7 @@ pub fn channel(replica: &Replica, clock: &Clock) -> (WriterHandle, WriterQueue) 
         freshness,
         report,
         is_mirror: false,
-    };
+    });
     let queue = WriterQueue {
         queue,
         backlog,
@@ -91,6 +94,14 @@ pub fn channel(replica: &Replica, clock: &Clock) -> (WriterHandle, WriterQueue) 
         sync,
     };
     (handle, queue)
+}
+
+/// What services need of a writer and its peers.
+#[derive(Clone)]
+pub(crate) struct WriterSide {
+    pub writer: WriterHandle,
+    pub links: Arc<Links>,
+    pub charters: CharterWatch,
 }
 
 /// The writer's end of its queue, and of what it publishes to the rest of the node.

@@ -110,9 +110,9 @@ impl Run {
                 service_manager::stopping().await;
             };
             let is_ready = Cell::new(false);
-            let ended = interlock_node::run(materials, first, Tcp, stop, |services| {
+            let ended = interlock_node::run(materials, first, Tcp, stop, |handles| {
                 is_ready.set(true);
-                tokio::spawn(service_manager::report(services));
+                tokio::spawn(service_manager::report(handles));
             });
             ended.await.map_err(|error| match StartFailureKind::of(&error) {
                 // A service manager need not try again.

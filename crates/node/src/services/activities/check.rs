@@ -8,9 +8,10 @@ use interlock_wire::{Violations, timestamp, v1};
 use tonic::{Code, Status};
 use tonic_types::StatusExt as _;
 
-use super::super::Services;
+use super::super::ActivitiesService;
 use super::super::borrower::{Applicant, Names, Resolver, Timing, Usage};
 use super::super::cached::{Cached, Source};
+use super::super::person::Origin;
 use super::super::requests::{Draft, Validated, non_empty};
 use super::super::responses::Detail;
 use super::drafts::{check_encoding, journey, observed_at};
@@ -95,10 +96,11 @@ fn recorded_under(
     identifiers
 }
 
-impl Services {
+impl ActivitiesService {
     pub(super) async fn answer_application(
         &self,
         mut request: v1::CheckApplicationRequest,
+        origin: &Origin,
     ) -> Result<v1::CheckApplicationResponse, Status> {
         let resolver = self.resolver(Names::default().applicants(&request.applicant)).await?;
         let application = Application::read(&resolver, &mut request, self.latest_observation());
@@ -114,7 +116,7 @@ impl Services {
         let is_simulated = self.settings.mode == Mode::Simulated;
         if !is_simulated {
             let draft = Draft::new(0, Statement::Activity(activity), recorded);
-            match self.write(None, &[draft], None).await {
+            match self.write.write_drafts(origin, None, &[draft], None).await {
                 Ok(published) => {
                     at = at.max(published.time);
                     answer.activity =

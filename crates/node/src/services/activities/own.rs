@@ -5,7 +5,7 @@ use interlock_engine::replica::{activities_of_case, subject_evidence};
 use interlock_record::{ActivityKind, StatementId};
 use interlock_wire::{Violations, v1};
 
-use super::super::Services;
+use super::super::ActivitiesService;
 use super::super::borrower::{Borrower, Resolver, Usage, wipe_borrowers, wipe_identifiers};
 use super::drafts::{MAX_ACTIVITIES, optional_kind};
 
@@ -54,7 +54,7 @@ impl OwnCase {
     }
 }
 
-impl Services {
+impl ActivitiesService {
     /// The applications and loans with this number that are not ended, and whose they are.
     pub(super) fn own_activities(
         &self,

@@ -10,13 +10,13 @@ use tonic::Status;
 use super::super::borrower::{Borrower, Names, wipe_borrowers, wipe_identifiers};
 use super::super::diagnostics::InvalidItem;
 use super::super::responses::measure_number;
-use super::super::{Services, read_store};
+use super::super::{ActivitiesService, read_store};
 use super::drafts::{MAX_ACTIVITIES, activity};
 use super::need_rules;
 use super::own::OwnCase;
 use crate::access::Caller;
 
-impl Services {
+impl ActivitiesService {
     pub(super) async fn preview_changes(
         &self,
         request: v1::PreviewActivityRequest,

@@ -8,7 +8,7 @@ use interlock_wire::{Violations, v1};
 
 use super::super::diagnostics::{Gap, SubjectError};
 use super::super::responses::Detail;
-use super::super::{Services, responses};
+use super::super::{ReadContext, responses};
 use super::identifier::Identifier;
 use super::resolver::check_shape;
 use super::{Borrower, Resolver, Timing, Usage, wipe_identifiers};
@@ -111,7 +111,7 @@ impl Resolver {
     }
 }
 
-impl Services {
+impl ReadContext {
     /// The answer for an applicant, and the tags whose measures await approval but are not queued.
     pub(in crate::services) fn decide_applicant(
         &self,

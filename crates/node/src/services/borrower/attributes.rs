@@ -12,14 +12,14 @@ use interlock_record::Time;
 use interlock_wire::v1;
 use tokio::time::Instant;
 
-use super::super::Services;
+use super::super::ReadContext;
 
 /// How long the time of the first record is cached. It changes only while a new node catches up.
 const FIRST_RECORD_TTL: Duration = Duration::from_secs(60);
 
 /// The time of the consortium's earliest record, and when that was read.
 #[derive(Debug, Default)]
-pub struct FirstRecord(Mutex<Option<(Time, Instant)>>);
+pub(crate) struct FirstRecord(Mutex<Option<(Time, Instant)>>);
 
 impl FirstRecord {
     /// [`Time::MAX`] while there is no record.
@@ -39,7 +39,7 @@ impl FirstRecord {
     }
 }
 
-impl Services {
+impl ReadContext {
     /// `None` if no identifier can be an identity document: zeros would look like a clean record.
     pub(in crate::services) fn attributes(
         &self,

@@ -12,7 +12,7 @@ use interlock_wire::{sentence_and_code, timestamp, v1};
 
 use super::super::diagnostics::Gap;
 use super::super::responses::{Detail, OwnView};
-use super::super::{Services, responses};
+use super::super::{ReadContext, responses};
 use super::{Borrower, PersonEvidence};
 
 /// When an announced measure counts.
@@ -53,7 +53,7 @@ impl TagDecision<'_> {
     }
 }
 
-impl Services {
+impl ReadContext {
     /// Decides for a borrower, whose rows `profile` has.
     pub(in crate::services) fn decide<'a>(
         &self,

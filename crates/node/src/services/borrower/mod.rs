@@ -1,7 +1,7 @@
 //! Borrowers: the only place that turns identifiers into tags, and that decides for a person.
 //!
 //! A call collects the [`Names`] in its request and gets a [`Resolver`] for them. That yields
-//! [`Borrower`]s: every identifier, under every pepper. [`Services::decide`] gives their measures.
+//! [`Borrower`]s: every identifier, under every pepper. [`ReadContext::decide`] gives their measures.
 
 mod applicant;
 mod attributes;
@@ -24,12 +24,12 @@ use tonic::Status;
 use zeroize::Zeroize as _;
 
 pub(super) use self::applicant::Applicant;
-pub use self::attributes::FirstRecord;
+pub(crate) use self::attributes::FirstRecord;
 pub(super) use self::decision::{PersonDecision, Timing};
 pub(super) use self::names::Names;
 pub(super) use self::resolver::{Resolver, Usage};
 use super::diagnostics::Gap;
-use super::{Services, read_store, responses, warning};
+use super::{ReadContext, read_store, responses, warning};
 
 /// The most subjects of one request.
 pub(super) const MAX_SUBJECTS: usize = 1_000;
@@ -63,7 +63,7 @@ impl Borrower {
         }
     }
 
-    /// A registered customer, whose identifiers [`Services::profile`] reads.
+    /// A registered customer, whose identifiers [`ReadContext::profile`] reads.
     pub(super) fn of_customer(reference: &str) -> Self {
         Self { customer: Some(reference.to_owned()), ..Self::default() }
     }
@@ -79,7 +79,7 @@ impl Borrower {
     }
 }
 
-impl Services {
+impl ReadContext {
     /// Reads a borrower's rows, including those of the registered customer. Blocks.
     pub(super) fn profile(&self, borrower: &Borrower) -> Result<Profile, LedgerError> {
         self.profile_in(&self.store, borrower)

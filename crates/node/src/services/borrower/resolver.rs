@@ -12,7 +12,7 @@ use tonic::Status;
 
 use super::super::diagnostics::{Gap, SubjectError};
 use super::super::requests::Validated;
-use super::super::{Services, read_store, warning};
+use super::super::{ReadContext, read_store, warning};
 use super::identifier::Identifier;
 use super::references::Spellings;
 use super::{Borrower, MAX_IDENTIFIERS, MAX_SUBJECTS, Names, wipe_borrowers, wipe_identifiers};
@@ -46,7 +46,7 @@ pub(in crate::services) struct Resolver {
     pub(super) customers: BTreeMap<String, CustomerRow>,
 }
 
-impl Services {
+impl ReadContext {
     /// The resolver for a request.
     ///
     /// # Errors

@@ -6,7 +6,7 @@ use interlock_engine::ledger::{Column, Ledger as _, LedgerError, number_key};
 use interlock_engine::local::AuditDetail;
 use interlock_record::{Measure, SubjectTag, Time};
 
-use super::super::Services;
+use super::super::ReadContext;
 use super::super::review::audit_entry;
 use super::follower::{Progress, ROWS_PER_STEP, Summary, WINDOW};
 
@@ -46,9 +46,9 @@ pub(super) fn remedy_detail(measure: Measure, ended: Time) -> String {
 }
 
 impl Summary for AuditIndex {
-    fn step(&mut self, services: &Services) -> Result<Progress, LedgerError> {
+    fn step(&mut self, context: &ReadContext) -> Result<Progress, LedgerError> {
         let from = number_key(self.last + 1);
-        let rows = services.store.range_from(Column::Audit, &from, ROWS_PER_STEP)?;
+        let rows = context.store.range_from(Column::Audit, &from, ROWS_PER_STEP)?;
         for (key, value) in &rows {
             let entry = audit_entry(key, value);
             self.last = self.last.max(entry.number);
@@ -63,7 +63,7 @@ impl Summary for AuditIndex {
                 self.remedied.extend(ended.map(|ended| (ended, subject)));
             }
         }
-        let start = services.now().minus(WINDOW);
+        let start = context.now().minus(WINDOW);
         while self.remedied.first().is_some_and(|(ended, _)| *ended < start) {
             self.remedied.pop_first();
         }

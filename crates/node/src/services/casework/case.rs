@@ -17,7 +17,7 @@ use super::super::platform::remove_reporters;
 use super::super::reports::Search;
 use super::super::responses::measure_number;
 use super::super::review::audit_entry;
-use super::super::{Services, read_store};
+use super::super::{CaseworkService, read_store};
 use super::follower::Progress;
 use crate::access::Caller;
 
@@ -26,7 +26,7 @@ const MAX_LISTED: usize = 500;
 /// The most customers that are listed for a phone, card or device.
 const MAX_SHARING: usize = 16;
 
-impl Services {
+impl CaseworkService {
     /// `reference` is whatever staff typed, so it may be an identifier.
     pub(super) async fn find_reference(
         &self,

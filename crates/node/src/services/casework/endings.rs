@@ -16,7 +16,7 @@ use interlock_record::{Measure, StatementId, SubjectTag, Time};
 use interlock_wire::v1;
 use jiff::civil::Date;
 
-use super::super::Services;
+use super::super::ReadContext;
 use super::super::borrower::Borrower;
 use super::follower::{JournalCursor, Progress, Summary, WINDOW};
 
@@ -73,11 +73,11 @@ enum Verdict {
 }
 
 impl Summary for Endings {
-    fn step(&mut self, services: &Services) -> Result<Progress, LedgerError> {
-        let first_day = self.prune(services);
-        let (entries, progress) = self.cursor.next(services, EntryFilter::Changes)?;
+    fn step(&mut self, context: &ReadContext) -> Result<Progress, LedgerError> {
+        let first_day = self.prune(context);
+        let (entries, progress) = self.cursor.next(context, EntryFilter::Changes)?;
         for entry in &entries {
-            self.read(services, entry, first_day)?;
+            self.read(context, entry, first_day)?;
         }
         Ok(progress)
     }
@@ -85,9 +85,9 @@ impl Summary for Endings {
 
 impl Endings {
     /// Drops what is too old, once a day. Returns the first day that is counted.
-    fn prune(&mut self, services: &Services) -> Date {
-        let now = services.now();
-        let first_day = services.date_of(now).saturating_sub(jiff::Span::new().days(DAYS - 1));
+    fn prune(&mut self, context: &ReadContext) -> Date {
+        let now = context.now();
+        let first_day = context.date_of(now).saturating_sub(jiff::Span::new().days(DAYS - 1));
         if self.pruned.replace(first_day) != Some(first_day) {
             let start = now.minus(WINDOW);
             self.days.retain(|day, _| *day >= first_day);
@@ -104,13 +104,13 @@ impl Endings {
 
     fn read(
         &mut self,
-        services: &Services,
+        context: &ReadContext,
         entry: &JournalEntry,
         first_day: Date,
     ) -> Result<(), LedgerError> {
         let changed = match &entry.event {
             &JournalEvent::Local(LocalEvent::Applied { subject, from, to, at, .. }) => {
-                let day = services.date_of(entry.recorded_at);
+                let day = context.date_of(entry.recorded_at);
                 let crosses = (from >= Measure::Lock) != (to >= Measure::Lock);
                 let lock_day = (crosses && day >= first_day).then_some(day);
                 if let Some(counts) = lock_day.map(|day| self.days.entry(day).or_default()) {
@@ -118,10 +118,10 @@ impl Endings {
                 }
                 if to < from
                     && from >= MILDEST_RESTRICTION
-                    && (lock_day.is_some() || !services.references(subject)?.is_empty())
+                    && (lock_day.is_some() || !context.references(subject)?.is_empty())
                 {
                     let number = entry.number;
-                    self.judge(services, Lifted { number, subject, measure: from, at, lock_day })?;
+                    self.judge(context, Lifted { number, subject, measure: from, at, lock_day })?;
                 }
                 return Ok(());
             }
@@ -132,11 +132,11 @@ impl Endings {
             _ => return Ok(()),
         };
         let undecided = self.undecided.remove(&changed).unwrap_or_default();
-        undecided.into_iter().try_for_each(|lifted| self.judge(services, lifted))
+        undecided.into_iter().try_for_each(|lifted| self.judge(context, lifted))
     }
 
-    fn judge(&mut self, services: &Services, lifted: Lifted) -> Result<(), LedgerError> {
-        match services.verdict(&lifted)? {
+    fn judge(&mut self, context: &ReadContext, lifted: Lifted) -> Result<(), LedgerError> {
+        match context.verdict(&lifted)? {
             Verdict::Justified => {}
             Verdict::Undecided if self.undecided.len() >= MAX_KEPT => self.overflow(lifted),
             Verdict::Undecided => self.undecided.entry(lifted.subject).or_default().push(lifted),
@@ -144,7 +144,7 @@ impl Endings {
                 if let Some(counts) = lifted.lock_day.and_then(|day| self.days.get_mut(&day)) {
                     counts.lifted_as_wrong += 1;
                 }
-                let customers = services.relieved_customers(&lifted)?;
+                let customers = context.relieved_customers(&lifted)?;
                 self.add(Wrongful { lifted, ending, customers }, corrected_at);
             }
         }
@@ -173,7 +173,7 @@ impl Endings {
     }
 }
 
-impl Services {
+impl ReadContext {
     /// Whether a measure rested on a mistake, by what is known now. Blocks.
     fn verdict(&self, lifted: &Lifted) -> Result<Verdict, LedgerError> {
         let &Lifted { subject, measure: from, at, .. } = lifted;

@@ -12,7 +12,7 @@ use tokio::sync::{Mutex, OwnedMutexGuard};
 use tonic::Status;
 
 use super::super::journal_stream::last_recorded_before;
-use super::super::{CALLS, Services, read_store_in, turn};
+use super::super::{CALLS, CaseworkService, ReadContext, read_store_in, turn};
 use crate::access::Caller;
 
 /// How far back summaries of the journal reach.
@@ -34,7 +34,7 @@ pub(super) enum Progress {
 /// State that is derived from a log in the store.
 pub(super) trait Summary: Default + Send + 'static {
     /// Reads at most [`ROWS_PER_STEP`] further entries. Blocks.
-    fn step(&mut self, services: &Services) -> Result<Progress, LedgerError>;
+    fn step(&mut self, context: &ReadContext) -> Result<Progress, LedgerError>;
 }
 
 /// A summary and its background task.
@@ -54,20 +54,20 @@ impl<S: Summary> Follower<S> {
     /// Locks the summary. Unless it is far behind, it covers all commits before this call.
     pub(super) async fn read(
         &self,
-        services: &Services,
+        context: &ReadContext,
     ) -> Result<(OwnedMutexGuard<S>, Progress), Status> {
         Caller::require()?;
         self.started.call_once(|| {
-            tokio::spawn(follow(self.summary.clone(), services.clone()));
+            tokio::spawn(follow(self.summary.clone(), context.clone()));
         });
-        advance(&self.summary, services, MAX_STEPS_PER_CALL).await
+        advance(&self.summary, context, MAX_STEPS_PER_CALL).await
     }
 }
 
-async fn follow<S: Summary>(summary: Arc<Mutex<S>>, services: Services) {
+async fn follow<S: Summary>(summary: Arc<Mutex<S>>, context: ReadContext) {
     let run = async {
         // After a fault, which is logged, calls continue on their own.
-        while let Ok((guard, progress)) = advance(&summary, &services, 1).await {
+        while let Ok((guard, progress)) = advance(&summary, &context, 1).await {
             drop(guard);
             if progress == Progress::CaughtUp {
                 tokio::time::sleep(POLL_INTERVAL).await;
@@ -76,20 +76,20 @@ async fn follow<S: Summary>(summary: Arc<Mutex<S>>, services: Services) {
     };
     tokio::select! {
         () = run => {}
-        () = services.shutdown.begun() => {}
+        () = context.shutdown.begun() => {}
     }
 }
 
 async fn advance<S: Summary>(
     summary: &Arc<Mutex<S>>,
-    services: &Services,
+    context: &ReadContext,
     steps: usize,
 ) -> Result<(OwnedMutexGuard<S>, Progress), Status> {
-    let (mut guard, services) = (summary.clone().lock_owned().await, services.clone());
+    let (mut guard, context) = (summary.clone().lock_owned().await, context.clone());
     read_store_in(turn(&CALLS).await, move || {
         for _ in 0..steps {
             // A step that failed halfway would count its entries twice.
-            let progress = guard.step(&services).inspect_err(|_| *guard = S::default())?;
+            let progress = guard.step(&context).inspect_err(|_| *guard = S::default())?;
             if progress == Progress::CaughtUp {
                 return Ok((guard, progress));
             }
@@ -114,31 +114,33 @@ impl JournalCursor {
     /// Reads the next entries. Blocks.
     pub(super) fn next(
         &mut self,
-        services: &Services,
+        context: &ReadContext,
         filter: EntryFilter,
     ) -> Result<(Vec<JournalEntry>, Progress), LedgerError> {
-        let end = *services.writer.watch_journal().borrow();
+        let end = *context.writer.watch_journal().borrow();
         let last = match self.last {
             Some(last) => last,
-            None => last_recorded_before(&services.store, services.now().minus(WINDOW), end)?,
+            None => last_recorded_before(&context.store, context.now().minus(WINDOW), end)?,
         };
         // Trimmed entries are older than any summary reaches.
-        let page = read_retained_journal(&services.store, last + 1, ROWS_PER_STEP, filter)?;
+        let page = read_retained_journal(&context.store, last + 1, ROWS_PER_STEP, filter)?;
         self.last = Some(last.max(page.through));
         let is_behind = last < page.through && page.through < end;
         Ok((page.entries, if is_behind { Progress::Behind } else { Progress::CaughtUp }))
     }
 }
 
-impl Services {
+impl CaseworkService {
+    /// The start of a day in the node's time zone.
+    pub(super) fn start_of(&self, day: Date) -> Option<Time> {
+        Time::from_micros(day.to_zoned(self.time_zone.clone()).ok()?.timestamp().as_microsecond())
+    }
+}
+
+impl ReadContext {
     /// The date in the node's time zone.
     pub(super) fn date_of(&self, at: Time) -> Date {
         let at = Timestamp::from_microsecond(at.micros()).unwrap_or(Timestamp::MAX);
         self.time_zone.to_datetime(at).date()
-    }
-
-    /// The start of a day in the node's time zone.
-    pub(super) fn start_of(&self, day: Date) -> Option<Time> {
-        Time::from_micros(day.to_zoned(self.time_zone.clone()).ok()?.timestamp().as_microsecond())
     }
 }

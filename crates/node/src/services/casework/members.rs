@@ -17,7 +17,7 @@ use jiff::civil::Date;
 use tonic::Status;
 
 use super::super::journal_stream::last_recorded_before;
-use super::super::{Services, read_store};
+use super::super::{CaseworkService, ReadContext, read_store};
 use super::follower::{JournalCursor, Progress, Summary, WINDOW};
 
 /// A flag can be journaled before its own time if its issuer's clock is ahead.
@@ -52,16 +52,16 @@ struct RecallScan {
 }
 
 impl Summary for MemberTally {
-    fn step(&mut self, services: &Services) -> Result<Progress, LedgerError> {
+    fn step(&mut self, context: &ReadContext) -> Result<Progress, LedgerError> {
         if let Some(recall) = self.recalls.pop_front() {
-            self.scan_recall(services, recall)?;
+            self.scan_recall(context, recall)?;
             return Ok(Progress::Behind);
         }
-        let (entries, progress) = self.cursor.next(services, EntryFilter::All)?;
+        let (entries, progress) = self.cursor.next(context, EntryFilter::All)?;
         for entry in &entries {
-            self.read(services, entry)?;
+            self.read(context, entry)?;
         }
-        let first_day = services.date_of(services.now().minus(WINDOW));
+        let first_day = context.date_of(context.now().minus(WINDOW));
         while self.counts.first_key_value().is_some_and(|((day, _), _)| *day < first_day) {
             self.counts.pop_first();
         }
@@ -74,21 +74,21 @@ impl MemberTally {
         self.counts.entry((day, member)).or_default()
     }
 
-    fn read(&mut self, services: &Services, entry: &JournalEntry) -> Result<(), LedgerError> {
+    fn read(&mut self, context: &ReadContext, entry: &JournalEntry) -> Result<(), LedgerError> {
         let JournalEvent::Statement { kind, id, subject, feed, sequence, place } = entry.event
         else {
             return Ok(());
         };
-        let day = services.date_of(entry.recorded_at);
+        let day = context.date_of(entry.recorded_at);
         match kind {
             "flag" => self.of(day, feed.member).flags += 1,
             "withdraw" | "dispute" | "resolve" => {
-                self.count_reaction(services, &services.evidence_around(id, subject)?, id, day);
+                self.count_reaction(context, &context.evidence_around(id, subject)?, id, day);
             }
             "recall" => {
                 let place = (feed, sequence, place.index);
-                let Some((from, time)) = services.recall_of_mistakes(place)? else { return Ok(()) };
-                let before = last_recorded_before(&services.store, from, entry.number)?;
+                let Some((from, time)) = context.recall_of_mistakes(place)? else { return Ok(()) };
+                let before = last_recorded_before(&context.store, from, entry.number)?;
                 let (cursor, end) = (JournalCursor::after(before), entry.number);
                 self.recalls.push_back(RecallScan { cursor, end, day, member: feed.member, time });
             }
@@ -100,7 +100,7 @@ impl MemberTally {
     /// Counts a withdrawal, dispute or answer for the issuer of its flag, if it took effect.
     fn count_reaction(
         &mut self,
-        services: &Services,
+        context: &ReadContext,
         known: &SubjectEvidence,
         id: StatementId,
         day: Date,
@@ -108,11 +108,11 @@ impl MemberTally {
         let Some(placed) = known.statements.iter().find(|it| it.id == id) else { return };
         let target = placed.statement.target();
         let Some(index) = known.ids.flags.iter().position(|it| Some(*it) == target) else { return };
-        let (position, charters) = (placed.position, services.charters.now());
+        let (position, charters) = (placed.position, context.charters.now());
         let disputes = Disputes::new(charters.policies(), &known.evidence);
         let counts = self.of(day, known.evidence.flags[index].position.member);
         if matches!(placed.statement, Statement::Withdraw(_)) {
-            let taken_back = services.taken_back(known)[index];
+            let taken_back = context.taken_back(known)[index];
             counts.mistakes +=
                 u64::from(taken_back == Some((position.time, v1::EndedBecause::Mistake)));
         }
@@ -125,16 +125,16 @@ impl MemberTally {
 
     fn scan_recall(
         &mut self,
-        services: &Services,
+        context: &ReadContext,
         mut scan: RecallScan,
     ) -> Result<(), LedgerError> {
-        let (entries, progress) = scan.cursor.next(services, EntryFilter::All)?;
+        let (entries, progress) = scan.cursor.next(context, EntryFilter::All)?;
         for entry in entries.iter().filter(|entry| entry.number < scan.end) {
             if let JournalEvent::Statement { kind: "flag", id, subject, feed, .. } = entry.event
                 && feed.member == scan.member
             {
-                let known = services.evidence_around(id, subject)?;
-                let mut flags = known.ids.flags.iter().zip(services.taken_back(&known));
+                let known = context.evidence_around(id, subject)?;
+                let mut flags = known.ids.flags.iter().zip(context.taken_back(&known));
                 let recalled = (&id, Some((scan.time, v1::EndedBecause::Mistake)));
                 self.of(scan.day, scan.member).mistakes +=
                     u64::from(flags.any(|it| it == recalled));
@@ -147,7 +147,7 @@ impl MemberTally {
     }
 }
 
-impl Services {
+impl CaseworkService {
     pub(super) async fn member_records(&self) -> Result<v1::ListMembersResponse, Status> {
         let store = self.store.clone();
         let start = read_store(move || {
@@ -176,7 +176,9 @@ impl Services {
             counting: progress == Progress::Behind,
         })
     }
+}
 
+impl ReadContext {
     /// The evidence on a statement's subject; empty if that is unknown.
     fn evidence_around(
         &self,

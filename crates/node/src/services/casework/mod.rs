@@ -8,6 +8,8 @@ mod follower;
 mod members;
 mod overview;
 
+use std::sync::Arc;
+
 use interlock_wire::v1;
 use interlock_wire::v1::casework_server::Casework;
 use tonic::{Request as Call, Response};
@@ -16,7 +18,7 @@ use self::audit_index::AuditIndex;
 use self::endings::Endings;
 use self::follower::Follower;
 use self::members::MemberTally;
-use super::{Reply, Services, person};
+use super::{ReadContext, Reply, WriteContext, deref_to_read_context, person};
 use crate::access::Caller;
 use crate::storage::lookup_log::RequiredField;
 
@@ -30,8 +32,19 @@ pub(crate) struct Summaries {
     marking: tokio::sync::Mutex<()>,
 }
 
+/// The `Casework` service.
+#[derive(Clone)]
+pub(crate) struct CaseworkService {
+    pub read: ReadContext,
+    pub write: WriteContext,
+    /// In-memory summaries of the journal and the audit log.
+    pub summaries: Arc<Summaries>,
+}
+
+deref_to_read_context!(CaseworkService);
+
 #[tonic::async_trait]
-impl Casework for Services {
+impl Casework for CaseworkService {
     async fn get_caller(&self, _: Call<v1::GetCallerRequest>) -> Reply<v1::GetCallerResponse> {
         let (caller, charters) = (Caller::require()?, self.charters.now());
         let members = charters.newest().members.iter();
@@ -74,7 +87,7 @@ impl Casework for Services {
         &self,
         call: Call<v1::MarkRemediedRequest>,
     ) -> Reply<v1::MarkRemediedResponse> {
-        self.record_remedy(call.get_ref(), &person::origin(&call)?).await?;
+        self.record_remedy(call.get_ref(), person::origin(&call)?).await?;
         Ok(Response::new(v1::MarkRemediedResponse {}))
     }
 

@@ -9,7 +9,8 @@ use interlock_wire::{ErrorReason, Violations, refusal, refusal_for_now, timestam
 use tonic::Status;
 
 use super::super::person::{self, Origin};
-use super::super::{Services, read_store, responses, shutting_down};
+use super::super::write::{AuditEntry, AuditedChange};
+use super::super::{CaseworkService, read_store, responses, shutting_down};
 use super::audit_index::{REMEDIED, remedy_detail};
 use super::endings::{DAYS, Lifted, Wrongful};
 use super::follower::{Progress, WINDOW};
@@ -22,7 +23,7 @@ const MAX_WRONGFUL_LISTED: usize = 50;
 /// When to retry a mark while the node is still reading its journal.
 const COUNTING_RETRY: Duration = Duration::from_secs(1);
 
-impl Services {
+impl CaseworkService {
     pub(super) async fn overview(&self) -> Result<v1::GetOverviewResponse, Status> {
         let this = self.clone();
         let mut overview = read_store(move || this.dispute_counts_by_issuer()).await?;
@@ -81,18 +82,19 @@ impl Services {
     pub(super) async fn record_remedy(
         &self,
         request: &v1::MarkRemediedRequest,
-        origin: &Origin,
+        origin: Origin,
     ) -> Result<(), Status> {
         let mut violations = Violations::default();
-        let person = person::required(&request.by, &request.why, origin, &mut violations);
+        let person = person::required(&request.by, &request.why, &origin, &mut violations);
         let person = violations.finish(person)?;
         let (this, id) = (self.clone(), request.id);
         // On its own task, so that the lock outlives a caller who disconnects.
-        let mark = Caller::require()?.scope(async move { this.mark_once(id, person).await });
+        let mark =
+            Caller::require()?.scope(async move { this.mark_once(id, &origin, person).await });
         tokio::spawn(mark).await.map_err(|_| shutting_down())?
     }
 
-    async fn mark_once(&self, id: u64, person: Actor) -> Result<(), Status> {
+    async fn mark_once(&self, id: u64, origin: &Origin, person: Actor) -> Result<(), Status> {
         let _marking = self.summaries.marking.lock().await;
         let (endings, of_journal) = self.summaries.endings.read(self).await?;
         let start = self.now().minus(WINDOW);
@@ -113,7 +115,8 @@ impl Services {
         }
         drop(audit);
         let detail = remedy_detail(measure, at);
-        person::audit(&self.writer, person, REMEDIED, Some(subject), detail).await
+        let entry = AuditEntry { person, act: REMEDIED, subject: Some(subject), detail };
+        self.write.submit(origin, AuditedChange(entry, None)).await
     }
 }
 

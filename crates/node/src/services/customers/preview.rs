@@ -9,7 +9,7 @@ use interlock_engine::replica::CustomerDraft;
 use interlock_record::SubjectTag;
 use interlock_wire::v1;
 
-use super::super::Services;
+use super::super::CustomersService;
 use super::super::borrower::{Borrower, Timing};
 
 /// A valid customer of a request.
@@ -20,7 +20,7 @@ pub(super) struct NewCustomer {
     pub borrower: Borrower,
 }
 
-impl Services {
+impl CustomersService {
     /// Completes `add`, which has the refusals. Blocks.
     pub(super) fn preview_customer_changes(
         &self,

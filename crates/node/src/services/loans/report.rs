@@ -5,7 +5,7 @@ use interlock_engine::replica::LoanReport;
 use interlock_record::{MAX_CASE_REF_BYTES, MAX_RULE_VERSION_BYTES, Time};
 use interlock_wire::{Violations, v1};
 
-use super::super::Services;
+use super::super::LoansService;
 use super::super::borrower::{Resolver, Usage};
 use super::super::diagnostics::Gap;
 use super::super::requests::{Validated, event_time, free_text, measure, non_empty};
@@ -13,7 +13,7 @@ use super::super::requests::{Validated, event_time, free_text, measure, non_empt
 /// More days than this are a date or an amount in the wrong field.
 const MAX_DAYS_OVERDUE: u32 = 36_500;
 
-impl Services {
+impl LoansService {
     /// The report at `index` of a request, and what the node cannot know about its borrower.
     pub(super) fn read_report(
         &self,

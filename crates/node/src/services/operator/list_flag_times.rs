@@ -12,7 +12,7 @@ use tokio_stream::Stream;
 use tonic::Status;
 
 use super::super::journal_stream::{MessageSender, stream};
-use super::super::{Services, SubjectScan, read_for_stream, shutting_down};
+use super::super::{ReadContext, SubjectScan, read_for_stream, shutting_down};
 
 /// How many messages are queued for a client.
 const MAX_WAITING: usize = 4;
@@ -23,20 +23,20 @@ const MAX_FLAGS: usize = 1_000;
 
 /// The issuers, then every flag.
 pub(super) fn list_flag_times(
-    services: &Services,
+    context: &ReadContext,
     issuers: Vec<v1::Issuer>,
 ) -> impl Stream<Item = Result<v1::ListFlagTimesResponse, Status>> + Send + use<> {
-    let services = services.clone();
+    let context = context.clone();
     stream(MAX_WAITING, async move |sender| {
         tokio::select! {
-            sent = send_flags(&services, issuers, &sender) => sent.err(),
-            () = services.shutdown.begun() => Some(shutting_down()),
+            sent = send_flags(&context, issuers, &sender) => sent.err(),
+            () = context.shutdown.begun() => Some(shutting_down()),
         }
     })
 }
 
 async fn send_flags(
-    services: &Services,
+    context: &ReadContext,
     issuers: Vec<v1::Issuer>,
     sender: &MessageSender<v1::ListFlagTimesResponse>,
 ) -> Result<(), Status> {
@@ -44,9 +44,9 @@ async fn send_flags(
     if sender.send(Ok(first)).await.is_err() {
         return Ok(());
     }
-    let mut scan = SubjectScan::new(&services.store, Column::Evidence, SUBJECTS_AT_ONCE);
+    let mut scan = SubjectScan::new(&context.store, Column::Evidence, SUBJECTS_AT_ONCE);
     loop {
-        let (store, charters) = (services.store.clone(), services.charters.now());
+        let (store, charters) = (context.store.clone(), context.charters.now());
         let flags;
         (scan, flags) = read_for_stream(move || {
             let rows = scan.next()?;

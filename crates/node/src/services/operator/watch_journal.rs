@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use tokio_stream::Stream;
 use tonic::Status;
 
-use super::super::Services;
+use super::super::ReadContext;
 use super::super::journal_stream::{
     Cursor, Heartbeat, JournalRange, MAX_WAITING, check_resumable, check_retained, floor,
     last_before, send_journal_pages, stream,
@@ -24,20 +24,20 @@ use super::super::{read_for_stream, requests};
 /// # Errors
 /// For a cursor that the client cannot go on from.
 pub(super) async fn watch_journal(
-    services: &Services,
+    context: &ReadContext,
     request: v1::WatchJournalRequest,
 ) -> Result<impl Stream<Item = Result<v1::WatchJournalResponse, Status>> + Send + use<>, Status> {
-    let end = *services.writer.watch_journal().borrow();
+    let end = *context.writer.watch_journal().borrow();
     let mut violations = Violations::default();
     let since = requests::optional_time("since", request.since.as_ref(), &mut violations);
     let since = violations.finish(since)?;
     let after = match (request.cursor.as_str(), since) {
         ("", None) => 0,
-        ("", Some(since)) => last_before(services, since).await?,
-        (cursor, _) => Cursor::read(cursor, &services.store, end)?.number,
+        ("", Some(since)) => last_before(context, since).await?,
+        (cursor, _) => Cursor::read(cursor, &context.store, end)?.number,
     };
     let skipped = if request.latest == 0 { 0 } else { end.saturating_sub(request.latest.into()) };
-    let floor = floor(services).await?;
+    let floor = floor(context).await?;
     if skipped < floor.through {
         match (request.cursor.as_str(), since) {
             ("", None) => {}
@@ -54,40 +54,40 @@ pub(super) async fn watch_journal(
         EntryFilter::Changes
     };
     let range = JournalRange { after, entries, through: request.until_now.then_some(end) };
-    let services = services.clone();
+    let context = context.clone();
     Ok(stream(MAX_WAITING, async move |sender| {
         let messages = |page: Arc<JournalPage>| {
-            let (services, kinds) = (services.clone(), kinds.clone());
+            let (context, kinds) = (context.clone(), kinds.clone());
             read_for_stream(move || {
                 let is_wanted =
                     |entry: &&JournalEntry| kinds.is_empty() || kinds.contains(&entry.event.name());
                 page.entries
                     .iter()
                     .filter(is_wanted)
-                    .map(|entry| message(&services, entry))
+                    .map(|entry| message(&context, entry))
                     .collect()
             })
         };
-        let heartbeat = Heartbeat { verdict: services.readiness.verdict(), message: |_, _| None };
-        send_journal_pages(&services, range, &sender, messages, heartbeat).await
+        let heartbeat = Heartbeat { verdict: context.readiness.verdict(), message: |_, _| None };
+        send_journal_pages(&context, range, &sender, messages, heartbeat).await
     }))
 }
 
 /// An entry without the names of other lenders where someone applied. Blocks.
 fn message(
-    services: &Services,
+    context: &ReadContext,
     entry: &JournalEntry,
 ) -> Result<v1::WatchJournalResponse, LedgerError> {
     let mut detail = detail(&entry.event);
     if let JournalEvent::Statement { feed, .. } = &entry.event
-        && feed.member != services.me
-        && event_names_lender(&services.store, &entry.event)?
+        && feed.member != context.me
+        && event_names_lender(&context.store, &entry.event)?
     {
         detail["feed"] = json!("");
         detail["sequence"] = json!(0);
     }
     Ok(v1::WatchJournalResponse {
-        cursor: Cursor::new(&services.store, entry.number).to_string(),
+        cursor: Cursor::new(&context.store, entry.number).to_string(),
         number: entry.number,
         recorded_at: Some(timestamp(entry.recorded_at)),
         kind: entry.event.name(),

@@ -13,7 +13,7 @@ use interlock_wire::{timestamp, v1};
 use prost_types::Timestamp;
 
 use super::super::borrower::{PersonDecision, PersonEvidence};
-use super::super::{Services, responses};
+use super::super::{ReadContext, responses};
 
 /// How long the result of a dispute is shown.
 const RESULT_SHOWN_FOR: Span = Span::from_days(90);
@@ -21,7 +21,7 @@ const MAX_DISPUTES: usize = 32;
 const MAX_DISPUTABLE_FLAGS: usize = 1_000;
 const MICROS_PER_DAY: i64 = 86_400_000_000;
 
-impl Services {
+impl ReadContext {
     /// The end of the last measure that was more severe than what is applied at `at`.
     pub(super) fn last_ending(
         &self,

@@ -11,10 +11,10 @@ use interlock_wire::{timestamp, v1};
 
 use super::super::borrower::{Borrower, PersonEvidence, Timing};
 use super::super::place_token::token;
-use super::super::{Services, responses};
+use super::super::{ReadContext, responses};
 use super::borrower_part::{ends_protection, explains_start};
 
-impl Services {
+impl ReadContext {
     /// Everything that led to the decision for a person at `at`: the flags under all tags, and the
     /// arithmetic of the deciding one.
     pub(in crate::services) fn explanation(

@@ -6,7 +6,6 @@ use std::sync::{Arc, OnceLock};
 
 use interlock_engine::ledger::{Column, Ledger, LedgerError};
 use interlock_engine::local::Profile;
-use interlock_engine::replica::Input;
 use interlock_record::{SubjectTag, Time};
 use interlock_wire::{Violations, v1};
 use tonic::Status;
@@ -17,7 +16,7 @@ use super::super::borrower::{
 use super::super::cached::{Cached, Source};
 use super::super::requests::Validated;
 use super::super::responses::Detail;
-use super::super::{Cursor, Services, responses};
+use super::super::{Cursor, ReadContext, responses};
 use crate::writer::Freshness;
 
 /// The node's state just before a look-up reads the store. Look-ups that have all arrived by then
@@ -33,9 +32,9 @@ pub(super) struct ReadPoint {
 }
 
 impl ReadPoint {
-    fn now(services: &Services) -> Self {
-        let cursor = Cursor::new(&services.store, *services.writer.watch_journal().borrow());
-        let (at, fresh, brief) = services.brief_freshness();
+    fn now(context: &ReadContext) -> Self {
+        let cursor = Cursor::new(&context.store, *context.writer.watch_journal().borrow());
+        let (at, fresh, brief) = context.brief_freshness();
         Self { cursor, cursor_text: OnceLock::new(), at, fresh, brief }
     }
 
@@ -106,7 +105,7 @@ fn subject_decisions(answers: Vec<v1::ApplicantDecision>) -> Vec<v1::SubjectDeci
     joined.unwrap_or_default()
 }
 
-impl Services {
+impl ReadContext {
     /// Answers one question, which came as a call of its own or in a stream.
     pub(super) async fn answer_lookup(
         &self,
@@ -158,7 +157,7 @@ impl Services {
         profile.has_unreadable_document = person.has_unreadable_document;
         let (answer, unqueued) = self.decide_applicant(person, profile, form, at);
         for subject in unqueued {
-            self.writer.try_submit(Input::LookedUp(subject));
+            self.writer.note_lookup(subject);
         }
         answer
     }

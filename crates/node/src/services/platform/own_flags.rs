@@ -16,7 +16,7 @@ use interlock_wire::v1;
 
 use super::super::borrower::Borrower;
 use super::super::place_token::token;
-use super::super::{Services, decode_row};
+use super::super::{PlatformService, ReadContext, decode_row};
 
 /// How many statements a search for a case number reads at once: half a second.
 const STATEMENTS_SEARCHED: u64 = 200_000;
@@ -46,7 +46,7 @@ pub(super) struct OwnFlags {
     pub before: Option<Position>,
 }
 
-impl Services {
+impl PlatformService {
     /// Flags of this node's member, the latest first.
     pub(super) fn own_flags(&self, asked: &OwnFlags) -> Result<v1::ListFlagsResponse, LedgerError> {
         let charters = self.charters.now();
@@ -132,6 +132,36 @@ impl Services {
         Ok(())
     }
 
+    /// The accounts of all flags on a subject, with this member's case numbers.
+    fn accounts(
+        &self,
+        subject: SubjectTag,
+        known: &SubjectEvidence,
+    ) -> Result<Vec<v1::FlagAccount>, LedgerError> {
+        let (mut accounts, _) = self.flag_accounts(known, self.now());
+        self.show_cases(subject, &mut accounts)?;
+        Ok(accounts)
+    }
+
+    fn is_wanted(&self, asked: &OwnFlags, flag: &Flag) -> bool {
+        asked.case.as_ref().is_none_or(|case| is_case(flag, self.me, Some(case)))
+    }
+
+    /// The feeds whose flags are listed: this node's own, unless it has ended. A trustee has no flags
+    /// of its own, and takes back those of the member for which it signs.
+    fn listed_feeds(&self, charters: &Charters, all: bool) -> Vec<FeedId> {
+        let Some(member) = charters.newest().members.get(&self.me) else { return Vec::new() };
+        let own = member.feeds.get(&self.feed.number);
+        let all = all || own.is_some_and(|feed| feed.trustee.is_some());
+        let listed = member
+            .feeds
+            .iter()
+            .filter(|(number, feed)| all || (**number == self.feed.number && feed.last.is_none()));
+        listed.map(|(number, _)| FeedId { member: self.me, number: *number }).collect()
+    }
+}
+
+impl ReadContext {
     /// These flags, as far as this member has raised them.
     pub(in crate::services) fn flags_by_id(
         &self,
@@ -169,34 +199,6 @@ impl Services {
             accounts.has_cases = true;
         }
         Ok(found.map(|index| &accounts.flags[index]))
-    }
-
-    /// The accounts of all flags on a subject, with this member's case numbers.
-    fn accounts(
-        &self,
-        subject: SubjectTag,
-        known: &SubjectEvidence,
-    ) -> Result<Vec<v1::FlagAccount>, LedgerError> {
-        let (mut accounts, _) = self.flag_accounts(known, self.now());
-        self.show_cases(subject, &mut accounts)?;
-        Ok(accounts)
-    }
-
-    fn is_wanted(&self, asked: &OwnFlags, flag: &Flag) -> bool {
-        asked.case.as_ref().is_none_or(|case| is_case(flag, self.me, Some(case)))
-    }
-
-    /// The feeds whose flags are listed: this node's own, unless it has ended. A trustee has no flags
-    /// of its own, and takes back those of the member for which it signs.
-    fn listed_feeds(&self, charters: &Charters, all: bool) -> Vec<FeedId> {
-        let Some(member) = charters.newest().members.get(&self.me) else { return Vec::new() };
-        let own = member.feeds.get(&self.feed.number);
-        let all = all || own.is_some_and(|feed| feed.trustee.is_some());
-        let listed = member
-            .feeds
-            .iter()
-            .filter(|(number, feed)| all || (**number == self.feed.number && feed.last.is_none()));
-        listed.map(|(number, _)| FeedId { member: self.me, number: *number }).collect()
     }
 }
 

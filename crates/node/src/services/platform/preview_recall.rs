@@ -11,32 +11,32 @@ use tokio_stream::Stream;
 use tonic::Status;
 
 use super::super::journal_stream::{MAX_WAITING, MessageSender, stream};
-use super::super::{Services, read_for_stream, responses};
+use super::super::{ReadContext, read_for_stream, responses};
 use crate::access::Caller;
 
 type Message = v1::PreviewRecallResponse;
 
 /// The messages for a client.
 pub(super) fn preview(
-    services: &Services,
+    context: &ReadContext,
     caller: &Caller,
     recall: Recall,
 ) -> impl Stream<Item = Result<Message, Status>> + Send + use<> {
-    let (services, shows_measures) = (services.clone(), caller.may_look_up());
+    let (context, shows_measures) = (context.clone(), caller.may_look_up());
     stream(MAX_WAITING, async move |sender| {
-        send(&services, (recall, shows_measures), &sender).await.err()
+        send(&context, (recall, shows_measures), &sender).await.err()
     })
 }
 
 async fn send(
-    services: &Services,
+    context: &ReadContext,
     (recall, shows_measures): (Recall, bool),
     sender: &MessageSender<Message>,
 ) -> Result<(), Status> {
     let (mut summary, mut changes) = (v1::RecallSummary::default(), BTreeMap::new());
     let (mut from, mut seen) = (Vec::new(), BTreeSet::new());
     loop {
-        let (this, recall) = (services.clone(), recall.clone());
+        let (this, recall) = (context.clone(), recall.clone());
         let part;
         (part, seen) = read_for_stream(move || {
             let charters = this.charters.now();
@@ -74,7 +74,7 @@ async fn send(
     Ok(())
 }
 
-impl Services {
+impl ReadContext {
     /// What raises a flag again.
     fn again(&self, id: StatementId, flag: &Flag) -> Result<v1::FlagDraft, LedgerError> {
         let signed = flag.case_ref.clone().unwrap_or_default();

@@ -15,12 +15,12 @@ use tonic::{Response, Status};
 
 use super::super::borrower::{Borrower, Names, Resolver, Usage};
 use super::super::requests::Draft;
-use super::super::{Reply, Services, no_randomness, person, read_store};
+use super::super::{PlatformService, ReadContext, Reply, no_randomness, person, read_store};
 use crate::system::clock::random;
 
 const VICTIM: Reason = Reason::IdentityTheftVictim;
 
-impl Services {
+impl PlatformService {
     pub(super) async fn set_protection(
         &self,
         mut request: v1::ProtectRequest,
@@ -29,12 +29,12 @@ impl Services {
         let (resolver, _, drafts) = self.protection(&mut request).await?;
         let person = Some(person::or_account(&request.by, &request.why, origin)?);
         let key = std::mem::take(&mut request.idempotency_key);
-        let request = resolver.idempotency("Protect", key, &request);
+        let request = resolver.idempotency(origin.method.name(), key, &request);
         if !drafts.is_empty() {
-            return self.publish_drafts(request, drafts, person).await;
+            return self.write.publish_drafts(origin, request, drafts, person).await;
         }
         // A retry finds nothing left to withdraw, and gets the statements of the first call.
-        let earlier = self.publish_some(request, drafts, person).await?;
+        let earlier = self.write.publish_some(origin, request, drafts, person).await?;
         if let Some(earlier) = earlier.filter(|it| !it.statements.is_empty()) {
             let withdrawn = v1::StatementOutcome {
                 effect: v1::StatementEffect::InEffect.into(),
@@ -52,7 +52,9 @@ impl Services {
         }
         Err(no_marker())
     }
+}
 
+impl ReadContext {
     /// Validates a request, and returns its borrower and the statements to write.
     pub(in crate::services) async fn protection(
         &self,

@@ -12,7 +12,7 @@ use tokio_stream::Stream;
 use tonic::{Status, Streaming};
 use tonic_types::StatusExt as _;
 
-use super::super::{Services, shutting_down};
+use super::super::{ReadContext, shutting_down};
 use super::lookup::ReadPoint;
 use crate::access::{Caller, take_call};
 
@@ -28,7 +28,7 @@ type Answering = Pin<Box<dyn Future<Output = v1::StreamLookupResponse> + Send>>;
 
 /// The answers to the questions of one stream, as they are ready.
 pub(super) struct LookupAnswers {
-    services: Services,
+    context: ReadContext,
     /// Whose rate each question counts towards.
     caller: Caller,
     /// None: the client has no more questions.
@@ -45,39 +45,39 @@ pub(super) struct LookupAnswers {
 impl LookupAnswers {
     /// Answers questions on behalf of `caller`.
     pub(super) fn new(
-        services: &Services,
+        context: &ReadContext,
         caller: Caller,
         questions: Streaming<v1::StreamLookupRequest>,
     ) -> Self {
         Self {
-            services: services.clone(),
+            context: context.clone(),
             caller,
             questions: Some(questions),
             group: VecDeque::new(),
             point: Arc::default(),
             must_flush: false,
             in_flight: JoinSet::new(),
-            shutdown: Box::pin(services.shutdown.begun()),
+            shutdown: Box::pin(context.shutdown.begun()),
         }
     }
 
     fn answer(&self, v1::StreamLookupRequest { id, lookup }: v1::StreamLookupRequest) -> Answering {
-        let (services, caller, point) =
-            (self.services.clone(), self.caller.clone(), self.point.clone());
+        let (context, caller, point) =
+            (self.context.clone(), self.caller.clone(), self.point.clone());
         Box::pin(caller.clone().scope(async move {
             let admitted = caller.token().map_or(Ok(()), |token| take_call(token));
-            let _overdue = match services.cluster.as_ref().filter(|_| admitted.is_ok()) {
+            let _overdue = match context.cluster.as_ref().filter(|_| admitted.is_ok()) {
                 Some(cluster) => Some(cluster.before_read().await),
                 None => None,
             };
             let answer = match admitted.and_then(|()| Caller::check_revoked()) {
-                Ok(()) => services.answer_lookup(lookup.unwrap_or_default(), &point).await,
+                Ok(()) => context.answer_lookup(lookup.unwrap_or_default(), &point).await,
                 Err(refused) => Err(refused),
             };
             match answer {
                 Ok(answer) => v1::StreamLookupResponse { id, answer: Some(answer), refused: None },
                 Err(status) => {
-                    let cluster = services.cluster.as_ref();
+                    let cluster = context.cluster.as_ref();
                     let status =
                         cluster.and_then(|it| it.correct_refusal(&status)).unwrap_or(status);
                     v1::StreamLookupResponse { id, answer: None, refused: Some(refused(&status)) }

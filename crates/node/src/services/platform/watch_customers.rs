@@ -7,20 +7,20 @@ use interlock_engine::replica::{JournalEvent, JournalPage, LocalEvent};
 use interlock_record::{Measure, SubjectTag};
 use interlock_wire::v1;
 
-use super::super::Services;
+use super::super::ReadContext;
 use super::watch_decisions::{Filter, applied_event, decision_event, entry_event};
 
 /// The decisions on these customers that pass the filter. What was never decided, or is over, is left out.
 pub(super) fn customers_state(
-    services: &Services,
+    context: &ReadContext,
     filter: &Filter,
     rows: &[Row],
 ) -> Result<Vec<v1::SubjectDecision>, LedgerError> {
-    let at = services.now();
+    let at = context.now();
     let mut state = Vec::new();
     for (key, _) in rows {
         let Some(reference) = reference_of_key(key) else { continue };
-        let (customer, mut decisions) = services.customer_decision(reference, at)?;
+        let (customer, mut decisions) = context.customer_decision(reference, at)?;
         decisions.retain(|decision| {
             let announced = decision.consortium.as_ref().map_or(0, |it| it.announced);
             let effective = decision.consortium.as_ref().map_or(0, |it| it.effective);
@@ -47,7 +47,7 @@ pub(super) fn measure_of(number: i32) -> Measure {
 /// The events of a page that are about customers, with the numbers of their entries. What to enforce is that of now: an
 /// event that comes late does not bring back what is over.
 pub(super) fn customers_events(
-    services: &Services,
+    context: &ReadContext,
     filter: &Filter,
     page: &JournalPage,
 ) -> Result<Vec<(u64, v1::DecisionEvent)>, LedgerError> {
@@ -82,7 +82,7 @@ pub(super) fn customers_events(
         };
         let Some(event) = event else { continue };
         let subject = SubjectTag::from_slice(&event.subject);
-        let local = subject.map(|subject| services.row::<LocalRow>(subject)).transpose()?;
+        let local = subject.map(|subject| context.row::<LocalRow>(subject)).transpose()?;
         let known = local.flatten().unwrap_or_default().customers;
         let mut references: Vec<String> = match named {
             // It concerns this customer alone.
@@ -93,9 +93,9 @@ pub(super) fn customers_events(
         if references.is_empty() {
             continue;
         }
-        let at = services.now();
+        let at = context.now();
         let customers = references.iter().map(|reference| {
-            services.customer_decision(reference, at).map(|(customer, _)| customer)
+            context.customer_decision(reference, at).map(|(customer, _)| customer)
         });
         let customers = customers.collect::<Result<_, _>>()?;
         events.push((entry.number, v1::DecisionEvent { customers, ..event }));

@@ -21,7 +21,7 @@ use super::super::journal_stream::{
     send_journal, send_journal_pages, stream,
 };
 use super::super::{
-    Services, SubjectScan, decode_row, read_for_stream, requests, responses, shutting_down,
+    ReadContext, SubjectScan, decode_row, read_for_stream, requests, responses, shutting_down,
 };
 
 use super::watch_customers::{customers_events, customers_state};
@@ -63,7 +63,7 @@ impl Filter {
 /// # Errors
 /// For a cursor that the client cannot go on from, or a wrong field.
 pub(super) async fn watch_decisions(
-    services: &Services,
+    context: &ReadContext,
     request: &v1::WatchDecisionsRequest,
     subjects: Vec<Borrower>,
 ) -> Result<impl Stream<Item = Result<Message, Status>> + Send + use<>, Status> {
@@ -80,23 +80,23 @@ pub(super) async fn watch_decisions(
         (BTreeSet::new(), Some(Arc::new(WatchedPeople::new(subjects))))
     };
     let filter = Filter { at_least, subjects, changes, customers, people };
-    let end = *services.writer.watch_journal().borrow();
+    let end = *context.writer.watch_journal().borrow();
     let (start, with_state) = if request.cursor.is_empty() {
         (end, begin != v1::WatchStart::Tail)
     } else {
-        let after = Cursor::read(&request.cursor, &services.store, end)?.number;
-        check_resumable(floor(services).await?, after)?;
+        let after = Cursor::read(&request.cursor, &context.store, end)?.number;
+        check_resumable(floor(context).await?, after)?;
         (after, false)
     };
-    let services = services.clone();
+    let context = context.clone();
     Ok(stream(MAX_WAITING, async move |sender| {
-        send_decisions(&services, Arc::new(filter), start, with_state, &sender).await
+        send_decisions(&context, Arc::new(filter), start, with_state, &sender).await
     }))
 }
 
 /// Returns the status to end the stream with, or `None` once the client has gone.
 async fn send_decisions(
-    services: &Services,
+    context: &ReadContext,
     filter: Arc<Filter>,
     start: u64,
     with_state: bool,
@@ -104,27 +104,27 @@ async fn send_decisions(
 ) -> Option<Status> {
     let (mut start, mut subjects) = (start, 0);
     if with_state && filter.customers {
-        if let Err(ended) = wait_for_records(services, sender).await {
+        if let Err(ended) = wait_for_records(context, sender).await {
             return ended;
         }
-        start = *services.writer.watch_journal().borrow();
+        start = *context.writer.watch_journal().borrow();
     }
-    let verdict = services.readiness.verdict();
+    let verdict = context.readiness.verdict();
     if with_state {
         // The state may include changes after `start`. The client gets them once more as events.
-        match send_state(services, &filter, sender).await {
+        match send_state(context, &filter, sender).await {
             Ok(sent) => subjects = sent,
             Err(status) => return Some(status),
         }
     }
-    let cursor = |number| Cursor::new(&services.store, number).to_string();
+    let cursor = |number| Cursor::new(&context.store, number).to_string();
     let caught_up = |number, subjects, verdict: Verdict| Message {
         kind: Some(v1::watch_decisions_response::Kind::CaughtUp(v1::StateEnd {
             subjects,
             readiness: Some(verdict.into()),
-            loss: services.writer.last_report().loss.as_ref().map(super::super::operator::loss),
+            loss: context.writer.last_report().loss.as_ref().map(super::super::operator::loss),
             outdated_customers: if filter.customers {
-                services.writer.customers_before(services.epoch())
+                context.writer.customers_before(context.epoch())
             } else {
                 0
             },
@@ -143,19 +143,19 @@ async fn send_decisions(
     let changes = JournalRange::after(start, EntryFilter::Changes);
     if filter.customers || filter.people.is_some() {
         let messages = |page: Arc<JournalPage>| {
-            let (this, filter) = (services.clone(), filter.clone());
+            let (this, filter) = (context.clone(), filter.clone());
             let events = read_for_stream(move || match &filter.people {
                 Some(people) => people.events(&this, &filter, &page),
                 None => customers_events(&this, &filter, &page),
             });
             async move { Ok(events.await?.into_iter().map(message).collect()) }
         };
-        return send_journal_pages(services, changes, sender, messages, heartbeat).await;
+        return send_journal_pages(context, changes, sender, messages, heartbeat).await;
     }
     let event = |entry: &JournalEntry| {
         decision_event(entry, &filter).map(|event| message((entry.number, event)))
     };
-    send_journal(services, changes, sender, event, heartbeat).await
+    send_journal(context, changes, sender, event, heartbeat).await
 }
 
 /// Waits until the node has the records that others have, for a limited time. Its store may be new or an old copy, and
@@ -164,13 +164,13 @@ async fn send_decisions(
 /// # Errors
 /// When the stream ends meanwhile, with its status, if there is somebody to read it.
 async fn wait_for_records(
-    services: &Services,
+    context: &ReadContext,
     sender: &MessageSender<Message>,
 ) -> Result<(), Option<Status>> {
     let patience = tokio::time::sleep(CATCH_UP_PATIENCE);
     tokio::pin!(patience);
     loop {
-        let report = services.writer.report().await.map_err(|_| Some(shutting_down()))?;
+        let report = context.writer.report().await.map_err(|_| Some(shutting_down()))?;
         if !report.is_catching_up() {
             return Ok(());
         }
@@ -184,23 +184,23 @@ async fn wait_for_records(
 
 /// Sends every decision that passes the filter, and returns how many there were.
 async fn send_state(
-    services: &Services,
+    context: &ReadContext,
     filter: &Arc<Filter>,
     sender: &MessageSender<Message>,
 ) -> Result<u64, Status> {
     if let Some(people) = filter.people.clone() {
-        let (this, filter) = (services.clone(), filter.clone());
+        let (this, filter) = (context.clone(), filter.clone());
         let decisions = read_for_stream(move || people.state(&this, &filter)).await?;
         return Ok(send_part(decisions, sender).await);
     }
     let mut scan = if filter.customers {
-        SubjectScan::from(&services.store, Column::Local, CUSTOMERS, SUBJECTS_AT_ONCE)
+        SubjectScan::from(&context.store, Column::Local, CUSTOMERS, SUBJECTS_AT_ONCE)
     } else {
-        SubjectScan::new(&services.store, Column::Decisions, SUBJECTS_AT_ONCE)
+        SubjectScan::new(&context.store, Column::Decisions, SUBJECTS_AT_ONCE)
     };
     let mut count = 0;
     loop {
-        let (this, filter) = (services.clone(), filter.clone());
+        let (this, filter) = (context.clone(), filter.clone());
         let decisions;
         (scan, decisions) = read_for_stream(move || {
             let rows = scan.next()?;
@@ -228,12 +228,12 @@ async fn send_part(decisions: Vec<v1::SubjectDecision>, sender: &MessageSender<M
 }
 
 fn wanted_decisions(
-    services: &Services,
+    context: &ReadContext,
     filter: &Filter,
     rows: &[Row],
 ) -> Result<Vec<v1::SubjectDecision>, LedgerError> {
-    let at = services.now();
-    let view = services.own_view();
+    let at = context.now();
+    let view = context.own_view();
     let mut decisions = Vec::new();
     for (key, value) in rows {
         let row = decode_row::<DecisionRow>(value)?;
@@ -241,7 +241,7 @@ fn wanted_decisions(
         else {
             continue;
         };
-        let local = services.row::<LocalRow>(subject)?;
+        let local = context.row::<LocalRow>(subject)?;
         let decision = responses::subject_decision(&view, subject, Some(&row), local.as_ref(), at);
         let apply = measure(u32::try_from(decision.apply).unwrap_or(0));
         let (announced, in_force) = (consortium.announced(at), consortium.in_force(at));
@@ -362,8 +362,8 @@ mod tests {
     use super::super::super::tests::StoppedNode;
     use super::*;
 
-    /// The services of a node that has decided about so many subjects.
-    fn services(directory: &Path, subjects: usize) -> Services {
+    /// The read context of a node that has decided about so many subjects.
+    fn context(directory: &Path, subjects: usize) -> ReadContext {
         let store = Store::open(&directory.join("data"), [1; 8]).expect("it opens");
         let transition = TransitionRow { to: 1, ..TransitionRow::default() };
         let consortium = ScopeRow { transitions: vec![transition], ..ScopeRow::default() };
@@ -376,14 +376,14 @@ mod tests {
         }
         let changes = draft.into_changes();
         store.commit(&changes).expect("it is written");
-        StoppedNode::new(store, directory).services
+        StoppedNode::new(store, directory).handles.read
     }
 
     #[tokio::test]
     async fn every_decision_is_sent_once_and_who_does_not_read_holds_up_no_thread() {
         for subjects in [0, SUBJECTS_AT_ONCE - 1, SUBJECTS_AT_ONCE, SUBJECTS_AT_ONCE + 1] {
             let directory = tempfile::tempdir().expect("a directory");
-            let services = services(directory.path(), subjects);
+            let context = context(directory.path(), subjects);
             let filter = Filter {
                 at_least: Measure::None,
                 subjects: BTreeSet::new(),
@@ -392,7 +392,7 @@ mod tests {
                 people: None,
             };
             let (sender, mut messages) = mpsc::channel(1);
-            let sending = async move { send_state(&services, &Arc::new(filter), &sender).await };
+            let sending = async move { send_state(&context, &Arc::new(filter), &sender).await };
             // There is one thread for all of this.
             let sending = tokio::spawn(sending);
             let mut sent = BTreeSet::new();

@@ -11,7 +11,7 @@ use interlock_engine::replica::{JournalEntry, JournalEvent, JournalPage, LocalEv
 use interlock_record::{Measure, SubjectTag};
 use interlock_wire::v1;
 
-use super::super::Services;
+use super::super::ReadContext;
 use super::super::borrower::{Borrower, Timing};
 use super::watch_customers::measure_of;
 use super::watch_decisions::{Filter, applied_event, decision_event, entry_event};
@@ -46,15 +46,15 @@ impl WatchedPeople {
     /// The decision of each person who has one, or for whom the node cannot tell. Blocks.
     pub(super) fn state(
         &self,
-        services: &Services,
+        context: &ReadContext,
         filter: &Filter,
     ) -> Result<Vec<v1::SubjectDecision>, LedgerError> {
         let mut people = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let mut state = BTreeMap::new();
         for index in 0..people.all.len() {
-            let profile = people.profile(services, index)?;
+            let profile = people.profile(context, index)?;
             let Watched { borrower, sent } = &mut people.all[index];
-            let person = services.decide(borrower, &profile, Timing::InForce, services.now());
+            let person = context.decide(borrower, &profile, Timing::InForce, context.now());
             let Some(decision) = person.of_identifier(borrower.preferred().current) else {
                 continue;
             };
@@ -75,7 +75,7 @@ impl WatchedPeople {
     /// The events of a page, each with the entry after which a client would resume. Blocks.
     pub(super) fn events(
         &self,
-        services: &Services,
+        context: &ReadContext,
         filter: &Filter,
         page: &JournalPage,
     ) -> Result<Vec<(u64, v1::DecisionEvent)>, LedgerError> {
@@ -84,9 +84,9 @@ impl WatchedPeople {
         for entry in &page.entries {
             let Some(tag) = subject_of(&entry.event) else { continue };
             let mut events = Vec::new();
-            for index in people.candidates(services, tag)? {
-                let profile = people.profile(services, index)?;
-                for event in people.all[index].events(services, &profile, (tag, entry), filter) {
+            for index in people.candidates(context, tag)? {
+                let profile = people.profile(context, index)?;
+                for event in people.all[index].events(context, &profile, (tag, entry), filter) {
                     if !events.contains(&event) {
                         events.push(event);
                     }
@@ -102,8 +102,8 @@ impl WatchedPeople {
 }
 
 impl People {
-    fn profile(&mut self, services: &Services, index: usize) -> Result<Profile, LedgerError> {
-        let profile = services.profile(&self.all[index].borrower)?;
+    fn profile(&mut self, context: &ReadContext, index: usize) -> Result<Profile, LedgerError> {
+        let profile = context.profile(&self.all[index].borrower)?;
         for rows in &profile.tags {
             self.by_tag.entry(rows.tag).or_default().insert(index);
         }
@@ -113,13 +113,13 @@ impl People {
     /// The people who may have a tag. Customers and their identifiers can change during the watch.
     fn candidates(
         &self,
-        services: &Services,
+        context: &ReadContext,
         tag: SubjectTag,
     ) -> Result<BTreeSet<usize>, LedgerError> {
         let mut tags = vec![tag];
-        if services.writer.has_customers() {
-            for member in services.row::<LocalRow>(tag)?.unwrap_or_default().customers {
-                tags.extend(services.customer(&member.reference)?.unwrap_or_default().subjects());
+        if context.writer.has_customers() {
+            for member in context.row::<LocalRow>(tag)?.unwrap_or_default().customers {
+                tags.extend(context.customer(&member.reference)?.unwrap_or_default().subjects());
             }
         }
         Ok(tags.iter().filter_map(|tag| self.by_tag.get(tag)).flatten().copied().collect())
@@ -130,12 +130,12 @@ impl Watched {
     /// What an entry about `tag` means for this person.
     fn events(
         &mut self,
-        services: &Services,
+        context: &ReadContext,
         profile: &Profile,
         (tag, entry): (SubjectTag, &JournalEntry),
         filter: &Filter,
     ) -> Vec<v1::DecisionEvent> {
-        let person = services.decide(&self.borrower, profile, Timing::InForce, services.now());
+        let person = context.decide(&self.borrower, profile, Timing::InForce, context.now());
         let own = person.tags.iter().find(|it| it.rows.tag == tag);
         let differs_from_tag =
             own.is_some_and(|it| it.adjusted.is_some() && it.rows.local.is_some());

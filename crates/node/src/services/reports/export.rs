@@ -9,19 +9,19 @@ use tonic::Status;
 
 use super::super::borrower::{Borrower, PersonEvidence, Timing};
 use super::super::review::audit_entry;
-use super::super::{Services, SubjectScan, decode_row, responses};
+use super::super::{ReadContext, SubjectScan, decode_row, responses};
 use super::Period;
 use super::scan::{ROWS_PER_STEP, Scanner, chunked};
 
 type Part = v1::ExportResponse;
 
 pub(super) async fn decisions(scanner: Scanner<Part>) -> Result<Part, Status> {
-    let scan = SubjectScan::new(&scanner.services.store, Column::Decisions, ROWS_PER_STEP);
-    let sent = scanner.rows(scan, (), |services, (), rows| {
+    let scan = SubjectScan::new(&scanner.context.store, Column::Decisions, ROWS_PER_STEP);
+    let sent = scanner.rows(scan, (), |context, (), rows| {
         let mut found = Vec::new();
         for (key, value) in rows {
             if let Some(subject) = SubjectTag::from_slice(key) {
-                found.extend(services.exported_decision(subject, &decode_row(value)?)?);
+                found.extend(context.exported_decision(subject, &decode_row(value)?)?);
             }
         }
         Ok(chunked(found, |part: &mut Part| &mut part.decisions))
@@ -30,11 +30,11 @@ pub(super) async fn decisions(scanner: Scanner<Part>) -> Result<Part, Status> {
 }
 
 pub(super) async fn customers(scanner: Scanner<Part>) -> Result<Part, Status> {
-    let scan = SubjectScan::from(&scanner.services.store, Column::Local, CUSTOMERS, ROWS_PER_STEP);
-    let sent = scanner.rows(scan, (), |services, (), rows| {
+    let scan = SubjectScan::from(&scanner.context.store, Column::Local, CUSTOMERS, ROWS_PER_STEP);
+    let sent = scanner.rows(scan, (), |context, (), rows| {
         let mut found = Vec::new();
         for reference in rows.iter().filter_map(|(key, _)| reference_of_key(key)) {
-            found.extend(services.exported_customer(reference)?);
+            found.extend(context.exported_customer(reference)?);
         }
         Ok(chunked(found, |part: &mut Part| &mut part.decisions))
     });
@@ -42,15 +42,15 @@ pub(super) async fn customers(scanner: Scanner<Part>) -> Result<Part, Status> {
 }
 
 pub(super) async fn flags(scanner: Scanner<Part>, period: Period) -> Result<Part, Status> {
-    let scan = SubjectScan::new(&scanner.services.store, Column::Evidence, ROWS_PER_STEP);
-    let sent = scanner.rows(scan, period, |services, period, rows| {
+    let scan = SubjectScan::new(&scanner.context.store, Column::Evidence, ROWS_PER_STEP);
+    let sent = scanner.rows(scan, period, |context, period, rows| {
         let mut found = Vec::new();
-        for subject in services.involving_me(rows) {
+        for subject in context.involving_me(rows) {
             let (subject, known) = subject?;
-            let customers = services.references(subject)?;
-            let own = services.flag_histories(subject, &known)?.into_iter().filter(|history| {
+            let customers = context.references(subject)?;
+            let own = context.flag_histories(subject, &known)?.into_iter().filter(|history| {
                 history.flag.as_ref().is_some_and(|flag| {
-                    flag.issuer == services.me.as_str() && is_within(flag.time.as_ref(), *period)
+                    flag.issuer == context.me.as_str() && is_within(flag.time.as_ref(), *period)
                 })
             });
             found.extend(own.map(|flag| v1::FlagHistory { customers: customers.clone(), ..flag }));
@@ -61,7 +61,7 @@ pub(super) async fn flags(scanner: Scanner<Part>, period: Period) -> Result<Part
 }
 
 pub(super) async fn audit(scanner: Scanner<Part>, period: Period) -> Result<Part, Status> {
-    let scan = SubjectScan::new(&scanner.services.store, Column::Audit, ROWS_PER_STEP);
+    let scan = SubjectScan::new(&scanner.context.store, Column::Audit, ROWS_PER_STEP);
     let sent = scanner.rows(scan, period, |_, period, rows| {
         let entries = rows.iter().map(|(key, value)| audit_entry(key, value));
         let found = entries.filter(|entry| is_within(entry.at.as_ref(), *period));
@@ -83,7 +83,7 @@ fn without_evidence(mut decision: v1::SubjectDecision) -> v1::SubjectDecision {
     decision
 }
 
-impl Services {
+impl ReadContext {
     /// `None` if no measure is announced or in force on the tag.
     fn exported_decision(
         &self,

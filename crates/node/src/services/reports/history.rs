@@ -11,7 +11,7 @@ use interlock_record::{
 };
 use interlock_wire::{timestamp, v1};
 
-use super::super::Services;
+use super::super::ReadContext;
 use super::super::responses::ended_because;
 
 /// When and why a flag was taken back.
@@ -75,7 +75,7 @@ fn ground_of(known: &SubjectEvidence, disputed: StatementId) -> Option<DisputeGr
     })
 }
 
-impl Services {
+impl ReadContext {
     pub(super) fn member_name(&self, member: MemberId) -> String {
         let charters = self.charters.now();
         charters

@@ -10,7 +10,7 @@ mod scan;
 use std::iter::once;
 
 use interlock_engine::local::Actor;
-use interlock_record::Time;
+use interlock_record::{SubjectTag, Time};
 use interlock_wire::v1::reports_server::Reports;
 use interlock_wire::{Violations, v1};
 use prost_types::Timestamp;
@@ -21,8 +21,9 @@ use self::month::Month;
 pub(super) use self::person::Search;
 use super::borrower::{Names, Usage};
 use super::journal_stream::{check_retained, floor};
-use super::person::{audit, or_account, origin};
-use super::{Reply, Services, read_store, requests};
+use super::person::{Origin, or_account, origin};
+use super::write::{AuditEntry, Disclosure};
+use super::{ReadContext, Reply, WriteContext, deref_to_read_context, read_store, requests};
 use crate::access::Caller;
 
 type Parts<M> = ReceiverStream<Result<M, Status>>;
@@ -34,8 +35,17 @@ struct Period {
     to: Time,
 }
 
+/// The `Reports` service.
+#[derive(Clone)]
+pub(crate) struct ReportsService {
+    pub read: ReadContext,
+    pub write: WriteContext,
+}
+
+deref_to_read_context!(ReportsService);
+
 #[tonic::async_trait]
-impl Reports for Services {
+impl Reports for ReportsService {
     type ExportDecisionsStream = Parts<v1::ExportResponse>;
     type ExportFlagsStream = Parts<v1::ExportResponse>;
     type ExportAuditStream = Parts<v1::ExportResponse>;
@@ -47,9 +57,10 @@ impl Reports for Services {
         call: Call<v1::ExportDecisionsRequest>,
     ) -> Reply<Self::ExportDecisionsStream> {
         let v1::ExportDecisionsRequest { customers, by, why } = call.get_ref();
-        let requester = or_account(by, why, &origin(&call)?)?;
+        let origin = origin(&call)?;
+        let requester = or_account(by, why, &origin)?;
         let detail = if *customers { "decisions on customers" } else { "decisions" };
-        self.audit_export(requester, detail.to_owned()).await?;
+        self.audit_disclosure(&origin, requester, "EXPORT", None, detail.to_owned()).await?;
         Ok(if *customers {
             self.respond(export::customers)
         } else {
@@ -62,9 +73,10 @@ impl Reports for Services {
         call: Call<v1::ExportFlagsRequest>,
     ) -> Reply<Self::ExportFlagsStream> {
         let v1::ExportFlagsRequest { from, to, by, why } = call.get_ref();
-        let requester = or_account(by, why, &origin(&call)?)?;
+        let origin = origin(&call)?;
+        let requester = or_account(by, why, &origin)?;
         let period = Period::read(from.as_ref(), to.as_ref())?;
-        self.audit_export(requester, period.describe("flags")).await?;
+        self.audit_disclosure(&origin, requester, "EXPORT", None, period.describe("flags")).await?;
         Ok(self.respond(move |scanner| export::flags(scanner, period)))
     }
 
@@ -73,9 +85,11 @@ impl Reports for Services {
         call: Call<v1::ExportAuditRequest>,
     ) -> Reply<Self::ExportAuditStream> {
         let v1::ExportAuditRequest { from, to, by, why } = call.get_ref();
-        let requester = or_account(by, why, &origin(&call)?)?;
+        let origin = origin(&call)?;
+        let requester = or_account(by, why, &origin)?;
         let period = Period::read(from.as_ref(), to.as_ref())?;
-        self.audit_export(requester, period.describe("audit log")).await?;
+        self.audit_disclosure(&origin, requester, "EXPORT", None, period.describe("audit log"))
+            .await?;
         Ok(self.respond(move |scanner| export::audit(scanner, period)))
     }
 
@@ -97,7 +111,8 @@ impl Reports for Services {
         let logged = self.lookup_log.begin(&Caller::require()?, texts, once(Some(subject)))?;
         let this = self.clone();
         let file = read_store(move || this.person_file(borrower)).await?;
-        audit(&self.writer, requester, "REPORT", Some(subject), "person".to_owned()).await?;
+        self.audit_disclosure(&origin, requester, "REPORT", Some(subject), "person".to_owned())
+            .await?;
         logged.answered(self.now(), once(file.apply()));
         Ok(self.respond(move |scanner| person::send(scanner, file)))
     }
@@ -107,19 +122,27 @@ impl Reports for Services {
         call: Call<v1::ReportMonthRequest>,
     ) -> Reply<Self::ReportMonthStream> {
         let v1::ReportMonthRequest { month, by, why } = call.get_ref();
-        let requester = or_account(by, why, &origin(&call)?)?;
+        let origin = origin(&call)?;
+        let requester = or_account(by, why, &origin)?;
         let mut violations = Violations::default();
         let month = violations.check("month", Month::read(month, &self.time_zone, self.now()));
         let Month { name, period } = violations.finish(month)?;
         check_retained(floor(self).await?, period.from)?;
-        audit(&self.writer, requester, "REPORT", None, format!("month {name}")).await?;
+        self.audit_disclosure(&origin, requester, "REPORT", None, format!("month {name}")).await?;
         Ok(self.respond(move |scanner| month::send(scanner, period)))
     }
 }
 
-impl Services {
-    async fn audit_export(&self, requester: Actor, detail: String) -> Result<(), Status> {
-        audit(&self.writer, requester, "EXPORT", None, detail).await
+impl ReportsService {
+    async fn audit_disclosure(
+        &self,
+        origin: &Origin,
+        person: Actor,
+        act: &'static str,
+        subject: Option<SubjectTag>,
+        detail: String,
+    ) -> Result<(), Status> {
+        self.write.submit(origin, Disclosure(AuditEntry { person, act, subject, detail })).await
     }
 
     fn respond<M, F>(
@@ -130,7 +153,7 @@ impl Services {
         M: scan::Part,
         F: Future<Output = Result<M, Status>> + Send,
     {
-        Response::new(scan::start(self.clone(), task))
+        Response::new(scan::start(self.read.clone(), task))
     }
 }
 

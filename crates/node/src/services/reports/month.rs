@@ -14,7 +14,7 @@ use tonic::Status;
 
 use super::super::journal_stream::{check_retained, floor, last_before};
 use super::super::responses::measure_number;
-use super::super::{Services, SubjectScan};
+use super::super::{ReadContext, SubjectScan};
 use super::Period;
 use super::scan::{Found, ROWS_PER_STEP, Scanner, chunked};
 
@@ -55,7 +55,7 @@ struct Tally {
 }
 
 pub(super) async fn send(scanner: Scanner<Part>, period: Period) -> Result<Part, Status> {
-    let services = &scanner.services;
+    let context = &scanner.context;
     let tally = Tally {
         period,
         flags: BTreeMap::new(),
@@ -64,32 +64,32 @@ pub(super) async fn send(scanner: Scanner<Part>, period: Period) -> Result<Part,
         customer_changes: Changes::new(),
         actions: BTreeMap::new(),
     };
-    let scan = SubjectScan::new(&services.store, Column::Evidence, ROWS_PER_STEP);
+    let scan = SubjectScan::new(&context.store, Column::Evidence, ROWS_PER_STEP);
     let tally = scanner.rows(scan, tally, read_evidence).await?;
     // Read to the end: after the clock was set back, later entries can belong to the month.
-    let first = last_before(services, period.from).await? + 1;
-    let end = *services.writer.watch_journal().borrow() + 1;
+    let first = last_before(context, period.from).await? + 1;
+    let end = *context.writer.watch_journal().borrow() + 1;
     let tally = scanner.journal(first..end, tally, read_entries).await?;
     // Retention may have reached the month meanwhile.
-    check_retained(floor(services).await?, period.from)?;
+    check_retained(floor(context).await?, period.from)?;
     Ok(Part { totals: Some(tally.into()), ..Part::default() })
 }
 
-fn read_evidence(services: &Services, tally: &mut Tally, rows: &[Row]) -> Found<Part> {
+fn read_evidence(context: &ReadContext, tally: &mut Tally, rows: &[Row]) -> Found<Part> {
     let period = tally.period;
     let (mut mistakes, mut disputes) = (Vec::new(), Vec::new());
-    for subject in services.involving_me(rows) {
+    for subject in context.involving_me(rows) {
         let (subject, known) = subject?;
         let counts =
-            |at: interlock_record::Position| at.member == services.me && period.contains(at.time);
+            |at: interlock_record::Position| at.member == context.me && period.contains(at.time);
         for flag in known.evidence.flags.iter().filter(|flag| counts(flag.position)) {
             *tally.flags.entry((flag.reason, flag.severity)).or_default() += 1;
         }
         for cure in &known.evidence.cures {
             tally.repayments += u64::from(cure.kind == CureKind::Repaid && counts(cure.position));
         }
-        mistakes.extend(services.mistakes(subject, &known, period)?);
-        for (course, dispute) in services.dispute_histories(subject, &known)? {
+        mistakes.extend(context.mistakes(subject, &known, period)?);
+        for (course, dispute) in context.dispute_histories(subject, &known)? {
             let was_open =
                 course.since < period.to && course.closed.is_none_or(|(at, _)| period.from <= at);
             if was_open && (dispute.own || dispute.opened_here) {
@@ -102,13 +102,13 @@ fn read_evidence(services: &Services, tally: &mut Tally, rows: &[Row]) -> Found<
     Ok(parts)
 }
 
-fn read_entries(services: &Services, tally: &mut Tally, entries: &[JournalEntry]) -> Found<Part> {
+fn read_entries(context: &ReadContext, tally: &mut Tally, entries: &[JournalEntry]) -> Found<Part> {
     let period = tally.period;
     for entry in entries.iter().filter(|entry| period.contains(entry.recorded_at)) {
         match &entry.event {
             JournalEvent::Local(LocalEvent::Applied { subject, from, to, .. }) if from != to => {
                 *tally.changes.entry((*from, *to)).or_default() += 1;
-                if !services.references(*subject)?.is_empty() {
+                if !context.references(*subject)?.is_empty() {
                     *tally.customer_changes.entry((*from, *to)).or_default() += 1;
                 }
             }
@@ -121,7 +121,7 @@ fn read_entries(services: &Services, tally: &mut Tally, entries: &[JournalEntry]
     Ok(Vec::new())
 }
 
-impl Services {
+impl ReadContext {
     /// This member's mistakes on a subject that were lifted in `period`. Flags of one case that were
     /// taken back together are one mistake.
     fn mistakes(

@@ -22,7 +22,7 @@ use super::super::borrower::{Borrower, PersonDecision, PersonEvidence, Timing};
 use super::super::journal_stream::floor;
 use super::super::responses::{because, measure_number};
 use super::super::review::audit_entry;
-use super::super::{Services, SubjectScan, decode_row};
+use super::super::{ReadContext, ReportsService, SubjectScan, decode_row};
 use super::scan::{Found, ROWS_PER_STEP, Scanner, chunked};
 
 type Part = v1::ReportPersonResponse;
@@ -58,28 +58,28 @@ pub(super) async fn send(scanner: Scanner<Part>, file: PersonFile) -> Result<Par
     scanner.send(chunked(found.follow_ups, |part: &mut Part| &mut part.follow_ups)).await?;
     scanner.send(chunked(found.activities, |part: &mut Part| &mut part.activities)).await?;
 
-    let (store, writer) = (&scanner.services.store, &scanner.services.writer);
+    let (store, writer) = (&scanner.context.store, &scanner.context.writer);
     let loans = SubjectScan::from(store, Column::Retention, LOANS, ROWS_PER_STEP);
     let search = scanner.rows(loans, search, read_loans).await?;
     let end = *writer.watch_journal().borrow() + 1;
     let search = scanner.journal(1..end, search, read_changes).await?;
-    let changes_after = floor(&scanner.services).await?.complete_after.map(timestamp);
+    let changes_after = floor(&scanner.context).await?.complete_after.map(timestamp);
     let audit = SubjectScan::new(store, Column::Audit, ROWS_PER_STEP);
     let search = scanner.rows(audit, search, read_actions).await?;
     let lookup_coverage = send_lookups(&scanner, search.tags).await?;
     Ok(Part { lookup_coverage, changes_after, ..Part::default() })
 }
 
-fn read_loans(services: &Services, search: &mut Search, rows: &[Row]) -> Found<Part> {
+fn read_loans(context: &ReadContext, search: &mut Search, rows: &[Row]) -> Found<Part> {
     let mut loans = Vec::new();
     for (key, value) in rows.iter().filter(|(key, _)| key.starts_with(LOANS)) {
-        loans.extend(search.loan(services, key, value)?);
+        loans.extend(search.loan(context, key, value)?);
     }
     Ok(chunked(loans, |part: &mut Part| &mut part.loans))
 }
 
 #[allow(clippy::unnecessary_wraps, reason = "the signature is the scanner's")]
-fn read_changes(_: &Services, search: &mut Search, entries: &[JournalEntry]) -> Found<Part> {
+fn read_changes(_: &ReadContext, search: &mut Search, entries: &[JournalEntry]) -> Found<Part> {
     use v1::{DecisionChange as Change, Scope};
     let mut changes = Vec::new();
     for entry in entries {
@@ -121,7 +121,7 @@ fn read_changes(_: &Services, search: &mut Search, entries: &[JournalEntry]) -> 
 }
 
 #[allow(clippy::unnecessary_wraps, reason = "the signature is the scanner's")]
-fn read_actions(_: &Services, search: &mut Search, rows: &[Row]) -> Found<Part> {
+fn read_actions(_: &ReadContext, search: &mut Search, rows: &[Row]) -> Found<Part> {
     let actions = rows.iter().filter_map(|(key, value)| search.action(audit_entry(key, value)));
     Ok(chunked(actions.collect(), |part: &mut Part| &mut part.actions))
 }
@@ -132,7 +132,7 @@ async fn send_lookups(
 ) -> Result<Option<v1::LookupCoverage>, Status> {
     let subjects = tags.iter().map(|tag| tag.0.to_vec()).collect();
     let request = ReadLookupsRequest { from: None, to: None, subjects, with_since: true };
-    let Some(mut logs) = scanner.services.merged_lookups(request).await? else { return Ok(None) };
+    let Some(mut logs) = scanner.context.merged_lookups(request).await? else { return Ok(None) };
     while let Some(lookups) = logs.next().await? {
         scanner.send([Part { lookups, ..Part::default() }]).await?;
     }
@@ -155,11 +155,11 @@ impl Search {
     /// At most `limit` of the loans whose numbers are in a flag or an activity. Blocks.
     pub(in crate::services) fn numbered_loans(
         &self,
-        services: &Services,
+        context: &ReadContext,
         limit: usize,
     ) -> Result<Vec<v1::Loan>, LedgerError> {
-        let read = |key: &Vec<u8>| match services.store.get(Column::Retention, key)? {
-            Some(value) => self.loan(services, key, &value),
+        let read = |key: &Vec<u8>| match context.store.get(Column::Retention, key)? {
+            Some(value) => self.loan(context, key, &value),
             None => Ok(None),
         };
         self.loan_numbers.keys().filter_map(|key| read(key).transpose()).take(limit).collect()
@@ -168,15 +168,15 @@ impl Search {
     /// The loan in a row, if it is the person's.
     fn loan(
         &self,
-        services: &Services,
+        context: &ReadContext,
         key: &[u8],
         value: &[u8],
     ) -> Result<Option<v1::Loan>, LedgerError> {
         let row: LoanRow = decode_row(value)?;
         let Some((subject, id_type)) = self.borrower_of(&row) else { return Ok(None) };
         let loan = match self.loan_numbers.get(key) {
-            Some(number) => services.loan(number.clone())?,
-            None => Some(services.loan_of_row(&row)),
+            Some(number) => context.loan(number.clone())?,
+            None => Some(context.loan_of_row(&row)),
         };
         let id_type = id_type.map(v1::IdType::from).unwrap_or_default().into();
         Ok(loan.map(|loan| v1::Loan { subject: subject.0.to_vec(), id_type, ..loan }))
@@ -195,7 +195,7 @@ impl Search {
     }
 }
 
-impl Services {
+impl ReportsService {
     /// Reads the rows under a person's tags. Blocks.
     pub(super) fn person_file(&self, mut borrower: Borrower) -> Result<PersonFile, LedgerError> {
         // A reference stands for one account, and its documents for all of the person's accounts.
@@ -227,6 +227,18 @@ impl Services {
         Ok(PersonFile { found: Part { state: Some(state), ..found }, search })
     }
 
+    fn void_statements(&self, all: &PersonEvidence) -> Result<u32, LedgerError> {
+        let mut count = 0;
+        for (subject, known) in all {
+            let stored = evidence_of(&self.store, *subject)?.unwrap_or_default().statements;
+            let kept = stored.iter().filter(|row| !row.erased).count();
+            count += kept.saturating_sub(known.statements.len());
+        }
+        Ok(number(count))
+    }
+}
+
+impl ReadContext {
     /// A person's flags, disputes, follow-ups and activities. Blocks.
     pub(in crate::services) fn person_history(
         &self,
@@ -255,16 +267,6 @@ impl Services {
             actions: person.actions().iter().map(|it| (it.audit, (it.measure, it.until))).collect(),
         };
         Ok((found, search))
-    }
-
-    fn void_statements(&self, all: &PersonEvidence) -> Result<u32, LedgerError> {
-        let mut count = 0;
-        for (subject, known) in all {
-            let stored = evidence_of(&self.store, *subject)?.unwrap_or_default().statements;
-            let kept = stored.iter().filter(|row| !row.erased).count();
-            count += kept.saturating_sub(known.statements.len());
-        }
-        Ok(number(count))
     }
 
     fn follow_ups(&self, all: &PersonEvidence) -> Vec<v1::FollowUp> {

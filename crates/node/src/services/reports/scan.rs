@@ -14,7 +14,7 @@ use tokio::time::Instant;
 use tonic::Status;
 
 use super::super::journal_stream::{MessageSender, stream};
-use super::super::{Services, SubjectScan, read_for_stream, shutting_down};
+use super::super::{ReadContext, SubjectScan, read_for_stream, shutting_down};
 use super::Parts;
 
 /// The rows or journal entries that one step reads.
@@ -49,13 +49,13 @@ pub(super) type Found<M> = Result<Vec<M>, LedgerError>;
 
 /// Reads the store for one client.
 pub(super) struct Scanner<M> {
-    pub services: Services,
+    pub context: ReadContext,
     sender: MessageSender<M>,
 }
 
 /// Sends the first message, then those of `task`, then the one it returns as the last.
 pub(super) fn start<M, F>(
-    services: Services,
+    context: ReadContext,
     task: impl FnOnce(Scanner<M>) -> F + Send + 'static,
 ) -> Parts<M>
 where
@@ -63,20 +63,20 @@ where
     F: Future<Output = Result<M, Status>> + Send,
 {
     stream(MAX_QUEUED, async move |sender| {
-        let scanner = || Scanner { services: services.clone(), sender: sender.clone() };
+        let scanner = || Scanner { context: context.clone(), sender: sender.clone() };
         let send_all = async {
             let mut first = M::default();
-            *first.frame().0 = Some(services.report_source());
+            *first.frame().0 = Some(context.report_source());
             scanner().send([first]).await?;
             let mut last = task(scanner()).await?;
             let (source, is_last) = last.frame();
-            (*source, *is_last) = (Some(services.report_source()), true);
+            (*source, *is_last) = (Some(context.report_source()), true);
             scanner().send([last]).await
         };
         tokio::select! {
             sent = send_all => sent.err(),
             () = sender.closed() => None,
-            () = services.shutdown.begun() => Some(shutting_down()),
+            () = context.shutdown.begun() => Some(shutting_down()),
         }
     })
 }
@@ -106,14 +106,14 @@ impl<M: Part> Scanner<M> {
     pub(super) async fn repeat<S: Send + 'static>(
         &self,
         mut state: S,
-        step: impl Fn(&Services, &mut S) -> Option<Found<M>> + Copy + Send + 'static,
+        step: impl Fn(&ReadContext, &mut S) -> Option<Found<M>> + Copy + Send + 'static,
     ) -> Result<S, Status> {
         let mut sent_at = Instant::now();
         loop {
-            let (services, found);
-            services = self.services.clone();
+            let (context, found);
+            context = self.context.clone();
             (state, found) = read_for_stream(move || {
-                let found = step(&services, &mut state).transpose()?;
+                let found = step(&context, &mut state).transpose()?;
                 Ok((state, found))
             })
             .await?;
@@ -133,10 +133,10 @@ impl<M: Part> Scanner<M> {
         &self,
         scan: SubjectScan,
         state: S,
-        read: fn(&Services, &mut S, &[Row]) -> Found<M>,
+        read: fn(&ReadContext, &mut S, &[Row]) -> Found<M>,
     ) -> Result<S, Status> {
-        let scanned = self.repeat((scan, state), move |services, (scan, state)| {
-            Some(scan.next().transpose()?.and_then(|rows| read(services, state, &rows)))
+        let scanned = self.repeat((scan, state), move |context, (scan, state)| {
+            Some(scan.next().transpose()?.and_then(|rows| read(context, state, &rows)))
         });
         Ok(scanned.await?.1)
     }
@@ -147,14 +147,14 @@ impl<M: Part> Scanner<M> {
         &self,
         numbers: Range<u64>,
         state: S,
-        read: fn(&Services, &mut S, &[JournalEntry]) -> Found<M>,
+        read: fn(&ReadContext, &mut S, &[JournalEntry]) -> Found<M>,
     ) -> Result<S, Status> {
-        let scanned = self.repeat((numbers, state), move |services, (left, state)| {
+        let scanned = self.repeat((numbers, state), move |context, (left, state)| {
             if left.is_empty() {
                 return None;
             }
             let page = read_retained_journal(
-                &services.store,
+                &context.store,
                 left.start,
                 ROWS_PER_STEP,
                 EntryFilter::Changes,
@@ -162,14 +162,14 @@ impl<M: Part> Scanner<M> {
             Some(page.and_then(|mut page| {
                 page.entries.retain(|entry| left.contains(&entry.number));
                 left.start = if page.through < left.start { left.end } else { page.through + 1 };
-                read(services, state, &page.entries)
+                read(context, state, &page.entries)
             }))
         });
         Ok(scanned.await?.1)
     }
 }
 
-impl Services {
+impl ReadContext {
     pub(in crate::services) fn report_source(&self) -> v1::ReportSource {
         let (now, freshness) = self.freshness();
         v1::ReportSource {

@@ -3,13 +3,16 @@
 use interlock_engine::local::{ActKind, ActTarget, IdentifierTags, ManualAction};
 use interlock_engine::replica::{ActRequest, Action, Repeated};
 use interlock_record::{Measure, Time};
+use interlock_wire::methods::MethodRequest;
 use interlock_wire::{Violations, time, v1};
 use prost::Message;
 use prost_types::Timestamp;
 use tonic::{Request as Call, Response, Status};
 
 use super::super::borrower::{Borrower, Names, Resolver, Timing};
-use super::super::{Reply, Services, not_queued, person, read_store, requests, responses};
+use super::super::{
+    ReadContext, Reply, ReviewService, WriteContext, person, read_store, requests, responses,
+};
 
 /// The fields that the request of every manual action has.
 pub(in crate::services) struct Common<'a> {
@@ -22,7 +25,7 @@ pub(in crate::services) struct Common<'a> {
 }
 
 /// The request of a manual action.
-pub(in crate::services) trait ActionRequest: Message {
+pub(in crate::services) trait ActionRequest: Message + MethodRequest {
     fn common(&mut self) -> Common<'_>;
     fn act(&self, violations: &mut Violations) -> Option<ManualAction>;
 }
@@ -51,13 +54,9 @@ action_requests! {
     LiftRequest => lift,
 }
 
-impl Services {
+impl ReviewService {
     /// Performs a manual action, once for each idempotency key.
-    pub(super) async fn act(
-        &self,
-        method: &str,
-        call: Call<impl ActionRequest>,
-    ) -> Reply<v1::ActResponse> {
+    pub(super) async fn act(&self, call: Call<impl ActionRequest>) -> Reply<v1::ActResponse> {
         let origin = person::origin(&call)?;
         let mut request = call.into_inner();
         let mut violations = Violations::default();
@@ -66,11 +65,18 @@ impl Services {
         resolver.check_key(key, &mut violations);
         let person = person::required(by, why, &origin, &mut violations);
         let ((borrower, action), person) = violations.finish(read.zip(person))?;
-        let request = resolver.idempotency(method, key.to_owned(), &request);
-        self.submit(borrower, ActRequest { action, person, token: origin.token_name(), request })
+        let request = resolver.idempotency(origin.method.name(), key.to_owned(), &request);
+        self.write
+            .take_action(
+                &origin,
+                borrower,
+                ActRequest { action, person, token: origin.token_name(), request },
+            )
             .await
     }
+}
 
+impl ReadContext {
     /// Validates the person and the terms of a manual action.
     pub(in crate::services) async fn read_action(
         &self,
@@ -107,21 +113,6 @@ impl Services {
         Ok(borrower)
     }
 
-    /// Hands a request to the writer, and answers with the borrower's new decision.
-    pub(in crate::services) async fn submit(
-        &self,
-        borrower: Borrower,
-        request: ActRequest,
-    ) -> Reply<v1::ActResponse> {
-        let done = self.writer.act(request).await.map_err(not_queued)?;
-        let done = done.map_err(|refused| responses::act_refused(&refused))?;
-        Ok(Response::new(v1::ActResponse {
-            audit: done.audit,
-            decision: Some(self.decision_on(borrower, self.now()).await?),
-            repeated_request: done.repeated == Repeated::Yes,
-        }))
-    }
-
     /// A person's overall decision.
     pub(in crate::services) async fn decision_on(
         &self,
@@ -135,6 +126,24 @@ impl Services {
             Ok(person.overall(&this.evidence(&profile)?).1)
         })
         .await
+    }
+}
+
+impl WriteContext {
+    /// Hands a request to the writer, and answers with the borrower's new decision.
+    pub(in crate::services) async fn take_action(
+        &self,
+        origin: &person::Origin,
+        borrower: Borrower,
+        request: ActRequest,
+    ) -> Reply<v1::ActResponse> {
+        let done = self.submit(origin, request).await?;
+        let done = done.map_err(|refused| responses::act_refused(&refused))?;
+        Ok(Response::new(v1::ActResponse {
+            audit: done.audit,
+            decision: Some(self.decision_on(borrower, self.now()).await?),
+            repeated_request: done.repeated == Repeated::Yes,
+        }))
     }
 }
 

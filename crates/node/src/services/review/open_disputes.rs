@@ -8,7 +8,7 @@ use interlock_record::{Reason, StatementId, Time};
 use interlock_wire::{Violations, timestamp, v1};
 use tonic::Status;
 
-use super::super::{Services, decode_row, read_store};
+use super::super::{ReadContext, ReviewService, decode_row, read_store};
 use super::pages::{ANY_PAGE, filtered_page, page};
 
 /// The key at which the disputes that other members must answer begin.
@@ -40,14 +40,14 @@ impl Filter {
         violations.finish(Some(Self { whose, reason, flag }))
     }
 
-    fn matches(&self, row: &DisputeRow, services: &Services) -> bool {
-        let is_own = row.issuer == services.me.as_str();
+    fn matches(&self, row: &DisputeRow, context: &ReadContext) -> bool {
+        let is_own = row.issuer == context.me.as_str();
         self.whose.is_none_or(|whose| is_own == (whose == DisputeOf::Own))
             && self.reason.is_none_or(|reason| row.reason == u32::from(reason.number()))
     }
 }
 
-impl Services {
+impl ReviewService {
     pub(super) async fn disputes(
         &self,
         request: &v1::ListDisputesRequest,

@@ -11,10 +11,10 @@ use interlock_wire::{Violations, timestamp, v1};
 use tonic::Status;
 
 use super::super::borrower::{Borrower, Timing};
-use super::super::{Services, decode_row, read_store, requests, responses};
+use super::super::{ReadContext, ReviewService, decode_row, read_store, requests, responses};
 use super::pages::{QUEUE_PAGE, filtered_page, page, weightiest};
 
-impl Services {
+impl ReviewService {
     pub(super) async fn queue(
         &self,
         request: &v1::ListQueueRequest,
@@ -44,7 +44,9 @@ impl Services {
         })
         .await
     }
+}
 
+impl ReadContext {
     /// A subject's item in the queue, if it has one. Blocks.
     pub(in crate::services) fn queue_item_of(
         &self,

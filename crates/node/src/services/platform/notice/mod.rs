@@ -8,7 +8,7 @@ use interlock_wire::v1;
 use jiff::tz::TimeZone;
 use prost_types::Timestamp;
 
-use super::super::Services;
+use super::super::ReadContext;
 use super::super::borrower::Borrower;
 
 /// How many digits of a flag's id tell it apart from a borrower's other flags.
@@ -263,7 +263,7 @@ fn text(part: &v1::BorrowerPart, language: Language, time_zone: &TimeZone) -> St
     lines.iter().map(|line| line.text(language)).collect::<Vec<_>>().join("\n")
 }
 
-impl Services {
+impl ReadContext {
     /// What the borrower may be told at `at`.
     pub(in crate::services) fn notice(
         &self,

@@ -1,75 +1,42 @@
 //! The services of a cluster: for operators, and for its other nodes.
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use interlock_wire::sibling::sibling_server::Sibling;
 use interlock_wire::v1::cluster_client::ClusterClient;
 use interlock_wire::v1::cluster_server::Cluster as ClusterApi;
-use interlock_wire::v1::operator_client::OperatorClient;
-use interlock_wire::v1::operator_server::Operator;
 use interlock_wire::{ErrorReason, refusal, sibling, v1};
-use tokio::time::timeout;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Response, Status};
 
-use super::{Reply, Services, shutting_down};
+use super::delegate::submitted_input;
+use super::router::own_request;
+use super::{Cluster, no_leader, snapshot};
 use crate::access::Caller;
-use crate::cluster::router::own_request;
-use crate::cluster::{Cluster, no_leader, snapshot, submitted_input};
+use crate::readiness::cluster::ClusterNode as _;
+use crate::services::{ReadContext, Reply, shutting_down};
 
-/// How long the leader has to report its status. It may itself wait a second for its writer.
-const STATUS_TIMEOUT: Duration = Duration::from_millis(1_500);
+/// The `Cluster` service. A node without a cluster refuses its calls.
+pub(crate) struct ClusterService(pub Option<Arc<Cluster>>);
 
-impl Services {
+/// The `Sibling` service.
+pub(crate) struct SiblingService {
+    pub cluster: Arc<Cluster>,
+    pub read: ReadContext,
+}
+
+impl ClusterService {
     fn cluster(&self) -> Result<&Arc<Cluster>, Status> {
         Caller::require()?;
-        self.cluster.as_ref().ok_or_else(|| {
+        self.0.as_ref().ok_or_else(|| {
             let why = "this node is in no cluster: its configuration has no [cluster]";
             refusal(ErrorReason::NotInCluster, why)
         })
     }
-
-    /// Completes a node's own status with what only the leader of its cluster knows.
-    pub(super) async fn with_leaders_status(
-        &self,
-        own: v1::GetStatusResponse,
-    ) -> v1::GetStatusResponse {
-        let Some(cluster) = self.cluster.as_ref().filter(|_| self.writer.is_mirror()) else {
-            return own;
-        };
-        let request = own_request(v1::GetStatusRequest {});
-        let ask = async {
-            match cluster.leading() {
-                Some(term) => Operator::get_status(&term, request).await.ok(),
-                None => {
-                    OperatorClient::new(cluster.leader_channel()?).get_status(request).await.ok()
-                }
-            }
-        };
-        let leaders = timeout(STATUS_TIMEOUT, ask).await.ok().flatten();
-        let cluster = Some(cluster.status());
-        let Some(leaders) = leaders.map(Response::into_inner) else {
-            let not_signing = "this node reaches no leader: see `interlock cluster status`".into();
-            return v1::GetStatusResponse { not_signing, brake: None, cluster, ..own };
-        };
-        v1::GetStatusResponse {
-            version: own.version,
-            started_at: own.started_at,
-            readiness: own.readiness,
-            disk: own.disk,
-            missing_pepper: own.missing_pepper,
-            missing_old_peppers: own.missing_old_peppers,
-            api_is_open: own.api_is_open,
-            newest_rules: own.newest_rules,
-            cluster,
-            ..leaders
-        }
-    }
 }
 
 #[tonic::async_trait]
-impl ClusterApi for Services {
+impl ClusterApi for ClusterService {
     async fn get_cluster_status(
         &self,
         _: Request<v1::GetClusterStatusRequest>,
@@ -100,12 +67,12 @@ impl ClusterApi for Services {
 }
 
 #[tonic::async_trait]
-impl Sibling for Services {
+impl Sibling for SiblingService {
     async fn get_status(
         &self,
         _: Request<v1::GetClusterStatusRequest>,
     ) -> Reply<v1::ClusterStatus> {
-        Ok(Response::new(self.cluster()?.status()))
+        Ok(Response::new(self.cluster.status()))
     }
 
     type CopyStoreStream = ReceiverStream<Result<sibling::CopyStoreResponse, Status>>;
@@ -115,15 +82,14 @@ impl Sibling for Services {
         _: Request<sibling::CopyStoreRequest>,
     ) -> Reply<Self::CopyStoreStream> {
         tracing::info!("another node copies the store");
-        Ok(Response::new(snapshot::send(self.store.clone(), self.cluster()?.keys())))
+        Ok(Response::new(snapshot::send(self.read.store.clone(), self.cluster.keys())))
     }
 
     async fn submit(
         &self,
         call: Request<sibling::SubmitRequest>,
     ) -> Reply<sibling::SubmitResponse> {
-        let term =
-            self.cluster()?.leading().ok_or_else(|| no_leader("the node no longer leads"))?;
+        let term = self.cluster.leading().ok_or_else(|| no_leader("the node no longer leads"))?;
         let input = submitted_input(call.into_inner());
         let input = input.ok_or_else(|| Status::invalid_argument("an unknown input"))?;
         term.writer.commit(input).await.map_err(|_| shutting_down())?;
@@ -136,6 +102,6 @@ impl Sibling for Services {
         &self,
         call: Request<sibling::ReadLookupsRequest>,
     ) -> Reply<Self::ReadLookupsStream> {
-        self.read_own_lookups(call.into_inner()).map(Response::new)
+        self.read.read_own_lookups(call.into_inner()).map(Response::new)
     }
 }

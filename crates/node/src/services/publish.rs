@@ -1,0 +1,163 @@
+//! Publishing statements, and the response that all such calls share.
+
+use interlock_engine::local::Actor;
+use interlock_engine::replica::{
+    IdempotencyKey, Published, Repeated, SaltedDraft, StatementOutcome,
+};
+use interlock_record::Statement;
+use interlock_wire::{sentence_and_code, timestamp, v1};
+use prost::Message;
+use tonic::{Response, Status};
+
+use super::diagnostics::InvalidItem;
+use super::person::Origin;
+use super::requests::Draft;
+use super::{
+    ReadContext, Reply, WriteContext, no_randomness, random_seed, requests, responses,
+    shutting_down,
+};
+use crate::access::Caller;
+use crate::writer::PublishRequest;
+
+impl WriteContext {
+    /// Publishes statements through the writer, once for each idempotency key.
+    pub(super) async fn publish<M: Message>(
+        &self,
+        origin: &Origin,
+        key: String,
+        request: &M,
+        statements: Vec<Statement>,
+        person: Option<Actor>,
+    ) -> Reply<v1::PublishResponse> {
+        let statements = statements.into_iter().enumerate();
+        let drafts = statements.map(|(index, it)| Draft::new(index, it, Vec::new())).collect();
+        self.publish_drafts(
+            origin,
+            requests::idempotency(&self.peppers, origin.method.name(), key, request),
+            drafts,
+            person,
+        )
+        .await
+    }
+
+    /// The same for statements about borrowers.
+    pub(super) async fn publish_drafts(
+        &self,
+        origin: &Origin,
+        request: Option<IdempotencyKey>,
+        statements: Vec<Draft>,
+        person: Option<Actor>,
+    ) -> Reply<v1::PublishResponse> {
+        let published = self.write_drafts(origin, request, &statements, person).await?;
+        self.publish_response(statements, published).await
+    }
+
+    /// Writes statements with their places in a request, and returns once they are on disk.
+    pub(super) async fn write_drafts(
+        &self,
+        origin: &Origin,
+        request: Option<IdempotencyKey>,
+        statements: &[Draft],
+        person: Option<Actor>,
+    ) -> Result<Published, Status> {
+        let statements = self.salted(request.as_ref(), statements)?;
+        let request = PublishRequest { statements, request, person };
+        let published = self.submit(origin, request).await?;
+        published.map_err(|refused| responses::publish_refused(&refused, self.now()))
+    }
+
+    /// Adds salts to statements.
+    pub(super) fn salted(
+        &self,
+        request: Option<&IdempotencyKey>,
+        statements: &[Draft],
+    ) -> Result<Vec<SaltedDraft>, Status> {
+        let mut seed = random_seed()?;
+        let drafted = |Draft { index, statement, terms, notice, borrower }: &Draft| {
+            let place = u32::try_from(*index).unwrap_or(u32::MAX);
+            let salt = self.salts.salt(request, place)?;
+            let (notice, borrower) = (notice.clone(), borrower.clone());
+            let (terms, seed) = (*terms, Some(seed.split()));
+            Ok(SaltedDraft { salt, statement: statement.clone(), terms, notice, borrower, seed })
+        };
+        let drafts = statements.iter().map(drafted).collect::<std::io::Result<_>>();
+        drafts.map_err(|error| no_randomness(&error))
+    }
+
+    /// Writes statements that the node has worked out from a request. None: there was nothing to write, and no idempotency
+    /// key under which that would be remembered.
+    pub(super) async fn publish_some(
+        &self,
+        origin: &Origin,
+        request: Option<IdempotencyKey>,
+        statements: Vec<Draft>,
+        person: Option<Actor>,
+    ) -> Result<Option<Published>, Status> {
+        if statements.is_empty() && request.is_none() {
+            return Ok(None);
+        }
+        self.write_drafts(origin, request, &statements, person).await.map(Some)
+    }
+}
+
+impl ReadContext {
+    /// The answer to a write, with what became of each statement.
+    pub(super) async fn publish_response(
+        &self,
+        statements: Vec<Draft>,
+        mut published: Published,
+    ) -> Reply<v1::PublishResponse> {
+        // Copies on the borrower's other tags are not the caller's concern.
+        published.statements.truncate(statements.len());
+        published.outcomes.truncate(statements.len());
+        let mut outcomes = self.outcomes(statements, &published).await?;
+        let measures_hidden = !Caller::require()?.may_look_up();
+        if measures_hidden {
+            for outcome in &mut outcomes {
+                (outcome.before, outcome.after, outcome.in_force_at) = Default::default();
+            }
+        }
+        let is_held = published.outcomes.contains(&StatementOutcome::Held);
+        let quota = if is_held { self.quota().await? } else { None };
+        let named = published.statements.iter().zip(&published.outcomes);
+        let is_refused = |it: &StatementOutcome| matches!(it, StatementOutcome::OverQuota { .. });
+        let named = named.map(|(id, it)| if is_refused(it) { Vec::new() } else { id.0.to_vec() });
+        Ok(Response::new(v1::PublishResponse {
+            statements: if published.outcomes.is_empty() {
+                published.statements.iter().map(|id| id.0.to_vec()).collect()
+            } else {
+                named.collect()
+            },
+            time: Some(timestamp(published.time)),
+            sequence: published.sequence,
+            repeated_request: published.repeated == Repeated::Yes,
+            // Sequence numbers begin at 1: a simulated flag has none.
+            simulated: published.sequence == 0
+                && published.outcomes.iter().all(|it| *it == StatementOutcome::InEffect),
+            outcomes,
+            quota,
+            measures_hidden,
+        }))
+    }
+
+    /// How much of its quota this node's feed has used.
+    pub(super) async fn quota(&self) -> Result<Option<v1::QuotaUse>, Status> {
+        let report = self.writer.report().await.map_err(|_| shutting_down())?;
+        Ok(report.quota.map(responses::quota_use))
+    }
+}
+
+/// Adds the outcomes of statements that were malformed, with their places in the request, and why.
+pub(super) fn with_malformed(
+    mut answer: v1::PublishResponse,
+    malformed: Vec<(usize, InvalidItem)>,
+) -> v1::PublishResponse {
+    for (index, item) in malformed {
+        let (why, why_diagnostic) = sentence_and_code(Some(&item));
+        let effect = v1::StatementEffect::Refused.into();
+        let refused = v1::StatementOutcome { effect, why, why_diagnostic, ..Default::default() };
+        answer.outcomes.insert(index, refused);
+        answer.statements.insert(index, Vec::new());
+    }
+    answer
+}

@@ -1,0 +1,160 @@
+//! What a handler may use to read. It cannot write with it: that needs a `WriteContext`.
+
+use std::sync::Arc;
+
+use interlock_engine::charter::Charters;
+use interlock_engine::ledger::rows::StoredRow;
+use interlock_engine::ledger::{Ledger as _, LedgerError};
+use interlock_engine::local::LocalSettings;
+use interlock_engine::replica::EvidenceReader;
+use interlock_record::{FeedId, MemberId, Placeholders, Span, SubjectTag, Time};
+use interlock_store::Store;
+use interlock_wire::v1;
+use jiff::tz::TimeZone;
+
+use super::borrower::FirstRecord;
+use super::journal_stream::RecentPages;
+use super::responses::OwnViews;
+use super::{decode_row, responses};
+use crate::config::sandbox::Sandbox;
+use crate::custody::peppers::Peppers;
+use crate::readiness::Readiness;
+use crate::readiness::cluster::ClusterNode;
+use crate::storage::lookup_log::LookupLog;
+use crate::system::clock::Clock;
+use crate::system::shutdown::Shutdown;
+use crate::writer::charter_watch::CharterWatch;
+use crate::writer::{Freshness, WriterView};
+
+/// How far the time of an answer may be ahead of the leader's last step, if the brake is on.
+const MAX_UNBRAKED: Span = Span::from_secs(1);
+
+/// Read access to the node, with the queries that several services share. Cheap to clone.
+#[derive(Clone)]
+pub(crate) struct ReadContext(Arc<ReadState>);
+
+/// The contents of a [`ReadContext`].
+#[derive(Clone)]
+pub(crate) struct ReadState {
+    /// This node's member.
+    pub me: MemberId,
+    /// The feed in which the node signs.
+    pub feed: FeedId,
+    /// The current charters.
+    pub charters: CharterWatch,
+    /// The consortium's peppers.
+    pub peppers: Arc<Peppers>,
+    /// Identifiers that are nobody's.
+    pub placeholders: Arc<Placeholders>,
+    /// The store.
+    pub store: Store,
+    /// Whether the node's answers can be relied on.
+    pub readiness: Arc<Readiness>,
+    /// The cluster that the node is in, if any.
+    pub cluster: Option<Arc<dyn ClusterNode>>,
+    /// The log of look-ups.
+    pub lookup_log: LookupLog,
+    /// The writer's state.
+    pub writer: WriterView,
+    /// The member's own settings.
+    pub settings: Arc<LocalSettings>,
+    /// What is different in a sandbox.
+    pub sandbox: Arc<Sandbox>,
+    /// The member's own view of decisions.
+    pub views: Arc<OwnViews>,
+    /// What those who follow the journal have read last.
+    pub recent_pages: Arc<RecentPages>,
+    /// When the consortium's history begins.
+    pub first_record: Arc<FirstRecord>,
+    /// The clock.
+    pub clock: Clock,
+    /// The time zone of the dates that borrowers are told.
+    pub time_zone: TimeZone,
+    /// The configured contact for borrowers, which takes precedence over the charter's.
+    pub borrower_contact: Option<Arc<str>>,
+    /// Tells when the node shuts down, which ends the streams.
+    pub shutdown: Shutdown,
+}
+
+impl From<ReadState> for ReadContext {
+    fn from(state: ReadState) -> Self {
+        Self(Arc::new(state))
+    }
+}
+
+impl std::ops::Deref for ReadContext {
+    type Target = ReadState;
+
+    fn deref(&self) -> &ReadState {
+        &self.0
+    }
+}
+
+/// Lets a struct use the [`ReadContext`] in its field `read` as its own.
+macro_rules! deref_to_read_context {
+    ($type:ty) => {
+        impl std::ops::Deref for $type {
+            type Target = $crate::services::ReadContext;
+
+            fn deref(&self) -> &Self::Target {
+                &self.read
+            }
+        }
+    };
+}
+pub(crate) use deref_to_read_context;
+
+impl ReadContext {
+    /// The same context, reading from another view of the store.
+    pub(super) fn with_store(&self, store: Store) -> Self {
+        ReadState { store, ..ReadState::clone(self) }.into()
+    }
+
+    /// The time by which the node goes: that of its clock, unless that is known to be wrong.
+    pub(super) fn now(&self) -> Time {
+        self.writer.time(self.clock.now())
+    }
+
+    /// The node's time, and the freshness of an answer that is read from the store after this call.
+    pub(super) fn freshness(&self) -> (Time, v1::Freshness) {
+        let (now, fresh, brief) = self.brief_freshness();
+        (now, responses::full_freshness(brief, &fresh, now))
+    }
+
+    /// The same for a brief answer, with the state from which a full one is made.
+    pub(super) fn brief_freshness(&self) -> (Time, Freshness, v1::Freshness) {
+        let mut fresh = self.readiness.freshness();
+        let (mut now, verdict) = (fresh.clock.time(self.clock.now()), self.readiness.judge(&fresh));
+        // Only a leader applies the brake. Without one, measures that fall due would pass it unchecked.
+        if self.cluster.is_some() && self.settings.brake.is_some() {
+            now = now.min(fresh.at.plus(MAX_UNBRAKED));
+        }
+        // Released clients know only this list, and may tolerate some members in it.
+        if !verdict.reasons.is_empty() {
+            let charters = self.charters.now();
+            let charter = charters.newest();
+            let active = charter.members.keys().copied().filter(|it| charter.has_active_feed(*it));
+            fresh.unheard = active.filter(|member| *member != self.me).collect();
+            if fresh.unheard.is_empty() {
+                fresh.unheard.push(self.me);
+            }
+        }
+        let brief = responses::brief_freshness(&fresh, verdict.into());
+        (now, fresh, brief)
+    }
+
+    /// The epoch of the pepper with which tags are made now.
+    pub(super) fn epoch(&self) -> u32 {
+        self.charters.now().at(self.now()).pepper_epoch
+    }
+
+    pub(super) fn evidence_reader<'a>(&'a self, charters: &'a Charters) -> EvidenceReader<'a> {
+        EvidenceReader { ledger: &self.store, charters, member: self.me, now: self.now() }
+    }
+
+    /// A subject's row in the column of `R`.
+    pub(super) fn row<R: StoredRow>(&self, subject: SubjectTag) -> Result<Option<R>, LedgerError> {
+        let bytes = self.store.get(R::COLUMN, subject.as_bytes())?;
+        bytes.map(|bytes| decode_row::<R>(&bytes)).transpose()
+    }
+}

@@ -1,0 +1,243 @@
+//! The one function through which the API writes: [`WriteContext::submit`]. A safeguard that belongs to
+//! every write goes there. Handlers have no other way to the writer, because only this file holds its handle.
+
+use std::sync::Arc;
+
+use interlock_engine::charter::SignedCharter;
+use interlock_engine::local::Actor;
+use interlock_engine::replica::{
+    ActRequest, CustomersChange, CustomersChanged, Input, LoanBatch, Preview, PreviewRequest,
+};
+use interlock_record::{Digest, SubjectTag};
+use interlock_wire::methods::{Audit, Effect};
+use interlock_wire::{ErrorReason, refusal, refusal_for_now};
+use tonic::Status;
+
+use super::person::Origin;
+use super::{ReadContext, deref_to_read_context, shutting_down};
+use crate::access::TokenError;
+use crate::custody::salts::Salts;
+use crate::peers::Links;
+use crate::readiness::check_charter;
+use crate::readiness::disk_space::DiskWatch;
+use crate::system::threads::run_blocking;
+use crate::writer::{
+    ActResult, BrakeAnswerRequest, BrakeResult, CharterResult, LoansResult, NotQueued,
+    PublishRequest, PublishResult, WriterHandle,
+};
+
+/// Write access to the node. Cheap to clone.
+#[derive(Clone)]
+pub(crate) struct WriteContext {
+    read: ReadContext,
+    pub(super) salts: Salts,
+    inner: Arc<Inner>,
+}
+
+deref_to_read_context!(WriteContext);
+
+/// What only a [`Write`] may use.
+pub(super) struct Inner {
+    writer: WriterHandle,
+    links: Arc<Links>,
+    disk: DiskWatch,
+}
+
+/// Something that a call makes the node store.
+pub(super) trait Write {
+    type Output;
+
+    /// Whether it changes the member's data, and whether the audit log records it.
+    fn class(&self) -> (Effect, Audit);
+
+    /// Only [`WriteContext::submit`] can call this.
+    async fn run(self, node: &Inner) -> Result<Self::Output, Status>;
+}
+
+/// An audit entry for a call that publishes no statement.
+pub(super) struct AuditEntry {
+    pub person: Actor,
+    pub act: &'static str,
+    pub subject: Option<SubjectTag>,
+    pub detail: String,
+}
+
+/// The audit entry of an export, a report or a backup.
+pub(super) struct Disclosure(pub AuditEntry);
+
+/// An audit entry, and then the change that it describes unless the entry itself is the change.
+pub(super) struct AuditedChange(pub AuditEntry, pub Option<Input>);
+
+/// The end of a backup, whose start was a [`Disclosure`].
+pub(super) struct BackupMade {
+    pub backup: Digest,
+    pub records: u64,
+}
+
+/// A blocking change of the tokens file, and its audit entry.
+pub(super) struct TokenChange<F>(pub AuditEntry, pub F);
+
+impl WriteContext {
+    pub(crate) fn new(
+        read: ReadContext,
+        writer: WriterHandle,
+        links: Arc<Links>,
+        disk: DiskWatch,
+        salts: Salts,
+    ) -> Self {
+        Self { read, salts, inner: Arc::new(Inner { writer, links, disk }) }
+    }
+
+    /// Performs a write for a call, and returns once it is on disk.
+    ///
+    /// # Errors
+    /// When the node cannot take the write, or it contradicts the method table, which is a bug in
+    /// the handler. A rejection by the engine is part of the output.
+    pub(super) async fn submit<W: Write>(
+        &self,
+        origin: &Origin,
+        write: W,
+    ) -> Result<W::Output, Status> {
+        let (method, class) = (origin.method, write.class());
+        let spec = method.spec();
+        if class != (spec.effect, spec.audit) {
+            tracing::error!(?method, ?class, "a write contradicts the method table");
+            return Err(Status::internal("this call may not write that: see the node's log"));
+        }
+        write.run(&self.inner).await
+    }
+
+    /// What a write would do. Nothing is committed.
+    pub(super) async fn preview(&self, request: PreviewRequest) -> Result<Preview, Status> {
+        self.inner.writer.preview(request).await.map_err(not_queued)
+    }
+
+    /// What loan reports would do. Nothing is committed.
+    pub(super) async fn preview_loans(&self, batch: LoanBatch) -> Result<LoansResult, Status> {
+        let batch = LoanBatch { is_preview: true, ..batch };
+        self.inner.writer.report_loans(batch).await.map_err(not_queued)
+    }
+
+    /// Fails as a write of statements would if the disk is full or the charter file is outdated.
+    pub(super) fn check_can_sign(&self) -> Result<(), Status> {
+        self.inner.check_can_sign()
+    }
+}
+
+impl Inner {
+    fn check_can_sign(&self) -> Result<(), Status> {
+        self.disk.check()?;
+        check_charter(&self.writer, &self.links)
+    }
+}
+
+/// Implements [`Write`] for types whose class is fixed.
+macro_rules! writes {
+    ($($type:ty: $effect:ident, $audit:ident, |$write:ident, $node:ident| -> $output:ty $body:block)+) => {$(
+        impl Write for $type {
+            type Output = $output;
+
+            fn class(&self) -> (Effect, Audit) {
+                (Effect::$effect, Audit::$audit)
+            }
+
+            async fn run(self, $node: &Inner) -> Result<$output, Status> {
+                let $write = self;
+                $body
+            }
+        }
+    )+};
+}
+
+writes! {
+    LoanBatch: Write, Unaudited, |batch, node| -> LoansResult {
+        node.check_can_sign()?;
+        node.writer.report_loans(batch).await.map_err(not_queued)
+    }
+    CustomersChange: Write, Unaudited, |change, node| -> CustomersChanged {
+        if matches!(change, CustomersChange::Add(_)) {
+            node.disk.check()?;
+        }
+        node.writer.change_customers(change).await.map_err(not_queued)
+    }
+    SignedCharter: Write, Unaudited, |charter, node| -> CharterResult {
+        node.writer.apply_charter(charter).await.map_err(not_queued)
+    }
+    ActRequest: Write, Audited, |request, node| -> ActResult {
+        node.writer.act(request).await.map_err(not_queued)
+    }
+    BrakeAnswerRequest: Write, Audited, |answer, node| -> BrakeResult {
+        node.writer.answer_brake(answer).await.map_err(not_queued)
+    }
+    AuditedChange: Write, Audited, |change, node| -> () {
+        commit(&node.writer, change.0.into()).await?;
+        let Some(input) = change.1 else { return Ok(()) };
+        commit(&node.writer, input).await
+    }
+    Disclosure: Read, Audited, |disclosure, node| -> () {
+        commit(&node.writer, disclosure.0.into()).await
+    }
+    BackupMade: Read, Audited, |made, node| -> () {
+        commit(&node.writer, Input::BackedUp { backup: made.backup, records: made.records }).await
+    }
+}
+
+impl Write for PublishRequest {
+    type Output = PublishResult;
+
+    fn class(&self) -> (Effect, Audit) {
+        (Effect::Write, if self.person.is_some() { Audit::Audited } else { Audit::Unaudited })
+    }
+
+    async fn run(self, node: &Inner) -> Result<PublishResult, Status> {
+        node.check_can_sign()?;
+        node.writer.publish(self).await.map_err(not_queued)
+    }
+}
+
+impl<T, F> Write for TokenChange<F>
+where
+    T: Send + 'static,
+    F: FnOnce() -> Result<T, TokenError> + Send + 'static,
+{
+    type Output = Result<T, TokenError>;
+
+    fn class(&self) -> (Effect, Audit) {
+        (Effect::Write, Audit::Audited)
+    }
+
+    async fn run(self, node: &Inner) -> Result<Self::Output, Status> {
+        let (Self(entry, change), writer) = (self, node.writer.clone());
+        // On its own task, so that the change is audited even if the caller disconnects in between.
+        let task = tokio::spawn(async move {
+            let result = run_blocking(change).await.map_err(|_| shutting_down())?;
+            let is_changed = matches!(result, Ok(_) | Err(TokenError::MayReturn(_)));
+            // A retry is refused because of its first attempt, which a cluster may not have logged
+            // yet. Any commit logs it.
+            commit(&writer, if is_changed { entry.into() } else { Input::Tick }).await?;
+            Ok(result)
+        });
+        task.await.map_err(|_| shutting_down())?
+    }
+}
+
+impl From<AuditEntry> for Input {
+    fn from(AuditEntry { person, act, subject, detail }: AuditEntry) -> Self {
+        Self::Audit { person, act, subject, detail }
+    }
+}
+
+async fn commit(writer: &WriterHandle, input: Input) -> Result<(), Status> {
+    writer.commit(input).await.map_err(|_| shutting_down())
+}
+
+/// The status for a write that the writer did not take.
+fn not_queued(error: NotQueued) -> Status {
+    match error {
+        NotQueued::Gone(_) => shutting_down(),
+        NotQueued::NoLeader => refusal(ErrorReason::NoLeader, error),
+        NotQueued::Overloaded(overloaded) => {
+            refusal_for_now(ErrorReason::Overloaded, overloaded, overloaded.retry_after)
+        }
+    }
+}

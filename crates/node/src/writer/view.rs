@@ -1,0 +1,126 @@
+//! The writer's state, for code that must not write.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use interlock_engine::replica::Input;
+use interlock_record::{SubjectTag, Time};
+use tokio::sync::{mpsc, oneshot, watch};
+
+use super::backlog::Backlog;
+use super::handle::{Command, WriterGone};
+use super::progress::Progress;
+use super::queue::{QueueSender, Queued};
+use super::report::{Freshness, Report};
+
+/// How long a caller waits for a report that has all earlier writes. The writer may be in the middle
+/// of a long step: then the last report is good enough.
+const REPORT_PATIENCE: Duration = Duration::from_secs(1);
+
+/// The read-only part of a [`WriterHandle`](super::WriterHandle). Cheap to clone.
+#[derive(Debug, Clone)]
+pub struct WriterView {
+    pub(super) queue: QueueSender,
+    pub(super) backlog: Arc<Backlog>,
+    pub(super) progress: Progress,
+    pub(super) journal: watch::Receiver<u64>,
+    pub(super) freshness: watch::Receiver<Freshness>,
+    pub(super) report: watch::Receiver<Arc<Report>>,
+    /// See `mirror.rs`.
+    pub(super) is_mirror: bool,
+}
+
+impl WriterView {
+    /// A snapshot of the replica's state after the next step, which fires the timers that are due.
+    ///
+    /// # Errors
+    /// [`WriterGone`].
+    pub async fn next_report(&self) -> Result<Arc<Report>, WriterGone> {
+        let (reply, report) = oneshot::channel();
+        self.queue.report_calls.send(reply).await.map_err(|_| WriterGone)?;
+        report.await.map_err(|_| WriterGone)
+    }
+
+    /// A snapshot of the replica's state. It has every write that was acknowledged before, unless
+    /// the writer is in the middle of a long step: then it may be some seconds old.
+    ///
+    /// # Errors
+    /// [`WriterGone`].
+    pub async fn report(&self) -> Result<Arc<Report>, WriterGone> {
+        let next = tokio::time::timeout(REPORT_PATIENCE, self.next_report()).await;
+        next.unwrap_or_else(|_| Ok(self.report.borrow().clone()))
+    }
+
+    /// The latest snapshot of the replica's state, without waiting; `None`: the writer has ended.
+    pub fn latest_report(&self) -> Option<Arc<Report>> {
+        self.report.has_changed().ok()?;
+        Some(self.report.borrow().clone())
+    }
+
+    /// Whether it only shows what the writer of a cluster's leader has committed.
+    pub(crate) const fn is_mirror(&self) -> bool {
+        self.is_mirror
+    }
+
+    /// Tells whether the writer gets on.
+    pub const fn progress(&self) -> &Progress {
+        &self.progress
+    }
+
+    /// Whether the platform has named its customers.
+    pub fn has_customers(&self) -> bool {
+        !self.report.borrow().customers.is_empty()
+    }
+
+    /// The state at the last report, without waiting for a new one.
+    pub fn last_report(&self) -> Arc<Report> {
+        self.report.borrow().clone()
+    }
+
+    /// How many customers were registered without the pepper of this epoch.
+    pub fn customers_before(&self, epoch: u32) -> u64 {
+        self.report.borrow().customers.range(..epoch).map(|(_, count)| count).sum()
+    }
+
+    /// The number of the latest journal entry on disk, as it changes.
+    pub fn watch_journal(&self) -> watch::Receiver<u64> {
+        self.journal.clone()
+    }
+
+    /// How fresh the store is, as it changes: each record that is accepted changes it.
+    pub fn watch_freshness(&self) -> watch::Receiver<Freshness> {
+        self.freshness.clone()
+    }
+
+    /// How fresh the store is.
+    pub fn freshness(&self) -> Freshness {
+        self.freshness.borrow().clone()
+    }
+
+    /// The time by which the node goes when its clock shows `clock`.
+    pub fn time(&self, clock: Time) -> Time {
+        self.freshness.borrow().clock.time(clock)
+    }
+
+    /// How many commands are in the queue.
+    pub fn queued(&self) -> usize {
+        let queued = |lane: &mpsc::Sender<Queued>| lane.max_capacity() - lane.capacity();
+        queued(&self.queue.node) + queued(&self.queue.platform)
+    }
+
+    /// How long a write that is queued now would wait.
+    pub fn expected_wait(&self) -> Duration {
+        self.backlog.wait()
+    }
+
+    /// How many writes were refused since the start because the writer had too much to do.
+    pub fn refused(&self) -> u64 {
+        self.backlog.refused()
+    }
+
+    /// Reports a look-up of a subject whose measure needs a review. It is dropped if the queue is full,
+    /// because the next look-up reports it again.
+    pub fn note_lookup(&self, subject: SubjectTag) {
+        let _ = self.queue.node.try_send((Command::Submit(Input::LookedUp(subject)), None));
+    }
+}

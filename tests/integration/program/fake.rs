@@ -3,14 +3,13 @@
 mod governance;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::convert::Infallible;
 use std::net::SocketAddr;
 use std::pin::Pin;
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, SystemTime};
 
-use interlock_wire::v1::governance_server::GovernanceServer;
-use interlock_wire::v1::operator_server::{Operator, OperatorServer};
-use interlock_wire::v1::platform_server::{Platform, PlatformServer};
+use interlock_wire::methods::Method;
 use interlock_wire::v1::watch_decisions_response::Kind;
 use interlock_wire::v1::{self, subject::By};
 use interlock_wire::{ErrorReason, refusal_for_now};
@@ -19,8 +18,14 @@ use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 use tokio_stream::Stream;
 use tokio_stream::wrappers::{ReceiverStream, TcpListenerStream};
-use tonic::{Request, Response, Status, Streaming};
+use tonic::body::Body;
+use tonic::codegen::http;
+use tonic::server::Grpc;
+use tonic::transport::Server;
+use tonic::{Request, Response, Status};
+use tonic_prost::ProstCodec;
 use tonic_types::{ErrorDetails, StatusExt as _};
+use tower::service_fn;
 
 type Answer<T> = Result<Response<T>, Status>;
 type Watching<T> = Pin<Box<dyn Stream<Item = Result<T, Status>> + Send>>;
@@ -170,11 +175,8 @@ impl FakeNode {
         let listener = TcpListener::bind(address).await.expect("the port is free");
         let address = listener.local_addr().expect("it is bound");
         let service = Service { shared: shared.clone(), member: member.to_owned() };
-        let server = tonic::transport::Server::builder()
-            .add_service(PlatformServer::new(service.clone()))
-            .add_service(GovernanceServer::new(service.clone()))
-            .add_service(OperatorServer::new(service))
-            .serve_with_incoming(TcpListenerStream::new(listener));
+        let calls = service_fn(move |request| answer(service.clone(), request));
+        let server = Server::builder().serve_with_incoming(calls, TcpListenerStream::new(listener));
         let server = tokio::spawn(async move { server.await.expect("it serves") });
         Self { address, server }
     }
@@ -190,18 +192,49 @@ impl FakeNode {
     }
 }
 
+/// Dispatches by method instead of implementing the generated traits, so a new RPC needs no stub here.
+async fn answer(
+    service: Service,
+    request: http::Request<Body>,
+) -> Result<http::Response<Body>, Infallible> {
+    macro_rules! call {
+        ($kind:ident, $handler:ident) => {{
+            let handler = service_fn(|request| std::future::ready(service.$handler(request)));
+            Grpc::new(ProstCodec::default()).$kind(handler, request).await
+        }};
+    }
+    Ok(match Method::from_path(request.uri().path()) {
+        Some(Method::RaiseFlags) => call!(unary, raise_flags),
+        Some(Method::Withdraw) => call!(unary, withdraw),
+        Some(Method::Protect) => call!(unary, protect),
+        Some(Method::RaiseCure) => call!(unary, raise_cure),
+        Some(Method::Lookup) => call!(unary, lookup),
+        Some(Method::Explain) => call!(unary, explain),
+        Some(Method::ListFlags) => call!(unary, list_flags),
+        Some(Method::GetFlags) => call!(unary, get_flags),
+        Some(Method::WatchDecisions) => call!(server_streaming, watch_decisions),
+        Some(Method::GetStatus) => call!(unary, get_status),
+        Some(Method::ListPeers) => call!(unary, list_peers),
+        Some(Method::WatchJournal) => call!(server_streaming, watch_journal),
+        Some(Method::Release) => call!(unary, release),
+        Some(Method::ListHeld) => call!(unary, list_held),
+        _ => Status::unimplemented("").into_http(),
+    })
+}
+
 #[derive(Clone)]
 struct Service {
     shared: Shared,
     member: String,
 }
 
-#[tonic::async_trait]
-impl Platform for Service {
-    async fn raise_flags(
-        &self,
-        request: Request<v1::RaiseFlagsRequest>,
-    ) -> Answer<v1::PublishResponse> {
+#[expect(
+    clippy::unnecessary_wraps,
+    clippy::unused_self,
+    reason = "all handlers have one signature"
+)]
+impl Service {
+    fn raise_flags(&self, request: Request<v1::RaiseFlagsRequest>) -> Answer<v1::PublishResponse> {
         let request = request.into_inner();
         if request.flags.iter().any(|flag| flag.rule_version == "wrong") {
             let mut details = ErrorDetails::new();
@@ -221,7 +254,7 @@ impl Platform for Service {
         })
     }
 
-    async fn withdraw(&self, request: Request<v1::WithdrawRequest>) -> Answer<v1::PublishResponse> {
+    fn withdraw(&self, request: Request<v1::WithdrawRequest>) -> Answer<v1::PublishResponse> {
         let request = request.into_inner();
         let mut memory = self.shared.memory();
         if !memory.flags.contains_key(&request.statement) {
@@ -235,61 +268,24 @@ impl Platform for Service {
         })
     }
 
-    async fn recall(&self, _: Request<v1::RecallRequest>) -> Answer<v1::PublishResponse> {
-        Err(Status::unimplemented("not in this fake"))
-    }
-
-    type PreviewRecallStream = Watching<v1::PreviewRecallResponse>;
-
-    async fn preview_recall(
-        &self,
-        _: Request<v1::RecallRequest>,
-    ) -> Answer<Self::PreviewRecallStream> {
-        Err(Status::unimplemented("not in this fake"))
-    }
-
-    async fn open_dispute(
-        &self,
-        _: Request<v1::OpenDisputeRequest>,
-    ) -> Answer<v1::PublishResponse> {
-        Err(Status::unimplemented("not in this fake"))
-    }
-
-    async fn resolve_dispute(
-        &self,
-        _: Request<v1::ResolveDisputeRequest>,
-    ) -> Answer<v1::PublishResponse> {
-        Err(Status::unimplemented("not in this fake"))
-    }
-
-    async fn protect(&self, request: Request<v1::ProtectRequest>) -> Answer<v1::PublishResponse> {
+    fn protect(&self, request: Request<v1::ProtectRequest>) -> Answer<v1::PublishResponse> {
         let key = request.into_inner().idempotency_key;
         self.shared.memory().publish(&key, |memory| vec![memory.statement()])
     }
 
-    async fn raise_cure(
-        &self,
-        request: Request<v1::RaiseCureRequest>,
-    ) -> Answer<v1::PublishResponse> {
+    fn raise_cure(&self, request: Request<v1::RaiseCureRequest>) -> Answer<v1::PublishResponse> {
         let key = request.into_inner().idempotency_key;
         self.shared.memory().publish(&key, |memory| vec![memory.statement()])
     }
 
-    async fn report_receipt(
-        &self,
-        _: Request<v1::ReportReceiptRequest>,
-    ) -> Answer<v1::PublishResponse> {
-        Err(Status::unimplemented("not in this fake"))
-    }
-
-    async fn lookup(&self, request: Request<v1::LookupRequest>) -> Answer<v1::LookupResponse> {
+    fn lookup(&self, request: Request<v1::LookupRequest>) -> Answer<v1::LookupResponse> {
         let memory = self.shared.memory();
         let subjects = request.into_inner().subjects;
         let decisions = subjects.iter().map(|subject| memory.decision(Some(subject))).collect();
         Ok(Response::new(v1::LookupResponse { decisions, ..Default::default() }))
     }
 
-    async fn explain(&self, request: Request<v1::ExplainRequest>) -> Answer<v1::ExplainResponse> {
+    fn explain(&self, request: Request<v1::ExplainRequest>) -> Answer<v1::ExplainResponse> {
         let memory = self.shared.memory();
         let explanation = memory.explanation.clone().unwrap_or_else(|| v1::ExplainResponse {
             decision: Some(memory.decision(request.into_inner().subject.as_ref())),
@@ -298,33 +294,18 @@ impl Platform for Service {
         Ok(Response::new(explanation))
     }
 
-    type StreamLookupStream = Watching<v1::StreamLookupResponse>;
-
-    async fn stream_lookup(
-        &self,
-        _: Request<Streaming<v1::StreamLookupRequest>>,
-    ) -> Answer<Self::StreamLookupStream> {
-        Err(Status::unimplemented("not in this fake"))
-    }
-
-    async fn get_notice(&self, _: Request<v1::GetNoticeRequest>) -> Answer<v1::GetNoticeResponse> {
-        Err(Status::unimplemented("not in this fake"))
-    }
-
-    async fn list_flags(&self, _: Request<v1::ListFlagsRequest>) -> Answer<v1::ListFlagsResponse> {
+    fn list_flags(&self, _: Request<v1::ListFlagsRequest>) -> Answer<v1::ListFlagsResponse> {
         Ok(Response::new(v1::ListFlagsResponse::default()))
     }
 
-    async fn get_flags(&self, _: Request<v1::GetFlagsRequest>) -> Answer<v1::GetFlagsResponse> {
+    fn get_flags(&self, _: Request<v1::GetFlagsRequest>) -> Answer<v1::GetFlagsResponse> {
         Ok(Response::new(v1::GetFlagsResponse::default()))
     }
 
-    type WatchDecisionsStream = Watching<v1::WatchDecisionsResponse>;
-
-    async fn watch_decisions(
+    fn watch_decisions(
         &self,
         request: Request<v1::WatchDecisionsRequest>,
-    ) -> Answer<Self::WatchDecisionsStream> {
+    ) -> Answer<Watching<v1::WatchDecisionsResponse>> {
         let cursor = request.into_inner().cursor;
         let next = match cursor.parse() {
             Ok(number) => number,
@@ -395,9 +376,13 @@ async fn journal(
     }
 }
 
-#[tonic::async_trait]
-impl Operator for Service {
-    async fn get_status(&self, _: Request<v1::GetStatusRequest>) -> Answer<v1::GetStatusResponse> {
+#[expect(
+    clippy::unnecessary_wraps,
+    clippy::unused_self,
+    reason = "all handlers have one signature"
+)]
+impl Service {
+    fn get_status(&self, _: Request<v1::GetStatusRequest>) -> Answer<v1::GetStatusResponse> {
         let memory = self.shared.memory();
         Ok(Response::new(v1::GetStatusResponse {
             member: self.member.clone(),
@@ -407,43 +392,18 @@ impl Operator for Service {
         }))
     }
 
-    async fn list_peers(&self, _: Request<v1::ListPeersRequest>) -> Answer<v1::ListPeersResponse> {
+    fn list_peers(&self, _: Request<v1::ListPeersRequest>) -> Answer<v1::ListPeersResponse> {
         Ok(Response::new(v1::ListPeersResponse::default()))
     }
 
-    type WatchJournalStream = Watching<v1::WatchJournalResponse>;
-
-    async fn watch_journal(
+    fn watch_journal(
         &self,
         request: Request<v1::WatchJournalRequest>,
-    ) -> Answer<Self::WatchJournalStream> {
+    ) -> Answer<Watching<v1::WatchJournalResponse>> {
         let v1::WatchJournalRequest { cursor, until_now, .. } = request.into_inner();
         self.shared.memory().watches += 1;
         let (sender, receiver) = mpsc::channel(16);
         tokio::spawn(journal(self.shared.clone(), cursor.parse().unwrap_or(0), until_now, sender));
         Ok(Response::new(Box::pin(ReceiverStream::new(receiver))))
-    }
-
-    async fn confirm_clock(
-        &self,
-        _: Request<v1::ConfirmClockRequest>,
-    ) -> Answer<v1::ConfirmClockResponse> {
-        Err(Status::unimplemented("not in this fake"))
-    }
-
-    async fn acknowledge_loss(
-        &self,
-        _: Request<v1::AcknowledgeLossRequest>,
-    ) -> Answer<v1::AcknowledgeLossResponse> {
-        Err(Status::unimplemented("not in this fake"))
-    }
-
-    type ListFlagTimesStream = Watching<v1::ListFlagTimesResponse>;
-
-    async fn list_flag_times(
-        &self,
-        _: Request<v1::ListFlagTimesRequest>,
-    ) -> Answer<Self::ListFlagTimesStream> {
-        Err(Status::unimplemented("not in this fake"))
     }
 }

@@ -1,5 +1,6 @@
 //! Tools such as grpcurl and Postman ask a node which services it has.
 
+use interlock_wire::methods::Method;
 use tokio_stream::StreamExt as _;
 
 use crate::consortium::Consortium;
@@ -30,7 +31,11 @@ async fn old_and_new_tools_find_the_services() {
     let consortium = Consortium::start(&["acme"], 1).await;
     let channel = async || consortium.nodes[0].channel().await.expect("it answers");
     for found in [services!(v1, channel().await), services!(v1alpha, channel().await)] {
-        assert!(found.iter().any(|name| name == "interlock.v1.Platform"), "{found:?}");
+        // Only a node in a simulation serves `Step`.
+        for method in Method::ALL.iter().filter(|it| **it != Method::Step) {
+            let is_its_service = |name| method.path().starts_with(&format!("/{name}/"));
+            assert!(found.iter().any(is_its_service), "{method:?} is not in {found:?}");
+        }
         assert!(!found.iter().any(|name| name.starts_with("interlock.peer")), "{found:?}");
     }
 }

@@ -15,7 +15,7 @@ use super::Verdict;
 use crate::system::shutdown::Shutdown;
 
 /// The services that answer about borrowers. Their health follows `/readyz`.
-pub(crate) const BORROWER_SERVICES: [&str; 8] = [
+pub(crate) const BORROWER_SERVICES: [&str; 9] = [
     "interlock.v1.Platform",
     "interlock.v1.Customers",
     "interlock.v1.Activities",
@@ -24,6 +24,7 @@ pub(crate) const BORROWER_SERVICES: [&str; 8] = [
     "interlock.v1.Approvals",
     "interlock.v1.Casework",
     "interlock.v1.Proof",
+    "interlock.v1.Reports",
 ];
 /// The services that operators need to repair a node. They are healthy while it runs.
 pub(crate) const OPERATOR_SERVICES: [&str; 5] = [

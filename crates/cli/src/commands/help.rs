@@ -64,6 +64,7 @@ pub(crate) fn template() -> String {
 #[cfg(test)]
 mod tests {
     use std::fmt::Write as _;
+    use std::path::PathBuf;
 
     use clap::CommandFactory as _;
 
@@ -87,21 +88,52 @@ mod tests {
         }
     }
 
+    /// Phrases that neither the help nor the proto comments may use, separated by commas.
+    const AVOIDED: &str = "grave,graver,gravest,gravity,weightiest,is level,for good,for ever,\
+        is away,shut out,open a lock,open the lock,people's acts,mend,anew,lately,bring about,\
+        brings about,brought about,brought it about,objection,objections,objects to,objected,\
+        end with exit,got better,taken back,make good,means nothing,small letters,at most so many,\
+        whom it is about,who may call";
+
+    /// The first avoided phrase that `text` contains as whole words.
+    fn avoided_phrase(text: &str) -> Option<&'static str> {
+        let text = text.to_lowercase();
+        let words = text.split(|c: char| !c.is_alphanumeric() && c != '\'');
+        let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
+        let text = format!(" {} ", words.join(" "));
+        AVOIDED.split(',').find(|phrase| text.contains(&format!(" {phrase} ")))
+    }
+
     #[test]
     fn help_avoids_nonstandard_phrases() {
-        const AVOIDED: &str = "grave,graver,gravest,is level,for good,for ever,is away,shut out,\
-            open a lock,open the lock,people's acts,mend,anew,bring about,objection,end with exit";
         let mut left = vec![Cli::command_with_help()];
         while let Some(mut command) = left.pop() {
             left.extend(command.get_subcommands().cloned());
-            let help = command.render_long_help().to_string().to_lowercase();
-            let words = help.split(|c: char| !c.is_alphanumeric() && c != '\'');
-            let help = words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ");
-            for phrase in AVOIDED.split(',') {
-                let is_used = format!(" {help} ").contains(&format!(" {phrase} "));
-                assert!(!is_used, "the help of {} says {phrase:?}", command.get_name());
+            let help = command.render_long_help().to_string();
+            assert_eq!(avoided_phrase(&help), None, "in the help of {}", command.get_name());
+        }
+    }
+
+    #[test]
+    fn proto_comments_avoid_nonstandard_phrases() {
+        const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../proto/interlock");
+        let mut left = vec![PathBuf::from(ROOT)];
+        let mut checked = 0;
+        while let Some(path) = left.pop() {
+            if path.is_dir() {
+                let entries = std::fs::read_dir(&path).expect("the directory is readable");
+                left.extend(entries.map(|entry| entry.expect("the entry is readable").path()));
+            } else if path.extension().is_some_and(|extension| extension == "proto") {
+                let source = std::fs::read_to_string(&path).expect("the file is readable");
+                let comments = source.lines().filter_map(|line| line.split_once("//"));
+                let comments: Vec<&str> = comments.map(|(_, comment)| comment).collect();
+                // Identifiers in backticks are exempt, because released names cannot change.
+                let prose = comments.join(" ").split('`').step_by(2).collect::<Vec<_>>().join(" ");
+                assert_eq!(avoided_phrase(&prose), None, "in {}", path.display());
+                checked += 1;
             }
         }
+        assert!(checked > 0, "no proto files in {ROOT}");
     }
 
     /// docs/reference/commands.md: every command with the first line of its help.

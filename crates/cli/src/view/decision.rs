@@ -23,9 +23,13 @@ impl Render for FreshnessView {
             let reasons: Vec<_> = verdict.reasons.iter().map(|reason| reason.name()).collect();
             write!(f, ", perhaps behind: degraded ({})", reasons.join(", "))?;
         } else if self.members_unheard.is_empty() {
-            write!(f, ", every member heard of lately")?;
+            write!(f, ", in contact with every member")?;
         } else {
-            write!(f, ", perhaps behind: not heard lately of {}", self.members_unheard.join(", "))?;
+            write!(
+                f,
+                ", perhaps behind: no recent contact with {}",
+                self.members_unheard.join(", ")
+            )?;
         }
         if let Some(charter) = &self.unreadable_charter {
             write!(f, "\nBEHIND {}", charter.shown())?;

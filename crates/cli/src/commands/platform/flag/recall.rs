@@ -39,7 +39,7 @@ pub(crate) struct Recall {
     /// Flags with this reason. Victim markers are recalled only if it is theirs.
     #[arg(long, ignore_case = true, value_parser = term::<Reason>())]
     reason: Option<Reason>,
-    /// The reason for closing.
+    /// Why the flags are recalled.
     #[arg(long, ignore_case = true, value_parser = term::<WithdrawCause>())]
     cause: WithdrawCause,
     /// Only show the effect: how many flags would be recalled, and how many borrowers would move

@@ -6,7 +6,7 @@ use interlock_torture::ports;
 
 const TUTORIAL: &str = include_str!("../../docs/tutorial.md");
 /// What runs the commands of a page.
-const RUNNER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/tutorial");
+const RUNNER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/run-page");
 
 #[test]
 fn every_line_of_the_tutorial_works() {

@@ -5,9 +5,51 @@ pub(crate) mod console;
 pub(crate) mod nodes;
 
 use std::net::{Ipv4Addr, TcpListener};
+use std::path::Path;
 
 use anyhow::{Context as _, ensure};
 use tokio::process::Command;
+
+/// Creates `policy.toml`, `pepper.key` and `charter.toml` in `directory`, and a subdirectory with a feed key for
+/// each member. `options` are passed to `charter init`. Each member is an id and the terms that follow its key
+/// there, such as `,quota=5/1h`.
+///
+/// # Errors
+/// When a file exists or cannot be written, or the charter is refused.
+pub(crate) async fn found(
+    directory: &Path,
+    policy_text: &str,
+    options: &[&str],
+    members: &[(&str, String)],
+) -> anyhow::Result<()> {
+    let path = |name: &str| directory.join(name).display().to_string();
+    let [policy, pepper, charter] = ["policy.toml", "pepper.key", "charter.toml"].map(path);
+    interlock(&["keygen", "--pepper", &pepper]).await?;
+    std::fs::write(&policy, policy_text).with_context(|| format!("cannot write {policy}"))?;
+    let mut lines = Vec::new();
+    for ((member, terms), port) in members.iter().zip(free_ports(members.len())?) {
+        let key = interlock(&["keygen", "--out", &path(member)]).await?;
+        lines.push(format!("{member}={}:{port}={}{terms}", host(), key.trim()));
+    }
+    let mut words =
+        vec!["charter", "init", "--policy", &policy, "--pepper", &pepper, "--out", &charter];
+    words.extend(options);
+    words.extend(lines.iter().flat_map(|line| ["--member", line.as_str()]));
+    interlock(&words).await.map(drop)
+}
+
+/// Writes the `node.toml` of a member that [`found`] created, with these further settings.
+///
+/// # Errors
+/// When it cannot be written.
+pub(crate) fn configure(directory: &Path, member: &str, settings: &str) -> anyhow::Result<()> {
+    let path = directory.join(member).join("node.toml");
+    let config = format!(
+        "charter = \"../charter.toml\"\nmember = \"{member}\"\nfeed_key = \"feed.key\"\n\
+         pepper = \"../pepper.key\"\ndata = \"data\"\n{settings}"
+    );
+    std::fs::write(&path, config).with_context(|| format!("cannot write {}", path.display()))
+}
 
 /// Runs this very program to its good end; gives what it printed.
 ///
@@ -37,7 +79,7 @@ pub(crate) fn program() -> anyhow::Result<Command> {
 
 /// A loopback address that no other process uses, where the system has more than one: ports that were found
 /// free on it stay free.
-pub(crate) fn host() -> Ipv4Addr {
+fn host() -> Ipv4Addr {
     if cfg!(target_os = "linux") {
         let [_, a, b, c] = std::process::id().to_be_bytes();
         Ipv4Addr::new(127, a | 0x80, b, c.clamp(1, 254))
@@ -50,7 +92,7 @@ pub(crate) fn host() -> Ipv4Addr {
 ///
 /// # Errors
 /// When there are none.
-pub(crate) fn free_ports(count: u32) -> anyhow::Result<Vec<u16>> {
+fn free_ports(count: usize) -> anyhow::Result<Vec<u16>> {
     let listeners: Result<Vec<TcpListener>, _> =
         (0..count).map(|_| TcpListener::bind((host(), 0))).collect();
     let listeners = listeners.context("cannot listen on loopback")?;

@@ -10,7 +10,7 @@ use tempfile::TempDir;
 use tokio::time::{Instant, sleep};
 
 use crate::founding::nodes::Nodes;
-use crate::founding::{free_ports, host, interlock};
+use crate::founding::{configure, found};
 
 /// The lenders.
 pub(super) const LENDERS: [&str; 5] = ["lender-1", "lender-2", "lender-3", "lender-4", "lender-5"];
@@ -39,20 +39,8 @@ impl Consortium {
     pub(super) async fn found(policy_text: &str, terms: &PerLender) -> anyhow::Result<Self> {
         let directory = tempfile::Builder::new().prefix("interlock-demo-").tempdir();
         let directory = directory.context("cannot make a directory for the demo")?;
-        let path = |name: &str| directory.path().join(name).display().to_string();
-        let (pepper, policy, charter) =
-            (path("pepper.key"), path("policy.toml"), path("charter.toml"));
-        interlock(&["keygen", "--pepper", &pepper]).await?;
-        std::fs::write(&policy, policy_text)?;
-        let mut words = vec!["charter", "init", "--name", "demo", "--policy", &policy];
-        words.extend(["--pepper", &pepper, "--out", &charter]);
-        let mut lines = Vec::new();
-        for ((member, port), terms) in LENDERS.into_iter().zip(free_ports(5)?).zip(terms) {
-            let key = interlock(&["keygen", "--out", &path(member)]).await?;
-            lines.push(format!("{member}={}:{port}={}{terms}", host(), key.trim()));
-        }
-        words.extend(lines.iter().flat_map(|line| ["--member", line.as_str()]));
-        interlock(&words).await?;
+        let members: Vec<_> = LENDERS.into_iter().zip(terms.clone()).collect();
+        found(directory.path(), policy_text, &["--name", "demo"], &members).await?;
         Ok(Self { directory })
     }
 
@@ -79,14 +67,9 @@ impl Consortium {
     }
 
     fn materials(&self, member: &str, settings: &str) -> anyhow::Result<LoadedConfig> {
-        let config = self.directory.path().join(member).join("node.toml");
-        std::fs::write(
-            &config,
-            format!(
-                "charter = \"../charter.toml\"\nmember = \"{member}\"\nfeed_key = \"feed.key\"\npepper = \"../pepper.key\"\ndata = \"data\"\napi.socket = \"api.sock\"\n{settings}"
-            ),
-        )?;
-        Config::load_file(&config)?.materials()
+        let directory = self.directory.path();
+        configure(directory, member, &format!("api.socket = \"api.sock\"\n{settings}"))?;
+        Config::load_file(&directory.join(member).join("node.toml"))?.materials()
     }
 
     /// Waits until all nodes are connected and sign.

@@ -1,6 +1,5 @@
 //! Where the sandbox lives: the consortium's files, and a directory for each member's node.
 
-use std::fmt::Write as _;
 use std::fs::OpenOptions;
 use std::io::{self, ErrorKind, Write as _};
 use std::net::{SocketAddr, TcpListener};
@@ -12,7 +11,7 @@ use tempfile::TempDir;
 
 use super::identifiers::{Cause, IDENTIFIERS, Identifiers};
 use crate::exit::{Exit, Failure};
-use crate::founding::{free_ports, host, interlock};
+use crate::founding::{configure, found};
 
 /// The member whose node the developer calls.
 pub(super) const OWN_MEMBER: &str = "you";
@@ -147,47 +146,22 @@ impl Home {
 
     /// Makes keys, pepper, charter and configurations. That of the developer's node is the last file.
     async fn found(&self) -> anyhow::Result<()> {
-        let path = |name: &str| self.path(name).display().to_string();
-        let (pepper, policy, charter) =
-            (path("pepper.key"), path("policy.toml"), path("charter.toml"));
-        interlock(&["keygen", "--pepper", &pepper]).await?;
-        std::fs::write(&policy, POLICY)?;
-        let mut words = vec!["charter", "init", "--name", "sandbox", "--policy", &policy];
-        words.extend(["--pepper", &pepper, "--max-clock-skew", MAX_CLOCK_SKEW, "--out", &charter]);
-        let mut lines = Vec::new();
-        let members = LENDERS.into_iter().chain([OWN_MEMBER]);
-        for (member, port) in members.clone().zip(free_ports(5)?) {
-            let key = interlock(&["keygen", "--out", &path(member)]).await?;
-            let terms = if member == OWN_MEMBER {
-                format!(
-                    ",name=Sandbox Lender,borrower_contact=service@lender.example,quota={QUOTA}"
-                )
-            } else {
-                String::new()
-            };
-            lines.push(format!("{member}={}:{port}={}{terms}", host(), key.trim()));
-        }
-        words.extend(lines.iter().flat_map(|line| ["--member", line.as_str()]));
-        interlock(&words).await?;
+        let terms =
+            format!(",name=Sandbox Lender,borrower_contact=service@lender.example,quota={QUOTA}");
+        let mut members = LENDERS.map(|lender| (lender, String::new())).to_vec();
+        members.push((OWN_MEMBER, terms));
+        let options = ["--name", "sandbox", "--max-clock-skew", MAX_CLOCK_SKEW];
+        found(&self.directory, POLICY, &options, &members).await?;
         std::fs::write(self.path("placeholders.txt"), placeholders())?;
-        for member in members {
-            self.configure(member)?;
+        let api = "\n[api]\nsocket = \"api.sock\"\n";
+        for lender in LENDERS {
+            configure(&self.directory, lender, api)?;
         }
-        Ok(())
-    }
-
-    fn configure(&self, member: &str) -> io::Result<()> {
-        let mut config = format!(
-            "charter = \"../charter.toml\"\nmember = \"{member}\"\nfeed_key = \"feed.key\"\npepper = \"../pepper.key\"\ndata = \"data\"\n"
+        let settings = format!(
+            "placeholders = \"../placeholders.txt\"\n{api}listen = \"{}\"\ntokens = \"tokens.toml\"\n",
+            self.listen
         );
-        if member == OWN_MEMBER {
-            config.push_str("placeholders = \"../placeholders.txt\"\n");
-        }
-        config.push_str("\n[api]\nsocket = \"api.sock\"\n");
-        if member == OWN_MEMBER {
-            let _ = writeln!(config, "listen = \"{}\"\ntokens = \"tokens.toml\"", self.listen);
-        }
-        std::fs::write(self.config(member), config)
+        configure(&self.directory, OWN_MEMBER, &settings)
     }
 }
 

@@ -4,11 +4,10 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
-use interlock_record::Time;
 use interlock_sim::cascade::{Play, Scenario};
 
 use super::policies::Governors;
-use crate::founding::{free_ports, host, interlock};
+use crate::founding;
 
 /// How often nodes do of themselves what would put records of its own between those of the play.
 const NEVER: &str = "36500d";
@@ -33,59 +32,38 @@ pub(super) async fn found(
 ) -> anyhow::Result<Vec<Member>> {
     std::fs::create_dir_all(directory)
         .with_context(|| format!("cannot make the directory {}", directory.display()))?;
-    let path = |name: &str| directory.join(name).display().to_string();
-    let (pepper, policy, charter) = (path("pepper.key"), path("policy.toml"), path("charter.toml"));
-    interlock(&["keygen", "--pepper", &pepper]).await?;
-    std::fs::write(&policy, scenario.policy_text())
-        .with_context(|| format!("cannot write {policy}"))?;
-    let mut words = vec!["charter", "init", "--name", "play", "--policy", &policy];
-    words.extend(["--pepper", &pepper, "--out", &charter]);
     let breaker = scenario.platforms.breaker.as_ref();
     let release_k = breaker.map(|breaker| breaker.release_k.to_string());
-    words.extend(release_k.iter().flat_map(|release_k| ["--release-k", release_k]));
-    let quota = breaker.map(|breaker| {
-        let quota = breaker.quota;
-        format!(",quota={}/{}", quota.flags, quota.window)
-    });
+    let mut options = vec!["--name", "play"];
+    options.extend(release_k.iter().flat_map(|release_k| ["--release-k", release_k]));
+    let quota = breaker.map(|it| format!(",quota={}/{}", it.quota.flags, it.quota.window));
     let governed = scenario.later_policies().next().is_some();
     let mut governors = Governors::default();
-    let mut members = Vec::new();
-    let mut lines = Vec::new();
-    for (platform, port) in (0..scenario.platforms.count).zip(free_ports(scenario.platforms.count)?)
-    {
-        let name = scenario.member(platform).to_string();
-        let home = directory.join(&name);
-        let key = interlock(&["keygen", "--out", &home.display().to_string()]).await?;
-        let quota = quota.as_deref().unwrap_or_default();
-        let governance = if governed {
-            format!(",governance={}", governors.add(scenario.member(platform))?)
-        } else {
-            String::new()
-        };
-        lines.push(format!("{name}={}:{port}={}{quota}{governance}", host(), key.trim()));
-        let overlay = play.overlays[platform as usize].as_deref();
-        configure(&home, &name, scenario.start, overlay)?;
-        members.push(Member { name, home });
+    let ids: Vec<_> = (0..scenario.platforms.count).map(|it| scenario.member(it)).collect();
+    let mut entries = Vec::new();
+    for id in &ids {
+        let governance =
+            if governed { format!(",governance={}", governors.add(*id)?) } else { String::new() };
+        entries.push((id.as_str(), quota.clone().unwrap_or_default() + &governance));
     }
-    words.extend(lines.iter().flat_map(|line| ["--member", line.as_str()]));
-    interlock(&words).await?;
+    founding::found(directory, scenario.policy_text(), &options, &entries).await?;
     if governed {
-        governors.follow_up(scenario, Path::new(&charter))?;
+        governors.follow_up(scenario, &directory.join("charter.toml"))?;
+    }
+    let mut members = Vec::new();
+    for (id, overlay) in ids.iter().zip(&play.overlays) {
+        let member = Member { name: id.to_string(), home: directory.join(id.as_str()) };
+        let mut settings = format!(
+            "seen_every = \"{NEVER}\"\nretention_every = \"{NEVER}\"\n\
+             [clock]\nstands_at = \"{}\"\n[api]\nsocket = \"interlock.sock\"\n",
+            scenario.start
+        );
+        if let Some(overlay) = overlay {
+            std::fs::write(member.home.join("overlay.toml"), overlay)?;
+            settings.push_str("[local]\noverlay = \"overlay.toml\"\n");
+        }
+        founding::configure(directory, &member.name, &settings)?;
+        members.push(member);
     }
     Ok(members)
-}
-
-/// Writes a node's configuration, and the member's overlay of the policy where it has one.
-fn configure(home: &Path, name: &str, start: Time, overlay: Option<&str>) -> anyhow::Result<()> {
-    let mut config = format!(
-        "charter = \"../charter.toml\"\nmember = \"{name}\"\nfeed_key = \"feed.key\"\n\
-         pepper = \"../pepper.key\"\ndata = \"data\"\nseen_every = \"{NEVER}\"\n\
-         retention_every = \"{NEVER}\"\n[clock]\nstands_at = \"{start}\"\n[api]\nsocket = \"interlock.sock\"\n"
-    );
-    if let Some(overlay) = overlay {
-        std::fs::write(home.join("overlay.toml"), overlay)?;
-        config.push_str("[local]\noverlay = \"overlay.toml\"\n");
-    }
-    let path = home.join("node.toml");
-    std::fs::write(&path, config).with_context(|| format!("cannot write {}", path.display()))
 }

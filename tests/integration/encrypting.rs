@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::process::Output;
 
-use interlock_torture::ports::HOST;
+use interlock_test_support::ports::HOST;
 use interlock_wire::v1::LookupRequest;
 use interlock_wire::v1::platform_client::PlatformClient;
 use rcgen::{BasicConstraints, CertificateParams, DnType, IsCa, Issuer, KeyPair, date_time_ymd};

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::process::Command;
 
-use interlock_torture::ports::HOST;
+use interlock_test_support::ports::HOST;
 use interlock_wire::v1::{self, Severity};
 use serde_json::{Value, json};
 

@@ -14,7 +14,7 @@ const NODE_READY: &str = ": ready member=";
 
 /// A loopback address that is reserved for the caller.
 pub(crate) fn reserve_address() -> String {
-    interlock_torture::ports::reserve().expect("a port is available").to_string()
+    interlock_test_support::ports::reserve().expect("a port is available").to_string()
 }
 
 /// A child process whose stderr goes to a file. It is killed when this is dropped.

@@ -6,9 +6,9 @@ use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
 use clap::Args;
+use interlock_test_support::ports;
 use interlock_torture::consortium::{Consortium, command, own_directory, settled};
 use interlock_torture::node::Node;
-use interlock_torture::ports;
 use interlock_wire::v1::access_client::AccessClient;
 use interlock_wire::v1::{CreateTokenRequest, Role};
 use rcgen::{CertificateParams, KeyPair};

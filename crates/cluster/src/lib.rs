@@ -15,7 +15,6 @@ mod retention;
 mod roster;
 mod settings;
 mod socket;
-pub mod testing;
 
 pub use database::Database;
 pub use error::Error;

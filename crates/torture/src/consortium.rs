@@ -5,13 +5,13 @@ use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
+use interlock_test_support::ports;
 use tokio::time::Instant;
 
 use crate::clock::{ClockLibrary, WrongClock};
 use crate::disk::mount::Mount;
 use crate::faults::Fault;
 use crate::node::Node;
-use crate::ports;
 
 /// The policy that a consortium begins with.
 pub const POLICY: &str = include_str!("../../../node-config/policy.toml");

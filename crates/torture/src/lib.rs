@@ -4,7 +4,6 @@
 
 pub mod clock;
 pub mod disk;
-pub mod ports;
 
 pub mod consortium;
 pub mod node;

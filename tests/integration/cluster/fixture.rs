@@ -1,6 +1,6 @@
 //! A member with three nodes, made with the program's own commands.
 
-use interlock_cluster::testing::Postgres;
+use interlock_test_support::postgres::Postgres;
 use interlock_wire::v1;
 use interlock_wire::v1::cluster_client::ClusterClient;
 use tempfile::TempDir;
@@ -95,7 +95,7 @@ impl Cluster {
     /// Starts a database, and configures a stopped node and two more for it.
     pub(crate) fn configure(first: Node) -> Self {
         let dir = tempfile::tempdir().expect("a temporary directory");
-        let port = interlock_torture::ports::reserve().expect("a port is available").port();
+        let port = interlock_test_support::ports::reserve().expect("a port is available").port();
         let postgres = Postgres::start(dir.path(), port).expect("PostgreSQL starts");
         postgres.create_database(DATABASE).expect("the database is created");
         let homes =

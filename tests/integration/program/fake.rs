@@ -166,7 +166,7 @@ pub(crate) struct FakeNode {
 impl FakeNode {
     /// A node of `member`, at any port.
     pub(crate) async fn start(shared: &Shared, member: &str) -> Self {
-        let address = interlock_torture::ports::reserve().expect("a port is available");
+        let address = interlock_test_support::ports::reserve().expect("a port is available");
         Self::start_at(shared, member, address).await
     }
 

@@ -5,7 +5,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use anyhow::{Context as _, ensure};
-use interlock_cluster::testing::Postgres;
+use interlock_test_support::postgres::Postgres;
 use tokio::net::TcpStream;
 use tokio_postgres::{Client, Config, NoTls, Statement};
 

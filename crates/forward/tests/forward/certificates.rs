@@ -18,7 +18,7 @@ impl Authority {
 
     /// A certificate for the test servers' address and its key, in PEM.
     pub(crate) fn certify(&self) -> (String, String) {
-        let host = interlock_torture::ports::HOST.to_string();
+        let host = interlock_test_support::ports::HOST.to_string();
         let mut params = CertificateParams::new([host.clone()]).expect("an address");
         params.distinguished_name.push(DnType::CommonName, host);
         let key = KeyPair::generate().expect("a key");

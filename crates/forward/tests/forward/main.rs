@@ -54,7 +54,7 @@ async fn shows(destination: impl Fn() -> Measures, reference: &str, expected: Op
 }
 
 fn reserve_address() -> std::net::SocketAddr {
-    interlock_torture::ports::reserve().expect("a port is available")
+    interlock_test_support::ports::reserve().expect("a port is available")
 }
 
 fn write_secret(path: &std::path::Path, text: &str) {

@@ -4,11 +4,11 @@ use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
-use interlock_cluster::testing::{Postgres, Replication};
+use interlock_test_support::ports::reserve_at;
+use interlock_test_support::postgres::{Postgres, Replication};
 use tempfile::TempDir;
 
 use super::deployment::Network;
-use crate::ports::reserve_at;
 
 /// On a disk, and open to the user as whom root runs PostgreSQL.
 const PARENT_DIRECTORY: &str = "/var/tmp";

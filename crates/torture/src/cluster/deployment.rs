@@ -8,6 +8,9 @@ use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
 use clap::ValueEnum;
+use interlock_test_support::haproxy::{Backend, Haproxy};
+use interlock_test_support::ports::reserve;
+use interlock_test_support::relay::Relay;
 use interlock_wire::v1::cluster_client::ClusterClient;
 use interlock_wire::v1::{DegradedReason, StepDownRequest};
 use rustix::process::{Signal, kill_process};
@@ -16,14 +19,11 @@ use tonic::transport::Channel;
 use tonic::{Code, Status};
 
 use super::database::Database;
-use super::haproxy::{Backend, Haproxy};
-use super::relay::Relay;
 use super::requests::Fresh;
 use crate::consortium::{
     Consortium, POLICY, RELEASED_POLICY, SETTLING, Workspace, configuration, settled,
 };
 use crate::node::{Node, connect};
-use crate::ports::reserve;
 
 /// How many nodes the cluster has. They come first in the consortium.
 pub const NODES: usize = 3;

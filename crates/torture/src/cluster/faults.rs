@@ -5,6 +5,7 @@ use std::io::Write as _;
 use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
+use interlock_test_support::relay::Link;
 use interlock_wire::v1::DegradedReason;
 use interlock_wire::v1::review_client::ReviewClient;
 use rustix::process::Signal;
@@ -13,7 +14,6 @@ use tonic::Code;
 
 use super::deployment::{Deployment, NODES};
 use super::probes::{apply, look_up};
-use super::relay::Link;
 use super::requests::Fresh;
 use super::rolling::rolling_restart;
 use super::schedule::{Fault, Planned};

@@ -1,11 +1,8 @@
 //! One member as three nodes on PostgreSQL and behind HAProxy, beside two other members. Faults strike the nodes,
 //! their links and the database, and the cluster's guarantees are checked against what callers saw.
 
-pub mod relay;
-
 pub mod database;
 pub mod deployment;
-pub mod haproxy;
 
 pub mod facts;
 pub mod probes;

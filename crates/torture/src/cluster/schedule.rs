@@ -2,9 +2,8 @@
 
 use std::time::Duration;
 
+use interlock_test_support::relay::Link;
 use interlock_trials::dice::Dice;
-
-use super::relay::Link;
 
 /// What can happen to a cluster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

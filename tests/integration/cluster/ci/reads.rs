@@ -1,8 +1,8 @@
 //! No node takes back what another has shown.
 
+use interlock_test_support::relay::Link;
 use interlock_torture::cluster::deployment::{Deployment, Layout, NODES, Network, Reads};
 use interlock_torture::cluster::facts::Fact;
-use interlock_torture::cluster::relay::Link;
 use interlock_torture::cluster::requests::Fresh;
 use interlock_torture::consortium::settled;
 

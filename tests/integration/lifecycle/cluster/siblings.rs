@@ -4,10 +4,10 @@ use std::cell::Cell;
 use std::net::SocketAddr;
 use std::path::Path;
 
+use interlock_test_support::ports::reserve;
+use interlock_test_support::relay::{Link, Relay};
 use interlock_torture::cluster::database::Database;
 use interlock_torture::cluster::deployment::Network;
-use interlock_torture::cluster::relay::{Link, Relay};
-use interlock_torture::ports::reserve;
 use rustix::process::Signal;
 use tonic::transport::Channel;
 

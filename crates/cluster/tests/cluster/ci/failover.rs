@@ -1,7 +1,7 @@
 //! Restarts, freezes and failovers of the database.
 
 use interlock_cluster::Error;
-use interlock_cluster::testing::Replication;
+use interlock_test_support::postgres::Replication;
 
 use super::{DATABASE, Fixture, Outcome, connect, eventually, is_unavailable};
 

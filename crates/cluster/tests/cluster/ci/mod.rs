@@ -12,8 +12,8 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use interlock_cluster::testing::{Postgres, Replication};
 use interlock_cluster::{Database, Error, Keys, Lease, Position, Settings};
+use interlock_test_support::postgres::{Postgres, Replication};
 use tempfile::TempDir;
 
 type Outcome<T = ()> = Result<T, Box<dyn std::error::Error>>;

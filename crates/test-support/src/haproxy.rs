@@ -7,7 +7,7 @@ use std::process::{Child, Command, Stdio};
 
 use anyhow::{Context as _, ensure};
 
-const SHIPPED: &str = include_str!("../../../../node-config/haproxy.cfg");
+const SHIPPED: &str = include_str!("../../../node-config/haproxy.cfg");
 /// Debian's place for the program, which is not in an ordinary user's `PATH`.
 const DEBIAN_PROGRAM: &str = "/usr/sbin/haproxy";
 

@@ -4,8 +4,11 @@
 use std::io::Write as _;
 use std::path::PathBuf;
 use std::process::Stdio;
+use std::sync::{Arc, Mutex};
 
 use interlock_record::{IdType, hex, normalise, unhex};
+use interlock_test_support::ports::reserve;
+use interlock_test_support::relay::Relay;
 use interlock_wire::v1::{self, DecisionChange::Effective, Measure, Severity, subject::By};
 use sha2::{Digest as _, Sha256};
 use tonic::Status;
@@ -14,8 +17,6 @@ use crate::calls::{flag, raising};
 use crate::consortium::{Consortium, run};
 use crate::needles::{base64, contains, files, forms};
 use crate::node::{Node, program};
-use crate::process::reserve_address;
-use crate::proxy::Proxy;
 
 /// An identifier that nobody has, as it is given and as it is normalised.
 struct Canary {
@@ -90,15 +91,23 @@ impl Responses {
     }
 }
 
+/// A relay in front of a node, and everything that went through it.
+type Tap = (Relay, Arc<Mutex<Vec<u8>>>);
+
 /// Two nodes whose every word to each other goes through proxies.
-async fn wired() -> (Consortium, Vec<Proxy>) {
+async fn wired() -> (Consortium, Vec<Tap>) {
     let mut consortium = Consortium::found(&["acme", "bolt"]);
     let mut proxies = Vec::new();
     for node in &mut consortium.nodes {
-        let behind = reserve_address();
+        let behind = reserve().expect("a port is available");
         let listen = format!("data = \"data\"\nlisten = \"{behind}\"\n");
         node.edit("node.toml", "data = \"data\"\n", &listen);
-        proxies.push(Proxy::between(&node.address, behind).await);
+        let seen = Arc::new(Mutex::new(Vec::new()));
+        let kept = seen.clone();
+        let keep = move |bytes: &[u8]| kept.lock().expect("no holder panics").extend(bytes);
+        let relay =
+            Relay::observed(node.address.parse().expect("an address"), &[behind], keep).await;
+        proxies.push((relay.expect("the address is reserved"), seen));
         node.start_talkative();
     }
     for node in &consortium.nodes {
@@ -347,8 +356,8 @@ async fn identifiers_occur_nowhere() {
     all.extend(pieces.into_iter().filter(|(path, _)| path.starts_with(&rest)));
     secrets_are_where_they_belong(&consortium, &all);
     all.extend(told.0);
-    for proxy in &proxies {
-        let seen = proxy.seen();
+    for (_, seen) in &proxies {
+        let seen = seen.lock().expect("no holder panics").clone();
         assert!(seen.len() > 4_000, "the nodes spoke through it: {}", seen.len());
         all.push(("the wire".into(), seen));
     }

@@ -7,10 +7,12 @@ use std::sync::Arc;
 use interlock_engine::charter::{Charter, Charters};
 use interlock_node::CharterWatch;
 use interlock_record::ConsortiumId;
+use interlock_test_support::process;
+use interlock_test_support::program::{distribute, found};
 use tempfile::TempDir;
 
 use crate::eventually;
-use crate::node::{Node, program};
+use crate::node::{Node, PROGRAM, program};
 use crate::process::reserve_address;
 
 /// One HIGH flag makes a REVIEW, two of different members a LOCK; a MEDIUM one is only observed.
@@ -74,34 +76,22 @@ impl Consortium {
         more: impl Fn(&Path, &str) -> String,
     ) -> Self {
         let dir = tempfile::tempdir().expect("a directory of our own");
-        let path = |name: &str| dir.path().join(name).display().to_string();
-        std::fs::write(path("policy.toml"), policy).expect("it is ours");
-        run(&["keygen", "--pepper", &path("pepper.key")]);
-        let mut nodes = Vec::new();
-        let mut words = vec!["charter".to_owned(), "init".to_owned()];
-        for member in members {
-            let key = run(&["keygen", "--out", &path(member)]);
-            let address = reserve_address();
-            words.extend([
-                "--member".to_owned(),
-                format!("{member}={address}={}{}", key.trim(), more(dir.path(), member)),
-            ]);
-            nodes.push(Node::new(member, dir.path().join(member), address));
-        }
-        let (policy, pepper, charter) =
-            (path("policy.toml"), path("pepper.key"), path("charter.toml"));
-        words.extend(["--name", "test", "--max-clock-skew", "50ms"].map(str::to_owned));
-        words.extend(
-            ["--policy", &policy, "--pepper", &pepper, "--out", &charter].map(str::to_owned),
-        );
-        run(&words.iter().map(String::as_str).collect::<Vec<_>>());
+        let node = |member: &&str| Node::new(member, dir.path().join(member), reserve_address());
+        let nodes: Vec<Node> = members.iter().map(node).collect();
+        let members = nodes
+            .iter()
+            .map(|it| format!("{}={}{}", it.name, it.address, more(dir.path(), &it.name)));
+        let options = ["--name", "test", "--max-clock-skew", "50ms"];
+        found(Path::new(PROGRAM), dir.path(), policy, &options, members)
+            .expect("the charter is valid");
         for node in &nodes {
-            std::fs::copy(&charter, node.path("charter.toml")).expect("both are ours");
-            std::fs::copy(&pepper, node.path("pepper.key")).expect("both are ours");
+            distribute(dir.path(), &node.name).expect("the directory is writable");
             node.configure(&node.name, config);
         }
-        let text = std::fs::read_to_string(&charter).expect("it was written");
-        let charter = Arc::new(Charter::parse(&charter, &text).expect("the program wrote it"));
+        let text =
+            std::fs::read_to_string(dir.path().join("charter.toml")).expect("it was written");
+        let charter =
+            Arc::new(Charter::parse("charter.toml", &text).expect("the program wrote it"));
         Self { nodes, charter, dir }
     }
 
@@ -193,7 +183,5 @@ impl Consortium {
 
 /// Runs the program to its good end; what it printed.
 pub(crate) fn run(words: &[&str]) -> String {
-    let ended = program().args(words).output().expect("the program starts");
-    assert!(ended.status.success(), "{words:?}: {ended:?}");
-    String::from_utf8(ended.stdout).expect("text")
+    process::run(program().args(words)).expect("the command succeeds")
 }

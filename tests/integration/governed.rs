@@ -55,7 +55,7 @@ pub(crate) fn word(path: &Path) -> &str {
 }
 
 /// A new governance key in a directory of its own; its public half.
-pub(crate) fn governance(dir: &Path) -> String {
+fn governance(dir: &Path) -> String {
     run(&["keygen", "--governance", word(dir)]).trim().to_owned()
 }
 
@@ -72,11 +72,8 @@ impl Consortium {
         policy: &str,
         more: impl Fn(&str) -> String,
     ) -> Self {
-        Self::found_fully(members, policy, SEEN_SOON, |dir, member| {
-            let governance_key = governance(&dir.join("governance").join(member));
-            let recovery_key = governance(&dir.join("recovery").join(member));
-            let more = more(member);
-            format!(",governance={governance_key},recovery={recovery_key}{more}")
+        Self::found_fully(members, policy, SEEN_SOON, |_, member| {
+            format!(",governance,recovery{}", more(member))
         })
     }
 

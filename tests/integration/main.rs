@@ -69,7 +69,6 @@ mod previews;
 mod process;
 mod program;
 mod proving;
-mod proxy;
 mod readiness;
 mod redress;
 mod reflecting;
@@ -99,28 +98,7 @@ mod watching;
 mod withholding;
 mod writing;
 
-use std::time::Duration;
-
-/// How long anything may take that must happen.
-const DEADLINE: Duration = Duration::from_secs(30);
-/// How often a condition is looked at.
-const POLL: Duration = Duration::from_millis(10);
-/// Long waits poll less often, which leaves the cores to the tests that run beside them.
-const MAX_POLL: Duration = Duration::from_millis(200);
-
-/// Waits until `check` is well. What it said last is in the panic when it never is.
-async fn eventually<T>(what: &str, mut check: impl AsyncFnMut() -> Result<T, String>) -> T {
-    let start = tokio::time::Instant::now();
-    loop {
-        match check().await {
-            Ok(value) => return value,
-            Err(saw) if start.elapsed() > DEADLINE => {
-                panic!("{what}: not within {DEADLINE:?}, at last {saw}")
-            }
-            Err(_) => tokio::time::sleep((start.elapsed() / 2).clamp(POLL, MAX_POLL)).await,
-        }
-    }
-}
+use interlock_test_support::wait::{DEADLINE, POLL, eventually};
 
 /// Waits for something that comes by itself.
 async fn soon<T>(what: &str, coming: impl Future<Output = T>) -> T {

@@ -16,15 +16,18 @@ use tonic::transport::{Channel, Endpoint};
 use crate::eventually;
 use crate::process::Process;
 
+/// The path of the program under test.
+pub(crate) const PROGRAM: &str = env!("CARGO_BIN_EXE_interlock");
+
 /// The program under test.
 pub(crate) fn program() -> Command {
-    program_at(Path::new(env!("CARGO_BIN_EXE_interlock")))
+    program_at(Path::new(PROGRAM))
 }
 
 /// Any version of the program.
 pub(crate) fn program_at(path: &Path) -> Command {
-    let mut command = Command::new(path);
-    command.env_remove("INTERLOCK_NODE").env_remove("RUST_LOG").stdin(Stdio::null());
+    let mut command = interlock_test_support::program::command(path);
+    command.env_remove("RUST_LOG");
     command
 }
 

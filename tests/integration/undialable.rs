@@ -1,5 +1,6 @@
 //! Nodes that nobody can dial exchange records over their outbound connections.
 
+use interlock_test_support::relay::Relay;
 use interlock_wire::v1::{self, Severity};
 
 use crate::calls::{flag, tag};
@@ -9,7 +10,6 @@ use crate::eventually;
 use crate::governed::{alike, all_at, said};
 use crate::node::Node;
 use crate::process::reserve_address;
-use crate::proxy::Proxy;
 
 /// Makes a node listen on an address that the charter does not name, and returns it.
 pub(crate) fn hide(node: &Node) -> String {
@@ -73,7 +73,8 @@ async fn a_callback_is_reported_and_ends_when_the_firewall_opens() {
     }
     assert_eq!(found(&doctor(bolt).1, "REACHABLE")["state"], "WARNING");
 
-    let _forwarding = Proxy::between(&bolt.address, hidden).await;
+    let [public, hidden] = [&bolt.address, &hidden].map(|it| it.parse().expect("an address"));
+    let _forwarding = Relay::start(public, &[hidden]).await.expect("the address is reserved");
     await_peer(acme, "bolt", |peer| peer.dialled && peer.callback_feeds.is_empty()).await;
     await_peer(bolt, "acme", |peer| peer.heard && !peer.heard_by_callback).await;
     acme.raise(flag(tag(1), Severity::High)).await;

@@ -10,6 +10,7 @@ use clap::Args;
 use http_body_util::Full;
 use hyper::header::{CONTENT_TYPE, COOKIE, HOST, LOCATION, ORIGIN, SET_COOKIE};
 use hyper::{Method, Request, StatusCode};
+use interlock_test_support::process::Process;
 use interlock_torture::consortium::Consortium;
 use interlock_torture::node::Node;
 use interlock_trials::dice::Dice;
@@ -22,7 +23,6 @@ use crate::api::connect;
 use crate::cpu::Processes;
 use crate::fill::subject;
 use crate::harness::{Budget, Case, Schedule};
-use crate::heal::Process;
 use crate::http::HttpClient;
 use crate::own_node::{OwnNode, Tcp, reserve_address};
 use crate::samples::Row;
@@ -77,7 +77,7 @@ impl Console {
             ("Queues, an item", queue_items(browser.another().await?)),
             ("  floor: the icon", browser.page("/assets/icon.svg")),
         ];
-        let servers = Processes::These(vec![console.0.id(), node.process_id()]);
+        let servers = Processes::These(vec![console.id(), node.process_id()]);
         let (names, cases): (Vec<_>, Vec<_>) =
             pages.into_iter().map(|(name, case)| (name, case.served_by(servers.clone()))).unzip();
         let measured = schedule.compare_all(cases).await?;
@@ -151,16 +151,12 @@ fn queue_items(mut browser: Browser) -> Case<'static> {
 
 /// Starts a console on a free loopback port, and returns its host and port.
 fn start(interlock: &Path, node: &OwnNode) -> anyhow::Result<(Process, String)> {
-    let log = node.home().join("console.log");
-    let child = Command::new(interlock)
-        .args(["console", "-o", "json", "--listen", "127.0.0.1:0", "--node", &node.url()])
-        .stdout(Stdio::piped())
-        .stderr(std::fs::File::create(&log)?)
-        .spawn();
-    let mut process = Process(child.context("cannot start the console")?);
+    let mut command = Command::new(interlock);
+    command.args(["console", "-o", "json", "--listen", "127.0.0.1:0", "--node", &node.url()]);
+    let process = Process::start(command.stdout(Stdio::piped()), node.home().join("console.log"))?;
     let mut line = String::new();
-    BufReader::new(process.0.stdout.as_mut().expect("it is piped")).read_line(&mut line)?;
-    ensure!(!line.is_empty(), "the console does not start:\n{}", std::fs::read_to_string(log)?);
+    BufReader::new(process.stdout().expect("it is piped")).read_line(&mut line)?;
+    ensure!(!line.is_empty(), "the console does not start:\n{}", process.log());
     let listening: serde_json::Value = serde_json::from_str(&line)?;
     let url = listening["url"].as_str().context("expected the console's URL")?;
     Ok((process, url.trim_start_matches("http://").trim_end_matches('/').to_owned()))

@@ -5,7 +5,6 @@
 //! they are at hand.
 
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
@@ -13,15 +12,17 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, bail};
 use clap::Args;
 use interlock_node::Config;
+use interlock_test_support::process::Process;
+use interlock_test_support::program;
+use interlock_test_support::relay::Relay;
 use interlock_wire::v1;
 use interlock_wire::v1::operator_client::OperatorClient;
-use tokio::net::{TcpListener, TcpStream};
 
 use crate::api::connect;
 use crate::fill::{fill, open};
-use crate::follow::resident_bytes;
 use crate::harness::{Case, Schedule, Turn};
 use crate::ingest::Frames;
+use crate::own_node::reserve_address;
 use crate::samples::Row;
 
 /// A message of a pull has so many bytes of records, at most.
@@ -107,6 +108,7 @@ struct CountingProxy {
     /// The node's configuration with an address behind the proxy.
     config: PathBuf,
     feed: (String, u32),
+    _relay: Relay,
 }
 
 impl CountingProxy {
@@ -114,21 +116,18 @@ impl CountingProxy {
     async fn open(config: &Path) -> anyhow::Result<Self> {
         let materials = Config::load_file(config)?.materials()?;
         let member = &materials.first.members[&materials.feed.member];
-        let front = TcpListener::bind(&member.address).await.context("cannot open the proxy")?;
-        // Free now, and nobody else asks for it.
-        let behind = TcpListener::bind("127.0.0.1:0").await?.local_addr()?.to_string();
+        let behind = reserve_address()?;
         let text = std::fs::read_to_string(config)?;
         let moved = config.with_file_name("behind-the-proxy.toml");
-        std::fs::write(&moved, format!("listen = {behind:?}\n{text}"))?;
+        std::fs::write(&moved, format!("listen = '{behind}'\n{text}"))?;
         let bytes = Arc::new(AtomicU64::new(0));
         let counted = bytes.clone();
-        tokio::spawn(async move {
-            while let Ok((caller, _)) = front.accept().await {
-                tokio::spawn(carry(caller, behind.clone(), counted.clone()));
-            }
-        });
+        let count =
+            move |passed: &[u8]| _ = counted.fetch_add(passed.len() as u64, Ordering::Relaxed);
+        let relay = Relay::observed(member.address.parse()?, &[behind], count).await;
+        let relay = relay.context("cannot open the proxy")?;
         let feed = (materials.feed.member.to_string(), materials.feed.number.0);
-        Ok(Self { bytes, config: moved, feed })
+        Ok(Self { bytes, config: moved, feed, _relay: relay })
     }
 
     /// Starts both nodes, the second with nothing; says how long it takes to catch up once it has begun,
@@ -145,8 +144,8 @@ impl CountingProxy {
             std::fs::remove_dir_all(&config.data)?;
         }
         self.bytes.store(0, Ordering::Relaxed);
-        let _from = Process::start(interlock, &self.config)?;
-        let _to = Process::start(interlock, to)?;
+        let _from = start_node(interlock, &self.config)?;
+        let _to = start_node(interlock, to)?;
         let given_up = Instant::now() + PATIENCE;
         let address = format!("unix:{}", socket.display());
         let mut client = loop {
@@ -176,56 +175,7 @@ impl CountingProxy {
     }
 }
 
-/// Carries bytes both ways and counts them.
-async fn carry(mut caller: TcpStream, behind: String, counted: Arc<AtomicU64>) {
-    let Ok(mut node) = TcpStream::connect(behind).await else { return };
-    let _ = (caller.set_nodelay(true), node.set_nodelay(true));
-    let (mut from_caller, mut to_caller) = caller.split();
-    let (mut from_node, mut to_node) = node.split();
-    let there = pass_on(&mut from_caller, &mut to_node, &counted);
-    let back = pass_on(&mut from_node, &mut to_caller, &counted);
-    tokio::join!(there, back);
-}
-
-async fn pass_on(
-    from: &mut (impl tokio::io::AsyncRead + Unpin),
-    to: &mut (impl tokio::io::AsyncWrite + Unpin),
-    counted: &AtomicU64,
-) {
-    use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
-    let mut bytes = vec![0; 64 * 1024];
-    while let Ok(count @ 1..) = from.read(&mut bytes).await {
-        counted.fetch_add(count as u64, Ordering::Relaxed);
-        if to.write_all(&bytes[..count]).await.is_err() {
-            break;
-        }
-    }
-    let _ = to.shutdown().await;
-}
-
-/// A node's process, which ends with the bench.
-pub(crate) struct Process(pub(crate) Child);
-
-impl Process {
-    pub(crate) fn start(interlock: &Path, config: &Path) -> anyhow::Result<Self> {
-        let log = std::fs::File::create(config.with_extension("log"))?;
-        let node = Command::new(interlock)
-            .args(["node", "run", "--config"])
-            .arg(config)
-            .stderr(Stdio::from(log))
-            .spawn();
-        node.map(Self).context("cannot start a node")
-    }
-
-    /// How much memory it has.
-    pub(crate) fn resident_bytes(&self) -> anyhow::Result<u64> {
-        resident_bytes(self.0.id())
-    }
-}
-
-impl Drop for Process {
-    fn drop(&mut self) {
-        let _ = self.0.kill();
-        let _ = self.0.wait();
-    }
+/// Starts a node, which logs beside its configuration.
+pub(crate) fn start_node(interlock: &Path, config: &Path) -> std::io::Result<Process> {
+    Process::start(&mut program::node(interlock, config), config.with_extension("log"))
 }

@@ -4,10 +4,10 @@ use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use anyhow::{Context as _, ensure};
+use anyhow::Context as _;
 use clap::Args;
-use interlock_test_support::ports;
-use interlock_torture::consortium::{Consortium, command, own_directory, settled};
+use interlock_test_support::{ports, process, program};
+use interlock_torture::consortium::{Consortium, own_directory, settled};
 use interlock_torture::node::Node;
 use interlock_wire::v1::access_client::AccessClient;
 use interlock_wire::v1::{CreateTokenRequest, Role};
@@ -69,29 +69,22 @@ pub(crate) fn found(
 ) -> anyhow::Result<Consortium> {
     let (program, directory) = (program.canonicalize()?, own_directory(directory)?);
     let run = |line: &str| {
-        let ended = command(&program).args(line.split(' ')).current_dir(&directory).output()?;
-        let stderr = String::from_utf8_lossy(&ended.stderr);
-        ensure!(ended.status.success(), "interlock {line}: {stderr}");
-        Ok(String::from_utf8(ended.stdout)?)
+        process::run(program::command(&program).args(line.split(' ')).current_dir(&directory))
     };
-    let mut options = vec!["--name bench --policy policy.toml --pepper pepper.key".to_owned()];
+    let mut options = vec!["--name", "bench"];
     let mut policy = run("policy show automatic")?;
     if notice == Notice::Short {
         policy = set(&policy, "notice_delay", &format!("\"{}ms\"", NOTICE_DELAY.as_millis()))?;
-        options.push(format!("--max-clock-skew {MAX_CLOCK_SKEW}"));
+        options.extend(["--max-clock-skew", MAX_CLOCK_SKEW]);
     }
-    std::fs::write(directory.join("policy.toml"), policy)?;
-    run("keygen --pepper pepper.key")?;
     let mut nodes = Vec::new();
     for number in 1..=members {
         let (name, address) = (format!("lender-{number}"), reserve_address()?);
         run(&format!("init --member {name} --address {address}"))?;
-        let home = directory.join(&name);
-        let key = std::fs::read_to_string(home.join("feed.pub"))?;
-        options.push(format!("--member {name}={address}={}", key.trim()));
-        nodes.push(Node::new(&name, address, home, program.clone()));
+        nodes.push(Node::new(&name, address, directory.join(&name), program.clone()));
     }
-    run(&format!("charter init {} --out charter.toml", options.join(" ")))?;
+    let members = nodes.iter().map(|node| format!("{}={}", node.name, node.address));
+    program::found(&program, &directory, &policy, &options, members)?;
     let charter = std::fs::read_to_string(directory.join("charter.toml"))?;
     let charter = set(&charter, "statements_a_day", &STATEMENTS_A_DAY.to_string())?;
     for node in &nodes {

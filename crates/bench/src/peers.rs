@@ -12,6 +12,7 @@ use std::process::{Command, Stdio};
 
 use anyhow::{Context as _, ensure};
 use clap::Args;
+use interlock_test_support::process::{Process, open_log};
 use interlock_torture::consortium::settled;
 
 use self::crowdsec::CrowdSec;
@@ -22,7 +23,6 @@ use crate::borrowers::{Applicants, Borrower};
 use crate::callers::{Caller, calling};
 use crate::cpu::Processes;
 use crate::harness::{Case, Measured, Schedule};
-use crate::heal::Process;
 use crate::load::{BATCH, BATCH_CALLERS, IN_FLIGHT, Link, Lookups, Questions, StreamedLookups};
 use crate::lookup::{CALLERS, PER_MESSAGE};
 use crate::own_node::{OwnNode, Site, Tcp};
@@ -263,10 +263,9 @@ fn bits(values: impl Iterator<Item = bool>) -> u64 {
 
 /// Starts a server that logs to `server.log` in its directory.
 fn spawn(command: &mut Command, directory: &Path) -> anyhow::Result<Process> {
-    let log = std::fs::File::create(directory.join("server.log"))?;
-    command.current_dir(directory).stdin(Stdio::null()).stdout(log.try_clone()?).stderr(log);
-    let child = command.spawn();
-    child.map(Process).with_context(|| format!("cannot start {}", command.get_program().display()))
+    let log = directory.join("server.log");
+    command.current_dir(directory).stdin(Stdio::null()).stdout(open_log(&log)?);
+    Ok(Process::start(command, log)?)
 }
 
 /// Waits until a server that was just spawned accepts a connection.

@@ -13,8 +13,9 @@ use interlock_wire::v1::platform_client::PlatformClient;
 
 use crate::api::connect;
 use crate::fill::subject;
+use crate::follow::resident_bytes;
 use crate::harness::{Case, Schedule};
-use crate::heal::Process;
+use crate::heal::start_node;
 use crate::samples::Row;
 
 /// How long a node may take before the bench gives up.
@@ -41,7 +42,7 @@ impl Start {
         let mut memory = 0;
         let served = Case::repeating(async || {
             let begun = Instant::now();
-            let node = Process::start(&self.interlock, &self.config)?;
+            let node = start_node(&self.interlock, &self.config)?;
             let decisions = loop {
                 match look_up(&address).await {
                     Ok(decisions) => break decisions,
@@ -51,7 +52,7 @@ impl Start {
             };
             let took = begun.elapsed();
             ensure!(decisions == 1, "expected one decision, got {decisions}");
-            memory = memory.max(node.resident_bytes()?);
+            memory = memory.max(resident_bytes(node.id())?);
             Ok(took)
         });
         let opened = Case::repeating(async || {

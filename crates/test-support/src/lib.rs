@@ -1,7 +1,11 @@
 //! Starts servers on loopback for tests, the torture runs and benchmarks. It depends on none of our other crates, so
 //! that all of them can use it.
 
-pub mod haproxy;
 pub mod ports;
+pub mod process;
+pub mod wait;
+
+pub mod haproxy;
 pub mod postgres;
+pub mod program;
 pub mod relay;

@@ -1,13 +1,14 @@
 //! A throw-away PostgreSQL server for tests and benchmarks, from Debian's `postgresql` package.
 //!
-//! It listens on 127.0.0.1 and trusts the superuser `interlock`. It does not call `fsync`, which
-//! matters only if the machine fails: benchmarks turn it on with [`Postgres::set`]. All calls block.
+//! It listens at a reserved port of 127.0.0.1 and trusts the superuser `interlock`. It does not call `fsync`,
+//! which matters only if the machine fails: benchmarks turn it on with [`Postgres::set`]. All calls block.
 
 // Every call fails in the same way: with the output of the program that failed.
 #![allow(clippy::missing_errors_doc)]
 
 use std::fs::{self, OpenOptions};
 use std::io::{self, Write as _};
+use std::net::Ipv4Addr;
 use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, chown};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -16,6 +17,9 @@ use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
 use rustix::process::{Pid, Signal, geteuid, kill_process};
+
+use crate::ports::reserve_at;
+use crate::process::{log_tail, open_log, run};
 
 /// The user and group `nobody`. PostgreSQL refuses to run as root.
 const NOBODY: u32 = 65534;
@@ -53,8 +57,8 @@ pub struct Postgres {
 impl Postgres {
     /// Starts a new server in `directory`, which is created. When root calls this, `nobody` must
     /// be able to enter the directories above. The server logs to `postgres.log` there.
-    pub fn start(directory: &Path, port: u16) -> io::Result<Self> {
-        let mut this = Self::prepare(directory, port)?;
+    pub fn start(directory: &Path) -> io::Result<Self> {
+        let mut this = Self::prepare(directory)?;
         run(this.as_owner("initdb").args([
             "--pgdata=data",
             "--username=interlock",
@@ -69,9 +73,9 @@ impl Postgres {
     }
 
     /// Starts a streaming standby of this server, and waits until it follows.
-    pub fn standby(&self, directory: &Path, port: u16, mode: Replication) -> io::Result<Self> {
-        let mut standby = Self::prepare(directory, port)?;
-        let name = format!("standby_{port}");
+    pub fn standby(&self, directory: &Path, mode: Replication) -> io::Result<Self> {
+        let mut standby = Self::prepare(directory)?;
+        let name = format!("standby_{}", standby.port);
         run(standby
             .as_owner("pg_basebackup")
             .args(["--pgdata=data", "--checkpoint=fast", "--no-sync", "--write-recovery-conf"])
@@ -121,7 +125,9 @@ impl Postgres {
 
     /// Runs SQL, and returns one line per row with `|` between the columns.
     pub fn sql(&self, database: &str, sql: &str) -> io::Result<String> {
-        run(self.client("psql").args(["-XAtq", "--dbname", database, "--command", sql]))
+        let rows =
+            run(self.client("psql").args(["-XAtq", "--dbname", database, "--command", sql]))?;
+        Ok(rows.trim_end().to_owned())
     }
 
     /// Waits until a query in the database `postgres` returns true.
@@ -137,7 +143,7 @@ impl Postgres {
     /// Replaces a database's tables with those of a [dump](Self::dump).
     pub fn restore(&self, database: &str, dump: &str) -> io::Result<()> {
         let file = self.directory.join("dump.sql");
-        fs::write(&file, format!("{dump}\n"))?;
+        fs::write(&file, dump)?;
         let options = ["-Xq1", "--set=ON_ERROR_STOP=1", "--dbname", database, "--file"];
         run(self.client("psql").args(options).arg(file)).map(drop)
     }
@@ -184,7 +190,7 @@ impl Postgres {
     /// Stops the server if it is running, starts it, and waits until it accepts connections.
     pub fn restart(&mut self) -> io::Result<()> {
         self.stop();
-        let log = OpenOptions::new().create(true).append(true).open(self.log_path())?;
+        let log = open_log(&self.log_path())?;
         let mut command = self.as_owner("postgres");
         command.args(["-D", "data", "-p", &self.port.to_string()]);
         command.stdin(Stdio::null()).stdout(log.try_clone()?).stderr(log);
@@ -209,7 +215,7 @@ impl Postgres {
         })
     }
 
-    fn prepare(directory: &Path, port: u16) -> io::Result<Self> {
+    fn prepare(directory: &Path) -> io::Result<Self> {
         let versions = fs::read_dir("/usr/lib/postgresql").into_iter().flatten().flatten();
         let programs = versions
             .filter_map(|entry| Some((entry.file_name().to_str()?.parse::<u32>().ok()?, entry)))
@@ -223,6 +229,7 @@ impl Postgres {
         if geteuid().is_root() {
             chown(directory, Some(NOBODY), Some(NOBODY))?;
         }
+        let port = reserve_at(Ipv4Addr::LOCALHOST)?.port();
         Ok(Self { programs, directory: fs::canonicalize(directory)?, port, running: None })
     }
 
@@ -263,9 +270,7 @@ impl Postgres {
         let deadline = Instant::now() + PATIENCE;
         while !condition() {
             if self.postmaster().is_none() || Instant::now() > deadline {
-                let log = fs::read_to_string(self.log_path()).unwrap_or_default();
-                let lines: Vec<&str> = log.lines().collect();
-                let tail = lines[lines.len().saturating_sub(20)..].join("\n");
+                let tail = log_tail(&self.log_path(), 20);
                 return Err(io::Error::other(format!("gave up waiting for {what}:\n{tail}")));
             }
             thread::sleep(Duration::from_millis(20));
@@ -304,16 +309,5 @@ impl Postgres {
 impl Drop for Postgres {
     fn drop(&mut self) {
         self.kill();
-    }
-}
-
-/// Runs a program, and returns its output without the final newline.
-fn run(command: &mut Command) -> io::Result<String> {
-    let output = command.stdin(Stdio::null()).output()?;
-    if output.status.success() {
-        Ok(String::from_utf8_lossy(&output.stdout).trim_end().to_owned())
-    } else {
-        let stderr = String::from_utf8_lossy(&output.stderr);
-        Err(io::Error::other(format!("{command:?} failed: {}", stderr.trim_end())))
     }
 }

@@ -1,4 +1,4 @@
-//! A TCP relay on loopback: a network link that can be cut.
+//! A TCP relay on loopback: a network link that can be cut or observed.
 
 use std::io;
 use std::net::SocketAddr;
@@ -24,6 +24,9 @@ pub enum Link {
     OneWay,
 }
 
+/// Is shown all bytes that a relay passes on, in either direction.
+type Observer = Arc<dyn Fn(&[u8]) + Send + Sync>;
+
 /// A listening relay. Dropping it closes its connections.
 #[derive(Debug)]
 pub struct Relay {
@@ -37,10 +40,22 @@ impl Relay {
     /// # Errors
     /// When it cannot listen.
     pub async fn start(address: SocketAddr, targets: &[SocketAddr]) -> io::Result<Self> {
+        Self::observed(address, targets, |_| {}).await
+    }
+
+    /// As [`Self::start`], and shows `observer` all bytes that pass.
+    ///
+    /// # Errors
+    /// When it cannot listen.
+    pub async fn observed(
+        address: SocketAddr,
+        targets: &[SocketAddr],
+        observer: impl Fn(&[u8]) + Send + Sync + 'static,
+    ) -> io::Result<Self> {
         let listener = TcpListener::bind(address).await?;
         let (link, state) = watch::channel(Link::Open);
         let mut task = JoinSet::new();
-        task.spawn(serve(listener, targets.into(), state));
+        task.spawn(serve(listener, targets.into(), state, Arc::new(observer)));
         Ok(Self { link, _task: task })
     }
 
@@ -50,11 +65,16 @@ impl Relay {
     }
 }
 
-async fn serve(listener: TcpListener, targets: Arc<[SocketAddr]>, link: watch::Receiver<Link>) {
+async fn serve(
+    listener: TcpListener,
+    targets: Arc<[SocketAddr]>,
+    link: watch::Receiver<Link>,
+    observer: Observer,
+) {
     let mut connections = JoinSet::new();
     loop {
         if let Ok((client, _)) = listener.accept().await {
-            connections.spawn(relay(client, targets.clone(), link.clone()));
+            connections.spawn(relay(client, targets.clone(), link.clone(), observer.clone()));
         }
         while connections.try_join_next().is_some() {}
     }
@@ -64,6 +84,7 @@ async fn relay(
     mut client: TcpStream,
     targets: Arc<[SocketAddr]>,
     mut link: watch::Receiver<Link>,
+    observer: Observer,
 ) -> io::Result<()> {
     client.set_nodelay(true)?;
     let (mut requests, answers) = (link.clone(), link.clone());
@@ -74,8 +95,8 @@ async fn relay(
         server.set_nodelay(true)?;
         let ((from_client, to_client), (from_server, to_server)) = (client.split(), server.split());
         tokio::try_join!(
-            copy(from_client, to_server, requests, passes_requests),
-            copy(from_server, to_client, answers, |link| *link == Link::Open),
+            copy(from_client, to_server, requests, passes_requests, &observer),
+            copy(from_server, to_client, answers, |link| *link == Link::Open, &observer),
         )
     };
     tokio::select! {
@@ -94,14 +115,18 @@ async fn copy(
     mut to: WriteHalf<'_>,
     mut link: watch::Receiver<Link>,
     passes: fn(&Link) -> bool,
+    observer: &Observer,
 ) -> io::Result<()> {
-    let mut buffer = vec![0; 8 << 10];
+    let mut buffer = vec![0; 64 << 10];
     loop {
         let read = from.read(&mut buffer).await;
         link.wait_for(passes).await.map_err(io::Error::other)?;
         match read? {
             0 => return to.shutdown().await,
-            length => to.write_all(&buffer[..length]).await?,
+            length => {
+                observer(&buffer[..length]);
+                to.write_all(&buffer[..length]).await?;
+            }
         }
     }
 }

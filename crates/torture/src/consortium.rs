@@ -1,12 +1,12 @@
 //! A consortium on this machine, made with the program itself as its members would.
 
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
 use interlock_test_support::ports;
-use tokio::time::Instant;
+use interlock_test_support::program::{distribute, found};
+use interlock_test_support::wait::retry;
 
 use crate::clock::{ClockLibrary, WrongClock};
 use crate::disk::mount::Mount;
@@ -40,28 +40,6 @@ pub struct Consortium {
     pub nodes: Vec<Node>,
 }
 
-/// A program, with nothing from this process's environment that changes what it does.
-pub fn command(program: &Path) -> Command {
-    let mut command = Command::new(program);
-    command.env_remove("INTERLOCK_NODE").stdin(Stdio::null());
-    command
-}
-
-impl Workspace {
-    /// Runs the program to its good end; what it printed.
-    pub(crate) fn run(&self, words: &[&str]) -> anyhow::Result<String> {
-        let ended =
-            command(&self.program).args(words).output().context("cannot start the program")?;
-        let stderr = String::from_utf8_lossy(&ended.stderr);
-        ensure!(ended.status.success(), "interlock {}: {stderr}", words.join(" "));
-        Ok(String::from_utf8(ended.stdout)?)
-    }
-
-    fn path(&self, name: &str) -> String {
-        self.dir.join(name).display().to_string()
-    }
-}
-
 impl Consortium {
     /// Keys, pepper, charter and configurations, and the disks and clocks that the faults need; no node
     /// runs yet.
@@ -69,39 +47,21 @@ impl Consortium {
     /// # Errors
     /// When the program refuses, or this system forbids the disks or clocks.
     pub fn found(workspace: &Workspace, members: usize, faults: &[Fault]) -> anyhow::Result<Self> {
-        std::fs::write(workspace.dir.join("policy.toml"), workspace.policy)?;
-        let (policy, pepper, charter) = (
-            workspace.path("policy.toml"),
-            workspace.path("pepper.key"),
-            workspace.path("charter.toml"),
-        );
-        workspace.run(&["keygen", "--pepper", &pepper])?;
-        let mut words = vec!["charter".to_owned(), "init".to_owned()];
-        let names: Vec<String> = (1..=members).map(|number| format!("lender-{number}")).collect();
-        let mut addresses = Vec::new();
-        for name in &names {
-            let key = workspace.run(&["keygen", "--out", &workspace.path(name)])?;
-            let address = ports::reserve()?;
-            addresses.push(address);
-            words.extend(["--member".to_owned(), format!("{name}={address}={}", key.trim())]);
-        }
-        words.extend(
-            ["--name", "torture", "--policy", &policy, "--pepper", &pepper].map(Into::into),
-        );
-        words.extend(["--out", &charter].map(Into::into));
-        workspace.run(&words.iter().map(String::as_str).collect::<Vec<_>>())?;
+        let entry = |number| Ok((format!("lender-{number}"), ports::reserve()?));
+        let members = (1..=members).map(entry).collect::<std::io::Result<Vec<_>>>()?;
+        let lines = members.iter().map(|(name, address)| format!("{name}={address}"));
+        found(&workspace.program, &workspace.dir, workspace.policy, &["--name", "torture"], lines)?;
         let wrong_clocks = faults.iter().any(|fault| fault.needs_own_clock());
         let clocks = wrong_clocks.then(|| ClockLibrary::compile(&workspace.dir)).transpose()?;
         let mut nodes = Vec::new();
-        for (name, address) in names.iter().zip(addresses) {
+        for (name, address) in &members {
             let home = workspace.dir.join(name);
             let disk = home.join("disk");
             std::fs::create_dir(&disk)
                 .with_context(|| format!("cannot make {}", disk.display()))?;
-            std::fs::copy(&charter, home.join("charter.toml"))?;
-            std::fs::copy(&pepper, home.join("pepper.key"))?;
+            distribute(&workspace.dir, name)?;
             std::fs::write(home.join("node.toml"), configuration(name))?;
-            let mut node = Node::new(name, address, home, workspace.program.clone());
+            let mut node = Node::new(name, *address, home, workspace.program.clone());
             if faults.iter().any(|fault| fault.needs_own_disk()) {
                 node.disk = Some(Mount::new(&disk).context("cannot mount by FUSE")?);
             }
@@ -193,18 +153,9 @@ impl Consortium {
 /// What it said last, when it never is.
 pub async fn settled<T>(
     what: &str,
-    mut check: impl AsyncFnMut() -> anyhow::Result<T>,
+    check: impl AsyncFnMut() -> anyhow::Result<T>,
 ) -> anyhow::Result<T> {
-    let begun = Instant::now();
-    loop {
-        match check().await {
-            Ok(value) => return Ok(value),
-            Err(error) if begun.elapsed() > SETTLING => {
-                return Err(error.context(format!("{what}: not within {SETTLING:?}")));
-            }
-            Err(_) => tokio::time::sleep(POLL).await,
-        }
-    }
+    retry(SETTLING, POLL, check).await.with_context(|| format!("{what}: not within {SETTLING:?}"))
 }
 
 /// A node's configuration. It ends within the table `[api]`.

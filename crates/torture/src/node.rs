@@ -1,13 +1,13 @@
 //! One node: its home directory, its process and its API.
 
-use std::fs::File;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Stdio};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use anyhow::{Context as _, anyhow, ensure};
+use anyhow::{Context as _, ensure};
+use interlock_test_support::process::{Process, log_tail};
+use interlock_test_support::program;
 use interlock_wire::v1::operator_client::OperatorClient;
 use interlock_wire::v1::platform_client::PlatformClient;
 use interlock_wire::v1::{self, GetStatusRequest, ListPeersRequest};
@@ -17,7 +17,6 @@ use tonic::Status;
 use tonic::transport::{Channel, Endpoint};
 
 use crate::clock::WrongClock;
-use crate::consortium::command;
 use crate::disk::mount::Mount;
 
 /// How long any call may take.
@@ -39,7 +38,7 @@ pub struct Node {
     /// Where its files are.
     pub home: PathBuf,
     program: Mutex<PathBuf>,
-    process: Mutex<Option<Child>>,
+    process: Mutex<Option<Process>>,
     /// Its disk, where that can lose things. Below the process: that ends first.
     pub disk: Option<Mount>,
     /// Its clock, where that can be wrong.
@@ -87,15 +86,11 @@ impl Node {
     /// # Errors
     /// When that cannot be started.
     pub fn start(&self) -> anyhow::Result<()> {
-        let log = self.home.join("node.log");
-        let log = File::options().create(true).append(true).open(log)?;
-        let mut command = command(&self.program());
-        command.args(["node", "run", "--config"]).arg(self.home.join("node.toml"));
+        let mut command = program::node(&self.program(), &self.home.join("node.toml"));
         if let Some(clock) = &self.clock {
             clock.set_for(&mut command);
         }
-        let started = command.stdout(Stdio::null()).stderr(log).spawn();
-        *self.process() = Some(started.context("cannot start the program")?);
+        *self.process() = Some(Process::start(&mut command, self.home.join("node.log"))?);
         Ok(())
     }
 
@@ -116,24 +111,23 @@ impl Node {
         let process = self.process_id().with_context(|| format!("{} does not run", self.name))?;
         kill_process(process, Signal::TERM)?;
         ensure!(self.ends_within(STOPPING).await?, "{} does not stop", self.name);
-        let status = self.process().take().map(|mut process| process.wait()).transpose()?;
-        let log = || self.log_end();
+        let status = self.process().take().and_then(|process| process.status());
         ensure!(
-            status.is_some_and(|ended| ended.success()),
+            status.is_some_and(|it| it.success()),
             "{}: {status:?}\n{}",
             self.name,
-            log()
+            self.log_end()
         );
         Ok(())
     }
 
-    fn process(&self) -> MutexGuard<'_, Option<Child>> {
+    fn process(&self) -> MutexGuard<'_, Option<Process>> {
         self.process.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Its process, if it was started and nobody has waited for its end.
     pub fn process_id(&self) -> Option<Pid> {
-        self.process().as_ref().map(Pid::from_child)
+        self.process().as_ref().map(Process::pid)
     }
 
     /// Whether its process has ended.
@@ -141,9 +135,8 @@ impl Node {
     /// # Errors
     /// When it has none.
     pub fn has_ended(&self) -> anyhow::Result<bool> {
-        let mut process = self.process();
-        let child = process.as_mut().ok_or_else(|| anyhow!("{} was not started", self.name))?;
-        Ok(child.try_wait()?.is_some())
+        let status = self.process().as_ref().map(Process::status);
+        Ok(status.with_context(|| format!("{} was not started", self.name))?.is_some())
     }
 
     /// Waits so long for its process to end; whether it did.
@@ -163,19 +156,12 @@ impl Node {
 
     /// Ends its process at once.
     pub fn kill(&self) {
-        if let Some(mut process) = self.process().take() {
-            // It may have ended by itself.
-            let _ = process.kill();
-            let _ = process.wait();
-        }
+        *self.process() = None;
     }
 
     /// The last lines of its log.
     pub fn log_end(&self) -> String {
-        let log = std::fs::read_to_string(self.home.join("node.log")).unwrap_or_default();
-        let mut lines: Vec<&str> = log.lines().rev().take(3).collect();
-        lines.reverse();
-        lines.join("\n")
+        log_tail(&self.home.join("node.log"), 3)
     }
 
     /// A connection to its API.
@@ -237,10 +223,4 @@ fn endpoint(url: String) -> Result<Endpoint, Status> {
 
 async fn open(endpoint: Endpoint) -> Result<Channel, Status> {
     endpoint.connect().await.map_err(|error| Status::unavailable(error.to_string()))
-}
-
-impl Drop for Node {
-    fn drop(&mut self) {
-        self.kill();
-    }
 }

@@ -5,7 +5,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after } from "node:test";
 
-import { Server, eventually, interlock, reserveAddress, temporaryDirectory } from "./process.mjs";
+import { Server, eventually, found, interlock, reserveAddress, temporaryDirectory } from "./process.mjs";
 
 /** Every role that a token can have. */
 export const ALL_ROLES = ["lookup", "watch", "flag", "dispute", "review", "govern", "operate", "apply", "disclose"];
@@ -31,18 +31,13 @@ export async function startConsortium({ members = MEMBERS, policy = "automatic",
   const directory = temporaryDirectory();
   const path = (name) => join(directory, name);
   writeFileSync(path("policy.toml"), policy.includes("\n") ? policy : await interlock(["policy", "show", policy]));
-  await interlock(["keygen", "--pepper", path("pepper.key")]);
-  const describe = async (member) => {
-    const key = (await interlock(["keygen", "--out", path(member.id)])).trim();
+  const describe = (member) => {
     const limit = member.quota ?? quota;
     const terms = [`name=${member.name ?? member.id}`, `borrower_contact=service@${member.id}.example`];
     if (limit) terms.push(`quota=${limit}`);
-    return `--member=${member.id}=${reserveAddress()}=${key},${terms.join(",")}`;
+    return `--member=${member.id}=${reserveAddress()},${terms.join(",")}`;
   };
-  await interlock([
-    ...["charter", "init", "--name", "north", "--policy", path("policy.toml"), "--pepper", path("pepper.key")],
-    ...["--out", path("charter.toml"), ...(await Promise.all(members.map(describe)))],
-  ]);
+  await found(directory, ["--name", "north", "--policy", path("policy.toml"), ...members.map(describe)]);
   const started = members.map((member) => new Member(path(member.id), { config, ...member }));
   after(() => Promise.all(started.map((member) => member.close())));
   await Promise.all(started.map((member) => member.start()));

@@ -6,6 +6,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
 
 const WAIT_LIMIT_MS = 60_000;
 const POLL_MS = 25;
@@ -70,6 +72,12 @@ export async function interlock(args, options) {
   const { code, stdout, stderr } = await tryInterlock(args, options);
   if (code !== 0) throw new Error(`interlock ${args.join(" ")} exited with code ${code}: ${stderr}`);
   return stdout;
+}
+
+/** Founds a consortium in a directory, with the arguments of `scripts/found`. */
+export function found(directory, args) {
+  const script = fileURLToPath(new URL("../../../scripts/found", import.meta.url));
+  return promisify(execFile)(script, [program, directory, ...args], { env: inherited });
 }
 
 class ExitedError extends Error {}

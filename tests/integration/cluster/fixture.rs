@@ -1,12 +1,12 @@
 //! A member with three nodes, made with the program's own commands.
 
+use interlock_test_support::haproxy::{self, Backend};
 use interlock_test_support::postgres::Postgres;
 use interlock_wire::v1;
 use interlock_wire::v1::cluster_client::ClusterClient;
 use tempfile::TempDir;
 use toml_edit::DocumentMut;
 
-use super::haproxy;
 use crate::consortium::Consortium;
 use crate::eventually;
 use crate::governed::{CommandOutput, say, word};
@@ -95,8 +95,7 @@ impl Cluster {
     /// Starts a database, and configures a stopped node and two more for it.
     pub(crate) fn configure(first: Node) -> Self {
         let dir = tempfile::tempdir().expect("a temporary directory");
-        let port = interlock_test_support::ports::reserve().expect("a port is available").port();
-        let postgres = Postgres::start(dir.path(), port).expect("PostgreSQL starts");
+        let postgres = Postgres::start(dir.path()).expect("PostgreSQL starts");
         postgres.create_database(DATABASE).expect("the database is created");
         let homes =
             [first.home.clone(), first.home.with_extension("b"), first.home.with_extension("c")];
@@ -139,7 +138,7 @@ impl Cluster {
 
     /// Creates the cluster from the first node, joins the others, and waits until all are ready.
     pub(crate) async fn form(&mut self) {
-        self.haproxy = Some(haproxy::start(self).await);
+        self.haproxy = Some(self.start_haproxy().await);
         for (node, command) in self.nodes.iter_mut().zip(["init", "join", "join"]) {
             node.offline(&["cluster", command]).success();
             node.start();
@@ -151,6 +150,21 @@ impl Cluster {
             .await;
         }
         self.settled(&[0, 1, 2]).await;
+    }
+
+    async fn start_haproxy(&self) -> Process {
+        let parse = |address: &str| address.parse().expect("a reserved address is valid");
+        let backend = |(node, it): (&Node, &Addresses)| Backend {
+            api: parse(&it.api),
+            members: parse(&node.address),
+            metrics: parse(&it.metrics),
+        };
+        let backends: Vec<_> = self.nodes.iter().zip(&self.addresses).map(backend).collect();
+        let (api, members) = (parse(&self.api_address), parse(&self.members_address));
+        let haproxy =
+            haproxy::start(&self.nodes[0].home, api, members, &backends).expect("HAProxy starts");
+        haproxy.wait_for("HAProxy listens", || std::net::TcpStream::connect(api).ok()).await;
+        haproxy
     }
 
     /// Waits until these nodes are ready and eligible, and one of them leads and signs. Returns its index.

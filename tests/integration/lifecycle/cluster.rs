@@ -5,6 +5,7 @@ mod siblings;
 
 use std::path::{Path, PathBuf};
 
+use interlock_test_support::program::found;
 use interlock_wire::v1;
 use interlock_wire::v1::operator_client::OperatorClient;
 use interlock_wire::v1::stepping_client::SteppingClient;
@@ -127,16 +128,12 @@ impl<'a> Cluster<'a> {
     }
 
     fn found(&self, rules: u32) {
-        self.write("policy.toml", policy::text(rules));
-        self.operate("keygen --pepper pepper.1");
-        let members = self.nodes.each_ref().map(|Node { name, address, .. }| {
-            let feed = self.operate(&format!("keygen --out {name}"));
-            let governance = self.operate(&format!("keygen --governance {name}.gov"));
-            format!("--member {name}={address}={feed},governance={governance}")
-        });
-        let files = "--policy policy.toml --pepper pepper.1 --out charter.toml";
-        self.operate(&format!("charter init --name test {files} {}", members.join(" ")));
-        let charter = std::fs::read_to_string(self.dir.path().join("charter.toml"));
+        let (dir, options) = (self.dir.path(), ["--name", "test"]);
+        let members = self.nodes.iter().map(|it| format!("{}={},governance", it.name, it.address));
+        found(&self.target.program, dir, &policy::text(rules), &options, members)
+            .expect("the charter is valid");
+        std::fs::rename(dir.join("pepper.key"), dir.join("pepper.1")).expect("the pepper exists");
+        let charter = std::fs::read_to_string(dir.join("charter.toml"));
         let mut charter: toml_edit::DocumentMut =
             charter.expect("the charter was written").parse().expect("the charter is TOML");
         charter["rules"] = toml_edit::value(i64::from(rules));
@@ -347,7 +344,7 @@ impl<'a> Cluster<'a> {
     async fn adopt(&mut self, file: &str) {
         self.charter_version += 1;
         let signatures = ["acme", "bolt"].map(|name| {
-            let signer = format!("--member {name} --key {name}.gov/governance.key");
+            let signer = format!("--member {name} --key governance/{name}/governance.key");
             self.operate(&format!("charter sign {file} {signer} --out {file}.{name}"));
             format!("--signature {file}.{name}")
         });

@@ -8,7 +8,7 @@ mod protection;
 use serde_json::Value;
 
 use crate::consortium::{Consortium, run};
-use crate::governed::{CommandOutput, governance, say, word};
+use crate::governed::{CommandOutput, say, word};
 use crate::stepping::step;
 
 const SAMPLE: &str = include_str!("../../../node-config/policy.toml");
@@ -38,11 +38,8 @@ impl Lender {
 
     async fn with_policy(rules: i64, policy: &str) -> Self {
         let config = "seen_every = \"36500d\"\ntime_zone = \"UTC\"\n";
-        let mut consortium = Consortium::found_fully(&["acme"], policy, config, |dir, member| {
-            format!(
-                ",contact=ops@acme.example,governance={}",
-                governance(&dir.join("governance").join(member))
-            )
+        let mut consortium = Consortium::found_fully(&["acme"], policy, config, |_, _| {
+            ",contact=ops@acme.example,governance".to_owned()
         });
         if rules < 3 {
             consortium = consortium

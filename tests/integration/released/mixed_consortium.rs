@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
+use interlock_test_support::program::found;
 use serde_json::Value;
 use tempfile::TempDir;
 
@@ -26,36 +27,17 @@ impl MixedConsortium {
     /// Founds it with the released program, as a consortium that is older than today's.
     pub(super) async fn start(released: &Path, today: &Path) -> Self {
         let dir = tempfile::tempdir().expect("a directory of our own");
-        let path = |name: &str| dir.path().join(name);
-        let (policy, pepper, charter) =
-            (path("policy.toml"), path("pepper.key"), path("charter.toml"));
-        std::fs::write(&policy, POLICY).expect("it is ours");
-        run(released, &["keygen", "--pepper", word(&pepper)]);
-        let mut nodes = Vec::new();
-        let mut init: Vec<String> =
-            ["charter", "init", "--name", "mixed", "--max-clock-skew", "50ms"]
-                .map(str::to_owned)
-                .into();
-        for (member, program) in
-            [("acme", released), ("bolt", released), ("coil", today), ("dune", today)]
-        {
-            let home = path(member);
-            let governance = path("governance").join(member);
-            run(released, &["keygen", "--out", word(&home)]);
-            run(released, &["keygen", "--governance", word(&governance)]);
-            let public = |file: PathBuf| std::fs::read_to_string(file).expect("it was written");
-            let address = reserve_address();
-            let line = format!(
-                "{member}={address}={},governance={}",
-                public(home.join("feed.pub")).trim(),
-                public(governance.join("governance.pub")).trim()
-            );
-            init.extend(["--member".to_owned(), line]);
-            nodes.push(VersionedNode::new(Node::new(member, home, address), program));
-        }
-        let files = ["--policy", word(&policy), "--pepper", word(&pepper), "--out", word(&charter)];
-        init.extend(files.map(str::to_owned));
-        run(released, &init);
+        let mut nodes = [("acme", released), ("bolt", released), ("coil", today), ("dune", today)]
+            .map(|(member, program)| {
+                VersionedNode::new(
+                    Node::new(member, dir.path().join(member), reserve_address()),
+                    program,
+                )
+            });
+        let members =
+            nodes.iter().map(|it| format!("{}={},governance", it.node.name, it.node.address));
+        let options = ["--name", "mixed", "--max-clock-skew", "50ms"];
+        found(released, dir.path(), POLICY, &options, members).expect("the charter is valid");
         for node in &mut nodes {
             let config = format!(
                 "charter = \"../charter.toml\"\nmember = \"{}\"\nfeed_key = \"feed.key\"\n\
@@ -66,7 +48,6 @@ impl MixedConsortium {
             std::fs::write(node.node.path("node.toml"), config).expect("it is ours");
             node.start();
         }
-        let Ok(nodes) = nodes.try_into() else { unreachable!("four members") };
         let this = Self { nodes, dir };
         this.connected().await;
         this

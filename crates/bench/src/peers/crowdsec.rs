@@ -10,12 +10,12 @@ use std::process::Command;
 use anyhow::{Context as _, ensure};
 use hyper::Request;
 use hyper::header::{AUTHORIZATION, USER_AGENT};
+use interlock_test_support::process::Process;
 use serde_json::{Value, json};
 
 use super::{Connection, Server, listening, spawn};
 use crate::borrowers::Borrower;
 use crate::cpu::Processes;
-use crate::heal::Process;
 use crate::http::HttpClient;
 use crate::own_node::reserve_address;
 
@@ -97,7 +97,7 @@ impl Server for CrowdSec {
     }
 
     fn processes(&self) -> Processes {
-        Processes::one(self.process.0.id())
+        Processes::one(self.process.id())
     }
 }
 

@@ -12,7 +12,6 @@ use tokio_postgres::{Client, Config, NoTls, Statement};
 use super::{Connection, Server, bits};
 use crate::borrowers::Borrower;
 use crate::cpu::Processes;
-use crate::own_node::reserve_address;
 
 const DATABASE: &str = "postgres";
 const SETTINGS: [(&str, &str); 5] = [
@@ -37,7 +36,7 @@ pub(super) struct PostgreSql {
 
 impl PostgreSql {
     pub(super) fn start(directory: &Path) -> anyhow::Result<Self> {
-        let mut server = Postgres::start(directory, reserve_address()?.port())?;
+        let mut server = Postgres::start(directory)?;
         for (name, value) in SETTINGS {
             server.set(name, value)?;
         }

@@ -7,13 +7,13 @@ use std::path::Path;
 use std::process::Command;
 
 use anyhow::{bail, ensure};
+use interlock_test_support::process::Process;
 use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::net::TcpStream;
 
 use super::{Connection, Server, listening, spawn};
 use crate::borrowers::Borrower;
 use crate::cpu::Processes;
-use crate::heal::Process;
 use crate::own_node::reserve_address;
 
 pub(super) struct Redis {
@@ -45,7 +45,7 @@ impl Server for Redis {
     }
 
     fn processes(&self) -> Processes {
-        Processes::Family(self.process.0.id())
+        Processes::Family(self.process.id())
     }
 }
 

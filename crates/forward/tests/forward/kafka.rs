@@ -58,7 +58,7 @@ async fn records_are_keyed_like_those_of_java_producers(broker: &Broker) {
 async fn unusable_topics_and_credentials_are_reported(broker: &Broker) {
     let (node, topic) = (Node::alone().await, "expiring");
     broker.create(topic, "compact,delete").await;
-    let mut forwarder = Forwarder::start(&node, &broker.plaintext(topic));
+    let forwarder = Forwarder::start(&node, &broker.plaintext(topic));
     assert_eq!(forwarder.process.exit_code().await, Some(3));
     forwarder.process.logs("set cleanup.policy=compact").await;
 

@@ -13,7 +13,9 @@ mod webhook;
 
 use std::collections::BTreeMap;
 use std::fmt::Debug;
-use std::time::{Duration, Instant};
+use std::time::Duration;
+
+use interlock_test_support::wait::retry;
 
 /// Each customer's measure, by reference.
 type Measures = BTreeMap<String, String>;
@@ -23,15 +25,8 @@ const PATIENCE: Duration = Duration::from_secs(180);
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// Polls until `check` succeeds. A timeout shows its last error.
-async fn eventually<T, E: Debug>(what: &str, mut check: impl AsyncFnMut() -> Result<T, E>) -> T {
-    let deadline = Instant::now() + PATIENCE;
-    loop {
-        match check().await {
-            Ok(value) => return value,
-            Err(error) => assert!(Instant::now() < deadline, "{what}: {error:#?}"),
-        }
-        tokio::time::sleep(POLL_INTERVAL).await;
-    }
+async fn eventually<T, E: Debug>(what: &str, check: impl AsyncFnMut() -> Result<T, E>) -> T {
+    retry(PATIENCE, POLL_INTERVAL, check).await.unwrap_or_else(|error| panic!("{what}: {error:#?}"))
 }
 
 /// Waits until a destination has exactly the node's customers and measures.

@@ -2,19 +2,20 @@
 
 use std::fs;
 use std::net::SocketAddr;
-use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use interlock_client::{
     Borrower, Client, Error, IdType, Measure, Options, Time, identifier, timestamp, v1,
 };
+use interlock_test_support::process::run;
+use interlock_test_support::program;
 use tempfile::TempDir;
 
 use crate::process::Process;
 use crate::{Measures, eventually, reserve_address, write_secret};
 
-const POLICY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../node-config/policy.toml");
+const POLICY: &str = include_str!("../../../../node-config/policy.toml");
 
 pub(crate) struct Node {
     pub process: Process,
@@ -38,20 +39,9 @@ impl Node {
 
     pub(crate) async fn consortium<const N: usize>(members: [&str; N]) -> [Self; N] {
         let directory = Arc::new(tempfile::tempdir().expect("a directory"));
-        let run = |arguments: &str| interlock(directory.path(), arguments);
-        run("keygen --pepper pepper.key");
-        fs::copy(POLICY, directory.path().join("policy.toml")).expect("the sample exists");
-        let entries = members.map(|member| {
-            run(&format!("keygen --out {member}"));
-            let feed = fs::read_to_string(directory.path().join(member).join("feed.pub"));
-            let (feed, address) = (feed.expect("a key"), reserve_address());
-            let governance = run(&format!("keygen --governance governance-{member}"));
-            format!("--member {member}={address}={},governance={governance}", feed.trim())
-        });
-        run(&format!(
-            "charter init --name test --policy policy.toml --pepper pepper.key --out charter.toml {}",
-            entries.join(" ")
-        ));
+        let entries = members.map(|member| format!("{member}={},governance", reserve_address()));
+        program::found(&interlock(), directory.path(), POLICY, &["--name", "test"], entries)
+            .expect("the charter is valid");
         let mut nodes = members.map(|member| Self::start(&directory, member));
         for node in &mut nodes {
             eventually("the node signs", async || {
@@ -76,8 +66,7 @@ impl Node {
              [api]\nsocket = 'api.sock'\nlisten = '{address}'\ntokens = 'tokens.toml'\n"
         );
         write_secret(&home.join("node.toml"), &config);
-        let mut command = program();
-        command.args(["node", "run", "--config"]).arg(home.join("node.toml"));
+        let command = program::node(&interlock(), &home.join("node.toml"));
         let mut process = Process::new(command, home.join("node.log"));
         process.start();
         let socket = format!("unix:{}/api.sock", home.display()).parse().expect("an address");
@@ -88,7 +77,12 @@ impl Node {
 
     /// Runs a command against this node, and returns its output.
     pub(crate) fn run(&self, arguments: &str) -> String {
-        interlock(&self.home, &format!("{arguments} --node unix:api.sock"))
+        let mut command = program::command(&interlock());
+        command
+            .current_dir(&self.home)
+            .args(arguments.split(' '))
+            .args(["--node", "unix:api.sock"]);
+        run(&mut command).expect("the command succeeds").trim().to_owned()
     }
 
     /// Restarts the node on an empty store, which rejects all cursors and knows no customers.
@@ -169,13 +163,6 @@ pub(crate) fn device(reference: &str) -> String {
     format!("device-{}", interlock_record::hex(reference.as_bytes()))
 }
 
-fn program() -> Command {
-    Command::new(std::env::var_os("INTERLOCK").expect("crates/forward/test sets INTERLOCK"))
-}
-
-fn interlock(directory: &Path, arguments: &str) -> String {
-    let output = program().current_dir(directory).args(arguments.split(' ')).output();
-    let output = output.expect("the program starts");
-    assert!(output.status.success(), "{arguments}: {}", String::from_utf8_lossy(&output.stderr));
-    String::from_utf8_lossy(&output.stdout).trim().to_owned()
+fn interlock() -> PathBuf {
+    std::env::var_os("INTERLOCK").expect("crates/forward/test sets INTERLOCK").into()
 }

@@ -28,7 +28,7 @@ async fn locked(references: &[&str]) -> (Node, Receiver, Forwarder) {
 #[tokio::test(flavor = "multi_thread")]
 async fn changes_arrive_as_signed_cloud_events() {
     let name = "客户 \"7\"\\/..";
-    let (node, receiver, mut forwarder) = locked(&[name]).await;
+    let (node, receiver, forwarder) = locked(&[name]).await;
     let event = receiver.events(name).remove(0);
     let expected = json!({
         "specversion": "1.0", "source": "/acme", "type": "interlock.customer.measure.v1",
@@ -81,7 +81,7 @@ async fn private_addresses_and_unknown_authorities_are_refused() {
     node.register(&["a"], Lock).await;
     let mut by_address = receiver.section();
     by_address.text = by_address.text.replace("allow_private_addresses = true", "");
-    let mut forwarder = Forwarder::start(&node, &by_address);
+    let forwarder = Forwarder::start(&node, &by_address);
     assert_eq!(forwarder.process.exit_code().await, Some(3));
     forwarder.process.logs("127.0.0.2 is a private address").await;
 

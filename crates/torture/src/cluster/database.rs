@@ -4,7 +4,6 @@ use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
-use interlock_test_support::ports::reserve_at;
 use interlock_test_support::postgres::{Postgres, Replication};
 use tempfile::TempDir;
 
@@ -37,7 +36,7 @@ impl Database {
         let mut servers = vec![Server::start(logs.join("postgres.log"), Postgres::start)?];
         if network == Network::Faulty {
             let primary = &servers[0].postgres;
-            let start = |dir: &Path, port| primary.standby(dir, port, Replication::Synchronous);
+            let start = |dir: &Path| primary.standby(dir, Replication::Synchronous);
             servers.push(Server::start(logs.join("postgres-standby.log"), start)?);
         }
         Ok(Self { servers })
@@ -77,11 +76,11 @@ impl Database {
 impl Server {
     fn start(
         log: PathBuf,
-        start: impl FnOnce(&Path, u16) -> std::io::Result<Postgres>,
+        start: impl FnOnce(&Path) -> std::io::Result<Postgres>,
     ) -> anyhow::Result<Self> {
         let dir =
             tempfile::Builder::new().prefix("interlock-postgres-").tempdir_in(PARENT_DIRECTORY)?;
-        let postgres = start(dir.path(), reserve_at(Ipv4Addr::LOCALHOST)?.port())?;
+        let postgres = start(dir.path())?;
         Ok(Self { postgres, dir, log })
     }
 }

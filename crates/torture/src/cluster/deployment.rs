@@ -8,8 +8,10 @@ use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
 use clap::ValueEnum;
-use interlock_test_support::haproxy::{Backend, Haproxy};
+use interlock_test_support::haproxy::{self, Backend};
 use interlock_test_support::ports::reserve;
+use interlock_test_support::process::{Process, run};
+use interlock_test_support::program::command;
 use interlock_test_support::relay::Relay;
 use interlock_wire::v1::cluster_client::ClusterClient;
 use interlock_wire::v1::{DegradedReason, StepDownRequest};
@@ -110,7 +112,7 @@ pub struct Deployment {
     /// The API behind HAProxy.
     pub api: SocketAddr,
     database: Mutex<Database>,
-    _haproxy: Haproxy,
+    _haproxy: Process,
 }
 
 impl Deployment {
@@ -120,11 +122,9 @@ impl Deployment {
     /// When PostgreSQL or HAProxy is missing, or a node does not start.
     pub async fn start(layout: &Layout) -> anyhow::Result<Self> {
         let Layout { program, dir, .. } = layout;
-        let own = Workspace { program: program.clone(), dir: dir.clone(), policy: POLICY };
-        let founder = layout.peers.clone().map_or_else(
-            || own.clone(),
-            |program| Workspace { program, dir: dir.clone(), policy: RELEASED_POLICY },
-        );
+        let (founder, policy) =
+            layout.peers.as_ref().map_or((program, POLICY), |it| (it, RELEASED_POLICY));
+        let founder = Workspace { program: founder.clone(), dir: dir.clone(), policy };
         let mut others = Consortium::found(&founder, 1 + layout.other_members, &[])?.nodes;
         let member = others.remove(0);
         let database = Database::start(dir, layout.network)?;
@@ -139,7 +139,7 @@ impl Deployment {
         nodes.extend(others);
         let api = reserve()?;
         let this = Self {
-            _haproxy: Haproxy::start(dir, api, member.address, &backends)?,
+            _haproxy: haproxy::start(dir, api, member.address, &backends)?,
             consortium: Arc::new(Consortium { nodes }),
             sites,
             api,
@@ -147,13 +147,10 @@ impl Deployment {
         };
         for (index, node) in this.consortium.nodes.iter().enumerate() {
             if index < NODES {
-                let config = node.home.join("node.toml").display().to_string();
-                own.run(&[
-                    "cluster",
-                    if index == 0 { "init" } else { "join" },
-                    "--config",
-                    &config,
-                ])?;
+                let verb = if index == 0 { "init" } else { "join" };
+                run(command(program)
+                    .args(["cluster", verb, "--config"])
+                    .arg(node.home.join("node.toml")))?;
             }
             node.start()?;
             // The others copy its store.

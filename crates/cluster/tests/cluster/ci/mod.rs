@@ -7,9 +7,7 @@ mod log;
 
 use std::fs::{self, Permissions};
 use std::io;
-use std::net::TcpListener;
 use std::os::unix::fs::PermissionsExt as _;
-use std::path::Path;
 use std::time::{Duration, Instant};
 
 use interlock_cluster::{Database, Error, Keys, Lease, Position, Settings};
@@ -33,7 +31,7 @@ impl Fixture {
     async fn new() -> Outcome<Self> {
         let directory = tempfile::tempdir()?;
         fs::set_permissions(directory.path(), Permissions::from_mode(0o755))?;
-        let server = on_free_port(directory.path(), Postgres::start)?;
+        let server = Postgres::start(&directory.path().join("primary"))?;
         let database = connect(&server.url(DATABASE))?;
         let keys = Keys::generate(&directory.path().join("cluster.keys"))?;
         let start = database.create(&keys, false).await?;
@@ -42,8 +40,7 @@ impl Fixture {
 
     /// Starts a standby, and adds it to the URL.
     fn standby(&mut self, mode: Replication) -> Outcome<Postgres> {
-        let start = |path: &Path, port| self.server.standby(path, port, mode);
-        let standby = on_free_port(self.directory.path(), start)?;
+        let standby = self.server.standby(&self.directory.path().join("standby"), mode)?;
         self.database =
             connect(&Postgres::url_of(&[self.server.port(), standby.port()], DATABASE))?;
         Ok(standby)
@@ -75,18 +72,6 @@ impl Fixture {
 
 fn connect(url: &str) -> Result<Database, Error> {
     Database::new(&Settings { url: url.to_owned(), password: None, ca_pem: None })
-}
-
-/// Another process may take the port before the server does, so this tries several.
-fn on_free_port(
-    parent: &Path,
-    start: impl Fn(&Path, u16) -> io::Result<Postgres>,
-) -> io::Result<Postgres> {
-    let attempt = || {
-        let port = TcpListener::bind("127.0.0.1:0")?.local_addr()?.port();
-        start(&parent.join(port.to_string()), port)
-    };
-    attempt().or_else(|_| attempt()).or_else(|_| attempt())
 }
 
 /// Repeats a call while the database is unavailable.

@@ -6,6 +6,7 @@ use std::path::Path;
 
 use flate2::read::MultiGzDecoder;
 use interlock_engine::text::FileError;
+pub(crate) use interlock_files::directory_of;
 use interlock_tables::{MAX_BYTES, decode};
 
 use crate::exit::Failure;
@@ -55,12 +56,6 @@ pub(crate) fn read_text(path: &Path) -> anyhow::Result<String> {
         message: error.message.to_owned(),
     })?;
     Ok(text)
-}
-
-/// The directory that a file is in.
-pub(crate) fn directory_of(path: &Path) -> &Path {
-    let parent = path.parent().filter(|parent| !parent.as_os_str().is_empty());
-    parent.unwrap_or(Path::new("."))
 }
 
 #[cfg(test)]

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context as _, bail};
 use tempfile::NamedTempFile;
 
+use crate::exit::Failure;
 use crate::file::directory_of;
 
 /// A file under a temporary name, with mode 600. Dropping it removes it.
@@ -14,6 +15,7 @@ use crate::file::directory_of;
 pub(crate) struct PrivateFile {
     path: PathBuf,
     partial: NamedTempFile,
+    may_replace: bool,
 }
 
 impl PrivateFile {
@@ -25,12 +27,23 @@ impl PrivateFile {
             Err(error) => return Err(error).with_context(|| cannot_write(path)),
             Ok(_) => bail!("{}: it already exists", cannot_write(path)),
         }
+        Ok(Self { may_replace: false, ..Self::replacing(path)? })
+    }
+
+    /// As [`Self::create`], for a file that may exist.
+    ///
+    /// # Errors
+    /// When `path` is not a regular file, or its directory cannot be written.
+    pub(crate) fn replacing(path: &Path) -> anyhow::Result<Self> {
+        if path.exists() && !path.is_file() {
+            return Err(Failure::usage(format!("{} is not a regular file", path.display())).into());
+        }
         let partial = tempfile::Builder::new()
             .prefix(".interlock-")
             .suffix(".partial")
             .tempfile_in(directory_of(path))
             .with_context(|| cannot_write(path))?;
-        Ok(Self { path: path.to_owned(), partial })
+        Ok(Self { path: path.to_owned(), partial, may_replace: true })
     }
 
     pub(crate) fn file(&self) -> &File {
@@ -49,7 +62,12 @@ impl PrivateFile {
     pub(crate) fn finish(self) -> anyhow::Result<PathBuf> {
         let failure = self.failure();
         self.file().sync_all().context(failure.clone())?;
-        self.partial.persist_noclobber(&self.path).map_err(|it| it.error).context(failure)?;
+        let persist = if self.may_replace {
+            NamedTempFile::persist
+        } else {
+            NamedTempFile::persist_noclobber
+        };
+        persist(self.partial, &self.path).map_err(|it| it.error).context(failure)?;
         Ok(self.path)
     }
 }

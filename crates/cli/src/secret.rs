@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
 use clap::Args;
+use interlock_files::sync_parent;
 use interlock_node::custody::SecretAccess;
 use interlock_node::custody::key_file::{EncryptedKey, KdfCost, KeyFile};
 use interlock_node::custody::passphrase::{PassphraseConfig, PassphraseSource};
@@ -135,11 +136,7 @@ fn write_new(path: &Path, bytes: &[u8], mode: u32) -> anyhow::Result<()> {
         let _ = std::fs::remove_file(path);
     }
     written.with_context(|| format!("cannot write {name}"))?;
-    // The name, too, has to survive a power cut.
-    let directory = directory_of(path);
-    File::open(directory)
-        .and_then(|directory| directory.sync_all())
-        .with_context(|| format!("cannot write {}", directory.display()))
+    sync_parent(path).with_context(|| format!("cannot write {}", directory_of(path).display()))
 }
 
 /// Reads a secret that others cannot read.

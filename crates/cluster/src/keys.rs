@@ -7,12 +7,12 @@
 use std::fmt;
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Write as _};
-use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use chacha20poly1305::aead::{Aead as _, KeyInit as _, Payload};
 use chacha20poly1305::{XChaCha20Poly1305, XNonce};
+use interlock_files::{draft_of, replace};
 use sha2::{Digest as _, Sha256};
 use zeroize::Zeroizing;
 
@@ -246,18 +246,11 @@ fn encode(cluster: [u8; 16], secret: &Secret) -> Zeroizing<Vec<u8>> {
 fn replace_file(path: &Path, content: &[u8]) -> io::Result<()> {
     // A symbolic link stays a link.
     let path = fs::canonicalize(path).or_else(|_| std::path::absolute(path))?;
-    let mut draft = path.clone().into_os_string();
-    draft.push(".new");
-    if let Some(abandoned) = open_existing(draft.as_ref())? {
+    if let Some(abandoned) = open_existing(&draft_of(&path))? {
         overwrite(abandoned)?;
-        fs::remove_file(&draft)?;
     }
     let old = open_existing(&path)?;
-    let mut file = OpenOptions::new().write(true).create_new(true).mode(0o600).open(&draft)?;
-    file.write_all(content)?;
-    file.sync_all()?;
-    fs::rename(&draft, &path)?;
-    File::open(path.parent().unwrap_or(&path))?.sync_all()?;
+    replace(&path, 0o600, |file| file.write_all(content))?;
     old.map_or(Ok(()), overwrite)
 }
 

@@ -1,6 +1,5 @@
 //! Directories that only their owner may look into, with all files in them.
 
-use std::fs::File;
 use std::os::unix::fs::{DirBuilderExt as _, PermissionsExt as _};
 use std::path::Path;
 
@@ -20,10 +19,9 @@ pub(crate) fn make(path: &Path) -> Result<(), StoreError> {
     let made = std::fs::DirBuilder::new().mode(DIRECTORY).recursive(true).create(path);
     made.map_err(|source| StoreError::List { path: path.to_owned(), source })?;
     // Also one that was there: the process that made it may have been killed before it got here.
-    for above in path.ancestors().skip(1).take(missing + 1) {
-        let above = if above.as_os_str().is_empty() { Path::new(".") } else { above };
+    for made in path.ancestors().take(missing + 1) {
         // Some file systems do not let a directory be synced.
-        let _ = File::open(above).and_then(|above| above.sync_all());
+        let _ = interlock_files::sync_parent(made);
     }
     Ok(())
 }

@@ -194,11 +194,7 @@ fn repair_file(path: &Path, damage: &Damage) -> io::Result<()> {
     };
     match &damage.repair {
         Repair::Name(manifest) => {
-            let new = path.join("CURRENT.repaired");
-            let mut file = File::create(&new)?;
-            writeln!(file, "{manifest}")?;
-            file.sync_all()?;
-            std::fs::rename(&new, &damage.file)?;
+            interlock_files::replace(&damage.file, 0o600, |file| writeln!(file, "{manifest}"))?;
         }
         Repair::Cut(length) => cut(*length)?,
         Repair::CutLogs(length) => {

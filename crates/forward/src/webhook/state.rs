@@ -4,7 +4,7 @@
 //! duplicate.
 
 use std::collections::HashMap;
-use std::fs::{self, DirBuilder, File};
+use std::fs::{DirBuilder, File};
 use std::io::{self, BufRead as _, BufReader, BufWriter, Write};
 use std::os::unix::fs::DirBuilderExt as _;
 use std::path::{Path, PathBuf};
@@ -28,7 +28,7 @@ const MAX_EXTRA_LINES: usize = 10_000;
 /// The open log. It keeps its directory locked.
 pub(super) struct StateFile {
     directory: PathBuf,
-    lock: File,
+    _lock: File,
     /// `None` after a failed write, which may have left part of a line.
     file: Option<File>,
     lines: usize,
@@ -79,7 +79,7 @@ impl StateFile {
             sequence: contents.sequence,
         };
         let mut state =
-            Self { directory: directory.to_owned(), lock, file: None, lines: 0, contents };
+            Self { directory: directory.to_owned(), _lock: lock, file: None, lines: 0, contents };
         state.compact()?;
         Ok((state, stored))
     }
@@ -134,17 +134,12 @@ impl StateFile {
     /// Atomically replaces the file with one line per customer.
     fn compact(&mut self) -> Result<()> {
         self.file = None;
-        let temporary = self.directory.join(format!("{FILE}.new"));
-        let replace = || -> io::Result<File> {
-            let mut writer = BufWriter::new(File::create(&temporary)?);
+        let replaced = interlock_files::replace(&self.directory.join(FILE), 0o666, |file| {
+            let mut writer = BufWriter::new(file);
             self.contents.lines().try_for_each(|line| line.write(&mut writer))?;
-            let file = writer.into_inner()?;
-            file.sync_all()?;
-            fs::rename(&temporary, self.directory.join(FILE))?;
-            self.lock.sync_all()?;
-            Ok(file)
-        };
-        self.file = Some(replace().with_context(|| self.cannot_write())?);
+            writer.flush()
+        });
+        self.file = Some(replaced.with_context(|| self.cannot_write())?);
         self.lines = self.contents.customers.len();
         Ok(())
     }

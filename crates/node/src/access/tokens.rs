@@ -1,9 +1,7 @@
 //! The tokens of the API, and the file that keeps them. It has only hashes: a token is shown once.
 
 use std::collections::BTreeMap;
-use std::fs::OpenOptions;
 use std::io::Write as _;
-use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -16,7 +14,7 @@ use sha2::{Digest as _, Sha256};
 use tokio::sync::watch;
 
 use super::rate::Rate;
-use crate::custody::{SecretAccess, sync_parent};
+use crate::custody::SecretAccess;
 use crate::system::clock::random;
 
 /// How the text of a token begins, so that people and scanners know what they found.
@@ -329,18 +327,9 @@ impl TokenStore {
     /// Replaces the file as a whole.
     fn write(&self, token: Vec<TokenRow>) -> anyhow::Result<()> {
         let text = TokenFile { version: VERSION, token }.into_text()?;
-        let mut new = self.file.clone().into_os_string();
-        new.push(".new");
-        let write = || {
-            let mut options = OpenOptions::new();
-            let mut file =
-                options.write(true).create(true).truncate(true).mode(0o600).open(&new)?;
-            file.write_all(text.as_bytes())?;
-            file.sync_all()?;
-            std::fs::rename(&new, &self.file)?;
-            sync_parent(&self.file)
-        };
-        write().with_context(|| format!("cannot write {}", self.file.display()))
+        interlock_files::replace(&self.file, 0o600, |file| file.write_all(text.as_bytes()))
+            .map(drop)
+            .with_context(|| format!("cannot write {}", self.file.display()))
     }
 }
 

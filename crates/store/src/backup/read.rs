@@ -124,11 +124,9 @@ impl Unfinished {
 
     fn finish(self, data: &Path) -> Result<(), RestoreError> {
         let failed = |source| RestoreError::Make { path: data.to_owned(), source };
-        let parent = data.parent().filter(|parent| !parent.as_os_str().is_empty());
-        let parent = parent.unwrap_or(Path::new("."));
-        std::fs::rename(&self.0, data).map_err(failed)?;
-        // The name, too, has to survive a power cut.
-        std::fs::File::open(parent).and_then(|parent| parent.sync_all()).map_err(failed)
+        std::fs::rename(&self.0, data)
+            .and_then(|()| interlock_files::sync_parent(data))
+            .map_err(failed)
     }
 }
 

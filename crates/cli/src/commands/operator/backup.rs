@@ -18,7 +18,6 @@ use sha2::{Digest as _, Sha256};
 
 use crate::client::NodeArgs;
 use crate::exit::{Exit, Failure};
-use crate::file::directory_of;
 use crate::output::Output;
 
 /// What the file is called while it is not complete, behind the name that it will have.
@@ -150,7 +149,7 @@ impl Unfinished {
         if !rename_to_free(&self.path, out, &RENAMES).with_context(failed)? {
             return Ok(false);
         }
-        match File::open(directory_of(out)).and_then(|it| it.sync_all()) {
+        match interlock_files::sync_parent(out) {
             // Some network disks cannot flush a directory.
             Err(error)
                 if matches!(error.kind(), ErrorKind::InvalidInput | ErrorKind::Unsupported) => {}

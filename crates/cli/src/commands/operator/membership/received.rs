@@ -1,6 +1,5 @@
 //! What the other members have sent to a new one, on its way into the files of its node.
 
-use std::fs;
 use std::path::Path;
 
 use interlock_node::peers::joining::JoinResponse;
@@ -67,17 +66,13 @@ pub(super) fn replace(
     path: &Path,
     write: impl FnOnce(&Path) -> anyhow::Result<()>,
 ) -> anyhow::Result<()> {
-    let mut new = path.as_os_str().to_owned();
-    new.push(".new");
-    let new = Path::new(&new);
-    if new.exists() {
-        fs::remove_file(new)?;
-    }
-    write(new)?;
-    if let Some(owner) = files.owner()? {
-        owner.take(new)?;
-    }
-    Ok(fs::rename(new, path)?)
+    interlock_files::replace_with(path, |new| {
+        write(new)?;
+        if let Some(owner) = files.owner()? {
+            owner.take(new)?;
+        }
+        Ok(())
+    })
 }
 
 #[cfg(test)]

@@ -1,7 +1,7 @@
 //! The files that a key rotation writes. Each is replaced atomically, so that the node can start
 //! wherever the command is interrupted.
 
-use std::fs::{self, File};
+use std::fs;
 use std::os::unix::fs::{MetadataExt as _, chown};
 use std::path::{Path, PathBuf};
 
@@ -181,21 +181,13 @@ fn replace(
     like: &Path,
     write: impl FnOnce(&Path) -> anyhow::Result<()>,
 ) -> anyhow::Result<()> {
-    let mut new = path.as_os_str().to_owned();
-    new.push(".new");
-    let new = Path::new(&new);
-    if new.try_exists()? {
-        fs::remove_file(new)?;
-    }
-    write(new)?;
-    let install = || {
+    let replaced = interlock_files::replace_with(path, |new| {
+        write(new)?;
         let like = like.metadata()?;
         if geteuid().is_root() {
             chown(new, Some(like.uid()), Some(like.gid()))?;
         }
-        fs::set_permissions(new, like.permissions())?;
-        fs::rename(new, path)?;
-        File::open(directory_of(path))?.sync_all()
-    };
-    install().with_context(|| format!("cannot replace {}", path.display()))
+        anyhow::Ok(fs::set_permissions(new, like.permissions())?)
+    });
+    replaced.with_context(|| format!("cannot replace {}", path.display()))
 }

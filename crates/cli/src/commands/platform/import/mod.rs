@@ -14,15 +14,15 @@ use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 use interlock_import::{Error, Input, Map, Measures, Progress, Source, Stage};
 use serde::Serialize;
-use tempfile::NamedTempFile;
 
 pub(in crate::commands) use self::view::remarks;
 use self::view::{Outcome, PlanView};
 use crate::consent::Consent;
 use crate::exit::{Exit, Failure, say};
-use crate::file::{GZIP_MAGIC, directory_of, read_bytes, read_text};
+use crate::file::{GZIP_MAGIC, read_bytes, read_text};
 use crate::manual;
 use crate::output::Output;
+use crate::private_file::PrivateFile;
 use crate::screen;
 
 /// The options of every import.
@@ -71,7 +71,7 @@ impl ImportArgs {
                 ))
                 .into());
             }
-            beside(path)?;
+            PrivateFile::replacing(path)?;
         }
         let map = match &self.map {
             Some(path) => {
@@ -222,22 +222,14 @@ fn is_same(one: &Path, other: &Path) -> bool {
     one == other || (identity(one).is_some() && identity(one) == identity(other))
 }
 
-/// A temporary file with mode 600 that can replace `path`.
-fn beside(path: &Path) -> anyhow::Result<NamedTempFile> {
-    if path.exists() && !path.is_file() {
-        return Err(Failure::usage(format!("{} is not a regular file", path.display())).into());
-    }
-    NamedTempFile::new_in(directory_of(path))
-        .with_context(|| format!("cannot write {}", path.display()))
-}
-
 fn replace(
     path: &Path,
     write: impl FnOnce(&mut dyn Write) -> anyhow::Result<()>,
 ) -> anyhow::Result<()> {
-    let mut out = BufWriter::new(beside(path)?);
+    let file = PrivateFile::replacing(path)?;
+    let mut out = BufWriter::new(file.file());
     write(&mut out)?;
-    let written = out.into_inner().map_err(io::IntoInnerError::into_error);
-    let kept = written.and_then(|file| file.persist(path).map_err(|it| it.error));
-    kept.map(drop).with_context(|| format!("cannot write {}", path.display()))
+    out.flush().context(file.failure())?;
+    drop(out);
+    file.finish().map(drop)
 }

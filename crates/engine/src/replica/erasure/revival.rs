@@ -47,23 +47,29 @@ pub fn flags_revived_by(
     }
     // A record can be dated slightly ahead of the clock.
     let at = known.statements.last().map_or(now, |last| last.position.time.max(now));
-    let (policies, members) = (charters.policies(), charters.member_ids());
-    let setting = EvaluationContext { policies, members, view: Perspective::Consortium };
-    let accounts = |statements: &[PositionedStatement]| -> BTreeMap<StatementId, FlagScore> {
-        let (evidence, ids) = assemble(statements);
-        ids.flags.into_iter().zip(explain(&setting, &evidence, at).flags).collect()
-    };
-    let before = accounts(&known.statements);
+    let before = flag_accounts(charters, &known.statements, at);
     let mut statements = known.statements;
     let mut revived = BTreeSet::new();
     // Erasing a revived flag may revive the one before it.
     while !removed.is_empty() {
         statements.retain(|it| !removed.contains(&it.id));
-        let after = accounts(&statements).into_iter();
+        let after = flag_accounts(charters, &statements, at).into_iter();
         removed = after.filter(|(id, it)| is_revived(&before[id], it)).map(|(id, _)| id).collect();
         revived.extend(removed.iter().copied());
     }
     Ok(known.ids.flags.into_iter().filter(|id| revived.contains(id)).collect())
+}
+
+/// The standing and the points that these statements give each of their flags at a time.
+pub(super) fn flag_accounts(
+    charters: &Charters,
+    statements: &[PositionedStatement],
+    at: Time,
+) -> BTreeMap<StatementId, FlagScore> {
+    let (policies, members) = (charters.policies(), charters.member_ids());
+    let setting = EvaluationContext { policies, members, view: Perspective::Consortium };
+    let (evidence, ids) = assemble(statements);
+    ids.flags.into_iter().zip(explain(&setting, &evidence, at).flags).collect()
 }
 
 fn is_revived(before: &FlagScore, after: &FlagScore) -> bool {

@@ -6,10 +6,9 @@ use interlock_record::{
 };
 
 use crate::charter::{Charters, DAY_MICROS, Limits, day_of};
-use crate::evidence::assemble;
 use crate::ledger::rows::{ErasureRow, MissingContentRow};
 use crate::ledger::{Ledger, LedgerError, hole_key, row};
-use crate::replica::erasure::flags_revived_by;
+use crate::replica::erasure::revival::{flag_accounts, flags_revived_by};
 use crate::replica::index::{Eligibility, Ineligible, subject_evidence, subject_of};
 use crate::timeline::{EvaluationContext, Perspective, explain, planned_end};
 
@@ -147,15 +146,14 @@ impl RetentionCheck<'_> {
     /// Whether erasing the subject's due cures and disputes would bring back a flag that is still kept. They are
     /// judged together, because either of two cures is dispensable while the other remains.
     fn has_relieved_flag(&self, subject: SubjectTag) -> Result<bool, LedgerError> {
-        let mut known = subject_evidence(self.ledger, self.charters, subject)?;
-        known.statements.retain(|it| {
+        let mut statements = subject_evidence(self.ledger, self.charters, subject)?.statements;
+        let before = flag_accounts(self.charters, &statements, self.cutoffs.ended_by);
+        statements.retain(|it| {
             it.position.time > self.cutoffs.signed_by
                 || !matches!(it.statement, Statement::Cure(_) | Statement::Dispute(_))
         });
-        let accounts = |evidence| explain(&self.setting(), evidence, self.cutoffs.ended_by).flags;
-        let erased = assemble(&known.statements).0;
-        let mut pairs = accounts(&known.evidence).into_iter().zip(accounts(&erased));
-        Ok(pairs.any(|(before, after)| before != after && !after.standing.has_ended()))
+        let after = flag_accounts(self.charters, &statements, self.cutoffs.ended_by);
+        Ok(after.iter().any(|(id, after)| before[id] != *after && !after.standing.has_ended()))
     }
 
     fn setting(&self) -> EvaluationContext<'_> {

@@ -4,48 +4,8 @@ use std::borrow::Cow;
 use std::cmp::Ordering;
 use std::fmt;
 
-use interlock_record::{
-    ActivityKind, CureKind, DisputeGround, EraseGround, IdType, Measure, Outcome, Reason, Severity,
-    WithdrawCause,
-};
+pub use interlock_wire::Vocabulary;
 use serde::{Serialize, Serializer};
-
-/// A closed vocabulary.
-pub trait Vocabulary: Copy + Send + Sync + 'static {
-    /// Every term.
-    const ALL: &'static [Self];
-    /// The term's one spelling.
-    fn name(self) -> &'static str;
-    /// The term's number on the wire.
-    fn number(self) -> u8;
-}
-
-macro_rules! terms {
-    ($($name:ident),+) => {$(
-        impl Vocabulary for $name {
-            const ALL: &'static [Self] = $name::ALL;
-            fn name(self) -> &'static str {
-                $name::name(self)
-            }
-            fn number(self) -> u8 {
-                $name::number(self)
-            }
-        }
-    )+};
-}
-
-terms!(
-    Measure,
-    Reason,
-    Severity,
-    IdType,
-    WithdrawCause,
-    CureKind,
-    DisputeGround,
-    Outcome,
-    EraseGround,
-    ActivityKind
-);
 
 /// The number on the wire.
 pub fn wire(term: impl Vocabulary) -> i32 {
@@ -123,6 +83,8 @@ impl<T: Vocabulary> Serialize for Term<T> {
 
 #[cfg(test)]
 mod tests {
+    use interlock_record::{Measure, Reason};
+
     use super::*;
 
     #[test]

@@ -25,5 +25,5 @@ pub use refusal::{
     DOMAIN, MAX_STATUS_BYTES, Violations, approval_id, first_violation, peer_refusal, refusal,
     refusal_for_approval, refusal_for_now, retry_delay,
 };
-pub use terms::Unspecified;
+pub use terms::{Unspecified, Vocabulary};
 pub use time::{BadTimestamp, time, timestamp};

@@ -18,6 +18,7 @@ use interlock_record::{
 use sha2::{Digest as _, Sha256};
 
 pub use chain::{Charters, ConflictingCharters, MAX_RIVALS};
+pub use read::{MAX_TEXT_BYTES, check_text};
 pub use sign::{
     BadCharter, CharterSignature, MAX_SIGNATURES, MissingSignatures, Role, SignedCharter,
     missing_groups,

@@ -36,7 +36,7 @@ pub use files::{FileUse, UsedFile};
 pub use keyholder::SignerConfig;
 pub use local::{BrakeConfig, LocalConfig};
 pub use materials::LoadedConfig;
-pub use problems::{Problem, Requirement};
+pub use problems::{Problem, Requirement, find_program};
 pub use retention::RetentionConfig;
 
 /// What a node needs to know. Paths are relative to the file.

@@ -17,7 +17,7 @@ const MAX_FEEDS: usize = 64;
 /// The most rival versions that one version takes the place of.
 const MAX_RESOLVED: usize = 16;
 /// The longest text for people, in bytes.
-const MAX_TEXT_BYTES: usize = 256;
+pub const MAX_TEXT_BYTES: usize = 256;
 /// The most statements or disputes of a day.
 const MAX_A_DAY: u64 = 1_000_000_000;
 const MAX_VERSION: u64 = u32::MAX as u64;
@@ -146,11 +146,16 @@ fn number(item: &Item<'_>, least: u64, most: u64) -> Read<u32> {
 }
 
 fn short_text(item: &Item<'_>) -> Read<String> {
-    let text = item.text()?;
+    check_text(item.text()?).map_err(|message| item.error(message))
+}
+
+/// A name or a contact, if a charter may contain it.
+///
+/// # Errors
+/// What was expected instead.
+pub fn check_text(text: &str) -> Result<String, String> {
     if text.is_empty() || text.len() > MAX_TEXT_BYTES || text.chars().any(char::is_control) {
-        return Err(
-            item.error(format!("expected 1 to {MAX_TEXT_BYTES} bytes without control characters"))
-        );
+        return Err(format!("expected 1 to {MAX_TEXT_BYTES} bytes without control characters"));
     }
     Ok(text.to_owned())
 }

@@ -148,7 +148,10 @@ impl Config {
 }
 
 /// The file of a program, as a start of it finds it.
-fn find_program(name: &str) -> anyhow::Result<PathBuf> {
+///
+/// # Errors
+/// When there is no such executable file.
+pub fn find_program(name: &str) -> anyhow::Result<PathBuf> {
     let is_program = |path: &Path| {
         let found = std::fs::metadata(path);
         found.is_ok_and(|found| found.is_file() && found.permissions().mode() & 0o111 != 0)

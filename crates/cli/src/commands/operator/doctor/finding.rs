@@ -72,38 +72,12 @@ impl Finding {
         }
     }
 
-    pub(super) const fn warning(
-        check: &'static str,
-        what: Message,
-        why: Message,
-        fix: Message,
-    ) -> Self {
-        Self {
-            check,
-            state: State::Warning,
-            what,
-            detail: None,
-            translation: None,
-            why: Some(why),
-            fix: Some(fix),
-        }
+    pub(super) fn warning(check: &'static str, what: Message, why: Message, fix: Message) -> Self {
+        Self { state: State::Warning, why: Some(why), fix: Some(fix), ..Self::good(check, what) }
     }
 
-    pub(super) const fn wrong(
-        check: &'static str,
-        what: Message,
-        why: Message,
-        fix: Message,
-    ) -> Self {
-        Self {
-            check,
-            state: State::Wrong,
-            what,
-            detail: None,
-            translation: None,
-            why: Some(why),
-            fix: Some(fix),
-        }
+    pub(super) fn wrong(check: &'static str, what: Message, why: Message, fix: Message) -> Self {
+        Self { state: State::Wrong, ..Self::warning(check, what, why, fix) }
     }
 
     /// With the words of the node, the system or a library, which are English; empty: it says nothing.

@@ -3,10 +3,10 @@
 use std::ffi::CString;
 use std::fs::Metadata;
 use std::os::unix::fs::MetadataExt as _;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use interlock_node::Config;
-use interlock_node::config::FileUse;
+use interlock_node::config::{FileUse, find_program};
 use nix::unistd::{Gid, Uid, User, getgrouplist, getgroups};
 
 pub(super) const ROOT: u32 = 0;
@@ -124,15 +124,11 @@ pub(super) fn as_user(user: &Account, own: u32, command: &str) -> String {
     let name = &user.name;
     match user.uid {
         ROOT => format!("sudo {command}"),
-        _ if own == ROOT && !is_program("sudo") => format!("runuser -u {name} -- {command}"),
+        _ if own == ROOT && find_program("sudo").is_err() => {
+            format!("runuser -u {name} -- {command}")
+        }
         _ => format!("sudo -u {name} {command}"),
     }
-}
-
-/// Whether there is a program of this name.
-pub(super) fn is_program(name: &str) -> bool {
-    let paths = std::env::var_os("PATH").unwrap_or_default();
-    std::env::split_paths(&paths).any(|path: PathBuf| path.join(name).is_file())
 }
 
 #[cfg(test)]

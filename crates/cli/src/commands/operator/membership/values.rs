@@ -3,19 +3,9 @@
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
 use crate::manual;
-use interlock_engine::charter::Charter;
+pub(super) use interlock_engine::charter::check_text as text;
+use interlock_engine::charter::{Charter, MAX_TEXT_BYTES};
 use interlock_record::MemberId;
-
-/// The longest text that a charter has about a member, in bytes.
-const MAX_TEXT_BYTES: usize = 256;
-
-/// A name or a contact, as a charter may have it.
-pub(super) fn text(text: &str) -> Result<String, String> {
-    if text.is_empty() || text.len() > MAX_TEXT_BYTES || text.chars().any(char::is_control) {
-        return Err(format!("expected 1 to {MAX_TEXT_BYTES} bytes without control characters"));
-    }
-    Ok(text.to_owned())
-}
 
 /// An address to which the other members connect.
 pub(super) fn address(text: &str) -> Result<String, String> {

@@ -12,19 +12,9 @@ use crate::eventually;
 use crate::governed::{alike, all_at, apply_signed, said, say, word};
 use crate::hostile::reason;
 use crate::node::Node;
+use crate::succession::all_decide;
 
 const FOUR: [&str; 4] = ["acme", "bolt", "cato", "dune"];
-
-/// Waits until every node's decision on a subject is this measure.
-async fn all_decide(nodes: &[Node], number: u8, measure: Measure) {
-    for node in nodes {
-        eventually(&format!("{} comes to {measure:?}", node.name), async || {
-            let announced = node.decision(tag(number)).await.announced();
-            (announced == measure).then_some(()).ok_or_else(|| format!("{announced:?}"))
-        })
-        .await;
-    }
-}
 
 fn everyone(consortium: &Consortium) -> Vec<&Node> {
     consortium.nodes.iter().collect()

@@ -19,6 +19,17 @@ pub(crate) async fn decides(node: &Node, number: u8, measure: Measure) {
     .await;
 }
 
+/// As [`decides`], for each of these nodes.
+pub(crate) async fn all_decide(
+    nodes: impl IntoIterator<Item = &Node>,
+    number: u8,
+    measure: Measure,
+) {
+    for node in nodes {
+        decides(node, number, measure).await;
+    }
+}
+
 /// Waits until nothing goes either way between a node and a member.
 pub(crate) async fn parted(node: &Node, member: &str) {
     eventually(&format!("{} has nothing to do with {member}", node.name), async || {

@@ -8,16 +8,7 @@ use crate::consortium::Consortium;
 use crate::eventually;
 use crate::governed::{SEEN_SOON, all_at};
 use crate::node::Node;
-
-async fn all_decide(nodes: &[&Node], number: u8, measure: Measure) {
-    for node in nodes {
-        eventually(&format!("{} comes to {measure:?}", node.name), async || {
-            let announced = node.decision(tag(number)).await.announced();
-            (announced == measure).then_some(()).ok_or_else(|| format!("{announced:?}"))
-        })
-        .await;
-    }
-}
+use crate::succession::{all_decide, decides};
 
 #[tokio::test]
 async fn a_trustee_takes_back_what_a_member_that_is_gone_has_said() {
@@ -33,7 +24,7 @@ async fn a_trustee_takes_back_what_a_member_that_is_gone_has_said() {
     let [acme, bolt, cato, _] = &consortium.nodes[..] else { unreachable!("four") };
     let others = [acme, bolt, cato];
     for number in [1, 2] {
-        all_decide(&others, number, Measure::Lock).await;
+        all_decide(others, number, Measure::Lock).await;
     }
     let trustee = format!("dune/2=bolt:{key}");
     let address = format!("dune={}", desk.address);
@@ -46,7 +37,7 @@ async fn a_trustee_takes_back_what_a_member_that_is_gone_has_said() {
     desk.configure("dune", &format!("feed = 2\n{SEEN_SOON}"));
     desk.start();
     desk.answers().await;
-    all_decide(&[&desk], 1, Measure::Lock).await;
+    decides(&desk, 1, Measure::Lock).await;
     let refused = desk.platform().await.raise_flags(raising(flag(tag(3), Severity::High))).await;
     let refused = refused.expect_err("a trustee raises nothing");
     assert!(refused.message().contains("trustee"), "{refused:?}");
@@ -54,15 +45,15 @@ async fn a_trustee_takes_back_what_a_member_that_is_gone_has_said() {
     let listed = desk.platform().await.list_flags(v1::ListFlagsRequest::default()).await;
     assert_eq!(listed.expect("it answers").into_inner().flags.len(), 2);
     withdraw(&desk, one).await;
-    all_decide(&others, 1, Measure::Review).await;
-    all_decide(&others, 2, Measure::Lock).await;
+    all_decide(others, 1, Measure::Review).await;
+    all_decide(others, 2, Measure::Lock).await;
     let recall = v1::RecallRequest {
         reason: v1::Reason::Overdue.into(),
         cause: v1::WithdrawCause::Other.into(),
         ..Default::default()
     };
     desk.platform().await.recall(recall).await.expect("it recalls for the member");
-    all_decide(&others, 2, Measure::Review).await;
+    all_decide(others, 2, Measure::Review).await;
 }
 
 async fn withdraw(desk: &Node, flag: StatementId) {

@@ -23,6 +23,7 @@ use crate::eventually;
 use crate::governed::said;
 use crate::hostile::{Stream, feed, harm, record, records};
 use crate::node::Node;
+use crate::succession::decides;
 
 /// The last member's node: it lets others in, listens, and hands out nothing.
 struct Miser {
@@ -138,14 +139,6 @@ async fn names_mallory(node: &Node, sign: &str) -> Value {
         if signs.contains(&sign.into()) { Ok(peer.clone()) } else { Err(peer.to_string()) }
     })
     .await
-}
-
-async fn decides(node: &Node, number: u8, measure: Measure) {
-    eventually(&format!("{} comes to {measure:?}", node.name), async || {
-        let announced = node.decision(tag(number)).await.announced();
-        (announced == measure).then_some(()).ok_or_else(|| format!("{announced:?}"))
-    })
-    .await;
 }
 
 #[tokio::test]

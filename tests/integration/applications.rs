@@ -123,9 +123,6 @@ async fn no_answer_names_a_lender() {
     for place in 0..3 {
         consortium.nodes[place].start();
     }
-    for node in &consortium.nodes {
-        node.answers().await;
-    }
     consortium.connected(4).await;
     let [acme, bolt, coil, dora] = &consortium.nodes[..] else { unreachable!("four members") };
     let since = dora.journal_after("").await.pop().map_or_else(String::new, |last| last.cursor);

@@ -16,6 +16,12 @@ pub(crate) fn cli(node: &Node, token: &str, line: &str) -> Result<String, String
     if output.status.success() { Ok(text(&output.stdout)) } else { Err(text(&output.stderr)) }
 }
 
+/// The JSON output of a command that must succeed.
+#[track_caller]
+pub(crate) fn json(node: &Node, line: &str) -> serde_json::Value {
+    serde_json::from_str(&cli(node, "", &format!("-o json {line}")).expect(line)).expect(line)
+}
+
 pub(crate) async fn audit_log(node: &Node) -> Vec<v1::AuditEntry> {
     let log = node.review().await.list_audit(v1::ListAuditRequest::default()).await;
     log.expect("the node answers").into_inner().entries

@@ -80,7 +80,6 @@ async fn a_restored_node_knows_what_it_knew_and_catches_up() {
     let report = restored(&file, &consortium.nodes[0], &[]);
     assert_eq!(report["without_content_key"], 0, "{report}");
     consortium.nodes[0].start();
-    consortium.nodes[0].answers().await;
     consortium.connected(2).await;
     consortium.agreed().await;
     let acme = &consortium.nodes[0];

@@ -110,9 +110,6 @@ async fn wired() -> (Consortium, Vec<Tap>) {
         proxies.push((relay.expect("the address is reserved"), seen));
         node.start_talkative();
     }
-    for node in &consortium.nodes {
-        node.answers().await;
-    }
     consortium.connected(2).await;
     (consortium, proxies)
 }
@@ -345,7 +342,6 @@ async fn identifiers_occur_nowhere() {
     consortium.nodes[1].kill();
     let (pieces, rest) = (files(&consortium.nodes[1].home), consortium.nodes[1].home.clone());
     consortium.nodes[1].start_talkative();
-    consortium.nodes[1].answers().await;
     consortium.connected(2).await;
     for node in &mut consortium.nodes {
         assert!(node.terminate().await.success());

@@ -17,9 +17,6 @@ async fn more_connections_than_open_files_leave_the_node_its_disk_and_its_peers(
     let mut consortium = Consortium::found(&["acme", "bolt"]);
     consortium.nodes[0].start_with_open_files(OPEN_FILES);
     consortium.nodes[1].start();
-    for node in &consortium.nodes {
-        node.answers().await;
-    }
     consortium.connected(2).await;
     let [acme, bolt] = &consortium.nodes[..] else { unreachable!("two") };
     let before = acme.status().await.started_at;

@@ -131,21 +131,18 @@ impl Consortium {
 
     /// Starts the first `running` nodes and waits until they reach each other.
     pub(crate) async fn run(mut self, running: usize) -> Self {
-        let this = &mut self;
-        let forced = running < this.charter.quorum as usize;
-        this.nodes.iter_mut().for_each(|node| node.forced = forced);
-        for node in &mut this.nodes[..running] {
-            node.start();
-        }
-        for node in &this.nodes[..running] {
-            node.answers().await;
-        }
-        this.connected(running).await;
+        let forced = running < self.charter.quorum as usize;
+        self.nodes.iter_mut().for_each(|node| node.forced = forced);
+        self.nodes[..running].iter_mut().for_each(Node::start);
+        self.connected(running).await;
         self
     }
 
     /// Waits until the first `running` nodes reach each other, both ways, and sign.
     pub(crate) async fn connected(&self, running: usize) {
+        for node in &self.nodes[..running] {
+            node.answers().await;
+        }
         for node in &self.nodes[..running] {
             eventually(&format!("{} and the others reach each other", node.name), async || {
                 let peers = node.peers().await.peers;

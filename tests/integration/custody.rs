@@ -137,9 +137,6 @@ async fn a_node_whose_signer_dies_refuses_clearly_and_signs_again_when_it_is_bac
     hand_over(&consortium.nodes[0], "socket = \"signer.sock\"");
     let signer = start_signer(&consortium, &consortium.nodes[0]).await;
     consortium.nodes.iter_mut().for_each(Node::start);
-    for node in &consortium.nodes {
-        node.answers().await;
-    }
     // That bolt lets it in shows that the signer signed its transport key.
     consortium.connected(2).await;
     let acme = &consortium.nodes[0];
@@ -234,9 +231,6 @@ async fn a_signature_that_got_lost_is_asked_for_again_and_the_node_goes_on() {
     let _signer = start_signer(&consortium, &consortium.nodes[0]).await;
     lossy(&consortium.nodes[0], &loses);
     consortium.nodes.iter_mut().for_each(Node::start);
-    for node in &consortium.nodes {
-        node.answers().await;
-    }
     consortium.connected(2).await;
     let acme = &consortium.nodes[0];
     acme.raise(flag(tag(1), Severity::High)).await;
@@ -294,7 +288,6 @@ async fn restored() -> Consortium {
     consortium.nodes[0].terminate().await;
     copy(&consortium.nodes[0].path("data"), &consortium.nodes[0].path("copy"));
     consortium.nodes[0].start();
-    consortium.nodes[0].answers().await;
     consortium.connected(3).await;
     for number in 2..4 {
         consortium.nodes[0].raise(flag(tag(number), Severity::High)).await;
@@ -323,9 +316,6 @@ async fn catches_up(mut consortium: Consortium, says: &str) {
 
     for node in &mut consortium.nodes[1..] {
         node.start();
-    }
-    for node in &consortium.nodes {
-        node.answers().await;
     }
     consortium.connected(3).await;
     let acme = &consortium.nodes[0];

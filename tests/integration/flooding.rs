@@ -28,9 +28,6 @@ pub(crate) async fn besieged() -> (Consortium, String) {
     for node in &mut consortium.nodes[..2] {
         node.start();
     }
-    for node in &consortium.nodes[..2] {
-        node.answers().await;
-    }
     consortium.connected(2).await;
     (consortium, metrics)
 }

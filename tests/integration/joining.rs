@@ -7,6 +7,7 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 use std::process::{Output, Stdio};
 
+use interlock_test_support::process::run;
 use serde_json::Value;
 
 use crate::eventually;
@@ -20,10 +21,7 @@ fn interlock(at: &Path, words: &[&str]) -> Output {
 
 /// What the program printed when it was done.
 fn done(at: &Path, words: &[&str]) -> String {
-    let output = interlock(at, words);
-    let text = |bytes| String::from_utf8(bytes).expect("text");
-    assert!(output.status.success(), "{words:?}: {}", text(output.stderr));
-    text(output.stdout)
+    run(program().current_dir(at).args(words)).expect("the command succeeds")
 }
 
 async fn run_node(at: &Path, member: &str) -> Process {

@@ -20,10 +20,9 @@ fn call(node: &Node, line: &str) -> CommandOutput {
     say(&line.split(' ').chain(["--node", &node.api()]).collect::<Vec<_>>())
 }
 
+#[track_caller]
 fn done(node: &Node, line: &str) -> Value {
-    let output = call(node, line);
-    assert_eq!(output.code, Some(0), "{line}: {output:?}");
-    output.json
+    call(node, line).success()
 }
 
 #[tokio::test]

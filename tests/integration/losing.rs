@@ -165,9 +165,6 @@ async fn a_node_on_a_full_disk_answers_and_takes_writes_once_there_is_room() {
     std::fs::create_dir(acme.path("disk")).expect("ours");
     acme.start_on_disk("disk", DISK);
     consortium.nodes[1].start();
-    for node in &consortium.nodes {
-        node.answers().await;
-    }
     consortium.connected(2).await;
     let (acme, bolt) = (&consortium.nodes[0], &consortium.nodes[1]);
     acme.signs().await;

@@ -8,12 +8,11 @@ use interlock_engine::ledger::{Column, Ledger as _};
 use interlock_record::{Span, SubjectTag, Time, unhex};
 use interlock_store::Store;
 use interlock_wire::{timestamp, v1};
-use serde_json::Value;
 use sha2::{Digest as _, Sha256};
 use tonic::Status;
 use tonic_types::StatusExt as _;
 
-use crate::auditing::cli;
+use crate::auditing::{cli, json};
 use crate::calls::flag;
 use crate::consortium::Consortium;
 use crate::eventually;
@@ -35,11 +34,6 @@ fn found() -> Consortium {
     let limits = "min_keep = \"1d\"\nretention = \"30d\"\nmax_clock_skew = ";
     Consortium::found_fully(&["acme"], POLICY, config, |_, _| String::new())
         .rewrite_charter(|text| text.replace("max_clock_skew = ", limits))
-}
-
-#[track_caller]
-fn json(node: &Node, line: &str) -> Value {
-    serde_json::from_str(&cli(node, "", &format!("-o json {line}")).expect(line)).expect(line)
 }
 
 #[track_caller]

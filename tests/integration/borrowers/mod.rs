@@ -47,9 +47,7 @@ fn attempt(node: &Node, parts: &[&str]) -> CommandOutput {
 
 #[track_caller]
 fn cli(node: &Node, parts: &[&str]) -> Value {
-    let done = attempt(node, parts);
-    assert_eq!(done.code, Some(0), "{parts:?}: {done:?}");
-    done.json
+    attempt(node, parts).success()
 }
 
 fn register(node: &Node, rows: &str) -> Value {

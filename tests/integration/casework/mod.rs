@@ -8,7 +8,7 @@ use interlock_wire::v1::casework_client::CaseworkClient;
 use serde_json::Value;
 use tonic::transport::Channel;
 
-use crate::auditing::cli;
+use crate::auditing::{cli, json};
 use crate::consortium::Consortium;
 use crate::node::Node;
 use crate::stepping::step;
@@ -59,8 +59,7 @@ impl Lender {
 
     #[track_caller]
     fn run(&self, line: &str) -> Value {
-        let output = cli(self.node(), "", &format!("-o json {line}")).expect(line);
-        serde_json::from_str(&output).expect(line)
+        json(self.node(), line)
     }
 
     /// Raises a CRITICAL flag, and returns its id.

@@ -62,9 +62,7 @@ impl Lender {
 
     #[track_caller]
     fn run(&self, command: &str) -> Value {
-        let output = self.attempt(command);
-        assert_eq!(output.code, Some(0), "{command}: {output:?}");
-        output.json
+        self.attempt(command).success()
     }
 
     #[track_caller]

@@ -6,7 +6,7 @@ mod person;
 
 use serde_json::Value;
 
-use crate::auditing::cli;
+use crate::auditing::{cli, json};
 use crate::consortium::Consortium;
 use crate::node::Node;
 
@@ -23,11 +23,6 @@ fn found(members: &[&str]) -> Consortium {
 #[track_caller]
 fn text(node: &Node, line: &str) -> String {
     cli(node, "", line).expect(line)
-}
-
-#[track_caller]
-fn json(node: &Node, line: &str) -> Value {
-    serde_json::from_str(&text(node, &format!("-o json {line}"))).expect(line)
 }
 
 /// Raises an OVERDUE flag, and returns its id.

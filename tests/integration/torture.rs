@@ -17,6 +17,7 @@ async fn torture_cluster(faults: usize, reads: Reads, is_expected: impl Fn(&[Str
         reads,
         program: PathBuf::from(env!("CARGO_BIN_EXE_interlock")),
         peers: crate::released::releases::RELEASE_C1959F6.program(),
+        upgrade_from: None,
         dir: dir.path().to_owned(),
     };
     let (figures, wrong) = round.run().await.expect("the cluster starts");

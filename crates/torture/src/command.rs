@@ -16,15 +16,8 @@ use crate::figures::{Figure, Figures};
 use crate::round::{self, Round};
 
 /// The options that do not apply to a cluster.
-const SINGLE_NODE: [&str; 7] = [
-    "kills",
-    "power_cuts",
-    "wrong_clocks",
-    "full_disks",
-    "changed_bytes",
-    "callers",
-    "upgrade_from",
-];
+const SINGLE_NODE: [&str; 6] =
+    ["kills", "power_cuts", "wrong_clocks", "full_disks", "changed_bytes", "callers"];
 
 /// Five nodes under load, with faults at random moments. What callers saw is held against what every
 /// node knows in the end: docs/internals/reliability.md.
@@ -61,15 +54,15 @@ pub struct Options {
     #[arg(long, default_value_t = 1)]
     seed: u64,
     /// An older program: it founds each consortium, and the members upgrade from it one by one. The faults happen
-    /// meanwhile.
+    /// meanwhile. With --cluster, the cluster's nodes upgrade from it, and it must be 0.2.0 or later.
     #[arg(long, value_name = "PROGRAM")]
     upgrade_from: Option<PathBuf>,
     /// Runs one member as three nodes on PostgreSQL and behind HAProxy, through so many faults of the nodes, their
     /// links and the database. Needs the packages postgresql and haproxy.
     #[arg(long, value_name = "N", num_args = 0..=1, default_missing_value = "200", conflicts_with_all = SINGLE_NODE)]
     cluster: Option<u64>,
-    /// With --cluster: an older program that the other members run. Default: interlock-c1959f6 in the directory
-    /// `INTERLOCK_RELEASED` if that is set, and otherwise the program under test.
+    /// With --cluster: an older program that the other members run. Default: that of --upgrade-from, else
+    /// interlock-c1959f6 in the directory `INTERLOCK_RELEASED` if that is set, else the program under test.
     #[arg(long, value_name = "PROGRAM", requires = "cluster")]
     peers: Option<PathBuf>,
     /// With --cluster: the nodes' setting `reads`. With `local` the run must fail, which tests the checks.
@@ -89,12 +82,14 @@ pub struct Options {
 /// When the options make no sense, or a consortium cannot be founded.
 pub async fn run(options: &Options) -> anyhow::Result<ExitCode> {
     let program = options.program.canonicalize().context("the program is not there")?;
+    let upgrade_from = options.upgrade_from.as_ref().map(|program| program.canonicalize());
+    let upgrade_from = upgrade_from.transpose().context("the released program is not there")?;
     let dir = match &options.dir {
         Some(dir) => own_directory(dir)?,
         None => tempfile::Builder::new().prefix("torture-").tempdir()?.keep(),
     };
     if let Some(faults) = options.cluster {
-        return run_cluster(options, faults, &program, &dir).await;
+        return run_cluster(options, faults, &program, upgrade_from.as_deref(), &dir).await;
     }
     let mut counts = [
         (Fault::Kill, options.kills),
@@ -104,8 +99,6 @@ pub async fn run(options: &Options) -> anyhow::Result<ExitCode> {
         (Fault::ChangedByte, options.changed_bytes),
     ];
     let left_out = leave_out_what_cannot_be(&mut counts, &dir);
-    let upgrade_from = options.upgrade_from.as_ref().map(|program| program.canonicalize());
-    let upgrade_from = upgrade_from.transpose().context("the released program is not there")?;
     let rounds = counts.iter().map(|(_, count)| count).sum::<u64>().div_ceil(options.round);
     let rounds = rounds.max(u64::from(upgrade_from.is_some()));
     ensure!(rounds > 0, "no faults to inject: see scripts/torture --help");
@@ -147,16 +140,17 @@ async fn run_cluster(
     options: &Options,
     faults: u64,
     program: &Path,
+    upgrade_from: Option<&Path>,
     dir: &Path,
 ) -> anyhow::Result<ExitCode> {
-    ensure!(faults > 0, "no faults to inject: see scripts/torture --help");
+    let rounds = faults.div_ceil(options.round).max(u64::from(upgrade_from.is_some()));
+    ensure!(rounds > 0, "no faults to inject: see scripts/torture --help");
     let released = std::env::var_os("INTERLOCK_RELEASED").filter(|it| !it.is_empty());
-    let peers =
-        options.peers.clone().or(released.map(|it| Path::new(&it).join("interlock-c1959f6")));
-    let peers = peers.map(|program| program.canonicalize()).transpose();
+    let released = released.map(|it| Path::new(&it).join("interlock-c1959f6"));
+    let peers = options.peers.as_deref().or(upgrade_from).or(released.as_deref());
+    let peers = peers.map(Path::canonicalize).transpose();
     let peers = peers.context("the released program is not there")?;
     eprintln!("the other members run {}", peers.as_deref().unwrap_or(program).display());
-    let rounds = faults.div_ceil(options.round);
     let mut total = Figures::default();
     for number in 0..rounds {
         let seed = options.seed + number;
@@ -166,6 +160,7 @@ async fn run_cluster(
             reads: options.reads,
             program: program.to_owned(),
             peers: peers.clone(),
+            upgrade_from: upgrade_from.map(Path::to_owned),
             dir: own_directory(&dir.join(format!("seed-{seed}")))?,
         };
         let (figures, mut wrong) = round.run().await?;

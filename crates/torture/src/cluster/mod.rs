@@ -12,6 +12,7 @@ pub mod writers;
 pub mod faults;
 pub mod rolling;
 pub mod schedule;
+pub mod upgrade;
 
 pub mod check;
 
@@ -26,10 +27,12 @@ use tokio::task::JoinSet;
 
 use self::deployment::{Deployment, Layout, NODES, Network, Reads};
 use self::faults::Injector;
+use self::upgrade::upgrade_node;
 use self::writers::Writer;
 use crate::figures::{Figure, Figures};
 use crate::history::History;
 use crate::round::{Load, count_calls, report};
+use crate::upgrade::Upgrade;
 
 /// How many callers write and then read at all nodes.
 const WRITERS: usize = 3;
@@ -54,6 +57,8 @@ pub struct Round {
     pub program: PathBuf,
     /// An older program that founds the consortium, and that the other members run.
     pub peers: Option<PathBuf>,
+    /// The program that the cluster's nodes run at first. They upgrade from it one at a time, with faults after each.
+    pub upgrade_from: Option<PathBuf>,
     /// An empty directory.
     pub dir: PathBuf,
 }
@@ -65,8 +70,8 @@ impl Round {
     /// When the cluster cannot be set up.
     pub async fn run(&self) -> anyhow::Result<(Figures, Vec<String>)> {
         let layout = Layout {
-            program: self.program.clone(),
-            peers: self.peers.clone(),
+            program: self.upgrade_from.as_ref().unwrap_or(&self.program).clone(),
+            peers: self.peers.clone().or_else(|| self.upgrade_from.clone()),
             other_members: 2,
             reads: [self.reads; NODES],
             network: Network::Faulty,
@@ -87,14 +92,17 @@ impl Round {
 
     /// The violations, and how to repeat the round.
     pub fn report(&self, wrong: &[String]) -> String {
-        let Self { seed, faults, reads, peers, dir, .. } = self;
+        let Self { seed, faults, reads, peers, upgrade_from, dir, .. } = self;
         let mut again =
-            format!("scripts/torture --cluster {faults} --round {faults} --seed {seed}");
+            format!("scripts/torture --cluster {faults} --round {} --seed {seed}", faults.max(&1));
         if *reads == Reads::Local {
             again += " --reads local";
         }
         if let Some(program) = peers {
             again = format!("{again} --peers {}", program.display());
+        }
+        if let Some(program) = upgrade_from {
+            again = format!("{again} --upgrade-from {}", program.display());
         }
         report(*seed, wrong, dir, &again)
     }
@@ -119,8 +127,16 @@ impl Round {
 
         let log = File::create(self.dir.join("faults.log"))?;
         let mut injector = Injector { deployment, history, log, leader: 0 };
-        for planned in schedule::schedule(self.seed, self.faults) {
-            injector.inject(planned).await?;
+        let schedule = schedule::schedule(self.seed, self.faults);
+        for node in 0..NODES {
+            if let Some(from) = &self.upgrade_from {
+                upgrade_node(Upgrade { from, to: &self.program }, node, deployment, history)
+                    .await?;
+            }
+            let part = |node: usize| schedule.len() * node / NODES;
+            for planned in &schedule[part(node)..part(node + 1)] {
+                injector.inject(*planned).await?;
+            }
         }
         deployment.recovered().await?;
         load.stop().await?;

@@ -23,6 +23,15 @@ const PAUSE: Duration = Duration::from_millis(20);
 /// # Errors
 /// When a node does not stop or start.
 pub async fn rolling_restart(deployment: &Deployment, history: &History) -> anyhow::Result<()> {
+    without_failed_calls(deployment, history, restart_each(deployment)).await
+}
+
+/// Runs `restart` while both clients call, and notes each failed call as a violation.
+pub(super) async fn without_failed_calls(
+    deployment: &Deployment,
+    history: &History,
+    restart: impl Future<Output = anyhow::Result<()>>,
+) -> anyhow::Result<()> {
     let roles = [v1::Role::Lookup, v1::Role::Flag, v1::Role::Apply, v1::Role::Review];
     let request = v1::CreateTokenRequest {
         name: Fresh::next().name(),
@@ -41,7 +50,7 @@ pub async fn rolling_restart(deployment: &Deployment, history: &History) -> anyh
 
     let (stop, stopped) = watch::channel(false);
     let restart = async {
-        let result = restart_each(deployment).await;
+        let result = restart.await;
         stop.send_replace(true);
         result
     };

@@ -16,7 +16,7 @@ async fn torture_cluster(faults: usize, reads: Reads, is_expected: impl Fn(&[Str
         faults,
         reads,
         program: PathBuf::from(env!("CARGO_BIN_EXE_interlock")),
-        peers: crate::released::releases::RELEASE_C1959F6.program(),
+        peers: crate::released::releases::RELEASE_2D1D4D7F.program(),
         upgrade_from: None,
         dir: dir.path().to_owned(),
     };

@@ -233,6 +233,7 @@ async fn an_erased_borrowers_tag_ends_up_in_no_file_but_the_audit_log() {
 }
 
 #[tokio::test]
+#[ignore = "needs an older release: runs in `scripts/test full`"]
 async fn so_does_that_of_a_borrower_whom_a_released_program_has_erased() {
     let Some(released) = RELEASE_C1959F6.program() else { return };
     let rules = format!("rules = {NEWEST_CHARTER_RULES}");

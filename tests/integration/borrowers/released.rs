@@ -7,6 +7,7 @@ use crate::consortium::Consortium;
 use crate::released::releases::RELEASE_C1959F6;
 
 #[tokio::test]
+#[ignore = "needs an older release: runs in `scripts/test full`"]
 async fn a_released_node_works_or_fails_clearly_and_its_rows_survive() {
     let Some(released) = RELEASE_C1959F6.program() else { return };
     let mut consortium =

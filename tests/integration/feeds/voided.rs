@@ -65,6 +65,7 @@ async fn records_are_voided_only_on_request_and_can_be_sent_again() {
 }
 
 #[tokio::test]
+#[ignore = "needs an older release: runs in `scripts/test full`"]
 async fn the_check_works_against_a_released_node() {
     let Some(program) = RELEASE_C1959F6.program() else { return };
     let mut consortium = Consortium::found_governed(&["acme"], |_| String::new())

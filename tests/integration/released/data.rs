@@ -8,12 +8,16 @@ use std::path::PathBuf;
 use flate2::Compression;
 use flate2::read::GzDecoder;
 use flate2::write::GzEncoder;
+use interlock_wire::v1;
 use ruzstd::decoding::StreamingDecoder;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use super::differences;
-use super::releases::{RELEASE_6E89E7C, RELEASE_C1959F6, Release, test_each_release};
+use super::releases::{
+    EXTENDED_2D1D4D7F, RELEASE_2D1D4D7F, RELEASE_6E89E7C, RELEASE_C1959F6, Release,
+    test_each_release,
+};
 use super::versioned_node::{VersionedNode, run};
 use crate::calls::instant;
 use crate::eventually;
@@ -21,7 +25,7 @@ use crate::governed::word;
 use crate::node::{Node, program};
 use crate::process::reserve_address;
 
-const MEMBERS: [&str; 3] = ["acme", "bolt", "coil"];
+pub(super) const MEMBERS: [&str; 3] = ["acme", "bolt", "coil"];
 /// What every node is asked, as commands.
 const QUERIES: [&str; 13] = [
     "status",
@@ -39,34 +43,39 @@ const QUERIES: [&str; 13] = [
     "audit replay",
 ];
 /// The whole journal, for which there is no command.
-const JOURNAL: &str = "journal";
+pub(super) const JOURNAL: &str = "journal";
 /// Looks up an identifier that was flagged, and more subjects.
 const LOOKUP: &str = "check --id-number";
 
 /// Answers by query.
-type Answers = BTreeMap<String, Value>;
+pub(super) type Answers = BTreeMap<String, Value>;
 
 /// The fixture, unpacked into a directory of its own.
-struct Released<'a> {
+pub(super) struct Released<'a> {
     release: &'a Release,
     dir: TempDir,
 }
 
 impl<'a> Released<'a> {
-    fn unpack(release: &'a Release) -> Self {
-        let dir = tempfile::tempdir().expect("a directory of our own");
-        let packed = File::open(release.file("data.tar.zst")).expect("it is in the repository");
-        let unpacked = StreamingDecoder::new(packed).expect("zstd");
-        tar::Archive::new(unpacked).unpack(dir.path()).expect("a tar archive");
-        Self { release, dir }
+    pub(super) fn unpack(release: &'a Release) -> Self {
+        let this = Self { release, dir: tempfile::tempdir().expect("a directory of our own") };
+        this.add("data.tar.zst");
+        this
     }
 
-    fn path(&self, name: &str) -> PathBuf {
+    /// Unpacks one of the release's archives into the directory.
+    pub(super) fn add(&self, archive: &str) {
+        let packed = File::open(self.release.file(archive)).expect("it is in the repository");
+        let unpacked = StreamingDecoder::new(packed).expect("zstd");
+        tar::Archive::new(unpacked).unpack(self.dir.path()).expect("a tar archive");
+    }
+
+    pub(super) fn path(&self, name: &str) -> PathBuf {
         self.dir.path().join(name)
     }
 
     /// Replaces coil's store with its backup.
-    fn restore_coil(&self) {
+    pub(super) fn restore_coil(&self) {
         let (data, backup) = (self.path("coil/data"), self.path("coil.backup"));
         std::fs::remove_dir_all(&data).expect("it is ours");
         let restore = ["restore", "--from", word(&backup), "--data", word(&data)];
@@ -75,7 +84,7 @@ impl<'a> Released<'a> {
     }
 
     /// A node on the home directory of this name, which listens at a free address.
-    fn node(&self, name: &str) -> VersionedNode {
+    pub(super) fn node(&self, name: &str) -> VersionedNode {
         let address = reserve_address();
         let node = Node::new(name, self.path(name), address);
         let text = std::fs::read_to_string(node.path("node.toml")).expect("the fixture has it");
@@ -92,12 +101,12 @@ impl<'a> Released<'a> {
 }
 
 /// Whether the released program is to write its answers down.
-fn records_answers() -> bool {
+pub(super) fn records_answers() -> bool {
     std::env::var("INTERLOCK_BLESS").is_ok_and(|value| value == "1")
 }
 
 /// Today's program, or the released one where its answers are written down.
-fn program_under_test(release: &Release) -> PathBuf {
+pub(super) fn program_under_test(release: &Release) -> PathBuf {
     if records_answers() {
         release.program().expect("INTERLOCK_RELEASED names the program whose answers are written")
     } else {
@@ -106,7 +115,12 @@ fn program_under_test(release: &Release) -> PathBuf {
 }
 
 async fn journal(node: &Node) -> Vec<Value> {
-    let entries = node.journal_after("").await.into_iter().map(|entry| {
+    // A trimmed journal does not begin with entry 1.
+    let watch = node.operator().await.watch_journal(v1::WatchJournalRequest::default()).await;
+    let first = watch.expect("it answers").into_inner().message().await;
+    let first = first.expect("the stream is open").expect("the journal has entries");
+    let rest = node.journal_after(&first.cursor).await;
+    let entries = std::iter::once(first).chain(rest).map(|entry| {
         let detail: Value = serde_json::from_str(&entry.detail).expect("JSON");
         let at = instant(entry.recorded_at).to_string();
         json!({ "number": entry.number, "at": at, "kind": entry.kind, "detail": detail })
@@ -133,7 +147,10 @@ async fn queries(release: &Release, node: &Node) -> Vec<String> {
     queries
 }
 
-async fn ask(node: &VersionedNode, queries: impl IntoIterator<Item = String>) -> Answers {
+pub(super) async fn ask(
+    node: &VersionedNode,
+    queries: impl IntoIterator<Item = String>,
+) -> Answers {
     let mut answers = Answers::new();
     for query in queries {
         let answer = match query.as_str() {
@@ -150,9 +167,10 @@ fn expected(release: &Release, name: &str) -> Answers {
     let file =
         File::open(release.file(&format!("{name}.json.gz"))).expect("it is in the repository");
     let mut answers: Answers = serde_json::from_reader(GzDecoder::new(file)).expect("JSON");
-    // The released `lookup-log` made a look-up of its own to find the tag, and listed that too.
-    for (_, log) in answers.iter_mut().filter(|(query, _)| query.starts_with("lookup-log")) {
-        log.as_array_mut().expect("a list").retain(|entry| entry["at"] != release.now);
+    // The `lookup-log` of c1959f6 made a look-up of its own to find the tag, and listed that too.
+    let logs = answers.iter_mut().filter(|(query, _)| query.starts_with("lookup-log"));
+    for log in logs.filter_map(|(_, log)| log.as_array_mut()) {
+        log.retain(|entry| entry["at"] != release.now);
     }
     answers
 }
@@ -182,7 +200,7 @@ fn compare(expected: &Answers, answers: &Answers, may_differ: &dyn Fn(&str) -> b
 }
 
 /// Compares the answers with those of the released program, or writes them down where that is what runs.
-fn compare_or_record(release: &Release, name: &str, answers: &Answers) {
+pub(super) fn compare_or_record(release: &Release, name: &str, answers: &Answers) {
     if records_answers() {
         record(release, name, answers).expect("the answers can be written");
     } else {
@@ -191,19 +209,21 @@ fn compare_or_record(release: &Release, name: &str, answers: &Answers) {
 }
 
 /// What may differ between two programs on the same data: its version, free disk space, and sentences for people.
+/// Also why a node without peers is degraded, which depends on how long it has run.
 fn of_the_program(path: &str) -> bool {
     ["/status/version", "/status/newest_rules", "/status/not_signing", "/status/disk"]
         .contains(&path)
         || path.ends_with("/hints")
+        || path.ends_with("/readiness/reasons")
         || path.ends_with("--borrower --lang zh/text")
 }
 
 /// The charter names addresses at which other programs may listen by now. Gives it these nodes' own, as the
 /// members of a consortium that moves would.
-fn move_to_own_addresses(released: &Released<'_>, nodes: &[VersionedNode]) {
+pub(super) fn move_to_own_addresses(released: &Released<'_>, nodes: &[VersionedNode]) {
     let version = released.path("next.toml");
-    let addresses = nodes.iter().flat_map(|node| {
-        ["--address".to_owned(), format!("{}={}", node.node.name, node.node.address)]
+    let addresses = MEMBERS.iter().zip(nodes).flat_map(|(member, node)| {
+        ["--address".to_owned(), format!("{member}={}", node.node.address)]
     });
     let propose =
         ["charter", "propose", "--effective-from", "2099-01-01T00:00:00Z", "--out", word(&version)];
@@ -224,9 +244,15 @@ fn move_to_own_addresses(released: &Released<'_>, nodes: &[VersionedNode]) {
 }
 
 test_each_release!(
-    nodes_open_released_data_and_form_the_same_consortium,
+    data: nodes_open_released_data_and_form_the_same_consortium,
     a_released_proof_verifies
 );
+
+#[tokio::test(flavor = "multi_thread")]
+async fn so_they_do_with_the_extended_data() {
+    nodes_open_released_data_and_form_the_same_consortium(&EXTENDED_2D1D4D7F).await;
+    a_released_proof_verifies(&EXTENDED_2D1D4D7F).await;
+}
 
 async fn nodes_open_released_data_and_form_the_same_consortium(release: &Release) {
     let released = Released::unpack(release);
@@ -292,13 +318,22 @@ async fn a_released_backup_restores_everything_that_the_node_had() {
     });
 }
 
-/// Backups leave out applications and loans, so this node needs its peers to be complete again.
 #[tokio::test]
 async fn a_released_backup_is_completed_with_activity_from_peers() {
+    restore_beside_peers(&RELEASE_C1959F6).await;
+}
+
+#[tokio::test]
+async fn so_is_a_backup_of_2d1d4d7f() {
+    restore_beside_peers(&RELEASE_2D1D4D7F).await;
+}
+
+/// Backups leave out applications and loans, so this node needs its peers to be complete again.
+async fn restore_beside_peers(release: &Release) {
     if records_answers() {
         return; // It has no answers of its own.
     }
-    let released = Released::unpack(&RELEASE_C1959F6);
+    let released = Released::unpack(release);
     released.restore_coil();
     let mut nodes = MEMBERS.map(|member| released.node(member));
     for node in &mut nodes {
@@ -337,7 +372,13 @@ async fn a_released_proof_verifies(release: &Release) {
 
 #[tokio::test]
 async fn a_released_token_keeps_its_roles() {
-    let released = Released::unpack(&RELEASE_C1959F6);
+    for release in [&RELEASE_C1959F6, &RELEASE_2D1D4D7F] {
+        check_token(release).await;
+    }
+}
+
+async fn check_token(release: &Release) {
+    let released = Released::unpack(release);
     let mut coil = released.node("coil");
     coil.start();
     coil.node.answers().await;
@@ -347,6 +388,6 @@ async fn a_released_token_keeps_its_roles() {
         command.args(words).args(["--node", &coil.node.api()]).env("INTERLOCK_TOKEN", token.trim());
         command.output().expect("the program starts").status.code()
     };
-    assert_eq!(exit_code(&["lookup", "--id-number", RELEASE_C1959F6.id_number]), Some(0));
+    assert_eq!(exit_code(&["lookup", "--id-number", release.id_number]), Some(0));
     assert_eq!(exit_code(&["audit"]), Some(5));
 }

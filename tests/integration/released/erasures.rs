@@ -10,7 +10,7 @@ use crate::eventually;
 use crate::node::Node;
 
 test_each_release!(
-    an_erasure_that_was_accepted_during_a_roll_back_is_carried_out_after_the_upgrade,
+    programs: an_erasure_that_was_accepted_during_a_roll_back_is_carried_out_after_the_upgrade,
     a_queued_purge_is_carried_out_after_a_crash_and_a_roll_back,
 );
 

@@ -13,9 +13,9 @@ use crate::node::program;
 use crate::process::reserve_address;
 use crate::undialable::hide;
 
+test_each_release!(programs_before_0_2: undialable_nodes_of_both_versions_cause_no_refusals);
 test_each_release!(
-    undialable_nodes_of_both_versions_cause_no_refusals,
-    members_of_both_versions_that_the_charter_moves_stay_in_touch,
+    programs: members_of_both_versions_that_the_charter_moves_stay_in_touch,
     members_of_both_versions_decide_alike_and_one_upgrades_in_place
 );
 
@@ -115,4 +115,33 @@ async fn undialable_nodes_of_both_versions_cause_no_refusals(release: &Release) 
     })
     .await;
     assert!(bolt.node.peers().await.peers.iter().all(|peer| peer.refused.is_empty()));
+}
+
+/// From 0.2.0 on, both versions send records over connections that the other has opened.
+mod callbacks {
+    mod ci {
+        use super::super::{MixedConsortium, PathBuf, hide, program, raise, subject};
+        use crate::released::releases::RELEASE_2D1D4D7F;
+
+        #[tokio::test(flavor = "multi_thread")]
+        #[ignore = "needs a released program: runs in `scripts/test ci`"]
+        async fn undialable_nodes_of_both_versions_sign_and_exchange_records() {
+            let Some(released) = RELEASE_2D1D4D7F.program() else { return };
+            let today = PathBuf::from(program().get_program());
+            let mut consortium = MixedConsortium::start(&released, &today).await;
+            for (index, program) in [(1, &released), (3, &today)] {
+                let node = &mut consortium.nodes[index];
+                hide(&node.node);
+                node.upgrade(program).await;
+                node.node.answers().await;
+            }
+            let [_, bolt, _, dune] = &consortium.nodes;
+            let locked = subject(0x60);
+            for node in [bolt, dune] {
+                node.node.signs().await;
+                raise(node, &locked, "right");
+            }
+            consortium.decides(&[(&locked, "LOCK")]).await;
+        }
+    }
 }

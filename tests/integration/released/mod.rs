@@ -3,12 +3,16 @@
 //!
 //! `tests/released/README.md` says what the data holds and how the expected answers were written.
 
+mod cluster_data;
+mod continuing;
 mod data;
 mod erasures;
+mod extending;
 mod mixed_consortium;
 mod mixed_versions;
 pub(crate) mod releases;
 mod switching;
+mod upgrading_a_cluster;
 mod upgrading_under_load;
 mod versioned_node;
 

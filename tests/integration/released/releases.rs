@@ -9,6 +9,8 @@ const PROGRAMS: &str = "INTERLOCK_RELEASED";
 /// A released commit, and what tests need to know about its data in `tests/released`.
 pub(crate) struct Release {
     pub(super) commit: &'static str,
+    /// Where its data is, below `tests/released`.
+    pub(super) directory: &'static str,
     /// The newest charter rules that its program knows.
     pub(super) newest_rules: u32,
     /// What the nodes' clocks show: after the last record. So no answer depends on when the test runs.
@@ -25,6 +27,7 @@ pub(crate) struct Release {
 
 pub(crate) const RELEASE_6E89E7C: Release = Release {
     commit: "6e89e7c",
+    directory: "6e89e7c",
     newest_rules: 1,
     now: "2026-12-18T16:00:00Z",
     governance: "governance",
@@ -35,6 +38,7 @@ pub(crate) const RELEASE_6E89E7C: Release = Release {
 
 pub(crate) const RELEASE_C1959F6: Release = Release {
     commit: "c1959f6",
+    directory: "c1959f6",
     newest_rules: 2,
     now: "2026-12-25T01:02:04Z",
     governance: "gov",
@@ -51,41 +55,100 @@ pub(crate) const RELEASE_C1959F6: Release = Release {
     ],
 };
 
-/// Makes one test per release of each named `async fn(&Release)`. After `ci:`, they run in `scripts/test ci`.
+pub(crate) const RELEASE_2D1D4D7F: Release = Release {
+    commit: "2d1d4d7f",
+    directory: "2d1d4d7f",
+    newest_rules: 3,
+    now: "2026-12-26T22:58:51Z",
+    governance: "gov",
+    id_number: "999999199001010016",
+    watch: "watch --cursor 8a0aa785fbdc998d.10 --limit 5",
+    queries: &[
+        ("acme", "flag get --case-ref L-1"),
+        ("acme", "loan show N-10 N-11 N-12"),
+        ("coil", "customers list"),
+        ("coil", "token list"),
+        ("coil", "lookup-log --id-number 999999199001010091"),
+        ("coil", "explain --id-number 999999199001010067"),
+        ("coil", "explain --id-number 999999199001010075"),
+        ("coil", "explain --id-number 999999199001010139"),
+        ("coil", "lookup --attributes --id-number 999999199001010104"),
+        ("coil", "lookup --attributes --id-number 999999199001010139"),
+    ],
+};
+
+/// The same consortium after its program has also written what that data lacks.
+pub(super) const EXTENDED_2D1D4D7F: Release = Release {
+    directory: "2d1d4d7f/extended",
+    now: "2090-01-01T07:00:00Z",
+    watch: "watch --cursor 8a0aa785fbdc998d.100 --limit 20",
+    queries: &[
+        ("coil", "flag get --case-ref L-1"),
+        ("coil", "loan show K-1 K-2 K-3"),
+        ("coil", "review approvals"),
+        ("coil", "customers list"),
+        ("coil", "token list"),
+        ("coil", "lookup-log --id-number 999999199001010091"),
+        ("coil", "lookup --attributes --id-number 999999199001010075"),
+    ],
+    ..RELEASE_2D1D4D7F
+};
+
+/// Makes one test per release of each named `async fn(&Release)`. The first word selects the releases and the tiers:
+///
+/// - `data`: all releases, in `scripts/test`.
+/// - `programs`: the newest release in `scripts/test ci`, and the older ones in `full`.
+/// - `programs_before_0_2`: only these, in `full`.
 macro_rules! test_each_release {
-    (ci: $($test:ident),+ $(,)?) => {
-        mod ci {
-            use super::{$($test),+};
-
-            $($crate::released::releases::test_each_release!(
-                #[ignore = "slow: runs in `scripts/test ci`"] $test
-            );)+
-        }
-    };
-    ($($(#[$attribute:meta])* $test:ident),+ $(,)?) => {$(
+    (data: $($test:ident),+ $(,)?) => {$(
         mod $test {
-            use crate::released::releases::{RELEASE_6E89E7C, RELEASE_C1959F6};
+            use crate::released::releases::test_each_release;
 
-            #[tokio::test(flavor = "multi_thread")]
-            $(#[$attribute])*
-            async fn release_6e89e7c() {
-                super::$test(&RELEASE_6E89E7C).await;
-            }
-
-            #[tokio::test(flavor = "multi_thread")]
-            $(#[$attribute])*
-            async fn release_c1959f6() {
-                super::$test(&RELEASE_C1959F6).await;
-            }
+            test_each_release!(@ release_6e89e7c, RELEASE_6E89E7C, super::$test);
+            test_each_release!(@ release_c1959f6, RELEASE_C1959F6, super::$test);
+            test_each_release!(@ release_2d1d4d7f, RELEASE_2D1D4D7F, super::$test);
         }
     )+};
+    (programs: $($test:ident),+ $(,)?) => {
+        $crate::released::releases::test_each_release!(programs_before_0_2: $($test),+);
+
+        mod ci {$(
+            mod $test {
+                crate::released::releases::test_each_release!(
+                    @ #[ignore = "needs a released program: runs in `scripts/test ci`"]
+                    release_2d1d4d7f, RELEASE_2D1D4D7F, super::super::$test
+                );
+            }
+        )+}
+    };
+    (programs_before_0_2: $($test:ident),+ $(,)?) => {$(
+        mod $test {
+            use crate::released::releases::test_each_release;
+
+            test_each_release!(
+                @ #[ignore = "needs an older release: runs in `scripts/test full`"]
+                release_6e89e7c, RELEASE_6E89E7C, super::$test
+            );
+            test_each_release!(
+                @ #[ignore = "needs an older release: runs in `scripts/test full`"]
+                release_c1959f6, RELEASE_C1959F6, super::$test
+            );
+        }
+    )+};
+    (@ $(#[$attribute:meta])* $name:ident, $release:ident, $test:path) => {
+        #[tokio::test(flavor = "multi_thread")]
+        $(#[$attribute])*
+        async fn $name() {
+            $test(&crate::released::releases::$release).await;
+        }
+    };
 }
 pub(super) use test_each_release;
 
 impl Release {
     /// One of its files in `tests/released`.
     pub(super) fn file(&self, name: &str) -> PathBuf {
-        [env!("CARGO_MANIFEST_DIR"), "../../tests/released", self.commit, name].iter().collect()
+        [env!("CARGO_MANIFEST_DIR"), "../../tests/released", self.directory, name].iter().collect()
     }
 
     /// Its program. Without it the test is skipped, and this says so.

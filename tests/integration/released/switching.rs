@@ -16,7 +16,7 @@ use crate::node::{program, program_at};
 use crate::reviewing::REVIEWED;
 
 test_each_release!(
-    ci: after_the_last_upgrade_all_switch_at_one_instant_and_nothing_is_lost,
+    programs_before_0_2: after_the_last_upgrade_all_switch_at_one_instant_and_nothing_is_lost,
     a_member_that_was_left_behind_catches_up_when_it_upgrades,
     a_released_program_is_a_client_under_rules_3_but_refuses_the_store,
 );

@@ -9,7 +9,7 @@ use interlock_torture::round::{Round, run};
 use super::releases::{Release, test_each_release};
 use crate::node::program;
 
-test_each_release!(ci: members_upgrade_one_by_one_and_nothing_is_lost);
+test_each_release!(programs: members_upgrade_one_by_one_and_nothing_is_lost);
 
 async fn members_upgrade_one_by_one_and_nothing_is_lost(release: &Release) {
     let Some(released) = release.program() else { return };

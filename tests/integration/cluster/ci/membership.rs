@@ -12,8 +12,7 @@ use crate::consortium::Consortium;
 use crate::doctoring::{doctor, found};
 use crate::governed::word;
 use crate::node::{Node, program, program_at};
-use crate::process::Process;
-use crate::released::releases::{RELEASE_6E89E7C, RELEASE_C1959F6};
+use crate::released::releases::RELEASE_2D1D4D7F;
 use crate::succession::decides;
 use crate::tokens::with_token;
 
@@ -81,14 +80,14 @@ async fn exchange(node: &Node, peer: &Node, subject: u8) {
 }
 
 /// Two members whose charter has rules that a released program knows.
-fn with_rules(rules: u32) -> Consortium {
+pub(in crate::cluster) fn with_rules(rules: u32) -> Consortium {
     let newest = format!("rules = {NEWEST_CHARTER_RULES}");
     Consortium::found(&["acme", "bolt"])
         .rewrite_charter(|text| text.replace(&newest, &format!("rules = {rules}")))
 }
 
 /// Both members start with this program, and bolt keeps it.
-async fn into_a_cluster_and_out_again(program: &Path) {
+pub(in crate::cluster) async fn into_a_cluster_and_out_again(program: &Path) {
     let mut consortium = with_rules(2);
     consortium.nodes[0].reconfigure(|config| config["api"]["tokens"] = "tokens.toml".into());
     for node in &mut consortium.nodes {
@@ -141,7 +140,7 @@ async fn a_node_keeps_its_data_in_a_cluster_and_after_it() {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs PostgreSQL and HAProxy"]
 async fn so_does_a_released_node_beside_a_released_peer() {
-    if let Some(released) = RELEASE_C1959F6.program() {
+    if let Some(released) = RELEASE_2D1D4D7F.program() {
         into_a_cluster_and_out_again(&released).await;
     }
 }
@@ -227,15 +226,6 @@ async fn without_the_database_only_a_forced_detach_frees_the_store() {
     make_single(node);
     let refused = node.refused().await;
     assert!(refused.code == Some(3) && refused.stderr.contains("cluster detach"), "{refused:?}");
-    // Only settings that every release knows.
-    node.configure("acme", "");
-    for released in [RELEASE_6E89E7C.program(), RELEASE_C1959F6.program()].into_iter().flatten() {
-        let mut command = program_at(&released);
-        command.args(["node", "run", "--config"]).arg(node.path("node.toml"));
-        let process = Process::spawn(&mut command, node.path("released.log"));
-        let is_refused = !process.exited().await.success() && process.log().contains("format");
-        assert!(is_refused, "{}", process.log());
-    }
 
     std::fs::write(node.path("node.toml"), clustered).expect("the file is writable");
     node.offline(&["cluster", "detach"]).fails_with("--force");

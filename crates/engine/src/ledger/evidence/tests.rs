@@ -31,11 +31,22 @@ fn known(ledger: &dyn Ledger) -> Vec<(i64, bool)> {
     known.collect()
 }
 
-proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::default() })]
+#[test]
+fn it_is_as_if_all_were_in_one_row() {
+    compare_with_one_row(32);
+}
 
+mod ci {
     #[test]
-    fn it_is_as_if_all_were_in_one_row(acts in proptest::collection::vec((0_u8..20, 0_i64..400), 0..500)) {
+    #[ignore = "slow"]
+    fn it_is_as_if_all_were_in_one_row() {
+        super::compare_with_one_row(256);
+    }
+}
+
+fn compare_with_one_row(cases: u32) {
+    let config = ProptestConfig { cases, failure_persistence: None, ..ProptestConfig::default() };
+    proptest!(config, |(acts in proptest::collection::vec((0_u8..20, 0_i64..400), 0..500))| {
         let mut ledger = MemoryLedger::default();
         let mut expected: BTreeMap<i64, bool> = BTreeMap::new();
         for (act, millis) in acts {
@@ -65,7 +76,7 @@ proptest! {
             let first = ledger.get(Column::Evidence, &SUBJECT.0).expect("memory");
             prop_assert_eq!(first.is_some(), !expected.is_empty());
         }
-    }
+    });
 }
 
 #[test]

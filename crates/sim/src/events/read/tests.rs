@@ -183,6 +183,18 @@ fn holds_of_any(text: &[u8]) {
 
 #[test]
 fn whatever_a_file_holds_is_read_or_named_by_line() {
+    holds_with_any_byte_replaced_by(b"\0\t\n\r \",-.09:;TZa\x7f\x80\xc3\xff");
+}
+
+mod ci {
+    #[test]
+    #[ignore = "slow"]
+    fn whatever_a_file_holds_is_read_or_named_by_line() {
+        super::holds_with_any_byte_replaced_by(&Vec::from_iter(0..=u8::MAX));
+    }
+}
+
+fn holds_with_any_byte_replaced_by(values: &[u8]) {
     let text = b"batch,subject,op,issuer,time,severity,confidence\n\
         7,s1,add,a,2026-01-01T00:00:00Z,LOW,\n\
         \"7\",\"s 1\",del,a,2026-01-01T00:00:01Z,,55\r\n";
@@ -190,7 +202,7 @@ fn whatever_a_file_holds_is_read_or_named_by_line() {
     (0..text.len()).for_each(|end| holds_of_any(&text[..end]));
     let mut other = text.to_vec();
     for place in 0..text.len() {
-        for value in 0..=u8::MAX {
+        for &value in values {
             other[place] = value;
             holds_of_any(&other);
         }

@@ -171,7 +171,7 @@ impl Replica {
     }
 
     /// Whether the replica knows which record its key signed last. Until a step that leaves this
-    /// true is committed, a restart must use [`Start::Unconfirmed`](super::Start::Unconfirmed).
+    /// true is committed, a restart must use [`super::SigningPrecondition::Unconfirmed`].
     pub const fn is_head_confirmed(&self) -> bool {
         self.publisher.gate.is_head_confirmed()
     }

@@ -184,8 +184,8 @@ fn record(release: &Release, name: &str, answers: &Answers) -> std::io::Result<(
 
 /// Asserts that nothing is missing or changed in the answers, but what `may_differ` names.
 fn compare(expected: &Answers, answers: &Answers, may_differ: &dyn Fn(&str) -> bool) {
-    let [expected, answers] =
-        [expected, answers].map(|all| serde_json::to_value(all).expect("JSON"));
+    let [expected, answers] = [expected, answers]
+        .map(|all| without_peer_reasons(serde_json::to_value(all).expect("JSON")));
     // Released programs date a reason by its latest renewal, today's by the first report.
     let is_corrected = |path: &str| {
         let time =
@@ -199,6 +199,20 @@ fn compare(expected: &Answers, answers: &Answers, may_differ: &dyn Fn(&str) -> b
     assert!(found.is_empty(), "{} answers differ, such as\n{first}", found.len());
 }
 
+/// Removes the degraded reasons that a node without peers reports or not, depending on how long it has run.
+fn without_peer_reasons(mut value: Value) -> Value {
+    if let Some(Value::Array(reasons)) = value.pointer_mut("/readiness/reasons") {
+        reasons.retain(|reason| reason != "BEHIND" && reason != "ISOLATED");
+    }
+    let clean = |child: &mut Value| *child = without_peer_reasons(child.take());
+    match &mut value {
+        Value::Array(items) => items.iter_mut().for_each(clean),
+        Value::Object(fields) => fields.values_mut().for_each(clean),
+        _ => {}
+    }
+    value
+}
+
 /// Compares the answers with those of the released program, or writes them down where that is what runs.
 pub(super) fn compare_or_record(release: &Release, name: &str, answers: &Answers) {
     if records_answers() {
@@ -209,12 +223,10 @@ pub(super) fn compare_or_record(release: &Release, name: &str, answers: &Answers
 }
 
 /// What may differ between two programs on the same data: its version, free disk space, and sentences for people.
-/// Also why a node without peers is degraded, which depends on how long it has run.
 fn of_the_program(path: &str) -> bool {
     ["/status/version", "/status/newest_rules", "/status/not_signing", "/status/disk"]
         .contains(&path)
         || path.ends_with("/hints")
-        || path.ends_with("/readiness/reasons")
         || path.ends_with("--borrower --lang zh/text")
 }
 

@@ -1,4 +1,4 @@
-//! What a handler may use to read. It cannot write with it: that needs a `WriteContext`.
+//! What a handler may use to read. It has no access to the writer: that needs a `WriteContext`.
 
 use std::sync::Arc;
 

@@ -144,8 +144,9 @@ fn sources(directory: &Path) -> Vec<PathBuf> {
 fn handlers_reach_neither_the_writer_nor_the_cluster_directly() {
     let services = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/services");
     for path in sources(&services).iter().filter(|path| !path.ends_with("tests.rs")) {
-        let source = std::fs::read_to_string(path).expect("a source file");
-        for name in ["crate::cluster", "crate::runtime", "WriterHandle"] {
+        let text = std::fs::read_to_string(path).expect("a source file");
+        let source = text.split("#[cfg(test)]").next().unwrap_or_default();
+        for name in ["crate::cluster", "crate::runtime", "WriterHandle", "store.commit("] {
             let is_allowed = name == "WriterHandle" && path.ends_with("services/write.rs");
             assert!(is_allowed || !source.contains(name), "{} uses {name}", path.display());
         }

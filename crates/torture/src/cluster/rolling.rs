@@ -23,7 +23,7 @@ const PAUSE: Duration = Duration::from_millis(20);
 /// # Errors
 /// When a node does not stop or start.
 pub async fn rolling_restart(deployment: &Deployment, history: &History) -> anyhow::Result<()> {
-    without_failed_calls(deployment, history, restart_each(deployment)).await
+    without_failed_calls(deployment, history, Box::pin(restart_each(deployment))).await
 }
 
 /// Runs `restart` while both clients call, and notes each failed call as a violation.

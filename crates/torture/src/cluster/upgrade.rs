@@ -42,7 +42,7 @@ pub async fn upgrade_node(
         Ok(())
     };
     deployment.recovered().await?;
-    without_failed_calls(deployment, history, restarts).await?;
+    without_failed_calls(deployment, history, Box::pin(restarts)).await?;
     history.add(Figure::Upgraded, 1);
     history.add(Figure::WentBack, u64::from(node == ROLLS_BACK));
     Ok(())

@@ -190,7 +190,7 @@ mod ci {
     #[test]
     #[ignore = "slow"]
     fn whatever_a_file_holds_is_read_or_named_by_line() {
-        super::holds_with_any_byte_replaced_by(&Vec::from_iter(0..=u8::MAX));
+        super::holds_with_any_byte_replaced_by(&(0..=u8::MAX).collect::<Vec<_>>());
     }
 }
 

@@ -53,7 +53,11 @@ async fn metrics_tell_of_the_review_queue_disputes_and_backups() {
     let before = seconds(now());
     let file = acme.path("one.backup").display().to_string();
     run(&["backup", "--node", &acme.api(), "--out", &file]);
-    let backup = value("last_backup_timestamp_seconds").await.expect("always there");
+    let backup = eventually("the call has ended", async || {
+        let time = value("last_backup_timestamp_seconds").await;
+        time.filter(|time| *time > 0).ok_or_else(|| format!("{time:?}"))
+    })
+    .await;
     assert!((before..=seconds(now())).contains(&backup), "{backup}, not since {before}");
     consortium.nodes[0].terminate().await;
     consortium.nodes[0].start();

@@ -105,6 +105,8 @@ impl Backup {
                         let message = "what came is not the backup that the node made: try again";
                         return Err(Failure::new(Exit::Failed, message).into());
                     }
+                    // Wait for the end of the stream, or the node would count the backup as cancelled.
+                    let _ = pieces.next().await;
                     return Ok(summary);
                 }
                 None => {

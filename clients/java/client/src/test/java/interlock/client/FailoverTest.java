@@ -362,7 +362,7 @@ class FailoverTest {
       }
       Eventually.holds("it stops waiting", () -> !waiting.status().isDegraded());
       assertEquals(Map.of("A-1", Measure.LOCK), mirror.measures());
-      assertFalse(mirror.status().isDegraded());
+      Eventually.holds("the mirror recovers", () -> !mirror.status().isDegraded());
     }
   }
 

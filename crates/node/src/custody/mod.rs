@@ -15,23 +15,15 @@ pub mod serve;
 mod transport_keys;
 pub mod unconfirmed;
 
-use std::fs::{DirBuilder, File};
+use std::fs::DirBuilder;
 use std::io;
 use std::os::unix::fs::DirBuilderExt as _;
 use std::path::Path;
 
 use anyhow::bail;
+use interlock_files::sync_parent;
 
 pub(crate) use transport_keys::TransportKeys;
-
-/// Puts the name of a new file on disk: a power cut would otherwise take the file away.
-///
-/// # Errors
-/// When the directory cannot be opened or synced.
-pub(crate) fn sync_parent(path: &Path) -> io::Result<()> {
-    let directory = path.parent().filter(|parent| !parent.as_os_str().is_empty());
-    File::open(directory.unwrap_or(Path::new(".")))?.sync_all()
-}
 
 /// Makes the directory of a file, for its owner only, if there is none.
 ///

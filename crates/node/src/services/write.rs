@@ -31,13 +31,13 @@ use crate::writer::{
 pub(crate) struct WriteContext {
     read: ReadContext,
     pub(super) salts: Salts,
-    inner: Arc<Inner>,
+    handles: Arc<WriteHandles>,
 }
 
 deref_to_read_context!(WriteContext);
 
 /// What only a [`Write`] may use.
-pub(super) struct Inner {
+pub(super) struct WriteHandles {
     writer: WriterHandle,
     links: Arc<Links>,
     disk: DiskWatch,
@@ -51,7 +51,7 @@ pub(super) trait Write {
     fn class(&self) -> (Effect, Audit);
 
     /// Only [`WriteContext::submit`] can call this.
-    async fn run(self, node: &Inner) -> Result<Self::Output, Status>;
+    async fn run(self, node: &WriteHandles) -> Result<Self::Output, Status>;
 }
 
 /// An audit entry for a call that publishes no statement.
@@ -85,7 +85,7 @@ impl WriteContext {
         disk: DiskWatch,
         salts: Salts,
     ) -> Self {
-        Self { read, salts, inner: Arc::new(Inner { writer, links, disk }) }
+        Self { read, salts, handles: Arc::new(WriteHandles { writer, links, disk }) }
     }
 
     /// Performs a write for a call, and returns once it is on disk.
@@ -104,27 +104,27 @@ impl WriteContext {
             tracing::error!(?method, ?class, "a write contradicts the method table");
             return Err(Status::internal("this call may not write that: see the node's log"));
         }
-        write.run(&self.inner).await
+        write.run(&self.handles).await
     }
 
     /// What a write would do. Nothing is committed.
     pub(super) async fn preview(&self, request: PreviewRequest) -> Result<Preview, Status> {
-        self.inner.writer.preview(request).await.map_err(not_queued)
+        self.handles.writer.preview(request).await.map_err(not_queued)
     }
 
     /// What loan reports would do. Nothing is committed.
     pub(super) async fn preview_loans(&self, batch: LoanBatch) -> Result<LoansResult, Status> {
         let batch = LoanBatch { is_preview: true, ..batch };
-        self.inner.writer.report_loans(batch).await.map_err(not_queued)
+        self.handles.writer.report_loans(batch).await.map_err(not_queued)
     }
 
     /// Fails as a write of statements would if the disk is full or the charter file is outdated.
     pub(super) fn check_can_sign(&self) -> Result<(), Status> {
-        self.inner.check_can_sign()
+        self.handles.check_can_sign()
     }
 }
 
-impl Inner {
+impl WriteHandles {
     fn check_can_sign(&self) -> Result<(), Status> {
         self.disk.check()?;
         check_charter(&self.writer, &self.links)
@@ -141,7 +141,7 @@ macro_rules! writes {
                 (Effect::$effect, Audit::$audit)
             }
 
-            async fn run(self, $node: &Inner) -> Result<$output, Status> {
+            async fn run(self, $node: &WriteHandles) -> Result<$output, Status> {
                 let $write = self;
                 $body
             }
@@ -189,7 +189,7 @@ impl Write for PublishRequest {
         (Effect::Write, if self.person.is_some() { Audit::Audited } else { Audit::Unaudited })
     }
 
-    async fn run(self, node: &Inner) -> Result<PublishResult, Status> {
+    async fn run(self, node: &WriteHandles) -> Result<PublishResult, Status> {
         node.check_can_sign()?;
         node.writer.publish(self).await.map_err(not_queued)
     }
@@ -206,7 +206,7 @@ where
         (Effect::Write, Audit::Audited)
     }
 
-    async fn run(self, node: &Inner) -> Result<Self::Output, Status> {
+    async fn run(self, node: &WriteHandles) -> Result<Self::Output, Status> {
         let (Self(entry, change), writer) = (self, node.writer.clone());
         // On its own task, so that the change is audited even if the caller disconnects in between.
         let task = tokio::spawn(async move {

@@ -189,6 +189,10 @@ async fn a_backup_overwrites_nothing_and_is_its_owners_only() {
     let again = again.expect("the program starts");
     assert_eq!(again.status.code(), Some(3), "{again:?}");
     assert_eq!(std::fs::read(&file).expect("ours"), bytes);
+    let out = acme.path("missing/one.backup");
+    let missing = program().args(["backup", "--node", &acme.api(), "--out"]).arg(out).output();
+    let error = String::from_utf8(missing.expect("the program starts").stderr).expect("text");
+    assert!(error.contains("No such file or directory") && !error.contains("killed"), "{error}");
     let lost = program()
         .args(["backup", "--node", "unix:/nowhere.sock", "--out"])
         .arg(acme.path("two.backup"))

@@ -130,12 +130,13 @@ impl Unfinished {
         name.push(UNFINISHED);
         let path = out.with_file_name(name);
         let file = OpenOptions::new().write(true).create_new(true).mode(MODE).open(&path);
-        let file = file.with_context(|| {
-            format!(
-                "cannot write {} (left by a backup that was killed? then remove it)",
-                path.display()
-            )
-        })?;
+        let hint = match &file {
+            Err(error) if error.kind() == std::io::ErrorKind::AlreadyExists => {
+                " (left by a backup that was killed? then remove it)"
+            }
+            _ => "",
+        };
+        let file = file.with_context(|| format!("cannot write {}{hint}", path.display()))?;
         Ok(Self { path, file })
     }
 

@@ -58,7 +58,7 @@ async fn only_restrictions_of_customers_that_rested_on_a_mistake_are_wrongful() 
     let mut acme = Lender::start("auto", "").await;
     let rows = CUSTOMERS.iter().chain(&["watched"]).map(|it| format!("{it},{it}-1\n"));
     acme.register(&format!("reference,device\n{}", rows.collect::<Vec<_>>().concat()));
-    let [capped, disputed, exempted, lapsed, mistake, _, rejected, repaid] =
+    let [capped, disputed, exempted, lapsed, mistake, recalled, rejected, repaid] =
         CUSTOMERS.map(|name| {
             let reason = if name == "capped" { "FRAUD_SUSPECTED" } else { "OVERDUE" };
             acme.flag(&format!("--device {name}-1 --rule-version {name}"), reason)
@@ -109,6 +109,16 @@ async fn only_restrictions_of_customers_that_rested_on_a_mistake_are_wrongful() 
     acme.restart("01-04").await;
     assert_eq!(acme.overview().await, late);
     assert_eq!(acme.record().await, [10, 5, 4, 2]);
+
+    // Erasing the evidence cancels no remedy, and adds none.
+    for flag in [&capped, &disputed, &exempted, &mistake, &recalled, &repaid, &stranger] {
+        acme.run(&format!("erase {flag} --ground LAW"));
+    }
+    acme.restart("01-04").await;
+    assert_eq!(acme.overview().await, late);
+    assert_eq!(acme.remedy(late.wrongful[0].id).await, None);
+    let all = wrongful(&acme.overview().await);
+    assert_eq!(all.len(), 4);
     acme.on("02-01").await;
     assert_eq!(wrongful(&acme.overview().await), all, "a lapse proves no mistake");
     acme.on("04-10").await;

@@ -26,7 +26,7 @@ pub use decisions::{DecisionRow, EarlierRow, EffectiveRow, ScopeRow, TransitionR
 pub use evidence::{
     AwaitedRow, DisputeDayRow, ErasureRow, EvidenceRow, PositionedStatement, StatementRow,
 };
-pub use journal::{CountersRow, JournalRow, MeasureCountsRow, OutcomeRow, RequestRow};
+pub use journal::{CountersRow, JournalRow, MeasureCountsRow, OutcomeRow, RequestRow, WrongfulRow};
 pub use loans::{GrantRow, LoanIdentifierRow, LoanRow, LoanState, LoanStatus};
 pub use local::{
     ActRow, AuditHeadRow, AuditRow, CaseLinkRow, CaseRow, DisputeRow, LocalRow, NoticeRow,

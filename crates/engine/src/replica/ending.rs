@@ -6,8 +6,9 @@ use interlock_record::{
 
 use crate::charter::Charters;
 use crate::evidence::recalls;
-use crate::ledger::rows::{DecisionRow, PositionedStatement, ScopeRow, measure};
+use crate::ledger::rows::{DecisionRow, PositionedStatement, ScopeRow, TransitionRow, measure};
 use crate::ledger::{Ledger, LedgerError, decision_of};
+use crate::policy::Schedule;
 use crate::replica::index::{SubjectEvidence, subject_evidence};
 use crate::replica::interface::{EndCause, Ending};
 use crate::replica::journal::{JournalEvent, LocalEvent};
@@ -49,19 +50,35 @@ pub fn ending(
     (from, at): (Measure, Time),
 ) -> Result<Option<Ending>, LedgerError> {
     let Some(scope) = row.own.as_ref().or(row.consortium.as_ref()) else { return Ok(None) };
-    let step = scope.transitions.iter().find(|step| step.at == at.micros() && step.to < step.from);
-    let Some(step) = step else { return Ok(None) };
+    if fall_at(scope, at).is_none() {
+        return Ok(None);
+    }
     let known = subject_evidence(ledger, charters, subject)?;
-    let disputes = Disputes::new(charters.policies(), &known.evidence);
+    Ok(ending_in(&known, charters.policies(), scope, (from, at)))
+}
+
+fn fall_at(scope: &ScopeRow, at: Time) -> Option<&TransitionRow> {
+    scope.transitions.iter().find(|step| step.at == at.micros() && step.to < step.from)
+}
+
+/// As [`ending`], for the given evidence and decision.
+pub(super) fn ending_in(
+    known: &SubjectEvidence,
+    policies: &Schedule,
+    scope: &ScopeRow,
+    (from, at): (Measure, Time),
+) -> Option<Ending> {
+    let step = fall_at(scope, at)?;
+    let disputes = Disputes::new(policies, &known.evidence);
     let because =
         step.because.iter().chain(&step.activities).filter_map(|id| StatementId::from_slice(id));
     let causes = because.filter_map(|id| Some((known.cause(id, &disputes, at)?, id)));
     let gravest = causes.max_by_key(|(cause, _)| *cause);
-    Ok(gravest.map(|(cause, flag)| Ending {
+    gravest.map(|(cause, flag)| Ending {
         cause,
         flag: (cause > EndCause::Cured).then_some(flag),
         since: in_force_since(scope, from, at),
-    }))
+    })
 }
 
 impl From<WithdrawCause> for EndCause {
@@ -85,6 +102,45 @@ fn in_force_since(scope: &ScopeRow, least: Measure, at: Time) -> Option<Time> {
 }
 
 impl SubjectEvidence {
+    /// For each flag in the evidence, when and why it was first taken back.
+    pub fn taken_back(&self, policies: &Schedule, now: Time) -> Vec<Option<(Time, EndCause)>> {
+        let disputes = Disputes::new(policies, &self.evidence);
+        let first = |(index, flag)| {
+            let by_dispute = disputes.covering(flag).filter_map(|dispute| {
+                let at = dispute.ends(flag)?;
+                match dispute.answer {
+                    Some(_) => Some((at, EndCause::Upheld)),
+                    None => (at <= now).then_some((at, EndCause::Unanswered)),
+                }
+            });
+            by_dispute.chain(self.withdrawal(index)).min_by_key(|(at, _)| *at)
+        };
+        self.evidence.flags.iter().enumerate().map(first).collect()
+    }
+
+    /// The first withdrawal or recall of a flag, given as an index into the evidence.
+    fn withdrawal(&self, index: usize) -> Option<(Time, EndCause)> {
+        let (flag, id) = (&self.evidence.flags[index], self.ids.flags[index]);
+        let at = flag.withdrawn_at?;
+        let placed = self.statements.binary_search_by_key(&flag.position, |it| it.position).ok()?;
+        let rule_version = match &self.statements[placed].statement {
+            Statement::Flag(flag) => flag.rule_version.as_deref(),
+            _ => None,
+        };
+        let start = self.statements.partition_point(|it| it.position.time < at);
+        let then = self.statements[start..].iter().take_while(|it| it.position.time == at);
+        let mut by_issuer = then.filter(|it| it.position.member == flag.position.member);
+        let cause = by_issuer.find_map(|placed| match &placed.statement {
+            Statement::Withdraw(withdraw) if withdraw.statement == id => Some(withdraw.cause),
+            Statement::Recall(recall) => {
+                recalls(recall, flag.position.time, flag.reason, rule_version)
+                    .then_some(recall.cause)
+            }
+            _ => None,
+        });
+        Some((at, cause.map_or(EndCause::Withdrawn, EndCause::from)))
+    }
+
     /// Why an activity no longer counted at `at`.
     fn cause_of_activity(&self, id: StatementId, at: Time) -> Option<EndCause> {
         let issuer = self

@@ -34,6 +34,7 @@ mod trim;
 mod view;
 mod voided;
 mod work;
+mod wrongful;
 
 pub use accept::{
     CharterReader, MAX_BRANCH_RECORDS, MAX_DEFERRED_A_FEED, latest_held, signed_charters,
@@ -89,6 +90,7 @@ pub use publish::{
 pub use start::{OpenError, ReplicaConfig};
 pub use trim::MAX_TRIMMED_PER_STEP;
 pub use voided::{MAX_VOIDED_RECORDS, VoidedRecord, voided_records};
+pub use wrongful::{MILDEST_RESTRICTION, Verdict, WrongfulMeasure, verdict};
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

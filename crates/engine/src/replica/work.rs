@@ -3,9 +3,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_record::{Dispute, SALT_BYTES, SubjectTag, Time};
+use interlock_record::{Dispute, Position, SALT_BYTES, SubjectTag, Time};
 
-use crate::ledger::rows::{CountersRow, StatementRow};
+use crate::ledger::rows::{CountersRow, PositionedStatement, StatementRow};
 use crate::ledger::{Column, Draft, Ledger};
 use crate::local::Mode;
 use crate::replica::interface::{Destruction, Effect, SignedHead};
@@ -47,6 +47,8 @@ pub(crate) struct Work<'a> {
     pub aged: BTreeSet<SubjectTag>,
     /// Destroyed statements whose local rows are still to be removed.
     pub erased: Vec<ErasedStatement>,
+    /// The statements from before this step's erasures, on subjects that have had a restriction.
+    pub unerased: BTreeMap<SubjectTag, BTreeMap<Position, PositionedStatement>>,
     /// The disputes that were accepted in this step.
     pub disputes: Vec<Dispute>,
     pub counters: CountersRow,
@@ -79,6 +81,7 @@ impl<'a> Work<'a> {
             adjusted: BTreeSet::new(),
             aged: BTreeSet::new(),
             erased: Vec::new(),
+            unerased: BTreeMap::new(),
             disputes: Vec::new(),
             counters,
             mode,

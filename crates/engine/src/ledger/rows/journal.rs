@@ -76,6 +76,32 @@ pub struct JournalRow {
     /// their record.
     #[prost(uint64, tag = "16")]
     pub arrivals: u64,
+    /// The subject's wrongful measures, if the entry follows from an erasure. Older programs ignore them.
+    #[prost(message, repeated, tag = "60")]
+    pub wrongful: Vec<WrongfulRow>,
+}
+
+/// A [`crate::replica::WrongfulMeasure`]. Times are in µs.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct WrongfulRow {
+    /// The measure that was enforced.
+    #[prost(uint32, tag = "1")]
+    pub measure: u32,
+    /// When it was lifted or eased.
+    #[prost(sint64, tag = "2")]
+    pub lifted_at: i64,
+    /// When the flag was taken back.
+    #[prost(sint64, tag = "3")]
+    pub corrected_at: i64,
+    /// When it came into force.
+    #[prost(sint64, optional, tag = "4")]
+    pub since: Option<i64>,
+    /// The flag's id.
+    #[prost(bytes = "vec", tag = "5")]
+    pub flag: Vec<u8>,
+    /// Whether a dispute was upheld. Otherwise the issuer withdrew or recalled the flag.
+    #[prost(bool, tag = "6")]
+    pub upheld: bool,
 }
 
 /// An executed request.

@@ -21,9 +21,12 @@ use crate::replica::decide::checkpoint::Checkpoints;
 use crate::replica::decide::diff::DecisionDiff;
 use crate::replica::decide::local::{LocalEvidence, OwnPolicies};
 use crate::replica::heads::Heads;
-use crate::replica::index::{Eligibility, Voids};
+use crate::replica::index::{Eligibility, SubjectEvidence, Voids};
 use crate::replica::work::Work;
-use crate::timeline::{EvaluationContext, Perspective, Timeline, effective_changes, protection};
+use crate::replica::wrongful::{journal_wrongful, unerased_evidence};
+use crate::timeline::{
+    EvaluationContext, Perspective, Timeline, effective_changes, protection, timeline,
+};
 
 mod brake;
 mod checkpoint;
@@ -76,6 +79,8 @@ struct Evaluated {
     protection: Vec<i64>,
     /// Changes from before this stay as they are, as long as decisions go on from a checkpoint.
     settled_before: Option<Time>,
+    /// The evidence and this member's decision without this step's erasures, if there was a mistake.
+    unerased: Option<(SubjectEvidence, ScopeRow)>,
 }
 
 /// A subject's rows before it is decided.
@@ -104,6 +109,7 @@ impl Evaluated {
             local: LocalEvidence::default(),
             protection: decided.protection.clone(),
             settled_before: None,
+            unerased: None,
         }
     }
 }
@@ -221,7 +227,13 @@ impl Decisions {
                 // Nothing was decided before, and nothing is now.
                 continue;
             }
-            let evaluated = Evaluated { consortium, own, local, protection, settled_before };
+            let unerased = unerased_evidence(subject, charters, work)?.map(|known| {
+                let own = &settings[settings.len() - 1];
+                let scope = scope_row(&timeline(own, &known.evidence), &known.ids, own.policies);
+                (known, scope)
+            });
+            let evaluated =
+                Evaluated { consortium, own, local, protection, settled_before, unerased };
             self.decide(subject, (stored, evaluated), (charters, heads.digest()), work)?;
         }
         work.write_events();
@@ -294,7 +306,8 @@ impl Decisions {
         (charters, frontier): (&Charters, Digest),
         work: &mut Work<'_>,
     ) -> Result<(), LedgerError> {
-        let Evaluated { mut consortium, mut own, local, protection, settled_before } = evaluated;
+        let Evaluated { mut consortium, mut own, local, protection, settled_before, unerased } =
+            evaluated;
         let key = subject.as_bytes().to_vec();
         let known = stored.decision.is_some();
         let mut old = stored.decision.unwrap_or_default();
@@ -351,6 +364,11 @@ impl Decisions {
             applied_before: old.history_before(local.applied),
             protection,
         };
+        // Without a new entry, the decision is as it was and still shows its mistakes.
+        if let Some(unerased) = unerased.filter(|_| work.counters.journal >= first) {
+            let is_changed = decided.applied != old.applied;
+            journal_wrongful(&unerased, (&decided, is_changed), charters.policies(), work)?;
+        }
         if decided.is_blank() || is_forgotten(&decided, subject, &work.draft)? {
             if known {
                 work.draft.remove(Column::Decisions, key);

@@ -15,6 +15,7 @@ use crate::ledger::{Ledger, LedgerError, evidence_of};
 use crate::replica::forks::Forks;
 use crate::replica::index::{Eligibility, Target, TargetKind, subject_of, target};
 use crate::replica::work::Work;
+use crate::replica::wrongful::keep_statements;
 
 mod aged;
 mod destroy;
@@ -250,6 +251,9 @@ pub(crate) fn update_erased(
     let Some(target) = target(&work.draft, id)? else { return Ok(()) };
     let Some(subject) = target.subject else { return Ok(()) };
     let erased = !entitled_erases((id, &target), &erasure, charters, work)?.is_empty();
+    if erased {
+        keep_statements(subject, charters, work)?;
+    }
     if work.draft.set_erased(subject, (target.position, id), erased)? {
         work.touched.insert(subject);
     }

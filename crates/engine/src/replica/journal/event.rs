@@ -7,6 +7,7 @@ use interlock_record::{Digest, FeedId, Measure, StatementId, SubjectTag, Time};
 use crate::replica::interface::{Ending, MissingHead};
 use crate::replica::journal::LogPlace;
 use crate::replica::journal::local_event::LocalEvent;
+use crate::replica::wrongful::WrongfulMeasure;
 
 pub(crate) use rows::{INERT, STATEMENT, kind_of};
 
@@ -200,6 +201,8 @@ pub struct JournalEntry {
     pub simulated: bool,
     /// Why a measure ended, if the event ends one and whoever read the entry has looked.
     pub ended: Option<Ending>,
+    /// The subject's wrongful measures, if the entry follows from an erasure that hides their cause.
+    pub wrongful: Vec<(SubjectTag, WrongfulMeasure)>,
 }
 
 /// The names of events that are no accepted statements.

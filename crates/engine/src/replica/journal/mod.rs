@@ -165,7 +165,8 @@ impl StatementReader<'_> {
             JournalEvent::Statement { kind, id, subject, feed, sequence, place }
         };
         let recorded_at = Time::from_micros(row.recorded_at).ok_or_else(corrupt)?;
-        Ok(JournalEntry { number, recorded_at, event, simulated: row.simulated, ended: None })
+        let (simulated, wrongful) = (row.simulated, Vec::new());
+        Ok(JournalEntry { number, recorded_at, event, simulated, ended: None, wrongful })
     }
 
     fn record(&mut self, arrival: u64) -> Result<Option<&VerifiedRecord>, LedgerError> {

@@ -7,12 +7,12 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use interlock_engine::ledger::rows::{DecisionRow, measure};
-use interlock_engine::ledger::{LedgerError, decision_of};
+use interlock_engine::ledger::LedgerError;
 use interlock_engine::replica::{
-    EndCause, Ending, EntryFilter, JournalEntry, JournalEvent, LocalEvent, ending, subject_evidence,
+    Ending, EntryFilter, JournalEntry, JournalEvent, LocalEvent, MILDEST_RESTRICTION, Verdict,
+    WrongfulMeasure, verdict,
 };
-use interlock_record::{Measure, StatementId, SubjectTag, Time};
+use interlock_record::{Measure, SubjectTag, Time};
 use interlock_wire::v1;
 use jiff::civil::Date;
 
@@ -22,8 +22,6 @@ use super::follower::{JournalCursor, Progress, Summary, WINDOW};
 
 /// How many days of locks are counted, including today.
 pub(super) const DAYS: u8 = 14;
-/// The mildest measure that takes credit away.
-const MILDEST_RESTRICTION: Measure = Measure::ReduceLimit;
 /// The most wrongful measures that are kept, and the most subjects with an undecided ending.
 const MAX_KEPT: usize = 200_000;
 
@@ -41,6 +39,8 @@ pub(super) struct Endings {
     by_correction: BTreeMap<(Time, String), u64>,
     /// Endings that may still turn out to be wrongful.
     undecided: BTreeMap<SubjectTag, Vec<Lifted>>,
+    /// The verdicts that the journal recorded when their evidence was erased.
+    recorded: BTreeMap<(SubjectTag, Measure, Time), WrongfulMeasure>,
     /// When the latest measure ended that was not kept for lack of room.
     pub overflowed_at: Option<Time>,
 }
@@ -63,13 +63,6 @@ pub(super) struct Wrongful {
     pub lifted: Lifted,
     pub ending: Ending,
     pub customers: Vec<String>,
-}
-
-enum Verdict {
-    Justified,
-    Undecided,
-    /// With the time at which the flag was taken back.
-    Wrongful(Ending, Time),
 }
 
 impl Summary for Endings {
@@ -97,6 +90,7 @@ impl Endings {
                 all.retain(|it| it.at >= start);
                 !all.is_empty()
             });
+            self.recorded.retain(|_, it| it.lifted_at >= start);
             self.overflowed_at = self.overflowed_at.filter(|at| *at >= start);
         }
         first_day
@@ -108,6 +102,10 @@ impl Endings {
         entry: &JournalEntry,
         first_day: Date,
     ) -> Result<(), LedgerError> {
+        for &(subject, wrongful) in &entry.wrongful {
+            self.recorded.insert((subject, wrongful.measure, wrongful.lifted_at), wrongful);
+            self.judge_again(context, subject)?;
+        }
         let changed = match &entry.event {
             &JournalEvent::Local(LocalEvent::Applied { subject, from, to, at, .. }) => {
                 let day = context.date_of(entry.recorded_at);
@@ -131,16 +129,29 @@ impl Endings {
             JournalEvent::Local(LocalEvent::DisputeClosed { subject, .. }) => *subject,
             _ => return Ok(()),
         };
-        let undecided = self.undecided.remove(&changed).unwrap_or_default();
+        self.judge_again(context, changed)
+    }
+
+    fn judge_again(
+        &mut self,
+        context: &ReadContext,
+        subject: SubjectTag,
+    ) -> Result<(), LedgerError> {
+        let undecided = self.undecided.remove(&subject).unwrap_or_default();
         undecided.into_iter().try_for_each(|lifted| self.judge(context, lifted))
     }
 
     fn judge(&mut self, context: &ReadContext, lifted: Lifted) -> Result<(), LedgerError> {
-        match context.verdict(&lifted)? {
+        let key = (lifted.subject, lifted.measure, lifted.at);
+        let verdict = match self.recorded.get(&key) {
+            Some(recorded) => Verdict::Wrongful(*recorded),
+            None => verdict(&context.store, &context.charters.now(), key, context.now())?,
+        };
+        match verdict {
             Verdict::Justified => {}
             Verdict::Undecided if self.undecided.len() >= MAX_KEPT => self.overflow(lifted),
             Verdict::Undecided => self.undecided.entry(lifted.subject).or_default().push(lifted),
-            Verdict::Wrongful(ending, corrected_at) => {
+            Verdict::Wrongful(WrongfulMeasure { ending, corrected_at, .. }) => {
                 if let Some(counts) = lifted.lock_day.and_then(|day| self.days.get_mut(&day)) {
                     counts.lifted_as_wrong += 1;
                 }
@@ -174,45 +185,6 @@ impl Endings {
 }
 
 impl ReadContext {
-    /// Whether a measure rested on a mistake, by what is known now. Blocks.
-    fn verdict(&self, lifted: &Lifted) -> Result<Verdict, LedgerError> {
-        let &Lifted { subject, measure: from, at, .. } = lifted;
-        let Some(row) = decision_of(&self.store, subject)? else { return Ok(Verdict::Justified) };
-        let since = enforced_since(&row, lifted);
-        let Some(decided_at) = decided_end(&row, lifted, since) else {
-            return Ok(Verdict::Justified);
-        };
-        if decided_at > self.now() {
-            return Ok(Verdict::Undecided);
-        }
-        let found = ending(&self.store, &self.charters.now(), (subject, &row), (from, decided_at))?;
-        let Some(found) = found else { return Ok(Verdict::Justified) };
-        let (cause, corrected_at) = match (found.cause, found.flag) {
-            (cause @ (EndCause::Mistake | EndCause::Upheld), _) => (cause, decided_at),
-            (EndCause::Disputed | EndCause::Recalled, Some(flag)) => {
-                match self.flag_taken_back(subject, flag)? {
-                    Some((at, v1::EndedBecause::Mistake)) => (EndCause::Mistake, at),
-                    Some((at, v1::EndedBecause::Upheld)) => (EndCause::Upheld, at),
-                    Some(_) => return Ok(Verdict::Justified),
-                    None => return Ok(Verdict::Undecided),
-                }
-            }
-            _ => return Ok(Verdict::Justified),
-        };
-        let since = since.or(found.since.filter(|since| *since < at));
-        Ok(Verdict::Wrongful(Ending { cause, since, ..found }, corrected_at))
-    }
-
-    fn flag_taken_back(
-        &self,
-        subject: SubjectTag,
-        flag: StatementId,
-    ) -> Result<Option<(Time, v1::EndedBecause)>, LedgerError> {
-        let known = subject_evidence(&self.store, &self.charters.now(), subject)?;
-        let index = known.ids.flags.iter().position(|id| *id == flag);
-        Ok(index.and_then(|index| self.taken_back(&known)[index]))
-    }
-
     /// The subject's customers, except those whom another identifier kept under the measure.
     fn relieved_customers(&self, lifted: &Lifted) -> Result<Vec<String>, LedgerError> {
         let mut relieved = Vec::new();
@@ -225,27 +197,5 @@ impl ReadContext {
             }
         }
         Ok(relieved)
-    }
-}
-
-/// Since when the measure or a more severe one had been enforced, if the row still knows.
-fn enforced_since(row: &DecisionRow, lifted: &Lifted) -> Option<Time> {
-    let before = row.applied_changes().rev().skip_while(|it| it.at >= lifted.at.micros());
-    let first = before.take_while(|it| measure(it.measure) >= lifted.measure).last()?;
-    Time::from_micros(first.at)
-}
-
-/// When the decision fell below the measure, or will: later than `lifted.at` if staff lifted it
-/// first. `None` if the decision did not call for the measure, as with an override.
-fn decided_end(row: &DecisionRow, lifted: &Lifted, since: Option<Time>) -> Option<Time> {
-    let scope = row.own.as_ref().or(row.consortium.as_ref())?;
-    let steps = scope.transitions.iter();
-    let falls =
-        steps.filter(|it| measure(it.from) >= lifted.measure && lifted.measure > measure(it.to));
-    let mut times = falls.filter_map(|it| Time::from_micros(it.at));
-    if scope.announced(lifted.at) >= lifted.measure {
-        Some(times.find(|at| *at > lifted.at).unwrap_or(Time::MAX))
-    } else {
-        times.rfind(|at| (since.unwrap_or(lifted.at)..=lifted.at).contains(at))
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use interlock_engine::evidence::{Activity, recalls};
+use interlock_engine::evidence::Activity;
 use interlock_engine::ledger::{LedgerError, Row, evidence_of};
 use interlock_engine::replica::{SubjectEvidence, own_case_number, subject_evidence};
 use interlock_engine::timeline::{Disputes, dispute_of};
@@ -46,28 +46,6 @@ impl Course {
     }
 }
 
-/// The first withdrawal or recall of a flag, given as an index into the evidence.
-fn withdrawal(known: &SubjectEvidence, index: usize) -> Option<TakenBack> {
-    let (flag, id) = (&known.evidence.flags[index], known.ids.flags[index]);
-    let at = flag.withdrawn_at?;
-    let placed = known.statements.binary_search_by_key(&flag.position, |it| it.position).ok()?;
-    let rule_version = match &known.statements[placed].statement {
-        Statement::Flag(flag) => flag.rule_version.as_deref(),
-        _ => None,
-    };
-    let start = known.statements.partition_point(|it| it.position.time < at);
-    let then = known.statements[start..].iter().take_while(|it| it.position.time == at);
-    let mut by_issuer = then.filter(|it| it.position.member == flag.position.member);
-    let cause = by_issuer.find_map(|placed| match &placed.statement {
-        Statement::Withdraw(withdraw) if withdraw.statement == id => Some(withdraw.cause),
-        Statement::Recall(recall) => {
-            recalls(recall, flag.position.time, flag.reason, rule_version).then_some(recall.cause)
-        }
-        _ => None,
-    });
-    Some((at, cause.map_or(v1::EndedBecause::Withdrawn, |cause| ended_because(cause.into()))))
-}
-
 fn ground_of(known: &SubjectEvidence, disputed: StatementId) -> Option<DisputeGround> {
     known.statements.iter().find_map(|placed| match &placed.statement {
         Statement::Dispute(dispute) if dispute.flag == disputed => dispute.ground,
@@ -106,19 +84,8 @@ impl ReadContext {
         &self,
         known: &SubjectEvidence,
     ) -> Vec<Option<TakenBack>> {
-        let (disputes, now) =
-            (Disputes::new(self.charters.now().policies(), &known.evidence), self.now());
-        let first = |(index, flag)| {
-            let by_dispute = disputes.covering(flag).filter_map(|dispute| {
-                let at = dispute.ends(flag)?;
-                match dispute.answer {
-                    Some(_) => Some((at, v1::EndedBecause::Upheld)),
-                    None => (at <= now).then_some((at, v1::EndedBecause::Unanswered)),
-                }
-            });
-            by_dispute.chain(withdrawal(known, index)).min_by_key(|(at, _)| *at)
-        };
-        known.evidence.flags.iter().enumerate().map(first).collect()
+        let all = known.taken_back(self.charters.now().policies(), self.now());
+        all.into_iter().map(|it| it.map(|(at, cause)| (at, ended_because(cause)))).collect()
     }
 
     /// Every member's flags on a subject. Blocks.

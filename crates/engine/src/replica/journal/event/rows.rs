@@ -10,6 +10,7 @@ use crate::replica::interface::{MissingHead, SignedHead};
 use crate::replica::journal::contains_subject;
 use crate::replica::journal::event::{DecidedMeasure, JournalEntry, JournalEvent};
 use crate::replica::journal::local_event::{self, LocalEvent};
+use crate::replica::wrongful::WrongfulMeasure;
 
 /// The kinds of statements that are journaled, by their number in the journal.
 pub(super) const STATEMENT_KINDS: [&str; 10] = [
@@ -187,7 +188,11 @@ impl JournalEntry {
         read(row)
             .and_then(|event| {
                 let recorded_at = Time::from_micros(row.recorded_at)?;
-                Some(Self { number, recorded_at, event, simulated: row.simulated, ended: None })
+                let wrongful = row.wrongful.iter().map(|it| {
+                    SubjectTag::from_slice(&row.subject).zip(WrongfulMeasure::from_row(it))
+                });
+                let (simulated, wrongful) = (row.simulated, wrongful.collect::<Option<_>>()?);
+                Some(Self { number, recorded_at, event, simulated, ended: None, wrongful })
             })
             .ok_or_else(|| LedgerError::Corrupt {
                 column: crate::ledger::Column::Journal.name(),

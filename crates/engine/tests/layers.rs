@@ -8,7 +8,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The parts, the lowest first: each may import those before it.
-const LAYERS: [&str; 29] = [
+const LAYERS: [&str; 30] = [
     "clock",
     "interface",
     "not_signing",
@@ -22,6 +22,7 @@ const LAYERS: [&str; 29] = [
     "daily_limit",
     "index",
     "ending",
+    "wrongful",
     "preview",
     "forks",
     "gossip",

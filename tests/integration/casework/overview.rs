@@ -110,7 +110,7 @@ async fn only_restrictions_of_customers_that_rested_on_a_mistake_are_wrongful() 
     assert_eq!(acme.overview().await, late);
     assert_eq!(acme.record().await, [10, 5, 4, 2]);
 
-    // Erasing the evidence cancels no remedy, and adds none.
+    // Erasing the evidence cancels no remedy.
     for flag in [&capped, &disputed, &exempted, &mistake, &recalled, &repaid, &stranger] {
         acme.run(&format!("erase {flag} --ground LAW"));
     }
@@ -152,6 +152,25 @@ async fn a_customer_needs_one_remedy_which_is_marked_once() {
     acme.restart("01-05").await;
     assert_eq!(acme.remedy(id).await.as_deref(), Some("ALREADY_REMEDIED"));
     assert_eq!(wrongful(&acme.overview().await), []);
+}
+
+#[tokio::test]
+async fn a_wrongful_measure_survives_many_later_changes_and_an_erasure() {
+    let mut acme = Lender::start("auto", "").await;
+    acme.register("reference,device\nC-1,device-1\n");
+    let flag = acme.flag("--device device-1", "OVERDUE");
+    acme.on("01-02").await;
+    acme.run(&format!("flag withdraw {flag} --cause ERROR"));
+    // More changes than a decision remembers.
+    for day in 3..8 {
+        acme.on(&format!("01-0{day}")).await;
+        let until = format!("--until 2090-01-0{day}T12:00:00Z");
+        acme.run(&format!("override --customer C-1 --measure LOCK {until} --by li --why x"));
+    }
+    acme.on("01-08").await;
+    acme.run(&format!("erase {flag} --ground ERROR"));
+    acme.restart("01-08").await;
+    assert_eq!(wrongful(&acme.overview().await), locks(&[("C-1", Mistake)]));
 }
 
 #[tokio::test]

@@ -73,7 +73,7 @@ pub use interface::{
     LoansReported, MAX_FLAGS_ON_SUBJECT_A_DAY, MissingHead, NoEffect, OBSERVED_WHEN_SIGNED,
     Preview, PreviewRequest, PreviewResult, PublishOptions, PublishRefused, Published, PullEnd,
     PullRange, QuotaUse, REQUEST_MARK_BYTES, Repeated, RetentionMark, SaltedDraft, Seed,
-    SignedHead, StatementOutcome, Step,
+    SignedHead, StatementOutcome, Step, WrongfulMeasure,
 };
 pub use journal::{
     DecidedMeasure, DisputeEnd, EntryFilter, JournalEntry, JournalEvent, JournalFloor, JournalPage,
@@ -90,7 +90,7 @@ pub use publish::{
 pub use start::{OpenError, ReplicaConfig};
 pub use trim::MAX_TRIMMED_PER_STEP;
 pub use voided::{MAX_VOIDED_RECORDS, VoidedRecord, voided_records};
-pub use wrongful::{MILDEST_RESTRICTION, Verdict, WrongfulMeasure, verdict};
+pub use wrongful::{MILDEST_RESTRICTION, REMEDY_WINDOW, Verdict, verdict};
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

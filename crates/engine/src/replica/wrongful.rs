@@ -1,45 +1,33 @@
 //! Judges whether a restriction that this member enforced rested on a mistake.
 //!
-//! The verdict is derived from the evidence. An erasure removes that evidence, so the step that
-//! applies it records the subject's wrongful measures in the journal.
+//! The verdict is derived from the evidence, which an erasure removes. The journal therefore records
+//! each wrongful measure with the decision that reveals it.
 
-use interlock_record::{Measure, Outcome, Statement, StatementId, SubjectTag, Time};
+use interlock_record::{Measure, Position, Span, StatementId, SubjectTag, Time};
 
 use crate::charter::Charters;
-use crate::evidence::assemble;
-use crate::ledger::rows::{DecisionRow, JournalRow, ScopeRow, WrongfulRow, measure};
-use crate::ledger::{Ledger, LedgerError, decision_of, number_key};
+use crate::ledger::rows::{DecisionRow, ScopeRow, measure};
+use crate::ledger::{Ledger, LedgerError, decision_of, evidence_of};
 use crate::policy::Schedule;
 use crate::replica::ending::ending_in;
-use crate::replica::index::{SubjectEvidence, subject_evidence};
-use crate::replica::interface::{EndCause, Ending};
+use crate::replica::index::{SubjectEvidence, check_eligibility, subject_evidence};
+use crate::replica::interface::{EndCause, Ending, WrongfulMeasure};
 use crate::replica::work::Work;
 
 /// The mildest measure that takes credit away.
 pub const MILDEST_RESTRICTION: Measure = Measure::ReduceLimit;
+/// How long after its end a wrongful measure can be remedied.
+pub const REMEDY_WINDOW: Span = Span::from_days(90);
 
 /// Whether a restriction that has ended rested on a mistake.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Verdict {
     /// It ended for another reason.
     Justified,
-    /// A later change on the subject may show that it did.
+    /// A later change on the subject may show that it rested on a mistake.
     Undecided,
-    /// It did.
+    /// It rested on a mistake.
     Wrongful(WrongfulMeasure),
-}
-
-/// A restriction that rested on a mistake.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct WrongfulMeasure {
-    /// The measure that was enforced.
-    pub measure: Measure,
-    /// When this member lifted or eased it.
-    pub lifted_at: Time,
-    /// The cause is [`EndCause::Mistake`] or [`EndCause::Upheld`].
-    pub ending: Ending,
-    /// When the flag was taken back.
-    pub corrected_at: Time,
 }
 
 /// Judges the measure that this member lifted or eased at `at`, by the current evidence.
@@ -61,87 +49,53 @@ pub fn verdict(
     Ok(judge.verdict(from, enforced_since(&row, from, at), at))
 }
 
-/// Keeps a subject's statements for [`unerased_evidence`]. Called before one of them is erased.
+/// Keeps a subject's statements until the end of the step. `erased` has just been marked as erased.
 pub(crate) fn keep_statements(
     subject: SubjectTag,
+    erased: Option<Position>,
     charters: &Charters,
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
-    let row = work.draft.row::<DecisionRow>(subject.as_bytes())?.unwrap_or_default();
-    if row.applied_changes().any(|it| measure(it.measure) >= MILDEST_RESTRICTION) {
-        let statements = subject_evidence(&work.draft, charters, subject)?.statements;
-        let kept = work.unerased.entry(subject).or_default();
-        kept.extend(statements.into_iter().map(|it| (it.position, it)));
+    let kept = work.unerased.get(&subject);
+    let is_kept = kept.zip(erased).is_some_and(|(kept, erased)| kept.contains_key(&erased));
+    if is_kept || !was_restricted(work.draft.row(subject.as_bytes())?.as_ref(), work.now) {
+        return Ok(());
     }
+    let mut rows = evidence_of(&work.draft, subject)?.unwrap_or_default().statements;
+    for row in &mut rows {
+        row.erased &= Some(row.position) != erased;
+    }
+    let checked = check_eligibility(&work.draft, charters, &rows)?;
+    let eligible = checked.into_iter().filter(|(_, why_not)| why_not.is_none());
+    work.unerased.entry(subject).or_default().extend(eligible.map(|(it, _)| (it.position, it)));
     Ok(())
 }
 
-/// A subject's evidence without this step's erasures, if there were any and it shows a mistake.
-pub(crate) fn unerased_evidence(
-    subject: SubjectTag,
-    charters: &Charters,
-    work: &mut Work<'_>,
-) -> Result<Option<SubjectEvidence>, LedgerError> {
-    let Some(mut kept) = work.unerased.remove(&subject) else { return Ok(None) };
-    let current = subject_evidence(&work.draft, charters, subject)?.statements;
-    kept.extend(current.into_iter().map(|it| (it.position, it)));
-    let statements: Vec<_> = kept.into_values().collect();
-    Ok(statements.iter().any(|it| admits_mistake(&it.statement)).then(|| {
-        let (evidence, ids) = assemble(&statements);
-        SubjectEvidence { statements, evidence, ids }
-    }))
+/// Whether this member has enforced a restriction within [`REMEDY_WINDOW`].
+pub(super) fn was_restricted(row: Option<&DecisionRow>, now: Time) -> bool {
+    row.is_some_and(|row| {
+        let start = now.minus(REMEDY_WINDOW);
+        let later = row.applied_changes().filter(|it| it.at > start.micros());
+        let mut enforced = later.map(|it| measure(it.measure)).chain([row.applied_at(start)]);
+        enforced.any(|it| it >= MILDEST_RESTRICTION)
+    })
 }
 
-fn admits_mistake(statement: &Statement) -> bool {
-    match statement {
-        Statement::Withdraw(it) => EndCause::from(it.cause) == EndCause::Mistake,
-        Statement::Recall(it) => EndCause::from(it.cause) == EndCause::Mistake,
-        Statement::Resolve(it) => it.outcome != Outcome::Rejected,
-        _ => false,
-    }
-}
-
-/// Adds the wrongful measures in `row` to the latest journal entry, which must be about its subject.
-/// `known` and `scope` are the evidence and this member's decision without this step's erasures.
-/// `is_changed` says whether this step changed the applied measure.
-pub(crate) fn journal_wrongful(
-    (known, scope): &(SubjectEvidence, ScopeRow),
-    (row, is_changed): (&DecisionRow, bool),
-    policies: &Schedule,
-    work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
-    let judge = Judge { known, scope, policies, now: work.now };
-    let changes: Vec<_> = row.applied_changes().collect();
-    let mut wrongful = Vec::new();
-    for (index, (before, after)) in changes.iter().zip(changes.iter().skip(1)).enumerate() {
-        let from = measure(before.measure);
-        let is_eased = from >= MILDEST_RESTRICTION && from > measure(after.measure);
-        let Some(lifted_at) = Time::from_micros(after.at).filter(|_| is_eased) else { continue };
-        // The correction may have arrived with the erasure. It would have lifted the measure earlier.
-        let is_new = is_changed && index + 2 == changes.len() && scope.announced(work.now) < from;
-        let corrected = falls(scope, from).rfind(|at| is_new && *at <= work.now);
-        let at = corrected.unwrap_or(lifted_at);
-        if let Verdict::Wrongful(found) = judge.verdict(from, enforced_since(row, from, at), at) {
-            wrongful.push(WrongfulMeasure { lifted_at, ..found }.to_row());
-        }
-    }
-    let key = number_key(work.counters.journal);
-    if let Some(entry) = work.draft.row::<JournalRow>(&key)?.filter(|_| !wrongful.is_empty()) {
-        work.draft.put(key, &JournalRow { wrongful, ..entry });
-    }
-    Ok(())
+pub(super) const fn is_wrongful(cause: EndCause) -> bool {
+    matches!(cause, EndCause::Mistake | EndCause::Upheld)
 }
 
 /// The evidence on one subject, and this member's decision on it.
-struct Judge<'a> {
-    known: &'a SubjectEvidence,
-    scope: &'a ScopeRow,
-    policies: &'a Schedule,
-    now: Time,
+pub(super) struct Judge<'a> {
+    pub known: &'a SubjectEvidence,
+    pub scope: &'a ScopeRow,
+    pub policies: &'a Schedule,
+    pub now: Time,
 }
 
 impl Judge<'_> {
-    fn verdict(&self, from: Measure, since: Option<Time>, at: Time) -> Verdict {
+    /// Judges the measure `from`, which was enforced from `since` to `at`.
+    pub(super) fn verdict(&self, from: Measure, since: Option<Time>, at: Time) -> Verdict {
         let decided_at = decided_end(self.scope, from, since, at).filter(|end| *end <= self.now);
         let Some(decided_at) = decided_at else { return Verdict::Undecided };
         // If the two times differ, the flag that kept the measure in force may have been erased.
@@ -157,12 +111,18 @@ impl Judge<'_> {
             }
             (cause, _) => (decided_at, cause),
         };
-        if !matches!(cause, EndCause::Mistake | EndCause::Upheld) {
+        if !is_wrongful(cause) {
             return no_mistake;
         }
         let since = since.or(found.since.filter(|since| *since < at));
         let ending = Ending { cause, since, ..found };
-        Verdict::Wrongful(WrongfulMeasure { measure: from, lifted_at: at, ending, corrected_at })
+        Verdict::Wrongful(WrongfulMeasure {
+            measure: from,
+            journaled_at: at,
+            lifted_at: at,
+            ending,
+            corrected_at,
+        })
     }
 
     fn taken_back(&self, flag: StatementId) -> Option<(Time, EndCause)> {
@@ -171,8 +131,8 @@ impl Judge<'_> {
     }
 }
 
-/// Since when `least` or a more severe measure had been enforced before `at`, if the row still knows.
-fn enforced_since(row: &DecisionRow, least: Measure, at: Time) -> Option<Time> {
+/// Since when `least` or a more severe measure had been enforced before `at`, if the row still records it.
+pub(super) fn enforced_since(row: &DecisionRow, least: Measure, at: Time) -> Option<Time> {
     let before = row.applied_changes().rev().skip_while(|it| it.at >= at.micros());
     Time::from_micros(before.take_while(|it| measure(it.measure) >= least).last()?.at)
 }
@@ -188,34 +148,8 @@ fn decided_end(scope: &ScopeRow, from: Measure, since: Option<Time>, at: Time) -
 }
 
 /// The times at which the decision falls below `least`.
-fn falls(scope: &ScopeRow, least: Measure) -> impl DoubleEndedIterator<Item = Time> {
+pub(super) fn falls(scope: &ScopeRow, least: Measure) -> impl DoubleEndedIterator<Item = Time> {
     let steps = scope.transitions.iter();
     let falls = steps.filter(move |it| measure(it.from) >= least && least > measure(it.to));
     falls.filter_map(|it| Time::from_micros(it.at))
-}
-
-impl WrongfulMeasure {
-    fn to_row(self) -> WrongfulRow {
-        WrongfulRow {
-            measure: self.measure.number().into(),
-            lifted_at: self.lifted_at.micros(),
-            corrected_at: self.corrected_at.micros(),
-            since: self.ending.since.map(Time::micros),
-            flag: self.ending.flag.map(|flag| flag.0.to_vec()).unwrap_or_default(),
-            upheld: self.ending.cause == EndCause::Upheld,
-        }
-    }
-
-    pub(crate) fn from_row(row: &WrongfulRow) -> Option<Self> {
-        Some(Self {
-            measure: measure(row.measure),
-            lifted_at: Time::from_micros(row.lifted_at)?,
-            corrected_at: Time::from_micros(row.corrected_at)?,
-            ending: Ending {
-                cause: if row.upheld { EndCause::Upheld } else { EndCause::Mistake },
-                flag: StatementId::from_slice(&row.flag),
-                since: row.since.and_then(Time::from_micros),
-            },
-        })
-    }
 }

@@ -389,6 +389,7 @@ fn a_mistake_that_is_erased_as_soon_as_it_is_known_is_recorded_as_wrongful() {
         ([error, error], 4_000, 1),
         ([error, error], 1, 1),
         ([None, error], 4_000, 1),
+        ([Some(WithdrawCause::DisputeUpheld); 2], 4_000, 1),
         ([repaid, repaid], 4_000, 0),
         ([None, None], 4_000, 0),
     ] {
@@ -410,10 +411,12 @@ fn a_mistake_that_is_erased_as_soon_as_it_is_known_is_recorded_as_wrongful() {
         let recorded: Vec<_> = entries.iter().flat_map(|entry| &entry.wrongful).collect();
         assert_eq!(recorded.len(), expected, "{causes:?} at {withdrawn_at}: {entries:?}");
         for (subject, it) in recorded {
-            assert_eq!((it.ending.cause, it.corrected_at), (EndCause::Mistake, at(withdrawn_at)));
+            let cause = causes[1].map(EndCause::from);
+            assert_eq!((Some(it.ending.cause), it.corrected_at), (cause, at(withdrawn_at)));
+            assert_eq!(it.lifted_at, at(withdrawn_at));
             let is_lifting = |entry: &JournalEntry| {
                 matches!(entry.event, JournalEvent::Local(LocalEvent::Applied { subject: of, from, at, .. })
-                    if (of, from, at) == (*subject, it.measure, it.lifted_at))
+                    if (of, from, at) == (*subject, it.measure, it.journaled_at))
             };
             assert!(entries.iter().any(is_lifting), "{entries:?}");
         }

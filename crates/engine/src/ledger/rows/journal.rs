@@ -76,7 +76,7 @@ pub struct JournalRow {
     /// their record.
     #[prost(uint64, tag = "16")]
     pub arrivals: u64,
-    /// The subject's wrongful measures, if the entry follows from an erasure. Older programs ignore them.
+    /// In the first entry of a decision: the subject's wrongful measures. Older programs ignore them.
     #[prost(message, repeated, tag = "60")]
     pub wrongful: Vec<WrongfulRow>,
 }
@@ -102,6 +102,9 @@ pub struct WrongfulRow {
     /// Whether a dispute was upheld. Otherwise the issuer withdrew or recalled the flag.
     #[prost(bool, tag = "6")]
     pub upheld: bool,
+    /// The time in the entry that lifted or eased it.
+    #[prost(sint64, tag = "7")]
+    pub journaled_at: i64,
 }
 
 /// An executed request.

@@ -20,13 +20,11 @@ use crate::replica::decide::brake::Brake;
 use crate::replica::decide::checkpoint::Checkpoints;
 use crate::replica::decide::diff::DecisionDiff;
 use crate::replica::decide::local::{LocalEvidence, OwnPolicies};
+use crate::replica::decide::mistakes::Mistakes;
 use crate::replica::heads::Heads;
-use crate::replica::index::{Eligibility, SubjectEvidence, Voids};
+use crate::replica::index::{Eligibility, Voids};
 use crate::replica::work::Work;
-use crate::replica::wrongful::{journal_wrongful, unerased_evidence};
-use crate::timeline::{
-    EvaluationContext, Perspective, Timeline, effective_changes, protection, timeline,
-};
+use crate::timeline::{EvaluationContext, Perspective, Timeline, effective_changes, protection};
 
 mod brake;
 mod checkpoint;
@@ -36,6 +34,7 @@ mod diff;
 mod expiry;
 mod history;
 mod local;
+mod mistakes;
 mod queue;
 mod revisit;
 
@@ -79,8 +78,7 @@ struct Evaluated {
     protection: Vec<i64>,
     /// Changes from before this stay as they are, as long as decisions go on from a checkpoint.
     settled_before: Option<Time>,
-    /// The evidence and this member's decision without this step's erasures, if there was a mistake.
-    unerased: Option<(SubjectEvidence, ScopeRow)>,
+    mistakes: Option<Mistakes>,
 }
 
 /// A subject's rows before it is decided.
@@ -109,7 +107,7 @@ impl Evaluated {
             local: LocalEvidence::default(),
             protection: decided.protection.clone(),
             settled_before: None,
-            unerased: None,
+            mistakes: None,
         }
     }
 }
@@ -216,7 +214,15 @@ impl Decisions {
                 charters,
                 work.now,
             )?;
-            let protection = protection(&settings[settings.len() - 1], &known.evidence.evidence);
+            let own_context = &settings[settings.len() - 1];
+            // A decision that continues from a checkpoint has only part of the evidence.
+            let mistakes = if added.is_none() {
+                let found = (&known.evidence, own.as_ref().unwrap_or(&consortium), decided);
+                Mistakes::find(subject, found, own_context, work)
+            } else {
+                None
+            };
+            let protection = protection(own_context, &known.evidence.evidence);
             let protection: Vec<i64> = protection.into_iter().map(Time::micros).collect();
             let settled_before = known.settled_before(settings);
             if !work.revisits {
@@ -227,13 +233,8 @@ impl Decisions {
                 // Nothing was decided before, and nothing is now.
                 continue;
             }
-            let unerased = unerased_evidence(subject, charters, work)?.map(|known| {
-                let own = &settings[settings.len() - 1];
-                let scope = scope_row(&timeline(own, &known.evidence), &known.ids, own.policies);
-                (known, scope)
-            });
             let evaluated =
-                Evaluated { consortium, own, local, protection, settled_before, unerased };
+                Evaluated { consortium, own, local, protection, settled_before, mistakes };
             self.decide(subject, (stored, evaluated), (charters, heads.digest()), work)?;
         }
         work.write_events();
@@ -306,7 +307,7 @@ impl Decisions {
         (charters, frontier): (&Charters, Digest),
         work: &mut Work<'_>,
     ) -> Result<(), LedgerError> {
-        let Evaluated { mut consortium, mut own, local, protection, settled_before, unerased } =
+        let Evaluated { mut consortium, mut own, local, protection, settled_before, mistakes } =
             evaluated;
         let key = subject.as_bytes().to_vec();
         let known = stored.decision.is_some();
@@ -364,10 +365,8 @@ impl Decisions {
             applied_before: old.history_before(local.applied),
             protection,
         };
-        // Without a new entry, the decision is as it was and still shows its mistakes.
-        if let Some(unerased) = unerased.filter(|_| work.counters.journal >= first) {
-            let is_changed = decided.applied != old.applied;
-            journal_wrongful(&unerased, (&decided, is_changed), charters.policies(), work)?;
+        if let Some(mistakes) = mistakes {
+            mistakes.journal((&old, &decided), first, charters.policies(), work)?;
         }
         if decided.is_blank() || is_forgotten(&decided, subject, &work.draft)? {
             if known {

@@ -251,11 +251,11 @@ pub(crate) fn update_erased(
     let Some(target) = target(&work.draft, id)? else { return Ok(()) };
     let Some(subject) = target.subject else { return Ok(()) };
     let erased = !entitled_erases((id, &target), &erasure, charters, work)?.is_empty();
-    if erased {
-        keep_statements(subject, charters, work)?;
-    }
     if work.draft.set_erased(subject, (target.position, id), erased)? {
         work.touched.insert(subject);
+        if erased {
+            keep_statements(subject, Some(target.position), charters, work)?;
+        }
     }
     Ok(())
 }

@@ -1,6 +1,6 @@
 //! The end of a measure, and why it ended.
 
-use interlock_record::{StatementId, Time};
+use interlock_record::{Measure, StatementId, Time};
 
 /// Why a measure ended, in rising order of what a platform has to make good.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -36,4 +36,19 @@ pub struct Ending {
     pub flag: Option<StatementId>,
     /// Since when that measure, or a graver one, had been in force; none: it never was.
     pub since: Option<Time>,
+}
+
+/// A restriction that rested on a mistake.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct WrongfulMeasure {
+    /// The measure that was enforced.
+    pub measure: Measure,
+    /// The time in the journal entry that lifted or eased it. With the measure, it identifies that entry.
+    pub journaled_at: Time,
+    /// When it was lifted or eased. This differs if the correction arrived with its erasure.
+    pub lifted_at: Time,
+    /// The cause is [`EndCause::Mistake`] or [`EndCause::Upheld`].
+    pub ending: Ending,
+    /// When the flag was taken back.
+    pub corrected_at: Time,
 }

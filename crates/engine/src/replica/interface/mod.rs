@@ -19,7 +19,7 @@ pub use customers::{
     BrakeAnswered, BrakeState, CustomerDraft, CustomerIdentifier, CustomersChange, CustomersChanged,
 };
 pub use effect::{Effect, Step};
-pub use ending::{EndCause, Ending};
+pub use ending::{EndCause, Ending, WrongfulMeasure};
 pub use input::{Input, PullEnd};
 pub use loans::{LoanBatch, LoanCaveat, LoanOutcome, LoanReport, LoanResult, LoansReported};
 pub use outcome::{NoEffect, StatementOutcome};

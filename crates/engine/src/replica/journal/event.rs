@@ -4,10 +4,9 @@ mod rows;
 
 use interlock_record::{Digest, FeedId, Measure, StatementId, SubjectTag, Time};
 
-use crate::replica::interface::{Ending, MissingHead};
+use crate::replica::interface::{Ending, MissingHead, WrongfulMeasure};
 use crate::replica::journal::LogPlace;
 use crate::replica::journal::local_event::LocalEvent;
-use crate::replica::wrongful::WrongfulMeasure;
 
 pub(crate) use rows::{INERT, STATEMENT, kind_of};
 
@@ -201,7 +200,7 @@ pub struct JournalEntry {
     pub simulated: bool,
     /// Why a measure ended, if the event ends one and whoever read the entry has looked.
     pub ended: Option<Ending>,
-    /// The subject's wrongful measures, if the entry follows from an erasure that hides their cause.
+    /// In the first entry of a decision: the wrongful measures that its evidence showed.
     pub wrongful: Vec<(SubjectTag, WrongfulMeasure)>,
 }
 

@@ -19,6 +19,7 @@ use crate::replica::decide::APPLICANT_FOR;
 use crate::replica::index::{TargetKind, target};
 use crate::replica::publish::{Publisher, remove_sealed_under};
 use crate::replica::work::{ErasedStatement, Work};
+use crate::replica::wrongful::keep_statements;
 use crate::timeline::{EvaluationContext, FlagStatus, Perspective, explain};
 
 const SWEEP: Sweep = Sweep {
@@ -55,6 +56,10 @@ impl Leftovers<'_> {
             edit_local(*subject, work, |local| remove_sealed_under(salt, local))?;
         }
         for subject in erased.iter().map(|it| it.subject).collect::<BTreeSet<_>>() {
+            if work.unerased.contains_key(&subject) {
+                // A withdrawal may have arrived since.
+                keep_statements(subject, None, &self.feeds.charters, work)?;
+            }
             remove_orphans(subject, work)?;
             if let Some(local) = work.draft.row::<LocalRow>(subject.as_bytes())? {
                 self.remove_cases(subject, &local, work)?;

@@ -39,7 +39,7 @@ pub(super) struct Endings {
     by_correction: BTreeMap<(Time, String), u64>,
     /// Endings that may still turn out to be wrongful.
     undecided: BTreeMap<SubjectTag, Vec<Lifted>>,
-    /// The verdicts that the journal recorded when their evidence was erased.
+    /// The verdicts in the journal, which outlast an erasure of their evidence.
     recorded: BTreeMap<(SubjectTag, Measure, Time), WrongfulMeasure>,
     /// When the latest measure ended that was not kept for lack of room.
     pub overflowed_at: Option<Time>,
@@ -103,7 +103,9 @@ impl Endings {
         first_day: Date,
     ) -> Result<(), LedgerError> {
         for &(subject, wrongful) in &entry.wrongful {
-            self.recorded.insert((subject, wrongful.measure, wrongful.lifted_at), wrongful);
+            self.recorded
+                .entry((subject, wrongful.measure, wrongful.journaled_at))
+                .or_insert(wrongful);
             self.judge_again(context, subject)?;
         }
         let changed = match &entry.event {
@@ -151,7 +153,8 @@ impl Endings {
             Verdict::Justified => {}
             Verdict::Undecided if self.undecided.len() >= MAX_KEPT => self.overflow(lifted),
             Verdict::Undecided => self.undecided.entry(lifted.subject).or_default().push(lifted),
-            Verdict::Wrongful(WrongfulMeasure { ending, corrected_at, .. }) => {
+            Verdict::Wrongful(WrongfulMeasure { ending, corrected_at, lifted_at, .. }) => {
+                let lifted = Lifted { at: lifted_at, ..lifted };
                 if let Some(counts) = lifted.lock_day.and_then(|day| self.days.get_mut(&day)) {
                     counts.lifted_as_wrong += 1;
                 }

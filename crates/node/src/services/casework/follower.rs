@@ -4,7 +4,7 @@ use std::sync::{Arc, Once};
 use std::time::Duration;
 
 use interlock_engine::ledger::LedgerError;
-use interlock_engine::replica::{EntryFilter, JournalEntry, read_retained_journal};
+use interlock_engine::replica::{EntryFilter, JournalEntry, REMEDY_WINDOW, read_retained_journal};
 use interlock_record::{Span, Time};
 use jiff::Timestamp;
 use jiff::civil::Date;
@@ -16,7 +16,7 @@ use super::super::{CALLS, CaseworkService, ReadContext, read_store_in, turn};
 use crate::access::Caller;
 
 /// How far back summaries of the journal reach.
-pub(super) const WINDOW: Span = Span::from_days(90);
+pub(super) const WINDOW: Span = REMEDY_WINDOW;
 /// The rows or journal entries that one step reads.
 pub(super) const ROWS_PER_STEP: usize = 512;
 /// The most steps that a call takes before it settles for an incomplete summary.

@@ -5,12 +5,11 @@ use interlock_record::{
 };
 
 use crate::ledger::LedgerError;
-use crate::ledger::rows::{JournalRow, measure};
-use crate::replica::interface::{MissingHead, SignedHead};
+use crate::ledger::rows::{JournalRow, WrongfulRow, measure};
+use crate::replica::interface::{EndCause, Ending, MissingHead, SignedHead, WrongfulMeasure};
 use crate::replica::journal::contains_subject;
 use crate::replica::journal::event::{DecidedMeasure, JournalEntry, JournalEvent};
 use crate::replica::journal::local_event::{self, LocalEvent};
-use crate::replica::wrongful::WrongfulMeasure;
 
 /// The kinds of statements that are journaled, by their number in the journal.
 pub(super) const STATEMENT_KINDS: [&str; 10] = [
@@ -174,6 +173,34 @@ impl DecidedMeasure {
                 .collect::<Option<_>>()?,
             frontier: Digest::from_slice(&row.frontier)?,
             arrivals: row.arrivals,
+        })
+    }
+}
+
+impl WrongfulMeasure {
+    pub(crate) fn to_row(self) -> WrongfulRow {
+        WrongfulRow {
+            measure: self.measure.number().into(),
+            journaled_at: self.journaled_at.micros(),
+            lifted_at: self.lifted_at.micros(),
+            corrected_at: self.corrected_at.micros(),
+            since: self.ending.since.map(Time::micros),
+            flag: self.ending.flag.map(|flag| flag.0.to_vec()).unwrap_or_default(),
+            upheld: self.ending.cause == EndCause::Upheld,
+        }
+    }
+
+    fn from_row(row: &WrongfulRow) -> Option<Self> {
+        Some(Self {
+            measure: measure(row.measure),
+            journaled_at: Time::from_micros(row.journaled_at)?,
+            lifted_at: Time::from_micros(row.lifted_at)?,
+            corrected_at: Time::from_micros(row.corrected_at)?,
+            ending: Ending {
+                cause: if row.upheld { EndCause::Upheld } else { EndCause::Mistake },
+                flag: StatementId::from_slice(&row.flag),
+                since: row.since.and_then(Time::from_micros),
+            },
         })
     }
 }

@@ -174,6 +174,25 @@ async fn a_wrongful_measure_survives_many_later_changes_and_an_erasure() {
 }
 
 #[tokio::test]
+async fn erasing_the_flags_on_two_identifiers_adds_no_second_remedy() {
+    let mut acme = Lender::start("auto", "").await;
+    acme.register("reference,phone,device\nC-1,13912345678,device-1\n");
+    let flags = ["--phone 13912345678", "--device device-1"].map(|who| acme.flag(who, "OVERDUE"));
+    for (flag, day) in flags.iter().zip(["01-02", "01-03"]) {
+        acme.on(day).await;
+        acme.run(&format!("flag withdraw {flag} --cause ERROR"));
+    }
+    acme.on("01-04").await;
+    let before = acme.overview().await;
+    assert_eq!(wrongful(&before), locks(&[("C-1", Mistake)]));
+    for flag in &flags {
+        acme.run(&format!("erase {flag} --ground ERROR"));
+    }
+    acme.restart("01-04").await;
+    assert_eq!(acme.overview().await, before);
+}
+
+#[tokio::test]
 async fn what_was_never_enforced_is_not_wrongful() {
     for (confirm, config) in [("auto", "[local]\nsimulated = true"), ("manual", "")] {
         let acme = Lender::start(confirm, config).await;

@@ -34,9 +34,9 @@ pub(super) struct Endings {
     pub days: BTreeMap<Date, v1::LockDay>,
     /// By journal number.
     pub wrongful: BTreeMap<u64, Wrongful>,
-    /// The entry of `wrongful` for the time of a correction and the first customer. One correction
+    /// The entry of `wrongful` for the first customer and the time of a correction. One correction
     /// can end measures on several tags, or in several steps, and needs one remedy.
-    by_correction: BTreeMap<(Time, String), u64>,
+    by_correction: BTreeMap<(String, Time), u64>,
     /// Endings that may still turn out to be wrongful.
     undecided: BTreeMap<SubjectTag, Vec<Lifted>>,
     /// The verdicts in the journal, which outlast an erasure of their evidence.
@@ -63,6 +63,17 @@ pub(super) struct Wrongful {
     pub lifted: Lifted,
     pub ending: Ending,
     pub customers: Vec<String>,
+}
+
+impl Wrongful {
+    /// Whether this measure, on another identifier, kept all customers of `other` restricted when that ended.
+    fn outlasts(&self, other: &Self) -> bool {
+        let (own, ended) = (self.lifted, other.lifted);
+        own.subject != ended.subject
+            && own.measure >= ended.measure
+            && self.ending.since.is_some_and(|since| (since..own.at).contains(&ended.at))
+            && other.customers.iter().all(|customer| self.customers.contains(customer))
+    }
 }
 
 impl Summary for Endings {
@@ -168,7 +179,21 @@ impl Endings {
     /// Keeps the most severe measure of a correction, and of those the first.
     fn add(&mut self, wrongful: Wrongful, corrected_at: Time) {
         let Some(first) = wrongful.customers.first() else { return };
-        let key = (corrected_at, first.clone());
+        // Erasing another identifier's flags removes the decision that `relieved_customers` would read.
+        let of_customer = (first.clone(), Time::MIN)..=(first.clone(), Time::MAX);
+        let mut superseded = Vec::new();
+        for (key, number) in self.by_correction.range(of_customer) {
+            match self.wrongful.get(number) {
+                Some(known) if known.outlasts(&wrongful) => return,
+                Some(known) if wrongful.outlasts(known) => superseded.push((key.clone(), *number)),
+                _ => {}
+            }
+        }
+        for (key, number) in superseded {
+            self.by_correction.remove(&key);
+            self.wrongful.remove(&number);
+        }
+        let key = (first.clone(), corrected_at);
         let rank = |it: &Wrongful| (it.lifted.measure, Reverse(it.lifted.number));
         match self.by_correction.get(&key).and_then(|number| self.wrongful.get(number)) {
             Some(known) if rank(known) > rank(&wrongful) => return,

@@ -295,7 +295,7 @@ build_forward() (
 build() {
     local targets=(--package=interlock-cli "${@/#/--package=}")
     # With an example, cargo resolves features as it does for tests, so scripts/test reuses all of this build.
-    [ $profile = release ] || targets=(--workspace --examples --bin=interlock "${@/#/--bin=}")
+    [ $profile = release ] || targets=(--workspace --example=backend --bin=interlock "${@/#/--bin=}")
     say "building (the first build takes several minutes)"
     (cd "$ROOT" && run_cargo build --profile $profile --locked "${targets[@]}") >&2 || die "the build failed"
     INTERLOCK=$BUILD_DIR/interlock

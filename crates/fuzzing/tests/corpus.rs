@@ -15,7 +15,7 @@ const MAX_FILES: usize = 48;
 const MAX_CORPUS_BYTES: usize = 200 * 1024;
 /// Files up to this length are also tried with every byte changed.
 const SWEPT_BYTES: usize = 400;
-/// Files up to this length are also tried with every value of every byte.
+/// In `ci`, files up to this length are also tried with every value of every byte.
 const EVERY_VALUE_BYTES: usize = 24;
 
 fn corpus() -> PathBuf {
@@ -66,27 +66,27 @@ fn every_target_has_its_fuzzer() {
     }
 }
 
-fn replay(name: &str) {
+/// Tries every value of every byte only in files of up to `every_value_bytes`.
+fn replay(name: &str, every_value_bytes: usize) {
     let (_, target) = TARGETS.iter().find(|(it, _)| *it == name).expect("a target");
     for file in files(&corpus().join(name)) {
         let bytes = fs::read(&file).expect("it is read");
         println!("{}", file.display());
         target(&bytes);
         if bytes.len() <= SWEPT_BYTES {
-            sweep(*target, &bytes);
+            sweep(*target, &bytes, bytes.len() <= every_value_bytes);
         }
     }
 }
 
 /// Everything that is cut off from `bytes`, and everything in which one byte is another.
-fn sweep(target: Target, bytes: &[u8]) {
+fn sweep(target: Target, bytes: &[u8], every_value: bool) {
     (0..bytes.len()).for_each(|end| target(&bytes[..end]));
     let mut other = bytes.to_vec();
     for (place, byte) in bytes.iter().copied().enumerate() {
         let every = (0..=u8::MAX).filter(|value| *value != byte);
         let some = [byte ^ 1, byte ^ 0x80, 0].into_iter();
-        let values: Vec<u8> =
-            if bytes.len() <= EVERY_VALUE_BYTES { every.collect() } else { some.collect() };
+        let values: Vec<u8> = if every_value { every.collect() } else { some.collect() };
         for value in values {
             other[place] = value;
             target(&other);
@@ -101,7 +101,7 @@ macro_rules! replayed {
         mod replayed {
             $(#[test]
             fn $name() {
-                super::replay(stringify!($name));
+                super::replay(stringify!($name), 0);
             })+
         }
 
@@ -134,6 +134,16 @@ replayed!(
     statement,
     timestamp
 );
+
+mod ci {
+    #[test]
+    #[ignore = "slow: scripts/test ci"]
+    fn short_files_are_replayed_with_every_value_of_every_byte() {
+        for (name, _) in super::TARGETS {
+            super::replay(name, super::EVERY_VALUE_BYTES);
+        }
+    }
+}
 
 /// Else what a fuzzer finds would go no further than the first signature.
 #[test]

@@ -193,17 +193,19 @@ fn seed_0() {
     seeds(0..1);
 }
 
-#[test]
-fn seed_50_with_an_undialable_member() {
-    seeds(50..51);
-}
-
-#[test]
-fn seed_90_with_a_reinstallation() {
-    seeds(90..91);
-}
-
 mod ci {
+    #[test]
+    #[ignore = "more seeds: scripts/test ci"]
+    fn seed_50_with_an_undialable_member() {
+        super::seeds(50..51);
+    }
+
+    #[test]
+    #[ignore = "more seeds: scripts/test ci"]
+    fn seed_90_with_a_reinstallation() {
+        super::seeds(90..91);
+    }
+
     #[test]
     #[ignore = "more seeds: scripts/test ci"]
     fn seeds_1_to_4() {

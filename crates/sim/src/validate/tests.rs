@@ -56,8 +56,16 @@ fn the_real_log_is_passed_over_where_it_is_not_there() {
 
 #[test]
 fn threads_change_nothing() {
-    for case in [Case::Watts, Case::Herding] {
-        assert_eq!(rows(case, 1), rows(case, 3));
+    assert_eq!(rows(Case::Herding, 1), rows(Case::Herding, 3));
+}
+
+mod ci {
+    use super::{Case, rows};
+
+    #[test]
+    #[ignore = "slow: scripts/test ci"]
+    fn threads_change_nothing_in_a_cascade() {
+        assert_eq!(rows(Case::Watts, 1), rows(Case::Watts, 3));
     }
 }
 

@@ -79,31 +79,56 @@ fn gone_through(network: &Network, me: MemberId) -> Vec<Difference> {
     again.differences
 }
 
+fn prove_after_talk(seed: u64) -> Result<(), TestCaseError> {
+    let mut network = talk(seed, &Shape::default(), Faults::ROUGH, 30);
+    network.calm();
+    for member in network.members() {
+        network.see(member);
+        network.run(Span::from_millis(500));
+    }
+    prove_everywhere(&network)
+}
+
+fn prove_with_breaker_and_groups(seed: u64) -> Result<(), TestCaseError> {
+    let shape = Shape { members: 5, group: 2, quota: Some((1, "4s")), ..Shape::default() };
+    let mut network = talk(seed, &shape, Faults::ROUGH, 30);
+    network.calm();
+    prove_everywhere(&network)
+}
+
+fn prove_everywhere(network: &Network) -> Result<(), TestCaseError> {
+    for member in network.members() {
+        prove_all(network, member)?;
+        prop_assert_eq!(gone_through(network, member), vec![]);
+    }
+    Ok(())
+}
+
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 24, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: 6, failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
     fn every_decision_is_proven_and_follows_from_the_log(seed: u64) {
-        let mut network = talk(seed, &Shape::default(), Faults::ROUGH, 30);
-        network.calm();
-        for member in network.members() {
-            network.see(member);
-            network.run(Span::from_millis(500));
-        }
-        for member in network.members() {
-            prove_all(&network, member)?;
-            prop_assert_eq!(gone_through(&network, member), vec![]);
-        }
+        prove_after_talk(seed)?;
     }
 
     #[test]
     fn and_so_where_the_breaker_holds_and_members_share_groups(seed: u64) {
-        let shape = Shape { members: 5, group: 2, quota: Some((1, "4s")), ..Shape::default() };
-        let mut network = talk(seed, &shape, Faults::ROUGH, 30);
-        network.calm();
-        for member in network.members() {
-            prove_all(&network, member)?;
-            prop_assert_eq!(gone_through(&network, member), vec![]);
+        prove_with_breaker_and_groups(seed)?;
+    }
+}
+
+mod ci {
+    use proptest::prelude::*;
+
+    proptest! {
+        #![proptest_config(ProptestConfig { cases: 18, failure_persistence: None, ..ProptestConfig::default() })]
+
+        #[test]
+        #[ignore = "more seeds: scripts/test ci"]
+        fn every_decision_is_proven(seed: u64) {
+            super::prove_after_talk(seed)?;
+            super::prove_with_breaker_and_groups(seed)?;
         }
     }
 }

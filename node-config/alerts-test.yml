@@ -175,6 +175,18 @@ tests:
         eval_time: 40m
         exp_samples: [{ labels: '{alertname="InterlockRecordsMissing"}', value: 1 }]
 
+  # An erasure that soon becomes final, and content that stays away.
+  - name: InterlockContentUnavailable
+    interval: 1m
+    input_series:
+      - { series: 'interlock_unavailable_statements{job="interlock", instance="acme"}', values: '0x5 1x3 0x10 40x20' }
+    alert_rule_test:
+      - { alertname: InterlockContentUnavailable, eval_time: 25m }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{ labels: '{alertname="InterlockContentUnavailable"}', value: 1 }]
+
   # One short rush, and a load that lasts.
   - name: InterlockWritesRefused
     interval: 1m
@@ -376,6 +388,17 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 25m
         exp_samples: [{ labels: '{alertname="InterlockClusterDatabaseDown"}', value: 1 }]
+
+  # A transaction pooler lets some statements through.
+  - name: InterlockClusterDatabaseDown, with occasional successes
+    interval: 1m
+    input_series:
+      - { series: 'interlock_cluster_database_up{job="interlock", instance="a"}', values: '1x9 0 0 1 0 0 1 0 0 1 0 0 1' }
+      - { series: 'interlock_cluster_database_up{job="interlock", instance="b"}', values: '1x15 0 0 1x3' }
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 18m
+        exp_samples: [{ labels: '{alertname="InterlockClusterDatabaseDown", instance="a"}', value: 1 }]
 
   # An election takes seconds.
   - name: InterlockClusterNoLeader

@@ -19,7 +19,7 @@ groups:
 
       - alert: InterlockDegraded
         # The other reasons have alerts of their own.
-        expr: interlock_degraded{reason!~"CLOCK|DISK|UNREADABLE_CHARTER|NO_DATABASE|REPLICATION_LAG|NO_LEADER|DIVERGED"} == 1
+        expr: interlock_degraded{reason!~"CLOCK|DISK|DATA_LOSS|UNREADABLE_CHARTER|NO_DATABASE|REPLICATION_LAG|NO_LEADER|DIVERGED"} == 1
         for: 10m
         labels: { severity: critical }
         annotations:
@@ -146,6 +146,17 @@ groups:
             The node decides without them, and does not get them although it asks. `interlock peers` shows which members have
             more than this node, and whether one of them withholds records.
           runbook: docs/guides/troubleshooting.md#a-peer-withholds-records
+
+      - alert: InterlockContentUnavailable
+        expr: interlock_unavailable_statements > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "No member that {{ $labels.instance }} reaches has the content of {{ $value }} statements"
+          description: >-
+            The node decides without them, and keeps asking. Its counts of lenders may be too low, and a flag may be missing.
+            `interlock peers` shows which members are not connected.
+          runbook: docs/guides/troubleshooting.md#content-is-unavailable
 
       - alert: InterlockWritesRefused
         expr: rate(interlock_writer_refused_writes_total[5m]) > 0
@@ -295,15 +306,17 @@ groups:
           runbook: docs/guides/cluster.md#lost-commits
 
       - alert: InterlockClusterDatabaseDown
-        # A failover of PostgreSQL takes less than two minutes.
-        expr: interlock_cluster_database_up == 0 unless interlock_cluster_diverged == 1
+        # A failover of PostgreSQL takes less than two minutes. A database that fails most of the time counts as down.
+        expr: >-
+          (interlock_cluster_database_up == 0 or avg_over_time(interlock_cluster_database_up[5m]) < 0.5)
+          unless interlock_cluster_diverged == 1
         for: 2m
         labels: { severity: critical }
         annotations:
           summary: "Interlock on {{ $labels.instance }} cannot use PostgreSQL"
           description: >-
             Its look-ups are degraded. If all nodes are affected, writes fail and other members' flags do not arrive.
-            `interlock cluster status` shows the error. The nodes recover when the database is back.
+            `interlock cluster status` shows the error, such as a full disk. The nodes recover by themselves.
           runbook: docs/guides/cluster.md#outages
 
       - alert: InterlockClusterNoLeader
@@ -362,4 +375,4 @@ groups:
           description: >-
             A failover of PostgreSQL can lose commits, which stops the cluster until an operator recovers it. Set
             `synchronous_standby_names`.
-          runbook: docs/guides/cluster.md#postgresql
+          runbook: docs/guides/postgresql.md#replication

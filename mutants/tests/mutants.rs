@@ -95,6 +95,8 @@ mutants! {
     queue_without_limit: QueueWithoutLimit,
     heights_compared: HeightsCompared,
     revision_not_told: RevisionNotTold,
+    ranges_without_limit: RangesWithoutLimit,
+    only_one_peer_asked: OnlyOnePeerAsked,
 }
 
 /// Without a mistake the same trials find nothing.

@@ -39,7 +39,7 @@ pub(crate) async fn check(node: &Node, case: &str) -> v1::CheckApplicationRespon
 }
 
 /// How many lenders a node has heard of.
-async fn heard(node: &Node, lenders: u32) {
+pub(crate) async fn heard(node: &Node, lenders: u32) {
     eventually("it has heard of them", async || {
         let request = v1::ExplainRequest { subject: Some(subject(tag(1))), ..Default::default() };
         let explained = node.platform().await.explain(request).await.expect("it answers");

@@ -13,7 +13,7 @@ use crate::hostile::reason;
 use crate::node::{Node, program};
 use crate::process::Process;
 
-fn back_up(node: &Node, file: &str) -> PathBuf {
+pub(crate) fn back_up(node: &Node, file: &str) -> PathBuf {
     let path = node.path(file);
     run(&["backup", "--node", &node.api(), "--out", &path.display().to_string()]);
     path
@@ -26,7 +26,7 @@ fn restore(from: &Path, node: &Node, more: &[&str]) -> Output {
     command.output().expect("the program starts")
 }
 
-fn restored(from: &Path, node: &Node, more: &[&str]) -> serde_json::Value {
+pub(crate) fn restored(from: &Path, node: &Node, more: &[&str]) -> serde_json::Value {
     let done = restore(from, node, more);
     assert!(done.status.success(), "{done:?}");
     serde_json::from_slice(&done.stdout).expect("one line of JSON")

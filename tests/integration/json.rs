@@ -47,7 +47,7 @@ pub(crate) fn at_socket(node: &Node, path: &str, words: &[&str]) -> Answer {
     curl(&[&["--unix-socket", &socket, &url], words].concat())
 }
 
-fn curl(words: &[&str]) -> Answer {
+pub(crate) fn curl(words: &[&str]) -> Answer {
     let mut command = Command::new("curl");
     // It would first ask whether it may send a large body.
     let done = command.args(["-H", "expect:"]);

@@ -70,6 +70,7 @@ mod process;
 mod program;
 mod proving;
 mod readiness;
+mod recovering;
 mod redress;
 mod reflecting;
 mod refusing;

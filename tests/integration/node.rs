@@ -127,6 +127,13 @@ impl Node {
         self.start_as(command);
     }
 
+    /// As [`Node::start`], with `cluster start`.
+    pub(crate) fn start_in_cluster(&mut self) {
+        let mut command = program();
+        command.args(["cluster", "start", "--config"]).arg(self.path("node.toml"));
+        self.start_as(command);
+    }
+
     /// As [`Node::start`], with everything logged that can be.
     pub(crate) fn start_talkative(&mut self) {
         let mut command = self.command();

@@ -173,6 +173,28 @@ async fn previews_of_statements_match_the_real_calls_and_sign_nothing() {
 }
 
 #[tokio::test]
+async fn the_preview_of_a_dispute_says_when_the_issuer_may_extend_it() {
+    let (consortium, [own, other]) = locked().await;
+    let acme = owner(&consortium.nodes[0]);
+    let mut person = borrower();
+    let by = Some(v1::identifier::By::Tag(tag(2).0.to_vec()));
+    person.identifiers.push(v1::Identifier { id_type: v1::IdType::IdNumber.into(), by });
+    let may_extend = async |flag: &[u8]| {
+        let dispute = v1::OpenDisputeRequest { flag: flag.to_vec(), ..Default::default() };
+        let (borrower, action) = (Some(person.clone()), Some(Action::OpenDispute(dispute)));
+        let request = v1::PreviewActionRequest { borrower, action, ..Default::default() };
+        acme.call(&request).await.expect("a preview").issuer_may_extend
+    };
+    assert!(!may_extend(&other).await);
+    for node in &consortium.nodes {
+        node.raise(flag(tag(2), Severity::Critical)).await;
+    }
+    consortium.agreed().await;
+    assert!(may_extend(&other).await);
+    assert!(!may_extend(&own).await, "the preview includes this member's own copies");
+}
+
+#[tokio::test]
 async fn a_preview_needs_the_role_of_its_action_and_foretells_an_approval() {
     let (consortium, [own, _]) = locked().await;
     let node = &consortium.nodes[0];

@@ -98,13 +98,18 @@ async fn a_member_that_says_the_wrong_thing_first_is_refused() {
 
     let mut client = consortium.dial(acme, &consortium.traitor()).await.expect("a member");
     let range =
-        peer::Range { member: "acme".to_owned(), feed: 1, first: 1, last: 1, head: Vec::new() };
+        peer::Range { member: "acme".to_owned(), feed: 1, first: 1, last: 1, ..Default::default() };
+    let lacking =
+        |missing, last| peer::Range { last_id: vec![1; 32], missing, last, ..range.clone() };
     let own = consortium.id().0.to_vec();
     let pulls = [
         ("WRONG_CONSORTIUM", vec![9; 32], vec![range.clone()]),
         ("TOO_MANY_RANGES", own.clone(), vec![range.clone(); 1_025]),
         ("BAD_FRAME", own.clone(), vec![peer::Range { first: 0, ..range.clone() }]),
         ("BAD_FRAME", own.clone(), vec![peer::Range { first: 2, ..range.clone() }]),
+        ("BAD_FRAME", own.clone(), vec![lacking(vec![256], 1)]),
+        ("BAD_FRAME", own.clone(), vec![lacking(vec![1, 1], 1)]),
+        ("TOO_MANY_RANGES", own.clone(), vec![lacking((0..9_000).collect(), 99)]),
     ];
     for (code, consortium, ranges) in pulls {
         let status = client.pull(peer::PullRequest { consortium, ranges }).await.expect_err(code);

@@ -128,3 +128,48 @@ async fn a_suspended_member_is_inert_until_it_is_reinstated() {
     consortium.amend(dune, &["--limit", "disputes_a_day=7"], &["acme", "bolt", "dune"]);
     all_at(&[acme, bolt, dune], 4).await;
 }
+
+#[tokio::test]
+async fn a_version_that_is_scheduled_far_ahead_does_not_hold_up_a_suspension_or_a_retirement() {
+    use crate::governed::{say, word};
+
+    let members = ["acme", "bolt", "cato"];
+    let consortium = Consortium::start_governed(&members, 3).await;
+    let (acme, key) = (&consortium.nodes[0], consortium.signing_key("governance", "acme"));
+    let (distant, _) =
+        consortium.propose(acme, &["--quota", "acme/1=9/1h", "--effective-from", "+30d"]);
+    let out = consortium.path("out");
+    let signed = say(&[
+        "charter",
+        "sign",
+        word(&distant),
+        "--member",
+        "acme",
+        "--key",
+        word(&key),
+        "--out",
+        word(&out),
+    ]);
+    assert!(signed.stderr.contains("cannot be cancelled"), "{signed:?}");
+    consortium.apply(acme, &distant, &members).success();
+
+    let early = consortium.path("early.toml");
+    let proposal = ["charter", "propose", "--suspend", "cato", "--out", word(&early)];
+    acme.online(&[&proposal[..], &["--effective-from", "+1h"]].concat())
+        .fails_with("Leave the option out");
+    assert!(acme.online(&proposal).stderr.contains("version 2 takes effect at"));
+    consortium.apply(acme, &early, &members[..2]).success();
+    crate::eventually("the suspension applies at once", async || {
+        let why = consortium.nodes[2].status().await.not_signing;
+        why.contains("ended").then_some(()).ok_or(why)
+    })
+    .await;
+
+    let add = format!("bolt/2={}", consortium.enrol("bolt").1);
+    consortium.amend(acme, &["--retire", "bolt/1", "--add-feed", &add], &members[..2]);
+    crate::eventually("so does a retirement", async || {
+        let why = consortium.nodes[1].status().await.not_signing;
+        why.contains("ended").then_some(()).ok_or(why)
+    })
+    .await;
+}

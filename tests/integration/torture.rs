@@ -4,16 +4,23 @@
 use std::path::PathBuf;
 
 use interlock_torture::cluster::deployment::Reads;
+use interlock_torture::cluster::procedures::Procedure;
 use interlock_torture::cluster::{self, exceeded_limits, writers};
 
 const SEED: u64 = 20;
 
 /// Runs a cluster through so many faults, and panics unless `is_expected` accepts the violations.
-async fn torture_cluster(faults: usize, reads: Reads, is_expected: impl Fn(&[String]) -> bool) {
+async fn torture_cluster(
+    faults: usize,
+    procedures: &'static [Procedure],
+    reads: Reads,
+    is_expected: impl Fn(&[String]) -> bool,
+) {
     let dir = tempfile::tempdir().expect("a temporary directory");
     let round = cluster::Round {
         seed: SEED,
         faults,
+        procedures,
         reads,
         program: PathBuf::from(env!("CARGO_BIN_EXE_interlock")),
         peers: crate::released::releases::RELEASE_2D1D4D7F.program(),
@@ -31,8 +38,16 @@ async fn torture_cluster(faults: usize, reads: Reads, is_expected: impl Fn(&[Str
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs PostgreSQL and HAProxy: runs in `scripts/test full`"]
 async fn the_checks_find_stale_local_reads() {
-    torture_cluster(1, Reads::Local, |wrong| wrong.iter().any(|it| it.contains(writers::STALE)))
-        .await;
+    torture_cluster(1, &[], Reads::Local, |wrong| {
+        wrong.iter().any(|it| it.contains(writers::STALE))
+    })
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs PostgreSQL and HAProxy: runs in `scripts/test full`"]
+async fn a_cluster_keeps_its_guarantees_through_every_procedure() {
+    torture_cluster(2, &Procedure::ALL, Reads::Linearizable, <[String]>::is_empty).await;
 }
 
 mod ci {
@@ -75,6 +90,6 @@ mod ci {
     #[tokio::test(flavor = "multi_thread")]
     #[ignore = "needs PostgreSQL and HAProxy: runs in `scripts/test ci`"]
     async fn a_cluster_keeps_its_guarantees_through_every_kind_of_fault() {
-        super::torture_cluster(KINDS, super::Reads::Linearizable, <[String]>::is_empty).await;
+        super::torture_cluster(KINDS, &[], super::Reads::Linearizable, <[String]>::is_empty).await;
     }
 }

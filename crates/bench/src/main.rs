@@ -20,6 +20,7 @@ mod harness;
 mod heal;
 mod http;
 mod ingest;
+mod join;
 mod load;
 mod loans;
 mod lookup;
@@ -80,6 +81,8 @@ enum Bench {
     Size(size::Size),
     /// A node that has nothing catches up with another.
     Heal(heal::Heal),
+    /// A new member joins a consortium with years of history.
+    Join(join::Join),
     /// From starting a node until it answers.
     Start(start::Start),
     /// Flags raised by callers at the same time.
@@ -117,6 +120,7 @@ async fn main() -> anyhow::Result<()> {
         Bench::Years(bench) => bench.run()?,
         Bench::Size(bench) => bench.run().await?,
         Bench::Heal(bench) => bench.run(schedule).await?,
+        Bench::Join(bench) => bench.run(schedule).await?,
         Bench::Start(bench) => bench.run(schedule).await?,
         Bench::Raise(bench) => bench.run(schedule).await?,
         Bench::Loans(bench) => bench.run(schedule).await?,

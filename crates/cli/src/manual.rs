@@ -34,7 +34,8 @@ sections! {
     WHO_MAY_CALL = "reference/api.md", "Authentication and roles";
     SIGNER = "guides/signer.md", "Set it up";
     CLUSTER_SETUP = "guides/cluster.md", "Set up a cluster";
-    CLUSTER_DATABASE = "guides/cluster.md", "PostgreSQL";
+    CLUSTER_DATABASE = "guides/postgresql.md", "Replication";
+    CLUSTER_SNAPSHOTS = "guides/postgresql.md", "Open snapshots";
     CLUSTER_BALANCER = "guides/cluster.md", "HAProxy";
     CLUSTER_UPGRADES = "guides/cluster.md", "Upgrades and settings";
     CLUSTER_OUTAGES = "guides/cluster.md", "Outages";

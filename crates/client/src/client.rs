@@ -32,7 +32,8 @@ pub struct Options {
     pub ca_pem: Option<Vec<u8>>,
     /// How long one attempt of a call may take, failover included. Default: 10 seconds.
     pub timeout: Duration,
-    /// Called with the node's warning when a call did not cover all of a person's tags.
+    /// Called with the node's warning when a call did not cover all of a person's tags, or when an
+    /// answer without a freshness may be out of date.
     pub on_warning: Option<fn(&str)>,
 }
 
@@ -89,6 +90,12 @@ impl Client {
     /// [`Error::InvalidToken`] or [`Error::InsecureToken`].
     pub fn with_token(&self, token: &str) -> Result<Self, Error> {
         Ok(Self { token: Bearer::new(&self.address, Some(token))?, ..self.clone() })
+    }
+
+    /// A client with another [`Options::timeout`] on the same connection.
+    #[must_use]
+    pub fn with_timeout(&self, timeout: Duration) -> Self {
+        Self { timeout, ..self.clone() }
     }
 
     /// The address as given: one node's, or the whole list.

@@ -1,4 +1,4 @@
-//! Connections to the writable primary: finding it, replacing them, and timing statements out.
+//! Connections to the database: opening them, replacing them, and timing statements out.
 //!
 //! A statement that times out is never cancelled, because cancelling a commit that waits for a
 //! synchronous standby makes it visible without being replicated. Its connection is closed instead.
@@ -9,17 +9,20 @@ use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, PoisonError};
 use std::time::Duration;
 
+use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::{TcpStream, UnixStream, lookup_host};
 use tokio::runtime::Handle;
 use tokio::sync::Mutex;
 use tokio::task::{AbortHandle, JoinSet};
 use tokio::time::timeout;
 use tokio_postgres::error::SqlState;
+use tokio_postgres::tls::{MakeTlsConnect, TlsConnect};
 use tokio_postgres::types::ToSql;
-use tokio_postgres::{AsyncMessage, Client, Row, SimpleQueryMessage, Statement};
+use tokio_postgres::{AsyncMessage, Client, NoTls, Row, SimpleQueryMessage, Statement};
 
 use crate::Error;
-use crate::error::describe;
+use crate::error::{describe, is_session_swapped};
+use crate::servers::Servers;
 use crate::settings::{Address, Server};
 use crate::socket::Socket;
 
@@ -48,20 +51,10 @@ const SESSION: &str = "
     SET jit = off;
     SELECT pg_is_in_recovery() OR current_setting('transaction_read_only')::bool,
         CASE WHEN current_setting('synchronous_commit') <> 'remote_apply'
-            THEN set_config('synchronous_commit', 'on', false) END";
+            THEN set_config('synchronous_commit', 'on', false) END,
+        extract(epoch FROM pg_postmaster_start_time())";
 
 pub(crate) type Parameters<'a> = &'a [&'a (dyn ToSql + Sync)];
-
-/// The servers of one URL.
-pub(crate) struct Servers {
-    list: Vec<Arc<Server>>,
-    /// Runs all I/O, so that callers need only timers.
-    runtime: Handle,
-    /// The index of the server that was last found to be the primary.
-    primary: AtomicUsize,
-    /// Grows when the primary falls silent or changes. Older connections are not used again.
-    generation: AtomicUsize,
-}
 
 /// One connection, opened when it is first needed and again after a failure.
 pub(crate) struct Session {
@@ -69,7 +62,9 @@ pub(crate) struct Session {
     current: Mutex<Option<(usize, Arc<Connection>)>>,
 }
 
-struct Connection {
+pub(crate) struct Connection {
+    /// When the server's process started.
+    pub(crate) started_at: String,
     client: Client,
     task: AbortHandle,
     received_bytes: Arc<AtomicUsize>,
@@ -77,9 +72,9 @@ struct Connection {
 }
 
 /// Why no connection was made.
-struct Failure {
-    why: String,
-    is_wrong_password: bool,
+pub(crate) struct Failure {
+    pub(crate) why: String,
+    pub(crate) is_wrong_password: bool,
 }
 
 impl From<String> for Failure {
@@ -98,34 +93,6 @@ impl From<tokio_postgres::Error> for Failure {
 impl From<Failure> for Error {
     fn from(Failure { why, is_wrong_password }: Failure) -> Self {
         if is_wrong_password { Self::WrongPassword(why) } else { Self::Unavailable(why) }
-    }
-}
-
-impl Servers {
-    pub(crate) fn new(list: Vec<Server>, runtime: Handle) -> Arc<Self> {
-        let list = list.into_iter().map(Arc::new).collect();
-        Arc::new(Self { list, runtime, primary: 0.into(), generation: 0.into() })
-    }
-
-    async fn connect(&self) -> Result<Connection, Error> {
-        let first = self.primary.load(Relaxed);
-        let attempts = (0..self.list.len()).map(|offset| {
-            let index = (first + offset) % self.list.len();
-            let server = Arc::clone(&self.list[index]);
-            async move {
-                let opened = timeout(TIMEOUT, Connection::open(&server)).await;
-                let opened = opened.unwrap_or_else(|_| Err(no_answer().into()));
-                let named =
-                    |it: Failure| Failure { why: format!("{}: {}", server.address, it.why), ..it };
-                opened.map(|it| (index, it)).map_err(named)
-            }
-        });
-        let attempts = attempts.collect();
-        let (index, connection) = race(&self.runtime, attempts).await?;
-        if self.primary.swap(index, Relaxed) != index {
-            self.generation.fetch_add(1, Relaxed);
-        }
-        Ok(connection)
     }
 }
 
@@ -162,14 +129,15 @@ impl Session {
         let waited = timeout(TIMEOUT, self.current.lock()).await;
         let mut current = waited.map_err(|_| Error::Unavailable(no_answer()))?;
         if let Some((generation, connection)) = &*current
-            && *generation == self.servers.generation.load(Relaxed)
+            && *generation == self.servers.generation()
             && !connection.client.is_closed()
         {
             return Ok(Arc::clone(connection));
         }
         *current = None;
-        let connection = Arc::new(self.servers.connect().await?);
-        *current = Some((self.servers.generation.load(Relaxed), Arc::clone(&connection)));
+        let (generation, connection) = self.servers.connect().await?;
+        let connection = Arc::new(connection);
+        *current = Some((generation, Arc::clone(&connection)));
         Ok(connection)
     }
 
@@ -183,11 +151,17 @@ impl Session {
             let before = connection.received_bytes.load(Relaxed);
             match timeout(TIMEOUT, &mut call).await {
                 Ok(Ok(answer)) => return Ok(answer),
-                Ok(Err(error)) => break Error::from_driver(&error),
+                Ok(Err(cause)) => {
+                    let error = Error::from_driver(&cause);
+                    if cause.code().is_some_and(is_session_swapped) {
+                        self.servers.note_pooler(error.clone());
+                    }
+                    break error;
+                }
                 Err(_) => {}
             }
             if connection.received_bytes.load(Relaxed).wrapping_sub(before) < MIN_PROGRESS_BYTES {
-                self.servers.generation.fetch_add(1, Relaxed);
+                self.servers.abandon_connections();
                 connection.task.abort();
                 break Error::Unavailable(no_answer());
             }
@@ -203,10 +177,24 @@ impl Session {
 }
 
 impl Connection {
-    async fn open(server: &Server) -> Result<Self, Failure> {
+    /// Connects to a server, which must accept writes.
+    pub(crate) async fn open(server: &Server) -> Result<Self, Failure> {
         let socket = dial(&server.address).await?;
+        match (server.tls.clone(), &server.address) {
+            (Some(mut tls), Address::Tcp(host, _)) => {
+                let tls = MakeTlsConnect::<Socket>::make_tls_connect(&mut tls, host);
+                Self::start(server, socket, tls.map_err(|error| error.to_string())?).await
+            }
+            _ => Self::start(server, socket, NoTls).await,
+        }
+    }
+
+    async fn start<T>(server: &Server, socket: Socket, tls: T) -> Result<Self, Failure>
+    where
+        T: TlsConnect<Socket, Stream: AsyncRead + AsyncWrite + Send + 'static>,
+    {
         let received_bytes = Arc::clone(&socket.received_bytes);
-        let (client, mut driver) = server.config.connect_raw(socket, server.tls.clone()).await?;
+        let (client, mut driver) = server.config.connect_raw(socket, tls).await?;
         let task = tokio::spawn(async move {
             while let Some(Ok(message)) = poll_fn(|cx| driver.poll_message(cx)).await {
                 // If an administrator cancels a commit's wait for the standby, the server warns
@@ -218,16 +206,20 @@ impl Connection {
                 }
             }
         });
-        let statements = std::sync::Mutex::default();
-        let this = Self { client, task: task.abort_handle(), received_bytes, statements };
-        let answer = this.client.simple_query(SESSION).await?;
-        let is_writable = answer.iter().any(
-            |message| matches!(message, SimpleQueryMessage::Row(row) if row.get(0) == Some("f")),
-        );
-        if is_writable { Ok(this) } else { Err("the server is read-only".to_owned().into()) }
+        let (task, statements) = (task.abort_handle(), std::sync::Mutex::default());
+        let mut this = Self { started_at: String::new(), client, task, received_bytes, statements };
+        for message in this.client.simple_query(SESSION).await? {
+            if let SimpleQueryMessage::Row(row) = message
+                && row.get(0) == Some("f")
+            {
+                row.get(2).unwrap_or_default().clone_into(&mut this.started_at);
+                return Ok(this);
+            }
+        }
+        Err("the server is read-only".to_owned().into())
     }
 
-    async fn query(
+    pub(crate) async fn query(
         &self,
         sql: &'static str,
         parameters: Parameters<'_>,
@@ -271,7 +263,7 @@ async fn dial(address: &Address) -> Result<Socket, Failure> {
 
 /// Returns the first success, or all errors. Each attempt starts when an earlier one fails, or
 /// [`HEAD_START`] after its predecessor.
-async fn race<T: Send + 'static>(
+pub(crate) async fn race<T: Send + 'static>(
     runtime: &Handle,
     attempts: Vec<impl Future<Output = Result<T, Failure>> + Send + 'static>,
 ) -> Result<T, Failure> {
@@ -299,6 +291,6 @@ async fn race<T: Send + 'static>(
     Err(Failure { why: errors.join("; "), is_wrong_password })
 }
 
-fn no_answer() -> String {
+pub(crate) fn no_answer() -> String {
     format!("no answer within {} s", TIMEOUT.as_secs())
 }

@@ -1,13 +1,16 @@
 //! The handle to the database, and the life cycle of its tables.
 
-use std::fmt::{self, Write as _};
+use std::fmt;
 use std::sync::Arc;
+use std::time::Duration;
 
-use tokio::runtime::Handle;
+use interlock_record::hex;
 use tokio_postgres::Row;
 use tokio_postgres::types::FromSql;
 
-use crate::connection::{Servers, Session};
+use crate::connection::{Parameters, Session};
+use crate::keys::random;
+use crate::servers::Servers;
 use crate::{Error, Head, Keys, Position, Settings};
 
 pub(crate) const SCHEMA_VERSION: i32 = 1;
@@ -16,7 +19,8 @@ const DROP: &str =
     "DROP TABLE IF EXISTS interlock_head, interlock_steps, interlock_epochs, interlock_nodes;";
 
 const HEAD: &str = "
-    SELECT schema_version, cluster, step, hash, term, version, leader, successor, oldest_epoch
+    SELECT schema_version, cluster, step, hash, term, version, leader, successor, oldest_epoch,
+        halted
     FROM interlock_head WHERE id = 1";
 
 const HALT: &str = "
@@ -25,12 +29,37 @@ const HALT: &str = "
         version = version + 1
     WHERE id = 1 AND cluster = $1 RETURNING id";
 
+/// Halts a log that certainly lacks the position `$3`, `$4`. The test is a part of the statement, which
+/// may reach another server than the one that was found to lack it.
+pub(crate) const HALT_IF_LACKING: &str = "
+    UPDATE interlock_head
+    SET halted = coalesce(halted, $2), leader = NULL, token = NULL, successor = NULL,
+        version = version + 1
+    WHERE id = 1 AND cluster = $1 AND (
+        step < $3 OR (step = $3 AND hash <> $4)
+        OR EXISTS (SELECT FROM interlock_steps WHERE step = $3 + 1 AND previous_hash <> $4))
+    RETURNING id";
+
+/// Has a row if the log certainly lacks the position `$2`, `$3`.
+pub(crate) const LACKS: &str = "
+    SELECT id FROM interlock_head
+    WHERE id = 1 AND cluster = $1 AND (
+        step < $2 OR (step = $2 AND hash <> $3)
+        OR EXISTS (SELECT FROM interlock_steps WHERE step = $2 + 1 AND previous_hash <> $3))";
+
+const AMEND_HALT: &str =
+    "UPDATE interlock_head SET halted = $3 WHERE id = 1 AND cluster = $1 AND halted = $2";
+
+/// The size of a trial step. It needs new pages, so that it fails on a full disk.
+const TRIAL_BYTES: usize = 32 << 10;
+
 /// A cluster's database. It connects lazily and reconnects, and every call has a time-out.
 ///
 /// Any runtime with timers may poll its futures. Clones share three connections, so that reads,
 /// the lease and housekeeping never wait for each other.
 #[derive(Clone)]
 pub struct Database {
+    servers: Arc<Servers>,
     pub(crate) reads: Arc<Session>,
     pub(crate) lease: Arc<Session>,
     pub(crate) housekeeping: Arc<Session>,
@@ -42,11 +71,54 @@ impl Database {
     /// # Errors
     /// [`Error::Settings`], also outside a runtime.
     pub fn new(settings: &Settings) -> Result<Self, Error> {
-        let list = settings.servers()?;
-        let runtime = Handle::try_current().map_err(|error| Error::Settings(error.to_string()))?;
-        let servers = Servers::new(list, runtime);
-        let session = || Arc::new(Session::new(&servers));
-        Ok(Self { reads: session(), lease: session(), housekeeping: session() })
+        let fixed = settings.clone();
+        Self::with_reload(settings, move || Ok(fixed.clone()))
+    }
+
+    /// As [`Self::new`], but each new connection takes its password and certificates from `reload`.
+    ///
+    /// # Errors
+    /// As [`Self::new`].
+    pub fn with_reload(
+        settings: &Settings,
+        reload: impl Fn() -> Result<Settings, String> + Send + Sync + 'static,
+    ) -> Result<Self, Error> {
+        let servers = Servers::new(settings, Box::new(reload))?;
+        let [reads, lease, housekeeping] = [(); 3].map(|()| Arc::new(Session::new(&servers)));
+        Ok(Self { servers, reads, lease, housekeeping })
+    }
+
+    /// Notes what this node has applied. Of several writable servers, one that has it is preferred, and
+    /// one that has gone on without it is halted.
+    pub fn note_position(&self, position: Position) {
+        self.servers.note_position(position);
+    }
+
+    /// Asks the URL's other servers, and switches to one that is writable and has a better log. Returns
+    /// whether it has switched. A server that does not answer within `limit` is ignored.
+    pub async fn find_newer_server(&self, limit: Duration) -> bool {
+        self.servers.compare(limit).await
+    }
+
+    /// Finds out whether the log would take a step, by inserting one and rolling back. Needs no lease.
+    /// It also fails for a while after any statement has shown signs of a transaction pooler, and
+    /// while another server has a cluster that has replaced this one.
+    ///
+    /// # Errors
+    /// [`Error::Refused`], [`Error::Unavailable`] or [`Error::NotInitialised`].
+    pub async fn check_writable(&self) -> Result<(), Error> {
+        self.servers.check_no_pooler()?;
+        self.servers.check_not_replaced()?;
+        // A number of its own, so that it waits for no other node's trial.
+        let step = -1 - i64::from(u32::from_be_bytes(random()));
+        let script = format!(
+            "BEGIN;
+            INSERT INTO interlock_steps (step, term, epoch, previous_hash, payload)
+            VALUES ({step}, 0, 0, '', decode(repeat('00', {TRIAL_BYTES}), 'hex'));
+            ROLLBACK"
+        );
+        // A failure leaves the transaction open.
+        self.lease.script(&script).await.inspect_err(|_| self.lease.disconnect())
     }
 
     /// The head of the log, even if it is halted, or `None` if the tables do not exist.
@@ -97,6 +169,24 @@ impl Database {
         let rows = self.housekeeping.query(HALT, &[&&cluster[..], &reason]).await?;
         if rows.is_empty() { Err(Error::OtherCluster) } else { Ok(()) }
     }
+
+    /// As [`Self::halt`], but only if the log lacks `position`. Returns whether it does.
+    ///
+    /// # Errors
+    /// [`Error::NotInitialised`] or [`Error::Unavailable`].
+    pub async fn halt_if_lacking(&self, position: Position, reason: &str) -> Result<bool, Error> {
+        let parameters: Parameters<'_> =
+            &[&&position.cluster[..], &reason, &bigint(position.step), &&position.hash[..]];
+        Ok(!self.housekeeping.query(HALT_IF_LACKING, parameters).await?.is_empty())
+    }
+
+    /// Replaces the reason of a halted log, if it is still `old`.
+    ///
+    /// # Errors
+    /// [`Error::NotInitialised`] or [`Error::Unavailable`].
+    pub async fn amend_halt(&self, cluster: [u8; 16], old: &str, new: &str) -> Result<(), Error> {
+        self.housekeeping.query(AMEND_HALT, &[&&cluster[..], &old, &new]).await.map(drop)
+    }
 }
 
 impl fmt::Debug for Database {
@@ -124,11 +214,4 @@ pub(crate) fn bigint(value: u64) -> i64 {
 
 fn invalid_column(name: &str) -> Error {
     Error::Unreadable(format!("column {name} has an invalid value"))
-}
-
-fn hex(bytes: &[u8]) -> String {
-    bytes.iter().fold(String::new(), |mut text, byte| {
-        let _ = write!(text, "{byte:02x}");
-        text
-    })
 }

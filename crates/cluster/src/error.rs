@@ -13,6 +13,9 @@ pub enum Error {
     /// No writable primary answered in time. A write may still have been committed.
     #[error("the database is unavailable: {0}")]
     Unavailable(String),
+    /// The server refused the statement, for example because its disk is full. Nothing changed.
+    #[error("the database refused a statement: {0}")]
+    Refused(String),
     /// No writable primary was reached, and a server rejected the password. Nothing changed.
     #[error("the database rejected the password: {0}")]
     WrongPassword(String),
@@ -61,22 +64,37 @@ pub enum Error {
 
 impl Error {
     pub(crate) fn from_driver(error: &tokio_postgres::Error) -> Self {
-        if error.code() == Some(&SqlState::UNDEFINED_TABLE) {
-            Self::NotInitialised
-        } else {
-            Self::Unavailable(describe(error))
+        match error.code() {
+            Some(&SqlState::UNDEFINED_TABLE) => Self::NotInitialised,
+            Some(code) if !is_outage(code) => Self::Refused(describe(error)),
+            _ => Self::Unavailable(describe(error)),
         }
     }
+}
+
+/// Whether the code comes with restarts and failovers: a lost connection (class 08), a conflict (40),
+/// a shutdown (57), a server that has become read-only, or a wait behind another commit.
+fn is_outage(code: &SqlState) -> bool {
+    ["08", "40", "57"].iter().any(|class| code.code().starts_with(class))
+        || [SqlState::READ_ONLY_SQL_TRANSACTION, SqlState::LOCK_NOT_AVAILABLE].contains(code)
+}
+
+/// Whether the code shows that a statement has reached another session than the one that prepared it.
+pub(crate) fn is_session_swapped(code: &SqlState) -> bool {
+    [SqlState::INVALID_SQL_STATEMENT_NAME, SqlState::DUPLICATE_PSTATEMENT].contains(code)
 }
 
 /// The driver's error with its causes, but without the server's details, which may quote rows.
 pub(crate) fn describe(error: &tokio_postgres::Error) -> String {
     if let Some(error) = error.as_db_error() {
-        return if *error.code() == SqlState::LOCK_NOT_AVAILABLE {
-            format!("{} (is a commit waiting for a synchronous standby?)", error.message())
-        } else {
-            error.message().to_owned()
+        let hint = match *error.code() {
+            SqlState::LOCK_NOT_AVAILABLE => " (is a commit waiting for a synchronous standby?)",
+            ref code if is_session_swapped(code) => {
+                " (is cluster.database a transaction pooler? Connect directly, or use session pooling)"
+            }
+            _ => "",
         };
+        return format!("{}{hint}", error.message());
     }
     let mut text = error.to_string();
     let mut source = std::error::Error::source(error);

@@ -5,6 +5,7 @@
 //! on conditional updates of one row and on no clock: the lease's duration only decides when a
 //! takeover is attempted. Every write is a single statement, so a frozen node holds no lock.
 
+mod certificate;
 mod connection;
 mod database;
 mod error;
@@ -13,6 +14,7 @@ mod lease;
 mod log;
 mod retention;
 mod roster;
+mod servers;
 mod settings;
 mod socket;
 
@@ -21,5 +23,5 @@ pub use error::Error;
 pub use keys::Keys;
 pub use lease::{LEASE, Lease, MAX_PAYLOAD_BYTES, MAX_STATE_BYTES, RENEW_EVERY};
 pub use log::{Fetched, Head, Position, Step};
-pub use roster::{Node, Roster};
+pub use roster::{Continuity, Node, Roster};
 pub use settings::Settings;

@@ -25,6 +25,14 @@ const FETCH: &str = "
     ) s ON s.bytes_before < $3::bigint
     WHERE h.id = 1 ORDER BY s.step";
 
+/// The steps before `$1`, newest first.
+const STEPS_BEFORE: &str = "
+    SELECT step, epoch, previous_hash, payload FROM (
+        SELECT *, sum(octet_length(payload)) OVER (ORDER BY step DESC ROWS UNBOUNDED PRECEDING)
+            - octet_length(payload) AS bytes_before
+        FROM interlock_steps WHERE step < $1 AND step >= $2
+    ) s WHERE bytes_before < $3::bigint ORDER BY step DESC";
+
 /// A place in a cluster's log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Position {
@@ -49,6 +57,8 @@ pub struct Head {
     pub leader: Option<String>,
     /// The node that the release named.
     pub successor: Option<String>,
+    /// Why the log is halted, if it is.
+    pub halted: Option<String>,
     /// Nodes must destroy the keys of all earlier epochs, with [`Keys::forget_before`].
     pub oldest_epoch: u64,
 }
@@ -108,6 +118,7 @@ impl Head {
             version: unsigned(row, "version")?,
             leader: column(row, "leader")?,
             successor: column(row, "successor")?,
+            halted: column(row, "halted")?,
             oldest_epoch: unsigned(row, "oldest_epoch")?,
         })
     }
@@ -129,7 +140,7 @@ impl Database {
         if head.position.cluster != after.cluster || keys.cluster() != after.cluster {
             return Err(Error::OtherCluster);
         }
-        if let Some(reason) = column(row, "halted")? {
+        if let Some(reason) = head.halted {
             return Err(Error::Halted(reason));
         }
         let lost = Error::LostCommits { node: after.step, database: head.position.step };
@@ -146,6 +157,28 @@ impl Database {
         };
         let state = open_state(row, head.position, keys)?;
         Ok(Fetched { head, steps, state })
+    }
+
+    /// Reads some of the steps before number `step`, newest first, even if the log is halted. Returns
+    /// none where the log or its keys begin.
+    ///
+    /// # Errors
+    /// [`Error::Unavailable`], [`Error::NotInitialised`] or [`Error::Unreadable`].
+    pub async fn steps_before(&self, step: u64, keys: &Keys) -> Result<Vec<Step>, Error> {
+        let (end, first) = (bigint(step), (bigint(step) - MAX_STEPS_PER_FETCH).max(1));
+        let mut steps = Vec::new();
+        for row in
+            self.housekeeping.query(STEPS_BEFORE, &[&end, &first, &MAX_BYTES_PER_FETCH]).await?
+        {
+            let (step, hash) = (unsigned(&row, "step")? - 1, array(&row, "previous_hash")?);
+            let (before, sealed) =
+                (Position { cluster: keys.cluster(), step, hash }, column(&row, "payload")?);
+            match keys.open(unsigned(&row, "epoch")?, before.next_step_context(), sealed) {
+                Err(Error::Pruned) => break,
+                payload => steps.push(Step { position: before.next(sealed), payload: payload? }),
+            }
+        }
+        Ok(steps)
     }
 }
 

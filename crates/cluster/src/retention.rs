@@ -2,6 +2,8 @@
 
 use std::time::{Duration, Instant};
 
+use interlock_record::Time;
+
 use crate::database::column;
 use crate::{Database, Error};
 
@@ -45,7 +47,20 @@ const DELETE: &str = "
     )
     SELECT count(*) FROM deleted";
 
+const STARTED_AT: &str =
+    "SELECT (extract(epoch FROM min(started_at)) * 1e6)::bigint AS micros FROM interlock_epochs";
+
 impl Database {
+    /// When the oldest key epoch started, by the database's clock. No step in the log is older.
+    ///
+    /// # Errors
+    /// [`Error::Unavailable`] or [`Error::NotInitialised`].
+    pub async fn log_started_at(&self) -> Result<Option<Time>, Error> {
+        let rows = self.housekeeping.query(STARTED_AT, &[]).await?;
+        let micros = rows.first().map_or(Ok(None), |row| column(row, "micros"))?;
+        Ok(micros.and_then(Time::from_micros))
+    }
+
     /// Starts a new key epoch if one is due, raises [`crate::Head::oldest_epoch`], and deletes the
     /// steps of earlier epochs. Ages are measured by the database's clock.
     ///

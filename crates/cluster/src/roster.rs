@@ -1,5 +1,6 @@
 //! The list of nodes, through which they find each other. It plays no part in fencing.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use tokio_postgres::Row;
@@ -16,12 +17,27 @@ const REGISTER: &str = "
     ON CONFLICT (name) DO UPDATE
     SET address = $2, version = $3, step = $4, eligible = $5, registered_at = now()";
 
-/// One row per node, or a single row without a node.
+const REMOVE: &str = "DELETE FROM interlock_nodes WHERE name = $1";
+
+/// One row per node, or a single row without a node. The head's `server` is the start time of the
+/// process and the table's file. `VACUUM FULL` and `TRUNCATE` change that file too, but unlike a new
+/// table they leave one that is not named after the table's oid. Aurora replicates its storage instead
+/// of using standbys.
 const ROSTER: &str = "
-    SELECT synchronous, name, address, version, step, eligible,
+    SELECT synchronous, is_restarted, is_restored, snapshot_age,
+        (extract(epoch FROM now()) * 1000)::bigint AS now_ms, name, address, version, step, eligible,
         greatest(0, extract(epoch FROM now() - registered_at) * 1000)::bigint AS idle_ms
-    FROM (SELECT current_setting('synchronous_standby_names') <> '' AS synchronous) server
-        LEFT JOIN interlock_nodes ON true
+    FROM (
+        SELECT current_setting('synchronous_standby_names') <> ''
+                OR to_regproc('aurora_version') IS NOT NULL AS synchronous,
+            split_part(server, ' ', 1) <> extract(epoch FROM pg_postmaster_start_time())::text
+                OR split_part(server, ' ', 2) <> pg_relation_filepath(tableoid) AS is_restarted,
+            split_part(server, ' ', 2) <> pg_relation_filepath(tableoid)
+                AND pg_relation_filenode(tableoid) = tableoid AS is_restored,
+            (SELECT coalesce(max(greatest(age(backend_xmin), 0)), 0)::bigint FROM pg_stat_activity
+                WHERE datname IS NULL OR datname = current_database()) AS snapshot_age
+        FROM interlock_head WHERE id = 1
+    ) server LEFT JOIN interlock_nodes ON registered_at >= now() - interval '30 days'
     ORDER BY name";
 
 /// A node as it last registered itself.
@@ -33,6 +49,9 @@ pub struct Node {
     pub address: String,
     /// Its program's version.
     pub version: String,
+    /// What it says about its configuration. They are stored as the build metadata of `version`, so a
+    /// label has no dot. A node of release 0.2.0 has none, and clears them when it registers.
+    pub labels: BTreeSet<String>,
     /// The last step that it has applied.
     pub step: u64,
     /// Whether it is willing to lead.
@@ -48,6 +67,33 @@ pub struct Roster {
     pub nodes: Vec<Node>,
     /// Whether the server's commits wait for a standby.
     pub synchronous_replication: bool,
+    /// What has happened to the database since the lease was last acquired.
+    pub continuity: Continuity,
+    /// How many transactions have begun since the oldest snapshot that is still open.
+    pub snapshot_age: u64,
+    /// The server's time, since the Unix epoch.
+    pub now: Duration,
+}
+
+impl Roster {
+    /// When a node last registered, by the server's clock and to within two milliseconds.
+    pub fn registered_at(&self, name: &str) -> Option<Duration> {
+        let node = self.nodes.iter().find(|node| node.name == name)?;
+        Some(self.now.saturating_sub(node.idle))
+    }
+}
+
+/// Whether a database may have lost commits.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub enum Continuity {
+    /// It is the same server process with the same tables, so it has lost none.
+    #[default]
+    Unbroken,
+    /// It is another process: after a restart, a failover, or a restore of the server's files. Or the
+    /// tables have been rewritten, as by `VACUUM FULL` or a restore of only their data.
+    Restarted,
+    /// The tables have been created anew, as from a dump.
+    Restored,
 }
 
 impl Database {
@@ -56,10 +102,23 @@ impl Database {
     /// # Errors
     /// [`Error::Unavailable`] or [`Error::NotInitialised`].
     pub async fn register(&self, node: &Node) -> Result<Roster, Error> {
+        let mut version = node.version.clone();
+        for (index, label) in node.labels.iter().enumerate() {
+            version.push(if index == 0 { '+' } else { '.' });
+            version.push_str(label);
+        }
         let parameters: Parameters<'_> =
-            &[&node.name, &node.address, &node.version, &bigint(node.step), &node.eligible];
+            &[&node.name, &node.address, &version, &bigint(node.step), &node.eligible];
         self.housekeeping.query(REGISTER, parameters).await?;
         self.roster().await
+    }
+
+    /// Removes a node from the list.
+    ///
+    /// # Errors
+    /// [`Error::Unavailable`] or [`Error::NotInitialised`].
+    pub async fn deregister(&self, name: &str) -> Result<(), Error> {
+        self.housekeeping.query(REMOVE, &[&name]).await.map(drop)
     }
 
     /// Lists the registered nodes.
@@ -70,6 +129,14 @@ impl Database {
         let mut roster = Roster::default();
         for row in self.housekeeping.query(ROSTER, &[]).await? {
             roster.synchronous_replication = column(&row, "synchronous")?;
+            roster.snapshot_age = unsigned(&row, "snapshot_age")?;
+            roster.now = Duration::from_millis(unsigned(&row, "now_ms")?);
+            roster.continuity = match (column(&row, "is_restored")?, column(&row, "is_restarted")?)
+            {
+                (Some(true), _) => Continuity::Restored,
+                (_, Some(true)) => Continuity::Restarted,
+                _ => Continuity::Unbroken,
+            };
             roster.nodes.extend(node(&row)?);
         }
         Ok(roster)
@@ -78,10 +145,13 @@ impl Database {
 
 fn node(row: &Row) -> Result<Option<Node>, Error> {
     let Some(name) = column(row, "name")? else { return Ok(None) };
+    let version: &str = column(row, "version")?;
+    let (version, labels) = version.split_once('+').unwrap_or((version, ""));
     Ok(Some(Node {
         name,
         address: column(row, "address")?,
-        version: column(row, "version")?,
+        version: version.to_owned(),
+        labels: labels.split_terminator('.').map(str::to_owned).collect(),
         step: unsigned(row, "step")?,
         eligible: column(row, "eligible")?,
         idle: Duration::from_millis(unsigned(row, "idle_ms")?),

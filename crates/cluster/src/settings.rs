@@ -5,28 +5,29 @@ use std::net::IpAddr;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use rustls::pki_types::pem::PemObject as _;
-use rustls::pki_types::{CertificateDer, ServerName};
-use rustls::{ClientConfig, RootCertStore};
+use rustls::ClientConfig;
+use rustls::pki_types::ServerName;
 use tokio_postgres::Config;
-use tokio_postgres::config::{ChannelBinding, Host, LoadBalanceHosts, SslMode, TargetSessionAttrs};
+use tokio_postgres::config::{Host, LoadBalanceHosts, SslMode, TargetSessionAttrs};
+use tokio_postgres_rustls::MakeRustlsConnect;
 use zeroize::Zeroizing;
 
 use crate::Error;
+use crate::certificate::{NameCheck, Verifier};
 use crate::error::describe;
-use crate::socket::Tls;
 
 const DEFAULT_PORT: u16 = 5432;
 
 /// How to reach the database.
-#[derive(Clone)]
+#[derive(Clone, PartialEq, Eq)]
 pub struct Settings {
     /// `postgresql://USER@HOST:PORT,HOST:PORT/DATABASE`.
     pub url: String,
     /// The password, unless the URL contains it.
     pub password: Option<Zeroizing<String>>,
-    /// The certificate authorities to trust. Turns TLS on. Without them, `sslmode=require` or
-    /// `verify-full` uses the system's. The server's certificate and name are always verified.
+    /// The certificates to trust: authorities, or the server's own. Turns TLS on. Without them,
+    /// `sslmode=require` or `verify-full` uses the system's. The server's certificate is always
+    /// verified, and so is its name, except with `sslmode=verify-ca`.
     pub ca_pem: Option<Vec<u8>>,
 }
 
@@ -34,7 +35,8 @@ pub struct Settings {
 pub(crate) struct Server {
     pub(crate) address: Address,
     pub(crate) config: Config,
-    pub(crate) tls: Tls,
+    /// `None` for a connection without TLS.
+    pub(crate) tls: Option<MakeRustlsConnect>,
 }
 
 pub(crate) enum Address {
@@ -52,7 +54,7 @@ impl Settings {
     }
 
     pub(crate) fn servers(&self) -> Result<Vec<Server>, Error> {
-        let mut config = parse(&self.url)?;
+        let (mut config, names) = parse(&self.url)?;
         if let Some(password) = &self.password {
             if config.get_password().is_some() {
                 return Err(invalid("there is both a password in the URL and a password file"));
@@ -66,7 +68,13 @@ impl Settings {
             (SslMode::Disable, Some(_)) => {
                 return Err(invalid("sslmode=disable contradicts ca_file"));
             }
-            (SslMode::Require, _) | (_, Some(_)) => Some(tls_config(self.ca_pem.as_deref())?),
+            // Anybody can get a certificate for some name from a public authority.
+            (_, None) if names == NameCheck::Skip => {
+                return Err(invalid("sslmode=verify-ca needs ca_file"));
+            }
+            (SslMode::Require, _) | (_, Some(_)) => {
+                Some(tls_config(Verifier::new(self.ca_pem.as_deref(), names)?))
+            }
             _ => None,
         };
         let ports = config.get_ports();
@@ -95,16 +103,16 @@ impl Server {
         host: &Host,
         port: u16,
         mut config: Config,
-        tls: Option<&Arc<ClientConfig>>,
+        tls: Option<&MakeRustlsConnect>,
     ) -> Result<Self, Error> {
         let (address, tls) = match (host, tls) {
             (Host::Unix(directory), _) => {
                 (Address::Unix(directory.join(format!(".s.PGSQL.{port}"))), None)
             }
             (Host::Tcp(name), Some(tls)) => {
-                let verified = ServerName::try_from(name.clone())
+                ServerName::try_from(name.as_str())
                     .map_err(|_| invalid(format!("{name:?} is not a valid host name")))?;
-                (Address::Tcp(name.clone(), port), Some((Arc::clone(tls), verified)))
+                (Address::Tcp(name.clone(), port), Some(tls.clone()))
             }
             (Host::Tcp(name), None) => {
                 let is_local =
@@ -120,7 +128,7 @@ impl Server {
             }
         };
         config.ssl_mode(if tls.is_some() { SslMode::Require } else { SslMode::Disable });
-        Ok(Self { address, config, tls: Tls(tls) })
+        Ok(Self { address, config, tls })
     }
 }
 
@@ -134,7 +142,7 @@ impl fmt::Display for Address {
     }
 }
 
-fn parse(url: &str) -> Result<Config, Error> {
+fn parse(url: &str) -> Result<(Config, NameCheck), Error> {
     if !url.starts_with("postgresql://") && !url.starts_with("postgres://") {
         return Err(invalid("the URL must begin with postgresql://"));
     }
@@ -143,8 +151,19 @@ fn parse(url: &str) -> Result<Config, Error> {
     if rest.contains('@') || credentials.contains("password=") {
         return Err(invalid("write an @ in the URL's user name or password as %40"));
     }
-    // The driver does not know verify-full, but its `require` verifies as our TLS settings say.
-    let url = credentials.to_owned() + &rest.replace("sslmode=verify-full", "sslmode=require");
+    let has = |parameter: &str| rest.split(['?', '&']).skip(1).any(|it| it.starts_with(parameter));
+    if has("sslrootcert=") {
+        return Err(invalid("sslrootcert is not supported: name that file in ca_file"));
+    }
+    if has("sslcert=") || has("sslkey=") {
+        return Err(invalid("client certificates are not supported: use password_file"));
+    }
+    let skips_names = has("sslmode=verify-ca") && !has("sslmode=verify-full");
+    // The driver knows neither mode, but its `require` verifies as our TLS settings say.
+    let required = rest
+        .replace("sslmode=verify-full", "sslmode=require")
+        .replace("sslmode=verify-ca", "sslmode=require");
+    let url = credentials.to_owned() + &required;
     let config: Config = url.parse().map_err(|error| {
         // The cause may quote a parameter, which could be a part of the password.
         invalid(if rest.contains("password") { "invalid URL".into() } else { describe(&error) })
@@ -157,42 +176,27 @@ fn parse(url: &str) -> Result<Config, Error> {
         ("hostaddr", !config.get_hostaddrs().is_empty()),
         ("connect_timeout", config.get_connect_timeout().is_some()),
         ("tcp_user_timeout", config.get_tcp_user_timeout().is_some()),
-        ("channel_binding=require", config.get_channel_binding() == ChannelBinding::Require),
         ("load_balance_hosts", config.get_load_balance_hosts() != LoadBalanceHosts::Disable),
         ("target_session_attrs=read-only", attributes == TargetSessionAttrs::ReadOnly),
     ];
     match unsupported.iter().find(|(_, is_set)| *is_set) {
         Some((name, _)) => Err(invalid(format!("{name} is not supported: remove it from the URL"))),
-        None => Ok(config),
+        None => Ok((config, if skips_names { NameCheck::Skip } else { NameCheck::Verify })),
     }
 }
 
-fn tls_config(ca_pem: Option<&[u8]>) -> Result<Arc<ClientConfig>, Error> {
-    let mut roots = RootCertStore::empty();
-    if let Some(pem) = ca_pem {
-        for certificate in CertificateDer::pem_slice_iter(pem) {
-            let certificate = certificate.map_err(|_| invalid("ca_file is not valid PEM"))?;
-            roots.add(certificate).map_err(|error| invalid(format!("ca_file: {error}")))?;
-        }
-    } else {
-        roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
-    }
-    if roots.is_empty() {
-        return Err(invalid(match ca_pem {
-            Some(_) => "ca_file contains no certificate",
-            None => "the system has no certificate authorities: set ca_file",
-        }));
-    }
+fn tls_config(verifier: Verifier) -> MakeRustlsConnect {
     let provider = Arc::new(rustls::crypto::ring::default_provider());
     let mut config = ClientConfig::builder_with_provider(provider)
         .with_safe_default_protocol_versions()
         .expect("ring supports the default TLS versions")
-        .with_root_certificates(roots)
+        .dangerous()
+        .with_custom_certificate_verifier(Arc::new(verifier))
         .with_no_client_auth();
     config.alpn_protocols = vec![b"postgresql".to_vec()];
-    Ok(Arc::new(config))
+    MakeRustlsConnect::new(config)
 }
 
-fn invalid(reason: impl Into<String>) -> Error {
+pub(crate) fn invalid(reason: impl Into<String>) -> Error {
     Error::Settings(reason.into())
 }

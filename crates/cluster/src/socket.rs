@@ -1,4 +1,4 @@
-//! The byte stream under a connection: TCP or a Unix socket, optionally with TLS.
+//! The byte stream under a connection and its TLS: TCP or a Unix socket.
 
 use std::io;
 use std::pin::Pin;
@@ -6,11 +6,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::task::{Context, Poll};
 
-use rustls::ClientConfig;
-use rustls::pki_types::ServerName;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
-use tokio_postgres::tls::{ChannelBinding, TlsConnect, TlsStream};
-use tokio_rustls::TlsConnector;
 
 pub(crate) trait Stream: AsyncRead + AsyncWrite + Send + Unpin {}
 
@@ -22,32 +18,9 @@ pub(crate) struct Socket {
     pub(crate) received_bytes: Arc<AtomicUsize>,
 }
 
-/// The TLS settings and the name to verify, or `None` for a connection without TLS.
-#[derive(Clone)]
-pub(crate) struct Tls(pub(crate) Option<(Arc<ClientConfig>, ServerName<'static>)>);
-
 impl Socket {
     pub(crate) fn new(stream: impl Stream + 'static) -> Self {
         Self { stream: Box::new(stream), received_bytes: Arc::default() }
-    }
-}
-
-impl TlsConnect<Socket> for Tls {
-    type Stream = Socket;
-    type Error = io::Error;
-    type Future = Pin<Box<dyn Future<Output = io::Result<Socket>> + Send>>;
-
-    fn connect(self, socket: Socket) -> Self::Future {
-        Box::pin(async move {
-            let (config, name) = self.0.ok_or_else(|| io::Error::other("TLS is not configured"))?;
-            Ok(Socket::new(TlsConnector::from(config).connect(name, socket).await?))
-        })
-    }
-}
-
-impl TlsStream for Socket {
-    fn channel_binding(&self) -> ChannelBinding {
-        ChannelBinding::none()
     }
 }
 

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::time::Duration;
 
 use axum::extract::{FromRequestParts, Request, State};
 use axum::http::request::Parts;
@@ -9,6 +10,7 @@ use axum::http::{Method, StatusCode};
 use axum::middleware::Next;
 use axum::response::{IntoResponse as _, Redirect, Response};
 use interlock_client::v1::{self, Role};
+use interlock_client::view::DegradedReason;
 use interlock_client::{Client, Error};
 use interlock_i18n::msg;
 use interlock_report::Source;
@@ -22,6 +24,10 @@ use crate::session::{Session, lock};
 
 /// Marks a request that the page's script makes by itself. It does not count as activity.
 const LIVE_HEADER: &str = "x-live";
+
+/// How long a page waits for a cluster that has no leader. Look-ups need none, and other calls would
+/// go from node to node until their timeout.
+const LEADERLESS_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The person behind a request, as the node described them a moment ago.
 #[derive(Clone)]
@@ -65,8 +71,14 @@ impl Staff {
         let source = Source::try_from(caller.source.unwrap_or_default())?;
         let language = locale::language(app, request.headers());
         let path = request.uri().path_and_query().filter(|_| request.method() == Method::GET);
+        let faults =
+            [DegradedReason::NoDatabase, DegradedReason::NoLeader, DegradedReason::Diverged];
+        let is_leaderless = faults.iter().any(|fault| source.readiness.reasons.contains(fault));
         Ok(Self {
-            client: session.client.clone(),
+            client: match path {
+                Some(_) if is_leaderless => session.client.with_timeout(LEADERLESS_TIMEOUT),
+                _ => session.client.clone(),
+            },
             session,
             locale: Locale { language, zone: source.zone().clone() },
             source,

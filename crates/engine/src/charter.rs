@@ -4,6 +4,7 @@
 //! the original text and never re-encoded.
 
 mod chain;
+mod effect;
 pub mod file;
 mod read;
 mod sign;

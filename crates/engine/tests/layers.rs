@@ -8,7 +8,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The parts, the lowest first: each may import those before it.
-const LAYERS: [&str; 30] = [
+const LAYERS: [&str; 31] = [
     "clock",
     "interface",
     "not_signing",
@@ -27,6 +27,7 @@ const LAYERS: [&str; 30] = [
     "forks",
     "gossip",
     "erasure",
+    "content",
     "recalls",
     "decide",
     "accept",

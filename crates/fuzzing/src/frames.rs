@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::fmt::Debug;
 
 use interlock_engine::charter::{CharterSignature, Charters, Role, SignedCharter};
-use interlock_engine::replica::{ClockSample, HeadClaim, MAX_ROUND_TRIP, PullRange};
+use interlock_engine::replica::{ClockSample, HeadClaim, MAX_ROUND_TRIP, RequestedRange};
 use interlock_trials::consortium::governance_key;
 use interlock_wire::peer::{self, Head, push_frame::Kind};
 use interlock_wire::{BadFrame, charter_claim, frame_times, frontier_heads, signed_header, time};
@@ -93,8 +93,11 @@ pub fn reply_frame(bytes: &[u8]) {
 pub fn pull_request(bytes: &[u8]) {
     let Some(asked) = message::<peer::PullRequest>(bytes, MAX_FRAME_BYTES) else { return };
     for range in &asked.ranges {
-        if let Some(range) = same_words::<_, PullRange>(range) {
+        if let Some(RequestedRange { range, missing }) = same_words(range) {
             assert!(1 <= range.first && range.first <= range.last);
+            for (sequence, _) in missing.iter().flat_map(|it| &it.statements) {
+                assert!((range.first..=range.last).contains(sequence));
+            }
         }
     }
 }

@@ -282,7 +282,11 @@ fn frames() -> Vec<Whole> {
         first: 1,
         last: 2,
         head: second.id().0.to_vec(),
+        ..peer::Range::default()
     };
+    let (last_id, missing) = (second.id().0.to_vec(), vec![0, 1, 256]);
+    let content = peer::Range { head: Vec::new(), last_id, missing, ..range.clone() };
+    let content = peer::PullRequest { consortium: Vec::new(), ranges: vec![content] };
     let micros = time().micros();
     let times = peer::FrameTimes {
         sent: micros,
@@ -324,7 +328,12 @@ fn frames() -> Vec<Whole> {
         ("reply_frame", "hello", reply(reply_frame::Kind::Hello(hello))),
         ("reply_frame", "refused", reply(reply_frame::Kind::Refused(refused))),
         ("pull_request", "range", asked.encode_to_vec()),
-        ("pull_response", "records", peer::PullResponse { records }.encode_to_vec()),
+        ("pull_request", "content", content.encode_to_vec()),
+        (
+            "pull_response",
+            "records",
+            peer::PullResponse { records, confirmed: Vec::new() }.encode_to_vec(),
+        ),
         ("fetched_charter", "amended", charter.encode_to_vec()),
         ("timestamp", "instant", instant.encode_to_vec()),
     ]

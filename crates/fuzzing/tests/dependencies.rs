@@ -8,7 +8,7 @@ use std::path::Path;
 type Version = (u64, u64, u64);
 
 /// The lowest versions that may be used.
-const FLOORS: [(&str, Version); 2] = [("h2", (0, 4, 16)), ("rustls-webpki", (0, 103, 13))];
+const FLOORS: [(&str, Version); 2] = [("h2", (0, 4, 19)), ("rustls-webpki", (0, 103, 13))];
 /// What must not be used: unkept formats, and a second TLS beside rustls with ring.
 const ABSENT: [&str; 5] = ["bincode", "openssl", "native-tls", "aws-lc-rs", "aws-lc-sys"];
 /// Where everything that is not ours comes from.

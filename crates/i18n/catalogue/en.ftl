@@ -487,6 +487,7 @@ degraded_reason =
         [NO_LEADER] its cluster has no leader
         [DIVERGED] it cannot follow its cluster's log
         [CONFIGURATION] its settings differ from the leader's
+        [DATA_LOSS] its store has lost commits, and may lack customers and manual actions
        *[other] a reason that this program does not know
     } ({ $reason })
 explain_clock_warning = this node's clock is wrong ({ $state }: { $problem }): a measure may be missing, or may have ended
@@ -1025,14 +1026,21 @@ doctor_catching_up =
     }
 doctor_catching_up_why = lender counts are too low until it has caught up
 doctor_catching_up_fix = wait: the node catches up automatically
+doctor_content_unavailable =
+    { $count ->
+        [one] no reachable member has the content of { $count } statement
+       *[other] no reachable member has the content of { $count } statements
+    }
+doctor_content_unavailable_why = lender counts may be too low, and a flag may be missing
+doctor_content_unavailable_fix = reconnect the members that are unavailable: the node keeps asking
 doctor_no_borrower_contact = no contact for borrowers is set
 doctor_no_borrower_contact_why = notices do not tell borrowers how to reach you
 doctor_no_borrower_contact_fix =
     { KNOWN($propose) ->
         [yes]
-            set borrower_contact in { $config } and restart the node, or set it for all members' notices:
+            set borrower_contact in { $config } and restart the node (in a cluster, every node), or set it for all members' notices:
             { $propose }
-       *[no] set borrower_contact in { $config } and restart the node
+       *[no] set borrower_contact in { $config } and restart the node (in a cluster, every node)
     }
 doctor_last_backup = the last backup was made at { $time }
 doctor_no_backup = no backup was made in the last two days
@@ -1050,6 +1058,10 @@ doctor_not_synchronous_why = its failover can lose commits, which stops the clus
 doctor_no_cluster = the database contains no cluster
 doctor_not_joined = this node has not joined the cluster
 doctor_other_cluster = this node belongs to a different cluster than the database
+doctor_other_cluster_why = the node cannot follow that cluster's log. That cluster may be an empty one: replace this node's store only if it has your data
+doctor_discarded = the backup of a replaced store is still kept
+doctor_discarded_why = erasures do not reach the statements that only that store had
+doctor_discarded_fix = once you have repeated what was lost, delete { $files }
 doctor_outside_cluster_why = the node cannot follow the cluster's log
 doctor_cluster_files = a file of [cluster] cannot be used
 doctor_diverged = the node cannot follow its cluster's log
@@ -1068,6 +1080,12 @@ doctor_no_standby = no node can take over from the leader
 doctor_no_standby_why = if the leader fails, writes stop
 doctor_settings_differ = this node's settings differ from the leader's
 doctor_settings_differ_why = it may answer differently, so its answers are degraded
+doctor_node_unfit = this node cannot do what another node can
+doctor_node_unfit_why = it does not take over, and it leaves the load balancer while its calls would fail
+doctor_awaited_nodes = no leader is elected until these nodes run: { $nodes }
+doctor_awaited_nodes_why = the database was restored or restarted, and may lack commits that they have
+doctor_old_snapshot = a snapshot in PostgreSQL has been open for { $transactions } transactions
+doctor_old_snapshot_why = it keeps old rows from being removed, which slows every write and look-up
 doctor_versions_differ = the nodes run different versions
 doctor_versions_differ_why = a takeover can change which features are available
 

@@ -464,6 +464,7 @@ degraded_reason =
         [NO_LEADER] 所在集群没有主节点
         [DIVERGED] 无法跟随集群日志
         [CONFIGURATION] 配置与主节点不一致
+        [DATA_LOSS] 存储丢失了已提交的数据，可能缺少客户和人工操作
        *[other] 未知原因
     }（{ $reason }）
 explain_clock_warning = 本节点时钟有误（{ $state }: { $problem }）：可能缺少某项措施，或某项措施已经结束
@@ -998,14 +999,17 @@ doctor_customers_outdated_why = 客户订阅将遗漏这些客户在新密钥下
 doctor_catching_up = 节点仍在获取 { $count } 条内容
 doctor_catching_up_why = 在此之前，统计到的放款机构数偏低
 doctor_catching_up_fix = 请等待，节点会自动完成
+doctor_content_unavailable = 有 { $count } 条内容在所有可连接的成员处均不存在
+doctor_content_unavailable_why = 统计到的放款机构数可能偏低，也可能缺少标记
+doctor_content_unavailable_fix = 请恢复与未连接成员的连接，节点会继续请求
 doctor_no_borrower_contact = 未设置面向借款人的联系方式
 doctor_no_borrower_contact_why = 借款人收到告知书后，不知道如何联系本机构
 doctor_no_borrower_contact_fix =
     { KNOWN($propose) ->
         [yes]
-            在 { $config } 中设置 borrower_contact 并重启节点；或写入章程，供各机构的告知书使用：
+            在 { $config } 中设置 borrower_contact 并重启节点（集群中的每个节点都需如此）；或写入章程，供各机构的告知书使用：
             { $propose }
-       *[no] 在 { $config } 中设置 borrower_contact 并重启节点
+       *[no] 在 { $config } 中设置 borrower_contact 并重启节点（集群中的每个节点都需如此）
     }
 doctor_last_backup = 上次备份时间：{ $time }
 doctor_no_backup = 最近两天没有备份
@@ -1023,6 +1027,10 @@ doctor_not_synchronous_why = 数据库切换时可能丢失已提交的数据，
 doctor_no_cluster = 数据库中还没有集群
 doctor_not_joined = 本节点尚未加入集群
 doctor_other_cluster = 本节点与数据库不属于同一个集群
+doctor_other_cluster_why = 节点无法跟随该集群的日志。该集群可能是空的：确认其中有您的数据后，才可替换本节点的存储
+doctor_discarded = 被替换的存储仍留有备份
+doctor_discarded_why = 删除操作无法触及仅存在于该存储中的内容
+doctor_discarded_fix = 补做丢失的操作后，请删除 { $files }
 doctor_outside_cluster_why = 节点无法跟随集群的日志
 doctor_cluster_files = [cluster] 所用的文件无法使用
 doctor_diverged = 节点无法跟随集群的日志
@@ -1041,6 +1049,12 @@ doctor_no_standby = 没有节点可以接替主节点
 doctor_no_standby_why = 主节点一旦故障，写入就会中断
 doctor_settings_differ = 本节点的配置与主节点不一致
 doctor_settings_differ_why = 查询结果可能与主节点不同，因此会标为降级
+doctor_node_unfit = 本节点缺少其他节点具备的能力
+doctor_node_unfit_why = 它不会接任主节点；在调用会失败期间，它会退出负载均衡
+doctor_awaited_nodes = 以下节点启动之前不会选出主节点：{ $nodes }
+doctor_awaited_nodes_why = 数据库已恢复或重启，可能缺少这些节点已有的提交
+doctor_old_snapshot = PostgreSQL 中有一个快照已持续 { $transactions } 个事务
+doctor_old_snapshot_why = 旧数据行因此无法清理，每次写入和查询都会变慢
 doctor_versions_differ = 各节点的程序版本不一致
 doctor_versions_differ_why = 主节点切换后，可用的功能可能改变
 

@@ -73,6 +73,10 @@ mistakes! {
     HeightsCompared,
     /// A decision that is revised gets no journal entry.
     RevisionNotTold,
+    /// A pull of missing content has more ranges than peers accept.
+    RangesWithoutLimit,
+    /// Missing content is always requested from the same peer.
+    OnlyOnePeerAsked,
 }
 
 /// Whether this mistake is active: never, without the feature `mutants`.

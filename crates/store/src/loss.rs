@@ -130,6 +130,7 @@ impl Store {
             records: known.records + lost(|commit| commit.records),
             voided_records: known.voided_records,
             restored: known.restored || new.restored,
+            degrades: true,
             ..new
         })
     }

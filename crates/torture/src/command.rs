@@ -8,6 +8,7 @@ use clap::Parser;
 
 use crate::clock::ClockLibrary;
 use crate::cluster::deployment::Reads;
+use crate::cluster::procedures::Procedure;
 use crate::cluster::{self, exceeded_limits};
 use crate::consortium::own_directory;
 use crate::disk::mount::Mount;
@@ -58,7 +59,7 @@ pub struct Options {
     #[arg(long, value_name = "PROGRAM")]
     upgrade_from: Option<PathBuf>,
     /// Runs one member as three nodes on PostgreSQL and behind HAProxy, through so many faults of the nodes, their
-    /// links and the database. Needs the packages postgresql and haproxy.
+    /// links and the database, and then through rotations and a restore. Needs the packages postgresql and haproxy.
     #[arg(long, value_name = "N", num_args = 0..=1, default_missing_value = "200", conflicts_with_all = SINGLE_NODE)]
     cluster: Option<u64>,
     /// With --cluster: an older program that the other members run. Default: that of --upgrade-from, else
@@ -157,6 +158,7 @@ async fn run_cluster(
         let round = cluster::Round {
             seed,
             faults: usize::try_from(faults * (number + 1) / rounds - faults * number / rounds)?,
+            procedures: &Procedure::ALL,
             reads: options.reads,
             program: program.to_owned(),
             peers: peers.clone(),

@@ -49,7 +49,7 @@ impl Consortium {
     pub fn found(workspace: &Workspace, members: usize, faults: &[Fault]) -> anyhow::Result<Self> {
         let entry = |number| Ok((format!("lender-{number}"), ports::reserve()?));
         let members = (1..=members).map(entry).collect::<std::io::Result<Vec<_>>>()?;
-        let lines = members.iter().map(|(name, address)| format!("{name}={address}"));
+        let lines = members.iter().map(|(name, address)| format!("{name}={address},governance"));
         found(&workspace.program, &workspace.dir, workspace.policy, &["--name", "torture"], lines)?;
         let wrong_clocks = faults.iter().any(|fault| fault.needs_own_clock());
         let clocks = wrong_clocks.then(|| ClockLibrary::compile(&workspace.dir)).transpose()?;

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use std::sync::Arc;
 
 use interlock_engine::charter::{Charter, CharterSignature, Role, SignedCharter};
-use interlock_engine::replica::{ReplicaConfig, SigningPrecondition};
+use interlock_engine::replica::{BatchLimits, ReplicaConfig, SigningPrecondition};
 use interlock_record::{ConsortiumId, FeedId, FeedNumber, MemberId, Pepper, SigningKey, Time, hex};
 
 /// A policy under which little is needed to see every measure: two of three hard flags lock.
@@ -68,6 +68,8 @@ impl Default for Shape<'_> {
 pub struct Consortium {
     /// The charter.
     pub charter: Arc<Charter>,
+    /// The limits of all its nodes.
+    pub limits: BatchLimits,
     keys: BTreeMap<FeedId, SigningKey>,
 }
 
@@ -107,7 +109,7 @@ impl Consortium {
         }
         text.push_str(shape.policy);
         let charter = Charter::parse("made-up", &text).expect("a shape that a charter allows");
-        Self { charter: Arc::new(charter), keys }
+        Self { charter: Arc::new(charter), limits: BatchLimits::DEFAULT, keys }
     }
 
     /// The key of a feed: of one that the first charter names, or of one that a later version gives

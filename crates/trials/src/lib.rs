@@ -6,7 +6,9 @@
 pub mod dice;
 pub mod ordered;
 
+pub mod backup;
 pub mod consortium;
+pub mod limits;
 pub mod random_statements;
 
 pub mod checks;

@@ -340,7 +340,16 @@ impl Network {
             }
             Effect::Pull { from, ranges } => {
                 self.hosts[seat].pulls += 1;
-                self.pull(seat, self.seat(from), ranges);
+                self.pull(
+                    seat,
+                    self.seat(from),
+                    None,
+                    ranges.into_iter().map(Into::into).collect(),
+                );
+            }
+            Effect::PullContent { from, ticket, ranges } => {
+                self.hosts[seat].pulls += 1;
+                self.pull(seat, self.seat(from), Some(ticket), ranges);
             }
             Effect::Refuse { .. } => self.hosts[seat].refusals += 1,
             Effect::FetchCharters { from, version } => {

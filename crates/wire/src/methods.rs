@@ -38,6 +38,9 @@ pub enum Placement {
     Local,
     /// At the called node, once it has every acknowledged write. Otherwise the answer is marked as degraded.
     Current,
+    /// The same for a response without a `freshness`. A node that follows the log refuses the call unless it has
+    /// every acknowledged write. A node without the log answers with a warning header.
+    CurrentOrWarned,
     /// At the called node, which refuses the call unless it has every acknowledged write.
     OnlyCurrent,
     /// At the leader, or else like [`Self::Current`] and without writing.
@@ -89,7 +92,7 @@ impl Method {
         use Audit::{Audited, Unaudited};
         use Callers::{AnyToken, Owner, Roles};
         use Effect::{Control, Read, Write};
-        use Placement::{Current, Leader, LeaderOrLocal, Local, OnlyCurrent};
+        use Placement::{Current, CurrentOrWarned, Leader, LeaderOrLocal, Local, OnlyCurrent};
         use Retry::{Hedged, Keyed, Never, Safe};
         use Role::{Apply, Disclose, Dispute, Flag, Govern, Lookup, Operate, Review, Watch};
 
@@ -142,7 +145,7 @@ impl Method {
             Self::StepDown           => (Control, Local,         Never,  Unaudited, Roles(&[Operate])),
 
             Self::ApplyCharter       => (Write,   Leader,        Safe,   Unaudited, Roles(&[Govern])),
-            Self::ListCharters       => (Read,    Current,       Safe,   Unaudited, Roles(&[Govern, Operate, Review])),
+            Self::ListCharters       => (Read,    CurrentOrWarned, Safe,   Unaudited, Roles(&[Govern, Operate, Review])),
             Self::Release            => (Write,   Leader,        Keyed,  Audited,   Roles(&[Govern])),
             Self::ListHeld           => (Read,    Leader,        Safe,   Unaudited, Roles(&[Govern, Operate])),
             Self::Erase              => (Write,   Leader,        Keyed,  Audited,   Roles(&[Govern])),
@@ -170,8 +173,9 @@ impl Method {
             Self::PreviewAction      => (Read,    Leader,        Safe,   Unaudited, Roles(&[Review, Dispute, Flag])),
             Self::GetCaller          => (Read,    Current,       Safe,   Unaudited, AnyToken),
             Self::GetOverview        => (Read,    Leader,        Safe,   Unaudited, Roles(&[Review, Dispute])),
-            Self::FindBorrower       => (Read,    Leader,        Safe,   Unaudited, Roles(&[Lookup, Review])),
-            Self::GetCase            => (Read,    Leader,        Safe,   Unaudited, Roles(&[Lookup, Review])),
+            // Staff can look people up while there is no leader.
+            Self::FindBorrower       => (Read,    CurrentOrWarned, Safe,   Unaudited, Roles(&[Lookup, Review])),
+            Self::GetCase            => (Read,    CurrentOrWarned, Safe,   Unaudited, Roles(&[Lookup, Review])),
             Self::MarkRemedied       => (Write,   Leader,        Never,  Audited,   Roles(&[Review])),
             Self::ListMembers        => (Read,    Leader,        Safe,   Unaudited, Roles(&[Operate, Govern])),
 

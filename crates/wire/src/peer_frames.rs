@@ -3,7 +3,9 @@
 use std::collections::BTreeMap;
 
 use interlock_engine::charter::{CharterSignature, Role, SignedCharter};
-use interlock_engine::replica::{CharterClaim, FrameTimes, HeadClaim, LastFrame, PullRange};
+use interlock_engine::replica::{
+    CharterClaim, FrameTimes, HeadClaim, LastFrame, MissingContent, PullRange, RequestedRange,
+};
 use interlock_record::{
     Digest, FeedId, FeedNumber, PublicKey, RecordId, Signature, SignedHeader, Time,
 };
@@ -77,31 +79,54 @@ pub fn signed_header(head: &peer::Head) -> Result<Option<SignedHeader>, BadFrame
     Ok(Some(SignedHeader { header: head.header.clone(), signature }))
 }
 
-impl From<&PullRange> for peer::Range {
-    fn from(range: &PullRange) -> Self {
+/// What [`peer::Range::missing`] multiplies a record's offset by.
+const STATEMENTS_PER_RECORD: u64 = interlock_record::limits::MAX_STATEMENTS as u64;
+
+impl From<&RequestedRange> for peer::Range {
+    fn from(RequestedRange { range, missing }: &RequestedRange) -> Self {
+        let statements = missing.iter().flat_map(|it| &it.statements);
+        let place = |&(sequence, index): &(u64, u32)| {
+            (sequence - range.first) * STATEMENTS_PER_RECORD + u64::from(index)
+        };
         Self {
             member: range.feed.member.to_string(),
             feed: range.feed.number.0,
             first: range.first,
             last: range.last,
             head: range.head.map(|head| head.0.to_vec()).unwrap_or_default(),
+            last_id: missing.as_ref().map(|it| it.last_id.0.to_vec()).unwrap_or_default(),
+            missing: statements.map(place).collect(),
         }
     }
 }
 
-impl TryFrom<&peer::Range> for PullRange {
+impl TryFrom<&peer::Range> for RequestedRange {
     type Error = BadFrame;
 
     fn try_from(range: &peer::Range) -> Result<Self, BadFrame> {
-        if range.first == 0 || range.first > range.last {
+        let &peer::Range { first, last, ref missing, .. } = range;
+        if first == 0 || first > last {
             return Err(BadFrame("a range with 1 <= first <= last"));
         }
-        let head = match range.head.as_slice() {
-            [] => None,
-            head => Some(RecordId::from_slice(head).ok_or(BadFrame("a record id of 32 bytes"))?),
+        let id = |bytes: &[u8]| match bytes {
+            [] => Ok(None),
+            id => RecordId::from_slice(id).map(Some).ok_or(BadFrame("a record id of 32 bytes")),
         };
+        let (head, last_id) = (id(&range.head)?, id(&range.last_id)?);
+        let is_inside =
+            |place: &u64| last_id.is_some() && place / STATEMENTS_PER_RECORD <= last - first;
+        if !missing.is_sorted_by(|one, next| one < next) || !missing.last().is_none_or(is_inside) {
+            return Err(BadFrame(
+                "missing statements in ascending order, within a range with last_id",
+            ));
+        }
+        let statements = missing.iter().map(|place| {
+            (first + place / STATEMENTS_PER_RECORD, (place % STATEMENTS_PER_RECORD) as u32)
+        });
+        let missing =
+            last_id.map(|last_id| MissingContent { last_id, statements: statements.collect() });
         let feed = feed(&range.member, range.feed)?;
-        Ok(Self { feed, first: range.first, last: range.last, head })
+        Ok(Self { range: PullRange { feed, first, last, head }, missing })
     }
 }
 

@@ -30,6 +30,12 @@ fn every_row_matches_the_proto_files() {
                 spec.retry != Retry::Hedged || has_field(rpc.output_type(), "freshness"),
                 "{path}"
             );
+            let marks = ["freshness", "readiness", "source"];
+            assert!(
+                !matches!(spec.placement, Placement::Current | Placement::LeaderOrLocal)
+                    || marks.iter().any(|mark| has_field(rpc.output_type(), mark)),
+                "{path} may answer stale, and cannot say so"
+            );
             let is_buffered =
                 matches!(spec.placement, Placement::Leader | Placement::LeaderOrLocal);
             assert!(!(is_buffered && rpc.client_streaming()), "{path} cannot be forwarded");

@@ -114,7 +114,9 @@ async fn only_restrictions_of_customers_that_rested_on_a_mistake_are_wrongful() 
     for flag in [&capped, &disputed, &exempted, &mistake, &recalled, &repaid, &stranger] {
         acme.run(&format!("erase {flag} --ground LAW"));
     }
+    assert_eq!(acme.record().await, [10, 1, 2, 0]);
     acme.restart("01-04").await;
+    assert_eq!(acme.record().await, [10, 1, 2, 0]);
     assert_eq!(acme.overview().await, late);
     assert_eq!(acme.remedy(late.wrongful[0].id).await, None);
     let all = wrongful(&acme.overview().await);
@@ -171,6 +173,22 @@ async fn a_wrongful_measure_survives_many_later_changes_and_an_erasure() {
     acme.run(&format!("erase {flag} --ground ERROR"));
     acme.restart("01-08").await;
     assert_eq!(wrongful(&acme.overview().await), locks(&[("C-1", Mistake)]));
+}
+
+#[tokio::test]
+async fn every_measure_of_one_recall_stays_listed_after_an_erasure() {
+    let mut acme = Lender::start("auto", "").await;
+    acme.register("reference,device\nC-1,device-1\nC-2,device-2\nC-3,device-3\n");
+    let flags = [1, 2, 3, 4].map(|it| acme.flag(&format!("--device device-{it}"), "OVERDUE"));
+    acme.on("01-02").await;
+    acme.run("flag recall --reason OVERDUE --cause ERROR");
+    acme.on("01-03").await;
+    for flag in &flags {
+        acme.run(&format!("erase {flag} --ground ERROR"));
+    }
+    acme.restart("01-03").await;
+    let all = locks(&[("C-1", Mistake), ("C-2", Mistake), ("C-3", Mistake)]);
+    assert_eq!(wrongful(&acme.overview().await), all);
 }
 
 #[tokio::test]

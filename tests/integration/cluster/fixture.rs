@@ -10,6 +10,7 @@ use toml_edit::DocumentMut;
 use crate::consortium::Consortium;
 use crate::eventually;
 use crate::governed::{CommandOutput, say, word};
+use crate::json::at_socket;
 use crate::node::Node;
 use crate::process::{Process, reserve_address};
 
@@ -53,6 +54,43 @@ impl Node {
     /// Runs a command against its socket.
     pub(crate) fn online(&self, words: &[&str]) -> CommandOutput {
         say(&[words, &["--node", &self.api()]].concat())
+    }
+
+    /// Runs a command against its socket. Its words are separated by spaces.
+    pub(crate) fn ask(&self, line: &str) -> CommandOutput {
+        self.online(&line.split(' ').collect::<Vec<_>>())
+    }
+
+    /// Waits until its cluster status fulfils a condition, and returns it.
+    pub(crate) async fn reports(
+        &self,
+        what: &str,
+        holds: impl Fn(&v1::ClusterStatus) -> bool,
+    ) -> v1::ClusterStatus {
+        self.answers().await;
+        eventually(&format!("{} reports {what}", self.name), async || {
+            let status = self.cluster_status().await;
+            if holds(&status) { Ok(status) } else { Err(format!("{status:?}")) }
+        })
+        .await
+    }
+
+    /// Waits until `/readyz` has this status code.
+    pub(crate) async fn probes_as(&self, code: u16) {
+        eventually(&format!("/readyz of {} is {code}", self.name), async || {
+            let answer = at_socket(self, "/readyz", &[]);
+            (answer.status == code).then_some(()).ok_or(answer.body)
+        })
+        .await;
+    }
+
+    /// Makes the backup of its store fail, if that has this id and is at one of these steps.
+    pub(crate) fn block_backup(&self, cursor: &str, steps: std::ops::RangeInclusive<u64>) {
+        let (store, _) = cursor.split_once('.').expect("a cursor starts with the store's id");
+        for step in steps {
+            let path = self.path(&format!("discarded-{store}-{step}.backup"));
+            std::fs::create_dir(path).expect("directory is writable");
+        }
     }
 
     pub(crate) async fn cluster_status(&self) -> v1::ClusterStatus {
@@ -152,7 +190,7 @@ impl Cluster {
         self.settled(&[0, 1, 2]).await;
     }
 
-    async fn start_haproxy(&self) -> Process {
+    pub(crate) async fn start_haproxy(&self) -> Process {
         let parse = |address: &str| address.parse().expect("a reserved address is valid");
         let backend = |(node, it): (&Node, &Addresses)| Backend {
             api: parse(&it.api),
@@ -169,6 +207,18 @@ impl Cluster {
 
     /// Waits until these nodes are ready and eligible, and one of them leads and signs. Returns its index.
     pub(crate) async fn settled(&self, running: &[usize]) -> usize {
+        self.settled_except(running, &[]).await
+    }
+
+    /// As [`Self::settled`], but each node must be degraded for exactly these reasons.
+    pub(crate) async fn settled_except(
+        &self,
+        running: &[usize],
+        reasons: &[v1::DegradedReason],
+    ) -> usize {
+        let is_expected = |verdict: &v1::Readiness| {
+            verdict.ready == reasons.is_empty() && verdict.reasons().eq(reasons.iter().copied())
+        };
         let nodes = || running.iter().map(|index| (*index, &self.nodes[*index]));
         for (_, node) in nodes() {
             node.answers().await;
@@ -183,7 +233,7 @@ impl Cluster {
                         || cluster.nodes.iter().any(|it| it.name == name && it.eligible)
                 };
                 let is_settled = status.not_signing.is_empty()
-                    && status.readiness.as_ref().is_some_and(|verdict| verdict.ready)
+                    && status.readiness.as_ref().is_some_and(is_expected)
                     && nodes().all(|(_, node)| is_eligible(&node.name));
                 if !is_settled {
                     return Err(format!(

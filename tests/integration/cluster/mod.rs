@@ -2,13 +2,19 @@
 
 pub(crate) mod fixture;
 mod older_releases;
+mod safeguards;
 
 mod ci {
     mod balancing;
+    mod console;
+    mod database_faults;
     mod lookup_logs;
     pub(super) mod membership;
-    mod outages;
+    pub(super) mod outages;
     mod reads;
+    mod restores;
+    mod rotations;
     mod serving;
+    mod starting;
     mod storage;
 }

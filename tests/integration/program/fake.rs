@@ -1,5 +1,6 @@
 //! A consortium of nodes that share one memory and decide by one rule: two issuers make a LOCK.
 
+mod backup;
 mod governance;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -50,6 +51,8 @@ pub(crate) struct Memory {
     pub(crate) busy: u64,
     /// So often somebody began to follow a node.
     pub(crate) watches: u64,
+    /// The number of backups whose caller waited for the end of the stream.
+    pub(crate) backups: u64,
 }
 
 /// The memory, shared by nodes.
@@ -216,6 +219,7 @@ async fn answer(
         Some(Method::GetStatus) => call!(unary, get_status),
         Some(Method::ListPeers) => call!(unary, list_peers),
         Some(Method::WatchJournal) => call!(server_streaming, watch_journal),
+        Some(Method::MakeBackup) => call!(server_streaming, make_backup),
         Some(Method::Release) => call!(unary, release),
         Some(Method::ListHeld) => call!(unary, list_held),
         _ => Status::unimplemented("").into_http(),

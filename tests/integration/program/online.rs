@@ -41,6 +41,15 @@ fn a_node_that_is_not_there_is_told_in_one_line() {
     run(&["peers", "--node", "127.0.0.1:1"]).failed(2, "expected http://HOST:PORT");
 }
 
+/// A node records the time of the last backup only if its call succeeded.
+#[tokio::test]
+async fn a_backup_does_not_cancel_its_call_after_the_last_message() {
+    let (shared, dir) = (Shared::default(), tempfile::tempdir().expect("a directory"));
+    let acme = FakeNode::start(&shared, "acme").await;
+    ask(&acme, &["backup", "--out", &dir.path().join("copy").display().to_string()]).await.ended(0);
+    assert_eq!(shared.memory().backups, 1);
+}
+
 #[tokio::test]
 async fn a_lock_of_two_flags_is_seen_by_a_script() {
     let shared = Shared::default();

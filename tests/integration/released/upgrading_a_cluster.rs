@@ -18,6 +18,7 @@ mod ci {
         let round = Round {
             seed: 1,
             faults: 0,
+            procedures: &[],
             reads: Reads::Linearizable,
             program: PathBuf::from(program().get_program()),
             peers: None,

@@ -208,6 +208,7 @@ class DegradedReason(Term):
     NO_LEADER = 11
     DIVERGED = 12
     CONFIGURATION = 13
+    DATA_LOSS = 14
 
 
 class Standing(Term):

@@ -25,8 +25,9 @@ impl Nodes {
                 let _ = stopped.wait_for(|is_stopped| *is_stopped).await;
             };
             let node = interlock_node::run(materials, FirstSignature::Careful, Tcp, stop, |_| {});
-            running
-                .spawn(async move { node.await.with_context(|| format!("the node of {member}")) });
+            running.spawn(async move {
+                Box::pin(node).await.with_context(|| format!("the node of {member}"))
+            });
         }
         Self { running, stop }
     }

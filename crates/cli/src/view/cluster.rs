@@ -5,6 +5,7 @@ use std::fmt;
 use interlock_client::view::{ClusterNodeView, ClusterView};
 
 use super::{Render, short};
+use crate::manual;
 use crate::table::Table;
 
 /// Microseconds as seconds, to a tenth.
@@ -24,7 +25,22 @@ pub(super) fn write_summary(cluster: &ClusterView, f: &mut fmt::Formatter<'_>) -
     if let Some(why) = &cluster.diverged {
         writeln!(f, "DIVERGED     {why}")?;
     }
-    if cluster.settings_differ {
+    if !cluster.awaited_nodes.is_empty() {
+        let nodes = cluster.awaited_nodes.join(", ");
+        writeln!(
+            f,
+            "WAITING      for {nodes}: the database was restored or restarted, and may lack their commits"
+        )?;
+        writeln!(
+            f,
+            "             start them; if one cannot start, see {}",
+            manual::CLUSTER_LOST_COMMITS
+        )?;
+    }
+    for problem in &cluster.problems {
+        writeln!(f, "PROBLEM      {problem}")?;
+    }
+    if cluster.settings_differ && cluster.problems.is_empty() {
         writeln!(f, "SETTINGS     differ from the leader's (interlock doctor)")?;
     }
     let database = match (&cluster.database_error, cluster.synchronous_replication) {

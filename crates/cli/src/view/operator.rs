@@ -37,6 +37,21 @@ fn write_signing(f: &mut fmt::Formatter<'_>, status: &StatusView) -> fmt::Result
     Ok(())
 }
 
+fn fmt_missing(status: &StatusView, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    if status.missing_statements > 0 {
+        let source = match status.unavailable_statements {
+            0 => "it fetches from other members",
+            _ => "no reachable member has",
+        };
+        writeln!(
+            f,
+            "missing      {}, which {source}: its counts of lenders may be too low",
+            tallied(status.missing_statements, "statement")
+        )?;
+    }
+    Ok(())
+}
+
 impl Render for StatusView {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         fmt_alarms(self, f)?;
@@ -89,13 +104,7 @@ impl Render for StatusView {
             self.held_records,
             tallied(self.equivocations, "equivocation")
         )?;
-        if self.missing_statements > 0 {
-            writeln!(
-                f,
-                "missing      {}, which it fetches from other members: its counts of lenders may be too low",
-                tallied(self.missing_statements, "statement")
-            )?;
-        }
+        fmt_missing(self, f)?;
         if let Some(quota) = &self.quota {
             writeln!(f, "quota        {}", quota.shown())?;
         }

@@ -19,6 +19,9 @@ impl Render for LossView {
             let (since, until) = (LocalTime(since), LocalTime(until));
             return write!(f, "commits from {since} to {until}, by restoring a backup");
         }
+        if self.committed_at.is_none() && self.entries == 0 && self.records == 0 {
+            return write!(f, "an unknown number of commits");
+        }
         let until = match self.committed_at.map(LocalTime) {
             Some(at) => format!("commits up to {at}"),
             None => "commits".to_owned(),

@@ -36,10 +36,16 @@ pub struct ClusterView {
     pub synchronous_replication: Option<bool>,
     /// Why the node cannot follow the log, and what to do.
     pub diverged: Option<String>,
-    /// Whether the node's settings differ from the leader's.
+    /// Whether the node's settings or feed key differ from the leader's, or it lacks a pepper that another node has.
     pub settings_differ: bool,
     /// All nodes, as last read from the database.
     pub nodes: Vec<ClusterNodeView>,
+    /// What the node lacks or cannot do, compared with the other nodes.
+    pub problems: Vec<String>,
+    /// The nodes that must start before a leader is elected, because the database may have lost commits.
+    pub awaited_nodes: Vec<String>,
+    /// The age of the oldest open snapshot in the database, in transactions.
+    pub snapshot_age: u64,
 }
 
 /// A node as it last registered in the database.
@@ -57,6 +63,8 @@ pub struct ClusterNodeView {
     pub eligible: bool,
     /// How long ago it registered.
     pub last_seen_micros: u64,
+    /// The number of the feed whose key it uses, if known.
+    pub feed: Option<u32>,
 }
 
 impl ClusterView {
@@ -95,6 +103,9 @@ impl From<v1::ClusterStatus> for ClusterView {
             diverged: some(status.diverged),
             settings_differ: status.settings_differ,
             nodes: status.nodes.into_iter().map(Into::into).collect(),
+            problems: status.problems,
+            awaited_nodes: status.awaited_nodes,
+            snapshot_age: status.snapshot_age,
         }
     }
 }
@@ -108,6 +119,7 @@ impl From<v1::ClusterNode> for ClusterNodeView {
             applied_step: node.applied_step,
             eligible: node.eligible,
             last_seen_micros: micros(node.last_seen),
+            feed: node.feed,
         }
     }
 }

@@ -220,6 +220,7 @@ api_enum! {
         NoLeader = "NO_LEADER",
         Diverged = "DIVERGED",
         Configuration = "CONFIGURATION",
+        DataLoss = "DATA_LOSS",
     }
 }
 

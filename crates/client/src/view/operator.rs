@@ -96,6 +96,8 @@ pub struct StatusView {
     pub unreadable_charter: Option<UnreadableCharterView>,
     /// Statements whose content the node lacks and fetches from other members.
     pub missing_statements: u64,
+    /// How many of those no reachable member has.
+    pub unavailable_statements: u64,
     /// The node's cluster, if it is in one. Signing, quota, brake and heads are then the leader's.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cluster: Option<ClusterView>,
@@ -227,6 +229,7 @@ impl From<v1::GetStatusResponse> for StatusView {
             newest_rules: status.newest_rules.max(1),
             unreadable_charter: status.unreadable_charter.map(Into::into),
             missing_statements: status.missing_statements,
+            unavailable_statements: status.unavailable_statements,
             cluster: status.cluster.map(Into::into),
         }
     }

@@ -36,7 +36,8 @@ fn refusals_name_the_cause_and_never_the_password() {
         ("postgresql://u:a@hunter2@localhost/db", "%40"),
         ("postgresql://localhost:5432/db?password=a@hunter2", "%40"),
         ("postgresql://u@localhost/db?password=a&hunter2=b", "invalid URL"),
-        ("postgresql://u:hunter2@localhost/db?sslmode=verify-ca", "sslmode"),
+        ("postgresql://u:hunter2@localhost/db?sslmode=verify-ca", "needs ca_file"),
+        ("postgresql://u:hunter2@localhost/db?sslrootcert=ca.pem", "name that file in ca_file"),
         ("postgresql://u:hunter2@localhost/db?connect_timeout=5", "connect_timeout"),
         ("postgresql://u:hunter2@db.invalid/db", "would not be encrypted"),
     ] {

@@ -25,6 +25,7 @@ struct Today<'a> {
     staff: &'a Staff,
     search: Option<SearchForm<'a>>,
     overview: Option<v1::GetOverviewResponse>,
+    is_work_unavailable: bool,
     may_review: bool,
     approvals: Option<u64>,
     lists: Vec<List>,
@@ -62,13 +63,18 @@ pub(super) async fn show(staff: Staff) -> Page {
         }
         Ok(Some(staff.client.call(&v1::GetOverviewRequest {}).await?))
     };
-    let (overview, approvals, requests, reviews, disputes) = tokio::try_join!(
+    let work = tokio::try_join!(
         overview,
         queues::pending_approvals(&staff),
         list(Queue::Approvals, may_review),
         list(Queue::Reviews, may_review),
         list(Queue::Disputes, has_queues),
-    )?;
+    );
+    // The search box needs no leader, and this is the page that staff see first.
+    let is_work_unavailable = !staff.source.readiness.ready
+        && matches!(&work, Err(Problem::Node(error)) if error.is_unavailable());
+    let (overview, approvals, requests, reviews, disputes) =
+        if is_work_unavailable { Default::default() } else { work? };
     let lists = [requests.filter(|list| !list.rows.is_empty()), disputes, reviews];
     let mut wrongful: Vec<_> =
         overview.iter().flat_map(|it| wrongful(&staff, &it.wrongful)).collect();
@@ -79,6 +85,7 @@ pub(super) async fn show(staff: Staff) -> Page {
         wrongful,
         days: overview.iter().flat_map(|it| days(&staff, &it.days)).collect(),
         overview,
+        is_work_unavailable,
         may_review,
         approvals,
         lists: lists.into_iter().flatten().collect(),

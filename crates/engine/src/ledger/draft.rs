@@ -34,11 +34,27 @@ impl<'a> Draft<'a> {
 
     /// Writes a row.
     pub fn put<R: StoredRow>(&mut self, key: Vec<u8>, row: &R) {
-        let bytes = match self.encoding {
+        self.changes.set(R::COLUMN, &key, Some(self.encode(row)));
+    }
+
+    /// Writes a row, unless the ledger has the same bytes already.
+    pub(crate) fn put_if_changed<R: StoredRow>(
+        &mut self,
+        key: Vec<u8>,
+        row: &R,
+    ) -> Result<(), LedgerError> {
+        let bytes = self.encode(row);
+        if self.get(R::COLUMN, &key)?.as_ref() != Some(&bytes) {
+            self.put_bytes(R::COLUMN, key, bytes);
+        }
+        Ok(())
+    }
+
+    fn encode<R: StoredRow>(&self, row: &R) -> Vec<u8> {
+        match self.encoding {
             Encoding::Plain => row.encode(),
             Encoding::Compact => row.encode_compact(),
-        };
-        self.changes.set(R::COLUMN, &key, Some(bytes));
+        }
     }
 
     /// Writes a row that has only a key.

@@ -236,6 +236,10 @@ pub(crate) fn place_of_retained(key: &[u8]) -> Option<(u64, u32)> {
 /// statement's id follows.
 pub const PENDING_ERASURES: &[u8] = b"erasure/";
 
+/// The key prefix, in the column `meta`, of the time at which a cluster's customers last changed in one
+/// leader's term. The time of that term's first change follows. Both are µs, in 8 bytes, big-endian.
+pub const CUSTOMER_CHANGES: &[u8] = b"customer-changes/";
+
 /// A loan, by a digest of its number.
 pub fn loan_key(loan: &str) -> Vec<u8> {
     let digest = Sha256::new().chain_update(b"interlock/loan/v1\0").chain_update(loan).finalize();

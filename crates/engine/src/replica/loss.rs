@@ -36,7 +36,11 @@ impl Loss {
 
     /// Peers have returned this node's first records, so an earlier store was lost without a trace.
     pub(crate) fn note_reinstallation(&mut self, work: &mut Work<'_>) {
-        self.0.get_or_insert(LossRow { found_at: work.now.micros(), ..LossRow::default() });
+        let found_at = work.now.micros();
+        let loss = self.0.get_or_insert(LossRow { found_at, ..LossRow::default() });
+        if !loss.degrades {
+            (loss.degrades, loss.is_store_intact, loss.journaled) = (true, false, false);
+        }
         self.journal(work);
     }
 

@@ -9,6 +9,7 @@ mod accept;
 mod acts;
 mod backoff;
 mod clock;
+mod content;
 mod customers;
 mod daily_limit;
 mod decide;
@@ -36,15 +37,14 @@ mod voided;
 mod work;
 mod wrongful;
 
-pub use accept::{
-    CharterReader, MAX_BRANCH_RECORDS, MAX_DEFERRED_A_FEED, latest_held, signed_charters,
-};
+pub use accept::{CharterReader, MAX_BRANCH_RECORDS, latest_held, signed_charters};
 pub use clock::{
     CLOCK_MARGIN, ClockEvidence, ClockProblem, ClockSample, ClockState, ClockStatus, FrameTimes,
     JUMP_DOUBTED, LastFrame, LastFrames, MAX_ROUND_TRIP, MAX_SET_BACK, MIN_GROUPS_AGAINST,
     SET_BACK_DOUBTED, UNCERTAIN_PATIENCE,
 };
-pub use decide::{MAX_REVISITS_A_STEP, MAX_TIMERS_A_STEP, own_may_differ, scope_row};
+pub use content::{ContentProgress, PeerProgress};
+pub use decide::{own_may_differ, scope_row};
 pub use ending::{ending, ending_of};
 pub use erasure::{
     ExpiredStatements, ROUNDS_TO_A_DAYS_LIMIT, RetentionRound, activity_kept, destruction_begun,
@@ -56,8 +56,8 @@ pub use forks::{
 pub(crate) use forks::{ForkPoint, ForkPoints};
 pub use gossip::{
     ASKED_LAST, EXCHANGE_CHARTERS_EVERY, FeedGap, HIDDEN_FEED_PEERS, LATE_AFTER, LATE_BURST_FLAGS,
-    LATE_BURST_WINDOW, OWN_FEED_TIMEOUT, PULL_GRACE, PeerView, UNDELIVERED_IN_A_ROW,
-    WITHHOLDING_AFTER, Withholding, WithholdingSign,
+    LATE_BURST_WINDOW, OWN_FEED_TIMEOUT, PULL_GRACE, PeerView, PullReader, PullTooLarge,
+    UNDELIVERED_IN_A_ROW, WITHHOLDING_AFTER, Withholding, WithholdingSign,
 };
 pub(crate) use heads::on_line;
 pub use heads::{frontier_digest, head_of, record_at};
@@ -67,12 +67,13 @@ pub use index::{
 };
 pub(crate) use index::{check_eligibility, disputes_counted_before};
 pub use interface::{
-    ActRequest, Action, BrakeAnswered, BrakeState, CharterClaim, CustomerDraft, CustomerIdentifier,
-    CustomersChange, CustomersChanged, Destruction, Effect, EndCause, Ending, FrontierCompleteness,
-    HeadClaim, IdempotencyKey, Input, LoanBatch, LoanCaveat, LoanOutcome, LoanReport, LoanResult,
-    LoansReported, MAX_FLAGS_ON_SUBJECT_A_DAY, MissingHead, NoEffect, OBSERVED_WHEN_SIGNED,
-    Preview, PreviewRequest, PreviewResult, PublishOptions, PublishRefused, Published, PullEnd,
-    PullRange, QuotaUse, REQUEST_MARK_BYTES, Repeated, RetentionMark, SaltedDraft, Seed,
+    ActRequest, Action, BatchLimits, BrakeAnswered, BrakeState, CharterClaim, ContentAnswer,
+    CustomerDraft, CustomerIdentifier, CustomersChange, CustomersChanged, Destruction, Effect,
+    EndCause, Ending, FrontierCompleteness, HeadClaim, IdempotencyKey, Input, LoanBatch,
+    LoanCaveat, LoanOutcome, LoanReport, LoanResult, LoansReported, MAX_FLAGS_ON_SUBJECT_A_DAY,
+    MissingContent, MissingHead, NoEffect, OBSERVED_WHEN_SIGNED, PULLS_PER_SECOND, Preview,
+    PreviewRequest, PreviewResult, PublishOptions, PublishRefused, Published, PullEnd, PullRange,
+    QuotaUse, REQUEST_MARK_BYTES, Repeated, RequestedRange, RetentionMark, SaltedDraft, Seed,
     SignedHead, StatementOutcome, Step, WrongfulMeasure,
 };
 pub use journal::{
@@ -119,13 +120,14 @@ pub struct Replica {
     decisions: Decisions,
     publisher: Publisher,
     loss: Loss,
-    /// The last charter version that was checked for voiding this member's records.
+    /// The last charter version that [`Self::check_charter`] has acted on.
     checked_charter: Arc<Charter>,
     returned: ReturnedRecords,
     approval_expiry: ApprovalExpiry,
     trimmer: Trimmer,
     counters: CountersRow,
     encoding: Encoding,
+    limits: BatchLimits,
 }
 
 /// Requests that a step handles after it has accepted all records.
@@ -227,7 +229,7 @@ impl Replica {
             decisions.fire_timers(&feeds.charters, &feeds.heads, &mut work)?;
         }
         decisions.journal_customers(&feeds.charters, &mut work)?;
-        feeds.pull_missing(&mut work);
+        feeds.pull_missing(&mut work)?;
         erasure::queue_destruction(&mut work)?;
         feeds.clock.save(now, work.counters.journal, &mut work.draft);
         self.answer_previews(previews, &mut work)?;
@@ -279,6 +281,7 @@ impl Replica {
             Input::Heard(peer) => feeds.gossip.heard(peer, work.now),
             Input::Unheard(peer) => feeds.gossip.unheard(peer),
             Input::Dialled(peer) => {
+                feeds.content.dialled(peer);
                 feeds.gossip.dialled(peer, &feeds.charters, &feeds.heads, work)?;
             }
             Input::CharterNamed { from, version, known } => {
@@ -305,6 +308,7 @@ impl Replica {
             Input::PullEnded { from, ended } => {
                 feeds.gossip.pull_ended(from, ended, &feeds.heads, work.now);
             }
+            Input::ContentPulled { from, answer } => feeds.content_pulled(from, &answer, work)?,
             Input::Forks { from, forks } => {
                 feeds.gossip.note_alive(from, work.now);
                 feeds.receive_forks(&forks, work)?;
@@ -336,13 +340,18 @@ impl Replica {
         Ok(())
     }
 
-    /// Raises the loss alarm if a new charter version voids records of this member.
+    /// Acts on a new charter version: decides every subject again if the version may change decisions, and
+    /// raises the loss alarm if it voids records of this member.
     fn check_charter(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
         let newest = self.feeds.charters.newest();
         if newest.id() == self.checked_charter.id() {
             return Ok(());
         }
         let previous = std::mem::replace(&mut self.checked_charter, newest.clone());
+        let own_policies = self.decisions.own_policies(&self.feeds.charters);
+        if !self.feeds.charters.decides_like(&previous, &own_policies) {
+            decide::revisit_all(RevisitCause::Charter, work)?;
+        }
         self.loss.note_voided(self.feeds.own.member, (&previous, newest), &self.feeds.heads, work)
     }
 
@@ -350,7 +359,7 @@ impl Replica {
         let mode = self.decisions.settings.mode;
         let mut work = Work::new(ledger, now, self.counters, self.decisions.revisiting, mode);
         work.draft.set_encoding(self.encoding)?;
-        Ok(Work { trusted: self.feeds.clock.trusted(), ..work })
+        Ok(Work { trusted: self.feeds.clock.trusted(), limits: self.limits, ..work })
     }
 
     /// Stores the counters, and returns the changes to commit and the effects to run.
@@ -365,6 +374,7 @@ impl Replica {
         if self.decisions.counts != before {
             self.decisions.counts.write(&mut work.draft);
         }
+        self.feeds.content.count_closed(&mut work);
         self.counters = work.counters;
         self.decisions.revisiting = work.revisits;
         (work.draft.into_changes(), work.effects, work.signed)

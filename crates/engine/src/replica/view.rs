@@ -37,7 +37,17 @@ impl Replica {
     /// How many statements lack their content, as after a restore: backups leave applications and loans out. Other
     /// members are asked for it.
     pub fn missing_statements(&self) -> u64 {
-        self.feeds.missing_statements()
+        self.feeds.content.count()
+    }
+
+    /// How far the connected peers have answered for that content.
+    pub fn content_progress(&self, now: Time) -> super::ContentProgress {
+        self.feeds.content.progress(&self.feeds.gossip, now)
+    }
+
+    /// The sizes of its batches, which its node's queues and messages follow too.
+    pub const fn limits(&self) -> super::BatchLimits {
+        self.limits
     }
 
     /// Counters.
@@ -249,7 +259,8 @@ impl Replica {
     /// Until when the caller need not send [`Input::Tick`](super::Input::Tick), if no other input
     /// arrives and no timer is due, in the replica's [time](Self::time); none: tick as usual.
     pub fn idle_until(&self) -> Option<Time> {
-        if self.decisions.revisiting || self.is_trimming() {
+        let is_searching = self.feeds.content.is_busy(&self.feeds.gossip);
+        if self.decisions.revisiting || self.is_trimming() || is_searching {
             return None;
         }
         let idle = self.feeds.gossip.idle_until()?;

@@ -8,7 +8,7 @@ use interlock_record::{Dispute, Position, SALT_BYTES, SubjectTag, Time};
 use crate::ledger::rows::{CountersRow, PositionedStatement, StatementRow};
 use crate::ledger::{Column, Draft, Ledger};
 use crate::local::Mode;
-use crate::replica::interface::{Destruction, Effect, SignedHead};
+use crate::replica::interface::{BatchLimits, Destruction, Effect, SignedHead};
 use crate::replica::journal::{self, JournalEvent};
 
 /// A statement whose content this step has destroyed.
@@ -51,7 +51,10 @@ pub(crate) struct Work<'a> {
     pub unerased: BTreeMap<SubjectTag, BTreeMap<Position, PositionedStatement>>,
     /// The disputes that were accepted in this step.
     pub disputes: Vec<Dispute>,
+    /// How many holes this step has closed and not counted yet.
+    pub closed_holes: u64,
     pub counters: CountersRow,
+    pub limits: BatchLimits,
     /// Whether the node applies what it decides, or only journals it.
     pub mode: Mode,
     /// What [`Step::signed`](crate::replica::Step::signed) becomes.
@@ -83,7 +86,9 @@ impl<'a> Work<'a> {
             erased: Vec::new(),
             unerased: BTreeMap::new(),
             disputes: Vec::new(),
+            closed_holes: 0,
             counters,
+            limits: BatchLimits::DEFAULT,
             mode,
             signed: None,
         }

@@ -105,6 +105,11 @@ fn of_reading(timeline: &Timeline<'_>, moments: &BTreeSet<Time>) -> Answer {
     Answer { transitions: transitions.collect(), moments: moments.collect() }
 }
 
+/// The engine's answers: its transitions only.
+pub(crate) fn of_engine_alone(case: &Case) -> Result<Answers, String> {
+    of_engine(case, &BTreeSet::new())
+}
+
 fn of_engine(case: &Case, moments: &BTreeSet<Time>) -> Result<Answers, String> {
     let mut schedule: Option<Schedule> = None;
     for (from, text) in &case.policies {

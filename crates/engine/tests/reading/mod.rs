@@ -53,6 +53,25 @@ fn the_engine_decides_as_the_rules_say() {
     compare(number("READING_SEED").unwrap_or(0), number("READING_CASES").unwrap_or(300));
 }
 
+/// That is why a charter version with the same policy needs no new decisions.
+#[test]
+fn a_change_to_the_same_policy_changes_no_decision() {
+    for seed in 0..300 {
+        let case = Case::random(seed);
+        let expected = answer::of_engine_alone(&case).expect("a valid case");
+        for other in 0..4 {
+            let (from, _) = Case::random(seed * 4 + other).policies.pop().expect("a policy");
+            let mut longer = case.clone();
+            let place = longer.policies.partition_point(|(since, _)| *since <= from).max(1);
+            longer.policies.insert(place, (from, longer.policies[place - 1].1.clone()));
+            // It is refused if another policy begins at the same instant.
+            if let Ok(answers) = answer::of_engine_alone(&longer) {
+                assert!(answers == expected, "seed {seed}\n{longer}\n{answers}\n{expected}");
+            }
+        }
+    }
+}
+
 #[test]
 #[ignore = "takes long: scripts/test full"]
 fn the_engine_decides_as_the_rules_say_in_many_cases() {

@@ -203,7 +203,7 @@ impl Destination for Topic {
         record.partition = self.partitions().get(reference).copied();
         let Delivery { partition, .. } = self.writer.write(record).await?;
         self.partitions().insert(reference.to_owned(), partition);
-        // The event comes first, for consumers that ignore tombstones.
+        // Compaction may remove the event at any time, so consumers must handle the tombstone too.
         if change.removed {
             self.writer
                 .write(self.writer.record(&self.name, reference).partition(partition))

@@ -145,7 +145,7 @@ async fn a_lost_or_outdated_state_directory_leaves_no_lock() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn after_a_lost_cursor_lifts_are_sent_and_unknown_customers_wait() {
+async fn after_a_loss_no_lock_is_lifted_until_it_is_acknowledged() {
     let (mut node, receiver) = (Node::alone().await, Receiver::start().await);
     node.register(&["lifted", "gone"], Lock).await;
     let keys = format!("address = 'http://{}'\nforget_unknown_after = '0s'", node.address);
@@ -155,8 +155,9 @@ async fn after_a_lost_cursor_lifts_are_sent_and_unknown_customers_wait() {
     node.lose_store().await;
     forwarder.reports("held_customers", |count| count == 2).await;
     node.register(&["lifted"], Free).await;
-    shows(|| receiver.measures(), "lifted", Some("NONE")).await;
-    assert_eq!(receiver.history("gone"), ["LOCK"]);
+    node.register(&["new"], Lock).await;
+    shows(|| receiver.measures(), "new", Some("LOCK")).await;
+    assert_eq!([receiver.history("lifted"), receiver.history("gone")], [["LOCK"]; 2]);
     node.run("store acknowledge --reason imported");
     converges(&node, || receiver.measures()).await;
 }

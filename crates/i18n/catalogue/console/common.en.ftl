@@ -33,6 +33,7 @@ ui_degraded_reason =
         [NO_LEADER] Its cluster has no leader.
         [DIVERGED] It cannot follow its cluster's log.
         [CONFIGURATION] Its settings differ from those of its cluster's leader.
+        [DATA_LOSS] It has lost data, and may lack customers and manual actions.
        *[other] Reason: { $reason }.
     }
 ui_degraded_advice = Do not send letters, and tell your administrator.

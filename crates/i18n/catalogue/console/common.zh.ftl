@@ -33,6 +33,7 @@ ui_degraded_reason =
         [NO_LEADER] 所在集群没有主节点。
         [DIVERGED] 无法跟随集群日志。
         [CONFIGURATION] 配置与集群主节点不一致。
+        [DATA_LOSS] 数据已丢失，可能缺少客户和人工操作。
        *[other] 原因：{ $reason }。
     }
 ui_degraded_advice = 请暂勿发出告知函，并通知管理员。

@@ -93,6 +93,7 @@ ui_effect_same = Here, unchanged:
 ui_effect_here = Here:
 ui_effect_everywhere = Consortium:
 ui_effect_later = From { $time }, when the notice period ends. Until then: “{ $measure }”.
+ui_effect_issuer_may_extend = The issuer has also flagged another of this person’s identifiers. If that is the same loan, the dispute will cover it too, and the measure may fall further.
 ui_effect_verify_identity =
     { $state ->
         [ON] Every lender will be asked to verify identity.
@@ -198,6 +199,7 @@ ui_brake_done = Done. People affected: { $count }.
 
 ui_today_ready = The node is ready
 ui_today_degraded = The node is degraded
+ui_today_unavailable = Queues and actions are unavailable at the moment. You can still look up borrowers.
 ui_today_disputes = Disputes to answer
 ui_today_other_disputes = Disputes at other lenders
 ui_today_list =

@@ -93,6 +93,7 @@ ui_effect_same = 本机构不变：
 ui_effect_here = 本机构：
 ui_effect_everywhere = 联盟决定：
 ui_effect_later = 于 { $time } 预告期结束时生效，此前为“{ $measure }”。
+ui_effect_issuer_may_extend = 该机构还标记了此人的其他身份标识。若属同一笔贷款，异议将一并适用，措施可能进一步放宽。
 ui_effect_verify_identity =
     { $state ->
         [ON] 所有机构都会收到核实身份的提示。
@@ -198,6 +199,7 @@ ui_brake_done = 已完成，涉及 { $count } 人。
 
 ui_today_ready = 节点正常
 ui_today_degraded = 节点异常
+ui_today_unavailable = 待办队列和各项操作暂时不可用，仍可查询借款人。
 ui_today_disputes = 待答复的异议
 ui_today_other_disputes = 待其他机构答复的异议
 ui_today_list =

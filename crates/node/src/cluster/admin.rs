@@ -1,25 +1,32 @@
 //! Takes a stopped node into a cluster, and out of it.
 
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, bail, ensure};
 use interlock_cluster::{Database, Error, Head, Keys, LEASE};
-use interlock_engine::ledger::MetaKey;
+use interlock_engine::ledger::rows::{LossRow, StoredRow};
+use interlock_engine::ledger::{Column, MetaKey};
 use interlock_engine::replica::{SigningPrecondition, has_unqueued_destruction, head_of};
-use interlock_record::hex;
+use interlock_record::{Time, hex};
 use interlock_store::Store;
 use interlock_wire::sibling::{LeaderState, Step};
 use prost::Message as _;
 
+use super::discarded::{Backup, Discarded};
+use super::history::{History, Parting};
 use super::membership::require_unique_name;
 use super::siblings::{self, Siblings};
 use super::snapshot;
 use super::step::{Applied, ungroup};
+use super::view::MAX_IDLE;
 use crate::access::Access;
-use crate::config::LoadedConfig;
+use crate::config::{ClusterConfig, Config, LoadedConfig};
+use crate::custody::last_commit::LastCommitFile;
+use crate::custody::last_signed::LastSigned;
 use crate::custody::unconfirmed::UnconfirmedMarker;
-use crate::runtime::start_fault::is_wrong_password;
+use crate::runtime::start_fault::{NeedsOperator, is_wrong_password};
 use crate::runtime::startup::Node;
 use crate::storage::destroyer::{Scope, destroy};
 use crate::system::clock::random;
@@ -42,7 +49,7 @@ pub struct Initialised {
 }
 
 /// The result of [`join`].
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq)]
 pub struct Joined {
     /// The node whose store was copied.
     pub from: String,
@@ -50,6 +57,10 @@ pub struct Joined {
     pub step: u64,
     /// How many rows it has.
     pub rows: u64,
+    /// The backup of the store that the copy has replaced, if one was made.
+    pub kept: Option<PathBuf>,
+    /// What that store had and the copy lacks.
+    pub discarded: Option<Discarded>,
 }
 
 /// The result of [`detach`].
@@ -71,6 +82,11 @@ pub async fn init(materials: LoadedConfig, replace: bool) -> anyhow::Result<Init
     let (_lock, last_signed) = node.lock()?;
     let database = config.connect(node.config.secret_access())?;
     if let Some(head) = database.exists().await? {
+        if let Some(reason) = head.halted.as_ref().filter(|_| !replace) {
+            bail!(
+                "the database holds a cluster that has ended ({reason}): make a new one with --replace"
+            );
+        }
         ensure!(
             replace,
             "the database already holds a cluster: add this node with `interlock cluster join`, or discard that cluster with --replace"
@@ -79,8 +95,8 @@ pub async fn init(materials: LoadedConfig, replace: bool) -> anyhow::Result<Init
     }
     let (mut store, mut last_commit, _) = node.open_stores()?;
     let replaced = store.is_replicated()?;
-    let mut needs_purge = has_unqueued_destruction(&store)?;
-    if replaced {
+    let mut parting = None;
+    let needs_purge = if replaced {
         ensure!(
             replace,
             "this node is in a cluster already: start it, or make a new cluster from its store with --replace"
@@ -90,44 +106,108 @@ pub async fn init(materials: LoadedConfig, replace: bool) -> anyhow::Result<Init
         if let Some(keys) = Keys::load(&config.keys)? {
             // Whatever the old log still offers is kept.
             let _ = catch_up(&database, &store, &keys, &mut applied).await;
+            let (database, keys, store) = (&database, &keys, &store);
+            let history =
+                History { database, keys, store, position: applied.position, node: &config.name };
+            parting = history.parting().await.unwrap_or(Some(Parting::Unknown));
         }
-        needs_purge |= applied.needs_purge;
         UnconfirmedMarker::set(&last_signed)?;
+        applied.needs_purge || has_unqueued_destruction(&store)?
     } else {
-        // This completes a restore, whose steps are not for the log.
-        node.open_replica(
-            SigningPrecondition::Careful { last_signed: last_signed.head() },
-            &store,
-            None,
-        )?;
-    }
-    let keys = Keys::generate(&config.keys)
-        .with_context(|| format!("cannot write {}", config.keys.display()))?;
-    let position = database.create(&keys, replace).await?;
+        complete(&node, &store, &last_signed)?
+    };
+    let position = database.create(&generate_keys(config)?, replace).await?;
     if replaced {
-        store.note_possible_loss(random()?, node.clock.now())?;
+        raise_loss_alarm(&mut store, parting, node.clock.now())?;
     }
+    adopt(&node, &store, &mut last_commit, Applied { position, needs_purge })?;
+    let synchronous_replication = database.roster().await?.synchronous_replication;
+    let (cluster, step) = (hex(&position.cluster), position.step);
+    Ok(Initialised { cluster, step, replaced, synchronous_replication })
+}
+
+/// Another history's writes are lost from where the two parted, not from where this store ends.
+fn raise_loss_alarm(store: &mut Store, parting: Option<Parting>, now: Time) -> anyhow::Result<()> {
+    let is_undated = store.loss()?.is_some_and(|earlier| earlier.since.is_none());
+    store.note_possible_loss(random()?, now)?;
+    let Some((parting, loss)) = parting.zip(store.loss()?) else { return Ok(()) };
+    let parted = parting.time().filter(|_| !is_undated).map(Time::micros);
+    let since = parted.map(|parted| loss.since.map_or(parted, |since| since.min(parted)));
+    let row = StoredRow::encode(&LossRow { since, ..loss });
+    Ok(store.apply([(Column::Meta, MetaKey::Loss.bytes(), Some(row.as_slice()))].into_iter())?)
+}
+
+pub(super) fn generate_keys(config: &ClusterConfig) -> anyhow::Result<Keys> {
+    Keys::generate(&config.keys).with_context(|| format!("cannot write {}", config.keys.display()))
+}
+
+/// Completes a restore of a single node's store, whose steps are not for the log. Returns whether the
+/// store needs a purge.
+pub(super) fn complete(
+    node: &Node,
+    store: &Store,
+    last_signed: &LastSigned,
+) -> anyhow::Result<bool> {
+    let needs_purge = has_unqueued_destruction(store)?;
+    node.open_replica(
+        SigningPrecondition::Careful { last_signed: last_signed.head() },
+        store,
+        None,
+    )?;
+    Ok(needs_purge)
+}
+
+/// Makes a store the first copy of a new cluster.
+pub(super) fn adopt(
+    node: &Node,
+    store: &Store,
+    last_commit: &mut LastCommitFile,
+    applied: Applied,
+) -> anyhow::Result<()> {
     let access = Access::open(node.config.tokens_file())?;
     let tokens = access.tokens().map(|tokens| tokens.export()).transpose()?;
     let tokens = store.meta(MetaKey::Tokens)?.or(tokens.map(|(_, text)| text.into_bytes()));
-    let (applied, salts) = (Applied { position, needs_purge }.encode(), last_commit.salts());
+    let (applied, salts) = (applied.encode(), last_commit.salts());
     let rows = [
         (MetaKey::Position, Some(applied.as_slice())),
         (MetaKey::Tokens, tokens.as_deref()),
         (MetaKey::SaltSecret, Some(salts.secret().as_slice())),
     ];
     store.set_replicated(true, &rows)?;
-    last_commit.follow(&store)?;
-    let synchronous_replication = database.roster().await?.synchronous_replication;
-    let (cluster, step) = (hex(&position.cluster), position.step);
-    Ok(Initialised { cluster, step, replaced, synchronous_replication })
+    Ok(last_commit.follow(store)?)
 }
 
-/// Copies a running node's store to this one. With `replace`, this node's own store is discarded.
+/// Removes a node that will not return from the cluster's list, so that nothing waits for it.
+///
+/// # Errors
+/// When the database cannot be used, or the node is unknown or running.
+pub async fn remove(config: &Config, name: &str) -> anyhow::Result<()> {
+    let cluster = config.cluster.as_ref().context("there is no [cluster]")?;
+    let database = cluster.connect(config.secret_access())?;
+    let nodes = database.roster().await?.nodes;
+    let Some(node) = nodes.iter().find(|node| node.name == name) else {
+        let names: Vec<_> = nodes.iter().map(|node| node.name.as_str()).collect();
+        bail!(NeedsOperator(format!("the cluster has no node {name}, only: {}", names.join(", "))));
+    };
+    // A running node registers again within this time.
+    tokio::time::sleep(MAX_IDLE.saturating_sub(node.idle)).await;
+    let nodes = database.roster().await?.nodes;
+    ensure!(
+        !nodes.iter().any(|node| node.name == name && node.idle < MAX_IDLE),
+        NeedsOperator(format!("node {name} is running: stop it first"))
+    );
+    Ok(database.deregister(name).await?)
+}
+
+/// Copies a running node's store to this one. With `replace`, this node's own store is replaced.
 ///
 /// # Errors
 /// When the node runs, it has a store, or no other node can be reached.
-pub async fn join(materials: LoadedConfig, replace: bool) -> anyhow::Result<Joined> {
+pub async fn join(
+    materials: LoadedConfig,
+    replace: bool,
+    backup: Backup,
+) -> anyhow::Result<Joined> {
     let node = Node::from(materials);
     let (_lock, last_signed) = node.lock()?;
     let database = node.cluster_config()?.connect(node.config.secret_access())?;
@@ -142,7 +222,7 @@ pub async fn join(materials: LoadedConfig, replace: bool) -> anyhow::Result<Join
     let credentials = Arc::new(Credentials::new(node.transport_keys().fresh()?));
     let siblings = Siblings::new(siblings::transport(&node, Tcp, credentials), node.feed);
     require_unique_name(node.cluster_config()?, &database, &siblings).await?;
-    snapshot::receive(&node, &database, &siblings, &last_signed).await
+    snapshot::receive(&node, &database, &siblings, &last_signed, backup).await
 }
 
 /// Whether a store has nothing to lose: it is new, or an incomplete copy.

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use interlock_cluster::{Error, Lease, RENEW_EVERY};
-use interlock_engine::ledger::{Changes, Column, MetaKey};
+use interlock_engine::ledger::{CUSTOMER_CHANGES, Changes, Column, MetaKey};
 use interlock_engine::replica::SignedHead;
 use interlock_record::FeedId;
 use interlock_wire::sibling::{LeaderState, Step};
@@ -12,6 +12,7 @@ use prost::Message as _;
 use tokio::sync::Mutex;
 
 use super::Cluster;
+use super::discarded::Discarded;
 use super::local_copy::{SharedCopy, Source};
 use super::state::{self, RECONNECT_GRACE};
 use super::step::group;
@@ -119,6 +120,11 @@ pub(super) struct LogDisk {
     pub tokens: Option<Arc<TokenStore>>,
     /// The version of the tokens that the log has; `None` if it has none.
     pub logged_tokens: Option<u64>,
+    /// Whether the term has no step yet. Its first is logged even if it is empty, which shows every
+    /// node that the database takes steps again.
+    pub is_first: bool,
+    /// When customers first changed in this term, µs.
+    pub customers_changed_at: Option<i64>,
     pub meters: WriterMeters,
     /// The process's, for its watchdog.
     pub progress: Progress,
@@ -168,8 +174,8 @@ impl States {
 }
 
 impl LogDisk {
-    /// The step for the log; `None` if it changes nothing.
-    fn step(&mut self, changes: &Changes) -> anyhow::Result<Option<Step>> {
+    /// The step for the log; `None` if it changes nothing. `at` is its time in µs.
+    fn step(&mut self, changes: &Changes, at: i64) -> anyhow::Result<Option<Step>> {
         // A change of tokens is followed by its audit entry, so it is logged before it is acknowledged.
         let tokens = self.tokens.as_ref().filter(|it| Some(it.version()) != self.logged_tokens);
         let tokens = tokens.map(|tokens| tokens.export()).transpose()?;
@@ -177,8 +183,15 @@ impl LogDisk {
             self.logged_tokens = Some(*version);
             (Column::Meta, MetaKey::Tokens.bytes(), Some(text.as_bytes()))
         });
-        let step = Step { changes: group(changes.iter().chain(row)) };
-        Ok(Some(step).filter(|step| !step.changes.is_empty()))
+        // Changes of customers may leave no other dated trace by which their loss could be noticed.
+        let customers = (Column::Meta, MetaKey::Customers.bytes());
+        let trace = changes.iter().any(|(column, key, _)| (column, key) == customers).then(|| {
+            let first = self.customers_changed_at.get_or_insert(at).to_be_bytes();
+            ([CUSTOMER_CHANGES, &first].concat(), at.to_be_bytes())
+        });
+        let trace = trace.as_ref().map(|(key, at)| (Column::Meta, &key[..], Some(&at[..])));
+        let step = Step { changes: group(changes.iter().chain(row).chain(trace)) };
+        Ok(Some(step).filter(|step| self.is_first || !step.changes.is_empty()))
     }
 }
 
@@ -190,8 +203,8 @@ impl Disk<AfterCommit> for LogDisk {
         after: &AfterCommit,
     ) -> anyhow::Result<()> {
         self.progress.note();
-        let step = self.step(changes)?;
         let (state, is_news) = self.states.next(after);
+        let step = self.step(changes, state.at)?;
         let mut held = self.lease.held.lock().await;
         held.stepped_at = Some(Instant::now());
         // Even a step without changes answers callers, which only the holder of the lease may do.
@@ -211,6 +224,11 @@ impl Disk<AfterCommit> for LogDisk {
         let correction = self.states.fresh.clock.correction;
         self.states.last = state.clone();
         self.copy.lock().publish(state, Source::Own { correction })?;
+        if std::mem::take(&mut self.is_first) {
+            // That step has raised the alarm, which now degrades the node in place of the note.
+            let discarded = self.lease.cluster.view_mut().discarded.take();
+            discarded.inspect(Discarded::forget);
+        }
         self.lease.complete(&mut held, &round);
         Ok(())
     }

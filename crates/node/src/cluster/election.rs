@@ -12,10 +12,12 @@ use prost::Message as _;
 use tokio::task::JoinHandle;
 use tokio::time::sleep;
 
+use super::history::Parting;
 use super::local_copy::{SharedCopy, Source};
 use super::membership::is_eligible;
 use super::term::End;
 use super::view::MAX_LAG;
+use super::witnesses::confirm_log;
 use super::{Cluster, Leader};
 use crate::custody::last_signed::LastSigned;
 use crate::metrics::WriterMeters;
@@ -37,8 +39,41 @@ const OTHERS_FIRST: Duration = Duration::from_secs(1);
 /// How long a node stays out of elections after it failed to start a term.
 const UNFIT_FOR: Duration = Duration::from_secs(5);
 
-/// What to do when the log and the nodes disagree.
+/// How long the URL's other servers have to answer before a takeover.
+const COMPARE_BEFORE_TAKEOVER: Duration = Duration::from_millis(500);
+/// How long they have before the log is halted.
+const COMPARE_BEFORE_HALT: Duration = Duration::from_secs(2);
+/// The first pause after the database has refused a write. It doubles with each further refusal.
+const MIN_BACK_OFF: Duration = Duration::from_millis(500);
+const MAX_BACK_OFF: Duration = Duration::from_secs(8);
+
+/// What to do when the database has lost all of the log.
 const RESEED: &str = "stop all nodes, run `interlock cluster init --replace` on the one that has applied the most steps and start it, then run `interlock cluster join --replace` on the others";
+/// What to do when the log is halted. The nodes may be on different histories, whose steps do not compare.
+const CHOOSE: &str = "To recover, read this line at every node, and stop them all. Run `interlock cluster init --replace` on the one whose data you want to keep and start it, then run `interlock cluster join --replace` on the others";
+
+/// Spaces out takeovers while the database refuses writes.
+#[derive(Debug, Default)]
+pub(super) struct BackOff {
+    pause: Duration,
+    until: Option<Instant>,
+}
+
+impl BackOff {
+    fn extend(&mut self) {
+        let is_repeated = self.until.is_some_and(|until| until.elapsed() < MAX_BACK_OFF * 4);
+        self.pause = if is_repeated {
+            (self.pause * 2).clamp(MIN_BACK_OFF, MAX_BACK_OFF)
+        } else {
+            MIN_BACK_OFF
+        };
+        self.until = Some(Instant::now() + self.pause);
+    }
+
+    fn is_over(&self) -> bool {
+        self.until.is_none_or(|until| until <= Instant::now())
+    }
+}
 
 /// A node in either role.
 pub(super) struct Candidate<N> {
@@ -56,6 +91,7 @@ pub(super) struct Candidate<N> {
     pub resigning: Shutdown,
     /// Closes the connections of the last term.
     pub closing: Option<JoinHandle<()>>,
+    pub back_off: BackOff,
 }
 
 /// The head as this node has seen it.
@@ -86,7 +122,7 @@ impl<N: Network> Candidate<N> {
                 // An operator may hand back to a node that has just handed over.
                 let is_named = seen.head.successor.as_ref() == Some(&self.cluster.name);
                 let may_lead = is_named || not_before <= Instant::now();
-                is_current && may_lead && self.is_due(seen, own_term)
+                is_current && may_lead && self.back_off.is_over() && self.is_due(seen, own_term)
             });
             if let Some(seen) = due
                 && let Some(lease) = self.acquire(seen).await
@@ -98,6 +134,11 @@ impl<N: Network> Candidate<N> {
                 not_before = Instant::now() + pause;
 
                 continue;
+            }
+            // A leader of release 0.2.0 logs no step until there is a write.
+            let is_led = matches!(*self.cluster.leader.borrow(), Leader::Remote { .. });
+            if is_led && self.back_off.is_over() {
+                self.retry_refused_write().await;
             }
             if !self.cluster.view().has_log() {
                 sleep(RETRY_AFTER).await;
@@ -114,13 +155,50 @@ impl<N: Network> Candidate<N> {
         Ok(())
     }
 
-    async fn acquire(&self, seen: &mut Observed) -> Option<Lease> {
+    async fn acquire(&mut self, seen: &mut Observed) -> Option<Lease> {
+        let acquired = self.try_acquire(&seen.head).await;
+        seen.is_unwritable = acquired.as_ref().is_err_and(|it| !matches!(it, Error::Refused(_)));
+        acquired.inspect_err(|error| self.write_failed(error)).ok().flatten()
+    }
+
+    /// Takes the lease, unless the database is the wrong one, may have lost commits, or takes no steps.
+    async fn try_acquire(&mut self, head: &Head) -> Result<Option<Lease>, Error> {
         let Cluster { name, keys, database, .. } = &*self.cluster;
-        database.acquire(&seen.head, name, keys).await.unwrap_or_else(|error| {
-            seen.is_unwritable = true;
-            self.note_error(&error);
-            None
-        })
+        // A leader that has fallen silent here may be writing to a promoted standby.
+        if head.leader.is_some() && database.find_newer_server(COMPARE_BEFORE_TAKEOVER).await {
+            return Ok(None);
+        }
+        if !confirm_log(&self.cluster).await? {
+            self.back_off =
+                BackOff { pause: Duration::ZERO, until: Some(Instant::now() + MIN_BACK_OFF) };
+            // The witnesses may be waiting for this node too, and need it to report no fault.
+            self.retry_refused_write().await;
+            return Ok(None);
+        }
+        database.check_writable().await?;
+        database.acquire(head, name, keys).await
+    }
+
+    /// Forgets a refusal if the database takes a trial step. For when no real step is to be expected.
+    async fn retry_refused_write(&mut self) {
+        if self.cluster.view().write_error.is_none() {
+            return;
+        }
+        match self.cluster.database.check_writable().await {
+            Ok(()) => self.cluster.view_mut().write_error = None,
+            Err(error) => self.write_failed(&error),
+        }
+    }
+
+    /// Records why a write has failed. Reads may still work, so a refusal outlasts them.
+    pub(super) fn write_failed(&mut self, error: &Error) {
+        if !matches!(error, Error::Refused(_)) {
+            return self.note_error(error);
+        }
+        self.back_off.extend();
+        if self.cluster.view_mut().write_error.replace(error.to_string()).is_none() {
+            tracing::error!(%error, "look-ups are degraded and writes are refused");
+        }
     }
 
     pub(super) fn is_draining(&self) -> bool {
@@ -212,6 +290,7 @@ impl<N: Network> Candidate<N> {
         if view.database_error.take().or(view.diverged.take()).is_some() {
             tracing::info!(step = head.position.step, "this node follows the log again");
         }
+        (view.halted, view.holdings) = (None, None);
         (view.term, view.committed_step) = (head.term, head.position.step);
         if is_new && head.leader.is_some() {
             view.leader_seen_at = Some(Instant::now());
@@ -239,14 +318,16 @@ impl<N: Network> Candidate<N> {
                 "the log no longer has the steps after {}: start the node again, and it copies another node's store",
                 position.step
             ),
-            Error::LostCommits { node, database } => {
-                let reason = format!(
-                    "the database has lost commits: it is at step {database}, and node {} has applied step {node} of another history",
-                    self.cluster.name
-                );
-                // The next round finds out whether that has worked.
-                let _ = self.cluster.database.halt(position.cluster, &reason).await;
-                self.note_error(&Error::Halted(reason));
+            Error::LostCommits { .. } => {
+                let Cluster { name, database, .. } = &*self.cluster;
+                // Meanwhile, this node must not answer as if it were current.
+                self.cluster.view_mut().database_error =
+                    Some("the server lacks commits that this node has applied".to_owned());
+                if !database.find_newer_server(COMPARE_BEFORE_HALT).await {
+                    // The next round finds out whether that has worked.
+                    let _ =
+                        database.halt_if_lacking(position, &Parting::Unknown.reason(name)).await;
+                }
             }
             error => self.note_error(error),
         }
@@ -269,15 +350,19 @@ impl<N: Network> Candidate<N> {
     }
 
     /// Records why the log cannot be used.
-    pub(super) fn note_error(&self, error: &Error) {
+    fn note_error(&self, error: &Error) {
         match error {
             Error::Deposed | Error::TooLarge(_) => {}
-            Error::Halted(reason) => self.set_diverged(format!("{reason}: {RESEED}")),
+            Error::Halted(reason) => {
+                self.cluster.view_mut().halted = Some(reason.clone());
+                let holdings = self.cluster.view().holdings.as_ref().map(|it| format!("{it}. "));
+                self.set_diverged(format!("{reason}. {}{CHOOSE}", holdings.unwrap_or_default()));
+            }
             Error::NotInitialised => self.set_diverged(format!(
                 "the database has no cluster: check cluster.database; if its tables are lost, {RESEED}"
             )),
             Error::OtherCluster => self.set_diverged(
-                "the database holds another cluster: check cluster.database; if that cluster has replaced this one, stop this node and run `interlock cluster join --replace`".to_owned(),
+                "the database holds another cluster, whose steps do not compare with this node's: check cluster.database. If it was made from another node to replace this one, stop this node and run `interlock cluster join --replace`. Only if it is empty, because a node without data created it, stop all nodes and run `interlock cluster init --replace` on one that has the data".to_owned(),
             ),
             Error::NewerSchema(_) | Error::Unreadable(_) => self.set_diverged(error.to_string()),
             _ => {

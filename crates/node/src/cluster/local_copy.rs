@@ -75,6 +75,7 @@ impl LocalCopy {
         let rows = ungroup(steps.iter().flat_map(|step| &step.changes))?;
         Applied { position, needs_purge: self.needs_purge }.commit(&self.store, &rows)?;
         self.position = position;
+        self.cluster.database.note_position(position);
         self.last_commit.follow(&self.store)?;
         for (column, key, _) in rows {
             if column == Column::Retention && key.starts_with(PURGES) {
@@ -84,6 +85,7 @@ impl LocalCopy {
             self.are_tokens_stale |= column == Column::Meta && key == MetaKey::Tokens.bytes();
         }
         let mut view = self.cluster.view_mut();
+        view.write_error.take_if(|_| !steps.is_empty());
         view.applied_step = position.step;
         view.committed_step = view.committed_step.max(position.step);
         Ok(())
@@ -132,7 +134,7 @@ impl LocalCopy {
         };
         let is_new = seen_at.is_none() && !matches!(source, Source::Log { is_new: false });
         let seen_at = seen_at.unwrap_or_else(Instant::now);
-        let fresh = state::freshness(&state, correction, seen_at);
+        let fresh = state::freshness(&state, self.store.loss()?, correction, seen_at);
         let report = Report {
             customers: state.customers.clone(),
             awaits_answers: state.is_catching_up,

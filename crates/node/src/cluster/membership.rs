@@ -1,6 +1,7 @@
 //! A node's periodic work beside the log: it registers itself, forgets old keys, prunes the log if it
-//! leads, and compares itself with the other nodes while it lags.
+//! leads, compares itself with the other nodes, and investigates a halted log.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -8,13 +9,19 @@ use anyhow::{Context as _, anyhow, ensure};
 use interlock_cluster::{Database, Node};
 use interlock_wire::sibling::sibling_client::SiblingClient;
 use interlock_wire::v1;
+use interlock_wire::v1::cluster_client::ClusterClient;
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 use tonic::transport::Channel;
 
-use super::Cluster;
+use super::fitness::assess;
+use super::history::{History, holdings};
+use super::router::own_request;
 use super::siblings::Siblings;
-use super::view::MAX_LAG;
+use super::step::Applied;
+use super::view::{MAX_IDLE, MAX_LAG};
+use super::witnesses::{UNCONFIRMED, record_registration};
+use super::{Cluster, Leader};
 use crate::config::ClusterConfig;
 use crate::readiness::cluster::ClusterNode as _;
 use crate::runtime::handles::NodeHandles;
@@ -25,7 +32,14 @@ const REGISTER_EVERY: Duration = Duration::from_secs(1);
 /// How often a node checks whether it has something new to register, or must ask the others.
 const CHECK_EVERY: Duration = Duration::from_millis(100);
 /// How long another node has to say how it is doing.
-const STATUS_TIMEOUT: Duration = Duration::from_millis(500);
+pub(super) const STATUS_TIMEOUT: Duration = Duration::from_millis(500);
+/// How often the leader is probed, and how long it has to answer.
+const PROBE_EVERY: Duration = Duration::from_millis(500);
+const PROBE_TIMEOUT: Duration = Duration::from_secs(2);
+/// How often the URL's other servers are asked whether they have a newer log.
+const COMPARE_SERVERS_EVERY: Duration = Duration::from_secs(5);
+/// The pause after a failed attempt to investigate or report a loss.
+const RETRY_AFTER: Duration = Duration::from_secs(2);
 /// The longest time between two prunings.
 const MAX_PRUNE_INTERVAL: Duration = Duration::from_secs(20);
 
@@ -35,11 +49,12 @@ pub(super) fn is_eligible(cluster: &Cluster, handles: &NodeHandles) -> bool {
     // The verdict would not do: it includes the leader's faults, which are a reason to replace it.
     let charters = handles.read.charters.now();
     let lacks_pepper = handles.read.peppers.missing(&charters).is_some();
-    let is_retired = charters.retired_by(handles.read.feed).is_some();
+    let is_unfit = assess(cluster, handles).is_unfit;
     let view = cluster.view();
     view.has_log()
         && view.is_current_within(MAX_LAG)
-        && !(view.is_mistimed || lacks_pepper || is_retired)
+        && !(view.is_mistimed || lacks_pepper || is_unfit)
+        && view.witnesses().is_empty()
         && !(is_draining || handles.disk.is_full())
 }
 
@@ -72,22 +87,46 @@ pub(super) struct Membership {
 impl Membership {
     /// Runs until it is dropped.
     pub(super) async fn run(&self) {
-        tokio::join!(self.keep_registered(), self.keep_pruning(), self.keep_comparing());
+        tokio::join!(
+            self.keep_registered(),
+            self.keep_pruning(),
+            self.keep_comparing(),
+            self.keep_assessing(),
+            self.keep_probing(),
+            self.keep_comparing_servers(),
+            self.keep_investigating(),
+            self.report_discarded(),
+        );
     }
 
     /// Registers this node and reads the others.
     pub(super) async fn register(&self, eligible: bool) {
+        // The task that follows the log reports the database's faults.
+        if !self.cluster.view().past.has_read_roster() {
+            let Ok(roster) = self.cluster.database.roster().await else { return };
+            self.cluster.note_roster(roster);
+        }
+        // Other nodes will later take an eligible one for a node that was up to date.
+        let is_waiting = !self.cluster.view().witnesses().is_empty();
+        let mut labels = self.cluster.labels.clone();
+        if is_waiting || self.cluster.view().diverged.is_some() {
+            labels.insert(UNCONFIRMED.to_owned());
+        }
         let node = Node {
             name: self.cluster.name.clone(),
             address: self.address.clone(),
             version: env!("CARGO_PKG_VERSION").to_owned(),
+            labels,
             step: self.cluster.view().applied_step,
-            eligible,
+            eligible: eligible && !is_waiting,
             idle: Duration::ZERO,
         };
-        // The task that follows the log reports the database's faults.
-        if let Ok(roster) = self.cluster.database.register(&node).await {
-            self.cluster.view_mut().roster = Some((roster, Instant::now()));
+        let Ok(roster) = self.cluster.database.register(&node).await else { return };
+        let (at, path) = (roster.registered_at(&node.name), self.cluster.registration.clone());
+        self.cluster.note_roster(roster);
+        let Some(at) = at else { return };
+        if let Ok(Err(error)) = run_blocking(move || record_registration(&path, at)).await {
+            tracing::debug!(%error, "cannot record the registration");
         }
     }
 
@@ -135,6 +174,109 @@ impl Membership {
             let is_outpaced = is_lagging && self.has_current_sibling().await;
             self.cluster.view_mut().has_current_sibling = is_outpaced;
             sleep(CHECK_EVERY).await;
+        }
+    }
+
+    async fn keep_assessing(&self) {
+        loop {
+            let fitness = assess(&self.cluster, &self.handles);
+            let last = std::mem::replace(&mut self.cluster.view_mut().fitness, fitness.clone());
+            for problem in fitness.problems.iter().filter(|it| !last.problems.contains(it)) {
+                tracing::warn!("{problem}");
+            }
+            sleep(CHECK_EVERY).await;
+        }
+    }
+
+    /// Probes the leader, and the nodes of release 0.2.0, which do not register their feed.
+    async fn keep_probing(&self) {
+        loop {
+            let leader = match &*self.cluster.leader.borrow() {
+                Leader::Remote { name, term } => Some((name.clone(), *term)),
+                Leader::Local(_) | Leader::None => None,
+            };
+            let (mut probes, began_at) = (JoinSet::new(), Instant::now());
+            for node in self.cluster.view().nodes() {
+                let is_leader = leader.as_ref().is_some_and(|(name, _)| *name == node.name);
+                if is_leader || (node.labels.is_empty() && node.idle < MAX_IDLE) {
+                    let mut client =
+                        SiblingClient::new(self.cluster.siblings.channel(&node.address));
+                    probes.spawn(async move {
+                        let status = client.get_status(v1::GetClusterStatusRequest {});
+                        Some(timeout(PROBE_TIMEOUT, status).await.ok()?.ok()?.into_inner().node)
+                    });
+                }
+            }
+            let reached: BTreeSet<_> = probes.join_all().await.into_iter().flatten().collect();
+            {
+                let mut view = self.cluster.view_mut();
+                view.unreachable =
+                    leader.filter(|(name, _)| !reached.contains(name)).map(|(_, term)| {
+                        view.unreachable.filter(|(it, _)| *it == term).unwrap_or((term, began_at))
+                    });
+                view.reached = reached;
+            }
+            sleep(PROBE_EVERY).await;
+        }
+    }
+
+    /// A node may have chosen a stale server while it could not reach the primary.
+    async fn keep_comparing_servers(&self) {
+        loop {
+            sleep(COMPARE_SERVERS_EVERY).await;
+            if self.cluster.database.find_newer_server(PROBE_TIMEOUT).await {
+                tracing::warn!(
+                    "two of the database's servers accept writes: switching to the one with the better log"
+                );
+            }
+        }
+    }
+
+    async fn keep_investigating(&self) {
+        let mut investigated = None;
+        loop {
+            let halted = self.cluster.view().halted.clone();
+            if halted.is_some()
+                && halted != investigated
+                && let Err(error) = self.investigate().await
+            {
+                tracing::warn!("cannot compare the store with the halted log: {error:#}");
+                sleep(RETRY_AFTER).await;
+                continue;
+            }
+            investigated = halted;
+            sleep(CHECK_EVERY).await;
+        }
+    }
+
+    async fn investigate(&self) -> anyhow::Result<()> {
+        let Cluster { name, keys, database, .. } = &*self.cluster;
+        let store = self.handles.read.store.clone();
+        let position = Applied::read(&store)?.context("the store has no position")?.position;
+        let history = History { database, keys, store: &store, position, node: name };
+        if let Some(parting) = history.parting().await? {
+            let name = name.clone();
+            let holdings = run_blocking(move || holdings(&store, &name, parting)).await??;
+            self.cluster.view_mut().holdings = Some(holdings);
+        }
+        Ok(())
+    }
+
+    /// Asks for the lead until this node has raised the alarm for what its old store had.
+    async fn report_discarded(&self) {
+        while self.cluster.view().discarded.is_some() {
+            let Some(leader) = self.cluster.leader_channel() else {
+                sleep(CHECK_EVERY).await;
+                continue;
+            };
+            let request = own_request(v1::StepDownRequest { to: self.cluster.name.clone() });
+            if let Err(status) = ClusterClient::new(leader).step_down(request).await {
+                tracing::error!(
+                    why = status.message(),
+                    "writes are lost, but this node must lead to raise the alarm"
+                );
+            }
+            sleep(RETRY_AFTER).await;
         }
     }
 

@@ -8,7 +8,10 @@
 mod admin;
 mod commit;
 mod delegate;
+mod discarded;
 mod election;
+mod fitness;
+mod history;
 mod local_copy;
 mod membership;
 pub(crate) mod router;
@@ -17,16 +20,20 @@ mod service;
 mod siblings;
 mod snapshot;
 mod standing;
+mod start;
 mod state;
 mod step;
 mod term;
 mod view;
+mod witnesses;
 
+use std::collections::BTreeSet;
+use std::path::PathBuf;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 use std::time::{Duration, Instant};
 
-use interlock_cluster::{Database, Keys};
+use interlock_cluster::{Database, Keys, Roster};
 use interlock_wire::v1::operator_client::OperatorClient;
 use interlock_wire::v1::operator_server::Operator as _;
 use interlock_wire::{ErrorReason, first_violation, refusal, v1};
@@ -35,16 +42,19 @@ use tokio::time::{sleep, timeout};
 use tonic::Status;
 use tonic::transport::Channel;
 
-pub use self::admin::{Detached, Initialised, Joined, detach, init, join};
+pub use self::admin::{Detached, Initialised, Joined, detach, init, join, remove};
+pub use self::discarded::{Backup, Discarded};
 pub(crate) use self::run::run;
 pub(crate) use self::service::{ClusterService, SiblingService};
 use self::siblings::Siblings;
 pub use self::standing::{MembershipState, standing};
+pub use self::start::start;
 use self::term::Term;
 use self::view::View;
-use crate::config::{ClusterConfig, Reads};
+use crate::config::Reads;
 use crate::readiness::cluster::{ClusterNode, Health, Overdue, not_current};
 use crate::runtime::handles::NodeHandles;
+use crate::runtime::startup::Node;
 
 /// How long a watch waits at its start for the node to be current.
 const WATCH_TIMEOUT: Duration = Duration::from_secs(1);
@@ -58,6 +68,10 @@ const HANDOVER_TIMEOUT: Duration = Duration::from_secs(5);
 /// What the parts of a node know about its cluster.
 pub(crate) struct Cluster {
     name: String,
+    /// What this node registers about its configuration.
+    labels: BTreeSet<String>,
+    /// The file with the time of its last registration.
+    registration: PathBuf,
     keys: Keys,
     database: Database,
     reads: Reads,
@@ -111,27 +125,46 @@ impl Rounds {
     }
 }
 
+/// The file `last-signed.EXTENSION`.
+fn beside_last_signed(node: &Node, extension: &str) -> PathBuf {
+    let mut name = node.config.last_signed.as_os_str().to_owned();
+    name.push(format!(".{extension}"));
+    name.into()
+}
+
 impl Cluster {
     fn new(
-        config: &ClusterConfig,
+        node: &Node,
         keys: Keys,
         database: Database,
         siblings: Siblings,
         step: u64,
-    ) -> Arc<Self> {
-        Arc::new(Self {
+    ) -> anyhow::Result<Arc<Self>> {
+        let config = node.cluster_config()?;
+        let registration = beside_last_signed(node, "registered");
+        let mut view = View::new(&config.name, step);
+        view.past = witnesses::Witnesses::load(&registration);
+        Ok(Arc::new(Self {
             name: config.name.clone(),
+            registration,
+            labels: fitness::labels(node.feed, &node.peppers),
             keys,
             database,
             reads: config.reads,
             read_timeout: config.read_timeout(),
-            view: RwLock::new(View::new(step)),
+            view: RwLock::new(view),
             leader: watch::Sender::default(),
             rounds: Rounds::default(),
             siblings,
             successor: Mutex::default(),
             handover: Notify::new(),
-        })
+        }))
+    }
+
+    fn note_roster(&self, roster: Roster) {
+        let mut view = self.view_mut();
+        view.past.note(&roster, &self.name);
+        view.roster = Some((roster, Instant::now()));
     }
 
     fn view(&self) -> RwLockReadGuard<'_, View> {
@@ -215,7 +248,7 @@ impl Cluster {
     async fn await_successor(&self, to: &str) {
         loop {
             if let Ok(roster) = self.database.roster().await {
-                self.view_mut().roster = Some((roster, Instant::now()));
+                self.note_roster(roster);
                 if self.view().successor(&self.name, to).is_some() {
                     return;
                 }
@@ -296,6 +329,10 @@ impl ClusterNode for Cluster {
         // Its own registration is as old as the database's outage.
         if let Some(own) = status.nodes.iter_mut().find(|it| it.name == self.name) {
             own.applied_step = view.applied_step;
+        }
+        // Only a node with the same feed key can be reached.
+        for node in status.nodes.iter_mut().filter(|node| view.reached.contains(&node.name)) {
+            node.feed = node.feed.or(fitness::feed_of(&self.labels));
         }
         status
     }

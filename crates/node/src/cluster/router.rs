@@ -9,8 +9,8 @@ use hyper::body::{Body as _, Bytes, Frame};
 use hyper::header::{CONTENT_TYPE, HeaderValue, TE};
 use hyper::http::request::Parts;
 use hyper::{HeaderMap, Request, Response};
-use interlock_wire::ErrorReason;
 use interlock_wire::methods::{Method, Placement};
+use interlock_wire::{ErrorReason, WARNING_HEADER};
 use tokio::time::{Instant, sleep};
 use tokio_stream::StreamExt as _;
 use tonic::Status;
@@ -39,6 +39,10 @@ const MAX_APPLICATION_WAIT: Duration = Duration::from_millis(700);
 const MAX_REQUEST_BYTES: usize = 4 * 1_024 * 1_024 + 5;
 /// The header with which a node says that it does not lead and has not run a forwarded call.
 const NOT_RUN: &str = "interlock-not-run";
+
+/// The warning of an answer that has no other way to say that it is degraded.
+const MAY_BE_STALE: &str =
+    "this node cannot confirm that it has the latest writes, so the answer may be out of date";
 
 /// A request that can be sent more than once.
 struct Buffered {
@@ -86,6 +90,7 @@ pub(crate) async fn route(
         match method.map_or(Placement::Local, |it| it.spec().placement) {
             Placement::Local => {}
             Placement::Current => return read_here(&cluster, local, request).await,
+            Placement::CurrentOrWarned => return read_or_warn(&cluster, local, request).await,
             Placement::OnlyCurrent => cluster.require_current().await?,
             Placement::Leader => return at_leader(&cluster, &Buffered::read(request).await?).await,
             Placement::LeaderOrLocal => {
@@ -104,6 +109,33 @@ async fn read_here(
 ) -> Result<Response<Body>, Status> {
     let _overdue = cluster.before_read().await;
     run_here(cluster, local, request).await
+}
+
+async fn read_or_warn(
+    cluster: &Cluster,
+    local: Routes,
+    request: Request<Body>,
+) -> Result<Response<Body>, Status> {
+    let current = cluster.require_current().await;
+    // A read may lack acknowledged writes without a leader too, if the database has lost commits.
+    let is_doubtful = {
+        let view = cluster.view();
+        !view.has_log() || !view.awaited().is_empty()
+    };
+    if !is_doubtful {
+        return run_here(cluster, local, current.map(|()| request)?).await;
+    }
+    let mut response = run_here(cluster, local, request).await?;
+    warn_of_staleness(response.headers_mut());
+    Ok(response)
+}
+
+/// Clients read only one warning header, so an existing one is extended.
+fn warn_of_staleness(headers: &mut HeaderMap) {
+    let both = headers.get(WARNING_HEADER).and_then(|first| {
+        HeaderValue::from_bytes(&[first.as_bytes(), b"; ", MAY_BE_STALE.as_bytes()].concat()).ok()
+    });
+    headers.insert(WARNING_HEADER, both.unwrap_or(HeaderValue::from_static(MAY_BE_STALE)));
 }
 
 async fn run_here(
@@ -166,10 +198,7 @@ async fn at_leader(cluster: &Cluster, request: &Buffered) -> Result<Response<Bod
             Some(response) => return Ok(response),
             None => {}
         }
-        let failure = {
-            let view = cluster.view();
-            view.diverged.clone().or_else(|| view.database_error.clone())
-        };
+        let failure = cluster.view().no_leader_because();
         if let Some(failure) = failure {
             return Err(no_leader(format!("the call was not run: {failure}")));
         }
@@ -246,4 +275,17 @@ pub(crate) fn own_request<T>(message: T) -> tonic::Request<T> {
     Caller::Owner.forward(None, &mut headers);
     let metadata = tonic::metadata::MetadataMap::from_headers(headers);
     tonic::Request::from_parts(metadata, tonic::Extensions::default(), message)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_warning_of_staleness_keeps_an_earlier_one() {
+        let mut headers = HeaderMap::new();
+        headers.insert(WARNING_HEADER, HeaderValue::from_static("a pepper is missing"));
+        warn_of_staleness(&mut headers);
+        assert_eq!(headers[WARNING_HEADER], format!("a pepper is missing; {MAY_BE_STALE}"));
+    }
 }

@@ -14,7 +14,8 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
 
 use super::admin::is_blank;
-use super::election::Candidate;
+use super::discarded::{Backup, Discarded};
+use super::election::{BackOff, Candidate};
 use super::local_copy::{LocalCopy, SharedCopy, with_stored};
 use super::membership::{Membership, require_unique_name};
 use super::siblings::{self, Siblings};
@@ -89,6 +90,7 @@ pub(crate) async fn run<N: Network>(
 
         resigning,
         closing: None,
+        back_off: BackOff::default(),
     };
     // These outlast the listeners, whose last calls still need a leader.
     let mut background = JoinSet::new();
@@ -164,6 +166,7 @@ async fn prepare_store(
             ))
         })?;
         let keys = keys()?;
+        database.note_position(applied.position);
         // Without the database the node starts anyway, degraded.
         if !matches!(database.fetch(applied.position, &keys).await, Err(Error::Pruned)) {
             return Ok(keys);
@@ -171,7 +174,16 @@ async fn prepare_store(
         tracing::warn!(step = applied.position.step, "the store is older than the log");
     }
     drop(store);
-    snapshot::receive(node, database, siblings, last_signed).await?;
+    let joined =
+        snapshot::receive(node, database, siblings, last_signed, Backup::IfPossible).await?;
+    match (joined.kept, joined.discarded) {
+        (Some(backup), None) => std::fs::remove_file(backup)?,
+        (Some(backup), Some(_)) => {
+            tracing::error!(backup = %backup.display(), "the old store had writes that the cluster lacks");
+        }
+        (None, Some(_)) => tracing::error!("the old store had writes that the cluster lacks"),
+        (None, None) => {}
+    }
     keys()
 }
 
@@ -190,8 +202,9 @@ fn open(
         applied.position.cluster == keys.cluster(),
         "cluster.keys is of another cluster than the store: run `interlock cluster join --replace`, or repeat `interlock cluster init --replace` if that was interrupted"
     );
-    let cluster =
-        Cluster::new(node.cluster_config()?, keys, database, siblings, applied.position.step);
+    database.note_position(applied.position);
+    let cluster = Cluster::new(node, keys, database, siblings, applied.position.step)?;
+    cluster.view_mut().discarded = Discarded::find(node, &store)?;
     let mut charters = with_stored(&Charters::first(node.first.clone()), &store)?;
     // Other versions in this node's charter file count once a leader has logged them.
     for signed in &node.later {
@@ -205,7 +218,7 @@ fn open(
     let at = last_commit.last_run().unwrap_or_else(|| node.clock.now());
     let at = at.min(node.clock.now()).micros();
     let unknown = LeaderState { at, ..LeaderState::default() };
-    let fresh = state::freshness(&unknown, 0, Instant::now());
+    let fresh = state::freshness(&unknown, store.loss()?, 0, Instant::now());
     let report = Report::of_store(&store, &fresh)?;
     let (writer, mirror, queue) = writer::mirror(fresh, report);
     let side = WriterSide { writer, links: Arc::default(), charters: CharterWatch::new(watched) };

@@ -1,6 +1,7 @@
 //! Copies a whole store from one node to another. Backups would not do: they omit activities, and a
 //! restore changes the store's id and with it every cursor.
 
+use std::path::PathBuf;
 use std::time::Duration;
 
 use anyhow::{Context as _, bail};
@@ -16,6 +17,8 @@ use tonic::transport::Channel;
 use tonic::{Status, Streaming};
 
 use super::Joined;
+use super::admin::is_blank;
+use super::discarded::{self, Backup, Discarded};
 use super::membership::current_status;
 use super::siblings::Siblings;
 use super::step::{Applied, push, ungroup};
@@ -34,6 +37,11 @@ const MAX_WAITING: usize = 2;
 const STATUS_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long a part may wait. The sender destroys no erased content during a copy.
 const MAX_STALL: Duration = Duration::from_secs(60);
+
+/// No other node can be copied from at the moment.
+#[derive(Debug, thiserror::Error)]
+#[error("{0}")]
+pub(super) struct NoSource(String);
 
 /// The parts of a copy of `store`.
 pub(crate) fn send(store: Store, keys: &Keys) -> ReceiverStream<Result<CopyStoreResponse, Status>> {
@@ -74,9 +82,11 @@ pub(super) async fn receive(
     database: &Database,
     siblings: &Siblings,
     last_signed: &LastSigned,
+    backup: Backup,
 ) -> anyhow::Result<Joined> {
     let config = node.cluster_config()?;
     let (from, channel) = source(config, database, siblings).await?;
+    let kept = keep_old_store(node, database, backup).await?;
     tracing::info!(from, "copying another node's store");
     let mut client = SiblingClient::new(channel).max_decoding_message_size(usize::MAX);
     let copy = async {
@@ -95,14 +105,40 @@ pub(super) async fn receive(
         store.bury_loans(&loans)?;
         Keys::import(&config.keys, &first.keys)
             .with_context(|| format!("cannot write {}", config.keys.display()))?;
-        write(store, first, parts).await
+        let written = write(store.clone(), first, parts).await?;
+        anyhow::Ok((written, Discarded::find(node, &store)?))
     };
-    let (step, rows) = copy.await.with_context(|| format!("cannot copy the store of {from}"))?;
-    Ok(Joined { from, step, rows })
+    let ((step, rows), discarded) =
+        copy.await.with_context(|| format!("cannot copy the store of {from}"))?;
+    Ok(Joined { from, step, rows, kept, discarded })
+}
+
+/// Backs up this node's store, unless it is empty or the log has all of it. Returns the backup.
+async fn keep_old_store(
+    node: &Node,
+    database: &Database,
+    backup: Backup,
+) -> anyhow::Result<Option<PathBuf>> {
+    let store = match Store::open(&node.config.data, random()?) {
+        Ok(store) if is_blank(&store).unwrap_or(false) => return Ok(None),
+        Ok(store) => store,
+        Err(error) => {
+            tracing::warn!(%error, "the old store cannot be opened, and is not kept");
+            return Ok(None);
+        }
+    };
+    let position = Applied::read(&store).ok().flatten().map(|applied| applied.position);
+    let keys = Keys::load(&node.cluster_config()?.keys).ok().flatten();
+    if let Some((position, keys)) = position.zip(keys)
+        && database.fetch(position, &keys).await.is_ok()
+    {
+        return Ok(None);
+    }
+    discarded::keep(node, &store, position.map_or(0, |position| position.step), backup)
 }
 
 /// The node to copy from, preferably a standby.
-async fn source(
+pub(super) async fn source(
     config: &ClusterConfig,
     database: &Database,
     siblings: &Siblings,
@@ -123,14 +159,14 @@ async fn source(
         tried.push(format!("{} at {}: {why}", node.name, node.address));
     }
     if tried.is_empty() {
-        bail!(
-            "there is no other node to copy from: start the node on which `interlock cluster init` ran, and give each node its own cluster.name"
-        );
+        bail!(NoSource(
+            "there is no other node to copy from: start the node that created the cluster, and give each node its own cluster.name".to_owned()
+        ));
     }
-    bail!(
+    bail!(NoSource(format!(
         "no node to copy from ({}): one must be running and have the same feed key",
         tried.join("; ")
-    )
+    )))
 }
 
 /// Writes the parts. Returns the step that the copy is at, and the number of rows.

@@ -35,7 +35,7 @@ pub async fn standing(config: &Config) -> anyhow::Result<MembershipState> {
     let keys = Keys::load(&cluster.keys)
         .with_context(|| format!("cannot read {}", cluster.keys.display()))?;
     Ok(read(&database, keys).await.unwrap_or_else(|error| match error {
-        Error::Unavailable(cause) | Error::WrongPassword(cause) => {
+        Error::Unavailable(cause) | Error::Refused(cause) | Error::WrongPassword(cause) => {
             MembershipState::Unavailable(cause)
         }
         error => MembershipState::Diverged(error.to_string()),

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::time::Duration;
 
 use interlock_engine::charter::UnreadableCharter;
-use interlock_engine::ledger::rows::JumpRow;
+use interlock_engine::ledger::rows::{JumpRow, LossRow};
 use interlock_engine::replica::{ClockState, ClockStatus};
 use interlock_record::{Digest, FeedId, Span, Time};
 use interlock_wire::sibling::{self, LeaderState};
@@ -88,8 +88,13 @@ pub(super) fn is_news(new: &LeaderState, old: &LeaderState) -> bool {
 }
 
 /// The freshness of a store that has the leader's steps. `correction` is how far this node's clock
-/// is ahead of the leader's time, and `seen_at` is when the state was new.
-pub(super) fn freshness(state: &LeaderState, correction: i64, seen_at: Instant) -> Freshness {
+/// is ahead of the leader's time, and `seen_at` is when the state was new. `loss` is the store's.
+pub(super) fn freshness(
+    state: &LeaderState,
+    loss: Option<LossRow>,
+    correction: i64,
+    seen_at: Instant,
+) -> Freshness {
     let clock = state.clock.clone().unwrap_or_default();
     let unreadable = |charter: &sibling::UnreadableCharter| UnreadableCharter {
         id: digest(&charter.id),
@@ -114,6 +119,8 @@ pub(super) fn freshness(state: &LeaderState, correction: i64, seen_at: Instant) 
         is_empty: false,
         lacks_own_records: false,
         has_future_record: false,
+        // A leader of release 0.2.0 does not judge this.
+        has_lost_commits: loss.is_some_and(|loss| loss.degrades),
     }
 }
 
@@ -165,5 +172,14 @@ mod tests {
         assert_eq!(estimate(&[40_000, 2_000_000], 2_000_000), 0);
         assert_eq!(estimate(&[40_000, 86_400_000_000], 86_400_000_000), 86_400_000_000, "a jump");
         assert_eq!(estimate(&[5_040_000, 5_002_000, 5_900_000], 5_900_000), 5_002_000);
+    }
+
+    #[test]
+    fn a_loss_in_the_store_degrades_whatever_the_leader_says() {
+        let is_degraded = |degrades| {
+            let loss = Some(LossRow { degrades, ..LossRow::default() });
+            freshness(&LeaderState::default(), loss, 0, Instant::now()).has_lost_commits
+        };
+        assert!(is_degraded(true) && !is_degraded(false));
     }
 }

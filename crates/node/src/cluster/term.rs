@@ -18,7 +18,7 @@ use tonic::service::Routes;
 use super::Leader;
 use super::commit::{LogDisk, States, TermLease};
 use super::election::Candidate;
-use super::state;
+use super::{fitness, state};
 use crate::custody::unconfirmed::UnconfirmedMarker;
 use crate::listeners;
 use crate::readiness::Readiness;
@@ -111,7 +111,7 @@ impl<N: Network> Candidate<N> {
         };
         trigger.shut_down();
         if let Ok(End::Lost(error)) = &end {
-            self.note_error(error);
+            self.write_failed(error);
         }
         let successor = match &end {
             Ok(End::HandedOver(successor)) => successor.as_deref(),
@@ -151,7 +151,10 @@ impl<N: Network> Candidate<N> {
         }
         let confirmed = previous.as_ref().and_then(|state| state.confirmed_feed);
         let start = self.start(resumes, confirmed == Some(self.node.feed.number.0))?;
-        let (node, store) = (self.node.clone(), self.handles.read.store.clone());
+        let (node, mut store) = (self.node.clone(), self.handles.read.store.clone());
+        if let Some(discarded) = &self.cluster.view().discarded {
+            store = discarded.raised_in(&store, node.clock.now())?;
+        }
         let inherited = previous.as_ref().map(|state| state.degraded.clone()).unwrap_or_default();
         let last_run = previous.as_ref().map(|state| state::time(state.at));
         let replica = run_blocking(move || node.open_replica(start, &store, last_run)).await??;
@@ -183,6 +186,8 @@ impl<N: Network> Candidate<N> {
             },
             logged_tokens: tokens.as_ref().filter(|_| has_tokens).map(|it| it.version()),
             tokens,
+            is_first: true,
+            customers_changed_at: None,
             meters: self.meters.clone(),
             progress: self.handles.writer.progress().clone(),
         };
@@ -253,7 +258,9 @@ impl<N: Network> Candidate<N> {
             let is_shared = faults.iter().all(|fault| inherited.contains(&(*fault).into()));
             let patience = if is_shared { SHARED_FAULT_PATIENCE } else { FAULT_PATIENCE };
             // A node that is alone goes on leading while it drains.
-            let should_yield = self.is_draining() || healthy_at.elapsed() > patience;
+            let should_yield = self.is_draining()
+                || healthy_at.elapsed() > patience
+                || fitness::assess(&self.cluster, &self.handles).is_unfit;
             let has_successor = self.cluster.view().successor(&self.cluster.name, "").is_some();
             if self.resigning.has_begun() || (should_yield && has_successor) {
                 return None;

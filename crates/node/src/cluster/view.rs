@@ -2,12 +2,16 @@
 //!
 //! All times are the node's monotonic clock.
 
+use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use interlock_cluster::{LEASE, Node, Roster};
 use interlock_wire::v1::{self, DegradedReason};
 
+use super::discarded::Discarded;
+use super::fitness::{Fitness, feed_of};
 use super::state::RECONNECT_GRACE;
+use super::witnesses::{self, Witnesses};
 use crate::readiness::cluster::Health;
 
 /// How long after its last complete round a node is degraded, whether or not a read waits.
@@ -15,9 +19,12 @@ pub(super) const MAX_LAG: Duration = Duration::from_secs(1);
 /// How long after a leader's last sign of life there is none. It leaves time for an election.
 const LEADER_TIMEOUT: Duration = LEASE.saturating_add(Duration::from_secs(1));
 /// How long ago a node may have registered and still be chosen to take over.
-const MAX_IDLE: Duration = Duration::from_secs(3);
+pub(super) const MAX_IDLE: Duration = Duration::from_secs(3);
+/// How long a leader must go on writing while this node cannot reach it, before that counts as a fault.
+const UNREACHABLE_AFTER: Duration = Duration::from_secs(3);
 
 pub(super) struct View {
+    name: String,
     pub term: u64,
     pub applied_step: u64,
     pub committed_step: u64,
@@ -35,7 +42,21 @@ pub(super) struct View {
     /// Whether this node's clock is far from the leader's time.
     pub is_mistimed: bool,
     pub database_error: Option<String>,
+    /// Why the database has refused a write. It stays until the database takes another step.
+    pub write_error: Option<String>,
     pub diverged: Option<String>,
+    /// Why the log is halted.
+    pub halted: Option<String>,
+    /// What this node holds that the other side of a halted log may not.
+    pub holdings: Option<String>,
+    /// Lost writes for which this node has yet to raise the alarm.
+    pub discarded: Option<Discarded>,
+    pub fitness: Fitness,
+    /// The nodes that answered when they were last probed.
+    pub reached: BTreeSet<String>,
+    /// The term whose leader does not answer probes, and since when.
+    pub unreachable: Option<(u64, Instant)>,
+    pub past: Witnesses,
     /// Whether another node was current when this one last was not.
     pub has_current_sibling: bool,
     pub roster: Option<(Roster, Instant)>,
@@ -43,8 +64,9 @@ pub(super) struct View {
 }
 
 impl View {
-    pub(super) fn new(step: u64) -> Self {
+    pub(super) fn new(name: &str, step: u64) -> Self {
         Self {
+            name: name.to_owned(),
             term: 0,
             applied_step: step,
             committed_step: step,
@@ -56,7 +78,15 @@ impl View {
             settings_differ: false,
             is_mistimed: false,
             database_error: None,
+            write_error: None,
             diverged: None,
+            halted: None,
+            holdings: None,
+            discarded: None,
+            fitness: Fitness::default(),
+            reached: BTreeSet::new(),
+            unreachable: None,
+            past: Witnesses::default(),
             has_current_sibling: false,
             roster: None,
             started_at: Instant::now(),
@@ -68,8 +98,40 @@ impl View {
     }
 
     /// Whether the last attempt to read or write the log succeeded.
-    pub(super) const fn has_log(&self) -> bool {
-        self.database_error.is_none() && self.diverged.is_none()
+    pub(super) fn has_log(&self) -> bool {
+        self.database_fault().is_none() && self.diverged.is_none()
+    }
+
+    fn database_fault(&self) -> Option<&String> {
+        self.database_error.as_ref().or(self.write_error.as_ref())
+    }
+
+    /// Why it is no use to wait for a leader.
+    pub(super) fn no_leader_because(&self) -> Option<String> {
+        let fault =
+            self.diverged.as_ref().or(self.database_fault()).or(self.fitness.no_route.as_ref());
+        let awaited = Some(self.awaited()).filter(|awaited| !awaited.is_empty());
+        fault.cloned().or(awaited.map(|awaited| witnesses::explain(&awaited)))
+    }
+
+    pub(super) fn is_leader_unreachable(&self) -> bool {
+        let has_lasted =
+            |since| self.leader_seen_at.is_some_and(|at| at > since + UNREACHABLE_AFTER);
+        self.unreachable.is_some_and(|(term, since)| term == self.term && has_lasted(since))
+    }
+
+    /// The nodes that must confirm the log before this one may lead.
+    pub(super) fn witnesses(&self) -> Vec<&Node> {
+        let Some((roster, _)) = &self.roster else { return Vec::new() };
+        self.past.of(roster, &self.name, self.leader_seen_at)
+    }
+
+    /// The witnesses for whose sake there is no leader.
+    pub(super) fn awaited(&self) -> Vec<String> {
+        let mut awaited = self.witnesses();
+        awaited
+            .retain(|node| self.has_log() && !self.has_leader() && !self.past.is_confirmed(node));
+        awaited.into_iter().map(|node| node.name.clone()).collect()
     }
 
     pub(super) fn has_leader(&self) -> bool {
@@ -99,6 +161,13 @@ impl View {
         self.roster.as_ref().map_or(&[], |(roster, _)| &roster.nodes)
     }
 
+    /// The other nodes that have registered lately. An old roster shows none.
+    pub(super) fn running_siblings(&self) -> Vec<&Node> {
+        let Some((roster, read_at)) = &self.roster else { return Vec::new() };
+        let others = roster.nodes.iter().filter(|node| node.name != self.name);
+        others.filter(|node| node.idle + read_at.elapsed() < MAX_IDLE).collect()
+    }
+
     pub(super) fn node(&self, name: &str) -> Option<&Node> {
         self.nodes().iter().find(|node| node.name == name)
     }
@@ -117,11 +186,12 @@ impl View {
         let awaits_verdict = self.inherited_from.0 < self.term && !self.has_recent_verdict();
         let checks = [
             (DegradedReason::Clock, self.is_mistimed),
-            (DegradedReason::NoDatabase, self.database_error.is_some()),
+            (DegradedReason::NoDatabase, self.database_fault().is_some()),
             (DegradedReason::ReplicationLag, self.has_log() && self.is_behind(is_overdue)),
             (DegradedReason::NoLeader, self.has_log() && (!self.has_leader() || awaits_verdict)),
             (DegradedReason::Diverged, self.diverged.is_some()),
-            (DegradedReason::Configuration, self.settings_differ),
+            (DegradedReason::Configuration, self.settings_differ || self.fitness.is_misconfigured),
+            (DegradedReason::DataLoss, self.discarded.is_some()),
         ];
         let own = checks.into_iter().filter_map(|(reason, fails)| fails.then_some(reason));
         self.inherited.iter().copied().chain(own)
@@ -132,7 +202,8 @@ impl View {
         Health {
             is_leader: is_serving && self.holds_lease(),
             is_cut_off: self.diverged.is_some() || !self.is_current_within(LEASE),
-            is_outpaced: self.has_current_sibling && !self.is_current_within(MAX_LAG),
+            is_outpaced: self.fitness.is_outdone
+                || (self.has_current_sibling && !self.is_current_within(MAX_LAG)),
         }
     }
 
@@ -148,19 +219,23 @@ impl View {
             applied_step: node.step,
             eligible: node.eligible,
             last_seen: (node.idle + roster_age).try_into().ok(),
+            feed: feed_of(&node.labels),
         };
         v1::ClusterStatus {
             term: self.term,
             applied_step: self.applied_step,
             committed_step: self.committed_step,
             lag: lag.try_into().ok(),
-            database_error: self.database_error.clone().unwrap_or_default(),
+            database_error: self.database_fault().cloned().unwrap_or_default(),
             synchronous_replication: self
                 .roster
                 .as_ref()
                 .map(|(roster, _)| roster.synchronous_replication),
             diverged: self.diverged.clone().unwrap_or_default(),
-            settings_differ: self.settings_differ,
+            settings_differ: self.settings_differ || self.fitness.is_misconfigured,
+            problems: self.fitness.problems.clone(),
+            awaited_nodes: self.awaited(),
+            snapshot_age: self.roster.as_ref().map_or(0, |(roster, _)| roster.snapshot_age),
             nodes: self.nodes().iter().map(node).collect(),
             ..Default::default()
         }
@@ -174,7 +249,7 @@ mod tests {
     fn following() -> View {
         // Never too long ago, however slowly the test runs.
         let at = Some(Instant::now() + Duration::from_secs(3_600));
-        View { current_at: at, leader_seen_at: at, ..View::new(0) }
+        View { current_at: at, leader_seen_at: at, ..View::new("a", 0) }
     }
 
     #[test]
@@ -195,7 +270,7 @@ mod tests {
 
     #[test]
     fn a_node_without_the_database_yields_only_to_one_that_has_it() {
-        let mut view = View { database_error: Some("refused".into()), ..View::new(0) };
+        let mut view = View { database_error: Some("refused".into()), ..View::new("a", 0) };
         let health = view.health(false);
         assert!(view.reasons(true).eq([DegradedReason::NoDatabase]));
         assert!(health.is_cut_off && !health.is_outpaced);
@@ -208,5 +283,31 @@ mod tests {
         let view = View { lease_until: Some(Instant::now()), current_at: None, ..following() };
         assert!(view.reasons(false).eq([DegradedReason::ReplicationLag]));
         assert!(!view.health(true).is_leader);
+    }
+
+    #[test]
+    fn a_node_that_knows_of_discarded_writes_is_degraded_before_it_leads() {
+        let view = View { discarded: Some(Discarded::default()), ..following() };
+        assert!(view.reasons(false).eq([DegradedReason::DataLoss]));
+    }
+
+    #[test]
+    fn an_old_roster_shows_no_running_node() {
+        let node = Node {
+            name: "b".to_owned(),
+            address: String::new(),
+            version: String::new(),
+            labels: BTreeSet::new(),
+            step: 0,
+            eligible: true,
+            idle: Duration::ZERO,
+        };
+        let roster = Roster { nodes: vec![node], ..Roster::default() };
+        let running = |read_at: Option<Instant>| {
+            let roster = read_at.map(|at| (roster.clone(), at));
+            View { roster, ..following() }.running_siblings().len()
+        };
+        assert_eq!(running(following().current_at), 1);
+        assert_eq!(running(Instant::now().checked_sub(MAX_IDLE)), 0);
     }
 }

@@ -29,7 +29,7 @@ pub struct ClusterConfig {
     pub name: String,
     /// The URL of the PostgreSQL database. It may name several hosts.
     pub database: String,
-    /// The file with the database's password.
+    /// The file with the database's password. It is read for each new connection, as is `ca_file`.
     pub password_file: Option<PathBuf>,
     /// The certificates to trust for the database, in PEM.
     pub ca_file: Option<PathBuf>,
@@ -110,7 +110,9 @@ impl ClusterConfig {
     /// # Errors
     /// As [`Self::settings`], or when the URL is invalid.
     pub fn connect(&self, access: SecretAccess) -> anyhow::Result<Database> {
-        Database::new(&self.settings(access)?).context("cluster.database")
+        let config = self.clone();
+        let reload = move || config.settings(access).map_err(|error| format!("{error:#}"));
+        Database::with_reload(&self.settings(access)?, reload).context("cluster.database")
     }
 
     pub(super) fn check(&self, config: &Config) -> anyhow::Result<()> {

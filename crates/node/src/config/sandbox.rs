@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use interlock_engine::replica::BatchLimits;
 use interlock_record::SubjectTag;
 use interlock_wire::{ErrorReason, refusal};
 use tonic::Status;
@@ -10,7 +11,7 @@ use tonic::Status;
 /// How long a slow look-up takes: longer than most backends wait.
 pub const SLOW_LOOKUP: Duration = Duration::from_secs(5);
 
-/// Faults of look-ups that a backend can be tried with, and a limit that is off.
+/// Faults of look-ups that a backend can be tried with, and limits that differ from a real node's.
 #[derive(Debug, Clone, Default)]
 pub struct Sandbox {
     /// Look-ups of these subjects fail as those at a node that is shutting down.
@@ -19,6 +20,8 @@ pub struct Sandbox {
     pub slow: BTreeSet<SubjectTag>,
     /// Whether the node may raise any number of flags on a subject in a day.
     pub unlimited_flags: bool,
+    /// The sizes of batches and queues, which simulations make small.
+    pub limits: Box<BatchLimits>,
 }
 
 impl Sandbox {

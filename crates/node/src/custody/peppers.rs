@@ -73,7 +73,7 @@ impl Peppers {
                 tracing::error!(
                     epoch,
                     effective_from = %known.newest().effective_from.unwrap_or(Time::MIN),
-                    "a charter version names a pepper that is not on this node: add it to the configuration and start the node again, or identifiers get no tag here once that version is in force"
+                    "a charter version names a pepper that is not on this node: add it to the configuration and restart the node (in a cluster, every node), or identifiers get no tag here once that version is in force"
                 );
             }
             logged = missing;

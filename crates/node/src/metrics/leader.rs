@@ -28,6 +28,7 @@ pub(super) struct LeaderScrape {
     pub expected_wait: Duration,
     pub refused_writes: u64,
     pub timers_due: usize,
+    pub unavailable_statements: u64,
     pub backlog: ReviewBacklog,
     pub at: Time,
 }
@@ -70,6 +71,7 @@ impl LeaderScrape {
         .await??;
         let members = expected_peers(&report).map(|peer| peer.member);
         Ok(Self {
+            unavailable_statements: writer.freshness().sync.unavailable_statements,
             accounts: members.map(|member| (member, links.admission.view(member))).collect(),
             refusals: links.refusals(),
             waiting: links.waiting(),
@@ -136,6 +138,8 @@ impl LeaderScrape {
         to.gauge("program_outdated", "1 while the charter needs a newer program", outdated);
         let missing = self.report.missing_statements;
         to.gauge("missing_statements", "Statements whose content is being fetched", missing);
+        let help = "Missing statements whose content no reachable member has";
+        to.gauge("unavailable_statements", help, self.unavailable_statements);
         let refusals = self.refusals.iter();
         let refusals =
             refusals.map(|(reason, count)| (vec![("reason", (*reason).to_owned())], *count));

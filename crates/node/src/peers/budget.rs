@@ -29,7 +29,7 @@ pub const STALE_A_SECOND: u64 = 100;
 /// Pulls that a member may start at once.
 pub const PULLS_BURST: u64 = 64;
 /// Pulls that it may start per second.
-pub const PULLS_A_SECOND: u64 = 16;
+pub const PULLS_A_SECOND: u64 = interlock_engine::replica::PULLS_PER_SECOND;
 
 /// How long a member that has overdrawn its budget is not read, the first time.
 pub const FIRST_PAUSE: Duration = Duration::from_millis(500);

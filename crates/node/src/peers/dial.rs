@@ -21,7 +21,7 @@ use super::link_error::LinkError;
 use super::push::LinkKind;
 use super::retired::confirm_retirement;
 use super::timeouts::HELLO_TIMEOUT;
-use super::{MAX_MESSAGE_BYTES, MAX_WAITING_FRAMES, PeerContext};
+use super::{MAX_MESSAGE_BYTES, PeerContext};
 use crate::system::shutdown::Shutdown;
 use crate::transport::Dialled;
 
@@ -210,10 +210,11 @@ async fn push_until_closed(
     hello.set_callback(address.map_or(peer::Callback::InUse, |_| peer::Callback::Offered));
     let clock = context.clock.clone();
     let stamp = move |frame| clock.stamp(node, frame);
-    let (frames, mut replies, hello) = match open_stream(channel, hello, stamp).await {
-        Ok(opened) => opened,
-        Err(why) => return not_opened(why),
-    };
+    let (frames, mut replies, hello) =
+        match open_stream(channel, hello, context.limits.queued_frames, stamp).await {
+            Ok(opened) => opened,
+            Err(why) => return not_opened(why),
+        };
     context.links.greeted(member, &hello);
     if let Some(compared) = context.clock.compare(node, hello.times.as_ref()) {
         let _ = context.writer.submit(compared).await;
@@ -293,9 +294,10 @@ fn charter_named(from: MemberId, hello: &peer::Hello) -> Input {
 async fn open_stream(
     channel: Channel,
     hello: peer::Hello,
+    queued_frames: usize,
     stamp: impl Fn(peer::PushFrame) -> peer::PushFrame + Send + 'static,
 ) -> Result<(mpsc::Sender<peer::PushFrame>, Streaming<peer::ReplyFrame>, peer::Hello), LinkError> {
-    let (frames, outgoing) = mpsc::channel(MAX_WAITING_FRAMES);
+    let (frames, outgoing) = mpsc::channel(queued_frames);
     let _ = frames.try_send(peer::PushFrame { kind: Some(push_frame::Kind::Hello(hello)) });
     let mut client = GossipClient::new(channel).max_decoding_message_size(MAX_MESSAGE_BYTES);
     let exchange = async {

@@ -28,6 +28,7 @@ pub(crate) mod withholding;
 use std::sync::Arc;
 
 use interlock_engine::charter::NEWEST_CHARTER_RULES;
+use interlock_engine::replica::BatchLimits;
 use interlock_record::{ConsortiumId, FeedId, MemberId};
 use interlock_store::Store;
 use interlock_wire::peer::Hello;
@@ -46,14 +47,11 @@ use crate::writer::WriterHandle;
 use crate::writer::charter_watch::CharterWatch;
 
 /// The largest frame between nodes, in bytes.
-pub const MAX_FRAME_BYTES: usize = 256 * 1_024;
+pub const MAX_FRAME_BYTES: usize = BatchLimits::DEFAULT.frame_bytes;
 /// gRPC refuses larger messages before they are decoded.
 pub const MAX_MESSAGE_BYTES: usize = 2 * MAX_FRAME_BYTES;
 /// The largest charter version with its signatures, in bytes.
 pub const MAX_CHARTER_MESSAGE_BYTES: usize = 2 * 1_024 * 1_024;
-/// How many frames are queued for a peer that reads slowly. Further ones are dropped, and pulled
-/// later.
-pub const MAX_WAITING_FRAMES: usize = 1_024;
 /// The version of the protocol.
 pub const PROTOCOL: u32 = 1;
 
@@ -84,6 +82,8 @@ pub struct PeerContext {
     pub links: Arc<Links>,
     /// The times in frames.
     pub clock: Arc<FrameClock>,
+    /// The sizes of pulls and queues.
+    pub limits: BatchLimits,
     /// Tells when the node shuts down.
     pub shutdown: Shutdown,
 }

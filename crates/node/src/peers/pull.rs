@@ -3,8 +3,8 @@
 use std::collections::VecDeque;
 
 use interlock_engine::charter::SignedCharter;
-use interlock_engine::replica::{Input, PullEnd, PullRange};
-use interlock_record::{MemberId, VerifiedRecord};
+use interlock_engine::replica::{ContentAnswer, Input, PullEnd, PullRange, RequestedRange};
+use interlock_record::{FeedId, MemberId, VerifiedRecord};
 use interlock_wire::peer::gossip_client::GossipClient;
 use interlock_wire::peer::{FetchChartersRequest, PullRequest, PullResponse};
 use prost::Message as _;
@@ -30,6 +30,8 @@ const MAX_UNCOMMITTED_CHUNKS: usize = 2;
 pub enum PullTask {
     /// Records.
     Records(MemberId, Vec<PullRange>),
+    /// Missing content, with the ticket for the answer.
+    Content(MemberId, u64, Vec<RequestedRange>),
     /// Charter versions, from this one on.
     Charters(MemberId, u32),
     /// Nothing: offers the peer charter versions, from this one on.
@@ -57,14 +59,14 @@ pub async fn run_pulls(context: PeerContext, mut tasks: mpsc::Receiver<PullTask>
 async fn run_pull(context: PeerContext, task: PullTask) {
     match task {
         PullTask::Records(from, ranges) => {
-            let mut ended = PullEnd::Complete;
-            for (route, ranges) in context.links.route_ranges(from, ranges) {
-                if let Err(error) = pull_records(&context, route, &ranges).await {
-                    tracing::warn!(peer = %from, %error, "a pull broke off");
-                    ended = PullEnd::Failed;
-                }
-            }
+            let (ended, _) =
+                pull(&context, from, ranges.into_iter().map(Into::into).collect()).await;
             let _ = context.writer.submit(Input::PullEnded { from, ended }).await;
+        }
+        PullTask::Content(from, ticket, ranges) => {
+            let (ended, confirmed) = pull(&context, from, ranges).await;
+            let answer = ContentAnswer { ticket, ended, confirmed };
+            let _ = context.writer.submit(Input::ContentPulled { from, answer }).await;
         }
         PullTask::Charters(from, version) => {
             // Any of the member's nodes may be the one that has them.
@@ -105,11 +107,35 @@ pub(super) async fn fetch_charters(
     Ok(())
 }
 
+/// Pulls from a member's nodes. Returns also the feed and the end of each confirmed range.
+async fn pull(
+    context: &PeerContext,
+    from: MemberId,
+    ranges: Vec<RequestedRange>,
+) -> (PullEnd, Vec<(FeedId, u64)>) {
+    let (mut ended, mut confirmed) = (PullEnd::Complete, Vec::new());
+    for (route, ranges) in context.links.route_ranges(from, ranges) {
+        match pull_records(context, route, &ranges).await {
+            Ok(indexes) => {
+                let named =
+                    indexes.iter().take(ranges.len()).filter_map(|it| ranges.get(*it as usize));
+                confirmed.extend(named.map(|it| (it.range.feed, it.range.last)));
+            }
+            Err(error) => {
+                tracing::warn!(peer = %from, %error, "a pull broke off");
+                ended = PullEnd::Failed;
+            }
+        }
+    }
+    (ended, confirmed)
+}
+
+/// Returns the indexes of the confirmed ranges.
 async fn pull_records(
     context: &PeerContext,
     route: Route,
-    ranges: &[PullRange],
-) -> anyhow::Result<()> {
+    ranges: &[RequestedRange],
+) -> anyhow::Result<Vec<u32>> {
     let from = route.member();
     let admission = &context.links.admission;
     context.disk.has_room().await;
@@ -125,7 +151,8 @@ async fn pull_records(
     let chunks = transfer.wait(client.pull(request)).await??.into_inner();
     let mut commits =
         ChunkCommits { writer: &context.writer, admission, from, chunks: VecDeque::new() };
-    let received = receive_chunks(context, chunks, transfer, ranges, &mut commits).await;
+    let ranges: Vec<PullRange> = ranges.iter().map(|it| it.range).collect();
+    let received = receive_chunks(context, chunks, transfer, &ranges, &mut commits).await;
     commits.finish().await?;
     received
 }
@@ -137,7 +164,7 @@ async fn receive_chunks(
     mut transfer: TransferTimeout,
     ranges: &[PullRange],
     commits: &mut ChunkCommits<'_>,
-) -> anyhow::Result<()> {
+) -> anyhow::Result<Vec<u32>> {
     let ChunkCommits { admission, from, .. } = *commits;
     let mut expected = ExpectedRecords::new(ranges);
     while let Some(chunk) = transfer.wait(chunks.message()).await?? {
@@ -145,6 +172,7 @@ async fn receive_chunks(
         let records = verify_records(&context.charters.now(), &chunk.records)
             .and_then(|records| expected.check(records));
         match records {
+            Ok(records) if records.is_empty() => {}
             Ok(records) => {
                 context.disk.has_room().await;
                 commits.begin(records).await?;
@@ -155,9 +183,12 @@ async fn receive_chunks(
                 return Err(refused.into());
             }
         }
+        if !chunk.confirmed.is_empty() {
+            return Ok(chunk.confirmed);
+        }
         admission.wait_for_turn(from).await?;
     }
-    Ok(())
+    Ok(Vec::new())
 }
 
 /// The chunks of a pull that are not on disk yet.

@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use interlock_engine::charter::Charters;
-use interlock_engine::replica::{Effect, FrontierCompleteness, Input, PullEnd};
+use interlock_engine::replica::{ContentAnswer, Effect, FrontierCompleteness, Input, PullEnd};
 use interlock_record::{FeedId, FeedNumber, MemberId};
 use interlock_wire::peer::{self, push_frame, reply_frame};
 use tokio::sync::{Notify, mpsc, watch};
@@ -273,6 +273,13 @@ impl PeerEffects {
             Effect::Pull { from, ranges } => {
                 if self.pulls.try_send(PullTask::Records(from, ranges)).is_err() {
                     self.writer.try_submit(Input::PullEnded { from, ended: PullEnd::Failed });
+                }
+            }
+            Effect::PullContent { from, ticket, ranges } => {
+                if self.pulls.try_send(PullTask::Content(from, ticket, ranges)).is_err() {
+                    let answer =
+                        ContentAnswer { ticket, ended: PullEnd::Failed, confirmed: Vec::new() };
+                    self.writer.try_submit(Input::ContentPulled { from, answer });
                 }
             }
             Effect::FetchCharters { from, version } => {

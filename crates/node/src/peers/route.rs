@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use interlock_engine::replica::PullRange;
+use interlock_engine::replica::RequestedRange;
 use interlock_record::{FeedId, MemberId};
 use interlock_wire::peer::Callback;
 
@@ -49,18 +49,19 @@ impl Links {
     pub(super) fn route_ranges(
         &self,
         member: MemberId,
-        ranges: Vec<PullRange>,
-    ) -> BTreeMap<Route, Vec<PullRange>> {
+        ranges: Vec<RequestedRange>,
+    ) -> BTreeMap<Route, Vec<RequestedRange>> {
         let (routes, streams) = (self.routes(member), self.inbound.of(member));
         let direct = Route::Direct(member);
-        let mut assigned: BTreeMap<Route, Vec<PullRange>> = BTreeMap::new();
-        for range in ranges {
+        let mut assigned: BTreeMap<Route, Vec<RequestedRange>> = BTreeMap::new();
+        for requested in ranges {
+            let range = requested.range;
             let best = routes.iter().max_by_key(|&(node, route)| {
                 let head = streams.get(node).and_then(|stream| stream.head(range.feed));
                 let last = head.map_or(0, |(sequence, _)| sequence.min(range.last));
                 (last, *node == range.feed, *route == direct)
             });
-            assigned.entry(best.map_or(direct, |(_, route)| *route)).or_default().push(range);
+            assigned.entry(best.map_or(direct, |(_, route)| *route)).or_default().push(requested);
         }
         assigned
     }

@@ -5,7 +5,7 @@
 use std::pin::Pin;
 use std::task::{Context, Poll};
 
-use interlock_engine::replica::{BranchReader, CharterReader, PullRange};
+use interlock_engine::replica::{CharterReader, PullReader};
 use interlock_store::Store;
 use interlock_wire::peer::{FetchChartersResponse, PullResponse};
 use prost::Message;
@@ -14,7 +14,6 @@ use tokio_stream::Stream;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::Status;
 
-use super::MAX_FRAME_BYTES;
 use super::admission::Permit;
 use super::timeouts::TransferTimeout;
 use crate::system::threads::run_blocking;
@@ -86,31 +85,21 @@ async fn send_chunks<C: Chunks>(
 /// The records of the ranges that a peer pulls.
 pub(super) struct RecordChunks {
     store: Store,
-    /// The ranges that are not read yet.
-    ranges: std::vec::IntoIter<PullRange>,
-    reader: Option<BranchReader>,
+    reader: PullReader,
+    chunk_bytes: usize,
     /// A record that did not fit into the last chunk.
     left: Option<Vec<u8>>,
 }
 
 impl RecordChunks {
-    pub(super) fn new(store: Store, ranges: Vec<PullRange>) -> Self {
-        Self { store, ranges: ranges.into_iter(), reader: None, left: None }
+    pub(super) const fn new(store: Store, reader: PullReader, chunk_bytes: usize) -> Self {
+        Self { store, reader, chunk_bytes, left: None }
     }
 
     fn next_record(&mut self) -> anyhow::Result<Option<Vec<u8>>> {
-        if let Some(left) = self.left.take() {
-            return Ok(Some(left));
-        }
-        loop {
-            if let Some(reader) = &mut self.reader
-                && let Some(row) = reader.next(&self.store)?
-            {
-                return Ok(Some(row.record));
-            }
-            let Some(range) = self.ranges.next() else { return Ok(None) };
-            let span = (range.first, range.last);
-            self.reader = Some(BranchReader::new(&self.store, range.feed, span, range.head)?);
+        match self.left.take() {
+            Some(left) => Ok(Some(left)),
+            None => Ok(self.reader.next(&self.store)?),
         }
     }
 }
@@ -121,14 +110,15 @@ impl Chunks for RecordChunks {
     fn next(&mut self) -> anyhow::Result<Option<PullResponse>> {
         let (mut records, mut bytes) = (Vec::new(), 0);
         while let Some(record) = self.next_record()? {
-            if bytes + record.len() > MAX_FRAME_BYTES && !records.is_empty() {
+            if bytes + record.len() > self.chunk_bytes && !records.is_empty() {
                 self.left = Some(record);
                 break;
             }
             bytes += record.len();
             records.push(record);
         }
-        Ok((!records.is_empty()).then_some(PullResponse { records }))
+        let confirmed = if self.left.is_none() { self.reader.take_confirmed() } else { Vec::new() };
+        Ok(Some(PullResponse { records, confirmed }).filter(|it| *it != PullResponse::default()))
     }
 }
 
@@ -172,7 +162,7 @@ mod tests {
         fn next(&mut self) -> anyhow::Result<Option<PullResponse>> {
             let Some(left) = self.0.checked_sub(1) else { return Ok(None) };
             self.0 = left;
-            Ok(Some(PullResponse { records: vec![vec![7; 100 * 1_024]] }))
+            Ok(Some(PullResponse { records: vec![vec![7; 100 * 1_024]], confirmed: Vec::new() }))
         }
     }
 

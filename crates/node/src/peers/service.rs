@@ -3,7 +3,7 @@
 
 use std::pin::Pin;
 
-use interlock_engine::replica::{Input, PullRange};
+use interlock_engine::replica::{Input, PullReader, RequestedRange};
 use interlock_record::MemberId;
 use interlock_wire::peer::gossip_server::Gossip;
 use interlock_wire::peer::{self, push_frame, reply_frame};
@@ -27,8 +27,6 @@ use crate::transport::PeerIdentity;
 
 /// How many replies are queued for a peer.
 const MAX_WAITING_REPLIES: usize = 64;
-/// The most ranges of one pull.
-const MAX_RANGES: usize = 1_024;
 
 /// The services that other members' nodes call.
 pub struct PeerService {
@@ -104,20 +102,16 @@ impl Gossip for PeerService {
         let permit = admission.admit_pull(member).map_err(|error| self.rejected(error))?;
         let request = request.into_inner();
         self.check_consortium(member, &request.consortium)?;
-        if request.ranges.len() > MAX_RANGES {
-            return Err(self.refuse(
-                member,
-                "TOO_MANY_RANGES",
-                format!("expected at most {MAX_RANGES}"),
-            ));
-        }
         let ranges = request
             .ranges
             .iter()
-            .map(PullRange::try_from)
+            .map(RequestedRange::try_from)
             .collect::<Result<Vec<_>, _>>()
             .map_err(|error| self.refuse(member, "BAD_FRAME", error))?;
-        let records = RecordChunks::new(self.context.store.clone(), ranges);
+        let limits = &self.context.limits;
+        let reader = PullReader::new(ranges, limits)
+            .map_err(|error| self.refuse(member, "TOO_MANY_RANGES", error))?;
+        let records = RecordChunks::new(self.context.store.clone(), reader, limits.frame_bytes);
         Ok(Response::new(Box::pin(stream_chunks(records, permit))))
     }
 

@@ -4,6 +4,7 @@
 
 pub(crate) mod clock_watch;
 pub(crate) mod cluster;
+mod content;
 pub mod disk_space;
 pub(crate) mod probes;
 mod sync;
@@ -154,6 +155,7 @@ impl Readiness {
             (DegradedReason::MissingContent, fresh.sync.lacks_content),
             (DegradedReason::UnreadableCharter, is_outdated),
             (DegradedReason::Removed, is_removed),
+            (DegradedReason::DataLoss, fresh.has_lost_commits),
         ];
         let failed = checks.into_iter().filter_map(|(reason, fails)| fails.then_some(reason));
         let mut reasons: Vec<_> = failed.collect();

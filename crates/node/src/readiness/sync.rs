@@ -3,9 +3,11 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
 
-use interlock_engine::replica::FeedGap;
+use interlock_engine::replica::{ContentProgress, FeedGap};
 use interlock_record::{FeedId, Time};
 use tokio::time::Instant;
+
+use super::content::ContentTracker;
 
 /// How long verified records may be missing before the node is behind.
 pub(super) const MAX_LAG: Duration = Duration::from_secs(10);
@@ -15,12 +17,10 @@ const ANNOUNCE_TIMEOUT: Duration = Duration::from_secs(5);
 const RESUME_DELAY: Duration = Duration::from_secs(3);
 /// How long a catch-up waits at most for records that only one member has announced.
 const MAX_UNVERIFIED_WAIT: Duration = Duration::from_secs(300);
-/// How long peers may deliver none of the missing content before it counts as unavailable.
-const CONTENT_TIMEOUT: Duration = Duration::from_secs(60);
 const SAMPLE_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The replica's state at one tick.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone)]
 pub(crate) struct Observation {
     /// The replica's time.
     pub time: Time,
@@ -30,8 +30,8 @@ pub(crate) struct Observation {
     pub heard: usize,
     /// How many of those are connected and have announced their heads.
     pub announced: usize,
-    /// The number of statements without content.
-    pub missing_statements: u64,
+    /// The search for missing content.
+    pub content: ContentProgress,
 }
 
 /// What the tracker has found.
@@ -43,6 +43,8 @@ pub struct SyncStatus {
     pub(super) is_behind: bool,
     pub(super) is_isolated: bool,
     pub(super) lacks_content: bool,
+    /// The number of missing statements whose content no reachable peer has.
+    pub unavailable_statements: u64,
     /// When this was last confirmed, to within [`SAMPLE_INTERVAL`].
     pub(super) checked_at: Instant,
 }
@@ -55,6 +57,7 @@ impl SyncStatus {
             is_behind: false,
             is_isolated: false,
             lacks_content: false,
+            unavailable_statements: 0,
             checked_at,
         }
     }
@@ -85,24 +88,25 @@ pub(crate) struct SyncTracker {
     phase: Phase,
     /// The verified heads that were missing at each sample. Only the first is older than [`MAX_LAG`].
     samples: VecDeque<(Instant, BTreeMap<FeedId, u64>)>,
-    /// While content that was missing at the start is fetched: the lowest count, and since when.
-    content: Option<(u64, Instant)>,
+    content: ContentTracker,
 }
 
 impl SyncTracker {
-    pub(crate) fn new(now: Instant, seen: Observation) -> Self {
-        let (is_behind, lacks_content) = (seen.peers > 0, seen.missing_statements > 0);
+    pub(crate) fn new(now: Instant, seen: &Observation) -> Self {
+        let (is_behind, lacks_content) =
+            (seen.peers > 0, seen.peers > 0 && seen.content.missing > 0);
         Self {
             status: SyncStatus {
                 is_behind,
                 is_isolated: seen.peers >= 2,
                 is_unconfirmed: true,
                 lacks_content,
+                unavailable_statements: 0,
                 checked_at: now,
             },
             phase: Phase::AwaitingHeads { from: now },
             samples: VecDeque::new(),
-            content: Some((seen.missing_statements, now)),
+            content: ContentTracker::new(now, &seen.content),
         }
     }
 
@@ -123,7 +127,25 @@ impl SyncTracker {
     pub(crate) fn update(
         &mut self,
         now: Instant,
-        seen: Observation,
+        seen: &Observation,
+        gaps: impl FnOnce() -> Vec<FeedGap>,
+    ) {
+        // A short catch-up can begin and end between two ticks.
+        let reconnects = matches!(self.phase, Phase::Disconnected) && seen.announced > 0;
+        let was_behind = self.status.is_behind || reconnects;
+        self.track_records(now, seen, gaps);
+        if was_behind || self.status.is_behind {
+            self.content.catch_up(&seen.content);
+        }
+        self.content.update(now, seen.peers, &seen.content, self.status.is_behind);
+        self.status.lacks_content = self.content.is_degraded();
+        self.status.unavailable_statements = self.content.unavailable();
+    }
+
+    fn track_records(
+        &mut self,
+        now: Instant,
+        seen: &Observation,
         gaps: impl FnOnce() -> Vec<FeedGap>,
     ) {
         let SyncStatus { is_behind, is_isolated, checked_at, .. } = self.status;
@@ -131,7 +153,6 @@ impl SyncTracker {
         self.status.is_isolated =
             seen.peers >= 2 && (seen.heard == 0 || (is_isolated && seen.announced == 0));
         self.status.is_unconfirmed &= seen.announced == 0;
-        self.track_content(now, seen);
         match self.phase {
             _ if seen.peers == 0 => self.phase = Phase::Done,
             _ if was_paused => self.phase = Phase::AwaitingHeads { from: now + RESUME_DELAY },
@@ -158,7 +179,7 @@ impl SyncTracker {
         matches!(self.phase, Phase::AwaitingHeads { .. } | Phase::Fetching(_))
     }
 
-    fn catch_up(&mut self, now: Instant, seen: Observation, gaps: &[FeedGap]) {
+    fn catch_up(&mut self, now: Instant, seen: &Observation, gaps: &[FeedGap]) {
         // One peer may be down, and a second answer covers for one that hides records.
         let needed = seen.peers.saturating_sub(1).clamp(1, 2);
         if let Phase::AwaitingHeads { from } = self.phase
@@ -189,19 +210,6 @@ impl SyncTracker {
         };
         gaps.iter()
             .any(|gap| heads.get(&gap.feed).is_some_and(|it| gap.stored < gap.verified.min(*it)))
-    }
-
-    /// Content that goes missing later, or that no peer has, may be one member's doing.
-    fn track_content(&mut self, now: Instant, seen: Observation) {
-        let count = seen.missing_statements;
-        let cannot_fetch = self.status.is_behind || (seen.peers > 0 && seen.announced == 0);
-        self.content = self.content.filter(|_| count > 0).and_then(|(lowest, since)| {
-            if count < lowest || cannot_fetch {
-                return Some((count, now));
-            }
-            (now - since < CONTENT_TIMEOUT).then_some((lowest, since))
-        });
-        self.status.lacks_content = self.content.is_some();
     }
 }
 

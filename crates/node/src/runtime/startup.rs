@@ -109,6 +109,7 @@ impl Node {
         let opening = ReplicaConfig { first, later, feed: self.feed, signer, start };
         let settings = LocalSettings::clone(&self.settings);
         let mut replica = Replica::open(store, opening)?.with_settings(store, settings)?;
+        replica = replica.with_limits(*self.sandbox.limits);
         replica = replica.with_last_run(last_run).with_encoding(self.config.encoding());
         if !self.clock.is_compared() {
             replica = replica.without_clock_check();
@@ -211,6 +212,7 @@ impl Node {
             links,
             clock: Arc::new(FrameClock::new(clock)),
             charters,
+            limits: *self.sandbox.limits,
             shutdown,
         };
         (transport, context)

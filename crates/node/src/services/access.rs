@@ -36,7 +36,7 @@ impl AccessService {
 
     fn store(&self) -> Result<Arc<TokenStore>, Status> {
         self.access.tokens().cloned().ok_or_else(|| {
-            let why = "whoever reaches this node's API may call all of it: set api.tokens in node.toml to a file, such as \"tokens.toml\", and restart the node";
+            let why = "whoever reaches this node's API may call all of it: set api.tokens in node.toml to a file, such as \"tokens.toml\", and restart the node. In a cluster, do so on every node";
             refusal(ErrorReason::ApiIsOpen, why)
         })
     }

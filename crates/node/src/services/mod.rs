@@ -65,6 +65,7 @@ pub(crate) use proof::ProofService;
 pub(crate) use read::{ReadContext, ReadState, deref_to_read_context};
 pub(crate) use reports::ReportsService;
 pub(crate) use review::ReviewService;
+pub(crate) use review::audit_entry;
 pub(crate) use stepping::SteppingService;
 pub(crate) use write::WriteContext;
 

@@ -92,7 +92,7 @@ impl Operator for OperatorService {
             stepped_clock: self.clock.stepped().is_some(),
             missing_pepper: self.peppers.missing(&charters).unwrap_or_default(),
             missing_old_peppers: self.peppers.missing_before(self.epoch(), &charters),
-            loss: report.loss.as_ref().map(loss),
+            loss: report.loss.as_ref().map(|row| self.loss(row)),
             disk: Some(self.disk_space()),
             not_listening,
             not_listening_diagnostic,
@@ -114,6 +114,12 @@ impl Operator for OperatorService {
                 .as_ref()
                 .map(responses::unreadable_charter),
             missing_statements: report.missing_statements,
+            unavailable_statements: self
+                .writer
+                .freshness()
+                .sync
+                .unavailable_statements
+                .min(report.missing_statements),
             cluster: None,
         };
         Ok(Response::new(self.with_leaders_status(own).await))
@@ -151,7 +157,7 @@ impl Operator for OperatorService {
         self.write
             .submit(&origin, AuditedChange(entry, Some(Input::AcknowledgeLoss(reason))))
             .await?;
-        Ok(Response::new(v1::AcknowledgeLossResponse { loss: Some(loss(&lost)) }))
+        Ok(Response::new(v1::AcknowledgeLossResponse { loss: Some(self.loss(&lost)) }))
     }
 
     async fn confirm_clock(
@@ -243,6 +249,14 @@ fn refusals(counts: Vec<(&'static str, u64)>) -> Vec<v1::Refusal> {
 }
 
 impl OperatorService {
+    /// A single node keeps its tokens in a file, but a cluster in its store.
+    fn loss(&self, row: &LossRow) -> v1::Loss {
+        let mut loss = loss(row);
+        loss.kinds
+            .extend((self.cluster.is_some() && !row.is_store_intact).then(|| "TOKENS".to_owned()));
+        loss
+    }
+
     /// Completes a node's own status with what only the leader of its cluster knows.
     async fn with_leaders_status(&self, own: v1::GetStatusResponse) -> v1::GetStatusResponse {
         let Some(cluster) = self.cluster.as_ref().filter(|_| self.writer.is_mirror()) else {

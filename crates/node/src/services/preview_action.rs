@@ -1,11 +1,14 @@
 //! `PreviewAction`. The request is validated like the real call, the engine runs it without committing,
 //! and the usual read paths answer from the store with those changes on top.
 
-use interlock_engine::ledger::{Column, Ledger as _};
+use interlock_engine::ledger::{Column, Ledger as _, LedgerError};
 use interlock_engine::replica::{
     ActRequest, Action, Preview, PreviewRequest, PreviewResult, Published, subject_of,
 };
-use interlock_record::{Statement, SubjectTag};
+use interlock_engine::timeline::{
+    DisputeState, EvaluationContext, Perspective, dispute_state, explain,
+};
+use interlock_record::{Statement, StatementId, SubjectTag, Time};
 use interlock_wire::methods::Method;
 use interlock_wire::v1::preview_action_request::Action as Asked;
 use interlock_wire::{Violations, time, v1};
@@ -52,6 +55,10 @@ impl CaseworkService {
         let after = self.with_store(self.store.with_changes(changes));
         let (now, mut response) = (self.now(), v1::PreviewActionResponse::default());
         let mut then = now;
+        let disputed = drafts.iter().find_map(|draft| match &draft.statement {
+            Statement::Dispute(dispute) => Some(dispute.flag),
+            _ => None,
+        });
         match result {
             PreviewResult::NeedsApproval => response.needs_approval = true,
             PreviewResult::Act(done) => _ = done.map_err(|it| responses::act_refused(&it))?,
@@ -69,6 +76,11 @@ impl CaseworkService {
             let before = self.decision_on(borrower.clone(), now).await?;
             logged.answered(now, std::iter::once(before.apply));
             response.before = Some(before);
+            if let Some(flag) = disputed {
+                let (after, borrower) = (after.clone(), borrower.clone());
+                let may_extend = move || after.issuer_may_extend(flag, &borrower, then);
+                response.issuer_may_extend = read_store(may_extend).await?;
+            }
             let decision = after.decision_on(borrower.clone(), then).await?;
             let delayed = decision.own.as_ref().filter(|it| it.announced > it.effective);
             if let Some(at) = delayed.and_then(|it| time(it.effective_until.as_ref()?).ok()) {
@@ -167,6 +179,37 @@ impl CaseworkService {
 }
 
 impl ReadContext {
+    /// Whether another member may repeat the open dispute of its flag on the person's other tags. Blocks.
+    fn issuer_may_extend(
+        &self,
+        disputed: StatementId,
+        borrower: &Borrower,
+        at: Time,
+    ) -> Result<bool, LedgerError> {
+        let (all, charters) = (self.evidence(&self.profile(borrower)?)?, self.charters.now());
+        let (policies, members) = (charters.policies(), charters.member_ids());
+        let setting = EvaluationContext { policies, members, view: Perspective::Consortium };
+        let (mut open, mut undisputed) = (None, Vec::new());
+        for (tag, known) in &all {
+            let accounts = explain(&setting, &known.evidence, at).flags;
+            for (index, flag) in known.evidence.flags.iter().enumerate() {
+                let kind = (flag.position.member, flag.reason);
+                match dispute_state(&setting, &known.evidence, index, at) {
+                    DisputeState::Open { .. } if known.ids.flags[index] == disputed => {
+                        open = Some((tag, kind)).filter(|_| flag.position.member != self.me);
+                    }
+                    DisputeState::Quiet if !accounts[index].standing.has_ended() => {
+                        undisputed.push((tag, kind));
+                    }
+                    _ => {}
+                }
+            }
+        }
+        Ok(policies.at(at).own_disputes()
+            && open
+                .is_some_and(|open| undisputed.iter().any(|it| it.0 != open.0 && it.1 == open.1)))
+    }
+
     async fn previewed_outcomes(
         &self,
         drafts: Vec<Draft>,

@@ -177,7 +177,7 @@ impl ReadContext {
 
 /// An entry of the audit log as it is stored. One that was tampered with is returned too, so that
 /// readers can see it.
-pub(super) fn audit_entry(key: &[u8], value: &[u8]) -> v1::AuditEntry {
+pub(crate) fn audit_entry(key: &[u8], value: &[u8]) -> v1::AuditEntry {
     let (hash, entry) = match <SealedRow as StoredRow>::decode(value) {
         Ok(sealed) => (sealed.hash.0.to_vec(), sealed.entry),
         Err(_) => (Vec::new(), value.to_vec()),

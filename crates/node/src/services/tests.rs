@@ -37,9 +37,9 @@ use crate::system::clock::Clock;
 use crate::system::shutdown::Shutdown;
 use crate::writer::charter_watch::CharterWatch;
 use crate::writer::commit::StoreDisk;
-use crate::writer::{
-    self, MAX_QUEUED, PublishRequest, WriterParts, WriterQueue, WriterSide, WriterView,
-};
+use crate::writer::{self, PublishRequest, WriterParts, WriterQueue, WriterSide, WriterView};
+
+const MAX_QUEUED: usize = interlock_engine::replica::BatchLimits::DEFAULT.queued_commands;
 
 /// A node of which nothing runs.
 pub(super) struct StoppedNode {

@@ -32,7 +32,8 @@ pub(crate) struct Delegated {
 }
 
 pub(crate) fn mirror(fresh: Freshness, first: Report) -> (WriterHandle, Mirror, MirrorQueue) {
-    let (sender, queue) = queue::channel();
+    let (sender, queue) =
+        queue::channel(interlock_engine::replica::BatchLimits::DEFAULT.queued_commands);
     let mirror = Mirror {
         journal: watch::Sender::new(first.counters.journal),
         freshness: watch::Sender::new(fresh),

@@ -54,8 +54,8 @@ pub use handle::{
 };
 pub(crate) use mirror::{Delegated, Mirror, MirrorQueue, mirror};
 pub use progress::Progress;
+pub use queue::MAX_BATCH_STATEMENTS;
 use queue::{Batch, Queue};
-pub use queue::{MAX_BATCH, MAX_BATCH_STATEMENTS, MAX_QUEUED};
 pub use report::{Freshness, Report};
 pub use view::WriterView;
 
@@ -68,10 +68,10 @@ const REPORT_EVERY: Duration = Duration::from_secs(1);
 /// holds one.
 pub fn channel(replica: &Replica, clock: &Clock) -> (WriterHandle, WriterQueue) {
     let at = clock.now();
-    let (sender, queue) = queue::channel();
+    let (sender, queue) = queue::channel(replica.limits().queued_commands);
     let (journal_sender, journal) = watch::channel(replica.counters().journal);
     let time = replica.time(at);
-    let sync = SyncTracker::new(Instant::now(), report::observe(replica, time));
+    let sync = SyncTracker::new(Instant::now(), &report::observe(replica, time));
     let sync = if replica.is_forced_start() { sync.without_waiting() } else { sync };
     let (freshness_sender, freshness) = watch::channel(Freshness::of(replica, sync.status(), time));
     let (report_sender, report) = watch::channel(Arc::new(Report::of(replica, None, at)));
@@ -212,7 +212,8 @@ impl Writer {
         loop {
             self.pipeline.ready().await?;
             self.backlog.end_step(fill);
-            let mut batch = Batch::default();
+            let mut batch =
+                Batch { capacity: self.replica.limits().step_commands, ..Batch::default() };
             let wake = self.next_wake();
             tokio::select! {
                 biased;
@@ -354,8 +355,9 @@ impl Writer {
             self.next_report = begun + REPORT_EVERY;
         }
         if ticks {
-            self.sync
-                .update(Instant::now(), report::observe(&self.replica, at), || self.replica.gaps());
+            self.sync.update(Instant::now(), &report::observe(&self.replica, at), || {
+                self.replica.gaps()
+            });
         }
         let after = AfterCommit {
             obsolete_marker: self.unconfirmed.take_if(|_| self.replica.is_head_confirmed()),

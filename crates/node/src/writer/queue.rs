@@ -13,10 +13,6 @@ use super::backlog::{Fill, Place};
 use super::handle::Command;
 use super::report::Report;
 
-/// How many commands each lane holds.
-pub const MAX_QUEUED: usize = 4_096;
-/// How many commands go into one step at most.
-pub const MAX_BATCH: usize = 1_024;
 /// A step that has this many statements takes no further command, so that timers are not delayed.
 pub const MAX_BATCH_STATEMENTS: usize = 512;
 /// How many calls for a report are queued.
@@ -49,10 +45,11 @@ struct Lane {
     taken: usize,
 }
 
-pub(super) fn channel() -> (QueueSender, Queue) {
+/// `capacity` is how many commands each lane holds.
+pub(super) fn channel(capacity: usize) -> (QueueSender, Queue) {
     let (report_sender, report_calls) = mpsc::channel(MAX_REPORT_CALLS);
-    let (node, node_commands) = mpsc::channel(MAX_QUEUED);
-    let (platform, platform_commands) = mpsc::channel(MAX_QUEUED);
+    let (node, node_commands) = mpsc::channel(capacity);
+    let (platform, platform_commands) = mpsc::channel(capacity);
     let lanes = [node_commands, platform_commands].map(|commands| Lane { commands, taken: 0 });
     let sender = QueueSender { report_calls: report_sender, node, platform };
     (sender, Queue { report_calls, lanes })
@@ -102,6 +99,8 @@ impl Lane {
 /// The commands of one step.
 #[derive(Default)]
 pub(super) struct Batch {
+    /// The most commands that it takes.
+    pub(super) capacity: usize,
     pub(super) inputs: Vec<Input>,
     pub(super) statements: usize,
     /// Callers that wait for the commit alone.
@@ -116,7 +115,7 @@ impl Batch {
     }
 
     pub(super) const fn fill(&self) -> Fill {
-        if self.inputs.len() < MAX_BATCH && self.statements < MAX_BATCH_STATEMENTS {
+        if self.inputs.len() < self.capacity && self.statements < MAX_BATCH_STATEMENTS {
             Fill::Partial
         } else {
             Fill::Full
@@ -152,7 +151,7 @@ mod tests {
 
     #[test]
     fn neither_lane_makes_the_other_wait() {
-        let (sender, mut queue) = channel();
+        let (sender, mut queue) = channel(256);
         let send = |lane: &mpsc::Sender<Queued>, command| {
             lane.try_send((command, None)).expect("there is room");
         };
@@ -171,7 +170,7 @@ mod tests {
 
     #[tokio::test]
     async fn a_report_waits_behind_nothing() {
-        let (sender, mut queue) = channel();
+        let (sender, mut queue) = channel(256);
         sender.node.try_send((heard(), None)).expect("there is room");
         sender.platform.try_send((write(1), None)).expect("there is room");
         sender.report_calls.try_send(oneshot::channel().0).expect("there is room");

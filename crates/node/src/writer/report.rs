@@ -133,6 +133,7 @@ impl Report {
 
 /// How fresh the store is.
 #[derive(Debug, Clone, PartialEq, Eq)]
+#[expect(clippy::struct_excessive_bools, reason = "the findings are independent")]
 pub struct Freshness {
     /// Digest of the frontier.
     pub frontier: Digest,
@@ -154,6 +155,8 @@ pub struct Freshness {
     pub lacks_own_records: bool,
     /// Whether its last record was signed by a fast clock, so that acknowledged statements do not count yet.
     pub has_future_record: bool,
+    /// Whether the store has lost commits, such as overrides, and no operator has acknowledged that yet.
+    pub has_lost_commits: bool,
 }
 
 impl Freshness {
@@ -167,6 +170,7 @@ impl Freshness {
                 .missing_head()
                 .is_some_and(|it| it.ledger_ends < it.head.sequence),
             has_future_record: replica.has_future_record(at),
+            has_lost_commits: replica.loss().is_some_and(|loss| loss.degrades),
             frontier: replica.frontier_digest(),
             unheard: unheard.map(|(member, _)| member).collect(),
             unreadable_charter: replica.unreadable_charter(),
@@ -178,8 +182,8 @@ impl Freshness {
 
 /// What the sync tracker needs to know of the replica at `time`.
 pub(super) fn observe(replica: &Replica, time: Time) -> Observation {
-    let missing_statements = replica.missing_statements();
-    let mut seen = Observation { time, peers: 0, heard: 0, announced: 0, missing_statements };
+    let content = replica.content_progress(time);
+    let mut seen = Observation { time, peers: 0, heard: 0, announced: 0, content };
     let since = time.minus(UNHEARD_AFTER);
     for (member, heard_at) in replica.heard() {
         seen.peers += 1;

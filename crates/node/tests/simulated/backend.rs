@@ -8,6 +8,7 @@ use std::time::Duration;
 use hyper_util::rt::TokioIo;
 use interlock_trials::dice::Dice;
 use interlock_trials::random_statements::subject;
+use interlock_wire::v1::activities_client::ActivitiesClient;
 use interlock_wire::v1::operator_client::OperatorClient;
 use interlock_wire::v1::platform_client::PlatformClient;
 use interlock_wire::v1::{self, subject::By};
@@ -72,6 +73,7 @@ pub(crate) struct Reading {
 pub(crate) enum Write {
     Raise(u8, v1::RaiseFlagsRequest),
     Withdraw(v1::WithdrawRequest),
+    Apply(v1::RecordActivityRequest),
 }
 
 impl Book {
@@ -128,6 +130,21 @@ impl Pages {
             });
         }
         let about = u8::try_from(self.dice.below(SUBJECTS.into())).expect("few");
+        if self.dice.permille(400) {
+            let application = v1::ActivityDraft {
+                subject: Some(tagged(about)),
+                id_type: v1::IdType::IdNumber.into(),
+                kind: v1::ActivityKind::Applied.into(),
+                case_ref: idempotency_key.clone(),
+                ..v1::ActivityDraft::default()
+            };
+            let activities = vec![application];
+            return Write::Apply(v1::RecordActivityRequest {
+                activities,
+                idempotency_key,
+                partial: false,
+            });
+        }
         let reasons = [(v1::Reason::Overdue, 2), (v1::Reason::FraudSuspected, 1)];
         let severities = [(v1::Severity::Medium, 1), (v1::Severity::High, 2)];
         let flag = v1::FlagDraft {
@@ -157,6 +174,7 @@ impl Pages {
             Write::Withdraw(withdrawn) => {
                 self.withdrawn.insert(withdrawn.statement);
             }
+            Write::Apply(_) => {}
         }
     }
 
@@ -197,17 +215,20 @@ pub(crate) async fn work(book: &Book) -> turmoil::Result {
 
 async fn write(book: &Book, channel: &Channel) -> turmoil::Result {
     let mut platform = PlatformClient::new(channel.clone());
+    let mut activities = ActivitiesClient::new(channel.clone());
     loop {
         let next = book.open().next_write();
         if let Some(write) = next {
             let answer = match write.clone() {
                 Write::Raise(_, request) => platform.raise_flags(request).await,
                 Write::Withdraw(request) => platform.withdraw(request).await,
+                Write::Apply(request) => activities.record_activity(request).await,
             };
             match answer.map(Response::into_inner) {
                 Ok(answer) => book.open().acknowledged(write, answer),
-                // It has not heard enough of the others yet to sign.
-                Err(status) if status.code() == Code::Unavailable => {}
+                // It has not heard enough of the others yet to sign, or its queue is full.
+                Err(status)
+                    if matches!(status.code(), Code::Unavailable | Code::ResourceExhausted) => {}
                 Err(status) => return Err(format!("{write:?}: {status}"))?,
             }
         }

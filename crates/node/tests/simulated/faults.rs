@@ -14,6 +14,8 @@ const CALM: Duration = Duration::from_secs(1);
 const WRONG_MS: u64 = 24_000;
 /// From then on nothing goes wrong any more.
 pub(crate) const OVER: Duration = Duration::from_millis(1_000 + WRONG_MS);
+/// Longer than an application is kept.
+pub(crate) const AGEING: Duration = Duration::from_secs(100 * 86_400);
 /// How long something stays wrong at most.
 const LONGEST_MS: u64 = 12_000;
 
@@ -40,6 +42,12 @@ pub(crate) enum Fault {
     Idle(usize),
     /// A member's node is down, and comes back without its files.
     Reinstalled(usize),
+    /// A member's node is down, and a backup of its store is made.
+    BackedUp(usize),
+    /// A member's node is down, and comes back from that backup.
+    Restored(usize),
+    /// All clocks are set ahead by [`AGEING`], so that the applications so far are destroyed.
+    Ageing,
 }
 
 /// When a fault begins or ends.
@@ -85,6 +93,25 @@ pub(crate) fn reinstallation(dice: &mut Dice) -> Vec<Turn> {
     in_order(spells)
 }
 
+/// One member joins when the first applications have aged out, and another is restored from a backup.
+pub(crate) fn recovery(dice: &mut Dice) -> Vec<Turn> {
+    let first = usize::try_from(dice.below(MEMBERS as u64)).expect("a small number");
+    let member = |offset| (first + offset) % MEMBERS;
+    let spell = |fault, from, to| Spell(fault, Duration::from_secs(from), Duration::from_secs(to));
+    let mut spells = vec![
+        spell(Fault::Down(first), 0, 14 + dice.below(8)),
+        spell(Fault::Ageing, 8, 9),
+        spell(Fault::BackedUp(member(1)), 17, 18),
+        spell(Fault::Restored(member(1)), 22, 23),
+    ];
+    for offset in 1..MEMBERS {
+        // No write may be in doubt then: its idempotency key would expire, or be lost with the store.
+        spells.push(spell(Fault::Idle(member(offset)), 5, if offset == 1 { 24 } else { 9 }));
+        spells.push(spell(Fault::Down(member(offset)), 7, 9));
+    }
+    in_order(spells)
+}
+
 fn in_order(spells: Vec<Spell>) -> Vec<Turn> {
     let turns: BTreeSet<Turn> = spells
         .into_iter()
@@ -123,7 +150,7 @@ impl Fault {
             Self::Alone(one) | Self::Dark(one) => {
                 (0..MEMBERS).filter(|other| *other != one).map(|other| (one, other)).collect()
             }
-            Self::Down(_) | Self::Slow(_) | Self::Idle(_) | Self::Reinstalled(_) => Vec::new(),
+            _ => Vec::new(),
         }
     }
 

@@ -12,13 +12,15 @@
 //! What goes wrong, within the first 25 seconds: members cut off from one, in one direction, or
 //! from all; messages held up or lost now and then; nodes that are killed, with and without word to
 //! their peers, and start again on what is on their disk; members that read slowly. Meanwhile each
-//! backend raises and withdraws flags, tries each write until it is acknowledged, and follows the
+//! backend raises and withdraws flags, records applications, tries each write until it is acknowledged, and follows the
 //! journal, now and then from an older cursor. With seeds that end in 50 to 99, one member can
-//! never be dialled. With those that end in 90 to 99, the fault is a reinstallation.
+//! never be dialled. With those that end in 80 to 89, the faults are a late join and a restore, and with
+//! those that end in 90 to 99, a reinstallation. The seed also draws small limits for batches and queues.
 //!
 //! Then everything is repaired, and within a minute
 //!
 //! - all nodes have the same feeds, and give the same flags, arithmetic and changes for every borrower;
+//! - no node lacks the content of a statement;
 //! - every write that was acknowledged is there, and once, however often it was tried;
 //! - nothing that was withdrawn counts;
 //! - every journal is without a gap, and is what its follower got.
@@ -36,7 +38,7 @@ use std::sync::Once;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, SystemTime};
 
-use interlock_trials::consortium::{Consortium, Shape};
+use interlock_trials::consortium::{Consortium, POLICY, Shape};
 use interlock_trials::dice::Dice;
 use tracing_subscriber::EnvFilter;
 use tracing_subscriber::fmt::format::Writer;
@@ -55,6 +57,9 @@ const HEALS_WITHIN: Duration = Duration::from_secs(60);
 const EPOCH: Duration = Duration::from_secs(1_767_225_600);
 /// How much a lossy link loses.
 const LOSS: f64 = 0.02;
+
+const ACTIVITY_RULE: &str =
+    "[[policy.activity]]\nkind = \"APPLIED\"\nwithin = \"5m\"\nlenders = 3\nmeasure = \"REVIEW\"\n";
 
 /// How many tasks panicked. The runtime would keep it to itself.
 static PANICS: AtomicUsize = AtomicUsize::new(0);
@@ -76,11 +81,21 @@ fn count_panics() {
 /// What went wrong.
 fn run(seed: u64) -> Result<(), String> {
     let mut dice = Dice::new(seed);
-    let turns =
-        if seed % 100 >= 90 { faults::reinstallation(&mut dice) } else { faults::turns(&mut dice) };
+    let turns = match seed % 100 {
+        80..90 => faults::recovery(&mut dice),
+        90.. => faults::reinstallation(&mut dice),
+        _ => faults::turns(&mut dice),
+    };
     let directory = tempfile::tempdir().expect("a directory");
-    let shape = Shape { members: u32::try_from(MEMBERS).expect("few"), ..Shape::default() };
-    let consortium = Rc::new(Consortium::new(&shape));
+    let policy = POLICY.replace("version = 1", "version = 2") + ACTIVITY_RULE;
+    let shape = Shape {
+        members: u32::try_from(MEMBERS).expect("few"),
+        policy: &policy,
+        ..Shape::default()
+    };
+    let mut consortium = Consortium::new(&shape);
+    consortium.limits = interlock_trials::limits::draw(seed);
+    let consortium = Rc::new(consortium);
     let members: Vec<Rc<Member>> = (0..shape.members)
         .map(|number| {
             let member = Member::new(number, consortium.clone(), directory.path(), &mut dice);
@@ -131,7 +146,7 @@ fn play(sim: &mut Sim<'_>, members: &[Rc<Member>], turns: &[Turn]) -> Result<(),
         step(sim)?;
     }
     // Later than every clock.
-    let at = sim.since_epoch() + Duration::from_secs(2);
+    let at = sim.since_epoch() + members[0].set_ahead() + Duration::from_secs(2);
     for member in members {
         let seconds = i64::try_from(at.as_secs()).expect("a time of this century");
         member.book.open().asked = Some(prost_types::Timestamp { seconds, nanos: 0 });
@@ -161,7 +176,14 @@ fn take(sim: &mut Sim<'_>, members: &[Rc<Member>], Turn { fault, begins, .. }: T
         }
     }
     match (fault, begins) {
-        (Fault::Down(one) | Fault::Dark(one) | Fault::Reinstalled(one), true) => {
+        (
+            Fault::Down(one)
+            | Fault::Dark(one)
+            | Fault::Reinstalled(one)
+            | Fault::BackedUp(one)
+            | Fault::Restored(one),
+            true,
+        ) => {
             sim.crash(Member::host(one));
         }
         (Fault::Down(one) | Fault::Dark(one), false) => sim.bounce(Member::host(one)),
@@ -169,6 +191,15 @@ fn take(sim: &mut Sim<'_>, members: &[Rc<Member>], Turn { fault, begins, .. }: T
             members[one].wipe();
             sim.bounce(Member::host(one));
         }
+        (Fault::BackedUp(one), false) => {
+            members[one].back_up();
+            sim.bounce(Member::host(one));
+        }
+        (Fault::Restored(one), false) => {
+            members[one].restore();
+            sim.bounce(Member::host(one));
+        }
+        (Fault::Ageing, true) => members.iter().for_each(|it| it.set_clock_ahead(faults::AGEING)),
         (Fault::Idle(one), idle) => members[one].book.open().writes = !idle,
         (Fault::Slow(one), slow) => members[one].wires.slow.store(slow, Ordering::Relaxed),
         _ => {}
@@ -194,6 +225,12 @@ fn seed_0() {
 }
 
 mod ci {
+    #[test]
+    #[ignore = "more seeds: scripts/test ci"]
+    fn seeds_80_to_81_with_a_late_join_and_a_restore() {
+        super::seeds(80..82);
+    }
+
     #[test]
     #[ignore = "more seeds: scripts/test ci"]
     fn seed_50_with_an_undialable_member() {
@@ -232,6 +269,12 @@ mod ci {
 }
 
 mod full {
+    #[test]
+    #[ignore = "takes minutes: scripts/test full"]
+    fn seeds_82_to_89_with_a_late_join_and_a_restore() {
+        super::seeds(82..90);
+    }
+
     #[test]
     #[ignore = "takes minutes: scripts/test full"]
     fn seeds_10_to_29() {

@@ -4,13 +4,16 @@ use std::collections::BTreeMap;
 use std::future::pending;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
-use std::sync::atomic::{AtomicI64, Ordering};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicI64, AtomicU64, Ordering};
+use std::time::Duration;
 
 use interlock_engine::local::LocalSettings;
 use interlock_node::custody::peppers::Peppers;
 use interlock_node::system::clock::Clock;
-use interlock_node::{Config, FirstSignature, LoadedConfig, Sandbox};
+use interlock_node::{Config, FirstSignature, LoadedConfig, RestoreOptions, Sandbox, restore};
 use interlock_record::{Pepper, Placeholders, Span, Time};
+use interlock_store::{ContentKeys, Store};
 use interlock_trials::consortium::{self, Consortium};
 use interlock_trials::dice::Dice;
 use tokio::sync::oneshot;
@@ -27,6 +30,8 @@ pub(crate) struct Member {
     consortium: Rc<Consortium>,
     directory: PathBuf,
     clock: Clock,
+    /// By how many seconds its clock has been set ahead.
+    set_ahead: Arc<AtomicU64>,
     /// The port on which it listens for peers. The charter names port 1.
     port: u16,
     pub(crate) wires: Wires,
@@ -44,11 +49,13 @@ impl Member {
         std::fs::create_dir(&directory).expect("the directory is new");
         let ahead = i64::try_from(dice.below(APART_MS)).expect("less than a second");
         let ahead = Span::from_micros(ahead * 1_000).expect("less than a second");
+        let set_ahead = Arc::<AtomicU64>::default();
         Self {
             number,
             consortium,
             directory,
-            clock: clock(ahead),
+            clock: clock(ahead, set_ahead.clone()),
+            set_ahead,
             port: 1,
             wires: Wires::default(),
             book: Book::new(number, Dice::new(dice.next())),
@@ -65,6 +72,32 @@ impl Member {
         std::fs::remove_dir_all(&self.directory).expect("the directory exists");
         std::fs::create_dir(&self.directory).expect("the directory was removed");
         self.book.open().journal.clear();
+    }
+
+    /// Backs up the store of its node, which is down.
+    pub(crate) fn back_up(&self) {
+        let config = self.materials().config;
+        let store = Store::open(&config.data, [1; 8]).expect("the node has left its store");
+        let keys = ContentKeys::open(&config.content_keys()).expect("a directory for the keys");
+        let mut file = std::fs::File::create(self.directory.join("backup")).expect("a new file");
+        store.back_up(&keys, self.clock.now(), &mut file).expect("a backup");
+    }
+
+    /// Replaces the store with that backup. The new store has a journal of its own.
+    pub(crate) fn restore(&self) {
+        let config = self.materials().config;
+        std::fs::remove_dir_all(&config.data).expect("the directory exists");
+        let (from, content_keys) = (self.directory.join("backup"), Some(config.content_keys()));
+        restore(&RestoreOptions { from, data: config.data, content_keys }).expect("a restore");
+        self.book.open().journal.clear();
+    }
+
+    pub(crate) fn set_clock_ahead(&self, by: Duration) {
+        self.set_ahead.store(by.as_secs(), Ordering::Relaxed);
+    }
+
+    pub(crate) fn set_ahead(&self) -> Duration {
+        Duration::from_secs(self.set_ahead.load(Ordering::Relaxed))
     }
 
     /// The name of its host.
@@ -87,12 +120,12 @@ impl Member {
             first: self.consortium.charter.as_ref().clone(),
             later: Vec::new(),
             feed,
-            signer: std::sync::Arc::new(self.consortium.key(feed)),
+            signer: Arc::new(self.consortium.key(feed)),
             peppers: Peppers::new(BTreeMap::from([(1, Pepper::from_bytes([7; 32]))])),
             placeholders: Placeholders::default(),
             settings: LocalSettings::default(),
             clock: self.clock.clone(),
-            sandbox: Sandbox::default(),
+            sandbox: Sandbox { limits: self.consortium.limits.into(), ..Sandbox::default() },
         }
     }
 
@@ -121,11 +154,12 @@ impl Member {
 }
 
 /// Virtual time, `ahead` of everybody else's.
-fn clock(ahead: Span) -> Clock {
+fn clock(ahead: Span, set_ahead: Arc<AtomicU64>) -> Clock {
     let last = AtomicI64::new(0);
     Clock::reading(move || {
         // Outside of a host, while a crashed one is cleared away, time stands still.
         if let Some(since) = turmoil::since_epoch() {
+            let since = since + Duration::from_secs(set_ahead.load(Ordering::Relaxed));
             let micros = i64::try_from(since.as_micros()).expect("a time of this century");
             last.store(micros, Ordering::Relaxed);
         }

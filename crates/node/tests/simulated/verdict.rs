@@ -8,14 +8,20 @@ use interlock_wire::v1;
 use crate::backend::{Id, Pages, Reading};
 use crate::member::Member;
 
-/// Whether nobody waits for anything, and all are ready and know the same.
+/// Whether nobody waits for anything, and all are complete and know the same.
 pub(crate) fn is_settled(members: &[impl AsRef<Member>]) -> bool {
     let frontiers: BTreeSet<Option<Id>> = members
         .iter()
         .map(|member| {
             let book = member.as_ref().book.open();
             let status = book.status.as_ref().filter(|_| book.is_done());
-            let status = status.filter(|it| it.readiness.as_ref().is_some_and(|it| it.ready));
+            // No operator acknowledges the loss after a restore or a reinstallation.
+            let status = status.filter(|it| {
+                let lost = it.loss.iter().map(|_| i32::from(v1::DegradedReason::DataLoss));
+                let is_ready =
+                    it.readiness.as_ref().is_some_and(|it| it.reasons.iter().copied().eq(lost));
+                is_ready && it.missing_statements == 0
+            });
             status.map(|status| status.frontier_digest.clone())
         })
         .collect();
@@ -32,6 +38,7 @@ pub(crate) fn unsettled(members: &[impl AsRef<Member>]) -> String {
         let (told, refused) = (book.journal.len(), &status.not_signing);
         let journal = status.journal;
         let _ = write!(text, "\nm{number}: heads {heads:?}, told of {told} of {journal} {refused}");
+        let _ = write!(text, ", lacks {} statements", status.missing_statements);
         let _ = write!(text, ", waits for {:?}, {:?}", book.pending, status.readiness);
     }
     text
@@ -60,6 +67,7 @@ pub(crate) fn check(members: &[impl AsRef<Member>]) -> Result<(), String> {
 /// Two members say the same of a borrower.
 fn alike(one: &v1::ExplainResponse, other: &v1::ExplainResponse) -> Result<(), String> {
     all_alike(&one.flags, &other.flags)?;
+    all_alike(&[one.counts], &[other.counts])?;
     all_alike(&one.measures, &other.measures)?;
     all_alike(&one.transitions, &other.transitions)
 }

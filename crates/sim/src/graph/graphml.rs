@@ -4,13 +4,14 @@
 
 use interlock_engine::text::FileError;
 use quick_xml::Reader;
+use quick_xml::escape::unescape;
 use quick_xml::events::{BytesStart, Event};
 
 use super::named::Draft;
 use super::{Direction, GraphError, MAX_GRAPH_FILE_BYTES, NamedGraph};
 
 /// Elements that say nothing about who is joined to whom.
-const PASSED_OVER: [&[u8]; 4] = [b"key", b"desc", b"data", b"default"];
+const PASSED_OVER: [&str; 4] = ["key", "desc", "data", "default"];
 
 /// Reads a GraphML file with one graph. `file` is its name, for errors only.
 ///
@@ -101,16 +102,13 @@ impl Walk {
         let name = element.local_name();
         match (place, name.as_ref()) {
             (Place::PassedOver, _) => Ok(Place::PassedOver),
-            (Place::Document, b"graphml") => Ok(Place::Graphml),
-            (Place::Graphml, b"graph") => self.graph(element),
-            (Place::Graph, b"node") => self.node(element),
-            (Place::Graph, b"edge") => self.edge(element),
+            (Place::Document, "graphml") => Ok(Place::Graphml),
+            (Place::Graphml, "graph") => self.graph(element),
+            (Place::Graph, "node") => self.node(element),
+            (Place::Graph, "edge") => self.edge(element),
             (Place::Document, _) => Err("expected <graphml>".to_owned()),
             (_, name) if PASSED_OVER.contains(&name) => Ok(Place::PassedOver),
-            (_, name) => {
-                let name = String::from_utf8_lossy(name);
-                Err(format!("expected one graph of nodes and edges, got <{name}>"))
-            }
+            (_, name) => Err(format!("expected one graph of nodes and edges, got <{name}>")),
         }
     }
 
@@ -183,7 +181,7 @@ fn element_start(end: u64, element: &BytesStart<'_>, brackets: u64) -> u64 {
 
 fn required(element: &BytesStart<'_>, name: &str) -> Result<String, String> {
     attribute(element, name)?.ok_or_else(|| {
-        let element = String::from_utf8_lossy(element.local_name().as_ref()).into_owned();
+        let element = element.local_name().into_inner();
         format!("expected the attribute {name:?} of <{element}>")
     })
 }
@@ -192,6 +190,6 @@ fn attribute(element: &BytesStart<'_>, name: &str) -> Result<Option<String>, Str
     let found = element
         .try_get_attribute(name)
         .map_err(|error| format!("expected attributes like {name}=\"...\": {error}"))?;
-    let value = found.map(|attribute| attribute.unescape_value().map(std::borrow::Cow::into_owned));
+    let value = found.map(|attribute| unescape(&attribute.value).map(std::borrow::Cow::into_owned));
     value.transpose().map_err(|error| format!("{name}: expected text: {error}"))
 }

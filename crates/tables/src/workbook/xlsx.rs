@@ -69,9 +69,9 @@ impl Index {
         let mut index = Self::default();
         walk(zip, &main, |event| {
             let Event::Start(element) = event else { return };
-            if element.local_name().as_ref() == b"calcPr" {
+            if element.local_name().as_ref() == "calcPr" {
                 index.is_calculated_on_load = is_set(element, "fullCalcOnLoad");
-            } else if element.local_name().as_ref() == b"sheet" {
+            } else if element.local_name().as_ref() == "sheet" {
                 let id = attribute(element, "id");
                 let part = parts.iter().find(|(it, ..)| Some(it) == id.as_ref());
                 let path = part.map(|(.., path)| path.clone());
@@ -129,7 +129,7 @@ impl View {
         let (mut row, mut column) = (0_u32, 0_u32);
         walk(zip, path, |event| match event {
             Event::Start(element) => match element.local_name().as_ref() {
-                b"row" => {
+                "row" => {
                     let number = attribute(element, "r").and_then(|it| it.parse::<u32>().ok());
                     (row, column) = (number.map_or(row, |number| number.saturating_sub(1)), 0);
                     let height = attribute(element, "ht").and_then(|it| it.parse::<f64>().ok());
@@ -138,27 +138,27 @@ impl View {
                         view.hidden_rows.insert(row);
                     }
                 }
-                b"c" => {
+                "c" => {
                     let given = attribute(element, "r").and_then(|it| position(&it));
                     (row, column) = given.unwrap_or((row, column));
                     let is_text = attribute(element, "t").is_some_and(|kind| kind == "str");
                     cell = Cell { is_text, ..Cell::default() };
                 }
-                b"f" => cell.has_formula = true,
-                b"v" | b"is" if cell.has_formula => {
+                "f" => cell.has_formula = true,
+                "v" | "is" if cell.has_formula => {
                     (cell.is_in_value, cell.value) = (true, Some(Vec::new()));
                 }
-                b"mergeCell" => {
+                "mergeCell" => {
                     view.merged.extend(attribute(element, "ref").and_then(|it| range(&it)));
                 }
                 _ => {}
             },
             Event::Text(text) if cell.is_in_value => {
-                cell.value.get_or_insert_default().extend_from_slice(text.trim_ascii());
+                cell.value.get_or_insert_default().extend_from_slice(text.trim_ascii().as_bytes());
             }
             Event::End(element) => match element.local_name().as_ref() {
-                b"row" => row = row.saturating_add(1),
-                b"c" => {
+                "row" => row = row.saturating_add(1),
+                "c" => {
                     match std::mem::take(&mut cell) {
                         Cell { has_formula: false, .. } => {}
                         Cell { value: Some(value), is_text, .. }
@@ -200,9 +200,8 @@ fn walk(zip: &mut Archive<'_>, path: &str, mut visit: impl FnMut(&Event<'_>)) ->
 fn attribute(element: &BytesStart<'_>, name: &str) -> Option<String> {
     let mut attributes = element.attributes();
     attributes.with_checks(false);
-    let found = attributes.flatten().find(|it| it.key.local_name().as_ref() == name.as_bytes())?;
-    let text = std::str::from_utf8(&found.value).ok()?;
-    quick_xml::escape::unescape(text).ok().map(Into::into)
+    let found = attributes.flatten().find(|it| it.key.local_name().as_ref() == name)?;
+    quick_xml::escape::unescape(&found.value).ok().map(Into::into)
 }
 
 fn is_set(element: &BytesStart<'_>, name: &str) -> bool {

@@ -124,12 +124,24 @@ pub fn oldest_key(deployment: &Deployment) -> anyhow::Result<u64> {
     Ok(oldest)
 }
 
-/// No file of the database may have content in clear text. Once the stated time has passed, no node may have the
-/// key that the run began with.
+/// No node may know of two records with the same number.
+///
+/// # Errors
+/// When a node does not answer.
+pub async fn no_feed_has_forked(deployment: &Deployment, history: &History) -> anyhow::Result<()> {
+    for node in &deployment.consortium.nodes {
+        if node.status().await?.equivocations > 0 {
+            history.wrong(format!("{} knows of a forked feed", node.name));
+        }
+    }
+    Ok(())
+}
+
+/// Once the stated time has passed, no node may have the key that the run began with.
 ///
 /// # Errors
 /// When a file cannot be read.
-pub fn database_is_unreadable(
+pub fn keys_are_forgotten(
     deployment: &Deployment,
     history: &History,
     first_key: u64,
@@ -141,6 +153,14 @@ pub fn database_is_unreadable(
             history.wrong(format!("a node still has the log's first key after {elapsed:?}"));
         }
     }
+    Ok(())
+}
+
+/// No file of the database may have content in clear text.
+///
+/// # Errors
+/// When a file cannot be read.
+pub fn database_is_unreadable(deployment: &Deployment, history: &History) -> anyhow::Result<()> {
     let mut database = deployment.database();
     database.primary().stop();
     search(database.directory(), history)

@@ -17,6 +17,8 @@ const PARENT_DIRECTORY: &str = "/var/tmp";
 pub struct Database {
     /// The primary comes first.
     servers: Vec<Server>,
+    /// The primary before the failover.
+    failed: Option<Server>,
 }
 
 #[derive(Debug)]
@@ -39,7 +41,7 @@ impl Database {
             let start = |dir: &Path| primary.standby(dir, Replication::Synchronous);
             servers.push(Server::start(logs.join("postgres-standby.log"), start)?);
         }
-        Ok(Self { servers })
+        Ok(Self { servers, failed: None })
     }
 
     /// A URL that names these servers.
@@ -63,13 +65,18 @@ impl Database {
         self.servers[0].dir.path()
     }
 
-    /// Discards the primary, and promotes the standby.
+    /// Kills the primary, and promotes the standby.
     ///
     /// # Errors
     /// When there is no standby, or it is not promoted.
     pub fn fail_over(&mut self) -> anyhow::Result<()> {
-        self.servers.remove(0);
+        self.failed.insert(self.servers.remove(0)).postgres.kill();
         Ok(self.servers.first().context("there is no standby")?.postgres.promote()?)
+    }
+
+    /// The primary before the failover, if there has been one.
+    pub fn failed_primary(&mut self) -> Option<&mut Postgres> {
+        self.failed.as_mut().map(|server| &mut server.postgres)
     }
 }
 

@@ -10,6 +10,7 @@ pub mod requests;
 pub mod writers;
 
 pub mod faults;
+pub mod procedures;
 pub mod rolling;
 pub mod schedule;
 pub mod upgrade;
@@ -21,12 +22,15 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Instant, SystemTime};
 
-use anyhow::ensure;
+use anyhow::{Context as _, ensure};
 use interlock_trials::dice::Dice;
+use tokio::sync::watch;
 use tokio::task::JoinSet;
 
 use self::deployment::{Deployment, Layout, NODES, Network, Reads};
+use self::facts::Fact;
 use self::faults::Injector;
+use self::procedures::{Operator, Procedure};
 use self::upgrade::upgrade_node;
 use self::writers::Writer;
 use crate::figures::{Figure, Figures};
@@ -51,6 +55,8 @@ pub struct Round {
     pub seed: u64,
     /// How many faults there are.
     pub faults: usize,
+    /// What an operator does afterwards.
+    pub procedures: &'static [Procedure],
     /// The nodes' setting. With `Local` the checks must fail.
     pub reads: Reads,
     /// The `interlock` program.
@@ -116,11 +122,7 @@ impl Round {
         let (begun, first_key) = (Instant::now(), check::oldest_key(deployment)?);
         let mut dice = Dice::new(self.seed);
         let mut load = Load::start(&deployment.consortium, history, 1, &mut dice);
-        let mut writers = JoinSet::new();
-        for _ in 0..WRITERS {
-            let writer = Writer::new(deployment.clone(), history.clone(), Dice::new(dice.next()));
-            writers.spawn(writer.run(load.stopped()));
-        }
+        let writers = start_writers(deployment, history, &mut dice, &load.stopped());
         for node in 0..NODES {
             load.add(probes::probe(deployment.clone(), history.clone(), node, load.stopped()));
         }
@@ -140,7 +142,7 @@ impl Round {
         }
         deployment.recovered().await?;
         load.stop().await?;
-        let facts = writers.join_all().await.concat();
+        let mut facts = writers.join_all().await.concat();
 
         let journals = load.check(figures).await?;
         check::journals_are_equal(deployment, history, &journals);
@@ -151,8 +153,36 @@ impl Round {
             (counted.of(Figure::ReadsAfterWrites), counted.of(Figure::ReadsDegraded));
         // Otherwise a cluster could pass by marking every answer.
         ensure!(degraded * 10 < reads * 9, "{degraded} of {reads} answers were degraded");
-        check::database_is_unreadable(deployment, history, first_key, begun.elapsed())
+        check::keys_are_forgotten(deployment, history, first_key, begun.elapsed())?;
+
+        // These come last, and without followers, because a restore invalidates cursors.
+        let operator = Operator { deployment, history, program: &self.program, dir: &self.dir };
+        for procedure in self.procedures {
+            operator.prepare(*procedure).await?;
+            let (stop, stopped) = watch::channel(false);
+            let writers = start_writers(deployment, history, &mut dice, &stopped);
+            operator.perform(*procedure).await.with_context(|| format!("{procedure:?}"))?;
+            stop.send_replace(true);
+            facts.extend(writers.join_all().await.concat());
+        }
+        if !self.procedures.is_empty() {
+            deployment.consortium.agreed().await?;
+            check::facts_hold(deployment, history, &facts).await?;
+            check::stores_are_equal(deployment, history).await?;
+            check::no_feed_has_forked(deployment, history).await?;
+        }
+        check::database_is_unreadable(deployment, history)
     }
+}
+
+fn start_writers(
+    deployment: &Arc<Deployment>,
+    history: &Arc<History>,
+    dice: &mut Dice,
+    stopped: &watch::Receiver<bool>,
+) -> JoinSet<Vec<Fact>> {
+    let writer = |_| Writer::new(deployment.clone(), history.clone(), Dice::new(dice.next()));
+    (0..WRITERS).map(writer).map(|writer| writer.run(stopped.clone())).collect()
 }
 
 /// The time limits that were exceeded. They depend on the machine, so tests only print them.

@@ -46,6 +46,8 @@ pub(super) struct Host {
     pub refusals: u64,
     pub forged: u64,
     pub omission: Option<Omission>,
+    /// Whether it answers pulls as the releases up to 0.2.0 do: with every record, and no confirmation.
+    pub is_released: bool,
 }
 
 /// The longest time between two ticks of an idle replica, ms.
@@ -122,6 +124,7 @@ impl Host {
             refusals: 0,
             forged: 0,
             omission: None,
+            is_released: false,
         }
     }
 
@@ -136,12 +139,13 @@ impl Host {
         self.last_frames = LastFrames::default();
     }
 
-    /// Starts again on its ledger, or on another one.
+    /// Starts again on its ledger, or on another one, which it rebuilds if that comes from a backup.
     pub(super) fn reopen(
         &mut self,
         consortium: &Consortium,
         ledger: Option<MemoryLedger>,
         memory: Memory,
+        now: Time,
     ) {
         self.crash();
         if let Some(ledger) = ledger {
@@ -151,6 +155,12 @@ impl Host {
             self.last_signed = None;
         }
         self.replica = open(consortium, &self.ledger, self.member, self.last_signed);
+        let clock = self.clock(now);
+        while let Some(changes) =
+            self.replica.rebuild(&self.ledger, clock).expect("memory does not fail")
+        {
+            self.ledger.take(changes);
+        }
         self.due = self.replica.next_due(&self.ledger).expect("memory does not fail");
         self.power = Power::On;
     }
@@ -290,4 +300,5 @@ fn open(
     let feed = FeedId { member, number: FIRST_FEED };
     Replica::open(ledger, consortium.opening(feed, SigningPrecondition::Careful { last_signed }))
         .expect("the charter names every member's first feed")
+        .with_limits(consortium.limits)
 }

@@ -1,6 +1,6 @@
 //! Hostile members that withhold records.
 
-use interlock_engine::replica::{HeadClaim, PullRange};
+use interlock_engine::replica::{HeadClaim, RequestedRange};
 use interlock_record::{FeedId, MemberId, SignedRecord, VerifiedRecord};
 
 /// What a hostile member withholds. It serves its own feed correctly, and takes in all records.
@@ -28,8 +28,12 @@ impl Omission {
     }
 
     /// The ranges that it serves, of those that a peer pulls.
-    pub(super) fn served(self, member: MemberId, mut ranges: Vec<PullRange>) -> Vec<PullRange> {
-        ranges.retain(|range| match self {
+    pub(super) fn served(
+        self,
+        member: MemberId,
+        mut ranges: Vec<RequestedRange>,
+    ) -> Vec<RequestedRange> {
+        ranges.retain(|RequestedRange { range, .. }| match self {
             Self::RelaysNothing | Self::DeliversNothing => range.feed.member == member,
             Self::Hides(feed) => range.feed != feed,
             Self::Strips => true,

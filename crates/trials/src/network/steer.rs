@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use interlock_engine::charter::SignedCharter;
 use interlock_engine::ledger::MemoryLedger;
-use interlock_engine::replica::{CharterClaim, FrontierCompleteness, HeadClaim, Input, PullEnd};
+use interlock_engine::replica::{CharterClaim, FrontierCompleteness, HeadClaim, Input};
 use interlock_record::{MemberId, Span};
 
 use super::host::Power;
@@ -101,6 +101,14 @@ impl Network {
     /// When the consortium has no such member.
     pub fn set_omission(&mut self, member: MemberId, omission: impl Into<Option<Omission>>) {
         self.host_mut(member).omission = omission.into();
+    }
+
+    /// From now on a member answers pulls as the releases up to 0.2.0 do.
+    ///
+    /// # Panics
+    /// When the consortium has no such member.
+    pub fn set_released(&mut self, member: MemberId) {
+        self.host_mut(member).is_released = true;
     }
 
     /// Sets a member's clock; `ahead` is in µs and negative where it is behind.
@@ -236,7 +244,7 @@ impl Network {
         if self.hosts[seat].power == Power::On {
             self.kill_seat(seat);
         }
-        self.hosts[seat].reopen(&self.consortium, ledger, last_signed);
+        self.hosts[seat].reopen(&self.consortium, ledger, last_signed, self.now);
         self.plan_tick(seat);
         for peer in 0..self.hosts.len() {
             self.relink_one(seat, peer, Relink::Anew);
@@ -255,7 +263,7 @@ impl Network {
             self.relink_one(seat, peer, Relink::Changed);
             if peer != seat {
                 // Its peers learn that their pulls from it have failed.
-                let ended = Arrival::PullEnded { from: seat, ended: PullEnd::Failed };
+                let ended = Arrival::failed_pull(seat, None);
                 self.send(self.now_ms() + 1, peer, ended);
             }
         }

@@ -5,10 +5,12 @@ use std::sync::Arc;
 
 use interlock_engine::charter::{Charters, SignedCharter};
 use interlock_engine::replica::{
-    CharterClaim, FrameTimes, FrontierCompleteness, HeadClaim, Input, PullEnd, PullRange, Replica,
-    branch_records, signed_charters,
+    CharterClaim, ContentAnswer, FrameTimes, FrontierCompleteness, HeadClaim, Input, PullEnd,
+    PullReader, Replica, RequestedRange, signed_charters,
 };
-use interlock_record::{FeedId, SignedHeader, VerifiedHeader};
+use interlock_record::{
+    FeedId, MemberId, SignedHeader, SignedRecord, VerifiedHeader, VerifiedRecord,
+};
 
 use super::host::Power;
 use super::in_flight::{RecordInFlight, Rejected};
@@ -53,7 +55,9 @@ pub(super) enum Arrival {
     /// Another member asks for records.
     Asked {
         by: usize,
-        ranges: Vec<PullRange>,
+        /// Set for a pull of missing content.
+        ticket: Option<u64>,
+        ranges: Vec<RequestedRange>,
     },
     /// Some of what was asked for.
     Pulled {
@@ -67,7 +71,9 @@ pub(super) enum Arrival {
     },
     PullEnded {
         from: usize,
+        ticket: Option<u64>,
         ended: PullEnd,
+        confirmed: Vec<(FeedId, u64)>,
     },
     /// Another member asks for charter versions from this one on.
     ChartersAsked {
@@ -82,6 +88,10 @@ pub(super) enum Arrival {
 }
 
 impl Arrival {
+    pub(super) const fn failed_pull(from: usize, ticket: Option<u64>) -> Self {
+        Self::PullEnded { from, ticket, ended: PullEnd::Failed, confirmed: Vec::new() }
+    }
+
     /// Whether a node steps at once for it. Heads that tell it nothing new wait for whatever comes next.
     pub(super) fn wakes(&self, node: &Replica) -> bool {
         let Self::Pushed { frame, .. } = self else { return true };
@@ -152,12 +162,18 @@ impl Network {
         self.now_ms() + self.faults.delay(&mut self.dice)
     }
 
-    pub(super) fn pull(&mut self, seat: usize, from: usize, ranges: Vec<PullRange>) {
+    pub(super) fn pull(
+        &mut self,
+        seat: usize,
+        from: usize,
+        ticket: Option<u64>,
+        ranges: Vec<RequestedRange>,
+    ) {
         let at = self.after_delay();
         if self.reaches(seat, from) {
-            self.send(at, from, Arrival::Asked { by: seat, ranges });
+            self.send(at, from, Arrival::Asked { by: seat, ticket, ranges });
         } else {
-            self.send(at, seat, Arrival::PullEnded { from, ended: PullEnd::Failed });
+            self.send(at, seat, Arrival::failed_pull(from, ticket));
         }
     }
 
@@ -206,12 +222,11 @@ impl Network {
         if !self.reaches(seat, from) {
             // It was under way when the network parted.
             return match arrival {
-                Arrival::PullEnded { .. } => {
-                    Some(Input::PullEnded { from: sender, ended: PullEnd::Failed })
+                Arrival::PullEnded { ticket, .. } => {
+                    Some(pull_ended(sender, ticket, PullEnd::Failed, Vec::new()))
                 }
-                Arrival::Asked { by, .. } => {
-                    let ended = Arrival::PullEnded { from: seat, ended: PullEnd::Failed };
-                    self.send(self.now_ms(), by, ended);
+                Arrival::Asked { by, ticket, .. } => {
+                    self.send(self.now_ms(), by, Arrival::failed_pull(seat, ticket));
                     None
                 }
                 _ => None,
@@ -250,14 +265,16 @@ impl Network {
                 self.send(at, by, Arrival::Charters { from: seat, charters });
                 None
             }
-            Arrival::PullEnded { ended, .. } => Some(Input::PullEnded { from: sender, ended }),
-            Arrival::Asked { by, ranges } => {
+            Arrival::PullEnded { ticket, ended, confirmed, .. } => {
+                Some(pull_ended(sender, ticket, ended, confirmed))
+            }
+            Arrival::Asked { by, ticket, ranges } => {
                 let host = &self.hosts[seat];
                 let ranges = match host.omission {
                     Some(omission) => omission.served(host.member, ranges),
                     None => ranges,
                 };
-                self.answer_pull(seat, by, &ranges);
+                self.answer_pull(seat, (by, ticket), ranges);
                 None
             }
         }
@@ -274,24 +291,32 @@ impl Network {
     }
 
     /// Answers a pull out of the ledger; perhaps only half of it.
-    fn answer_pull(&mut self, seat: usize, by: usize, ranges: &[PullRange]) {
-        let mut records = Vec::new();
+    fn answer_pull(
+        &mut self,
+        seat: usize,
+        (by, ticket): (usize, Option<u64>),
+        mut ranges: Vec<RequestedRange>,
+    ) {
         let host = &self.hosts[seat];
-        for range in ranges {
-            let last = match range.head {
-                Some(_) => range.last,
-                None => range.last.min(range.first.saturating_add(MAX_RANGE)),
-            };
-            let place = (range.first, last);
-            let strips =
-                host.omission == Some(Omission::Strips) && range.feed.member != host.member;
-            branch_records(&host.ledger, range.feed, place, range.head, |row| {
-                let bytes = Arc::new(if strips { stripped(&row.record) } else { row.record });
-                records.push(RecordInFlight::own(bytes, host.replica.charters()));
-                true
-            })
-            .expect("memory does not fail");
+        for RequestedRange { range, missing } in &mut ranges {
+            missing.take_if(|_| host.is_released);
+            if range.head.is_none() && ticket.is_none() {
+                range.last = range.last.min(range.first.saturating_add(MAX_RANGE));
+            }
         }
+        let ends: Vec<_> = ranges.iter().map(|it| (it.range.feed, it.range.last)).collect();
+        let Ok(mut reader) = PullReader::new(ranges, &self.consortium.limits) else {
+            let at = self.after_delay();
+            return self.send(at, by, Arrival::failed_pull(seat, ticket));
+        };
+        let mut records = Vec::new();
+        while let Some(record) = reader.next(&host.ledger).expect("memory does not fail") {
+            let strips =
+                host.omission == Some(Omission::Strips) && issuer_of(&record) != host.member;
+            let bytes = Arc::new(if strips { stripped(&record) } else { record });
+            records.push(RecordInFlight::own(bytes, host.replica.charters()));
+        }
+        let confirmed = reader.take_confirmed().into_iter().map(|it| ends[it as usize]).collect();
         let broken = self.dice.permille(self.faults.broken_pulls_permille);
         if broken {
             records.truncate(records.len() / 2);
@@ -303,8 +328,27 @@ impl Network {
         }
         let ended = if broken { PullEnd::Failed } else { PullEnd::Complete };
         at += self.faults.delay(&mut self.dice);
-        self.send(at, by, Arrival::PullEnded { from: seat, ended });
+        self.send(at, by, Arrival::PullEnded { from: seat, ticket, ended, confirmed });
     }
+}
+
+fn pull_ended(
+    from: MemberId,
+    ticket: Option<u64>,
+    ended: PullEnd,
+    confirmed: Vec<(FeedId, u64)>,
+) -> Input {
+    match ticket {
+        Some(ticket) => {
+            Input::ContentPulled { from, answer: ContentAnswer { ticket, ended, confirmed } }
+        }
+        None => Input::PullEnded { from, ended },
+    }
+}
+
+fn issuer_of(record: &[u8]) -> MemberId {
+    let record = SignedRecord::decode(record).and_then(VerifiedRecord::from_trusted_store);
+    record.expect("a record from a ledger").header().feed.member
 }
 
 /// Signed headers as a node with these charters takes them in.

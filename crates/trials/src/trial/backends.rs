@@ -81,6 +81,20 @@ impl Backends {
         Self { operations, progress, due, seconds: BTreeMap::new(), dice: Dice::new(seed) }
     }
 
+    /// Gives a member's node old applications in its second feed, whose content has aged out.
+    pub(super) fn add_history(
+        &mut self,
+        member: MemberId,
+        applications: u64,
+        network: &mut Network,
+    ) {
+        let mut signer =
+            RawSigner::new(network.consortium(), FeedId { member, number: SECOND_FEED });
+        let records = super::history::sign(&mut signer, applications, network.now());
+        network.inject(member, vec![Input::Records { from: member, records: records.clone() }]);
+        self.seconds.insert(member, Second { signer, records });
+    }
+
     /// When the next operation is due, ms.
     pub(super) fn next(&self) -> Option<u64> {
         self.due.first().map(|(at, _)| *at)

@@ -4,9 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::ledger::rows::{ForkRow, IndexRow, StatementRow, StoredRow as _};
 use interlock_engine::ledger::{Column, Ledger as _, MemoryLedger, index_key};
-use interlock_engine::replica::{
-    Input, MAX_DEFERRED_A_FEED, Replica, SigningPrecondition, final_heights,
-};
+use interlock_engine::replica::{Input, Replica, SigningPrecondition, final_heights};
 use interlock_record::{
     FeedId, ForkProof, MemberId, RecordId, Time, VerifiedRecord, hex, statement_id,
 };
@@ -268,7 +266,7 @@ fn finality_is_true(replica: &Replica, ledger: &MemoryLedger) -> Result<(), Stri
 /// # Errors
 /// Which is.
 pub(super) fn queues(member: MemberId, replica: &Replica) -> Result<(), String> {
-    match replica.waiting().find(|(_, _, count)| *count > MAX_DEFERRED_A_FEED) {
+    match replica.waiting().find(|(_, _, count)| *count > replica.limits().deferred_records) {
         Some((feed, _, count)) => Err(format!("{member} keeps {count} records of feed {feed}")),
         None => Ok(()),
     }

@@ -74,7 +74,9 @@ fn has_evidence(
         .expect("memory does not fail");
     let strange = decided.because.iter().find(|id| !known.ids.flags.contains(id));
     // Applications and loans are counted and not named. Alone they reduce a limit at most.
-    let needs_flags = decided.to > Measure::ReduceLimit || known.ids.activities.is_empty();
+    // A backup leaves them out, so a restored member may not have them yet.
+    let may_have_activities = !known.ids.activities.is_empty() || replica.missing_statements() > 0;
+    let needs_flags = decided.to > Measure::ReduceLimit || !may_have_activities;
     match strange {
         _ if decided.because.is_empty() && needs_flags => {
             Err(format!("journal entry {number} announces {} and names no flag", decided.to))

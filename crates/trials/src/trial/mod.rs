@@ -8,6 +8,7 @@ mod attackers;
 mod backends;
 mod end_state;
 mod follow;
+mod history;
 mod locks;
 mod many;
 mod plan;

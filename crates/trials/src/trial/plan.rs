@@ -43,6 +43,10 @@ pub enum FaultKind {
     Clock(MemberId, i64),
     /// A copy of a node's store is made at the beginning, and the node restored from it at the end.
     Restore(MemberId, Memory),
+    /// The same with a backup, which has no applications and loans.
+    RestoreBackup(MemberId, Memory),
+    /// A node does not run from the start of the trial.
+    LateJoin(MemberId),
     /// A hostile member attacks.
     Attack(MemberId, Attack),
     /// These members are cut off, and a hostile one, which reaches everybody, signs one record for them
@@ -111,6 +115,7 @@ impl Plan {
             }
             faults.push(fault);
         }
+        add_recoveries(&mut faults, shape, &hostile, seed);
         faults.sort_by_key(|fault| fault.at_ms);
         debug_assert!(kind.hostile < kind.witnesses);
         Self { faults }
@@ -137,6 +142,24 @@ impl Roles {
             }
         }
         (kind, hostile)
+    }
+}
+
+/// Turns half of the restores into restores of backups, and has a member join late in half of the trials.
+fn add_recoveries(faults: &mut Vec<Fault>, shape: &TrialShape, hostile: &[MemberId], seed: u64) {
+    let mut dice = Dice::new(seed ^ 0x4a6f_696e);
+    for fault in faults.iter_mut() {
+        if let FaultKind::Restore(member, memory) = fault.kind
+            && dice.permille(500)
+        {
+            fault.kind = FaultKind::RestoreBackup(member, memory);
+        }
+    }
+    let member =
+        crate::consortium::member(u32::try_from(dice.below(shape.members.into())).unwrap_or(0));
+    if shape.faults > 0 && dice.permille(500) && !hostile.contains(&member) {
+        let until_ms = dice.below(shape.busy_ms());
+        faults.push(Fault { at_ms: 0, until_ms, kind: FaultKind::LateJoin(member) });
     }
 }
 
@@ -275,14 +298,16 @@ impl fmt::Display for FaultKind {
             Self::SlowDisk(member, ms) => write!(f, "the disk of {member} needs {ms} ms a commit"),
             Self::BadNetwork(faults) => write!(f, "{faults}"),
             Self::Clock(member, ms) => write!(f, "the clock of {member} is {ms} ms ahead"),
-            Self::Restore(member, memory) => {
+            Self::LateJoin(member) => write!(f, "{member} has not joined yet"),
+            Self::Restore(member, memory) | Self::RestoreBackup(member, memory) => {
+                let source = if matches!(self, Self::Restore(..)) { "copy" } else { "backup" };
                 let signed = match memory {
                     Memory::Kept => "knows what it signed last",
                     Memory::Lost => "has forgotten what it signed last",
                 };
                 write!(
                     f,
-                    "{member} is restored at the end from a copy of the beginning, and {signed}"
+                    "{member} is restored at the end from a {source} of the beginning, and {signed}"
                 )
             }
             Self::Attack(member, attack) => {

@@ -2,17 +2,19 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_engine::ledger::{Column, Ledger as _, MemoryLedger};
+use interlock_engine::ledger::MemoryLedger;
 use interlock_engine::replica::SEEN_EVERY;
 use interlock_record::{FeedId, MemberId, Span, Statement};
 
 use super::attackers::Attackers;
 use super::backends::{Acknowledged, Backends, SECOND_FEED, subject};
 use super::end_state::{EndState, queues};
+use super::history::{all_are_complete, holes};
 use super::plan::{Fault, FaultKind, Plan, Roles};
 use super::shape::ConsortiumKind;
 use super::tally::{State, Tally};
 use super::{Follower, Outcome, Trial, workload};
+use crate::backup::{erase_activities, restored};
 use crate::dice::Dice;
 use crate::network::{CrashPoint, Disk, FIRST_FEED, Faults, Memory, Network, Trace};
 use crate::random_statements::hard_flag;
@@ -41,7 +43,7 @@ pub(super) struct Run {
     /// Records that were seen to wait for their time.
     waited: BTreeSet<(MemberId, FeedId, u64)>,
     /// Content that was seen to be missing.
-    holes: BTreeSet<(MemberId, Vec<u8>)>,
+    holes: BTreeSet<(MemberId, (FeedId, u64, u32))>,
     tally: Tally,
     busy_ms: u64,
     lasts: Span,
@@ -59,12 +61,14 @@ enum Next {
 impl Run {
     pub(super) fn new(trial: &Trial, trace: Trace) -> Self {
         let (kind, hostile) = Roles::draw(&trial.shape, trial.seed);
-        let consortium = kind.consortium(trial.shape.members);
+        let mut consortium = kind.consortium(trial.shape.members);
+        consortium.limits = crate::limits::draw(trial.seed);
         let mut network = Network::new(consortium, FAIR, trial.seed);
         network.set_trace(trace);
         network.see_every(seen_every(trial.seed));
         let members = network.members();
         let honest = members.iter().copied().filter(|member| !hostile.contains(member));
+        let honest: Vec<MemberId> = honest.collect();
         let mut operations = workload::draw(&trial.shape, kind, trial.seed);
         for operation in
             operations.iter_mut().filter(|operation| hostile.contains(&operation.member))
@@ -72,11 +76,20 @@ impl Run {
             // They use their second feed for other things.
             operation.gateway = workload::Gateway::Node;
         }
+        let mut backends = Backends::new(operations, trial.seed);
+        let mut dice = Dice::new(trial.seed ^ 0x5061_7374);
+        for member in honest.iter().take(2) {
+            backends.add_history(*member, dice.below(8), &mut network);
+        }
+        let released_permille = dice.weighted(&[(0, 2), (400, 1)]);
+        for member in members.iter().filter(|_| dice.permille(released_permille)) {
+            network.set_released(*member);
+        }
         Self {
-            backends: Backends::new(operations, trial.seed),
+            backends,
             attackers: Attackers::new(trial.seed),
             kind,
-            honest: honest.collect(),
+            honest,
             followers: members.iter().map(|member| (*member, Follower::default())).collect(),
             copies: BTreeMap::new(),
             gone: BTreeMap::new(),
@@ -138,7 +151,9 @@ impl Run {
     fn begin(&mut self, index: usize, fault: &Fault) {
         self.network.note(&fault.to_string());
         match &fault.kind {
-            FaultKind::Crash(member, None) => self.network.kill(*member),
+            FaultKind::Crash(member, None) | FaultKind::LateJoin(member) => {
+                self.network.kill(*member);
+            }
             FaultKind::Crash(member, Some(point)) => {
                 self.network.crash_at_next_commit(*member, *point);
             }
@@ -148,6 +163,10 @@ impl Run {
             FaultKind::Clock(member, ms) => self.network.set_clock(*member, ms * 1_000),
             FaultKind::Restore(member, _) => {
                 self.copies.insert(index, self.network.ledger(*member).clone());
+            }
+            FaultKind::RestoreBackup(member, _) => {
+                let backup = restored(self.network.ledger(*member), &mut erase_activities);
+                self.copies.insert(index, backup);
             }
             FaultKind::Attack(member, attack) => {
                 self.attackers.begin(*member, *attack, &mut self.network);
@@ -169,6 +188,14 @@ impl Run {
             FaultKind::SlowDisk(member, _) => self.network.set_disk(*member, Disk::Prompt),
             FaultKind::Clock(member, _) => self.network.set_clock(*member, self.clocks[member]),
             FaultKind::Restore(member, memory) => self.restore(index, *member, *memory),
+            FaultKind::RestoreBackup(member, memory) => {
+                self.tally.add(State::RestoredBackup, 1);
+                self.restore(index, *member, *memory);
+            }
+            FaultKind::LateJoin(member) => {
+                self.tally.add(State::JoinedLate, 1);
+                self.start_again(*member);
+            }
             FaultKind::Attack(member, attack) => {
                 self.attackers.end(*member, *attack, &mut self.network);
             }
@@ -289,16 +316,21 @@ impl Run {
             head.is_some_and(|head| head.sequence >= *sequence)
         });
         self.tally.add(State::DeferredTaken, taken.count() as u64);
-        let filled = |(member, key): &&(MemberId, Vec<u8>)| {
+        let filled = |(member, key): &&(MemberId, (FeedId, u64, u32))| {
             !holes(self.network.ledger(*member)).contains(key)
         };
         let filled = self.holes.iter().filter(filled).count();
         self.tally.add(State::HoleFilled, filled as u64);
         self.tally.acknowledged += self.backends.acknowledged().count() as u64;
+        all_are_complete(&self.network, &self.honest)?;
         let witnesses = self.kind.witnesses;
-        let restored = self.gone.keys().map(|feed| feed.member).collect();
-        let end_state =
-            EndState { network: &self.network, honest: &self.honest, witnesses, restored };
+        let restored_members = self.gone.keys().map(|feed| feed.member).collect();
+        let end_state = EndState {
+            network: &self.network,
+            honest: &self.honest,
+            witnesses,
+            restored: restored_members,
+        };
         let kept = |write: &Acknowledged| {
             self.gone.get(&write.feed).is_none_or(|last| write.sequence <= *last)
         };
@@ -311,10 +343,4 @@ impl Run {
 /// most trials do it more rarely than usual.
 fn seen_every(seed: u64) -> Span {
     Dice::new(seed ^ 0x5365_656e).weighted(&[(SEEN_EVERY, 1), (Span::from_secs(300), 3)])
-}
-
-/// The content that a node lacks, though nobody erased it.
-fn holes(ledger: &MemoryLedger) -> Vec<Vec<u8>> {
-    let rows = ledger.all(Column::Holes);
-    rows.expect("memory does not fail").into_iter().map(|(key, _)| key).collect()
 }

@@ -62,6 +62,10 @@ states! {
     DiedAfter = "node died after a commit",
     /// A node was restored from an old copy.
     Restored = "node restored from an old copy",
+    /// A node was restored from a backup, which has no applications and loans.
+    RestoredBackup = "node restored from a backup",
+    /// A member's node ran for the first time when the others had long been running.
+    JoinedLate = "node joined late",
     /// A node did not sign, since it might have forked itself.
     NotSigning = "node refused to sign",
     /// A write that was tried again had been done.

@@ -2,8 +2,8 @@
 
 use interlock_engine::ledger::{Column, EXPIRIES, Ledger as _, evidence_of};
 use interlock_engine::replica::{
-    Effect, IdempotencyKey, Input, JournalEvent, NoEffect, PublishRefused, Published, PullEnd,
-    Repeated, SaltedDraft, StatementOutcome, own_case_number,
+    BatchLimits, ContentAnswer, Effect, IdempotencyKey, Input, JournalEvent, NoEffect,
+    PublishRefused, Published, PullEnd, Repeated, SaltedDraft, StatementOutcome, own_case_number,
 };
 use interlock_record::{
     Activity, ActivityKind, Digest, Dispute, Erase, EraseGround, IdType, Measure, MemberId,
@@ -15,6 +15,7 @@ use interlock_trials::network::{Faults, Network};
 use interlock_trials::random_statements::subject;
 
 use crate::network::publishing::{answers, done};
+use crate::network::recovering::content_pull;
 use crate::network::world::{Lone, at, drafts, flag, secs};
 
 const DAY_MS: i64 = 86_400_000;
@@ -375,20 +376,19 @@ fn what_nobody_has_any_more_keeps_no_other_content_waiting() {
         (0..250).for_each(|index| record.erase(index));
     }
     let mut restored = Lone::new(consortium, feed(1, 1));
+    let limits = BatchLimits { pull_statements: 900, ..BatchLimits::DEFAULT };
+    restored.replica = restored.replica.with_limits(limits);
     restored.take(at(1_000), &records.iter().collect::<Vec<_>>());
     let mut asked = std::collections::BTreeSet::new();
-    restored.step(at(2_000), vec![Input::Dialled(member(0))]);
-    for second in 2..6 {
-        let now = at(second * 1_000);
-        for effect in restored.tick(now).effects {
-            if let Effect::Pull { ranges, .. } = effect {
-                asked.extend(ranges.iter().flat_map(|range| range.first..=range.last));
-            }
-        }
-        let busy = restored.tick(now.plus(Span::from_secs(20)));
-        let pulls = busy.effects.iter().filter(|it| matches!(it, Effect::Pull { .. })).count();
-        assert_eq!(pulls, 0, "a peer is asked for one thing at a time");
-        restored.step(now, vec![Input::PullEnded { from: member(0), ended: PullEnd::Complete }]);
+    let mut step = restored.step(at(2_000), vec![Input::Dialled(member(0))]);
+    let mut now = at(2_000);
+    while let Some((ticket, ranges)) = content_pull(&step.effects) {
+        asked.extend(ranges.iter().flat_map(|it| it.range.first..=it.range.last));
+        now = now.plus(Span::from_secs(1));
+        assert_eq!(content_pull(&restored.tick(now).effects), None, "one pull at a time");
+        let answer = ContentAnswer { ticket, ended: PullEnd::Complete, confirmed: Vec::new() };
+        step = restored.step(now, vec![Input::ContentPulled { from: member(0), answer }]);
     }
+    assert_eq!(now, at(7_000), "five pages");
     assert_eq!(asked, (1..=18).collect());
 }

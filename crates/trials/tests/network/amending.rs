@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 
 use interlock_engine::charter::{Charter, NEWEST_CHARTER_RULES, SignedCharter};
 use interlock_engine::replica::{
-    EXCHANGE_CHARTERS_EVERY, Effect, FrontierCompleteness, HeadClaim, Input, JournalEvent,
-    MAX_DEFERRED_A_FEED, Step,
+    BatchLimits, EXCHANGE_CHARTERS_EVERY, Effect, FrontierCompleteness, HeadClaim, Input,
+    JournalEvent, Step,
 };
 use interlock_record::{Digest, MemberId, Time};
 use interlock_trials::checks::{agree, journal};
@@ -310,7 +310,7 @@ fn records_that_wait_for_an_upgrade_are_neither_refused_nor_pulled_again_and_aga
         pulled += pulls(step);
     };
     let mut time = 1;
-    for _ in 0..MAX_DEFERRED_A_FEED + 10 {
+    for _ in 0..BatchLimits::DEFAULT.deferred_records + 10 {
         time += 1;
         let record = upgraded.sign(at(time), &[flag(1, at(time))]);
         count(&lone.take(at(time), &[&record]));
@@ -321,7 +321,10 @@ fn records_that_wait_for_an_upgrade_are_neither_refused_nor_pulled_again_and_aga
         );
     }
     assert_eq!((refused, pulled), (0, 0));
-    assert_eq!(lone.replica.waiting().map(|(.., count)| count).sum::<usize>(), MAX_DEFERRED_A_FEED);
+    assert_eq!(
+        lone.replica.waiting().map(|(.., count)| count).sum::<usize>(),
+        BatchLimits::DEFAULT.deferred_records
+    );
     assert_eq!(lone.replica.withholding(at(time + 60_000))[0].signs, []);
 }
 

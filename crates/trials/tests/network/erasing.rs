@@ -4,8 +4,7 @@ use interlock_engine::ledger::rows::LogRow;
 use interlock_engine::ledger::{Column, Ledger as _, PENDING_ERASURES};
 use interlock_engine::local::ManualAction;
 use interlock_engine::replica::{
-    ActRequest, Effect, EndCause, Input, JournalEntry, JournalEvent, LocalEvent, flags_revived_by,
-    record_at, subject_evidence,
+    ActRequest, Effect, Input, JournalEvent, flags_revived_by, record_at, subject_evidence,
 };
 use interlock_record::{
     Cure, CureKind, Dispute, Erase, EraseGround, Measure, Outcome, Reason, Recall, Resolve, Seen,
@@ -19,12 +18,12 @@ use crate::network::people::person;
 use crate::network::world::{Lone, RawSigner, at, flag, flag_of, id, secs, withdraw};
 
 /// A charter that keeps things for ten seconds at least.
-fn short() -> Consortium {
+pub(super) fn short() -> Consortium {
     let policy = format!("[limits]\nmin_keep = \"10s\"\n{POLICY}");
     Consortium::new(&Shape { policy: &policy, ..Shape::default() })
 }
 
-fn erase(statement: StatementId) -> Statement {
+pub(super) fn erase(statement: StatementId) -> Statement {
     Statement::Erase(Erase { statement, ground: EraseGround::Error })
 }
 
@@ -170,15 +169,15 @@ fn whoever_passes_a_record_on_cannot_leave_content_out() {
     let consortium = lone.consortium.clone();
     let mut signer = RawSigner::new(&consortium, feed(1, 1));
     let record = signer.sign(at(1), &[flag(1, at(0))]);
-    lone.step(at(2), vec![Input::Records { from: member(2), records: vec![stripped(&record)] }]);
+    let step = lone
+        .step(at(2), vec![Input::Records { from: member(2), records: vec![stripped(&record)] }]);
     let flags = |lone: &Lone| {
         let known = subject_evidence(&lone.ledger, lone.replica.charters(), SubjectTag([1; 32]));
         known.expect("memory").evidence.flags.len()
     };
     assert_eq!(flags(&lone), 0);
-    let step = lone.tick(at(100));
     let asked = step.effects.iter().any(
-        |effect| matches!(effect, Effect::Pull { ranges, .. } if ranges[0].feed == feed(1, 1)),
+        |effect| matches!(effect, Effect::PullContent { ranges, .. } if ranges[0].range.feed == feed(1, 1)),
     );
     assert!(asked, "somebody else is asked for what is missing");
     lone.step(at(200), vec![Input::Records { from: member(3), records: vec![record.clone()] }]);
@@ -377,49 +376,6 @@ fn what_is_erased_in_one_step_with_its_finality_is_taken_back_in_the_journal() {
     journal_is_true(&lone.replica, &lone.ledger).expect("whoever follows it knows");
     for column in [Column::Evidence, Column::Decisions, Column::Timers] {
         assert_eq!(count(&lone.ledger, column), 0, "nothing is left of it in {column:?}");
-    }
-}
-
-/// A member that was offline receives the withdrawals together with the erasures.
-#[test]
-fn a_mistake_that_is_erased_as_soon_as_it_is_known_is_recorded_as_wrongful() {
-    let (error, repaid) = (Some(WithdrawCause::Error), Some(WithdrawCause::Repaid));
-    // The lock takes effect at 2 s. In the second case its flags had been withdrawn by then.
-    for (causes, withdrawn_at, expected) in [
-        ([error, error], 4_000, 1),
-        ([error, error], 1, 1),
-        ([None, error], 4_000, 1),
-        ([Some(WithdrawCause::DisputeUpheld); 2], 4_000, 1),
-        ([repaid, repaid], 4_000, 0),
-        ([None, None], 4_000, 0),
-    ] {
-        let mut lone = Lone::new(short(), feed(3, 1));
-        let consortium = lone.consortium.clone();
-        let mut signers = [0, 1].map(|n| RawSigner::new(&consortium, feed(n, 1)));
-        let flags = signers.each_mut().map(|signer| signer.sign(at(0), &[flag(1, at(0))]));
-        lone.take(at(0), &flags.each_ref());
-        lone.tick(at(3_000));
-        let mut records = Vec::new();
-        for ((signer, flag), cause) in signers.iter_mut().zip(&flags).zip(causes) {
-            let statement = id(flag, 0);
-            let withdraw = cause.map(|cause| Statement::Withdraw(Withdraw { statement, cause }));
-            records.extend(withdraw.map(|it| signer.sign(at(withdrawn_at), &[it])));
-            records.push(signer.sign(at(11_500), &[erase(statement)]));
-        }
-        lone.take(at(12_000), &records.iter().collect::<Vec<_>>());
-        let entries = journal(&lone.ledger);
-        let recorded: Vec<_> = entries.iter().flat_map(|entry| &entry.wrongful).collect();
-        assert_eq!(recorded.len(), expected, "{causes:?} at {withdrawn_at}: {entries:?}");
-        for (subject, it) in recorded {
-            let cause = causes[1].map(EndCause::from);
-            assert_eq!((Some(it.ending.cause), it.corrected_at), (cause, at(withdrawn_at)));
-            assert_eq!(it.lifted_at, at(withdrawn_at));
-            let is_lifting = |entry: &JournalEntry| {
-                matches!(entry.event, JournalEvent::Local(LocalEvent::Applied { subject: of, from, at, .. })
-                    if (of, from, at) == (*subject, it.measure, it.journaled_at))
-            };
-            assert!(entries.iter().any(is_lifting), "{entries:?}");
-        }
     }
 }
 

@@ -2,7 +2,7 @@
 
 use interlock_engine::ledger::rows::{DecisionRow, StoredRow as _};
 use interlock_engine::ledger::{Column, Ledger as _};
-use interlock_engine::replica::{Input, JournalEntry, JournalEvent, MAX_TIMERS_A_STEP};
+use interlock_engine::replica::{BatchLimits, Input, JournalEntry, JournalEvent};
 use interlock_record::{Measure, Reason, RecordId, SubjectTag, Time};
 use interlock_trials::checks::{journal, journal_is_true};
 use interlock_trials::consortium::{Consortium, Shape, feed, member};
@@ -172,7 +172,7 @@ fn more_timers_than_a_step_fires_are_fired_by_the_next() {
     let mut lone = lone();
     let consortium = lone.consortium.clone();
     let mut signer = RawSigner::new(&consortium, feed(0, 1));
-    let count = MAX_TIMERS_A_STEP + 200;
+    let count = BatchLimits::DEFAULT.step_timers + 200;
     let tag = |n: usize| {
         let mut tag = [0; 32];
         tag[..8].copy_from_slice(&(n as u64).to_be_bytes());
@@ -187,7 +187,7 @@ fn more_timers_than_a_step_fires_are_fired_by_the_next() {
     let reviewed = |lone: &Lone| in_force(lone, false).len();
     assert_eq!(reviewed(&lone), 0);
     lone.tick(at(3_000));
-    assert_eq!(reviewed(&lone), MAX_TIMERS_A_STEP);
+    assert_eq!(reviewed(&lone), BatchLimits::DEFAULT.step_timers);
     lone.tick(at(3_000));
     assert_eq!(reviewed(&lone), count);
     assert!(lone.tick(at(3_001)).changes.is_empty(), "nothing is told twice");

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use interlock_engine::replica::{Input, MAX_DEFERRED_A_FEED};
+use interlock_engine::replica::{BatchLimits, Input};
 use interlock_record::{
     Cure, CureKind, Dispute, FeedId, Measure, Outcome, Reason, Recall, Receipt, Release, Resolve,
     Statement, VerifiedRecord, WithdrawCause,
@@ -238,7 +238,7 @@ fn a_record_of_a_newer_charter_waits_and_holds_nobody_else_up() {
 fn what_waits_is_bounded_and_pulled_again_when_its_time_comes() {
     let consortium = Consortium::new(&Shape::default());
     let mut signer = RawSigner::new(&consortium, feed(0, 1));
-    let count = MAX_DEFERRED_A_FEED as i64 + 50;
+    let count = BatchLimits::DEFAULT.deferred_records as i64 + 50;
     let records: Vec<VerifiedRecord> =
         (0..count).map(|n| signer.sign(at(10_000 + n), &[flag(1, at(10_000))])).collect();
     let mut lone = Lone::new(consortium.clone(), feed(3, 1));

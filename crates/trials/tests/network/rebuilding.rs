@@ -3,10 +3,11 @@
 
 use std::collections::BTreeMap;
 
-use interlock_engine::ledger::rows::{DecisionRow, LogRow, RestoreRow, StoredRow};
-use interlock_engine::ledger::{Column, Draft, Ledger, MemoryLedger, MetaKey, Origin, Row};
+use interlock_engine::ledger::rows::{DecisionRow, LogRow, StoredRow};
+use interlock_engine::ledger::{Column, Draft, Ledger, MemoryLedger, Origin, Row};
 use interlock_engine::replica::{JournalEvent, Replica, SigningPrecondition};
-use interlock_record::{FeedId, Header, Span, Time, VerifiedRecord};
+use interlock_record::{FeedId, Header, Span, Time};
+use interlock_trials::backup::restored;
 use interlock_trials::checks::{journal, journal_is_true, records};
 use interlock_trials::consortium::{Consortium, Shape, feed};
 use interlock_trials::dice::Dice;
@@ -22,33 +23,6 @@ fn rows(ledger: &MemoryLedger, column: Column) -> Vec<Row> {
 
 fn rebuilt() -> impl Iterator<Item = Column> {
     Column::ALL.iter().copied().filter(|column| column.origin() == Origin::Rebuilt)
-}
-
-/// The ledger as a restore leaves it: without what is rebuilt, and with some statements erased.
-pub(crate) fn restored(
-    ledger: &MemoryLedger,
-    erase: &mut dyn FnMut(&mut VerifiedRecord) -> u64,
-) -> MemoryLedger {
-    let mut draft = Draft::new(ledger);
-    let mut erased = 0;
-    for (key, value) in rows(ledger, Column::Log) {
-        let mut row = <LogRow as StoredRow>::decode(&value).expect("a row");
-        let mut record = row.verified().expect("a record");
-        erased += erase(&mut record);
-        row.record = record.signed().encode();
-        draft.put(key, &row);
-    }
-    for column in rebuilt() {
-        for (key, _) in rows(ledger, column) {
-            draft.remove(column, key);
-        }
-    }
-    let marker = RestoreRow { erased, backup: vec![1; 32], ..RestoreRow::default() };
-    draft.put(MetaKey::Restore.bytes().to_vec(), &marker);
-    let changes = draft.into_changes();
-    let mut copy = ledger.clone();
-    copy.commit(&changes);
-    copy
 }
 
 /// Makes a ledger whole as a node does at its start. Now and then the node is killed meanwhile.

@@ -7,17 +7,17 @@ use interlock_engine::charter::SignedCharter;
 use interlock_engine::ledger::rows::{DecisionRow, RevisitRow, SettingsRow, StoredRow as _};
 use interlock_engine::ledger::{Column, Draft, Ledger as _, MemoryLedger, MetaKey};
 use interlock_engine::local::{LocalSettings, Overlay};
-use interlock_engine::replica::{Input, MAX_REVISITS_A_STEP, Replica, SigningPrecondition};
+use interlock_engine::replica::{BatchLimits, Input, Replica, SigningPrecondition};
 use interlock_record::{MemberId, Statement, SubjectTag, Time, VerifiedRecord};
+use interlock_trials::backup::restored;
 use interlock_trials::checks::journal_is_true;
 use interlock_trials::consortium::{Consortium, Shape, feed, member};
 
 use crate::network::people::reviewed;
-use crate::network::rebuilding::restored;
 use crate::network::world::{Lone, RawSigner, at, flag_of};
 
 /// More than two steps' worth, and not a whole number of them.
-const CROWD: usize = 2 * MAX_REVISITS_A_STEP + 77;
+const CROWD: usize = 2 * BatchLimits::DEFAULT.step_revisits + 77;
 const FLAGS_A_RECORD: usize = 128;
 
 fn tag(number: usize) -> SubjectTag {
@@ -112,7 +112,7 @@ fn step(lone: &mut Lone, kill: Kill, number: usize, settings: &LocalSettings) ->
         None => return false,
     };
     let decided = changes.iter().filter(|(column, ..)| *column == Column::Decisions).count();
-    assert!(decided <= MAX_REVISITS_A_STEP, "{decided} subjects in one step");
+    assert!(decided <= BatchLimits::DEFAULT.step_revisits, "{decided} subjects in one step");
     if kill != Kill::Before(number) {
         lone.ledger.commit(&changes);
     }
@@ -194,7 +194,10 @@ fn killed_anywhere_it_ends_where_it_would_have_ended() {
         let before = decided(&undisturbed.ledger);
         let steps = finish(&mut undisturbed, Kill::Never, &settings);
         // With another charter the first subjects are taken up in its own step.
-        assert!(steps >= CROWD / MAX_REVISITS_A_STEP, "{why:?}: it takes {steps} steps");
+        assert!(
+            steps >= CROWD / BatchLimits::DEFAULT.step_revisits,
+            "{why:?}: it takes {steps} steps"
+        );
         assert_ne!(decided(&undisturbed.ledger), before, "{why:?} changes something");
         for number in 0..steps {
             for kill in [Kill::Before(number), Kill::After(number)] {
@@ -218,7 +221,7 @@ fn one_after_the_other() -> Decided {
 #[test]
 fn a_cause_that_comes_in_the_middle_of_another_is_for_everybody_too() {
     let expected = one_after_the_other();
-    for done in 0..=CROWD / MAX_REVISITS_A_STEP {
+    for done in 0..=CROWD / BatchLimits::DEFAULT.step_revisits {
         // Other settings while another charter is on its way through.
         let (mut lone, settings) = For::Charter.begun();
         (0..done).for_each(|number| assert!(step(&mut lone, Kill::Never, number, &settings)));
@@ -312,4 +315,51 @@ fn what_an_earlier_program_left_half_done_is_gone_on_with() {
     lone.replica = open(&lone, &LocalSettings::default());
     assert!(lone.replica.is_revisiting());
     finish(&mut lone, Kill::Never, &LocalSettings::default());
+}
+
+/// Applies a charter version to the crowd. Returns the steps that deciding again took, and the decisions written.
+fn work_for(edit: impl FnOnce(String) -> String) -> (usize, usize) {
+    work_at(crowd(), edit)
+}
+
+fn work_at(mut lone: Lone, edit: impl FnOnce(String) -> String) -> (usize, usize) {
+    let now = at(1_000_000);
+    while !lone.tick(now).changes.is_empty() {}
+    let signers: Vec<MemberId> = (0..4).map(member).collect();
+    let charter = Consortium::amendment(lone.replica.charters().newest(), now, edit, &signers);
+    let mut step = lone.step(now, vec![Input::ApplyCharter { ticket: 1, charter }]);
+    assert_eq!(lone.replica.charters().newest().version, 2);
+    let (mut steps, mut written) = (0, step.changes.all(Column::Decisions).count());
+    while lone.replica.is_revisiting() {
+        step = lone.tick(now);
+        (steps, written) = (steps + 1, written + step.changes.all(Column::Decisions).count());
+    }
+    (steps, written)
+}
+
+#[test]
+fn a_charter_version_decides_again_only_if_it_may_change_a_decision() {
+    let key = interlock_trials::consortium::feed_key(9, 1).public();
+    let new_member = |group: &str| {
+        let member = format!(
+            "[[member]]\nid = \"m9\"\ngroup = \"{group}\"\naddress = \"m9.invalid:1\"\n\
+             [[member.feed]]\nnumber = 1\nkey = \"{key}\"\n[policy]\n"
+        );
+        move |text: String| text.replacen("[policy]\n", &member, 1)
+    };
+    assert_eq!(work_for(|text| text.replace("m1.invalid", "elsewhere.invalid")), (0, 0));
+    assert_eq!(work_for(new_member("g9")), (0, 0));
+    // These may matter, but change nothing here: all flags have expired.
+    assert_eq!(work_for(new_member("g0")), (2, 0));
+    let mut counting = crowd();
+    let overlay = Overlay::parse("overlay", "version = 1\npeer_receipts = \"count\"\n")
+        .expect("a good overlay");
+    counting.replica =
+        open(&counting, &LocalSettings { overlay: Some(overlay), ..LocalSettings::default() });
+    assert_eq!(
+        work_at(counting, new_member("g9")),
+        (2, 0),
+        "its overlay counts the share of members"
+    );
+    assert_eq!(work_for(|text| text.replace("points = 40", "points = 41")), (2, 0));
 }

@@ -5,8 +5,8 @@ use interlock_engine::ledger::rows::{DecisionRow, LocalRow, StoredRow as _, meas
 use interlock_engine::ledger::{Column, Ledger as _};
 use interlock_engine::local::{LocalSettings, Mode, Overlay};
 use interlock_engine::replica::{
-    Effect, IdempotencyKey, Input, MAX_REVISITS_A_STEP, MAX_SIMULATED_FLAGS, PublishRefused,
-    Published, Replica, SigningPrecondition, Step,
+    BatchLimits, Effect, IdempotencyKey, Input, MAX_SIMULATED_FLAGS, PublishRefused, Published,
+    Replica, SigningPrecondition, Step,
 };
 use interlock_record::{Digest, Measure, Reason, Statement};
 use interlock_trials::checks::{count, journal, journal_is_true};
@@ -162,7 +162,7 @@ fn an_overlay_changes_this_members_own_view_and_everything_is_decided_anew_under
     let shape = Shape { policy: POLICY, ..Shape::default() };
     let mut lone = Lone::new(Consortium::new(&shape), feed(3, 1));
     let consortium = lone.consortium.clone();
-    let subjects = MAX_REVISITS_A_STEP + 1;
+    let subjects = BatchLimits::DEFAULT.step_revisits + 1;
     let mut signer = RawSigner::new(&consortium, feed(0, 1));
     for number in 0..subjects {
         let mut tag = [0; 32];
@@ -182,7 +182,7 @@ fn an_overlay_changes_this_members_own_view_and_everything_is_decided_anew_under
         let rows = rows.map(|(_, row)| DecisionRow::decode(&row).expect("a row"));
         rows.filter(|row| row.own.is_some() && measure(row.applied) == Measure::None).count()
     };
-    assert_eq!(apart(&lone), MAX_REVISITS_A_STEP, "so many in a step");
+    assert_eq!(apart(&lone), BatchLimits::DEFAULT.step_revisits, "so many in a step");
     for ms in 0..4 {
         lone.tick(at(3_200 + ms));
     }

@@ -53,6 +53,6 @@ fn a_seed_gives_the_same_records_in_every_build() {
     let records = Trial { shape: SHAPE, seed: 1 }.run().records;
     assert_eq!(
         records.to_string(),
-        "ba842c7c35b29773e94a092b2014246ce29a20e5397ff5c028f6ed709d6c2159"
+        "831c956156cc6ab477806cc291da4315349e43c7c82ff1ca7f21153cbc763a35"
     );
 }

@@ -15,7 +15,7 @@ use crate::node::Node;
 use crate::succession::decides;
 
 /// Waits until a look-up is degraded for this reason, among others, and returns its measure.
-async fn degraded_by(node: &Node, reason: DegradedReason) -> Measure {
+pub(in crate::cluster) async fn degraded_by(node: &Node, reason: DegradedReason) -> Measure {
     eventually(&format!("{} reports {reason:?}", node.name), async || {
         let request = v1::LookupRequest { subjects: vec![subject(tag(1))], ..Default::default() };
         let answer = node.platform().await.lookup(request).await.expect("it answers").into_inner();
@@ -30,7 +30,7 @@ async fn degraded_by(node: &Node, reason: DegradedReason) -> Measure {
     .await
 }
 
-async fn refuses_writes(node: &Node) {
+pub(in crate::cluster) async fn refuses_writes(node: &Node) {
     let write = node.platform().await.raise_flags(raising(flag(tag(9), Severity::High))).await;
     assert_eq!(write.map(drop).map_err(|status| status.code()), Err(Code::Unavailable));
 }
@@ -145,17 +145,18 @@ async fn lost_commits_stop_the_cluster_until_it_is_recovered_as_documented() {
         true
     );
     cluster.nodes[first].start();
-    cluster.settled(&[first]).await;
+    cluster.settled_except(&[first], &[DegradedReason::DataLoss]).await;
     for index in [(first + 1) % 3, (first + 2) % 3] {
         let node = &mut cluster.nodes[index];
         assert!(found(&doctor(node).1, "CLUSTER")["fix"].to_string().contains("join --replace"));
         node.offline(&["cluster", "join", "--replace"]).success();
         node.start();
     }
-    let (_, [standby, _]) = cluster.roles().await;
-    let standby = &cluster.nodes[standby];
+    let leader = cluster.settled_except(&[0, 1, 2], &[DegradedReason::DataLoss]).await;
+    let standby = &cluster.nodes[(leader + 1) % 3];
     assert!(standby.status().await.loss.is_some());
     standby.online(&["store", "acknowledge", "--reason", "nothing is missing"]).success();
+    cluster.roles().await;
     standby.raise(flag(tag(2), Severity::High)).await;
     for node in cluster.nodes.iter().chain(&consortium.nodes) {
         decides(node, 1, Measure::Review).await;
@@ -184,10 +185,13 @@ async fn a_node_that_is_older_than_the_log_or_empty_copies_a_store() {
         (left == "0").then_some(()).ok_or(left)
     })
     .await;
+    // The copy does not depend on a backup of the old store.
+    cluster.nodes[standbys[1]].block_backup(&cluster.nodes[leader].status().await.cursor, 0..=step);
     for index in standbys {
         cluster.nodes[index].start();
     }
     cluster.roles().await;
+    assert!(cluster.nodes[standbys[1]].log().contains("the old store is not kept"));
     cluster.nodes[leader].kill();
     cluster.settled(&standbys).await;
     for (number, index) in (2..).zip(standbys) {

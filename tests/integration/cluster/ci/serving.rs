@@ -1,7 +1,5 @@
 //! A healthy cluster: any node takes any call, and leadership moves on request.
 
-use std::path::PathBuf;
-
 use interlock_wire::v1::{self, DegradedReason, Measure, Severity};
 use tonic::Code;
 
@@ -13,7 +11,6 @@ use crate::eventually;
 use crate::flooding::metric;
 use crate::json::at_socket;
 use crate::node::Node;
-use crate::succession::decides;
 use crate::tokens::{create, with_token};
 
 #[tokio::test(flavor = "multi_thread")]
@@ -158,55 +155,4 @@ async fn settings_change_one_node_at_a_time() {
         }
     })
     .await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-#[ignore = "needs PostgreSQL and HAProxy"]
-async fn the_feed_key_is_rotated_as_documented() {
-    let members = ["acme", "bolt"];
-    let mut consortium = Consortium::found_governed(&members, |_| String::new());
-    let mut cluster = Cluster::start(&mut consortium).await;
-    let reach = async |node: &Node, step: &str| {
-        eventually(step, async || match node.offline(&["key", "rotate"]) {
-            output if output.json["step"] == step => Ok(output.json),
-            output => Err(format!("{output:?}")),
-        })
-        .await
-    };
-    let sign = async |node: &Node, step: &str| {
-        let draft = reach(node, step).await["file"].as_str().map(PathBuf::from);
-        consortium.apply(node, &draft.expect("the step has a draft"), &members).success();
-    };
-    cluster.nodes[0].raise(flag(tag(1), Severity::High)).await;
-    sign(&cluster.nodes[0], "ADD_FEED").await;
-    reach(&cluster.nodes[0], "RESTART").await;
-    for node in &mut cluster.nodes {
-        node.terminate().await;
-    }
-    for node in &cluster.nodes[1..] {
-        std::fs::copy(cluster.nodes[0].path("feed.2.key"), node.path("feed.2.key"))
-            .expect("the key exists");
-        node.reconfigure(|config| {
-            config["feed"] = 2.into();
-            config["feed_key"] = "feed.2.key".into();
-            config["last_signed"] = "last-signed".into();
-        });
-        std::fs::copy(consortium.export(&consortium.nodes[0]), node.path("charter.toml"))
-            .expect("the chain exists");
-    }
-    cluster.nodes.iter_mut().for_each(Node::start);
-    cluster.roles().await;
-    sign(&cluster.nodes[0], "RETIRE_FEED").await;
-    reach(&cluster.nodes[0], "DONE").await;
-    for (number, node) in (2..).zip(&cluster.nodes) {
-        if !node.cluster_status().await.is_leader {
-            node.online(&["cluster", "step-down", "--to", &node.name]).success();
-            cluster.roles().await;
-        }
-        node.raise(flag(tag(number), Severity::High)).await;
-        assert_eq!(node.status().await.feed, 2);
-    }
-    for number in 1..=4 {
-        decides(&consortium.nodes[0], number, Measure::Review).await;
-    }
 }

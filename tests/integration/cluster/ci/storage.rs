@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use interlock_wire::v1::{self, Measure, Severity};
+use interlock_wire::v1::{self, DegradedReason, Measure, Severity};
 
 use crate::calls::{flag, tag};
 use crate::cluster::fixture::Cluster;
@@ -52,11 +52,13 @@ async fn a_backup_of_a_standby_restores_the_cluster() {
     assert!(node.refused().await.stderr.contains("--replace"));
     node.offline(&["cluster", "init", "--replace"]).success();
     node.start();
-    cluster.settled(&[standby]).await;
+    cluster.settled_except(&[standby], &[DegradedReason::DataLoss]).await;
     for index in [leader, other] {
         cluster.nodes[index].offline(&["cluster", "join", "--replace"]).success();
         cluster.nodes[index].start();
     }
+    cluster.settled_except(&[0, 1, 2], &[DegradedReason::DataLoss]).await;
+    cluster.nodes[other].ask("store acknowledge --reason restored").success();
     cluster.roles().await;
     cluster.nodes[other].raise(flag(tag(3), Severity::High)).await;
     for node in &cluster.nodes {

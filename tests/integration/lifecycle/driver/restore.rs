@@ -1,6 +1,6 @@
 //! Restores: losing an acknowledged write raises the alarm, and everything else comes back.
 
-use interlock_wire::v1::Measure;
+use interlock_wire::v1::{DegradedReason, Measure};
 
 use super::Driver;
 use crate::eventually;
@@ -22,6 +22,9 @@ impl Driver<'_> {
         let loss = self.cluster.status(lender).await?.loss.unwrap_or_default();
         let got = (loss.since, loss.kinds.iter().any(|kind| kind == "MANUAL_ACTIONS"));
         self.compare(Check::LossAlarm, "the loss", &got, &(Some(timestamp(self.model.now)), true));
+        let readiness = self.cluster.status(lender).await?.readiness.unwrap_or_default();
+        let is_degraded = readiness.reasons().any(|it| it == DegradedReason::DataLoss);
+        self.compare(Check::LossAlarm, "degraded by the loss", &is_degraded, &true);
         self.cluster.cli(lender, "store acknowledge --reason reviewed")?;
         eventually("activity is fetched from peers", async || {
             let status = self.cluster.status(lender).await.map_err(|error| error.to_string())?;

@@ -1,27 +1,33 @@
 //! `interlock cluster`.
 
 use std::fmt;
+use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
+use interlock_client::view::AuditView;
 use interlock_node::{Config, LoadedConfig, StartFailureKind, cluster};
+use interlock_record::Time;
 use serde::Serialize;
 
 use super::config_args::ConfigArgs;
-use super::node::{bad_input, log_to_stderr, materials};
+use super::node::{self, bad_input, log_to_stderr, materials, serve, warn_of_misspelled_variables};
 use crate::cli::block_on;
 use crate::client::NodeArgs;
 use crate::consent::Consent;
 use crate::exit::{Exit, Failure, say};
 use crate::manual;
-use crate::output::{Output, quoted};
-use crate::view::Render;
+use crate::output::{Output, counted, printable, quoted};
+use crate::times::LocalTime;
+use crate::view::{Render, time_or_dash};
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum ClusterCommand {
     Init(Init),
     Join(Join),
+    Start(Start),
     Status(Status),
     StepDown(StepDown),
+    Remove(Remove),
     Detach(Detach),
 }
 
@@ -38,7 +44,7 @@ pub(crate) struct Init {
     #[command(flatten)]
     config: ConfigArgs,
     /// Replace the cluster in the database, after the database has lost commits. Stop all nodes
-    /// first, and run this on the one that has applied the highest step.
+    /// first, and run this on the one whose data you want to keep: `cluster status` says what each holds.
     #[arg(long)]
     replace: bool,
     #[command(flatten)]
@@ -57,9 +63,50 @@ Example:
 pub(crate) struct Join {
     #[command(flatten)]
     config: ConfigArgs,
-    /// Discard this node's existing store.
+    /// Replace this node's existing store. Unless the cluster has all of it, it is kept as a backup,
+    /// and the command lists the audit entries that the cluster lacks.
     #[arg(long)]
     replace: bool,
+    /// Do not back up the replaced store, for example because the disk is full. What the cluster
+    /// lacks is still listed, and still raises the loss alarm.
+    #[arg(long, requires = "replace")]
+    no_backup: bool,
+    #[command(flatten)]
+    consent: Consent,
+}
+
+/// Run a node, after creating or joining its cluster if necessary.
+///
+/// For containers and orchestrators, which start every node with the same command. If the database
+/// has no cluster, the node creates one from its store, unless it has lost its store. If the node has
+/// no store, it waits for a running node and copies that one's. Otherwise this is `interlock node run`.
+/// Several nodes may start at once. It never replaces a cluster, or a store from outside the cluster:
+/// it exits with code 3.
+#[derive(Debug, Args)]
+#[command(after_help = "\
+Example:
+  interlock cluster start --config /etc/interlock/node.toml")]
+pub(crate) struct Start {
+    #[command(flatten)]
+    config: ConfigArgs,
+}
+
+/// Remove a node that will not return from the cluster's list.
+///
+/// The cluster then no longer waits for it after a restore of the database, or in a key rotation. Run
+/// this with the configuration of any other node, running or not. A removed node that starts again
+/// is listed again. If the node may have had writes that a restored database lacks, use
+/// `cluster init --replace` instead, which raises the loss alarm.
+#[derive(Debug, Args)]
+#[command(after_help = "\
+Example:
+  sudo -u interlock interlock cluster remove c --config /etc/interlock/node.toml")]
+pub(crate) struct Remove {
+    /// The node's name.
+    #[arg(value_name = "NAME")]
+    name: String,
+    #[command(flatten)]
+    config: ConfigArgs,
     #[command(flatten)]
     consent: Consent,
 }
@@ -112,7 +159,9 @@ pub(crate) struct Detach {
 const REPLACE_CLUSTER: &str = "\
 This deletes the cluster's log from the database. Writes that this node has not applied are lost,
 cursors become invalid, and every other node must join again.";
-const REPLACE_STORE: &str = "This deletes the node's store, and copies that of another node.";
+const REPLACE_STORE: &str = "This replaces the node's store with a copy of another node's.";
+const REMOVE: &str =
+    "If the database has lost commits that only this node has, nothing will report that.";
 const DETACH: &str = "This closes the cluster's log. No other node of the cluster can lead again.";
 const FORCE_DETACH: &str = "\
 Writes that this node has not applied are lost, and cursors become invalid. If another node of the
@@ -131,6 +180,24 @@ struct Joined {
     from: String,
     step: u64,
     rows: u64,
+    /// The backup of the replaced store.
+    kept: Option<PathBuf>,
+    discarded: Option<Discarded>,
+}
+
+/// What the replaced store had and the cluster lacks.
+#[derive(Debug, Serialize)]
+struct Discarded {
+    since: Option<Time>,
+    journal_entries: u64,
+    loans: u64,
+    customers: bool,
+    audit: Vec<AuditView>,
+}
+
+#[derive(Debug, Serialize)]
+struct Removed {
+    removed: String,
 }
 
 #[derive(Debug, Serialize)]
@@ -144,6 +211,11 @@ impl ClusterCommand {
         match self {
             Self::Init(command) => block_on(command.run(load(&command.config)?, output)),
             Self::Join(command) => block_on(command.run(load(&command.config)?, output)),
+            Self::Start(command) => {
+                warn_of_misspelled_variables();
+                serve(configuration(&command.config)?, node::Start::EnterCluster)
+            }
+            Self::Remove(command) => block_on(command.run(output)),
             Self::Status(command) => block_on(command.run(output)),
             Self::StepDown(command) => block_on(command.run(output)),
             Self::Detach(command) => block_on(command.run(load(&command.config)?, output)),
@@ -151,13 +223,18 @@ impl ClusterCommand {
     }
 }
 
-/// Reads the configuration and the keys, as a start of the node does.
-fn load(args: &ConfigArgs) -> anyhow::Result<LoadedConfig> {
+fn configuration(args: &ConfigArgs) -> anyhow::Result<Config> {
     let config = Config::load(args.path()).map_err(|error| bad_input(&error))?;
     if config.cluster.is_none() {
         let (path, section) = (quoted(args.path()), manual::CLUSTER_SETUP);
         return Err(Failure::bad_input(format!("{path} has no [cluster]: see {section}")).into());
     }
+    Ok(config)
+}
+
+/// Reads the configuration and the keys, as a start of the node does.
+fn load(args: &ConfigArgs) -> anyhow::Result<LoadedConfig> {
+    let config = configuration(args)?;
     log_to_stderr("warn");
     materials(config)
 }
@@ -193,9 +270,28 @@ impl Join {
         if self.replace {
             self.consent.ask(REPLACE_STORE).await?;
         }
-        let cluster::Joined { from, step, rows } =
-            Box::pin(cluster::join(materials, self.replace)).await.map_err(classified)?;
-        output.result(&Joined { from, step, rows })?;
+        let backup =
+            if self.no_backup { cluster::Backup::Skipped } else { cluster::Backup::Required };
+        let cluster::Joined { from, step, rows, kept, discarded } =
+            Box::pin(cluster::join(materials, self.replace, backup)).await.map_err(classified)?;
+        let discarded = discarded.map(|it| Discarded {
+            since: it.since,
+            journal_entries: it.journal_entries,
+            loans: it.loans,
+            customers: it.customers,
+            audit: it.audit.into_iter().map(AuditView::from).collect(),
+        });
+        output.result(&Joined { from, step, rows, kept, discarded })?;
+        Ok(Exit::Done)
+    }
+}
+
+impl Remove {
+    async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+        let config = configuration(&self.config)?;
+        self.consent.ask(REMOVE).await?;
+        cluster::remove(&config, &self.name).await.map_err(classified)?;
+        output.result(&Removed { removed: self.name })?;
         Ok(Exit::Done)
     }
 }
@@ -245,9 +341,49 @@ impl fmt::Display for Initialised {
 
 impl fmt::Display for Joined {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { from, step, rows } = self;
+        let Self { from, step, rows, kept, discarded } = self;
         writeln!(f, "copied   {rows} rows from node {from}, up to step {step}")?;
-        write!(f, "next     start this node")
+        if let Some(backup) = kept {
+            writeln!(f, "kept     the old store, as the backup {}", quoted(backup))?;
+            if discarded.as_ref().is_some_and(|it| it.loans > 0) {
+                writeln!(f, "         without the loans that the cluster lacks")?;
+            }
+        }
+        let Some(Discarded { since, journal_entries, loans, customers, audit }) = discarded else {
+            return write!(f, "next     start this node");
+        };
+        let since = since.map(|at| format!(" since {}", LocalTime(at))).unwrap_or_default();
+        let (journal, audited) =
+            (counted(*journal_entries, "journal entry"), counted(audit.len(), "audit entry"));
+        writeln!(f, "LOST     {journal} and {audited} that only this node had{since}")?;
+        for entry in audit {
+            let about = entry.subject.iter().chain([&entry.detail]).map(String::as_str);
+            let line = format!(
+                "{} {} by {}: {}",
+                time_or_dash(entry.at),
+                entry.act,
+                entry.by,
+                about.collect::<Vec<_>>().join(" ")
+            );
+            writeln!(f, "           {}", printable(&line))?;
+        }
+        if *loans > 0 {
+            let loans = counted(*loans, "loan");
+            writeln!(f, "LOST     reports on {loans}: send all reports{since} again")?;
+        }
+        if *customers {
+            writeln!(f, "LOST     changes of customers: repeat all{since}")?;
+        }
+        write!(
+            f,
+            "next     start this node, repeat what is lost, then run `interlock store acknowledge`"
+        )
+    }
+}
+
+impl fmt::Display for Removed {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "removed  node {}", self.removed)
     }
 }
 

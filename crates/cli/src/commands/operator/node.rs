@@ -79,49 +79,74 @@ impl NodeCommand {
 
 impl Run {
     fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        for (name, meant) in Environment::misspelled() {
-            say(&format!("interlock: {name} is ignored: did you mean {meant}?"));
-        }
+        warn_of_misspelled_variables();
         if self.check {
             return check_files(self.config.path(), output);
         }
-        let config = Config::load(self.config.path()).map_err(|error| bad_input(&error))?;
-        log_to_stderr("info");
-        if !config.variables.is_empty() {
-            tracing::info!(
-                variables = config.variables.join(" "),
-                "applied settings from the environment"
-            );
-        }
-        let is_forced = self.force_sign.is_some();
+        let (is_forced, consent) = (self.force_sign.is_some(), self.consent);
         let first = self.force_sign.map_or(FirstSignature::Careful, FirstSignature::Forced);
-        let materials = materials(config)?;
-        let runtime = tokio::runtime::Builder::new_multi_thread()
-            .enable_all()
-            .build()
-            .context("cannot start the node's threads")?;
-        runtime.block_on(async {
-            if is_forced {
-                self.consent.ask(FORCED).await?;
-            }
-            let signals = stop_signal().context("cannot wait for signals")?;
-            let stop = async {
-                signals.await;
-                service_manager::stopping().await;
-            };
-            let is_ready = Cell::new(false);
-            let ended = interlock_node::run(materials, first, Tcp, stop, |handles| {
-                is_ready.set(true);
-                tokio::spawn(service_manager::report(handles));
-            });
-            ended.await.map_err(|error| match StartFailureKind::of(&error) {
-                // A service manager need not try again.
-                Some(StartFailureKind::Lasting) if !is_ready.get() => bad_input(&error),
-                _ => error,
-            })
-        })?;
-        Ok(Exit::Done)
+        let config = Config::load(self.config.path()).map_err(|error| bad_input(&error))?;
+        serve(config, Start::Run { first, consent: is_forced.then_some(consent) })
     }
+}
+
+/// How a node is started.
+pub(super) enum Start {
+    /// As it is. With `consent`, the operator is asked first.
+    Run { first: FirstSignature, consent: Option<Consent> },
+    /// After it has created or joined its cluster, if it has to.
+    EnterCluster,
+}
+
+pub(super) fn warn_of_misspelled_variables() {
+    for (name, meant) in Environment::misspelled() {
+        say(&format!("interlock: {name} is ignored: did you mean {meant}?"));
+    }
+}
+
+/// Runs a node until SIGTERM or Ctrl-C.
+pub(super) fn serve(config: Config, start: Start) -> anyhow::Result<Exit> {
+    log_to_stderr("info");
+    if !config.variables.is_empty() {
+        tracing::info!(
+            variables = config.variables.join(" "),
+            "applied settings from the environment"
+        );
+    }
+    let materials = materials(config)?;
+    let runtime = tokio::runtime::Builder::new_multi_thread()
+        .enable_all()
+        .build()
+        .context("cannot start the node's threads")?;
+    runtime.block_on(async {
+        if let Start::Run { consent: Some(consent), .. } = start {
+            consent.ask(FORCED).await?;
+        }
+        let signals = stop_signal().context("cannot wait for signals")?;
+        let stop = async {
+            signals.await;
+            service_manager::stopping().await;
+        };
+        let is_ready = Cell::new(false);
+        let ready = |handles: &_| {
+            is_ready.set(true);
+            tokio::spawn(service_manager::report(handles));
+        };
+        let ended = match start {
+            Start::Run { first, .. } => {
+                Box::pin(interlock_node::run(materials, first, Tcp, stop, ready)).await
+            }
+            Start::EnterCluster => {
+                Box::pin(interlock_node::cluster::start(materials, stop, ready)).await
+            }
+        };
+        ended.map_err(|error| match StartFailureKind::of(&error) {
+            // A service manager need not try again.
+            Some(StartFailureKind::Lasting) if !is_ready.get() => bad_input(&error),
+            _ => error,
+        })
+    })?;
+    Ok(Exit::Done)
 }
 
 /// Hardens this process, then reads the keys and the other files that the configuration names.

@@ -84,6 +84,7 @@ impl Restore {
             "warning: commits since {} are lost, and peers resend only records\n\
              {}\n\
              Start the node, import customers, repeat manual actions and loan reports, then run `interlock store acknowledge`.\n\
+             In a cluster, first stop all nodes and run `interlock cluster init --replace` on this one: see docs/guides/cluster.md.\n\
              Backups contain no API tokens: see docs/guides/backup.md.",
             LocalTime(restored.made_at),
             lost_data(&loss).unwrap_or_default()

@@ -1,6 +1,8 @@
 //! TLS, passwords and Unix sockets.
 
-use interlock_cluster::{Database, Settings};
+use std::sync::{Arc, Mutex};
+
+use interlock_cluster::{Database, Error, Settings};
 use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, IsCa, KeyPair};
 
 use super::{Fixture, Outcome, connect, eventually};
@@ -20,7 +22,7 @@ async fn tls_is_verified_and_passwords_stay_out_of_errors() -> Outcome {
         Database::new(&Settings {
             url: format!(
                 "postgresql://{credentials}@{host}:{port}/postgres?sslmode={}",
-                if ca.is_some() { "verify-full" } else { "disable" }
+                if ca.is_some() { "verify-full&channel_binding=require" } else { "disable" }
             ),
             password: password.map(|it| it.to_owned().into()),
             ca_pem: ca.map(String::into_bytes),
@@ -79,5 +81,31 @@ async fn a_unix_socket_needs_no_tls() -> Outcome {
     let database =
         connect(&format!("postgresql://interlock@/postgres?host={directory}&port={port}"))?;
     assert!(eventually(async || database.exists().await).await?.is_some());
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs PostgreSQL"]
+async fn each_connection_uses_the_password_of_that_moment() -> Outcome {
+    let mut it = Fixture::new().await?;
+    it.sql("CREATE ROLE member SUPERUSER LOGIN PASSWORD 'new'")?;
+    it.server.write_file("pg_hba.conf", "host all all 127.0.0.1/32 scram-sha-256\n")?;
+    it.server.restart()?;
+    let url = it.server.url("postgres").replace("interlock@", "member@");
+    let with = |password: &str| Settings {
+        url: url.clone(),
+        password: Some(password.to_owned().into()),
+        ca_pem: None,
+    };
+    let file = Arc::new(Mutex::new(Ok(with("old"))));
+    let read = Arc::clone(&file);
+    let database =
+        Database::with_reload(&with("old"), move || read.lock().expect("no panic").clone())?;
+    assert!(matches!(database.exists().await, Err(Error::WrongPassword(_))));
+    for content in [Ok(with("new")), Err("the file is being replaced".to_owned())] {
+        *file.lock().expect("no panic") = content;
+        it.server.restart()?;
+        assert!(eventually(async || database.exists().await).await?.is_some());
+    }
     Ok(())
 }

@@ -143,6 +143,7 @@ async fn a_backup_is_unreadable_once_its_keys_are_forgotten() -> Outcome {
 async fn nodes_register_and_expire() -> Outcome {
     let it = Fixture::new().await?;
     let node = |name: &str, step| Node {
+        labels: ["feed-1", "pepper-1-ab"].map(str::to_owned).into(),
         name: name.to_owned(),
         address: "127.0.0.1:7300".to_owned(),
         version: "1".to_owned(),

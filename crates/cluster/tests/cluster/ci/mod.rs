@@ -1,5 +1,6 @@
 //! Tests against real servers, and what they share.
 
+mod certificates;
 mod connecting;
 mod failover;
 mod fencing;

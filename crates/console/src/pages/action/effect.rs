@@ -49,6 +49,9 @@ impl Request {
             let measure = msg!(ui_measure, measure = after.apply);
             effect.notes.push(msg!(ui_effect_later, measure, time = staff.locale.time(at)));
         }
+        if preview.issuer_may_extend {
+            effect.notes.push(msg!(ui_effect_issuer_may_extend));
+        }
         if before.verify_identity != after.verify_identity {
             let state = if after.verify_identity { "ON" } else { "OFF" };
             effect.notes.push(msg!(ui_effect_verify_identity, state));

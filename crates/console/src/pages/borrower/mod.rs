@@ -64,11 +64,19 @@ struct BorrowerPage<'a> {
     explanation: Explanation,
 }
 
-async fn show(staff: Staff, Path(handle): Path<String>, Query(options): Query<Options>) -> Page {
+async fn show(
+    mut staff: Staff,
+    Path(handle): Path<String>,
+    Query(options): Query<Options>,
+) -> Page {
     staff.require(Section::Borrower.roles())?;
     let (subject, path) = (Subject::find(&staff, &handle)?, subject::path(&handle));
     let letter = options.letter.and_then(|code| code.parse().ok()).unwrap_or(staff.locale.language);
     let case = Case::get(&staff, &subject, letter).await?;
+    // In a cluster, the case may come from another node or moment than the banner.
+    if let Some(readiness) = case.notice.readiness.as_ref().filter(|it| !it.ready) {
+        staff.source.readiness.clone_from(readiness);
+    }
     let has_customers = !case.account.decision.customers.is_empty();
     if subject.shared_type().is_some() && has_customers && options.alone.is_none() {
         return Ok(search::choose_customer(&staff, &subject, &case, &path));

@@ -61,10 +61,7 @@ pub struct SeenMark {
 /// A statement whose content is missing.
 #[derive(Clone, PartialEq, Eq, Message)]
 pub struct MissingContentRow {
-    /// When another member was last asked for it, µs.
-    #[prost(sint64, tag = "1")]
-    pub asked_at: i64,
-    /// The groups whose copies lack it too.
+    /// The groups whose copies lack it too. Releases up to 0.2.0 also store tag 1, which is ignored.
     #[prost(string, repeated, tag = "3")]
     pub missed_by: Vec<String>,
 }

@@ -123,6 +123,7 @@ impl RetentionRow {
 
 /// Commits that this ledger has lost. The row stays until an operator acknowledges the loss.
 #[derive(Clone, Copy, PartialEq, Eq, Message)]
+#[expect(clippy::struct_excessive_bools, reason = "the fields are independent, and stored")]
 pub struct LossRow {
     /// When the loss was noticed, µs.
     #[prost(sint64, tag = "1")]
@@ -151,6 +152,10 @@ pub struct LossRow {
     /// Whether those records are the only loss.
     #[prost(bool, tag = "76")]
     pub is_store_intact: bool,
+    /// Whether the node is degraded meanwhile. Releases up to 0.2.0 never set this, so that an upgrade does
+    /// not degrade a node for an alarm that its operator has left standing.
+    #[prost(bool, tag = "82")]
+    pub degrades: bool,
 }
 
 impl LossRow {

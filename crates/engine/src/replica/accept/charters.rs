@@ -11,7 +11,6 @@ use crate::charter::{
 use crate::ledger::rows::{CharterRow, CharterSignatureRow, StoredRow as _};
 use crate::ledger::{Column, Ledger, LedgerError, charter_key};
 use crate::replica::accept::Feeds;
-use crate::replica::decide::{RevisitCause, revisit_all};
 use crate::replica::interface::{CharterClaim, Effect};
 use crate::replica::journal::JournalEvent;
 use crate::replica::work::Work;
@@ -152,9 +151,7 @@ impl Feeds {
         if before.newest().id() != self.charters.newest().id() {
             self.gossip.set_members(self.charters.newest());
             self.update_all_finality(work)?;
-            // Another policy, or the end of a feed, can change the decision on any subject.
             self.erasures.update_all(&self.charters, work)?;
-            revisit_all(RevisitCause::Charter, work)?;
             self.retry_all_deferred(work)?;
         }
         // The claim tells peers that there is a new version.
@@ -197,8 +194,7 @@ impl Feeds {
             from: 1,
         });
         self.update_all_finality(work)?;
-        self.erasures.update_all(&self.charters, work)?;
-        revisit_all(RevisitCause::Charter, work)
+        self.erasures.update_all(&self.charters, work)
     }
 }
 

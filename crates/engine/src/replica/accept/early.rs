@@ -5,16 +5,13 @@ use std::collections::BTreeMap;
 
 use interlock_record::{FeedId, MemberId, VerifiedRecord};
 
-/// The most of them of one feed in memory. Further ones are pulled again.
-const MAX_EARLY_A_FEED: usize = 64;
-
 /// These records by sequence number, with the peer that sent each.
 #[derive(Debug, Default)]
 pub(super) struct EarlyRecords(BTreeMap<FeedId, BTreeMap<u64, (MemberId, VerifiedRecord)>>);
 
 impl EarlyRecords {
-    pub(super) fn has_room(&self, feed: FeedId) -> bool {
-        self.0.get(&feed).is_none_or(|records| records.len() < MAX_EARLY_A_FEED)
+    pub(super) fn count(&self, feed: FeedId) -> usize {
+        self.0.get(&feed).map_or(0, BTreeMap::len)
     }
 
     /// Keeps a record; of two with one sequence number, the first.

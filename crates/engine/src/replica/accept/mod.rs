@@ -14,12 +14,13 @@ use crate::ledger::{Ledger, LedgerError};
 use crate::replica::accept::early::EarlyRecords;
 use crate::replica::accept::volumes::Volumes;
 use crate::replica::clock::ClockCheck;
+use crate::replica::content::ContentSearch;
 use crate::replica::daily_limit::FlagsToday;
-use crate::replica::erasure::{Erasures, HoleSearch};
+use crate::replica::erasure::Erasures;
 use crate::replica::forks::Forks;
 use crate::replica::gossip::Gossip;
 use crate::replica::heads::Heads;
-use crate::replica::interface::QuotaUse;
+use crate::replica::interface::{ContentAnswer, QuotaUse};
 use crate::replica::work::Work;
 
 mod branches;
@@ -37,7 +38,6 @@ pub(crate) use charters::corrupt_charter;
 pub use charters::{CharterReader, signed_charters};
 pub use held::latest_held;
 pub(crate) use records::Acceptance;
-pub use records::MAX_DEFERRED_A_FEED;
 pub(crate) use statements::LoggedRecord;
 
 /// The state of all feeds: heads, deferred records, forks, and the claims of peers.
@@ -60,7 +60,7 @@ pub(crate) struct Feeds {
     pub forks: Forks,
     pub gossip: Gossip,
     pub erasures: Erasures,
-    holes: HoleSearch,
+    pub content: ContentSearch,
     pub clock: ClockCheck,
     /// For the daily limit of flags on one subject.
     pub own_flags: FlagsToday,
@@ -83,7 +83,7 @@ impl Feeds {
             forks: Forks::read(ledger, &charters, &heads, voids)?,
             gossip: Gossip::new(charters.newest(), own),
             erasures: Erasures::read(ledger)?,
-            holes: HoleSearch::open(ledger)?,
+            content: ContentSearch::open(ledger, own.member)?,
             clock: ClockCheck::read(ledger)?,
             own_flags: FlagsToday::default(),
             charters: Arc::new(charters),
@@ -110,15 +110,23 @@ impl Feeds {
             forks: Forks::default(),
             gossip: Gossip::new(self.charters.newest(), self.own),
             erasures: Erasures::default(),
-            holes: HoleSearch::default(),
+            content: ContentSearch::default(),
             clock,
             own_flags: self.own_flags.clone(),
         })
     }
 
-    /// How many statements lack their content, which other members are asked for.
-    pub(crate) fn missing_statements(&self) -> u64 {
-        self.holes.count()
+    /// Takes the end of a pull of missing content.
+    pub(crate) fn content_pulled(
+        &mut self,
+        from: MemberId,
+        answer: &ContentAnswer,
+        work: &mut Work<'_>,
+    ) -> Result<(), LedgerError> {
+        if self.content.answered(from, answer, (&self.charters, &mut self.gossip), work)? {
+            self.erasures.request_check();
+        }
+        Ok(())
     }
 
     /// How much of its quota this node's feed has used; none: it has no quota.
@@ -153,8 +161,6 @@ impl Feeds {
         self.resolve_postponed(work)?;
         held::index_held(work)?;
         self.gossip.restart_old_searches(&self.heads, work)?;
-        let (gossip, now) = (&mut self.gossip, work.now);
-        self.holes.ask(|| gossip.ask_for_content(now), work)?;
         self.gossip.announce(&self.charters, &self.heads, work);
         self.exchange_charters(work);
         Ok(())
@@ -170,8 +176,8 @@ impl Feeds {
         })
     }
 
-    /// Pulls missing records from peers.
-    pub(crate) fn pull_missing(&mut self, work: &mut Work<'_>) {
+    /// Pulls missing records from peers, and missing content from those that are still free.
+    pub(crate) fn pull_missing(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
         self.early.retain(|feed| self.gossip.is_pulled(feed));
         let waiting = self.deferred.keys().copied();
         let blocked: BTreeSet<FeedId> = waiting.filter(|feed| self.awaits_upgrade(*feed)).collect();
@@ -184,6 +190,7 @@ impl Feeds {
             waiting.is_some_and(|(_, record)| record.id() == id)
         };
         gossip.pull_missing((charters, heads), forks, is_deferred, work);
+        self.content.ask(&self.heads, &mut self.gossip, work)
     }
 
     /// The feeds with deferred records: the sequence number of the first, and how many there are.

@@ -7,18 +7,14 @@ use interlock_record::{
 };
 
 use crate::ledger::rows::{ForkRow, IndexRow, LogRow};
-use crate::ledger::{LedgerError, fork_key, hole_of_key, index_key, number_key};
+use crate::ledger::{LedgerError, fork_key, hole_key, hole_of_key, index_key, number_key};
 use crate::replica::accept::{Feeds, LoggedRecord};
-use crate::replica::erasure::holes_of;
+use crate::replica::erasure::{close_hole, holes_of};
 use crate::replica::forks::ForkPoint;
 use crate::replica::heads::record_at;
 use crate::replica::interface::Effect;
 use crate::replica::journal::JournalEvent;
 use crate::replica::work::Work;
-
-/// The most deferred records of one feed in memory. Further ones are not lost: they are pulled
-/// again.
-pub const MAX_DEFERRED_A_FEED: usize = 256;
 
 /// How a record was accepted.
 #[derive(Debug, Clone, Copy)]
@@ -105,7 +101,7 @@ impl Feeds {
             }
             // It is pulled again after the upgrade.
             Err(ChainError::Gap { .. }) if self.awaits_upgrade(feed) => Ok(RecordOutcome::Deferred),
-            Err(ChainError::Gap { .. }) if self.is_early(from, feed) => {
+            Err(ChainError::Gap { .. }) if self.is_early(from, feed, work) => {
                 self.gossip.note_ahead(from, feed, work.now);
                 self.early.keep(from, record);
                 Ok(RecordOutcome::Deferred)
@@ -145,11 +141,11 @@ impl Feeds {
     }
 
     /// Whether a record that leaves a gap waits for what is being pulled: its issuer has pushed it.
-    fn is_early(&self, from: MemberId, feed: FeedId) -> bool {
+    fn is_early(&self, from: MemberId, feed: FeedId, work: &Work<'_>) -> bool {
         from == feed.member
             && self.gossip.is_pulled(feed)
             && !self.forks.wanted.wants_any(feed)
-            && self.early.has_room(feed)
+            && self.early.count(feed) < work.limits.early_records
     }
 
     /// Accepts the early records that follow a feed's head now.
@@ -179,12 +175,12 @@ impl Feeds {
             }
             return Ok(RecordOutcome::Duplicate);
         }
-        if waiting.len() < MAX_DEFERRED_A_FEED || mutated(Mutant::QueueWithoutLimit) {
+        let most = work.limits.deferred_records;
+        if waiting.len() < most || mutated(Mutant::QueueWithoutLimit) {
             waiting.insert(sequence, (from, record));
         } else if !newer_charter {
-            let detail = format!(
-                "{feed} #{sequence}: {MAX_DEFERRED_A_FEED} of its records wait for their time already"
-            );
+            let detail =
+                format!("{feed} #{sequence}: {most} of its records wait for their time already");
             return Ok(RecordOutcome::Refused("TOO_MANY_WAITING", detail));
         }
         Ok(RecordOutcome::Deferred)
@@ -316,7 +312,7 @@ impl Feeds {
         record: &VerifiedRecord,
         work: &mut Work<'_>,
     ) {
-        if self.holes.note(arrival, record, work) {
+        if self.content.note(arrival, record, work) {
             self.erasures.request_check();
         }
     }
@@ -334,29 +330,29 @@ impl Feeds {
         if holes.is_empty() {
             return Ok(());
         }
-        let Some(mut row) = record_at(&work.draft, feed, sequence)? else { return Ok(()) };
-        let mut signed: SignedRecord = row.verified()?.into_signed();
-        let mut filled = Vec::new();
-        for key in holes {
-            let Some((_, _, index)) = hole_of_key(&key) else { continue };
-            let Some(entry @ Entry::Kept { .. }) = record.signed().body.get(index as usize) else {
-                let own = (&*self.charters, self.own);
-                if self.holes.still_missing((record, index), from, own, work)? {
-                    self.erasures.request_check();
-                }
-                continue;
-            };
-            signed.body[index as usize] = entry.clone();
-            self.holes.close(key, work);
-            // Apply it as if it arrived only now: statements that refer to it are waiting for it.
-            filled.push(index);
+        let indexes = holes.iter().filter_map(|key| Some(hole_of_key(key)?.2));
+        let (filled, lacking): (Vec<u32>, Vec<u32>) = indexes.partition(|index| {
+            matches!(record.signed().body.get(*index as usize), Some(Entry::Kept { .. }))
+        });
+        if !lacking.is_empty()
+            && self.content.copy_lacks(from, (record, &lacking), &self.charters, work)?
+        {
+            self.erasures.request_check();
         }
         if filled.is_empty() {
             return Ok(());
         }
+        self.content.delivered(from, work.now);
+        let Some(mut row) = record_at(&work.draft, feed, sequence)? else { return Ok(()) };
+        let mut signed: SignedRecord = row.verified()?.into_signed();
+        for &index in &filled {
+            signed.body[index as usize] = record.signed().body[index as usize].clone();
+            close_hole(hole_key(feed, sequence, index), work);
+        }
         row.record = signed.encode();
         row.journaled = work.next_entry();
         let Some(arrival) = replace_log_row(feed, sequence, &row, work)? else { return Ok(()) };
+        // As if they arrived only now: statements that refer to them are waiting.
         self.apply_statements(&LoggedRecord { arrival, row: &row, record }, &filled, work)
     }
 

@@ -4,10 +4,10 @@ use interlock_record::{FeedId, Position, Statement, StatementId, SubjectTag, Ver
 
 use crate::ledger::rows::{AwaitedRow, DisputeDayRow, ErasureRow, SeenRow};
 use crate::ledger::{
-    Column, LedgerError, dispute_day_key, hole_key, recall_key, release_key, seen_key, target_key,
+    Column, LedgerError, dispute_day_key, recall_key, release_key, seen_key, target_key,
 };
 use crate::replica::accept::Feeds;
-use crate::replica::erasure::update_erased;
+use crate::replica::erasure::{close_hole, holes_of, update_erased};
 use crate::replica::heads::record_at;
 use crate::replica::index::{SearchLimits, recalled_subjects, subject_of, touch_later_disputes};
 use crate::replica::work::Work;
@@ -23,8 +23,11 @@ impl Feeds {
         let feed = record.header().feed;
         let sequence = record.header().sequence;
         let rules = self.charters.rules_at(record.header().time);
+        self.content.forget_feed(feed);
+        for key in holes_of(feed, sequence, &work.draft)? {
+            close_hole(key, work);
+        }
         for (index, id, decoded) in record.statements(rules) {
-            work.draft.remove(Column::Holes, hole_key(feed, sequence, index));
             work.draft.remove(Column::Targets, target_key(id, arrival, index));
             let Ok(statement) = decoded else { continue };
             let position = record.position(index);

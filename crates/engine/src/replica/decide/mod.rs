@@ -40,13 +40,9 @@ mod revisit;
 
 pub(crate) use counts::MeasureCounts;
 pub(crate) use queue::{APPLICANT_FOR, recheck_queue};
-pub use revisit::MAX_REVISITS_A_STEP;
 pub(crate) use revisit::{
     RevisitCause, has_revisits, is_revisited_for, revisit, revisit_all, revisit_feed,
 };
-
-/// The most timers that fire in one step; the rest fire in the next.
-pub const MAX_TIMERS_A_STEP: usize = 1_024;
 
 /// The state of decisions: this member's settings, timers, and counters.
 #[derive(Debug)]
@@ -252,8 +248,8 @@ impl Decisions {
         let to = timers_through(work.now);
         // Start after the fired timers: a range from the start would read their tombstones.
         let from = timer_key(self.fired_through, SubjectTag([0; 32]));
-        let due = work.draft.range(Column::Timers, &from, &to, MAX_TIMERS_A_STEP)?;
-        if due.len() < MAX_TIMERS_A_STEP {
+        let due = work.draft.range(Column::Timers, &from, &to, work.limits.step_timers)?;
+        if due.len() < work.limits.step_timers {
             self.fired_through = work.now;
         } else if let Some((last, _)) = due.last().and_then(|(key, _)| timer_of_key(key)) {
             // Otherwise the next step would read the tombstones of this one.
@@ -376,6 +372,9 @@ impl Decisions {
         }
         if let Some(before) = settled_before {
             history::divide(subject, before, &mut decided, work)?;
+        }
+        if known && work.counters.journal < first {
+            return work.draft.put_if_changed(key, &decided);
         }
         work.draft.put(key, &decided);
         Ok(())

@@ -26,14 +26,11 @@ use crate::replica::index::{subject_of, subjects_flagged_in, touch_later_dispute
 use crate::replica::recalls::{begin_recall, continue_recalls};
 use crate::replica::work::Work;
 
-/// The most waiting subjects that one step re-evaluates.
-pub const MAX_REVISITS_A_STEP: usize = 256;
-
 /// Why all subjects are re-evaluated.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[repr(u32)]
 pub(crate) enum RevisitCause {
-    /// Another charter version is in force.
+    /// A charter version has changed something that decisions depend on.
     Charter = 1,
     /// This member's settings have changed: what follows from that takes effect at once.
     Settings = 2,
@@ -87,8 +84,8 @@ pub(crate) fn revisit(charters: &Charters, work: &mut Work<'_>) -> Result<(), Le
 }
 
 fn mark_waiting(work: &mut Work<'_>) -> Result<(), LedgerError> {
-    let some = work.draft.range(Column::Revisits, &[], RECALL_TASKS, MAX_REVISITS_A_STEP)?;
-    let room = MAX_REVISITS_A_STEP - some.len();
+    let some = work.draft.range(Column::Revisits, &[], RECALL_TASKS, work.limits.step_revisits)?;
+    let room = work.limits.step_revisits - some.len();
     for (key, _) in some {
         work.touched.extend(SubjectTag::from_slice(&key));
         work.draft.remove(Column::Revisits, key);

@@ -10,6 +10,7 @@ use crate::ledger::rows::{IndexRow, JournalRow, LogRow, StoredRow};
 use crate::ledger::{
     Column, Ledger, LedgerError, dispute_day_key, hole_key, index_key, number_key, number_of_key,
 };
+use crate::replica::erasure::holes::close_any_hole;
 use crate::replica::erasure::queue::{destroy_key, purge};
 use crate::replica::index::{Target, TargetKind};
 use crate::replica::journal::{JournalEvent, LogPlace, journal_floor};
@@ -54,7 +55,7 @@ pub(super) fn destroy(
         purge(Column::DisputeDays, &dispute_day_key(position), work);
         remove_existing(Column::DisputeDays, dispute_day_key(position), work)?;
     }
-    remove_existing(Column::Holes, hole_key(feed, sequence, position.index), work)?;
+    close_any_hole(hole_key(feed, sequence, position.index), work)?;
     if let Some(subject) = target.subject {
         purge(Column::Evidence, subject.as_bytes(), work);
         work.draft.remove_evidence(subject, (position, id))?;

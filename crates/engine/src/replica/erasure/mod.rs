@@ -28,7 +28,7 @@ mod revival;
 
 pub use aged::activity_kept;
 pub(crate) use aged::note_expiry;
-pub(crate) use holes::{HoleSearch, holes_of};
+pub(crate) use holes::{Hole, Witnesses, close_hole, holes_of, note_holes};
 pub(crate) use loans::destroy_loan;
 pub use queue::{destruction_begun, has_unqueued_destruction};
 pub(crate) use queue::{destruction_done, queue_destruction};

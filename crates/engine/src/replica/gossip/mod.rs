@@ -11,12 +11,14 @@ mod lateness;
 mod own_feed;
 mod peer_choice;
 mod pull;
+mod serve;
 mod withholding;
 
 pub use gaps::FeedGap;
 pub use lateness::{LATE_AFTER, LATE_BURST_FLAGS, LATE_BURST_WINDOW};
 pub use own_feed::OWN_FEED_TIMEOUT;
 pub(crate) use own_feed::UnprovenClaim;
+pub use serve::{PullReader, PullTooLarge};
 pub use withholding::{
     ASKED_LAST, HIDDEN_FEED_PEERS, UNDELIVERED_IN_A_ROW, WITHHOLDING_AFTER, Withholding,
     WithholdingSign,
@@ -51,8 +53,6 @@ const CHECK_LEVEL_EVERY: Span = Span::from_secs(60);
 pub const EXCHANGE_CHARTERS_EVERY: Span = Span::from_secs(10);
 /// How many announced heads without news count as much as one duplicate record.
 const HEADS_A_FRAME: usize = 64;
-/// The most ranges of one pull.
-const MAX_RANGES: usize = 1_024;
 
 /// The state of a peer, for operators.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -95,8 +95,6 @@ pub(crate) struct Gossip {
     last_pull_check: Option<Time>,
     /// Where the branches that peers follow leave this node's.
     divergences: BTreeMap<(FeedId, MemberId), divergence::Divergence>,
-    /// The peer that was last asked for missing content.
-    last_asked: Option<MemberId>,
     /// When charters were last exchanged with a peer that does not reach this node, and which.
     charters_exchanged: Option<(Time, Option<MemberId>)>,
     pub(crate) head_history: HeadHistory,
@@ -160,7 +158,6 @@ impl Gossip {
             next_pull_check: None,
             last_pull_check: None,
             divergences: BTreeMap::new(),
-            last_asked: None,
             charters_exchanged: None,
             head_history: HeadHistory::default(),
             lateness: Lateness::default(),
@@ -169,7 +166,7 @@ impl Gossip {
 
     /// Whether there is a connection to or from any peer.
     pub(crate) fn is_connected(&self) -> bool {
-        self.peers.values().any(|peer| peer.dialled || peer.heard > 0)
+        self.connected().next().is_some()
     }
 
     /// Updates the list of peers after a charter change.
@@ -324,12 +321,6 @@ impl Gossip {
         self.next_pull_check = None;
         let Some(peer) = self.peers.get_mut(&from) else { return };
         if mutated(Mutant::PullNeverEnds) {
-            return;
-        }
-        if std::mem::take(&mut peer.fetching_content) {
-            if ended == PullEnd::Failed {
-                peer.retry_at = Some(now.plus(PULL_BACKOFF));
-            }
             return;
         }
         let pulled = std::mem::take(&mut peer.pulling);

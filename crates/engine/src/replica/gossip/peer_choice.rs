@@ -2,21 +2,38 @@
 
 use interlock_record::{FeedId, MemberId, RecordId, Span, Time};
 
-use crate::replica::gossip::{EXCHANGE_CHARTERS_EVERY, Gossip, PULL_GRACE, Peer};
-use crate::replica::interface::CharterClaim;
+use crate::replica::gossip::{EXCHANGE_CHARTERS_EVERY, Gossip, PULL_BACKOFF, PULL_GRACE, Peer};
+use crate::replica::interface::{CharterClaim, PullEnd};
 
 /// The longest time between two checks while records are missing.
 const CHECK_EVERY: Span = Span::from_secs(5);
 
 impl Gossip {
-    /// Chooses a peer to pull missing content from, each in turn, and notes that it is asked.
-    pub(crate) fn ask_for_content(&mut self, now: Time) -> Option<MemberId> {
-        let next = self.next_after(self.last_asked, |peer| peer.is_ready(now))?;
-        self.last_asked = Some(next);
-        if let Some(peer) = self.peers.get_mut(&next) {
+    /// The peers with a connection in either direction.
+    pub(crate) fn connected(&self) -> impl Iterator<Item = MemberId> {
+        let connected = self.peers.iter().filter(|(_, peer)| peer.dialled || peer.heard > 0);
+        connected.map(|(member, _)| *member)
+    }
+
+    /// Whether a pull from this peer can begin now.
+    pub(crate) fn can_pull(&self, peer: MemberId, now: Time) -> bool {
+        self.peers.get(&peer).is_some_and(|peer| peer.is_ready(now))
+    }
+
+    pub(crate) fn content_pull_began(&mut self, peer: MemberId) {
+        if let Some(peer) = self.peers.get_mut(&peer) {
             peer.fetching_content = true;
         }
-        Some(next)
+    }
+
+    pub(crate) fn content_pull_ended(&mut self, peer: MemberId, ended: PullEnd, now: Time) {
+        self.next_pull_check = None;
+        if let Some(peer) = self.peers.get_mut(&peer) {
+            peer.fetching_content = false;
+            if ended == PullEnd::Failed {
+                peer.retry_at = Some(now.plus(PULL_BACKOFF));
+            }
+        }
     }
 
     /// Notes which charters a peer has named; none: it has an older program, which names no digest.

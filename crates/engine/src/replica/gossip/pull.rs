@@ -1,6 +1,5 @@
 //! Pulling missing records from peers.
 
-use super::MAX_RANGES;
 use std::collections::BTreeMap;
 
 use interlock_record::{FeedId, MemberId, RecordId, Time};
@@ -46,12 +45,16 @@ impl Gossip {
             // not keep this node from pulling another record with the same sequence number.
             let wanted = |sequence, id| sequence > own && !is_deferred(feed, sequence, id);
             let Some((peer, last)) = self.source(feed, work.now, wanted) else { continue };
-            let ranges = pulls.entry(peer).or_default();
-            if ranges.len() < MAX_RANGES {
-                ranges.push(PullRange { feed, first: own + 1, last, head: None });
-            }
+            pulls.entry(peer).or_default().push(PullRange {
+                feed,
+                first: own + 1,
+                last,
+                head: None,
+            });
         }
-        for (from, ranges) in pulls {
+        for (from, mut ranges) in pulls {
+            // The check after this pull asks for the rest.
+            ranges.truncate(work.limits.pull_ranges);
             if let Some(peer) = self.peers.get_mut(&from) {
                 let head = |feed| heads.sequence(feed);
                 // Records of another branch may not fit this node's own, so a pull without result

@@ -58,6 +58,30 @@ pub struct PullRange {
     pub head: Option<RecordId>,
 }
 
+/// A range as it is requested from a peer.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct RequestedRange {
+    /// The records.
+    pub range: PullRange,
+    /// Set if the caller has the records, and lacks only some of their content.
+    pub missing: Option<MissingContent>,
+}
+
+impl From<PullRange> for RequestedRange {
+    fn from(range: PullRange) -> Self {
+        Self { range, missing: None }
+    }
+}
+
+/// The content that is missing from a range of records.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct MissingContent {
+    /// The id of the range's last record.
+    pub last_id: RecordId,
+    /// Each statement's sequence number and index, in ascending order.
+    pub statements: Vec<(u64, u32)>,
+}
+
 /// The charter versions that a member claims to have.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct CharterClaim {

@@ -85,6 +85,16 @@ pub enum Effect {
         /// Which.
         ranges: Vec<PullRange>,
     },
+    /// Pull missing content from a peer, and report the end with
+    /// [`Input::ContentPulled`](crate::replica::Input::ContentPulled).
+    PullContent {
+        /// The peer.
+        from: MemberId,
+        /// Identifies the pull in its answer.
+        ticket: u64,
+        /// What is missing.
+        ranges: Vec<super::RequestedRange>,
+    },
     /// Report to a peer that something it sent is refused.
     Refuse {
         /// The peer.

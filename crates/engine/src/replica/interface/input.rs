@@ -1,7 +1,7 @@
 //! The inputs of a replica.
 
 use interlock_record::{
-    Digest, MemberId, SubjectTag, VerifiedFork, VerifiedHeader, VerifiedRecord,
+    Digest, FeedId, MemberId, SubjectTag, VerifiedFork, VerifiedHeader, VerifiedRecord,
 };
 
 use crate::charter::SignedCharter;
@@ -84,6 +84,13 @@ pub enum Input {
         from: MemberId,
         /// How.
         ended: PullEnd,
+    },
+    /// A pull that [`Effect::PullContent`](crate::replica::Effect::PullContent) requested has ended.
+    ContentPulled {
+        /// The peer.
+        from: MemberId,
+        /// What it said beside the records, which came before this.
+        answer: ContentAnswer,
     },
     /// As [`Input::Publish`], on behalf of a person: the request goes into the audit log.
     Attested {
@@ -182,6 +189,18 @@ pub enum Input {
     ClockUntimed(MemberId),
     /// Time has passed: the node sends this several times a second.
     Tick,
+}
+
+/// The end of a pull of missing content.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ContentAnswer {
+    /// The ticket of the pull.
+    pub ticket: u64,
+    /// How it ended.
+    pub ended: PullEnd,
+    /// The feed and the last sequence number of each range that the peer confirmed: it has those records,
+    /// and lacks the missing content that it did not send.
+    pub confirmed: Vec<(FeedId, u64)>,
 }
 
 /// How a pull ended.

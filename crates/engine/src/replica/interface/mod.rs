@@ -6,6 +6,7 @@ mod customers;
 mod effect;
 mod ending;
 mod input;
+mod limits;
 mod loans;
 mod outcome;
 mod publishing;
@@ -13,14 +14,17 @@ mod upkeep;
 
 pub use actions::{ActRequest, Action, Preview, PreviewRequest, PreviewResult};
 pub use claims::{
-    CharterClaim, FrontierCompleteness, HeadClaim, MissingHead, PullRange, SignedHead,
+    CharterClaim, FrontierCompleteness, HeadClaim, MissingContent, MissingHead, PullRange,
+    RequestedRange, SignedHead,
 };
 pub use customers::{
     BrakeAnswered, BrakeState, CustomerDraft, CustomerIdentifier, CustomersChange, CustomersChanged,
 };
 pub use effect::{Effect, Step};
 pub use ending::{EndCause, Ending, WrongfulMeasure};
-pub use input::{Input, PullEnd};
+pub use input::{ContentAnswer, Input, PullEnd};
+pub(crate) use limits::CONTENT_PULL_INTERVAL;
+pub use limits::{BatchLimits, PULLS_PER_SECOND};
 pub use loans::{LoanBatch, LoanCaveat, LoanOutcome, LoanReport, LoanResult, LoansReported};
 pub use outcome::{NoEffect, StatementOutcome};
 pub use publishing::{

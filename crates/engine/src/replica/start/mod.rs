@@ -13,6 +13,7 @@ use crate::replica::Replica;
 use crate::replica::accept::{Feeds, corrupt_charter, signed_charters};
 use crate::replica::acts::ApprovalExpiry;
 use crate::replica::decide::Decisions;
+use crate::replica::interface::BatchLimits;
 use crate::replica::loss::Loss;
 use crate::replica::publish::{Publisher, SigningGate, SigningPrecondition};
 use crate::replica::returned::ReturnedRecords;
@@ -136,6 +137,7 @@ impl Replica {
             trimmer: Trimmer::default(),
             counters,
             encoding: Encoding::Plain,
+            limits: BatchLimits::DEFAULT,
         })
     }
 
@@ -164,6 +166,13 @@ impl Replica {
     #[must_use]
     pub const fn without_flag_limit(mut self) -> Self {
         self.feeds.own_flags.is_unlimited = true;
+        self
+    }
+
+    /// The same replica with other limits, for a simulation.
+    #[must_use]
+    pub const fn with_limits(mut self, limits: BatchLimits) -> Self {
+        self.limits = limits;
         self
     }
 

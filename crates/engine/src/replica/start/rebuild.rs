@@ -23,9 +23,6 @@ use crate::replica::journal::JournalEvent;
 use crate::replica::recalls::{continue_recalls, has_unfinished_recalls};
 use crate::replica::work::Work;
 
-/// The most records that one step of a rebuild applies.
-const MAX_RECORDS_A_STEP: usize = 64;
-
 impl Replica {
     /// Runs the next step of a rebuild; none if the ledger is complete. The caller commits each
     /// step's changes before it calls again, and finishes the rebuild before anything else.
@@ -81,7 +78,7 @@ impl Replica {
             return Ok(true);
         }
         let from = number_key(restore.rebuilt + 1);
-        let rows = work.draft.range_from(Column::Log, &from, MAX_RECORDS_A_STEP)?;
+        let rows = work.draft.range_from(Column::Log, &from, work.limits.step_rebuilt_records)?;
         self.feeds.forks.resolution = ForkResolution::Off;
         for (key, value) in &rows {
             let row = LogRow::decode(value)?;

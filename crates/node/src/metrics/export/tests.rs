@@ -48,6 +48,7 @@ fn leader() -> LeaderScrape {
         refused: vec![("BAD_SIGNATURE", 21)],
     };
     LeaderScrape {
+        unavailable_statements: 0,
         report: Arc::new(Report {
             due: None,
             horizon: now(),

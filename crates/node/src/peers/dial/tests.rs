@@ -71,7 +71,7 @@ async fn a_peer_that_does_not_answer_the_hello_is_given_up() {
     for peer in [SilentPeer::NoStream, SilentPeer::NoHello] {
         let channel = connected(peer).await;
         let begun = Instant::now();
-        let opened = open_stream(channel, peer::Hello::default(), |frame| frame).await;
+        let opened = open_stream(channel, peer::Hello::default(), 8, |frame| frame).await;
         let why = opened.expect_err("it sends no hello").to_string();
         assert!(why.contains("did not answer"), "{why}");
         assert_eq!(begun.elapsed().as_secs(), HELLO_TIMEOUT.as_secs());

@@ -11,11 +11,12 @@ struct Node {
 }
 
 impl Node {
-    fn start(peers: usize, missing_statements: u64) -> Self {
+    fn start(peers: usize, missing: u64) -> Self {
         let time = Time::MIN.plus(Span::from_days(1));
-        let seen = Observation { time, peers, heard: 0, announced: 0, missing_statements };
+        let content = ContentProgress { missing, ..ContentProgress::default() };
+        let seen = Observation { time, peers, heard: 0, announced: 0, content };
         let now = Instant::now();
-        Self { tracker: SyncTracker::new(now, seen), now, seen }
+        Self { tracker: SyncTracker::new(now, &seen), now, seen }
     }
 
     fn in_sync() -> Self {
@@ -36,7 +37,7 @@ impl Node {
             let [stored, verified, claimed] = heads(*second);
             let gap = FeedGap { feed, stored, stored_at: Some(Time::MIN), verified, claimed };
             self.now += Duration::from_secs(1);
-            self.tracker.update(self.now, self.seen, || vec![gap]);
+            self.tracker.update(self.now, &self.seen, || vec![gap]);
             self.tracker.status.is_behind
         });
         behind.count()
@@ -88,13 +89,15 @@ fn an_outage_or_a_pause_is_followed_by_a_catch_up() {
 }
 
 #[test]
-fn content_is_missing_while_peers_may_still_deliver_it() {
-    let mut node = Node::start(1, 5);
-    for (heard, missing, expected) in
-        [(0, 5, true), (0, 5, true), (1, 1, true), (1, 1, false), (1, 9, false)]
-    {
-        node.seen.missing_statements = missing;
-        node.hears(heard).seconds_behind(|_| [0; 3]);
-        assert_eq!(node.tracker.status.lacks_content, expected, "{heard} {missing}");
+fn a_new_member_is_degraded_for_content_that_its_catch_up_left_missing() {
+    let mut node = Node::start(1, 0);
+    assert_eq!(node.seconds_behind(|_| [0; 3]), 4);
+    let member = "acme".parse().expect("a member id");
+    for (generation, answered, expected) in [(7, 6, true), (8, 7, false)] {
+        let peers =
+            vec![interlock_engine::replica::PeerProgress { member, answered, is_stalled: false }];
+        node.seen.content = ContentProgress { missing: 5, generation, peers };
+        node.hears(1).seconds_behind(|_| [0; 3]);
+        assert_eq!(node.tracker.status.lacks_content, expected, "{generation}");
     }
 }

@@ -39,8 +39,9 @@ pub(super) struct Endings {
     by_correction: BTreeMap<(String, Time), u64>,
     /// Endings that may still turn out to be wrongful.
     undecided: BTreeMap<SubjectTag, Vec<Lifted>>,
-    /// The verdicts in the journal, which outlast an erasure of their evidence.
-    recorded: BTreeMap<(SubjectTag, Measure, Time), WrongfulMeasure>,
+    /// The verdicts of the latest decision that recorded any; they outlast an erasure of their evidence.
+    /// A verdict is on an earlier ending, or on one in the same decision, so no older ones are needed.
+    recorded: Vec<(SubjectTag, WrongfulMeasure)>,
     /// When the latest measure ended that was not kept for lack of room.
     pub overflowed_at: Option<Time>,
 }
@@ -101,7 +102,6 @@ impl Endings {
                 all.retain(|it| it.at >= start);
                 !all.is_empty()
             });
-            self.recorded.retain(|_, it| it.lifted_at >= start);
             self.overflowed_at = self.overflowed_at.filter(|at| *at >= start);
         }
         first_day
@@ -113,10 +113,8 @@ impl Endings {
         entry: &JournalEntry,
         first_day: Date,
     ) -> Result<(), LedgerError> {
-        for &(subject, wrongful) in &entry.wrongful {
-            self.recorded
-                .entry((subject, wrongful.measure, wrongful.journaled_at))
-                .or_insert(wrongful);
+        if let Some(&(subject, _)) = entry.wrongful.first() {
+            self.recorded.clone_from(&entry.wrongful);
             self.judge_again(context, subject)?;
         }
         let changed = match &entry.event {
@@ -156,8 +154,9 @@ impl Endings {
 
     fn judge(&mut self, context: &ReadContext, lifted: Lifted) -> Result<(), LedgerError> {
         let key = (lifted.subject, lifted.measure, lifted.at);
-        let verdict = match self.recorded.get(&key) {
-            Some(recorded) => Verdict::Wrongful(*recorded),
+        let mut recorded = self.recorded.iter();
+        let verdict = match recorded.find(|(of, it)| (*of, it.measure, it.journaled_at) == key) {
+            Some(&(_, recorded)) => Verdict::Wrongful(recorded),
             None => verdict(&context.store, &context.charters.now(), key, context.now())?,
         };
         match verdict {

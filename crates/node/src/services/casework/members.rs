@@ -1,5 +1,5 @@
 //! Counts each member's flags and what became of them. Applications and loans are never counted:
-//! their issuers are confidential.
+//! their issuers are confidential. An erased flag counts as raised, but what became of it does not.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -22,6 +22,8 @@ use super::follower::{JournalCursor, Progress, Summary, WINDOW};
 
 /// A flag can be journaled before its own time if its issuer's clock is ahead.
 const CLOCK_ALLOWANCE: Span = Span::from_days(1);
+/// The most statements whose erasure is followed. Erasing any other changes the counts only at a restart.
+const MAX_REACTIONS: usize = 400_000;
 
 #[derive(Debug, Default)]
 pub(super) struct MemberTally {
@@ -30,6 +32,11 @@ pub(super) struct MemberTally {
     counts: BTreeMap<(Date, MemberId), Counts>,
     /// The main cursor waits for these, so there are at most as many as one step reads.
     recalls: VecDeque<RecallScan>,
+    reactions: BTreeMap<SubjectTag, Vec<Reaction>>,
+    /// The subjects of the reactions and their flags, which the journal omits from an erasure.
+    subjects: BTreeMap<StatementId, SubjectTag>,
+    /// The day on which old reactions were last dropped.
+    pruned: Option<Date>,
 }
 
 #[derive(Debug, Clone, Copy, Default)]
@@ -38,6 +45,72 @@ struct Counts {
     mistakes: u64,
     disputes: u64,
     upheld: u64,
+}
+
+impl Counts {
+    const fn add(&mut self, other: Self) {
+        self.mistakes += other.mistakes;
+        self.disputes += other.disputes;
+        self.upheld += other.upheld;
+    }
+
+    const fn subtract(&mut self, other: Self) {
+        self.mistakes = self.mistakes.saturating_sub(other.mistakes);
+        self.disputes = self.disputes.saturating_sub(other.disputes);
+        self.upheld = self.upheld.saturating_sub(other.upheld);
+    }
+}
+
+/// Something that happened to a flag, and what it added to the counts of the flag's issuer.
+#[derive(Debug)]
+struct Reaction {
+    cause: Cause,
+    day: Date,
+    member: MemberId,
+    counts: Counts,
+}
+
+#[derive(Debug, Clone, Copy)]
+enum Cause {
+    /// A withdrawal, dispute or answer.
+    Statement(StatementId),
+    /// A recall of mistakes that may have covered this flag.
+    Recall { flag: StatementId, time: Time },
+}
+
+impl Cause {
+    const fn statement(self) -> StatementId {
+        match self {
+            Self::Statement(id) | Self::Recall { flag: id, .. } => id,
+        }
+    }
+
+    /// The index of the flag in the evidence, and what the cause adds to the counts of its issuer.
+    fn effect(self, context: &ReadContext, known: &SubjectEvidence) -> Option<(usize, Counts)> {
+        let index = |flag| known.ids.flags.iter().position(|it| *it == flag);
+        let is_mistake = |flag: usize, at| {
+            context.taken_back(known)[flag] == Some((at, v1::EndedBecause::Mistake))
+        };
+        let mistake = Counts { mistakes: 1, ..Counts::default() };
+        let id = match self {
+            Self::Statement(id) => id,
+            Self::Recall { flag, time } => {
+                return Some((index(flag).filter(|flag| is_mistake(*flag, time))?, mistake));
+            }
+        };
+        let placed = known.statements.iter().find(|it| it.id == id)?;
+        let (flag, position) = (index(placed.statement.target()?)?, placed.position);
+        if matches!(placed.statement, Statement::Withdraw(_)) {
+            return is_mistake(flag, position.time).then_some((flag, mistake));
+        }
+        let (mut counts, charters) = (Counts::default(), context.charters.now());
+        for dispute in Disputes::new(charters.policies(), &known.evidence).all() {
+            counts.disputes += u64::from(dispute.opened_by.position == position);
+            let answer = dispute.answer.filter(|it| it.position == position);
+            counts.upheld += u64::from(answer.is_some_and(|it| it.outcome != Outcome::Rejected));
+        }
+        Some((flag, counts))
+    }
 }
 
 /// A search for the flags that a recall took back as mistakes. The journal does not list them.
@@ -61,10 +134,7 @@ impl Summary for MemberTally {
         for entry in &entries {
             self.read(context, entry)?;
         }
-        let first_day = context.date_of(context.now().minus(WINDOW));
-        while self.counts.first_key_value().is_some_and(|((day, _), _)| *day < first_day) {
-            self.counts.pop_first();
-        }
+        self.prune(context);
         Ok(if self.recalls.is_empty() { progress } else { Progress::Behind })
     }
 }
@@ -75,6 +145,9 @@ impl MemberTally {
     }
 
     fn read(&mut self, context: &ReadContext, entry: &JournalEntry) -> Result<(), LedgerError> {
+        if let JournalEvent::Erased { id, .. } = entry.event {
+            return self.recount(context, id);
+        }
         let JournalEvent::Statement { kind, id, subject, feed, sequence, place } = entry.event
         else {
             return Ok(());
@@ -83,7 +156,12 @@ impl MemberTally {
         match kind {
             "flag" => self.of(day, feed.member).flags += 1,
             "withdraw" | "dispute" | "resolve" => {
-                self.count_reaction(context, &context.evidence_around(id, subject)?, id, day);
+                self.count(
+                    context,
+                    &context.evidence_around(id, subject)?,
+                    Cause::Statement(id),
+                    day,
+                );
             }
             "recall" => {
                 let place = (feed, sequence, place.index);
@@ -97,29 +175,44 @@ impl MemberTally {
         Ok(())
     }
 
-    /// Counts a withdrawal, dispute or answer for the issuer of its flag, if it took effect.
-    fn count_reaction(
-        &mut self,
-        context: &ReadContext,
-        known: &SubjectEvidence,
-        id: StatementId,
-        day: Date,
-    ) {
-        let Some(placed) = known.statements.iter().find(|it| it.id == id) else { return };
-        let target = placed.statement.target();
-        let Some(index) = known.ids.flags.iter().position(|it| Some(*it) == target) else { return };
-        let (position, charters) = (placed.position, context.charters.now());
-        let disputes = Disputes::new(charters.policies(), &known.evidence);
-        let counts = self.of(day, known.evidence.flags[index].position.member);
-        if matches!(placed.statement, Statement::Withdraw(_)) {
-            let taken_back = context.taken_back(known)[index];
-            counts.mistakes +=
-                u64::from(taken_back == Some((position.time, v1::EndedBecause::Mistake)));
+    /// Counts a reaction for the issuer of its flag, and keeps it until that flag is erased.
+    fn count(&mut self, context: &ReadContext, known: &SubjectEvidence, cause: Cause, day: Date) {
+        let Some((flag, counts)) = cause.effect(context, known) else { return };
+        let (id, member) = (known.ids.flags[flag], known.evidence.flags[flag].position.member);
+        self.of(day, member).add(counts);
+        let placed = known.statements.iter().find(|it| it.id == id);
+        let subject = placed.and_then(|it| it.statement.subject());
+        let Some(subject) = subject.filter(|_| self.subjects.len() < MAX_REACTIONS) else { return };
+        self.subjects.extend([id, cause.statement()].map(|id| (id, subject)));
+        self.reactions.entry(subject).or_default().push(Reaction { cause, day, member, counts });
+    }
+
+    /// Counts the reactions on a subject again, without a statement that was erased.
+    fn recount(&mut self, context: &ReadContext, erased: StatementId) -> Result<(), LedgerError> {
+        let Some(subject) = self.subjects.remove(&erased) else { return Ok(()) };
+        let known = context.evidence_around(erased, Some(subject))?;
+        for Reaction { cause, day, member, counts } in
+            self.reactions.remove(&subject).unwrap_or_default()
+        {
+            self.of(day, member).subtract(counts);
+            self.subjects.remove(&cause.statement());
+            self.count(context, &known, cause, day);
         }
-        for dispute in disputes.all() {
-            counts.disputes += u64::from(dispute.opened_by.position == position);
-            let answer = dispute.answer.filter(|it| it.position == position);
-            counts.upheld += u64::from(answer.is_some_and(|it| it.outcome != Outcome::Rejected));
+        Ok(())
+    }
+
+    /// Drops what is too old, once a day.
+    fn prune(&mut self, context: &ReadContext) {
+        let first_day = context.date_of(context.now().minus(WINDOW));
+        while self.counts.first_key_value().is_some_and(|((day, _), _)| *day < first_day) {
+            self.counts.pop_first();
+        }
+        if self.pruned.replace(first_day) != Some(first_day) {
+            self.reactions.retain(|_, all| {
+                all.retain(|it| it.day >= first_day);
+                !all.is_empty()
+            });
+            self.subjects.retain(|_, subject| self.reactions.contains_key(subject));
         }
     }
 
@@ -134,10 +227,7 @@ impl MemberTally {
                 && feed.member == scan.member
             {
                 let known = context.evidence_around(id, subject)?;
-                let mut flags = known.ids.flags.iter().zip(context.taken_back(&known));
-                let recalled = (&id, Some((scan.time, v1::EndedBecause::Mistake)));
-                self.of(scan.day, scan.member).mistakes +=
-                    u64::from(flags.any(|it| it == recalled));
+                self.count(context, &known, Cause::Recall { flag: id, time: scan.time }, scan.day);
             }
         }
         if progress == Progress::Behind && entries.last().is_some_and(|it| it.number < scan.end) {

@@ -130,6 +130,14 @@ impl Apply {
             send(&node, &charter, &signatures).await?
         };
         let after = Chain::fetch(&node).await?;
+        // A version that is known and does not hold has a rival. One that is unknown has not arrived.
+        if outcome.is_ok() && after.version(id).is_none() {
+            let message = format!(
+                "version {} was accepted, but this node does not show it yet: check with `interlock charter show`",
+                charter.version
+            );
+            return Err(Failure::new(Exit::Unreachable, message).into());
+        }
         let newest = after.charters.newest().version;
         let holds = after.charters.chain().iter().any(|held| held.id() == id);
         let is_new = |member: &MemberId| !previous.members.contains_key(member);

@@ -1,12 +1,13 @@
 //! Charter versions that add or retire a single feed.
 
 use interlock_engine::charter::{Charter, Feed, LastHead, Quota};
-use interlock_record::{FeedId, Span};
+use interlock_record::FeedId;
 use toml_edit::value;
 
 use super::changes::Last;
 use super::edit::{NextDocument, last_item, quota_item};
 use super::member::QuotaLine;
+use super::schedule::earliest_after;
 use crate::clock::now;
 use crate::exit::Failure;
 use crate::times::Moment;
@@ -21,9 +22,8 @@ pub(in crate::commands) fn with_feed(
     let mut next = NextDocument::after(previous)?;
     let issued_at = now();
     let wanted = effective_from.from(issued_at);
-    let earliest = previous.effective_from.map_or(wanted, |from| from.plus(Span::from_millis(1)));
     next.set("issued_at", value(issued_at.to_string()));
-    next.set("effective_from", value(wanted.max(earliest).to_string()));
+    next.set("effective_from", value(wanted.max(earliest_after(previous)).to_string()));
     if let Some(LastHead { sequence, id: record }) = feed.last {
         next.set_feed(id, "last", Some(last_item(Last { sequence, id: record })?))?;
     } else {

@@ -13,6 +13,7 @@ mod member;
 mod newer_rules;
 mod propose;
 mod proposed;
+mod schedule;
 mod show;
 mod sign;
 mod signers;

@@ -19,6 +19,7 @@ use super::edit::{NextDocument, inline, last_item, quota_item};
 use super::member::MemberLine;
 use super::newer_rules::{NewerRules, Outdated};
 use super::proposed::Proposed;
+use super::schedule;
 use super::signers::needed;
 use crate::chain::{Chain, CharterFile};
 use crate::client::NodeArgs;
@@ -49,9 +50,9 @@ pub(crate) struct Propose {
     from: Option<PathBuf>,
     /// The record time at which the policy and limits take effect: a future time such as +24h,
     /// 2026-12-24 or "2026-12-24 18:30". Allow time for signing, and for the version to reach every
-    /// member.
-    #[arg(long, value_name = "TIME", default_value = "+1h", value_parser = times::from_then)]
-    effective_from: Moment,
+    /// member. Default: +1h, or just after the previous version if that takes effect later.
+    #[arg(long, value_name = "TIME", value_parser = times::from_then)]
+    effective_from: Option<Moment>,
     #[command(flatten)]
     members: MemberChanges,
     #[command(flatten)]
@@ -156,14 +157,7 @@ impl Propose {
         let previous = known.newest().clone();
         let mut next = NextDocument::after(&previous)?;
         let issued_at = now();
-        let effective_from = self.effective_from.from(issued_at);
-        if effective_from < issued_at {
-            return Err(Failure::bad_input(format!(
-                "--effective-from: {} has passed: a policy does not decide the past again. Expected a time to come, or +DURATION",
-                LocalTime(effective_from)
-            ))
-            .into());
-        }
+        let effective_from = schedule::choose(self.effective_from, &previous, issued_at)?;
         next.set("issued_at", value(issued_at.to_string()));
         next.set("effective_from", value(effective_from.to_string()));
         if self.resolves {
@@ -190,6 +184,9 @@ impl Propose {
         let newer_rules = NewerRules::of(&previous, &charter, known.consortium(), ask).await;
         newer_rules.as_ref().map_or(Ok(()), |newer| newer.check(self.outdated))?;
         write_public(&self.out, &text)?;
+        if self.effective_from.is_some() {
+            schedule::warn_if_distant(&charter);
+        }
         for member in self.members.remove.iter().chain(&self.members.suspend) {
             say(&format!(
                 "note: the flags of {member} go on counting until they expire or are withdrawn. Have {member} recall them before you propose this, or appoint a --trustee"

@@ -10,6 +10,7 @@ use interlock_record::{MemberId, SigningKey};
 use serde::Serialize;
 
 use super::late::Late;
+use super::schedule::warn_if_distant;
 use crate::exit::{Exit, Failure};
 use crate::file::read_text;
 use crate::output::{Output, quoted};
@@ -77,6 +78,7 @@ impl Sign {
             .into());
         }
         self.late.check(&charter)?;
+        warn_if_distant(&charter);
         let key = SigningKey::from_seed(*read_secret(&self.key)?);
         let (role, named) = if self.recovery {
             (Role::Recovery, named.recovery_key)

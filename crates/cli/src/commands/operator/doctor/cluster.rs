@@ -1,6 +1,7 @@
 //! A node's cluster: the database, leadership, lag and the other nodes.
 
 use std::collections::BTreeSet;
+use std::path::Path;
 
 use interlock_client::view::ClusterView;
 use interlock_i18n::{Message, msg};
@@ -15,7 +16,10 @@ use crate::view::seconds;
 /// The alert `InterlockClusterLagging` has the same limit.
 const MAX_LAG_MICROS: u64 = 5_000_000;
 
-/// Checks what a running node reports. Returns whether it has a leader to forward calls to; if
+/// Each step leaves an old version of the head's row, and this many make a statement several times slower.
+const MAX_SNAPSHOT_AGE: u64 = 10_000;
+
+/// Checks what a running node reports. Returns whether it can forward calls to a leader; if
 /// not, one finding says why.
 pub(super) fn check_running(
     site: &Site<'_>,
@@ -39,6 +43,33 @@ pub(super) fn check_running(
             see = see(manual::CLUSTER_OUTAGES)
         )
     };
+    if cluster.snapshot_age > MAX_SNAPSHOT_AGE {
+        let what = msg!(doctor_old_snapshot, transactions = cluster.snapshot_age);
+        let why = msg!(doctor_old_snapshot_why);
+        findings.push(Finding::warning(
+            "CLUSTER_SNAPSHOT",
+            what,
+            why,
+            see(manual::CLUSTER_SNAPSHOTS),
+        ));
+    }
+    if !cluster.awaited_nodes.is_empty() {
+        let what = msg!(doctor_awaited_nodes, nodes = cluster.awaited_nodes.join(", "));
+        let why = msg!(doctor_awaited_nodes_why);
+        findings.push(Finding::wrong(
+            "CLUSTER_LEADER",
+            what,
+            why,
+            see(manual::CLUSTER_LOST_COMMITS),
+        ));
+        return false;
+    }
+    if !cluster.problems.is_empty() {
+        let (what, why) = (msg!(doctor_node_unfit), msg!(doctor_node_unfit_why));
+        let finding = Finding::wrong("CLUSTER_SETTINGS", what, why, see(manual::CLUSTER_UPGRADES));
+        findings.push(finding.saying(&cluster.problems.join("; ")));
+        return false;
+    }
     if cluster.settings_differ {
         let (what, why) = (msg!(doctor_settings_differ), msg!(doctor_settings_differ_why));
         findings.push(Finding::warning(
@@ -98,7 +129,8 @@ pub(super) async fn check_stopped(site: &Site<'_>, findings: &mut Vec<Finding>) 
         MembershipState::NotInitialised => outside(msg!(doctor_no_cluster), command("init")),
         MembershipState::NotJoined => outside(msg!(doctor_not_joined), command("join")),
         MembershipState::OtherCluster => {
-            outside(msg!(doctor_other_cluster), command("join --replace"))
+            let (what, why) = (msg!(doctor_other_cluster), msg!(doctor_other_cluster_why));
+            Finding::wrong("CLUSTER", what, why, command("join --replace"))
         }
         MembershipState::Diverged(why) => diverged(&why),
         MembershipState::Member { synchronous_replication } => {
@@ -107,6 +139,24 @@ pub(super) async fn check_stopped(site: &Site<'_>, findings: &mut Vec<Finding>) 
         }
     };
     findings.push(finding);
+}
+
+/// Reports the backups of replaced stores, which nothing deletes.
+pub(super) fn check_discarded(site: &Site<'_>, findings: &mut Vec<Finding>) {
+    let directory = site.config.last_signed.parent().filter(|it| !it.as_os_str().is_empty());
+    let Ok(entries) = std::fs::read_dir(directory.unwrap_or(Path::new("."))) else { return };
+    let is_discarded = |path: &Path| {
+        path.extension().is_some_and(|it| it == "backup")
+            && path.file_name().is_some_and(|it| it.as_encoded_bytes().starts_with(b"discarded-"))
+    };
+    let paths = entries.flatten().map(|entry| entry.path()).filter(|path| is_discarded(path));
+    let mut files: Vec<_> = paths.map(|path| quoted(&path)).collect();
+    files.sort();
+    if !files.is_empty() {
+        let (what, why) = (msg!(doctor_discarded), msg!(doctor_discarded_why));
+        let fix = msg!(doctor_discarded_fix, files = files.join(" "));
+        findings.push(Finding::warning("CLUSTER_DISCARDED", what, why, fix));
+    }
 }
 
 fn diverged(detail: &str) -> Finding {

@@ -102,6 +102,7 @@ pub(super) async fn examine(path: &Path) -> anyhow::Result<(Vec<Finding>, Option
     files::check_other_keys(&site, &mut findings);
     expiry::check_certificate(&site, &mut findings);
     machine::check_disk(&site, &mut findings);
+    cluster::check_discarded(&site, &mut findings);
     let Some((node, status)) = node.zip(status) else {
         machine::check_open_files(&site, &mut findings);
         clock::check_synchronised(&site.users, &mut findings);

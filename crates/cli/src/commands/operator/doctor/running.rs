@@ -197,7 +197,14 @@ fn check_records(site: &Site<'_>, status: &v1::GetStatusResponse, findings: &mut
             Message::verbatim(site.ask("customers import FILE")),
         ));
     }
-    if status.missing_statements > 0 {
+    if status.unavailable_statements > 0 {
+        findings.push(Finding::warning(
+            "CONTENT_UNAVAILABLE",
+            msg!(doctor_content_unavailable, count = status.unavailable_statements),
+            msg!(doctor_content_unavailable_why),
+            msg!(doctor_content_unavailable_fix),
+        ));
+    } else if status.missing_statements > 0 {
         let missing = status.missing_statements;
         findings.push(Finding::warning(
             "CATCHING_UP",

@@ -148,6 +148,9 @@ pub(super) fn charters(file: &Path) -> anyhow::Result<Chain> {
     }
 }
 
+/// The least time between two lines of progress.
+const PROGRESS_EVERY: Duration = Duration::from_secs(2);
+
 /// Takes the next step, and says whether it was the one that was waited for.
 async fn go_on(
     files: &NodeFiles,
@@ -156,7 +159,7 @@ async fn go_on(
 ) -> anyhow::Result<(Step, bool)> {
     let until = wait.map(|wait| Instant::now() + duration(wait));
     let mut told = String::new();
-    let mut runs_since = None;
+    let (mut runs_since, mut progress_at) = (None, Instant::now());
     loop {
         let newcomer = Newcomer::read(files)?;
         let (waits_for, every) = match newcomer.next(signer.clone()).await? {
@@ -171,6 +174,12 @@ async fn go_on(
                         let trouble = level.trouble();
                         let is_starting = trouble.is_empty() || since.elapsed() < CONNECTS_WITHIN;
                         let catches_up = || "the node runs, and catches up".to_owned();
+                        if let Some(progress) = level.progress()
+                            && progress_at.elapsed() >= PROGRESS_EVERY
+                        {
+                            say(&format!("interlock: {progress}"));
+                            progress_at = Instant::now();
+                        }
                         (
                             level.is_level(),
                             if is_starting { catches_up() } else { trouble.join("; ") },

@@ -30,6 +30,10 @@ pub(super) struct Level {
     records_behind: u64,
     /// Statements whose content it still fetches.
     missing_statements: u64,
+    /// How many of those no reachable member has.
+    unavailable_statements: u64,
+    /// Records that it has.
+    records: u64,
     /// Where the charter has this node.
     #[serde(skip)]
     address: String,
@@ -81,6 +85,8 @@ pub(super) async fn level(
         not_heard: members().filter(|it| !it.heard).map(|it| it.member.clone()).collect(),
         records_behind: peers.iter().map(|peer| peer.behind_records).max().unwrap_or(0),
         missing_statements: status.missing_statements,
+        unavailable_statements: status.unavailable_statements,
+        records: status.records,
         address: address.to_owned(),
         doctor: files.doctor_command(),
     }))
@@ -107,7 +113,20 @@ impl fmt::Display for Level {
 
 impl Level {
     const fn has_all(&self) -> bool {
-        self.records_behind == 0 && self.missing_statements == 0
+        self.records_behind == 0 && self.missing_statements <= self.unavailable_statements
+    }
+
+    /// How far the catch-up has come; `None` if nothing is missing.
+    pub(super) fn progress(&self) -> Option<String> {
+        let total = self.records.saturating_add(self.records_behind);
+        let percent = u128::from(self.records) * 100 / u128::from(total.max(1));
+        let missing = counted(self.missing_statements, "statement");
+        (!self.has_all()).then(|| {
+            format!(
+                "catching up: {} of {total} records ({percent}%), {missing} to fetch or confirm",
+                self.records
+            )
+        })
     }
 
     /// Whether there are other members, but none that could announce what this node lacks.
@@ -124,6 +143,11 @@ impl Level {
         let mut lines = Vec::new();
         if let Some(why) = &self.not_signing {
             lines.push(format!("it does not sign yet: {}", printable(why)));
+        }
+        if self.unavailable_statements > 0 {
+            let missing = counted(self.unavailable_statements, "statement");
+            lines
+                .push(format!("no reachable member has the content of {missing}: it keeps asking"));
         }
         for NotReached { member, address, error } in &self.not_reached {
             lines.push(format!("it does not reach {member} at {address}: {}", printable(error)));
@@ -155,6 +179,8 @@ mod tests {
             not_heard: vec!["acme".to_owned()],
             records_behind: 0,
             missing_statements: 0,
+            unavailable_statements: 0,
+            records: 0,
             address: "10.0.0.2:7100".to_owned(),
             doctor: "interlock doctor --config bolt/node.toml".to_owned(),
         };
@@ -162,6 +188,11 @@ mod tests {
         for said in ["is level", "not connected to it yet: acme", "10.0.0.2:7100", "doctor"] {
             assert!(text.contains(said), "{said}: {text}");
         }
+        assert_eq!(level.progress(), None);
+        let level = Level { records: 250, records_behind: 750, missing_statements: 1, ..level };
+        let progress = "catching up: 250 of 1000 records (25%), 1 statement to fetch or confirm";
+        assert_eq!(level.progress().as_deref(), Some(progress));
+        let level = Level { records: 0, records_behind: 0, missing_statements: 0, ..level };
         let waiting = Level { not_signing: Some("it asks the others".to_owned()), ..level };
         let text = waiting.to_string();
         assert!(text.contains("does not sign yet: it asks the others"), "{text}");

@@ -156,6 +156,10 @@ impl Files {
         Ok(path)
     }
 
+    pub(super) fn charter_file(&self) -> String {
+        self.relative(&self.config.charter)
+    }
+
     /// A path as the configuration spells it.
     fn relative(&self, path: &Path) -> String {
         path.strip_prefix(directory_of(&self.path)).unwrap_or(path).display().to_string()

@@ -13,7 +13,7 @@ use interlock_record::{FeedId, FeedNumber, PublicKey, RecordId};
 use interlock_wire::v1;
 
 use self::files::{Files, Plan};
-use self::step::{Draft, Progress, Step};
+use self::step::{ClusterSwitch, Draft, Progress, Step};
 use super::membership::node_of;
 use crate::chain::{Chain, CharterFile};
 use crate::client::NodeArgs;
@@ -27,7 +27,8 @@ use crate::times::{self, LocalTime, Moment};
 /// Run it on the node's machine, do what it prints, and repeat until it reports completion. It
 /// drafts a charter version that adds a feed, switches the configuration to that feed, and after
 /// the restart drafts the version that retires the old one. Its progress is kept in
-/// key-rotation.toml beside the configuration. For a stolen key, use `charter propose --retire`.
+/// key-rotation.toml beside the configuration. In a cluster, always run it on the same node: it
+/// retires the old feed only once every node uses the new one. For a stolen key, use `charter propose --retire`.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -76,6 +77,11 @@ impl Rotate {
         {
             let (address, path) = (node.address(), files.path.display());
             return Err(Failure::bad_input(format!("{address} is not the node of {path}")).into());
+        }
+        if status.cluster.as_ref().is_some_and(|cluster| cluster.nodes.is_empty()) {
+            let message =
+                "the node has not read its cluster's list of nodes: see `interlock cluster status`";
+            return Err(Failure::new(Exit::Unreachable, message).into());
         }
         let rotation = Rotation { files, node, status, chain, effective_from: self.effective_from };
         let plan = rotation.plan(self.public_key)?;
@@ -154,6 +160,8 @@ impl Rotation {
             Step::AddFeed(self.draft(new, &feed)?)
         } else if running == old {
             self.switch(plan, new).await?
+        } else if !self.nodes_without(new).is_empty() {
+            Step::Restart
         } else if old_feed.last.is_some() {
             self.files.finish(&self.chain)?;
             Step::Done
@@ -164,7 +172,40 @@ impl Rotation {
             Step::Wait { reason: self.status.not_signing.clone() }
         };
         let config = quoted(&self.files.path);
-        Ok(Progress { old_feed: old.to_string(), new_feed: new.to_string(), step, config })
+        let is_switching = matches!(step, Step::Restart | Step::Configure { .. });
+        let cluster = match &self.status.cluster {
+            Some(cluster) if !knows_feeds(cluster) && matches!(step, Step::RetireFeed(_)) => {
+                say(
+                    "warning: this node's program cannot tell which feed the other nodes use: check that all have the new key",
+                );
+                None
+            }
+            Some(_) if is_switching => Some(ClusterSwitch {
+                nodes: self.nodes_without(new),
+                feed: new.number.0,
+                key_file: plan.key_file.clone(),
+                // The switch may just have rewritten the configuration.
+                charter_file: Files::load(self.files.path.clone())?.charter_file(),
+            }),
+            _ => None,
+        };
+        Ok(Progress { old_feed: old.to_string(), new_feed: new.to_string(), step, cluster, config })
+    }
+
+    /// The nodes of the cluster, running or not, that are not known to use a feed.
+    fn nodes_without(&self, feed: FeedId) -> Vec<String> {
+        let Some(cluster) = &self.status.cluster else { return Vec::new() };
+        let is_running = self.status.feed == feed.number.0;
+        let is_switched = |node: &v1::ClusterNode| {
+            node.feed == Some(feed.number.0)
+                || (is_running && (node.name == cluster.node || !knows_feeds(cluster)))
+        };
+        cluster
+            .nodes
+            .iter()
+            .filter(|node| !is_switched(node))
+            .map(|node| node.name.clone())
+            .collect()
     }
 
     async fn switch(&self, plan: &Plan, new: FeedId) -> anyhow::Result<Step> {
@@ -239,4 +280,9 @@ impl Rotation {
             node: self.node.address().to_string(),
         })
     }
+}
+
+/// Whether the node reports which feed each node uses. Release 0.2.0 does not.
+fn knows_feeds(cluster: &v1::ClusterStatus) -> bool {
+    cluster.nodes.iter().any(|node| node.feed.is_some())
 }

@@ -14,6 +14,9 @@ pub(super) struct Progress {
     pub new_feed: String,
     #[serde(flatten)]
     pub step: Step,
+    /// Set while the nodes of a cluster have to switch.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cluster: Option<ClusterSwitch>,
     /// The configuration's path, quoted for a shell.
     #[serde(skip)]
     pub config: String,
@@ -31,6 +34,17 @@ pub(super) enum Step {
     Done,
 }
 
+/// What the nodes of a cluster need for the new feed.
+#[derive(Debug, Serialize)]
+pub(super) struct ClusterSwitch {
+    /// The nodes that do not use it yet.
+    pub nodes: Vec<String>,
+    pub feed: u32,
+    /// `None` if the key is held elsewhere.
+    pub key_file: Option<String>,
+    pub charter_file: String,
+}
+
 /// A charter version to sign and apply.
 #[derive(Debug, Serialize)]
 pub(super) struct Draft {
@@ -46,7 +60,11 @@ pub(super) struct Draft {
 
 impl fmt::Display for Progress {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { old_feed: old, new_feed: new, step, config } = self;
+        let Self { old_feed: old, new_feed: new, step, cluster, config } = self;
+        if let Some(cluster) = cluster {
+            writeln!(f, "step 2 of 3: switch every node of the cluster to {new}.\n{cluster}")?;
+            return write!(f, "  then continue:\n    interlock key rotate --config {config}");
+        }
         match step {
             Step::AddFeed(draft) => {
                 writeln!(
@@ -81,6 +99,22 @@ impl fmt::Display for Progress {
             }
         }?;
         write!(f, "  then continue:\n    interlock key rotate --config {config}")
+    }
+}
+
+impl fmt::Display for ClusterSwitch {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { nodes, feed, key_file, charter_file } = self;
+        let key = key_file.as_deref().unwrap_or("the new key");
+        writeln!(f, "not switched yet: {}\n\nnext:", printable(&nodes.join(", ")))?;
+        writeln!(f, "  back up {key}, and copy it and {charter_file} to the other nodes")?;
+        writeln!(
+            f,
+            "  in each node's configuration, set `feed = {feed}`, and point `feed_key` and `charter` at those files"
+        )?;
+        writeln!(f, "  where `last_signed` is not set, set it to the file that the node uses now")?;
+        writeln!(f, "  restart the nodes one at a time, the leader last")?;
+        write!(f, "  if a node is permanently lost: interlock cluster remove NAME")
     }
 }
 

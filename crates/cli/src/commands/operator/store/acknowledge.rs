@@ -67,9 +67,19 @@ fn preview(loss: &LossView) -> String {
         return format!("This clears the alarm for {}.", loss.shown());
     }
     format!(
-        "The store has lost {}.\nOnly this node had, of that time:\n{ONLY_HERE}\nNobody will be reminded of it any more.",
-        loss.shown()
+        "The store has lost {}.\nOnly this node had, of that time:\n{ONLY_HERE}{}\nNobody will be reminded of it any more.",
+        loss.shown(),
+        tokens(loss)
     )
+}
+
+/// A further line for a cluster, which keeps its tokens in the store.
+fn tokens(loss: &LossView) -> &'static str {
+    if loss.kinds.iter().any(|kind| kind == "TOKENS") {
+        "\n  changes of tokens: check `interlock token list`, since a revoked token may be valid again"
+    } else {
+        ""
+    }
 }
 
 impl fmt::Display for Acknowledged {
@@ -83,7 +93,8 @@ impl fmt::Display for Acknowledged {
         write!(
             f,
             "safe    the other members send back the records that they received, and this node signs nothing before\n\
-             check   only this node had, of that time:\n{ONLY_HERE}"
+             check   only this node had, of that time:\n{ONLY_HERE}{}",
+            self.loss.as_ref().map_or("", tokens)
         )
     }
 }

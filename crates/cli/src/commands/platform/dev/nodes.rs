@@ -56,7 +56,7 @@ fn faults(pepper: &Pepper) -> Sandbox {
     Sandbox {
         unavailable: subjects(Cause::Unavailable),
         slow: subjects(Cause::Slow),
-        unlimited_flags: false,
+        ..Sandbox::default()
     }
 }
 

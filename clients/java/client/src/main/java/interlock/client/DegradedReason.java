@@ -28,6 +28,8 @@ public enum DegradedReason {
   DIVERGED,
   /** Its settings differ from those of its cluster's leader. */
   CONFIGURATION,
+  /** Its store has lost commits, and no operator has acknowledged that yet. */
+  DATA_LOSS,
   /** A reason that is newer than this client. */
   UNKNOWN
 }

@@ -169,6 +169,7 @@ async fn after_two_histories_the_alarm_is_dated_from_their_parting_and_the_disca
         (!a.path("last-signed.discarded").exists()).then_some(()).ok_or_else(String::new)
     })
     .await;
+    a.answers().await;
     assert_eq!(applied(a), "NONE");
 }
 

@@ -12,12 +12,15 @@ use crate::borrower::misses_subject;
 use crate::error::root_cause;
 use crate::nodes::Nodes;
 use crate::token::{Bearer, Channel};
+use crate::view::ErrorReason;
 use crate::{Error, NodeAddress, Rpc};
 
 /// How often a call is made, the first time included.
 const MAX_ATTEMPTS: u32 = 4;
 /// The wait before the second attempt; it doubles with each.
 const FIRST_RETRY: Duration = Duration::from_millis(100);
+/// The doubling stops here.
+const MAX_BACK_OFF: Duration = Duration::from_millis(400);
 /// The longest wait that is worth it: a node that is busy asks for less.
 const MAX_RETRY: Duration = Duration::from_secs(10);
 /// The default of [`Options::timeout`].
@@ -107,7 +110,8 @@ impl Client {
     ///
     /// Makes up to four attempts if the connection breaks, the node is unavailable, or it asks for
     /// a delay of at most 10 seconds. A timeout is not retried. Give each write an idempotency key,
-    /// or use the named methods, which add one.
+    /// or use the named methods, which add one. While a cluster has no leader, an application check
+    /// is repeated until the timeout.
     ///
     /// With several addresses it tries the nodes until the timeout instead. A write without a key
     /// is sent once, to a node that has just answered a health check.
@@ -116,8 +120,8 @@ impl Client {
     /// When the node refuses or is unavailable.
     pub async fn call<Q: Rpc>(&self, request: &Q) -> Result<Q::Response, Error> {
         let attempts = if Q::RETRIED { MAX_ATTEMPTS } else { 1 };
-        let mut back_off = FIRST_RETRY;
-        for _ in 1..attempts {
+        let (deadline, mut back_off, mut attempt) = (self.deadline(), FIRST_RETRY, 0);
+        loop {
             let error = match self.attempt(request).await {
                 Ok(response) => return Ok(response),
                 Err(error) if request.names_borrower() && misses_subject(&error) => {
@@ -125,15 +129,22 @@ impl Client {
                 }
                 Err(error) => error,
             };
+            attempt += 1;
             let requested = error.refusal().and_then(|refusal| refusal.retry_after);
             let is_retried = error.is_transient() && !self.has_several_nodes();
-            match requested.or_else(|| is_retried.then_some(back_off)) {
-                Some(delay) if delay <= MAX_RETRY => tokio::time::sleep(delay).await,
-                _ => return Err(error),
+            let Some(delay) = requested.or_else(|| is_retried.then_some(back_off)) else {
+                return Err(error);
+            };
+            // A node holds other writes during an election, but refuses an application check at once.
+            let awaits_leader = Q::HEDGED
+                && error.reason() == Some(&ErrorReason::NoLeader)
+                && tokio::time::Instant::now() + delay < deadline;
+            if delay > MAX_RETRY || (attempt >= attempts && !awaits_leader) {
+                return Err(error);
             }
-            back_off *= 2;
+            tokio::time::sleep(delay).await;
+            back_off = (back_off * 2).min(MAX_BACK_OFF);
         }
-        self.attempt(request).await
     }
 
     /// Opens a finite stream. For an endless one, see [`Self::follow`].

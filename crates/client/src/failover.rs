@@ -152,7 +152,7 @@ impl Client {
         }
     }
 
-    fn deadline(&self) -> Instant {
+    pub(crate) fn deadline(&self) -> Instant {
         // A caller may pass `Duration::MAX` for no limit.
         Instant::now() + self.timeout.min(Duration::from_secs(u32::MAX.into()))
     }

@@ -100,6 +100,21 @@ async fn a_write_gives_up_at_its_timeout_with_the_nodes_reason() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn an_application_check_at_one_address_outlasts_an_election() {
+    let request = v1::CheckApplicationRequest::default();
+    let mut replies = times(12, no_leader);
+    replies.push(reply(&v1::CheckApplicationResponse::default()));
+    let (_, client) = Node::cluster([replies]);
+    client.call(&request).await.expect("a leader is elected");
+
+    let (_, client) = Node::cluster([times(99, no_leader)]);
+    let start = Instant::now();
+    let error = client.call(&request).await.expect_err("no leader");
+    assert_eq!(error.reason(), Some(&ErrorReason::NoLeader));
+    assert!((9_000..=10_000).contains(&start.elapsed().as_millis()));
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_call_that_is_unsafe_to_repeat_is_sent_once_to_a_live_node() {
     let (nodes, client) =
         Node::cluster([vec![Reply::Silence], vec![no_leader()], vec![no_leader(), reply(&())]]);

@@ -109,9 +109,6 @@ async fn the_ends_of_time_are_times_like_any() {
         expires_at: Some(timestamp(Time::MAX)),
         ..flag(tag(1), Severity::Critical)
     };
-    acme.platform().await.raise_flags(raising(draft.clone())).await.expect_err("an unset time");
-    let earliest = timestamp("1970-01-02T00:00:01Z".parse().expect("a time"));
-    let draft = v1::FlagDraft { observed_at: Some(earliest), ..draft };
     acme.platform().await.raise_flags(raising(draft)).await.expect("old, and well formed");
     for at in [Time::MIN, Time::MAX] {
         let request = v1::ExplainRequest {

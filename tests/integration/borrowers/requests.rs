@@ -7,6 +7,15 @@ use super::{
     CUSTOMER, FLAG, ID, NUMBER, OTHER_ID, PHONE, attempt, by_tag, cli, id_number, policy, register,
 };
 use crate::consortium::Consortium;
+use crate::governed::CommandOutput;
+use crate::node::Node;
+use crate::released::releases::RELEASE_C1959F6;
+
+async fn strict() -> Consortium {
+    let consortium = Consortium::found_with(&["acme"], &policy());
+    consortium.nodes[0].edit("node.toml", "[api]\n", "[api]\nstrict_input = true\n");
+    consortium.run(1).await
+}
 
 #[tokio::test]
 async fn the_order_of_documents_does_not_split_an_applicant() {
@@ -33,7 +42,7 @@ async fn the_order_of_documents_does_not_split_an_applicant() {
 
 #[tokio::test]
 async fn invalid_input_costs_no_more_than_it_must() {
-    let consortium = Consortium::found_with(&["acme"], &policy()).run(1).await;
+    let consortium = strict().await;
     let acme = &consortium.nodes[0];
     let check = "activity check --case-ref A-1 --phone 1391234";
     let partial = attempt(acme, &[check, ID]);
@@ -61,7 +70,7 @@ async fn invalid_input_costs_no_more_than_it_must() {
 async fn a_reference_is_refused_only_for_the_requests_own_identifiers() {
     // A loan number that is also a valid ID number.
     const LOAN: &str = "932682198501010017";
-    let consortium = Consortium::found_with(&["acme"], &policy()).run(1).await;
+    let consortium = strict().await;
     let acme = &consortium.nodes[0];
     register(acme, &format!("{CUSTOMER}\n{LOAN},,,13900139001"));
     let raised =
@@ -86,5 +95,64 @@ async fn a_reference_is_refused_only_for_the_requests_own_identifiers() {
                 );
             }
         }
+    }
+}
+
+/// Sends each kind of request that c1959f6 accepted and 0.2.0 refused.
+fn send_questionable_input(node: &Node) -> Vec<CommandOutput> {
+    let path = node.path("customers.csv");
+    std::fs::write(&path, "reference,phone\n13912345678,13912345678\n").expect("writable");
+    let commands: [&[&str]; 8] = [
+        &["customers import", crate::governed::word(&path)],
+        &["activity check", ID, PHONE, "--case-ref A-13912345678"],
+        &["activity record --kind GRANTED", PHONE, "--case-ref 13912345678-01"],
+        &[FLAG, PHONE, "--case-ref L-1 --notice-ref sms-13912345678"],
+        &[FLAG, PHONE, "--case-ref L-2 --idempotency-key k13912345678"],
+        &[FLAG, ID, "--case-ref L11010519491231002X"],
+        &[FLAG, "--device 7f3a9c51e08b42d6 --case-ref fraud-7f3a9c51e08b42d6"],
+        &[FLAG, "--device dev-7 --observed-at 1970-01-01T00:00:00Z"],
+    ];
+    commands.iter().map(|command| attempt(node, command)).collect()
+}
+
+#[tokio::test]
+async fn what_c1959f6_accepted_gets_a_warning_unless_input_is_strict() {
+    let mut consortium = Consortium::found_with(&["acme"], &policy()).run(1).await;
+    let acme = &mut consortium.nodes[0];
+    for done in send_questionable_input(acme) {
+        let warns =
+            ["stored as clear text", "unset value"].iter().any(|it| done.stderr.contains(it));
+        assert!(done.code == Some(0) && warns && !done.stderr.contains("1391234"), "{done:?}");
+    }
+    for refused in
+        [[ID, "--case-ref L-11010519491231002X"], [PHONE, "--idempotency-key k-13912345678"]]
+    {
+        assert_eq!(attempt(acme, &[FLAG, refused[0], refused[1]]).code, Some(5), "{refused:?}");
+    }
+
+    acme.terminate().await;
+    acme.edit("node.toml", "[api]\n", "[api]\nstrict_input = true\n");
+    acme.start();
+    acme.answers().await;
+    acme.signs().await;
+    for done in send_questionable_input(acme) {
+        assert_eq!(done.code, Some(5), "{done:?}");
+    }
+    let cured = cli(acme, &["cure --kind REPAID", ID, "--case-ref L11010519491231002X"]);
+    assert_ne!(cured["outcomes"][0]["nothing_matched"], true, "an accepted case stays curable");
+}
+
+#[tokio::test]
+#[ignore = "needs an older release: runs in `scripts/test full`"]
+async fn c1959f6_accepts_the_same_input() {
+    let Some(released) = RELEASE_C1959F6.program() else { return };
+    let mut consortium = Consortium::found_with(&["acme"], &policy())
+        .rewrite_charter(|text| text.replace("rules = 3", "rules = 2"));
+    let acme = &mut consortium.nodes[0];
+    acme.start_program(&released);
+    acme.answers().await;
+    acme.signs().await;
+    for done in send_questionable_input(acme) {
+        assert_eq!(done.code, Some(0), "{done:?}");
     }
 }

@@ -256,8 +256,12 @@ impl<'a> Cluster<'a> {
             } else {
                 String::new()
             };
+            // No release knows this setting.
+            let program = self.target.program.file_name().unwrap_or_default().to_string_lossy();
+            let strict =
+                if program.starts_with("interlock-") { "" } else { "api.strict_input = true\n" };
             let config = format!(
-                "{keys}{listen}{rows}{retention}member = '{name}'\n\
+                "{keys}{listen}{strict}{rows}{retention}member = '{name}'\n\
                  pepper = {{ {peppers} }}\ndata = 'data'\ntime_zone = 'UTC'\n\
                  seen_every = '36500d'\nretention_every = '36500d'\nlocal.groups.good = 'OBSERVE'\n\
                  clock.stands_at = '{now}'\napi.socket = 'interlock.sock'\n"

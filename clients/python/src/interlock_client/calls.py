@@ -83,7 +83,7 @@ class Question(Generic[Answer]):
 
 
 def log_warnings(method: methods.Method[Any], headers: Iterable[tuple[str, Any]] | None) -> None:
-    """Logs the node's warning that a call missed some of a borrower's tags, which most responses have no field for."""
+    """Logs the node's warning about a call, such as that it missed some of a borrower's tags."""
     for name, value in headers or ():
         if name == "interlock-warning":
             LOG.warning("%s: %s", method.path, value)

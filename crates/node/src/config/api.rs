@@ -30,6 +30,10 @@ pub struct ApiConfig {
     /// Whether proofs that name lenders need the role `disclose`, rather than `review`.
     #[serde(default)]
     pub restrict_lender_names: bool,
+    /// Whether a borrower's identifier in a reference, or an unset `observed_at`, is refused rather than
+    /// accepted with a warning.
+    #[serde(default)]
+    pub strict_input: bool,
     /// The chain of certificates with which `listen` speaks TLS, in PEM.
     pub certificate: Option<PathBuf>,
     /// The key of the first of them, in PEM.

@@ -167,6 +167,7 @@ impl Node {
             clock: clock.clone(),
             time_zone: config.time_zone()?,
             borrower_contact: config.borrower_contact.as_deref().map(Into::into),
+            strict_input: config.api.strict_input,
             shutdown: shutdown.clone(),
         };
         Ok(NodeHandles {

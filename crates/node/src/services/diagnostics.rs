@@ -202,6 +202,28 @@ impl Diagnose for ContainsIdentifier {
     }
 }
 
+/// Input that release c1959f6 accepted, and that only `api.strict_input` refuses.
+#[derive(Debug, Clone, Copy, thiserror::Error)]
+pub(super) enum Tolerated {
+    #[error(
+        "a reference or key contains the borrower's {0}, and may be stored as clear text: use one that identifies nobody"
+    )]
+    Identifier(IdType),
+    #[error(
+        "observed_at looks like an unset value, so the statement may never count: send the time of the event, or omit the field"
+    )]
+    UnsetTime,
+}
+
+impl Diagnose for Tolerated {
+    fn diagnostic(&self) -> Diagnostic {
+        match self {
+            Self::Identifier(id_type) => ContainsIdentifier(*id_type).diagnostic(),
+            Self::UnsetTime => Code::TimeUnset.into(),
+        }
+    }
+}
+
 /// An invalid `by` or `why` of a manual action.
 #[derive(Debug, thiserror::Error)]
 #[error("{error}{note}")]

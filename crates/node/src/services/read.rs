@@ -72,6 +72,8 @@ pub(crate) struct ReadState {
     pub time_zone: TimeZone,
     /// The configured contact for borrowers, which takes precedence over the charter's.
     pub borrower_contact: Option<Arc<str>>,
+    /// The setting `api.strict_input`.
+    pub strict_input: bool,
     /// Tells when the node shuts down, which ends the streams.
     pub shutdown: Shutdown,
 }

@@ -15,7 +15,8 @@ use sha2::{Digest as _, Sha256};
 use tonic::Status;
 
 use super::borrower::{Borrower, Resolver, Usage, wipe_identifiers};
-use super::diagnostics::{ContainsIdentifier, InvalidItem};
+use super::diagnostics::{ContainsIdentifier, InvalidItem, Tolerated};
+use super::warning;
 use crate::custody::peppers::Peppers;
 
 /// The most flags of one request.
@@ -141,6 +142,21 @@ pub(super) fn event_time(
         return None;
     }
     optional_time(field, timestamp, violations)
+}
+
+/// As [`event_time`], but an unset value is only warned about unless `api.strict_input` is set.
+#[expect(clippy::option_option, reason = "as for `optional_time`")]
+pub(super) fn observation_time(
+    resolver: &Resolver,
+    field: impl Into<String>,
+    timestamp: Option<&Timestamp>,
+    violations: &mut Violations,
+) -> Option<Option<Time>> {
+    if !resolver.is_strict && timestamp.is_some_and(|at| at.seconds <= LAST_UNSET_SECOND) {
+        warning::note_input(Tolerated::UnsetTime);
+        return optional_time(field, timestamp, violations);
+    }
+    event_time(field, timestamp, violations)
 }
 
 /// A measure, whose number may be one that this version does not know.
@@ -308,8 +324,9 @@ fn flag(
         .ok_or("expected a whole number from 1 to 100");
     let confidence = violations.check(at("confidence"), confidence);
     let applied_measure = measure(at("applied_measure"), draft.applied_measure, violations);
-    let observed_at = event_time(at("observed_at"), draft.observed_at.as_ref(), violations)
-        .map(|observed_at| observed_at.unwrap_or(OBSERVED_WHEN_SIGNED));
+    let observed_at =
+        observation_time(resolver, at("observed_at"), draft.observed_at.as_ref(), violations)
+            .map(|observed_at| observed_at.unwrap_or(OBSERVED_WHEN_SIGNED));
     if draft.observed_at.is_some() && observed_at.is_some_and(|observed_at| observed_at > latest) {
         let now = resolver.now;
         violations.add(at("observed_at"), format!("expected a time that has come: it is {now}"));
@@ -448,12 +465,7 @@ pub(super) fn cure(
     let fields = (request.subject.as_mut(), request.borrower.as_mut());
     let borrower = resolver.either("", fields, Usage::Write, &mut violations);
     let kind = violations.check("kind", request.kind().try_into());
-    // Older nodes accepted case numbers with a phone or a card in them, and those cases must stay curable.
-    if let Some(id_type) =
-        resolver.identifier_in(&request.case_ref, borrower.as_ref()).filter(|it| it.is_document())
-    {
-        violations.add_coded("case_ref", &ContainsIdentifier(id_type));
-    }
+    resolver.check_existing_case(&request.case_ref, borrower.as_ref(), &mut violations);
     let cure = borrower.zip(kind).and_then(|(borrower, kind)| {
         let (subject, case_ref) = (borrower.preferred().current, non_empty(&request.case_ref));
         let statement = Statement::Cure(Cure { subject, kind, case_ref });

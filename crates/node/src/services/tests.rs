@@ -86,6 +86,7 @@ impl StoppedNode {
             first_record: Arc::default(),
             time_zone: jiff::tz::TimeZone::UTC,
             borrower_contact: None,
+            strict_input: true,
             clock: clock.clone(),
             shutdown,
         };

@@ -48,6 +48,7 @@ impl Application {
         }
         let recorded = recorded_under(&applicant, request.id_type(), &mut violations);
         let observed_at = observed_at(
+            resolver,
             "observed_at".into(),
             request.observed_at.as_ref(),
             latest,

@@ -8,7 +8,7 @@ use interlock_wire::{Violations, v1};
 
 use super::super::borrower::{Resolver, Usage, wipe_borrowers, wipe_identifiers};
 use super::super::diagnostics::{ContainsIdentifier, InvalidItem};
-use super::super::requests::{Draft, Validated, event_time, non_empty};
+use super::super::requests::{Draft, Validated, non_empty, observation_time};
 
 /// The most applications and loans of one request.
 pub(super) const MAX_ACTIVITIES: usize = 1_000;
@@ -70,7 +70,8 @@ pub(super) fn activity(
         None => None,
     };
     let kind = violations.check(at("kind"), draft.kind().try_into());
-    let given = observed_at(at("observed_at"), draft.observed_at.as_ref(), latest, violations);
+    let given =
+        observed_at(resolver, at("observed_at"), draft.observed_at.as_ref(), latest, violations);
     if let (Some(kind), Some(given)) = (kind, given)
         && given != OBSERVED_WHEN_SIGNED
         && given.plus(activity_kept(kind)) < latest
@@ -118,12 +119,13 @@ pub(super) fn check_encoding(
 
 /// When something was observed; by default when it is signed.
 pub(super) fn observed_at(
+    resolver: &Resolver,
     field: String,
     given: Option<&prost_types::Timestamp>,
     latest: Time,
     violations: &mut Violations,
 ) -> Option<Time> {
-    let time = event_time(field.clone(), given, violations)?;
+    let time = observation_time(resolver, field.clone(), given, violations)?;
     if time.is_some_and(|time| time > latest) {
         violations.add(field, "expected a time that has come");
     }

@@ -2,18 +2,22 @@
 //!
 //! About one in eleven 18-digit loan numbers that contain a date is a valid ID number. So a reference
 //! is compared with the request's identifiers, and judged by its pattern only where those are unknown.
+//!
+//! Release c1959f6 judged by pattern alone. What it accepted gets a warning, unless `api.strict_input` is set.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::replica::IdempotencyKey;
 use interlock_record::characters::ascii_form;
-use interlock_record::{IdType, Normalised, SubjectTag, has_id_number, normalise, tag};
+use interlock_record::{
+    IdType, Normalised, SubjectTag, find_identifier, has_id_number, normalise, tag,
+};
 use interlock_wire::Violations;
 use prost::Message;
 use zeroize::Zeroizing;
 
-use super::super::diagnostics::ContainsIdentifier;
-use super::super::requests;
+use super::super::diagnostics::{ContainsIdentifier, Tolerated};
+use super::super::{requests, warning};
 use super::{Borrower, Resolver};
 
 /// Shorter numbers occur in unrelated references by chance.
@@ -47,16 +51,23 @@ impl Resolver {
         violations: &mut Violations,
     ) {
         if let Some(id_type) = self.identifier_in(text, borrower) {
-            violations.add_coded(field, &ContainsIdentifier(id_type));
+            report(field, id_type, self.is_strict || has_id_number(text), violations);
         }
     }
 
-    /// The type of the identifier for which [`Self::check_reference`] refuses a text.
-    pub(in crate::services) fn identifier_in(
+    /// Checks the number of an existing case. One that was ever accepted must stay curable.
+    pub(in crate::services) fn check_existing_case(
         &self,
         text: &str,
         borrower: Option<&Borrower>,
-    ) -> Option<IdType> {
+        violations: &mut Violations,
+    ) {
+        if let Some(id_type) = self.identifier_in(text, borrower) {
+            report("case_ref", id_type, id_type.is_document() && has_id_number(text), violations);
+        }
+    }
+
+    fn identifier_in(&self, text: &str, borrower: Option<&Borrower>) -> Option<IdType> {
         self.find_given(text).or_else(|| match borrower {
             Some(customer @ Borrower { customer: Some(_), .. }) => {
                 self.find_registered(text, customer)
@@ -73,17 +84,17 @@ impl Resolver {
         text: &str,
         violations: &mut Violations,
     ) {
-        if let Some(id_type) = self.find_given(text) {
-            violations.add_coded(field, &ContainsIdentifier(id_type));
-        } else if self.names.has_tag {
-            requests::free_text(field.to_owned(), text, violations);
-        } else if !text.is_empty() {
+        let found = self.find_given(text).or_else(|| {
+            if self.names.has_tag || text.is_empty() {
+                return find_identifier(text);
+            }
             let identifiers =
                 self.customers.values().flat_map(|row| row.identifier_tags(self.epoch));
             let all = Borrower { identifiers: identifiers.collect(), ..Borrower::default() };
-            if let Some(id_type) = self.find_registered(text, &all) {
-                violations.add_coded(field, &ContainsIdentifier(id_type));
-            }
+            self.find_registered(text, &all)
+        });
+        if let Some(id_type) = found {
+            report(field, id_type, self.is_strict || find_identifier(text).is_some(), violations);
         }
     }
 
@@ -170,6 +181,20 @@ impl Resolver {
                 && read.any(|it| customer.tags().any(|tag| it.tags.all.contains(&tag)))
         });
         found.map(|(id_type, _)| id_type)
+    }
+}
+
+/// Refuses a field that contains an identifier, or warns about it.
+fn report(
+    field: impl Into<String>,
+    id_type: IdType,
+    is_refused: bool,
+    violations: &mut Violations,
+) {
+    if is_refused {
+        violations.add_coded(field, &ContainsIdentifier(id_type));
+    } else {
+        warning::note_input(Tolerated::Identifier(id_type));
     }
 }
 

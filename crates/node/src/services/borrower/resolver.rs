@@ -36,6 +36,8 @@ pub(in crate::services) struct Resolver {
     /// The version of the rules in force.
     pub rules: u32,
     pub now: Time,
+    /// The setting `api.strict_input`.
+    pub is_strict: bool,
     pub(super) peppers: Arc<Peppers>,
     pub(super) placeholders: Arc<Placeholders>,
     /// The version of the rules in the first charter.
@@ -76,6 +78,7 @@ impl ReadContext {
             epoch,
             rules,
             now,
+            is_strict: self.strict_input,
             peppers: self.peppers.clone(),
             placeholders: self.placeholders.clone(),
             first_rules: charters.chain()[0].rules,
@@ -313,6 +316,7 @@ impl Resolver {
             epoch: peppers.newest_epoch(),
             rules,
             now,
+            is_strict: true,
             peppers: Arc::new(peppers),
             placeholders: Arc::default(),
             first_rules: 1,

@@ -203,6 +203,7 @@ impl NewMember {
         }
         text.set_path("api", "socket", &files.relative(&files.socket));
         text.set("api", "restrict_lender_names", true);
+        text.set("api", "strict_input", true);
         if files.is_service {
             // Only the service's user can use its socket: others call the address, with a token.
             text.set("api", "listen", API_ADDRESS);

@@ -74,7 +74,7 @@ async fn register(acme: &Node) {
     };
     let identifiers = vec![raw(v1::IdType::IdNumber, ID_NUMBER), raw(v1::IdType::Phone, PHONE)];
     let customer = v1::Customer { reference: "C-1".to_owned(), identifiers, group: String::new() };
-    let request = v1::AddCustomersRequest { customers: vec![customer], partial: false };
+    let request = v1::AddCustomersRequest { customers: vec![customer], ..Default::default() };
     owner(acme).call(&request).await.expect("a valid customer");
 }
 
@@ -268,4 +268,25 @@ async fn four_eyes_need_tokens() {
     consortium.nodes[0].edit("node.toml", "[api]", "[local]\nfour_eyes = true\n[api]");
     let exit = consortium.nodes[0].refused().await;
     assert!(exit.stderr.contains("local.four_eyes: expected api.tokens"), "{exit:?}");
+}
+
+#[tokio::test]
+async fn a_correction_of_a_customer_is_no_way_around_four_eyes() {
+    let consortium = start().await;
+    let acme = &consortium.nodes[0];
+    owner(acme).override_measure(overriding(customer(), Measure::Lock)).await.expect("the owner");
+    let identifiers =
+        vec![interlock_client::identifier(interlock_client::IdType::Passport, "USA 910239248")];
+    let corrected = v1::Customer { reference: "C-1".to_owned(), identifiers, group: String::new() };
+    let request =
+        v1::AddCustomersRequest { customers: vec![corrected], partial: false, correction: true };
+    assert_eq!(reason(staff(acme, "shop", "watch").call(&request).await), ErrorReason::MissingRole);
+    let warnings = owner(acme).call(&request).await.expect("a valid customer").warnings;
+    let codes: Vec<_> =
+        warnings.iter().flat_map(|it| &it.why_diagnostic).map(v1::Diagnostic::code).collect();
+    assert_eq!(codes, [v1::DiagnosticCode::ActionNotReleased]);
+    assert_eq!(applied(&owner(acme)).await, Measure::Lock);
+    let borrower = Some(by(v1::IdType::IdNumber, ID_NUMBER));
+    let earlier = owner(acme).call(&v1::ExplainRequest { borrower, ..Default::default() }).await;
+    assert_eq!(earlier.expect("it answers").decision.expect("a decision").apply(), Measure::Lock);
 }

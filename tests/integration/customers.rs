@@ -205,7 +205,7 @@ async fn a_malformed_customer_costs_only_himself_and_is_named_by_line() {
     };
     for wrong in ["", "11010519491231002X", &"c".repeat(129)] {
         let customers = vec![customer("C-7"), customer(wrong)];
-        let request = v1::AddCustomersRequest { customers, partial: false };
+        let request = v1::AddCustomersRequest { customers, ..Default::default() };
         let refused = client.add_customers(request).await.expect_err(wrong);
         assert_eq!(
             (refused.code(), reason(&refused).as_str()),

@@ -105,16 +105,20 @@ def test_customers_go_in_batches(node: FakeNode) -> None:
         sizes.append(len(request.customers))
         response = customers_pb2.AddCustomersResponse(added=len(request.customers) - 1)
         response.refused.add(index=7, why="no identifier")
+        response.warnings.add(index=2, why="released" if request.correction else "kept")
         return response
 
     node.answers[CUSTOMERS + "AddCustomers"] = add
     with Client(node.target) as client:
         added = client.add_customers(
-            (Customer(f"K-{number}", [device(f"d{number}")]) for number in range(2500)), partial=True
+            (Customer(f"K-{number}", [device(f"d{number}")]) for number in range(2500)), partial=True, correction=True
         )
     assert sizes == [1000, 1000, 500]
     assert added.added == 2497
     assert [refused.customer.reference for refused in added.refused] == ["K-7", "K-1007", "K-2007"]
+    assert [(it.customer.reference, it.why) for it in added.warnings] == [
+        (reference, "released") for reference in ("K-2", "K-1002", "K-2002")
+    ]
 
 
 def test_times_need_a_time_zone(node: FakeNode) -> None:

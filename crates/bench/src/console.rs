@@ -97,7 +97,8 @@ impl Console {
         });
         let mut client = CustomersClient::new(channel);
         for part in customers.collect::<Vec<_>>().chunks(CUSTOMERS_PER_CALL) {
-            let request = v1::AddCustomersRequest { customers: part.to_vec(), partial: false };
+            let request =
+                v1::AddCustomersRequest { customers: part.to_vec(), ..Default::default() };
             client.add_customers(request).await?;
         }
         Ok(())

@@ -565,6 +565,9 @@ report_act =
         [EXEMPTED] Eased here only
         [OVERRIDDEN] Set by hand
         [LIFTED] Manual action cancelled
+        [ACTION_MOVED] Manual action moved to new identifiers
+        [ACTION_LEFT] Manual action left on earlier identifiers
+        [ACTION_RELEASED] Manual action removed from wrong identifiers
         [APPROVAL_REQUESTED] Approval requested
         [APPROVAL_GRANTED] Request approved
         [APPROVAL_REJECTED] Request rejected

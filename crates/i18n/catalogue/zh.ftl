@@ -542,6 +542,9 @@ report_act =
         [EXEMPTED] 本机构放宽
         [OVERRIDDEN] 人工调整
         [LIFTED] 撤销人工处理
+        [ACTION_MOVED] 人工处理沿用至新的身份标识
+        [ACTION_LEFT] 人工处理留在原身份标识上
+        [ACTION_RELEASED] 已解除错误身份标识上的人工处理
         [APPROVAL_REQUESTED] 提交复核
         [APPROVAL_GRANTED] 复核通过
         [APPROVAL_REJECTED] 复核驳回

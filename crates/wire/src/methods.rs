@@ -67,6 +67,8 @@ pub enum Retry {
 pub enum Audit {
     /// A call that changes or exports something gets an entry that names its caller.
     Audited,
+    /// Only the manual actions that a call moves get entries.
+    Moves,
     /// No call gets an entry.
     Unaudited,
 }
@@ -89,7 +91,7 @@ impl Method {
     #[rustfmt::skip]
     #[expect(clippy::match_same_arms, reason = "one row for each method")]
     pub const fn spec(self) -> MethodSpec {
-        use Audit::{Audited, Unaudited};
+        use Audit::{Audited, Moves, Unaudited};
         use Callers::{AnyToken, Owner, Roles};
         use Effect::{Control, Read, Write};
         use Placement::{Current, CurrentOrWarned, Leader, LeaderOrLocal, Local, OnlyCurrent};
@@ -117,7 +119,7 @@ impl Method {
             Self::WatchDecisions     => (Read,    OnlyCurrent,   Safe,   Unaudited, Roles(&[Watch])),
 
             // Whoever follows decisions on customers also registers them.
-            Self::AddCustomers       => (Write,   Leader,        Safe,   Unaudited, Roles(&[Watch])),
+            Self::AddCustomers       => (Write,   Leader,        Safe,   Moves,     Roles(&[Watch])),
             Self::RemoveCustomers    => (Write,   Leader,        Safe,   Unaudited, Roles(&[Watch])),
             Self::ListCustomers      => (Read,    Leader,        Safe,   Unaudited, Roles(&[Watch])),
             Self::PreviewCustomers   => (Read,    Leader,        Safe,   Unaudited, Roles(&[Watch])),

@@ -2,6 +2,7 @@
 
 mod other_people;
 mod people;
+mod registering;
 mod released;
 mod requests;
 mod rotation;

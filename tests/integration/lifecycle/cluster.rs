@@ -80,6 +80,7 @@ impl Target {
                     | Op::Firewall(_)
                     | Op::ShortenRetention(_)
                     | Op::UseReports(_)
+                    | Op::Reregister(..)
                     | Op::Respell(_, Spelling::Reference)
             ))
     }

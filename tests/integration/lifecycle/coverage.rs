@@ -116,6 +116,7 @@ pub(super) const RARE: &[State] = &[
     ("an override of a flagged person", |it| {
         matches!(it.op, Op::Override(_, Ann, _)) && it.had_flags()
     }),
+    ("a new passport under a manual action", |it| matches!(it.op, Op::Reregister(..))),
     ("an ended victim marker", |it| matches!(it.op, Op::Unprotect(..))),
     ("a proof after a rotation", |it| matches!(it.op, Op::Prove(..)) && it.after.rotations > 0),
     (

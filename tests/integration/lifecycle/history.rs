@@ -42,6 +42,15 @@ pub(super) enum Order {
     NewestFirst,
 }
 
+/// How a customer comes to have only a new passport.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Renewal {
+    /// It is added, and then the earlier documents are dropped.
+    Overlapping,
+    /// It replaces the earlier documents at once.
+    AllNew,
+}
+
 /// Where a backup is restored.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Machine {
@@ -103,6 +112,8 @@ pub(super) enum Op {
     Protect(Lender, Person),
     Unprotect(Lender, Person),
     Register(Lender, Person, Group),
+    /// Registers a customer with a new passport, which turns out to be wrong and is corrected.
+    Reregister(Lender, Person, Renewal),
     Override(Lender, Person, Measure),
     Exempt(Lender, Person, Measure),
     LiftOverride(Lender, Person),
@@ -223,6 +234,8 @@ fn any_op() -> impl Strategy<Value = Op> {
         2 => (lender(), person()).prop_map(|(at, who)| Op::Protect(at, who)),
         12 => (lender(), person()).prop_map(|(at, who)| Op::Unprotect(at, who)),
         7 => (lender(), person(), group).prop_map(|(at, who, group)| Op::Register(at, who, group)),
+        12 => (lender(), person(), select(&[Renewal::Overlapping, Renewal::AllNew]))
+            .prop_map(|(at, who, how)| Op::Reregister(at, who, how)),
         3 => (lender(), person(), measure()).prop_map(|(at, who, to)| Op::Override(at, who, to)),
         2 => (lender(), person(), measure()).prop_map(|(at, who, to)| Op::Exempt(at, who, to)),
         10 => (lender(), person()).prop_map(|(at, who)| Op::LiftOverride(at, who)),

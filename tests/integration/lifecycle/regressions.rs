@@ -1,6 +1,6 @@
 //! Histories that once failed. Related ones are joined, because starting a cluster is the main cost.
 
-use interlock_wire::v1::Measure::Observe;
+use interlock_wire::v1::Measure::{Freeze, Observe};
 use interlock_wire::v1::Outcome::{Rejected, Upheld};
 
 use super::cast::Group::{Good, Ordinary};
@@ -12,6 +12,7 @@ use super::history::Change::To;
 use super::history::Machine::{New, Same};
 #[allow(clippy::enum_glob_use, reason = "histories are pasted from failure reports")]
 use super::history::Op::{self, *};
+use super::history::Renewal::{AllNew, Overlapping};
 use super::history::Status::{Current, Overdue, Settled, Sold, WrittenOff};
 use super::{describe, driver, target};
 
@@ -19,6 +20,25 @@ async fn check(ops: &[Op]) {
     if let Some((violation, length)) = driver::run(&target(), ops, None).await {
         panic!("{}", describe(&violation, &ops[..length]));
     }
+}
+
+#[tokio::test]
+async fn manual_actions_follow_a_renewed_passport() {
+    check(&[
+        Rules3,
+        Register(Acme, Ann, Ordinary),
+        Register(Acme, Bob, Good),
+        Report(Loan(Acme, Ann, 1), Overdue(90)),
+        Override(Acme, Ann, Freeze),
+        Exempt(Acme, Ann, Observe),
+        Reregister(Acme, Ann, AllNew),
+        RotatePepper,
+        Reregister(Acme, Ann, Overlapping),
+        Override(Acme, Ann, Observe),
+        Reregister(Acme, Ann, AllNew),
+        LiftOverride(Acme, Ann),
+    ])
+    .await;
 }
 
 #[tokio::test]

@@ -6,7 +6,7 @@ from .attributes import Attributes, LenderWindow, OverdueWindow
 from .calls import Fallback
 from .changes import Change, Ending
 from .client import Client
-from .customers import AddedCustomers, KnownCustomer, RefusedCustomer
+from .customers import AddedCustomers, CustomerWarning, KnownCustomer, RefusedCustomer
 from .database import Dialect, Tables, schema
 from .errors import FieldError, InterlockError, LoansNotApplied, NotInEffect, Refused, StaleMirror, Unavailable
 from .explanations import Dispute, Explanation, KnownFlag, Notice
@@ -72,6 +72,7 @@ __all__ = [
     "CureKind",
     "Customer",
     "CustomerRef",
+    "CustomerWarning",
     "DegradedReason",
     "DerivedKind",
     "DerivedStatement",

@@ -66,13 +66,16 @@ class AsyncClient(
         self._on_unavailable = on_unavailable
         self._no_stream_until = 0.0
 
-    async def add_customers(self, customers: Iterable[Customer], *, partial: bool = False) -> AddedCustomers:
+    async def add_customers(
+        self, customers: Iterable[Customer], *, partial: bool = False, correction: bool = False
+    ) -> AddedCustomers:
         """Names this platform's customers to the node, 1,000 at a time. Known ones get the new identifiers and group.
-        With `partial`, a malformed customer costs only himself.
+        With `partial`, a malformed customer costs only himself. With `correction`, omitted identifiers were never the
+        customer's, and are released from manual actions. Show the result's `warnings` to a person.
         """
         result = AddedCustomers()
         for batch in batches(customers):
-            request = add_request(batch, partial=partial)
+            request = add_request(batch, partial=partial, correction=correction)
             result = result.plus(batch, await self._call(methods.ADD_CUSTOMERS, request))
         return result
 

@@ -24,6 +24,14 @@ class RefusedCustomer:
 
 
 @dataclass(frozen=True)
+class CustomerWarning:
+    """What registering a customer again did to their documents or manual actions."""
+
+    customer: Customer
+    why: str
+
+
+@dataclass(frozen=True)
 class AddedCustomers:
     """How many customers were new, were known and changed, or were known just so; and those that were refused."""
 
@@ -31,15 +39,18 @@ class AddedCustomers:
     changed: int = 0
     unchanged: int = 0
     refused: tuple[RefusedCustomer, ...] = ()
+    warnings: tuple[CustomerWarning, ...] = ()
 
     def plus(self, batch: list[Customer], answer: customers_pb2.AddCustomersResponse) -> AddedCustomers:
         """With the answer to another batch."""
         refused = (RefusedCustomer(batch[one.index], one.why) for one in answer.refused)
+        warnings = (CustomerWarning(batch[one.index], one.why) for one in answer.warnings)
         return AddedCustomers(
             self.added + answer.added,
             self.changed + answer.changed,
             self.unchanged + answer.unchanged,
             (*self.refused, *refused),
+            (*self.warnings, *warnings),
         )
 
 
@@ -58,10 +69,10 @@ def batches(items: Iterable[Item]) -> Iterator[list[Item]]:
     return iter(lambda: list(islice(rest, BATCH)), [])
 
 
-def add_request(batch: list[Customer], *, partial: bool) -> customers_pb2.AddCustomersRequest:
+def add_request(batch: list[Customer], *, partial: bool, correction: bool) -> customers_pb2.AddCustomersRequest:
     """Adds a batch of customers."""
     messages = [customer_message(customer) for customer in batch]
-    return customers_pb2.AddCustomersRequest(customers=messages, partial=partial)
+    return customers_pb2.AddCustomersRequest(customers=messages, partial=partial, correction=correction)
 
 
 def list_requests(references: Iterable[str] | None) -> Iterator[customers_pb2.ListCustomersRequest]:

@@ -13,6 +13,7 @@ mod identifier;
 mod overlay;
 mod person;
 mod profile;
+mod registration;
 mod settings;
 mod since;
 
@@ -26,4 +27,7 @@ pub use identifier::{ID_PREFERENCE, IdentifierTags};
 pub use overlay::Overlay;
 pub use person::{Actor, InvalidActor, MAX_BY_BYTES, MAX_WHY_BYTES, identifier_in};
 pub use profile::{Profile, TagRows};
+pub use registration::{
+    ActionFate, ActionMove, ActionMoves, Registration, RegistrationKind, RegistrationWarning,
+};
 pub use settings::{BrakeSettings, LocalSettings, Mode, RetentionSettings};

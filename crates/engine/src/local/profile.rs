@@ -276,6 +276,15 @@ impl LocalRow {
             ActKind::Confirmation | ActKind::Refusal => (None, 0),
         }
     }
+
+    /// As [`Self::slot`], for an exemption or override.
+    pub(crate) fn slot_mut(&mut self, kind: ActKind) -> (&mut Option<ActRow>, &mut u64) {
+        if kind == ActKind::Override {
+            (&mut self.overriding, &mut self.overrides_from)
+        } else {
+            (&mut self.exemption, &mut self.exemptions_from)
+        }
+    }
 }
 
 impl CustomerRow {

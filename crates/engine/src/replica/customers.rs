@@ -5,15 +5,14 @@ use std::collections::BTreeSet;
 
 use interlock_record::{Measure, SubjectTag, Time};
 
-use crate::ledger::rows::{
-    CustomerRow, DecisionRow, IdentifierRow, LocalRow, MembershipRow, measure,
-};
+use crate::ledger::rows::{CustomerRow, DecisionRow, LocalRow, MembershipRow, measure};
 use crate::ledger::{Column, Feature, LedgerError, MetaKey, customer_key};
+use crate::local::{
+    ActionFate, ActionMove, ActionMoves, Actor, AuditEntry, Registration, append_audit,
+};
 use crate::replica::accept::Feeds;
 use crate::replica::decide::{Decisions, RevisitCause, recheck_queue, revisit_all};
-use crate::replica::interface::{
-    CustomerDraft, CustomerIdentifier, CustomersChange, CustomersChanged,
-};
+use crate::replica::interface::{CustomerDraft, CustomersChange, CustomersChanged};
 use crate::replica::journal::{JournalEvent, LocalEvent};
 use crate::replica::work::Work;
 
@@ -33,10 +32,18 @@ pub(crate) fn change_customers(
     let had_some = decisions.has_customers();
     let mut changed = CustomersChanged::default();
     match change {
-        CustomersChange::Add(customers) => {
+        CustomersChange::Add { customers, kind, person } => {
             work.draft.add_feature(Feature::Customers)?;
-            for customer in customers {
-                add(customer, &mut changed, decisions, feeds, work)?;
+            for (index, customer) in customers.into_iter().enumerate() {
+                let row = customer.row();
+                let new = Registration { reference: &customer.reference, row: &row, kind };
+                let moves = ActionMoves::plan(&work.draft, new, &decisions.settings, work.now)?;
+                changed.warnings.extend(moves.warnings().map(|warning| (index, warning)));
+                store_moves(&moves, &person, work)?;
+                add((customer, row), &mut changed, decisions, feeds, work)?;
+                for tag in moves.rows.keys() {
+                    decisions.redecide(*tag, &feeds.charters, &feeds.heads, work)?;
+                }
             }
         }
         CustomersChange::Remove(references) => {
@@ -57,26 +64,49 @@ pub(crate) fn change_customers(
     Ok(changed)
 }
 
+fn store_moves(
+    planned: &ActionMoves,
+    person: &Actor,
+    work: &mut Work<'_>,
+) -> Result<(), LedgerError> {
+    for (tag, local) in &planned.rows {
+        if *local == LocalRow::default() {
+            work.draft.remove(Column::Local, tag.0.to_vec());
+        } else {
+            work.draft.put(tag.0.to_vec(), local);
+        }
+    }
+    for &ActionMove { fate, kind, measure, audit, subject } in &planned.moves {
+        let (act, how) = match fate {
+            ActionFate::Followed => ("ACTION_MOVED", "follows the customer to a new identifier"),
+            ActionFate::Kept => ("ACTION_MOVED", "stays with a customer whose identity changed"),
+            ActionFate::LeftBehind => ("ACTION_LEFT", "no longer applies to the customer"),
+            ActionFate::Released => ("ACTION_RELEASED", "no longer applies to a wrong identifier"),
+            ActionFate::NotReleased => ("ACTION_LEFT", "stays on a wrong identifier"),
+        };
+        let detail = format!("{} of {measure} from entry {audit} {how}", kind.name());
+        let entry = AuditEntry { person, act, subject: Some(subject), detail };
+        append_audit(&mut work.draft, work.now, entry)?;
+    }
+    Ok(())
+}
+
 fn add(
-    customer: CustomerDraft,
+    (customer, row): (CustomerDraft, CustomerRow),
     changed: &mut CustomersChanged,
     decisions: &mut Decisions,
     feeds: &Feeds,
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
-    let CustomerDraft { reference, group, identifiers, epoch } = customer;
-    let tags = identifiers.iter().flat_map(|identifier| &identifier.tags);
-    let tags: BTreeSet<SubjectTag> = tags.map(|(_, tag)| *tag).collect();
+    let CustomerDraft { reference, group, epoch, .. } = customer;
+    let tags = tags_of(&row);
     let key = customer_key(&reference);
     let known = work.draft.row::<CustomerRow>(&key)?;
     let row = CustomerRow {
-        group: group.clone(),
-        tags: tags.iter().map(|tag| tag.0.to_vec()).collect(),
-        epoch,
-        identifiers: identifiers.iter().map(|it| identifier_row(it, &tags)).collect(),
         applied: known.as_ref().and_then(|known| known.applied),
         last_change: known.as_ref().and_then(|known| known.last_change),
         counted_at: known.as_ref().and_then(|known| known.counted_at),
+        ..row
     };
     if known.as_ref() == Some(&row) {
         changed.unchanged += 1;
@@ -122,14 +152,6 @@ fn remove(
 
 fn tags_of(customer: &CustomerRow) -> BTreeSet<SubjectTag> {
     customer.subjects().collect()
-}
-
-fn identifier_row(identifier: &CustomerIdentifier, all: &BTreeSet<SubjectTag>) -> IdentifierRow {
-    let indexed = identifier.tags.iter().filter_map(|(epoch, tag)| {
-        (0..).zip(all).find(|(_, other)| *other == tag).map(|(index, _): (u32, _)| (index, *epoch))
-    });
-    let (tags, epochs) = indexed.unzip();
-    IdentifierRow { id_type: identifier.id_type.map_or(0, |it| it.number().into()), tags, epochs }
 }
 
 /// Notes whether a subject is an identifier of a customer, and in which group he is.

@@ -130,7 +130,7 @@ impl Backend {
         let identifiers = vec![identifier(IdType::Device, device(device_of))];
         let customer =
             v1::Customer { reference: reference.into(), identifiers, group: "retail".into() };
-        let request = v1::AddCustomersRequest { customers: vec![customer], partial: false };
+        let request = v1::AddCustomersRequest { customers: vec![customer], ..Default::default() };
         self.0.call(&request).await.map(drop)
     }
 

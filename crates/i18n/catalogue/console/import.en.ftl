@@ -331,6 +331,9 @@ ui_import_cause =
         [NO_WEIGHT] The flag supports no measure, because the policy gives it no weight or you applied none.
         [SIMULATED] The node is in simulated mode, so this is not shared.
         [ONLY_REFUSED] The file holds only the refused rows of another file.
+        [DOCUMENTS_REPLACED] None of this customer's earlier documents is kept, so flags under those no longer count for the customer. After a renewal, list the old document too.
+        [ACTION_KEPT] The measure that was set by hand stays with this customer, and with the earlier documents.
+        [ACTION_LEFT] A manual action no longer applies to this customer. Set it again if it should.
         [OLD_NODE] The node is too old to preview this import, so every row counts as a change.
        *[other] { $cause }
     }

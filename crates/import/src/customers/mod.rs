@@ -24,6 +24,8 @@ const CUSTOMERS_PER_PAGE: u32 = 10_000;
 pub struct CustomerList {
     /// The file.
     pub input: Input,
+    /// Whether the identifiers that the file omits were never these customers'. False after reading.
+    pub is_correction: bool,
     items: Items<()>,
 }
 
@@ -69,6 +71,9 @@ pub struct Plan {
     /// The first row of each customer to send.
     customers: Vec<ItemId>,
     removals: Vec<String>,
+    is_correction: bool,
+    /// The node's warnings that are in `input`, so that applying the plan does not repeat them.
+    warned: BTreeSet<String>,
 }
 
 impl CustomerList {
@@ -94,7 +99,7 @@ impl CustomerList {
                 items.rows(group).for_each(|row| input.rows.set(row, RowOutcome::Refused, &cause));
             }
         }
-        Ok(Self { input, items })
+        Ok(Self { input, is_correction: false, items })
     }
 
     /// Asks the node what would change.
@@ -107,7 +112,7 @@ impl CustomerList {
         others: Others,
         progress: OnProgress<'_>,
     ) -> Result<Plan, Error> {
-        let Self { input, items } = self;
+        let Self { input, is_correction, items } = self;
         input.check_columns()?;
         let firsts = items.groups().map(|group| group[0]);
         let mut customers: Vec<_> = firsts
@@ -115,12 +120,23 @@ impl CustomerList {
             .collect();
         customers.sort_unstable();
         let (changes, measures) = (Changes::default(), Some(Measures::default()));
-        let mut plan =
-            Plan { input, changes, measures, items, customers: Vec::new(), removals: Vec::new() };
+        let mut plan = Plan {
+            input,
+            changes,
+            measures,
+            items,
+            customers: Vec::new(),
+            removals: Vec::new(),
+            is_correction,
+            warned: BTreeSet::new(),
+        };
         let mut meter = Meter::start(Stage::Planning, customers.len(), progress);
         for batch in customers.chunks(MAX_BATCH) {
-            let request =
-                v1::PreviewCustomersRequest { add: plan.batch(batch), remove: Vec::new() };
+            let request = v1::PreviewCustomersRequest {
+                add: plan.batch(batch),
+                remove: Vec::new(),
+                correction: is_correction,
+            };
             let Some(preview) = plan.preview(node, &request).await? else {
                 plan.changes.changed = u32::try_from(customers.len()).unwrap_or(u32::MAX);
                 break;
@@ -141,9 +157,10 @@ impl CustomerList {
 }
 
 impl Plan {
-    /// Whether nobody would be added, changed or removed.
-    pub const fn is_empty(&self) -> bool {
+    /// Whether nobody would be added, changed or removed, and no manual action released.
+    pub fn is_empty(&self) -> bool {
         self.changes.added + self.changes.changed + self.changes.removed == 0
+            && self.warned.is_empty()
     }
 
     /// Adds and changes the customers, and then removes the others.
@@ -157,7 +174,11 @@ impl Plan {
         let mut meter = Meter::start(Stage::Applying, customers.len() + removals.len(), progress);
         // Unchanged customers are sent too: that completes registrations made by older versions.
         for batch in customers.chunks(MAX_BATCH) {
-            let request = v1::AddCustomersRequest { customers: self.batch(batch), partial: true };
+            let request = v1::AddCustomersRequest {
+                customers: self.batch(batch),
+                partial: true,
+                correction: self.is_correction,
+            };
             let answer = node.call(&request).await?;
             if answer.added + answer.changed == 0 {
                 for id in batch {
@@ -192,7 +213,8 @@ impl Plan {
             return Err(Error::TooManyRemovals { missing: missing.len(), known });
         }
         for batch in missing.chunks(MAX_BATCH) {
-            let request = v1::PreviewCustomersRequest { add: Vec::new(), remove: batch.to_vec() };
+            let request =
+                v1::PreviewCustomersRequest { remove: batch.to_vec(), ..Default::default() };
             self.preview(node, &request).await?;
         }
         self.changes.removed = u32::try_from(missing.len()).unwrap_or(u32::MAX);
@@ -247,6 +269,14 @@ impl Plan {
         self.changes.changed += answer.changed;
         self.changes.unchanged += answer.unchanged;
         self.changes.groups_without_limit.extend(answer.groups_without_limit);
+        for v1::CustomerWarning { index, why, .. } in answer.warnings {
+            let Some(id) = batch.get(index as usize) else { continue };
+            let rows = self.items.rows(self.items.find(self.items.key(*id)));
+            let warning = format!("{}: {why}", self.input.rows.name(rows));
+            if self.warned.insert(warning.clone()) {
+                self.input.warnings.push(warning);
+            }
+        }
         for v1::RefusedCustomer { index, why, why_diagnostic } in answer.refused {
             let Some(id) = batch.get(index as usize) else { continue };
             let (text, diagnostic) =

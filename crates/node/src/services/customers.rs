@@ -1,6 +1,7 @@
 //! The service for this member's own customers.
 
 mod preview;
+mod warnings;
 
 use std::collections::BTreeSet;
 use std::pin::pin;
@@ -9,19 +10,22 @@ use interlock_engine::ledger::rows::{CustomerRow, StoredRow as _};
 use interlock_engine::ledger::{
     CUSTOMERS, Column, Ledger as _, LedgerError, customer_key, end_of_prefix, reference_of_key,
 };
+use interlock_engine::local::RegistrationKind;
 use interlock_engine::replica::{CustomerDraft, CustomersChange, CustomersChanged};
 use interlock_record::{Time, hex, unhex};
 use interlock_wire::v1::customers_server::Customers;
-use interlock_wire::{Violations, sentence_and_code, v1};
+use interlock_wire::{ErrorReason, Violations, refusal, sentence_and_code, v1};
 use tonic::{Request as Call, Response, Status};
 
 use self::preview::NewCustomer;
+use self::warnings::warning;
 use super::borrower::{Borrower, Names, Resolver, Timing, wipe_identifiers};
 use super::diagnostics::InvalidItem;
 use super::requests::{page_limit, reference_format};
 use super::{
     ReadContext, Reply, WriteContext, deref_to_read_context, person, read_store, requests,
 };
+use crate::access::Caller;
 use crate::system::threads::run_batch;
 
 /// The most customers of one request.
@@ -51,27 +55,40 @@ impl Customers for CustomersService {
         let count = request.customers.len();
         let (customers, answer) =
             run_batch(count, pin!(self.read_customers(&mut request, 0))).await?;
-        let drafts: Vec<_> = customers.into_iter().map(|it| it.draft).collect();
-        let changed = if drafts.is_empty() {
+        if request.correction && !Caller::require()?.has_any(&[v1::Role::Review]) {
+            let why = "a correction can lift manual actions, so it also needs the role review";
+            return Err(refusal(ErrorReason::MissingRole, why));
+        }
+        let (indexes, customers): (Vec<_>, Vec<_>) =
+            customers.into_iter().map(|it| (it.index, it.draft)).unzip();
+        let changed = if customers.is_empty() {
             CustomersChanged::default()
         } else {
-            let change = CustomersChange::Add(drafts);
-            self.write.submit(&origin, change).await?
+            let (kind, person) = (kind(request.correction), origin.account());
+            self.write.submit(&origin, CustomersChange::Add { customers, kind, person }).await?
         };
-        let CustomersChanged { added, changed, unchanged, .. } = changed;
-        Ok(Response::new(v1::AddCustomersResponse { added, changed, unchanged, ..answer }))
+        let CustomersChanged { added, changed, unchanged, warnings, .. } = changed;
+        let warnings = warnings.into_iter().map(|(at, it)| warning(indexes[at], it)).collect();
+        Ok(Response::new(v1::AddCustomersResponse {
+            added,
+            changed,
+            unchanged,
+            warnings,
+            ..answer
+        }))
     }
 
     async fn preview_customers(
         &self,
         call: Call<v1::PreviewCustomersRequest>,
     ) -> Reply<v1::PreviewCustomersResponse> {
-        let v1::PreviewCustomersRequest { add, remove } = call.into_inner();
-        let mut request = v1::AddCustomersRequest { customers: add, partial: true };
+        let v1::PreviewCustomersRequest { add, remove, correction } = call.into_inner();
+        let mut request = v1::AddCustomersRequest { customers: add, partial: true, correction };
         let (customers, answer) = self.read_customers(&mut request, remove.len()).await?;
         let this = self.clone();
-        let preview =
-            read_store(move || this.preview_customer_changes(answer, &customers, &remove));
+        let preview = read_store(move || {
+            this.preview_customer_changes(answer, (&customers, kind(correction)), &remove)
+        });
         Ok(Response::new(preview.await?))
     }
 
@@ -117,6 +134,10 @@ impl Customers for CustomersService {
         });
         Ok(Response::new(listed.await?))
     }
+}
+
+const fn kind(correction: bool) -> RegistrationKind {
+    if correction { RegistrationKind::Correction } else { RegistrationKind::Update }
 }
 
 /// A customer with tags in the place of his identifiers, which are wiped.

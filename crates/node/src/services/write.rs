@@ -154,12 +154,6 @@ writes! {
         node.check_can_sign()?;
         node.writer.report_loans(batch).await.map_err(not_queued)
     }
-    CustomersChange: Write, Unaudited, |change, node| -> CustomersChanged {
-        if matches!(change, CustomersChange::Add(_)) {
-            node.disk.check()?;
-        }
-        node.writer.change_customers(change).await.map_err(not_queued)
-    }
     SignedCharter: Write, Unaudited, |charter, node| -> CharterResult {
         node.writer.apply_charter(charter).await.map_err(not_queued)
     }
@@ -179,6 +173,22 @@ writes! {
     }
     BackupMade: Read, Audited, |made, node| -> () {
         commit(&node.writer, Input::BackedUp { backup: made.backup, records: made.records }).await
+    }
+}
+
+impl Write for CustomersChange {
+    type Output = CustomersChanged;
+
+    fn class(&self) -> (Effect, Audit) {
+        let is_add = matches!(self, Self::Add { .. });
+        (Effect::Write, if is_add { Audit::Moves } else { Audit::Unaudited })
+    }
+
+    async fn run(self, node: &WriteHandles) -> Result<CustomersChanged, Status> {
+        if matches!(self, Self::Add { .. }) {
+            node.disk.check()?;
+        }
+        node.writer.change_customers(self).await.map_err(not_queued)
     }
 }
 

@@ -49,7 +49,7 @@ impl Command {
             Self::Publish(request, _) => request.statements.len(),
             Self::Loans(batch, _) => batch.reports.len(),
             // Each writes some rows, as a statement does.
-            Self::Customers(CustomersChange::Add(customers), _) => customers.len(),
+            Self::Customers(CustomersChange::Add { customers, .. }, _) => customers.len(),
             Self::Customers(CustomersChange::Remove(references), _) => references.len(),
             Self::Submit(Input::Records { records, .. })
             | Self::Commit(Input::Records { records, .. }, _) => {

@@ -77,7 +77,7 @@ impl Fresh {
     pub fn customer(self) -> v1::AddCustomersRequest {
         let identifiers = vec![subject(self.0)];
         let customer = v1::Customer { reference: self.name(), identifiers, group: String::new() };
-        v1::AddCustomersRequest { customers: vec![customer], partial: false }
+        v1::AddCustomersRequest { customers: vec![customer], ..Default::default() }
     }
 
     /// Checks its application.

@@ -169,7 +169,7 @@ fn play(policy: &str, ops: Vec<Op>) {
                     identifiers: tags.into_iter().map(by_tag).collect(),
                     epoch: 1 + u32::from(good),
                 };
-                let change = CustomersChange::Add(vec![customer]);
+                let change = adding(vec![customer]);
                 lone.step(now, vec![Input::Customers { ticket: 1, change }]);
             }
             Op::Remove(customer) => {
@@ -198,6 +198,12 @@ fn play(policy: &str, ops: Vec<Op>) {
         queue_has_no_strangers(&lone);
         assert_eq!(decisions(&lone), decisions(&without));
     }
+}
+
+/// An ordinary registration.
+pub(crate) fn adding(customers: Vec<CustomerDraft>) -> CustomersChange {
+    let kind = interlock_engine::local::RegistrationKind::Update;
+    CustomersChange::Add { customers, kind, person: person() }
 }
 
 proptest! {

@@ -166,7 +166,7 @@ impl World {
             .map(|it| CustomerIdentifier { id_type: None, tags: vec![(1, subject(it))] });
         let (reference, identifiers) = ("C-1".to_owned(), identifiers.collect());
         let customer = CustomerDraft { reference, group: String::new(), identifiers, epoch: 1 };
-        self.step(Input::Customers { ticket: 1, change: CustomersChange::Add(vec![customer]) });
+        self.step(Input::Customers { ticket: 1, change: super::customers::adding(vec![customer]) });
     }
 
     fn unregister(&mut self) {

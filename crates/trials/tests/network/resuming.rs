@@ -200,7 +200,7 @@ impl Lender {
             }],
             epoch: 1,
         };
-        this.change(CustomersChange::Add((0..6).map(customer).collect()));
+        this.change(super::customers::adding((0..6).map(customer).collect()));
         this
     }
 

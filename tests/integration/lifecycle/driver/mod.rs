@@ -10,6 +10,7 @@ mod notice;
 mod outage;
 mod people;
 mod previews;
+mod renewal;
 mod reports;
 mod restore;
 mod retention;
@@ -170,6 +171,7 @@ impl Driver<'_> {
             Op::Protect(at, who) => self.protect(at, who, "")?,
             Op::Unprotect(at, who) => self.protect(at, who, "--end")?,
             Op::Register(at, who, _) => self.register(at, who).await?,
+            Op::Reregister(at, who, how) => self.reregister(at, who, how).await?,
             Op::Override(at, who, to) => self.set_measure(at, who, "override --measure", to)?,
             Op::Exempt(at, who, to) => self.set_measure(at, who, "exempt --greatest", to)?,
             Op::LiftOverride(at, who) => self.manual_action(at, who, "lift override")?,

@@ -50,16 +50,20 @@ impl Driver<'_> {
 
     /// Registers a person who is a customer in the model.
     pub(super) async fn register(&self, lender: Lender, person: Person) -> tonic::Result<()> {
-        let Some(group) = self.model.between(lender, person).customer else { return Ok(()) };
-        let customer = v1::Customer {
+        let Some(customer) = self.customer(lender, person) else { return Ok(()) };
+        self.add_customer(lender, customer).await
+    }
+
+    pub(super) fn customer(&self, lender: Lender, person: Person) -> Option<v1::Customer> {
+        let group = self.model.between(lender, person).customer?;
+        Some(v1::Customer {
             reference: person.reference().to_owned(),
             identifiers: person
                 .identifiers(self.model.spelling(lender))
                 .map(Identifier::subject)
                 .into(),
             group: if group == Group::Good { "good" } else { "" }.to_owned(),
-        };
-        self.add_customer(lender, customer).await
+        })
     }
 
     pub(super) async fn add_customer(
@@ -67,7 +71,7 @@ impl Driver<'_> {
         lender: Lender,
         customer: v1::Customer,
     ) -> tonic::Result<()> {
-        let request = v1::AddCustomersRequest { customers: vec![customer], partial: false };
+        let request = v1::AddCustomersRequest { customers: vec![customer], ..Default::default() };
         CustomersClient::new(self.cluster.channel(lender)).add_customers(request).await.map(drop)
     }
 

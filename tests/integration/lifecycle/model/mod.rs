@@ -5,6 +5,7 @@ mod account;
 mod activity;
 mod expected;
 pub(super) mod policy;
+mod renewal;
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -170,6 +171,7 @@ impl Model {
             }
             Op::DisputeActivity(_, person) => self.counts(person).1 > 0,
             Op::ResolveActivity(..) => account.activity_disputes.open.is_some(),
+            Op::Reregister(lender, person, _) => self.can_renew(lender, person),
             Op::Protect(..) => self.has_rules_3,
             Op::Unprotect(lender, person) => self.between(lender, person).protected.is_some(),
             Op::LiftOverride(lender, person) => self.between(lender, person).overridden.is_some(),

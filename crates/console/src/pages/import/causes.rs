@@ -76,6 +76,9 @@ const PHRASES: &[(&str, &[&str])] = &[
     ("NO_WEIGHT", &["no weight", "applied no measure", "applied none"]),
     ("SIMULATED", &["is simulated", "in simulated mode"]),
     ("ONLY_REFUSED", &["only the refused rows"]),
+    ("DOCUMENTS_REPLACED", &["no earlier identity document is kept"]),
+    ("ACTION_KEPT", &["stays with this customer"]),
+    ("ACTION_LEFT", &["no longer applies to this customer"]),
     ("OLD_NODE", &["too old to preview"]),
 ];
 /// Whole causes of rows that are not data.

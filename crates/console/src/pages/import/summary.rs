@@ -129,8 +129,13 @@ impl Summary {
             Plan::Activity(plan) => self.activity(plan),
         }
         let input = plan.input();
-        let notes = input.gaps.iter().chain(&input.warnings).map(|it| Cause::of(it));
-        self.warnings.extend(notes.filter(Cause::is_news).map(|it| (it.message(), None)));
+        for note in input.gaps.iter().chain(&input.warnings) {
+            let cause = Cause::of(note);
+            // A translation lacks the line numbers with which a note on one customer begins.
+            let lines = note.split_once(": ").map(|it| it.0).filter(|it| it.starts_with("line"));
+            let lines = lines.filter(|_| matches!(cause, Cause::Known(..))).map(Message::verbatim);
+            self.warnings.extend(cause.is_news().then(|| (cause.message(), lines)));
+        }
         self.counts = input.rows.counts();
         self.remarks = remarks(input);
         let unlisted = self.remarks.drain(self.remarks.len().min(MAX_REMARKS)..);

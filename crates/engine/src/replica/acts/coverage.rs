@@ -151,11 +151,7 @@ impl Coverage {
         act: Option<ActRow>,
         audit: u64,
     ) {
-        let (slot, valid_from) = if kind == ActKind::Override {
-            (&mut local.overriding, &mut local.overrides_from)
-        } else {
-            (&mut local.exemption, &mut local.exemptions_from)
-        };
+        let (slot, valid_from) = local.slot_mut(kind);
         let had_copies =
             std::mem::replace(slot, act).is_some_and(|earlier| !earlier.covers.is_empty());
         // The other tags of a bare tag's identifier are unknown, so earlier actions there are voided on reading.

@@ -1,7 +1,11 @@
 //! This member's customers, and the brake on measures that come to many of them at once.
 
+use std::collections::BTreeSet;
+
 use interlock_record::{IdType, SubjectTag, Time};
 
+use crate::ledger::rows::{CustomerRow, IdentifierRow};
+use crate::local::{Actor, RegistrationKind, RegistrationWarning};
 use crate::replica::interface::publishing::Repeated;
 
 /// A customer as the platform names him.
@@ -17,6 +21,29 @@ pub struct CustomerDraft {
     pub epoch: u32,
 }
 
+impl CustomerDraft {
+    /// The row of a new customer.
+    pub fn row(&self) -> CustomerRow {
+        let tags = self.identifiers.iter().flat_map(|identifier| &identifier.tags);
+        let tags: BTreeSet<SubjectTag> = tags.map(|(_, tag)| *tag).collect();
+        CustomerRow {
+            group: self.group.clone(),
+            tags: tags.iter().map(|tag| tag.0.to_vec()).collect(),
+            epoch: self.epoch,
+            identifiers: self.identifiers.iter().map(|it| identifier_row(it, &tags)).collect(),
+            ..CustomerRow::default()
+        }
+    }
+}
+
+fn identifier_row(identifier: &CustomerIdentifier, all: &BTreeSet<SubjectTag>) -> IdentifierRow {
+    let indexed = identifier.tags.iter().filter_map(|(epoch, tag)| {
+        (0..).zip(all).find(|(_, other)| *other == tag).map(|(index, _): (u32, _)| (index, *epoch))
+    });
+    let (tags, epochs) = indexed.unzip();
+    IdentifierRow { id_type: identifier.id_type.map_or(0, |it| it.number().into()), tags, epochs }
+}
+
 /// An identifier to register.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CustomerIdentifier {
@@ -30,13 +57,20 @@ pub struct CustomerIdentifier {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum CustomersChange {
     /// These are customers. One whose reference is known gets what is new in place of what was known.
-    Add(Vec<CustomerDraft>),
+    Add {
+        /// The customers.
+        customers: Vec<CustomerDraft>,
+        /// What the request says about the identifiers that it omits.
+        kind: RegistrationKind,
+        /// The caller, for the audit entries of manual actions that move.
+        person: Actor,
+    },
     /// Those with these references are customers no more.
     Remove(Vec<String>),
 }
 
 /// What a change of customers came to.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct CustomersChanged {
     /// How many were added.
     pub added: u32,
@@ -46,6 +80,8 @@ pub struct CustomersChanged {
     pub unchanged: u32,
     /// How many were removed.
     pub removed: u32,
+    /// The warnings, each with the index of its customer.
+    pub warnings: Vec<(usize, RegistrationWarning)>,
 }
 
 /// A person's answer to the brake is in the ledger and in the audit log.

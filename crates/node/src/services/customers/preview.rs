@@ -1,16 +1,17 @@
 //! Previews changes to this member's customers.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use interlock_engine::ledger::rows::{CustomerRow, MembershipRow};
-use interlock_engine::ledger::{Ledger as _, LedgerError, customer_key};
-use interlock_engine::local::Profile;
+use interlock_engine::ledger::{Column, Ledger as _, LedgerError, customer_key};
+use interlock_engine::local::{ActionMoves, Profile, Registration, RegistrationKind};
 use interlock_engine::replica::CustomerDraft;
 use interlock_record::SubjectTag;
 use interlock_wire::v1;
 
 use super::super::CustomersService;
 use super::super::borrower::{Borrower, Timing};
+use super::warnings::warning;
 
 /// A valid customer of a request.
 pub(super) struct NewCustomer {
@@ -25,7 +26,7 @@ impl CustomersService {
     pub(super) fn preview_customer_changes(
         &self,
         mut add: v1::AddCustomersResponse,
-        customers: &[NewCustomer],
+        (customers, kind): (&[NewCustomer], RegistrationKind),
         remove: &[String],
     ) -> Result<v1::PreviewCustomersResponse, LedgerError> {
         let (mut unchanged, mut moves) = (Vec::new(), BTreeMap::new());
@@ -35,14 +36,10 @@ impl CustomersService {
             *moves.entry((applied(reference)?, 0)).or_default() += 1;
         }
         for NewCustomer { index, draft, borrower } in customers {
-            let tags = draft.identifiers.iter().flat_map(|it| &it.tags).map(|(_, tag)| *tag);
-            let tags: BTreeSet<SubjectTag> = tags.collect();
-            let row = CustomerRow {
-                group: draft.group.clone(),
-                tags: tags.iter().map(|tag| tag.0.to_vec()).collect(),
-                epoch: draft.epoch,
-                ..CustomerRow::default()
-            };
+            let row = draft.row();
+            let new = Registration { reference: &draft.reference, row: &row, kind };
+            let actions = ActionMoves::plan(&self.store, new, &self.settings, self.now())?;
+            add.warnings.extend(actions.warnings().map(|it| warning(*index, it)));
             let before = match self.customer(&draft.reference)? {
                 Some(it)
                     if (&it.group, &it.tags, it.epoch) == (&row.group, &row.tags, row.epoch) =>
@@ -60,7 +57,7 @@ impl CustomersService {
                     0
                 }
             };
-            let after = self.applied_as_customer(&draft.reference, row, borrower)?;
+            let after = self.applied_as_customer(&draft.reference, row, borrower, &actions)?;
             *moves.entry((before, after)).or_default() += 1;
         }
         let moves = moves.into_iter().filter(|((from, to), _)| from != to);
@@ -74,10 +71,16 @@ impl CustomersService {
         reference: &str,
         row: CustomerRow,
         borrower: &Borrower,
+        actions: &ActionMoves,
     ) -> Result<i32, LedgerError> {
         let replaced = customer_key(reference);
         let get = |column, key: &[u8]| {
-            if key == replaced { Ok(None) } else { self.store.get(column, key) }
+            let moved = SubjectTag::from_slice(key).and_then(|tag| actions.rows.get(&tag));
+            match moved.filter(|_| column == Column::Local) {
+                Some(local) => Ok(Some(prost::Message::encode_to_vec(local))),
+                None if key == replaced => Ok(None),
+                None => self.store.get(column, key),
+            }
         };
         let mut profile = Profile::read_with(&get, &borrower.identifiers, None, self.epoch())?;
         // A reference stands only for its own account's identifiers.

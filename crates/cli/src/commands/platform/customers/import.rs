@@ -34,6 +34,10 @@ pub(crate) struct Import {
     /// the known customers, plus ten.
     #[arg(long, value_name = "COUNT", requires = "remove_others")]
     remove_at_most: Option<usize>,
+    /// State that identifiers which the file omits were never these customers', so that their
+    /// overrides and exemptions stop applying to those identifiers. Needs the role review.
+    #[arg(long)]
+    correction: bool,
     #[command(flatten)]
     node: NodeArgs,
 }
@@ -49,7 +53,8 @@ struct Imported<'a> {
 impl Import {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let (source, map) = self.table.open()?;
-        let list = CustomerList::read(source, &map, &Bar::new().callback()).map_err(failure)?;
+        let mut list = CustomerList::read(source, &map, &Bar::new().callback()).map_err(failure)?;
+        list.is_correction = self.correction;
         self.table.check(&list.input)?;
         let node = self.node.connect().await?;
         let others = if self.remove_others {

@@ -63,7 +63,9 @@ impl History {
         staff: &Staff,
     ) -> anyhow::Result<()> {
         let customers = self.people.iter().map(Person::customer).collect();
-        members.clients[0].call(&v1::AddCustomersRequest { customers, partial: false }).await?;
+        members.clients[0]
+            .call(&v1::AddCustomersRequest { customers, ..Default::default() })
+            .await?;
         let mut written = None;
         for day in (1..FIRST_DAY).rev() {
             for (lender, batch) in self.batches(day) {

@@ -3,6 +3,7 @@ package interlock.client;
 import interlock.v1.CustomersGrpc;
 import interlock.v1.CustomersOuterClass.AddCustomersRequest;
 import interlock.v1.CustomersOuterClass.AddCustomersResponse;
+import interlock.v1.CustomersOuterClass.CustomerWarning;
 import interlock.v1.CustomersOuterClass.ListCustomersRequest;
 import interlock.v1.CustomersOuterClass.ListCustomersResponse;
 import interlock.v1.CustomersOuterClass.RefusedCustomer;
@@ -35,13 +36,23 @@ final class Customers {
   }
 
   AddedCustomers add(Collection<Customer> customers) {
+    return send(customers, AddCustomersRequest.newBuilder().setPartial(true).build());
+  }
+
+  AddedCustomers correct(Collection<Customer> customers) {
+    return send(
+        customers, AddCustomersRequest.newBuilder().setPartial(true).setCorrection(true).build());
+  }
+
+  private AddedCustomers send(Collection<Customer> customers, AddCustomersRequest options) {
     int added = 0;
     int changed = 0;
     int unchanged = 0;
     Map<Integer, String> refused = new TreeMap<>();
+    Map<Integer, List<String>> warnings = new TreeMap<>();
     int first = 0;
     for (List<Customer> batch : batches(customers)) {
-      AddCustomersRequest.Builder request = AddCustomersRequest.newBuilder().setPartial(true);
+      AddCustomersRequest.Builder request = options.toBuilder();
       batch.forEach(customer -> request.addCustomers(customer.message()));
       AddCustomersResponse response = call(CustomersGrpc.getAddCustomersMethod(), request.build());
       added += response.getAdded();
@@ -50,12 +61,15 @@ final class Customers {
       for (RefusedCustomer one : response.getRefusedList()) {
         refused.put(first + one.getIndex(), one.getWhy());
       }
+      for (CustomerWarning one : response.getWarningsList()) {
+        warnings.computeIfAbsent(first + one.getIndex(), at -> new ArrayList<>()).add(one.getWhy());
+      }
       first += batch.size();
     }
     if (!refused.isEmpty()) {
       LOG.warn("{} customers were refused, and no decision on them will be told", refused.size());
     }
-    return new AddedCustomers(added, changed, unchanged, refused);
+    return new AddedCustomers(added, changed, unchanged, refused, warnings);
   }
 
   int remove(Collection<String> references) {

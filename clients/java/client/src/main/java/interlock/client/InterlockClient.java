@@ -338,6 +338,14 @@ public final class InterlockClient implements AutoCloseable {
     return this.customers.add(customers);
   }
 
+  /**
+   * As {@link #addCustomers}, but states that omitted identifiers were never these customers',
+   * which releases them from overrides and exemptions. Also needs the role {@code review}.
+   */
+  public AddedCustomers correctCustomers(Collection<Customer> customers) {
+    return this.customers.correct(customers);
+  }
+
   /** Removes customers by their references, and returns how many were known. */
   public int removeCustomers(Collection<String> references) {
     return customers.remove(references);

@@ -1,0 +1,381 @@
+//! What registering a customer again does to their overrides and exemptions.
+//!
+//! An action is stored under the tags that identify its holder, so it has to move when those change.
+//! This module only plans the moves. The replica stores them, and a preview reads through them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use interlock_record::{Measure, SubjectTag, Time};
+
+use super::{ActKind, IdentifierTags, LEAST_GUARDED, LocalSettings, MAX_OVERRIDE, Profile};
+use crate::ledger::rows::{ActRow, CustomerRow, DecisionRow, LocalRow};
+use crate::ledger::{Ledger, LedgerError, customer_key, row};
+
+type Tags = BTreeSet<SubjectTag>;
+
+/// What a registration says about the identifiers that it omits.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum RegistrationKind {
+    /// They may still be the customer's, like an expired passport.
+    Update,
+    /// They were never the customer's.
+    Correction,
+}
+
+/// What became of an action.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ActionFate {
+    /// It now also applies under the customer's new identifiers.
+    Followed,
+    /// The same, although nothing shows that the customer is still the same person.
+    Kept,
+    /// It no longer applies to the customer.
+    LeftBehind,
+    /// It no longer applies to the identifiers that a correction omitted.
+    Released,
+    /// It still applies to them, as a separate action.
+    NotReleased,
+}
+
+/// One effect of a registration on an override or exemption.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct ActionMove {
+    /// The effect.
+    pub fate: ActionFate,
+    /// The kind of action.
+    pub kind: ActKind,
+    /// Its measure.
+    pub measure: Measure,
+    /// The audit entry that recorded the action.
+    pub audit: u64,
+    /// A tag that gained, kept or lost the action.
+    pub subject: SubjectTag,
+}
+
+/// What the caller of a registration should know.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum RegistrationWarning {
+    /// None of the customer's identity documents is registered any longer.
+    DocumentsReplaced,
+    /// An action did anything but follow the customer.
+    Action(ActionMove),
+}
+
+/// The planned effects of a registration.
+#[derive(Debug, Default)]
+pub struct ActionMoves {
+    /// The local rows that change.
+    pub rows: BTreeMap<SubjectTag, LocalRow>,
+    /// The effects, each of which is audited.
+    pub moves: Vec<ActionMove>,
+    documents_replaced: bool,
+}
+
+/// A customer's new registration.
+#[derive(Clone, Copy)]
+pub struct Registration<'a> {
+    /// The customer reference.
+    pub reference: &'a str,
+    /// The row that replaces the stored one.
+    pub row: &'a CustomerRow,
+    /// What it says about omitted identifiers.
+    pub kind: RegistrationKind,
+}
+
+impl ActionMoves {
+    /// Plans the moves from a ledger that still has the earlier registration.
+    ///
+    /// # Errors
+    /// [`LedgerError`].
+    pub fn plan(
+        ledger: &dyn Ledger,
+        new: Registration<'_>,
+        settings: &LocalSettings,
+        now: Time,
+    ) -> Result<Self, LedgerError> {
+        let is_update = new.kind == RegistrationKind::Update;
+        let old = row::<CustomerRow>(ledger, &customer_key(new.reference))?;
+        let is_same = |old: &CustomerRow| {
+            is_update && (&old.tags, &old.identifiers) == (&new.row.tags, &new.row.identifiers)
+        };
+        let Some(old) = old.filter(|old| !is_same(old)) else { return Ok(Self::default()) };
+        let profile = Profile::read(ledger, &[], Some(new.reference), old.epoch)?;
+        let documents_replaced = is_update
+            && old.documents().next().is_some()
+            && !old.documents().any(|tag| new.row.has(tag));
+        let planned = Self { documents_replaced, ..Self::default() };
+        let mut planner = Planner { ledger, new, old: &old, settings, now, planned };
+        for kind in [ActKind::Override, ActKind::Exemption] {
+            let applying = profile.tags.iter().filter_map(|rows| profile.action(kind, rows));
+            let live = applying.filter(|(_, act)| is_live(act, now));
+            let distinct: BTreeMap<_, _> = live.map(|it| (it.1.audit, it)).collect();
+            for (source, act) in distinct.into_values() {
+                planner.move_action(kind, source, act)?;
+            }
+        }
+        Ok(planner.planned)
+    }
+
+    /// What to tell the caller.
+    pub fn warnings(&self) -> impl Iterator<Item = RegistrationWarning> {
+        let moves = self.moves.iter().filter(|it| it.fate != ActionFate::Followed);
+        let replaced = self.documents_replaced.then_some(RegistrationWarning::DocumentsReplaced);
+        replaced.into_iter().chain(moves.copied().map(RegistrationWarning::Action))
+    }
+}
+
+struct Planner<'a> {
+    ledger: &'a dyn Ledger,
+    new: Registration<'a>,
+    old: &'a CustomerRow,
+    settings: &'a LocalSettings,
+    now: Time,
+    planned: ActionMoves,
+}
+
+impl Planner<'_> {
+    /// Plans one action that applies to the customer. `source` is a tag that stores it.
+    fn move_action(
+        &mut self,
+        kind: ActKind,
+        source: SubjectTag,
+        act: &ActRow,
+    ) -> Result<(), LedgerError> {
+        let (holder, covered) = (tags(&act.holder), &tags(&act.covers) | &Tags::from([source]));
+        let is_correction = self.new.kind == RegistrationKind::Correction;
+        let note = |fate, subject| ActionMove {
+            fate,
+            kind,
+            measure: act.measure(),
+            audit: act.audit,
+            subject,
+        };
+        let identity = self.identity()?;
+        let is_in_place = if holder.is_empty() {
+            // It was taken on an identifier, or by a release that knew no holders.
+            if covered.iter().any(|tag| self.new.row.has(*tag)) {
+                return Ok(());
+            }
+            if self.old.documents().next().is_some() && !self.old.documents().any(|it| it == source)
+            {
+                self.planned.moves.push(note(ActionFate::LeftBehind, source));
+                return Ok(());
+            }
+            false
+        } else {
+            identity.iter().all(|it| it.all.iter().any(|tag| holder.contains(tag)))
+        };
+        let mut applies = is_in_place;
+        let mut moved = act.clone();
+        if !is_in_place {
+            let is_personal = !holder.is_empty() || self.old.documents().next().is_some();
+            let is_same = (is_personal && self.is_same_person())
+                || self.new.row.documents().any(|tag| holder.contains(&tag));
+            let follows = is_same || self.restricts(kind, act)?;
+            let targets = if follows { self.targets(kind, act, &identity)? } else { Tags::new() };
+            if let Some(first) = targets.first() {
+                applies = true;
+                moved.holder = bytes(&(&self.still_identifying(&holder) | &targets));
+                moved.covers = bytes(&(&covered | &self.new.row.subjects().collect()));
+                // A copy without a holder stays as it is: it is for anyone with that identifier.
+                let copies = if holder.is_empty() { &Tags::new() } else { &covered };
+                self.replace_copies(kind, act.audit, copies, Some(&moved))?;
+                for tag in &targets {
+                    self.store(kind, *tag, Some(&moved))?;
+                }
+                if tags(&moved.holder) != holder {
+                    let fate = if is_same || is_correction {
+                        ActionFate::Followed
+                    } else {
+                        ActionFate::Kept
+                    };
+                    let new = targets.difference(&holder).next().unwrap_or(first);
+                    self.planned.moves.push(note(fate, *new));
+                }
+            } else {
+                self.planned.moves.push(note(ActionFate::LeftBehind, source));
+            }
+        }
+        if is_correction {
+            let released = self.release(kind, (act, &covered), applies.then_some(moved))?;
+            self.planned.moves.extend(released.map(|(fate, subject)| note(fate, subject)));
+        }
+        Ok(())
+    }
+
+    /// Takes an action off the identifiers that are not the customer's. `own` is the action as it now
+    /// applies to the customer, if it does.
+    fn release(
+        &mut self,
+        kind: ActKind,
+        (act, covered): (&ActRow, &Tags),
+        own: Option<ActRow>,
+    ) -> Result<Option<(ActionFate, SubjectTag)>, LedgerError> {
+        let mut right: Tags = self.new.row.subjects().collect();
+        for account in self.other_accounts(self.new.row.documents())? {
+            right.extend(account.subjects());
+        }
+        let wrong = covered - &right;
+        let holders =
+            if act.holder.is_empty() { wrong.clone() } else { &tags(&act.holder) & &wrong };
+        let Some(subject) = holders.first().or(wrong.first()).copied() else { return Ok(None) };
+        let without = |act: &ActRow, dropped: &Tags| ActRow {
+            holder: bytes(&(&tags(&act.holder) - dropped)),
+            covers: bytes(&(&tags(&act.covers) - dropped)),
+            ..act.clone()
+        };
+        let own = own.map(|own| without(&own, &wrong));
+        self.replace_copies(kind, act.audit, &right, own.as_ref())?;
+        let needs_approval =
+            self.settings.four_eyes && kind == ActKind::Override && act.measure() >= LEAST_GUARDED;
+        // An action that covers all of another customer's identifiers may have been taken for them.
+        let may_be_theirs = self.other_accounts(holders.iter().copied())?.iter().any(|account| {
+            let identifiers = account.identifier_tags(account.epoch);
+            identifiers.iter().all(|it| it.all.iter().any(|tag| covered.contains(tag)))
+        });
+        let stays = !holders.is_empty() && (needs_approval || may_be_theirs);
+        let theirs = stays.then(|| without(act, &right));
+        self.replace_copies(kind, act.audit, &wrong, theirs.as_ref())?;
+        Ok(Some((if stays { ActionFate::NotReleased } else { ActionFate::Released }, subject)))
+    }
+
+    /// Whether a document is kept, or the first is added. Without any, another identifier must be kept.
+    fn is_same_person(&self) -> bool {
+        let (old, new) = (self.old, self.new.row);
+        if old.documents().any(|tag| new.has(tag)) || new.documents().any(|tag| old.has(tag)) {
+            return true;
+        }
+        if new.documents().next().is_none() {
+            return old.documents().next().is_none() && old.subjects().any(|tag| new.has(tag));
+        }
+        // An identifier of unknown type may have been a document.
+        let identifiers = old.identifier_tags(old.epoch);
+        let mut documents =
+            identifiers.iter().filter(|it| it.id_type.is_none() || it.is_document());
+        documents.all(|it| it.all.iter().any(|tag| new.has(*tag)))
+    }
+
+    /// Whether an action is an override that eases nothing for the new identifiers, and was not taken
+    /// to spare the earlier ones.
+    fn restricts(&self, kind: ActKind, act: &ActRow) -> Result<bool, LedgerError> {
+        let earlier = self.old.subjects().filter(|_| act.measure() < LEAST_GUARDED);
+        let mut decided = Measure::None;
+        for tag in self.new.row.subjects().chain(earlier) {
+            let decision = row::<DecisionRow>(self.ledger, &tag.0)?.unwrap_or_default();
+            let scope = decision.own.or(decision.consortium).unwrap_or_default();
+            decided = decided.max(scope.announced(self.now)).max(scope.in_force(self.now));
+        }
+        Ok(kind == ActKind::Override
+            && act.measure() > Measure::None
+            && act.measure() >= decided.min(MAX_OVERRIDE))
+    }
+
+    /// The new documents; without one, the identifiers that no other customer has, or else all.
+    fn identity(&self) -> Result<Vec<IdentifierTags>, LedgerError> {
+        let all = self.new.row.identifier_tags(self.new.row.epoch);
+        let mut found: Vec<_> = all.iter().filter(|it| it.is_document()).cloned().collect();
+        if found.is_empty() {
+            for identifier in &all {
+                if self.other_accounts(identifier.all.iter().copied())?.is_empty() {
+                    found.push(identifier.clone());
+                }
+            }
+        }
+        Ok(if found.is_empty() { all } else { found })
+    }
+
+    /// An earlier holder's tags. A phone, card or device identifies only a customer without a document.
+    fn still_identifying(&self, holder: &Tags) -> Tags {
+        if self.new.row.documents().next().is_none() {
+            return holder.clone();
+        }
+        let identifiers = [self.old, self.new.row].map(|row| row.identifier_tags(row.epoch));
+        let shared =
+            identifiers.iter().flatten().filter(|it| it.id_type.is_some() && !it.is_document());
+        holder - &shared.flat_map(|it| it.all.iter().copied()).collect()
+    }
+
+    /// The tags to store an action under. It never replaces another, and gives way to a later one.
+    fn targets(
+        &self,
+        kind: ActKind,
+        act: &ActRow,
+        identity: &[IdentifierTags],
+    ) -> Result<Tags, LedgerError> {
+        let mut targets = Tags::new();
+        for tag in identity.iter().flat_map(|it| &it.all) {
+            match self.local(*tag)?.slot(kind).0.filter(|it| is_live(it, self.now)) {
+                Some(other) if other.audit > act.audit => return Ok(Tags::new()),
+                Some(other) if other.audit < act.audit => {}
+                _ => _ = targets.insert(*tag),
+            }
+        }
+        Ok(targets)
+    }
+
+    /// The other customers who have one of these tags.
+    fn other_accounts(
+        &self,
+        tags: impl Iterator<Item = SubjectTag>,
+    ) -> Result<Vec<CustomerRow>, LedgerError> {
+        let mut accounts = Vec::new();
+        for tag in tags {
+            for member in self.local(tag)?.customers {
+                if member.reference != self.new.reference {
+                    accounts
+                        .extend(row::<CustomerRow>(self.ledger, &customer_key(&member.reference))?);
+                }
+            }
+        }
+        Ok(accounts)
+    }
+
+    /// Replaces or removes the copies of the action with this audit number.
+    fn replace_copies(
+        &mut self,
+        kind: ActKind,
+        audit: u64,
+        under: &Tags,
+        act: Option<&ActRow>,
+    ) -> Result<(), LedgerError> {
+        for tag in under {
+            if self.local(*tag)?.slot(kind).0.is_some_and(|stored| stored.audit == audit) {
+                self.store(kind, *tag, act)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn store(
+        &mut self,
+        kind: ActKind,
+        tag: SubjectTag,
+        act: Option<&ActRow>,
+    ) -> Result<(), LedgerError> {
+        let mut local = self.local(tag)?;
+        let (slot, valid_from) = local.slot_mut(kind);
+        *slot = act.cloned();
+        *valid_from = act.map_or(*valid_from, |act| act.audit.min(*valid_from));
+        self.planned.rows.insert(tag, local);
+        Ok(())
+    }
+
+    fn local(&self, tag: SubjectTag) -> Result<LocalRow, LedgerError> {
+        match self.planned.rows.get(&tag) {
+            Some(planned) => Ok(planned.clone()),
+            None => Ok(row(self.ledger, &tag.0)?.unwrap_or_default()),
+        }
+    }
+}
+
+fn is_live(act: &ActRow, now: Time) -> bool {
+    act.ends_at().is_none_or(|end| end > now)
+}
+
+fn tags(stored: &[Vec<u8>]) -> Tags {
+    stored.iter().filter_map(|bytes| SubjectTag::from_slice(bytes)).collect()
+}
+
+fn bytes(tags: &Tags) -> Vec<Vec<u8>> {
+    tags.iter().map(|tag| tag.0.to_vec()).collect()
+}

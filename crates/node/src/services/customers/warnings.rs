@@ -1,0 +1,63 @@
+//! The sentences and codes of warnings about a customer who is registered again.
+
+use std::fmt;
+
+use interlock_engine::local::{ActionFate, ActionMove, RegistrationWarning};
+use interlock_wire::v1::{self, Diagnostic, DiagnosticCode as Code};
+use interlock_wire::{Diagnose, sentence_and_code};
+
+/// A warning about the customer with this index in the request.
+pub(super) fn warning(index: u32, warning: RegistrationWarning) -> v1::CustomerWarning {
+    let (why, why_diagnostic) = sentence_and_code(Some(&Described(warning)));
+    v1::CustomerWarning { index, why, why_diagnostic }
+}
+
+struct Described(RegistrationWarning);
+
+impl fmt::Display for Described {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let RegistrationWarning::Action(ActionMove { fate, kind, measure, audit, .. }) = self.0
+        else {
+            return f.write_str(
+                "no earlier identity document is kept, so flags under those no longer count for this customer: after a renewal, list the old document too",
+            );
+        };
+        let kind = kind.name().to_lowercase();
+        write!(f, "the {kind} of {measure} (audit entry {audit}) {}", describe(fate).1)
+    }
+}
+
+impl Diagnose for Described {
+    fn diagnostic(&self) -> Diagnostic {
+        match self.0 {
+            RegistrationWarning::DocumentsReplaced => Code::DocumentsReplaced.into(),
+            RegistrationWarning::Action(ActionMove { fate, kind, measure, audit, .. }) => {
+                describe(fate)
+                    .0
+                    .with("kind", kind.name())
+                    .with("measure", measure)
+                    .with("audit", audit)
+            }
+        }
+    }
+}
+
+const fn describe(fate: ActionFate) -> (Code, &'static str) {
+    match fate {
+        ActionFate::Followed | ActionFate::Kept => (
+            Code::ActionKept,
+            "stays with this customer, and with the earlier identifiers: if those were wrong, register the customer as a correction",
+        ),
+        ActionFate::LeftBehind => (
+            Code::ActionLeftBehind,
+            "no longer applies to this customer: set it again if it should",
+        ),
+        ActionFate::Released => {
+            (Code::ActionReleased, "no longer applies to the identifiers that were wrong")
+        }
+        ActionFate::NotReleased => (
+            Code::ActionNotReleased,
+            "still applies to the wrong identifier, because lifting it takes two people or it may be another customer's: lift it there",
+        ),
+    }
+}

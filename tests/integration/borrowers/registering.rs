@@ -1,0 +1,126 @@
+//! Manual actions when a customer is registered again with other identifiers.
+
+use interlock_wire::v1::{self, Measure};
+
+use super::{
+    ID, OTHER_ID, assert_applies, attempt, cli, lift, lock, policy, set_override, streams, watch,
+};
+use crate::consortium::Consortium;
+use crate::governed::{CommandOutput, word};
+use crate::node::Node;
+
+const C1: &str = "--customer C-1";
+const OLD: &str = "--passport USA910239248";
+const NEW: &str = "--passport USA910239249";
+
+/// Imports rows of reference, ID number, passport and phone.
+#[track_caller]
+fn import(node: &Node, rows: &str, options: &str) -> CommandOutput {
+    let path = node.path("customers.csv");
+    std::fs::write(&path, format!("reference,id_number,passport,phone\n{rows}\n"))
+        .expect("writable");
+    let done = attempt(node, &["customers import", word(&path), options]);
+    assert_eq!(done.code, Some(0), "{done:?}");
+    done
+}
+
+async fn moves(node: &Node) -> Vec<String> {
+    let log = node.review().await.list_audit(v1::ListAuditRequest::default()).await;
+    let entries = log.expect("it answers").into_inner().entries.into_iter();
+    entries.map(|it| it.act).filter(|act| act.starts_with("ACTION_")).collect()
+}
+
+#[tokio::test]
+async fn a_lock_follows_a_customer_from_a_phone_through_renewed_documents() {
+    let consortium = Consortium::found_with(&["acme"], &policy()).run(1).await;
+    let acme = &consortium.nodes[0];
+    import(acme, "C-1,,,13912345678", "");
+    set_override(acme, C1, "LOCK");
+    for rows in [
+        "C-1,,USA910239248,13912345678",
+        "C-1,,USA910239248,\nC-1,,USA910239249,",
+        "C-1,,USA910239249,",
+        "C-1,11010519491231002X,USA910239249,",
+    ] {
+        let done = import(acme, rows, "");
+        assert!(!done.stderr.contains("warning"), "{done:?}");
+        assert_applies(acme, C1, "LOCK");
+    }
+    assert_eq!(moves(acme).await, ["ACTION_MOVED"; 3]);
+    assert_applies(acme, &format!("{OTHER_ID} --phone 13912345678"), "NONE");
+    assert_applies(acme, OLD, "LOCK");
+    lift(acme, ID);
+    for who in [C1, OLD, NEW, "--phone 13912345678"] {
+        assert_applies(acme, who, "NONE");
+    }
+}
+
+#[tokio::test]
+async fn a_lock_survives_all_new_documents_and_a_correction_releases_the_old_ones() {
+    let consortium = Consortium::found_with(&["acme"], &policy()).run(1).await;
+    let acme = &consortium.nodes[0];
+    import(acme, "C-1,,USA910239248,", "");
+    set_override(acme, C1, "LOCK");
+    for options in ["--dry-run", ""] {
+        let done = import(acme, "C-1,,USA910239249,", options);
+        assert_eq!(done.stderr.matches("stays with this customer").count(), 1, "{done:?}");
+        assert!(!done.json["measures"].to_string().contains("LOCK"), "{done:?}");
+    }
+    for who in [C1, OLD, NEW] {
+        assert_applies(acme, who, "LOCK");
+    }
+    let (mut watching, state) = watch(acme, Vec::new()).await;
+    assert_eq!(state, [Measure::Lock]);
+
+    let done = import(acme, "C-1,,USA910239249,", "--correction");
+    assert!(done.stderr.contains("identifiers that were wrong"), "{done:?}");
+    assert_applies(acme, OLD, "NONE");
+    assert_applies(acme, C1, "LOCK");
+    assert_eq!(moves(acme).await, ["ACTION_MOVED", "ACTION_RELEASED"]);
+    lift(acme, C1);
+    streams(&mut watching, "C-1", Measure::None).await;
+}
+
+#[tokio::test]
+async fn an_easing_action_follows_only_while_a_document_is_kept() {
+    let consortium = Consortium::found_with(&["acme", "bolt"], &policy()).run(2).await;
+    let acme = &consortium.nodes[0];
+    lock(&consortium, ID).await;
+    for action in ["exempt --greatest OBSERVE", "override --measure OBSERVE"] {
+        import(acme, "C-1,,USA910239248,13912345678", "");
+        cli(acme, &[action, C1, "--until 1d --by li --why test"]);
+        let done = import(acme, "C-1,11010519491231002X,,13912345678", "");
+        assert!(done.stderr.contains("no longer applies to this customer"), "{done:?}");
+        assert_applies(acme, C1, "LOCK");
+    }
+    import(acme, "C-1,,USA910239248,", "");
+    import(acme, "C-1,11010519491231002X,USA910239248,", "");
+    import(acme, "C-1,11010519491231002X,,", "");
+    assert_applies(acme, C1, "OBSERVE");
+}
+
+#[tokio::test]
+async fn an_override_on_a_bare_tag_follows_its_customer() {
+    let consortium = Consortium::found_with(&["acme"], &policy()).run(1).await;
+    let acme = &consortium.nodes[0];
+    // As c1959f6 stored every action: without a holder.
+    set_override(acme, &super::by_tag(acme, OLD), "LOCK");
+    import(acme, "C-1,,USA910239248,", "");
+    import(acme, "C-1,,USA910239249,", "");
+    assert_applies(acme, C1, "LOCK");
+    lift(acme, C1);
+    assert_applies(acme, OLD, "NONE");
+}
+
+#[tokio::test]
+async fn a_correction_leaves_a_lock_that_may_be_another_customers() {
+    let consortium = Consortium::found_with(&["acme"], &policy()).run(1).await;
+    let acme = &consortium.nodes[0];
+    import(acme, "C-1,11010519491231002X,,\nC-2,11010519491231002X,,", "");
+    set_override(acme, "--customer C-2", "LOCK");
+    let done = import(acme, "C-1,932682198501010017,,", "--correction");
+    assert!(done.stderr.contains("still applies to the wrong identifier"), "{done:?}");
+    lift(acme, C1);
+    assert_applies(acme, C1, "NONE");
+    assert_applies(acme, "--customer C-2", "LOCK");
+}

@@ -22,6 +22,7 @@ fn borrower(diagnostic: &DiagnosticView) -> Option<Message> {
         Code::CustomerUntyped => msg!(node_customer_untyped),
         Code::BorrowerMismatch => msg!(node_borrower_mismatch),
         Code::SharedIdentifier => msg!(node_shared_identifier),
+        Code::BorrowerUnverified => msg!(node_borrower_unverified),
         Code::OldPepperMissing => msg!(node_old_pepper_missing, epoch = diagnostic.arg("epoch")?),
         _ => return None,
     })

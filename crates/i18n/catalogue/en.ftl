@@ -818,6 +818,7 @@ node_customer_outdated = the customer was registered without the current pepper 
 node_customer_untyped = the types of the customer's identifiers are unknown; register the customer again with raw identifiers
 node_borrower_mismatch = the flag is on another identifier, not this borrower's: check the flag id and the borrower
 node_shared_identifier = flags on an identifier that someone else also uses were not cured: name the case, or that identifier alone
+node_borrower_unverified = the disputed record is on none of the identifiers given: check that it is this borrower's
 node_old_pepper_missing = this node lacks the pepper for epoch { $epoch }, so flags under that pepper are not covered
 node_peer_feed_retired = the charter has retired the feed that the peer uses
 node_peer_moved = the peer has moved to its new address

@@ -795,6 +795,7 @@ node_customer_outdated = 该客户登记时未使用当前密钥（pepper），�
 node_customer_untyped = 该客户的标识类型未知，请使用原始号码重新登记
 node_borrower_mismatch = 该标记对应的身份标识与此借款人不符，请核对标记编号和借款人
 node_shared_identifier = 与他人共用的身份标识上的标记未被修复，请指定业务编号，或单独指定该标识
+node_borrower_unverified = 被异议的记录不在所提供的任何身份标识上，请核实其确属该借款人
 node_old_pepper_missing = 本节点缺少第 { $epoch } 期密钥（pepper），无法匹配该期的标记
 node_peer_feed_retired = 章程已停用对方所用的签名序列
 node_peer_moved = 对方已迁至新地址

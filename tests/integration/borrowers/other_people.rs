@@ -25,8 +25,16 @@ async fn a_dispute_in_another_persons_name_is_refused() {
             "{who}: {done:?}"
         );
     }
-    cli(acme, &["dispute open", &on_id, ID]);
-    cli(acme, &["dispute open", &on_phone, OTHER_ID]);
+    let on_other_id = raise(acme, OTHER_ID, "L-2");
+    for (flag, who, is_verified) in [
+        (&on_id, ID, true),
+        (&on_phone, OTHER_ID, false),
+        (&on_other_id, "--passport USA910239248", false),
+    ] {
+        let done = attempt(acme, &["dispute open", flag, who]);
+        let warns = done.stderr.contains("none of the identifiers given");
+        assert_eq!((done.code, warns), (Some(0), !is_verified), "{done:?}");
+    }
 }
 
 #[tokio::test]
@@ -54,6 +62,26 @@ async fn a_cure_without_a_case_spares_another_customer_on_the_same_phone() {
     assert_eq!(done.json["outcomes"][0]["open_cases"], json!(["L-2"]));
     cli(acme, &["cure --kind REPAID", PHONE]);
     assert!(!counts("L-2"));
+}
+
+#[tokio::test]
+async fn a_cure_without_a_case_names_the_flags_that_may_be_another_persons() {
+    let consortium = Consortium::found_with(&["acme"], &policy()).run(1).await;
+    let acme = &consortium.nodes[0];
+    let why = |who: &[&str]| {
+        let cured = cli(acme, &[&["cure --kind REPAID"], who].concat());
+        cured["outcomes"][0]["why"].as_str().unwrap_or_default().to_owned()
+    };
+    for (who, case) in [(ID, "L-1"), (PHONE, "L-1")] {
+        raise(acme, who, case);
+    }
+    assert_eq!(why(&[ID, PHONE]), "", "the case is also on the borrower's document");
+    raise(acme, PHONE, "L-2");
+    assert!(why(&[ID, PHONE]).contains("another person's (\"L-2\")"));
+    raise(acme, PHONE, "L-3");
+    assert!(why(&[PHONE]).contains("another person's (\"L-3\")"));
+    raise(acme, PHONE, "L-4");
+    assert_eq!(why(&[PHONE, "--case-ref L-4"]), "");
 }
 
 #[tokio::test]

@@ -79,6 +79,14 @@ impl std::fmt::Display for NotAchieved {
                 f,
                 "flags on an identifier that someone else also uses were not cured: name the case, or that identifier alone"
             ),
+            WriteWarning::CuredOnShared(cases) => {
+                let cases =
+                    if cases.is_empty() { String::new() } else { format!(" ({})", quoted(cases)) };
+                write!(
+                    f,
+                    "without a case number, this lowered flags on a phone, card or device that may be another person's{cases}: if so, withdraw the cure and name the case"
+                )
+            }
             WriteWarning::StillFlagged(_) => {
                 write!(f, "withdrawn, but a later flag had replaced it")
             }
@@ -95,6 +103,9 @@ impl Diagnose for NotAchieved {
                 Code::NoMatchingCase.with("cases", quoted(cases))
             }
             WriteWarning::SharedIdentifier { .. } => Code::SharedIdentifier.into(),
+            WriteWarning::CuredOnShared(cases) => {
+                Code::CuredOnSharedIdentifier.with("cases", quoted(cases))
+            }
             WriteWarning::StillFlagged(flag) => Code::StillFlagged.with("flag", flag),
         }
     }

@@ -36,6 +36,10 @@ enum Caveat {
         "the dispute covered all cases, so the answer also ended {cases}; flag again those that are still true"
     )]
     OtherCasesEnded { cases: String },
+    #[error(
+        "the dispute is open, but what it disputes is on none of the identifiers given: check that it is this borrower's"
+    )]
+    Unverified,
 }
 
 impl Diagnose for Caveat {
@@ -45,6 +49,7 @@ impl Diagnose for Caveat {
             Self::OverLimit { limit } => Code::DisputeOverLimit.with("limit", limit),
             Self::NotOpened => Code::DisputeNotOpened.into(),
             Self::OtherCasesEnded { cases } => Code::OtherCasesEnded.with("cases", cases),
+            Self::Unverified => Code::BorrowerUnverified.into(),
         }
     }
 }
@@ -108,9 +113,11 @@ impl ReadContext {
     }
 
     /// Adds to the response to a `Dispute` or `Resolve` what the statement did to the dispute.
+    /// `named` has the tags of the borrower, if the request named one.
     pub(super) async fn with_dispute_outcome(
         &self,
         statement: Statement,
+        named: Vec<SubjectTag>,
         mut response: Response<v1::PublishResponse>,
     ) -> Reply<v1::PublishResponse> {
         let this = self.clone();
@@ -122,7 +129,10 @@ impl ReadContext {
                         let caveat = this.why_not_opened(dispute, id)?;
                         outcome.ground = ground_number(dispute.ground);
                         outcome.not_opened = caveat.is_some();
-                        caveat
+                        let subject = subject_of(&this.store, dispute.flag)?;
+                        let is_unverified =
+                            !named.is_empty() && subject.is_some_and(|it| !named.contains(&it));
+                        caveat.or(is_unverified.then_some(Caveat::Unverified))
                     }
                     Statement::Resolve(answer) if answer.outcome == Outcome::Upheld => {
                         outcome.other_cases = this.also_ended(answer.flag, id)?;

@@ -6,7 +6,7 @@ use interlock_engine::charter::Charters;
 use interlock_engine::ledger::rows::{DecisionRow, ScopeRow, measure};
 use interlock_engine::ledger::{Column, LedgerError};
 use interlock_engine::replica::{Published, StatementOutcome, WriteWarning, subject_of};
-use interlock_record::{Flag, Measure, Span, Statement, SubjectTag, Time};
+use interlock_record::{Flag, Measure, Span, Statement, Time};
 use interlock_wire::{sentence_and_code, timestamp, v1};
 use tonic::Status;
 
@@ -30,11 +30,11 @@ impl ReadContext {
         published: &Published,
     ) -> Result<Vec<v1::StatementOutcome>, Status> {
         let drafts = Arc::new(drafts);
-        let shared = drafts.clone();
+        let (shared, written_at) = (drafts.clone(), published.time);
         let found = self.read_memory_first(drafts.len(), move |this, source| {
             let read = |draft| match source {
                 Source::Memory => this.cached_aftermath(draft).ok_or_else(cache_miss),
-                Source::Disk => this.aftermath(draft),
+                Source::Disk => this.aftermath(draft, written_at),
             };
             shared.iter().map(read).collect::<Result<Vec<_>, _>>()
         });
@@ -63,31 +63,30 @@ impl ReadContext {
     /// `None` if the disk or the evidence would have to be read.
     fn cached_aftermath(&self, draft: &Draft) -> Option<Aftermath> {
         draft.statement.subject().filter(|_| !matches!(draft.statement, Statement::Cure(_)))?;
-        let tags = named_tags(draft);
+        let tags = draft.named_tags();
         let keys: Vec<&[u8]> = tags.iter().map(|tag| tag.as_bytes().as_slice()).collect();
         let rows = self.store.cached_many(Column::Decisions, &keys).ok()??;
         let rows = rows.iter().flatten().map(|bytes| decode_row(bytes).ok());
         Some(Aftermath { rows: rows.collect::<Option<_>>()?, shortfall: None })
     }
 
-    fn aftermath(&self, draft: &Draft) -> Result<Aftermath, LedgerError> {
-        let mut tags = named_tags(draft);
+    fn aftermath(&self, draft: &Draft, written_at: Time) -> Result<Aftermath, LedgerError> {
+        let mut tags = draft.named_tags();
         if let Some(target) = draft.statement.target() {
             tags.extend(subject_of(&self.store, target)?);
         }
         let rows = tags.iter().filter_map(|tag| self.row(*tag).transpose());
         let charters = self.charters.now();
         let reader = self.evidence_reader(&charters);
-        let shortfall = match reader.shortfall(&draft.statement, &tags)? {
-            None => reader.left_on_shared(&draft.statement, &draft.borrower)?,
-            found => found,
-        };
+        let mut shortfall = reader.shortfall(&draft.statement, &tags)?;
+        if shortfall.is_none() {
+            shortfall = reader.left_on_shared(&draft.statement, &draft.borrower)?;
+        }
+        if shortfall.is_none() {
+            shortfall = reader.cured_on_shared(&draft.statement, &draft.borrower, written_at)?;
+        }
         Ok(Aftermath { rows: rows.collect::<Result<_, _>>()?, shortfall })
     }
-}
-
-fn named_tags(draft: &Draft) -> Vec<SubjectTag> {
-    draft.borrower.iter().flat_map(|it| it.all.iter().copied()).collect()
 }
 
 fn add_shortfall(outcome: &mut v1::StatementOutcome, shortfall: WriteWarning) {
@@ -99,6 +98,7 @@ fn add_shortfall(outcome: &mut v1::StatementOutcome, shortfall: WriteWarning) {
         WriteWarning::SharedIdentifier { cases, nothing_matched } => {
             (outcome.nothing_matched, outcome.open_cases) = (*nothing_matched, cases.clone());
         }
+        WriteWarning::CuredOnShared(_) => {}
         WriteWarning::StillFlagged(flag) => outcome.stands = flag.0.to_vec(),
     }
     (outcome.why, outcome.why_diagnostic) = sentence_and_code(Some(&NotAchieved(shortfall)));

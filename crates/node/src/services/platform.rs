@@ -106,9 +106,10 @@ impl Platform for PlatformService {
             Some(borrower) => self.disputant(&statement, borrower).await?.identifiers,
             None => Vec::new(),
         };
-        let drafts = vec![Draft::new(0, statement.clone(), identifiers)];
-        let response = self.write.publish_drafts(&origin, request, drafts, person).await?;
-        self.with_dispute_outcome(statement, response).await
+        let draft = Draft::new(0, statement.clone(), identifiers);
+        let named = draft.named_tags();
+        let response = self.write.publish_drafts(&origin, request, vec![draft], person).await?;
+        self.with_dispute_outcome(statement, named, response).await
     }
 
     async fn resolve_dispute(
@@ -122,7 +123,7 @@ impl Platform for PlatformService {
         let key = std::mem::take(&mut request.idempotency_key);
         let response =
             self.write.publish(&origin, key, &request, vec![statement.clone()], person).await?;
-        self.with_dispute_outcome(statement, response).await
+        self.with_dispute_outcome(statement, Vec::new(), response).await
     }
 
     async fn protect(&self, call: Call<v1::ProtectRequest>) -> Reply<v1::PublishResponse> {

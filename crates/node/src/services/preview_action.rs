@@ -215,13 +215,14 @@ impl ReadContext {
         drafts: Vec<Draft>,
         published: Published,
     ) -> Result<Vec<v1::StatementOutcome>, Status> {
-        let statements: Vec<Statement> = drafts.iter().map(|it| it.statement.clone()).collect();
+        let statements: Vec<_> =
+            drafts.iter().map(|it| (it.statement.clone(), it.named_tags())).collect();
         let all = self.publish_response(drafts, published).await?.into_inner();
-        if !matches!(statements[..], [Statement::Dispute(_) | Statement::Resolve(_), ..]) {
+        if !matches!(statements[..], [(Statement::Dispute(_) | Statement::Resolve(_), _), ..]) {
             return Ok(all.outcomes);
         }
         let mut outcomes = Vec::new();
-        for ((statement, id), outcome) in
+        for (((statement, named), id), outcome) in
             statements.into_iter().zip(all.statements).zip(all.outcomes)
         {
             let one = v1::PublishResponse {
@@ -229,7 +230,7 @@ impl ReadContext {
                 outcomes: vec![outcome],
                 ..Default::default()
             };
-            let one = self.with_dispute_outcome(statement, Response::new(one)).await?;
+            let one = self.with_dispute_outcome(statement, named, Response::new(one)).await?;
             outcomes.extend(one.into_inner().outcomes);
         }
         Ok(outcomes)

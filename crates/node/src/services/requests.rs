@@ -5,7 +5,7 @@ use interlock_engine::local::IdentifierTags;
 use interlock_engine::replica::{IdempotencyKey, OBSERVED_WHEN_SIGNED, PublishOptions};
 use interlock_record::{
     Cure, Digest, Dispute, Erase, FeedId, FeedNumber, Flag, IdType, Measure, Recall, Receipt,
-    Release, Resolve, Statement, StatementId, Time, Withdraw, find_identifier, hex,
+    Release, Resolve, Statement, StatementId, SubjectTag, Time, Withdraw, find_identifier, hex,
 };
 use interlock_wire::v1::{self, subject::By};
 use interlock_wire::{Violations, time};
@@ -81,6 +81,11 @@ pub(super) struct Draft {
 impl Draft {
     pub(super) fn new(index: usize, statement: Statement, borrower: Vec<IdentifierTags>) -> Self {
         Self { index, statement, terms: PublishOptions::default(), notice: None, borrower }
+    }
+
+    /// Every tag of the borrower whom the request named.
+    pub(super) fn named_tags(&self) -> Vec<SubjectTag> {
+        self.borrower.iter().flat_map(|it| it.all.iter().copied()).collect()
     }
 }
 

@@ -134,10 +134,10 @@ fn published(view: &PublishView) -> (Tone, Message) {
 /// Why a statement does less than its author expects.
 fn caveat(outcome: &OutcomeView) -> Option<Message> {
     let translated = outcome.why_diagnostic.as_ref().and_then(diagnostic::message);
-    let why = translated.unwrap_or_else(|| Message::verbatim(&outcome.why));
+    let why = translated.clone().unwrap_or_else(|| Message::verbatim(&outcome.why));
     match outcome.effect {
         StatementEffect::Held => Some(msg!(ui_effect_held)),
-        StatementEffect::InEffect if !outcome.not_opened => None,
+        StatementEffect::InEffect if !outcome.not_opened => translated,
         _ => Some(msg!(ui_effect_none, why)),
     }
 }

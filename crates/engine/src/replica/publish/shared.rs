@@ -1,14 +1,16 @@
-//! Keeps a cure without a case away from other people's flags on a shared phone, card or device.
+//! Keeps a cure without a case away from other people's flags on a shared phone, card or device,
+//! and warns where it cannot.
 
 use std::collections::BTreeSet;
 
-use interlock_record::{Cure, Flag, SubjectTag};
+use interlock_record::{Cure, Flag, Statement, SubjectTag, Time};
 
 use crate::ledger::rows::LocalRow;
 use crate::ledger::{LedgerError, row};
 use crate::local::IdentifierTags;
 use crate::replica::publish::activity_cases::own_case_number;
-use crate::replica::publish::history::{EvidenceReader, History, TagHistory};
+use crate::replica::publish::history::{EvidenceReader, History, KnownFlag, TagHistory};
+use crate::replica::publish::shortfall::{MAX_OPEN_CASES, WriteWarning};
 
 impl EvidenceReader<'_> {
     /// The tags that `cure` must not reach as a whole, because someone else is known to use their identifier.
@@ -32,6 +34,46 @@ impl EvidenceReader<'_> {
             }
         }
         Ok(shared)
+    }
+
+    /// The warning for a cure without a case, written at `at`, that lowered a flag on a phone, card or
+    /// device. A flag whose case is also on one of the borrower's documents is known to be theirs.
+    ///
+    /// # Errors
+    /// [`LedgerError`].
+    pub fn cured_on_shared(
+        self,
+        statement: &Statement,
+        borrower: &[IdentifierTags],
+        at: Time,
+    ) -> Result<Option<WriteWarning>, LedgerError> {
+        let Statement::Cure(cure @ Cure { case_ref: None, .. }) = statement else {
+            return Ok(None);
+        };
+        let history = self.history(borrower.iter().flat_map(|it| it.all.iter().copied()))?;
+        let is_lowered_now = |it: &KnownFlag<'_>| {
+            let first = it.on.known.evidence.cures.iter().find(|other| {
+                (other.kind, other.position.member) == (cure.kind, self.member)
+                    && other.position > it.placed.position
+                    && other.withdrawn_at.is_none()
+                    && (other.case.is_none() || other.case == it.flag.case_ref)
+            });
+            it.is_covered_by(cure) && first.is_some_and(|it| it.position.time == at)
+        };
+        let on_documents = history.own_flags(|it| it.flag.id_type.is_document());
+        let (mut cases, mut is_found) = (BTreeSet::new(), false);
+        let flags = history.tags.iter().flat_map(TagHistory::flags);
+        for it in flags.filter(|it| !it.flag.id_type.is_document() && is_lowered_now(it)) {
+            let case = if it.is_own() { own_case_number(self.ledger, it.placed.id)? } else { None };
+            if case.is_none() || !on_documents.iter().any(|own| own.has_case(case.as_deref())) {
+                is_found = true;
+                cases.extend(case);
+            }
+            if cases.len() == MAX_OPEN_CASES {
+                break;
+            }
+        }
+        Ok(is_found.then(|| WriteWarning::CuredOnShared(cases.into_iter().collect())))
     }
 
     fn customers_with(

@@ -10,7 +10,7 @@ use crate::replica::publish::activity_cases::own_case_number;
 use crate::replica::publish::history::{EvidenceReader, History, KnownFlag, TagHistory};
 
 /// The most open cases that an answer names.
-const MAX_OPEN_CASES: usize = 16;
+pub(super) const MAX_OPEN_CASES: usize = 16;
 
 /// What a written statement left in place.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -26,6 +26,9 @@ pub enum WriteWarning {
         /// Whether the cure matched no flag elsewhere either.
         nothing_matched: bool,
     },
+    /// The cure has no case, and lowered flags on a phone, card or device that may be another person's.
+    /// These are this member's case numbers among them.
+    CuredOnShared(Vec<String>),
     /// The withdrawn flag had been replaced by this one, which is still live.
     StillFlagged(StatementId),
 }

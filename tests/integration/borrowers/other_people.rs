@@ -98,3 +98,26 @@ async fn an_upheld_dispute_ends_its_case_on_the_customers_phone_and_no_other() {
         |case| cli(acme, &["flag get", PHONE, "--case-ref", case])["flags"][0]["points"] != 0;
     assert_eq!(["L-1", "L-2"].map(counts), [false, true]);
 }
+
+#[tokio::test]
+async fn clearing_a_victims_loan_keeps_the_fraudsters_device_flagged() {
+    const DEVICE: &str = "--device dev-7";
+    let consortium = Consortium::found_with(&["acme"], &policy()).run(1).await;
+    let acme = &consortium.nodes[0];
+    let fraud = FLAG.replace("OVERDUE", "FRAUD_SUSPECTED");
+    for (flag, who) in [(FLAG, ID), (FLAG, PHONE), (&fraud, ID), (&fraud, DEVICE)] {
+        cli(acme, &[flag, who, "--case-ref L-1"]);
+    }
+    let report = "loan report L-1 --as-of 1s --status REPORTED_IN_ERROR";
+    let done = attempt(acme, &[report, ID, PHONE, DEVICE]);
+    let told = format!("{done:?}");
+    assert!(
+        done.code == Some(0) && told.contains("APPLIED") && told.contains("still count"),
+        "{told}"
+    );
+    let is_flagged = |who| {
+        let flags = cli(acme, &["flag get", who])["flags"].clone();
+        flags.as_array().expect("a list").iter().any(|it| it["standing"] != "TAKEN_BACK")
+    };
+    assert_eq!([ID, PHONE, DEVICE].map(is_flagged), [false, false, true]);
+}

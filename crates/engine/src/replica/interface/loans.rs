@@ -127,6 +127,8 @@ pub enum LoanCaveat {
     NoAppliedMeasure,
     /// The policy gives these arrears no weight.
     NoWeight,
+    /// The loan's fraud flags on a phone, card or device were not withdrawn.
+    FraudFlagsKept,
     /// The flag was only simulated.
     Simulated,
 }

@@ -29,6 +29,8 @@ pub(super) struct Derived {
     pub caveat: Option<LoanCaveat>,
     /// Whether a flag for this state was written before.
     pub was_flagged: bool,
+    /// Whether fraud flags outlast the retraction of the loan's other statements.
+    pub keeps_fraud_flags: bool,
     /// See [`LoanRow::upheld_at`](crate::ledger::rows::LoanRow::upheld_at).
     pub upheld_at: Option<i64>,
 }
@@ -57,6 +59,9 @@ pub(super) fn derive(number: &str, loan: &MergedLoan, history: &History<'_>) -> 
         });
     }
     this.follow_activity();
+    if this.derived.keeps_fraud_flags {
+        this.derived.caveat.get_or_insert(LoanCaveat::FraudFlagsKept);
+    }
     this.derived
 }
 
@@ -72,11 +77,19 @@ impl<'a> Derivation<'a> {
     fn retract(&mut self) {
         let (history, loan, case) = (self.history, self.loan, Some(self.number));
         for on in history.tags.iter().filter(|on| loan.retracted.contains(&on.tag)) {
+            // A phone, card or device may be the fraudster's, whoever the loan was in the name of.
+            let is_fraud = |it: &KnownFlag<'_>| {
+                it.flag.reason == Reason::FraudSuspected && !it.flag.id_type.is_document()
+            };
+            let kept: Vec<_> =
+                on.flags().filter(|it| it.is_own() && it.has_case(case) && is_fraud(it)).collect();
+            self.derived.keeps_fraud_flags |= kept.iter().any(KnownFlag::is_live);
             let member = history.reader.member;
             for placed in on.known.statements.iter().filter(|it| it.position.member == member) {
                 if let Statement::Flag(Flag { case_ref, .. })
                 | Statement::Cure(Cure { case_ref, .. }) = &placed.statement
                     && is_signed_case(case_ref.as_deref(), (member, on.tag), case)
+                    && kept.iter().all(|it| it.placed.id != placed.id)
                 {
                     self.withdraw_as_error(placed.id);
                 }

@@ -283,11 +283,13 @@ impl Planner<'_> {
 
 /// A repeat gets the same warning result as the first attempt, whose answer may have been lost.
 const fn qualified(result: LoanResult, derived: &Derived) -> LoanResult {
-    use LoanCaveat::{Held, NoAppliedMeasure, NoWeight, NotCounted, Simulated};
+    use LoanCaveat::{FraudFlagsKept, Held, NoAppliedMeasure, NoWeight, NotCounted, Simulated};
     match (derived.caveat, result) {
         (Some(Held(_)), _) => LoanResult::Held,
         // These are the lender's or the consortium's own choices.
-        (None | Some(Simulated | NoAppliedMeasure | NoWeight | NotCounted), _) => result,
+        (None | Some(Simulated | NoAppliedMeasure | NoWeight | NotCounted | FraudFlagsKept), _) => {
+            result
+        }
         (_, LoanResult::Unchanged) if derived.was_flagged => result,
         _ => LoanResult::NotInEffect,
     }

@@ -129,6 +129,10 @@ fn describe(caveat: LoanCaveat, groups: u32) -> (String, Option<v1::Diagnostic>)
             Code::LoanFlaggedLater.with("at", at),
             format!("the loan keeps a flag that was observed later, at {at}: report a later as_of"),
         ),
+        LoanCaveat::FraudFlagsKept => (
+            Code::FraudFlagsKept.into(),
+            "the loan's fraud flags on a phone, card or device still count: withdraw them yourself if they are wrong too".into(),
+        ),
         LoanCaveat::TooOld => (Code::FlagExpired.into(), "not flagged: as_of is too long ago".into()),
         LoanCaveat::Simulated => {
             (Code::LoanSimulated.into(), "the flag is simulated: it is neither signed nor sent".into())

@@ -81,6 +81,7 @@ impl Target {
                     | Op::ShortenRetention(_)
                     | Op::UseReports(_)
                     | Op::Reregister(..)
+                    | Op::RepaidThenError(_)
                     | Op::Respell(_, Spelling::Reference)
             ))
     }

@@ -100,6 +100,7 @@ pub(super) const RARE: &[State] = &[
             && it.has_flagged_sibling()
     }),
     ("a refused dispute", |it| matches!(it.op, Op::Dispute(..)) && it.answer == Answer::Refused),
+    ("a repaid flag withdrawn as an error", |it| matches!(it.op, Op::RepaidThenError(_))),
     ("an unmatched cure", |it| it.answer == Answer::Unmatched),
     ("a retry across a rotation", |it| {
         it.answer == Answer::Repeated

@@ -96,6 +96,8 @@ pub(super) enum Op {
     CorrectBorrower(Loan),
     /// Sends a cure with the loan number in lower case.
     MistypeCure(Loan),
+    /// Withdraws a loan's flag as repaid, and then as an error.
+    RepaidThenError(Loan),
     /// Reports arrears dated 0001-01-01.
     OmitDate(Loan),
     /// Recalls all of a lender's OVERDUE flags.
@@ -167,6 +169,7 @@ impl Op {
             | Self::NewFacts(loan)
             | Self::CorrectBorrower(loan)
             | Self::MistypeCure(loan)
+            | Self::RepaidThenError(loan)
             | Self::OmitDate(loan)
             | Self::Dispute(loan, _)
             | Self::Resolve(loan, _)
@@ -224,6 +227,7 @@ fn any_op() -> impl Strategy<Value = Op> {
         30 => loan().prop_map(Op::NewFacts),
         8 => loan().prop_map(Op::CorrectBorrower),
         8 => loan().prop_map(Op::MistypeCure),
+        6 => loan().prop_map(Op::RepaidThenError),
         1 => loan().prop_map(Op::OmitDate),
         2 => lender().prop_map(Op::Recall),
         2 => lender().prop_map(Op::FlagPhone),

@@ -37,6 +37,7 @@ async fn manual_actions_follow_a_renewed_passport() {
         Override(Acme, Ann, Observe),
         Reregister(Acme, Ann, AllNew),
         LiftOverride(Acme, Ann),
+        RepaidThenError(Loan(Acme, Ann, 1)),
     ])
     .await;
 }

@@ -90,3 +90,21 @@ async fn a_dispute_that_opens_nothing_says_so_without_failing() {
     acme.notice(&["On 2090-01-03 we received your dispute of 1 application or loan"], &[]);
     assert_eq!(acme.run(&format!("explain {WHO} --borrower"))["disputable_activities"], 0);
 }
+
+#[tokio::test]
+async fn a_repaid_flag_leaves_the_history_when_it_is_withdrawn_as_an_error() {
+    let acme = Lender::start(3).await;
+    let flag = acme.flag("OVERDUE", "HIGH", "L-1");
+    for (day, cause, effect, is_history) in [
+        ("01-02", "REPAID", "IN_EFFECT", true),
+        ("01-03", "OTHER", "NO_EFFECT", true),
+        ("01-04", "ERROR", "IN_EFFECT", false),
+        ("01-05", "ERROR", "NO_EFFECT", false),
+    ] {
+        let done = acme.run(&format!("flag withdraw {flag} --cause {cause}"));
+        assert_eq!(done["outcomes"][0]["effect"], effect, "{cause}");
+        acme.on(day).await;
+        let person = acme.run(&format!("lookup --person --attributes {WHO}"))["person"].clone();
+        assert_eq!(person["attributes"]["days_since_overdue"].is_u64(), is_history, "{person}");
+    }
+}

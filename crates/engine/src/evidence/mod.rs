@@ -174,7 +174,7 @@ pub enum ReceiptBasis {
 }
 
 /// Whether a withdrawal says that its target was untrue, and not merely that it is over.
-const fn retracts(cause: WithdrawCause) -> bool {
+pub(crate) const fn retracts(cause: WithdrawCause) -> bool {
     matches!(
         cause,
         WithdrawCause::Error | WithdrawCause::SystemFault | WithdrawCause::DisputeUpheld

@@ -16,6 +16,7 @@ mod restore;
 mod retention;
 mod stream;
 mod views;
+mod withdrawals;
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -156,6 +157,7 @@ impl Driver<'_> {
             | Op::OmitDate(loan) => return self.report(loan).await,
             Op::Grant(loan) => return self.grant(loan).await,
             Op::MistypeCure(loan) => return self.mistype_cure(loan).await,
+            Op::RepaidThenError(loan) => return self.withdraw_twice(loan).await,
             Op::Dispute(loan, at) => return self.dispute(loan, at).await,
             Op::Resolve(loan, outcome) => return self.resolve(loan, outcome).await,
             Op::DisputeActivity(at, who) => return self.dispute_activity(at, who).await,

@@ -157,6 +157,10 @@ impl Model {
             Op::NewFacts(_) => uses_reports && account.upheld_at != [None; 2] && !is_sold,
             Op::CorrectBorrower(_) => account.stored().is_some() && !is_sold,
             Op::MistypeCure(loan) => !uses_reports && account.flag.is_some() && loan.2 != 3,
+            Op::RepaidThenError(loan) => {
+                let is_split = self.split.contains(&self.borrower(loan));
+                !uses_reports && account.flag.is_some() && !is_split
+            }
             Op::Recall(lender) => {
                 self.accounts.iter().any(|(loan, it)| loan.0 == lender && it.flag.is_some())
             }
@@ -277,6 +281,10 @@ impl Model {
             Op::Grant(_) => {
                 account.running = Some(borrower);
                 self.note_statement(borrower);
+                return Answer::Done;
+            }
+            Op::RepaidThenError(_) => {
+                account.end_flag();
                 return Answer::Done;
             }
             Op::MistypeCure(_) => return Answer::Unmatched,

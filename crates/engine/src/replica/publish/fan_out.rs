@@ -4,10 +4,11 @@
 //! calls that name only a statement id still reach both.
 
 use interlock_record::{
-    Cure, Dispute, Flag, Outcome, Resolve, Statement, StatementId, SubjectTag, Withdraw,
+    Cure, Dispute, Flag, Outcome, Resolve, Statement, StatementId, SubjectTag, Time, Withdraw,
     WithdrawCause,
 };
 
+use crate::evidence::retracts;
 use crate::ledger::rows::{CaseLinkRow, CustomerRow, LocalRow, PositionedStatement};
 use crate::ledger::{Draft, LedgerError, customer_key, row};
 use crate::local::IdentifierTags;
@@ -218,7 +219,9 @@ fn on_linked_tags(
             };
             let copies =
                 others.tags.iter().map(|on| on.flags().filter(is_copy).collect::<Vec<_>>());
-            copies.flat_map(|copies| on_copies(statement, target, &copies)).collect()
+            let closed_at =
+                here.flags().find(|it| it.placed.id == target.id).and_then(|it| it.closed_at());
+            copies.flat_map(|copies| on_copies(statement, (target, closed_at), &copies)).collect()
         }
         _ => Vec::new(),
     })
@@ -227,13 +230,17 @@ fn on_linked_tags(
 /// What `statement` about the flag `target` means for that flag's copies on one tag.
 fn on_copies(
     statement: &Statement,
-    target: &PositionedStatement,
+    (target, closed_at): (&PositionedStatement, Option<Time>),
     copies: &[KnownFlag<'_>],
 ) -> Vec<Statement> {
     let mut live = copies.iter().rev().filter(|it| it.is_live());
     match statement {
         Statement::Withdraw(withdraw) => {
-            let replaced = live.filter(|it| it.placed.position < target.position);
+            // The copies that were closed together with the target are as untrue as it is.
+            let closed_at = closed_at.filter(|_| retracts(withdraw.cause));
+            let closed =
+                copies.iter().filter(|it| closed_at.is_some() && it.closed_at() == closed_at);
+            let replaced = live.filter(|it| it.placed.position < target.position).chain(closed);
             replaced.map(|it| withdrawal(it.placed.id, withdraw.cause)).collect()
         }
         Statement::Dispute(dispute) => {

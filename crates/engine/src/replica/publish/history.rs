@@ -297,6 +297,12 @@ impl KnownFlag<'_> {
         !matches!(self.account().standing, Expired | TakenBack | Replaced | Settled | Echo)
     }
 
+    /// When it was withdrawn, if only as over and not as untrue. Such a flag is still history.
+    pub(crate) fn closed_at(&self) -> Option<Time> {
+        let flag = &self.on.known.evidence.flags[self.index];
+        flag.withdrawn_at.filter(|_| flag.retracted_at.is_none())
+    }
+
     /// Whether a cure has lowered the flag's points.
     pub(crate) fn is_cured(&self) -> bool {
         self.account().factors.cured < 100

@@ -3,10 +3,9 @@
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 
-use interlock_record::{
-    Flag, Outcome, Reason, Statement, StatementId, SubjectTag, Withdraw, WithdrawCause,
-};
+use interlock_record::{Flag, Outcome, Reason, Statement, StatementId, SubjectTag, Withdraw};
 
+use crate::evidence::retracts;
 use crate::ledger::LedgerError;
 use crate::ledger::rows::LoanRow;
 use crate::local::Profile;
@@ -156,8 +155,8 @@ fn repaid_later(flag: &Flag, history: &History<'_>) -> Result<InVain, LedgerErro
     Ok(Some((AnswerTarget::Statement(about), NoEffect::Repaid, Some(repaid.id))))
 }
 
-/// A withdrawal of what has ended permanently. A replaced flag is still history, until it is withdrawn
-/// as a mistake.
+/// A withdrawal of what has ended permanently. A replaced or repaid flag is still history, until it
+/// is withdrawn as untrue.
 fn withdrawn_in_vain(
     withdraw: &Withdraw,
     reader: EvidenceReader<'_>,
@@ -167,7 +166,10 @@ fn withdrawn_in_vain(
     let on = reader.tag(subject)?;
     let Some(flag) = on.flags().find(|it| it.placed.id == id) else { return Ok(None) };
     let why = match flag.account().standing {
-        FlagStatus::Replaced if withdraw.cause != WithdrawCause::Error => NoEffect::Replaced,
+        FlagStatus::Replaced if !retracts(withdraw.cause) => NoEffect::Replaced,
+        FlagStatus::TakenBack if retracts(withdraw.cause) && flag.closed_at().is_some() => {
+            return Ok(None);
+        }
         FlagStatus::TakenBack | FlagStatus::Settled => NoEffect::TakenBack,
         _ => return Ok(None),
     };

@@ -23,6 +23,8 @@ fn borrower(diagnostic: &DiagnosticView) -> Option<Message> {
         Code::BorrowerMismatch => msg!(node_borrower_mismatch),
         Code::SharedIdentifier => msg!(node_shared_identifier),
         Code::BorrowerUnverified => msg!(node_borrower_unverified),
+        Code::NothingCorrected => msg!(node_nothing_corrected),
+        Code::DisputeMoot => msg!(node_dispute_moot),
         Code::OldPepperMissing => msg!(node_old_pepper_missing, epoch = diagnostic.arg("epoch")?),
         _ => return None,
     })

@@ -108,3 +108,43 @@ async fn a_repaid_flag_leaves_the_history_when_it_is_withdrawn_as_an_error() {
         assert_eq!(person["attributes"]["days_since_overdue"].is_u64(), is_history, "{person}");
     }
 }
+
+fn why(written: &Value) -> &str {
+    written["outcomes"][0]["why"].as_str().unwrap_or_default()
+}
+
+#[tokio::test]
+async fn corrected_warns_unless_the_flag_has_changed() {
+    let acme = Lender::start(3).await;
+    for (case, renewal, warns) in
+        [("L-1", None, true), ("L-2", Some("HIGH"), true), ("L-3", Some("LOW"), false)]
+    {
+        let flag = acme.flag("OVERDUE", "HIGH", case);
+        acme.run(&format!("dispute open {flag}"));
+        if let Some(severity) = renewal {
+            acme.flag("OVERDUE", severity, case);
+        }
+        let answered = acme.run(&format!("dispute resolve {flag} --outcome CORRECTED"));
+        assert_eq!(why(&answered).contains("nothing was corrected"), warns, "{case}: {answered}");
+    }
+}
+
+#[tokio::test]
+async fn a_dispute_is_moot_once_nothing_counts_even_as_history() {
+    const MOOT: &str = "stays open until";
+    let acme = Lender::start(3).await;
+    let is_listed_as_moot = || acme.run("dispute list")["disputes"][0]["moot"] == true;
+    let flag = acme.flag("OVERDUE", "HIGH", "L-1");
+    acme.flag("OVERDUE", "HIGH", "L-2");
+    assert_eq!(why(&acme.run(&format!("dispute open {flag}"))), "");
+    for (cause, is_moot) in [("REPAID", false), ("ERROR", true)] {
+        let withdrawn = acme.run(&format!("flag withdraw {flag} --cause {cause}"));
+        assert_eq!(
+            (why(&withdrawn).contains(MOOT), is_listed_as_moot()),
+            (is_moot, is_moot),
+            "{cause}"
+        );
+    }
+    assert_eq!(why(&acme.run(&format!("dispute resolve {flag} --outcome CORRECTED"))), "");
+    assert!(why(&acme.run(&format!("dispute open {flag}"))).contains(MOOT));
+}

@@ -101,6 +101,9 @@ pub struct DisputeView {
     /// The other cases that UPHELD or a missed deadline would also end.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub other_cases: Vec<FlaggedCaseView>,
+    /// Whether nothing that it covers counts any more, even as history.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub moot: bool,
 }
 
 /// A case with a live flag.
@@ -214,6 +217,7 @@ impl From<v1::OpenDispute> for DisputeView {
             case_ref: dispute.case_ref,
             ground: (dispute.ground != 0).then(|| Term::from_wire(dispute.ground)),
             other_cases: dispute.other_cases.into_iter().map(Into::into).collect(),
+            moot: dispute.moot,
         }
     }
 }

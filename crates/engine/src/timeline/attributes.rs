@@ -192,8 +192,36 @@ impl Findings {
     }
 }
 
+/// The deadline of the dispute that is open for a flag at `at`, if no answer could change anything:
+/// no flag in its scope is live, or would be history after a rejection.
+pub fn moot_dispute(
+    setting: &EvaluationContext<'_>,
+    evidence: &Evidence,
+    flag: usize,
+    at: Time,
+) -> Option<Time> {
+    if evidence.disputes.is_empty() {
+        return None;
+    }
+    let scales = Scales::new(setting, evidence);
+    let disputes = &scales.fates.disputes;
+    let dispute = disputes.open_for(&evidence.flags[flag], at)?;
+    let matters = |(index, flag): (usize, &Flag)| {
+        let is_arrears = flag.reason == Reason::Overdue && flag.id_type.is_document();
+        disputes.open_for(flag, at) == Some(dispute)
+            && (scales.is_live(index, at) || (is_arrears && was_true(&scales, index, at)))
+    };
+    (!evidence.flags.iter().enumerate().any(matters)).then_some(dispute.deadline)
+}
+
 /// Whether a flag had counted by `at`, and nothing had put it in doubt. It may have ended since.
 fn is_history(scales: &Scales<'_>, index: usize, at: Time) -> bool {
+    was_true(scales, index, at)
+        && scales.fates.disputes.open_for(&scales.evidence.flags[index], at).is_none()
+}
+
+/// As [`is_history`], leaving aside an open dispute.
+fn was_true(scales: &Scales<'_>, index: usize, at: Time) -> bool {
     let (flag, fate): (&Flag, _) = (&scales.evidence.flags[index], &scales.fates.flags[index]);
     let (policy, disputes) = (scales.setting.policies.at(at), &scales.fates.disputes);
     let mut untrue_from =
@@ -204,7 +232,6 @@ fn is_history(scales: &Scales<'_>, index: usize, at: Time) -> bool {
         && policy.trust_in(flag.position.member) > 0
         && policy.reasons.get(&flag.reason).is_some_and(|it| it.propagates)
         && untrue_from.all(|from| at < from)
-        && disputes.open_for(flag, at).is_none()
 }
 
 fn distinct<T: Ord>(values: impl Iterator<Item = T>) -> u32 {

@@ -177,6 +177,7 @@ ui_filter_customers = Our customers only
 ui_filter_others = Other lenders
 ui_filter_no_match = Nothing matches these filters.
 ui_dispute_activity = An application or loan
+ui_dispute_note = Note
 ui_dispute_ground = The borrower says
 ui_dispute_other_cases = Upholding it also ends
 ui_dispute_left = { $period } left

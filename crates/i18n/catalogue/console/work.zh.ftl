@@ -177,6 +177,7 @@ ui_filter_customers = 仅本机构客户
 ui_filter_others = 其他机构
 ui_filter_no_match = 没有符合筛选条件的事项。
 ui_dispute_activity = 申请或借款记录
+ui_dispute_note = 提示
 ui_dispute_ground = 借款人称
 ui_dispute_other_cases = 异议成立将同时撤销
 ui_dispute_left = 还剩 { $period }

@@ -87,6 +87,10 @@ impl std::fmt::Display for NotAchieved {
                     "without a case number, this lowered flags on a phone, card or device that may be another person's{cases}: if so, withdraw the cure and name the case"
                 )
             }
+            WriteWarning::MootDispute(deadline) => write!(
+                f,
+                "nothing that the dispute covers counts any more, even as history, but it stays open until {deadline} unless the issuer answers it"
+            ),
             WriteWarning::StillFlagged(_) => {
                 write!(f, "withdrawn, but a later flag had replaced it")
             }
@@ -106,6 +110,7 @@ impl Diagnose for NotAchieved {
             WriteWarning::CuredOnShared(cases) => {
                 Code::CuredOnSharedIdentifier.with("cases", quoted(cases))
             }
+            WriteWarning::MootDispute(deadline) => Code::DisputeMoot.with("deadline", deadline),
             WriteWarning::StillFlagged(flag) => Code::StillFlagged.with("flag", flag),
         }
     }

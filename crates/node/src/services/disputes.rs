@@ -1,11 +1,14 @@
 //! What a dispute is about, and what opening or answering it did.
 
+use interlock_engine::evidence;
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::DisputeRow;
-use interlock_engine::replica::{SubjectEvidence, own_case_number, subject_evidence, subject_of};
+use interlock_engine::replica::{
+    SubjectEvidence, WriteWarning, own_case_number, subject_evidence, subject_of,
+};
 use interlock_engine::timeline::{
     DisputeScope, Disputes, EvaluationContext, FlagDispute, FlagStatus, Perspective, dispute_of,
-    explain,
+    explain, moot_dispute,
 };
 use interlock_record::{
     Dispute, DisputeGround, Outcome, Position, Statement, StatementId, SubjectTag, Time, hex,
@@ -15,7 +18,7 @@ use interlock_wire::{Diagnose, Violations, sentence_and_code, timestamp, v1};
 use tonic::{Response, Status};
 
 use super::borrower::Borrower;
-use super::diagnostics::SubjectError;
+use super::diagnostics::{NotAchieved, SubjectError};
 use super::{ReadContext, Reply, read_store};
 
 const MAX_OTHER_CASES: usize = 16;
@@ -40,6 +43,12 @@ enum Caveat {
         "the dispute is open, but what it disputes is on none of the identifiers given: check that it is this borrower's"
     )]
     Unverified,
+    #[error(
+        "the dispute is closed, but nothing was corrected, so the flag counts again as it was: withdraw or replace it if it is wrong"
+    )]
+    NothingCorrected,
+    #[error("{}", NotAchieved(WriteWarning::MootDispute(*.deadline)))]
+    Moot { deadline: Time },
 }
 
 impl Diagnose for Caveat {
@@ -50,6 +59,8 @@ impl Diagnose for Caveat {
             Self::NotOpened => Code::DisputeNotOpened.into(),
             Self::OtherCasesEnded { cases } => Code::OtherCasesEnded.with("cases", cases),
             Self::Unverified => Code::BorrowerUnverified.into(),
+            Self::NothingCorrected => Code::NothingCorrected.into(),
+            Self::Moot { deadline } => Code::DisputeMoot.with("deadline", deadline),
         }
     }
 }
@@ -132,7 +143,11 @@ impl ReadContext {
                         let subject = subject_of(&this.store, dispute.flag)?;
                         let is_unverified =
                             !named.is_empty() && subject.is_some_and(|it| !named.contains(&it));
-                        caveat.or(is_unverified.then_some(Caveat::Unverified))
+                        let known = this.evidence_with(dispute.flag)?;
+                        let moot = this
+                            .moot_until(&known, dispute.flag)
+                            .map(|deadline| Caveat::Moot { deadline });
+                        caveat.or(is_unverified.then_some(Caveat::Unverified)).or(moot)
                     }
                     Statement::Resolve(answer) if answer.outcome == Outcome::Upheld => {
                         outcome.other_cases = this.also_ended(answer.flag, id)?;
@@ -140,6 +155,9 @@ impl ReadContext {
                             outcome.other_cases.iter().map(case_name).collect();
                         (!cases.is_empty())
                             .then(|| Caveat::OtherCasesEnded { cases: cases.join(", ") })
+                    }
+                    Statement::Resolve(answer) if answer.outcome == Outcome::Corrected => {
+                        this.is_uncorrected(answer.flag, id)?.then_some(Caveat::NothingCorrected)
                     }
                     _ => None,
                 };
@@ -200,6 +218,7 @@ impl ReadContext {
             let case = |index: usize| &known.evidence.flags[index].case;
             let mut of_case = dispute.statements().filter(|it| case(it.flag) == case(index));
             listed.ground = ground_number(of_case.find_map(|it| it.ground));
+            listed.moot = self.moot_until(&known, id).is_some();
             listed.other_cases = self.other_cases(&known, dispute, index, at)?;
         }
         Ok(listed)
@@ -245,6 +264,40 @@ impl ReadContext {
             Some(found) => Some(Caveat::AlreadyOpen { deadline: found.deadline }),
             None => Some(Caveat::NotOpened),
         })
+    }
+
+    /// The deadline of the dispute that is open for a flag, if nothing in its scope counts.
+    fn moot_until(&self, known: &SubjectEvidence, flag: StatementId) -> Option<Time> {
+        let index = known.ids.flags.iter().position(|id| *id == flag)?;
+        let at = known.statements.last()?.position.time.max(self.now());
+        let charters = self.charters.now();
+        moot_dispute(&self.evidence_reader(&charters).setting(), &known.evidence, index, at)
+    }
+
+    /// Whether the answer `id` found the disputed flag counting as it was. A renewal that says the same
+    /// corrects nothing.
+    fn is_uncorrected(&self, flag: StatementId, id: &[u8]) -> Result<bool, LedgerError> {
+        let (known, charters) = (self.evidence_with(flag)?, self.charters.now());
+        let (evidence, position) = (&known.evidence, position_of(&known, id));
+        let disputes = Disputes::new(charters.policies(), evidence);
+        let is_answered =
+            |it: &&FlagDispute<'_>| it.answer.is_some_and(|it| Some(it.position) == position);
+        let Some(dispute) = disputes.all().find(is_answered) else { return Ok(false) };
+        let at = dispute.closes_at();
+        let index = dispute.latest_flag(evidence, at);
+        let (named, latest) = (&evidence.flags[dispute.opened_by.flag], &evidence.flags[index]);
+        let account =
+            &explain(&self.evidence_reader(&charters).setting(), evidence, at).flags[index];
+        let facts = |it: &evidence::Flag| (it.severity, it.confidence, it.applied_measure);
+        let has_withdrawn = evidence.flags.iter().any(|flag| {
+            flag.withdrawn_at.is_some_and(|at| at >= dispute.since())
+                && disputes.covering(flag).any(|it| it == dispute)
+        });
+        Ok(facts(named) == facts(latest)
+            && named.observed_at <= latest.observed_at
+            && !account.standing.has_ended()
+            && account.factors.cured == 100
+            && !has_withdrawn)
     }
 
     /// The cases that were live until the answer `id`, other than that of the flag it names.

@@ -98,7 +98,7 @@ fn add_shortfall(outcome: &mut v1::StatementOutcome, shortfall: WriteWarning) {
         WriteWarning::SharedIdentifier { cases, nothing_matched } => {
             (outcome.nothing_matched, outcome.open_cases) = (*nothing_matched, cases.clone());
         }
-        WriteWarning::CuredOnShared(_) => {}
+        WriteWarning::CuredOnShared(_) | WriteWarning::MootDispute(_) => {}
         WriteWarning::StillFlagged(flag) => outcome.stands = flag.0.to_vec(),
     }
     (outcome.why, outcome.why_diagnostic) = sentence_and_code(Some(&NotAchieved(shortfall)));

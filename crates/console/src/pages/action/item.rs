@@ -121,6 +121,7 @@ fn dispute(staff: &Staff, dispute: &DisputeView) -> Facts {
         (msg!(report_opened), Some(at(staff, dispute.since))),
         (msg!(report_deadline), Some(at(staff, dispute.deadline))),
         (msg!(ui_dispute_other_cases), words::items(others)),
+        (msg!(ui_dispute_note), dispute.moot.then(|| msg!(node_dispute_moot))),
     ];
     facts.into_iter().filter_map(|(label, value)| Some((label, value?))).collect()
 }

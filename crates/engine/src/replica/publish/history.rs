@@ -17,7 +17,7 @@ use crate::replica::index::{SubjectEvidence, known_statement, subject_evidence};
 use crate::replica::publish::cases::{case_digest, is_case, is_signed_case};
 use crate::timeline::{
     ClosedDispute, DisputeState, EvaluationContext, FlagScore, FlagStatus, Perspective,
-    closed_disputes, dispute_state, explain,
+    closed_disputes, dispute_state, explain, moot_dispute,
 };
 
 /// Reads evidence on behalf of one member at one time.
@@ -38,7 +38,8 @@ impl<'a> EvidenceReader<'a> {
         self.charters.policy_at(self.now)
     }
 
-    pub(crate) const fn setting(self) -> EvaluationContext<'a> {
+    /// The consortium's view of evidence.
+    pub const fn setting(self) -> EvaluationContext<'a> {
         let (policies, members) = (self.charters.policies(), self.charters.member_ids());
         EvaluationContext { policies, members, view: Perspective::Consortium }
     }
@@ -328,6 +329,11 @@ impl KnownFlag<'_> {
             case => self.is_own() && self.has_case(case),
         };
         in_scope && rule.reasons.contains(&self.flag.reason) && self.is_live()
+    }
+
+    /// The deadline of its open dispute, if nothing in that dispute's scope counts.
+    pub(crate) fn moot_dispute(&self) -> Option<Time> {
+        moot_dispute(&self.on.reader.setting(), &self.on.known.evidence, self.index, self.on.at)
     }
 
     pub(crate) fn dispute(&self) -> DisputeState {

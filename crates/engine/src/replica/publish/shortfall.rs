@@ -1,6 +1,6 @@
 //! Finds out whether a statement that was written achieved less than its caller may assume.
 
-use interlock_record::{Cure, CureKind, Statement, StatementId, SubjectTag};
+use interlock_record::{Cure, CureKind, Statement, StatementId, SubjectTag, Time};
 
 use crate::ledger::rows::LocalRow;
 use crate::ledger::{LedgerError, row};
@@ -31,6 +31,8 @@ pub enum WriteWarning {
     CuredOnShared(Vec<String>),
     /// The withdrawn flag had been replaced by this one, which is still live.
     StillFlagged(StatementId),
+    /// The flag's dispute is open until this deadline, although nothing in its scope counts.
+    MootDispute(Time),
 }
 
 impl EvidenceReader<'_> {
@@ -52,7 +54,8 @@ impl EvidenceReader<'_> {
                 let on = self.tag(tag)?;
                 let flag = on.flags().find(|it| it.placed.id == withdraw.statement);
                 let Some(flag) = flag else { return Ok(None) };
-                Ok(self.successor(&flag)?.map(WriteWarning::StillFlagged))
+                let successor = self.successor(&flag)?.map(WriteWarning::StillFlagged);
+                Ok(successor.or_else(|| flag.moot_dispute().map(WriteWarning::MootDispute)))
             }
             _ => Ok(None),
         }

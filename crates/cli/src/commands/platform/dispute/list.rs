@@ -65,6 +65,12 @@ impl List {
             {
                 say(&warning);
             }
+            for dispute in page.disputes.iter().filter(|it| it.own && it.moot) {
+                let flag = &dispute.flag;
+                say(&format!(
+                    "{flag}: nothing that this dispute covers counts any more: answer CORRECTED to close it"
+                ));
+            }
         }
         Ok(Exit::Done)
     }

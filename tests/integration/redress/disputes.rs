@@ -148,3 +148,30 @@ async fn a_dispute_is_moot_once_nothing_counts_even_as_history() {
     assert_eq!(why(&acme.run(&format!("dispute resolve {flag} --outcome CORRECTED"))), "");
     assert!(why(&acme.run(&format!("dispute open {flag}"))).contains(MOOT));
 }
+
+#[tokio::test]
+async fn a_stale_batch_does_not_flag_a_repaid_case_after_its_erasure() {
+    let acme = Lender::start(3).await;
+    let raise = |case: &str, day: &str| {
+        let raised = acme.run(&format!(
+            "flag raise {WHO} --reason OVERDUE --severity HIGH --case-ref {case} --confidence 100 \
+             --applied-measure LOCK --observed-at 2090-{day}T00:00:00Z"
+        ));
+        raised["outcomes"][0]["effect"].clone()
+    };
+    let [withdrawn, cured] = ["L-1", "L-2"].map(|case| acme.flag("OVERDUE", "HIGH", case));
+    acme.on("01-05").await;
+    acme.run(&format!("flag withdraw {withdrawn} --cause REPAID"));
+    let cure = acme.run(&format!("cure {WHO} --kind REPAID --case-ref L-2"));
+    acme.on("01-06").await;
+    for id in [&withdrawn, &cured, cure["statements"][0].as_str().expect("an id")] {
+        acme.run(&format!("erase {id} --ground LAW"));
+    }
+    acme.on("01-08").await;
+    assert_eq!(acme.run(&format!("explain {WHO}"))["flags"], json!([]));
+    for case in ["L-1", "L-2"] {
+        assert_eq!(raise(case, "01-02"), "NO_EFFECT", "{case}");
+        assert_eq!(raise(case, "01-07"), "IN_EFFECT", "new arrears of {case}");
+    }
+    assert_eq!(raise("L-3", "01-02"), "IN_EFFECT");
+}

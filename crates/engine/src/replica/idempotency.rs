@@ -56,6 +56,7 @@ pub(crate) fn remember(
             unknown: published.unknown.clone(),
             unapproved: None,
             swept_at: None,
+            repaid_at: None,
         };
         draft.put(request.stored_key().into(), &row);
     }

@@ -137,6 +137,9 @@ pub struct RequestRow {
     /// When retention first saw the row, µs, if `time` does not tell its age.
     #[prost(sint64, optional, tag = "9")]
     pub swept_at: Option<i64>,
+    /// Only in the row of an erased case, which stands for no request: when it was repaid, µs.
+    #[prost(sint64, optional, tag = "10")]
+    pub repaid_at: Option<i64>,
 }
 
 /// What became of a statement of a request.

@@ -146,7 +146,13 @@ fn repaid_later(flag: &Flag, history: &History<'_>) -> Result<InVain, LedgerErro
         is_reported || (it.position.time >= flag.observed_at && !is_derived)
     });
     let Some(repaid) = repaid else {
-        return Ok(is_reported.then_some((AnswerTarget::Nothing, NoEffect::Repaid, None)));
+        let is_erased =
+            loan.map_or(Ok(false), |it| history.has_erased_repayment(it, flag.observed_at))?;
+        return Ok((is_reported || is_erased).then_some((
+            AnswerTarget::Nothing,
+            NoEffect::Repaid,
+            None,
+        )));
     };
     let earlier = history.own_flags(|it| {
         it.flag.reason == flag.reason && it.has_case(case) && it.placed.position < repaid.position

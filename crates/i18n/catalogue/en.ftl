@@ -19,6 +19,14 @@ notice_applies =
         [yes] What applies to you at { $lender } since { $since }: { $measure }.
        *[no] What applies to you at { $lender }: { $measure }.
     }
+# Replaces notice_applies if the lender has reported a more severe measure of its own. One of the next two entries follows.
+notice_own_measure = What applies to you at { $lender }: { $measure }. This is our own decision, as we reported it on { $date }. Contact us to have it reviewed.
+notice_also_applies =
+    { KNOWN($since) ->
+        [yes] Separately, a milder measure applies since { $since }: { $measure }. The rest of this notice is about that measure.
+       *[no] Separately, a milder measure applies: { $measure }. The rest of this notice is about that measure.
+    }
+notice_nothing_else = The reports that lenders share lead to no further measure here.
 notice_measure =
     { $measure ->
         [OBSERVE] your account is monitored more closely; nothing is restricted
@@ -87,6 +95,9 @@ notice_loans =
         [yes] Within { $period }, { $lenders } gave you loans that are not repaid. This counts until { $until }.
        *[no] Within { $period }, { $lenders } gave you loans that are not repaid.
     }
+# What scorecard attributes show. $reporters is a list of notice_contact.
+notice_scored_arrears = Your history shows late payment, last observed on { $date }. It stays there after repayment, and lenders may use it when they assess an application. If it is wrong, ask for a correction from: { $reporters }.
+notice_scored_activity = Lenders can see how many lenders you have recently applied to or borrowed from, and may use that when they assess an application.
 # For a victim of identity theft. $reporters is a list of notice_contact.
 notice_protection = At your request, you are protected against identity theft until { $until }: lenders are asked to verify that applications in your name are yours. This is not a negative record. To renew or end the protection, contact { $reporters }.
 # Replaces notice_protection if no marker is on an identity document. $identifier is notice_identifier.

@@ -19,6 +19,14 @@ notice_applies =
         [yes] 您在{ $lender }的借款服务状态：自 { $since } 起，{ $measure }。
        *[no] 您在{ $lender }的借款服务状态：{ $measure }。
     }
+# Replaces notice_applies if the lender has reported a more severe measure of its own. One of the next two entries follows.
+notice_own_measure = 您在{ $lender }的借款服务状态：{ $measure }。这是本机构自行作出的决定，报送于 { $date }。如需复核，请与我们联系。
+notice_also_applies =
+    { KNOWN($since) ->
+        [yes] 此外另有一项较轻的措施：自 { $since } 起，{ $measure }。下文说明的是该项措施。
+       *[no] 此外另有一项较轻的措施：{ $measure }。下文说明的是该项措施。
+    }
+notice_nothing_else = 各机构共享的记录未使本机构对您采取其他措施。
 notice_measure =
     { $measure ->
         [OBSERVE] 我们会持续关注您的账户情况，借款服务不受影响
@@ -87,6 +95,9 @@ notice_loans =
         [yes] { $period }内，您名下在 { $lenders }新增的借款尚未结清。该记录的影响将持续至 { $until }。
        *[no] { $period }内，您名下在 { $lenders }新增的借款尚未结清。
     }
+# What scorecard attributes show. $reporters is a list of notice_contact.
+notice_scored_arrears = 您的历史记录中有逾期信息，最近一次为 { $date }。该记录在还款后仍会保留，放款机构审批时可能参考。如有错误，请联系报送机构更正：{ $reporters }。
+notice_scored_activity = 放款机构可以看到您近期申请借款或获得借款的机构数量，审批时可能参考。
 # For a victim of identity theft. $reporters is a list of notice_contact.
 notice_protection = 已根据您的申请开通身份冒用保护，有效期至 { $until }。在此期间，如有人以您的名义申请借款，放款机构会收到核实身份的提示。该保护不属于不良记录。如需续期或取消，请联系：{ $reporters }。
 # Replaces notice_protection if no marker is on an identity document. $identifier is notice_identifier.

@@ -243,3 +243,30 @@ async fn the_start_after_an_override_survives_a_change_of_tag() {
     acme.on("01-08").await;
     acme.notice(&["since 2090-01-04: we ask you"], &[]);
 }
+
+#[tokio::test]
+async fn a_notice_states_the_lenders_own_measure_and_the_scored_history() {
+    const HISTORY: &[&str] = &["late payment, last observed on 2090-01-01", "历史记录中有逾期信息"];
+    let acme = Lender::start(3).await;
+    acme.notice(&["no restriction"], &["history", "assess"]);
+    let raised = acme.run(&format!(
+        "flag raise {WHO} --reason OVERDUE --severity LOW --case-ref L-1 --confidence 10 \
+         --applied-measure FREEZE"
+    ));
+    acme.on("01-02").await;
+    assert_eq!(acme.decision()["apply"], "NONE");
+    let own = ["you cannot draw on your credit. This is our own decision", "您的额度暂时无法提款"];
+    acme.notice(&[&own, HISTORY].concat(), &["no restriction", "没有限制"]);
+
+    acme.run(&format!("cure {WHO} --kind REPAID --case-ref L-1"));
+    acme.on("01-03").await;
+    acme.notice(&[&["no restriction"], HISTORY].concat(), &own);
+
+    acme.run(&format!(
+        "flag withdraw {} --cause ERROR",
+        raised["statements"][0].as_str().expect("an id")
+    ));
+    acme.run(&format!("activity record {WHO} --kind GRANTED --case-ref L-2"));
+    acme.on("01-04").await;
+    acme.notice(&["how many lenders you have recently"], HISTORY);
+}

@@ -58,7 +58,7 @@ pub use loan::{DerivedView, LoanOutcomeView, LoanView};
 pub use lookup::{ApplicantView, ApplicationView, LookupView};
 pub use notice::{
     BorrowerDisputeView, BorrowerView, Notice, PlannedMeasureView, PrincipalReasonView,
-    ProtectionView, ReporterView,
+    ProtectionView, ReportedMeasureView, ReporterView, ScoredHistoryView,
 };
 pub use operator::{BrakeView, CustomersView, HeadView, MissingHeadView, StatusView, SubjectsAt};
 pub use pages::{

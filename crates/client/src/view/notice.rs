@@ -45,6 +45,30 @@ pub struct BorrowerView {
     pub protection_ended: bool,
     /// When the daily limit resets, if only that prevents a dispute.
     pub disputes_resume_at: Option<Time>,
+    /// A more severe measure that this member has reported applying on its own grounds.
+    pub reported_measure: Option<ReportedMeasureView>,
+    /// What scorecard attributes show of the past, if anything.
+    pub scored_history: Option<ScoredHistoryView>,
+}
+
+/// A measure that this member says it has applied.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct ReportedMeasureView {
+    /// The measure.
+    pub measure: Term<Measure>,
+    /// When it was last reported.
+    pub reported_at: Option<Time>,
+}
+
+/// What lenders can use in their own scorecards.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct ScoredHistoryView {
+    /// When arrears were last observed; `None` if the history has none.
+    pub last_overdue: Option<Time>,
+    /// Who reported them; only in a notice.
+    pub reporters: Vec<ReporterView>,
+    /// Whether applications or loans are counted.
+    pub has_activity: bool,
 }
 
 /// A measure that will apply unless new evidence arrives.
@@ -174,6 +198,15 @@ impl From<v1::BorrowerPart> for BorrowerView {
             }),
             protection_ended: part.protection_ended,
             disputes_resume_at: time(part.disputes_resume_at),
+            reported_measure: part.reported_measure.map(|it| ReportedMeasureView {
+                measure: Term::from_wire(it.measure),
+                reported_at: time(it.reported_at),
+            }),
+            scored_history: part.scored_history.map(|it| ScoredHistoryView {
+                last_overdue: time(it.last_overdue),
+                reporters: it.reporters.into_iter().map(reporter).collect(),
+                has_activity: it.has_activity,
+            }),
             protection: part.protection.map(|it| ProtectionView {
                 until: time(it.until),
                 shared_id_type: shared(it.shared_id_type),

@@ -125,6 +125,23 @@ impl<'a> Reports<'a> {
         applied > Measure::None && deciding.all(|tag| self.after_repayment(tag) < applied)
     }
 
+    /// The most severe measure that the member says it has applied itself, in a live flag that nothing
+    /// has cured, and when it last said so. With `has_document`, a flag on a phone, card or device is
+    /// left out, because it may be about another customer.
+    pub fn own_measure(&self, has_document: bool) -> Option<(Measure, Time)> {
+        let flags =
+            self.tags.iter().flat_map(|tag| tag.evidence.flags.iter().zip(&tag.explanation.flags));
+        let own = flags.filter(|(flag, account)| {
+            flag.position.member == self.member
+                && flag.position.time <= self.at
+                && flag.reason != Reason::IdentityTheftVictim
+                && (flag.id_type.is_document() || !has_document)
+                && !account.standing.has_ended()
+                && account.factors.cured == 100
+        });
+        own.map(|(flag, _)| (flag.applied_measure, flag.position.time)).max()
+    }
+
     /// When protection by victim markers ends, who has raised them, and the type of a marked identifier,
     /// a document if possible. `None` if there is none.
     pub fn protection(&self) -> Option<(Time, BTreeSet<MemberId>, IdType)> {

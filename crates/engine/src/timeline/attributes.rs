@@ -192,6 +192,21 @@ impl Findings {
     }
 }
 
+/// The flags under one tag that are in the history of arrears at `at`.
+pub fn scored_arrears<'a>(
+    setting: &EvaluationContext<'_>,
+    evidence: &'a Evidence,
+    at: Time,
+) -> Vec<&'a Flag> {
+    let scales = Scales::new(setting, evidence);
+    let scored = evidence.flags.iter().enumerate().filter(|(index, flag)| {
+        flag.reason == Reason::Overdue
+            && flag.id_type.is_document()
+            && is_history(&scales, *index, at)
+    });
+    scored.map(|(_, flag)| flag).collect()
+}
+
 /// The deadline of the dispute that is open for a flag at `at`, if no answer could change anything:
 /// no flag in its scope is live, or would be history after a rejection.
 pub fn moot_dispute(

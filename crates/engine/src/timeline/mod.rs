@@ -27,7 +27,9 @@ pub use activities::{
     ActivityAccount, ActivityCounts, ActivityDispute, activity_counts, dispute_of,
     may_dispute_activity,
 };
-pub use attributes::{Attributes, Coverage, LenderWindow, OverdueWindow, attributes, moot_dispute};
+pub use attributes::{
+    Attributes, Coverage, LenderWindow, OverdueWindow, attributes, moot_dispute, scored_arrears,
+};
 pub use disputes::{
     ClosedDispute, DisputeScope, DisputeState, Disputes, FlagDispute, closed_disputes,
     dispute_state,

@@ -25,7 +25,13 @@ impl Driver<'_> {
         self.compare(Check::Notice, &who, &notice.measure(), &applied);
         let is_free = response.text.lines().next().is_some_and(|it| it.contains("no restriction"));
         let what = format!("{who} is told \"no restriction\"");
-        self.compare(Check::Notice, what, &is_free, &(applied == Measure::None));
+        // Every lender reports that it has locked a borrower in arrears.
+        let has_locked = !self.cluster.target.is_released
+            && self.model.flags(person).any(|(loan, _)| loan.0 == lender);
+        // A rotation under rules 2 can leave a replaced flag on the old tag.
+        if has_locked || !self.model.split.contains(&person) {
+            self.compare(Check::Notice, what, &is_free, &(applied == Measure::None && !has_locked));
+        }
         self.check_start(lender, person, &notice);
         if !self.cluster.target.is_released {
             self.check_advice(person, &notice);

@@ -6,7 +6,9 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use interlock_engine::ledger::rows::{LocalRow, measure};
-use interlock_engine::local::{ActKind, ApplyInputs, LocalSettings, Profile, TagRows};
+use interlock_engine::local::{
+    ActKind, ApplyInputs, IdentifierTags, LocalSettings, Profile, TagRows,
+};
 use interlock_record::{Measure, Span, SubjectTag, Time};
 use interlock_wire::{sentence_and_code, timestamp, v1};
 
@@ -133,6 +135,11 @@ impl<'a> PersonDecision<'a> {
                 other == index || (is_document && other >= self.profile.given)
             }),
         )
+    }
+
+    /// Whether the person is known by an identity document.
+    pub(in crate::services) fn has_document(&self) -> bool {
+        self.profile.identifiers.iter().any(IdentifierTags::is_document)
     }
 
     /// The measure that follows the person's current one.

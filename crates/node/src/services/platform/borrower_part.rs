@@ -7,7 +7,10 @@ use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::{DecisionRow, measure};
 use interlock_engine::local::{PrincipalReason, Reports};
 use interlock_engine::replica::{SubjectEvidence, disputes_resume_at, ending};
-use interlock_engine::timeline::{ActivityAccount, EvaluationContext, Perspective, dispute_of};
+use interlock_engine::timeline::{
+    ActivityAccount, Coverage, EvaluationContext, Perspective, attributes, dispute_of,
+    scored_arrears,
+};
 use interlock_record::{IdType, Measure, MemberId, Outcome, Span, SubjectTag, Time};
 use interlock_wire::{timestamp, v1};
 use prost_types::Timestamp;
@@ -84,7 +87,14 @@ impl ReadContext {
             tag.decision.apply == decision.apply
                 && tag.decision.applied_because() == v1::AppliedBecause::Overridden
         });
+        let reported =
+            reports.own_measure(person.has_document()).filter(|it| it.0 > reports.applied());
         let mut part = v1::BorrowerPart {
+            reported_measure: reported.map(|(measure, at)| v1::ReportedMeasure {
+                measure: responses::measure_number(measure),
+                reported_at: Some(timestamp(at)),
+            }),
+            scored_history: self.scored_history(&known, at),
             measure: decision.apply,
             reasons: reports
                 .principal_reasons()
@@ -125,6 +135,24 @@ impl ReadContext {
         };
         self.apply_dispute_limit(&mut part, at)?;
         Ok(part)
+    }
+
+    /// What the scorecard attributes show of a person's past.
+    fn scored_history(&self, known: &[&SubjectEvidence], at: Time) -> Option<v1::ScoredHistory> {
+        let charters = self.charters.now();
+        let setting = self.evidence_reader(&charters).setting();
+        let tags: Vec<_> = known.iter().map(|it| &it.evidence).collect();
+        let arrears: Vec<_> = tags.iter().flat_map(|it| scored_arrears(&setting, it, at)).collect();
+        let issuers: BTreeSet<_> = arrears.iter().map(|flag| flag.position.member).collect();
+        // Coverage only marks windows as partial.
+        let scored = attributes(&setting, &tags, Coverage { flags: at, activities: at }, at);
+        let has_activity = scored.running_loans > 0
+            || scored.applied.iter().chain(&scored.granted).any(|window| window.lenders > 0);
+        (has_activity || !arrears.is_empty()).then(|| v1::ScoredHistory {
+            last_overdue: arrears.iter().map(|flag| flag.observed_at).max().map(timestamp),
+            reporters: issuers.into_iter().map(|issuer| self.reporter(issuer)).collect(),
+            has_activity,
+        })
     }
 
     /// Leaves nothing disputable while this member's daily limit is used up. Blocks.
@@ -231,6 +259,7 @@ pub(in crate::services) fn remove_reporters(part: &mut v1::BorrowerPart) {
     part.reasons.iter_mut().for_each(|reason| reason.reporters.clear());
     part.disputes.iter_mut().for_each(|dispute| dispute.reporter = None);
     part.protection.iter_mut().for_each(|protection| protection.reporters.clear());
+    part.scored_history.iter_mut().for_each(|history| history.reporters.clear());
 }
 
 /// The activity rules that trigger the applied measure, each under the tag where it lasts longest.

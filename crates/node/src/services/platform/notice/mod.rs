@@ -58,12 +58,23 @@ impl Notice<'_> {
     fn opening(&self) -> Vec<Message> {
         let part = self.part;
         let since = part.since.map(|since| self.day(&since));
+        let lender = &part.member_name;
+        let reported = part.reported_measure.map(|it| {
+            let date = self.day(&it.reported_at.unwrap_or_default());
+            msg!(notice_own_measure, lender, date, measure = measure(it.measure()))
+        });
         let measure = if self.is_only_protected() {
             msg!(notice_identity_check)
         } else {
             measure(part.measure())
         };
-        let mut lines = vec![msg!(notice_applies, lender = part.member_name, since, measure)];
+        let mut lines = match reported {
+            None => vec![msg!(notice_applies, lender, since, measure)],
+            Some(own) if self.is_restricted() => {
+                vec![own, msg!(notice_also_applies, since, measure)]
+            }
+            Some(own) => vec![own, msg!(notice_nothing_else)],
+        };
         if let Some(ending @ v1::Ending { at: Some(at), .. }) = &part.ended {
             let cause = ending.because().as_str_name().trim_start_matches("ENDED_BECAUSE_");
             let cause = msg!(notice_end_cause, cause);
@@ -137,6 +148,18 @@ impl Notice<'_> {
             lines.push(msg!(notice_ask_review));
         }
         lines
+    }
+
+    /// What lenders can score beside the measure.
+    fn history(&self, history: &v1::ScoredHistory) -> impl Iterator<Item = Message> {
+        let arrears = history.last_overdue.map(|at| {
+            msg!(
+                notice_scored_arrears,
+                date = self.day(&at),
+                reporters = reporters(&history.reporters)
+            )
+        });
+        arrears.into_iter().chain(history.has_activity.then(|| msg!(notice_scored_activity)))
     }
 
     fn protection(&self, protection: &v1::Protection) -> Message {
@@ -257,6 +280,7 @@ fn text(part: &v1::BorrowerPart, language: Language, time_zone: &TimeZone) -> St
     lines.extend(part.activities.iter().map(|account| notice.borrowing(account)));
     lines.extend(part.protection.iter().map(|protection| notice.protection(protection)));
     lines.extend(notice.outlook());
+    lines.extend(part.scored_history.iter().flat_map(|history| notice.history(history)));
     lines.extend(part.disputes.iter().map(|dispute| notice.dispute(dispute)));
     lines.extend(notice.invitations());
     lines.push(msg!(notice_questions, contact = contact(&part.member_name, &part.contact)));

@@ -4,7 +4,7 @@ use std::io;
 
 use interlock_engine::timeline::Attributes;
 use interlock_record::Severity;
-use interlock_tables::starts_formula;
+use interlock_report::export::as_text;
 
 use crate::loans::Loan;
 use crate::score::Score;
@@ -29,15 +29,20 @@ impl<W: io::Write> Writer<W> {
                 |(length, unit)| format!("{name}_{length}{unit}"),
             ));
         });
-        let mut csv = csv::Writer::from_writer(out);
+        // Only the subject is text, and `write` quotes it.
+        let mut csv =
+            csv::WriterBuilder::new().quote_style(csv::QuoteStyle::Never).from_writer(out);
         csv.write_record(titles)?;
         Ok(Self { csv, has_comparison })
     }
 
     /// `cells` are from [`cells`].
     pub(crate) fn write(&mut self, loan: &Loan, score: Score, cells: &str) -> io::Result<()> {
-        let is_formula = starts_formula(&loan.subject);
-        let subject = format!("{}{}", if is_formula { "'" } else { "" }, loan.subject);
+        let mut subject = as_text(&loan.subject).into_owned();
+        // Some spreadsheets also split unquoted text at tabs and semicolons.
+        if subject.contains([',', '"', '\t', ';', '\r', '\n']) {
+            subject = format!("\"{}\"", subject.replace('"', "\"\""));
+        }
         let (applied_at, amount) = (loan.applied_at.to_string(), loan.amount.to_string());
         let first = [
             subject.as_str(),

@@ -122,6 +122,7 @@ fn monthly_lists_become_flags_and_cures() {
     assert_eq!(column(&directory, "measure"), ["NONE", "LOCK", "REVIEW", "REVIEW"]);
     assert_eq!(column(&directory, "overdue_lenders_3m"), ["0", "2", "2", "1"]);
     assert!(done.stderr.contains("not treated as repaid"), "{done:?}");
+    assert_eq!(column(&directory, "subject")[3], format!("\"{BOB}\t\""), "it stays text");
 }
 
 #[test]

@@ -3,6 +3,8 @@
 mod columns;
 mod spreadsheet;
 
+pub use spreadsheet::as_text;
+
 use std::io::{self, Write};
 
 use interlock_client::{Client, Error, v1};

@@ -62,7 +62,8 @@ fn io_error(error: csv::Error) -> io::Error {
     }
 }
 
-fn as_text(text: &str) -> Cow<'_, str> {
+/// A cell that a spreadsheet shows as this text, instead of evaluating or converting it.
+pub fn as_text(text: &str) -> Cow<'_, str> {
     let visible = text.trim_start_matches(|c: char| {
         c.is_whitespace() || c.is_control() || matches!(c, '\u{200b}'..='\u{200f}' | '\u{feff}')
     });

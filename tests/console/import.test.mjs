@@ -84,12 +84,13 @@ async function press(page, name) {
   return response;
 }
 
-async function upload(page, kind, content, name = "list.csv") {
+async function upload(page, kind, content, name = "list.csv", map = undefined) {
   await page.goto("/import");
   await page.locator(`input[value=${kind}]`).check();
   const path = join(temporaryDirectory(), name);
   writeFileSync(path, content);
   await page.locator("#file").setInputFiles(path);
+  if (map) await page.locator("#map").setInputFiles({ name: "map.toml", mimeType: "text/plain", buffer: Buffer.from(map) });
   return press(page, /Upload|上传/);
 }
 
@@ -111,7 +112,7 @@ test("a GBK list is corrected and imported in Chinese, and its refused rows down
   const page = await signIn(t, site, token, { language: "zh" });
   const mistyped = idNumber(4).slice(0, 17) + (idNumber(4).endsWith("0") ? "1" : "0");
   const rows = [
-    "单据,身份证号,担保人证件,贷款状态,逾期天数,<i>备注</i>",
+    "单据,身份证号,第二证件,贷款状态,逾期天数,<i>备注</i>",
     `G-1,${idNumber(1)},${idNumber(11)},逾期,95,电话138 0013 8123`,
     `G-2,${idNumber(2)},${idNumber(12)},催收,40,`,
     `G-3,${idNumber(3)},${idNumber(13)},正常,0,`,
@@ -125,8 +126,8 @@ test("a GBK list is corrected and imported in Chinese, and its refused rows down
   assert.match(await text(page), /请指定哪一列是借据号[^]*GB[^]*<i>备注<\/i>/);
   await checkPage();
 
-  assert.equal(await page.getByLabel("担保人证件").inputValue(), "", "a column of identifiers needs a decision");
-  await page.getByLabel("担保人证件").selectOption("ignore");
+  assert.equal(await page.getByLabel("第二证件").inputValue(), "", "a column of identifiers needs a decision");
+  await page.getByLabel("第二证件").selectOption("ignore");
   await page.getByLabel("单据").selectOption("loan");
   await page.getByLabel("催收").selectOption("OVERDUE");
   await planLoans(page);
@@ -146,6 +147,29 @@ test("a GBK list is corrected and imported in Chinese, and its refused rows down
   assert.match(refused[1], new RegExp(`^G-4,${mistyped}.*,'=1\\+1,5,身份证号：校验位不符`));
   assert.deepEqual(readdirSync(site.temporary), []);
   assert.doesNotMatch(site.log, /999999\d{6}/);
+});
+
+test("the answers are saved as a map, with which the next file needs none", async (t) => {
+  const page = await signIn(t, site, token, { language: "en" });
+  const list = (days) =>
+    table("单据,身份证号,状态,逾期天数,逾期金额,客户经理,电话", 2, (n) =>
+      [`M-${n}`, idNumber(50 + n), n ? "还款中" : "已代偿", n ? 0 : days, 800 + n, "丙", "13912345678"].join(),
+    );
+  await upload(page, "LOANS", list(40));
+  assert.match(await text(page), /“客户经理” suggests that it is not the borrower's/);
+  await page.getByLabel("电话").selectOption("ignore");
+  await page.getByLabel("单据").selectOption("loan");
+  await page.getByLabel("已代偿").selectOption("OVERDUE");
+  await planLoans(page);
+  assert.match(await text(page), /“逾期天数” and “逾期金额” contradict each other/);
+  await checkAllWidths(page);
+  const [download] = await Promise.all([page.waitForEvent("download"), page.getByText("Save the map").click()]);
+
+  assert.equal((await upload(page, "LOANS", list(70), "next.csv", "not a map")).status(), 422);
+  await upload(page, "LOANS", list(70), "next.csv", readFileSync(await download.path(), "utf8"));
+  assert.equal(await page.locator(".undecided").count(), 0);
+  await planLoans(page);
+  assert.equal(await figures(page), "1 0 0 0");
 });
 
 test("the quota interrupts an import, and a second upload continues it", async (t) => {

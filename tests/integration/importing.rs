@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 use crate::consortium::{Consortium, run};
 use crate::governed::{CommandOutput, said, say, word};
 use crate::node::Node;
+use crate::program::terminal::{terminal, typing};
 
 const POLICY: &str = include_str!("../../node-config/policy.toml");
 const LIST: &str = "loan import --applied-measure LOCK --as-of";
@@ -222,6 +223,75 @@ async fn nobody_is_removed_until_the_whole_customer_list_is_accepted() {
     let complete = "reference,id_number\n1,#1\n2,#2\n";
     assert_eq!(import(acme, &format!("{replace} --dry-run"), complete).json["removed"], 1);
     assert_eq!(import(acme, replace, complete).json["removed"], 1);
+}
+
+/// A list whose loan number, one phone column and one status are not understood without a map.
+fn unusual_list(node: &Node) -> String {
+    let rows = format!(
+        "A,{},逾期,95,丙,13912345678\nB,{},已代偿,40,丙,13912345678\n",
+        person(1),
+        person(2)
+    );
+    let path = node.path("list.csv");
+    std::fs::write(&path, format!("单据,身份证号,状态,逾期天数,客户经理,电话\n{rows}"))
+        .expect("writable");
+    format!("loan import {} --as-of {} --node {}", word(&path), day(1), node.api())
+}
+
+#[tokio::test]
+async fn the_first_run_lists_all_that_it_needs_and_no_map_is_overwritten() {
+    let consortium = with_quota("500/1h").await;
+    let acme = &consortium.nodes[0];
+    let (command, map) = (unusual_list(acme), acme.path("map.toml"));
+    let run = |more: String| say(&format!("{command} {more}").split(' ').collect::<Vec<_>>());
+    let write_map = format!("--write-map {}", word(&map));
+    std::fs::write(&map, "my notes").expect("writable");
+    assert_eq!(run(write_map.clone()).code, Some(2));
+
+    std::fs::write(&map, "# Ours.\nignore = ['x']\n").expect("writable");
+    let first = run(write_map);
+    assert_eq!(first.code, Some(3));
+    for need in
+        ["\"电话\" (13****78)", "the loan number", "\"已代偿\"", "--applied-measure", "kept its"]
+    {
+        assert!(first.stderr.contains(need), "{need}: {}", first.stderr);
+    }
+    let draft = std::fs::read_to_string(&map).expect("UTF-8");
+    assert!(draft.starts_with("# Ours.\nignore = ['x']\n"), "{draft}");
+    let answered = draft
+        .replace("# \"TITLE\"", "\"单据\"")
+        .replace("# \"电话\" = \"\"", "\"电话\" = \"ignore\"")
+        .replace("# \"已代偿\" = \"\"", "\"已代偿\" = \"OVERDUE\"");
+    std::fs::write(&map, answered).expect("writable");
+    assert_eq!(
+        rows(&run(format!("--applied-measure LOCK --map {}", word(&map)))),
+        (0, [2, 0, 0, 0])
+    );
+}
+
+#[tokio::test]
+async fn a_terminal_asks_saves_the_answers_and_imports_in_one_run() {
+    let consortium = with_quota("500/1h").await;
+    let acme = &consortium.nodes[0];
+    let (command, map) = (unusual_list(acme) + " --applied-measure LOCK", acme.path("map.toml"));
+    let words: Vec<_> = command.split(' ').collect();
+    assert_eq!(typing(terminal(&words), "\n").code, Some(3), "the first question is left open");
+
+    let done = typing(terminal(&words), &format!("1\n99\n1\n1\n{}\ny\n", word(&map)));
+    assert_eq!(done.code, Some(0), "{}", done.stdout);
+    let mut rest = done.stdout.as_str();
+    for shown in [
+        "(13****78)",
+        "1  \"单据\" (A, B)",
+        "已代偿",
+        "saved the map",
+        "Plan: ",
+        "File: ",
+        "2 applied",
+    ] {
+        rest = rest.split_once(shown).unwrap_or_else(|| panic!("{shown}: {}", done.stdout)).1;
+    }
+    assert_eq!(rows(&say(&[&words[..], &["--map", word(&map)]].concat())), (0, [0, 2, 0, 0]));
 }
 
 #[test]

@@ -38,13 +38,23 @@ fn run_pages(pages: &[(&str, String)]) -> Output {
 
 #[test]
 fn the_tutorial_and_its_guides_print_what_they_show() {
+    check_pages(&PAGES);
+}
+
+#[test]
+fn the_importing_guide_prints_what_it_shows() {
+    check_pages(&["guides/importing.md"]);
+}
+
+fn check_pages(names: &[&str]) {
     // The pages have fixed ports, so they get their own host, which a reserved port number makes unique.
     let [high, low] = ports::reserve().expect("a port is available").port().to_be_bytes();
     let host = format!("127.1.{high}.{low}");
-    let output = run_pages(&PAGES.map(|name| {
+    let pages = names.iter().map(|&name| {
         let text = fs::read_to_string(Path::new(ROOT).join("docs").join(name));
         (name, text.expect("the page exists").replace("127.0.0.1", &host))
-    }));
+    });
+    let output = run_pages(&pages.collect::<Vec<_>>());
     let [transcript, errors] =
         [&output.stdout, &output.stderr].map(|it| String::from_utf8_lossy(it));
     assert!(output.status.success(), "{transcript}\n{errors}");

@@ -56,7 +56,7 @@ impl ListsBuilder {
         refused: &mut Mistakes,
     ) {
         self.dates.entry(lender).or_default().insert(as_of);
-        for LoanState { line, loan, borrower, status, days_overdue, applied_measure } in loans {
+        for LoanState { line, loan, borrower, status, days_overdue, applied_measure, .. } in loans {
             let Some((id_type, preferred)) = borrower.first() else { continue };
             let valid = borrower.iter().filter_map(|(id_type, it)| subject_of(*id_type, it).ok());
             let hasher = BuildHasherDefault::<DefaultHasher>::new();

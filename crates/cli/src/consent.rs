@@ -31,19 +31,26 @@ impl Consent {
         if !self.is_asked() {
             return Ok(());
         }
-        // Nobody can be told that stderr is closed.
-        let _ = write!(io::stderr(), "{preview}\nThis cannot be undone. Go on? [y/N] ");
-        let (tell, answer) = oneshot::channel();
-        // Not a task: the program would wait for its end after Ctrl-C.
-        thread::spawn(move || {
-            let mut line = String::new();
-            let _ = tell.send(io::stdin().read_line(&mut line).is_ok() && is_yes(&line));
-        });
-        if answer.await.unwrap_or(false) {
+        let question = format!("{preview}\nThis cannot be undone. Go on? [y/N] ");
+        if prompt(&question).await.is_some_and(|line| is_yes(&line)) {
             return Ok(());
         }
         Err(Failure::new(Exit::Interrupted, "nothing was done"))
     }
+}
+
+/// Shows a text on stderr, and reads a line from stdin; `None` at its end.
+pub(crate) async fn prompt(text: &str) -> Option<String> {
+    // Nobody can be told that stderr is closed.
+    let _ = write!(io::stderr(), "{text}");
+    let (tell, answer) = oneshot::channel();
+    // Not a task: the program would wait for its end after Ctrl-C.
+    thread::spawn(move || {
+        let mut line = String::new();
+        let has_line = io::stdin().read_line(&mut line).is_ok_and(|bytes| bytes > 0);
+        let _ = tell.send(has_line.then_some(line));
+    });
+    answer.await.ok().flatten()
 }
 
 fn is_yes(line: &str) -> bool {

@@ -41,7 +41,7 @@ sections! {
     CLUSTER_OUTAGES = "guides/cluster.md", "Outages";
     CLUSTER_LOST_COMMITS = "guides/cluster.md", "Lost commits";
     INSTALL = "running.md", "Install";
-    IMPORT_COLUMNS = "guides/importing.md", "Columns";
+    IMPORT_COLUMNS = "reference/imports.md", "Columns";
 }
 
 impl Section {

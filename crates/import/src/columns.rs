@@ -50,6 +50,15 @@ pub(crate) const LOAN_DATE_TITLES: &[&str] =
 /// One contract may have several loans, so its number only stands in for a missing loan number.
 pub(crate) const CONTRACT_COLUMN: Column = Column {
     name: "contract_no",
-    titles: &["contractnumber", "贷款合同号", "合同号", "合同编号", "contract"],
+    titles: &[
+        "contractnumber",
+        "贷款合同号",
+        "合同号",
+        "合同编号",
+        "contract",
+        "借款合同号",
+        "借款合同编号",
+        "贷款合同编号",
+    ],
     is_required: false,
 };

@@ -1,14 +1,14 @@
 //! Reads a file once, and accounts for its rows and columns. What a row means is up to the caller.
 
 use std::collections::{BTreeMap, HashSet};
-use std::fmt::{self, Write as _};
+use std::fmt;
 use std::fs::File;
 use std::io::{Cursor, Read, Seek};
 use std::sync::Arc;
 
 use interlock_tables::{
     Column, Entry, Layout, Limits, Mistakes, Options, Outcome, Outline, Remedy, Row, Skip, Summary,
-    Table,
+    Table, undated,
 };
 
 use crate::items::{Identifier, Items, Text, hash};
@@ -53,9 +53,11 @@ pub struct Input {
     pub warnings: Vec<String>,
     pub(crate) source: Source,
     pub(crate) map: Map,
-    pub(crate) columns: Vec<Column>,
+    pub(crate) kind: Kind,
     /// The different headers of the sheets that were read.
     pub(crate) headers: Vec<Vec<String>>,
+    /// The group heading of each title that has one.
+    pub(crate) groups: BTreeMap<String, String>,
     pub(crate) statuses: BTreeMap<String, Option<Status>>,
     summary: Summary,
     /// The keys of refused and hidden rows, or their identifiers if they have no key.
@@ -74,12 +76,24 @@ pub(crate) trait Reader {
 
     /// The customer reference or loan number, even of a row that is otherwise unusable.
     fn key(&self, row: &Row<'_>) -> Option<String>;
-    fn read(&mut self, row: &Row<'_>) -> Result<(Text, Self::Data), Unusable>;
+    fn read(&mut self, row: &Row<'_>) -> Result<Usable<Self::Data>, Unusable>;
+
+    /// Checks a row above the header, or a note. An error stops the import.
+    fn check_caption(&self, _row: &Row<'_>) -> Result<(), String> {
+        Ok(())
+    }
+}
+
+/// A row that is imported.
+pub(crate) struct Usable<T> {
+    pub text: Text,
+    pub data: T,
+    pub warnings: Vec<String>,
 }
 
 /// Why a row is not imported.
 pub(crate) enum Unusable {
-    Skipped(&'static str),
+    Skipped(String),
     Refused(String),
     /// The whole import cannot go on.
     Stop(Error),
@@ -116,8 +130,13 @@ impl Source {
         Self { limits, ..self }
     }
 
-    pub(crate) fn open<'a>(&self, columns: &'a [Column], map: &Map) -> Result<Table<'a>, Error> {
-        let opened = Table::open(&self.name, self.stream()?, columns, &self.options(map));
+    pub(crate) fn open<'a>(
+        &self,
+        kind: Kind,
+        columns: &'a [Column],
+        map: &Map,
+    ) -> Result<Table<'a>, Error> {
+        let opened = Table::open(&self.name, self.stream()?, columns, &self.options(kind, map));
         opened.map_err(|mut problem| {
             problem.error.message += match problem.remedy {
                 Some(Remedy::ChooseSheet) => "; a map file chooses sheets with sheets = [\"NAME\"]",
@@ -130,15 +149,16 @@ impl Source {
 
     pub(crate) fn outline<'a>(
         &self,
+        kind: Kind,
         columns: &'a [Column],
         map: &Map,
     ) -> Result<Outline<'a>, Error> {
-        Outline::open(&self.name, self.stream()?, columns, &self.options(map))
+        Outline::open(&self.name, self.stream()?, columns, &self.options(kind, map))
             .map_err(|problem| problem.error.into())
     }
 
-    fn options(&self, map: &Map) -> Options {
-        let mut options = Options { limits: self.limits, ..map.options() };
+    fn options(&self, kind: Kind, map: &Map) -> Options {
+        let mut options = Options { limits: self.limits, checks: kind.checks(), ..map.options() };
         options.ignored.extend(ADDED_TITLES.map(str::to_owned));
         options
     }
@@ -162,7 +182,7 @@ impl Input {
         progress: OnProgress<'_>,
     ) -> Result<(Self, Items<R::Data>), Error> {
         let columns = R::KIND.columns();
-        let mut table = source.open(&columns, map)?;
+        let mut table = source.open(R::KIND, &columns, map)?;
         let mut input = Self {
             rows: Rows::default(),
             layout: table.layout().clone(),
@@ -170,8 +190,9 @@ impl Input {
             warnings: Vec::new(),
             source,
             map: map.clone(),
-            columns: columns.clone(),
+            kind: R::KIND,
             headers: Vec::new(),
+            groups: BTreeMap::new(),
             statuses: BTreeMap::new(),
             summary: table.summary(),
             unread_keys: HashSet::new(),
@@ -207,11 +228,24 @@ impl Input {
             && !self.headers.iter().any(|it| it == row.titles())
         {
             self.headers.push(row.titles().to_vec());
+            self.groups.extend(row.groups().map(|(title, group)| (title.clone(), group.clone())));
+        }
+        // A footer without a usual label passes for data.
+        let is_alone = || row.cells().filter(|cell| !cell.trim().is_empty()).nth(1).is_none();
+        if matches!(outcome, Outcome::Skipped(Skip::AboveHeader | Skip::Note))
+            || (!matches!(outcome, Outcome::Skipped(_))
+                && is_alone()
+                && row.cells().any(|it| !it.is_ascii()))
+        {
+            reader.check_caption(&row).map_err(|cause| Error::at(self.name(), row.line, cause))?;
         }
         let read = match outcome {
-            Outcome::Data => {
-                reader.read(&row).and_then(|(text, data)| Ok(items.push(id, &text, data)?))
-            }
+            Outcome::Data => reader.read(&row).and_then(|Usable { text, data, warnings }| {
+                for warning in warnings {
+                    self.rows.warn(id, &warning);
+                }
+                Ok(items.push(id, &text, data)?)
+            }),
             Outcome::Refused(cause) => {
                 self.note_mentions(&row);
                 Err(cause.into())
@@ -228,7 +262,7 @@ impl Input {
         };
         match read {
             Ok(()) => {}
-            Err(Unusable::Skipped(cause)) => self.rows.set(id, RowOutcome::Skipped, cause),
+            Err(Unusable::Skipped(cause)) => self.rows.set(id, RowOutcome::Skipped, &cause),
             Err(Unusable::Refused(cause)) => {
                 self.note_unread(reader.key(&row), &row);
                 self.rows.set(id, RowOutcome::Refused, &cause);
@@ -265,6 +299,16 @@ impl Input {
             let gaps = self.gaps.iter().fold(String::new(), |text, gap| text + "; " + gap);
             mistakes.add(1, format!("expected {rows} below the header, got none{gaps}"));
         }
+        // A map that names last month's sheet would otherwise read it unnoticed.
+        let names = |is_read| {
+            let sheets = self.layout.sheets.iter().filter(move |it| it.is_read == is_read);
+            sheets.filter_map(|it| it.name.as_deref())
+        };
+        if let Some(other) =
+            names(false).find(|other| names(true).any(|it| undated(it) == undated(other)))
+        {
+            self.warnings.push(format!("sheet {other:?} is not read, and may be the same list for another date: check the choice of sheets"));
+        }
         if self.is_refused_rows() {
             self.gaps.push("it has only the refused rows of another file".to_owned());
         }
@@ -286,48 +330,29 @@ impl Input {
         self.summary.unread.iter().map(|column| column.title.as_str())
     }
 
-    /// A map that reads next month's file in the same way. Undecided columns and values are comments.
-    pub fn next_map(&self) -> String {
-        let mut map = self.map.clone();
-        let sheets = || self.layout.sheets.iter().filter(|sheet| sheet.is_read);
-        // A sheet that is not read may hold data, and only a person can rule that out.
-        if self.layout.sheets.len() > 1 && self.gaps.is_empty() {
-            map.sheets = sheets().filter_map(|sheet| sheet.name.clone()).collect();
-        }
-        let columns = sheets().flat_map(|sheet| &sheet.columns);
-        map.columns.extend(columns.map(|(title, name)| (title.clone(), (*name).to_owned())));
-        map.status.extend(self.statuses.iter().filter_map(|(it, to)| Some((it.clone(), (*to)?))));
-        let mut text = format!("# Columns: {}.\n", self.column_names());
-        let quoted = |text: &str| toml::Value::from(text).to_string().replace('\n', " ");
-        for (column, concern) in self.summary.concerns() {
-            let title = quoted(&column.title);
-            let _ = writeln!(
-                text,
-                "# To do: {title} looks like {concern}. Add it to [columns] or to ignore."
-            );
-        }
-        // Ignoring a column unasked would hide it in a month in which its values matter.
-        let harmless = self.summary.unread.iter().filter(|column| column.concern.is_none());
-        let harmless: Vec<_> = harmless.map(|column| quoted(&column.title)).collect();
-        if !harmless.is_empty() {
-            let _ = writeln!(text, "# Not read; can be added to ignore: {}", harmless.join(", "));
-        }
-        text += &toml::to_string(&map).unwrap_or_default();
-        for (value, _) in self.statuses.iter().filter(|(_, status)| status.is_none()) {
-            let choices = "RUNNING, CURRENT, OVERDUE, SETTLED, WRITTEN_OFF, SOLD or SKIP";
-            let _ = writeln!(text, "# {} = \"\" # To do: {choices}", quoted(value));
-        }
-        text
+    /// Whether a person should be asked about the file; see [`Questions`](crate::Questions).
+    pub fn has_questions(&self) -> bool {
+        self.check_columns().is_err()
+            || self.statuses.values().any(Option::is_none)
+            || self.kind.lacks_days(|name| self.reads(name), &self.statuses)
     }
 
-    /// Checks that no unread column could change the meaning of the rows. Planning does this too.
+    /// Checks that no needed column is missing, and that no unread one could change the meaning of
+    /// the rows. Planning does this too.
     ///
     /// # Errors
     /// [`Error::File`], with one message per column.
     pub fn check_columns(&self) -> Result<(), Error> {
         let mut mistakes = Mistakes::new(self.name());
         let line = self.layout.sheets.iter().find_map(|it| it.header_line).unwrap_or(1);
-        for (column, concern) in self.summary.concerns() {
+        for names in self.kind.missing(|name| self.reads(name)) {
+            let names = names.join(" or ");
+            mistakes.add(
+                line,
+                format!("expected a column for {names}: assign it under [columns] in a map file"),
+            );
+        }
+        for (column, concern) in self.summary.concerns().filter(|(it, _)| !it.is_routine) {
             let title = &column.title;
             mistakes.add(
                 line,
@@ -337,8 +362,8 @@ impl Input {
         Ok(mistakes.or(())?)
     }
 
-    fn column_names(&self) -> String {
-        self.columns.iter().map(|column| column.name).collect::<Vec<_>>().join(", ")
+    fn reads(&self, name: &str) -> bool {
+        self.layout.sheets.iter().flat_map(|sheet| &sheet.columns).any(|(_, it)| *it == name)
     }
 
     pub(crate) fn is_refused_rows(&self) -> bool {

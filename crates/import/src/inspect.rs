@@ -4,10 +4,11 @@ use std::collections::BTreeMap;
 
 use interlock_record::IdType;
 use interlock_tables::{
-    Column, ColumnOutline, Concern, Layout, OpenError, Outcome, Skip, Table, identifier_column,
-    mask, mask_identifiers,
+    Checks, Column, ColumnOutline, Concern, Layout, OpenError, Outcome, Skip, Table,
+    identifier_column, mask, mask_identifiers,
 };
 
+use crate::checks::titles::{self, OTHER_DAYS, SETTLED};
 use crate::refused::ADDED_TITLES;
 use crate::status::{STATUS_COLUMN, Statuses};
 use crate::{Error, Map, Source, Status, activity, customers, loans};
@@ -59,6 +60,8 @@ pub struct InspectedColumn {
     pub is_undecided: bool,
     /// What it seems to hold, if it is undecided.
     pub concern: Option<Concern>,
+    /// The heading or neighbour that suggests that its identifiers are somebody else's.
+    pub doubted_by: Option<String>,
 }
 
 impl Kind {
@@ -70,6 +73,47 @@ impl Kind {
             Self::Activity => &activity::COLUMNS,
         };
         own.iter().copied().chain(interlock_tables::identifier_columns()).collect()
+    }
+
+    /// The names that a map can assign: those of [`Self::columns`], then those that rows are checked against.
+    pub fn column_names(self) -> Vec<&'static str> {
+        let checks = self.checks().map(|it| it.names).unwrap_or_default();
+        self.columns().iter().map(|it| it.name).chain(checks.iter().copied()).collect()
+    }
+
+    pub(crate) fn checks(self) -> Option<Checks> {
+        let names = match self {
+            Self::Loans => titles::OF_LOANS,
+            Self::Customers => return None,
+            Self::Activity => titles::OF_ACTIVITY,
+        };
+        Some(Checks { names, recognise: titles::recognise })
+    }
+
+    /// The columns without which no row is usable, each with its alternatives.
+    pub(crate) fn missing(self, reads: impl Fn(&str) -> bool) -> Vec<&'static [&'static str]> {
+        // These give a state too, but are not what people look for.
+        let has_state = reads(OTHER_DAYS) || reads(SETTLED);
+        let is_there = |name: &&str| reads(name) || (*name == "days_overdue" && has_state);
+        let essential = self.essential().iter().copied();
+        let mut missing: Vec<_> = essential.filter(|names| !names.iter().any(is_there)).collect();
+        if !IdType::ALL.iter().any(|id_type| reads(identifier_column(*id_type).name)) {
+            missing.push(&["id_number", "phone"]);
+        }
+        missing
+    }
+
+    /// Whether some rows need days overdue, and no column has them.
+    pub(crate) fn lacks_days(
+        self,
+        reads: impl Fn(&str) -> bool,
+        statuses: &BTreeMap<String, Option<Status>>,
+    ) -> bool {
+        let needs_days =
+            |it: &Option<Status>| matches!(it, Some(Status::Running | Status::Overdue));
+        self == Self::Loans
+            && !(reads("days_overdue") || reads(OTHER_DAYS))
+            && statuses.values().any(needs_days)
     }
 
     /// Besides an identifier, the columns that every row needs, each with its alternatives.
@@ -88,8 +132,10 @@ impl Inspection {
     /// # Errors
     /// [`Error::File`] if no map can make it readable.
     pub fn read(source: &Source, kind: Kind, map: &Map) -> Result<Self, Error> {
-        let known = kind.columns();
-        let outline = source.outline(&known, map)?;
+        // A missing column is listed with the others, and does not hide what else the file needs.
+        let optional = |column: Column| Column { is_required: false, ..column };
+        let known: Vec<Column> = kind.columns().into_iter().map(optional).collect();
+        let outline = source.outline(kind, &known, map)?;
         let mut inspection = Self::default();
         let layout = outline.table.as_ref().ok().map(Table::layout);
         let is_only = outline.sheets.len() == 1;
@@ -117,12 +163,7 @@ impl Inspection {
             }
         }
         if !inspection.columns.is_empty() {
-            let lacks = |names: &&[&str]| !names.iter().any(|name| inspection.reads(name));
-            let mut missing: Vec<_> = kind.essential().iter().copied().filter(lacks).collect();
-            if !inspection.columns.iter().any(|column| is_identifier(column.read_as)) {
-                missing.push(&["id_number", "phone"]);
-            }
-            inspection.missing = missing;
+            inspection.missing = kind.missing(|name| inspection.reads(name));
         }
         Ok(inspection)
     }
@@ -130,6 +171,11 @@ impl Inspection {
     /// Whether any column is read as the one with this name.
     pub fn reads(&self, name: &str) -> bool {
         self.columns.iter().any(|column| column.read_as == Some(name))
+    }
+
+    /// Whether some rows need days overdue, and no column has them.
+    pub fn lacks_days(&self, kind: Kind) -> bool {
+        kind.lacks_days(|name| self.reads(name), &self.statuses)
     }
 
     /// Whether a person has to correct the map before the file can be planned.
@@ -144,9 +190,17 @@ impl Inspection {
         let ColumnOutline { title, read_as, samples } = outline;
         let index = self.columns.iter().position(|it| it.title == title).unwrap_or_else(|| {
             let hide = if is_identifier(read_as) { mask } else { mask_identifiers };
-            let samples = samples.iter().map(|value| hide(value)).collect();
-            let column =
-                InspectedColumn { title, read_as, samples, is_undecided: false, concern: None };
+            // The suffix is how a workbook gives a date.
+            let samples =
+                samples.iter().map(|it| hide(it.trim_end_matches("T00:00:00.000"))).collect();
+            let column = InspectedColumn {
+                title,
+                read_as,
+                samples,
+                is_undecided: false,
+                concern: None,
+                doubted_by: None,
+            };
             self.columns.push(column);
             self.columns.len() - 1
         });
@@ -169,10 +223,11 @@ impl Inspection {
             }
         }
         let summary = table.summary();
-        for (unread, concern) in summary.concerns() {
+        for (unread, concern) in summary.concerns().filter(|(it, _)| !it.is_routine) {
             let title = unread.title.clone();
             let column = self.column(ColumnOutline { title, read_as: None, samples: Vec::new() });
             (column.is_undecided, column.concern) = (true, Some(concern));
+            column.doubted_by.clone_from(&unread.doubted_by);
         }
         (self.statuses, self.data_rows) = (statuses.seen, summary.data);
         self.layout = Some(table.layout().clone());

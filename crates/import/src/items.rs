@@ -33,6 +33,8 @@ pub(crate) struct Text {
     pub key: String,
     /// The customer's group, or the loan's notice reference.
     pub note: String,
+    /// Who bought the loan.
+    pub buyer: String,
     pub identifiers: Vec<Identifier>,
 }
 
@@ -65,7 +67,12 @@ fn short_hash(value: &(impl Hash + ?Sized)) -> u32 {
 
 /// Puts the identifier first under which the node records statements.
 pub(crate) fn sort_by_preference(identifiers: &mut [Identifier]) {
-    identifiers.sort_by_key(|(id_type, _)| ID_PREFERENCE.iter().position(|it| it == id_type));
+    identifiers.sort_by_key(|(id_type, _)| preference(*id_type));
+}
+
+/// The rank of a type of identifier; the lowest is preferred.
+pub(crate) fn preference(id_type: IdType) -> Option<usize> {
+    ID_PREFERENCE.iter().position(|it| *it == id_type)
 }
 
 impl<T> Items<T> {
@@ -78,6 +85,7 @@ impl<T> Items<T> {
         let mut bytes = Vec::with_capacity(128);
         put(&mut bytes, text.key.as_bytes())?;
         put(&mut bytes, text.note.as_bytes())?;
+        put(&mut bytes, text.buyer.as_bytes())?;
         for (id_type, value) in &text.identifiers {
             let packed = pack(value);
             bytes.push(id_type.number() | packed.as_ref().map_or(0, |_| PACKED));
@@ -129,6 +137,7 @@ impl<T> Items<T> {
         let mut bytes = self.bytes(id);
         let key = as_text(take(&mut bytes)).to_owned();
         let note = as_text(take(&mut bytes)).to_owned();
+        let buyer = as_text(take(&mut bytes)).to_owned();
         let mut identifiers = Vec::new();
         while let [tag, rest @ ..] = bytes
             && let Some(id_type) = IdType::from_number((tag & !PACKED).into())
@@ -138,7 +147,7 @@ impl<T> Items<T> {
             let value = if tag & PACKED == 0 { as_text(value).to_owned() } else { unpack(value) };
             identifiers.push((id_type, value));
         }
-        Text { key, note, identifiers }
+        Text { key, note, buyer, identifiers }
     }
 
     /// The items, grouped by key.

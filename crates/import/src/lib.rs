@@ -6,10 +6,13 @@
 //! 3. **Apply** the plan. After an error, importing the same file again is safe.
 //!
 //! An [`Inspection`] shows beforehand how a file would be read, so that a person can correct the map.
+//! [`Questions`] lists what the map still has to say.
 //!
 //! [`customers`], [`activity`] and [`loans`] each have these steps. Reading blocks the thread. The
 //! crate prints nothing and reads neither the environment nor a clock.
 
+mod borrower;
+mod checks;
 mod columns;
 mod error;
 mod input;
@@ -19,6 +22,7 @@ mod map;
 mod measures;
 mod node;
 mod progress;
+mod questions;
 mod refused;
 mod rows;
 mod status;
@@ -30,9 +34,10 @@ pub mod loans;
 pub use error::Error;
 pub use input::{Input, Source};
 pub use inspect::{InspectedColumn, Inspection, Kind};
-pub use map::Map;
+pub use map::{Map, SavedMap};
 pub use measures::Measures;
 pub use progress::{OnProgress, Progress, Stage};
+pub use questions::{Answer, Entry, Question, Questions};
 pub use rows::{Counts, Remark, RowOutcome, Rows};
 pub use status::Status;
 

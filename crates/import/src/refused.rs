@@ -43,9 +43,19 @@ impl Input {
         // Sheets may order their columns differently.
         let mut titles = Vec::new();
         let places: Vec<_> = self.headers.iter().map(|it| places(it, &mut titles)).collect();
-        write(&[&titles[..], &ADDED_TITLES].concat())?;
+        // A header of two rows stays one, since its groups say whose the columns are.
+        let split = titles.iter().chain(&ADDED_TITLES).map(|&title| match self.groups.get(title) {
+            Some(group) => (group.as_str(), title.strip_prefix(group).unwrap_or(title)),
+            None => (title, title),
+        });
+        let (upper, lower): (Vec<_>, Vec<_>) = split.unzip();
+        if !self.groups.is_empty() {
+            write(&upper)?;
+        }
+        write(&lower)?;
         let mut left = self.rows.counts().refused;
-        let (mut table, mut id) = (self.source.open(&self.columns, &self.map)?, 0);
+        let columns = self.kind.columns();
+        let (mut table, mut id) = (self.source.open(self.kind, &columns, &self.map)?, 0);
         while left > 0 {
             let changed = || Error::at(self.name(), 1, "the file changed during the import");
             let entry = table.next_entry()?.ok_or_else(changed)?;

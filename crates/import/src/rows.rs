@@ -51,6 +51,8 @@ pub struct Rows {
     entries: Vec<Entry>,
     /// The first row of each sheet, and its name.
     sheets: Vec<(RowId, Option<String>)>,
+    /// What reading has noted about rows, in their order. It is shown unless they are left out.
+    warnings: Vec<(RowId, u32)>,
     causes: Vec<Box<str>>,
     shared: HashMap<Box<str>, u32>,
 }
@@ -84,14 +86,19 @@ impl Rows {
     /// Every skipped or refused row and every warning, grouped by cause, in file order.
     pub fn remarks(&self) -> Vec<Remark<'_>> {
         let (mut remarks, mut places) = (Vec::new(), BTreeMap::new());
+        let mut warnings = self.warnings.iter().peekable();
         for (row, Entry { line, cause, fate }) in (0..).zip(self.entries.iter().copied()) {
-            let Some(text) = self.cause(row) else { continue };
-            let sheet = self.sheet(row);
-            let place = *places.entry((cause, fate, sheet)).or_insert_with(|| {
-                remarks.push(Remark { fate, cause: text, sheet, lines: Vec::new() });
-                remarks.len() - 1
-            });
-            remarks[place].lines.push(line);
+            let is_used = matches!(fate, RowOutcome::Applied | RowOutcome::Unchanged);
+            let own = std::iter::from_fn(|| warnings.next_if(|it| it.0 == row));
+            for number in own.filter(|_| is_used).map(|it| it.1).chain([cause]) {
+                let Some(cause) = self.text(number) else { continue };
+                let sheet = self.sheet(row);
+                let place = *places.entry((number, fate, sheet)).or_insert_with(|| {
+                    remarks.push(Remark { fate, cause, sheet, lines: Vec::new() });
+                    remarks.len() - 1
+                });
+                remarks[place].lines.push(line);
+            }
         }
         remarks
     }
@@ -109,7 +116,20 @@ impl Rows {
 
     /// Sets a row's fate. An empty cause is none.
     pub(crate) fn set(&mut self, row: RowId, fate: RowOutcome, cause: &str) {
-        let cause = match self.shared.get(cause) {
+        let cause = self.number(cause);
+        let entry = &mut self.entries[row as usize];
+        (entry.fate, entry.cause) = (fate, cause);
+    }
+
+    /// Adds a warning about the latest row.
+    pub(crate) fn warn(&mut self, row: RowId, warning: &str) {
+        let number = self.number(warning);
+        self.warnings.push((row, number));
+    }
+
+    /// Stores a cause, and returns its number.
+    fn number(&mut self, cause: &str) -> u32 {
+        match self.shared.get(cause) {
             _ if cause.is_empty() => 0,
             Some(known) => *known,
             None => {
@@ -120,9 +140,11 @@ impl Rows {
                 }
                 number
             }
-        };
-        let entry = &mut self.entries[row as usize];
-        (entry.fate, entry.cause) = (fate, cause);
+        }
+    }
+
+    fn text(&self, number: u32) -> Option<&str> {
+        Some(&self.causes[number.checked_sub(1)? as usize])
     }
 
     /// Changes a row's fate, unless it has that fate already: then its cause stays.
@@ -137,8 +159,7 @@ impl Rows {
     }
 
     pub(crate) fn cause(&self, row: RowId) -> Option<&str> {
-        let index = self.entries[row as usize].cause.checked_sub(1)?;
-        Some(&self.causes[index as usize])
+        self.text(self.entries[row as usize].cause)
     }
 
     pub(crate) fn line(&self, row: RowId) -> Option<u64> {

@@ -1,12 +1,14 @@
 //! What a row says about the state of its loan: the status column and the repayment date.
 
 use std::collections::BTreeMap;
+use std::sync::LazyLock;
 
 use interlock_record::{Span, Time};
 use interlock_tables::{Column, Row, UtcOffset};
 use serde::{Deserialize, Serialize};
 
 use crate::Map;
+use crate::checks::{Stated, contradiction};
 
 /// How many different status values are remembered for the map.
 const MAX_VALUES: usize = 100;
@@ -55,6 +57,10 @@ const VALUES: [(Status, &str); 8] = [
     (Status::Skip, "rejected declined 拒绝 已拒绝 审批拒绝 审批中 审核中 待放款 未放款 放款失败"),
 ];
 
+static USUAL: LazyLock<BTreeMap<&str, Status>> = LazyLock::new(|| {
+    VALUES.iter().flat_map(|(status, all)| all.split(' ').map(|it| (it, *status))).collect()
+});
+
 pub(crate) const STATUS_COLUMN: Column = Column {
     name: "status",
     titles: &[
@@ -96,24 +102,36 @@ pub(crate) const CLOSED_AT_COLUMN: Column = Column {
 /// Reads status cells, and remembers the values for the next map.
 #[derive(Debug, Default)]
 pub(crate) struct Statuses {
-    known: BTreeMap<String, Status>,
+    mapped: BTreeMap<String, Status>,
     pub seen: BTreeMap<String, Option<Status>>,
 }
 
 /// The cells of a row that say whether its loan has ended.
-#[derive(Debug, Clone, Copy)]
-pub(crate) struct Ending {
-    pub status: Option<Status>,
-    pub granted_at: Option<Time>,
-    pub closed_at: Option<Time>,
+#[derive(Debug)]
+pub(crate) struct Ending<'a> {
+    pub status: Stated<'a, Status>,
+    pub granted_at: Stated<'a, Time>,
+    pub closed_at: Stated<'a, Time>,
+}
+
+impl Status {
+    /// Every status with its name in a map.
+    pub const ALL: [(Self, &str); 8] = [
+        (Self::Overdue, "OVERDUE"),
+        (Self::Current, "CURRENT"),
+        (Self::Running, "RUNNING"),
+        (Self::Settled, "SETTLED"),
+        (Self::WrittenOff, "WRITTEN_OFF"),
+        (Self::Sold, "SOLD"),
+        (Self::ReportedInError, "REPORTED_IN_ERROR"),
+        (Self::Skip, "SKIP"),
+    ];
 }
 
 impl Statuses {
     pub(crate) fn new(map: &Map) -> Self {
-        let usual = VALUES.iter().flat_map(|(status, all)| all.split(' ').map(|it| (it, *status)));
-        let mapped = map.status.iter().map(|(value, status)| (value.as_str(), *status));
-        let known = usual.chain(mapped).map(|(value, status)| (folded(value), status)).collect();
-        Self { known, seen: BTreeMap::new() }
+        let mapped = map.status.iter().map(|(value, status)| (folded(value), *status)).collect();
+        Self { mapped, seen: BTreeMap::new() }
     }
 
     pub(crate) fn read(&mut self, row: &Row<'_>, column: usize) -> Result<Option<Status>, String> {
@@ -149,36 +167,44 @@ impl Statuses {
     }
 
     fn meaning(&self, text: &str) -> Option<Status> {
-        let text = folded(text);
-        // M1, M2, M3+ and so on are months in arrears.
-        let months = || text.strip_prefix('m')?.trim_end_matches('+').parse::<u8>().ok();
-        self.known
-            .get(&text)
-            .copied()
-            .or_else(|| months().filter(|it| *it > 0).map(|_| Status::Overdue))
+        self.mapped.get(&folded(text)).copied().or_else(|| usual_meaning(text))
     }
 }
 
-impl Ending {
+/// What a status means at every lender.
+pub(crate) fn usual_meaning(text: &str) -> Option<Status> {
+    let text = folded(text);
+    // M1, M2, M3+ and so on are months in arrears.
+    let months = || text.strip_prefix('m')?.trim_end_matches('+').parse::<u8>().ok();
+    USUAL.get(&*text).copied().or_else(|| months().filter(|it| *it > 0).map(|_| Status::Overdue))
+}
+
+impl<'a> Ending<'a> {
     /// The status that the cells agree on. Repayments after `until` have not happened yet.
-    pub(crate) fn status(self, until: Time) -> Result<Option<Status>, String> {
-        let Some(closed_at) = self.closed_at else { return Ok(self.status) };
+    pub(crate) fn status(&self, until: Time) -> Result<Stated<'a, Status>, String> {
+        let Some((closed_at, closed)) = &self.closed_at else { return Ok(self.status.clone()) };
         // A date without a time stands for its whole day.
-        if self.granted_at.is_some_and(|granted_at| closed_at.plus(DAY) <= granted_at) {
-            return Err(
-                "the repayment date is before the loan date: correct or clear it".to_owned()
-            );
+        if let Some((_, granted)) =
+            self.granted_at.as_ref().filter(|it| closed_at.plus(DAY) <= it.0)
+        {
+            return Err(contradiction(
+                closed,
+                granted,
+                "the repayment date is before the loan date",
+            ));
         }
-        match (self.status, closed_at <= until) {
-            (None, true) => Ok(Some(Status::Settled)),
-            (Some(Status::Running | Status::Current | Status::Overdue), true) => {
-                Err("the status says that the loan runs, but it has a repayment date".to_owned())
+        let (cell, why) = match (&self.status, *closed_at <= until) {
+            (None, true) => return Ok(Some((Status::Settled, closed.clone()))),
+            (Some((Status::Running | Status::Current | Status::Overdue, cell)), true) => {
+                (cell, "the status says that the loan runs, but it has a repayment date")
             }
-            (Some(Status::Settled), false) => {
-                Err("the status says that the loan is repaid, but its repayment date has not been reached".to_owned())
-            }
-            (status, _) => Ok(status),
-        }
+            (Some((Status::Settled, cell)), false) => (
+                cell,
+                "the status says that the loan is repaid, but its repayment date has not been reached",
+            ),
+            (status, _) => return Ok(status.clone()),
+        };
+        Err(contradiction(cell, closed, why))
     }
 }
 

@@ -115,6 +115,9 @@ pub(crate) fn damage(text: &str) -> Option<&'static str> {
             "this formula has never been calculated: open the workbook in a spreadsheet, recalculate it and save it",
         );
     }
+    if text.contains(char::REPLACEMENT_CHARACTER) {
+        return Some("a character is cut off or in another encoding: correct this cell");
+    }
     if ERRORS.contains(&text) || (text.len() > 2 && text.bytes().all(|byte| byte == b'#')) {
         return Some("a spreadsheet shows an error or a cell that is too narrow here, not a value");
     }

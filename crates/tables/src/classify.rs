@@ -6,9 +6,10 @@
 use std::fmt;
 
 use crate::cell::{clean, identifier_type, is_blank, is_placeholder};
-use crate::header::{Column, Header, Matcher, is_titles};
+use crate::header::{Column, Header};
+use crate::matcher::{Matcher, is_titles};
 use crate::source::Record;
-use crate::title::Title;
+use crate::title::{Title, folded};
 
 /// Labels of totals, in lower case without spaces.
 const TOTALS: [&str; 12] = [
@@ -67,6 +68,8 @@ pub enum Skip {
     Total,
     /// A note, a signature or a ruled line.
     Note,
+    /// The heading of a section.
+    Heading,
     /// A hidden or filtered row.
     Hidden,
     /// A row on a sheet that is not read.
@@ -81,6 +84,7 @@ impl Skip {
             Self::Header => "header",
             Self::Total => "total",
             Self::Note => "note",
+            Self::Heading => "heading",
             Self::Hidden => "hidden",
             Self::OtherSheet => "other_sheet",
         }
@@ -94,6 +98,7 @@ impl fmt::Display for Skip {
             Self::Header => "the header",
             Self::Total => "a total",
             Self::Note => "a note",
+            Self::Heading => "a heading",
             Self::Hidden => "hidden or filtered out",
             Self::OtherSheet => "on a sheet that is not read",
         })
@@ -128,6 +133,7 @@ pub(crate) fn classify(record: &Record, header: &Header, matcher: &Matcher<'_>) 
         Some(Skip::Header)
     } else {
         total_or_note(record, header, matcher.columns)
+            .or_else(|| is_heading(record, header, matcher.columns).then_some(Skip::Heading))
     };
     if skip.is_some() && record.cells.iter().any(|cell| names_several_pages(&clean(cell))) {
         return Outcome::Refused("this is one page of several, so rows may be missing".to_owned());
@@ -200,6 +206,32 @@ fn total_or_note(record: &Record, header: &Header, columns: &[Column]) -> Option
             });
         (!is_remark && others.all(|other| is_amount(&cell(other)))).then_some(Skip::Total)
     })
+}
+
+/// Whether a row is a label such as "一、信用贷款" or "以下空白", with nothing else that is read.
+fn is_heading(record: &Record, header: &Header, columns: &[Column]) -> bool {
+    const ENDS: [&str; 5] = ["以下空白", "以下无", "以下为空", "endofreport", "endoflist"];
+    let mut filled = record.cells.iter().enumerate().filter(|(_, cell)| !is_blank(cell));
+    let Some((_, label)) = filled.next() else { return false };
+    let others: Vec<usize> = filled.map(|(place, _)| place).collect();
+    if header.known() < 2 || header.read_places().any(|place| others.contains(&place)) {
+        return false;
+    }
+    let label = clean(label);
+    let is_numeral = |it: char| it.is_ascii_digit() || "一二三四五六七八九十".contains(it);
+    let number = label.trim_start_matches(['(', '第']);
+    let rest = number.trim_start_matches(is_numeral);
+    let is_numbered = rest.len() < number.len()
+        && ["、", ")", ".", "部分", "类"]
+            .iter()
+            .filter_map(|it| rest.strip_prefix(it))
+            .any(|text| text.starts_with(|it: char| it == ' ' || it == ':' || !it.is_ascii()));
+    // Where every row needs a key, a lone word may be one, such as a customer's name.
+    let is_word = others.is_empty()
+        && !label.is_ascii()
+        && !label.contains(|it: char| it.is_ascii_alphanumeric())
+        && !columns.iter().any(|column| column.is_required);
+    is_numbered || is_word || ENDS.iter().any(|end| folded(&label).starts_with(end))
 }
 
 /// If a cell labels a total, what follows the label: "合计", "Total: 2", "一月小计", "共 3 条".

@@ -1,8 +1,9 @@
 //! Text from bytes in the encodings that people's programs save.
 
 use std::io::{self, BufReader, Read};
+use std::ops::RangeInclusive;
 
-use encoding_rs::{Decoder, DecoderResult, Encoding, GB18030, UTF_8, UTF_16BE, UTF_16LE};
+use encoding_rs::{Decoder, Encoding, GB18030, UTF_8, UTF_16BE, UTF_16LE};
 
 /// Bytes that are no text, or could be two different ones.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -20,6 +21,8 @@ const AMBIGUOUS: &str = "this could be UTF-8 or GB18030, which give different na
 
 /// How many bytes are decoded at once.
 const CHUNK_BYTES: usize = 64 << 10;
+
+const CHINESE: RangeInclusive<char> = '\u{4e00}'..='\u{9fff}';
 
 /// The text of a file in UTF-8, UTF-16 or GB18030 (and so GBK and GB2312), without its byte-order mark.
 ///
@@ -44,16 +47,23 @@ impl Rewind for &[u8] {
     }
 }
 
-/// The encoding in which all of a table is valid. Spreadsheets in China save tables as GB18030, so
+/// The encoding of a table, which may have a few broken characters. Spreadsheets in China save tables as GB18030, so
 /// text that is equally likely in that and in UTF-8 is refused.
 pub(crate) fn detect(bytes: &mut impl Rewind) -> io::Result<Result<&'static Encoding, BadText>> {
     let line = match likeliest(bytes)? {
         Ok((_, Some(line))) => line,
-        other => return Ok(other.map(|(encoding, _)| encoding)),
+        // UTF-8 with a broken character may be valid GB18030 by chance.
+        Ok((encoding, None)) if encoding == GB18030 && is_mostly_valid(bytes, UTF_8)? => {
+            return Ok(Ok(UTF_8));
+        }
+        Ok((encoding, None)) => return Ok(Ok(encoding)),
+        Err(_) if is_mostly_valid(bytes, UTF_8)? => return Ok(Ok(UTF_8)),
+        Err(_) if is_mostly_valid(bytes, GB18030)? => return Ok(Ok(GB18030)),
+        Err(error) => return Ok(Err(error)),
     };
     let mut is_chinese = true;
     let invalid = scan(bytes, GB18030, |_, letter| {
-        is_chinese &= letter.is_ascii() || ('\u{4e00}'..='\u{9fff}').contains(&letter);
+        is_chinese &= letter.is_ascii() || CHINESE.contains(&letter);
     })?;
     let is_ambiguous = is_chinese && invalid.is_none();
     Ok(if is_ambiguous { Err(BadText { line, message: AMBIGUOUS }) } else { Ok(UTF_8) })
@@ -85,7 +95,28 @@ fn likeliest(
     if !has_pair(bytes.restart()?)? {
         return Ok(neither(line));
     }
-    Ok(scan(bytes, GB18030, |_, _| {})?.map_or(Ok((GB18030, None)), neither))
+    // The encoding that holds for longer is the file's, so its line is the one to correct.
+    let invalid = scan(bytes, GB18030, |_, _| {})?;
+    Ok(invalid.map_or(Ok((GB18030, None)), |other| neither(line.max(other))))
+}
+
+/// Whether a text is Chinese in this encoding, apart from a few characters. Databases cut long
+/// remarks after a number of bytes, even within a character.
+fn is_mostly_valid(bytes: &mut impl Rewind, encoding: &'static Encoding) -> io::Result<bool> {
+    const MIN_VALID_PER_BROKEN: usize = 5;
+    /// After so many broken characters, the rest of the text is not needed for a verdict.
+    const ENOUGH_BROKEN: usize = 1_000;
+    let mut chunks = Chunks::new(bytes.restart()?, encoding);
+    let (mut valid, mut broken, mut text) = (0, 0, String::new());
+    loop {
+        text.clear();
+        let state = chunks.append_to(&mut text)?;
+        valid += text.chars().filter(|letter| CHINESE.contains(letter)).count();
+        broken += text.matches(char::REPLACEMENT_CHARACTER).count();
+        if state == Decoded::End || broken >= ENOUGH_BROKEN {
+            return Ok(valid > 0 && valid >= broken * MIN_VALID_PER_BROKEN);
+        }
+    }
 }
 
 /// Whether two bytes beyond ASCII follow each other, as in Chinese text. A one-byte encoding such as
@@ -114,24 +145,26 @@ fn scan(
         text.clear();
         let state = chunks.append_to(&mut text)?;
         for letter in text.chars() {
+            if chunks.has_errors && letter == char::REPLACEMENT_CHARACTER {
+                return Ok(Some(line));
+            }
             line += u64::from(letter == '\n');
             visit(line, letter);
         }
-        match state {
-            Decoded::More => {}
-            Decoded::End => return Ok(None),
-            Decoded::Invalid => return Ok(Some(line)),
+        if state == Decoded::End {
+            return Ok(None);
         }
     }
 }
 
-/// Decodes a stream piece by piece.
+/// Decodes a stream piece by piece. Invalid bytes become the replacement character.
 pub(crate) struct Chunks<R> {
     reader: R,
     decoder: Decoder,
     buffer: Vec<u8>,
     /// How many bytes have been read.
     pub position: u64,
+    has_errors: bool,
 }
 
 /// What follows a piece of text.
@@ -139,13 +172,12 @@ pub(crate) struct Chunks<R> {
 pub(crate) enum Decoded {
     More,
     End,
-    Invalid,
 }
 
 impl<R: Read> Chunks<R> {
     pub(crate) fn new(reader: R, encoding: &'static Encoding) -> Self {
         let decoder = encoding.new_decoder_with_bom_removal();
-        Self { reader, decoder, buffer: Vec::new(), position: 0 }
+        Self { reader, decoder, buffer: Vec::new(), position: 0, has_errors: false }
     }
 
     /// Appends the next piece. It must not be called again unless it returns [`Decoded::More`].
@@ -154,15 +186,10 @@ impl<R: Read> Chunks<R> {
         let count = self.reader.by_ref().take(CHUNK_BYTES as u64).read_to_end(&mut self.buffer)?;
         self.position += count as u64;
         let is_last = count < CHUNK_BYTES;
-        let room = self.decoder.max_utf8_buffer_length_without_replacement(count);
-        text.reserve(room.unwrap_or_default());
-        let (result, _) =
-            self.decoder.decode_to_string_without_replacement(&self.buffer, text, is_last);
-        Ok(match result {
-            DecoderResult::InputEmpty if is_last => Decoded::End,
-            DecoderResult::InputEmpty => Decoded::More,
-            DecoderResult::Malformed(..) | DecoderResult::OutputFull => Decoded::Invalid,
-        })
+        text.reserve(self.decoder.max_utf8_buffer_length(count).unwrap_or_default());
+        let (_, _, has_errors) = self.decoder.decode_to_string(&self.buffer, text, is_last);
+        self.has_errors |= has_errors;
+        Ok(if is_last { Decoded::End } else { Decoded::More })
     }
 }
 

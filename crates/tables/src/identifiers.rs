@@ -4,8 +4,10 @@ use interlock_record::{IdType, IdentifierError, has_card_check_digit, normalise}
 
 use crate::cell::plain_number;
 use crate::header::Column;
+use crate::mask::mask_identifiers;
 use crate::rounded::ends_in_zeros;
 use crate::row::Row;
+use crate::title::{folded, has_word};
 
 const ID_NUMBER_TITLES: &[&str] = &[
     "身份证号",
@@ -148,16 +150,63 @@ pub const PASSPORT_COUNTRY_COLUMN: Column = Column {
     is_required: false,
 };
 
-/// An optional column for each type of identifier, then [`PASSPORT_COUNTRY_COLUMN`].
+/// The kind of document whose number is in the column of identity numbers.
+pub(crate) const DOCUMENT_TYPE_COLUMN: Column = Column {
+    name: "document_type",
+    titles: &[
+        "证件类型",
+        "证件种类",
+        "证件类别",
+        "证件名称",
+        "身份证件类型",
+        "idtype",
+        "certtype",
+        "doctype",
+    ],
+    is_required: false,
+};
+/// Words in the names of documents, in the order in which they are tried. Other documents, such as
+/// a business licence or a mainland resident's exit permit, identify no borrower.
+const DOCUMENT_TYPES: [(Option<IdType>, &str); 5] = [
+    (
+        None,
+        "执照 信用代码 机构 登记 税 军 兵 警 往来港澳 往来台湾 香港身份 澳门身份 台湾身份 licen business",
+    ),
+    (Some(IdType::ResidencePermit), "永久居留 永居 residencepermit permanentresid"),
+    (Some(IdType::TravelPermit), "通行证 回乡证 台胞证 travelpermit homereturn"),
+    (Some(IdType::Passport), "护照 passport"),
+    (Some(IdType::IdNumber), "身份证 户口 居住证 idcard idnumber identity nationalid residentid"),
+];
+
+/// A filled cell of an identifier column.
+pub struct IdentifierCell {
+    /// The type of identifier.
+    pub id_type: IdType,
+    /// Its column's position in the row.
+    pub place: usize,
+    /// The identifier, which has not been validated; or why the cell is unusable, with its title.
+    pub value: Result<String, String>,
+}
+
+/// An optional column for each type of identifier, a passport's country and the document type.
 pub fn identifier_columns() -> Vec<Column> {
     let optional = |id_type: &IdType| Column { is_required: false, ..identifier_column(*id_type) };
-    IdType::ALL.iter().map(optional).chain([PASSPORT_COUNTRY_COLUMN]).collect()
+    IdType::ALL
+        .iter()
+        .map(optional)
+        .chain([PASSPORT_COUNTRY_COLUMN, DOCUMENT_TYPE_COLUMN])
+        .collect()
 }
 
 impl Column {
     /// The type of identifier that it holds, if any.
     pub(crate) fn id_type(&self) -> Option<IdType> {
         IdType::ALL.iter().copied().find(|id_type| identifier_column(*id_type).name == self.name)
+    }
+
+    /// Whether its title may begin with a word such as "borrower".
+    pub(crate) fn is_personal(&self) -> bool {
+        self.id_type().is_some() || self.name == DOCUMENT_TYPE_COLUMN.name
     }
 
     /// Whether a table may have several, because a person may have several such identifiers.
@@ -188,23 +237,67 @@ impl Row<'_> {
     /// When one is masked, hashed or rounded, and as for [`Self::text`].
     pub fn identifiers(&self) -> Result<Vec<(IdType, String)>, String> {
         let mut identifiers = Vec::new();
-        for &(id_type, place) in &self.header.identifiers {
-            let Some(value) = self.value_at(place)? else { continue };
-            let value = match id_type {
-                IdType::Device => value,
-                IdType::Passport => self.with_country(plain_number(value))?,
-                _ => plain_number(value),
-            };
-            if let Some(cause) = unusable(id_type, &value) {
-                return Err(format!("{}: {cause}", self.header.name(place)));
-            }
-            // Exports write 0 where a number is missing.
-            let identifier = (id_type, value);
-            if identifier.1 != "0" && !identifiers.contains(&identifier) {
+        for IdentifierCell { id_type, value, .. } in self.identifier_cells() {
+            let identifier = (id_type, value?);
+            if !identifiers.contains(&identifier) {
                 identifiers.push(identifier);
             }
         }
         Ok(identifiers)
+    }
+
+    /// The same cell by cell, so that one unusable cell does not hide the others.
+    pub fn identifier_cells(&self) -> impl Iterator<Item = IdentifierCell> {
+        self.header.identifiers.iter().filter_map(|&(id_type, place)| {
+            Some(match self.identifier_at(id_type, place).transpose()? {
+                Ok((id_type, value)) => IdentifierCell { id_type, place, value: Ok(value) },
+                Err(cause) => IdentifierCell { id_type, place, value: Err(cause) },
+            })
+        })
+    }
+
+    fn identifier_at(
+        &self,
+        column: IdType,
+        place: usize,
+    ) -> Result<Option<(IdType, String)>, String> {
+        let Some(value) = self.value_at(place)? else { return Ok(None) };
+        let value =
+            if column == IdType::Device { value } else { with_final_x(plain_number(value)) };
+        // Exports write 0 where a number is missing.
+        if value == "0" {
+            return Ok(None);
+        }
+        if let Some(cause) = unusable(column, &value) {
+            return Err(format!("{}: {cause}", self.header.name(place)));
+        }
+        let id_type =
+            if column == IdType::IdNumber { self.document(place, &value)? } else { column };
+        Ok(Some((
+            id_type,
+            if id_type == IdType::Passport { self.with_country(value)? } else { value },
+        )))
+    }
+
+    /// What the number in the column of identity numbers is, according to the document type.
+    fn document(&self, place: usize, number: &str) -> Result<IdType, String> {
+        let column = self.columns.iter().position(|it| it.name == DOCUMENT_TYPE_COLUMN.name);
+        let Some(type_place) = column.and_then(|column| self.header.place(column)) else {
+            return Ok(IdType::IdNumber);
+        };
+        let Some(text) = self.value_at(type_place)? else { return Ok(IdType::IdNumber) };
+        let name = folded(&text);
+        match DOCUMENT_TYPES.iter().find(|(_, words)| has_word(&name, words)) {
+            Some((Some(id_type), _)) => Ok(*id_type),
+            // Lenders have their own codes. Only an identity number has 18 characters and its check digit.
+            None if number.len() >= 18 => Ok(IdType::IdNumber),
+            _ => Err(format!(
+                "{} {:?}: this document type is not supported, so {} does not identify a borrower",
+                self.header.name(type_place),
+                mask_identifiers(&text),
+                self.header.name(place)
+            )),
+        }
     }
 
     /// A passport with the country from its own column, if the number is written without it.
@@ -216,6 +309,16 @@ impl Row<'_> {
             (Err(IdentifierError::Country { .. }), Some(country)) => format!("{country} {number}"),
             _ => number,
         })
+    }
+}
+
+/// An identity number whose final X was typed as a character that looks like it.
+fn with_final_x(value: String) -> String {
+    match value.strip_suffix(['Ⅹ', 'ⅹ', '×', '✕', 'Χ', 'χ', 'Х', 'х']) {
+        Some(digits) if digits.len() == 17 && digits.bytes().all(|it| it.is_ascii_digit()) => {
+            format!("{digits}X")
+        }
+        _ => value,
     }
 }
 

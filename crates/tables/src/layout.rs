@@ -8,13 +8,14 @@ use crate::limits::Limits;
 use crate::mistakes::{FileErrors, error};
 
 /// The user's choices where a file does not speak for itself.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Default)]
 pub struct Options {
     /// The sheets to read. One without a header continues the one before it. If this is empty, the
     /// one visible sheet that has the table is read.
     pub sheets: Vec<String>,
     /// Pairs of a title in the file and the [`Column::name`](crate::Column::name) that it is read as.
-    /// "column C" names a column by its position.
+    /// "column C" names a column by its position. Here and in the other lists, a name that the file
+    /// lacks stands for the one that differs from it only in a date.
     pub titles: Vec<(String, String)>,
     /// Titles of columns that are not read and raise no concern.
     pub ignored: Vec<String>,
@@ -22,6 +23,18 @@ pub struct Options {
     pub hidden_rows: HiddenRows,
     /// How large the file may be.
     pub limits: Limits,
+    /// The columns that the caller compares with the others.
+    pub checks: Option<Checks>,
+}
+
+/// Columns whose titles vary too much to be listed, and of which a table may have several. They play
+/// no part in finding the header, or in telling data from totals.
+#[derive(Debug, Clone, Copy)]
+pub struct Checks {
+    /// Their names, which [`Options::titles`] can also assign.
+    pub names: &'static [&'static str],
+    /// The name that a [folded](crate::folded) title stands for.
+    pub recognise: fn(&str) -> Option<&'static str>,
 }
 
 /// What happens to the hidden and filtered rows of a workbook.

@@ -15,10 +15,13 @@ mod layout;
 mod limits;
 mod list;
 mod mask;
+mod matcher;
 mod mistakes;
 mod moment;
+mod names;
 mod open;
 mod outline;
+mod owner;
 mod rounded;
 mod row;
 mod source;
@@ -33,8 +36,10 @@ pub use cell::{clean, plain_number, starts_formula, whole_number};
 pub use classify::{Outcome, Skip};
 pub use decode::{BadText, decode};
 pub use header::Column;
-pub use identifiers::{PASSPORT_COUNTRY_COLUMN, identifier_column, identifier_columns, is_masked};
-pub use layout::{Format, HiddenRows, Layout, OpenError, Options, Remedy, SheetLayout};
+pub use identifiers::{
+    IdentifierCell, PASSPORT_COUNTRY_COLUMN, identifier_column, identifier_columns, is_masked,
+};
+pub use layout::{Checks, Format, HiddenRows, Layout, OpenError, Options, Remedy, SheetLayout};
 pub use limits::{
     Limits, MAX_BYTES, MAX_CELL_BYTES, MAX_COLUMNS, MAX_ROW_BYTES, MAX_ROWS, MAX_UNPACKED_BYTES,
     MAX_WORKBOOK_CELLS,
@@ -42,10 +47,11 @@ pub use limits::{
 pub use list::{List, ListOptions, ListRow, ListValue, read_list};
 pub use mask::{mask, mask_identifiers};
 pub use mistakes::{FileErrors, Mistakes};
-pub use moment::{MONTH_NAMES, Moment, MomentError, UtcOffset, moment, month};
+pub use moment::{MONTH_NAMES, Moment, MomentError, UtcOffset, is_no_date, moment, month};
 pub use outline::{ColumnOutline, Outline, SheetOutline};
 pub use rounded::RoundedNumbers;
 pub use row::Row;
-pub use survey::{Concern, Summary, Unread};
+pub use survey::{Concern, Summary, Unread, says_ended, states};
 pub use table::{Entry, Table};
 pub use terms::{ChineseTerms, term};
+pub use title::{consists_of, folded, has_word, undated};

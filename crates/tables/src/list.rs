@@ -7,7 +7,7 @@ use interlock_record::IdType;
 use crate::cell::clean;
 use crate::classify::{Outcome, Skip};
 use crate::header::{Column, Header};
-use crate::identifiers::{PASSPORT_COUNTRY_COLUMN, identifier_column};
+use crate::identifiers::{DOCUMENT_TYPE_COLUMN, PASSPORT_COUNTRY_COLUMN, identifier_column};
 use crate::layout::{HiddenRows, OpenError, Options, Remedy};
 use crate::open::Shape;
 use crate::row::Row;
@@ -77,9 +77,13 @@ pub fn read_list(
     options: &ListOptions,
 ) -> Result<List, OpenError> {
     let wanted = identifier_column(id_type);
-    let country = (id_type == IdType::Passport).then_some(PASSPORT_COUNTRY_COLUMN);
+    let qualifier = match id_type {
+        IdType::Passport => Some(PASSPORT_COUNTRY_COLUMN),
+        IdType::IdNumber => Some(DOCUMENT_TYPE_COLUMN),
+        _ => None,
+    };
     let columns: Vec<Column> =
-        [wanted].into_iter().chain(unused.iter().copied()).chain(country).collect();
+        [wanted].into_iter().chain(unused.iter().copied()).chain(qualifier).collect();
     let filtered = options.only.iter().map(|(title, _)| title);
     let table_options = Options {
         sheets: options.sheets.clone(),
@@ -110,7 +114,7 @@ pub fn read_list(
             Outcome::Skipped(Skip::Header) => continue,
             Outcome::Skipped(skip) => ListValue::Skipped(skip),
             Outcome::Refused(cause) => ListValue::Refused(cause),
-            Outcome::Data => value(&row, &options.only).unwrap_or_else(ListValue::Refused),
+            Outcome::Data => value(&row, id_type, &options.only).unwrap_or_else(ListValue::Refused),
         };
         let sheet = row.sheet.filter(|_| has_sheets).map(str::to_owned);
         rows.push(ListRow { sheet, line: row.line, value });
@@ -140,7 +144,7 @@ fn place_of(header: &Header, title: &str) -> Option<usize> {
     (0..header.titles.len()).find(|place| header.is_named(*place, title))
 }
 
-fn value(row: &Row<'_>, only: &[(String, String)]) -> Result<ListValue, String> {
+fn value(row: &Row<'_>, wanted: IdType, only: &[(String, String)]) -> Result<ListValue, String> {
     for place in only.iter().filter_map(|(title, _)| place_of(row.header, title)) {
         let (text, value) = (row.text_at(place)?, row.value_at(place)?);
         let mut allowed = only.iter().filter(|(title, _)| row.header.is_named(place, title));
@@ -152,8 +156,9 @@ fn value(row: &Row<'_>, only: &[(String, String)]) -> Result<ListValue, String> 
             return Ok(ListValue::NotSelected);
         }
     }
-    Ok(row
-        .identifiers()?
-        .pop()
-        .map_or(ListValue::Missing, |(_, value)| ListValue::Identifier(value)))
+    match row.identifiers()?.pop() {
+        None => Ok(ListValue::Missing),
+        Some((id_type, value)) if id_type == wanted => Ok(ListValue::Identifier(value)),
+        Some((id_type, _)) => Err(format!("expected {wanted}, but the document type is {id_type}")),
+    }
 }

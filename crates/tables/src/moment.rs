@@ -133,7 +133,7 @@ pub fn month(text: &str) -> Option<Time> {
 
 /// Whether a text is what a database or spreadsheet stores for "no date": zero, or the first or last
 /// day of its calendar.
-pub(crate) fn is_no_date(text: &str) -> bool {
+pub fn is_no_date(text: &str) -> bool {
     const DAY_MICROS: i64 = 86_400_000_000;
     /// Up to 1905-01-01 and from 2999-01-01, in days since 1970.
     const REAL_DAYS: std::ops::Range<i64> = -23_741..375_835;
@@ -168,10 +168,12 @@ fn serial(text: &str) -> Option<PrimitiveDateTime> {
     first.checked_add(Duration::milliseconds(milliseconds))
 }
 
-/// Eight digits without anything between them, alone or before a time.
+/// Eight digits without anything between them, alone or before a time, which may be six more.
 fn compact(text: &str) -> Option<(u32, u32, u32)> {
     let digits = text.get(..8)?;
-    let ends = !text[8..].starts_with(|next: char| next.is_ascii_digit());
+    let more = text[8..].bytes().take_while(u8::is_ascii_digit).count();
+    let ends =
+        more == 0 || (more == 6 && ["19", "20", "9999"].iter().any(|it| text.starts_with(it)));
     if !ends || !digits.bytes().all(|byte| byte.is_ascii_digit()) {
         return None;
     }
@@ -269,8 +271,35 @@ impl Rest<'_> {
         Some(date)
     }
 
+    /// 9:00, 09:00:00, 09.00.00 or 090000; seconds may have a fraction.
+    fn clock_digits(&mut self) -> Option<ClockTime> {
+        let Number { value, digits } = self.number()?;
+        let (hour, minute, second) = if digits == 6 {
+            (value / 10_000, value / 100 % 100, value % 100)
+        } else {
+            let separator = self.one_of(&[':', '.'])?;
+            let minute = self.number()?.value;
+            if self.one_of(&[separator]).is_none() {
+                let clock = ClockTime { hour: value, minute, ..ClockTime::default() };
+                return (separator == ':').then_some(clock);
+            }
+            (value, minute, self.number()?.value)
+        };
+        let mut micros = 0;
+        if self.one_of(&['.']).is_some() {
+            let Number { value, digits } = self.number()?;
+            let nanos = value.checked_mul(10_u32.checked_pow(u32::try_from(9 - digits).ok()?)?)?;
+            micros = nanos / 1_000;
+        }
+        Some(ClockTime { hour, minute, second, micros })
+    }
+
     /// Midnight where nothing follows the date. None: it is not understood.
     fn clock(&mut self) -> Option<ClockTime> {
+        // DB2 writes 2026-01-05-09.00.00.
+        if self.0.matches('.').count() >= 2 {
+            self.one_of(&['-']);
+        }
         if self.one_of(&['T', 't']).is_none() {
             self.spaces();
         }
@@ -279,18 +308,7 @@ impl Rest<'_> {
         if self.0.is_empty() && half.is_none() {
             return Some(ClockTime::default());
         }
-        let mut clock = ClockTime { hour: self.number()?.value, ..ClockTime::default() };
-        self.one_of(&[':'])?;
-        clock.minute = self.number()?.value;
-        if self.one_of(&[':']).is_some() {
-            clock.second = self.number()?.value;
-            if self.one_of(&['.']).is_some() {
-                let Number { value, digits } = self.number()?;
-                let nanos =
-                    value.checked_mul(10_u32.checked_pow(u32::try_from(9 - digits).ok()?)?)?;
-                clock.micros = nanos / 1_000;
-            }
-        }
+        let mut clock = self.clock_digits()?;
         self.spaces();
         half = half.or_else(|| self.word(&["AM", "PM"]));
         self.spaces();

@@ -1,11 +1,13 @@
 //! Decides how a file is read: its separator, its sheets and their headers.
 
 use crate::cell::{clean, identifier_type, is_blank, is_placeholder, whole_number};
-use crate::header::{Header, Matcher, NoHeader, score};
+use crate::header::{Header, NoHeader};
 use crate::identifiers::identifier_columns;
 use crate::layout::{OpenError, Options, Remedy};
 use crate::limits::{MAX_COLUMNS, MAX_HEAD_ROWS};
+use crate::matcher::{Matcher, score};
 use crate::moment::{UtcOffset, moment};
+use crate::names::sheet_named;
 use crate::source::Record;
 use crate::text::{Dialect, Lines};
 use crate::workbook::Sheet;
@@ -99,12 +101,15 @@ impl Opener<'_, '_> {
 
     /// Gives each non-empty sheet its role.
     pub(crate) fn workbook(&self, mut sheets: Vec<Sheet>) -> Result<Vec<Part>, OpenError> {
-        let wanted = &self.matcher.options.sheets;
-        if let Some(name) = wanted.iter().find(|name| sheets.iter().all(|it| it.name != **name)) {
-            let names: Vec<&str> = sheets.iter().map(|sheet| sheet.name.as_str()).collect();
-            let message = format!("expected a sheet {name:?}, got {names:?}");
-            return Err(OpenError::new(self.file, 1, message).with(Remedy::ChooseSheet));
-        }
+        let names: Vec<&str> = sheets.iter().map(|sheet| sheet.name.as_str()).collect();
+        let wanted = self.matcher.options.sheets.iter().map(|name| {
+            sheet_named(&names, name).map(str::to_owned).ok_or_else(|| {
+                let message = format!("expected a sheet {name:?}, got {names:?}");
+                OpenError::new(self.file, 1, message).with(Remedy::ChooseSheet)
+            })
+        });
+        let mut wanted = wanted.collect::<Result<Vec<String>, _>>()?;
+        wanted.dedup();
         sheets.retain(|sheet| !sheet.rows.is_empty());
         let found: Vec<_> = sheets.iter().map(|sheet| self.header(sheet)).collect();
         let chosen: Vec<usize> = if wanted.is_empty() {

@@ -3,9 +3,10 @@
 use std::io::{Read, Seek};
 
 use crate::cell::{clean, is_blank};
-use crate::header::{Column, Header, Matcher, is_titles, score};
+use crate::header::{Column, Header};
 use crate::layout::{OpenError, Options};
 use crate::limits::{MAX_COLUMNS, MAX_HEAD_ROWS};
+use crate::matcher::{Matcher, is_titles, score};
 use crate::open::{SEPARATORS, Shape};
 use crate::source::{self, Content, Record};
 use crate::table::Table;
@@ -80,6 +81,7 @@ fn sheet(name: Option<String>, head: &[Record], matcher: &Matcher<'_>) -> SheetO
         let named = head.iter().find(|row| failed.known > 0 && row.line == failed.line);
         named.or_else(|| widest(head)).map(|row| draft(row, matcher)).unwrap_or_default()
     });
+    let read = header.read_as(matcher.columns);
     let column = |place| {
         let mut samples = Vec::new();
         for row in head.iter().filter(|row| row.line > header.lines.1) {
@@ -88,8 +90,7 @@ fn sheet(name: Option<String>, head: &[Record], matcher: &Matcher<'_>) -> SheetO
                 samples.push(value);
             }
         }
-        let read = header.places.iter().position(|places| places.contains(&place));
-        let read_as = read.map(|index| matcher.columns[index].name);
+        let read_as = read.iter().find(|it| it.0 == place).map(|it| it.1);
         let is_empty = header.titles[place].is_empty() && samples.is_empty();
         (!is_empty).then(|| ColumnOutline { title: header.name(place), read_as, samples })
     };

@@ -15,6 +15,8 @@ pub struct Row<'a> {
     pub line: u64,
     /// Its sheet; a text file has none.
     pub sheet: Option<&'a str>,
+    /// The heading of its section, if it has one.
+    pub heading: Option<&'a str>,
     pub(crate) record: &'a StringRecord,
     pub(crate) header: &'a Header,
     pub(crate) columns: &'a [Column],
@@ -89,6 +91,21 @@ impl<'a> Row<'a> {
         })
     }
 
+    /// The name, the title and the [value](Self::value) of each of
+    /// [`Options::checks`](crate::Options::checks).
+    pub fn checks(
+        &self,
+    ) -> impl Iterator<Item = (&'static str, &'a str, Result<Option<String>, String>)> {
+        let Header { checks, titles, .. } = self.header;
+        checks.iter().map(|&(place, name)| (name, titles[place].as_str(), self.value_at(place)))
+    }
+
+    /// The title and the trimmed text of each cell that is neither read, checked nor ignored.
+    pub fn other_cells(&self) -> impl Iterator<Item = (&'a str, &'a str)> + use<'a> {
+        let (Header { others, titles, .. }, record) = (self.header, self.record);
+        others.iter().filter_map(move |it| Some((titles[*it].as_str(), record.get(*it)?.trim())))
+    }
+
     /// Whether the table has this column.
     pub fn has(&self, column: usize) -> bool {
         self.header.place(column).is_some()
@@ -107,5 +124,10 @@ impl<'a> Row<'a> {
     /// The titles of [`Self::cells`]; none on a sheet that is not read.
     pub fn titles(&self) -> &'a [String] {
         &self.header.titles
+    }
+
+    /// The titles that are below a group heading, each with that heading, which it begins with.
+    pub fn groups(&self) -> impl Iterator<Item = (&'a String, &'a String)> + use<'a> {
+        self.header.titles.iter().zip(&self.header.groups).filter(|(_, group)| !group.is_empty())
     }
 }

@@ -8,9 +8,10 @@ use interlock_record::IdType;
 use crate::cell::{clean, identifier_type, is_placeholder};
 use crate::header::Header;
 use crate::moment::{UtcOffset, is_no_date, moment};
+use crate::owner::Owner;
 use crate::rounded::RoundedNumbers;
 use crate::source::Record;
-use crate::title;
+use crate::title::{self, has_word};
 
 /// How many values of a column are checked for identifiers and dates.
 const SAMPLE: u64 = 1_000;
@@ -43,8 +44,21 @@ const ENDED: [&str; 22] = [
 ];
 /// The same as part of a short remark, unless it has one of the words of [`NOT_YET`].
 const ENDED_PHRASES: [&str; 6] = ["结清", "还清", "核销", "销户", "已回款", "已还完"];
-const NOT_YET: [&str; 12] =
-    ["未", "没", "不", "无", "待", "将", "拟", "承诺", "预计", "计划", "申请", "要求"];
+/// Words for what has not happened, or concerns only a part of the loan.
+const NOT_YET: &str = "未 没 不 无 非 待 将 拟 承诺 预计 计划 申请 要求 第 部分 一期 本期 当期 上期 首期 期款 利息 欠息";
+
+/// Whether a cleaned cell is a short remark that states one of these phrases as a fact.
+pub fn states(text: &str, phrases: &[&str]) -> bool {
+    text.len() <= MAX_STATUS_BYTES
+        && phrases.iter().any(|phrase| text.contains(phrase))
+        && !has_word(&text.replace("不良", ""), NOT_YET)
+}
+
+/// Whether a cleaned cell says that a loan is over, or that there never was one.
+pub fn says_ended(text: &str) -> bool {
+    ENDED.iter().any(|word| text.eq_ignore_ascii_case(word))
+        || (!text.is_ascii() && states(text, &ENDED_PHRASES))
+}
 
 /// What reading a file has shown.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -84,6 +98,10 @@ pub struct Unread {
     pub outranked_by: Option<String>,
     /// What it seems to hold, by its title or its values. An empty column holds nothing.
     pub concern: Option<Concern>,
+    /// Whether its title explains the concern away: a guarantor's phone, or the date of a lawsuit.
+    pub is_routine: bool,
+    /// The heading or neighbour that suggests that its identifiers are not the borrower's.
+    pub doubted_by: Option<String>,
     /// Whether it seems to hold days overdue or amounts owed, and some are zero.
     pub has_zero_arrears: bool,
 }
@@ -137,13 +155,11 @@ struct Values {
 
 impl Survey {
     pub(crate) fn new(header: &Header, ignored: &[String]) -> Self {
-        let (read, unread): (Vec<usize>, _) =
-            (0..header.titles.len()).partition(|place| header.read_places().any(|it| it == *place));
-        let unread = unread
-            .into_iter()
-            .filter(|place| !ignored.iter().any(|it| header.is_named(*place, it)));
+        let unread = header.unread_places().filter(|place| {
+            !header.ignored.contains(place) && !ignored.iter().any(|it| header.is_named(*place, it))
+        });
         Self {
-            read: read.into_iter().map(|place| (place, RoundedNumbers::default())).collect(),
+            read: header.read_places().map(|place| (place, RoundedNumbers::default())).collect(),
             unread: unread.map(|place| (place, Values::default())).collect(),
         }
     }
@@ -164,11 +180,23 @@ impl Survey {
             .unread
             .iter()
             .filter(|(place, it)| it.sampled > 0 || !header.titles[*place].is_empty());
-        shown.map(|(place, values)| Unread {
-            title: header.name(*place),
-            outranked_by: header.outranked.get(place).map(|read| header.name(*read)),
-            concern: values.concern(&header.titles[*place]),
-            has_zero_arrears: values.has_zero && title::names_arrears(&header.titles[*place]),
+        shown.map(|(place, values)| {
+            let (title, owner) = (&header.titles[*place], header.owners.get(*place));
+            let concern = values.concern(title);
+            let is_identifier = matches!(concern, Some(Concern::Identifier(_)));
+            Unread {
+                title: header.name(*place),
+                outranked_by: header.outranked.get(place).map(|read| header.name(*read)),
+                concern,
+                is_routine: (is_identifier && owner == Some(&Owner::Other))
+                    || (!values.has_ended
+                        && concern.is_some_and(|it| title::is_routine(title, it))),
+                doubted_by: match owner {
+                    Some(Owner::Doubtful(by)) if is_identifier => Some(by.clone()),
+                    _ => None,
+                },
+                has_zero_arrears: values.has_zero && title::names_arrears(title),
+            }
         })
     }
 
@@ -194,11 +222,7 @@ impl Values {
             self.has_empty = true;
             return;
         }
-        self.has_ended |= text.len() <= MAX_STATUS_BYTES
-            && (ENDED.iter().any(|word| text.eq_ignore_ascii_case(word))
-                || (!text.is_ascii()
-                    && ENDED_PHRASES.iter().any(|phrase| text.contains(phrase))
-                    && !NOT_YET.iter().any(|word| text.contains(word))));
+        self.has_ended |= says_ended(&text);
         if is_sampled {
             self.sampled += 1;
             // Here such a number is more likely an amount than a spreadsheet's number of days.

@@ -4,10 +4,11 @@ use std::io::{Cursor, Read, Seek};
 
 use interlock_engine::text::FileError;
 
-use crate::cell::is_blank;
+use crate::cell::{clean, is_blank};
 use crate::classify::{Outcome, Skip, classify, is_other_header};
-use crate::header::{Column, Header, Matcher};
+use crate::header::{Column, Header};
 use crate::layout::{HiddenRows, Layout, OpenError, Options, SheetLayout};
+use crate::matcher::Matcher;
 use crate::mistakes::error;
 use crate::open::{Opener, Part, Role, Rows, Shape};
 use crate::row::Row;
@@ -25,6 +26,8 @@ pub struct Table<'a> {
     record: Record,
     /// The line of a different header below the current part's own.
     other_header: Option<u64>,
+    /// The heading of the section that is being read.
+    heading: Option<String>,
     counts: Counts,
 }
 
@@ -76,9 +79,9 @@ impl<'a> Table<'a> {
         options: &Options,
         shape: Shape,
     ) -> Result<Self, OpenError> {
-        let is_unknown = |name: &str| columns.iter().all(|column| column.name != name);
-        if let Some((title, name)) = options.titles.iter().find(|(_, name)| is_unknown(name)) {
-            let names: Vec<&str> = columns.iter().map(|column| column.name).collect();
+        let checks = options.checks.iter().flat_map(|checks| checks.names.iter().copied());
+        let names: Vec<&str> = columns.iter().map(|column| column.name).chain(checks).collect();
+        if let Some((title, name)) = options.titles.iter().find(|it| !names.contains(&&*it.1)) {
             let message =
                 format!("cannot read {title:?} as {name:?}: expected one of {}", names.join(", "));
             return Err(OpenError::new(file, 1, message));
@@ -105,6 +108,7 @@ impl<'a> Table<'a> {
             current: 0,
             record: Record::default(),
             other_header: None,
+            heading: None,
             counts: Counts::default(),
         })
     }
@@ -204,7 +208,9 @@ impl<'a> Table<'a> {
             for unread in survey.unread(&part.header) {
                 match summary.unread.iter_mut().find(|it| it.title == unread.title) {
                     Some(same) => {
-                        same.concern = same.concern.or(unread.concern);
+                        if same.concern.is_none() || (same.is_routine && unread.concern.is_some()) {
+                            (same.concern, same.is_routine) = (unread.concern, unread.is_routine);
+                        }
                         same.has_zero_arrears |= unread.has_zero_arrears;
                     }
                     None => summary.unread.push(unread),
@@ -227,6 +233,7 @@ impl<'a> Table<'a> {
         Row {
             line: *line,
             sheet: name.as_deref(),
+            heading: self.heading.as_deref(),
             record: cells,
             header,
             columns: self.matcher.columns,
@@ -253,6 +260,10 @@ impl<'a> Table<'a> {
             Outcome::Skipped(skip) => {
                 self.counts.skipped += 1;
                 self.counts.hidden += u64::from(skip == Skip::Hidden);
+                if skip == Skip::Heading {
+                    let label = self.record.cells.iter().find(|cell| !is_blank(cell));
+                    self.heading = label.map(|it| clean(it).into_owned());
+                }
             }
             Outcome::Refused(_) => self.counts.refused += 1,
         }
@@ -275,7 +286,7 @@ impl<'a> Table<'a> {
                 return Ok(true);
             }
             self.current += 1;
-            self.other_header = None;
+            (self.other_header, self.heading) = (None, None);
         }
         Ok(false)
     }
@@ -322,18 +333,11 @@ impl<'a> Table<'a> {
 
 /// The places that have a title and are not read.
 fn unread_places(header: &Header) -> impl Iterator<Item = usize> {
-    (0..header.titles.len()).filter(|place| {
-        !header.titles[*place].is_empty() && header.read_places().all(|it| it != *place)
-    })
+    header.unread_places().filter(|place| !header.titles[*place].is_empty())
 }
 
 fn sheet_layout(Part { name, role, header, .. }: &Part, columns: &[Column]) -> SheetLayout {
-    let mut read: Vec<(usize, &'static str)> = columns
-        .iter()
-        .zip(&header.places)
-        .flat_map(|(column, places)| places.iter().map(|place| (*place, column.name)))
-        .collect();
-    read.sort_unstable();
+    let read = header.read_as(columns);
     SheetLayout {
         name: name.clone(),
         is_read: *role == Role::Read,

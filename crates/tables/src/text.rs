@@ -190,7 +190,7 @@ impl Lines {
             self.start = 0;
             let state = self.chunks.append_to(&mut self.text)?;
             self.is_at_end = state != Decoded::More;
-            if state == Decoded::Invalid || (self.is_at_end && self.chunks.position != self.size) {
+            if self.is_at_end && self.chunks.position != self.size {
                 return Err(io::Error::other("it changed while it was being read"));
             }
         }

@@ -3,37 +3,12 @@
 use interlock_record::IdType;
 
 use crate::cell::clean;
+use crate::owner::OTHER_PEOPLE;
 use crate::survey::Concern;
 
 /// Longer titles are cut.
 const MAX_TITLE_CHARS: usize = 100;
 
-/// Words for somebody other than the borrower.
-const OTHER_PEOPLE: &[&str] = &[
-    "担保",
-    "保证",
-    "联系人",
-    "紧急",
-    "配偶",
-    "共同",
-    "共借",
-    "经办",
-    "经理",
-    "推荐",
-    "亲属",
-    "家属",
-    "单位",
-    "公司",
-    "guarant",
-    "contact",
-    "emergency",
-    "spouse",
-    "coborrower",
-    "cosigner",
-    "agent",
-    "employer",
-    "referr",
-];
 /// Words for something that has not happened yet.
 const PLANNED: &[&str] = &[
     "应还", "应结", "计划", "预计", "约定", "到期", "下次", "下期", "每月", "due", "next", "plan",
@@ -47,7 +22,7 @@ const ENDED: &[&str] = &[
 /// Words for another period, an extreme or another unit.
 const OTHER_MEASURES: &[&str] = &[
     "历史", "最高", "最大", "最长", "累计", "上月", "上期", "max", "worst", "histor", "last",
-    "previous", "cumul", "month", "week",
+    "previous", "cumul", "month", "week", "上季", "上年", "年初", "月初", "期初",
 ];
 /// What a note may say without changing the meaning of a title.
 const HARMLESS: &str = "必填项 必填 选填 可选 可为空 必须 唯一 主键 文本 格式 数字 整数 年月日 例如 示例 如 \
@@ -95,6 +70,12 @@ const OTHER_DATES: &[&str] = &[
     "生", "申请", "放款", "逾期", "更新", "修改", "创建", "注册", "登录", "审", "催", "birth",
     "appl", "updat", "modif", "creat", "regist", "login", "approv",
 ];
+/// Words for what happens around a loan without ending it.
+const SIDE_TOPICS: &str = "催 诉 法务 立案 判决 开庭 执行 仲裁 保全 委外 外访 联系 联络 跟进 通知 送达 短信 \
+    抵押 质押 担保 保险 展期 签 开户 分类 认定 最近 上次 末次 首次 首期 承诺 collect litigat legal court \
+    contact collateral latest last first promise";
+/// Words for the accounts through which a loan is paid out and repaid.
+const ACCOUNTS: &str = "还款 放款 收款 扣款 代扣 结算 入账 贷款账 repay disburs settlement debit";
 const IDENTIFIERS: [(IdType, &[&str]); 7] = [
     (IdType::ResidencePermit, &["永居证", "永久居留", "residencepermit"]),
     (
@@ -118,6 +99,10 @@ pub(crate) struct Title {
     pub text: String,
     /// Folded: the whole title first, then the title without its notes.
     pub readings: Vec<String>,
+    /// In a header of two rows, the upper title as it is shown; else empty.
+    pub group: String,
+    /// The whole title without its group, folded.
+    pub own: String,
 }
 
 impl Title {
@@ -143,7 +128,8 @@ impl Title {
                 (is_harmless(&note, &base) && !changes_meaning(&note, &base)).then_some(base),
             );
         }
-        Self { text: text.split_whitespace().collect::<Vec<_>>().join(" "), readings }
+        let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
+        Self { text, own: readings[0].clone(), readings, group: String::new() }
     }
 
     /// This title below another in a header of two rows.
@@ -152,7 +138,8 @@ impl Title {
         if !changes_meaning(group.whole(), self.whole()) {
             readings.extend(self.readings.iter().cloned());
         }
-        Self { text: format!("{} {}", group.text, self.text), readings }
+        let text = format!("{} {}", group.text, self.text);
+        Self { text, readings, group: group.text.clone(), own: self.own.clone() }
     }
 
     /// The whole title, folded.
@@ -167,7 +154,7 @@ impl Title {
 }
 
 /// A title in lower case, without spaces and punctuation.
-pub(crate) fn folded(title: &str) -> String {
+pub fn folded(title: &str) -> String {
     clean(title)
         .chars()
         .filter(|letter| letter.is_alphanumeric())
@@ -196,8 +183,61 @@ pub(crate) fn concern(title: &str) -> Option<Concern> {
             return Some(Concern::Status);
         }
     }
-    let found = IDENTIFIERS.iter().find(|(_, words)| has(&title, words));
-    found.map(|(id_type, _)| Concern::Identifier(*id_type))
+    identifier(&title).map(Concern::Identifier)
+}
+
+/// The type of identifier that a folded title mentions.
+pub(crate) fn identifier(title: &str) -> Option<IdType> {
+    IDENTIFIERS.iter().find(|(_, words)| has(title, words)).map(|(id_type, _)| *id_type)
+}
+
+/// Whether a title shows that its column is about something else than the concern suggests.
+pub(crate) fn is_routine(title: &str, concern: Concern) -> bool {
+    let title = folded(title);
+    match concern {
+        Concern::Identifier(IdType::BankCard) => has_word(&title, ACCOUNTS),
+        Concern::Identifier(_) => false,
+        Concern::Status | Concern::RepaymentDate => {
+            has_word(&title, SIDE_TOPICS) && !has_word(&title, "结清 还清 清偿 核销 settle payoff")
+        }
+    }
+}
+
+/// A title or a sheet's name, folded and without a date in it: "11月明细" and "12月明细" are alike.
+pub fn undated(name: &str) -> String {
+    let is_numeral = |it: char| it.is_ascii_digit() || "〇一二三四五六七八九十".contains(it);
+    let (mut plain, mut number) = (String::new(), String::new());
+    for letter in folded(name).chars().map(Some).chain([None]) {
+        if letter.is_some_and(is_numeral) {
+            number.extend(letter);
+            continue;
+        }
+        let is_date = number.chars().count() >= 4 || letter.is_some_and(|it| "年月日".contains(it));
+        plain += if is_date && !number.is_empty() { "#" } else { &number };
+        plain.extend(letter);
+        number.clear();
+    }
+    plain
+}
+
+/// Whether a text has any of the words, which are separated by spaces.
+pub fn has_word(text: &str, words: &str) -> bool {
+    words.split(' ').any(|word| text.contains(word))
+}
+
+/// Whether a folded title consists only of these words, which are separated by spaces.
+pub fn consists_of(title: &str, words: &str) -> bool {
+    // Which prefixes of the title consist of the words.
+    let mut is_reached = vec![false; title.len() + 1];
+    is_reached[0] = true;
+    for (at, _) in title.char_indices() {
+        if is_reached[at] {
+            for word in words.split(' ').filter(|word| title[at..].starts_with(word)) {
+                is_reached[at + word.len()] = true;
+            }
+        }
+    }
+    is_reached[title.len()]
 }
 
 /// Whether the dates under a title are known not to be those of repayments.
@@ -234,7 +274,7 @@ fn is_date(title: &str) -> bool {
         || ["edat", "idat", "edon", "idon", "dt"].iter().any(|end| title.ends_with(end))
 }
 
-fn has(title: &str, words: &[&str]) -> bool {
+pub(crate) fn has(title: &str, words: &[&str]) -> bool {
     // "overdue" is not "due".
     let title = title.replace("overdue", "逾期");
     words.iter().any(|word| title.contains(word))

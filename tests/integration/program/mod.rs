@@ -13,15 +13,15 @@ mod online;
 mod policy_cases;
 mod replay;
 mod sim;
-mod terminal;
+pub(crate) mod terminal;
 
 use std::process::{Command, Output, Stdio};
 
 /// How a run of the program ended.
 #[derive(Debug)]
-struct ProgramExit {
-    code: Option<i32>,
-    stdout: String,
+pub(crate) struct ProgramExit {
+    pub(crate) code: Option<i32>,
+    pub(crate) stdout: String,
     stderr: String,
 }
 

@@ -158,7 +158,7 @@ async fn go_on(released: &Released<'_>) {
     assert_eq!(applied(coil, braked), "LOCK");
 }
 
-/// None of these files can be imported without its map, and each import finds its rows stored already.
+/// With its map, each import finds its rows stored already.
 fn maps_are_read_as_before(acme: &Node, coil: &Node) {
     let loans =
         "loan import ../loans.csv --as-of 2089-12-20 --applied-measure FREEZE --record-activity";
@@ -167,7 +167,6 @@ fn maps_are_read_as_before(acme: &Node, coil: &Node) {
         (coil, loans, "loans", [2, 1]),
         (acme, "activity import ../loans.csv", "activity", [2, 1]),
     ] {
-        cli(node, "", import).expect_err("it needs the map");
         let found = answer(node, "", &format!("{import} --map ../{map}.map"));
         let [unchanged, skipped] = rows;
         let total = unchanged + skipped;

@@ -19,6 +19,8 @@ ui_import_kind_hint =
     }
 ui_import_file = File
 ui_import_file_hint = CSV (UTF-8, GBK or UTF-16), XLSX or XLS, up to { $mib } MB and { $rows } rows. It stays in memory only, until you sign out.
+ui_import_map = Map (optional)
+ui_import_map_hint = The answers that you saved from an earlier import of such a file.
 ui_import_upload = Upload and check
 ui_import_uploads = Your uploads
 ui_import_state =
@@ -39,6 +41,7 @@ ui_import_refusal_too_large = The file is larger than { $mib } MB. Split it, and
 ui_import_refusal_too_many = You already have { $most } unfinished uploads. Discard one first.
 ui_import_refusal_busy = The console has no room for this file at the moment. Discard files that you no longer need, or try again later.
 ui_import_refusal_broken = The upload did not arrive completely. Try again.
+ui_import_refusal_bad_map = The map is not valid. Choose one that an import saved, or leave the field empty.
 ui_import_refusal_gone = That upload is no longer here: it was discarded, you signed out, or the console restarted. Rows that were already imported are kept. Upload the file again with the same answers, and the plan will show what remains.
 
 ## Import: checking the columns
@@ -88,9 +91,24 @@ ui_import_field =
         [PASSPORT_COUNTRY] Passport country
         [TRAVEL_PERMIT] Travel permit
         [RESIDENCE_PERMIT] Residence permit
+        [DOCUMENT_TYPE] Document type
+        [OTHER_DAYS_OVERDUE] Days overdue of principal or interest
+        [OVERDUE_AMOUNT] Overdue amount
+        [BALANCE] Balance
+        [ARREARS] Other sign of arrears
+        [CLASSIFICATION] Classification or second status
+        [SETTLED] Whether repaid
+        [SOLD] Whether sold
+        [WRITTEN_OFF] Whether written off
+        [BUYER] Buyer of the loan
+        [OVERDUE_SINCE] Start of the arrears
+        [MATURES_AT] Maturity date
+        [ROLE] Role of the person
+        [REMARK] Remark
        *[other] { $field }
     }
 ui_import_concern = Looks like: { $field }. Choose what it is, or not to read it.
+ui_import_doubt = Looks like: { $field }. “{ $other }” suggests that it is not the borrower's. Choose what it is, or not to read it.
 ui_import_statuses = Status words
 ui_import_statuses_hint = Rows with a status that you leave open are refused.
 ui_import_status_word = In the file
@@ -255,6 +273,8 @@ ui_import_fate =
 ui_import_remarks_cut = Rows with other reasons: { $count }.
 ui_import_download_refused = Download refused rows
 ui_import_download_hint = Correct them in a spreadsheet, and import that file. It contains unmasked identifiers.
+ui_import_download_map = Save the map
+ui_import_download_map_hint = Upload it with the next file, and you are not asked about these columns again.
 ui_import_settings = How the file was read
 ui_import_pair = { $name }: { $value }
 ui_import_apply = Apply
@@ -267,6 +287,7 @@ ui_import_waiting =
         [yes] Waiting for room in the quota or the daily limit. { $warning }
        *[no] Waiting for room in the quota or the daily limit.
     }
+ui_import_contradiction = “{ $one }” and “{ $other }” contradict each other. Correct one of them, or choose not to read a column that does not matter.
 ui_import_cause =
     { $cause ->
         [TOO_LARGE] The table is too large once unpacked. Split it, or save it as CSV.
@@ -303,9 +324,18 @@ ui_import_cause =
         [BAD_STATUS] The meaning of this status has not been chosen.
         [BAD_KIND] This must say “application” or “loan”.
         [BAD_MEASURE] An overdue loan needs a known measure, such as FREEZE or LOCK.
-        [STATUS_AND_DAYS] The status contradicts the days overdue.
-        [STATUS_AND_DATE] The status contradicts the repayment date.
-        [REPAID_EARLY] The repayment date is before the loan date.
+        [LEFT_OUT] The cell is not one valid identifier, and is left out. The identity document is used.
+        [OTHER_ROLE] The row is not about the borrower.
+        [NOT_A_PERSON] The borrower is not a person.
+        [NOT_ZERO] This is not zero, although nothing is overdue.
+        [BAD_ROLE] The role is unknown. It must say borrower or, for example, guarantor.
+        [BAD_MARK] This must say yes or no.
+        [NOT_CHECKED] The value is not understood, so the row was not checked against it.
+        [FILLER] Every row has the same amount, so it is not checked against the status.
+        [DOCUMENT_TYPE] This type of document does not identify a borrower.
+        [BROKEN_TEXT] A character is cut off, or in another encoding.
+        [LIST_DATE] The list gives itself another date. Enter that date, or correct the file.
+        [SIMILAR_SHEET] A sheet that is not read may be the same list for another date. Check the choice of sheets.
         [DISAGREE] Several rows about this loan disagree. Keep one row per loan.
         [IN_DOUBT] A refused or unread row may be about the same loan or customer.
         [GROUPS] This customer's rows name different groups.

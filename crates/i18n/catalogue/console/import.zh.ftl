@@ -19,6 +19,8 @@ ui_import_kind_hint =
     }
 ui_import_file = 文件
 ui_import_file_hint = 支持 CSV（UTF-8、GBK 或 UTF-16）、XLSX 和 XLS，最大 { $mib } MB、{ $rows } 行。文件只暂存在内存中，退出登录即清除。
+ui_import_map = 映射文件（可选）
+ui_import_map_hint = 以前导入同类文件时保存的设置。
 ui_import_upload = 上传并核对
 ui_import_uploads = 本次登录上传的文件
 ui_import_state =
@@ -39,6 +41,7 @@ ui_import_refusal_too_large = 文件超过 { $mib } MB。请拆分后逐个导�
 ui_import_refusal_too_many = 您已有 { $most } 个未完成的文件，请先移除一个。
 ui_import_refusal_busy = 控制台暂时没有空间处理这个文件。请移除不再需要的文件，或稍后再试。
 ui_import_refusal_broken = 文件没有传完，请重新上传。
+ui_import_refusal_bad_map = 映射文件无效。请选择导入时保存的映射文件，或不选。
 ui_import_refusal_gone = 该文件已不在控制台中（已移除、已退出登录或控制台重启过）。已导入的行不受影响。请重新上传并填写相同的选项，预览中会显示还剩哪些。
 
 ## Import: checking the columns
@@ -84,9 +87,24 @@ ui_import_field =
         [PASSPORT_COUNTRY] 护照签发国
         [TRAVEL_PERMIT] 通行证号
         [RESIDENCE_PERMIT] 永久居留证号
+        [DOCUMENT_TYPE] 证件类型
+        [OTHER_DAYS_OVERDUE] 本金或利息逾期天数
+        [OVERDUE_AMOUNT] 逾期金额
+        [BALANCE] 余额
+        [ARREARS] 其他逾期信息
+        [CLASSIFICATION] 风险分类或其他状态
+        [SETTLED] 是否结清
+        [SOLD] 是否转让
+        [WRITTEN_OFF] 是否核销
+        [BUYER] 受让方
+        [OVERDUE_SINCE] 逾期起始日
+        [MATURES_AT] 到期日
+        [ROLE] 客户角色
+        [REMARK] 备注
        *[other] { $field }
     }
 ui_import_concern = 这一列像是“{ $field }”，请指定含义或选择不读取。
+ui_import_doubt = 看起来是{ $field }，但从“{ $other }”来看，可能不是借款人本人的。请指定它的含义，或选择不读取。
 ui_import_statuses = 状态的含义
 ui_import_statuses_hint = 未指定含义的状态，所在的行将被退回。
 ui_import_status_word = 文件中的写法
@@ -223,6 +241,8 @@ ui_import_fate =
 ui_import_remarks_cut = 另有 { $count } 行因其他原因未列出。
 ui_import_download_refused = 下载退回的行
 ui_import_download_hint = 在表格软件中改正后可直接导入。该文件含有未脱敏的证件号等信息，请妥善保管。
+ui_import_download_map = 保存映射文件
+ui_import_download_map_hint = 下次与文件一起上传，就不必再次指定这些列。
 ui_import_settings = 文件的读取方式
 ui_import_pair = { $name }：{ $value }
 ui_import_apply = 确认导入
@@ -235,6 +255,7 @@ ui_import_waiting =
         [yes] 等待配额或每日限额恢复。{ $warning }
        *[no] 等待配额或每日限额恢复。
     }
+ui_import_contradiction = “{ $one }”与“{ $other }”相互矛盾。请更正其中一项；如果某列无关，可选择不读取。
 ui_import_cause =
     { $cause ->
         [TOO_LARGE] 表格解压后过大。请拆分，或另存为 CSV。
@@ -271,9 +292,18 @@ ui_import_cause =
         [BAD_STATUS] 尚未指定这种状态的含义。
         [BAD_KIND] 应填写“申请”或“放款”。
         [BAD_MEASURE] 逾期借款需要填写有效的措施，例如“暂停提款”或“锁定”。
-        [STATUS_AND_DAYS] 贷款状态与逾期天数矛盾。
-        [STATUS_AND_DATE] 贷款状态与结清日期矛盾。
-        [REPAID_EARLY] 结清日期早于放款日期。
+        [LEFT_OUT] 不是一个有效的号码，已略去。该行按身份证件导入。
+        [OTHER_ROLE] 该行不是借款人本人。
+        [NOT_A_PERSON] 借款人不是自然人。
+        [NOT_ZERO] 没有逾期，但该金额不为零。
+        [BAD_ROLE] 无法识别该角色，应为借款人、保证人等。
+        [BAD_MARK] 应填写“是”或“否”。
+        [NOT_CHECKED] 无法识别该值，未据此核对该行。
+        [FILLER] 各行金额完全相同，因此未与状态核对。
+        [DOCUMENT_TYPE] 不支持用这种证件识别借款人。
+        [BROKEN_TEXT] 有字符被截断，或编码不一致。
+        [LIST_DATE] 清单上的日期与所填日期不符。请填写清单上的日期，或更正文件。
+        [SIMILAR_SHEET] 某个未读取的工作表可能是另一日期的同一份清单。请核对所选工作表。
         [DISAGREE] 同一笔借款有多行且内容不一致，请每笔只保留一行。
         [IN_DOUBT] 有被退回或未读取的行可能涉及同一笔借款或同一客户。
         [GROUPS] 同一客户的各行分组不一致。

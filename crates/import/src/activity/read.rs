@@ -3,8 +3,10 @@
 use interlock_record::{ActivityKind, NEWEST_RULES, Time, WithdrawCause, normalise};
 use interlock_tables::{Column, Row, UtcOffset};
 
+use crate::borrower::identifiers;
+use crate::checks::{Checks, stated};
 use crate::columns::{CONTRACT_COLUMN, DATE_TITLES, LOAN_NUMBER_TITLES};
-use crate::input::{Reader, Unusable};
+use crate::input::{Reader, Unusable, Usable};
 use crate::items::{Identifier, Text, sort_by_preference};
 use crate::status::{CLOSED_AT_COLUMN, Ending, STATUS_COLUMN, Statuses, quoted};
 use crate::{Error, Kind, Status};
@@ -89,7 +91,8 @@ impl Reader for ActivityReader {
         number(row, self.kind(row).unwrap_or(ActivityKind::Granted)).ok()
     }
 
-    fn read(&mut self, row: &Row<'_>) -> Result<(Text, Activity), Unusable> {
+    fn read(&mut self, row: &Row<'_>) -> Result<Usable<Activity>, Unusable> {
+        let checks = Checks::of(row)?;
         let kind = self.kind(row)?;
         let key = number(row, kind)?;
         let date = match kind {
@@ -102,11 +105,23 @@ impl Reader for ActivityReader {
         // An application counts whatever became of it.
         let status = match kind {
             ActivityKind::Applied => None,
-            ActivityKind::Granted => self.statuses.read(row, STATUS)?,
+            ActivityKind::Granted => {
+                let status = stated(row, STATUS, self.statuses.read(row, STATUS)?);
+                checks.status(status, self.offset, self.now)?
+            }
         };
-        let end = match (Ending { status, granted_at, closed_at }).status(self.now)? {
+        let closed_at = stated(row, CLOSED_AT, closed_at);
+        let ending = Ending { status, granted_at: stated(row, date, granted_at), closed_at };
+        let status = ending.status(self.now)?;
+        if kind == ActivityKind::Granted {
+            let granted = ending.granted_at.as_ref().map(|it| &it.1);
+            if let Some(basis) = status.as_ref().map(|it| &it.1).or(granted) {
+                checks.check_end(status.as_ref().map(|it| it.0), basis)?;
+            }
+        }
+        let end = match status.map(|it| it.0) {
             Some(Status::Skip) => {
-                return Err(Unusable::Skipped("its status says that it is not a loan"));
+                return Err(Unusable::Skipped("its status says that it is not a loan".to_owned()));
             }
             Some(Status::Settled) => Some(WithdrawCause::Repaid),
             Some(Status::Sold) => Some(WithdrawCause::Other),
@@ -114,12 +129,14 @@ impl Reader for ActivityReader {
             Some(Status::Running | Status::Current | Status::Overdue | Status::WrittenOff)
             | None => None,
         };
-        let text =
-            Text { key, note: String::new(), identifiers: recorded_under(row.identifiers()?)? };
-        Ok((
-            text,
-            Activity { kind, observed_at: granted_at.unwrap_or(Time::MIN), end, is_unknown: false },
-        ))
+        // Only one identifier is recorded, so a cell that is left out is no loss.
+        let identifiers = recorded_under(identifiers(row)?.0)?;
+        let observed_at = granted_at.unwrap_or(Time::MIN);
+        Ok(Usable {
+            text: Text { key, identifiers, ..Text::default() },
+            data: Activity { kind, observed_at, end, is_unknown: false },
+            warnings: Vec::new(),
+        })
     }
 }
 

@@ -4,7 +4,8 @@ use interlock_record::has_id_number;
 use interlock_tables::{Column, Row};
 
 use crate::Kind;
-use crate::input::{Reader, Unusable};
+use crate::borrower::identifiers;
+use crate::input::{Reader, Unusable, Usable};
 use crate::items::{ItemId, Items, Text};
 
 /// Far more than the node accepts. It bounds the work on a reference that many rows share.
@@ -48,18 +49,18 @@ impl Reader for CustomerReader {
         row.value(REFERENCE).ok().flatten()
     }
 
-    fn read(&mut self, row: &Row<'_>) -> Result<(Text, ()), Unusable> {
+    fn read(&mut self, row: &Row<'_>) -> Result<Usable<()>, Unusable> {
         let key = row
             .value(REFERENCE)?
             .ok_or("reference: expected a value, got an empty cell or a placeholder")?;
         let refuse = |why: String| refusal(&key, &why);
-        let identifiers = row.identifiers().map_err(refuse)?;
+        let (identifiers, warnings) = identifiers(row).map_err(refuse)?;
         if identifiers.is_empty() {
             let why = "expected an identity number, phone, bank card, device, passport or permit, got empty cells or placeholders only";
             return Err(refusal(&key, why).into());
         }
         let note = group(row).map_err(refuse)?;
-        Ok((Text { key, note, identifiers }, ()))
+        Ok(Usable { text: Text { key, note, identifiers, ..Text::default() }, data: (), warnings })
     }
 }
 

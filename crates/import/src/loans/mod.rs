@@ -1,6 +1,8 @@
 //! Imports a list of loans, such as the monthly overdue list, as loan reports.
 
+mod agreement;
 mod apply;
+mod list_date;
 mod plan;
 mod quota;
 mod read;
@@ -13,7 +15,9 @@ use interlock_record::{Measure, Time};
 use interlock_wire::{timestamp, v1};
 use serde::Serialize;
 
+use self::agreement::Fillers;
 pub use self::quota::{Quota, hourly_quota};
+pub use self::read::Amounts;
 pub(crate) use self::read::COLUMNS;
 use self::read::{Loan, LoanReader};
 pub use self::states::LoanState;
@@ -127,13 +131,35 @@ impl LoanList {
         options: Options,
         progress: OnProgress<'_>,
     ) -> Result<Self, Error> {
-        let mut reader =
-            LoanReader { options: &options, offset: map.offset(), statuses: Statuses::new(map) };
-        let (mut input, items) = Input::read(source, map, &mut reader, progress)?;
+        let mut reader = LoanReader {
+            options: &options,
+            offset: map.offset(),
+            statuses: Statuses::new(map),
+            fillers: Fillers::default(),
+            omitted: Vec::new(),
+        };
+        let (mut input, mut items) = Input::read(source.clone(), map, &mut reader, progress)?;
+        // Fillers are known only at the end of the file, so it is read again without them.
+        reader.omitted = reader.fillers.titles();
+        if !reader.omitted.is_empty() {
+            drop((input, items));
+            (input, items) = Input::read(source, map, &mut reader, progress)?;
+            input.warnings.push(format!(
+                "{}: every row has the same amount, so it is not checked against the status",
+                reader.omitted.join(", ")
+            ));
+        }
         input.statuses = reader.statuses.seen;
+        let mut ambiguous = Vec::new();
         for group in items.groups() {
             let (key, first) = (items.key(group[0]), items.get(group[0]).data);
-            let facts = |id: ItemId| (items.get(id).data, items.text(id).borrower());
+            let facts = |id: ItemId| {
+                (Loan { amounts: first.amounts, ..items.get(id).data }, items.text(id).borrower())
+            };
+            // Rows for the instalments of one loan have a part of its amounts each.
+            if group.iter().any(|id| items.get(*id).data.amounts != first.amounts) {
+                ambiguous.push(group[0]);
+            }
             let refusal = if group[1..].iter().any(|id| facts(*id) != facts(group[0])) {
                 let rows = input.rows.name(items.rows(group));
                 format!("{rows} disagree on this loan's state or borrower: keep one row per loan")
@@ -148,6 +174,9 @@ impl LoanList {
                 continue;
             };
             items.rows(group).for_each(|row| input.rows.set(row, RowOutcome::Refused, &refusal));
+        }
+        for id in ambiguous {
+            items.data_mut(id).amounts = Amounts::default();
         }
         Ok(Self { input, items, options })
     }

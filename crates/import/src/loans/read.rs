@@ -1,12 +1,17 @@
 //! The columns of a list of loans, and what its rows mean.
 
 use interlock_record::{Measure, Time};
-use interlock_tables::{Column, Row, UtcOffset, term, whole_number};
+use interlock_tables::{Column, Row, UtcOffset, term};
 use interlock_wire::v1::LoanStatus;
 
 use super::Options;
+use super::agreement::{Claim, Fillers};
+use super::list_date::other_date;
+use crate::borrower::identifiers;
+use crate::checks::titles::{BALANCE, BUYER, OTHER_DAYS, OVERDUE_AMOUNT, is_of_interest};
+use crate::checks::{Cell, Checks, Stated, contradiction, stated};
 use crate::columns::{CONTRACT_COLUMN, LOAN_DATE_TITLES, LOAN_NUMBER_TITLES};
-use crate::input::{Reader, Unusable};
+use crate::input::{Reader, Unusable, Usable};
 use crate::items::{Text, sort_by_preference};
 use crate::status::{CLOSED_AT_COLUMN, DAY, Ending, STATUS_COLUMN, Statuses, quoted};
 use crate::{Error, Kind, Status};
@@ -35,6 +40,11 @@ pub(crate) const COLUMNS: [Column; 9] = [
             "daysinarrears",
             "逾期天数",
             "拖欠天数",
+            "已逾期天数",
+            "实际逾期天数",
+            "连续逾期天数",
+            "贷款逾期天数",
+            "逾期日数",
         ],
         is_required: false,
     },
@@ -47,7 +57,9 @@ pub(crate) const COLUMNS: [Column; 9] = [
     Column { name: "granted_at", titles: LOAN_DATE_TITLES, is_required: false },
     CONTRACT_COLUMN,
     Column {
-        name: "as_of", titles: &["asofdate", "数据日期", "统计日期"], is_required: false
+        name: "as_of",
+        titles: &["asofdate", "数据日期", "统计日期", "数据截止日期", "统计截止日期", "快照日期"],
+        is_required: false,
     },
     Column { name: "notice_ref", titles: &["告知编号", "通知编号"], is_required: false },
 ];
@@ -61,12 +73,25 @@ pub(super) struct Loan {
     pub applied_measure: Option<Measure>,
     /// Set if the activity is to be recorded.
     pub granted_at: Option<Time>,
+    pub amounts: Amounts,
+}
+
+/// What is owed, in hundredths of the currency. Each is set if the row has exactly one such amount.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Amounts {
+    /// The outstanding balance.
+    pub balance: Option<u64>,
+    /// The whole amount in arrears. Columns for only the principal or the interest do not give it.
+    pub overdue: Option<u64>,
 }
 
 pub(super) struct LoanReader<'a> {
     pub options: &'a Options,
     pub offset: UtcOffset,
     pub statuses: Statuses,
+    pub fillers: Fillers,
+    /// The titles of amounts that do not count against a row's status.
+    pub omitted: Vec<String>,
 }
 
 impl Loan {
@@ -84,47 +109,103 @@ impl Reader for LoanReader<'_> {
         number(row).ok()
     }
 
-    fn read(&mut self, row: &Row<'_>) -> Result<(Text, Loan), Unusable> {
+    fn check_caption(&self, row: &Row<'_>) -> Result<(), String> {
+        other_date(row, self.options.as_of, self.offset).map_or(Ok(()), |text| {
+            Err(format!(
+                "{text:?} is not the date given for this import: use the list's own date, or correct the file"
+            ))
+        })
+    }
+
+    fn read(&mut self, row: &Row<'_>) -> Result<Usable<Loan>, Unusable> {
+        let mut checks = Checks::of(row)?;
+        self.fillers.add(&checks);
         let (key, as_of) = (number(row)?, self.options.as_of);
-        let status = self.statuses.read(row, STATUS)?;
-        let dated = row.moment(AS_OF, self.offset)?;
-        if dated.is_some_and(|it| it.at.plus(DAY) < as_of || as_of.plus(DAY) < it.at) {
-            return Err(
-                "as_of: the row is dated more than a day away from the date of this import".into(),
-            );
+        let status = stated(row, STATUS, self.statuses.read(row, STATUS)?);
+        let dated = stated(row, AS_OF, row.moment(AS_OF, self.offset)?);
+        if let Some((_, cell)) =
+            dated.filter(|(it, _)| it.at.plus(DAY) < as_of || as_of.plus(DAY) < it.at)
+        {
+            return Err(format!(
+                "{cell}: the row is dated more than a day away from the date of this import"
+            )
+            .into());
         }
         // The loan date is only a cross-check, unless the activity is recorded.
         let granted_at = match row.moment(GRANTED_AT, self.offset) {
             Err(_) if !self.options.record_activity => None,
             moment => moment?.map(|it| it.at),
         };
-        let closed_at = self.statuses.closed_at(row, CLOSED_AT, self.offset)?;
-        let end_of_day = as_of.plus(DAY).just_before();
-        let days = days_overdue(row)?;
-        let status = reported(Ending { status, granted_at, closed_at }.status(end_of_day)?, days)?;
+        if status.is_some() {
+            checks.omit(&self.omitted);
+        }
+        let (status, days_overdue, warning) = self.state(row, &checks, status, granted_at)?;
         let is_in_arrears = matches!(status, LoanStatus::Overdue | LoanStatus::WrittenOff);
+        self.fillers.has_overdue_row |= is_in_arrears;
         let applied_measure = is_in_arrears.then(|| self.measure(row)).transpose()?;
         let is_running = is_in_arrears || status == LoanStatus::Current;
         let granted_at = match granted_at {
             _ if !(self.options.record_activity && is_running) => None,
             None => return Err("granted_at: expected the loan date, to record the activity".into()),
-            Some(at) if at <= end_of_day => Some(at.min(as_of)),
+            Some(at) if at <= self.end_of_day() => Some(at.min(as_of)),
             later => later,
         };
-        let mut identifiers = row.identifiers()?;
+        let (mut identifiers, mut warnings) = identifiers(row)?;
         if identifiers.is_empty() {
             return Err("expected an identity number, or another identifier".into());
         }
         sort_by_preference(&mut identifiers);
-        let text = Text { key, note: row.value(NOTICE)?.unwrap_or_default(), identifiers };
-        Ok((
-            text,
-            Loan { status, days_overdue: days.unwrap_or_default(), applied_measure, granted_at },
-        ))
+        warnings.extend(warning);
+        checks.omit(&self.omitted);
+        let only = |name| checks.all(name).next().filter(|_| checks.all(name).count() == 1);
+        let amounts = Amounts {
+            balance: only(BALANCE).and_then(Cell::amount),
+            overdue: only(OVERDUE_AMOUNT).and_then(Cell::amount),
+        };
+        let buyer = only(BUYER).filter(|it| status == LoanStatus::Sold && it.yes_or_no().is_none());
+        let buyer = buyer.map(|it| it.text.clone()).unwrap_or_default();
+        let text = Text { key, note: row.value(NOTICE)?.unwrap_or_default(), buyer, identifiers };
+        let data = Loan { status, days_overdue, applied_measure, granted_at, amounts };
+        Ok(Usable { text, data, warnings })
     }
 }
 
 impl LoanReader<'_> {
+    fn end_of_day(&self) -> Time {
+        self.options.as_of.plus(DAY).just_before()
+    }
+
+    /// The status and the days overdue that all cells agree on, and a warning.
+    fn state<'a>(
+        &mut self,
+        row: &Row<'a>,
+        checks: &Checks<'a>,
+        status: Stated<'a, Status>,
+        granted_at: Option<Time>,
+    ) -> Result<(LoanStatus, u16, Option<String>), Unusable> {
+        let (offset, has_status) = (self.offset, status.is_some());
+        let ending = Ending {
+            status: checks.status(status, offset, self.end_of_day())?,
+            granted_at: stated(row, GRANTED_AT, granted_at),
+            closed_at: stated(row, CLOSED_AT, self.statuses.closed_at(row, CLOSED_AT, offset)?),
+        };
+        let days = days_overdue(row, checks)?;
+        let ended = ending.status(self.end_of_day())?;
+        let (status, basis) = reported(&ended, &days)?;
+        let meaning = if status == LoanStatus::Current {
+            Some(Status::Current)
+        } else {
+            ended.as_ref().map(|it| it.0)
+        };
+        checks.check_end(meaning, basis)?;
+        let Options { as_of, .. } = *self.options;
+        let claim =
+            Claim { status, basis, days: &days, granted_at: &ending.granted_at, as_of, offset };
+        let warning =
+            claim.check(checks).inspect_err(|_| self.fillers.has_refused_row |= has_status)?;
+        Ok((status, days.as_ref().map_or(0, |it| it.0), warning))
+    }
+
     fn measure(&self, row: &Row<'_>) -> Result<Measure, Unusable> {
         // 无 and NONE are measures here, not placeholders.
         let text = row.text(MEASURE)?;
@@ -153,42 +234,53 @@ fn number(row: &Row<'_>) -> Result<String, String> {
     }
 }
 
-fn days_overdue(row: &Row<'_>) -> Result<Option<u16>, String> {
-    let Some(text) = row.text(DAYS)? else { return Ok(None) };
-    let number =
-        ["天", "days", "day"].iter().find_map(|unit| text.strip_suffix(unit)).unwrap_or(&text);
-    match whole_number(number.trim_end()).and_then(|days| u16::try_from(days).ok()) {
-        None if row.value(DAYS)?.is_some() => {
-            Err(format!("days_overdue: expected a whole number of days, got {}", quoted(&text)))
+/// The largest of the row's counts of days overdue.
+fn days_overdue<'a>(row: &Row<'a>, checks: &Checks<'a>) -> Result<Stated<'a, u16>, String> {
+    let count = |cell: Cell<'a>, name: &str| match cell.days() {
+        Some(days) => Ok((days, cell)),
+        None => Err(format!("{name}: expected a whole number of days, got {}", quoted(&cell.text))),
+    };
+    let own = stated(row, DAYS, row.value(DAYS)?);
+    let mut largest = own.map(|(_, cell)| count(cell, "days_overdue")).transpose()?;
+    for cell in checks.all(OTHER_DAYS) {
+        let (days, cell) = count(cell.clone(), cell.title)?;
+        // No overdue interest does not mean no overdue principal.
+        let is_complete = !row.has(DAYS) && !is_of_interest(cell.title);
+        if largest.as_ref().map_or(days > 0 || is_complete, |it| days > it.0) {
+            largest = Some((days, cell));
         }
-        days => Ok(days),
     }
+    Ok(largest)
 }
 
-/// The status to report. An empty row never stands for a repayment.
-fn reported(status: Option<Status>, days: Option<u16>) -> Result<LoanStatus, Unusable> {
+/// The status to report, and the cell that it rests on. An empty row never stands for a repayment.
+fn reported<'r, 'a>(
+    status: &'r Stated<'a, Status>,
+    days: &'r Stated<'a, u16>,
+) -> Result<(LoanStatus, &'r Cell<'a>), Unusable> {
     Ok(match (status, days) {
-        (Some(Status::Skip), _) => {
-            return Err(Unusable::Skipped("its status says that it is not a loan"));
+        (Some((Status::Skip, _)), _) => {
+            return Err(Unusable::Skipped("its status says that it is not a loan".to_owned()));
         }
-        (None | Some(Status::Running | Status::Overdue), Some(1..)) => LoanStatus::Overdue,
-        (None | Some(Status::Running), Some(0)) | (Some(Status::Current), None | Some(0)) => {
-            LoanStatus::Current
+        (None | Some((Status::Running | Status::Overdue, _)), Some((1.., cell))) => {
+            (LoanStatus::Overdue, cell)
         }
-        (None | Some(Status::Running | Status::Overdue), None) => {
+        (None | Some((Status::Running, _)), Some((0, cell)))
+        | (Some((Status::Current, cell)), None | Some((0, _))) => (LoanStatus::Current, cell),
+        (None | Some((Status::Running | Status::Overdue, _)), None) => {
             return Err("expected the days overdue (days_overdue, 逾期天数)".into());
         }
-        (Some(Status::Overdue), Some(0)) => {
-            return Err("the status says overdue, but the days overdue are 0".into());
+        (Some((Status::Overdue, status)), Some((0, days))) => {
+            let why = "the status says overdue, but the days overdue are 0";
+            return Err(contradiction(status, days, why).into());
         }
-        (Some(Status::Current | Status::Settled), Some(1..)) => {
-            return Err(
-                "the loan is current or repaid, but has days overdue: correct one of them".into()
-            );
+        (Some((Status::Current | Status::Settled, status)), Some((1.., days))) => {
+            let why = "the loan is current or repaid, but has days overdue";
+            return Err(contradiction(status, days, why).into());
         }
-        (Some(Status::Settled), _) => LoanStatus::Settled,
-        (Some(Status::WrittenOff), _) => LoanStatus::WrittenOff,
-        (Some(Status::Sold), _) => LoanStatus::Sold,
-        (Some(Status::ReportedInError), _) => LoanStatus::ReportedInError,
+        (Some((Status::Settled, cell)), _) => (LoanStatus::Settled, cell),
+        (Some((Status::WrittenOff, cell)), _) => (LoanStatus::WrittenOff, cell),
+        (Some((Status::Sold, cell)), _) => (LoanStatus::Sold, cell),
+        (Some((Status::ReportedInError, cell)), _) => (LoanStatus::ReportedInError, cell),
     })
 }

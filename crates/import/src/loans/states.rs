@@ -3,7 +3,7 @@
 use interlock_record::{IdType, Measure};
 use interlock_wire::v1::LoanStatus;
 
-use super::LoanList;
+use super::{Amounts, LoanList};
 use crate::RowOutcome;
 
 /// What a list says about one loan.
@@ -20,6 +20,10 @@ pub struct LoanState {
     pub days_overdue: u16,
     /// Set if the loan is in arrears.
     pub applied_measure: Option<Measure>,
+    /// What is owed.
+    pub amounts: Amounts,
+    /// Who bought a sold loan, as the file names them.
+    pub buyer: Option<String>,
 }
 
 impl LoanList {
@@ -34,6 +38,8 @@ impl LoanList {
                 status: item.data.status,
                 days_overdue: item.data.days_overdue,
                 applied_measure: item.data.applied_measure,
+                amounts: item.data.amounts,
+                buyer: Some(text.buyer).filter(|buyer| !buyer.is_empty()),
             })
         })
     }

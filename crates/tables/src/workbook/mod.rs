@@ -3,6 +3,7 @@
 //! Calamine reads the values. It does not report hidden rows, uncalculated formulas or the number
 //! formats of XLS files, so `xlsx` and `xls` read those from the file themselves.
 
+mod compound;
 mod display;
 mod xls;
 mod xlsx;

@@ -2,10 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::error::Error;
-use std::io::{Cursor, Read as _};
+use std::io::Cursor;
 
-use calamine::{Reader as _, SheetType, Xls};
+use calamine::{Reader as _, SheetType, Xls, XlsOptions};
 
+use super::compound::Compound;
 use super::{Grid, Position, Sheet, display, too_large};
 use crate::cell::NOT_CALCULATED;
 use crate::limits::Limits;
@@ -33,6 +34,7 @@ const BOF: u16 = 0x0809;
 /// The version in the BOF record of Excel 97 to 2003.
 const BIFF8: u16 = 0x0600;
 const COLUMNS: u16 = 256;
+const UTF_16_CODE_PAGE: u16 = 1_200;
 
 const DAMAGED: &str = "it is damaged";
 const ENCRYPTED: &str = "it has a password: save it without one";
@@ -58,7 +60,10 @@ fn sheets(bytes: &[u8], limits: Limits) -> Fallible<Vec<Sheet>> {
     if views.iter().map(area).sum::<usize>() > limits.workbook_cells {
         return Err(too_large(limits).into());
     }
-    let mut workbook = Xls::new(Cursor::new(bytes))?;
+    // Strings are Unicode since Excel 97, whatever code page the workbook names.
+    let mut options = XlsOptions::default();
+    options.force_codepage = Some(UTF_16_CODE_PAGE);
+    let mut workbook = Xls::new_with_options(Cursor::new(bytes), options)?;
     let (mut grid, mut sheets) = (Grid { limits, ..Grid::default() }, Vec::new());
     for (sheet, view) in workbook.sheets_metadata().to_vec().into_iter().zip(views) {
         if sheet.typ != SheetType::WorkSheet {
@@ -84,16 +89,14 @@ fn sheets(bytes: &[u8], limits: Limits) -> Fallible<Vec<Sheet>> {
 
 /// The workbook's records, out of the compound file.
 fn stream(bytes: &[u8]) -> Fallible<Vec<u8>> {
-    let mut file = cfb::CompoundFile::open(Cursor::new(bytes))?;
-    if file.exists("EncryptedPackage") {
+    let file = Compound::open(bytes).ok_or(DAMAGED)?;
+    if file.has("EncryptedPackage") {
         return Err(ENCRYPTED.into());
     }
-    if !file.exists("Workbook") {
+    if !file.has("Workbook") {
         return Err("it is not from Excel 97 or later: save it as XLSX".into());
     }
-    let mut stream = Vec::new();
-    file.open_stream("Workbook")?.take(bytes.len() as u64).read_to_end(&mut stream)?;
-    Ok(stream)
+    Ok(file.stream("Workbook").ok_or(DAMAGED)?)
 }
 
 /// The settings of the whole workbook.
@@ -104,7 +107,8 @@ struct Globals {
     /// The id of each style's number format.
     styles: Vec<u16>,
     formats: BTreeMap<u16, String>,
-    /// Whether a spreadsheet saved it. Libraries that cannot calculate give formulas an empty value.
+    /// Whether a spreadsheet saved it. Libraries that cannot calculate store 0 or the empty
+    /// text as the value of each formula.
     is_calculated: bool,
 }
 
@@ -151,7 +155,7 @@ struct View {
     hidden_rows: BTreeSet<u32>,
     /// The style of each number.
     styles: BTreeMap<Position, u16>,
-    /// Formulas whose value is the empty text.
+    /// Formulas whose value is 0 or the empty text.
     empty_formulas: Vec<Position>,
     /// The last row and the last column with a value.
     end: Position,
@@ -162,7 +166,7 @@ impl View {
     /// so that is checked here.
     fn read(stream: &[u8]) -> Option<Self> {
         const HIDDEN: u16 = 0x20;
-        const EMPTY_TEXT: u16 = 3;
+        const EMPTY_TEXT: u8 = 3;
         let mut view = Self::default();
         for (kind, data) in records(stream)? {
             let word = |at| word(data, at);
@@ -173,7 +177,8 @@ impl View {
                 NUMBER | RK | FORMULA => {
                     view.include(position()?);
                     view.styles.insert(position()?, word(4)?);
-                    if kind == FORMULA && word(12)? == u16::MAX && word(6)? & 0xff == EMPTY_TEXT {
+                    let is_empty = || word(12) == Some(u16::MAX) && data[6] == EMPTY_TEXT;
+                    if kind == FORMULA && (data.get(6..14)? == [0; 8] || is_empty()) {
                         view.empty_formulas.push(position()?);
                     }
                 }

@@ -156,3 +156,26 @@ proptest::proptest! {
         proptest::prop_assert_eq!(file.summary.data + file.summary.refused, rows.len() as u64);
     }
 }
+
+#[test]
+fn a_character_that_is_cut_off_costs_at_most_its_row() {
+    for encoding in [encoding_rs::UTF_8, encoding_rs::GB18030] {
+        let whole = |text: &str| encoding.encode(text).0.into_owned();
+        let cut = |text: &str| whole(text).split_last().expect("a byte").1.to_vec();
+        let parts =
+            [cut("借据号,备注\n1,电话无人接听\n2,电话无人接听"), cut("\n借三"), whole(",\n")];
+        let file = read(parts.concat());
+        file.has_rows(&["1: (header)", "2: 1", "3: 2", "4! 借据号: a character is cut off"]);
+        assert_eq!(file.layout.encoding, Some(encoding.name()));
+    }
+}
+
+#[test]
+fn times_without_colons_are_read() {
+    for time in ["20261120143000", "2026-11-20-14.03.22.000000", "20261120 143000"] {
+        assert_eq!(read(format!("loan,repaid\n1,{time}")).data(), ["1 to 2026-11-20"], "{time}");
+    }
+    for time in ["20261120253000", "2026112014", "2026-11-20 14.03", "13912345678901"] {
+        read(format!("loan,repaid\n1,{time}")).has_rows(&["1: (header)", "2! repaid"]);
+    }
+}

@@ -116,3 +116,15 @@ fn cells_beside_the_table_are_accounted_for() -> Result<(), XlsxError> {
     assert!(refusal(with(16_383)?).starts_with("t:2: sheet \"a\": cell XFD2 is beyond"));
     Ok(())
 }
+
+#[test]
+fn last_months_choice_of_a_sheet_finds_this_months() -> Result<(), XlsxError> {
+    let months = |other: &str| {
+        saved([sheet("12月明细", &[HEADER, &["1", A]])?, sheet(other, &[HEADER, &["2", B]])?])
+    };
+    let file = try_read(months("已核销")?, &of_sheets(&["11月明细"])).expect("a table");
+    assert_eq!(file.data(), ["1 A"]);
+    let error = try_read(months("10月明细")?, &of_sheets(&["11月明细"])).expect_err("two fit");
+    assert_eq!(error.remedy, Some(Remedy::ChooseSheet));
+    Ok(())
+}

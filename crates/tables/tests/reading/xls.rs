@@ -40,7 +40,16 @@ fn workbook(cells: &[Vec<u8>]) -> Vec<u8> {
     let globals = |offset: u16| {
         let styles = [0, 164, 14].map(|format| record(0x00e0, &[0, format], &[0; 16])).concat();
         let sheet = record(0x0085, &[offset, 0, 0], b"\x01\0a");
-        [begin(0x05), with_text(0x041e, &[164], "00000000"), styles, sheet, end.clone()].concat()
+        // `JExcelApi` names a code page that its strings are not in.
+        [
+            begin(0x05),
+            record(0x0042, &[1_252], &[]),
+            with_text(0x041e, &[164], "00000000"),
+            styles,
+            sheet,
+            end.clone(),
+        ]
+        .concat()
     };
     let offset = u16::try_from(globals(0).len()).expect("short globals");
     let header = [label(0, 0, "loan"), label(0, 1, "id"), label(0, 2, "repaid")].concat();
@@ -73,6 +82,31 @@ fn an_xls_workbook_is_read_as_people_see_it() {
         "4: 3 B",
         "5! repaid: this formula has never been calculated",
     ]);
+}
+
+#[test]
+fn a_formula_that_a_library_stored_as_zero_is_not_calculated() {
+    let formula = record(0x0006, &[1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 3], b"\x1e\x01\0");
+    read(workbook(&[formula, label(1, 1, A)]))
+        .has_rows(&["1: (header)", "2! loan: this formula has never been calculated"]);
+}
+
+#[test]
+fn unicode_text_is_read_from_a_container_whose_directory_is_not_sorted() {
+    let wide: Vec<u8> = "借一".encode_utf16().flat_map(u16::to_le_bytes).collect();
+    // Enough rows for the stream to be stored in sectors of full size.
+    let mut cells = vec![record(0x0204, &[1, 0, 0, 2], &[&[1], &wide[..]].concat())];
+    cells.extend((1..200).map(|row| label(row, 1, A)));
+    let mut file = cfb::CompoundFile::open(Cursor::new(workbook(&cells))).expect("a container");
+    file.create_stream("A").expect("memory can be written");
+    let mut bytes = file.into_inner().into_inner();
+    // A longer name belongs after "Workbook" in the directory's tree.
+    let entry =
+        bytes.chunks_exact_mut(128).find(|it| it.starts_with(b"A\0\0\0")).expect("an entry");
+    entry[..20].copy_from_slice(&b"Z\0".repeat(10));
+    entry[64] = 22;
+    assert!(cfb::CompoundFile::open(Cursor::new(&bytes)).is_err());
+    assert_eq!(read(bytes).data(), ["借一 A"]);
 }
 
 #[test]

@@ -37,8 +37,14 @@ fn as_table(report: &v1::LoanReport) -> Option<(String, String)> {
     if report.new_facts || identifiers.is_empty() || (report.record_activity && has_ended) {
         return None;
     }
+    // An import refuses arrears that are older than their loan.
+    let age_days = (report.as_of?.seconds - timestamp(0).seconds) / 86_400;
+    if report.record_activity && i64::from(report.days_overdue) > age_days {
+        return None;
+    }
+    let granted_at = if report.record_activity { timestamp(0).to_string() } else { String::new() };
     let mut header = "loan,status,days_overdue,granted_at".to_owned();
-    let mut row = format!("{},{status},{},{}", report.loan, report.days_overdue, timestamp(0));
+    let mut row = format!("{},{status},{},{granted_at}", report.loan, report.days_overdue);
     for identifier in identifiers {
         let Some(v1::identifier::By::Value(value)) = &identifier.by else { return None };
         header = format!(

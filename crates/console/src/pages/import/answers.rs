@@ -18,16 +18,6 @@ use crate::problem::describe;
 
 /// The choice for a column that is deliberately not read.
 pub(super) const IGNORE: &str = "ignore";
-pub(super) const STATUSES: [(Status, &str); 8] = [
-    (Status::Overdue, "OVERDUE"),
-    (Status::Current, "CURRENT"),
-    (Status::Running, "RUNNING"),
-    (Status::Settled, "SETTLED"),
-    (Status::WrittenOff, "WRITTEN_OFF"),
-    (Status::Sold, "SOLD"),
-    (Status::ReportedInError, "REPORTED_IN_ERROR"),
-    (Status::Skip, "SKIP"),
-];
 
 /// A form whose fields depend on the file.
 #[derive(Default, Deserialize)]
@@ -77,10 +67,14 @@ pub(super) fn map(fields: &Fields, before: &Map, shown: &Inspection) -> Result<M
             return Ok(Map { columns: BTreeMap::new(), ignore: Vec::new(), ..map });
         }
     }
+    if shown.problem.is_some() {
+        // An uploaded map may name columns that this file lacks, and the form cannot show those.
+        map.columns.retain(|title, _| shown.columns.iter().any(|it| it.title == *title));
+    }
     correct_columns(&mut map, fields, shown);
     for (index, (word, meaning)) in shown.statuses.iter().enumerate() {
         let code = fields.get(&format!("status{index}"));
-        let chosen = STATUSES.into_iter().find(|it| it.1 == code).map(|it| it.0);
+        let chosen = Status::ALL.into_iter().find(|it| it.1 == code).map(|it| it.0);
         map.status.extend(chosen.filter(|_| chosen != *meaning).map(|it| (word.clone(), it)));
     }
     Ok(map)

@@ -15,6 +15,18 @@ const PHRASES: &[(&str, &[&str])] = &[
     // These are shown in other ways.
     ("", &["nobody is removed", "row is refused", "rows are refused"]),
     ("", &["row is hidden or", "rows are hidden or"]),
+    ("LEFT_OUT", &["this cell is left out"]),
+    ("OTHER_ROLE", &["is not about the borrower"]),
+    ("NOT_A_PERSON", &["the borrower is not a person"]),
+    ("NOT_ZERO", &["this is not zero, although"]),
+    ("BAD_ROLE", &["expected a role such as"]),
+    ("BAD_MARK", &["expected yes or no"]),
+    ("NOT_CHECKED", &["so it was not checked"]),
+    ("FILLER", &["every row has the same amount"]),
+    ("DOCUMENT_TYPE", &["this document type is not supported"]),
+    ("BROKEN_TEXT", &["a character is cut off"]),
+    ("LIST_DATE", &["is not the date given for this import"]),
+    ("SIMILAR_SHEET", &["the same list for another date"]),
     ("TOO_MANY_ROWS", &[" rows: split the file"]),
     ("TOO_LARGE", &[": split the file", "as CSV, or split it"]),
     ("OTHER_FORMAT", &["expected CSV, XLSX or XLS", "got a zip archive"]),
@@ -22,7 +34,7 @@ const PHRASES: &[(&str, &[&str])] = &[
     ("DAMAGED", &["cannot read th", "is damaged, incomplete"]),
     ("ENCODING", &["save the file again as UTF-8"]),
     ("NO_ROWS", &["below the header, got none", "no visible sheet"]),
-    ("WHICH_SHEET", &["expected one sheet with"]),
+    ("WHICH_SHEET", &["expected one sheet with", "expected a sheet "]),
     ("DUPLICATE_COLUMN", &["expected one column"]),
     ("NO_HEADER", &["expected a header with", "expected a column"]),
     ("MISSPELT", &["did you mean"]),
@@ -49,9 +61,6 @@ const PHRASES: &[(&str, &[&str])] = &[
     ("BAD_STATUS", &["under [status]"]),
     ("BAD_KIND", &["expected APPLIED or GRANTED"]),
     ("BAD_MEASURE", &["expected a measure such as", "required for an overdue"]),
-    ("STATUS_AND_DAYS", &["the days overdue are 0", "but has days overdue"]),
-    ("STATUS_AND_DATE", &["the status says that the loan"]),
-    ("REPAID_EARLY", &["is before the loan date"]),
     ("DISAGREE", &["keep one row per loan"]),
     ("IN_DOUBT", &["may be about the same loan", "another row of this customer"]),
     ("GROUPS", &["give different groups"]),
@@ -82,16 +91,29 @@ const PHRASES: &[(&str, &[&str])] = &[
     ("OLD_NODE", &["too old to preview"]),
 ];
 /// Whole causes of rows that are not data.
-const NOT_DATA: [&str; 3] = ["above the header", "a total", "a note"];
+const NOT_DATA: [&str; 4] = ["above the header", "a total", "a note", "a heading"];
 /// It may be followed by a warning about the same row.
 const WAITING: &str = "waiting for room in the quota or the daily limit";
 /// Causes that begin with the title of a column in the file.
-const OF_TITLES: [&str; 4] = ["ROUNDED", "MASKED", "HASHED", "FORMULA"];
+const OF_TITLES: [&str; 8] =
+    ["ROUNDED", "MASKED", "HASHED", "FORMULA", "BROKEN_TEXT", "LEFT_OUT", "FILLER", "NOT_ZERO"];
+/// Causes that begin with a title and the quoted value of its cell.
+const OF_CELLS: [&str; 7] = [
+    "OTHER_ROLE",
+    "NOT_A_PERSON",
+    "BAD_ROLE",
+    "BAD_MARK",
+    "NOT_CHECKED",
+    "DOCUMENT_TYPE",
+    "OTHER_DATE",
+];
 
 /// A cause without what is particular to one row, so that rows can be grouped by it.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Cause {
     Known(&'static str, Place),
+    /// The titles of two cells that disagree.
+    Contradiction(String, String),
     Waiting(Option<Box<Self>>),
     Other(String),
 }
@@ -120,12 +142,22 @@ impl Cause {
         if NOT_DATA.contains(&text) {
             return Self::Known("NOT_DATA", Place::Row);
         }
+        if let Some((one, other)) = text.split_once("\" contradicts ") {
+            return Self::Contradiction(title_of(one), title_of(other));
+        }
         // The summary of an empty file also lists its gaps.
         let text = text.split_inclusive("got none").next().unwrap_or(text);
         let found = PHRASES.iter().find_map(|(code, phrases)| {
             phrases.iter().find_map(|phrase| Some((*code, text.find(phrase)?)))
         });
         match found {
+            Some((code, _)) if OF_CELLS.contains(&code) => {
+                Self::Known(code, Place::Title(title_of(text)))
+            }
+            // The date is what the person needs to see.
+            Some((code @ "LIST_DATE", at)) => {
+                Self::Known(code, Place::Title(shown(text[..at].trim())))
+            }
             Some((code, at)) => Self::Known(code, Place::of(code, &text[..at])),
             None => Self::Other(mask_identifiers(text)),
         }
@@ -150,6 +182,7 @@ impl Cause {
                     Place::Title(name) => msg!(ui_import_pair, name, value),
                 }
             }
+            Self::Contradiction(one, other) => msg!(ui_import_contradiction, one, other),
             Self::Waiting(warning) => {
                 let warning = warning.as_ref().map(|it| it.message());
                 msg!(ui_import_waiting, warning)
@@ -157,6 +190,12 @@ impl Cause {
             Self::Other(text) => Message::verbatim(text),
         }
     }
+}
+
+/// The title in a text that begins like `逾期天数 "0"`, after any customer's reference.
+fn title_of(text: &str) -> String {
+    let before = text.split(" \"").next().unwrap_or_default();
+    shown(before.rsplit(": ").next().unwrap_or_default())
 }
 
 impl Place {
@@ -191,6 +230,7 @@ mod tests {
     fn code(text: &str) -> &'static str {
         match Cause::of(text) {
             Cause::Known(code, _) => code,
+            Cause::Contradiction(..) => "CONTRADICTION",
             other => panic!("not recognised: {other:?}"),
         }
     }
@@ -217,9 +257,9 @@ mod tests {
             ("L,ID,,,", "NO_DAYS"),
             ("L,ID,,five,", "BAD_DAYS"),
             ("L,ID,odd,5,", "BAD_STATUS"),
-            ("L,ID,settled,5,", "STATUS_AND_DAYS"),
-            ("L,ID,overdue,0,", "STATUS_AND_DAYS"),
-            ("L,ID,overdue,5,2026-01-01", "STATUS_AND_DATE"),
+            ("L,ID,settled,5,", "CONTRADICTION"),
+            ("L,ID,overdue,0,", "CONTRADICTION"),
+            ("L,ID,overdue,5,2026-01-01", "CONTRADICTION"),
             ("L,ID,,0,01/02/2026", "BAD_DATE"),
             ("L,ID,,0,2026-02-31", "BAD_DATE"),
             ("L,ID,,0,ID", "HAS_IDENTIFIER"),
@@ -237,6 +277,27 @@ mod tests {
     }
 
     #[test]
+    fn causes_name_the_columns_of_the_file_in_chinese() {
+        for (title, cell, expected) in [
+            ("逾期金额", "8200", "“逾期天数”与“逾期金额”相互矛盾"),
+            ("手机号", "空号", "手机号：不是一个有效的号码"),
+            ("客户角色", "保证人", "客户角色：该行不是借款人"),
+            ("客户角色", "7", "客户角色：无法识别"),
+            ("客户类型", "企业", "客户类型：借款人不是自然人"),
+            ("罚息", "18", "罚息：没有逾期"),
+            ("是否转让", "部分", "是否转让：应填写"),
+            ("风险分类", "B2", "风险分类：无法识别"),
+            ("证件类型", "营业执照", "证件类型：不支持"),
+        ] {
+            let text = format!("借据号,证件号码,逾期天数,{title}\nL,{ID},0,{cell}\n");
+            let list = read(text).expect("a table");
+            let text =
+                Cause::of(list.input.rows.remarks()[0].cause).message().text(Language::Chinese);
+            assert!(text.starts_with(expected), "{text}");
+        }
+    }
+
+    #[test]
     fn the_readers_causes_for_files_are_recognised() {
         for (text, expected) in [
             ("%PDF-1.7", "OTHER_FORMAT"),
@@ -244,6 +305,7 @@ mod tests {
             ("loan,dpd\n", "NO_ROWS"),
             ("x,y\n1,2\n", "NO_HEADER"),
             ("loan,loan\n1,2\n", "DUPLICATE_COLUMN"),
+            ("as of 2026-09-30\nloan,dpd\n1,2\n", "LIST_DATE"),
             ("loan,stauts\n1,2\n", "MISSPELT"),
         ] {
             let error = read(text.to_owned()).expect_err("no table");

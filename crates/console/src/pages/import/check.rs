@@ -6,7 +6,7 @@ use interlock_i18n::{Message, msg};
 use interlock_import::{InspectedColumn, Kind, Status};
 use interlock_tables::{Concern, identifier_column, mask_identifiers};
 
-use super::answers::{Fields, IGNORE, STATUSES, Trouble};
+use super::answers::{Fields, IGNORE, Trouble};
 use super::causes::Cause;
 use super::field;
 use super::job::{State, Upload};
@@ -64,6 +64,9 @@ pub(super) fn render(
         let fields = Message::list(names.iter().copied().map(field), msg!(ui_import_or));
         requests.extend(fields.map(|fields| msg!(ui_import_needs, fields)));
     }
+    if inspection.missing.is_empty() && inspection.lacks_days(upload.kind) {
+        requests.push(msg!(ui_import_needs, fields = field("days_overdue")));
+    }
     let removals = match trouble {
         Some(Trouble::TooManyRemovals { missing, .. }) => Some(missing.to_string()),
         _ => answers.has("removals").then(|| answers.get("removals").to_owned()),
@@ -79,13 +82,13 @@ pub(super) fn render(
         requests,
         sheets: inspection.sheets.iter().map(|(name, is_read)| (shown(name), *is_read)).collect(),
         columns: inspection.columns.iter().map(column).collect(),
-        fields: upload.kind.columns().iter().map(|it| (it.name, field(it.name))).collect(),
+        fields: upload.kind.column_names().into_iter().map(|name| (name, field(name))).collect(),
         statuses: inspection
             .statuses
             .iter()
             .map(|(word, meaning)| status(word, *meaning))
             .collect(),
-        meanings: STATUSES.map(|(_, status)| (status, msg!(ui_import_status, status))).into(),
+        meanings: Status::ALL.map(|(_, status)| (status, msg!(ui_import_status, status))).into(),
         measures: Measure::ALL.iter().map(measure).collect(),
         has_measure_column: inspection.reads("applied_measure"),
         removals,
@@ -112,7 +115,10 @@ fn column(column: &InspectedColumn) -> Choice {
             Concern::RepaymentDate => "closed_at",
             Concern::Identifier(id_type) => identifier_column(id_type).name,
         });
-        msg!(ui_import_concern, field)
+        match &column.doubted_by {
+            Some(other) => msg!(ui_import_doubt, field, other = shown(other)),
+            None => msg!(ui_import_concern, field),
+        }
     });
     Choice {
         text: shown(&column.title),
@@ -123,6 +129,6 @@ fn column(column: &InspectedColumn) -> Choice {
 }
 
 fn status(word: &str, meaning: Option<Status>) -> Choice {
-    let chosen = STATUSES.into_iter().find(|it| Some(it.0) == meaning).map_or("", |it| it.1);
+    let chosen = Status::ALL.into_iter().find(|it| Some(it.0) == meaning).map_or("", |it| it.1);
     Choice { text: shown(word), samples: Vec::new(), chosen, hint: None }
 }

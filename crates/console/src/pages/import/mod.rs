@@ -17,6 +17,7 @@ use std::time::Duration;
 use askama::Template;
 use axum::extract::{DefaultBodyLimit, Path, State};
 use axum::http::StatusCode;
+use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::response::{IntoResponse as _, Redirect, Response};
 use axum::routing::{get, post};
 use axum::{Form, Router};
@@ -98,6 +99,7 @@ pub(super) fn routes() -> Router {
         .route("/import/{id}/apply", post(apply))
         .route("/import/{id}/continue", post(resume))
         .route("/import/{id}/refused", get(refused))
+        .route("/import/{id}/map", get(map))
         .route("/import/{id}/discard", post(discard))
         .with_state(shared)
 }
@@ -187,6 +189,21 @@ async fn refused(staff: Staff, State(shared): State<Shared>, Path(id): Path<Stri
             msg!(ui_import_problem, problem = "FAILED"),
         )),
     }
+}
+
+/// The answers about columns, sheets and status words, as a file for the next upload.
+async fn map(staff: Staff, Path(id): Path<String>) -> Page {
+    let upload = find(&staff, &id)?;
+    let saved = upload.state().map.save("map", "", &[]).map_err(|_| {
+        Problem::Other(
+            StatusCode::INTERNAL_SERVER_ERROR,
+            msg!(ui_import_problem, problem = "FAILED"),
+        )
+    })?;
+    let name =
+        format!("attachment; filename=\"{}-map.toml\"", kind_code(upload.kind).to_lowercase());
+    let headers = [(CONTENT_TYPE, "application/toml"), (CONTENT_DISPOSITION, &name)];
+    Ok((headers, saved.text).into_response())
 }
 
 async fn discard(staff: Staff, Path(id): Path<String>) -> Redirect {

@@ -13,7 +13,7 @@ use interlock_client::v1::Role;
 use interlock_i18n::{Message, msg};
 use interlock_import::Map;
 use interlock_import::{Kind, Source};
-use interlock_tables::{Limits, mask_identifiers};
+use interlock_tables::{Limits, decode, mask_identifiers};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
 use tokio_stream::StreamExt as _;
 
@@ -27,8 +27,9 @@ use crate::staff::Staff;
 use crate::{filters, guard};
 
 const MAX_FILE_MIB: usize = 32;
-/// A file and the rest of its form.
-pub(super) const MAX_REQUEST_BYTES: usize = MAX_FILE_MIB * MIB + 16 * 1024;
+const MAX_MAP_BYTES: usize = 64 * 1024;
+/// A file, its map and the rest of the form.
+pub(super) const MAX_REQUEST_BYTES: usize = MAX_FILE_MIB * MIB + MAX_MAP_BYTES + 16 * 1024;
 /// What a file may unpack to.
 const LIMITS: Limits =
     Limits { bytes: 64 << 20, unpacked_bytes: 128 << 20, rows: 300_000, workbook_cells: 4_000_000 };
@@ -63,6 +64,16 @@ enum Refusal {
     TooMany,
     Busy,
     Broken,
+    BadMap,
+}
+
+/// What the form has sent.
+struct Received {
+    kind: (Kind, Role),
+    /// The file's name as it is shown.
+    name: String,
+    bytes: Vec<u8>,
+    map: Map,
 }
 
 #[derive(Template)]
@@ -100,15 +111,16 @@ pub(super) async fn receive(staff: Staff, State(shared): State<Shared>, request:
         return Ok(Refusal::Missing.page(&staff));
     };
     let read = tokio::time::timeout(UPLOAD_TIMEOUT, read(parts, length)).await;
-    let ((kind, role), name, bytes) = match read.unwrap_or(Err(Refusal::Broken)) {
-        Ok(file) => file,
-        Err(refusal) => return Ok(refusal.page(&staff)),
-    };
+    let Received { kind: (kind, role), name, bytes, mut map } =
+        match read.unwrap_or(Err(Refusal::Broken)) {
+            Ok(file) => file,
+            Err(refusal) => return Ok(refusal.page(&staff)),
+        };
     staff.require(&[role])?;
     let (wanted, is_wanted) = watch::channel(());
     let source = Source::bytes("upload", bytes).with_limits(LIMITS);
     let offset = staff.locale.zoned(staff.source.as_of).map(|now| now.strftime("%:z").to_string());
-    let map = Map { time_zone: offset.and_then(|it| it.parse().ok()), ..Map::default() };
+    map.time_zone = map.time_zone.or_else(|| offset?.parse().ok());
     let upload = Upload::new(shared, kind, name, (source, map), memory, is_wanted);
     lock(&uploads.held).push(Held { upload: upload.clone(), _slot: slot, _wanted: wanted });
     upload.start(&staff, 0, Task::Inspect).map_err(|_| Problem::NotFound)?;
@@ -116,11 +128,8 @@ pub(super) async fn receive(staff: Staff, State(shared): State<Shared>, request:
     Ok(Redirect::to(&upload.path()).into_response())
 }
 
-/// The kind, the name to show, and the content.
-async fn read(
-    mut parts: Multipart,
-    length: usize,
-) -> Result<((Kind, Role), String, Vec<u8>), Refusal> {
+async fn read(mut parts: Multipart, length: usize) -> Result<Received, Refusal> {
+    let mut map = Map::default();
     let (mut kind, mut name, mut bytes) = (None, None, Vec::with_capacity(length));
     while let Some(mut part) = parts.next_field().await? {
         match part.name() {
@@ -135,12 +144,23 @@ async fn read(
                     bytes.extend_from_slice(&chunk);
                 }
             }
+            Some("map") => {
+                let mut bytes = Vec::new();
+                while let Some(chunk) = part.chunk().await? {
+                    bytes.extend_from_slice(&chunk);
+                    if bytes.len() > MAX_MAP_BYTES {
+                        return Err(Refusal::BadMap);
+                    }
+                }
+                let text = decode(bytes).or(Err(Refusal::BadMap))?;
+                map = Map::parse("map", &text).or(Err(Refusal::BadMap))?;
+            }
             _ => return Err(Refusal::Broken),
         }
     }
     match (kind, name) {
         _ if bytes.len() > MAX_FILE_MIB * MIB => Err(Refusal::TooLarge),
-        (Some(kind), Some(name)) if !bytes.is_empty() => Ok((kind, name, bytes)),
+        (Some(kind), Some(name)) if !bytes.is_empty() => Ok(Received { kind, name, bytes, map }),
         _ => Err(Refusal::Missing),
     }
 }
@@ -213,6 +233,7 @@ impl Refusal {
             ),
             Self::Busy => (StatusCode::SERVICE_UNAVAILABLE, msg!(ui_import_refusal_busy)),
             Self::Broken => (StatusCode::BAD_REQUEST, msg!(ui_import_refusal_broken)),
+            Self::BadMap => (StatusCode::UNPROCESSABLE_ENTITY, msg!(ui_import_refusal_bad_map)),
         };
         (status, page(staff, Some(message))).into_response()
     }

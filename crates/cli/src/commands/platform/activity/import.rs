@@ -4,11 +4,12 @@ use std::fmt;
 
 use clap::Args;
 use interlock_import::activity::{Book, Changes, Plan};
+use interlock_import::{Kind, Map};
 use interlock_record::ActivityKind;
 use interlock_tables::UtcOffset;
 use serde::Serialize;
 
-use super::super::import::{Bar, ImportArgs, Summary, failure};
+use super::super::import::{Bar, ImportArgs, Reading, Summary, failure};
 use crate::client::NodeArgs;
 use crate::clock::now;
 use crate::exit::Exit;
@@ -58,9 +59,15 @@ impl Import {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let (source, mut map) = self.table.open()?;
         map.time_zone = self.utc_offset.or(map.time_zone);
-        let book =
-            Book::read(source, &map, self.kind, now(), &Bar::new().callback()).map_err(failure)?;
-        self.table.check(&book.input)?;
+        let reading = Reading {
+            kind: Kind::Activity,
+            read: |source, map: &Map| {
+                Book::read(source, map, self.kind, now(), &Bar::new().callback())
+            },
+            input: |book: &Book| &book.input,
+            lacks_measure: false,
+        };
+        let book = self.table.read(source, map, reading).await?;
         let node = self.node.connect().await?;
         let plan = if self.undo {
             let since = self.since.map(|it| it.told("--since"));

@@ -4,9 +4,10 @@ use std::fmt;
 
 use clap::Args;
 use interlock_import::customers::{Changes, CustomerList, Others, Plan};
+use interlock_import::{Kind, Map};
 use serde::Serialize;
 
-use super::super::import::{Bar, ImportArgs, Summary, failure};
+use super::super::import::{Bar, ImportArgs, Reading, Summary, failure};
 use crate::client::NodeArgs;
 use crate::exit::{Exit, say};
 use crate::output::{Output, counted};
@@ -53,9 +54,14 @@ struct Imported<'a> {
 impl Import {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let (source, map) = self.table.open()?;
-        let mut list = CustomerList::read(source, &map, &Bar::new().callback()).map_err(failure)?;
+        let reading = Reading {
+            kind: Kind::Customers,
+            read: |source, map: &Map| CustomerList::read(source, map, &Bar::new().callback()),
+            input: |list: &CustomerList| &list.input,
+            lacks_measure: false,
+        };
+        let mut list = self.table.read(source, map, reading).await?;
         list.is_correction = self.correction;
-        self.table.check(&list.input)?;
         let node = self.node.connect().await?;
         let others = if self.remove_others {
             Others::Remove { at_most: self.remove_at_most }

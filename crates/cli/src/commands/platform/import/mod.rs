@@ -1,5 +1,6 @@
 //! What the import commands share: options, files, the progress bar and the prompt.
 
+mod questions;
 mod view;
 
 use std::fmt::Display;
@@ -12,7 +13,7 @@ use std::time::Duration;
 use anyhow::Context as _;
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
-use interlock_import::{Error, Input, Map, Measures, Progress, Source, Stage};
+use interlock_import::{Error, Input, Kind, Map, Measures, Progress, Questions, Source, Stage};
 use serde::Serialize;
 
 pub(in crate::commands) use self::view::remarks;
@@ -25,6 +26,9 @@ use crate::output::Output;
 use crate::private_file::PrivateFile;
 use crate::screen;
 
+const MAP_ADVICE: &str =
+    "run the command in a terminal to be asked, or draft a map with --write-map FILE";
+
 /// The options of every import.
 #[derive(Debug, Args)]
 pub(super) struct ImportArgs {
@@ -34,7 +38,8 @@ pub(super) struct ImportArgs {
     /// A TOML file that states columns, ignored columns, status values, sheets and the time zone.
     #[arg(long, value_name = "FILE")]
     map: Option<PathBuf>,
-    /// Write how the table was read to this file, for --map.
+    /// Write the map, with its open questions as comments, to this file. An existing map keeps its
+    /// entries.
     #[arg(long, value_name = "FILE")]
     write_map: Option<PathBuf>,
     /// Write the refused rows to this CSV file, to correct and import again.
@@ -55,6 +60,15 @@ pub(super) struct Summary<'a, C> {
     pub changes: C,
 }
 
+/// How one command reads a table.
+pub(super) struct Reading<R, T> {
+    pub kind: Kind,
+    pub read: R,
+    pub input: fn(&T) -> &Input,
+    /// Whether the command line gives no applied measure, although loans may need one.
+    pub lacks_measure: bool,
+}
+
 /// A progress bar on stderr, drawn only on a terminal.
 pub(super) struct Bar(ProgressBar);
 
@@ -73,6 +87,7 @@ impl ImportArgs {
             }
             PrivateFile::replacing(path)?;
         }
+        self.write_map.as_deref().map(questions::check_target).transpose()?;
         let map = match &self.map {
             Some(path) => {
                 Map::parse(&path.display().to_string(), &read_text(path)?).map_err(failure)?
@@ -87,19 +102,64 @@ impl ImportArgs {
         Ok((source, map))
     }
 
-    /// Writes the map, and stops at a suspicious unread column.
-    pub(super) fn check(&self, input: &Input) -> anyhow::Result<()> {
-        if let Some(path) = &self.write_map {
-            replace(path, |out| Ok(out.write_all(input.next_map().as_bytes())?))?;
-        }
-        input.check_columns().map_err(|mut error| {
-            if let Error::File(errors) = &mut error
-                && let Some(last) = errors.listed.last_mut()
-            {
-                last.message += ". --write-map FILE drafts a map, and --map FILE uses it";
+    /// Reads the table. What it leaves open is asked at a terminal, and otherwise listed all at once.
+    pub(super) async fn read<T>(
+        &self,
+        source: Source,
+        mut map: Map,
+        reading: Reading<impl Fn(Source, &Map) -> Result<T, Error>, T>,
+    ) -> anyhow::Result<T> {
+        let attempt = |map: &Map| {
+            let result = (reading.read)(source.clone(), map);
+            let is_clear = result.as_ref().is_ok_and(|it| !(reading.input)(it).has_questions());
+            // If no map can help, reading has failed for the same cause.
+            let found = (!is_clear).then(|| Questions::find(&source, reading.kind, map).ok());
+            (result, found.flatten().unwrap_or_default())
+        };
+        let (mut result, mut open) = attempt(&map);
+        let mut path = self.write_map.clone();
+        if self.consent.is_asked() && !open.list.is_empty() {
+            let before = map.clone();
+            let asking = questions::ask(&source, reading.kind, &mut map, open.list.clone());
+            asking.await.map_err(failure)?;
+            if map != before {
+                path = match path.or_else(|| self.map.clone()) {
+                    None => questions::ask_for_path(reading.kind).await,
+                    path => path,
+                };
+                (result, open) = attempt(&map);
             }
-            failure(error)
-        })
+        }
+        if let Some(path) = &path {
+            questions::save(path, &map, &open.list)?;
+        }
+        if !open.list.iter().any(|question| question.is_required) {
+            if result.is_err() {
+                open.list.iter().for_each(|question| say(&questions::listed(question)));
+            }
+            return result.map_err(failure);
+        }
+        let mut lines: Vec<String> = open.list.iter().map(questions::listed).collect();
+        match result {
+            // The questions say the same.
+            Err(error) if error.to_string().contains("; a map file ") => {}
+            Err(Error::MeasureNeeded) | Ok(_) => {}
+            Err(error) => lines.push(failure(error).to_string()),
+        }
+        if reading.lacks_measure && !open.has_measures {
+            lines.push(
+                "Which measure did you apply to overdue loans? Add --applied-measure MEASURE."
+                    .to_owned(),
+            );
+        }
+        for line in &lines {
+            say(&format!("{}: {line}", self.file.display()));
+        }
+        let advice = match path {
+            Some(path) => format!("answer the questions in {0}, and add --map {0}", path.display()),
+            None => MAP_ADVICE.to_owned(),
+        };
+        Err(Failure::bad_input(format!("nothing was imported: {advice}")).into())
     }
 
     /// Shows the plan to a person at a terminal, and asks before a change.
@@ -122,15 +182,6 @@ impl ImportArgs {
         summary: &Summary<'_, impl Display + Serialize>,
     ) -> anyhow::Result<Exit> {
         let (input, counts) = (summary.input, summary.input.rows.counts());
-        for column in input.unread_columns() {
-            say(&format!(
-                "column {column:?} is not read: for the names of columns see {}",
-                manual::IMPORT_COLUMNS
-            ));
-        }
-        for line in remarks(input) {
-            say(&line);
-        }
         if output.is_json() {
             output.json(&Outcome::of(summary, self.dry_run))?;
         } else if self.dry_run {
@@ -145,6 +196,22 @@ impl ImportArgs {
             }
         }
         output.flush()?;
+        for line in remarks(input) {
+            say(&line);
+        }
+        let unread: Vec<_> = input.unread_columns().map(|title| format!("{title:?}")).collect();
+        // A plan shows the columns itself.
+        let is_shown = self.dry_run || self.consent.is_asked();
+        if !unread.is_empty() && !is_shown {
+            say(&format!(
+                "columns that are not read: {}; see {}",
+                unread.join(", "),
+                manual::IMPORT_COLUMNS
+            ));
+        }
+        if input.has_questions() {
+            say(&format!("some rows need a map: {MAP_ADVICE}"));
+        }
         match &self.refused {
             Some(path) => replace(path, |out| input.write_refused(out).map_err(failure))?,
             None if counts.refused > 0 => {

@@ -53,7 +53,7 @@ struct ColumnView<'a> {
     read_as: Option<&'a str>,
 }
 
-/// How the file was read, and what would change.
+/// What would change, and then how the file was read.
 pub(super) struct PlanView<'a, C>(pub &'a Summary<'a, C>);
 
 impl<'a, C> Outcome<'a, C> {
@@ -103,39 +103,41 @@ impl<'a> FileView<'a> {
 impl<C: fmt::Display> fmt::Display for PlanView<'_, C> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Summary { input, measures, changes } = self.0;
+        writeln!(f, "Plan: {changes}")?;
+        if let Some(measures) = measures {
+            let rise = counted(measures.rise(), "borrower");
+            writeln!(f, "Measures: rise for {rise}, fall for {}", measures.fall())?;
+            measures
+                .moves()
+                .try_for_each(|(from, to, count)| writeln!(f, "  {from} -> {to}: {count}"))?;
+        } else {
+            writeln!(
+                f,
+                "Measures: unknown; the node is too old, or the token may not look borrowers up"
+            )?;
+        }
+        writeln!(f, "{}", rows(input.rows.counts()))?;
         let FileView { format, encoding, separator, time_zone, sheets, gaps } = FileView::of(input);
         let encoding = encoding.map(|it| format!(", {it}")).unwrap_or_default();
         let separator = separator.map(|it| format!(", separated by {it:?}")).unwrap_or_default();
-        writeln!(
-            f,
-            "File: {} ({format}{encoding}{separator}), dates in UTC{time_zone}",
-            printable(input.name())
-        )?;
+        let name = printable(input.name());
+        write!(f, "File: {name} ({format}{encoding}{separator}), dates in UTC{time_zone}")?;
         for SheetView { name, read, columns, .. } in sheets {
             if let Some(name) = name {
-                writeln!(f, "  sheet {name:?}{}", if read { "" } else { ": not read" })?;
+                write!(f, "\n  sheet {name:?}{}", if read { "" } else { ": not read" })?;
             }
+            let mut unread = Vec::new();
             for ColumnView { title, read_as } in columns.iter().filter(|_| read) {
-                writeln!(f, "    {} -> {}", printable(title), read_as.unwrap_or("not read"))?;
+                match read_as {
+                    Some(name) => write!(f, "\n    {} -> {name}", printable(title))?,
+                    None => unread.push(printable(title)),
+                }
+            }
+            if !unread.is_empty() {
+                write!(f, "\n    not read: {}", unread.join(", "))?;
             }
         }
-        for gap in gaps {
-            writeln!(f, "  incomplete: {}", printable(gap))?;
-        }
-        writeln!(f, "{}\nPlan: {changes}", rows(input.rows.counts()))?;
-        let Some(measures) = measures else {
-            return write!(
-                f,
-                "Measures: unknown; the node is too old, or the token may not look borrowers up"
-            );
-        };
-        write!(
-            f,
-            "Measures: rise for {}, fall for {}",
-            counted(measures.rise(), "borrower"),
-            measures.fall()
-        )?;
-        measures.moves().try_for_each(|(from, to, count)| write!(f, "\n  {from} -> {to}: {count}"))
+        gaps.iter().try_for_each(|gap| write!(f, "\n  incomplete: {}", printable(gap)))
     }
 }
 

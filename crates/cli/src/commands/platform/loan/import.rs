@@ -5,11 +5,12 @@ use std::fmt;
 use clap::Args;
 use interlock_client::Client;
 use interlock_import::loans::{Changes, LoanList, Options, Plan, Quota, Remaining};
+use interlock_import::{Kind, Map};
 use interlock_record::{Measure, Span, Time};
 use interlock_tables::moment;
 use serde::Serialize;
 
-use super::super::import::{Bar, ImportArgs, Summary, failure};
+use super::super::import::{Bar, ImportArgs, Reading, Summary, failure};
 use crate::client::{NodeArgs, duration};
 use crate::clock::now;
 use crate::exit::{Exit, Failure, say};
@@ -25,8 +26,9 @@ const PAUSES: (Span, Span) = (Span::from_millis(200), Span::from_secs(60));
 /// Report a list of loans, such as the monthly overdue list.
 ///
 /// Each row has this platform's loan number, a borrower identifier, and the days overdue, a status
-/// or both. Repayments are sent first, then changes by severity, then renewals, and a fifth of the
-/// quota stays free. Flagged loans that are missing from the list are shown and left as they are.
+/// or both. A row whose other cells contradict these is refused. Repayments are sent first, then
+/// changes by severity, then renewals, and a fifth of the quota stays free. Flagged loans that are
+/// missing from the list are shown and left as they are.
 ///
 /// Exits with code 1 if loans still wait for the quota, or if a flag or cure does not count. To
 /// continue, run the same command again.
@@ -88,9 +90,15 @@ impl Import {
             correction: self.correction,
             rule_version: self.rule_version.clone().unwrap_or_default(),
         };
-        let list =
-            LoanList::read(source, &map, options, &Bar::new().callback()).map_err(failure)?;
-        self.table.check(&list.input)?;
+        let reading = Reading {
+            kind: Kind::Loans,
+            read: |source, map: &Map| {
+                LoanList::read(source, map, options.clone(), &Bar::new().callback())
+            },
+            input: |list: &LoanList| &list.input,
+            lacks_measure: self.applied_measure.is_none(),
+        };
+        let list = self.table.read(source, map, reading).await?;
         let node = self.node.connect().await?;
         let mut plan = list.plan(&node, now(), &Bar::new().callback()).await.map_err(failure)?;
         if self.table.dry_run {

@@ -1,5 +1,9 @@
 //! Tests of reading, which needs no node.
 
+mod agreement;
+mod borrowers;
+mod maps;
+
 use interlock_record::{ActivityKind, IdType, Measure, Time};
 
 use crate::activity::Book;
@@ -19,6 +23,11 @@ fn now() -> Time {
 }
 
 fn loans(text: &str, map: &Map) -> Result<Input, Error> {
+    loan_list(source(text), map).map(|list| list.input)
+}
+
+/// The list's date is 1 June 2026 in China.
+fn loan_list(source: Source, map: &Map) -> Result<LoanList, Error> {
     let options = Options {
         as_of: now(),
         applied_measure: Some(Measure::Lock),
@@ -26,7 +35,7 @@ fn loans(text: &str, map: &Map) -> Result<Input, Error> {
         correction: false,
         rule_version: String::new(),
     };
-    LoanList::read(source(text), map, options, &|_| ()).map(|list| list.input)
+    LoanList::read(source, map, options, &|_| ())
 }
 
 fn customers(text: &str) -> Input {
@@ -107,17 +116,6 @@ fn a_title_with_an_unknown_note_is_not_read() {
 }
 
 #[test]
-fn a_remark_that_a_loan_is_repaid_stops_the_import() {
-    for (remark, stops) in
-        [("已于11月20日还清", true), ("承诺下周还清", false), ("尚未结清", false)]
-    {
-        let text = format!("借据号,身份证号,逾期天数,备注\nA,ID,95,{remark}\n");
-        let input = loans(&text, &Map::default()).expect(remark);
-        assert_eq!(input.check_columns().is_err(), stops, "{remark}");
-    }
-}
-
-#[test]
 fn one_page_of_several_is_not_a_complete_file() {
     for (footer, is_complete) in
         [("共 5 条，第 1/3 页", false), ("共 1 条，第 1/1 页", true), ("Total: page 2 of 3", false)]
@@ -148,22 +146,6 @@ fn applications_are_not_taken_for_loans() {
     for header in ["借据号,申请日期", "申请编号,放款日期", "case_ref,date"] {
         assert!(read(header, None).is_ok(), "{header}");
     }
-}
-
-#[test]
-fn a_suspicious_column_stops_the_import_until_the_map_decides() {
-    let text = "借据号,身份证号,逾期天数,是否结清,产品\nL-1,ID,0,是,A\nL-2,ID,5,否,A\n";
-    let first = loans(text, &Map::default()).expect("a table");
-    assert!(first.check_columns().is_err_and(|it| it.to_string().contains("是否结清")));
-    let draft = Map::parse("map", &first.next_map()).expect("the draft is a map");
-    assert!(loans(text, &draft).expect("a table").check_columns().is_err(), "nobody has decided");
-
-    let decided = "time_zone = 'Asia/Shanghai'\n[columns]\n'是否结清' = 'status'\n[status]\n'是' = 'SETTLED'\n'否' = 'RUNNING'";
-    let second = loans(text, &Map::parse("map", decided).expect("a map")).expect("a table");
-    let next = Map::parse("map", &second.next_map()).expect("the draft is a map");
-    let third = loans(text, &next).expect("a table");
-    assert!(third.check_columns().is_ok() && third.unread_columns().eq(["产品"]));
-    assert_eq!((third.rows.counts().applied, third.next_map()), (2, second.next_map()));
 }
 
 #[test]
@@ -204,6 +186,7 @@ fn packed_rows_come_back_unchanged_and_are_found_by_key() {
     let text = |row: u32| Text {
         key: format!("借-{}", row % 1_000),
         note: "n".repeat(row as usize % 500),
+        buyer: "b".repeat(row as usize % 3),
         identifiers: vec![
             (IdType::IdNumber, ID.to_owned()),
             (IdType::Phone, row.to_string()),

@@ -1,0 +1,94 @@
+//! A cell with its title: what it says, and how a message names it.
+
+use std::fmt;
+
+use interlock_record::Time;
+use interlock_tables::{Row, UtcOffset, folded, has_word, mask_identifiers, moment, whole_number};
+
+/// The most characters of a cell that a message repeats.
+const MAX_QUOTED_CHARS: usize = 30;
+
+/// A cell that is not empty.
+#[derive(Debug, Clone)]
+pub(crate) struct Cell<'a> {
+    pub title: &'a str,
+    pub text: String,
+}
+
+/// A value, and the cell that gives it.
+pub(crate) type Stated<'a, T> = Option<(T, Cell<'a>)>;
+
+/// The cause for refusing a row whose cells disagree.
+pub(crate) fn contradiction(one: &Cell<'_>, other: &Cell<'_>, why: &str) -> String {
+    format!("{one} contradicts {other}: {why}")
+}
+
+/// A value that was read from a column, with its cell.
+pub(crate) fn stated<'a, T>(row: &Row<'a>, column: usize, value: Option<T>) -> Stated<'a, T> {
+    Some((value?, Cell { title: row.title(column)?, text: row.text(column).ok()?? }))
+}
+
+impl Cell<'_> {
+    /// A sum in hundredths of the currency, such as `¥8,200.00` or `3.5万`. A credit counts as zero.
+    pub(crate) fn amount(&self) -> Option<u64> {
+        const MICROS_PER_HUNDREDTH: u64 = 10_000;
+        let text = self.text.replace([' ', '¥', '￥', '元'], "");
+        let text = text.trim_start_matches("CNY").trim_start_matches("RMB");
+        let unit = if text.ends_with('万') || self.title.contains('万') { 10_000 } else { 1 };
+        let number = text.trim_end_matches('万');
+        let digits = number.trim_start_matches(['-', '(']).trim_end_matches(')');
+        let (whole, fraction) = digits.split_once('.').unwrap_or((digits, ""));
+        if !fraction.bytes().all(|it| it.is_ascii_digit()) {
+            return None;
+        }
+        let whole = if whole.is_empty() && !fraction.is_empty() { 0 } else { whole_number(whole)? };
+        let fraction: u64 = format!("{fraction:0<6.6}").parse().ok()?;
+        let micros = whole.checked_mul(1_000_000)?.checked_add(fraction)?.checked_mul(unit)?;
+        let rounded = micros.checked_add(MICROS_PER_HUNDREDTH / 2)? / MICROS_PER_HUNDREDTH;
+        Some(if digits.len() < number.len() { 0 } else { rounded })
+    }
+
+    pub(crate) fn days(&self) -> Option<u16> {
+        let number = ["天", "days", "day"].iter().find_map(|unit| self.text.strip_suffix(unit));
+        u16::try_from(whole_number(number.unwrap_or(&self.text).trim_end())?).ok()
+    }
+
+    /// A date, unless it is one that stands for "no date".
+    pub(crate) fn date(&self, offset: UtcOffset) -> Option<Time> {
+        let is_real = !interlock_tables::is_no_date(&self.text);
+        moment(&self.text, offset).ok().filter(|_| is_real).map(|it| it.at)
+    }
+
+    pub(crate) fn yes_or_no(&self) -> Option<bool> {
+        let text = self.text.to_lowercase();
+        let is = |words: &str| words.split(' ').any(|word| word == text);
+        if is("是 有 y yes t true 1 √ ✓") {
+            Some(true)
+        } else if is("否 n no f false 0 ×") || text.starts_with(['未', '不']) {
+            Some(false)
+        } else {
+            let is_title = |word: &str| !word.is_empty() && folded(self.title).contains(word);
+            is_title(text.trim_start_matches('已')).then_some(true)
+        }
+    }
+
+    /// Whether the event of its title had happened by `until`, given as a mark, a sum or a date.
+    pub(crate) fn has_happened(&self, offset: UtcOffset, until: Time) -> Option<bool> {
+        if has_word(&folded(self.title), "金额 本金 amount") {
+            return self.amount().map(|it| it > 0);
+        }
+        self.yes_or_no()
+            .or_else(|| interlock_tables::is_no_date(&self.text).then_some(false))
+            .or_else(|| self.date(offset).map(|at| at <= until))
+            .or_else(|| self.text.starts_with("正常").then_some(false))
+    }
+}
+
+impl fmt::Display for Cell<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        // This is how a workbook gives a date.
+        let text = mask_identifiers(self.text.trim_end_matches("T00:00:00.000"));
+        let text: String = text.chars().take(MAX_QUOTED_CHARS).collect();
+        write!(f, "{} {text:?}", self.title)
+    }
+}

@@ -1,0 +1,154 @@
+//! Recognises the columns that a row is checked against.
+//!
+//! A column that can change what is reported needs a title that consists of known words only. One
+//! that can merely refuse a row is recognised by a word anywhere in its title.
+
+use interlock_tables::{consists_of, folded, has_word};
+
+use crate::status::STATUS_COLUMN;
+
+/// Days overdue of the principal or the interest. The largest count is reported.
+pub(crate) const OTHER_DAYS: &str = "other_days_overdue";
+/// The whole amount in arrears.
+pub(crate) const OVERDUE_AMOUNT: &str = "overdue_amount";
+pub(crate) const BALANCE: &str = "balance";
+/// Any other amount, count or mark that is zero or empty unless the loan is in arrears.
+pub(crate) const ARREARS: &str = "arrears";
+/// A risk grade, or a second status.
+pub(crate) const CLASSIFICATION: &str = "classification";
+pub(crate) const SETTLED: &str = "settled";
+pub(crate) const SOLD: &str = "sold";
+pub(crate) const WRITTEN_OFF: &str = "written_off";
+pub(crate) const BUYER: &str = "buyer";
+pub(crate) const OVERDUE_SINCE: &str = "overdue_since";
+pub(crate) const MATURES_AT: &str = "matures_at";
+/// Whether the row is about the borrower or, for example, a guarantor.
+pub(crate) const ROLE: &str = "role";
+pub(crate) const REMARK: &str = "remark";
+/// A sum that is in arrears at some lenders, and not at others. No map assigns it.
+pub(crate) const OWED: &str = "owed";
+
+pub(crate) const OF_LOANS: &[&str] = &[
+    OTHER_DAYS,
+    OVERDUE_AMOUNT,
+    BALANCE,
+    ARREARS,
+    CLASSIFICATION,
+    SETTLED,
+    SOLD,
+    WRITTEN_OFF,
+    BUYER,
+    OVERDUE_SINCE,
+    MATURES_AT,
+    ROLE,
+    REMARK,
+];
+pub(crate) const OF_ACTIVITY: &[&str] = &[CLASSIFICATION, SETTLED, SOLD, WRITTEN_OFF, ROLE];
+
+/// Words that change the meaning of no title.
+const FILLERS: &str =
+    "当前 目前 本期 期末 月末 贷款 借款 借据 情况 信息 万元 元 人民币 current loan cny rmb yuan";
+const MARKS: &str = "是否 已 已经 被 标志 标识 标记 is has flag";
+const DATES_AND_SUMS: &str = "状态 日期 日 时间 金额 本金 status date at on amount";
+const LATE: &str = "逾期 欠息 欠本 拖欠 overdue pastdue arrears dpd delinquen";
+const DAYS: &str = "天数 日数 days dpd";
+/// Words for the past, for other people's debts, and for terms of the contract.
+const NOT_ARREARS: &str = "历史 最高 最大 最长 累计 曾 过 近 上月 上期 上季 上年 初 首 次数 已还 实还 已收 实收 收回 \
+    回收 减免 率 比 宽限 容 他行 征信 原因 预计 担保人 保证人 配偶 max worst ever hist last prev prior first \
+    cumul times count paid waive rate grace reason bureau guarant";
+
+/// For each column, in order: groups of words of which its title needs one each, and the other
+/// words that it may have.
+const COMPOSED: &[(&str, &[&str], &[&str])] = &[
+    (OTHER_DAYS, &[LATE, DAYS, "本金 利息 本息 欠息 欠本 principal interest"], &["连续 天 in of"]),
+    (OTHER_DAYS, &["unpaid", DAYS, "principal interest"], &[]),
+    (
+        OVERDUE_AMOUNT,
+        &["逾期 拖欠 overdue pastdue arrears", "金额 总额 合计 本息 amount amt total"],
+        &["总 in"],
+    ),
+    (
+        BALANCE,
+        &["余额 剩余本金 未还本金 待还本金 结欠本金 balance outstanding"],
+        &["本金 未还 在贷 principal amount"],
+    ),
+    (SETTLED, &["结清 还清 settled repaid paidoff"], &[MARKS]),
+    (
+        WRITTEN_OFF,
+        &["核销 writtenoff writeoff chargedoff chargeoff"],
+        &[MARKS, DATES_AND_SUMS, "呆账"],
+    ),
+    (SOLD, &["转让 出售 转出 sold"], &[MARKS, DATES_AND_SUMS, "债权 资产 不良 对外"]),
+    (ARREARS, &["代偿 理赔 抵债 不良 呆账 呆滞 坏账 compensated npl"], &[MARKS, DATES_AND_SUMS]),
+    (BUYER, &["受让 assignee soldto debtbuyer"], &["债权 方 人 机构 单位 名称 name"]),
+    (OVERDUE_SINCE, &["逾期 overdue pastdue", "起始 开始 起算 since"], &["日期 日 时间 date"]),
+    (MATURES_AT, &["到期 maturity"], &["日期 日 时间 合同 date"]),
+    (ROLE, &["是否 is", "保证人 担保人 guarantor"], &["为"]),
+    (ROLE, &["角色 role"], &["客户 人员 人 参与 关系 当事 类型 customer party borrower"]),
+    (
+        ROLE,
+        &["客户 人员 关系人 当事人 责任 主体 借款人 party", "类型 类别 身份 type"],
+        &["还款 人"],
+    ),
+];
+const CLASSIFICATIONS: &str = "级分类 风险分类 资产分类 贷款分类 分类结果 形态 资产质量 classification riskclass \
+    riskcategory";
+const REMARKS: &str = "备注 说明 催收状态 催收情况 催收记录 催收结果 处置方式 处置情况 结清方式 结清类型 结清原因 \
+    remark comment collectionstatus";
+
+/// The column that a folded title stands for.
+pub(crate) fn recognise(title: &str) -> Option<&'static str> {
+    if let Some(name) = OF_LOANS.iter().find(|name| name.replace('_', "") == title) {
+        return Some(name);
+    }
+    let composed = COMPOSED.iter().find(|(_, needed, allowed)| {
+        needed.iter().all(|words| has_word(title, words))
+            && consists_of(title, &[needed, allowed, &[FILLERS][..]].concat().join(" "))
+    });
+    if let Some((name, ..)) = composed {
+        return Some(name);
+    }
+    if has_word(title, REMARKS) || ["note", "notes"].contains(&title) {
+        return Some(REMARK);
+    }
+    if has_word(title, NOT_ARREARS) {
+        return None;
+    }
+    let is_date = has_word(title, "日 时间 date") && !has_word(title, DAYS);
+    if is_date {
+        None
+    } else if has_word(title, CLASSIFICATIONS)
+        || STATUS_COLUMN.titles.iter().any(|it| folded(it) == title)
+    {
+        Some(CLASSIFICATION)
+    } else {
+        (has_word(title, LATE) || has_word(title, "应还未还 应收未收 违约天数 dayslate"))
+            .then_some(ARREARS)
+    }
+}
+
+/// The check that a cell of an unread column belongs to, because its value has only one meaning.
+pub(crate) fn recognise_value(title: &str, text: &str) -> Option<&'static str> {
+    let is = |values: &str| values.split(' ').any(|value| value == text);
+    if is("保证人 担保人 抵押人 出质人 连带保证人") {
+        (!has_word(title, "联系 对象 来源 方式 担保 保证 抵押")).then_some(ROLE)
+    } else if is("次级 可疑 损失 呆账 呆滞 坏账 核销 已核销 已转让 债权转让 已出售 已代偿")
+    {
+        (!has_word(&folded(title), NOT_ARREARS)).then_some(CLASSIFICATION)
+    } else {
+        let is_sum = text.starts_with(|it: char| it.is_ascii_digit() || it == '¥');
+        (is_sum && has_word(title, "欠款 罚息 违约金 滞纳金") && !has_word(title, NOT_ARREARS))
+            .then_some(OWED)
+    }
+}
+
+/// Whether a title is that of a number of days.
+pub(crate) fn counts_days(title: &str) -> bool {
+    has_word(&folded(title), DAYS)
+}
+
+/// Whether a title is about interest, and not about the principal.
+pub(crate) fn is_of_interest(title: &str) -> bool {
+    let title = folded(title).replace("信息", "");
+    has_word(&title, "息 interest") && !title.contains('本')
+}

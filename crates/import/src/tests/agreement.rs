@@ -1,0 +1,192 @@
+//! A row is checked against the rest of itself, and a list against its own date.
+
+use std::fmt::Write as _;
+
+use interlock_record::ActivityKind;
+
+use super::{loan_list, loans, now, refused_lines, source};
+use crate::activity::Book;
+use crate::loans::Amounts;
+use crate::{Map, RowOutcome};
+
+/// What one loan with these further columns is reported as, or why it is not.
+fn outcome(titles: &str, cells: &str) -> String {
+    let text = format!("借据号,身份证号,{titles}\nL-1,ID,{cells}\n");
+    let list = loan_list(source(&text), &Map::default()).expect(titles);
+    assert!(!list.input.has_questions(), "{titles}");
+    match list.states().next() {
+        Some(loan) => format!("{:?} {}", loan.status, loan.days_overdue),
+        None => list.input.rows.cause(0).expect("a cause").to_owned(),
+    }
+}
+
+#[test]
+fn cells_that_agree_give_the_state() {
+    for (titles, cells, expected) in [
+        ("逾期天数,欠息天数", "0,120", "Overdue 120"),
+        ("本金逾期天数,利息逾期天数", "0,62", "Overdue 62"),
+        ("本金逾期天数（天）,利息逾期天数（天）", "95,5", "Overdue 95"),
+        ("dpd,interest days overdue", "3,33", "Overdue 33"),
+        ("本金逾期天数,利息逾期天数", "0,0", "Current 0"),
+        ("逾期天数,历史最大逾期天数,上月逾期金额,逾期次数,逾期利率", "0,95,800,3,18", "Current 0"),
+        ("当前逾期天数,逾期天数", "0,30", "Current 0"),
+        ("逾期天数,逾期金额,贷款余额,五级分类,逾期阶段", "0,0.00,5000,关注,M0", "Current 0"),
+        ("逾期天数,逾期本金,表内欠息", "62,0,412.33", "Overdue 62"),
+        ("逾期天数,五级分类", "5,正常", "Overdue 5"),
+        ("逾期天数,是否转让", "0,是", "Sold 0"),
+        ("逾期天数,债权转让日期", "0,2026-05-20", "Sold 0"),
+        ("逾期天数,转让日期,是否可转让", "40,2026-07-01,是", "Overdue 40"),
+        ("逾期天数,是否核销,是否转让", "400,是,否", "WrittenOff 400"),
+        ("逾期天数,是否核销,是否转让", "400,Y,Y", "Sold 400"),
+        ("逾期天数,是否核销,放款日期", "400,是,2025-05-01", "WrittenOff 400"),
+        ("逾期天数,客户类型", "40,抵押客户", "Overdue 40"),
+        ("逾期天数,上月分类,联系人关系", "0,次级,担保人", "Current 0"),
+        ("逾期天数,核销金额", "40,0", "Overdue 40"),
+        ("逾期天数,是否结清,五级分类", "0,是,次级", "Settled 0"),
+        ("逾期天数,放款日期", "31,2026-05-01", "Overdue 31"),
+        ("逾期天数,催收备注", "40,已还清第3期", "Overdue 40"),
+        ("逾期天数,备注", "40,承诺下周还清", "Overdue 40"),
+    ] {
+        assert_eq!(outcome(titles, cells), expected, "{titles}: {cells}");
+    }
+}
+
+#[test]
+fn a_contradiction_refuses_the_row_and_names_both_cells() {
+    for (titles, cells) in [
+        ("逾期天数,逾期金额", "0,8200.00"),
+        ("逾期天数,拖欠本金(万元)", "0,0.5"),
+        ("逾期天数,表外欠息", "0,¥12"),
+        ("逾期天数,拖欠天数", "0,45"),
+        ("逾期天数,逾期期数", "0,2"),
+        ("逾期天数,逾期阶段", "0,M3"),
+        ("逾期天数,是否逾期", "0,是"),
+        ("逾期天数,是否代偿", "0,是"),
+        ("dpd,past due amount", "0,17"),
+        ("逾期天数,贷款形态", "0,呆账"),
+        ("逾期天数,处置结果", "0,已转让"),
+        ("逾期天数,风险等级", "0,损失"),
+        ("逾期天数,是否呆账", "0,是"),
+        ("逾期天数,逾期起始日", "0,2026-03-01"),
+        ("逾期天数,风险分类", "0,可疑类"),
+        ("逾期天数,备注", "0,担保公司已代偿"),
+        ("状态,欠息天数", "正常,120"),
+        ("状态,贷款余额", "结清,300"),
+        ("状态,是否转让", "结清,是"),
+        ("状态,结清方式", "结清,核销"),
+        ("状态,是否结清", "结清,否"),
+        ("状态,是否核销", "核销,否"),
+        ("借据状态,还款状态", "结清,逾期"),
+        ("逾期天数,逾期金额", "95,0"),
+        ("逾期天数,贷款余额", "95,0.00"),
+        ("逾期天数,是否逾期", "95,否"),
+        ("逾期天数,五级分类", "95,正常"),
+        ("逾期天数,贷款形态", "95,结清"),
+        ("逾期天数,备注", "95,已于5月20日还清"),
+        ("逾期天数,放款日期", "900,2026-03-01"),
+        ("逾期天数,逾期起始日", "95,2026-05-20"),
+    ] {
+        let named =
+            titles.split(',').zip(cells.split(',')).map(|(title, it)| format!("{title} {it:?}"));
+        let expected = named.collect::<Vec<_>>().join(" contradicts ");
+        let got = outcome(titles, cells);
+        assert!(got.starts_with(&expected), "{titles}: {got}");
+    }
+    assert!(outcome("逾期天数,到期日,余额", "0,2025-12-31,900").contains("has matured"));
+    assert!(outcome("逾期天数,逾期金额", "0,#N/A").contains("shows an error"));
+    assert!(outcome("欠息天数", "0").contains("expected the days overdue"));
+}
+
+#[test]
+fn a_map_can_ignore_a_column_or_assign_several_counts_of_days() {
+    let text = "借据号,身份证号,甲,乙,逾期天数,五级分类\nA,ID,0,0,7,损失\nB,ID,3,40,7,损失\n";
+    let map = "ignore = ['五级分类']\n[columns]\n'甲' = 'days_overdue'\n'乙' = 'days_overdue'";
+    let list = loan_list(source(text), &Map::parse("map", map).expect("a map")).expect("a table");
+    assert_eq!(list.states().map(|it| it.days_overdue).collect::<Vec<_>>(), [0, 40]);
+}
+
+#[test]
+fn amounts_and_the_buyer_are_kept() {
+    let text = "借据号,身份证号,逾期天数,贷款余额(万元),逾期总额,受让方\n\
+        A,ID,40,3.25,\"1,200.505\",\nB,ID,0,,,bolt\nC,ID,9,1,5,\nC,ID,9,1,6,\n";
+    let list = loan_list(source(text), &Map::default()).expect("a table");
+    let states: Vec<_> = list.states().map(|it| (it.amounts, it.buyer)).collect();
+    let first = Amounts { balance: Some(3_250_000), overdue: Some(120_051) };
+    let none = Amounts::default();
+    assert_eq!(states, [(first, None), (none, Some("bolt".to_owned())), (none, None)]);
+}
+
+#[test]
+fn an_amount_that_every_row_has_does_not_contradict_a_status() {
+    let read = |step: usize| {
+        let mut text =
+            "loan,id_number,status,dpd,overdue amount\nA,ID,settled,0,500\nB,ID,,0,500\n"
+                .to_owned();
+        for row in 0..20 {
+            writeln!(text, "L{row},ID,overdue,40,{}", 500 + row * step).expect("a string");
+        }
+        let input = loans(&text, &Map::default()).expect("a table");
+        (refused_lines(&input), input.warnings.len())
+    };
+    assert_eq!([read(0), read(1)], [(vec![3], 1), (vec![2, 3], 0)]);
+}
+
+#[test]
+fn headings_are_skipped_and_count_for_their_rows() {
+    let text = "借据号,身份证号,逾期天数\n一、信用贷款,,\nA,ID,0\n（二）已转让贷款,,\nB,ID,0\n城关支行,,\nC,ID,0\n\
+        借字第7号,,\n以下空白,,\n";
+    let input = loans(text, &Map::default()).expect("a table");
+    assert_eq!((refused_lines(&input), input.rows.counts().skipped), (vec![5, 8], 4));
+}
+
+#[test]
+fn a_list_that_gives_itself_another_date_is_not_imported() {
+    for (caption, is_accepted) in [
+        ("数据日期：2026-03-31", false),
+        ("数据日期：2026-05-31", true),
+        ("填报单位：某支行,,截止日期：2026.4.30", false),
+        ("统计日期,2026年4月30日,", false),
+        ("逾期清单（截至2026年4月30日）", false),
+        ("As of 2026-04-30 23:59", false),
+        ("数据日期：20260430", false),
+        ("数据日期：2026-05-31 打印日期：2026-06-09", true),
+        ("打印日期：2026-06-09 数据日期：2026-05-31", true),
+        ("统计日期：2026-05-01至2026-05-31", true),
+        ("2026年2月逾期贷款台账", false),
+        ("2026年5月逾期贷款台账", true),
+        ("日期：2026-03-31", false),
+        ("制表日期：2026-03-31", false),
+        ("2026年逾期贷款台账", true),
+        ("2024年1月以来发放贷款清单", true),
+        ("放款日期：2025-01-01至2025-12-31", true),
+        ("打印日期：2026-08-09", true),
+    ] {
+        let read =
+            loans(&format!("{caption}\n借据号,身份证号,逾期天数\nA,ID,40\n"), &Map::default());
+        match read {
+            Ok(_) => assert!(is_accepted, "{caption}"),
+            Err(error) => assert!(
+                !is_accepted && error.to_string().starts_with("f.csv:1: \""),
+                "{caption}: {error}"
+            ),
+        }
+    }
+}
+
+#[test]
+fn a_date_below_the_table_counts_too() {
+    let text = "借据号,身份证号,逾期天数\nA,ID,40\n数据截至2026年3月31日,,\n";
+    let error = loans(text, &Map::default()).expect_err("another date").to_string();
+    assert!(error.starts_with("f.csv:3: \"数据截至"), "{error}");
+}
+
+#[test]
+fn a_loan_book_is_checked_too() {
+    let text = "借据号,身份证号,放款日期,结清日期,贷款形态,角色\n\
+        A,ID,2026-01-05,,正常,借款人\nB,ID,2026-01-05,2026-03-01,核销,借款人\nC,ID,2026-01-05,,正常,保证人\n";
+    let book =
+        Book::read(source(text), &Map::default(), Some(ActivityKind::Granted), now(), &|_| ());
+    let rows = book.expect("a table").input.rows;
+    let fates = [0, 1, 2].map(|row| rows.fate(row));
+    assert_eq!(fates, [RowOutcome::Applied, RowOutcome::Refused, RowOutcome::Skipped]);
+}

@@ -54,11 +54,52 @@ async fn reports_lock_and_a_repayment_lifts_the_lock() {
         ("L-1 --as-of 1d --status OVERDUE --applied-measure LOCK", "days_overdue"),
         ("L-1 --as-of 1d --status WRITTEN_OFF", "applied_measure"),
         ("L-1 --as-of 2d --status CURRENT --record-activity --granted-at 1d", "granted_at"),
+        ("L-1 --as-of 1d --status CURRENT --buyer bolt", "buyer"),
+        ("L-1 --as-of 1d --status SOLD --buyer acme", "buyer"),
+        ("L-1 --as-of 1d --status CURRENT --balance 1,200", "balance"),
+        ("L-1 --as-of 1d --status SETTLED --balance 5", "balance"),
+        ("L-1 --as-of 1d --status CURRENT --overdue-amount 5", "overdue_amount"),
         ("L-11010519491231002x --as-of 1d --status CURRENT", "loan"),
     ] {
         let refused = call(acme, &format!("loan report {ID} {rest}"));
         assert_eq!(refused.code, Some(5), "{rest}: {refused:?}");
         assert_eq!(refused.json["why_diagnostic"]["args"]["field"], format!("loans[0].{field}"));
+    }
+}
+
+#[tokio::test]
+async fn a_debt_that_is_sold_to_a_member_is_one_witness() {
+    let consortium = Consortium::found_with(&["acme", "bolt"], POLICY).run(2).await;
+    let [acme, bolt] = &consortium.nodes[..] else { panic!("two nodes") };
+    done(acme, &format!("loan report L-1 {ID} --as-of 4d {OVERDUE}"));
+    let sold = done(acme, &format!("loan report L-1 {ID} --as-of 3d --status SOLD --buyer bolt"));
+    assert_eq!(sold["why_diagnostic"]["code"], "LOAN_SOLD_TO_MEMBER");
+    consortium.agreed().await;
+    for (state, after) in
+        [(format!("2d {OVERDUE}"), "REDUCE_LIMIT"), ("1d --status SETTLED".into(), "NONE")]
+    {
+        assert_eq!(done(bolt, &format!("loan report B-1 {ID} --as-of {state}"))["after"], after);
+    }
+}
+
+#[tokio::test]
+async fn only_arrears_below_the_minimum_go_unflagged() {
+    let consortium = Consortium::found_with(&["acme"], POLICY);
+    consortium.nodes[0].edit("node.toml", "[api]", "[loans]\nmin_overdue_amount = 100\n[api]");
+    let consortium = consortium.run(1).await;
+    let written_off = "--status WRITTEN_OFF --applied-measure LOCK";
+    let cases = [
+        (format!("{OVERDUE} --overdue-amount 99.99 --balance 5000"), false),
+        (format!("{OVERDUE} --overdue-amount 100"), true),
+        (format!("{OVERDUE} --balance 1"), true),
+        (format!("{written_off} --overdue-amount 15"), false),
+        (format!("{written_off} --overdue-amount 15 --balance 5000"), true),
+        (format!("{written_off} --overdue-amount 0"), true),
+    ];
+    for (number, (state, is_flagged)) in cases.iter().enumerate() {
+        let outcome =
+            done(&consortium.nodes[0], &format!("loan report L-{number} {ID} --as-of 1d {state}"));
+        assert_eq!(outcome["statements"][0]["kind"] == "FLAG", *is_flagged, "{state}: {outcome}");
     }
 }
 

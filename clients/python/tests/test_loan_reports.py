@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 from datetime import datetime, timedelta, timezone
+from decimal import Decimal
 from typing import Any
 
 import grpc
@@ -107,6 +108,30 @@ def test_a_loan_falls_behind_and_is_settled(consortium: Consortium) -> None:
     assert settled.after == Measure.NONE
     assert client.report_loans([late])[0].result is LoanResult.SUPERSEDED
     assert not client.get_loans([number])[number].is_running
+
+
+def test_a_backfill_and_a_sale_are_kept_with_their_amounts(consortium: Consortium) -> None:
+    client = consortium.clients["lender-1"]
+    base = replace(CURRENT, loan="L-past", borrower=id_number("999999199001010016"))
+    past = replace(
+        base,
+        as_of=AS_OF - 60 * DAY,
+        status=LoanStatus.OVERDUE,
+        days_overdue=95,
+        applied_measure=Measure.LOCK,
+        balance=Decimal("1E+4"),
+        overdue_amount=Decimal("250.5"),
+    )
+    [preview] = client.preview_loans([past], backfill=True)
+    [outcome] = client.report_loans([past], backfill=True)
+    assert [it.is_history for it in preview.statements + outcome.statements] == [True, True]
+    assert outcome.after == Measure.NONE
+    client.report_loans([replace(base, status=LoanStatus.SOLD, buyer="lender-2", balance=0)])
+    history = client.get_loans(["L-past"])["L-past"].history
+    assert [(it.status, it.balance, it.overdue_amount, it.buyer) for it in history] == [
+        (LoanStatus.OVERDUE, Decimal(10_000), Decimal("250.5"), ""),
+        (LoanStatus.SOLD, Decimal(0), None, "lender-2"),
+    ]
 
 
 async def test_asyncio_reports_a_whole_loan_book(consortium: Consortium) -> None:

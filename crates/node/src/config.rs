@@ -6,6 +6,7 @@ mod cluster;
 mod environment;
 mod files;
 mod keyholder;
+mod loans;
 mod local;
 mod materials;
 mod problems;
@@ -34,6 +35,7 @@ pub use cluster::{ClusterConfig, Reads};
 pub use environment::{DEFAULT_PATH, Environment};
 pub use files::{FileUse, UsedFile};
 pub use keyholder::SignerConfig;
+pub use loans::{Amount, LoansConfig};
 pub use local::{BrakeConfig, LocalConfig};
 pub use materials::LoadedConfig;
 pub use problems::{Problem, Requirement, find_program};
@@ -99,6 +101,9 @@ pub struct Config {
     /// What is this member's own.
     #[serde(default)]
     pub local: LocalConfig,
+    /// How loan reports are read.
+    #[serde(default)]
+    pub loans: LoansConfig,
     /// The time zone of the dates that borrowers are told, such as `Asia/Shanghai`. Default: the machine's.
     pub time_zone: Option<String>,
     /// How borrowers reach this member, as its notices say. Default: `borrower_contact` in the charter.

@@ -26,6 +26,10 @@ pub(super) struct MixedConsortium {
 impl MixedConsortium {
     /// Founds it with the released program, as a consortium that is older than today's.
     pub(super) async fn start(released: &Path, today: &Path) -> Self {
+        Self::start_with(released, today, POLICY).await
+    }
+
+    pub(super) async fn start_with(released: &Path, today: &Path, policy: &str) -> Self {
         let dir = tempfile::tempdir().expect("a directory of our own");
         let mut nodes = [("acme", released), ("bolt", released), ("coil", today), ("dune", today)]
             .map(|(member, program)| {
@@ -37,7 +41,7 @@ impl MixedConsortium {
         let members =
             nodes.iter().map(|it| format!("{}={},governance", it.node.name, it.node.address));
         let options = ["--name", "mixed", "--max-clock-skew", "50ms"];
-        found(released, dir.path(), POLICY, &options, members).expect("the charter is valid");
+        found(released, dir.path(), policy, &options, members).expect("the charter is valid");
         for node in &mut nodes {
             let config = format!(
                 "charter = \"../charter.toml\"\nmember = \"{}\"\nfeed_key = \"feed.key\"\n\

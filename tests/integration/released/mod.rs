@@ -8,6 +8,7 @@ mod continuing;
 mod data;
 mod erasures;
 mod extending;
+mod loan_history;
 mod mixed_consortium;
 mod mixed_versions;
 pub(crate) mod releases;

@@ -12,7 +12,7 @@ from .errors import FieldError, InterlockError, LoansNotApplied, NotInEffect, Re
 from .explanations import Dispute, Explanation, KnownFlag, Notice
 from .follower import Follower, State
 from .follower_status import FollowerStatus
-from .loans import DerivedStatement, Loan, LoanOutcome, LoanReport
+from .loans import DerivedStatement, Loan, LoanOutcome, LoanReport, LoanState
 from .lookups import ApplicantAnswer, Freshness, SubjectAnswer
 from .mirror import Mirror, MirrorAnswer, MirrorRow
 from .readiness import Loss, Readiness
@@ -103,6 +103,7 @@ __all__ = [
     "LoanOutcome",
     "LoanReport",
     "LoanResult",
+    "LoanState",
     "LoanStatus",
     "LoansNotApplied",
     "Loss",

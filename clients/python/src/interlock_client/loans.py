@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass, field
 from datetime import datetime
+from decimal import Decimal
 from typing import Generic, TypeVar
 
 from . import methods
@@ -25,7 +26,7 @@ class LoanReport:
     """The state of a loan at `as_of`. proto/interlock/v1/loans.proto describes each field.
 
     OVERDUE needs `days_overdue` and `applied_measure`, WRITTEN_OFF needs `applied_measure`, and `record_activity`
-    needs `granted_at`. Times must have a time zone.
+    needs `granted_at`. Times must have a time zone. `buyer` goes with SOLD. It and the amounts stay on your node.
     """
 
     loan: str
@@ -40,18 +41,22 @@ class LoanReport:
     new_facts: bool = False
     notice_ref: str = ""
     rule_version: str = ""
+    buyer: str = ""
+    balance: Decimal | int | None = None
+    overdue_amount: Decimal | int | None = None
 
 
 @dataclass(frozen=True)
 class DerivedStatement:
     """A statement derived from a report. Its id, `statement`, is None in a preview. Only a flag has a `severity`, and
-    only a withdrawal a `cause`.
+    only a withdrawal a `cause`. A flag with `is_history` only records past arrears.
     """
 
     kind: DerivedKind
     statement: bytes | None
     severity: Severity
     cause: WithdrawCause
+    is_history: bool = False
 
 
 @dataclass(frozen=True)
@@ -59,7 +64,7 @@ class LoanOutcome:
     """The outcome of one report. `why` is the cause or a warning, and may be empty.
 
     `before` and `after` are the announced measures on the borrower; None if the report was refused or the token may not
-    look borrowers up. A report that was refused for the quota fits at `room_at`.
+    look borrowers up. If a flag must wait for the quota, send the report again at `room_at`.
     """
 
     loan: str
@@ -81,9 +86,21 @@ class LoanOutcome:
 
 
 @dataclass(frozen=True)
+class LoanState:
+    """One state in a loan's history."""
+
+    as_of: datetime
+    status: LoanStatus
+    days_overdue: int
+    balance: Decimal | None
+    overdue_amount: Decimal | None
+    buyer: str
+
+
+@dataclass(frozen=True)
 class Loan:
     """The stored state of a loan. `is_running` says whether other members count it, and `flag` is its latest OVERDUE
-    flag, whether or not that still counts.
+    flag, whether or not that still counts. `history` has the reported states, the oldest first.
     """
 
     loan: str
@@ -97,6 +114,7 @@ class Loan:
     reported_at: datetime
     expires_at: datetime | None
     flag: decision_pb2.FlagAccount | None = field(repr=False)
+    history: tuple[LoanState, ...] = field(default=(), repr=False)
 
 
 class Loans(Calls, Generic[OutcomesResult, LoansResult]):
@@ -108,14 +126,17 @@ class Loans(Calls, Generic[OutcomesResult, LoansResult]):
         *,
         over_quota: OverQuota = OverQuota.UNSPECIFIED,
         allow: Collection[LoanResult] = (),
+        backfill: bool = False,
         deadline: float | None = None,
     ) -> OutcomesResult:
         """Reports loans, and returns their outcomes in order. The node derives flags, cures and activity.
 
         After sending all reports, it raises `LoansNotApplied` if any outcome is neither `ok` nor in `allow`. The
         latest `as_of` wins, so after `Unavailable` send the same reports again.
+
+        With `backfill`, the reports only add to the loans' histories, and change no measure.
         """
-        requests = _requests(reports, over_quota)
+        requests = _requests(reports, over_quota, backfill=backfill)
 
         def read(responses: list[loans_pb2.ReportLoansResponse]) -> list[LoanOutcome]:
             outcomes = _outcomes(requests, responses)
@@ -132,12 +153,13 @@ class Loans(Calls, Generic[OutcomesResult, LoansResult]):
         reports: Iterable[LoanReport],
         *,
         over_quota: OverQuota = OverQuota.UNSPECIFIED,
+        backfill: bool = False,
         deadline: float | None = None,
     ) -> OutcomesResult:
         """Returns the outcomes that `report_loans` would, without writing or raising `LoansNotApplied`. Each batch is
         previewed on its own, so it does not see the quota that earlier batches would use.
         """
-        requests = _requests(reports, over_quota)
+        requests = _requests(reports, over_quota, backfill=backfill)
         result: OutcomesResult = self._call_each(
             methods.PREVIEW_LOANS, requests, lambda responses: _outcomes(requests, responses), deadline
         )
@@ -153,10 +175,14 @@ class Loans(Calls, Generic[OutcomesResult, LoansResult]):
         return result
 
 
-def _requests(reports: Iterable[LoanReport], over_quota: OverQuota) -> list[loans_pb2.ReportLoansRequest]:
+def _requests(
+    reports: Iterable[LoanReport], over_quota: OverQuota, *, backfill: bool
+) -> list[loans_pb2.ReportLoansRequest]:
     """Builds all batches up front, so that a naive datetime fails before anything is sent."""
     return [
-        loans_pb2.ReportLoansRequest(loans=batch, over_quota=number(over_quota))
+        loans_pb2.ReportLoansRequest(
+            loans=() if backfill else batch, backfill=batch if backfill else (), over_quota=number(over_quota)
+        )
         for batch in batches(map(_report_message, reports))
     ]
 
@@ -173,6 +199,9 @@ def _report_message(report: LoanReport) -> loans_pb2.LoanReport:
         new_facts=report.new_facts,
         notice_ref=report.notice_ref,
         rule_version=report.rule_version,
+        buyer=report.buyer,
+        balance=_amount_text(report.balance),
+        overdue_amount=_amount_text(report.overdue_amount),
     )
     message.as_of.FromMicroseconds(to_micros(report.as_of))
     if report.granted_at is not None:
@@ -180,15 +209,20 @@ def _report_message(report: LoanReport) -> loans_pb2.LoanReport:
     return message
 
 
+def _amount_text(amount: Decimal | int | None) -> str:
+    return "" if amount is None else format(Decimal(str(amount)), "f")
+
+
 def _outcomes(
     requests: list[loans_pb2.ReportLoansRequest], responses: list[loans_pb2.ReportLoansResponse]
 ) -> list[LoanOutcome]:
     outcomes = []
     for request, response in zip(requests, responses):
-        if len(response.outcomes) != len(request.loans):
-            message = f"expected {len(request.loans)} outcomes from the node, got {len(response.outcomes)}"
+        reports = request.loans or request.backfill
+        if len(response.outcomes) != len(reports):
+            message = f"expected {len(reports)} outcomes from the node, got {len(response.outcomes)}"
             raise InterlockError(message)
-        for report, outcome in zip(request.loans, response.outcomes):
+        for report, outcome in zip(reports, response.outcomes):
             outcomes.append(_outcome(report.loan, outcome, is_hidden=response.measures_hidden))
     return outcomes
 
@@ -201,13 +235,26 @@ def _outcome(loan: str, outcome: loans_pb2.LoanOutcome, *, is_hidden: bool) -> L
         result=result,
         why=outcome.why,
         statements=tuple(
-            DerivedStatement(DerivedKind(it.kind), it.statement or None, Severity(it.severity), WithdrawCause(it.cause))
+            DerivedStatement(
+                DerivedKind(it.kind), it.statement or None, Severity(it.severity), WithdrawCause(it.cause), it.history
+            )
             for it in outcome.statements
         ),
         before=Measure(outcome.before) if has_measures else None,
         after=Measure(outcome.after) if has_measures else None,
         borrower_corrected=outcome.borrower_corrected,
         room_at=optional_time(outcome, "room_at"),
+    )
+
+
+def _state(state: loans_pb2.LoanState) -> LoanState:
+    return LoanState(
+        as_of=from_micros(state.as_of.ToMicroseconds()),
+        status=LoanStatus(state.status),
+        days_overdue=state.days_overdue,
+        balance=Decimal(state.balance) if state.balance else None,
+        overdue_amount=Decimal(state.overdue_amount) if state.overdue_amount else None,
+        buyer=state.buyer,
     )
 
 
@@ -225,6 +272,7 @@ def _loans(responses: list[loans_pb2.GetLoansResponse]) -> dict[str, Loan]:
             reported_at=from_micros(loan.reported_at.ToMicroseconds()),
             expires_at=optional_time(loan, "expires_at"),
             flag=loan.flag if loan.HasField("flag") else None,
+            history=tuple(map(_state, loan.history)),
         )
         for response in responses
         for loan in response.loans

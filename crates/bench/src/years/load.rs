@@ -233,6 +233,7 @@ impl<'a> Load<'a> {
         }
         let seed = Seed::new(self.bytes());
         let batch = LoanBatch {
+            is_backfill: false,
             reports,
             within_quota: false,
             is_preview: false,

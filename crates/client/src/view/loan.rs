@@ -24,7 +24,7 @@ pub struct LoanOutcomeView {
     pub after: Option<Term<Measure>>,
     /// Whether the loan had been reported for a different borrower.
     pub borrower_corrected: bool,
-    /// When the quota has room for a refused report.
+    /// When the quota has room for a flag that must wait.
     pub room_at: Option<Time>,
 }
 
@@ -39,6 +39,8 @@ pub struct DerivedView {
     pub severity: Option<Term<Severity>>,
     /// The cause of a withdrawal.
     pub cause: Option<Term<WithdrawCause>>,
+    /// Whether the flag only records past arrears.
+    pub history: bool,
 }
 
 /// The stored state of a loan.
@@ -68,6 +70,25 @@ pub struct LoanView {
     pub reported_at: Option<Time>,
     /// When the node deletes the state.
     pub expires_at: Option<Time>,
+    /// The reported states, the oldest first.
+    pub history: Vec<LoanStateView>,
+}
+
+/// One state in a loan's history.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct LoanStateView {
+    /// When the loan was in this state.
+    pub as_of: Option<Time>,
+    /// Its status.
+    pub status: LoanStatus,
+    /// Days past due.
+    pub days_overdue: u32,
+    /// The outstanding balance, as a decimal number.
+    pub balance: Option<String>,
+    /// The amount past due, as a decimal number.
+    pub overdue_amount: Option<String>,
+    /// Who bought the loan.
+    pub buyer: Option<String>,
 }
 
 impl LoanOutcomeView {
@@ -97,6 +118,7 @@ impl From<v1::DerivedStatement> for DerivedView {
             statement: some(hex(&derived.statement)),
             severity: (derived.severity != 0).then(|| Term::from_wire(derived.severity)),
             cause: (derived.cause != 0).then(|| Term::from_wire(derived.cause)),
+            history: derived.history,
         }
     }
 }
@@ -116,6 +138,20 @@ impl From<v1::Loan> for LoanView {
             flag: loan.flag.map(Into::into),
             reported_at: time(loan.reported_at),
             expires_at: time(loan.expires_at),
+            history: loan.history.into_iter().map(Into::into).collect(),
+        }
+    }
+}
+
+impl From<v1::LoanState> for LoanStateView {
+    fn from(state: v1::LoanState) -> Self {
+        Self {
+            status: state.status().into(),
+            as_of: time(state.as_of),
+            days_overdue: state.days_overdue,
+            balance: some(state.balance),
+            overdue_amount: some(state.overdue_amount),
+            buyer: some(state.buyer),
         }
     }
 }

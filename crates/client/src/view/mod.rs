@@ -54,7 +54,7 @@ pub use journal::{
     AcceptedView, AppliedView, JournalEntryView, JournalEventView, MeasureChangeView, RecordView,
     StatementKind,
 };
-pub use loan::{DerivedView, LoanOutcomeView, LoanView};
+pub use loan::{DerivedView, LoanOutcomeView, LoanStateView, LoanView};
 pub use lookup::{ApplicantView, ApplicationView, LookupView};
 pub use notice::{
     BorrowerDisputeView, BorrowerView, Notice, PlannedMeasureView, PrincipalReasonView,

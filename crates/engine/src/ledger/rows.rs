@@ -27,7 +27,9 @@ pub use evidence::{
     AwaitedRow, DisputeDayRow, ErasureRow, EvidenceRow, PositionedStatement, StatementRow,
 };
 pub use journal::{CountersRow, JournalRow, MeasureCountsRow, OutcomeRow, RequestRow, WrongfulRow};
-pub use loans::{GrantRow, LoanIdentifierRow, LoanRow, LoanState, LoanStatus};
+pub use loans::{
+    DatedState, DocumentRow, GrantRow, LoanIdentifierRow, LoanRow, LoanState, LoanStatus,
+};
 pub use local::{
     ActRow, AuditHeadRow, AuditRow, CaseLinkRow, CaseRow, DisputeRow, LocalRow, NoticeRow,
     QueueRow, SealedRow, SettingsRow,

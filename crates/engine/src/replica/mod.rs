@@ -86,7 +86,7 @@ pub use preview::{RecallPreview, preview_recall, recall_statements};
 pub use publish::{
     ActivityChange, ActivityPreview, ActivityPreviewer, ActivityState, EvidenceReader,
     MAX_SIMULATED_FLAGS, OwnActivity, SigningPrecondition, WriteWarning, activities_of_case,
-    case_number, is_case, notice_ref, numbered_activities, own_case_number,
+    case_number, is_case, is_history_of, notice_ref, numbered_activities, own_case_number,
 };
 pub use start::{OpenError, ReplicaConfig};
 pub use trim::MAX_TRIMMED_PER_STEP;

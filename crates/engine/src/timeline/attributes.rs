@@ -138,7 +138,7 @@ struct Findings {
     points: u64,
     history: Vec<Arrears>,
     fraud: BTreeSet<MemberId>,
-    /// The most open under one tag, because a dispute is repeated under a loan's other tags.
+    /// The most open under one tag, because a dispute is repeated under a loan's other tags, and on its history.
     disputes: BTreeMap<Identity, u32>,
     is_victim: bool,
 }
@@ -183,9 +183,10 @@ impl Findings {
         for flag in
             disputes.map(|it| &flags[it.opened_by.flag]).filter(|it| it.id_type.is_document())
         {
-            *open.entry(identity(flag)).or_insert(0) += 1;
+            let is_history_flag = flag.expires_at == Some(flag.observed_at);
+            *open.entry((identity(flag), is_history_flag)).or_insert(0) += 1;
         }
-        for (identity, open) in open {
+        for ((identity, _), open) in open {
             let known = self.disputes.entry(identity).or_default();
             *known = open.max(*known);
         }

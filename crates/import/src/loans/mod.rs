@@ -226,9 +226,9 @@ impl Plan {
                 record_activity: loan.granted_at.is_some(),
                 granted_at: loan.granted_at.map(timestamp),
                 correction: self.options.correction,
-                new_facts: false,
                 notice_ref: text.note,
                 rule_version: self.options.rule_version.clone(),
+                ..Default::default()
             }
         };
         v1::ReportLoansRequest { loans: ids.map(report).collect(), ..Default::default() }

@@ -260,6 +260,9 @@ fn settings_digest(node: &Node) -> anyhow::Result<Vec<u8>> {
         settings.brake.is_some(),
     ];
     hash.update(switches.map(u8::from));
+    if let Some(amount) = config.loans.min_overdue_amount {
+        hash.update(format!("min_overdue_amount={amount}"));
+    }
     if let Some(brake) = settings.brake {
         hash.update(u64::from(brake.customers).to_be_bytes());
         hash.update(brake.within.micros().to_be_bytes());

@@ -22,6 +22,7 @@ use tonic::service::{Routes, RoutesBuilder};
 
 use crate::access::Access;
 use crate::cluster::Cluster;
+use crate::config::LoansConfig;
 use crate::custody::salts::Salts;
 use crate::peers::Links;
 use crate::readiness::disk_space::DiskWatch;
@@ -46,6 +47,7 @@ pub struct NodeHandles {
     pub(crate) content_keys: ContentKeys,
     pub(crate) links: Arc<Links>,
     pub(crate) needs_notice: bool,
+    pub(crate) loans: LoansConfig,
     pub(crate) restrict_lender_names: bool,
     pub(crate) started_at: Time,
 }
@@ -100,6 +102,7 @@ impl NodeHandles {
                 read: read(),
                 write: write(),
                 needs_notice,
+                min_overdue_amount: self.loans.min_overdue_amount,
             }))
             .add_service(ProofServer::new(ProofService {
                 read: read(),

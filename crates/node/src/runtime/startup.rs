@@ -180,6 +180,7 @@ impl Node {
             content_keys,
             links: side.links,
             needs_notice: config.local.require_notice,
+            loans: config.loans,
             restrict_lender_names: config.api.restrict_lender_names,
             started_at: clock.now(),
         })

@@ -6,7 +6,7 @@ mod report;
 use std::pin::pin;
 
 use interlock_engine::ledger::LedgerError;
-use interlock_engine::ledger::rows::{LoanRow, measure};
+use interlock_engine::ledger::rows::{DatedState, LoanRow, measure};
 use interlock_engine::replica::{LoanBatch, LoansReported, StoredLoan};
 use interlock_record::Time;
 use interlock_wire::v1::loans_server::Loans;
@@ -20,10 +20,13 @@ use super::{
     ReadContext, Reply, WriteContext, deref_to_read_context, random_seed, read_store, responses,
 };
 use crate::access::Caller;
+use crate::config::Amount;
 use crate::system::threads::run_batch;
 
 /// The most loans in one request.
 const MAX_LOANS: usize = 1_000;
+/// The request's list of past states.
+const BACKFILL: &str = "backfill";
 
 #[derive(Clone, Copy)]
 enum Action<'a> {
@@ -38,6 +41,8 @@ pub(crate) struct LoansService {
     pub write: WriteContext,
     /// Whether this member's flags need the reference of a notice to the borrower.
     pub needs_notice: bool,
+    /// Arrears below this amount raise no flag.
+    pub min_overdue_amount: Option<Amount>,
 }
 
 deref_to_read_context!(LoansService);
@@ -50,7 +55,7 @@ impl Loans for LoansService {
     ) -> Reply<v1::ReportLoansResponse> {
         let origin = person::origin(&call)?;
         let request = call.into_inner();
-        let count = request.loans.len();
+        let count = request.loans.len() + request.backfill.len();
         run_batch(count, pin!(self.submit_loans(request, Action::Report(&origin))))
             .await
             .map(Response::new)
@@ -61,13 +66,13 @@ impl Loans for LoansService {
         call: Call<v1::ReportLoansRequest>,
     ) -> Reply<v1::ReportLoansResponse> {
         let request = call.into_inner();
-        let count = request.loans.len();
+        let count = request.loans.len() + request.backfill.len();
         run_batch(count, pin!(self.submit_loans(request, Action::Preview))).await.map(Response::new)
     }
 
     async fn get_loans(&self, call: Call<v1::GetLoansRequest>) -> Reply<v1::GetLoansResponse> {
         let numbers = call.into_inner().loans;
-        check_count(numbers.len())?;
+        check_count("loans", numbers.len())?;
         let this = self.clone();
         let loans = read_store(move || {
             numbers.into_iter().filter_map(|number| this.loan(number).transpose()).collect()
@@ -83,8 +88,16 @@ impl LoansService {
         action: Action<'_>,
     ) -> Result<v1::ReportLoansResponse, Status> {
         let measures_hidden = !Caller::require()?.may_look_up();
-        if let Err(status) = check_count(request.loans.len()).and_then(|()| self.check_may_report())
-        {
+        let is_backfill = !request.backfill.is_empty();
+        let list = if is_backfill { BACKFILL } else { "loans" };
+        let mut violations = Violations::default();
+        if is_backfill && !request.loans.is_empty() {
+            violations.add(BACKFILL, "expected loans or backfill, got both");
+        }
+        request.loans.append(&mut request.backfill);
+        let checked =
+            violations.finish(Some(())).and_then(|()| check_count(list, request.loans.len()));
+        if let Err(status) = checked.and_then(|()| self.check_may_report()) {
             wipe_borrowers(request.loans.iter_mut().filter_map(|it| it.borrower.as_mut()));
             return Err(status);
         }
@@ -93,7 +106,7 @@ impl LoansService {
         let resolver = self.resolver(names).await?;
         let (mut reports, mut gaps, mut invalid) = (Vec::new(), Vec::new(), Vec::new());
         for (index, item) in request.loans.iter_mut().enumerate() {
-            match self.read_report(&resolver, index, item) {
+            match self.read_report(&resolver, (list, index), item) {
                 Ok((report, gap)) => {
                     reports.push(report);
                     gaps.push(gap);
@@ -103,6 +116,7 @@ impl LoansService {
         }
         let batch = LoanBatch {
             reports,
+            is_backfill,
             within_quota: request.over_quota() == v1::OverQuota::Refuse,
             is_preview: false,
             ignores_quota: request.ignore_quota,
@@ -173,11 +187,23 @@ impl ReadContext {
     pub(super) fn loan_of_row(&self, row: &LoanRow) -> v1::Loan {
         let time = |micros| Time::from_micros(micros).map(timestamp);
         let retention = self.charters.now().limits_at(self.now()).retention;
+        let amount =
+            |amount: Option<u64>| amount.map(|it| Amount(it).to_string()).unwrap_or_default();
+        let history = row.history.iter().map(|DatedState { state, .. }| v1::LoanState {
+            as_of: time(state.as_of),
+            status: state.status,
+            days_overdue: state.days_overdue,
+            balance: amount(state.balance),
+            overdue_amount: amount(state.overdue_amount),
+            buyer: state.buyer.clone().unwrap_or_default(),
+        });
+        let shown = row.shown();
         v1::Loan {
-            status: row.latest.status,
-            as_of: time(row.latest.as_of),
-            days_overdue: row.latest.days_overdue,
-            applied_measure: responses::measure_number(measure(row.latest.applied_measure)),
+            history: history.collect(),
+            status: shown.status,
+            as_of: time(shown.as_of),
+            days_overdue: shown.days_overdue,
+            applied_measure: responses::measure_number(measure(shown.applied_measure)),
             granted_at: row.grant.and_then(|grant| time(grant.granted_at)),
             reported_at: time(row.reported_at),
             expires_at: Some(timestamp(row.expires_at(retention))),
@@ -186,10 +212,10 @@ impl ReadContext {
     }
 }
 
-fn check_count(count: usize) -> Result<(), Status> {
+fn check_count(list: &str, count: usize) -> Result<(), Status> {
     let mut violations = Violations::default();
     if !(1..=MAX_LOANS).contains(&count) {
-        violations.add("loans", format!("expected 1 to {MAX_LOANS} loans, got {count}"));
+        violations.add(list, format!("expected 1 to {MAX_LOANS} loans, got {count}"));
     }
     violations.finish(Some(()))
 }

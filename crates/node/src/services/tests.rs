@@ -100,6 +100,7 @@ impl StoppedNode {
             content_keys: ContentKeys::open(&directory.join("keys")).expect("it opens"),
             links: Arc::default(),
             needs_notice: false,
+            loans: crate::config::LoansConfig::default(),
             restrict_lender_names: false,
             started_at: clock.now(),
         };

@@ -1,12 +1,15 @@
 //! One member's replica, driven as a lender would: by borrower and loan, on a clock that counts days.
 
+use interlock_engine::evidence::Evidence;
 use interlock_engine::ledger::rows::{LoanState, LoanStatus};
 use interlock_engine::local::IdentifierTags;
 use interlock_engine::replica::{
     Effect, EvidenceReader, Input, LoanBatch, LoanOutcome, LoanReport, LoansReported,
     PublishRefused, Published, SaltedDraft, Seed, Step, StoredLoan, subject_evidence,
 };
-use interlock_engine::timeline::{EvaluationContext, Perspective, explain};
+use interlock_engine::timeline::{
+    Attributes, Coverage, EvaluationContext, Perspective, attributes, explain,
+};
 use interlock_record::{
     Cure, CureKind, Dispute, Flag, IdType, Measure, Outcome, Resolve, Severity, Span, Statement,
     StatementId, Time,
@@ -64,9 +67,40 @@ pub(crate) fn overdue(days: u32, as_of: i64) -> LoanReport {
     report
 }
 
+pub(crate) fn with_activity(mut report: LoanReport) -> LoanReport {
+    report.state.granted_at = Some(day(0).micros());
+    report
+}
+
+pub(crate) fn numbered(loan: &str, report: LoanReport) -> LoanReport {
+    LoanReport { loan: loan.to_owned(), ..report }
+}
+
+pub(crate) fn named(identifiers: &[(IdType, u8)], report: LoanReport) -> LoanReport {
+    let borrower = identifiers.iter().map(|(id_type, tag)| identifier(*id_type, &[*tag])).collect();
+    LoanReport { borrower, ..report }
+}
+
+pub(crate) fn kinds(outcome: &LoanOutcome) -> String {
+    let kinds = outcome.statements.iter().map(|statement| match statement {
+        Statement::Flag(flag) if flag.expires_at.is_some() => format!("past-{}", flag.severity),
+        Statement::Flag(flag) => flag.severity.to_string(),
+        Statement::Withdraw(withdraw) => withdraw.cause.to_string(),
+        other => other.kind().to_lowercase(),
+    });
+    kinds.collect::<Vec<_>>().join(" ")
+}
+
 pub(crate) fn batch(reports: Vec<LoanReport>) -> LoanBatch {
     let seed = Seed::new([3; 32]);
-    LoanBatch { reports, within_quota: false, is_preview: false, ignores_quota: false, seed }
+    LoanBatch {
+        reports,
+        is_backfill: false,
+        within_quota: false,
+        is_preview: false,
+        ignores_quota: false,
+        seed,
+    }
 }
 
 pub(crate) fn reported(step: Step) -> Result<LoansReported, PublishRefused> {
@@ -157,8 +191,12 @@ impl Lender {
     pub(crate) fn dispute(&mut self, flag: StatementId, outcome: Option<Outcome>) {
         self.publish(Statement::Dispute(Dispute { flag, ground: None }));
         if let Some(outcome) = outcome {
-            self.publish(Statement::Resolve(Resolve { flag, outcome }));
+            self.resolve(flag, outcome);
         }
+    }
+
+    pub(crate) fn resolve(&mut self, flag: StatementId, outcome: Outcome) {
+        self.publish(Statement::Resolve(Resolve { flag, outcome }));
     }
 
     pub(crate) fn reader(&self) -> EvidenceReader<'_> {
@@ -170,10 +208,14 @@ impl Lender {
         self.reader().loan(number).expect("memory does not fail")
     }
 
+    pub(crate) fn evidence(&self, tag: u8) -> Evidence {
+        let EvidenceReader { ledger, charters, .. } = self.reader();
+        subject_evidence(ledger, charters, subject(tag)).expect("memory").evidence
+    }
+
     /// The severities of the flags that have points on a tag, and its number of running loans.
     pub(crate) fn counting(&self, tag: u8) -> (Vec<Severity>, u64) {
-        let EvidenceReader { ledger, charters, .. } = self.reader();
-        let evidence = subject_evidence(ledger, charters, subject(tag)).expect("memory").evidence;
+        let (charters, evidence) = (self.reader().charters, self.evidence(tag));
         let (policies, members) = (charters.policies(), charters.member_ids());
         let explained = explain(
             &EvaluationContext { policies, members, view: Perspective::Consortium },
@@ -182,6 +224,20 @@ impl Lender {
         );
         let flags = evidence.flags.iter().zip(&explained.flags).filter(|(_, it)| it.points > 0);
         (flags.map(|(flag, _)| flag.severity).collect(), explained.counts.loans)
+    }
+
+    /// The attributes that a look-up of this tag alone would give.
+    pub(crate) fn attributes(&self, tag: u8) -> Attributes {
+        let (charters, evidence) = (self.reader().charters, self.evidence(tag));
+        let (policies, members) = (charters.policies(), charters.member_ids());
+        let context = EvaluationContext { policies, members, view: Perspective::Consortium };
+        attributes(&context, &[&evidence], Coverage { flags: day(0), activities: day(0) }, self.now)
+    }
+
+    /// The months in arrears within two years, and their worst severity.
+    pub(crate) fn history(&self, tag: u8) -> (u32, Option<Severity>) {
+        let longest = self.attributes(tag).overdue.pop().expect("there are windows");
+        (longest.overdue_months, longest.worst_severity)
     }
 
     pub(crate) fn flags(&self, tag: u8) -> Vec<Severity> {

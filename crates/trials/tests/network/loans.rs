@@ -6,42 +6,22 @@ use interlock_engine::ledger::rows::LoanStatus::{
 use interlock_engine::ledger::{Column, LOANS, Ledger as _};
 use interlock_engine::local::{LocalSettings, Mode};
 use interlock_engine::replica::{
-    Effect, Input, LoanBatch, LoanCaveat, LoanOutcome, LoanReport, LoanResult, NoEffect,
-    StatementOutcome,
+    Effect, Input, LoanBatch, LoanCaveat, LoanReport, LoanResult, NoEffect, StatementOutcome,
 };
 use interlock_record::Severity::{Critical, High, Low, Medium};
 use interlock_record::{
     Erase, EraseGround, IdType, Measure, Outcome, Reason, Recall, Span, Statement, WithdrawCause,
 };
 use interlock_trials::checks::records;
+use interlock_trials::consortium::feed;
 use interlock_trials::dice::Dice;
 
-use crate::network::lender::{Lender, batch, case_flag, day, identifier, overdue, repaid, report};
+use crate::network::lender::{
+    Lender, batch, case_flag, day, identifier, kinds, named, numbered, overdue, repaid, report,
+    with_activity,
+};
 use crate::network::simulating::set;
 use crate::network::world::withdraw;
-
-fn with_activity(mut report: LoanReport) -> LoanReport {
-    report.state.granted_at = Some(day(0).micros());
-    report
-}
-
-fn numbered(loan: &str, report: LoanReport) -> LoanReport {
-    LoanReport { loan: loan.to_owned(), ..report }
-}
-
-fn named(identifiers: &[(IdType, u8)], report: LoanReport) -> LoanReport {
-    let borrower = identifiers.iter().map(|(id_type, tag)| identifier(*id_type, &[*tag])).collect();
-    LoanReport { borrower, ..report }
-}
-
-fn kinds(outcome: &LoanOutcome) -> String {
-    let kinds = outcome.statements.iter().map(|statement| match statement {
-        Statement::Flag(flag) => flag.severity.to_string(),
-        Statement::Withdraw(withdraw) => withdraw.cause.to_string(),
-        other => other.kind().to_lowercase(),
-    });
-    kinds.collect::<Vec<_>>().join(" ")
-}
 
 #[test]
 fn each_status_derives_its_statements() {
@@ -59,7 +39,8 @@ fn each_status_derives_its_statements() {
     ] {
         let outcome = lender.report(report.clone());
         assert_eq!((kinds(&outcome).as_str(), outcome.after), (derived, after), "{report:?}");
-        assert_eq!((outcome.result, outcome.caveat), (LoanResult::Stored, None));
+        let caveat = (report.state.status() == Sold).then_some(LoanCaveat::SoldWithoutBuyer);
+        assert_eq!((outcome.result, outcome.caveat), (LoanResult::Stored, caveat));
         let repeated = lender.step(vec![Input::Loans { ticket: 1, batch: batch(vec![report]) }]);
         assert!(repeated.changes.is_empty(), "{repeated:?}");
     }
@@ -68,24 +49,29 @@ fn each_status_derives_its_statements() {
 
 #[test]
 fn delivery_order_duplicates_and_batching_do_not_matter() {
-    for seed in 0..300 {
+    for seed in 0..1_000 {
         let mut dice = Dice::new(seed);
         let (mut reports, mut person) = (Vec::new(), 1);
-        for as_of in 1..=6 {
+        for as_of in (1..=6).map(|month| month * 25) {
             if dice.below(6) == 0 {
                 person = 3 - person;
             }
-            let report = match dice.below(9) {
+            let mut report = match dice.below(9) {
                 0 => report(Current, as_of),
                 1 => report(Settled, as_of),
                 2 => report(ReportedInError, as_of),
                 3 | 4 => report(Sold, as_of),
                 months => overdue(u32::try_from(months - 5).expect("small") * 30 + 1, as_of),
             };
+            if report.state.status() == Sold && dice.below(2) == 0 {
+                report.state.buyer = Some(feed(1, 1).member.to_string());
+            }
             let report = if dice.below(3) == 0 { with_activity(report) } else { report };
-            reports.push(named(&[(IdType::IdNumber, person)], report));
+            let documents = [(IdType::IdNumber, person), (IdType::Passport, person + 2)];
+            reports.push(named(&documents[..if dice.below(3) == 0 { 2 } else { 1 }], report));
         }
         let (mut ordered, mut shuffled) = (Lender::new(3), Lender::new(3));
+        (ordered.now, shuffled.now) = (day(160), day(160));
         for report in &reports {
             ordered.report(report.clone());
         }
@@ -95,10 +81,12 @@ fn delivery_order_duplicates_and_batching_do_not_matter() {
             shuffled.submit(batch(chunk.to_vec()));
         }
         let state = |lender: &Lender| {
-            let tags: Vec<_> = (1..=2).map(|tag| lender.counting(tag)).collect();
-            (lender.loan("L-1").map(|loan| loan.row.latest), tags)
+            let tags: Vec<_> =
+                (1..=4).map(|tag| (lender.counting(tag), lender.attributes(tag))).collect();
+            let row = lender.loan("L-1").expect("it is stored").row;
+            (row.history.into_iter().map(|it| it.state).collect::<Vec<_>>(), tags)
         };
-        assert_eq!(state(&ordered), state(&shuffled), "seed {seed}: {reports:#?}");
+        assert_eq!(state(&ordered), state(&shuffled), "seed {seed}: {reports:?}");
     }
 }
 
@@ -276,7 +264,11 @@ fn a_repeat_revives_no_recalled_or_lapsed_flag() {
         lender.now = day(50);
         let more = named(&[(IdType::IdNumber, 1), (IdType::Phone, 2)], overdue(70, 5));
         for repeat in [overdue(70, 5), LoanReport { correction: true, ..overdue(70, 5) }, more] {
-            assert_eq!(lender.report(repeat).caveat, Some(LoanCaveat::FlagEnded));
+            let outcome = lender.report(repeat);
+            assert_eq!(
+                (outcome.result, outcome.caveat),
+                (LoanResult::NotInEffect, Some(LoanCaveat::FlagEnded))
+            );
         }
         assert_eq!(lender.flags(1), []);
         assert_eq!(kinds(&lender.report(overdue(110, 45))), "CRITICAL");

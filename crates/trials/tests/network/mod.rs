@@ -30,6 +30,8 @@ mod lateness;
 mod lender;
 mod liars;
 mod limits;
+mod loan_documents;
+mod loan_history;
 mod loans;
 mod outcomes;
 mod own_head;

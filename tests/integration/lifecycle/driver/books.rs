@@ -1,6 +1,6 @@
 //! Checks a lender's own flags, loans and disputes against the model.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_wire::v1;
 use interlock_wire::v1::loans_client::LoansClient;
@@ -9,7 +9,7 @@ use interlock_wire::v1::review_client::ReviewClient;
 use super::Driver;
 use super::loans::status_fields;
 use super::views::counts_as_arrears;
-use crate::lifecycle::cast::{Lender, PEOPLE, Person};
+use crate::lifecycle::cast::{Lender, Loan, PEOPLE, Person, Spelling};
 use crate::lifecycle::cluster::START;
 use crate::lifecycle::model::Api;
 use crate::lifecycle::violation::{Check, Property};
@@ -29,6 +29,9 @@ impl Driver<'_> {
         }
         if self.model.api(lender) == Api::Reports {
             self.check_loans(lender).await?;
+            for person in PEOPLE {
+                self.check_second_document(lender, person).await?;
+            }
         }
         self.check_disputes(lender).await
     }
@@ -66,6 +69,34 @@ impl Driver<'_> {
                 format!("{what}: got {got:?}, expected {expected:?}"),
             );
         }
+        Ok(())
+    }
+
+    /// A reported loan is flagged under the second document too, and nothing else is.
+    async fn check_second_document(&self, lender: Lender, person: Person) -> tonic::Result<()> {
+        let subject = Some(person.documents(Spelling::Canonical)[1].subject());
+        let request = v1::GetFlagsRequest { subject, ..Default::default() };
+        let mut flags = self.platform(lender).get_flags(request).await?.into_inner().flags;
+        flags.retain(|it| {
+            it.points > 0 && it.reason() == v1::Reason::Overdue && !counts_as_arrears(it)
+        });
+        let got: BTreeSet<_> = flags.into_iter().map(|it| it.case_ref).collect();
+        let own = || self.model.flags(person).map(|it| it.0).filter(|loan| loan.0 == lender);
+        let most: BTreeSet<_> = own().map(Loan::number).collect();
+        // A document that is new to a disputed loan waits, and so does one that only other calls have flagged.
+        let is_due = |loan: &Loan| {
+            let account = self.model.account(*loan);
+            let is_reported = account
+                .stored()
+                .zip(account.flag)
+                .is_some_and(|(report, flag)| report.as_of == flag.observed_at);
+            is_reported && !account.was_disputed
+        };
+        let least: BTreeSet<_> = own().filter(is_due).map(Loan::number).collect();
+        let what = format!(
+            "whether {got:?} is between {least:?} and {most:?} under {person:?}'s second document"
+        );
+        self.compare(Check::Flags, what, &(least.is_subset(&got) && got.is_subset(&most)), &true);
         Ok(())
     }
 

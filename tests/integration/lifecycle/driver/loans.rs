@@ -144,6 +144,13 @@ impl Driver<'_> {
         lender: Lender,
         loans: Vec<v1::LoanReport>,
     ) -> tonic::Result<Vec<Answer>> {
+        let is_past_correction = |item: &v1::LoanReport| {
+            let mut accounts = self.model.accounts.iter();
+            let account = accounts.find(|(loan, _)| loan.0 == lender && loan.number() == item.loan);
+            let latest = account.and_then(|(_, it)| it.delivered.last());
+            item.correction && latest.is_some_and(|it| Some(timestamp(it.as_of)) != item.as_of)
+        };
+        let past: Vec<bool> = loans.iter().map(is_past_correction).collect();
         let request = v1::ReportLoansRequest { loans, ..Default::default() };
         let mut client = LoansClient::new(self.cluster.channel(lender));
         let preview = client.preview_loans(request.clone()).await?.into_inner().outcomes;
@@ -153,7 +160,9 @@ impl Driver<'_> {
         if matches!(self.op, Op::Retry(..) | Op::Contradict(..)) {
             self.compare(Check::Answer, "the statements", &outcomes[0].statements, &Vec::new());
         }
-        let answers = outcomes.iter().map(|outcome| match outcome.result() {
+        let answers = outcomes.iter().zip(past).map(|(outcome, is_past)| match outcome.result() {
+            // The repeat of a correction is answered for its own date.
+            LoanResult::Unchanged | LoanResult::NotInEffect if is_past => Answer::Stale,
             LoanResult::Applied => Answer::Done,
             LoanResult::Unchanged => Answer::Repeated,
             LoanResult::Superseded => Answer::Stale,

@@ -205,6 +205,9 @@ fn abridged(mut applicants: Vec<v1::ApplicantDecision>) -> Vec<v1::ApplicantDeci
     applicants
 }
 
+/// Leaves out the copies under a person's second document, which `check_second_document` covers.
 pub(super) fn counts_as_arrears(flag: &v1::FlagAccount) -> bool {
-    flag.reason() == v1::Reason::Overdue && flag.points > 0
+    flag.reason() == v1::Reason::Overdue
+        && flag.points > 0
+        && flag.id_type() == v1::IdType::IdNumber
 }

@@ -48,6 +48,8 @@ pub(crate) struct Account {
     /// The borrower for whom other members count it as running.
     pub(crate) running: Option<Person>,
     pub(crate) activity_disputes: ActivityDisputes,
+    /// Whether a dispute has ever covered one of its reports.
+    pub(crate) was_disputed: bool,
     /// For each person, when they won a dispute, with no new facts since.
     pub(super) upheld_at: [Option<i64>; 2],
     /// The latest report whose flag a dispute suppressed.
@@ -102,13 +104,19 @@ impl Account {
         true
     }
 
-    pub(super) fn deliver(&mut self, report: Report) -> Answer {
+    pub(super) fn deliver(&mut self, report: Report, is_recent: bool) -> Answer {
         let later: Vec<Report> =
             self.delivered.iter().copied().filter(|it| it.as_of > report.as_of).collect();
         if self.delivered.contains(&report) {
+            let person = report.borrower as usize;
+            let was_cleared =
+                report.as_of <= self.cleared_at[person] || self.upheld_at[person].is_some();
+            let has_ended = policy::severity(report.status).is_some()
+                && self.flag.is_none()
+                && (is_recent || was_cleared);
             return match report.api {
                 Api::Reports if !later.is_empty() => Answer::Stale,
-                Api::Reports if self.suppressed == Some(report) => Answer::Suppressed,
+                Api::Reports if has_ended || self.suppressed == Some(report) => Answer::Suppressed,
                 _ => Answer::Repeated,
             };
         }
@@ -140,6 +148,10 @@ impl Account {
         let upheld_at = &mut self.upheld_at[borrower as usize];
         let needs_new_facts = upheld_at.is_some() && report.api == Api::Reports;
         if as_of <= self.cleared_at[borrower as usize] || (needs_new_facts && !report.new_facts) {
+            // The report ends a flag that a dispute of the activity has left.
+            self.flag.take_if(|it| {
+                needs_new_facts && !report.new_facts && Some(it.observed_at) <= *upheld_at
+            });
             self.suppressed = Some(report);
             return Answer::Suppressed;
         }

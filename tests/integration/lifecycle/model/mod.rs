@@ -330,9 +330,12 @@ impl Model {
     }
 
     fn deliver(&mut self, loan: Loan, sent: Report) -> Answer {
+        let is_recent = self.is_recent(sent);
+        let is_disputed = self.disputes.iter().any(|it| it.covers(loan, sent.borrower));
         let account = self.accounts.entry(loan).or_default();
+        account.was_disputed |= is_disputed;
         let is_new = !account.delivered.contains(&sent);
-        let answer = account.deliver(sent);
+        let answer = account.deliver(sent, is_recent);
         if is_new && account.delivered.last() == Some(&sent) {
             if ends_loan(sent.status) {
                 account.set_running(None);

@@ -29,6 +29,11 @@ impl LoanStatus {
         matches!(self, Self::Overdue | Self::WrittenOff)
     }
 
+    /// Whether the status says that the loan no longer runs at this lender.
+    pub const fn has_ended(self) -> bool {
+        matches!(self, Self::Settled | Self::Sold | Self::ReportedInError)
+    }
+
     /// Whether the status says that everything due has been paid.
     pub const fn is_paid(self) -> bool {
         matches!(self, Self::Current | Self::Settled)
@@ -59,6 +64,42 @@ pub struct LoanState {
     /// The rule version for the flag.
     #[prost(string, optional, tag = "7")]
     pub rule_version: Option<String>,
+    /// Who bought the loan.
+    #[prost(string, optional, tag = "8")]
+    pub buyer: Option<String>,
+    /// The outstanding balance, in ten-thousandths of the currency unit.
+    #[prost(uint64, optional, tag = "9")]
+    pub balance: Option<u64>,
+    /// The amount past due, in the same unit.
+    #[prost(uint64, optional, tag = "10")]
+    pub overdue_amount: Option<u64>,
+    /// Whether the amount past due was below the member's minimum when the report arrived.
+    #[prost(bool, tag = "11")]
+    pub is_trivial: bool,
+}
+
+/// One state in a loan's history, and what the node has done about it.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct DatedState {
+    /// The state.
+    #[prost(message, required, tag = "1")]
+    pub state: LoanState,
+    /// When the report arrived, if that was before its `as_of`.
+    #[prost(sint64, optional, tag = "2")]
+    pub arrived_at: Option<i64>,
+    /// The prefixes of the tags on which the state was flagged. They outlast the flags' erasure.
+    #[prost(fixed32, repeated, tag = "3")]
+    pub flagged: Vec<u32>,
+    /// Whether the state comes from a correction.
+    #[prost(bool, tag = "4")]
+    pub is_corrected: bool,
+}
+
+impl DatedState {
+    /// The observation time of its flags. A flag from the future would be inert.
+    pub(crate) fn observed_at(&self) -> i64 {
+        self.arrived_at.unwrap_or(self.state.as_of)
+    }
 }
 
 /// Everything that the reports on one loan add up to.
@@ -70,7 +111,7 @@ pub struct LoanRow {
     /// When a report last changed the row.
     #[prost(sint64, tag = "2")]
     pub reported_at: i64,
-    /// The report with the latest `as_of`.
+    /// The report with the latest `as_of`, not counting back-fills. Without one, `as_of` is `i64::MIN`.
     #[prost(message, required, tag = "3")]
     pub latest: LoanState,
     /// The latest earlier report that is not a sale. It determines the flag of a sold loan.
@@ -106,9 +147,35 @@ pub struct LoanRow {
     /// Hashes of the corrections that were stored for the latest `as_of`.
     #[prost(fixed64, repeated, tag = "14")]
     pub corrections: Vec<u64>,
-    /// The numbers of the document types that were a report's preferred one. Each is flagged.
+    /// The numbers of the document types that were a report's preferred one. Release 0.2.0 flags only these.
     #[prost(uint32, repeated, tag = "15")]
     pub leading_types: Vec<u32>,
+    /// All states that are not void, the oldest first, including `latest`. Empty in rows of 0.2.0.
+    #[prost(message, repeated, tag = "16")]
+    pub history: Vec<DatedState>,
+    /// Hashes of the corrections that were stored for earlier times.
+    #[prost(fixed64, repeated, tag = "17")]
+    pub past_corrections: Vec<u64>,
+    /// The documents that reports have named, as opposed to adopted ones. Each is flagged.
+    #[prost(message, repeated, tag = "18")]
+    pub documents: Vec<DocumentRow>,
+    /// A correction has overruled the identifiers in all reports up to this `as_of`.
+    #[prost(sint64, optional, tag = "19")]
+    pub corrected_until: Option<i64>,
+    /// A dispute has cleared the borrower of all arrears up to this time.
+    #[prost(sint64, optional, tag = "20")]
+    pub cleared_until: Option<i64>,
+}
+
+/// A document that a report has named.
+#[derive(Clone, Copy, PartialEq, Eq, Message)]
+pub struct DocumentRow {
+    /// The prefix of one of its tags.
+    #[prost(fixed32, tag = "1")]
+    pub tag: u32,
+    /// The `as_of` of the latest such report.
+    #[prost(sint64, tag = "2")]
+    pub as_of: i64,
 }
 
 /// A request to record a loan's activity.
@@ -161,6 +228,25 @@ impl LoanRow {
         u64::from_be_bytes(*id.0.first_chunk().expect("an id has 32 bytes"))
     }
 
+    /// How a tag is named in [`DocumentRow`] and [`DatedState::flagged`].
+    pub(crate) fn tag_prefix(tag: SubjectTag) -> u32 {
+        u32::from_be_bytes(*tag.0.first_chunk().expect("a tag has 32 bytes"))
+    }
+
+    /// Whether the loan has a current state. It has none if it was only back-filled.
+    pub const fn has_latest(&self) -> bool {
+        self.latest.as_of != i64::MIN
+    }
+
+    /// The state to show: the current one, or else the last of the history.
+    pub fn shown(&self) -> &LoanState {
+        self.history.last().filter(|_| !self.has_latest()).map_or(&self.latest, |it| &it.state)
+    }
+
+    pub(crate) fn state_at(&self, as_of: i64) -> Option<&DatedState> {
+        self.history.iter().find(|it| it.state.as_of == as_of)
+    }
+
     pub(crate) fn has_derived(&self, id: StatementId) -> bool {
         self.derived.contains(&Self::id_prefix(id))
     }
@@ -174,7 +260,7 @@ impl LoanRow {
     pub fn payment(&self) -> Option<&LoanState> {
         match self.latest.status() {
             LoanStatus::Sold => self.previous.as_ref(),
-            _ => Some(&self.latest),
+            _ => Some(&self.latest).filter(|_| self.has_latest()),
         }
     }
 }

@@ -20,7 +20,6 @@ use crate::replica::index::{
     TargetKind, add_evidence, put_target, subjects_flagged_in, target, touch_later_disputes,
 };
 use crate::replica::journal::{JournalEvent, LogPlace};
-use crate::replica::publish::keep_repayment;
 use crate::replica::recalls::begin_recall;
 use crate::replica::work::Work;
 
@@ -106,7 +105,6 @@ impl Feeds {
                     None
                 }
                 Statement::Erase(erase) => {
-                    keep_repayment(erase, self.own.member, &charters, work)?;
                     self.erasures.apply_erase(erase.statement, &row, &charters, work)?
                 }
                 _ => apply_statement(&statement, &accepted, &charters, work)?,

@@ -8,9 +8,12 @@ use crate::replica::interface::publishing::Seed;
 
 /// A batch of loan reports.
 #[derive(Debug, Clone)]
+#[expect(clippy::struct_excessive_bools, reason = "independent options of a request")]
 pub struct LoanBatch {
     /// The reports, in any order.
     pub reports: Vec<LoanReport>,
+    /// Whether the reports only add to the loans' histories.
+    pub is_backfill: bool,
     /// Whether to refuse a report whose flag the breaker would hold.
     pub within_quota: bool,
     /// Whether to return the outcomes without writing.
@@ -74,7 +77,7 @@ pub struct LoanOutcome {
 /// What happened to a report.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum LoanResult {
-    /// It is the loan's new state.
+    /// It is the loan's new state, or has corrected or back-filled a past one.
     Stored,
     /// It was already stored.
     Unchanged,
@@ -82,9 +85,9 @@ pub enum LoanResult {
     Superseded,
     /// It is the loan's state, but its flag is held.
     Held,
-    /// It is the loan's state, but its flag or cure never took effect.
+    /// It is stored, but its flag or cure does not count.
     NotInEffect,
-    /// Nothing was stored.
+    /// Nothing was stored. Withdrawals and cures may have been signed, if only a flag exceeded a limit.
     Refused,
 }
 
@@ -131,4 +134,30 @@ pub enum LoanCaveat {
     FraudFlagsKept,
     /// The flag was only simulated.
     Simulated,
+    /// The amount past due is below the member's minimum.
+    BelowMinimum,
+    /// The buyer is a member, so the loan's flags have ended.
+    SoldToMember,
+    /// The loan was sold without naming a buyer, so its flag continues.
+    SoldWithoutBuyer,
+    /// The buyer is not an active member, so the loan's flag continues.
+    SoldToOutsider,
+    /// The history flag must wait until then for room in its share of the quota; `None`: forever.
+    HistoryOverQuota(Option<Time>),
+    /// The history flag must wait for room in a daily limit.
+    HistoryOverDailyLimit,
+    /// The past report is withdrawn, but the one with this later `as_of` still flags the borrower.
+    LaterFlagStands(Time),
+    /// The reports up to this time named the former borrower, and are void.
+    LaterReportsVoided(Time),
+    /// A back-fill or a past correction names someone other than the loan's borrower.
+    OtherBorrower,
+    /// The loan was reported in error, or for another borrower, as of this later time.
+    Voided(Time),
+    /// The back-fill is not older than the loan's current state, which has this `as_of`.
+    NotPast(Time),
+    /// A correction of a past report omits a document, which stays flagged.
+    DocumentKept,
+    /// The report has two identity numbers.
+    SeveralIdNumbers,
 }

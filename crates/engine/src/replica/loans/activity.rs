@@ -10,7 +10,7 @@ use crate::replica::erasure::activity_kept;
 use crate::replica::interface::LoanCaveat;
 use crate::replica::loans::derive::Derivation;
 use crate::replica::loans::merge::time;
-use crate::replica::publish::{History, TagHistory, activities_of_case, withdrawal};
+use crate::replica::publish::{History, KnownFlag, TagHistory, activities_of_case, withdrawal};
 use crate::timeline::dispute_of;
 
 /// This member's GRANTED activities with a loan number on one tag.
@@ -39,8 +39,14 @@ impl<'a> Derivation<'a> {
         let is_disproved = known.iter().any(|(_, it)| is_disproved(history, it));
         let requested = row.grant.map(|grant| time(grant.granted_at));
         let previous = self.loan.stored.grant.map(|grant| time(grant.granted_at));
+        let valid =
+            row.history.iter().filter(|it| it.state.status() != LoanStatus::ReportedInError);
+        let mut shared = valid.skip_while(|it| it.state.granted_at.is_none());
+        let has_run = shared.any(|it| !it.state.status().has_ended());
+        let is_void = !has_run && row.voided_at != self.loan.stored.voided_at;
         for (id, it) in &known {
-            if previous != requested && requested != Some(it.observed_at) && row.has_derived(*id) {
+            let is_misdated = previous != requested && requested != Some(it.observed_at);
+            if (is_misdated || is_void) && row.has_derived(*id) {
                 self.withdraw_as_error(*id);
             }
         }
@@ -55,6 +61,11 @@ impl<'a> Derivation<'a> {
         let cause = match row.latest.status() {
             LoanStatus::Settled => WithdrawCause::Repaid,
             LoanStatus::Sold => WithdrawCause::Other,
+            _ if self.all_flags().iter().any(KnownFlag::is_disowned) => {
+                let caveat = row.latest.granted_at.map(|_| LoanCaveat::NotCounted);
+                self.derived.caveat = self.derived.caveat.or(caveat);
+                WithdrawCause::DisputeUpheld
+            }
             _ if !is_disproved && running().any(|(_, it)| stays(it)) => return,
             _ => {
                 let new = self.activity(requested, known.last().copied()).filter(|_| !is_disproved);
@@ -69,6 +80,20 @@ impl<'a> Derivation<'a> {
             }
         };
         self.derived.statements.extend(running().map(|(id, _)| withdrawal(*id, cause)));
+        let was_voided = |id| {
+            history
+                .withdrawals(id)
+                .any(|(end, cause)| cause == WithdrawCause::Error && row.has_derived(end.id))
+        };
+        // Had the reports come in order, the loan would have run, and would still count as granted.
+        if row.latest.status().has_ended()
+            && known.iter().all(|(id, _)| was_voided(*id))
+            && has_run
+            && let Some(activity) = self.activity(requested, None)
+        {
+            self.derived.statements.push(Statement::Activity(activity));
+            self.derived.activity_ended = Some(cause);
+        }
     }
 
     /// When this member last agreed that the loan is not the borrower's.

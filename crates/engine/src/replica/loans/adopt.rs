@@ -7,7 +7,7 @@ use crate::ledger::rows::{LoanRow, LoanStatus};
 use crate::local::{IdentifierTags, Profile};
 use crate::replica::loans::activity::grants;
 use crate::replica::loans::merge::{MergedLoan, borrower_of};
-use crate::replica::publish::{EvidenceReader, History};
+use crate::replica::publish::{EvidenceReader, History, KnownFlag};
 
 /// Reads the loan's evidence, and adds to the loan every further tag on which its case is flagged.
 pub(super) fn adopt<'a>(
@@ -24,8 +24,11 @@ pub(super) fn adopt<'a>(
     };
     let (mut history, former) = (related(&loan.borrower)?, related(&loan.former)?);
     loan.retracted = former.tags.iter().map(|on| on.tag).collect();
+    let removed: Vec<_> = loan.removed.iter().flat_map(|it| it.all.iter().copied()).collect();
+    loan.retracted.extend(&removed);
     let stored = borrower_of(&loan.stored);
-    for it in history.own_flags(|it| it.has_case(Some(number)) && it.is_live()) {
+    let is_adopted = |it: &KnownFlag<'_>| it.has_case(Some(number)) && it.is_live();
+    for it in history.own_flags(|it| is_adopted(it) && !removed.contains(&it.on.tag)) {
         let tag = it.on.tag;
         // For example, the tag's pepper was missing when the report first came.
         loan.has_new_identifier |= stored.iter().all(|known| !known.all.contains(&tag));

@@ -3,13 +3,15 @@
 //! The row is compared with the signed evidence, not with earlier rows. So existing flags are adopted,
 //! and reporting again after a restore writes nothing twice.
 
+use std::collections::BTreeMap;
+
 use interlock_record::{
-    Cure, CureKind, Flag, IdType, Measure, Outcome, Reason, Severity, Span, Statement, StatementId,
-    Time, WithdrawCause,
+    Cure, CureKind, Dispute, Flag, Measure, Outcome, Reason, Severity, Span, Statement,
+    StatementId, Time, WithdrawCause,
 };
 
 use crate::evidence;
-use crate::ledger::rows::{LoanState, LoanStatus, measure};
+use crate::ledger::rows::{DatedState, LoanState, LoanStatus, measure};
 use crate::local::IdentifierTags;
 use crate::replica::interface::LoanCaveat;
 use crate::replica::loans::activity::grants;
@@ -33,6 +35,18 @@ pub(super) struct Derived {
     pub keeps_fraud_flags: bool,
     /// See [`LoanRow::upheld_at`](crate::ledger::rows::LoanRow::upheld_at).
     pub upheld_at: Option<i64>,
+    /// The flags that the loan's history lacks, the newest first, each with the `as_of` of its state.
+    pub history: Vec<(i64, Flag)>,
+    /// Why past states are not flagged, by `as_of`.
+    pub past_caveats: BTreeMap<i64, LoanCaveat>,
+    /// See [`LoanRow::cleared_until`](crate::ledger::rows::LoanRow::cleared_until).
+    pub cleared_until: Option<i64>,
+    /// An open dispute of the loan, which must also cover new history flags.
+    pub open_dispute: Option<Dispute>,
+    /// Why the activity among the statements has already ended.
+    pub activity_ended: Option<WithdrawCause>,
+    /// Whether the loan is flagged once the statements are signed.
+    pub is_flagged: bool,
 }
 
 /// `history` must cover the borrower's tags and the retracted ones.
@@ -40,28 +54,17 @@ pub(super) fn derive(number: &str, loan: &MergedLoan, history: &History<'_>) -> 
     let derived = Derived { upheld_at: loan.row.upheld_at, ..Derived::default() };
     let mut this = Derivation { number, loan, history, derived };
     this.retract();
-    if loan.row.latest.status() == LoanStatus::Sold {
-        this.withdraw_corrected();
+    this.withdraw_corrected_states();
+    if loan.is_current() {
+        if loan.row.latest.status() == LoanStatus::Sold {
+            this.follow_sale();
+        } else {
+            this.derived.caveat = this.follow(&loan.row.latest).err();
+        }
+        this.follow_activity();
     }
-    if let Some(state) = loan.row.payment() {
-        this.derived.caveat = this.follow(state).err();
-    }
-    if loan.row.latest.status() == LoanStatus::Sold {
-        // A sale calls for no flag, so it succeeds even if the earlier one no longer counts.
-        this.derived.caveat.take_if(|it| {
-            matches!(
-                it,
-                LoanCaveat::FlagEnded
-                    | LoanCaveat::TooOld
-                    | LoanCaveat::Upheld(_)
-                    | LoanCaveat::UpheldLater(_)
-            )
-        });
-    }
-    this.follow_activity();
-    if this.derived.keeps_fraud_flags {
-        this.derived.caveat.get_or_insert(LoanCaveat::FraudFlagsKept);
-    }
+    this.complete_history();
+    this.derived.is_flagged = this.stays_flagged();
     this.derived
 }
 
@@ -81,18 +84,19 @@ impl<'a> Derivation<'a> {
             let is_fraud = |it: &KnownFlag<'_>| {
                 it.flag.reason == Reason::FraudSuspected && !it.flag.id_type.is_document()
             };
-            let kept: Vec<_> =
-                on.flags().filter(|it| it.is_own() && it.has_case(case) && is_fraud(it)).collect();
+            let own = on.flags().filter(|it| it.is_own() && it.is_of_loan(self.number));
+            let (kept, wrong): (Vec<_>, Vec<_>) = own.partition(is_fraud);
             self.derived.keeps_fraud_flags |= kept.iter().any(KnownFlag::is_live);
             let member = history.reader.member;
             for placed in on.known.statements.iter().filter(|it| it.position.member == member) {
-                if let Statement::Flag(Flag { case_ref, .. })
-                | Statement::Cure(Cure { case_ref, .. }) = &placed.statement
+                if let Statement::Cure(Cure { case_ref, .. }) = &placed.statement
                     && is_signed_case(case_ref.as_deref(), (member, on.tag), case)
-                    && kept.iter().all(|it| it.placed.id != placed.id)
                 {
                     self.withdraw_as_error(placed.id);
                 }
+            }
+            for it in wrong {
+                self.withdraw_as_error(it.placed.id);
             }
             for (id, _) in grants(history, on, self.number) {
                 self.withdraw_as_error(id);
@@ -100,23 +104,75 @@ impl<'a> Derivation<'a> {
         }
         // A report in error or about another person voids what preceded it, even if it arrives late.
         let voided_at = loan.row.voided_at.filter(|_| loan.row.voided_at != loan.stored.voided_at);
-        for it in self.flags().iter().filter(|it| Some(it.flag.observed_at.micros()) < voided_at) {
+        for it in
+            self.all_flags().iter().filter(|it| Some(it.flag.observed_at.micros()) < voided_at)
+        {
             self.withdraw_as_error(it.placed.id);
         }
     }
 
-    fn follow(&mut self, state: &LoanState) -> Result<(), LoanCaveat> {
-        match state.status() {
-            LoanStatus::Current | LoanStatus::Settled => self.cure(state),
-            LoanStatus::WrittenOff => self.flag(state, Severity::Critical),
-            LoanStatus::Overdue => {
-                match self.history.reader.policy().overdue_severity(state.days_overdue) {
-                    Some(severity) => self.flag(state, severity),
-                    None => self.cure(state).and(Err(LoanCaveat::NoWeight)),
-                }
+    pub(super) fn follow(&mut self, state: &LoanState) -> Result<(), LoanCaveat> {
+        match self.severity(state) {
+            Some(severity) => self.flag(state, severity),
+            None if state.status().is_paid() => self.cure(state),
+            None if state.is_trivial => self.cure(state).and(Err(LoanCaveat::BelowMinimum)),
+            None if state.status().is_in_arrears() => {
+                self.cure(state).and(Err(LoanCaveat::NoWeight))
             }
-            LoanStatus::Sold | LoanStatus::ReportedInError => Ok(()),
+            None => Ok(()),
         }
+    }
+
+    /// The severity of the flag that a state calls for, if any.
+    pub(super) fn severity(&self, state: &LoanState) -> Option<Severity> {
+        match state.status() {
+            _ if state.is_trivial => None,
+            LoanStatus::WrittenOff => Some(Severity::Critical),
+            LoanStatus::Overdue => {
+                self.history.reader.policy().overdue_severity(state.days_overdue)
+            }
+            _ => None,
+        }
+    }
+
+    /// The current flag of a state, on an identifier.
+    pub(super) fn flag_for(
+        &self,
+        state: &LoanState,
+        severity: Severity,
+        identifier: &IdentifierTags,
+    ) -> Option<Flag> {
+        let dated = self.loan.row.state_at(state.as_of);
+        let mut flag = Flag {
+            subject: identifier.current,
+            id_type: identifier.id_type?,
+            reason: Reason::Overdue,
+            severity,
+            confidence: 100,
+            applied_measure: measure(state.applied_measure),
+            observed_at: time(dated.map_or(state.as_of, DatedState::observed_at)),
+            expires_at: None,
+            evidence_digest: None,
+            rule_version: state.rule_version.clone(),
+            case_ref: Some(self.number.to_owned()),
+            derived_from: Vec::new(),
+        };
+        flag.subject = self.history.tag_for_flag(identifier, &flag);
+        Some(flag)
+    }
+
+    /// Whether a flag of the loan is open after the derived statements.
+    pub(super) fn stays_flagged(&self) -> bool {
+        let statements = &self.derived.statements;
+        let ends = |it: &KnownFlag<'_>, statement: &Statement| match statement {
+            Statement::Cure(cure) => cure.subject == it.on.tag,
+            other => other.target() == Some(it.placed.id),
+        };
+        statements.iter().any(|it| matches!(it, Statement::Flag(_)))
+            || self
+                .flags()
+                .iter()
+                .any(|it| self.is_open(it) && !statements.iter().any(|end| ends(it, end)))
     }
 
     fn cure(&mut self, state: &LoanState) -> Result<(), LoanCaveat> {
@@ -149,27 +205,11 @@ impl<'a> Derivation<'a> {
     }
 
     fn flag(&mut self, state: &LoanState, severity: Severity) -> Result<(), LoanCaveat> {
-        let Some((identifier, id_type)) = self.identifier_for_flag() else { return Ok(()) };
-        let mut flag = Flag {
-            subject: identifier.current,
-            id_type,
-            reason: Reason::Overdue,
-            severity,
-            confidence: 100,
-            applied_measure: measure(state.applied_measure),
-            // The caller's clock may be slightly ahead, and a flag from the future would be inert.
-            observed_at: time(state.as_of).min(self.history.reader.now),
-            expires_at: None,
-            evidence_digest: None,
-            rule_version: state.rule_version.clone(),
-            case_ref: Some(self.number.to_owned()),
-            derived_from: Vec::new(),
-        };
-        flag.subject = self.history.tag_for_flag(identifier, &flag);
-        let further = self.further_documents(identifier);
-        let (copies, flags): (Vec<_>, Vec<_>) = self.flags().into_iter().partition(|it| {
-            further.iter().any(|document| document.id_type == Some(it.flag.id_type))
-        });
+        let Some(identifier) = self.identifier_for_flag() else { return Ok(()) };
+        let Some(flag) = self.flag_for(state, severity, identifier) else { return Ok(()) };
+        let further = self.further_documents(identifier, &flag);
+        let (copies, flags): (Vec<_>, Vec<_>) =
+            self.flags().into_iter().partition(|it| is_on_any(it, &further));
         let latest = |flags: &[KnownFlag<'a>]| {
             let latest =
                 flags.iter().max_by_key(|it| (it.placed.position.time, it.on.tag == flag.subject));
@@ -180,7 +220,9 @@ impl<'a> Derivation<'a> {
         self.derived.was_flagged = same
             .is_some_and(|it| self.loan.row.corrections.is_empty() || self.is_open(&it))
             || self.loan.row.flagged_as_of == Some(state.as_of);
-        if let Some(same) = same.filter(|it| self.is_open(it) && it.flag.id_type == id_type) {
+        let is_preferred =
+            |it: &KnownFlag<'_>| it.flag.id_type == flag.id_type && !is_on_any(it, &further);
+        if let Some(same) = same.filter(|it| self.is_open(it) && is_preferred(it)) {
             if same.account().standing == FlagStatus::Held {
                 return Err(LoanCaveat::Held(same.placed.position.sequence));
             }
@@ -199,7 +241,10 @@ impl<'a> Derivation<'a> {
             self.flag_further(document, &flag, state);
         }
         let policy = self.history.reader.policy();
-        match (policy.supported(flag.reason, id_type, flag.applied_measure), flag.applied_measure) {
+        match (
+            policy.supported(flag.reason, flag.id_type, flag.applied_measure),
+            flag.applied_measure,
+        ) {
             (Measure::None, Measure::None) if policy.skin_in_game => {
                 Err(LoanCaveat::NoAppliedMeasure)
             }
@@ -209,13 +254,12 @@ impl<'a> Derivation<'a> {
     }
 
     /// The preferred identifier, unless moving there would shake off a dispute.
-    fn identifier_for_flag(&self) -> Option<(&'a IdentifierTags, IdType)> {
+    fn identifier_for_flag(&self) -> Option<&'a IdentifierTags> {
         let borrower = &self.loan.borrower;
-        let identifier = borrower.iter().find(|it| self.is_disputed(it)).or(borrower.first())?;
-        Some((identifier, identifier.id_type?))
+        borrower.iter().find(|it| self.is_disputed(it)).or(borrower.first())
     }
 
-    pub(super) fn is_disputed(&self, identifier: &IdentifierTags) -> bool {
+    fn is_disputed(&self, identifier: &IdentifierTags) -> bool {
         let mut flags = self.flags().into_iter().filter(|it| identifier.all.contains(&it.on.tag));
         flags.any(|it| it.dispute() != DisputeState::Quiet)
     }
@@ -231,15 +275,8 @@ impl<'a> Derivation<'a> {
             self.borrower_tags().flat_map(|on| on.disputes_binding(flag).1).collect();
         let upheld = || closed.iter().filter(|it| it.outcome == Some(Outcome::Upheld));
         let flags = self.flags();
-        let withdrawals = flags.iter().flat_map(|it| self.history.withdrawals(it.placed.id));
-        let conceded = withdrawals.filter(|(_, cause)| *cause == WithdrawCause::DisputeUpheld);
-        let upheld_at = upheld()
-            .filter(|it| it.names_case)
-            .map(|it| it.at)
-            .chain(conceded.map(|(placed, _)| placed.position.time))
-            .chain(self.activity_upheld_at())
-            .chain(self.loan.row.upheld_at.map(time))
-            .max()
+        let upheld_at = self
+            .upheld_at()
             .filter(|at| flags.iter().all(|it| it.flag.observed_at <= *at))
             .filter(|at| self.loan.row.new_facts_at <= Some(at.micros()));
         self.derived.upheld_at = upheld_at.map(Time::micros);
@@ -258,6 +295,21 @@ impl<'a> Derivation<'a> {
             return Err(LoanCaveat::FlagEnded);
         }
         Ok(())
+    }
+
+    /// When this member last conceded a dispute of the loan.
+    pub(super) fn upheld_at(&self) -> Option<Time> {
+        let flags = self.all_flags();
+        let withdrawals = flags.iter().flat_map(|it| self.history.withdrawals(it.placed.id));
+        let conceded = withdrawals.filter(|(_, cause)| *cause == WithdrawCause::DisputeUpheld);
+        let closed = flags.iter().flat_map(KnownFlag::closed_disputes);
+        closed
+            .filter(|it| it.outcome == Some(Outcome::Upheld) && it.names_case)
+            .map(|it| it.at)
+            .chain(conceded.map(|(placed, _)| placed.position.time))
+            .chain(self.activity_upheld_at())
+            .chain(self.loan.row.upheld_at.map(time))
+            .max()
     }
 
     /// Refuses a flag that is too old, or older than what other calls said about the loan.
@@ -284,7 +336,7 @@ impl<'a> Derivation<'a> {
 
     fn replace_on_other_tags(&mut self, flag: &Flag, further: &[&IdentifierTags]) {
         let mut flags = self.flags();
-        flags.retain(|it| further.iter().all(|other| other.id_type != Some(it.flag.id_type)));
+        flags.retain(|it| !is_on_any(it, further));
         // A flag that the lender raised under another identifier stays while it is true.
         let (kept, others): (Vec<_>, Vec<_>) = flags.into_iter().partition(|it| {
             it.flag.id_type == flag.id_type || !self.loan.row.has_derived(it.placed.id)
@@ -299,7 +351,7 @@ impl<'a> Derivation<'a> {
     }
 
     /// A corrected report was wrong, so its flag is a mistake and not history.
-    fn withdraw_corrected(&mut self) {
+    pub(super) fn withdraw_corrected(&mut self) {
         for it in self.flags() {
             if self.loan.is_correction && self.is_as_of(&it, &self.loan.row.latest) {
                 self.withdraw_as_error(it.placed.id);
@@ -312,14 +364,21 @@ impl<'a> Derivation<'a> {
         self.loan.tags().filter_map(move |tag| history.tag(tag))
     }
 
-    /// The loan's first-hand OVERDUE flags, except those that are being withdrawn as mistakes.
+    /// The flags of the loan's current case, except those that are being withdrawn as mistakes.
     pub(super) fn flags(&self) -> Vec<KnownFlag<'a>> {
+        let mut flags = self.all_flags();
+        flags.retain(|it| it.flag.expires_at.is_none() || it.has_case(Some(self.number)));
+        flags.retain(|it| !self.is_retracted(it.placed.id));
+        flags
+    }
+
+    /// The loan's first-hand OVERDUE flags, including its history flags.
+    pub(super) fn all_flags(&self) -> Vec<KnownFlag<'a>> {
         self.history.own_flags(|it| {
             it.flag.reason == Reason::Overdue
                 && it.flag.derived_from.is_empty()
-                && it.has_case(Some(self.number))
                 && self.loan.tags().any(|tag| tag == it.on.tag)
-                && !self.is_retracted(it.placed.id)
+                && it.is_of_loan(self.number)
         })
     }
 
@@ -335,14 +394,17 @@ impl<'a> Derivation<'a> {
     }
 
     /// Whether a flag has the observation time that this state gives, or gave when it was stored.
-    fn is_as_of(&self, it: &KnownFlag<'_>, state: &LoanState) -> bool {
-        let (observed_at, stored) = (it.flag.observed_at.micros(), &self.loan.stored);
+    pub(super) fn is_as_of(&self, it: &KnownFlag<'_>, state: &LoanState) -> bool {
+        let observed_at = it.flag.observed_at.micros();
         observed_at == state.as_of
-            || (stored.latest.as_of == state.as_of
-                && observed_at == state.as_of.min(stored.reported_at))
+            || self
+                .loan
+                .row
+                .state_at(state.as_of)
+                .is_some_and(|it| it.arrived_at == Some(observed_at))
     }
 
-    fn is_later(&self, it: &KnownFlag<'_>, as_of: Time) -> bool {
+    pub(super) fn is_later(&self, it: &KnownFlag<'_>, as_of: Time) -> bool {
         it.flag.observed_at > as_of && self.overrules_report(it.placed.id)
     }
 
@@ -361,4 +423,8 @@ impl<'a> Derivation<'a> {
             self.derived.statements.push(withdrawal(id, WithdrawCause::Error));
         }
     }
+}
+
+fn is_on_any(flag: &KnownFlag<'_>, identifiers: &[&IdentifierTags]) -> bool {
+    identifiers.iter().any(|it| it.all.contains(&flag.on.tag))
 }

@@ -1,5 +1,9 @@
-//! Merges reports into a loan's row. Each field keeps the value with the latest `as_of`, so the
-//! result does not depend on the order of delivery.
+//! Merges reports into a loan's row. The row keeps every dated state, and each other field keeps the
+//! value with the latest `as_of`, so the result does not depend on the order of delivery.
+
+mod documents;
+mod past;
+mod states;
 
 use interlock_record::{IdType, SubjectTag, Time};
 use prost::Message as _;
@@ -9,11 +13,14 @@ use crate::ledger::rows::{GrantRow, LoanIdentifierRow, LoanRow, LoanState, LoanS
 use crate::local::IdentifierTags;
 use crate::replica::interface::{LoanCaveat, LoanReport, LoanResult};
 
+pub(super) use self::states::upgrade;
+
 /// The most identifiers kept for a loan; the least preferred are dropped.
 const MAX_IDENTIFIERS: usize = 64;
 
 /// A loan while the reports of one batch are merged into it.
 #[derive(Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "independent facts about a batch")]
 pub(super) struct MergedLoan {
     /// The row before the batch.
     pub stored: LoanRow,
@@ -22,80 +29,147 @@ pub(super) struct MergedLoan {
     pub borrower: Vec<IdentifierTags>,
     /// The identifiers under which the loan was reported by mistake.
     pub former: Vec<IdentifierTags>,
-    /// All tags that belong with them, once the loan is adopted.
+    /// The documents that a correction has removed from the same borrower.
+    pub removed: Vec<IdentifierTags>,
+    /// All tags that belong with these two lists, once the loan is adopted.
     pub retracted: Vec<SubjectTag>,
     /// Whether the report that is now the latest is a correction.
     pub is_correction: bool,
     pub borrower_corrected: bool,
     pub has_new_identifier: bool,
+    /// The `as_of` of each accepted report.
+    pub reported: Vec<i64>,
+    /// The `as_of` of each state that a report has corrected.
+    pub corrected: Vec<i64>,
+    pub is_backfill: bool,
+    now: Time,
+}
+
+/// What became of an accepted report.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Merged {
+    pub result: LoanResult,
+    pub caveat: Option<LoanCaveat>,
+    /// Whether the report concerns only the loan's history.
+    pub is_past: bool,
 }
 
 impl MergedLoan {
-    pub(super) fn new(stored: Option<LoanRow>) -> Self {
-        let never = LoanState { as_of: i64::MIN, ..LoanState::default() };
-        let stored = stored.unwrap_or(LoanRow { latest: never, ..LoanRow::default() });
+    pub(super) fn new(stored: Option<LoanRow>, now: Time, is_backfill: bool) -> Self {
+        let mut stored = stored.unwrap_or(LoanRow { latest: never(), ..LoanRow::default() });
+        upgrade(&mut stored);
         Self {
             borrower: borrower_of(&stored),
             row: stored.clone(),
             stored,
             former: Vec::new(),
+            removed: Vec::new(),
             retracted: Vec::new(),
             is_correction: false,
             borrower_corrected: false,
             has_new_identifier: false,
+            reported: Vec::new(),
+            corrected: Vec::new(),
+            is_backfill,
+            now,
         }
     }
 
     pub(super) fn is_changed(&self) -> bool {
-        self.row != self.stored || self.has_new_identifier
+        self.row != self.stored || self.has_new_identifier || self.borrower_corrected
     }
 
     pub(super) fn tags(&self) -> impl Iterator<Item = SubjectTag> {
         self.borrower.iter().flat_map(|it| it.all.iter().copied())
     }
 
+    /// Whether to derive the current flag and the activity. They wait while a back-fill knows a later state.
+    pub(super) fn is_current(&self) -> bool {
+        let last = self.row.history.last();
+        !self.is_backfill
+            && self.row.has_latest()
+            && last.is_none_or(|it| it.state.as_of <= self.row.latest.as_of)
+    }
+
     /// Merges a report, or refuses it and changes nothing.
-    pub(super) fn merge(&mut self, report: &LoanReport) -> Result<LoanResult, LoanCaveat> {
+    pub(super) fn merge(&mut self, report: &LoanReport) -> Result<Merged, LoanCaveat> {
+        let merged = if self.is_backfill || report.state.as_of < self.newest_as_of() {
+            self.merge_past(report)?
+        } else {
+            Merged { result: self.merge_latest(report)?, caveat: None, is_past: false }
+        };
+        self.reported.push(report.state.as_of);
+        Ok(merged)
+    }
+
+    /// The latest `as_of` of any report.
+    pub(super) fn newest_as_of(&self) -> i64 {
+        let row = &self.row;
+        let last = row.history.last().map(|it| it.state.as_of);
+        last.max(row.corrected_until).map_or(row.latest.as_of, |it| it.max(row.latest.as_of))
+    }
+
+    /// The loan's preferred identifier, unless the report needs no borrower.
+    fn known_to(&self, report: &LoanReport) -> Option<&IdentifierTags> {
+        self.borrower.first().filter(|_| report.state.status() != LoanStatus::ReportedInError)
+    }
+
+    fn is_other(&self, report: &LoanReport) -> bool {
+        self.known_to(report).is_some() && !is_same_person(&self.borrower, &report.borrower)
+    }
+
+    fn is_comparable(&self, report: &LoanReport) -> bool {
+        self.stored.identifiers.is_empty() || report.epochs.contains(&self.stored.epoch)
+    }
+
+    /// Whether this may be the report whose document a correction has removed.
+    fn restores_document(&self, report: &LoanReport) -> bool {
+        let is_preferred =
+            |known: &IdentifierTags| report.borrower.iter().any(|new| new.rank() < known.rank());
+        Some(report.state.as_of) == self.row.voided_at
+            && self.known_to(report).is_some_and(is_preferred)
+    }
+
+    /// Whether this correction was stored before.
+    fn has_seen(&self, report: &LoanReport) -> bool {
+        let hash = fingerprint(report);
+        self.row.corrections.contains(&hash) || self.row.past_corrections.contains(&hash)
+    }
+
+    fn merge_latest(&mut self, report: &LoanReport) -> Result<LoanResult, LoanCaveat> {
         let (state, latest) = (&report.state, &self.row.latest);
         let is_error = state.status() == LoanStatus::ReportedInError;
-        let known = self.borrower.first().filter(|_| !is_error);
-        let is_other = known.is_some() && !is_same_person(&self.borrower, &report.borrower);
-        let is_comparable =
-            self.stored.identifiers.is_empty() || report.epochs.contains(&self.stored.epoch);
-        // It may be the report whose document a correction has removed.
-        let restores_document = Some(state.as_of) == self.row.voided_at
-            && known.is_some_and(|it| report.borrower.iter().any(|new| new.rank() < it.rank()));
-        if state.as_of < latest.as_of {
-            if is_other && is_comparable {
-                self.void_before(state.as_of);
-            } else if !is_other && !restores_document {
-                self.merge_history(report);
-            }
-            return Ok(LoanResult::Superseded);
-        }
-        let removes_document = report.correction
-            && !self.row.corrections.contains(&fingerprint(report))
-            && known.is_some_and(|it| {
+        let is_new_correction = report.correction && !self.has_seen(report);
+        let removes_preferred = is_new_correction
+            && self.known_to(report).is_some_and(|it| {
                 it.is_document() && report.borrower.iter().all(|new| new.id_type != it.id_type)
             });
-        let is_other = is_other || removes_document;
-        let changes_borrower = is_other || restores_document;
-        if is_other && !is_comparable && !report.correction {
+        let is_other = self.is_other(report) || removes_preferred;
+        let changes_borrower = is_other || self.restores_document(report);
+        if is_other && !self.is_comparable(report) && !report.correction {
             return Err(LoanCaveat::EpochUnknown(self.stored.epoch));
         }
-        let is_later = state.as_of > latest.as_of;
-        if !is_later && !report.correction && (changes_borrower || facts(state) != facts(latest)) {
+        let (is_later, previous_as_of) = (state.as_of > latest.as_of, self.newest_as_of());
+        let known = self.row.state_at(state.as_of).map(|it| &it.state);
+        let is_conflict = (changes_borrower && state.as_of == previous_as_of)
+            || known.is_some_and(|known| contradicts(known, state))
+            || (!is_later && terms(state) != terms(latest));
+        if is_conflict && !report.correction {
             return Err(LoanCaveat::Conflict);
         }
+        let is_replaced = report.correction && (is_conflict || (!is_later && state != latest));
+        if is_replaced && !is_new_correction {
+            return Err(LoanCaveat::AlreadyCorrected);
+        }
         let before = (self.row.clone(), self.borrower.len());
-        let previous_as_of = latest.as_of;
-        if is_later || (report.correction && (changes_borrower || state != latest)) {
+        if is_new_correction && !is_other && !is_error {
+            self.remove_omitted_documents(report, i64::MIN);
+        }
+        if is_later || is_replaced {
             if is_later {
                 self.row.previous =
                     self.row.payment().filter(|_| !self.borrower.is_empty()).cloned();
-                self.row.corrections.clear();
-            } else if self.row.corrections.contains(&fingerprint(report)) {
-                return Err(LoanCaveat::AlreadyCorrected);
+                self.row.past_corrections.append(&mut self.row.corrections);
             }
             self.row.corrections.extend(report.correction.then(|| fingerprint(report)));
             self.row.grant.take_if(|grant| grant.as_of == state.as_of);
@@ -115,7 +189,9 @@ impl MergedLoan {
                 self.borrower_corrected = true;
             }
         }
-        self.merge_history(report);
+        if Some(state.as_of) >= self.row.voided_at {
+            self.merge_history(report);
+        }
         let is_same = !is_other && (&self.row, self.borrower.len()) == (&before.0, before.1);
         Ok(if is_same { LoanResult::Unchanged } else { LoanResult::Stored })
     }
@@ -124,33 +200,40 @@ impl MergedLoan {
     fn retract(&mut self) {
         self.former.append(&mut self.borrower);
         let row = &mut self.row;
-        row.flagged_as_of = None;
+        (row.flagged_as_of, row.cleared_until) = (None, None);
         row.leading_types.clear();
+        row.documents.clear();
+        row.history.clear();
         (row.previous, row.grant, row.new_facts_at, row.upheld_at) = (None, None, None, None);
     }
 
     /// Voids the reports that precede one in error or about another person, whenever they arrive.
     fn void_before(&mut self, as_of: i64) {
         let row = &mut self.row;
-        row.voided_at = row.voided_at.max(Some(as_of));
+        if row.voided_at >= Some(as_of) {
+            return;
+        }
+        row.voided_at = Some(as_of);
+        row.history.retain(|it| it.state.as_of >= as_of);
         row.previous.take_if(|it| it.as_of < as_of);
         row.grant.take_if(|it| it.as_of < as_of);
         row.new_facts_at.take_if(|it| *it < as_of);
+        self.remove_documents(|_, named_at| named_at < as_of);
     }
 
     /// Merges what remains true of a report after later ones.
     fn merge_history(&mut self, report: &LoanReport) {
-        let (row, state) = (&mut self.row, &report.state);
-        let as_of = state.as_of;
-        if Some(as_of) < row.voided_at {
-            return;
-        }
+        let (state, as_of) = (&report.state, report.state.as_of);
+        self.keep_state(report);
         if state.status() == LoanStatus::ReportedInError {
             return self.void_before(as_of);
         }
+        let row = &mut self.row;
         let wins = |stored| Some(as_of) > stored || (report.correction && Some(as_of) == stored);
         // Any latest report can still be corrected to a sale.
-        if (as_of < row.latest.as_of || row.latest.status() == LoanStatus::Sold)
+        if !self.is_backfill
+            && Some(as_of) >= row.voided_at
+            && (as_of < row.latest.as_of || row.latest.status() == LoanStatus::Sold)
             && state.status() != LoanStatus::Sold
             && wins(row.previous.as_ref().map(|it| it.as_of))
         {
@@ -162,14 +245,21 @@ impl MergedLoan {
             row.grant = Some(GrantRow { as_of, granted_at });
         }
         row.new_facts_at = row.new_facts_at.max(report.new_facts.then_some(as_of));
-        let leading = report.borrower.iter().min_by_key(|it| it.rank()).and_then(|it| it.id_type);
+        let mut identifiers = report.borrower.clone();
+        if Some(as_of) <= row.corrected_until && !self.borrower.is_empty() {
+            let is_new_correction = report.correction && self.corrected.contains(&as_of);
+            identifiers
+                .retain(|new| is_new_correction || self.borrower.iter().any(|it| overlap(it, new)));
+        }
+        let leading = identifiers.iter().min_by_key(|it| it.rank()).and_then(|it| it.id_type);
         // An identity number needs no entry, because nothing is preferred to it.
         if let Some(id_type) = leading.filter(|it| it.is_document() && *it != IdType::IdNumber)
             && let Err(place) = row.leading_types.binary_search(&id_type.number().into())
         {
             row.leading_types.insert(place, id_type.number().into());
         }
-        self.add_identifiers(&report.borrower);
+        self.add_identifiers(&identifiers);
+        self.note_documents(&identifiers, as_of);
     }
 
     fn add_identifiers(&mut self, identifiers: &[IdentifierTags]) {
@@ -204,15 +294,38 @@ pub(super) fn time(micros: i64) -> Time {
     Time::from_micros(micros).unwrap_or(Time::MIN)
 }
 
-/// The parts of a state in which two reports with one `as_of` can contradict each other.
-const fn facts(state: &LoanState) -> (i32, u32, u32, Option<i64>) {
-    (state.status, state.days_overdue, state.applied_measure, state.granted_at)
+/// The current state of a loan that has none.
+fn never() -> LoanState {
+    LoanState { as_of: i64::MIN, ..LoanState::default() }
+}
+
+/// Whether a list of tag prefixes names an identifier.
+pub(super) fn is_listed(prefixes: &[u32], identifier: &IdentifierTags) -> bool {
+    identifier.all.iter().any(|tag| prefixes.contains(&LoanRow::tag_prefix(*tag)))
+}
+
+/// Whether two reports with one `as_of` cannot both be true. Either may omit the amounts.
+fn contradicts(known: &LoanState, new: &LoanState) -> bool {
+    let differ = |known: Option<u64>, new| known.zip(new).is_some_and(|(known, new)| known != new);
+    (known.status, known.days_overdue) != (new.status, new.days_overdue)
+        || (new.buyer.is_some() && new.buyer != known.buyer)
+        || differ(known.balance, new.balance)
+        || differ(known.overdue_amount, new.overdue_amount)
+        || (new.is_trivial && known.overdue_amount.is_none())
+}
+
+/// The parts of a state that matter only while it is the current one.
+const fn terms(state: &LoanState) -> (u32, Option<i64>) {
+    (state.applied_measure, state.granted_at)
 }
 
 fn fingerprint(report: &LoanReport) -> u64 {
-    let tag = report.borrower.first().and_then(|it| it.all.first()).map_or([0; 32], |tag| tag.0);
-    let hash =
-        Sha256::new().chain_update(tag).chain_update(report.state.encode_to_vec()).finalize();
+    let mut hash = Sha256::new();
+    let identifiers = report.borrower.iter().enumerate();
+    for (_, it) in identifiers.filter(|(index, it)| *index == 0 || it.is_document()) {
+        hash.update(it.all.first().map_or([0; 32], |tag| tag.0));
+    }
+    let hash = hash.chain_update(report.state.encode_to_vec()).finalize();
     u64::from_be_bytes(*hash.first_chunk().expect("a hash has 32 bytes"))
 }
 

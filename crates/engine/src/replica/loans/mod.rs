@@ -1,13 +1,17 @@
 //! Loan reports. `merge` folds them into one row per loan, `derive` compares that row with the signed
-//! evidence, and `plan` applies the limits. This module signs the statements and stores the rows in
+//! evidence, and `plan` applies the `limits`. This module signs the statements and stores the rows in
 //! the same step.
 
 mod activity;
 mod adopt;
 mod derive;
 mod documents;
+mod history;
+mod limits;
 mod merge;
+mod outcome;
 mod plan;
+mod sale;
 
 use interlock_record::{Reason, Statement, StatementId};
 
@@ -20,10 +24,11 @@ use crate::replica::interface::{
     LoanBatch, LoanCaveat, LoansReported, PublishRefused, SaltedDraft, Seed,
 };
 use crate::replica::loans::activity::{grants, is_disproved};
-use crate::replica::loans::merge::borrower_of;
+use crate::replica::loans::limits::is_activity;
+use crate::replica::loans::merge::{borrower_of, upgrade};
 use crate::replica::loans::plan::{LoanWrite, Plan, plan};
 use crate::replica::publish::{
-    EvidenceReader, Publisher, drop_simulated_case, keep_known_case, reader,
+    EvidenceReader, Publisher, drop_simulated_case, keep_known_case, reader, withdrawal,
 };
 use crate::replica::work::Work;
 
@@ -53,11 +58,14 @@ impl EvidenceReader<'_> {
     /// # Errors
     /// [`LedgerError`].
     pub fn loan(self, number: &str) -> Result<Option<StoredLoan>, LedgerError> {
-        let Some(row) = self.loan_row(number)? else { return Ok(None) };
+        let Some(mut row) = self.loan_row(number)? else { return Ok(None) };
+        upgrade(&mut row);
         let borrower = borrower_of(&row);
         let history = self.history(borrower.iter().flat_map(|it| it.all.iter().copied()))?;
-        let flags =
+        let mut flags =
             history.own_flags(|it| it.flag.reason == Reason::Overdue && it.has_case(Some(number)));
+        // Of the copies in one record, the first is under the preferred document.
+        flags.dedup_by_key(|it| (it.placed.position.time, it.flag.observed_at));
         let mut grants = history.tags.iter().flat_map(|on| grants(&history, on, number));
         Ok(Some(StoredLoan {
             row,
@@ -89,30 +97,46 @@ pub(crate) fn report_loans(
     for (id, report) in grants {
         keep_known_case(id, &batch.reports[report].loan, work)?;
     }
-    let mut seed = batch.seed.clone();
+    let (mut seed, mut disputes) = (batch.seed.clone(), Vec::new());
     // The breaker holds whole records, so flags over the quota get their own.
     let (held, free): (Vec<_>, Vec<_>) = writes.into_iter().partition(|write| write.is_held);
-    for writes in [free, held] {
+    for mut writes in [free, held] {
         let mut drafts = Vec::new();
         for write in &writes {
-            drafts.extend(write.derived.statements.iter().map(|it| draft(it, write, &mut seed)));
+            drafts.extend(write.statements.iter().map(|(_, it)| draft(it, write, &mut seed)));
         }
         let mut signed = match publisher.sign_derived(&drafts, feeds, work)? {
             Ok(signed) => signed.into_iter(),
             Err(refused) => return Ok(Err(refused)),
         };
-        for mut write in writes {
-            let outcome = &mut answer.outcomes[write.report];
-            for (statement, (id, sequence)) in write.derived.statements.iter().zip(&mut signed) {
-                outcome.ids.push(id);
-                write.loan.row.derived.push(LoanRow::id_prefix(id));
-                answer.sequence = sequence;
+        // An activity that has already ended is withdrawn in the next record, because that needs its id.
+        let mut ends = Vec::new();
+        for write in &mut writes {
+            let statements = std::mem::take(&mut write.statements);
+            for ((report, statement), (id, sequence)) in statements.iter().zip(&mut signed) {
+                note(write, *report, (id, sequence), &mut answer);
                 if write.is_held && matches!(statement, Statement::Flag(_)) {
-                    outcome.caveat = Some(LoanCaveat::Held(sequence));
+                    answer.outcomes[*report].caveat = Some(LoanCaveat::Held(sequence));
                 }
+                let cause = write.derived.activity_ended.filter(|_| is_activity(statement));
+                ends.extend(
+                    cause.map(|cause| SaltedDraft::new(seed.bytes(), withdrawal(id, cause))),
+                );
             }
+        }
+        let signed = match publisher.sign_derived(&ends, feeds, work)? {
+            Ok(signed) => signed,
+            Err(refused) => return Ok(Err(refused)),
+        };
+        for (write, signed) in
+            writes.iter_mut().filter(|it| it.derived.activity_ended.is_some()).zip(signed)
+        {
+            note(write, write.report, signed, &mut answer);
+        }
+        for mut write in writes {
             let number = &batch.reports[write.report].loan;
             store(number, &write, &mut seed, work)?;
+            disputes.extend(write.derived.open_dispute.take());
             if let Some(flag) = &write.simulated
                 && let Err(refused) = publisher.raise_simulated(
                     &[draft(flag, &write, &mut seed)],
@@ -125,21 +149,52 @@ pub(crate) fn report_loans(
             }
         }
     }
+    if !disputes.is_empty() {
+        work.disputes.append(&mut disputes);
+        publisher.copy_disputes(feeds, work)?;
+    }
     Ok(Ok(answer))
 }
 
+/// Notes the id and sequence number of a signed statement in its report's outcome and its loan's row.
+fn note(
+    write: &mut LoanWrite,
+    report: usize,
+    (id, sequence): (StatementId, u64),
+    answer: &mut LoansReported,
+) {
+    let row = if write.is_refused { &mut write.loan.stored } else { &mut write.loan.row };
+    row.derived.push(LoanRow::id_prefix(id));
+    answer.outcomes[report].ids.push(id);
+    answer.sequence = sequence;
+}
+
 fn draft(statement: &Statement, write: &LoanWrite, seed: &mut Seed) -> SaltedDraft {
-    let notice = write.loan.row.payment().and_then(|state| state.notice.clone());
+    let row = &write.loan.row;
+    let state = match statement {
+        Statement::Flag(flag) => {
+            row.history.iter().find(|it| it.observed_at() == flag.observed_at.micros())
+        }
+        _ => None,
+    };
+    let notice = state.map(|it| &it.state).or(row.payment()).and_then(|it| it.notice.clone());
     SaltedDraft { notice, ..SaltedDraft::new(seed.bytes(), statement.clone()) }
 }
 
 fn store(
     number: &str,
-    LoanWrite { loan, derived, .. }: &LoanWrite,
+    LoanWrite { loan, derived, is_refused, .. }: &LoanWrite,
     seed: &mut Seed,
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
     let (key, mut row) = (loan_key(number), loan.to_row());
+    if *is_refused {
+        // Only the ids of the statements are new.
+        if !loan.stored.content_id.is_empty() {
+            work.draft.put(key, &loan.stored);
+        }
+        return Ok(());
+    }
     if row.content_id.is_empty() || !loan.retracted.is_empty() {
         // The previous row has expired or named the wrong person: it must leave the disk and backups.
         if let Some(previous) = work.draft.row::<LoanRow>(&key)? {

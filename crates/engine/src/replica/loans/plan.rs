@@ -2,21 +2,20 @@
 
 use std::collections::BTreeMap;
 
-use interlock_record::{CureKind, Measure, Reason, Statement, StatementId, SubjectTag};
+use interlock_record::{Measure, Reason, Statement, StatementId, SubjectTag};
 
-use crate::charter::day_of;
 use crate::ledger::LedgerError;
 use crate::ledger::rows::LoanRow;
 use crate::local::{LocalSettings, Mode};
 use crate::replica::accept::Feeds;
-use crate::replica::interface::{
-    LoanBatch, LoanCaveat, LoanOutcome, LoanResult, MAX_FLAGS_ON_SUBJECT_A_DAY,
-};
+use crate::replica::interface::{LoanBatch, LoanCaveat, LoanOutcome, LoanResult};
 use crate::replica::loans::activity::grants;
 use crate::replica::loans::adopt::adopt;
 use crate::replica::loans::derive::{Derived, derive};
-use crate::replica::loans::merge::{MergedLoan, time};
-use crate::replica::publish::{EvidenceReader, History, TagHistory};
+use crate::replica::loans::limits::{Budget, is_activity, is_flag};
+use crate::replica::loans::merge::{Merged, MergedLoan};
+use crate::replica::loans::outcome::{judge, similar_cases};
+use crate::replica::publish::{EvidenceReader, History, TagHistory, withdrawal};
 use crate::timeline::timeline;
 
 /// The outcomes of a batch, and the writes that make them true.
@@ -29,13 +28,17 @@ pub(super) struct Plan {
 
 /// What to write for one loan.
 pub(super) struct LoanWrite {
-    /// The index of the report whose outcome lists the statements.
+    /// The index of one of its reports.
     pub report: usize,
+    /// The statements to sign, each with the index of the report whose outcome lists it.
+    pub statements: Vec<(usize, Statement)>,
     pub loan: MergedLoan,
     pub derived: Derived,
     /// The flag to keep locally instead of signing it.
     pub simulated: Option<Statement>,
     pub is_held: bool,
+    /// Whether the reports are refused, so that the row stays as it was.
+    pub is_refused: bool,
 }
 
 pub(super) fn plan(
@@ -64,7 +67,6 @@ pub(super) fn plan(
     };
     let mut planner = Planner {
         batch,
-        feeds,
         settings,
         reader,
         plan: Plan {
@@ -73,13 +75,7 @@ pub(super) fn plan(
             grants: Vec::new(),
         },
         planned: BTreeMap::new(),
-        quota: if batch.is_preview && batch.ignores_quota {
-            u64::MAX
-        } else {
-            feeds.quota_left(reader.now)
-        },
-        flags: 0,
-        statements: feeds.statements_today(reader.now),
+        budget: Budget::new(batch, feeds, reader),
     };
     for (number, reports) in loans {
         planner.add(number, &reports)?;
@@ -89,24 +85,24 @@ pub(super) fn plan(
 
 struct Planner<'a> {
     batch: &'a LoanBatch,
-    feeds: &'a Feeds,
     settings: &'a LocalSettings,
     reader: EvidenceReader<'a>,
     plan: Plan,
     /// The planned statements that will count, by tag.
     planned: BTreeMap<SubjectTag, Vec<Statement>>,
-    /// How many flags the quota had room for before the batch.
-    quota: u64,
-    /// The flags so far, including those over the quota.
-    flags: u64,
-    /// The feed's statements today, including the planned ones.
-    statements: u64,
+    budget: Budget<'a>,
 }
 
 impl Planner<'_> {
     fn add(&mut self, number: &str, reports: &[usize]) -> Result<(), LedgerError> {
-        let mut loan = MergedLoan::new(self.reader.loan_row(number)?);
-        let report = self.merge(&mut loan, reports);
+        let mut loan =
+            MergedLoan::new(self.reader.loan_row(number)?, self.reader.now, self.batch.is_backfill);
+        let mut accepted = self.merge(&mut loan, reports);
+        let rank = |it: &Merged| match it.result {
+            LoanResult::Stored => 3 - u8::from(it.is_past),
+            result => u8::from(result == LoanResult::Superseded),
+        };
+        let report = accepted.iter().max_by_key(|(_, it)| rank(it)).map_or(reports[0], |it| it.0);
         let history = adopt(number, &mut loan, self.reader)?;
         // After an error report, the loan has no borrower left.
         let mut named: Vec<_> = loan.tags().collect();
@@ -118,138 +114,148 @@ impl Planner<'_> {
         let recorded = history.tags.iter().flat_map(|on| grants(&history, on, number));
         self.plan.grants.extend(recorded.map(|(id, _)| (id, report)));
         let mut derived = derive(number, &loan, &history);
-        let simulated = self.split_simulated(&mut derived);
-        // A report that changes nothing writes nothing, but its caller still learns the caveat.
-        let is_accepted =
-            reports.iter().any(|it| self.plan.outcomes[*it].result != LoanResult::Refused);
-        let admitted =
-            (is_accepted && loan.is_changed()).then(|| self.admit(&mut derived, &history));
-        if !derived.statements.is_empty() {
-            let result = &mut self.plan.outcomes[report].result;
-            if admitted.is_none() {
-                derived.caveat = derived.caveat.or(Some(LoanCaveat::ChangedSince));
-            } else if *result == LoanResult::Unchanged {
-                *result = LoanResult::Stored;
-            }
+        let mut simulated = self.split_simulated(&mut derived);
+        // A repeat only adds the flags that further documents and the history still lack.
+        let only_copies = derived.was_flagged && derived.statements.iter().all(is_flag);
+        if accepted.is_empty() {
+            derived = Derived::default();
+        } else if !loan.is_changed() && !only_copies && !derived.statements.is_empty() {
+            derived.statements.clear();
+            derived.caveat = derived.caveat.or(Some(LoanCaveat::ChangedSince));
         }
-        let after = if admitted.is_some() && !derived.statements.is_empty() {
-            self.measure(&named)
-        } else {
-            before
-        };
+        let admitted = self.admit(&mut derived, &history);
+        simulated.take_if(|_| admitted.is_err() || !loan.is_changed());
+        let statements = self.attribute(&derived, report, &accepted);
+        let after = if derived.statements.is_empty() { before } else { self.measure(&named) };
         for index in reports {
             let outcome = &mut self.plan.outcomes[*index];
             (outcome.before, outcome.after) = (before, after);
-            match (admitted, outcome.result) {
-                (_, LoanResult::Refused) => {}
-                (Some(Err(why)), _) => {
-                    (outcome.result, outcome.caveat) = (LoanResult::Refused, Some(why));
-                }
-                (_, LoanResult::Superseded) => {
-                    outcome.caveat = Some(LoanCaveat::LaterReport(time(loan.row.latest.as_of)));
-                }
-                (_, result) => {
-                    (outcome.result, outcome.caveat) =
-                        (qualified(result, &derived), derived.caveat);
-                }
-            }
         }
-        self.plan.outcomes[report].similar_cases = similar_cases(number, &loan.row, &history)?;
-        if let Some(Ok(is_held)) = admitted {
+        for (index, merged) in &mut accepted {
+            let outcome = &mut self.plan.outcomes[*index];
+            let own = statements.iter().filter(|(owner, _)| owner == index);
+            outcome.statements = own.map(|(_, it)| it.clone()).collect();
+            if merged.result == LoanResult::Unchanged && !outcome.statements.is_empty() {
+                merged.result = LoanResult::Stored;
+            }
+            (outcome.result, outcome.caveat) = match admitted {
+                Ok(_) => judge(&self.batch.reports[*index], *merged, &loan, &derived),
+                Err(why) => (LoanResult::Refused, Some(why)),
+            };
+        }
+        if !self.batch.is_backfill {
+            self.plan.outcomes[report].similar_cases = similar_cases(number, &loan.row, &history)?;
+        }
+        let is_stored = admitted.is_ok() && !accepted.is_empty() && loan.is_changed();
+        if is_stored || !statements.is_empty() {
             let former = former.map(|(before, it)| (before, self.measure(&it)));
             let outcome = &mut self.plan.outcomes[report];
             outcome.former = former.unwrap_or(outcome.former);
-            outcome.statements.clone_from(&derived.statements);
             outcome.borrower_corrected = loan.borrower_corrected;
-            self.finish_row(&mut loan.row, &derived, &history);
-            self.plan.writes.push(LoanWrite { report, loan, derived, simulated, is_held });
+            // The activity has no id yet.
+            let end = derived.activity_ended.map(|cause| withdrawal(StatementId([0; 32]), cause));
+            outcome.statements.extend(end);
+            self.finish_row(&mut loan, &derived, &history);
+            let (is_held, is_refused) = (admitted == Ok(true), admitted.is_err());
+            let write =
+                LoanWrite { report, statements, loan, derived, simulated, is_held, is_refused };
+            self.plan.writes.push(write);
         }
         Ok(())
     }
 
-    /// Merges one loan's reports, and returns the one to which its statements are attributed.
-    fn merge(&mut self, loan: &mut MergedLoan, reports: &[usize]) -> usize {
-        let outcomes = &mut self.plan.outcomes;
+    /// Merges one loan's reports, and returns the accepted ones with their indexes.
+    fn merge(&mut self, loan: &mut MergedLoan, reports: &[usize]) -> Vec<(usize, Merged)> {
         let simulated = self.settings.simulates(Reason::Overdue);
-        for (position, index) in reports.iter().enumerate() {
-            match loan.merge(&self.batch.reports[*index]) {
-                Err(why) => outcomes[*index].caveat = Some(why),
-                // What was only simulated is published when it is reported again.
-                Ok(LoanResult::Unchanged) if loan.row.simulated && !simulated => {
-                    outcomes[*index].result = LoanResult::Stored;
+        let mut accepted: Vec<(usize, Merged)> = Vec::new();
+        for index in reports {
+            let mut merged = match loan.merge(&self.batch.reports[*index]) {
+                Ok(merged) => merged,
+                Err(why) => {
+                    self.plan.outcomes[*index].caveat = Some(why);
+                    continue;
                 }
-                Ok(result) => outcomes[*index].result = result,
-            }
-            if outcomes[*index].result == LoanResult::Stored {
-                loan.row.simulated = simulated;
-                for earlier in &reports[..position] {
-                    if outcomes[*earlier].result != LoanResult::Refused {
-                        outcomes[*earlier].result = LoanResult::Superseded;
+            };
+            // What was only simulated is published when it is reported again.
+            if !merged.is_past
+                && (merged.result == LoanResult::Stored || (loan.row.simulated && !simulated))
+            {
+                (merged.result, loan.row.simulated) = (LoanResult::Stored, simulated);
+                for (earlier, it) in accepted.iter_mut().filter(|(_, it)| !it.is_past) {
+                    let earlier = &self.batch.reports[*earlier];
+                    // A correction keeps its effect on the history.
+                    it.is_past = earlier.correction
+                        && loan
+                            .row
+                            .state_at(earlier.state.as_of)
+                            .is_some_and(|it| it.state == earlier.state)
+                        && earlier.state.as_of < loan.row.latest.as_of;
+                    if !it.is_past {
+                        it.result = LoanResult::Superseded;
                     }
                 }
             }
+            accepted.push((*index, merged));
         }
-        let last =
-            |result| reports.iter().copied().rfind(|index| outcomes[*index].result == result);
-        last(LoanResult::Stored).or_else(|| last(LoanResult::Superseded)).unwrap_or(reports[0])
+        accepted
     }
 
-    /// Removes what simulated mode keeps from other members, and returns the flag among it.
+    /// Removes what simulated mode keeps from other members, and returns the current flag among it.
     fn split_simulated(&self, derived: &mut Derived) -> Option<Statement> {
         if self.settings.mode == Mode::Simulated {
             derived.statements.retain(|it| !is_activity(it));
         }
-        let flag = derived.statements.iter().position(is_flag);
-        let flag = flag.filter(|_| self.settings.simulates(Reason::Overdue))?;
+        if !self.settings.simulates(Reason::Overdue) {
+            return None;
+        }
+        let unsigned = derived.history.drain(..).map(|(as_of, _)| (as_of, LoanCaveat::Simulated));
+        derived.past_caveats.extend(unsigned);
+        let flag = derived.statements.iter().position(is_flag)?;
         derived.caveat = Some(LoanCaveat::Simulated);
         let flag = derived.statements.remove(flag);
         derived.statements.retain(|it| !is_flag(it));
         Some(flag)
     }
 
-    /// Counts a loan's statements against the limits, and returns whether its flag will be held.
+    /// Reduces a loan's statements to those within the limits, and returns whether its flag will be held.
     fn admit(&mut self, derived: &mut Derived, history: &History<'_>) -> Result<bool, LoanCaveat> {
-        let (now, Derived { statements, caveat, .. }) = (self.reader.now, derived);
-        let limits = self.reader.charters.limits_at(now);
-        let flagged = || statements.iter().filter(|it| is_flag(it)).filter_map(Statement::subject);
-        let total = self.statements + statements.len() as u64;
-        let limit = match statements.iter().find(|it| is_activity(it)) {
-            Some(_) => limits.activities_a_day(),
-            None => limits.statements_a_day,
-        };
-        let is_flooded = |on| self.flags_today(on) >= MAX_FLAGS_ON_SUBJECT_A_DAY;
-        if (total > limit && !statements.is_empty())
-            || flagged().filter_map(|tag| history.tag(tag)).any(is_flooded)
-        {
-            return Err(LoanCaveat::OverDailyLimit);
+        let admitted = self.budget.admit(&derived.statements, history);
+        match admitted {
+            Ok(_) => self.budget.admit_history(derived, history),
+            Err(_) => self.budget.admit_relief(derived, history),
         }
-        self.flags += flagged().count() as u64;
-        let is_held = flagged().next().is_some() && self.flags > self.quota;
-        if is_held && self.batch.within_quota {
-            let room_for = |flags| self.feeds.room_at(now, (self.quota, flags));
-            let room_at = room_for(self.flags - self.quota).or_else(|| room_for(1));
-            return Err(LoanCaveat::OverQuota(room_at));
-        }
+        let is_held = admitted == Ok(true);
         if is_held {
-            *caveat = Some(LoanCaveat::Held(0));
+            derived.caveat = Some(LoanCaveat::Held(0));
         }
-        self.statements = total;
-        for statement in statements.iter().filter(|it| !(is_held && is_flag(it))) {
+        derived.activity_ended.take_if(|_| !derived.statements.iter().any(is_activity));
+        let has_ended = |it| derived.activity_ended.is_some() && is_activity(it);
+        for statement in
+            derived.statements.iter().filter(|it| !(is_held && is_flag(it) || has_ended(it)))
+        {
             // A withdrawal has no effect on the tags that lack its target.
             let tags = history.tags.iter().map(|on| on.tag);
             for tag in tags.filter(|tag| statement.subject().is_none_or(|it| it == *tag)) {
                 self.planned.entry(tag).or_default().push(statement.clone());
             }
         }
-        Ok(is_held)
+        admitted
     }
 
-    fn flags_today(&self, on: &TagHistory<'_>) -> u64 {
-        let today = day_of(self.reader.now);
-        let signed =
-            on.flags().filter(|it| it.is_own() && day_of(it.placed.position.time) == today);
-        let planned = self.planned.get(&on.tag).into_iter().flatten().filter(|it| is_flag(it));
-        (signed.count() + planned.count()) as u64
+    /// A history flag belongs to the report of its state, and everything else to `report`.
+    fn attribute(
+        &self,
+        derived: &Derived,
+        report: usize,
+        accepted: &[(usize, Merged)],
+    ) -> Vec<(usize, Statement)> {
+        let current = derived.statements.iter().map(|it| (report, it.clone()));
+        let history = derived.history.iter().map(|(as_of, flag)| {
+            let mut indexes = accepted.iter().map(|it| it.0);
+            let owner = indexes.rfind(|index| self.batch.reports[*index].state.as_of == *as_of);
+            (owner.unwrap_or(report), Statement::Flag(flag.clone()))
+        });
+        current.chain(history).collect()
     }
 
     /// The most severe announced measure on these tags once the planned statements are written.
@@ -264,60 +270,32 @@ impl Planner<'_> {
         measures.max().unwrap_or(Measure::None)
     }
 
-    fn finish_row(&self, row: &mut LoanRow, derived: &Derived, history: &History<'_>) {
-        let now = self.reader.now;
+    fn finish_row(&self, loan: &mut MergedLoan, derived: &Derived, history: &History<'_>) {
+        let (now, row) = (self.reader.now, &mut loan.row);
         row.reported_at = now.micros();
         row.epoch = self.reader.charters.at(now).pepper_epoch;
+        let payment = row.payment().map(|state| state.as_of);
         if derived.was_flagged || derived.statements.iter().any(is_flag) {
-            row.flagged_as_of = row.payment().map(|state| state.as_of);
+            row.flagged_as_of = payment;
         }
-        row.upheld_at = derived.upheld_at;
+        let current = derived
+            .statements
+            .iter()
+            .filter(|it| is_flag(it))
+            .filter_map(|it| payment.zip(it.subject()));
+        for (as_of, tag) in
+            current.chain(derived.history.iter().map(|(as_of, it)| (*as_of, it.subject)))
+        {
+            let dated = row.history.iter_mut().filter(|it| it.state.as_of == as_of);
+            dated.for_each(|it| it.flagged.push(LoanRow::tag_prefix(tag)));
+        }
+        (row.upheld_at, row.cleared_until) = (derived.upheld_at, derived.cleared_until);
         // The history lacks the statements about a former borrower, to whom the loan may return.
         if row.voided_at.is_none() {
             row.derived.retain(|prefix| {
                 history.own_statements().any(|it| LoanRow::id_prefix(it.id) == *prefix)
             });
         }
+        loan.trim(self.reader.charters.limits_at(now).retention);
     }
-}
-
-/// A repeat gets the same warning result as the first attempt, whose answer may have been lost.
-const fn qualified(result: LoanResult, derived: &Derived) -> LoanResult {
-    use LoanCaveat::{FraudFlagsKept, Held, NoAppliedMeasure, NoWeight, NotCounted, Simulated};
-    match (derived.caveat, result) {
-        (Some(Held(_)), _) => LoanResult::Held,
-        // These are the lender's or the consortium's own choices.
-        (None | Some(Simulated | NoAppliedMeasure | NoWeight | NotCounted | FraudFlagsKept), _) => {
-            result
-        }
-        (_, LoanResult::Unchanged) if derived.was_flagged => result,
-        _ => LoanResult::NotInEffect,
-    }
-}
-
-fn similar_cases(
-    number: &str,
-    row: &LoanRow,
-    history: &History<'_>,
-) -> Result<Vec<String>, LedgerError> {
-    if row.payment().is_none_or(|it| it.status().is_in_arrears())
-        || !history.own_flags(|it| it.has_case(Some(number))).is_empty()
-    {
-        return Ok(Vec::new());
-    }
-    let folded = |text: &str| {
-        let text = text.to_lowercase().replace(|it: char| !it.is_alphanumeric(), "");
-        text.trim_start_matches('0').to_owned()
-    };
-    let mut cases = history.open_cases(CureKind::Repaid)?;
-    cases.retain(|case| case.is_empty() || folded(case) == folded(number));
-    Ok(cases)
-}
-
-const fn is_flag(statement: &Statement) -> bool {
-    matches!(statement, Statement::Flag(_))
-}
-
-const fn is_activity(statement: &Statement) -> bool {
-    matches!(statement, Statement::Activity(_))
 }

@@ -33,8 +33,17 @@ pub(super) fn is_digest(signed: &str) -> bool {
 
 /// What others get in the place of a case number.
 pub(super) fn case_digest(member: MemberId, subject: SubjectTag, case: &str) -> String {
+    digest_in(b"interlock/case/v1\0", member, subject, case)
+}
+
+/// The case of a loan's history flags. It differs from every other case, so that they replace no current flag.
+pub(super) fn history_digest(member: MemberId, subject: SubjectTag, loan: &str) -> String {
+    digest_in(b"interlock/loan-history/v1\0", member, subject, loan)
+}
+
+fn digest_in(domain: &[u8], member: MemberId, subject: SubjectTag, case: &str) -> String {
     let mut hash = Sha256::new();
-    hash.update(b"interlock/case/v1\0");
+    hash.update(domain);
     hash.update(member.as_str());
     hash.update([0]);
     hash.update(subject.0);
@@ -46,6 +55,13 @@ pub(super) fn case_digest(member: MemberId, subject: SubjectTag, case: &str) -> 
 #[must_use]
 pub fn is_case(signed: &Flag, member: MemberId, case: Option<&str>) -> bool {
     is_signed_case(signed.case_ref.as_deref(), (member, signed.subject), case)
+}
+
+/// Whether a flag that was signed is a history flag of this loan.
+#[must_use]
+pub fn is_history_of(signed: &Flag, member: MemberId, loan: &str) -> bool {
+    signed.expires_at.is_some()
+        && signed.case_ref == Some(history_digest(member, signed.subject, loan))
 }
 
 /// Whether the text that a member signed in a flag or cure on a subject stands for this case number.
@@ -64,9 +80,10 @@ pub(crate) fn is_signed_case(
 }
 
 /// Puts digests in the place of case numbers, and keeps those of flags. Returns those of activities, to be kept once these are
-/// signed.
+/// signed. Among derived statements, a flag with an expiry is a history flag.
 pub(crate) fn seal_cases(
     statements: &mut [SaltedStatement],
+    are_derived: bool,
     feeds: &Feeds,
     work: &mut Work<'_>,
 ) -> Result<SealedCases, LedgerError> {
@@ -91,10 +108,13 @@ pub(crate) fn seal_cases(
             _ => continue,
         };
         let Some(case) = flag.case_ref.take() else { continue };
-        if was_signed(&case, flag.subject, feeds, work)? {
+        let digest = if are_derived && flag.expires_at.is_some() {
+            history_digest(feeds.own.member, flag.subject, &case)
+        } else if was_signed(&case, flag.subject, feeds, work)? {
             continue;
-        }
-        let digest = case_digest(feeds.own.member, flag.subject, &case);
+        } else {
+            case_digest(feeds.own.member, flag.subject, &case)
+        };
         let key = flag.subject.0.to_vec();
         flag.case_ref = Some(digest.clone());
         if !replace(bytes, &Statement::Flag(flag)) {

@@ -93,7 +93,7 @@ impl Publisher {
             Err(refused) => return Ok(Err(refused)),
         };
         let mut pack = Pack::default();
-        pack.cases = seal_cases(&mut statements, feeds, work)?;
+        pack.cases = seal_cases(&mut statements, true, feeds, work)?;
         seal_notices(drafts, &statements, work)?;
         let records =
             (feeds.heads.sequence(feeds.own) + 1..).zip(split_into_bodies(statements.clone()));

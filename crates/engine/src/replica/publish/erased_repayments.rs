@@ -18,7 +18,7 @@ use crate::replica::publish::history::{EvidenceReader, History};
 use crate::replica::work::Work;
 
 /// Notes the repayment of the case whose flag or cure is about to be erased, if it is `member`'s.
-pub(crate) fn keep_repayment(
+pub(super) fn keep_repayment(
     erase: &Erase,
     member: MemberId,
     charters: &Charters,

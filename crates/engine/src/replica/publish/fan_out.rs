@@ -4,8 +4,8 @@
 //! calls that name only a statement id still reach both.
 
 use interlock_record::{
-    Cure, Dispute, Flag, Outcome, Resolve, Statement, StatementId, SubjectTag, Time, Withdraw,
-    WithdrawCause,
+    Cure, Dispute, Flag, Outcome, Reason, Resolve, Statement, StatementId, SubjectTag, Time,
+    Withdraw, WithdrawCause,
 };
 
 use crate::evidence::retracts;
@@ -16,6 +16,7 @@ use crate::replica::index::{subject_of, target};
 use crate::replica::interface::SaltedDraft;
 use crate::replica::publish::activity_cases::own_case_number;
 use crate::replica::publish::history::{EvidenceReader, KnownFlag, TagHistory};
+use crate::replica::publish::loan_copies::on_loan_copies;
 use crate::timeline::DisputeState;
 
 /// A tag, and the text that is signed for a case on it.
@@ -32,16 +33,21 @@ impl FanOut {
     pub(super) fn of(draft: &SaltedDraft, reader: EvidenceReader<'_>) -> Result<Self, LedgerError> {
         let mut fan_out = Self::default();
         match &draft.statement {
-            Statement::Flag(flag) if flag.derived_from.is_empty() && draft.has_several_tags() => {
-                let history = reader.history(draft.tags())?;
-                if let Some(on) = history.tag(flag.subject) {
-                    fan_out.replace(flag, on, &history.own_flags(|it| it.is_replaced_by(flag)));
+            Statement::Flag(flag) if flag.derived_from.is_empty() => {
+                let loan = flag.case_ref.as_deref().filter(|_| flag.reason == Reason::Overdue);
+                let documents = reader.loan_documents(loan, draft.tags())?;
+                if draft.has_several_tags() || documents.len() > 1 {
+                    let history = reader.history(draft.tags().chain(documents))?;
+                    if let Some(on) = history.tag(flag.subject) {
+                        fan_out.replace(flag, on, &history.own_flags(|it| it.is_replaced_by(flag)));
+                    }
                 }
             }
             Statement::Cure(cure) => {
                 let mut history = reader.history(draft.tags())?;
                 if let Some(case) = &cure.case_ref {
                     history.add_siblings(case, |_| true)?;
+                    history.extend(reader.loan_documents(Some(case), draft.tags())?)?;
                 }
                 let shared = reader.shared_tags(cure, &draft.borrower)?;
                 let others = history.tags.iter().filter(|on| on.tag != cure.subject);
@@ -71,7 +77,10 @@ impl FanOut {
             | Statement::Dispute(Dispute { flag: target, .. })
             | Statement::Resolve(Resolve { flag: target, .. }) => {
                 fan_out.statements =
-                    on_linked_tags(&draft.statement, *target, &draft.borrower, reader)?;
+                    on_all_copies(&draft.statement, *target, &draft.borrower, reader)?;
+            }
+            Statement::Erase(erase) => {
+                fan_out.statements = on_loan_copies(&draft.statement, erase.statement, reader)?;
             }
             _ => {}
         }
@@ -143,7 +152,7 @@ pub(super) fn copies_of_dispute(
     let is_open = |it: KnownFlag<'_>| {
         it.placed.id == dispute.flag && matches!(it.dispute(), DisputeState::Open { .. })
     };
-    let copies = on_linked_tags(&Statement::Dispute(dispute.clone()), dispute.flag, &[], reader)?;
+    let copies = on_all_copies(&Statement::Dispute(dispute.clone()), dispute.flag, &[], reader)?;
     Ok(if !copies.is_empty() && reader.tag(tag)?.flags().any(is_open) {
         copies
     } else {
@@ -151,7 +160,21 @@ pub(super) fn copies_of_dispute(
     })
 }
 
-/// Repeats a withdrawal, dispute or answer for the copies of its target.
+/// Repeats a withdrawal, dispute or answer for the copies of its target, once for each.
+fn on_all_copies(
+    statement: &Statement,
+    target: StatementId,
+    borrower: &[IdentifierTags],
+    reader: EvidenceReader<'_>,
+) -> Result<Vec<Statement>, LedgerError> {
+    let mut statements = on_loan_copies(statement, target, reader)?;
+    let mut linked = on_linked_tags(statement, target, borrower, reader)?;
+    linked.retain(|it| statements.iter().all(|other| other.target() != it.target()));
+    statements.append(&mut linked);
+    Ok(statements)
+}
+
+/// Does so for the same case on other tags.
 fn on_linked_tags(
     statement: &Statement,
     target: StatementId,

@@ -4,8 +4,8 @@ use std::cell::OnceCell;
 use std::collections::BTreeSet;
 
 use interlock_record::{
-    Cure, CureKind, FeedNumber, Flag, MemberId, Position, Reason, Statement, StatementId,
-    SubjectTag, Time, WithdrawCause,
+    Cure, CureKind, DisputeGround, FeedNumber, Flag, MemberId, Outcome, Position, Reason,
+    Statement, StatementId, SubjectTag, Time, WithdrawCause,
 };
 
 use crate::charter::Charters;
@@ -14,10 +14,10 @@ use crate::ledger::rows::{LoanRow, PositionedStatement};
 use crate::ledger::{Ledger, LedgerError, loan_key, row};
 use crate::policy::{CureScope, Policy};
 use crate::replica::index::{SubjectEvidence, known_statement, subject_evidence};
-use crate::replica::publish::cases::{case_digest, is_case, is_signed_case};
+use crate::replica::publish::cases::{case_digest, is_case, is_history_of, is_signed_case};
 use crate::timeline::{
-    ClosedDispute, DisputeState, EvaluationContext, FlagScore, FlagStatus, Perspective,
-    closed_disputes, dispute_state, explain, moot_dispute,
+    ClosedDispute, DisputeState, Disputes, EvaluationContext, FlagDispute, FlagScore, FlagStatus,
+    Perspective, closed_disputes, dispute_state, explain, moot_dispute,
 };
 
 /// Reads evidence on behalf of one member at one time.
@@ -282,7 +282,7 @@ pub(crate) struct KnownFlag<'a> {
     pub flag: &'a Flag,
 }
 
-impl KnownFlag<'_> {
+impl<'a> KnownFlag<'a> {
     pub(crate) fn account(&self) -> &FlagScore {
         let TagHistory { reader, known, at, accounts, .. } = self.on;
         &accounts.get_or_init(|| explain(&reader.setting(), &known.evidence, *at).flags)[self.index]
@@ -312,6 +312,49 @@ impl KnownFlag<'_> {
     /// Whether this member's flag has this case number.
     pub(crate) fn has_case(&self, case: Option<&str>) -> bool {
         is_case(self.flag, self.on.reader.member, case)
+    }
+
+    /// Whether this member's flag belongs to this loan, as a current flag or as a history flag.
+    pub(crate) fn is_of_loan(&self, number: &str) -> bool {
+        self.has_case(Some(number)) || is_history_of(self.flag, self.on.reader.member, number)
+    }
+
+    /// Whether the flag still stands as a true report, although it may have ended.
+    pub(crate) fn stands(&self) -> bool {
+        let flag = &self.on.known.evidence.flags[self.index];
+        let has_ended = |it: &FlagDispute<'_>| it.ends(flag).is_some_and(|at| at <= self.on.at);
+        flag.retracted_at.is_none()
+            && self.account().standing != FlagStatus::Settled
+            && !self.disputes().iter().any(has_ended)
+    }
+
+    /// The disputes whose scope contains the flag, the oldest first.
+    pub(crate) fn disputes(&self) -> Vec<FlagDispute<'a>> {
+        let evidence = &self.on.known.evidence;
+        if evidence.disputes.is_empty() {
+            return Vec::new();
+        }
+        let disputes = Disputes::new(self.on.reader.charters.policies(), evidence);
+        disputes.covering(&evidence.flags[self.index]).cloned().collect()
+    }
+
+    pub(crate) fn closed_disputes(&self) -> Vec<ClosedDispute> {
+        closed_disputes(&self.on.reader.setting(), &self.on.known.evidence, self.index, self.on.at)
+    }
+
+    /// Whether a dispute says that the flag's case is somebody else's.
+    pub(crate) fn is_denied_by(&self, dispute: &FlagDispute<'_>) -> bool {
+        dispute.statements().any(|it| {
+            it.ground == Some(DisputeGround::NotMine)
+                && self.on.known.evidence.flags[it.flag].case == self.flag.case_ref
+        })
+    }
+
+    /// Whether this member has agreed that the flag's case is somebody else's.
+    pub(crate) fn is_disowned(&self) -> bool {
+        self.disputes()
+            .iter()
+            .any(|it| it.outcome() == Some(Outcome::Upheld) && self.is_denied_by(it))
     }
 
     /// Whether `new` would replace this flag if this member raised it on the same tag.

@@ -32,6 +32,7 @@ mod erased_repayments;
 mod fan_out;
 mod history;
 mod key_use;
+mod loan_copies;
 mod no_effect;
 mod pack;
 mod routing;
@@ -47,9 +48,8 @@ pub use activities::{OwnActivity, activities_of_case};
 pub(crate) use activity_cases::keep_known_case;
 pub use activity_cases::{numbered_activities, own_case_number};
 pub use activity_preview::{ActivityChange, ActivityPreview, ActivityPreviewer, ActivityState};
-pub use cases::{case_number, is_case, notice_ref};
+pub use cases::{case_number, is_case, is_history_of, notice_ref};
 pub(crate) use cases::{is_signed_case, remove_sealed_under};
-pub(crate) use erased_repayments::keep_repayment;
 pub(crate) use fan_out::{FanOut, withdrawal};
 pub use history::EvidenceReader;
 pub(crate) use history::{History, KnownFlag, TagHistory};
@@ -191,7 +191,7 @@ impl Publisher {
                         continue;
                     }
                     part.fan_out(&drafts, feeds, work)?;
-                    let cases = seal_cases(&mut part.statements, feeds, work)?;
+                    let cases = seal_cases(&mut part.statements, false, feeds, work)?;
                     seal_notices(&drafts, &part.statements, work)?;
                     // A record is held as a whole: what fits into the quota does not share one with what does not.
                     let is_held = part.flags > *left;

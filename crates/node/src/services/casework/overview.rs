@@ -8,6 +8,7 @@ use interlock_wire::v1::Role;
 use interlock_wire::{ErrorReason, Violations, refusal, refusal_for_now, timestamp, v1};
 use tonic::Status;
 
+use super::super::decode_row;
 use super::super::person::{self, Origin};
 use super::super::write::{AuditEntry, AuditedChange};
 use super::super::{CaseworkService, read_store, responses, shutting_down};
@@ -61,12 +62,19 @@ impl CaseworkService {
     }
 
     fn dispute_counts_by_issuer(&self) -> Result<v1::GetOverviewResponse, LedgerError> {
-        let (mut own_disputes, mut other_disputes) = (0, 0);
-        self.store.scan(Column::Disputes, |key, _| {
-            let is_own = key.first() == Some(&(DisputeOf::Own as u8));
-            *if is_own { &mut own_disputes } else { &mut other_disputes } += 1;
-            own_disputes + other_disputes < MAX_COUNTED
+        let (mut own, mut other_disputes) = (Vec::new(), 0);
+        self.store.scan(Column::Disputes, |key, value| {
+            if key.first() == Some(&(DisputeOf::Own as u8)) {
+                own.push(value.to_vec());
+            } else {
+                other_disputes += 1;
+            }
+            own.len() as u64 + other_disputes < MAX_COUNTED
         })?;
+        let mut own_disputes = 0;
+        for row in own {
+            own_disputes += u64::from(!self.is_repeated(&decode_row(&row)?)?);
+        }
         Ok(v1::GetOverviewResponse { own_disputes, other_disputes, ..Default::default() })
     }
 

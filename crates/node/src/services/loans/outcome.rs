@@ -18,13 +18,20 @@ pub(super) fn of(outcome: LoanOutcome, gap: Option<&Gap>, groups: u32) -> v1::Lo
         LoanResult::NotInEffect => v1::LoanResult::NotInEffect,
         LoanResult::Refused => v1::LoanResult::Refused,
     };
-    let (why, why_diagnostic) = match outcome.caveat {
+    let (mut why, why_diagnostic) = match outcome.caveat {
         Some(caveat) => describe(caveat, groups),
         None if outcome.similar_cases.is_empty() => sentence_and_code(gap),
         None => sentence_and_code(Some(&NotAchieved(WriteWarning::NothingMatched(
             outcome.similar_cases,
         )))),
     };
+    let has = |kind| outcome.statements.iter().map(derived).any(|it| it.kind() == kind);
+    let is_waiting = matches!(outcome.result, LoanResult::Held | LoanResult::Refused);
+    if is_waiting && (has(DerivedKind::Withdrawal) || has(DerivedKind::Cure)) {
+        why += "; its withdrawals and cures take effect at once";
+    } else if outcome.caveat == Some(LoanCaveat::TooOld) && has(DerivedKind::Flag) {
+        why += "; the arrears count as history";
+    }
     let statements = outcome.statements.iter().enumerate().map(|(index, statement)| {
         let id = outcome.ids.get(index).map(|id| id.0.to_vec());
         v1::DerivedStatement { statement: id.unwrap_or_default(), ..derived(statement) }
@@ -40,7 +47,7 @@ pub(super) fn of(outcome: LoanOutcome, gap: Option<&Gap>, groups: u32) -> v1::Lo
         former_before: measure_number(outcome.former.0),
         former_after: measure_number(outcome.former.1),
         room_at: match outcome.caveat {
-            Some(LoanCaveat::OverQuota(at)) => at.map(timestamp),
+            Some(LoanCaveat::OverQuota(at) | LoanCaveat::HistoryOverQuota(at)) => at.map(timestamp),
             _ => None,
         },
     }
@@ -58,6 +65,7 @@ fn derived(statement: &Statement) -> v1::DerivedStatement {
         Statement::Flag(flag) => {
             derived.set_kind(DerivedKind::Flag);
             derived.set_severity(flag.severity.into());
+            derived.history = flag.expires_at.is_some();
         }
         Statement::Withdraw(withdraw) => {
             derived.set_kind(DerivedKind::Withdrawal);
@@ -70,6 +78,7 @@ fn derived(statement: &Statement) -> v1::DerivedStatement {
     derived
 }
 
+#[expect(clippy::too_many_lines, reason = "one sentence for each caveat")]
 fn describe(caveat: LoanCaveat, groups: u32) -> (String, Option<v1::Diagnostic>) {
     let shared = |why: NotCounted| sentence_and_code(Some(&why));
     let (code, sentence) = match caveat {
@@ -119,7 +128,7 @@ fn describe(caveat: LoanCaveat, groups: u32) -> (String, Option<v1::Diagnostic>)
         ),
         LoanCaveat::FlagEnded => (
             Code::LoanFlagEnded.into(),
-            "not flagged again: the flag was withdrawn, recalled or has lapsed; report a later as_of if the loan is still overdue".into(),
+            "not flagged again: the flag was withdrawn, recalled or has lapsed; if the arrears are true, report them with a later as_of".into(),
         ),
         LoanCaveat::RepaidLater(at) => (
             Code::LoanRepaidLater.with("at", at),
@@ -137,6 +146,58 @@ fn describe(caveat: LoanCaveat, groups: u32) -> (String, Option<v1::Diagnostic>)
         LoanCaveat::Simulated => {
             (Code::LoanSimulated.into(), "the flag is simulated: it is neither signed nor sent".into())
         }
+        LoanCaveat::BelowMinimum => (
+            Code::LoanBelowMinimum.into(),
+            "not flagged: the overdue amount is below this node's min_overdue_amount".into(),
+        ),
+        LoanCaveat::SoldToMember => (
+            Code::LoanSoldToMember.into(),
+            "the buyer is a member, so this loan's flags stay only as history: the debt is unflagged until the buyer reports it".into(),
+        ),
+        LoanCaveat::SoldWithoutBuyer => (
+            Code::LoanFlagContinues.into(),
+            "the flag continues; if the buyer is a member, name it, or the debt will count twice".into(),
+        ),
+        LoanCaveat::SoldToOutsider => (
+            Code::LoanFlagContinues.into(),
+            "the flag continues, because the buyer is not the id of an active member".into(),
+        ),
+        LoanCaveat::HistoryOverQuota(_) => (
+            Code::LoanHistoryWaits.with("limit", "QUOTA"),
+            "a history flag must wait, because history uses only half of the quota: send the report again when there is room".into(),
+        ),
+        LoanCaveat::HistoryOverDailyLimit => (
+            Code::LoanHistoryWaits.with("limit", "DAILY"),
+            "a history flag must wait for a daily limit on statements: send the report again tomorrow (UTC)".into(),
+        ),
+        LoanCaveat::LaterFlagStands(at) => (
+            Code::LoanLaterFlagStands.with("at", at),
+            format!("withdrawn up to this as_of, but the report as of {at} still flags the borrower: to withdraw the whole loan, report the error with a later as_of"),
+        ),
+        LoanCaveat::LaterReportsVoided(at) => (
+            Code::LoanLaterReportsVoided.with("at", at),
+            format!("the reports up to {at} named the former borrower and are withdrawn too: send them again for the right one"),
+        ),
+        LoanCaveat::OtherBorrower => (
+            Code::LoanPastMismatch.into(),
+            "the loan's other reports name another borrower: add a document that they have, or correct the latest report".into(),
+        ),
+        LoanCaveat::Voided(at) => (
+            Code::LoanPastMismatch.into(),
+            format!("the loan was reported in error, or for another borrower, as of {at}: mark this report as a correction if it is true"),
+        ),
+        LoanCaveat::NotPast(at) => (
+            Code::LoanNotPast.with("at", at),
+            format!("a back-fill does not change the loan's current state, as of {at}: send this as an ordinary report"),
+        ),
+        LoanCaveat::DocumentKept => (
+            Code::LoanDocumentKept.into(),
+            "a document that this correction omits stays flagged, because a later report names it: correct that one to remove it".into(),
+        ),
+        LoanCaveat::SeveralIdNumbers => (
+            Code::LoanSeveralIdNumbers.into(),
+            "several ID numbers are flagged as one person's; report each joint borrower under a loan number of their own".into(),
+        ),
     };
     (sentence, Some(code))
 }

@@ -9,19 +9,21 @@ use super::super::LoansService;
 use super::super::borrower::{Resolver, Usage};
 use super::super::diagnostics::Gap;
 use super::super::requests::{Validated, event_time, free_text, measure, non_empty};
+use super::BACKFILL;
+use crate::config::Amount;
 
 /// More days than this are a date or an amount in the wrong field.
 const MAX_DAYS_OVERDUE: u32 = 36_500;
 
 impl LoansService {
-    /// The report at `index` of a request, and what the node cannot know about its borrower.
+    /// The report at `index` of a request's list, and what the node cannot know about its borrower.
     pub(super) fn read_report(
         &self,
         resolver: &Resolver,
-        index: usize,
+        (list, index): (&str, usize),
         item: &mut v1::LoanReport,
     ) -> Validated<(LoanReport, Option<Gap>)> {
-        let at = |name: &str| format!("loans[{index}].{name}");
+        let at = |name: &str| format!("{list}[{index}].{name}");
         let mut violations = Violations::default();
         let borrower = resolver.borrower(
             &at("borrower"),
@@ -36,6 +38,7 @@ impl LoansService {
             ("loan", &item.loan, MAX_CASE_REF_BYTES),
             ("notice_ref", &item.notice_ref, MAX_CASE_REF_BYTES),
             ("rule_version", &item.rule_version, MAX_RULE_VERSION_BYTES),
+            ("buyer", &item.buyer, MAX_CASE_REF_BYTES),
         ] {
             if text.len() > limit || text.chars().any(char::is_control) {
                 let message = format!("expected at most {limit} bytes without control characters");
@@ -45,6 +48,11 @@ impl LoansService {
             }
         }
         free_text(at("rule_version"), &item.rule_version, &mut violations);
+        if list == BACKFILL && (item.record_activity || item.new_facts) {
+            let name = if item.new_facts { "new_facts" } else { "record_activity" };
+            violations
+                .add(at(name), "not possible in a back-fill: send it with the current report");
+        }
         let state = self.read_state(item, at, &mut violations);
         let (borrower, state) = violations.finish(borrower.zip(state))?;
         let gap = borrower.gap;
@@ -72,6 +80,13 @@ impl LoansService {
         let granted_at = item.granted_at.as_ref().filter(|_| item.record_activity);
         let granted_at = event_time(at("granted_at"), granted_at, violations).flatten();
         let applied = measure(at("applied_measure"), item.applied_measure.unwrap_or(0), violations);
+        let mut amount = |name, text: &str| {
+            let amount = non_empty(text).map(|it| it.parse::<Amount>()).transpose();
+            violations.check(at(name), amount).flatten()
+        };
+        let (balance, overdue) =
+            (amount("balance", &item.balance), amount("overdue_amount", &item.overdue_amount));
+        let buyer = non_empty(item.buyer.trim());
         let (days, is_in_arrears) =
             (item.days_overdue, status.is_some_and(LoanStatus::is_in_arrears));
         let mut refuse = |is_wrong: bool, name, message: &str| {
@@ -93,7 +108,34 @@ impl LoansService {
         refuse(lacks_measure, "applied_measure", "required for an overdue or written-off loan");
         let lacks_notice = is_in_arrears && self.needs_notice && item.notice_ref.is_empty();
         refuse(lacks_notice, "notice_ref", "required by this node's configuration, but not given");
+        let is_sold = status == Some(LoanStatus::Sold);
+        refuse(buyer.is_some() && !is_sold, "buyer", "expected only for a sold loan");
+        let is_seller = buyer.as_ref().is_some_and(|it| it.eq_ignore_ascii_case(self.me.as_str()));
+        refuse(is_seller, "buyer", "expected someone other than this member");
+        let (zero, is_overdue) = (Some(Amount(0)), status == Some(LoanStatus::Overdue));
+        refuse(
+            is_paid && overdue > zero,
+            "overdue_amount",
+            "expected 0 for a current or settled loan",
+        );
+        refuse(
+            is_overdue && overdue == zero,
+            "overdue_amount",
+            "expected more than 0 for an overdue loan",
+        );
+        let is_settled = status == Some(LoanStatus::Settled);
+        refuse(is_settled && balance > zero, "balance", "expected 0 for a settled loan");
+        // A write-off may clear the overdue amount in the books, and makes the whole balance due.
+        let owed = if is_overdue {
+            overdue
+        } else {
+            overdue.filter(|it| it.0 > 0).map(|it| it.max(balance.unwrap_or(it)))
+        };
         Some(LoanState {
+            buyer,
+            balance: balance.map(|it| it.0),
+            overdue_amount: overdue.map(|it| it.0),
+            is_trivial: is_in_arrears && owed.is_some() && owed < self.min_overdue_amount,
             as_of: as_of?.micros(),
             status: status?.into(),
             days_overdue: days,

@@ -6,7 +6,7 @@ use interlock_engine::charter::Charters;
 use interlock_engine::ledger::rows::HeadRow;
 use interlock_engine::ledger::{Column, Ledger as _, LedgerError, feed_key};
 use interlock_engine::replica::{
-    SubjectEvidence, is_case, record_at, subject_evidence, subject_of,
+    SubjectEvidence, is_case, is_history_of, record_at, subject_evidence, subject_of,
 };
 use interlock_record::{
     FeedHead, FeedId, Flag, Position, Statement, StatementId, SubjectTag, Time, VerifiedRecord,
@@ -144,7 +144,9 @@ impl PlatformService {
     }
 
     fn is_wanted(&self, asked: &OwnFlags, flag: &Flag) -> bool {
-        asked.case.as_ref().is_none_or(|case| is_case(flag, self.me, Some(case)))
+        asked.case.as_ref().is_none_or(|case| {
+            is_case(flag, self.me, Some(case)) || is_history_of(flag, self.me, case)
+        })
     }
 
     /// The feeds whose flags are listed: this node's own, unless it has ended. A trustee has no flags

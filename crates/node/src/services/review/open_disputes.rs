@@ -47,6 +47,17 @@ impl Filter {
     }
 }
 
+impl ReadContext {
+    /// Whether an open dispute only repeats one of this member's loans under another document, or on
+    /// its history. Answering either answers both, so it is listed once.
+    pub(in crate::services) fn is_repeated(&self, row: &DisputeRow) -> Result<bool, LedgerError> {
+        let flag = StatementId::from_slice(&row.flag).filter(|_| row.issuer == self.me.as_str());
+        flag.map_or(Ok(false), |flag| {
+            self.evidence_reader(&self.charters.now()).repeats_dispute(flag)
+        })
+    }
+}
+
 impl ReviewService {
     pub(super) async fn disputes(
         &self,
@@ -73,7 +84,10 @@ impl ReviewService {
                 Some(DisputeOf::Own) => (from, OF_OTHERS),
                 Some(DisputeOf::Others) => (from.max(OF_OTHERS), &KEYS_END[..]),
             };
-            let select = |_: &[u8], value: &[u8]| decode_row(value).map(keep);
+            let select = |_: &[u8], value: &[u8]| match decode_row(value).map(keep)? {
+                Some(row) if self.is_repeated(&row)? => Ok(None),
+                row => Ok(row),
+            };
             filtered_page(&self.store, (Column::Disputes, from, to), limit, select)?
         };
         let listed = rows.into_iter().map(|row| self.listed_dispute(row, at));

@@ -18,8 +18,8 @@ use crate::view::timestamp;
 
 /// Report the state of a loan; the node derives flags and cures from it.
 ///
-/// The report with the latest --as-of wins, so repeating a report is safe. Exits with code 1 if the
-/// state was stored but its flag or cure does not count, and with code 5 if the report was refused.
+/// The latest --as-of is the current state and earlier ones are history, so repeating a report is safe.
+/// Exits with code 1 if the state was stored but its flag or cure does not count, and with code 5 if the report was refused.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -42,6 +42,18 @@ pub(crate) struct Report {
     /// The measure that this member applied; required with OVERDUE and for a written-off loan.
     #[arg(long, value_name = "MEASURE", ignore_case = true, value_parser = term::<Measure>())]
     applied_measure: Option<Measure>,
+    /// The outstanding balance, such as 12500.50. It never leaves this node.
+    #[arg(long, value_name = "AMOUNT")]
+    balance: Option<String>,
+    /// The amount past due. Below the node's minimum, the arrears raise no flag.
+    #[arg(long, value_name = "AMOUNT")]
+    overdue_amount: Option<String>,
+    /// With SOLD: the buyer. If it is a member's id, the loan's flags end.
+    #[arg(long, value_name = "MEMBER")]
+    buyer: Option<String>,
+    /// Only add the state to the loan's history: it counts for attributes, and changes no measure.
+    #[arg(long, conflicts_with_all = ["record_activity", "new_facts"])]
+    backfill: bool,
     /// Let other members count the loan while it runs.
     #[arg(long, requires = "granted_at")]
     record_activity: bool,
@@ -98,12 +110,9 @@ struct Reported {
 
 impl Report {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let loans = vec![self.item()?];
-        let request = v1::ReportLoansRequest {
-            loans,
-            over_quota: self.over_quota.wire(),
-            ignore_quota: false,
-        };
+        let over_quota = self.over_quota.wire();
+        let mut request = v1::ReportLoansRequest { over_quota, ..Default::default() };
+        if self.backfill { &mut request.backfill } else { &mut request.loans }.push(self.item()?);
         let node = self.node.connect().await?;
         let outcomes = if self.dry_run {
             node.preview_loans(request).await
@@ -111,7 +120,10 @@ impl Report {
             node.report_loans(request).await
         };
         let outcome = outcomes.map_err(Failure::from)?.pop().context("the node sent no outcome")?;
-        let why = outcome.why.as_deref().map(|why| localised(&why.replace("loans[0].", "")));
+        let why = outcome
+            .why
+            .as_deref()
+            .map(|why| localised(&why.replace("loans[0].", "").replace("backfill[0].", "")));
         let room = outcome.room_at.map(|at| format!("; there is room at {}", LocalTime(at)));
         let exit = match outcome.result {
             LoanResult::Applied | LoanResult::Unchanged | LoanResult::Superseded => Exit::Done,
@@ -155,6 +167,9 @@ impl Report {
             new_facts: self.new_facts,
             notice_ref: self.notice_ref.clone().unwrap_or_default(),
             rule_version: self.rule_version.clone().unwrap_or_default(),
+            buyer: self.buyer.clone().unwrap_or_default(),
+            balance: self.balance.clone().unwrap_or_default(),
+            overdue_amount: self.overdue_amount.clone().unwrap_or_default(),
         })
     }
 }
@@ -179,7 +194,8 @@ impl fmt::Display for Reported {
         if outcome.borrower_corrected {
             write!(f, "\n  the loan had been reported for a different borrower")?;
         }
-        for DerivedView { kind, statement, severity, cause } in &outcome.statements {
+        for DerivedView { kind, statement, severity, cause, history } in &outcome.statements {
+            let kind = if *history { "HISTORY".to_owned() } else { kind.to_string() };
             let detail = severity.map(|it| it.to_string()).or(cause.map(|it| it.to_string()));
             let (detail, id) =
                 (detail.unwrap_or_default(), statement.as_deref().unwrap_or_default());

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use clap::Args;
-use interlock_client::view::{FlagView, LoanView, Standing};
+use interlock_client::view::{FlagView, LoanStateView, LoanView, Standing};
 use serde::Serialize;
 
 use crate::client::NodeArgs;
@@ -64,9 +64,24 @@ impl fmt::Display for Found {
             writeln!(f, "activity      {activity}")?;
             writeln!(f, "reported      {}", time_or_dash(loan.reported_at))?;
             write!(f, "kept until    {}", time_or_dash(loan.expires_at))?;
+            for (index, it) in loan.history.iter().enumerate() {
+                write!(f, "\n{:<14}{}", if index == 0 { "history" } else { "" }, state(it))?;
+            }
         }
         Ok(())
     }
+}
+
+fn state(state: &LoanStateView) -> String {
+    let details = [
+        Some(state.status.to_string()),
+        (state.days_overdue > 0).then(|| format!("days overdue {}", state.days_overdue)),
+        state.overdue_amount.as_ref().map(|it| format!("overdue amount {it}")),
+        state.balance.as_ref().map(|it| format!("balance {it}")),
+        state.buyer.as_ref().map(|it| format!("buyer {}", printable(it))),
+    ];
+    let details: Vec<_> = details.into_iter().flatten().collect();
+    format!("{}  {}", time_or_dash(state.as_of), details.join(", "))
 }
 
 fn flag(flag: &FlagView) -> String {

@@ -31,6 +31,11 @@ public final class DerivedStatement {
     return Wire.known(WithdrawCause.class, message.getCause(), "WITHDRAW_CAUSE_");
   }
 
+  /** Whether the flag only records past arrears, and supports no measure. */
+  public boolean isHistory() {
+    return message.getHistory();
+  }
+
   /** The kind of a derived statement. */
   public enum Kind {
     /** A value that this version of the client does not know. */

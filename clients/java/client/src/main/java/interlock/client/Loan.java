@@ -2,7 +2,9 @@ package interlock.client;
 
 import interlock.v1.LoansOuterClass;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** The stored state of a loan. */
 public final class Loan {
@@ -66,6 +68,11 @@ public final class Loan {
   /** When the node deletes this state, unless another report changes it. */
   public Optional<Instant> expiresAt() {
     return Wire.instant(message.hasExpiresAt(), message.getExpiresAt());
+  }
+
+  /** The reported states, the oldest first. */
+  public List<LoanState> history() {
+    return message.getHistoryList().stream().map(LoanState::new).collect(Collectors.toList());
   }
 
   @Override

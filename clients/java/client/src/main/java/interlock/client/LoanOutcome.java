@@ -66,7 +66,7 @@ public final class LoanOutcome {
     return message.getBorrowerCorrected();
   }
 
-  /** If the report was refused for the quota: when there is room. */
+  /** If a flag must wait for the quota: when to send the report again. */
   public Optional<Instant> roomAt() {
     return Wire.instant(message.hasRoomAt(), message.getRoomAt());
   }

@@ -1,6 +1,7 @@
 package interlock.client;
 
 import interlock.v1.LoansOuterClass;
+import java.math.BigDecimal;
 import java.time.Instant;
 
 /** The state of a loan at one time. Immutable: each method returns a modified copy. */
@@ -67,6 +68,21 @@ public final class LoanReport {
   /** The version of this member's rule that led to the report. */
   public LoanReport ruleVersion(String version) {
     return new LoanReport(message.toBuilder().setRuleVersion(version));
+  }
+
+  /** With SOLD: the buyer. If it is the id of an active member, the loan's flags end. */
+  public LoanReport buyer(String buyer) {
+    return new LoanReport(message.toBuilder().setBuyer(buyer));
+  }
+
+  /** The outstanding balance. It stays on this member's node. */
+  public LoanReport balance(BigDecimal amount) {
+    return new LoanReport(message.toBuilder().setBalance(amount.toPlainString()));
+  }
+
+  /** The amount past due. Below the node's minimum, the arrears raise no flag. */
+  public LoanReport overdueAmount(BigDecimal amount) {
+    return new LoanReport(message.toBuilder().setOverdueAmount(amount.toPlainString()));
   }
 
   LoansOuterClass.LoanReport message() {

@@ -55,7 +55,13 @@ final class Loans {
           ReportLoansRequest.newBuilder()
               .setOverQuota(
                   PlatformOuterClass.OverQuota.valueOf("OVER_QUOTA_" + options.overQuota));
-      batch.forEach(report -> request.addLoans(report.message()));
+      for (LoanReport report : batch) {
+        if (options.isBackfill) {
+          request.addBackfill(report.message());
+        } else {
+          request.addLoans(report.message());
+        }
+      }
       done =
           done.thenCompose(previous -> writes.call(method, request.build(), options.deadline))
               .thenAccept(response -> outcomes.addAll(read(batch, response)));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -225,6 +226,26 @@ class NodeTest {
     LoanReport settled = LoanReport.of(number, borrower, asOf.plusSeconds(60), LoanStatus.SETTLED);
     assertEquals(Measure.NONE, report(settled).after().orElseThrow());
     assertEquals(LoanResult.SUPERSEDED, report(late).result());
+  }
+
+  @Test
+  void aBackfillAndASaleAreKeptWithTheirAmounts() {
+    Borrower borrower = Borrower.of(Subject.idNumber("999999199001010016"));
+    Instant asOf = Instant.now().minus(Duration.ofDays(3));
+    LoanReport past =
+        LoanReport.of("L-past", borrower, asOf.minus(Duration.ofDays(60)), LoanStatus.OVERDUE)
+            .daysOverdue(95)
+            .appliedMeasure(Measure.LOCK)
+            .balance(new BigDecimal("1E+4"))
+            .overdueAmount(new BigDecimal("250.5"));
+    LoanOutcome outcome = one.reportLoans(List.of(past), LoanOptions.defaults().backfill()).get(0);
+    assertTrue(outcome.statements().get(0).isHistory());
+    assertEquals(Measure.NONE, outcome.after().orElseThrow());
+    report(LoanReport.of("L-past", borrower, asOf, LoanStatus.SOLD).buyer("lender-2"));
+    List<LoanState> history = one.getLoans(List.of("L-past")).get("L-past").history();
+    assertEquals(new BigDecimal("10000.00"), history.get(0).balance().orElseThrow());
+    assertEquals(new BigDecimal("250.50"), history.get(0).overdueAmount().orElseThrow());
+    assertEquals("lender-2", history.get(1).buyer().orElseThrow());
   }
 
   private static LoanOutcome report(LoanReport report) {

@@ -1,0 +1,70 @@
+//! Maintains the list of the documents that a loan's reports have named.
+
+use super::{MergedLoan, fingerprint, is_listed, overlap};
+use crate::ledger::rows::{DocumentRow, LoanRow};
+use crate::local::IdentifierTags;
+use crate::replica::interface::LoanReport;
+
+impl MergedLoan {
+    /// The borrower's documents that reports have named.
+    pub(in crate::replica::loans) fn documents(&self) -> impl Iterator<Item = &IdentifierTags> {
+        self.borrower.iter().filter(|it| self.named_at(it).is_some())
+    }
+
+    /// The `as_of` of the latest report that named a document.
+    fn named_at(&self, document: &IdentifierTags) -> Option<i64> {
+        self.row.documents.iter().find(|it| is_listed(&[it.tag], document)).map(|it| it.as_of)
+    }
+
+    pub(super) fn note_documents(&mut self, named: &[IdentifierTags], as_of: i64) {
+        let is_named = |known: &&IdentifierTags| named.iter().any(|new| overlap(known, new));
+        for known in self.borrower.iter().filter(|it| it.is_document()).filter(is_named) {
+            match self.row.documents.iter_mut().find(|it| is_listed(&[it.tag], known)) {
+                Some(document) => document.as_of = document.as_of.max(as_of),
+                None => self
+                    .row
+                    .documents
+                    .push(DocumentRow { tag: LoanRow::tag_prefix(known.current), as_of }),
+            }
+        }
+    }
+
+    /// Removes the documents that a correction omits and that were last named between `since` and its `as_of`.
+    pub(super) fn remove_omitted_documents(&mut self, report: &LoanReport, since: i64) {
+        let as_of = report.state.as_of;
+        if self.remove_documents(|it, named_at| {
+            omits(report, it) && (since..=as_of).contains(&named_at)
+        }) {
+            self.row.corrected_until = self.row.corrected_until.max(Some(as_of));
+            self.row.past_corrections.push(fingerprint(report));
+        }
+    }
+
+    pub(super) fn omits_later_document(&self, report: &LoanReport) -> bool {
+        self.documents().any(|it| omits(report, it) && self.named_at(it) > Some(report.state.as_of))
+    }
+
+    /// Removes documents, given each with the time that it was last named. Returns whether there were any.
+    pub(super) fn remove_documents(
+        &mut self,
+        is_wrong: impl Fn(&IdentifierTags, i64) -> bool,
+    ) -> bool {
+        let wrong =
+            self.borrower.iter().filter(|it| self.named_at(it).is_some_and(|at| is_wrong(it, at)));
+        let wrong: Vec<_> = wrong.cloned().collect();
+        let is_kept = |tag: u32| !wrong.iter().any(|it| is_listed(&[tag], it));
+        self.borrower.retain(|it| !wrong.contains(it));
+        self.row.documents.retain(|it| is_kept(it.tag));
+        for state in &mut self.row.history {
+            state.flagged.retain(|tag| is_kept(*tag));
+        }
+        self.removed.extend_from_slice(&wrong);
+        !wrong.is_empty()
+    }
+}
+
+/// A report that names no document says nothing about them.
+fn omits(report: &LoanReport, document: &IdentifierTags) -> bool {
+    report.borrower.iter().any(IdentifierTags::is_document)
+        && !report.borrower.iter().any(|it| overlap(document, it))
+}

@@ -1,0 +1,142 @@
+//! Merges late reports, corrections of past reports, and back-fills.
+
+use super::{Merged, MergedLoan, contradicts, fingerprint, never, time};
+use crate::ledger::rows::{DatedState, LoanStatus};
+use crate::replica::interface::{LoanCaveat, LoanReport, LoanResult};
+
+impl MergedLoan {
+    pub(super) fn merge_past(&mut self, report: &LoanReport) -> Result<Merged, LoanCaveat> {
+        let (state, as_of) = (&report.state, report.state.as_of);
+        let is_error = state.status() == LoanStatus::ReportedInError;
+        // A retry of the report that a correction has replaced.
+        let is_overruled = |it: &DatedState| {
+            it.is_corrected && (contradicts(&it.state, state) || self.is_other(report))
+        };
+        if !report.correction
+            && !self.is_backfill
+            && !is_error
+            && self.row.state_at(as_of).is_some_and(is_overruled)
+        {
+            return Ok(past(LoanResult::Superseded));
+        }
+        if self.is_other(report) {
+            return self.merge_other_borrower(report);
+        }
+        let known = self.row.state_at(as_of);
+        let is_new_correction = report.correction && !self.has_seen(report);
+        let differs = known.is_some_and(|it| contradicts(&it.state, state));
+        // Declaring a report an error needs no `correction`, unless a correction has had the last word.
+        let is_replaced = is_new_correction && known.is_none_or(|it| it.state != *state)
+            || (is_error && differs && known.is_some_and(|it| !it.is_corrected));
+        if differs && !is_replaced {
+            return Err(if report.correction {
+                LoanCaveat::AlreadyCorrected
+            } else {
+                LoanCaveat::Conflict
+            });
+        }
+        let latest = Some(self.row.latest.as_of).filter(|_| self.row.has_latest());
+        let not_past = latest.filter(|it| as_of >= *it).map(|it| LoanCaveat::NotPast(time(it)));
+        let changes_current =
+            (is_error && Some(as_of) > latest) || (is_replaced && Some(as_of) == latest);
+        if let Some(why) = not_past.filter(|_| self.is_backfill && changes_current) {
+            return Err(why);
+        }
+        // A correction may name the right borrower for a time that an error or another borrower has voided.
+        let is_void = known.is_none()
+            && (Some(as_of) < self.row.voided_at || self.restores_document(report))
+            && !(is_replaced && (self.is_backfill || !self.borrower.is_empty()));
+        if is_void {
+            let voided_at = self.row.voided_at.filter(|_| self.is_backfill);
+            return voided_at
+                .map_or(Ok(past(LoanResult::Superseded)), |at| Err(LoanCaveat::Voided(time(at))));
+        }
+        let is_current = self.is_backfill && latest.is_some_and(|it| as_of >= it);
+        let is_restated = known.is_some() && !is_replaced;
+        let before = (self.row.clone(), self.borrower.len());
+        if is_replaced {
+            self.forget_state(report);
+        }
+        if is_new_correction && !is_error && !is_current {
+            self.remove_omitted_documents(report, as_of);
+        }
+        let omits_document = report.correction && !is_error && self.omits_later_document(report);
+        if is_error && latest.is_none() && as_of >= self.newest_as_of() {
+            self.add_identifiers(&report.borrower);
+            self.retract();
+        }
+        if !is_restated || !self.restores_document(report) {
+            self.merge_history(&LoanReport { correction: is_replaced, ..report.clone() });
+        }
+        let is_same = (&self.row, self.borrower.len()) == (&before.0, before.1);
+        let result = match (self.is_backfill || report.correction || is_replaced, is_same) {
+            (false, _) => LoanResult::Superseded,
+            (true, true) => LoanResult::Unchanged,
+            (true, false) => LoanResult::Stored,
+        };
+        let caveat = if is_error && result != LoanResult::Superseded {
+            latest.filter(|it| *it > as_of).map(|it| LoanCaveat::LaterFlagStands(time(it)))
+        } else if omits_document {
+            Some(LoanCaveat::DocumentKept)
+        } else {
+            not_past.filter(|_| self.is_backfill && Some(as_of) > latest)
+        };
+        Ok(Merged { caveat, ..past(result) })
+    }
+
+    /// Removes what the row had taken from the state that this report replaces.
+    fn forget_state(&mut self, report: &LoanReport) {
+        let (row, as_of) = (&mut self.row, report.state.as_of);
+        row.past_corrections.push(fingerprint(report));
+        row.previous.take_if(|it| it.as_of == as_of);
+        row.grant.take_if(|it| it.as_of == as_of && report.state.granted_at.is_some());
+        row.flagged_as_of.take_if(|it| *it == as_of);
+    }
+
+    fn merge_other_borrower(&mut self, report: &LoanReport) -> Result<Merged, LoanCaveat> {
+        let (as_of, is_comparable) = (report.state.as_of, self.is_comparable(report));
+        let is_known = self.row.state_at(as_of).is_some();
+        let is_new_correction = report.correction && !self.has_seen(report);
+        if is_new_correction && (if self.is_backfill { !self.row.has_latest() } else { is_known }) {
+            return Ok(self.correct_borrower(report));
+        }
+        if self.is_backfill && !is_comparable {
+            return Err(LoanCaveat::EpochUnknown(self.stored.epoch));
+        }
+        if self.is_backfill || (is_new_correction && Some(as_of) > self.row.voided_at) {
+            return Err(LoanCaveat::OtherBorrower);
+        }
+        if is_known && is_comparable {
+            return Err(if report.correction {
+                LoanCaveat::AlreadyCorrected
+            } else {
+                LoanCaveat::Conflict
+            });
+        }
+        if is_comparable && Some(as_of) > self.row.corrected_until {
+            self.void_before(as_of);
+        }
+        Ok(past(LoanResult::Superseded))
+    }
+
+    /// A loan has one borrower, so the later reports were wrong too. The new borrower is flagged only
+    /// for the report that names them, and currently only if the loan was last known to be unpaid.
+    fn correct_borrower(&mut self, report: &LoanReport) -> Merged {
+        let (state, until) = (&report.state, self.newest_as_of());
+        let is_unpaid = self.is_current() && self.row.latest.status().is_in_arrears();
+        self.retract();
+        (self.borrower_corrected, self.is_correction) = (true, true);
+        let row = &mut self.row;
+        row.past_corrections.append(&mut row.corrections);
+        row.corrections.push(fingerprint(report));
+        row.latest = if is_unpaid { state.clone() } else { never() };
+        row.corrected_until = Some(until);
+        self.merge_history(report);
+        let caveat = (until > state.as_of).then(|| LoanCaveat::LaterReportsVoided(time(until)));
+        Merged { result: LoanResult::Stored, caveat, is_past: !is_unpaid }
+    }
+}
+
+const fn past(result: LoanResult) -> Merged {
+    Merged { result, caveat: None, is_past: true }
+}

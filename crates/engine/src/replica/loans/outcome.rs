@@ -1,0 +1,89 @@
+//! Decides the result and the caveat of each accepted report.
+
+use interlock_record::{CureKind, IdType};
+
+use crate::ledger::LedgerError;
+use crate::ledger::rows::LoanRow;
+use crate::replica::interface::{LoanCaveat, LoanReport, LoanResult};
+use crate::replica::loans::derive::Derived;
+use crate::replica::loans::merge::{Merged, MergedLoan, time};
+use crate::replica::publish::History;
+
+/// A repeat gets the same warning result as the first attempt, whose answer may have been lost.
+pub(super) fn judge(
+    report: &LoanReport,
+    merged: Merged,
+    loan: &MergedLoan,
+    derived: &Derived,
+) -> (LoanResult, Option<LoanCaveat>) {
+    use LoanCaveat::{HistoryOverDailyLimit, HistoryOverQuota, LaterFlagStands, LaterReport};
+    let past = derived.past_caveats.get(&report.state.as_of).copied();
+    let waits = |it: &LoanCaveat| matches!(it, HistoryOverQuota(_) | HistoryOverDailyLimit);
+    let caveat = match merged.result {
+        LoanResult::Superseded => {
+            past.filter(waits).or(Some(LaterReport(time(loan.newest_as_of()))))
+        }
+        _ if merged.is_past => past
+            .or(merged.caveat.filter(|it| derived.is_flagged || !matches!(it, LaterFlagStands(_)))),
+        _ => derived.caveat.or(merged.caveat),
+    };
+    let is_repeat =
+        !merged.is_past && merged.result == LoanResult::Unchanged && derived.was_flagged;
+    let result = caveat.map_or(merged.result, |it| qualified(merged.result, it, is_repeat));
+    let id_numbers = report.borrower.iter().filter(|it| it.id_type == Some(IdType::IdNumber));
+    let warning = (id_numbers.count() > 1).then_some(LoanCaveat::SeveralIdNumbers);
+    let waiting = derived.past_caveats.values().copied().find(waits).filter(|_| !merged.is_past);
+    let kept = derived.keeps_fraud_flags.then_some(LoanCaveat::FraudFlagsKept);
+    (result, caveat.or(kept).or(warning).or(waiting))
+}
+
+const fn qualified(result: LoanResult, caveat: LoanCaveat, is_repeat: bool) -> LoanResult {
+    use LoanCaveat as It;
+    match caveat {
+        It::Held(_) => LoanResult::Held,
+        // These are the lender's or the consortium's own choices, or only advice.
+        It::Simulated
+        | It::NoAppliedMeasure
+        | It::NoWeight
+        | It::NotCounted
+        | It::BelowMinimum
+        | It::SoldToMember
+        | It::SoldWithoutBuyer
+        | It::SoldToOutsider
+        | It::LaterReport(_)
+        | It::LaterReportsVoided(_)
+        | It::NotPast(_)
+        | It::DocumentKept => result,
+        // The report had its effect, and time or a later call has moved on.
+        It::TooOld
+        | It::RepaidLater(_)
+        | It::FlaggedLater(_)
+        | It::ChangedSince
+        | It::NoCureRule
+            if is_repeat =>
+        {
+            result
+        }
+        _ => LoanResult::NotInEffect,
+    }
+}
+
+/// For a repayment that matches no flag: the open cases that may be the same loan.
+pub(super) fn similar_cases(
+    number: &str,
+    row: &LoanRow,
+    history: &History<'_>,
+) -> Result<Vec<String>, LedgerError> {
+    if row.payment().is_none_or(|it| it.status().is_in_arrears())
+        || !history.own_flags(|it| it.has_case(Some(number))).is_empty()
+    {
+        return Ok(Vec::new());
+    }
+    let folded = |text: &str| {
+        let text = text.to_lowercase().replace(|it: char| !it.is_alphanumeric(), "");
+        text.trim_start_matches('0').to_owned()
+    };
+    let mut cases = history.open_cases(CureKind::Repaid)?;
+    cases.retain(|case| case.is_empty() || folded(case) == folded(number));
+    Ok(cases)
+}

@@ -1,0 +1,54 @@
+//! Derives the flags of a sold loan. One debt is one witness, so they end if the buyer can report it.
+
+use interlock_record::WithdrawCause;
+
+use crate::ledger::rows::LoanStatus;
+use crate::replica::interface::LoanCaveat;
+use crate::replica::loans::derive::Derivation;
+use crate::replica::loans::merge::time;
+use crate::replica::publish::withdrawal;
+
+impl Derivation<'_> {
+    pub(super) fn follow_sale(&mut self) {
+        let (row, reader) = (&self.loan.row, self.history.reader);
+        self.withdraw_corrected();
+        // A list may repeat the sale in later months without its buyer.
+        let sales = row.history.iter().rev().take_while(|it| it.state.status() == LoanStatus::Sold);
+        let buyer = sales.into_iter().find_map(|it| it.state.buyer.as_deref());
+        let mut members = reader.charters.newest().active().map(|(member, _)| member);
+        let is_member =
+            buyer.is_some_and(|buyer| members.any(|it| it.as_str().eq_ignore_ascii_case(buyer)));
+        let payment = row.payment().filter(|it| !is_member || self.severity(it).is_none());
+        // A sale calls for no flag, so it succeeds even if the earlier one no longer counts.
+        let caveat = payment.and_then(|state| self.follow(state).err()).filter(|it| {
+            use LoanCaveat::{FlagEnded, TooOld, Upheld, UpheldLater};
+            !matches!(it, FlagEnded | TooOld | Upheld(_) | UpheldLater(_))
+        });
+        self.derived.caveat = if is_member {
+            self.end_flags().err()
+        } else {
+            let continues = if buyer.is_some() {
+                LoanCaveat::SoldToOutsider
+            } else {
+                LoanCaveat::SoldWithoutBuyer
+            };
+            caveat.or(self.stays_flagged().then_some(continues))
+        };
+    }
+
+    /// Ends the open flags, which stay as history.
+    fn end_flags(&mut self) -> Result<(), LoanCaveat> {
+        let (row, mut open) = (&self.loan.row, self.flags());
+        open.retain(|it| self.is_open(it));
+        if let Some(later) = open.iter().find(|it| self.is_later(it, time(row.latest.as_of))) {
+            return Err(LoanCaveat::FlaggedLater(later.flag.observed_at));
+        }
+        let is_unpaid = row.payment().is_some_and(|it| self.severity(it).is_some());
+        if !is_unpaid && !self.stays_flagged() {
+            return Ok(());
+        }
+        let ends = open.iter().map(|it| withdrawal(it.placed.id, WithdrawCause::ExpiredEarly));
+        self.derived.statements.extend(ends);
+        Err(LoanCaveat::SoldToMember)
+    }
+}

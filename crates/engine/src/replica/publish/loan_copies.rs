@@ -1,0 +1,226 @@
+//! Carries a write about one of a loan's flags to the others: those under the borrower's other documents,
+//! and the history flags. Only the issuer can do that, because only it knows the loan number.
+
+use std::collections::BTreeMap;
+
+use interlock_record::{
+    Dispute, Erase, Outcome, Reason, Resolve, Statement, StatementId, SubjectTag, WithdrawCause,
+};
+
+use crate::evidence::retracts;
+use crate::ledger::rows::{CustomerRow, LoanIdentifierRow, LocalRow};
+use crate::ledger::{LedgerError, customer_key, row};
+use crate::local::IdentifierTags;
+use crate::replica::erasure::flags_revived_by;
+use crate::replica::index::target;
+use crate::replica::publish::activities::activities_of_case;
+use crate::replica::publish::activity_cases::own_case_number;
+use crate::replica::publish::fan_out::withdrawal;
+use crate::replica::publish::history::{EvidenceReader, History, KnownFlag};
+use crate::timeline::{DisputeScope, DisputeState, FlagDispute};
+
+/// The evidence on all tags under which a loan may be flagged.
+struct LoanFlags<'a> {
+    number: String,
+    history: History<'a>,
+}
+
+impl<'a> EvidenceReader<'a> {
+    /// The tags of a reported loan's documents, if one of `named` is its borrower's.
+    pub(super) fn loan_documents(
+        self,
+        number: Option<&str>,
+        mut named: impl Iterator<Item = SubjectTag>,
+    ) -> Result<Vec<SubjectTag>, LedgerError> {
+        let loan = number.map_or(Ok(None), |number| self.loan_row(number))?.unwrap_or_default();
+        let identifiers = loan.identifiers.iter().filter_map(LoanIdentifierRow::identifier);
+        let tags: Vec<_> =
+            identifiers.filter(IdentifierTags::is_document).flat_map(|it| it.all).collect();
+        Ok(if named.any(|tag| tags.contains(&tag)) { tags } else { Vec::new() })
+    }
+
+    /// Whether the open dispute of this member's flag only repeats an earlier one of the same loan.
+    ///
+    /// # Errors
+    /// [`LedgerError`].
+    pub fn repeats_dispute(self, flag: StatementId) -> Result<bool, LedgerError> {
+        let Some(loan) = self.loan_flags(flag)? else { return Ok(false) };
+        let flags = loan.flags();
+        let named = flags.iter().find(|it| it.placed.id == flag);
+        let Some(open) = named.and_then(open_dispute) else { return Ok(false) };
+        // A copy can have the same time as the dispute that it repeats.
+        let order = |it: &FlagDispute<'_>| {
+            let position = it.opened_by.position;
+            (position.time, position.member == self.member, position)
+        };
+        let is_earlier =
+            |other: &FlagDispute<'_>| order(other) < order(&open) && other.is_open(open.since());
+        Ok(flags.iter().any(|it| it.disputes().iter().any(is_earlier)))
+    }
+
+    /// `None` unless `flag` is this member's and has a case number.
+    fn loan_flags(self, flag: StatementId) -> Result<Option<LoanFlags<'a>>, LedgerError> {
+        let own = target(self.ledger, flag)?.filter(|it| it.position.member == self.member);
+        let Some(tag) = own.and_then(|it| it.subject) else { return Ok(None) };
+        let Some(number) = own_case_number(self.ledger, flag)? else { return Ok(None) };
+        let mut history = self.history([tag])?;
+        history.extend(self.loan_documents(Some(&number), [tag].into_iter())?)?;
+        // Links outlast the loan's row, and a correction of its borrower.
+        let mut next = 0;
+        while let Some(on) = history.tags.get(next) {
+            let case = Some(on.signed_case(&number));
+            let links =
+                row::<LocalRow>(self.ledger, on.tag.as_bytes())?.unwrap_or_default().case_links;
+            let linked = links.iter().filter(|it| it.case == case);
+            history.extend(linked.filter_map(|it| SubjectTag::from_slice(&it.other)))?;
+            next += 1;
+        }
+        Ok(Some(LoanFlags { number, history }))
+    }
+}
+
+/// What `statement`, which names `target`, calls for on the loan's other flags and its activity.
+pub(super) fn on_loan_copies(
+    statement: &Statement,
+    target: StatementId,
+    reader: EvidenceReader<'_>,
+) -> Result<Vec<Statement>, LedgerError> {
+    let Some(loan) = reader.loan_flags(target)? else { return Ok(Vec::new()) };
+    let flags = loan.history.own_flags(|it| it.placed.id == target);
+    let Some(named) = flags.first() else { return Ok(Vec::new()) };
+    let covered = match statement {
+        Statement::Dispute(_) | Statement::Resolve(_) => loans_in_scope(named, reader)?,
+        _ => Vec::new(),
+    };
+    let mut others = loan.flags();
+    others.extend(covered.iter().flat_map(LoanFlags::flags));
+    others.retain(|it| {
+        it.placed.id != target
+            && named.flag.reason == Reason::Overdue
+            && named.flag.id_type.is_document()
+    });
+    let copies = others.iter().filter(|it| {
+        it.flag.observed_at == named.flag.observed_at
+            && it.flag.severity == named.flag.severity
+            && (it.on.tag, &it.flag.case_ref) != (named.on.tag, &named.flag.case_ref)
+    });
+    let mut statements = Vec::new();
+    match statement {
+        Statement::Withdraw(withdraw) => {
+            let is_mistake = retracts(withdraw.cause);
+            let copies = copies.filter(|it| if is_mistake { it.stands() } else { it.is_live() });
+            statements.extend(copies.map(|it| withdrawal(it.placed.id, withdraw.cause)));
+        }
+        Statement::Erase(erase) => {
+            for copy in copies {
+                let erase = Erase { statement: copy.placed.id, ..*erase };
+                let EvidenceReader { ledger, charters, member, now } = reader;
+                let revived = flags_revived_by(ledger, charters, &erase, member, now)?;
+                statements.extend(
+                    revived.into_iter().map(|id| withdrawal(id, WithdrawCause::ExpiredEarly)),
+                );
+                statements.push(Statement::Erase(erase));
+            }
+        }
+        Statement::Dispute(dispute) => {
+            for mut scope in other_scopes(named, &others, reader) {
+                scope.retain(KnownFlag::stands);
+                let latest = scope.iter().max_by_key(|it| {
+                    (it.is_of_loan(&loan.number), it.is_live(), it.placed.position)
+                });
+                let quiet = latest.filter(|it| it.dispute() == DisputeState::Quiet);
+                statements.extend(
+                    quiet.map(|it| Statement::Dispute(Dispute { flag: it.placed.id, ..*dispute })),
+                );
+            }
+        }
+        Statement::Resolve(Resolve { outcome, .. }) => {
+            for scope in other_scopes(named, &others, reader) {
+                if let Some(it) = scope.iter().rfind(|it| open_dispute(it).is_some()) {
+                    statements.push(Statement::Resolve(Resolve {
+                        flag: it.placed.id,
+                        outcome: *outcome,
+                    }));
+                } else if *outcome == Outcome::Upheld {
+                    let standing = scope.iter().filter(|it| it.stands());
+                    statements.extend(
+                        standing.map(|it| withdrawal(it.placed.id, WithdrawCause::DisputeUpheld)),
+                    );
+                }
+            }
+            if *outcome == Outcome::Upheld
+                && open_dispute(named).is_some_and(|it| named.is_denied_by(&it))
+            {
+                statements.extend(loan.end_activity(named.on.tag)?);
+            }
+        }
+        _ => {}
+    }
+    Ok(statements)
+}
+
+impl LoanFlags<'_> {
+    /// The loan's OVERDUE flags under documents.
+    fn flags(&self) -> Vec<KnownFlag<'_>> {
+        self.history.own_flags(|it| {
+            it.flag.reason == Reason::Overdue
+                && it.flag.id_type.is_document()
+                && it.is_of_loan(&self.number)
+        })
+    }
+
+    /// Withdraws the loan's activity, which may be under any identifier of the customer with this tag.
+    fn end_activity(&self, tag: SubjectTag) -> Result<Vec<Statement>, LedgerError> {
+        let reader = self.history.reader;
+        let mut history = reader.history(self.history.tags.iter().map(|on| on.tag))?;
+        for customer in
+            row::<LocalRow>(reader.ledger, tag.as_bytes())?.unwrap_or_default().customers
+        {
+            let customer = row::<CustomerRow>(reader.ledger, &customer_key(&customer.reference))?;
+            history.extend(customer.iter().flat_map(CustomerRow::subjects))?;
+        }
+        let own = history
+            .tags
+            .iter()
+            .flat_map(|on| activities_of_case(&on.known, reader.member, (on.tag, &self.number)));
+        let running = own.filter(|it| history.withdrawals(it.id).next().is_none());
+        Ok(running.map(|it| withdrawal(it.id, WithdrawCause::DisputeUpheld)).collect())
+    }
+}
+
+/// The other loans that a dispute of `named` covers, as it does before policy version 3.
+fn loans_in_scope<'a>(
+    named: &KnownFlag<'_>,
+    reader: EvidenceReader<'a>,
+) -> Result<Vec<LoanFlags<'a>>, LedgerError> {
+    let is_wide = open_dispute(named)
+        .map_or(!reader.policy().has_case_disputes(), |it| it.scope == DisputeScope::Identity);
+    let others = named
+        .on
+        .flags()
+        .filter(|it| is_wide && it.is_own() && it.flag.case_ref != named.flag.case_ref);
+    let by_case: BTreeMap<_, _> = others.map(|it| (&it.flag.case_ref, it.placed.id)).collect();
+    by_case.into_values().filter_map(|id| reader.loan_flags(id).transpose()).collect()
+}
+
+/// Groups the flags that a dispute of `named` does not cover by the dispute that would.
+fn other_scopes<'a>(
+    named: &KnownFlag<'a>,
+    flags: &[KnownFlag<'a>],
+    reader: EvidenceReader<'_>,
+) -> Vec<Vec<KnownFlag<'a>>> {
+    let scope = |it: &KnownFlag<'a>| {
+        let by_case = open_dispute(it)
+            .map_or(reader.policy().has_case_disputes(), |it| it.scope != DisputeScope::Identity);
+        (it.on.tag, it.flag.case_ref.as_deref().filter(|_| by_case))
+    };
+    let mut scopes: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for it in flags.iter().filter(|it| scope(it) != scope(named)) {
+        scopes.entry(scope(it)).or_default().push(*it);
+    }
+    scopes.into_values().collect()
+}
+
+fn open_dispute<'a>(flag: &KnownFlag<'a>) -> Option<FlagDispute<'a>> {
+    flag.disputes().into_iter().find(|it| it.is_open(flag.on.at))
+}

@@ -1,0 +1,105 @@
+//! The table `[loans]`, and the amounts that it shares with loan reports.
+
+use std::fmt;
+use std::str::FromStr;
+
+use serde::{Deserialize, Deserializer, de};
+
+/// The most digits before the decimal point, and after it.
+const DIGITS: (usize, usize) = (15, 4);
+/// How many of an [`Amount`]'s units make one unit of the currency.
+const UNIT: u64 = 10_000;
+
+/// How loan reports are read.
+#[derive(Debug, Clone, Copy, Default, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct LoansConfig {
+    /// Arrears below this amount raise no flag. Default: there is no minimum.
+    pub min_overdue_amount: Option<Amount>,
+}
+
+/// An amount of money, in ten-thousandths of the member's currency unit.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Amount(pub u64);
+
+impl FromStr for Amount {
+    type Err = &'static str;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let (whole, fraction) = text.split_once('.').unwrap_or((text, "0"));
+        let is_number = |it: &str| !it.is_empty() && it.bytes().all(|byte| byte.is_ascii_digit());
+        let decimals = fraction.trim_end_matches('0');
+        let is_valid = is_number(whole)
+            && is_number(fraction)
+            && whole.len() <= DIGITS.0
+            && decimals.len() <= DIGITS.1;
+        let units = format!("{whole}{decimals:0<width$}", width = DIGITS.1).parse().ok();
+        units.filter(|_| is_valid).map(Self).ok_or(
+            "expected an amount such as 12500.50, without a sign or separators, and with at most four decimals",
+        )
+    }
+}
+
+/// Shows at least two decimals.
+impl fmt::Display for Amount {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let decimals = format!("{:04}", self.0 % UNIT);
+        write!(f, "{}.{:0<2}", self.0 / UNIT, decimals.trim_end_matches('0'))
+    }
+}
+
+/// Accepts a number or a string.
+impl<'de> Deserialize<'de> for Amount {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let text = match toml::Value::deserialize(deserializer)? {
+            toml::Value::String(text) => text,
+            toml::Value::Integer(number) => number.to_string(),
+            toml::Value::Float(number) => number.to_string(),
+            _ => String::new(),
+        };
+        text.parse().map_err(de::Error::custom)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn amounts_are_exact_or_refused() {
+        for (text, shown) in [
+            ("0", "0.00"),
+            ("12500.5", "12500.50"),
+            ("0.0001", "0.0001"),
+            ("007.120000", "7.12"),
+            ("999999999999999.9999", "999999999999999.9999"),
+        ] {
+            assert_eq!(text.parse::<Amount>().map(|it| it.to_string()).as_deref(), Ok(shown));
+        }
+        for text in [
+            "",
+            ".5",
+            "5.",
+            "-1",
+            "+1",
+            "1,200",
+            "1e3",
+            " 1",
+            "0.00001",
+            "1.2.3",
+            "1000000000000000",
+        ] {
+            assert!(text.parse::<Amount>().is_err(), "{text}");
+        }
+    }
+
+    #[test]
+    fn the_minimum_is_a_number_or_a_string() {
+        for (value, units) in [("100", 1_000_000), ("99.9", 999_000), ("\"0.01\"", 100)] {
+            let config: LoansConfig =
+                toml::from_str(&format!("min_overdue_amount = {value}")).expect("valid");
+            assert_eq!(config.min_overdue_amount, Some(Amount(units)));
+        }
+        assert!(toml::from_str::<LoansConfig>("min_overdue_amount = -1").is_err());
+    }
+}

@@ -1,0 +1,152 @@
+//! A loan whose borrower has several documents: each is flagged, and every later write covers all of them.
+
+use interlock_engine::ledger::rows::LoanStatus::Settled;
+use interlock_engine::replica::{LoanBatch, LoanCaveat, LoanReport, LoanResult};
+use interlock_record::Severity::{Critical, High};
+use interlock_record::{
+    Dispute, DisputeGround, Erase, EraseGround, IdType, Outcome, Statement, StatementId,
+};
+use interlock_trials::random_statements::subject;
+
+use crate::network::lender::{
+    Lender, batch, day, kinds, named, numbered, overdue, repaid, report, with_activity,
+};
+use crate::network::world::withdraw;
+
+const ID: (IdType, u8) = (IdType::IdNumber, 1);
+const PASSPORT: (IdType, u8) = (IdType::Passport, 2);
+const RENEWED: (IdType, u8) = (IdType::Passport, 3);
+
+#[test]
+fn a_write_about_one_document_covers_the_others() {
+    type Write = fn(&mut Lender, StatementId);
+    let writes: [(Write, bool); 4] = [
+        (|it, _| drop(it.report(named(&[PASSPORT], report(Settled, 9)))), true),
+        (|it, _| drop(it.publish(repaid(2, "L-1"))), true),
+        (|it, flag| drop(it.publish(withdraw(flag))), false),
+        (|it, flag| it.dispute(flag, Some(Outcome::Upheld)), false),
+    ];
+    for (index, (write, is_history)) in writes.into_iter().enumerate() {
+        let mut lender = Lender::new(3);
+        let report = named(&[ID, PASSPORT, RENEWED], overdue(95, 5));
+        let outcome = lender.report(report.clone());
+        assert_eq!([1, 2, 3].map(|tag| lender.flags(tag)), [[Critical]; 3]);
+        let on_passport = outcome.statements.iter().position(|it| it.subject() == Some(subject(2)));
+        lender.tags = vec![2];
+        write(&mut lender, outcome.ids[on_passport.expect("it is flagged")]);
+        lender.report(report);
+        for tag in 1..=3 {
+            assert_eq!(
+                (lender.flags(tag), lender.history(tag).0),
+                (vec![], is_history.into()),
+                "write {index}, tag {tag}"
+            );
+        }
+    }
+}
+
+#[test]
+fn an_erasure_reaches_every_copy() {
+    let mut lender = Lender::new(3);
+    let report = named(&[ID, PASSPORT], overdue(95, 5));
+    lender.submit(LoanBatch { is_backfill: true, ..batch(vec![report.clone()]) });
+    let statement = lender.report(report.clone()).ids[0];
+    assert_eq!([1, 2].map(|tag| lender.evidence(tag).flags.len()), [2, 2]);
+    lender.publish(withdraw(statement));
+    lender.publish(Statement::Erase(Erase { statement, ground: EraseGround::Error }));
+    for is_backfill in [false, true] {
+        let outcomes = lender.submit(LoanBatch { is_backfill, ..batch(vec![report.clone()]) });
+        assert_eq!(outcomes[0].caveat, Some(LoanCaveat::FlagEnded));
+    }
+    assert_eq!([1, 2].map(|tag| lender.evidence(tag).flags.len()), [0, 0]);
+}
+
+#[test]
+fn a_past_correction_removes_a_document_that_no_later_report_names() {
+    let mut lender = Lender::new(3);
+    lender.report(named(&[ID, PASSPORT], overdue(65, 1)));
+    lender.report(overdue(95, 5));
+    assert_eq!(
+        lender.report(LoanReport { correction: true, ..overdue(65, 1) }).result,
+        LoanResult::Stored
+    );
+    assert_eq!(
+        (lender.flags(1), lender.flags(2), lender.history(2)),
+        (vec![Critical], vec![], (0, None))
+    );
+}
+
+#[test]
+fn a_renewed_passport_gets_the_flag_and_the_history() {
+    let mut lender = Lender { now: day(100), ..Lender::new(3) };
+    lender.report(named(&[PASSPORT], overdue(65, 40)));
+    assert_eq!(
+        kinds(&lender.report(named(&[PASSPORT, RENEWED], overdue(95, 70)))),
+        "CRITICAL CRITICAL past-HIGH"
+    );
+    lender.report(named(&[RENEWED], overdue(65, 99)));
+    for tag in [2, 3] {
+        assert_eq!((lender.flags(tag), lender.history(tag)), (vec![High], (3, Some(Critical))));
+    }
+}
+
+#[test]
+fn a_correction_removes_only_the_document_that_it_omits() {
+    let mut lender = Lender::new(3);
+    let (earlier, wrong) =
+        (named(&[ID, PASSPORT], overdue(65, 1)), named(&[ID, PASSPORT], overdue(95, 5)));
+    lender.report(wrong.clone());
+    lender.report(earlier.clone());
+    let past = LoanReport { correction: true, ..overdue(65, 1) };
+    assert_eq!(lender.report(past).caveat, Some(LoanCaveat::DocumentKept));
+    let outcome = lender.report(LoanReport { correction: true, ..overdue(95, 5) });
+    assert_eq!((outcome.result, kinds(&outcome).as_str()), (LoanResult::Stored, "ERROR ERROR"));
+    lender.report(wrong);
+    lender.report(earlier);
+    assert_eq!(
+        (lender.flags(1), lender.flags(2), lender.history(2)),
+        (vec![Critical], vec![], (0, None))
+    );
+}
+
+#[test]
+fn under_rules_2_a_dispute_of_another_loan_covers_every_document() {
+    for is_reported_first in [true, false] {
+        let mut lender = Lender::new(2);
+        let flag = lender.report(numbered("L-2", overdue(5, 1))).ids[0];
+        let report = named(&[ID, PASSPORT], overdue(95, 5));
+        if is_reported_first {
+            lender.report(report.clone());
+        }
+        lender.dispute(flag, None);
+        lender.report(report);
+        assert_eq!(lender.attributes(2).overdue_lenders, 0);
+        lender.resolve(flag, Outcome::Upheld);
+        assert_eq!([1, 2].map(|tag| lender.flags(tag)), [[], []]);
+    }
+}
+
+#[test]
+fn two_identity_numbers_get_a_warning() {
+    let mut lender = Lender::new(3);
+    let outcome = lender.report(named(&[ID, (IdType::IdNumber, 2)], overdue(95, 5)));
+    assert_eq!(
+        (outcome.result, outcome.caveat),
+        (LoanResult::Stored, Some(LoanCaveat::SeveralIdNumbers))
+    );
+    assert_eq!([1, 2].map(|tag| lender.flags(tag)), [[Critical]; 2]);
+}
+
+#[test]
+fn a_loan_upheld_as_not_mine_stops_running() {
+    for (ground, running) in [(DisputeGround::NotMine, 0), (DisputeGround::WrongDetails, 1)] {
+        let mut lender = Lender::new(3);
+        let flag = lender.report(named(&[ID, PASSPORT], with_activity(overdue(95, 5)))).ids[1];
+        lender.tags = vec![2];
+        lender.publish(Statement::Dispute(Dispute { flag, ground: Some(ground) }));
+        lender.resolve(flag, Outcome::Upheld);
+        assert_eq!(lender.counting(1), (vec![], running));
+        lender.report(with_activity(overdue(96, 6)));
+        assert_eq!(lender.counting(1), (vec![], running));
+    }
+}

@@ -1,0 +1,272 @@
+//! A loan's past states: late reports, back-fills, corrections of the past, sales and amounts.
+
+use interlock_engine::ledger::rows::LoanStatus::{Current, ReportedInError, Settled, Sold};
+use interlock_engine::local::{LocalSettings, Mode};
+use interlock_engine::replica::LoanResult::{NotInEffect, Refused, Stored, Superseded, Unchanged};
+use interlock_engine::replica::{Input, LoanBatch, LoanCaveat, LoanOutcome, LoanReport, Seed};
+use interlock_record::Severity::{Critical, High, Low, Medium};
+use interlock_record::{IdType, Measure, Outcome, Span};
+use interlock_trials::consortium::feed;
+
+use crate::network::lender::{Lender, batch, day, kinds, named, numbered, overdue, report};
+use crate::network::simulating::set;
+
+fn lender_on(rules: u32, today: i64) -> Lender {
+    Lender { now: day(today), ..Lender::new(rules) }
+}
+
+fn corrected(report: LoanReport) -> LoanReport {
+    LoanReport { correction: true, ..report }
+}
+
+fn of_other(report: LoanReport) -> LoanReport {
+    named(&[(IdType::IdNumber, 2)], report)
+}
+
+fn sold_to(buyer: &str, as_of: i64) -> LoanReport {
+    let mut sale = report(Sold, as_of);
+    sale.state.buyer = Some(buyer.to_owned());
+    sale
+}
+
+fn backfill(lender: &mut Lender, reports: Vec<LoanReport>) -> Vec<LoanOutcome> {
+    lender.submit(LoanBatch { is_backfill: true, ..batch(reports) })
+}
+
+#[test]
+fn one_request_and_reverse_order_give_the_history_of_single_reports() {
+    let reports = [report(Current, 10), overdue(65, 70), overdue(95, 100), report(Settled, 130)];
+    let reversed: Vec<_> = reports.iter().rev().cloned().collect();
+    for batches in [reports.chunks(1), reports.chunks(4), reversed.chunks(1), reversed.chunks(4)] {
+        let mut lender = lender_on(3, 140);
+        for reports in batches {
+            lender.submit(batch(reports.to_vec()));
+        }
+        assert_eq!((lender.history(1), lender.flags(1)), ((2, Some(Critical)), vec![]));
+    }
+}
+
+#[test]
+fn a_backfill_changes_neither_the_measure_nor_the_current_flag() {
+    let mut lender = lender_on(2, 800);
+    let months: Vec<_> = (1..=23).map(|month| overdue(95, 785 - month * 30)).collect();
+    for outcome in backfill(&mut lender, months.clone()) {
+        let got = (outcome.result, kinds(&outcome), outcome.after);
+        assert_eq!(got, (Stored, "past-CRITICAL".to_owned(), Measure::None));
+    }
+    assert_eq!(kinds(&lender.report(overdue(5, 790))), "LOW");
+    assert!(backfill(&mut lender, months).iter().all(|it| it.result == Unchanged));
+    assert_eq!(
+        backfill(&mut lender, vec![report(Settled, 795)])[0].caveat,
+        Some(LoanCaveat::NotPast(day(790)))
+    );
+    for refused in
+        [report(ReportedInError, 796), corrected(report(Current, 790)), of_other(overdue(5, 3))]
+    {
+        assert_eq!(backfill(&mut lender, vec![refused])[0].result, Refused);
+    }
+    assert_eq!((lender.history(1), lender.flags(1)), ((24, Some(Critical)), vec![Low]));
+}
+
+#[test]
+fn the_last_backfilled_state_can_become_current_and_an_older_one_cannot() {
+    let mut lender = lender_on(3, 100);
+    backfill(&mut lender, vec![overdue(65, 90)]);
+    assert_eq!(lender.report(overdue(95, 60)).result, Superseded);
+    assert_eq!(lender.flags(1), []);
+    assert_eq!(kinds(&lender.report(overdue(65, 90))), "HIGH");
+    assert_eq!(kinds(&lender.report(report(ReportedInError, 91))), "ERROR ERROR ERROR");
+    assert_eq!(lender.history(1), (0, None));
+    assert_eq!(
+        backfill(&mut lender, vec![overdue(65, 90)])[0].caveat,
+        Some(LoanCaveat::Voided(day(91)))
+    );
+    backfill(&mut lender, vec![corrected(overdue(35, 90))]);
+    assert_eq!(lender.history(1), (1, Some(Medium)));
+}
+
+#[test]
+fn a_backfill_leaves_half_of_the_quota_and_resumes() {
+    let mut lender = Lender { now: day(200), ..Lender::with(3, Some((4, "1h")), "") };
+    let months: Vec<_> = (1..=4).map(|month| overdue(95, month * 31)).collect();
+    let first = backfill(&mut lender, months.clone());
+    let room_at = day(200).plus(Span::from_secs(3_600));
+    assert_eq!(
+        first.iter().map(|it| it.result).collect::<Vec<_>>(),
+        [NotInEffect, NotInEffect, Stored, Stored]
+    );
+    assert_eq!(first[0].caveat, Some(LoanCaveat::HistoryOverQuota(Some(room_at))));
+    for loan in ["L-2", "L-3"] {
+        assert_eq!(lender.report(numbered(loan, of_other(overdue(5, 199)))).result, Stored);
+    }
+    lender.now = day(201);
+    let second = backfill(&mut lender, months);
+    assert_eq!(
+        second.iter().map(|it| it.result).collect::<Vec<_>>(),
+        [Stored, Stored, Unchanged, Unchanged]
+    );
+    assert_eq!(lender.history(1), (4, Some(Critical)));
+}
+
+#[test]
+fn a_simulated_backfill_is_signed_only_when_it_is_repeated() {
+    let mut lender = Lender::new(3);
+    set(&mut lender.lone, LocalSettings { mode: Mode::Simulated, ..LocalSettings::default() });
+    assert_eq!(backfill(&mut lender, vec![overdue(95, 5)])[0].caveat, Some(LoanCaveat::Simulated));
+    set(&mut lender.lone, LocalSettings::default());
+    lender.step(vec![Input::Tick]);
+    assert_eq!(kinds(&lender.report(report(Current, 6))), "");
+    assert_eq!(kinds(&backfill(&mut lender, vec![overdue(95, 5)])[0]), "past-CRITICAL");
+}
+
+#[test]
+fn a_past_report_can_be_corrected_once() {
+    let mut lender = lender_on(3, 100);
+    lender.report(overdue(95, 40));
+    lender.report(overdue(5, 80));
+    assert_eq!(lender.report(overdue(35, 40)).caveat, Some(LoanCaveat::Conflict));
+    let outcome = lender.report(corrected(overdue(35, 40)));
+    assert_eq!((outcome.result, kinds(&outcome).as_str()), (Stored, "ERROR past-MEDIUM"));
+    assert_eq!(lender.report(corrected(overdue(35, 40))).result, Unchanged);
+    assert_eq!(lender.report(overdue(95, 40)).result, Superseded, "a retry still succeeds");
+    assert_eq!(kinds(&lender.report(corrected(report(Current, 40)))), "ERROR");
+    assert_eq!(
+        lender.report(corrected(overdue(35, 40))).caveat,
+        Some(LoanCaveat::AlreadyCorrected)
+    );
+    assert_eq!((lender.history(1), lender.flags(1)), ((1, Some(Low)), vec![Low]));
+}
+
+#[test]
+fn a_past_error_is_withdrawn_and_says_what_still_counts() {
+    for (latest, result) in [(overdue(5, 80), NotInEffect), (report(Settled, 80), Stored)] {
+        let mut lender = lender_on(3, 100);
+        lender.report(overdue(95, 40));
+        lender.report(latest);
+        let outcome = lender.report(report(ReportedInError, 40));
+        assert_eq!((outcome.result, kinds(&outcome).as_str()), (result, "ERROR"));
+        assert_eq!(
+            outcome.caveat,
+            (result == NotInEffect).then(|| LoanCaveat::LaterFlagStands(day(80)))
+        );
+        assert_ne!(lender.history(1).1, Some(Critical));
+    }
+}
+
+#[test]
+fn a_past_correction_of_the_borrower_releases_the_wrong_person() {
+    for (latest, flags) in [(overdue(95, 80), vec![High]), (report(Settled, 80), vec![])] {
+        let mut lender = lender_on(3, 100);
+        lender.report(overdue(65, 40));
+        lender.report(latest.clone());
+        let correction = corrected(of_other(overdue(65, 40)));
+        let outcome = lender.report(correction.clone());
+        assert!(outcome.borrower_corrected);
+        assert_eq!(
+            (outcome.result, outcome.caveat),
+            (Stored, Some(LoanCaveat::LaterReportsVoided(day(80))))
+        );
+        assert_eq!(lender.report(correction).result, Unchanged);
+        assert_eq!(
+            lender.report(latest.clone()).result,
+            Refused,
+            "a retry must not undo the correction"
+        );
+        assert_eq!((lender.history(1), lender.flags(1)), ((0, None), vec![]));
+        assert_eq!((lender.history(2), lender.flags(2)), ((1, Some(High)), flags));
+        assert_eq!(lender.report(of_other(latest)).result, Stored);
+    }
+}
+
+#[test]
+fn withdrawals_do_not_wait_for_the_quota() {
+    let mut lender = Lender::with(3, Some((1, "1h")), "");
+    lender.report(overdue(95, 5));
+    let correction =
+        LoanBatch { within_quota: true, ..batch(vec![corrected(of_other(overdue(95, 5)))]) };
+    let outcome = lender.submit(correction.clone()).remove(0);
+    assert_eq!((outcome.result, kinds(&outcome).as_str()), (Refused, "ERROR"));
+    assert_eq!(lender.flags(1), []);
+    lender.now = day(21);
+    assert_eq!(kinds(&lender.submit(correction)[0]), "CRITICAL");
+    assert_eq!(lender.flags(2), [Critical]);
+}
+
+#[test]
+fn a_dispute_covers_the_history_even_if_it_arrives_later() {
+    for rules in [2, 3] {
+        for outcome in [Some(Outcome::Upheld), Some(Outcome::Rejected), None] {
+            let mut lender = lender_on(rules, 100);
+            lender.lone.replica.set_seed(Seed::new([5; 32]));
+            let flag = lender.report(overdue(5, 95)).ids[0];
+            lender.dispute(flag, None);
+            lender.report(overdue(95, 40));
+            assert_eq!((lender.history(1), lender.attributes(1).open_disputes), ((0, None), 1));
+            if let Some(outcome) = outcome {
+                lender.resolve(flag, outcome);
+            }
+            lender.now = day(150);
+            lender.report(overdue(35, 5));
+            let expected =
+                if outcome == Some(Outcome::Rejected) { (3, Some(Critical)) } else { (0, None) };
+            assert_eq!(lender.history(1), expected, "rules {rules}, {outcome:?}");
+        }
+    }
+}
+
+#[test]
+fn an_upheld_dispute_of_the_history_ends_the_current_flag_too() {
+    let mut lender = lender_on(3, 100);
+    let past = backfill(&mut lender, vec![overdue(95, 40)])[0].ids[0];
+    lender.report(overdue(35, 95));
+    lender.dispute(past, Some(Outcome::Upheld));
+    assert_eq!((lender.history(1), lender.flags(1)), ((0, None), vec![]));
+    assert_eq!(backfill(&mut lender, vec![overdue(95, 10)])[0].result, NotInEffect);
+}
+
+#[test]
+fn a_sale_to_a_member_leaves_only_history() {
+    let member = feed(1, 1).member.to_string();
+    for (sale, caveat, flags) in [
+        (sold_to(&member, 9), LoanCaveat::SoldToMember, vec![]),
+        (sold_to("Collections Ltd", 9), LoanCaveat::SoldToOutsider, vec![Critical]),
+        (report(Sold, 9), LoanCaveat::SoldWithoutBuyer, vec![Critical]),
+    ] {
+        let mut lender = Lender::new(3);
+        lender.report(overdue(95, 5));
+        for result in [Stored, Unchanged] {
+            let outcome = lender.report(sale.clone());
+            assert_eq!((outcome.result, outcome.caveat), (result, Some(caveat)));
+        }
+        lender.report(report(Sold, 10));
+        assert_eq!((lender.history(1), lender.flags(1)), ((1, Some(Critical)), flags));
+    }
+}
+
+#[test]
+fn trivial_arrears_raise_no_flag_and_end_an_earlier_one() {
+    let trivial = |as_of| {
+        let mut report = overdue(95, as_of);
+        (report.state.overdue_amount, report.state.is_trivial) = (Some(1), true);
+        report
+    };
+    let mut lender = Lender::new(3);
+    lender.report(overdue(35, 5));
+    let outcome = lender.report(trivial(6));
+    assert_eq!(
+        (kinds(&outcome).as_str(), outcome.caveat),
+        ("cure", Some(LoanCaveat::BelowMinimum))
+    );
+    assert_eq!(kinds(&lender.report(trivial(4))), "");
+    assert_eq!(lender.report(trivial(5)).result, Refused);
+    assert_eq!(lender.history(1), (1, Some(Medium)));
+}
+
+#[test]
+fn a_loan_keeps_its_latest_400_states() {
+    let mut lender = lender_on(3, 500);
+    lender.submit(batch((10..420).map(|as_of| report(Current, as_of)).collect()));
+    let history = lender.loan("L-1").expect("it is stored").row.history;
+    assert_eq!((history.len(), history[0].state.as_of), (400, day(20).micros()));
+    assert_eq!(backfill(&mut lender, vec![overdue(95, 5)])[0].caveat, Some(LoanCaveat::TooOld));
+}

@@ -1,0 +1,75 @@
+//! Members that run 0.2.0 count a back-fill as history, and its loans gain a history after the upgrade.
+
+use std::path::PathBuf;
+
+use serde_json::{Value, json};
+
+use super::mixed_consortium::MixedConsortium;
+use super::releases::RELEASE_2D1D4D7F;
+use super::versioned_node::VersionedNode;
+use crate::eventually;
+use crate::governed::say;
+use crate::node::program;
+
+const POLICY: &str = include_str!("../../../node-config/policy.toml");
+const ID: &str = "--id-number 11010519491231002X";
+
+fn overdue(as_of: &str, days: u32) -> String {
+    format!(
+        "loan report L-1 {ID} --as-of {as_of} --status OVERDUE --days-overdue {days} --applied-measure LOCK"
+    )
+}
+
+fn run(node: &VersionedNode, line: &str) -> Value {
+    node.run(&line.split(' ').collect::<Vec<_>>())
+}
+
+/// Waits until every node has this worst severity now, and within two years.
+async fn all_show(consortium: &MixedConsortium, expected: Value) {
+    for node in &consortium.nodes {
+        eventually("the attributes follow", async || {
+            let answer = run(node, &format!("lookup {ID} --attributes"));
+            let attributes = &answer["decisions"][0]["attributes"];
+            let got =
+                json!([attributes["worst_severity"], attributes["overdue"][3]["worst_severity"]]);
+            (got == expected).then_some(()).ok_or_else(|| answer.to_string())
+        })
+        .await;
+    }
+}
+
+#[tokio::test]
+async fn old_and_new_members_agree_on_a_loans_history() {
+    let Some(released) = RELEASE_2D1D4D7F.program() else { return };
+    let today = PathBuf::from(program().get_program());
+    let mut consortium = MixedConsortium::start_with(&released, &today, POLICY).await;
+    let [acme, _, coil, _] = &consortium.nodes;
+    let backfill = format!("{} --backfill", overdue("400d", 95));
+    let refused = say(&backfill.split(' ').chain(["--node", &acme.node.api()]).collect::<Vec<_>>());
+    assert!(
+        refused.code != Some(0) && refused.stderr.contains("expected 1 to 1000 loans"),
+        "{refused:?}"
+    );
+
+    run(coil, &overdue("1d", 5));
+    run(coil, &backfill);
+    all_show(&consortium, json!(["LOW", "CRITICAL"])).await;
+    run(coil, &format!("loan report L-1 {ID} --as-of 1h --status REPORTED_IN_ERROR"));
+    all_show(&consortium, json!([null, null])).await;
+
+    let last_month = interlock_node::system::clock::now()
+        .minus(interlock_record::Span::from_days(30))
+        .to_string();
+    run(acme, &overdue(&last_month, 65));
+    run(acme, &overdue("1d", 5));
+    consortium.nodes[0].upgrade(&today).await;
+    consortium.connected().await;
+    let acme = &consortium.nodes[0];
+    assert_eq!(run(acme, &overdue(&last_month, 65))["statements"], json!([]));
+    all_show(&consortium, json!(["LOW", "HIGH"])).await;
+    assert_eq!(
+        run(acme, &format!("{} --correction", overdue(&last_month, 35)))["result"],
+        "APPLIED"
+    );
+    all_show(&consortium, json!(["LOW", "MEDIUM"])).await;
+}

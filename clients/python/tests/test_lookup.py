@@ -151,3 +151,25 @@ def test_a_busy_node_is_asked_again_when_it_wants(node: FakeNode) -> None:
         assert said.fallback
         assert said.fallback.reason == "OVERLOADED"
         assert len(times) == 1  # the node's time is later than the deadline
+
+
+async def test_a_stream_that_loses_its_status_is_replaced_by_a_single_call(node: FakeNode) -> None:
+    def lose_status(_: Any, context: Any) -> None:
+        context.abort(grpc.StatusCode.INTERNAL, "Internal error from Core")
+
+    node.answers |= {PLATFORM + "StreamLookup": lose_status, PLATFORM + "Lookup": answer}
+    async with AsyncClient(node.target, deadline=30) as client:
+        assert (await client.lookup_applicant([device(LOCKED)])).apply is Measure.LOCK
+
+
+async def test_a_refused_stream_leaves_no_task_behind(node: FakeNode) -> None:
+    def refuse(questions: Iterator[Any], context: Any) -> None:
+        next(questions)
+        context.abort(grpc.StatusCode.UNIMPLEMENTED, "")
+
+    node.answers |= {PLATFORM + "StreamLookup": refuse, PLATFORM + "Lookup": answer}
+    before = asyncio.all_tasks()
+    async with AsyncClient(node.target, deadline=30) as client:
+        await client.lookup_applicant([device(LOCKED)])
+    await asyncio.wait_for(asyncio.gather(*asyncio.all_tasks() - before), 30)
+    assert asyncio.all_tasks() == before

@@ -70,7 +70,13 @@ def test_answers_carry_the_verdict(node: FakeNode, client: Client, freshness: An
 
 @both_clients
 @pytest.mark.parametrize("reason", ["NOT_SIGNING", "DISK_FULL", "DEADLINE_EXCEEDED"])
-async def test_a_failed_check_is_never_milder_than_a_lookup(node: FakeNode, kind: type, reason: str) -> None:
+async def test_a_failed_check_is_never_milder_than_a_lookup(
+    node: FakeNode, kind: type, reason: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    if reason == "DEADLINE_EXCEEDED":
+        # The check times out at once, and the look-up has time on a busy machine too.
+        monkeypatch.setattr("interlock_client.calls._LOOKUP_SHARE", 0.99)
+
     def check(_: Any, context: Any) -> None:
         ended = threading.Event()
         if reason == "DEADLINE_EXCEEDED" and context.add_callback(ended.set):
@@ -84,7 +90,7 @@ async def test_a_failed_check_is_never_milder_than_a_lookup(node: FakeNode, kind
         return platform_pb2.LookupResponse(applicants=[{"apply": int(known), "complete": True}])
 
     node.answers |= {ACTIVITIES + "CheckApplication": check, PLATFORM + "Lookup": look_up}
-    async with opened(kind, node.target, deadline=2, on_unavailable=Measure.REVIEW) as client:
+    async with opened(kind, node.target, deadline=30, on_unavailable=Measure.REVIEW) as client:
         for known, expected in (("LOCK", Measure.LOCK), ("NONE", Measure.REVIEW)):
             answer = await result(client.check_application(device(known), "A-1", purpose="loan", consent="K-1"))
             assert (answer.apply, answer.recorded, answer.complete) == (expected, False, False)

@@ -16,6 +16,7 @@ from google.protobuf.message import Message
 from . import methods
 from .activities import Activities, ApplicationAnswer, ClosedActivities, DisputedActivities
 from .aio_link import AsyncLink
+from .aio_lookup_stream import STATUS_LOST
 from .calls import Question, Write
 from .client import STREAM_AGAIN
 from .connection import connections
@@ -152,7 +153,7 @@ class AsyncClient(
             except InterlockError as error:
                 if error.code is grpc.StatusCode.UNIMPLEMENTED or error.reason == "TOO_MANY_STREAMS":
                     self._no_stream_until = time.monotonic() + STREAM_AGAIN
-                elif error.reason not in {"BAD_REQUEST", "BAD_TOKEN"}:
+                elif error.reason not in {"BAD_REQUEST", "BAD_TOKEN", STATUS_LOST}:
                     raise
                 # Only the refusal of a single call names the fields that are wrong.
                 # It also sends the current token, whereas a stream keeps the one that opened it.

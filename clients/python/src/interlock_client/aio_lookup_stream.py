@@ -9,19 +9,22 @@ from typing import Any, Callable
 
 import grpc
 
-from .errors import InterlockError, Unavailable, from_rpc
+from .errors import InterlockError, Refused, Unavailable, from_rpc
 from .lookup_stream import refused
 from .v1 import platform_pb2
 
 Questions = AsyncIterator[platform_pb2.StreamLookupRequest]
 Answers = Any  # a call of grpc.aio: an asynchronous iterator of StreamLookupResponse that can be cancelled
 
+# If the node refuses a stream while its first question is being written, grpc.aio replaces the status with INTERNAL.
+STATUS_LOST = "STATUS_LOST"
+
 
 class _Stream:
     """One StreamLookup call, with the questions that it has not answered yet."""
 
     def __init__(self, open_call: Callable[[Questions], Answers]) -> None:
-        self._questions: asyncio.Queue[platform_pb2.StreamLookupRequest] = asyncio.Queue()
+        self._questions: asyncio.Queue[platform_pb2.StreamLookupRequest | None] = asyncio.Queue()
         self.waiting: dict[int, asyncio.Future[platform_pb2.LookupResponse]] = {}
         self.has_ended = False
         self._call = open_call(self._requests())
@@ -37,13 +40,15 @@ class _Stream:
         await asyncio.wait([self._reader])
 
     async def _requests(self) -> Questions:
-        while True:
-            yield await self._questions.get()
+        while (question := await self._questions.get()) is not None:
+            yield question
 
     async def _read(self) -> None:
         end: InterlockError = Unavailable("the node has ended the stream", code=grpc.StatusCode.UNAVAILABLE)
+        has_answered = False
         try:
             async for message in self._call:
+                has_answered = True
                 answer = self.waiting.pop(message.id, None)
                 if answer is None or answer.done():
                     continue
@@ -53,10 +58,12 @@ class _Stream:
                     answer.set_exception(refused(message.refused))
         except grpc.RpcError as error:
             end = from_rpc(error)
+            if end.code is grpc.StatusCode.INTERNAL and not has_answered:
+                end = Refused(end.message, code=end.code, reason=STATUS_LOST)
         except asyncio.CancelledError:
             end = Unavailable("the client was closed", code=grpc.StatusCode.CANCELLED)
         self.has_ended = True
-        self._call.cancel()  # ends the task that sends the questions
+        self._questions.put_nowait(None)  # ends the task that sends the questions
         for answer in self.waiting.values():
             if not answer.done():
                 answer.set_exception(end)

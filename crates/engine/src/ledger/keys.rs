@@ -381,7 +381,8 @@ pub fn timer_key(due: Time, subject: SubjectTag) -> Vec<u8> {
 
 /// The end of the range of timers that are due at `now`.
 pub fn timers_through(now: Time) -> Vec<u8> {
-    timer_key(now, SubjectTag([0xff; 32]))
+    // The end is exclusive, so it lies just after the greatest tag.
+    [timer_key(now, SubjectTag([0xff; 32])), vec![0]].concat()
 }
 
 /// Time and subject of such a key.
@@ -415,4 +416,16 @@ pub enum DisputeOf {
     Own = 0,
     /// Another member.
     Others = 1,
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_due_timers_end_after_the_greatest_tag() {
+        let [now, next] = [1, 2].map(|micros| Time::from_micros(micros).expect("it is in range"));
+        assert!(timer_key(now, SubjectTag([0xff; 32])) < timers_through(now));
+        assert!(timers_through(now) < timer_key(next, SubjectTag([0; 32])));
+    }
 }

@@ -92,7 +92,8 @@ async fn only_arrears_below_the_minimum_go_unflagged() {
         (format!("{OVERDUE} --overdue-amount 99.99 --balance 5000"), false),
         (format!("{OVERDUE} --overdue-amount 100"), true),
         (format!("{OVERDUE} --balance 1"), true),
-        (format!("{written_off} --overdue-amount 15"), false),
+        (format!("{written_off} --overdue-amount 15 --balance 15"), false),
+        (format!("{written_off} --overdue-amount 15"), true),
         (format!("{written_off} --overdue-amount 15 --balance 5000"), true),
         (format!("{written_off} --overdue-amount 0"), true),
     ];

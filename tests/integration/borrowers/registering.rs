@@ -124,3 +124,34 @@ async fn a_correction_leaves_a_lock_that_may_be_another_customers() {
     assert_applies(acme, C1, "NONE");
     assert_applies(acme, "--customer C-2", "LOCK");
 }
+
+#[tokio::test]
+async fn a_lock_does_not_move_to_a_phone_that_another_customer_has() {
+    let consortium = Consortium::found_with(&["acme"], &policy()).run(1).await;
+    let acme = &consortium.nodes[0];
+    import(acme, "C-1,11010519491231002X,,13912345678\nC-2,,,13912345678", "");
+    set_override(acme, C1, "LOCK");
+    let done = import(acme, "C-1,,,13912345678", "");
+    assert!(done.stderr.contains("no longer applies to this customer"), "{done:?}");
+    assert_applies(acme, "--customer C-2", "NONE");
+}
+
+#[tokio::test]
+async fn a_correction_warns_of_the_flags_under_the_wrong_document() {
+    let consortium = Consortium::found_with(&["acme"], &policy()).run(1).await;
+    let acme = &consortium.nodes[0];
+    for is_flagged in [false, true] {
+        import(acme, "C-1,11010519491231002X,USA910239248,", "");
+        if is_flagged {
+            cli(
+                acme,
+                &[
+                    "flag raise --reason OVERDUE --severity HIGH --confidence 100 --applied-measure LOCK",
+                    OLD,
+                ],
+            );
+        }
+        let done = import(acme, "C-1,11010519491231002X,,", "--correction");
+        assert_eq!(done.stderr.contains("your flags still count"), is_flagged, "{done:?}");
+    }
+}

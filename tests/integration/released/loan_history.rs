@@ -13,6 +13,7 @@ use crate::node::program;
 
 const POLICY: &str = include_str!("../../../node-config/policy.toml");
 const ID: &str = "--id-number 11010519491231002X";
+const OTHER_ID: &str = "--id-number 999999199001010016";
 
 fn overdue(as_of: &str, days: u32) -> String {
     format!(
@@ -62,9 +63,19 @@ async fn old_and_new_members_agree_on_a_loans_history() {
         .to_string();
     run(acme, &overdue(&last_month, 65));
     run(acme, &overdue("1d", 5));
+    let correction = |days| {
+        let report = overdue(&last_month, days).replace("L-1", "L-2");
+        format!("{report} --passport USA910239248 --correction").replace(ID, OTHER_ID)
+    };
+    for days in [35, 65] {
+        run(acme, &correction(days));
+    }
     consortium.nodes[0].upgrade(&today).await;
     consortium.connected().await;
     let acme = &consortium.nodes[0];
+    let retry =
+        say(&correction(35).split(' ').chain(["--node", &acme.node.api()]).collect::<Vec<_>>());
+    assert!(format!("{retry:?}").contains("has been corrected since"), "{retry:?}");
     assert_eq!(run(acme, &overdue(&last_month, 65))["statements"], json!([]));
     all_show(&consortium, json!(["LOW", "HIGH"])).await;
     assert_eq!(

@@ -57,6 +57,8 @@ pub struct ActionMove {
 pub enum RegistrationWarning {
     /// None of the customer's identity documents is registered any longer.
     DocumentsReplaced,
+    /// A correction omits a document under which this member's flags count.
+    WrongDocumentFlagged,
     /// An action did anything but follow the customer.
     Action(ActionMove),
 }
@@ -276,7 +278,7 @@ impl Planner<'_> {
         let mut found: Vec<_> = all.iter().filter(|it| it.is_document()).cloned().collect();
         if found.is_empty() {
             for identifier in &all {
-                if self.other_accounts(identifier.all.iter().copied())?.is_empty() {
+                if self.is_exclusive(identifier)? {
                     found.push(identifier.clone());
                 }
             }
@@ -303,6 +305,13 @@ impl Planner<'_> {
         identity: &[IdentifierTags],
     ) -> Result<Tags, LedgerError> {
         let mut targets = Tags::new();
+        for identifier in identity {
+            // On a phone, card or device that others have too, the action would reach them.
+            let is_held = identifier.all.iter().any(|tag| tags(&act.holder).contains(tag));
+            if !(identifier.is_document() || is_held || self.is_exclusive(identifier)?) {
+                return Ok(targets);
+            }
+        }
         for tag in identity.iter().flat_map(|it| &it.all) {
             match self.local(*tag)?.slot(kind).0.filter(|it| is_live(it, self.now)) {
                 Some(other) if other.audit > act.audit => return Ok(Tags::new()),
@@ -311,6 +320,10 @@ impl Planner<'_> {
             }
         }
         Ok(targets)
+    }
+
+    fn is_exclusive(&self, identifier: &IdentifierTags) -> Result<bool, LedgerError> {
+        Ok(self.other_accounts(identifier.all.iter().copied())?.is_empty())
     }
 
     /// The other customers who have one of these tags.

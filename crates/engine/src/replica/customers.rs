@@ -8,12 +8,14 @@ use interlock_record::{Measure, SubjectTag, Time};
 use crate::ledger::rows::{CustomerRow, DecisionRow, LocalRow, MembershipRow, measure};
 use crate::ledger::{Column, Feature, LedgerError, MetaKey, customer_key};
 use crate::local::{
-    ActionFate, ActionMove, ActionMoves, Actor, AuditEntry, Registration, append_audit,
+    ActionFate, ActionMove, ActionMoves, Actor, AuditEntry, Registration, RegistrationKind,
+    RegistrationWarning, append_audit,
 };
 use crate::replica::accept::Feeds;
 use crate::replica::decide::{Decisions, RevisitCause, recheck_queue, revisit_all};
 use crate::replica::interface::{CustomerDraft, CustomersChange, CustomersChanged};
 use crate::replica::journal::{JournalEvent, LocalEvent};
+use crate::replica::publish::{KnownFlag, reader};
 use crate::replica::work::Work;
 
 /// A request to change the platform's customers.
@@ -39,6 +41,10 @@ pub(crate) fn change_customers(
                 let new = Registration { reference: &customer.reference, row: &row, kind };
                 let moves = ActionMoves::plan(&work.draft, new, &decisions.settings, work.now)?;
                 changed.warnings.extend(moves.warnings().map(|warning| (index, warning)));
+                if kind == RegistrationKind::Correction && omits_flagged_document(new, feeds, work)?
+                {
+                    changed.warnings.push((index, RegistrationWarning::WrongDocumentFlagged));
+                }
                 store_moves(&moves, &person, work)?;
                 add((customer, row), &mut changed, decisions, feeds, work)?;
                 for tag in moves.rows.keys() {
@@ -62,6 +68,17 @@ pub(crate) fn change_customers(
         _ => {}
     }
     Ok(changed)
+}
+
+/// Whether this member has a live flag under a document that a registration omits.
+fn omits_flagged_document(
+    new: Registration<'_>,
+    feeds: &Feeds,
+    work: &Work<'_>,
+) -> Result<bool, LedgerError> {
+    let old = work.draft.row::<CustomerRow>(&customer_key(new.reference))?.unwrap_or_default();
+    let omitted = reader(feeds, work).history(old.documents().filter(|tag| !new.row.has(*tag)))?;
+    Ok(omitted.own_flags(|_| true).iter().any(KnownFlag::is_live))
 }
 
 fn store_moves(

@@ -194,6 +194,9 @@ impl Replica {
         publisher.key_use.check(feeds, &work.draft)?;
         publisher.copy_disputes(feeds, &mut work)?;
         publisher.publish(publish, feeds, &mut work)?;
+        if !work.disputes.is_empty() {
+            publisher.copy_disputes(feeds, &mut work)?;
+        }
         for (ticket, batch) in loans {
             let result =
                 loans::report_loans(&batch, publisher, feeds, &decisions.settings, &mut work)?;

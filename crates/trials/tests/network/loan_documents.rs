@@ -1,10 +1,11 @@
 //! A loan whose borrower has several documents: each is flagged, and every later write covers all of them.
 
-use interlock_engine::ledger::rows::LoanStatus::Settled;
+use interlock_engine::ledger::rows::LoanStatus::{ReportedInError, Settled};
 use interlock_engine::replica::{LoanBatch, LoanCaveat, LoanReport, LoanResult};
 use interlock_record::Severity::{Critical, High};
 use interlock_record::{
-    Dispute, DisputeGround, Erase, EraseGround, IdType, Outcome, Statement, StatementId,
+    Cure, CureKind, Dispute, DisputeGround, Erase, EraseGround, IdType, Outcome, Statement,
+    StatementId,
 };
 use interlock_trials::random_statements::subject;
 
@@ -20,9 +21,19 @@ const RENEWED: (IdType, u8) = (IdType::Passport, 3);
 #[test]
 fn a_write_about_one_document_covers_the_others() {
     type Write = fn(&mut Lender, StatementId);
-    let writes: [(Write, bool); 4] = [
+    let writes: [(Write, bool); 5] = [
         (|it, _| drop(it.report(named(&[PASSPORT], report(Settled, 9)))), true),
         (|it, _| drop(it.publish(repaid(2, "L-1"))), true),
+        (
+            |it, _| {
+                drop(it.publish(Statement::Cure(Cure {
+                    subject: subject(2),
+                    kind: CureKind::Repaid,
+                    case_ref: None,
+                })))
+            },
+            true,
+        ),
         (|it, flag| drop(it.publish(withdraw(flag))), false),
         (|it, flag| it.dispute(flag, Some(Outcome::Upheld)), false),
     ];
@@ -77,6 +88,45 @@ fn a_past_correction_removes_a_document_that_no_later_report_names() {
 }
 
 #[test]
+fn an_error_releases_the_document_that_only_its_report_named() {
+    let mut lender = Lender::new(3);
+    lender.report(named(&[ID, PASSPORT], overdue(65, 1)));
+    lender.report(overdue(95, 5));
+    lender.report(report(ReportedInError, 1));
+    assert_eq!(
+        (lender.flags(1), lender.flags(2), lender.history(2)),
+        (vec![Critical], vec![], (0, None))
+    );
+}
+
+#[test]
+fn a_correction_keeps_a_document_that_its_report_never_named() {
+    for (kept, omitted) in [(ID, PASSPORT), (PASSPORT, ID)] {
+        let mut lender = Lender::new(3);
+        lender.report(named(&[ID, PASSPORT], overdue(35, 1)));
+        lender.report(named(&[kept], overdue(65, 5)));
+        let outcome =
+            lender.report(LoanReport { correction: true, ..named(&[kept], overdue(95, 5)) });
+        assert_eq!(
+            (outcome.caveat, outcome.borrower_corrected),
+            (Some(LoanCaveat::DocumentKept(day(1))), false)
+        );
+        assert_eq!(lender.flags(omitted.1), [Critical]);
+    }
+}
+
+#[test]
+fn a_document_from_a_backfill_gets_the_current_flag_with_the_next_report() {
+    let mut lender = Lender::new(3);
+    let both = named(&[ID, PASSPORT], overdue(95, 5));
+    lender.report(overdue(95, 5));
+    lender.submit(LoanBatch { is_backfill: true, ..batch(vec![both.clone()]) });
+    assert_eq!(lender.flags(2), []);
+    assert_eq!(kinds(&lender.report(both.clone())), "CRITICAL");
+    assert_eq!((kinds(&lender.report(both)).as_str(), lender.flags(2)), ("", vec![Critical]));
+}
+
+#[test]
 fn a_renewed_passport_gets_the_flag_and_the_history() {
     let mut lender = Lender { now: day(100), ..Lender::new(3) };
     lender.report(named(&[PASSPORT], overdue(65, 40)));
@@ -98,9 +148,10 @@ fn a_correction_removes_only_the_document_that_it_omits() {
     lender.report(wrong.clone());
     lender.report(earlier.clone());
     let past = LoanReport { correction: true, ..overdue(65, 1) };
-    assert_eq!(lender.report(past).caveat, Some(LoanCaveat::DocumentKept));
+    assert_eq!(lender.report(past).caveat, Some(LoanCaveat::DocumentKept(day(5))));
     let outcome = lender.report(LoanReport { correction: true, ..overdue(95, 5) });
     assert_eq!((outcome.result, kinds(&outcome).as_str()), (LoanResult::Stored, "ERROR ERROR"));
+    assert_eq!(outcome.caveat, Some(LoanCaveat::DocumentRemoved));
     lender.report(wrong);
     lender.report(earlier);
     assert_eq!(
@@ -124,6 +175,15 @@ fn under_rules_2_a_dispute_of_another_loan_covers_every_document() {
         lender.resolve(flag, Outcome::Upheld);
         assert_eq!([1, 2].map(|tag| lender.flags(tag)), [[], []]);
     }
+}
+
+#[test]
+fn the_outcome_says_that_a_new_document_waits_for_a_dispute() {
+    let mut lender = Lender::new(3);
+    let flag = lender.report(overdue(65, 1)).ids[0];
+    lender.dispute(flag, None);
+    let outcome = lender.report(named(&[ID, PASSPORT], overdue(95, 5)));
+    assert_eq!((outcome.caveat, lender.flags(2)), (Some(LoanCaveat::DocumentWaits), vec![]));
 }
 
 #[test]

@@ -1,15 +1,21 @@
 //! A loan's past states: late reports, back-fills, corrections of the past, sales and amounts.
 
 use interlock_engine::ledger::rows::LoanStatus::{Current, ReportedInError, Settled, Sold};
+use interlock_engine::ledger::rows::{LoanRow, LocalRow, StoredRow as _};
+use interlock_engine::ledger::{Column, LOANS, Ledger as _};
 use interlock_engine::local::{LocalSettings, Mode};
 use interlock_engine::replica::LoanResult::{NotInEffect, Refused, Stored, Superseded, Unchanged};
 use interlock_engine::replica::{Input, LoanBatch, LoanCaveat, LoanOutcome, LoanReport, Seed};
 use interlock_record::Severity::{Critical, High, Low, Medium};
 use interlock_record::{IdType, Measure, Outcome, Span};
 use interlock_trials::consortium::feed;
+use interlock_trials::random_statements::subject;
 
-use crate::network::lender::{Lender, batch, day, kinds, named, numbered, overdue, report};
+use crate::network::lender::{
+    Lender, batch, case_flag, day, kinds, named, numbered, overdue, repaid, report,
+};
 use crate::network::simulating::set;
+use crate::network::world::withdraw;
 
 fn lender_on(rules: u32, today: i64) -> Lender {
     Lender { now: day(today), ..Lender::new(rules) }
@@ -56,16 +62,37 @@ fn a_backfill_changes_neither_the_measure_nor_the_current_flag() {
     }
     assert_eq!(kinds(&lender.report(overdue(5, 790))), "LOW");
     assert!(backfill(&mut lender, months).iter().all(|it| it.result == Unchanged));
-    assert_eq!(
-        backfill(&mut lender, vec![report(Settled, 795)])[0].caveat,
-        Some(LoanCaveat::NotPast(day(790)))
-    );
+    let later = backfill(&mut lender, vec![report(Settled, 795)]).remove(0);
+    assert_eq!((later.result, later.caveat), (Refused, Some(LoanCaveat::NotPast(day(790)))));
     for refused in
         [report(ReportedInError, 796), corrected(report(Current, 790)), of_other(overdue(5, 3))]
     {
         assert_eq!(backfill(&mut lender, vec![refused])[0].result, Refused);
     }
     assert_eq!((lender.history(1), lender.flags(1)), ((24, Some(Critical)), vec![Low]));
+}
+
+#[test]
+fn a_backfill_leaves_the_flag_of_a_sold_loan_and_a_simulated_one() {
+    let mut lender = Lender::new(3);
+    lender.submit(batch(vec![overdue(95, 5), report(Sold, 9)]));
+    for refused in
+        [corrected(overdue(35, 5)), report(ReportedInError, 5), report(ReportedInError, 7)]
+    {
+        assert_eq!(backfill(&mut lender, vec![refused])[0].result, Refused);
+    }
+    assert_eq!(lender.flags(1), [Critical]);
+
+    let mut lender = Lender::new(3);
+    set(&mut lender.lone, LocalSettings { mode: Mode::Simulated, ..LocalSettings::default() });
+    lender.report(overdue(95, 5));
+    let simulated = |lender: &Lender| {
+        let local = lender.lone.ledger.get(Column::Local, subject(1).as_bytes()).expect("memory");
+        local.map_or(0, |it| LocalRow::decode(&it).expect("it is valid").simulated_flags.len())
+    };
+    assert_eq!(simulated(&lender), 1);
+    backfill(&mut lender, vec![overdue(35, 1)]);
+    assert_eq!(simulated(&lender), 1);
 }
 
 #[test]
@@ -179,6 +206,59 @@ fn a_past_correction_of_the_borrower_releases_the_wrong_person() {
 }
 
 #[test]
+fn a_corrected_borrower_is_not_flagged_for_arrears_that_were_repaid() {
+    let mut lender = lender_on(3, 100);
+    lender.submit(batch(vec![overdue(95, 40), report(Current, 60), overdue(3, 80)]));
+    lender.report(corrected(of_other(overdue(95, 40))));
+    assert_eq!((lender.history(2), lender.flags(2)), ((1, Some(Critical)), vec![]));
+}
+
+#[test]
+fn a_repeat_revives_no_flag_that_a_correction_had_left() {
+    let mut lender = lender_on(3, 100);
+    let flag = lender.report(overdue(95, 40)).ids[0];
+    lender.report(report(Settled, 80));
+    assert_eq!(kinds(&lender.report(corrected(overdue(96, 40)))), "");
+    lender.publish(withdraw(flag));
+    assert_eq!(kinds(&lender.report(overdue(96, 40))), "");
+}
+
+#[test]
+fn a_repayment_does_not_wait_for_the_flag_of_later_arrears() {
+    let reports = [report(Current, 10), overdue(5, 15)];
+    let reversed = [overdue(5, 15), report(Current, 10)];
+    for within_quota in [false, true] {
+        for batches in [reports.chunks(1), reports.chunks(2), reversed.chunks(1)] {
+            let mut lender = Lender::with(3, Some((1, "1h")), "");
+            lender.report(overdue(95, 5));
+            for reports in batches {
+                lender.submit(LoanBatch { within_quota, ..batch(reports.to_vec()) });
+            }
+            assert_eq!((lender.history(1), lender.flags(1)), ((1, Some(Critical)), vec![]));
+            if within_quota {
+                lender.now = day(21);
+                lender.submit(batch(reports.to_vec()));
+                assert_eq!(lender.flags(1), [Low]);
+            }
+        }
+    }
+}
+
+#[test]
+fn a_past_state_is_dropped_at_the_end_of_its_own_retention() {
+    let mut lender = Lender {
+        now: day(300),
+        ..Lender::with(3, None, "retention = \"365d\"\nmin_keep = \"1d\"")
+    };
+    lender.submit(batch(vec![report(Current, 10), report(Current, 290)]));
+    lender.now = day(380);
+    assert_eq!(lender.loan("L-1").expect("it is stored").row.history.len(), 1);
+    lender.step(vec![Input::Tick]);
+    let stored = lender.lone.ledger.prefix(Column::Retention, LOANS).expect("memory does not fail");
+    assert_eq!(LoanRow::decode(&stored[0].1).expect("it is a loan").history.len(), 1);
+}
+
+#[test]
 fn withdrawals_do_not_wait_for_the_quota() {
     let mut lender = Lender::with(3, Some((1, "1h")), "");
     lender.report(overdue(95, 5));
@@ -212,6 +292,65 @@ fn a_dispute_covers_the_history_even_if_it_arrives_later() {
             assert_eq!(lender.history(1), expected, "rules {rules}, {outcome:?}");
         }
     }
+}
+
+#[test]
+fn a_dispute_of_the_history_covers_a_later_current_flag() {
+    for is_reported in [true, false] {
+        let mut lender = lender_on(3, 100);
+        lender.lone.replica.set_seed(Seed::new([5; 32]));
+        let past = backfill(&mut lender, vec![overdue(95, 40)])[0].ids[0];
+        lender.dispute(past, None);
+        if is_reported {
+            lender.report(overdue(125, 95));
+        } else {
+            lender.publish(case_flag(1, "L-1", Critical, day(95)));
+        }
+        assert_eq!(lender.attributes(1).overdue_lenders, 0);
+        lender.resolve(past, Outcome::Rejected);
+        assert_eq!(lender.attributes(1).overdue_lenders, 1);
+    }
+}
+
+#[test]
+fn a_corrected_sale_revives_no_flag_that_was_taken_back() {
+    let member = feed(1, 1).member.to_string();
+    for wrong in [sold_to(&member, 9), report(Settled, 9)] {
+        for is_taken_back in [false, true] {
+            let mut lender = Lender::new(3);
+            let flag = lender.report(overdue(95, 5)).ids[0];
+            lender.report(wrong.clone());
+            if is_taken_back {
+                lender.publish(withdraw(flag));
+            }
+            assert_eq!(lender.report(corrected(sold_to("Collections Ltd", 9))).result, Stored);
+            assert_eq!(lender.flags(1).is_empty(), is_taken_back, "{wrong:?}");
+        }
+    }
+}
+
+#[test]
+fn a_sale_succeeds_after_a_cure_from_another_call() {
+    let mut lender = Lender::new(3);
+    lender.report(overdue(95, 5));
+    lender.publish(repaid(1, "L-1"));
+    assert_eq!((lender.report(report(Sold, 9)).result, lender.flags(1)), (Stored, vec![]));
+}
+
+#[test]
+fn a_late_report_that_is_left_out_says_so_and_can_be_confirmed() {
+    let mut lender = Lender::new(3);
+    lender.submit(batch(vec![overdue(95, 5)]));
+    assert!(lender.report(of_other(report(ReportedInError, 9))).borrower_corrected);
+    lender.report(corrected(report(Sold, 9)));
+    for (late, why) in [
+        (overdue(95, 5), LoanCaveat::Voided(day(9))),
+        (of_other(overdue(95, 5)), LoanCaveat::OtherBorrower),
+    ] {
+        let outcome = lender.report(late);
+        assert_eq!((outcome.result, outcome.caveat), (Superseded, Some(why)));
+    }
+    assert_eq!(kinds(&lender.report(corrected(overdue(95, 5)))), "CRITICAL");
 }
 
 #[test]

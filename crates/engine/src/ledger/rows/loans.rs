@@ -256,6 +256,14 @@ impl LoanRow {
         Time::from_micros(self.reported_at).unwrap_or(Time::MIN).plus(retention)
     }
 
+    /// Drops the states that are past the retention, except the one to show. Returns whether there were any.
+    pub(crate) fn drop_expired_states(&mut self, retention: Span, now: Time) -> bool {
+        let (shown, count) = (self.shown().as_of, self.history.len());
+        let is_recent = |as_of| Time::from_micros(as_of).is_some_and(|at| now < at.plus(retention));
+        self.history.retain(|it| it.state.as_of == shown || is_recent(it.state.as_of));
+        self.history.len() < count
+    }
+
     /// The latest report that says whether the loan is in arrears. A sale does not.
     pub fn payment(&self) -> Option<&LoanState> {
         match self.latest.status() {

@@ -1,4 +1,4 @@
-//! Destroys loan rows once their retention has passed.
+//! Destroys loan rows, and drops their past states, once their retention has passed.
 
 use interlock_record::{Span, StatementId, Time};
 
@@ -41,8 +41,11 @@ impl LoanExpiry {
         let end = end_of_prefix(LOANS);
         let rows = work.draft.range(Column::Retention, &from, &end, MAX_ROWS_PER_STEP)?;
         for (key, value) in &rows {
-            if LoanRow::decode(value)?.expires_at(retention) <= now {
+            let mut row = LoanRow::decode(value)?;
+            if row.expires_at(retention) <= now {
                 self.expired.push(key.clone());
+            } else if row.drop_expired_states(retention, now) {
+                work.draft.put(key.clone(), &row);
             }
         }
         self.next_key = rows.get(MAX_ROWS_PER_STEP - 1).map(|(key, _)| [key, &[0][..]].concat());

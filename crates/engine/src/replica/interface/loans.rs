@@ -156,8 +156,12 @@ pub enum LoanCaveat {
     Voided(Time),
     /// The back-fill is not older than the loan's current state, which has this `as_of`.
     NotPast(Time),
-    /// A correction of a past report omits a document, which stays flagged.
-    DocumentKept,
+    /// A correction omits a document that stays flagged, because the report with this `as_of` names it.
+    DocumentKept(Time),
+    /// A correction omits a document, whose flags are withdrawn.
+    DocumentRemoved,
+    /// A document is not flagged, because the loan is or was recently disputed under another.
+    DocumentWaits,
     /// The report has two identity numbers.
     SeveralIdNumbers,
 }

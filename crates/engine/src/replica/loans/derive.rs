@@ -6,8 +6,8 @@
 use std::collections::BTreeMap;
 
 use interlock_record::{
-    Cure, CureKind, Dispute, Flag, Measure, Outcome, Reason, Severity, Span, Statement,
-    StatementId, Time, WithdrawCause,
+    Cure, CureKind, Flag, Measure, Outcome, Reason, Severity, Span, Statement, StatementId,
+    SubjectTag, Time, WithdrawCause,
 };
 
 use crate::evidence;
@@ -26,7 +26,7 @@ const UNDATED_WITHIN: Span = Span::from_secs(1);
 #[derive(Default)]
 pub(super) struct Derived {
     pub statements: Vec<Statement>,
-    /// The links between tags that the statements need.
+    /// The links between tags that the statements need, and the dispute that must cover them.
     pub links: FanOut,
     pub caveat: Option<LoanCaveat>,
     /// Whether a flag for this state was written before.
@@ -37,12 +37,16 @@ pub(super) struct Derived {
     pub upheld_at: Option<i64>,
     /// The flags that the loan's history lacks, the newest first, each with the `as_of` of its state.
     pub history: Vec<(i64, Flag)>,
+    /// The tags on which states are already flagged, each with the `as_of` of its state.
+    pub standing: Vec<(i64, SubjectTag)>,
+    /// The withdrawals of repaid flags that the current flag replaces. They are signed if it has to wait.
+    pub repaid: Vec<Statement>,
     /// Why past states are not flagged, by `as_of`.
     pub past_caveats: BTreeMap<i64, LoanCaveat>,
     /// See [`LoanRow::cleared_until`](crate::ledger::rows::LoanRow::cleared_until).
     pub cleared_until: Option<i64>,
-    /// An open dispute of the loan, which must also cover new history flags.
-    pub open_dispute: Option<Dispute>,
+    /// Whether a dispute keeps the current flag off one of the documents.
+    pub has_waiting_document: bool,
     /// Why the activity among the statements has already ended.
     pub activity_ended: Option<WithdrawCause>,
     /// Whether the loan is flagged once the statements are signed.
@@ -62,6 +66,7 @@ pub(super) fn derive(number: &str, loan: &MergedLoan, history: &History<'_>) -> 
             this.derived.caveat = this.follow(&loan.row.latest).err();
         }
         this.follow_activity();
+        this.note_repaid_flags();
     }
     this.complete_history();
     this.derived.is_flagged = this.stays_flagged();
@@ -204,6 +209,19 @@ impl<'a> Derivation<'a> {
         result
     }
 
+    /// Finds the open flags from before the loan last caught up, if it is overdue again.
+    fn note_repaid_flags(&mut self) {
+        let states = self.loan.row.history.iter().map(|it| &it.state);
+        let Some(paid) = states.rev().find(|it| it.status().is_paid() || it.is_trivial) else {
+            return;
+        };
+        let mut flags = self.flags();
+        flags.retain(|it| self.is_open(it) && it.flag.observed_at.micros() < paid.as_of);
+        // The cause REPAID would count as a repayment of today, and so overrule the waiting report.
+        let ends = flags.iter().map(|it| withdrawal(it.placed.id, WithdrawCause::ExpiredEarly));
+        self.derived.repaid = ends.collect();
+    }
+
     fn flag(&mut self, state: &LoanState, severity: Severity) -> Result<(), LoanCaveat> {
         let Some(identifier) = self.identifier_for_flag() else { return Ok(()) };
         let Some(flag) = self.flag_for(state, severity, identifier) else { return Ok(()) };
@@ -229,14 +247,18 @@ impl<'a> Derivation<'a> {
         } else {
             self.withdraw_corrected();
             self.check_disputes(&flag)?;
+            self.check_sold_arrears(state)?;
             self.check_age(&flag)?;
             let has_ended = self.derived.was_flagged && same.is_none_or(|it| !self.is_open(&it));
-            if has_ended && !self.loan.is_correction {
+            if has_ended && !self.is_restated(state) {
                 return Err(LoanCaveat::FlagEnded);
             }
             self.replace_on_other_tags(&flag, &further);
             self.derived.statements.push(Statement::Flag(flag.clone()));
         }
+        let mut documents = self.loan.documents();
+        self.derived.has_waiting_document =
+            documents.any(|it| it != identifier && !further.contains(&it));
         for document in further {
             self.flag_further(document, &flag, state);
         }
@@ -251,6 +273,11 @@ impl<'a> Derivation<'a> {
             (Measure::None, _) => Err(LoanCaveat::NoWeight),
             _ => Ok(()),
         }
+    }
+
+    /// Whether a correction calls for the flag of this state, even if an earlier one has ended.
+    fn is_restated(&self, state: &LoanState) -> bool {
+        self.loan.is_correction || self.loan.corrected.contains(&state.as_of)
     }
 
     /// The preferred identifier, unless moving there would shake off a dispute.

@@ -3,15 +3,16 @@
 //! A history flag expires at the instant that it was observed, and has a case of its own. At every
 //! release it therefore counts for attributes, supports no measure and replaces no current flag.
 
-use interlock_record::{Dispute, Flag, Outcome, Reason, Severity, Statement, Time};
+use interlock_record::{Flag, Outcome, Severity, Statement, Time};
 
 use crate::ledger::rows::{DatedState, measure};
 use crate::local::IdentifierTags;
 use crate::replica::interface::LoanCaveat;
 use crate::replica::loans::derive::Derivation;
+use crate::replica::loans::limits::is_flag;
 use crate::replica::loans::merge::{is_listed, time};
 use crate::replica::publish::KnownFlag;
-use crate::timeline::{DisputeScope, FlagStatus};
+use crate::timeline::FlagStatus;
 
 /// What disputes have decided about a loan's arrears.
 struct Cleared {
@@ -52,15 +53,8 @@ impl<'a> Derivation<'a> {
                 self.derived.past_caveats.insert(dated.state.as_of, why);
             }
         }
-        if !self.derived.history.is_empty() {
-            let own = self.history.own_flags(|it| it.flag.reason == Reason::Overdue);
-            self.derived.open_dispute = own.iter().find_map(|it| {
-                let dispute = it.disputes().into_iter().find(|dispute| {
-                    dispute.is_open(it.on.at)
-                        && (dispute.scope == DisputeScope::Identity || it.is_of_loan(self.number))
-                })?;
-                Some(Dispute { flag: it.placed.id, ground: dispute.opened_by.ground })
-            });
+        if !self.derived.history.is_empty() || self.derived.statements.iter().any(is_flag) {
+            self.derived.links.extend_dispute(self.history, self.number);
         }
     }
 
@@ -82,6 +76,8 @@ impl<'a> Derivation<'a> {
             .iter()
             .filter(|it| self.is_as_of(it, state) && (!dated.is_corrected || it.stands()))
             .collect();
+        let standing = known.iter().filter(|it| it.stands());
+        self.derived.standing.extend(standing.map(|it| (state.as_of, it.on.tag)));
         let mut planned = self.derived.statements.iter();
         if planned.any(|it| matches!(it, Statement::Flag(flag) if flag.observed_at == observed_at))
         {

@@ -86,6 +86,15 @@ impl<'a> Budget<'a> {
         }
     }
 
+    /// Adds the withdrawals of the repaid flags, which a flag that waits does not replace yet.
+    pub(super) fn admit_repaid(&mut self, derived: &mut Derived, history: &History<'_>) {
+        let mut ends = std::mem::take(&mut derived.repaid);
+        ends.retain(|end| derived.statements.iter().all(|it| it.target() != end.target()));
+        if self.admit(&ends, history).is_ok() {
+            derived.statements.append(&mut ends);
+        }
+    }
+
     /// Keeps the history flags that fit. They are never held, because a held flag is no history.
     pub(super) fn admit_history(&mut self, derived: &mut Derived, history: &History<'_>) {
         let (now, mut waiting) = (self.reader.now, Vec::new());

@@ -42,6 +42,8 @@ pub(super) struct MergedLoan {
     /// The `as_of` of each state that a report has corrected.
     pub corrected: Vec<i64>,
     pub is_backfill: bool,
+    /// Whether 0.2.0 wrote the stored row.
+    is_upgraded: bool,
     now: Time,
 }
 
@@ -57,6 +59,7 @@ pub(super) struct Merged {
 impl MergedLoan {
     pub(super) fn new(stored: Option<LoanRow>, now: Time, is_backfill: bool) -> Self {
         let mut stored = stored.unwrap_or(LoanRow { latest: never(), ..LoanRow::default() });
+        let is_upgraded = stored.history.is_empty();
         upgrade(&mut stored);
         Self {
             borrower: borrower_of(&stored),
@@ -71,6 +74,7 @@ impl MergedLoan {
             reported: Vec::new(),
             corrected: Vec::new(),
             is_backfill,
+            is_upgraded,
             now,
         }
     }
@@ -96,7 +100,8 @@ impl MergedLoan {
         let merged = if self.is_backfill || report.state.as_of < self.newest_as_of() {
             self.merge_past(report)?
         } else {
-            Merged { result: self.merge_latest(report)?, caveat: None, is_past: false }
+            let result = self.merge_latest(report)?;
+            Merged { result, caveat: self.kept_document(report), is_past: false }
         };
         self.reported.push(report.state.as_of);
         Ok(merged)
@@ -133,7 +138,14 @@ impl MergedLoan {
     /// Whether this correction was stored before.
     fn has_seen(&self, report: &LoanReport) -> bool {
         let hash = fingerprint(report);
-        self.row.corrections.contains(&hash) || self.row.past_corrections.contains(&hash)
+        // 0.2.0 hashed only the preferred identifier.
+        let as_released = || {
+            let borrower = report.borrower.iter().take(1).cloned().collect();
+            fingerprint(&LoanReport { borrower, ..report.clone() })
+        };
+        self.row.corrections.contains(&hash)
+            || self.row.past_corrections.contains(&hash)
+            || (self.is_upgraded && self.stored.corrections.contains(&as_released()))
     }
 
     fn merge_latest(&mut self, report: &LoanReport) -> Result<LoanResult, LoanCaveat> {
@@ -142,7 +154,9 @@ impl MergedLoan {
         let is_new_correction = report.correction && !self.has_seen(report);
         let removes_preferred = is_new_correction
             && self.known_to(report).is_some_and(|it| {
-                it.is_document() && report.borrower.iter().all(|new| new.id_type != it.id_type)
+                it.is_document()
+                    && report.borrower.iter().all(|new| new.id_type != it.id_type)
+                    && self.named_at(it).is_none_or(|at| at >= latest.as_of)
             });
         let is_other = self.is_other(report) || removes_preferred;
         let changes_borrower = is_other || self.restores_document(report);
@@ -163,7 +177,7 @@ impl MergedLoan {
         }
         let before = (self.row.clone(), self.borrower.len());
         if is_new_correction && !is_other && !is_error {
-            self.remove_omitted_documents(report, i64::MIN);
+            self.remove_omitted_documents(report, self.row.latest.as_of);
         }
         if is_later || is_replaced {
             if is_later {
@@ -179,6 +193,10 @@ impl MergedLoan {
             self.is_correction =
                 report.correction && !(is_later && state.status() == LoanStatus::Sold);
             if is_error {
+                self.borrower_corrected |= !self.borrower.is_empty()
+                    && report.borrower.iter().any(IdentifierTags::is_document)
+                    && self.is_comparable(report)
+                    && !is_same_person(&self.borrower, &report.borrower);
                 self.add_identifiers(&report.borrower);
             }
             if is_error || is_other {
@@ -218,7 +236,7 @@ impl MergedLoan {
         row.previous.take_if(|it| it.as_of < as_of);
         row.grant.take_if(|it| it.as_of < as_of);
         row.new_facts_at.take_if(|it| *it < as_of);
-        self.remove_documents(|_, named_at| named_at < as_of);
+        self.remove_documents(|_, named_at| named_at <= as_of);
     }
 
     /// Merges what remains true of a report after later ones.
@@ -232,7 +250,7 @@ impl MergedLoan {
         let wins = |stored| Some(as_of) > stored || (report.correction && Some(as_of) == stored);
         // Any latest report can still be corrected to a sale.
         if !self.is_backfill
-            && Some(as_of) >= row.voided_at
+            && (Some(as_of) >= row.voided_at || report.correction)
             && (as_of < row.latest.as_of || row.latest.status() == LoanStatus::Sold)
             && state.status() != LoanStatus::Sold
             && wins(row.previous.as_ref().map(|it| it.as_of))

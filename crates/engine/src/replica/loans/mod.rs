@@ -97,7 +97,7 @@ pub(crate) fn report_loans(
     for (id, report) in grants {
         keep_known_case(id, &batch.reports[report].loan, work)?;
     }
-    let (mut seed, mut disputes) = (batch.seed.clone(), Vec::new());
+    let mut seed = batch.seed.clone();
     // The breaker holds whole records, so flags over the quota get their own.
     let (held, free): (Vec<_>, Vec<_>) = writes.into_iter().partition(|write| write.is_held);
     for mut writes in [free, held] {
@@ -133,10 +133,9 @@ pub(crate) fn report_loans(
         {
             note(write, write.report, signed, &mut answer);
         }
-        for mut write in writes {
+        for write in writes {
             let number = &batch.reports[write.report].loan;
             store(number, &write, &mut seed, work)?;
-            disputes.extend(write.derived.open_dispute.take());
             if let Some(flag) = &write.simulated
                 && let Err(refused) = publisher.raise_simulated(
                     &[draft(flag, &write, &mut seed)],
@@ -149,8 +148,7 @@ pub(crate) fn report_loans(
             }
         }
     }
-    if !disputes.is_empty() {
-        work.disputes.append(&mut disputes);
+    if !work.disputes.is_empty() {
         publisher.copy_disputes(feeds, work)?;
     }
     Ok(Ok(answer))
@@ -203,11 +201,13 @@ fn store(
         row.content_id = seed.bytes::<32>().to_vec();
     }
     if loan.stored.simulated {
-        for tag in loan.tags().chain(loan.retracted.iter().copied()) {
+        // The current flag is derived again, and so replaced.
+        let replaced = loan.tags().filter(|_| loan.is_current());
+        for tag in replaced.chain(loan.retracted.iter().copied()) {
             drop_simulated_case(tag, number, work)?;
         }
     }
     work.draft.put(key, &row);
-    derived.links.store_links(&mut work.draft)?;
+    derived.links.store(work)?;
     work.draft.add_feature(Feature::Loans)
 }

@@ -16,12 +16,16 @@ pub(super) fn judge(
     loan: &MergedLoan,
     derived: &Derived,
 ) -> (LoanResult, Option<LoanCaveat>) {
-    use LoanCaveat::{HistoryOverDailyLimit, HistoryOverQuota, LaterFlagStands, LaterReport};
+    use LoanCaveat::{
+        HistoryOverDailyLimit, HistoryOverQuota, LaterFlagStands, LaterReport, OtherBorrower,
+        Voided,
+    };
     let past = derived.past_caveats.get(&report.state.as_of).copied();
     let waits = |it: &LoanCaveat| matches!(it, HistoryOverQuota(_) | HistoryOverDailyLimit);
     let caveat = match merged.result {
         LoanResult::Superseded => {
-            past.filter(waits).or(Some(LaterReport(time(loan.newest_as_of()))))
+            let dropped = merged.caveat.filter(|it| matches!(it, Voided(_) | OtherBorrower));
+            past.filter(waits).or(dropped).or(Some(LaterReport(time(loan.newest_as_of()))))
         }
         _ if merged.is_past => past
             .or(merged.caveat.filter(|it| derived.is_flagged || !matches!(it, LaterFlagStands(_)))),
@@ -34,7 +38,11 @@ pub(super) fn judge(
     let warning = (id_numbers.count() > 1).then_some(LoanCaveat::SeveralIdNumbers);
     let waiting = derived.past_caveats.values().copied().find(waits).filter(|_| !merged.is_past);
     let kept = derived.keeps_fraud_flags.then_some(LoanCaveat::FraudFlagsKept);
-    (result, caveat.or(kept).or(warning).or(waiting))
+    let removed =
+        (report.correction && !loan.removed.is_empty()).then_some(LoanCaveat::DocumentRemoved);
+    let unflagged =
+        (derived.has_waiting_document && !merged.is_past).then_some(LoanCaveat::DocumentWaits);
+    (result, caveat.or(kept).or(removed).or(unflagged).or(warning).or(waiting))
 }
 
 const fn qualified(result: LoanResult, caveat: LoanCaveat, is_repeat: bool) -> LoanResult {
@@ -52,8 +60,9 @@ const fn qualified(result: LoanResult, caveat: LoanCaveat, is_repeat: bool) -> L
         | It::SoldToOutsider
         | It::LaterReport(_)
         | It::LaterReportsVoided(_)
-        | It::NotPast(_)
-        | It::DocumentKept => result,
+        | It::Voided(_)
+        | It::OtherBorrower
+        | It::DocumentKept(_) => result,
         // The report had its effect, and time or a later call has moved on.
         It::TooOld
         | It::RepaidLater(_)

@@ -228,6 +228,9 @@ impl Planner<'_> {
         if is_held {
             derived.caveat = Some(LoanCaveat::Held(0));
         }
+        if admitted.is_err() || matches!(derived.caveat, Some(LoanCaveat::Held(_))) {
+            self.budget.admit_repaid(derived, history);
+        }
         derived.activity_ended.take_if(|_| !derived.statements.iter().any(is_activity));
         let has_ended = |it| derived.activity_ended.is_some() && is_activity(it);
         for statement in
@@ -283,11 +286,13 @@ impl Planner<'_> {
             .iter()
             .filter(|it| is_flag(it))
             .filter_map(|it| payment.zip(it.subject()));
-        for (as_of, tag) in
-            current.chain(derived.history.iter().map(|(as_of, it)| (*as_of, it.subject)))
-        {
-            let dated = row.history.iter_mut().filter(|it| it.state.as_of == as_of);
-            dated.for_each(|it| it.flagged.push(LoanRow::tag_prefix(tag)));
+        let past = derived.history.iter().map(|(as_of, it)| (*as_of, it.subject));
+        for (as_of, tag) in current.chain(past).chain(derived.standing.iter().copied()) {
+            let prefix = LoanRow::tag_prefix(tag);
+            let dated = row.history.iter_mut().find(|it| it.state.as_of == as_of);
+            if let Some(dated) = dated.filter(|it| !it.flagged.contains(&prefix)) {
+                dated.flagged.push(prefix);
+            }
         }
         (row.upheld_at, row.cleared_until) = (derived.upheld_at, derived.cleared_until);
         // The history lacks the statements about a former borrower, to whom the loan may return.

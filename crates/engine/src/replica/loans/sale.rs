@@ -2,11 +2,11 @@
 
 use interlock_record::WithdrawCause;
 
-use crate::ledger::rows::LoanStatus;
+use crate::ledger::rows::{LoanState, LoanStatus};
 use crate::replica::interface::LoanCaveat;
 use crate::replica::loans::derive::Derivation;
 use crate::replica::loans::merge::time;
-use crate::replica::publish::withdrawal;
+use crate::replica::publish::{KnownFlag, withdrawal};
 
 impl Derivation<'_> {
     pub(super) fn follow_sale(&mut self) {
@@ -21,8 +21,8 @@ impl Derivation<'_> {
         let payment = row.payment().filter(|it| !is_member || self.severity(it).is_none());
         // A sale calls for no flag, so it succeeds even if the earlier one no longer counts.
         let caveat = payment.and_then(|state| self.follow(state).err()).filter(|it| {
-            use LoanCaveat::{FlagEnded, TooOld, Upheld, UpheldLater};
-            !matches!(it, FlagEnded | TooOld | Upheld(_) | UpheldLater(_))
+            use LoanCaveat::{FlagEnded, RepaidLater, TooOld, Upheld, UpheldLater};
+            !matches!(it, FlagEnded | RepaidLater(_) | TooOld | Upheld(_) | UpheldLater(_))
         });
         self.derived.caveat = if is_member {
             self.end_flags().err()
@@ -34,6 +34,19 @@ impl Derivation<'_> {
             };
             caveat.or(self.stays_flagged().then_some(continues))
         };
+    }
+
+    /// A sale, corrected or not, reports no arrears. So it revives none whose flag was taken back.
+    pub(super) fn check_sold_arrears(&self, state: &LoanState) -> Result<(), LoanCaveat> {
+        let (row, mut known) = (&self.loan.row, self.all_flags());
+        known.retain(|it| self.is_as_of(it, state));
+        let was_flagged =
+            !known.is_empty() || row.state_at(state.as_of).is_some_and(|it| !it.flagged.is_empty());
+        let is_taken_back = state.as_of != row.latest.as_of
+            && !self.loan.corrected.contains(&state.as_of)
+            && was_flagged
+            && !known.iter().any(KnownFlag::stands);
+        if is_taken_back { Err(LoanCaveat::FlagEnded) } else { Ok(()) }
     }
 
     /// Ends the open flags, which stay as history.

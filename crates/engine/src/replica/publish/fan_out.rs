@@ -10,14 +10,15 @@ use interlock_record::{
 
 use crate::evidence::retracts;
 use crate::ledger::rows::{CaseLinkRow, CustomerRow, LocalRow, PositionedStatement};
-use crate::ledger::{Draft, LedgerError, customer_key, row};
+use crate::ledger::{LedgerError, customer_key, row};
 use crate::local::IdentifierTags;
 use crate::replica::index::{subject_of, target};
 use crate::replica::interface::SaltedDraft;
 use crate::replica::publish::activity_cases::own_case_number;
-use crate::replica::publish::history::{EvidenceReader, KnownFlag, TagHistory};
+use crate::replica::publish::history::{EvidenceReader, History, KnownFlag, TagHistory};
 use crate::replica::publish::loan_copies::on_loan_copies;
-use crate::timeline::DisputeState;
+use crate::replica::work::Work;
+use crate::timeline::{DisputeScope, DisputeState};
 
 /// A tag, and the text that is signed for a case on it.
 type SignedCase = (SubjectTag, Option<String>);
@@ -27,6 +28,8 @@ type SignedCase = (SubjectTag, Option<String>);
 pub(crate) struct FanOut {
     pub statements: Vec<Statement>,
     links: Vec<[SignedCase; 2]>,
+    /// An open dispute that must be repeated for the new flags, once they are signed.
+    dispute: Option<Dispute>,
 }
 
 impl FanOut {
@@ -36,8 +39,11 @@ impl FanOut {
             Statement::Flag(flag) if flag.derived_from.is_empty() => {
                 let loan = flag.case_ref.as_deref().filter(|_| flag.reason == Reason::Overdue);
                 let documents = reader.loan_documents(loan, draft.tags())?;
-                if draft.has_several_tags() || documents.len() > 1 {
+                if draft.has_several_tags() || !documents.is_empty() {
                     let history = reader.history(draft.tags().chain(documents))?;
+                    if let Some(number) = loan {
+                        fan_out.extend_dispute(&history, number);
+                    }
                     if let Some(on) = history.tag(flag.subject) {
                         fan_out.replace(flag, on, &history.own_flags(|it| it.is_replaced_by(flag)));
                     }
@@ -48,6 +54,9 @@ impl FanOut {
                 if let Some(case) = &cure.case_ref {
                     history.add_siblings(case, |_| true)?;
                     history.extend(reader.loan_documents(Some(case), draft.tags())?)?;
+                }
+                if cure.case_ref.is_none() {
+                    fan_out.cure_other_documents(cure, &history)?;
                 }
                 let shared = reader.shared_tags(cure, &draft.borrower)?;
                 let others = history.tags.iter().filter(|on| on.tag != cure.subject);
@@ -87,6 +96,40 @@ impl FanOut {
         Ok(fan_out)
     }
 
+    /// Repeats a cure without a case under the other documents of each reported loan that it covers.
+    fn cure_other_documents(
+        &mut self,
+        cure: &Cure,
+        named: &History<'_>,
+    ) -> Result<(), LedgerError> {
+        let reader = named.reader;
+        for flag in named.own_flags(|it| it.is_covered_by(cure)) {
+            let number = own_case_number(reader.ledger, flag.placed.id)?;
+            let documents = reader.loan_documents(number.as_deref(), [flag.on.tag].into_iter())?;
+            let others = documents.into_iter().filter(|tag| named.tag(*tag).is_none());
+            for other in &reader.history(others)?.tags {
+                let copy = Cure { subject: other.tag, kind: cure.kind, case_ref: number.clone() };
+                if other.flags().any(|it| it.is_covered_by(&copy)) {
+                    self.links.push([(cure.subject, None), signed(other, number.as_deref())]);
+                    self.statements.push(Statement::Cure(copy));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Notes a loan's open dispute. Its scope may lack the tag or the case of a new flag.
+    pub(crate) fn extend_dispute(&mut self, history: &History<'_>, number: &str) {
+        let own = history.own_flags(|it| it.flag.reason == Reason::Overdue);
+        self.dispute = own.iter().find_map(|it| {
+            let dispute = it.disputes().into_iter().find(|dispute| {
+                dispute.is_open(it.on.at)
+                    && (dispute.scope == DisputeScope::Identity || it.is_of_loan(number))
+            })?;
+            Some(Dispute { flag: it.placed.id, ground: dispute.opened_by.ground })
+        });
+    }
+
     /// Handles the flags on other tags that `flag`, raised on `on`, cannot replace. One that overstates the
     /// case is withdrawn. Any other stays, because it may corroborate other members' flags there.
     pub(crate) fn replace(&mut self, flag: &Flag, on: &TagHistory<'_>, earlier: &[KnownFlag<'_>]) {
@@ -110,7 +153,10 @@ impl FanOut {
         self.links.push([signed(one, case), signed(other, case)]);
     }
 
-    pub(crate) fn store_links(&self, draft: &mut Draft<'_>) -> Result<(), LedgerError> {
+    /// Stores the links, and queues the dispute.
+    pub(crate) fn store(&self, work: &mut Work<'_>) -> Result<(), LedgerError> {
+        work.disputes.extend(self.dispute.clone());
+        let draft = &mut work.draft;
         let pairs = self.links.iter().flat_map(|[one, other]| [(one, other), (other, one)]);
         for ((tag, case), (other, other_case)) in pairs {
             let (case, other_case) = (case.clone(), other_case.clone());

@@ -51,7 +51,10 @@ impl<'a> EvidenceReader<'a> {
     /// The row of a loan, unless it has expired.
     pub(crate) fn loan_row(self, number: &str) -> Result<Option<LoanRow>, LedgerError> {
         let retention = self.charters.limits_at(self.now).retention;
-        let row = row::<LoanRow>(self.ledger, &loan_key(number))?;
+        let mut row = row::<LoanRow>(self.ledger, &loan_key(number))?;
+        if let Some(row) = &mut row {
+            row.drop_expired_states(retention, self.now);
+        }
         Ok(row.filter(|row| self.now < row.expires_at(retention)))
     }
 

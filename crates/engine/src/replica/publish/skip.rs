@@ -96,7 +96,7 @@ impl WrittenPart {
             let is_written = self.skipped.binary_search_by_key(&index, |it| it.index).is_err();
             let Some(mut seed) = draft.seed.clone().filter(|_| is_written) else { continue };
             let fan_out = FanOut::of(draft, reader(feeds, work))?;
-            fan_out.store_links(&mut work.draft)?;
+            fan_out.store(work)?;
             for statement in fan_out.statements.iter().chain([&draft.statement]) {
                 if let Statement::Erase(erase) = statement {
                     keep_repayment(erase, feeds.own.member, &feeds.charters, work)?;

@@ -16,14 +16,18 @@ struct Described(RegistrationWarning);
 
 impl fmt::Display for Described {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let RegistrationWarning::Action(ActionMove { fate, kind, measure, audit, .. }) = self.0
-        else {
-            return f.write_str(
-                "no earlier identity document is kept, so flags under those no longer count for this customer: after a renewal, list the old document too",
-            );
-        };
-        let kind = kind.name().to_lowercase();
-        write!(f, "the {kind} of {measure} (audit entry {audit}) {}", describe(fate).1)
+        match self.0 {
+            RegistrationWarning::DocumentsReplaced => f.write_str(
+                "no earlier identity document is kept, so flags under those no longer count for this customer, and a loan report by reference would withdraw them as errors: after a renewal, list the old document too",
+            ),
+            RegistrationWarning::WrongDocumentFlagged => f.write_str(
+                "your flags still count under a document that this correction omits: correct the loans that were reported with it, or withdraw the flags as errors",
+            ),
+            RegistrationWarning::Action(ActionMove { fate, kind, measure, audit, .. }) => {
+                let kind = kind.name().to_lowercase();
+                write!(f, "the {kind} of {measure} (audit entry {audit}) {}", describe(fate).1)
+            }
+        }
     }
 }
 
@@ -31,6 +35,7 @@ impl Diagnose for Described {
     fn diagnostic(&self) -> Diagnostic {
         match self.0 {
             RegistrationWarning::DocumentsReplaced => Code::DocumentsReplaced.into(),
+            RegistrationWarning::WrongDocumentFlagged => Code::WrongDocumentFlagged.into(),
             RegistrationWarning::Action(ActionMove { fate, kind, measure, audit, .. }) => {
                 describe(fate)
                     .0
@@ -57,7 +62,7 @@ const fn describe(fate: ActionFate) -> (Code, &'static str) {
         }
         ActionFate::NotReleased => (
             Code::ActionNotReleased,
-            "still applies to the wrong identifier, because lifting it takes two people or it may be another customer's: lift it there",
+            "still applies to the wrong identifier, because lifting it takes two people or it may be another customer's: lift it on that identifier",
         ),
     }
 }

@@ -152,15 +152,15 @@ fn describe(caveat: LoanCaveat, groups: u32) -> (String, Option<v1::Diagnostic>)
         ),
         LoanCaveat::SoldToMember => (
             Code::LoanSoldToMember.into(),
-            "the buyer is a member, so this loan's flags stay only as history: the debt is unflagged until the buyer reports it".into(),
+            "the buyer is a member, so this loan's OVERDUE flags stay only as history: the debt is unflagged until the buyer reports it".into(),
         ),
         LoanCaveat::SoldWithoutBuyer => (
             Code::LoanFlagContinues.into(),
-            "the flag continues; if the buyer is a member, name it, or the debt will count twice".into(),
+            "the flag stays in force; if the buyer is a member, name it in a correction, or the debt will count twice".into(),
         ),
         LoanCaveat::SoldToOutsider => (
             Code::LoanFlagContinues.into(),
-            "the flag continues, because the buyer is not the id of an active member".into(),
+            "the flag stays in force, because the buyer is not the id of an active member".into(),
         ),
         LoanCaveat::HistoryOverQuota(_) => (
             Code::LoanHistoryWaits.with("limit", "QUOTA"),
@@ -180,19 +180,27 @@ fn describe(caveat: LoanCaveat, groups: u32) -> (String, Option<v1::Diagnostic>)
         ),
         LoanCaveat::OtherBorrower => (
             Code::LoanPastMismatch.into(),
-            "the loan's other reports name another borrower: add a document that they have, or correct the latest report".into(),
+            "not part of the history, because the loan's other reports name another borrower: add a document that they have, or correct the latest report".into(),
         ),
         LoanCaveat::Voided(at) => (
             Code::LoanPastMismatch.into(),
-            format!("the loan was reported in error, or for another borrower, as of {at}: mark this report as a correction if it is true"),
+            format!("not part of the history, because the loan was reported in error, or for another borrower, as of {at}: mark this report as a correction if it is true"),
         ),
         LoanCaveat::NotPast(at) => (
             Code::LoanNotPast.with("at", at),
             format!("a back-fill does not change the loan's current state, as of {at}: send this as an ordinary report"),
         ),
-        LoanCaveat::DocumentKept => (
-            Code::LoanDocumentKept.into(),
-            "a document that this correction omits stays flagged, because a later report names it: correct that one to remove it".into(),
+        LoanCaveat::DocumentKept(at) => (
+            Code::LoanDocumentKept.with("at", at),
+            format!("a document that this correction omits stays flagged, because the report as of {at} names it: if it is wrong, correct that report"),
+        ),
+        LoanCaveat::DocumentRemoved => (
+            Code::LoanDocumentRemoved.into(),
+            "this correction omits a document, so the loan's flags under it are withdrawn as errors".into(),
+        ),
+        LoanCaveat::DocumentWaits => (
+            Code::LoanDocumentWaits.into(),
+            "a new document is not flagged while the loan is disputed, or soon after a dispute was rejected".into(),
         ),
         LoanCaveat::SeveralIdNumbers => (
             Code::LoanSeveralIdNumbers.into(),

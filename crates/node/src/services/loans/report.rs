@@ -129,7 +129,10 @@ impl LoansService {
         let owed = if is_overdue {
             overdue
         } else {
-            overdue.filter(|it| it.0 > 0).map(|it| it.max(balance.unwrap_or(it)))
+            overdue
+                .filter(|it| it.0 > 0)
+                .zip(balance)
+                .map(|(overdue, balance)| overdue.max(balance))
         };
         Some(LoanState {
             buyer,

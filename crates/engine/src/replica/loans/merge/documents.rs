@@ -1,9 +1,9 @@
 //! Maintains the list of the documents that a loan's reports have named.
 
-use super::{MergedLoan, fingerprint, is_listed, overlap};
-use crate::ledger::rows::{DocumentRow, LoanRow};
+use super::{MergedLoan, fingerprint, is_listed, overlap, time};
+use crate::ledger::rows::{DocumentRow, LoanRow, LoanStatus};
 use crate::local::IdentifierTags;
-use crate::replica::interface::LoanReport;
+use crate::replica::interface::{LoanCaveat, LoanReport};
 
 impl MergedLoan {
     /// The borrower's documents that reports have named.
@@ -12,7 +12,7 @@ impl MergedLoan {
     }
 
     /// The `as_of` of the latest report that named a document.
-    fn named_at(&self, document: &IdentifierTags) -> Option<i64> {
+    pub(super) fn named_at(&self, document: &IdentifierTags) -> Option<i64> {
         self.row.documents.iter().find(|it| is_listed(&[it.tag], document)).map(|it| it.as_of)
     }
 
@@ -40,8 +40,11 @@ impl MergedLoan {
         }
     }
 
-    pub(super) fn omits_later_document(&self, report: &LoanReport) -> bool {
-        self.documents().any(|it| omits(report, it) && self.named_at(it) > Some(report.state.as_of))
+    /// The warning about a document that a merged correction omits, and that another report names.
+    pub(super) fn kept_document(&self, report: &LoanReport) -> Option<LoanCaveat> {
+        let corrects = report.correction && report.state.status() != LoanStatus::ReportedInError;
+        let kept = self.documents().find(|it| corrects && omits(report, it))?;
+        self.named_at(kept).map(|at| LoanCaveat::DocumentKept(time(at)))
     }
 
     /// Removes documents, given each with the time that it was last named. Returns whether there were any.

@@ -36,20 +36,20 @@ impl MergedLoan {
             });
         }
         let latest = Some(self.row.latest.as_of).filter(|_| self.row.has_latest());
-        let not_past = latest.filter(|it| as_of >= *it).map(|it| LoanCaveat::NotPast(time(it)));
-        let changes_current =
-            (is_error && Some(as_of) > latest) || (is_replaced && Some(as_of) == latest);
-        if let Some(why) = not_past.filter(|_| self.is_backfill && changes_current) {
-            return Err(why);
+        let deciding = self.row.payment().map(|it| it.as_of);
+        let changes_current = latest.is_some_and(|it| as_of > it)
+            || (is_replaced && [latest, deciding].contains(&Some(as_of)))
+            || (is_error && known.is_none() && Some(as_of) > deciding);
+        if let Some(at) = latest.filter(|_| self.is_backfill && changes_current) {
+            return Err(LoanCaveat::NotPast(time(at)));
         }
         // A correction may name the right borrower for a time that an error or another borrower has voided.
         let is_void = known.is_none()
             && (Some(as_of) < self.row.voided_at || self.restores_document(report))
             && !(is_replaced && (self.is_backfill || !self.borrower.is_empty()));
         if is_void {
-            let voided_at = self.row.voided_at.filter(|_| self.is_backfill);
-            return voided_at
-                .map_or(Ok(past(LoanResult::Superseded)), |at| Err(LoanCaveat::Voided(time(at))));
+            let why = self.row.voided_at.map(|at| LoanCaveat::Voided(time(at)));
+            return why.filter(|_| self.is_backfill).map_or(Ok(dropped(report, why)), Err);
         }
         let is_current = self.is_backfill && latest.is_some_and(|it| as_of >= it);
         let is_restated = known.is_some() && !is_replaced;
@@ -60,7 +60,6 @@ impl MergedLoan {
         if is_new_correction && !is_error && !is_current {
             self.remove_omitted_documents(report, as_of);
         }
-        let omits_document = report.correction && !is_error && self.omits_later_document(report);
         if is_error && latest.is_none() && as_of >= self.newest_as_of() {
             self.add_identifiers(&report.borrower);
             self.retract();
@@ -76,10 +75,8 @@ impl MergedLoan {
         };
         let caveat = if is_error && result != LoanResult::Superseded {
             latest.filter(|it| *it > as_of).map(|it| LoanCaveat::LaterFlagStands(time(it)))
-        } else if omits_document {
-            Some(LoanCaveat::DocumentKept)
         } else {
-            not_past.filter(|_| self.is_backfill && Some(as_of) > latest)
+            self.kept_document(report)
         };
         Ok(Merged { caveat, ..past(result) })
     }
@@ -116,14 +113,17 @@ impl MergedLoan {
         if is_comparable && Some(as_of) > self.row.corrected_until {
             self.void_before(as_of);
         }
-        Ok(past(LoanResult::Superseded))
+        Ok(dropped(report, Some(LoanCaveat::OtherBorrower)))
     }
 
     /// A loan has one borrower, so the later reports were wrong too. The new borrower is flagged only
-    /// for the report that names them, and currently only if the loan was last known to be unpaid.
+    /// for the report that names them, and currently only if the loan has been unpaid ever since.
     fn correct_borrower(&mut self, report: &LoanReport) -> Merged {
         let (state, until) = (&report.state, self.newest_as_of());
-        let is_unpaid = self.is_current() && self.row.latest.status().is_in_arrears();
+        let mut later =
+            self.row.history.iter().map(|it| &it.state).filter(|it| it.as_of > state.as_of);
+        let is_unpaid =
+            self.is_current() && later.all(|it| it.status().is_in_arrears() && !it.is_trivial);
         self.retract();
         (self.borrower_corrected, self.is_correction) = (true, true);
         let row = &mut self.row;
@@ -135,6 +135,12 @@ impl MergedLoan {
         let caveat = (until > state.as_of).then(|| LoanCaveat::LaterReportsVoided(time(until)));
         Merged { result: LoanResult::Stored, caveat, is_past: !is_unpaid }
     }
+}
+
+/// A late report that does not join the history. If it reports arrears, the outcome says why.
+fn dropped(report: &LoanReport, why: Option<LoanCaveat>) -> Merged {
+    let caveat = why.filter(|_| report.state.status().is_in_arrears());
+    Merged { caveat, ..past(LoanResult::Superseded) }
 }
 
 const fn past(result: LoanResult) -> Merged {

@@ -1,6 +1,6 @@
 //! Maintains the list of a loan's dated states.
 
-use interlock_record::{Span, Time};
+use interlock_record::Span;
 
 use super::{MergedLoan, borrower_of, contradicts, time};
 use crate::ledger::rows::{DatedState, DocumentRow, LoanRow, LoanStatus};
@@ -48,7 +48,7 @@ impl MergedLoan {
 
     /// Whether a past state would be dropped at once.
     pub(in crate::replica::loans) fn is_too_old(&self, as_of: i64, retention: Span) -> bool {
-        is_expired(as_of, retention, self.now)
+        time(as_of).plus(retention) <= self.now
             || self
                 .row
                 .history
@@ -59,19 +59,16 @@ impl MergedLoan {
 
     /// Drops the states that are past the retention or the limit.
     pub(in crate::replica::loans) fn trim(&mut self, retention: Span) {
-        let (row, now) = (&mut self.row, self.now);
+        let row = &mut self.row;
+        row.drop_expired_states(retention, self.now);
         let mut excess = row.history.len().saturating_sub(MAX_STATES);
         row.history.retain(|it| {
-            let is_kept = excess == 0 && !is_expired(it.state.as_of, retention, now);
+            let is_kept = excess == 0 || it.state.as_of == row.latest.as_of;
             excess = excess.saturating_sub(1);
-            is_kept || it.state.as_of == row.latest.as_of
+            is_kept
         });
         row.past_corrections.drain(..row.past_corrections.len().saturating_sub(MAX_STATES));
     }
-}
-
-fn is_expired(as_of: i64, retention: Span, now: Time) -> bool {
-    time(as_of).plus(retention) <= now
 }
 
 /// Gives a row that 0.2.0 wrote the history and the documents that it implies.

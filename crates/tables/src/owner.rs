@@ -38,10 +38,12 @@ pub(crate) const OTHER_PEOPLE: &[&str] = &[
     "pledgor",
 ];
 const RELATIVES: &str = "父亲 母亲 父母 子女 家人 亲友 朋友 同事 介绍人 relative friend";
-const STAFF: &str = "经理 经办 催收员 催收人 业务员 信贷员 专员 员工 管户 责任人 调查人 审批人 agent manager \
+const STAFF: &str = "经理 经办 催收员 催收人 业务员 信贷员 专员 员工 管户 责任人 调查人 审批人 \
+    审核人 复核人 录入人 登记人 操作员 柜员 agent manager \
     officer collector";
 const ORGANISATIONS: &str = "单位 公司 机构 门店 网点 支行 分行 商户 employer branch merchant";
-const BORROWERS: &str = "借款人 主借人 主借款人 主贷人 贷款人 申请人 持卡人 债务人 欠款人 承租人 客户 用户 \
+const BORROWERS: &str = "借款人 主借人 主借款人 主贷人 贷款人 申请人 持卡人 债务人 欠款人 承租人 \
+    逾期人 受信人 被执行人 当事人 客户 用户 \
     会员 本人 borrowers borrower applicant customer client debtor user";
 /// Words of a group heading that names nobody.
 const NEUTRAL: &str = "基本 基础 信息 资料 情况 明细 个人 身份 身份证 证件 联系 方式 手机 电话 银行卡 设备 护照 \

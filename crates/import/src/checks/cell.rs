@@ -7,6 +7,14 @@ use interlock_tables::{Row, UtcOffset, folded, has_word, mask_identifiers, momen
 
 /// The most characters of a cell that a message repeats.
 const MAX_QUOTED_CHARS: usize = 30;
+/// Multiples of the currency. The first match counts.
+const UNITS: [(&str, u64); 5] = [
+    ("亿", 100_000_000),
+    ("百万", 1_000_000),
+    ("万", 10_000),
+    ("千元", 1_000),
+    ("thousand", 1_000),
+];
 
 /// A cell that is not empty.
 #[derive(Debug, Clone)]
@@ -34,7 +42,8 @@ impl Cell<'_> {
         const MICROS_PER_HUNDREDTH: u64 = 10_000;
         let text = self.text.replace([' ', '¥', '￥', '元'], "");
         let text = text.trim_start_matches("CNY").trim_start_matches("RMB");
-        let unit = if text.ends_with('万') || self.title.contains('万') { 10_000 } else { 1 };
+        let in_title = UNITS.iter().find(|(word, _)| self.title.contains(word));
+        let unit = if text.ends_with('万') { 10_000 } else { in_title.map_or(1, |it| it.1) };
         let number = text.trim_end_matches('万');
         let digits = number.trim_start_matches(['-', '(']).trim_end_matches(')');
         let (whole, fraction) = digits.split_once('.').unwrap_or((digits, ""));
@@ -48,7 +57,20 @@ impl Cell<'_> {
         Some(if digits.len() < number.len() { 0 } else { rounded })
     }
 
+    /// Whether it says that nothing is owed. Some ledgers show debts as negative, and small ones
+    /// round to 0.00万.
+    pub(crate) fn is_zero(&self) -> bool {
+        let is_rounded =
+            self.text.contains('.') && UNITS.iter().any(|it| self.title.contains(it.0));
+        self.amount() == Some(0)
+            && !is_rounded
+            && !self.text.contains(|it| ('1'..='9').contains(&it))
+    }
+
     pub(crate) fn days(&self) -> Option<u16> {
+        if ["未逾期", "未欠息", "无欠息"].contains(&self.text.as_str()) {
+            return Some(0);
+        }
         let number = ["天", "days", "day"].iter().find_map(|unit| self.text.strip_suffix(unit));
         u16::try_from(whole_number(number.unwrap_or(&self.text).trim_end())?).ok()
     }
@@ -64,7 +86,7 @@ impl Cell<'_> {
         let is = |words: &str| words.split(' ').any(|word| word == text);
         if is("是 有 y yes t true 1 √ ✓") {
             Some(true)
-        } else if is("否 n no f false 0 ×") || text.starts_with(['未', '不']) {
+        } else if is("否 n no f false 0 × 自持 表内") || text.starts_with(['未', '不']) {
             Some(false)
         } else {
             let is_title = |word: &str| !word.is_empty() && folded(self.title).contains(word);

@@ -24,8 +24,8 @@ const BORROWER_ROLES: &str =
 /// The filled cells of a row's check columns.
 pub(crate) struct Checks<'a> {
     cells: Vec<(&'static str, Cell<'a>)>,
-    /// Why some cells cannot be read.
-    pub damaged: Vec<String>,
+    /// The checks whose cells cannot be read, and why.
+    pub damaged: Vec<(&'static str, String)>,
 }
 
 impl<'a> Checks<'a> {
@@ -39,7 +39,7 @@ impl<'a> Checks<'a> {
                 Err(cause) if name == OTHER_DAYS || name == ROLE => return Err(cause.into()),
                 // Remarks may be long, and have several lines.
                 Err(_) if name == REMARK => {}
-                Err(cause) => checks.damaged.push(cause),
+                Err(cause) => checks.damaged.push((name, cause)),
             }
         }
         for (title, text) in row.other_cells() {

@@ -50,8 +50,18 @@ const FILLERS: &str =
     "当前 目前 本期 期末 月末 贷款 借款 借据 情况 信息 万元 元 人民币 current loan cny rmb yuan";
 const MARKS: &str = "是否 已 已经 被 标志 标识 标记 is has flag";
 const DATES_AND_SUMS: &str = "状态 日期 日 时间 金额 本金 status date at on amount";
-const LATE: &str = "逾期 欠息 欠本 拖欠 overdue pastdue arrears dpd delinquen";
+const LATE: &str = "逾期 欠息 欠本 拖欠 欠供 overdue pastdue arrears dpd delinquen";
 const DAYS: &str = "天数 日数 days dpd";
+/// Rarer words for arrears.
+const UNPAID: &str = "应还未还 应收未收 到期未还 违约天数 违约期数 违约金额 是否违约 违约标志 欠款天数 欠款期数 欠缴 \
+    断供 滞纳天数 超期天数 延滞 迟缴 dayslate missedpayment missedinstal indefault defaultflag";
+/// Ways in which a loan leaves the books, or is given up, without the borrower having repaid it.
+const DISPOSALS: &str =
+    "出表 转表外 核销 转让 债转 卖断 代偿 理赔 抵债 呆账 呆滞 坏账 不良 offbalance derecogni";
+/// Words for a disposal that has not happened, or is not this loan's.
+const NOT_DISPOSED: &str = "可 拟 待 未 非 允许 同意 计划 条件 准备 记录 信用 受让 购入 应";
+/// Titles of a band of days overdue, such as M2.
+const BUCKETS: &str = "账龄 帐龄 阶段 等级 级别 档 队列 m值 aging ageing bucket stage";
 /// Words for the past, for other people's debts, and for terms of the contract.
 const NOT_ARREARS: &str = "历史 最高 最大 最长 累计 曾 过 近 上月 上期 上季 上年 初 首 次数 已还 实还 已收 实收 收回 \
     回收 减免 率 比 宽限 容 他行 征信 原因 预计 担保人 保证人 配偶 max worst ever hist last prev prior first \
@@ -78,9 +88,13 @@ const COMPOSED: &[(&str, &[&str], &[&str])] = &[
         &["核销 writtenoff writeoff chargedoff chargeoff"],
         &[MARKS, DATES_AND_SUMS, "呆账"],
     ),
-    (SOLD, &["转让 出售 转出 sold"], &[MARKS, DATES_AND_SUMS, "债权 资产 不良 对外"]),
+    (
+        SOLD,
+        &["转让 出售 转出 债转 卖断 sold"],
+        &[MARKS, DATES_AND_SUMS, "债权 资产 不良 对外 批量 打包"],
+    ),
     (ARREARS, &["代偿 理赔 抵债 不良 呆账 呆滞 坏账 compensated npl"], &[MARKS, DATES_AND_SUMS]),
-    (BUYER, &["受让 assignee soldto debtbuyer"], &["债权 方 人 机构 单位 名称 name"]),
+    (BUYER, &["受让 转让对象 assignee soldto debtbuyer"], &["债权 方 人 机构 单位 名称 name"]),
     (OVERDUE_SINCE, &["逾期 overdue pastdue", "起始 开始 起算 since"], &["日期 日 时间 date"]),
     (MATURES_AT, &["到期 maturity"], &["日期 日 时间 合同 date"]),
     (ROLE, &["是否 is", "保证人 担保人 guarantor"], &["为"]),
@@ -111,8 +125,16 @@ pub(crate) fn recognise(title: &str) -> Option<&'static str> {
     if has_word(title, REMARKS) || ["note", "notes"].contains(&title) {
         return Some(REMARK);
     }
-    if has_word(title, NOT_ARREARS) {
+    // A penalty may have been charged and paid.
+    let is_penalty = has_word(title, "罚息 违约金 滞纳金") && !has_word(title, "欠 未 金额 余额");
+    if is_penalty || has_word(title, NOT_ARREARS) {
         return None;
+    }
+    if has_word(title, DISPOSALS)
+        && has_word(title, "是否 标志 标识 标记 状态 日期 金额 余额 价 flag date amount sheet")
+        && !has_word(title, NOT_DISPOSED)
+    {
+        return Some(ARREARS);
     }
     let is_date = has_word(title, "日 时间 date") && !has_word(title, DAYS);
     if is_date {
@@ -122,24 +144,35 @@ pub(crate) fn recognise(title: &str) -> Option<&'static str> {
     {
         Some(CLASSIFICATION)
     } else {
-        (has_word(title, LATE) || has_word(title, "应还未还 应收未收 违约天数 dayslate"))
-            .then_some(ARREARS)
+        (has_word(title, LATE) || has_word(title, UNPAID)).then_some(ARREARS)
     }
 }
 
 /// The check that a cell of an unread column belongs to, because its value has only one meaning.
 pub(crate) fn recognise_value(title: &str, text: &str) -> Option<&'static str> {
-    let is = |values: &str| values.split(' ').any(|value| value == text);
-    if is("保证人 担保人 抵押人 出质人 连带保证人") {
-        (!has_word(title, "联系 对象 来源 方式 担保 保证 抵押")).then_some(ROLE)
-    } else if is("次级 可疑 损失 呆账 呆滞 坏账 核销 已核销 已转让 债权转让 已出售 已代偿")
-    {
+    const ROLES: &str = "保证人,担保人,抵押人,出质人,连带保证人,连带责任保证人,共同借款人,共借人,guarantor,co-borrower";
+    const GRADES: &str = "次级,可疑,损失,呆账,呆滞,坏账,核销,已核销,已转让,债权转让,已出售,已代偿,已理赔,已出表,\
+        以物抵债,substandard,doubtful,written off,charged off";
+    let text = text.trim_end_matches('类');
+    let is = |values: &str| values.split(',').any(|value| value.eq_ignore_ascii_case(text));
+    if is(ROLES) {
+        let others = "联系 对象 来源 方式 担保 保证 抵押 共同 共借 contact";
+        (!has_word(&folded(title), others)).then_some(ROLE)
+    } else if is(GRADES) || (is("逾期,已逾期,逾期中") && has_word(title, "还款 履约")) {
         (!has_word(&folded(title), NOT_ARREARS)).then_some(CLASSIFICATION)
+    } else if bucket(text).is_some() {
+        let title = folded(title);
+        (has_word(&title, BUCKETS) && !has_word(&title, NOT_ARREARS)).then_some(ARREARS)
     } else {
         let is_sum = text.starts_with(|it: char| it.is_ascii_digit() || it == '¥');
         (is_sum && has_word(title, "欠款 罚息 违约金 滞纳金") && !has_word(title, NOT_ARREARS))
             .then_some(OWED)
     }
+}
+
+/// The months in arrears of a value such as `M2` or `M3+`.
+pub(crate) fn bucket(text: &str) -> Option<u16> {
+    text.strip_prefix(['M', 'm'])?.trim_end_matches('+').parse::<u8>().ok().map(u16::from)
 }
 
 /// Whether a title is that of a number of days.

@@ -9,7 +9,7 @@ use interlock_wire::v1::LoanStatus;
 use crate::Status;
 use crate::checks::titles::{
     ARREARS, BALANCE, CLASSIFICATION, MATURES_AT, OVERDUE_AMOUNT, OVERDUE_SINCE, OWED, REMARK,
-    counts_days, is_of_interest,
+    bucket, counts_days, is_of_interest,
 };
 use crate::checks::{Cell, Checks, Stated, contradiction};
 use crate::status::{DAY, usual_meaning};
@@ -18,10 +18,15 @@ use crate::status::{DAY, usual_meaning};
 const MAX_NORMAL_DAYS: u16 = 90;
 /// How far a date may be from the days overdue, since lenders count grace periods differently.
 const SLACK: Span = Span::from_days(31);
+/// The days of one bucket: M2 is 31 to 60 days overdue.
+const BUCKET_DAYS: u16 = 30;
+/// From this bucket on, some lenders put all longer arrears into it.
+const FIRST_OPEN_BUCKET: u16 = 3;
 /// How many rows must share an amount before it counts as a filler.
 const MIN_FILLER_ROWS: u64 = 20;
 /// Ways in which a loan leaves the books without the borrower having repaid it.
-const NOT_REPAID: [&str; 7] = ["核销", "转让", "代偿", "理赔", "抵债", "呆账", "坏账"];
+const NOT_REPAID: [&str; 10] =
+    ["出表", "债转", "卖断", "核销", "转让", "代偿", "理赔", "抵债", "呆账", "坏账"];
 
 /// What a row is about to report.
 pub(super) struct Claim<'a> {
@@ -54,6 +59,7 @@ impl Claim<'_> {
             LoanStatus::Current | LoanStatus::Settled => self.check_easing(checks),
             LoanStatus::Overdue => {
                 self.check_dates(checks)?;
+                self.check_days(checks)?;
                 self.check_arrears(checks).map(|()| None)
             }
             // Its flag does not depend on the days overdue.
@@ -69,13 +75,12 @@ impl Claim<'_> {
     }
 
     fn check_easing(&self, checks: &Checks<'_>) -> Result<Option<String>, String> {
-        if let Some(cause) = checks.damaged.first() {
+        let is_settled = self.status == LoanStatus::Settled;
+        // A current loan may have any balance.
+        if let Some((_, cause)) = checks.damaged.iter().find(|it| is_settled || it.0 != BALANCE) {
             return Err(cause.clone());
         }
-        let is_settled = self.status == LoanStatus::Settled;
-        // Beside "current days overdue", a plainer count is that of earlier arrears.
-        let has_current_days =
-            self.days.as_ref().is_some_and(|(_, it)| has_word(&folded(it.title), "当前 current"));
+        let has_current_days = self.has_current_days();
         let mut arrears = checks.all(OVERDUE_AMOUNT).chain(checks.all(ARREARS));
         let owed = arrears
             .find(|it| self.shows_arrears(it) && !(has_current_days && counts_days(it.title)));
@@ -137,7 +142,7 @@ impl Claim<'_> {
         if sums.clone().any(|it| it.amount().is_some_and(|sum| sum > 0) && is_sum(it)) {
             return Ok(());
         }
-        let is_zero = |it: &&Cell<'_>| it.amount() == Some(0) && is_sum(it);
+        let is_zero = |it: &&Cell<'_>| it.is_zero() && is_sum(it);
         let mut zeros = checks.all(ARREARS).filter(is_zero);
         let has_no_interest = zeros.clone().any(|it| is_of_interest(it.title));
         let principal = zeros.find(|it| has_word(&folded(it.title), "本金 欠本 principal"));
@@ -149,6 +154,32 @@ impl Claim<'_> {
             nothing.or(principal.filter(|_| has_no_interest)).or(balance),
             "nothing is owed",
         )
+    }
+
+    /// Beside "current days overdue", a plainer count is that of earlier arrears.
+    fn has_current_days(&self) -> bool {
+        self.days.as_ref().is_some_and(|(_, it)| has_word(&folded(it.title), "当前 current"))
+    }
+
+    /// Compares the days overdue with buckets and other counts, since they decide the severity.
+    fn check_days(&self, checks: &Checks<'_>) -> Result<(), String> {
+        let Some((days, cell)) = self.days else { return Ok(()) };
+        let is_far_below = |one: u16, other: u16| one.saturating_add(BUCKET_DAYS + 1) < other;
+        let disagrees = |it: &&Cell<'_>| match bucket(&it.text) {
+            Some(months) => {
+                let is_open = months >= FIRST_OPEN_BUCKET || it.text.ends_with('+');
+                is_far_below(*days, months.saturating_sub(1) * BUCKET_DAYS)
+                    || (!is_open && is_far_below(months * BUCKET_DAYS, *days))
+            }
+            None => {
+                let other = it.days().filter(|_| counts_days(it.title) && !self.has_current_days());
+                other.is_some_and(|other| is_far_below(*days, other))
+            }
+        };
+        match checks.all(ARREARS).chain(checks.all(CLASSIFICATION)).find(disagrees) {
+            Some(other) => Err(contradiction(cell, other, "they disagree on the days overdue")),
+            None => Ok(()),
+        }
     }
 
     fn check_dates(&self, checks: &Checks<'_>) -> Result<(), String> {
@@ -180,7 +211,7 @@ impl Claim<'_> {
 }
 
 /// Whether a cell holds money, and not days or instalments.
-fn is_sum(cell: &Cell<'_>) -> bool {
+pub(super) fn is_sum(cell: &Cell<'_>) -> bool {
     !counts_days(cell.title) && !has_word(&folded(cell.title), "期数 月数 是否 period instal flag")
 }
 
@@ -196,7 +227,7 @@ enum Grade {
 
 fn grade(text: &str) -> Option<Grade> {
     const GRADES: [(Grade, &str); 4] = [
-        (Grade::Bad, "损失 呆账 呆滞 坏账 loss baddebt"),
+        (Grade::Bad, "损失 呆账 呆滞 坏账 已出表 已理赔 已代偿 抵债 loss baddebt"),
         (Grade::Impaired, "次级 可疑 不良 substandard doubtful nonperforming"),
         (Grade::Neutral, "关注 specialmention watch"),
         (Grade::Normal, "正常 pass normal"),

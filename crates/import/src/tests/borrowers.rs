@@ -44,6 +44,8 @@ fn group_headings_and_neighbours_say_whose_an_identifier_is() {
         ("借据号,dpd,客户姓名,手机号,姓名,身份证号", "甲,PHONE,乙,OTHER", "PHONE=PHONE ?"),
         ("借据号,dpd,客户经理,身份证号,手机号", "丙,ID,PHONE", "ID_NUMBER=ID PHONE=PHONE"),
         ("借据号,dpd,客户经理,姓名,手机号", "丙,甲,PHONE", "PHONE=PHONE"),
+        ("借据号,dpd,录入人,身份证号", "丙,ID", "ID_NUMBER=ID"),
+        ("借据号,dpd,被执行人,身份证号", "甲,ID", "ID_NUMBER=ID"),
         ("借据号,dpd,担保方式,身份证号", "信用,ID", "ID_NUMBER=ID"),
         ("借据号,dpd,机构名称,手机号", "某支行,PHONE", "PHONE=PHONE"),
         ("借据号,dpd,保证人,借款人身份证号", "乙,ID", "ID_NUMBER=ID"),
@@ -132,6 +134,8 @@ fn refused_rows_keep_their_group_headings() {
 fn other_wordings_of_a_role_are_understood() {
     for (title, cell, cause) in [
         ("身份", "担保人", "not about the borrower"),
+        ("身份", "共同借款人", "not about the borrower"),
+        ("capacity", "Guarantor", "not about the borrower"),
         ("责任类型", "连带保证", "not about the borrower"),
         ("是否担保人", "是", "not about the borrower"),
         ("客户类型", "企业", "not a person"),

@@ -172,6 +172,26 @@ test("the answers are saved as a map, with which the next file needs none", asyn
   assert.equal(await figures(page), "1 0 0 0");
 });
 
+test("a past list is loaded as history, under the date that the person confirms", async (t) => {
+  const page = await signIn(t, site, token, { language: "en" });
+  const list = table("数据日期：2020-01-31\r\nloan,id_number,dpd", 2, (n) => `P-${n},${idNumber(70 + n)},${n * 95}`);
+  await upload(page, "LOANS", list);
+  await page.getByLabel("This is a past list").check();
+  await page.getByLabel("Let other members count").check();
+  await planLoans(page);
+  assert.match(await text(page), /Clear one of the two options/);
+  await page.getByLabel("Let other members count").uncheck();
+  await planLoans(page);
+  assert.match(await text(page), /The list gives itself another date/);
+  await page.locator("summary", { hasText: "More options" }).click();
+  await page.getByLabel("The date that I entered is right").check();
+  await planLoans(page);
+  assert.match(await text(page), /Flagged as history[^]*No borrower's measure changes[^]*differs from the date/);
+  await checkAllWidths(page);
+  await press(page, "Apply");
+  assert.equal(await figures(page), "1 1");
+});
+
 test("the quota interrupts an import, and a second upload continues it", async (t) => {
   const page = await signIn(t, boltSite, await bolt.createToken("wang", ["flag"]), { language: "en" });
   const list = table("loan,id_number,dpd", 6, (n) => `Q-${n},${idNumber(100 + n)},45`);

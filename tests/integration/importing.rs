@@ -143,6 +143,154 @@ async fn waiting_sends_the_whole_list_without_a_held_record() {
     assert_eq!(acme.status().await.held_records, 0);
 }
 
+/// Acme, whose node exempts arrears below 100, and a second member that does not run.
+async fn with_minimum() -> Consortium {
+    let consortium = Consortium::found_with(&["acme", "bolt"], POLICY);
+    consortium.nodes[0].edit("node.toml", "[api]", "[loans]\nmin_overdue_amount = 100\n[api]");
+    consortium.run(1).await
+}
+
+fn shown(node: &Node, loan: &str) -> Value {
+    said(&["loan", "show", loan, "--node", &node.api()])["loans"][0].clone()
+}
+
+fn counts<const N: usize>(output: &CommandOutput, names: [&str; N]) -> [u64; N] {
+    names.map(|name| output.json[name].as_u64().unwrap_or_else(|| panic!("{name}: {output:?}")))
+}
+
+#[tokio::test]
+async fn amounts_and_buyers_are_sent_and_never_cost_a_row() {
+    let consortium = with_minimum().await;
+    let acme = &consortium.nodes[0];
+    let before = "loan,id_number,dpd\nA,#1,95\nB,#2,95\nC,#3,95\nD,#4,95\nE,#5,95\nF,#6,95\n";
+    import(acme, &format!("{LIST} @31"), before);
+    let list = "借据号,身份证号,逾期天数,贷款余额,逾期金额,欠息,受让方\n\
+        A,#1,125,900,15,,\nB,#2,125,12500.5,8200,,\nC,#3,125,900,0,400,\n\
+        D,#4,125,,,,bolt\nE,#5,125,,,,某资产管理公司\nF,#6,125,,,,acme\n";
+    for option in [" --dry-run", ""] {
+        let done = import(acme, &format!("{LIST} @1{option}"), list);
+        assert_eq!((rows(&done), moves(&done)), ((0, [6, 0, 0, 0]), [&json!(0), &json!(2)]));
+        let names = ["exempt", "sold", "renewals", "others", "repayments"];
+        assert_eq!(counts(&done, names), [1, 1, 2, 2, 0]);
+        for warning in [
+            ":2: warning: not flagged: the overdue amount is below",
+            ":6: warning: the flag continues, because the buyer is not",
+            ":7: warning: its amounts and buyer are not sent",
+        ] {
+            assert!(done.stderr.contains(warning), "{done:?}");
+        }
+    }
+    let state = &shown(acme, "B")["history"][1];
+    assert_eq!([&state["balance"], &state["overdue_amount"]], ["12500.50", "8200.00"]);
+    assert_eq!(rows(&import(acme, &format!("{LIST} @1"), list)), (0, [0, 6, 0, 0]));
+    let sale = import(acme, &format!("{LIST} @0"), "loan,id_number,status\nA,#1,sold\n");
+    assert_eq!(counts(&sale, ["exempt", "others"]), [0, 1]);
+}
+
+#[tokio::test]
+async fn a_list_that_was_imported_without_amounts_can_be_imported_again() {
+    let consortium = with_minimum().await;
+    let (acme, command) = (&consortium.nodes[0], format!("{LIST} @1"));
+    import(acme, &command, "loan,id_number,status,dpd\nA,#1,,95\nB,#2,,95\nC,#3,sold,\n");
+    let list = "loan,id_number,status,dpd,overdue amount,buyer\n\
+        A,#1,,95,15,\nB,#2,,95,8200,\nC,#3,sold,,,bolt\n";
+    let again = import(acme, &command, list);
+    assert_eq!(rows(&again), (0, [0, 3, 0, 0]));
+    assert!(again.stderr.contains("--correction replaces it (also line 4)"), "{again:?}");
+    let other_days = import(acme, &command, &list.replace("95,8200", "96,8200"));
+    assert_eq!(rows(&other_days), (5, [0, 2, 0, 1]));
+    let corrected = import(acme, &format!("{command} --correction"), list);
+    assert_eq!((rows(&corrected).0, moves(&corrected)), (0, [&json!(0), &json!(1)]));
+}
+
+#[tokio::test]
+async fn a_backfill_adds_history_within_half_of_the_quota() {
+    let consortium = with_quota("6/12h").await;
+    let acme = &consortium.nodes[0];
+    import(acme, &format!("{LIST} @1"), "loan,id_number,dpd\nZ,#9,95\n");
+    let list = "loan,id_number,status,dpd\nA,#1,,95\nB,#2,,95\nC,#3,,95\nD,#4,settled,0\n";
+    let plan = import(acme, &format!("{LIST} @60 --dry-run"), list);
+    assert!(plan.stderr.contains("--backfill loads it"), "{plan:?}");
+    let command = format!("{LIST} @60 --backfill");
+    assert_eq!(import(acme, &format!("{command} --record-activity"), list).code, Some(2));
+
+    let plan = import(acme, &format!("{command} --dry-run"), list);
+    let done = import(acme, &command, list);
+    assert_eq!((rows(&plan), rows(&done)), ((0, [3, 0, 1, 0]), (1, [3, 0, 1, 0])));
+    assert_eq!((moves(&done), &done.json["quota"]["used"]), ([&json!(0); 2], &json!(3)));
+    assert!(!done.stderr.contains("warning"), "{done:?}");
+    assert_eq!(rows(&import(acme, &command, list)), (1, [0, 3, 1, 0]));
+    let later = import(acme, &format!("{LIST} @0 --backfill --dry-run"), list);
+    assert_eq!(later.json["missing"], json!([]));
+}
+
+#[tokio::test]
+async fn past_lists_wait_for_the_quota_until_every_flag_is_signed() {
+    let consortium = with_quota("2/300ms").await;
+    let acme = &consortium.nodes[0];
+    // Two documents need more than the half of the quota that history may use.
+    let list = "loan,id_number,travel_permit,dpd\nA,#1,H76543210,95\nB,#2,,95\nC,#3,,95\n";
+    // The second list is a late one, whose flags the node makes history by itself.
+    for command in ["@400 --backfill --wait", "@430 --wait"] {
+        let done = import(acme, &format!("{LIST} {command}"), list);
+        assert_eq!((done.code, &done.json["remaining"]), (Some(0), &json!(null)), "{done:?}");
+    }
+    for date in ["@400", "@430"] {
+        let again = import(acme, &format!("{LIST} {date} --backfill"), list);
+        assert_eq!(rows(&again), (0, [0, 3, 0, 0]));
+    }
+    assert_eq!(acme.status().await.held_records, 0);
+}
+
+#[tokio::test]
+async fn a_correction_withdraws_at_once_although_its_flags_must_wait() {
+    let consortium = with_quota("5/12h").await;
+    let acme = &consortium.nodes[0];
+    let list = |first: usize| {
+        let rows = (0..4).map(|it| format!("L{it},#{},95\n", first + it));
+        rows.fold("loan,id_number,dpd\n".to_owned(), |text, row| text + &row)
+    };
+    import(acme, &format!("{LIST} @1"), &list(10));
+    let command = format!("{LIST} @1 --correction");
+    let plan = import(acme, &format!("{command} --dry-run"), &list(20));
+    let done = import(acme, &command, &list(20));
+    assert_eq!((rows(&plan), rows(&done)), ((0, [1, 0, 3, 0]), (1, [1, 0, 3, 0])));
+    assert!(done.stderr.contains("its withdrawals and cures do not wait"), "{done:?}");
+    for number in 10..14 {
+        let found = said(&["lookup", "--id-number", &person(number), "--node", &acme.api()]);
+        assert_eq!(found["decisions"][0]["consortium"]["announced"], "NONE", "{found}");
+    }
+    assert_eq!(rows(&import(acme, &command, &list(20))), (1, [0, 1, 3, 0]));
+    assert_eq!(acme.status().await.held_records, 0);
+}
+
+#[tokio::test]
+async fn scheduled_imports_keep_their_exit_codes() {
+    let consortium = with_quota("500/1h").await;
+    let (acme, command) = (&consortium.nodes[0], format!("{LIST} @1 --dry-run"));
+    let captioned = |label: &str| format!("{label}：{}\nloan,id_number,dpd\nA,#1,95\n", day(90));
+    assert_eq!(import(acme, &command, &captioned("数据日期")).code, Some(3));
+    for (option, label) in [(" --trust-as-of", "数据日期"), ("", "打印日期")] {
+        let done = import(acme, &format!("{command}{option}"), &captioned(label));
+        assert_eq!(rows(&done), (0, [1, 0, 1, 0]));
+        assert!(done.stderr.contains("differs from the date given"), "{done:?}");
+    }
+    for table in ["单据,id_number,dpd\nA,#1,95\n", "loan,id_number,天\nA,#1,95\n"] {
+        assert_eq!(import(acme, &command, table).code, Some(5), "{table}");
+    }
+
+    let table = "loan,客户号,身份证号,dpd,客户经理,联系电话\nA,C-1,#1,95,丙,13912345678\n";
+    let done = import(acme, &command, table);
+    assert_eq!(rows(&done), (0, [1, 0, 0, 0]));
+    assert!(done.stderr.contains("联系电话: this column is not read"), "{done:?}");
+    assert_eq!(import(acme, "customers import", table).code, Some(3));
+    let map = acme.path("map.toml");
+    std::fs::write(&map, "[columns]\n'联系电话' = 'phone'\n").expect("writable");
+    let pinned = import(acme, &format!("customers import --map {}", word(&map)), table);
+    assert_eq!(rows(&pinned), (0, [1, 0, 0, 0]));
+    assert!(pinned.stderr.contains("联系电话: the map reads this column as"), "{pinned:?}");
+}
+
 #[tokio::test]
 async fn a_loan_book_ends_only_what_it_clearly_says_has_ended() {
     let consortium = with_quota("500/1h").await;
@@ -250,7 +398,7 @@ async fn the_first_run_lists_all_that_it_needs_and_no_map_is_overwritten() {
 
     std::fs::write(&map, "# Ours.\nignore = ['x']\n").expect("writable");
     let first = run(write_map);
-    assert_eq!(first.code, Some(3));
+    assert_eq!(first.code, Some(5));
     for need in
         ["\"电话\" (13****78)", "the loan number", "\"已代偿\"", "--applied-measure", "kept its"]
     {
@@ -275,7 +423,7 @@ async fn a_terminal_asks_saves_the_answers_and_imports_in_one_run() {
     let acme = &consortium.nodes[0];
     let (command, map) = (unusual_list(acme) + " --applied-measure LOCK", acme.path("map.toml"));
     let words: Vec<_> = command.split(' ').collect();
-    assert_eq!(typing(terminal(&words), "\n").code, Some(3), "the first question is left open");
+    assert_eq!(typing(terminal(&words), "\n\n").code, Some(5), "the loan number is left open");
 
     let done = typing(terminal(&words), &format!("1\n99\n1\n1\n{}\ny\n", word(&map)));
     assert_eq!(done.code, Some(0), "{}", done.stdout);

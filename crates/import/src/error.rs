@@ -22,6 +22,9 @@ pub enum Error {
     /// The node does not accept the date of a list of loans. Nothing changed.
     #[error("the date of the list is not accepted: {0}")]
     InvalidDate(String),
+    /// The node's release has no back-fill. Nothing changed.
+    #[error("the node is too old for a back-fill: upgrade it to a release after 0.2.0")]
+    BackfillUnsupported,
     /// More customers would be removed than allowed. Nothing changed.
     #[error(
         "{missing} of {known} customers are not in the file, and their measures would be lifted: nothing was done"

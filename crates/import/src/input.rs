@@ -7,16 +7,19 @@ use std::io::{Cursor, Read, Seek};
 use std::sync::Arc;
 
 use interlock_tables::{
-    Column, Entry, Layout, Limits, Mistakes, Options, Outcome, Outline, Remedy, Row, Skip, Summary,
-    Table, undated,
+    Column, Concern, Entry, Layout, Limits, Mistakes, Options, Outcome, Outline, Remedy, Row, Skip,
+    Summary, Table, Unread, undated,
 };
 
+use crate::checks::unit_note;
 use crate::items::{Identifier, Items, Text, hash};
 use crate::refused::ADDED_TITLES;
 use crate::{Error, Kind, Map, OnProgress, Progress, RowOutcome, Rows, Stage, Status};
 
 /// How many cells of unread rows are remembered. Beyond that, any key may be among them.
 const MAX_MENTIONS: usize = 1_000_000;
+/// A printed list may repeat its caption on every page.
+const MAX_CAPTION_WARNINGS: usize = 5;
 const ROWS_PER_PROGRESS: u32 = 1_024;
 
 /// A table that can be read more than once. Clones share the content, and a file's position.
@@ -59,6 +62,8 @@ pub struct Input {
     /// The group heading of each title that has one.
     pub(crate) groups: BTreeMap<String, String>,
     pub(crate) statuses: BTreeMap<String, Option<Status>>,
+    /// A caption that gives the amounts in thousands or more, such as 单位:万元.
+    pub(crate) unit_note: Option<String>,
     summary: Summary,
     /// The keys of refused and hidden rows, or their identifiers if they have no key.
     unread_keys: HashSet<u64>,
@@ -78,9 +83,9 @@ pub(crate) trait Reader {
     fn key(&self, row: &Row<'_>) -> Option<String>;
     fn read(&mut self, row: &Row<'_>) -> Result<Usable<Self::Data>, Unusable>;
 
-    /// Checks a row above the header, or a note. An error stops the import.
-    fn check_caption(&self, _row: &Row<'_>) -> Result<(), String> {
-        Ok(())
+    /// Checks a row above the header, or a note, and may warn. An error stops the import.
+    fn check_caption(&self, _row: &Row<'_>) -> Result<Option<String>, String> {
+        Ok(None)
     }
 }
 
@@ -194,6 +199,7 @@ impl Input {
             headers: Vec::new(),
             groups: BTreeMap::new(),
             statuses: BTreeMap::new(),
+            unit_note: None,
             summary: table.summary(),
             unread_keys: HashSet::new(),
             mentions: HashSet::new(),
@@ -237,7 +243,14 @@ impl Input {
                 && is_alone()
                 && row.cells().any(|it| !it.is_ascii()))
         {
-            reader.check_caption(&row).map_err(|cause| Error::at(self.name(), row.line, cause))?;
+            self.unit_note = self.unit_note.take().or_else(|| row.cells().find_map(unit_note));
+            let warning = reader.check_caption(&row);
+            let warning = warning.map_err(|cause| Error::at(self.name(), row.line, cause))?;
+            let is_new = |it: &String| {
+                self.warnings.len() < MAX_CAPTION_WARNINGS && !self.warnings.contains(it)
+            };
+            let warning = warning.filter(is_new);
+            self.warnings.extend(warning);
         }
         let read = match outcome {
             Outcome::Data => reader.read(&row).and_then(|Usable { text, data, warnings }| {
@@ -264,6 +277,10 @@ impl Input {
             Ok(()) => {}
             Err(Unusable::Skipped(cause)) => self.rows.set(id, RowOutcome::Skipped, &cause),
             Err(Unusable::Refused(cause)) => {
+                // A row of units below the header passes for data.
+                if self.unit_note.is_none() && reader.key(&row).is_none() {
+                    self.unit_note = row.cells().find_map(unit_note);
+                }
                 self.note_unread(reader.key(&row), &row);
                 self.rows.set(id, RowOutcome::Refused, &cause);
             }
@@ -309,6 +326,15 @@ impl Input {
         {
             self.warnings.push(format!("sheet {other:?} is not read, and may be the same list for another date: check the choice of sheets"));
         }
+        let left_out = self.summary.unread.iter().filter(|it| self.is_dispensable(it));
+        let left_out = left_out.map(|it| {
+            format!("{}: this column is not read, because it may be somebody else's: assign or ignore it in a map", it.title)
+        });
+        let doubted = self.summary.doubted.iter().map(|title| {
+            format!("{title}: the map reads this column as the borrower's, but its title or the columns around it suggest somebody else")
+        });
+        let warnings: Vec<_> = left_out.chain(doubted).collect();
+        self.warnings.extend(warnings);
         if self.is_refused_rows() {
             self.gaps.push("it has only the refused rows of another file".to_owned());
         }
@@ -333,6 +359,7 @@ impl Input {
     /// Whether a person should be asked about the file; see [`Questions`](crate::Questions).
     pub fn has_questions(&self) -> bool {
         self.check_columns().is_err()
+            || self.summary.unread.iter().any(|it| self.is_dispensable(it))
             || self.statuses.values().any(Option::is_none)
             || self.kind.lacks_days(|name| self.reads(name), &self.statuses)
     }
@@ -352,7 +379,7 @@ impl Input {
                 format!("expected a column for {names}: assign it under [columns] in a map file"),
             );
         }
-        for (column, concern) in self.summary.concerns().filter(|(it, _)| !it.is_routine) {
+        for (column, concern) in self.undecided() {
             let title = &column.title;
             mistakes.add(
                 line,
@@ -360,6 +387,21 @@ impl Input {
             );
         }
         Ok(mistakes.or(())?)
+    }
+
+    /// Whether the import stops only because it lacks a column that every row needs.
+    pub fn only_lacks_columns(&self) -> bool {
+        self.check_columns().is_err() && self.undecided().next().is_none()
+    }
+
+    /// The unread columns that stop the import.
+    fn undecided(&self) -> impl Iterator<Item = (&Unread, Concern)> {
+        self.summary.concerns().filter(|(it, _)| !it.is_routine && !self.is_dispensable(it))
+    }
+
+    fn is_dispensable(&self, column: &Unread) -> bool {
+        let is_doubted = column.doubted_by.is_some() && !column.is_routine;
+        is_doubted && self.kind.can_omit(column.concern, |name| self.reads(name))
     }
 
     fn reads(&self, name: &str) -> bool {

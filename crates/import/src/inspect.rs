@@ -103,6 +103,14 @@ impl Kind {
         missing
     }
 
+    /// Whether an identifier can be left out without a question. Loans are recorded under the
+    /// identity number, whereas a customer is restricted through every identifier.
+    pub(crate) fn can_omit(self, concern: Option<Concern>, reads: impl Fn(&str) -> bool) -> bool {
+        self != Self::Customers
+            && matches!(concern, Some(Concern::Identifier(id_type)) if !id_type.is_document())
+            && reads(identifier_column(IdType::IdNumber).name)
+    }
+
     /// Whether some rows need days overdue, and no column has them.
     pub(crate) fn lacks_days(
         self,

@@ -29,7 +29,8 @@ pub struct Question {
     pub text: String,
     /// The possible answers, each with its description.
     pub choices: Vec<(String, Answer)>,
-    /// Whether the import stops without an answer. Otherwise it refuses the rows concerned.
+    /// Whether the import stops without an answer. Otherwise it leaves out the column, or refuses
+    /// the rows concerned.
     pub is_required: bool,
     /// How to answer in a map.
     pub entry: Entry,
@@ -181,7 +182,8 @@ fn about_column(column: &InspectedColumn, inspection: &Inspection, kind: Kind) -
     Question {
         text,
         choices: names.iter().map(choice).collect(),
-        is_required: true,
+        is_required: column.doubted_by.is_none()
+            || !kind.can_omit(column.concern, |name| inspection.reads(name)),
         entry: Entry {
             table: "columns",
             line: format!("{} = \"\"", quoted(&column.title)),

@@ -49,6 +49,9 @@ impl Input {
             None => (title, title),
         });
         let (upper, lower): (Vec<_>, Vec<_>) = split.unzip();
+        if let Some(note) = &self.unit_note {
+            write(&[note.as_str()])?;
+        }
         if !self.groups.is_empty() {
             write(&upper)?;
         }

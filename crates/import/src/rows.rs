@@ -51,7 +51,7 @@ pub struct Rows {
     entries: Vec<Entry>,
     /// The first row of each sheet, and its name.
     sheets: Vec<(RowId, Option<String>)>,
-    /// What reading has noted about rows, in their order. It is shown unless they are left out.
+    /// What has been noted about rows. It is shown unless they are left out.
     warnings: Vec<(RowId, u32)>,
     causes: Vec<Box<str>>,
     shared: HashMap<Box<str>, u32>,
@@ -86,7 +86,9 @@ impl Rows {
     /// Every skipped or refused row and every warning, grouped by cause, in file order.
     pub fn remarks(&self) -> Vec<Remark<'_>> {
         let (mut remarks, mut places) = (Vec::new(), BTreeMap::new());
-        let mut warnings = self.warnings.iter().peekable();
+        let mut warnings: Vec<_> = self.warnings.iter().collect();
+        warnings.sort_by_key(|it| it.0);
+        let mut warnings = warnings.into_iter().peekable();
         for (row, Entry { line, cause, fate }) in (0..).zip(self.entries.iter().copied()) {
             let is_used = matches!(fate, RowOutcome::Applied | RowOutcome::Unchanged);
             let own = std::iter::from_fn(|| warnings.next_if(|it| it.0 == row));
@@ -121,7 +123,7 @@ impl Rows {
         (entry.fate, entry.cause) = (fate, cause);
     }
 
-    /// Adds a warning about the latest row.
+    /// Adds a warning about a row.
     pub(crate) fn warn(&mut self, row: RowId, warning: &str) {
         let number = self.number(warning);
         self.warnings.push((row, number));

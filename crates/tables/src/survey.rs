@@ -73,6 +73,8 @@ pub struct Summary {
     pub gaps: Vec<String>,
     /// The columns that were neither read nor ignored.
     pub unread: Vec<Unread>,
+    /// The titles of identifiers that are read as the user has asked, but seem to be somebody else's.
+    pub doubted: Vec<String>,
     /// Columns whose numbers a spreadsheet has rounded. No row of such a file can be trusted.
     pub rounded: Vec<FileError>,
 }

@@ -216,6 +216,11 @@ impl<'a> Table<'a> {
                     None => summary.unread.push(unread),
                 }
             }
+            for title in part.header.doubted() {
+                if part.role == Role::Read && !summary.doubted.contains(&title) {
+                    summary.doubted.push(title);
+                }
+            }
             let rounded = survey.rounded(&part.header);
             summary.rounded.extend(rounded.map(|(line, message)| error(&self.file, line, message)));
         }

@@ -8,7 +8,7 @@ use super::mixed_consortium::MixedConsortium;
 use super::releases::RELEASE_2D1D4D7F;
 use super::versioned_node::VersionedNode;
 use crate::eventually;
-use crate::governed::say;
+use crate::governed::{say, word};
 use crate::node::program;
 
 const POLICY: &str = include_str!("../../../node-config/policy.toml");
@@ -49,6 +49,15 @@ async fn old_and_new_members_agree_on_a_loans_history() {
     let refused = say(&backfill.split(' ').chain(["--node", &acme.node.api()]).collect::<Vec<_>>());
     assert!(
         refused.code != Some(0) && refused.stderr.contains("expected 1 to 1000 loans"),
+        "{refused:?}"
+    );
+    let list = acme.node.path("list.csv");
+    std::fs::write(&list, "loan,id_number,dpd\nL-1,11010519491231002X,95\n").expect("writable");
+    let import = "loan import --backfill --as-of 2025-01-31 --applied-measure LOCK --node";
+    let refused =
+        say(&import.split(' ').chain([acme.node.api().as_str(), word(&list)]).collect::<Vec<_>>());
+    assert!(
+        refused.code == Some(5) && refused.stderr.contains("too old for a back-fill"),
         "{refused:?}"
     );
 

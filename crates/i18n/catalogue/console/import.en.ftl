@@ -132,6 +132,8 @@ ui_import_measure = Measure that you applied to overdue loans
 ui_import_measure_hint = It is shared with each flag, and holds for rows that name none.
 ui_import_measure_in_file = As stated in each row
 ui_import_correction = This list corrects an earlier one with the same date
+ui_import_backfill = This is a past list: load it as history, without changing any measure
+ui_import_trust_as_of = The date that I entered is right, even if the file's caption gives another
 ui_import_record_activity = Let other members count the running loans (needs loan dates)
 ui_import_others = Is this your complete customer list?
 ui_import_others_keep = No: add and update these customers, and keep all others
@@ -158,6 +160,8 @@ ui_import_problem =
         [UNDECIDED] Some columns could change what the rows mean. Decide on the highlighted ones.
         [NEW_STATUSES] Check the status words of the column that you chose.
         [DATE] Enter the date of the list.
+        [BACKFILL_ACTIVITY] Other members cannot count the loans of a past list as running. Clear one of the two options.
+        [BACKFILL_UNSUPPORTED] The node is too old to load past lists. Ask your administrator to upgrade it.
         [INVALID_DATE] The date of the list is not accepted. It cannot be in the future.
         [MEASURE] The file has overdue loans. Choose the measure that you applied to them.
         [OTHERS] Say whether this is your complete customer list.
@@ -196,6 +200,9 @@ ui_import_figure =
         [RENEWALS] Renewed flags
         [REPAYMENTS] Repayments
         [OTHERS] Recorded without a flag
+        [HISTORY] Flagged as history
+        [EXEMPT] Below the minimum amount
+        [SOLD] Sold to a member
         [ADDED] New customers
         [CHANGED] Updated customers
         [UNCHANGED] Unchanged customers
@@ -334,7 +341,9 @@ ui_import_cause =
         [FILLER] Every row has the same amount, so it is not checked against the status.
         [DOCUMENT_TYPE] This type of document does not identify a borrower.
         [BROKEN_TEXT] A character is cut off, or in another encoding.
-        [LIST_DATE] The list gives itself another date. Enter that date, or correct the file.
+        [LIST_DATE] The list gives itself another date. Enter that date, or confirm yours under “More options”.
+        [CAPTION_DATE] This differs from the date that you entered, which is used.
+        [DOUBTED] This column is read as the borrower's, but its title or the columns around it suggest somebody else.
         [SIMILAR_SHEET] A sheet that is not read may be the same list for another date. Check the choice of sheets.
         [DISAGREE] Several rows about this loan disagree. Keep one row per loan.
         [IN_DOUBT] A refused or unread row may be about the same loan or customer.
@@ -364,6 +373,17 @@ ui_import_cause =
         [DOCUMENTS_REPLACED] None of this customer's earlier documents is kept, so flags under those no longer count for the customer. After a renewal, list the old document too.
         [ACTION_KEPT] The measure that was set by hand stays with this customer, and with the earlier documents.
         [ACTION_LEFT] A manual action no longer applies to this customer. Set it again if it should.
+        [RELIEF] What it withdraws or repays takes effect at once.
+        [DETAILS_DIFFER] The amounts and the buyer are not sent, because the stored report with this date has others or none. To replace it, mark the list as a correction.
+        [BAD_BUYER] The amounts and the buyer are not sent, because the buyer is your own institution, is too long or contains an identifier.
+        [OTHER_UNIT] A caption gives the amounts in thousands or more. They are checked, but not sent.
+        [PAST_LIST] This looks like a past list. To load it without changing any current flag, go back and mark it as one.
+        [BELOW_MINIMUM] Not flagged, because the overdue amount is below the minimum. An earlier flag ends.
+        [SOLD_TO_MEMBER] The buyer is a member, so your flags stay only as history. The debt is unflagged until the buyer reports it.
+        [FLAG_CONTINUES] The flag continues, because the buyer is not given as the id of an active member.
+        [HISTORY_WAITS] Past arrears have to wait for room in the quota or the daily limit.
+        [NOT_PAST] A past list does not change the loan's current state. Import the latest list as usual.
+        [PAST_MISMATCH] The loan's other reports name another borrower.
         [OLD_NODE] The node is too old to preview this import, so every row counts as a change.
        *[other] { $cause }
     }

@@ -128,6 +128,8 @@ ui_import_measure = 本机构对逾期借款已采取的措施
 ui_import_measure_hint = 随标记一同报送，适用于未填写措施的行。
 ui_import_measure_in_file = 以文件中各行为准
 ui_import_correction = 本名单用于更正同一日期的旧名单
+ui_import_backfill = 这是往期名单：仅补录为历史记录，不改变任何措施
+ui_import_trust_as_of = 即使文件标题上的日期不同，也以所填日期为准
 ui_import_record_activity = 将未结清的借款计入多头借贷统计（需要放款日期）
 ui_import_others = 这是完整的客户名单吗？
 ui_import_others_keep = 不是：只新增和更新文件中的客户，其余保持不变
@@ -154,6 +156,8 @@ ui_import_problem =
         [UNDECIDED] 有些列可能影响各行的含义，请先处理标出的列。
         [NEW_STATUSES] 请核对所选状态列中各种写法的含义。
         [DATE] 请填写数据日期。
+        [BACKFILL_ACTIVITY] 往期名单中的借款不能计入多头借贷统计，请取消其中一个选项。
+        [BACKFILL_UNSUPPORTED] 节点版本过旧，无法补录往期名单，请联系管理员升级。
         [INVALID_DATE] 数据日期无效，不能晚于今天。
         [MEASURE] 文件中有逾期借款，请选择本机构已采取的措施。
         [OTHERS] 请选择这是不是完整的客户名单。
@@ -192,6 +196,9 @@ ui_import_figure =
         [RENEWALS] 续报标记
         [REPAYMENTS] 还款
         [OTHERS] 仅记录，不标记
+        [HISTORY] 补录为历史逾期
+        [EXEMPT] 低于最低金额
+        [SOLD] 已转让给成员机构
         [ADDED] 新增客户
         [CHANGED] 更新客户
         [UNCHANGED] 无变化的客户
@@ -302,7 +309,9 @@ ui_import_cause =
         [FILLER] 各行金额完全相同，因此未与状态核对。
         [DOCUMENT_TYPE] 不支持用这种证件识别借款人。
         [BROKEN_TEXT] 有字符被截断，或编码不一致。
-        [LIST_DATE] 清单上的日期与所填日期不符。请填写清单上的日期，或更正文件。
+        [LIST_DATE] 清单上的日期与所填日期不符。请填写清单上的日期，或在“更多选项”中确认所填日期。
+        [CAPTION_DATE] 与所填日期不同，以所填日期为准。
+        [DOUBTED] 该列按借款人本人的信息读取，但其列名或相邻列表明它可能属于他人。
         [SIMILAR_SHEET] 某个未读取的工作表可能是另一日期的同一份清单。请核对所选工作表。
         [DISAGREE] 同一笔借款有多行且内容不一致，请每笔只保留一行。
         [IN_DOUBT] 有被退回或未读取的行可能涉及同一笔借款或同一客户。
@@ -332,6 +341,17 @@ ui_import_cause =
         [DOCUMENTS_REPLACED] 该客户原有的证件均未保留，原证件上的标记不再计入该客户。如为换发证件，请同时列出旧证件。
         [ACTION_KEPT] 人工调整的措施继续适用于该客户及其原证件。
         [ACTION_LEFT] 一项人工处理不再适用于该客户。如仍需适用，请重新设置。
+        [RELIEF] 其中的撤回和还款立即生效。
+        [DETAILS_DIFFER] 同一日期已有报送，其金额或受让方不同或未填写，因此本次不报送金额和受让方。如需替换，请将名单标为更正。
+        [BAD_BUYER] 受让方是本机构、名称过长或含有个人标识，因此不报送金额和受让方。
+        [OTHER_UNIT] 表头注明金额以千元、万元等为单位。金额仅用于核对，不报送。
+        [PAST_LIST] 这可能是往期名单。如不想改变当前标记，请返回并将其标为往期名单。
+        [BELOW_MINIMUM] 逾期金额低于最低金额，不予标记，原有标记解除。
+        [SOLD_TO_MEMBER] 受让方是成员机构，本机构的标记仅保留为历史记录。在受让方报送之前，这笔债务没有标记。
+        [FLAG_CONTINUES] 受让方未填写为有效成员机构的编号，标记继续有效。
+        [HISTORY_WAITS] 历史逾期需等待配额或每日限额。
+        [NOT_PAST] 往期名单不改变借款的当前状态，请照常导入最新名单。
+        [PAST_MISMATCH] 这笔借款的其他报送中是另一位借款人。
         [OLD_NODE] 节点版本过旧，无法预览，所有行都按有变化计算。
        *[other] { $cause }
     }

@@ -3,7 +3,9 @@
 use std::fmt;
 
 use interlock_record::Time;
-use interlock_tables::{Row, UtcOffset, folded, has_word, mask_identifiers, moment, whole_number};
+use interlock_tables::{
+    Row, UtcOffset, clean, folded, has_word, mask_identifiers, moment, whole_number,
+};
 
 /// The most characters of a cell that a message repeats.
 const MAX_QUOTED_CHARS: usize = 30;
@@ -34,6 +36,22 @@ pub(crate) fn contradiction(one: &Cell<'_>, other: &Cell<'_>, why: &str) -> Stri
 /// A value that was read from a column, with its cell.
 pub(crate) fn stated<'a, T>(row: &Row<'a>, column: usize, value: Option<T>) -> Stated<'a, T> {
     Some((value?, Cell { title: row.title(column)?, text: row.text(column).ok()?? }))
+}
+
+/// The part of a caption that gives the table's amounts in a multiple of the currency.
+pub(crate) fn unit_note(caption: &str) -> Option<String> {
+    let text = clean(caption).to_lowercase().replace(' ', "");
+    // A figure such as 合计120万元 says nothing about the rows.
+    let mut words = text.split(|it: char| !it.is_alphanumeric() && it != '.');
+    let unit = words.find_map(|word| {
+        let word = word.rsplit("单位").next()?.trim_start_matches(['为', '是']);
+        let word = word.trim_start_matches("人民币");
+        let mut units = ["万元", "千元", "百万元", "亿元"].into_iter();
+        units
+            .find(|it| word.starts_with(it) || word == it.trim_end_matches('元'))
+            .or_else(|| word.contains("thousands").then_some("thousands"))
+    })?;
+    Some(if unit.is_ascii() { format!("unit: {unit}") } else { format!("单位:{unit}") })
 }
 
 impl Cell<'_> {

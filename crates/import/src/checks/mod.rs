@@ -9,7 +9,7 @@ pub(crate) mod titles;
 use interlock_record::Time;
 use interlock_tables::{Row, UtcOffset, consists_of, folded, has_word};
 
-pub(crate) use self::cell::{Cell, Stated, contradiction, stated};
+pub(crate) use self::cell::{Cell, Stated, contradiction, stated, unit_note};
 use self::titles::{BUYER, CLASSIFICATION, OTHER_DAYS, REMARK, ROLE, SETTLED, SOLD, WRITTEN_OFF};
 use crate::Status;
 use crate::input::Unusable;

@@ -5,8 +5,8 @@ use interlock_record::Time;
 use interlock_wire::time;
 use interlock_wire::v1::{self, DiagnosticCode, LoanResult};
 
-use super::plan::code;
-use super::{Plan, Quota, Remaining};
+use super::plan::{code, history_waits};
+use super::{Plan, Queued, Quota, Remaining, Turn};
 use crate::items::ItemId;
 use crate::node::{MAX_BATCH, one_each};
 use crate::progress::Meter;
@@ -14,11 +14,12 @@ use crate::status::DAY;
 use crate::{Error, OnProgress, RowOutcome, Stage};
 
 const WAITING: &str = "waiting for room in the quota or the daily limit";
+const RELIEF: &str = "its withdrawals and cures do not wait";
 
 impl Plan {
-    /// Sends what fits now: repayments, then changes by severity, then renewals. A fifth of the
-    /// quota stays free. While [`Self::remaining`] is set, call this again later, or import the
-    /// same file again.
+    /// Sends what fits now: cures and withdrawals, then changes by severity, then renewals. A fifth
+    /// of the quota stays free, except for the flags that come with a withdrawal. While
+    /// [`Self::remaining`] is set, call this again later, or import the same file again.
     ///
     /// # Errors
     /// [`Error::Node`].
@@ -34,9 +35,11 @@ impl Plan {
             self.update_quota(&answer);
         }
         let mut meter = Meter::start(Stage::Applying, self.queue.len(), progress);
-        let (mut postponed, mut room_at) = (Vec::new(), None);
+        let (mut postponed, mut room_at, mut is_full) = (Vec::new(), None, false);
         let result = loop {
-            let batch: Vec<_> = self.queue[..self.fitting_of(MAX_BATCH)].to_vec();
+            let urgent = self.queue.iter().take(MAX_BATCH).take_while(|it| it.turn <= Turn::AtOnce);
+            let fitting = if is_full { 0 } else { self.fitting_of(MAX_BATCH) };
+            let batch: Vec<_> = self.queue[..fitting.max(urgent.count())].to_vec();
             if batch.is_empty() {
                 break Ok(());
             }
@@ -46,7 +49,6 @@ impl Plan {
             };
             self.queue.drain(..batch.len());
             meter.advance(batch.len());
-            let mut is_full = false;
             for (queued, outcome) in batch.into_iter().zip(outcomes) {
                 let at = match (outcome.result(), code(&outcome)) {
                     (LoanResult::Refused, DiagnosticCode::OverQuotaRefused) => {
@@ -54,11 +56,20 @@ impl Plan {
                         outcome.room_at.and_then(|at| time(&at).ok())
                     }
                     (LoanResult::Refused, DiagnosticCode::OverDailyLimit) => next_midnight(now),
+                    // Only the quota gives a time. Current flags may still fit.
+                    _ if history_waits(&outcome) => {
+                        is_full |= self.options.backfill && outcome.room_at.is_some();
+                        outcome.room_at.and_then(|at| time(&at).ok()).or_else(|| next_midnight(now))
+                    }
                     _ => None,
                 };
                 if at.is_some() {
                     room_at = room_at.max(at);
-                    postponed.push(queued);
+                    // The daily limit holds up cures and withdrawals too.
+                    let is_relieved =
+                        queued.flags > 0 && code(&outcome) != DiagnosticCode::OverDailyLimit;
+                    let turn = if is_relieved { Turn::WithRoom } else { queued.turn };
+                    postponed.push(Queued { turn, ..queued });
                     continue;
                 }
                 self.note(queued.id, &outcome);
@@ -70,11 +81,9 @@ impl Plan {
                     LoanResult::Held | LoanResult::NotInEffect
                 ));
             }
-            if is_full {
-                break Ok(());
-            }
         };
-        self.queue.splice(..0, postponed);
+        self.queue.append(&mut postponed);
+        self.queue.sort_unstable();
         self.defer(0, now, room_at);
         result
     }
@@ -90,13 +99,14 @@ impl Plan {
         };
         let answer = node.call(&request).await?;
         self.update_quota(&answer);
-        Ok(one_each(answer.outcomes, request.loans.len())?)
+        Ok(one_each(answer.outcomes, request.loans.len() + request.backfill.len())?)
     }
 
     pub(super) fn update_quota(&mut self, answer: &v1::ReportLoansResponse) {
         // A node that is shutting down omits both.
         if !answer.feed.is_empty() {
-            (self.feed, self.quota) = (answer.feed.clone(), answer.quota.map(Quota::from_wire));
+            let quota = answer.quota.map(|it| Quota::from_wire(it, &self.options));
+            (self.feed, self.quota) = (answer.feed.clone(), quota);
         }
     }
 
@@ -107,15 +117,18 @@ impl Plan {
 
     fn fitting_of(&self, most: usize) -> usize {
         let (mut flags, queue) = (0, self.queue.iter().take(most));
-        let fits = |flags: u64, own: u8| {
-            // A report with more flags than the whole share would otherwise wait forever.
-            self.quota
-                .is_none_or(|it| flags <= it.room() || (it.used == 0 && flags == u64::from(own)))
+        let fits = |flags: u64, queued: &Queued| {
+            self.quota.is_none_or(|it| {
+                let is_urgent = queued.turn == Turn::AtOnce && !it.is_backfill;
+                let room = if is_urgent { it.flags.saturating_sub(it.used) } else { it.room() };
+                // A report with more flags than the whole share would otherwise wait forever.
+                flags <= room || (it.used == 0 && flags == u64::from(queued.flags))
+            })
         };
         queue
             .take_while(|it| {
                 flags += u64::from(it.flags);
-                fits(flags, it.flags)
+                fits(flags, it)
             })
             .count()
     }
@@ -126,11 +139,13 @@ impl Plan {
         for queued in waiting {
             let row = self.items.get(queued.id).row;
             // The plan's warning about a row is worth more than the reminder that it waits.
-            let warning = self.input.rows.cause(row).filter(|it| !it.starts_with(WAITING));
-            match warning.map(|it| format!("{WAITING}; {it}")) {
-                Some(cause) => self.input.rows.set(row, RowOutcome::Skipped, &cause),
-                None => self.input.rows.confirm(row, RowOutcome::Skipped, WAITING),
+            let warning = self.input.rows.cause(row);
+            if warning.is_some_and(|it| it.starts_with(WAITING)) {
+                continue;
             }
+            let relief = (queued.has_relief && queued.flags > 0).then_some(RELIEF);
+            let parts: Vec<_> = [Some(WAITING), relief, warning].into_iter().flatten().collect();
+            self.input.rows.set(row, RowOutcome::Skipped, &parts.join("; "));
         }
         let flags = waiting.iter().map(|it| u64::from(it.flags)).sum();
         let by = |flags| self.quota.map_or(now, |it| it.fits_by(flags, now));

@@ -2,6 +2,7 @@
 
 mod agreement;
 mod apply;
+mod details;
 mod list_date;
 mod plan;
 mod quota;
@@ -16,8 +17,9 @@ use interlock_wire::{timestamp, v1};
 use serde::Serialize;
 
 use self::agreement::Fillers;
+pub use self::details::Amounts;
+use self::details::decimal;
 pub use self::quota::{Quota, hourly_quota};
-pub use self::read::Amounts;
 pub(crate) use self::read::COLUMNS;
 use self::read::{Loan, LoanReader};
 pub use self::states::LoanState;
@@ -29,6 +31,7 @@ const IN_DOUBT: &str = "a row that was not read may be about the same loan";
 
 /// What holds for all rows.
 #[derive(Debug, Clone, PartialEq, Eq)]
+#[expect(clippy::struct_excessive_bools, reason = "independent options")]
 pub struct Options {
     /// When the loans were in the listed state.
     pub as_of: Time,
@@ -38,6 +41,11 @@ pub struct Options {
     pub record_activity: bool,
     /// Whether the list replaces different reports with the same `as_of`.
     pub correction: bool,
+    /// Whether the list is a past one, which only adds to the loans' histories. The node refuses
+    /// this together with `record_activity`.
+    pub backfill: bool,
+    /// Whether `as_of` is right even if a caption gives the list another date.
+    pub trust_as_of: bool,
     /// A label for the flags, by which they can be recalled; may be empty.
     pub rule_version: String,
 }
@@ -56,9 +64,14 @@ pub struct LoanList {
 pub struct Changes {
     /// Repaid, caught up or withdrawn, so that a flag or an activity is lowered or ended.
     pub repayments: u64,
+    /// In arrears below the node's `min_overdue_amount`: not flagged, and an earlier flag is cured.
+    pub exempt: u64,
+    /// Sold to a member, so that the flags end and stay as history.
+    pub sold: u64,
     /// Stored without a new flag, and without ending anything.
     pub others: u64,
-    /// Newly flagged, or flagged with another severity or applied measure.
+    /// Newly flagged, or flagged with another severity or applied measure. In a back-fill, the
+    /// flags are history flags.
     pub changes: u64,
     /// Flagged as before, with a later date.
     pub renewals: u64,
@@ -105,16 +118,31 @@ pub struct Plan {
 /// A report to send. The order of the fields is the order of sending.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Queued {
+    turn: Turn,
     class: Class,
     severity: std::cmp::Reverse<i32>,
     id: ItemId,
     /// How much of the quota it needs.
     flags: u8,
+    /// Whether it has cures or withdrawals of mistakes, which the node signs even if its flags must wait.
+    has_relief: bool,
+}
+
+/// When a report is sent.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Turn {
+    /// It needs no room in the quota.
+    First,
+    /// It is sent even without room, for its cures and withdrawals.
+    AtOnce,
+    WithRoom,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Class {
     Repayment,
+    Exempt,
+    Sale,
     Other,
     Change,
     Renewal,
@@ -150,15 +178,14 @@ impl LoanList {
             ));
         }
         input.statuses = reader.statuses.seen;
-        let mut ambiguous = Vec::new();
+        let mut repeated = Vec::new();
         for group in items.groups() {
             let (key, first) = (items.key(group[0]), items.get(group[0]).data);
-            let facts = |id: ItemId| {
-                (Loan { amounts: first.amounts, ..items.get(id).data }, items.text(id).borrower())
-            };
-            // Rows for the instalments of one loan have a part of its amounts each.
-            if group.iter().any(|id| items.get(*id).data.amounts != first.amounts) {
-                ambiguous.push(group[0]);
+            let facts = |id| (items.get(id).data.without_details(), items.text(id).borrower());
+            // Rows for the instalments of one loan have a part of its amounts each, even if equal.
+            if group.len() > 1 {
+                let buyer = items.text(group[0]).buyer;
+                repeated.push((group[0], group.iter().all(|id| items.text(*id).buyer == buyer)));
             }
             let refusal = if group[1..].iter().any(|id| facts(*id) != facts(group[0])) {
                 let rows = input.rows.name(items.rows(group));
@@ -175,8 +202,18 @@ impl LoanList {
             };
             items.rows(group).for_each(|row| input.rows.set(row, RowOutcome::Refused, &refusal));
         }
-        for id in ambiguous {
-            items.data_mut(id).amounts = Amounts::default();
+        for (id, has_one_buyer) in repeated {
+            let loan = items.data_mut(id);
+            *loan = Loan { has_buyer: loan.has_buyer && has_one_buyer, ..loan.without_details() };
+        }
+        if let Some(note) = &input.unit_note {
+            let mut has_amounts = false;
+            for id in items.ids() {
+                let amounts = std::mem::take(&mut items.data_mut(id).amounts);
+                has_amounts |= amounts != Amounts::default();
+            }
+            let warning = format!("{note:?}: amounts in such a unit are checked, but not sent");
+            input.warnings.extend(has_amounts.then_some(warning));
         }
         Ok(Self { input, items, options })
     }
@@ -186,6 +223,8 @@ impl Changes {
     const fn of(&mut self, class: Class) -> &mut u64 {
         match class {
             Class::Repayment => &mut self.repayments,
+            Class::Exempt => &mut self.exempt,
+            Class::Sale => &mut self.sold,
             Class::Other => &mut self.others,
             Class::Change => &mut self.changes,
             Class::Renewal => &mut self.renewals,
@@ -208,9 +247,14 @@ impl Plan {
     pub fn quota_to_propose(&self) -> Option<u64> {
         let in_arrears =
             self.items.groups().filter(|it| self.items.get(it[0]).data.is_in_arrears());
-        let loans = in_arrears.count() as u64;
-        let is_slow = self.remaining.is_some() && self.quota?.is_too_small_for(loans);
-        is_slow.then(|| hourly_quota(loans))
+        let (loans, quota) = (in_arrears.count() as u64 - self.planned.exempt, self.quota?);
+        let is_slow = self.remaining.is_some() && quota.is_too_small_for(loans);
+        is_slow.then(|| quota.hourly_for(loans))
+    }
+
+    /// Whether the list only adds to the loans' histories.
+    pub const fn is_backfill(&self) -> bool {
+        self.options.backfill
     }
 
     fn request(&self, ids: impl Iterator<Item = ItemId>) -> v1::ReportLoansRequest {
@@ -228,10 +272,16 @@ impl Plan {
                 correction: self.options.correction,
                 notice_ref: text.note,
                 rule_version: self.options.rule_version.clone(),
+                buyer: if loan.has_buyer { text.buyer } else { String::new() },
+                balance: decimal(loan.amounts.balance),
+                overdue_amount: decimal(loan.amounts.overdue),
                 ..Default::default()
             }
         };
-        v1::ReportLoansRequest { loans: ids.map(report).collect(), ..Default::default() }
+        let mut request = v1::ReportLoansRequest::default();
+        let list = if self.options.backfill { &mut request.backfill } else { &mut request.loans };
+        list.extend(ids.map(report));
+        request
     }
 
     fn set(&mut self, id: ItemId, fate: RowOutcome, cause: &str) {

@@ -7,9 +7,10 @@ use interlock_client::view::DiagnosticView;
 use interlock_client::{Client, PreviewLoans};
 use interlock_record::{Span, Time};
 use interlock_wire::v1::{self, DerivedKind, DiagnosticCode, LoanResult, LoanStatus};
+use tonic::Code;
 
 use super::standing::StandingFlags;
-use super::{Changes, Class, LoanList, Options, Plan, Queued};
+use super::{Changes, Class, LoanList, Options, Plan, Queued, Turn};
 use crate::items::ItemId;
 use crate::node::{one_each, refused_cell};
 use crate::progress::Meter;
@@ -17,12 +18,18 @@ use crate::{Error, Measures, OnProgress, RowOutcome, Stage};
 
 const OTHER_BORROWER: &str = "this loan was reported for another borrower before: sending it withdraws everything about that person's loan as a mistake";
 const NO_MATCH: &str = "it is repaid, but matches no flag or running loan of this borrower";
+const DETAILS_DIFFER: &str = "its amounts and buyer are not sent, because the stored report with this date has others or none: --correction replaces it";
+const BAD_BUYER: &str = "its amounts and buyer are not sent, because the buyer is not accepted";
+const PAST_LIST: &str = "this looks like a past list: --backfill loads it as history, without changing any current flag";
+/// From this age on, a monthly list has a successor.
+const MAX_CURRENT_AGE: Span = Span::from_days(45);
 
 impl LoanList {
     /// Asks the node what would change, and how much of it fits the quota at `now`.
     ///
     /// # Errors
-    /// [`Error::File`] for a suspicious unread column, [`Error::InvalidDate`] or [`Error::Node`].
+    /// [`Error::File`] for a suspicious unread column, [`Error::InvalidDate`],
+    /// [`Error::BackfillUnsupported`] or [`Error::Node`].
     pub async fn plan(
         self,
         node: &Client,
@@ -45,8 +52,12 @@ impl LoanList {
             options,
             queue: Vec::new(),
         };
-        let (previewed, standing) =
-            tokio::join!(plan.preview(node, progress), StandingFlags::read(node));
+        let Options { as_of, correction, backfill, .. } = plan.options;
+        // A back-fill neither renews a flag nor says which loans are missing today.
+        let standing = async {
+            if backfill { Ok(StandingFlags::default()) } else { StandingFlags::read(node).await }
+        };
+        let (previewed, standing) = tokio::join!(plan.preview(node, now, progress), standing);
         previewed?;
         let standing = match standing {
             // A long history of flags must not keep repayments from being sent.
@@ -61,7 +72,6 @@ impl LoanList {
             let is_listed =
                 |loan: &str| !plan.items.find(loan).is_empty() || plan.input.is_in_doubt(loan);
             // A correction also stands for the list that it replaces.
-            let Options { as_of, correction, .. } = plan.options;
             let before = if correction { as_of.plus(Span::from_millis(1)) } else { as_of };
             plan.missing = standing.missing(node, before, is_listed).await?;
         }
@@ -71,21 +81,28 @@ impl LoanList {
 }
 
 impl Plan {
-    async fn preview(&mut self, node: &Client, progress: OnProgress<'_>) -> Result<(), Error> {
+    async fn preview(
+        &mut self,
+        node: &Client,
+        now: Time,
+        progress: OnProgress<'_>,
+    ) -> Result<(), Error> {
         let ids = self
             .items
             .ids()
             .filter(|id| self.input.rows.fate(self.items.get(*id).row) == RowOutcome::Applied);
         let batches = self.items.batches_by_borrower(ids);
         let mut meter = Meter::start(Stage::Planning, batches.iter().map(Vec::len).sum(), progress);
+        let (mut listed, mut superseded) = (0, 0);
         for batch in batches {
-            let request = v1::ReportLoansRequest {
-                ignore_quota: true,
-                ..self.request(batch.iter().copied())
-            };
-            let answer = node.call(&PreviewLoans(request)).await?;
-            self.update_quota(&answer);
+            let mut answer = self.preview_batch(node, &batch).await?;
+            if self.drop_refused_details(&batch, &answer.outcomes) {
+                answer = self.preview_batch(node, &batch).await?;
+            }
             let outcomes = one_each(answer.outcomes, batch.len())?;
+            listed += outcomes.len();
+            superseded +=
+                outcomes.iter().filter(|it| it.result() == LoanResult::Superseded).count();
             let mut problems = outcomes.iter().filter_map(|it| it.why_diagnostic.as_ref());
             if let Some(problem) =
                 problems.find(|it| it.arg("field").is_some_and(|field| field.ends_with("].as_of")))
@@ -111,11 +128,54 @@ impl Plan {
             }
             meter.advance(batch.len());
         }
+        let Options { as_of, correction, backfill, .. } = self.options;
+        let is_past = as_of.plus(MAX_CURRENT_AGE) < now || superseded * 2 > listed;
+        if is_past && !(backfill || correction) {
+            self.input.warnings.push(PAST_LIST.to_owned());
+        }
         if self.feed.is_empty() && !self.queue.is_empty() {
             let warning = "the node does not tell its quota, so the import may use all of it";
             self.input.warnings.push(warning.to_owned());
         }
         Ok(())
+    }
+
+    async fn preview_batch(
+        &mut self,
+        node: &Client,
+        batch: &[ItemId],
+    ) -> Result<v1::ReportLoansResponse, Error> {
+        let request =
+            v1::ReportLoansRequest { ignore_quota: true, ..self.request(batch.iter().copied()) };
+        let answer =
+            node.call(&PreviewLoans(request)).await.map_err(|error| match error.code() {
+                // An older node sees a request without loans.
+                Some(Code::InvalidArgument) if self.options.backfill => Error::BackfillUnsupported,
+                _ => error.into(),
+            })?;
+        self.update_quota(&answer);
+        Ok(answer)
+    }
+
+    /// Leaves out the amounts and buyers for which reports may have been refused, since they are
+    /// optional. Returns whether there were any.
+    fn drop_refused_details(&mut self, batch: &[ItemId], outcomes: &[v1::LoanOutcome]) -> bool {
+        let mut has_dropped = false;
+        for (&id, outcome) in batch.iter().zip(outcomes) {
+            let field = outcome.why_diagnostic.as_ref().and_then(|it| it.arg("field"));
+            let warning = match code(outcome) {
+                // Without its details, a correction that was overruled would pass for a new one.
+                DiagnosticCode::LoanConflict if !self.options.correction => DETAILS_DIFFER,
+                _ if field.is_some_and(|it| it.ends_with("].buyer")) => BAD_BUYER,
+                _ => continue,
+            };
+            let loan = self.items.data_mut(id);
+            if outcome.result() == LoanResult::Refused && *loan != loan.without_details() {
+                (*loan, has_dropped) = (loan.without_details(), true);
+                self.input.rows.warn(self.items.get(id).row, warning);
+            }
+        }
+        has_dropped
     }
 
     fn enqueue(&mut self, id: ItemId, outcome: &v1::LoanOutcome) {
@@ -128,22 +188,38 @@ impl Plan {
         }
         let flags = || outcome.statements.iter().filter(|it| it.kind() == DerivedKind::Flag);
         // A report over the daily limit has no statements yet.
-        let expected = u8::from(is_over_limit && self.items.get(id).data.is_in_arrears());
+        let waits = is_over_limit || history_waits(outcome);
+        let is_in_arrears = self.items.get(id).data.is_in_arrears();
+        let expected = u8::from(waits && is_in_arrears);
         let count = u8::try_from(flags().count()).unwrap_or(u8::MAX).max(expected);
         let ends = |it: &v1::DerivedStatement| {
             matches!(it.kind(), DerivedKind::Cure | DerivedKind::Withdrawal)
         };
+        let has_relief = outcome
+            .statements
+            .iter()
+            .any(|it| it.kind() == DerivedKind::Cure || it.cause() == v1::WithdrawCause::Error);
         let class = match outcome.result() {
             // The row is unchanged, and sending it would write nothing.
             LoanResult::Unchanged => return,
-            // A flag that is withdrawn from the wrong person must not wait behind renewals.
-            _ if count > 0 && outcome.borrower_corrected => Class::Change,
-            _ if count > 0 => Class::Renewal,
+            _ if is_in_arrears && code(outcome) == DiagnosticCode::LoanBelowMinimum => {
+                Class::Exempt
+            }
+            _ if code(outcome) == DiagnosticCode::LoanSoldToMember => Class::Sale,
+            _ if is_in_arrears && count > 0 && (has_relief || outcome.borrower_corrected) => {
+                Class::Change
+            }
+            _ if count > 0 && !has_relief => Class::Renewal,
             _ if is_over_limit || outcome.statements.iter().any(ends) => Class::Repayment,
             _ => Class::Other,
         };
         let severity = Reverse(flags().map(|it| it.severity).max().unwrap_or_default());
-        self.queue.push(Queued { class, severity, id, flags: count });
+        let turn = match (count, has_relief) {
+            (0, _) => Turn::First,
+            (_, true) => Turn::AtOnce,
+            (_, false) => Turn::WithRoom,
+        };
+        self.queue.push(Queued { turn, class, severity, id, flags: count, has_relief });
     }
 
     /// Tells changes from renewals, and sorts the queue.
@@ -159,6 +235,7 @@ impl Plan {
             let rows = &mut self.input.rows;
             if (queued.class, item.data.status) == (Class::Other, LoanStatus::Settled)
                 && rows.cause(item.row).is_none()
+                && !self.options.backfill
             {
                 let cause = if standing.has(loan) {
                     "it is repaid, but this number is flagged for another borrower or identifier, where the flag stays"
@@ -197,4 +274,9 @@ impl Plan {
 
 pub(super) fn code(outcome: &v1::LoanOutcome) -> DiagnosticCode {
     outcome.why_diagnostic.as_ref().map(v1::Diagnostic::code).unwrap_or_default()
+}
+
+/// Whether the report is stored, and has to be sent again for its history flag.
+pub(super) fn history_waits(outcome: &v1::LoanOutcome) -> bool {
+    (outcome.result(), code(outcome)) == (LoanResult::NotInEffect, DiagnosticCode::LoanHistoryWaits)
 }

@@ -4,6 +4,7 @@ use interlock_record::{Span, Time};
 use interlock_wire::v1;
 use serde::Serialize;
 
+use super::Options;
 use crate::status::DAY;
 
 /// An import leaves one part in this many free, for urgent flags.
@@ -19,6 +20,9 @@ pub struct Quota {
     pub window: Span,
     /// The flags raised in the current window.
     pub used: u64,
+    /// Whether the import is a back-fill, for which the node grants only half of the quota.
+    #[serde(skip)]
+    pub is_backfill: bool,
 }
 
 /// The flags per hour with which importing a list of this many overdue loans takes a day.
@@ -27,14 +31,25 @@ pub const fn hourly_quota(loans: u64) -> u64 {
 }
 
 impl Quota {
-    pub(super) fn from_wire(quota: v1::QuotaUse) -> Self {
+    pub(super) fn from_wire(quota: v1::QuotaUse, options: &Options) -> Self {
         let window = i64::try_from(quota.window_micros).ok().and_then(Span::from_micros);
-        Self { flags: quota.flags, window: window.unwrap_or(Span::MAX), used: quota.used }
+        Self {
+            flags: quota.flags,
+            window: window.unwrap_or(Span::MAX),
+            used: quota.used,
+            is_backfill: options.backfill,
+        }
     }
 
     /// The most flags in a window up to which an import sends.
     pub fn share(self) -> u64 {
-        (self.flags - self.flags.div_ceil(PARTS)).max(1)
+        let free = if self.is_backfill { self.flags / 2 } else { self.flags.div_ceil(PARTS) };
+        (self.flags - free).max(1)
+    }
+
+    /// The flags per hour with which this import takes a day, if it has this many overdue loans.
+    pub(super) const fn hourly_for(self, loans: u64) -> u64 {
+        if self.is_backfill { loans.div_ceil(HOURS_PER_DAY) * 2 } else { hourly_quota(loans) }
     }
 
     /// How many flags an import may send now.

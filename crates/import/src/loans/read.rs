@@ -6,9 +6,10 @@ use interlock_wire::v1::LoanStatus;
 
 use super::Options;
 use super::agreement::{Claim, Fillers};
-use super::list_date::other_date;
+use super::details::{Amounts, buyer};
+use super::list_date::{OtherDate, other_date};
 use crate::borrower::identifiers;
-use crate::checks::titles::{BALANCE, BUYER, OTHER_DAYS, OVERDUE_AMOUNT, is_of_interest};
+use crate::checks::titles::{OTHER_DAYS, is_of_interest};
 use crate::checks::{Cell, Checks, Stated, contradiction, stated};
 use crate::columns::{CONTRACT_COLUMN, LOAN_DATE_TITLES, LOAN_NUMBER_TITLES};
 use crate::input::{Reader, Unusable, Usable};
@@ -74,15 +75,8 @@ pub(super) struct Loan {
     /// Set if the activity is to be recorded.
     pub granted_at: Option<Time>,
     pub amounts: Amounts,
-}
-
-/// What is owed, in hundredths of the currency. Each is set if the row has exactly one such amount.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct Amounts {
-    /// The outstanding balance.
-    pub balance: Option<u64>,
-    /// The whole amount in arrears. Columns for only the principal or the interest do not give it.
-    pub overdue: Option<u64>,
+    /// Whether the buyer in its text is sent.
+    pub has_buyer: bool,
 }
 
 pub(super) struct LoanReader<'a> {
@@ -95,6 +89,11 @@ pub(super) struct LoanReader<'a> {
 }
 
 impl Loan {
+    /// The same state without its amounts and its buyer.
+    pub(super) fn without_details(self) -> Self {
+        Self { amounts: Amounts::default(), has_buyer: false, ..self }
+    }
+
     pub(super) const fn is_in_arrears(self) -> bool {
         self.applied_measure.is_some()
     }
@@ -109,12 +108,17 @@ impl Reader for LoanReader<'_> {
         number(row).ok()
     }
 
-    fn check_caption(&self, row: &Row<'_>) -> Result<(), String> {
-        other_date(row, self.options.as_of, self.offset).map_or(Ok(()), |text| {
-            Err(format!(
-                "{text:?} is not the date given for this import: use the list's own date, or correct the file"
-            ))
-        })
+    fn check_caption(&self, row: &Row<'_>) -> Result<Option<String>, String> {
+        match other_date(row, self.options.as_of, self.offset) {
+            Some(OtherDate { text, is_certain: true }) if !self.options.trust_as_of => {
+                Err(format!(
+                    "{text:?} is not the date given for this import: use the list's own date, or add --trust-as-of if the caption is wrong"
+                ))
+            }
+            other => Ok(other.map(|it| {
+                format!("{:?} differs from the date given for this import, which is used", it.text)
+            })),
+        }
     }
 
     fn read(&mut self, row: &Row<'_>) -> Result<Usable<Loan>, Unusable> {
@@ -157,15 +161,10 @@ impl Reader for LoanReader<'_> {
         sort_by_preference(&mut identifiers);
         warnings.extend(warning);
         checks.omit(&self.omitted);
-        let only = |name| checks.all(name).next().filter(|_| checks.all(name).count() == 1);
-        let amounts = Amounts {
-            balance: only(BALANCE).and_then(Cell::amount),
-            overdue: only(OVERDUE_AMOUNT).and_then(Cell::amount),
-        };
-        let buyer = only(BUYER).filter(|it| status == LoanStatus::Sold && it.yes_or_no().is_none());
-        let buyer = buyer.map(|it| it.text.clone()).unwrap_or_default();
+        let (amounts, buyer) = (Amounts::of(&checks, status), buyer(&checks, status));
+        let has_buyer = !buyer.is_empty();
         let text = Text { key, note: row.value(NOTICE)?.unwrap_or_default(), buyer, identifiers };
-        let data = Loan { status, days_overdue, applied_measure, granted_at, amounts };
+        let data = Loan { status, days_overdue, applied_measure, granted_at, amounts, has_buyer };
         Ok(Usable { text, data, warnings })
     }
 }

@@ -39,7 +39,7 @@ impl LoanList {
                 days_overdue: item.data.days_overdue,
                 applied_measure: item.data.applied_measure,
                 amounts: item.data.amounts,
-                buyer: Some(text.buyer).filter(|buyer| !buyer.is_empty()),
+                buyer: item.data.has_buyer.then_some(text.buyer),
             })
         })
     }

@@ -156,6 +156,41 @@ fn amounts_and_the_buyer_are_kept() {
 }
 
 #[test]
+fn an_overdue_amount_is_kept_only_if_it_is_all_that_is_due() {
+    for (caption, titles, cells, expected) in [
+        ("", "逾期天数,逾期金额,欠息", "40,15,15", Some(1_500)),
+        ("合计120万元", "逾期天数,逾期金额", "40,15", Some(1_500)),
+        ("单位：万达支行", "逾期天数,逾期金额", "40,15", Some(1_500)),
+        ("", "逾期天数,逾期金额,欠息", "40,0,400", None),
+        ("", "逾期天数,逾期金额", "40,-500", None),
+        ("", "逾期天数,逾期金额,欠息", "40,15,#N/A", None),
+        ("", "逾期天数,逾期金额\n,,5,万元", "40,0.82", None),
+        ("", "逾期天数,逾期金额,罚息", "40,15,400", None),
+        ("", "状态,逾期金额,核销金额", "核销,15,9000", None),
+        ("", "逾期天数,逾期金额", "40,80\nL-1,ID,40,80", None),
+        ("金额单位：人民币万元", "逾期天数,逾期金额", "40,0.82", None),
+        ("逾期清单（千元）", "逾期天数,逾期金额", "40,8", None),
+    ] {
+        let text = format!("{caption}\n借据号,身份证号,{titles}\nL-1,ID,{cells}\n");
+        let list = loan_list(source(&text), &Map::default()).expect(titles);
+        let amounts: Vec<_> = list.states().map(|it| it.amounts.overdue).collect();
+        assert_eq!(amounts, [expected], "{text}");
+    }
+}
+
+#[test]
+fn refused_rows_keep_the_unit_of_their_amounts() {
+    let text = "单位：万元\n借据号,身份证号,逾期天数,逾期金额\nA,ID,soon,0.82\n";
+    let mut refused = Vec::new();
+    let first = loans(text, &Map::default()).expect("a table");
+    first.write_refused(&mut refused).expect("memory is writable");
+    let corrected = String::from_utf8(refused).expect("UTF-8").replacen("soon", "40", 1);
+    let second = loan_list(source(&corrected), &Map::default()).expect("a table");
+    assert_eq!(second.states().map(|it| it.amounts).collect::<Vec<_>>(), [Amounts::default()]);
+    assert!(second.input.warnings[0].ends_with("but not sent"));
+}
+
+#[test]
 fn an_amount_that_every_row_has_does_not_contradict_a_status() {
     let read = |step: usize| {
         let mut text =
@@ -179,36 +214,45 @@ fn headings_are_skipped_and_count_for_their_rows() {
 }
 
 #[test]
-fn a_list_that_gives_itself_another_date_is_not_imported() {
-    for (caption, is_accepted) in [
-        ("数据日期：2026-03-31", false),
-        ("数据日期：2026-05-31", true),
-        ("填报单位：某支行,,截止日期：2026.4.30", false),
-        ("统计日期,2026年4月30日,", false),
-        ("逾期清单（截至2026年4月30日）", false),
-        ("As of 2026-04-30 23:59", false),
-        ("数据日期：20260430", false),
-        ("数据日期：2026-05-31 打印日期：2026-06-09", true),
-        ("打印日期：2026-06-09 数据日期：2026-05-31", true),
-        ("统计日期：2026-05-01至2026-05-31", true),
-        ("2026年2月逾期贷款台账", false),
-        ("2026年5月逾期贷款台账", true),
-        ("日期：2026-03-31", false),
-        ("制表日期：2026-03-31", false),
-        ("2026年逾期贷款台账", true),
-        ("2024年1月以来发放贷款清单", true),
-        ("放款日期：2025-01-01至2025-12-31", true),
-        ("打印日期：2026-08-09", true),
+fn only_a_caption_that_clearly_gives_another_date_stops_the_import() {
+    for (caption, expected) in [
+        ("数据日期：2026-03-31", "stops"),
+        ("数据日期：2026-05-31", "fits"),
+        ("填报单位：某支行,,截止日期：2026.4.30", "stops"),
+        ("统计日期,2026年4月30日,", "stops"),
+        ("逾期清单（截至2026年4月30日）", "stops"),
+        ("As of 2026-04-30 23:59", "stops"),
+        ("数据日期：20260430", "stops"),
+        ("数据日期：2026-05-31 打印日期：2026-06-09", "fits"),
+        ("打印日期：2026-06-09 数据日期：2026-05-31", "fits"),
+        ("打印日期：2026-04-02,,数据日期：2026-03-31", "stops"),
+        ("统计日期：2026-05-01至2026-05-31", "fits"),
+        ("2026年2月逾期贷款台账", "stops"),
+        ("2026年5月逾期贷款台账", "fits"),
+        ("日期：2026-03-31", "warns"),
+        ("制表日期：2026-03-31", "warns"),
+        ("报表日期：2026-09-30", "warns"),
+        ("逾期清单20260930", "warns"),
+        ("统计时间：2026-06-05 09:00", "warns"),
+        ("统计时间：2026-04-30", "stops"),
+        ("逾期清单（2021年3月版）", "fits"),
+        ("注：利率截至2026年3月1日", "fits"),
+        ("报送截止日期：2026-06-15", "fits"),
+        ("2026年逾期贷款台账", "fits"),
+        ("2024年1月以来发放贷款清单", "fits"),
+        ("放款日期：2025-01-01至2025-12-31", "fits"),
+        ("打印日期：2026-08-09", "fits"),
     ] {
-        let read =
-            loans(&format!("{caption}\n借据号,身份证号,逾期天数\nA,ID,40\n"), &Map::default());
-        match read {
-            Ok(_) => assert!(is_accepted, "{caption}"),
-            Err(error) => assert!(
-                !is_accepted && error.to_string().starts_with("f.csv:1: \""),
-                "{caption}: {error}"
-            ),
-        }
+        let text = format!("{caption}\n借据号,身份证号,逾期天数\nA,ID,40\n");
+        let got = match loans(&text, &Map::default()) {
+            Ok(input) if input.warnings.is_empty() => "fits",
+            Ok(_) => "warns",
+            Err(error) => {
+                assert!(error.to_string().starts_with("f.csv:1: \""), "{caption}: {error}");
+                "stops"
+            }
+        };
+        assert_eq!(got, expected, "{caption}");
     }
 }
 

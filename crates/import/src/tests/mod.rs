@@ -33,6 +33,8 @@ fn loan_list(source: Source, map: &Map) -> Result<LoanList, Error> {
         applied_measure: Some(Measure::Lock),
         record_activity: false,
         correction: false,
+        backfill: false,
+        trust_as_of: false,
         rule_version: String::new(),
     };
     LoanList::read(source, map, options, &|_| ())
@@ -214,7 +216,8 @@ fn the_sized_quota_fits_a_list_into_a_day_with_a_fifth_free() {
     assert_eq!(hourly_quota(20_000), 1_043);
     for loans in (1..100_000).step_by(97) {
         let flags = hourly_quota(loans);
-        let quota = Quota { flags, window: "1h".parse().expect("a span"), used: 0 };
+        let quota =
+            Quota { flags, window: "1h".parse().expect("a span"), used: 0, is_backfill: false };
         assert!(quota.share() * 24 >= loans && quota.share() * 5 <= flags * 4, "{loans}");
     }
 }

@@ -107,11 +107,16 @@ fn correct_columns(map: &mut Map, fields: &Fields, shown: &Inspection) {
 /// The import that the answers describe.
 pub(super) fn request(kind: Kind, fields: &Fields, map: &Map) -> Result<Request, Trouble> {
     Ok(match kind {
+        Kind::Loans if fields.has("backfill") && fields.has("record_activity") => {
+            return Err(Trouble::Answer("BACKFILL_ACTIVITY"));
+        }
         Kind::Loans => Request::Loans(loans::Options {
             as_of: moment(fields.get("as_of"), map.offset()).or(Err(Trouble::Answer("DATE")))?.at,
             applied_measure: fields.get("measure").parse().ok(),
             record_activity: fields.has("record_activity"),
             correction: fields.has("correction"),
+            backfill: fields.has("backfill"),
+            trust_as_of: fields.has("trust_as_of"),
             rule_version: fields.get("label").to_owned(),
         }),
         Kind::Customers => Request::Customers(match fields.get("others") {
@@ -144,6 +149,7 @@ impl From<Error> for Trouble {
             Error::KindNeeded(_) => Self::Answer("KIND"),
             Error::MeasureNeeded => Self::Answer("MEASURE"),
             Error::InvalidDate(_) => Self::Answer("INVALID_DATE"),
+            Error::BackfillUnsupported => Self::Answer("BACKFILL_UNSUPPORTED"),
             Error::TooManyRemovals { missing, known } => Self::TooManyRemovals { missing, known },
             Error::Node(error) if error.is_unavailable() => Self::Answer("UNAVAILABLE"),
             Error::Node(error) => Self::Other(describe(&error)),

@@ -15,6 +15,16 @@ const PHRASES: &[(&str, &[&str])] = &[
     // These are shown in other ways.
     ("", &["nobody is removed", "row is refused", "rows are refused"]),
     ("", &["row is hidden or", "rows are hidden or"]),
+    ("DETAILS_DIFFER", &["the stored report with this date has others"]),
+    ("BAD_BUYER", &["the buyer is not accepted"]),
+    ("OTHER_UNIT", &["amounts in such a unit"]),
+    ("PAST_LIST", &["this looks like a past list"]),
+    ("BELOW_MINIMUM", &["below this node's min_overdue_amount"]),
+    ("SOLD_TO_MEMBER", &["the buyer is a member, so"]),
+    ("FLAG_CONTINUES", &["the flag continues"]),
+    ("HISTORY_WAITS", &["a history flag must wait"]),
+    ("NOT_PAST", &["a back-fill does not change"]),
+    ("PAST_MISMATCH", &["other reports name another borrower"]),
     ("LEFT_OUT", &["this cell is left out"]),
     ("OTHER_ROLE", &["is not about the borrower"]),
     ("NOT_A_PERSON", &["the borrower is not a person"]),
@@ -26,6 +36,8 @@ const PHRASES: &[(&str, &[&str])] = &[
     ("DOCUMENT_TYPE", &["this document type is not supported"]),
     ("BROKEN_TEXT", &["a character is cut off"]),
     ("LIST_DATE", &["is not the date given for this import"]),
+    ("CAPTION_DATE", &["differs from the date given for this import"]),
+    ("DOUBTED", &["the map reads this column as the borrower's"]),
     ("SIMILAR_SHEET", &["the same list for another date"]),
     ("TOO_MANY_ROWS", &[" rows: split the file"]),
     ("TOO_LARGE", &[": split the file", "as CSV, or split it"]),
@@ -88,6 +100,7 @@ const PHRASES: &[(&str, &[&str])] = &[
     ("DOCUMENTS_REPLACED", &["no earlier identity document is kept"]),
     ("ACTION_KEPT", &["stays with this customer"]),
     ("ACTION_LEFT", &["no longer applies to this customer"]),
+    ("RELIEF", &["withdrawals and cures do not wait"]),
     ("OLD_NODE", &["too old to preview"]),
 ];
 /// Whole causes of rows that are not data.
@@ -95,8 +108,17 @@ const NOT_DATA: [&str; 4] = ["above the header", "a total", "a note", "a heading
 /// It may be followed by a warning about the same row.
 const WAITING: &str = "waiting for room in the quota or the daily limit";
 /// Causes that begin with the title of a column in the file.
-const OF_TITLES: [&str; 8] =
-    ["ROUNDED", "MASKED", "HASHED", "FORMULA", "BROKEN_TEXT", "LEFT_OUT", "FILLER", "NOT_ZERO"];
+const OF_TITLES: [&str; 9] = [
+    "DOUBTED",
+    "ROUNDED",
+    "MASKED",
+    "HASHED",
+    "FORMULA",
+    "BROKEN_TEXT",
+    "LEFT_OUT",
+    "FILLER",
+    "NOT_ZERO",
+];
 /// Causes that begin with a title and the quoted value of its cell.
 const OF_CELLS: [&str; 7] = [
     "OTHER_ROLE",
@@ -155,7 +177,7 @@ impl Cause {
                 Self::Known(code, Place::Title(title_of(text)))
             }
             // The date is what the person needs to see.
-            Some((code @ "LIST_DATE", at)) => {
+            Some((code @ ("LIST_DATE" | "CAPTION_DATE"), at)) => {
                 Self::Known(code, Place::Title(shown(text[..at].trim())))
             }
             Some((code, at)) => Self::Known(code, Place::of(code, &text[..at])),
@@ -241,6 +263,8 @@ mod tests {
             applied_measure: Some(Measure::Freeze),
             record_activity: false,
             correction: false,
+            backfill: false,
+            trust_as_of: false,
             rule_version: String::new(),
         };
         LoanList::read(Source::bytes("t", text.into()), &Map::default(), options, &|_| ())

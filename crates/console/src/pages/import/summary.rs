@@ -143,14 +143,19 @@ impl Summary {
     }
 
     fn loans(&mut self, plan: &loans::Plan) {
-        let loans::Changes { repayments, others, changes, renewals } =
+        let loans::Changes { repayments, exempt, sold, others, changes, renewals } =
             if self.is_plan { plan.planned } else { plan.sent };
-        self.figures = vec![
-            ("CHANGES", changes),
-            ("RENEWALS", renewals),
-            ("REPAYMENTS", repayments),
-            ("OTHERS", others),
-        ];
+        self.figures = if plan.is_backfill() {
+            vec![("HISTORY", changes), ("OTHERS", repayments + others)]
+        } else {
+            vec![
+                ("CHANGES", changes),
+                ("RENEWALS", renewals),
+                ("REPAYMENTS", repayments),
+                ("OTHERS", others),
+            ]
+        };
+        self.figures.extend([("EXEMPT", exempt), ("SOLD", sold)].into_iter().filter(|it| it.1 > 0));
         (self.is_empty, self.measures) = (plan.is_empty(), plan.measures.clone());
         (self.quota, self.remaining) = (plan.quota, plan.remaining);
         if let Some(flags) = plan.quota_to_propose() {
@@ -221,7 +226,7 @@ impl Summary {
     }
 
     fn quota(&self) -> Option<Message> {
-        let quota @ Quota { flags, window, used } = self.quota?;
+        let quota @ Quota { flags, window, used, .. } = self.quota?;
         Some(msg!(ui_import_quota, used, flags, window = duration(window), share = quota.share()))
     }
 }
@@ -273,6 +278,8 @@ fn settings(kind: Kind, State { answers, inspection, map, .. }: &State) -> Vec<(
             settings.push((field("applied_measure"), measure));
             let ticked = [
                 ("correction", msg!(ui_import_correction)),
+                ("backfill", msg!(ui_import_backfill)),
+                ("trust_as_of", msg!(ui_import_trust_as_of)),
                 ("record_activity", msg!(ui_import_record_activity)),
             ];
             let ticked = ticked.into_iter().filter(|(name, _)| answers.has(name));

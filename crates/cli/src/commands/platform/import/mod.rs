@@ -140,6 +140,8 @@ impl ImportArgs {
             return result.map_err(failure);
         }
         let mut lines: Vec<String> = open.list.iter().map(questions::listed).collect();
+        // Scripts know this as the case in which every row is refused.
+        let is_refused = result.as_ref().is_ok_and(|it| (reading.input)(it).only_lacks_columns());
         match result {
             // The questions say the same.
             Err(error) if error.to_string().contains("; a map file ") => {}
@@ -159,7 +161,8 @@ impl ImportArgs {
             Some(path) => format!("answer the questions in {0}, and add --map {0}", path.display()),
             None => MAP_ADVICE.to_owned(),
         };
-        Err(Failure::bad_input(format!("nothing was imported: {advice}")).into())
+        let exit = if is_refused { Exit::Refused } else { Exit::BadInput };
+        Err(Failure::new(exit, format!("nothing was imported: {advice}")).into())
     }
 
     /// Shows the plan to a person at a terminal, and asks before a change.
@@ -210,7 +213,7 @@ impl ImportArgs {
             ));
         }
         if input.has_questions() {
-            say(&format!("some rows need a map: {MAP_ADVICE}"));
+            say(&format!("the file leaves questions open: {MAP_ADVICE}"));
         }
         match &self.refused {
             Some(path) => replace(path, |out| input.write_refused(out).map_err(failure))?,
@@ -230,6 +233,7 @@ pub(in crate::commands) fn failure(error: Error) -> anyhow::Error {
         Error::Node(error) => return error.into(),
         Error::Write(error) => return error.into(),
         Error::InvalidDate(why) => return Failure::usage(format!("--as-of: {why}")).into(),
+        Error::BackfillUnsupported => return Failure::new(Exit::Refused, error.to_string()).into(),
         Error::KindNeeded(_) => ": add --kind APPLIED or --kind GRANTED".to_owned(),
         Error::MeasureNeeded => {
             ": add --applied-measure MEASURE, or a column applied_measure".to_owned()

@@ -40,7 +40,11 @@ async fn choose(question: &Question) -> Option<&Answer> {
     for (number, (label, _)) in (1..).zip(&question.choices) {
         let _ = writeln!(text, "{number:>3}  {}", printable(label));
     }
-    let without = if question.is_required { "stop" } else { "refuse these rows" };
+    let without = match question.choices[0].1 {
+        _ if question.is_required => "stop",
+        Answer::Columns(_) => "go on without it",
+        _ => "refuse these rows",
+    };
     let request = format!("Type 1 to {count}, or Enter to {without}: ");
     text += &request;
     loop {

@@ -26,7 +26,7 @@ const PAUSES: (Span, Span) = (Span::from_millis(200), Span::from_secs(60));
 /// Report a list of loans, such as the monthly overdue list.
 ///
 /// Each row has this platform's loan number, a borrower identifier, and the days overdue, a status
-/// or both. A row whose other cells contradict these is refused. Repayments are sent first, then
+/// or both. A row whose other cells contradict these is refused. Repayments and withdrawals are sent first, then
 /// changes by severity, then renewals, and a fifth of the quota stays free. Flagged loans that are
 /// missing from the list are shown and left as they are.
 ///
@@ -36,7 +36,9 @@ const PAUSES: (Span, Span) = (Span::from_millis(200), Span::from_secs(60));
 #[command(after_help = "\
 Example:
   interlock loan import overdue.xlsx --as-of 2026-11-30 --applied-measure FREEZE --dry-run
-  interlock loan import overdue.xlsx --as-of 2026-11-30 --applied-measure FREEZE --wait")]
+  interlock loan import overdue.xlsx --as-of 2026-11-30 --applied-measure FREEZE --wait
+  interlock loan import 2025-01.xlsx --as-of 2025-01-31 --applied-measure FREEZE --backfill --wait")]
+#[expect(clippy::struct_excessive_bools, reason = "command-line switches")]
 pub(crate) struct Import {
     #[command(flatten)]
     table: ImportArgs,
@@ -53,6 +55,12 @@ pub(crate) struct Import {
     /// Replace different reports with the same --as-of.
     #[arg(long)]
     correction: bool,
+    /// Load a past list: it counts for attributes, changes no measure, and uses half of the quota.
+    #[arg(long, conflicts_with = "record_activity")]
+    backfill: bool,
+    /// Use --as-of even if a caption of the list gives another date.
+    #[arg(long)]
+    trust_as_of: bool,
     /// A label for the flags, by which they can be recalled.
     #[arg(long, value_name = "TEXT")]
     rule_version: Option<String>,
@@ -66,6 +74,7 @@ pub(crate) struct Import {
 #[derive(Debug, Serialize)]
 struct Imported<'a> {
     as_of: Time,
+    backfill: bool,
     /// The whole list in a plan, and what was sent in a result.
     #[serde(flatten)]
     changes: Changes,
@@ -88,6 +97,8 @@ impl Import {
             applied_measure: self.applied_measure,
             record_activity: self.record_activity,
             correction: self.correction,
+            backfill: self.backfill,
+            trust_as_of: self.trust_as_of,
             rule_version: self.rule_version.clone().unwrap_or_default(),
         };
         let reading = Reading {
@@ -145,6 +156,7 @@ fn summary(plan: &Plan, as_of: Time, changes: Changes) -> Summary<'_, Imported<'
         |flags| format!("interlock charter propose --quota {feed}={flags}/1h --out next.toml");
     let changes = Imported {
         as_of,
+        backfill: plan.is_backfill(),
         changes,
         not_in_effect: *not_in_effect,
         missing,
@@ -157,16 +169,28 @@ fn summary(plan: &Plan, as_of: Time, changes: Changes) -> Summary<'_, Imported<'
 
 impl fmt::Display for Imported<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Changes { repayments, others, changes, renewals } = self.changes;
-        write!(
-            f,
-            "{}, {}, {} and {} without a flag, as of {}",
-            counted(repayments, "repayment"),
-            counted(changes, "new or changed flag"),
-            counted(renewals, "renewal"),
-            counted(others, "report"),
-            LocalTime(self.as_of)
-        )?;
+        let Changes { repayments, exempt, sold, others, changes, renewals } = self.changes;
+        if self.backfill {
+            let arrears = counted(changes, "loan");
+            let others = counted(repayments + others, "report");
+            write!(f, "{arrears} flagged as history and {others}")?;
+        } else {
+            write!(
+                f,
+                "{}, {}, {} and {}",
+                counted(repayments, "repayment"),
+                counted(changes, "new or changed flag"),
+                counted(renewals, "renewal"),
+                counted(others, "report"),
+            )?;
+        }
+        write!(f, " without a flag, as of {}", LocalTime(self.as_of))?;
+        if exempt > 0 {
+            write!(f, "; {exempt} below the minimum amount")?;
+        }
+        if sold > 0 {
+            write!(f, "; {sold} sold to a member")?;
+        }
         if self.not_in_effect > 0 {
             write!(f, "; {} not in effect", self.not_in_effect)?;
         }
@@ -183,10 +207,11 @@ impl fmt::Display for Imported<'_> {
                 named.join(", ")
             )?;
         }
-        if let Some(quota @ Quota { flags, window, used }) = self.quota {
+        if let Some(quota @ Quota { flags, window, used, .. }) = self.quota {
             write!(
                 f,
-                "\nQuota: {used} of {flags} flags per {window} are used; imports stop at {}",
+                "\nQuota: {used} of {flags} flags per {window} are used; {} stop at {}",
+                if self.backfill { "back-fills" } else { "imports" },
                 quota.share()
             )?;
         }

@@ -174,6 +174,8 @@ impl BacktestCommand {
                 applied_measure: self.applied_measure,
                 record_activity: false,
                 correction: false,
+                backfill: false,
+                trust_as_of: false,
                 rule_version: String::new(),
             };
             let source = ListSource::bytes(file, read_bytes(Path::new(file))?);

@@ -175,7 +175,8 @@ impl BacktestCommand {
                 record_activity: false,
                 correction: false,
                 backfill: false,
-                trust_as_of: false,
+                // A back-test changes nothing, so a caption with another date is only a warning.
+                trust_as_of: true,
                 rule_version: String::new(),
             };
             let source = ListSource::bytes(file, read_bytes(Path::new(file))?);

@@ -109,6 +109,29 @@ async fn a_repaid_flag_leaves_the_history_when_it_is_withdrawn_as_an_error() {
     }
 }
 
+#[tokio::test]
+async fn a_repaid_loan_leaves_the_history_when_it_is_closed_as_an_error() {
+    let acme = Lender::start(3).await;
+    let record = || {
+        let recorded = acme.run(&format!("activity record {WHO} --kind GRANTED --case-ref L-1"));
+        recorded["outcomes"][0]["effect"].clone()
+    };
+    record();
+    for (day, cause, closed, lenders) in [
+        ("01-02", "REPAID", 1, 1),
+        ("01-03", "OTHER", 0, 1),
+        ("01-04", "ERROR", 1, 0),
+        ("01-05", "ERROR", 0, 0),
+    ] {
+        let done = acme.attempt(&format!("activity close {WHO} --case-ref L-1 --cause {cause}"));
+        assert_eq!(done.json["closed"], closed, "{cause}");
+        acme.on(day).await;
+        let person = acme.run(&format!("lookup --person --attributes {WHO}"))["person"].clone();
+        assert_eq!(person["attributes"]["granted"][0]["lenders"], lenders, "{person}");
+    }
+    assert_eq!(record(), "IN_EFFECT", "like any mistake, it can be recorded again");
+}
+
 fn why(written: &Value) -> &str {
     written["outcomes"][0]["why"].as_str().unwrap_or_default()
 }

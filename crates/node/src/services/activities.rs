@@ -71,8 +71,9 @@ impl Activities for ActivitiesService {
         let (cause, cases) = violations.finish(cause.zip(cases))?;
         need_rules(resolver.rules)?;
         let this = self.clone();
-        let found =
-            read_store(move || cases.into_iter().map(|case| this.own_activities(case)).collect());
+        let found = read_store(move || {
+            cases.into_iter().map(|case| this.own_activities(case, cause)).collect()
+        });
         let found: Vec<(Vec<StatementId>, Borrower)> = found.await?;
         let unknown =
             (0..).zip(&found).filter(|(_, (ids, _))| ids.is_empty()).map(|(index, _)| index);

@@ -8,6 +8,7 @@ use interlock_record::{
 };
 use sha2::{Digest as _, Sha256};
 
+use crate::evidence::retracts;
 use crate::replica::index::SubjectEvidence;
 use crate::replica::interface::SaltedDraft;
 use crate::replica::publish::history::{History, TagHistory};
@@ -52,6 +53,25 @@ pub struct OwnActivity {
     pub kind: ActivityKind,
     /// Whether its issuer has taken it back.
     pub is_withdrawn: bool,
+    /// Whether its issuer has taken it back as untrue, so that it is not even history.
+    pub is_retracted: bool,
+}
+
+impl OwnActivity {
+    /// Whether a withdrawal for this cause would change anything.
+    pub const fn is_closed_by(&self, cause: WithdrawCause) -> bool {
+        !self.is_withdrawn || (retracts(cause) && !self.is_retracted)
+    }
+}
+
+impl History<'_> {
+    /// Whether an activity was closed for a cause that bars recording it again.
+    pub(super) fn has_ended_activity(&self, activity: &OwnActivity) -> bool {
+        self.withdrawals(activity.id).any(|(_, cause)| match cause {
+            WithdrawCause::Repaid => !activity.is_retracted,
+            cause => cause == WithdrawCause::DisputeUpheld,
+        })
+    }
 }
 
 /// A member's applications and loans on a subject that have this case number, in their order.
@@ -74,6 +94,7 @@ pub fn activities_of_case(
         id: placed.id,
         kind: activity.kind,
         is_withdrawn: evidence.withdrawn_at.is_some(),
+        is_retracted: evidence.retracted_at.is_some(),
     })
     .collect()
 }
@@ -82,15 +103,12 @@ pub fn activities_of_case(
 /// which the borrower has objected with success, does not begin anew.
 pub(crate) fn recorded(activity: &Activity, history: &History<'_>) -> Option<StatementId> {
     let case = activity.case_ref.as_ref()?;
-    let is_settled = |id: StatementId| {
-        history.own_statements().any(|placed| match &placed.statement {
-            Statement::Withdraw(it) => {
-                it.statement == id
-                    && matches!(it.cause, WithdrawCause::Repaid | WithdrawCause::DisputeUpheld)
-            }
-            Statement::Resolve(it) => it.flag == id && it.outcome != Outcome::Rejected,
-            _ => false,
-        })
+    let is_settled = |own: &OwnActivity| {
+        history.has_ended_activity(own)
+            || history.own_statements().any(|placed| {
+                matches!(&placed.statement, Statement::Resolve(it)
+                    if it.flag == own.id && it.outcome != Outcome::Rejected)
+            })
     };
     // One that is recorded under a phone or a device is counted for no document.
     let counts_alike = |on: &&TagHistory<'_>| {
@@ -101,7 +119,6 @@ pub(crate) fn recorded(activity: &Activity, history: &History<'_>) -> Option<Sta
     let member = history.reader.member;
     let tags = history.tags.iter().filter(counts_alike);
     let mut same = tags.flat_map(|on| activities_of_case(&on.known, member, (on.tag, case)));
-    let stands =
-        same.rfind(|it| it.kind == activity.kind && (!it.is_withdrawn || is_settled(it.id)));
+    let stands = same.rfind(|it| it.kind == activity.kind && (!it.is_withdrawn || is_settled(it)));
     stands.map(|it| it.id)
 }

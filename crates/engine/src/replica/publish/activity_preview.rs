@@ -101,15 +101,11 @@ impl<'a> ActivityPreviewer<'a> {
                 statements.extend(
                     open().map(|(tag, it)| (*tag, withdrawal(it.id, WithdrawCause::Repaid))),
                 );
-                let is_ended = |id| {
-                    let mut causes = history.withdrawals(id).map(|(_, cause)| cause);
-                    causes.any(|it| {
-                        matches!(it, WithdrawCause::Repaid | WithdrawCause::DisputeUpheld)
-                    })
-                };
                 match (open().next_back(), own.last()) {
                     (Some((_, it)), _) => (ActivityState::Open, Some(it.id)),
-                    (_, Some((_, it))) if is_ended(it.id) => (ActivityState::Ended, Some(it.id)),
+                    (_, Some((_, it))) if history.has_ended_activity(it) => {
+                        (ActivityState::Ended, Some(it.id))
+                    }
                     (_, Some((_, it))) => (ActivityState::Withdrawn, Some(it.id)),
                     (None, None) => (ActivityState::Unknown, None),
                 }

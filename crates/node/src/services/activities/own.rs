@@ -2,7 +2,7 @@
 
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::replica::{activities_of_case, subject_evidence};
-use interlock_record::{ActivityKind, StatementId};
+use interlock_record::{ActivityKind, StatementId, WithdrawCause};
 use interlock_wire::{Violations, v1};
 
 use super::super::ActivitiesService;
@@ -55,10 +55,11 @@ impl OwnCase {
 }
 
 impl ActivitiesService {
-    /// The applications and loans with this number that are not ended, and whose they are.
+    /// The applications and loans with this number that `cause` would close, and whose they are.
     pub(super) fn own_activities(
         &self,
         case: OwnCase,
+        cause: WithdrawCause,
     ) -> Result<(Vec<StatementId>, Borrower), LedgerError> {
         let borrower = self.expand(case.borrower)?;
         let charters = self.charters.now();
@@ -66,8 +67,9 @@ impl ActivitiesService {
         for tag in borrower.tags() {
             let known = subject_evidence(&self.store, &charters, tag)?;
             let own = activities_of_case(&known, self.me, (tag, &case.case_ref)).into_iter();
-            let open =
-                own.filter(|it| !it.is_withdrawn && case.kind.is_none_or(|kind| kind == it.kind));
+            let open = own.filter(|it| {
+                it.is_closed_by(cause) && case.kind.is_none_or(|kind| kind == it.kind)
+            });
             found.extend(open.map(|it| it.id));
         }
         Ok((found, borrower))

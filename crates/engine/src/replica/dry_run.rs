@@ -25,7 +25,7 @@ impl Replica {
     ) -> Result<(), LedgerError> {
         for (ticket, request) in requests {
             let trial = Work::new(&work.draft, work.now, work.counters, false, work.mode);
-            let mut trial = Work { trusted: work.trusted, ..trial };
+            let mut trial = Work { member: work.member, trusted: work.trusted, ..trial };
             let mut decisions = self.decisions.for_preview();
             let result = match request {
                 PreviewRequest::Act(act) => self.try_act(*act, &mut decisions, &mut trial)?,

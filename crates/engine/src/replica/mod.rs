@@ -362,7 +362,8 @@ impl Replica {
         let mode = self.decisions.settings.mode;
         let mut work = Work::new(ledger, now, self.counters, self.decisions.revisiting, mode);
         work.draft.set_encoding(self.encoding)?;
-        Ok(Work { trusted: self.feeds.clock.trusted(), limits: self.limits, ..work })
+        let member = Some(self.feeds.own.member);
+        Ok(Work { member, trusted: self.feeds.clock.trusted(), limits: self.limits, ..work })
     }
 
     /// Stores the counters, and returns the changes to commit and the effects to run.

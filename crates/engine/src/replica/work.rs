@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_record::{Dispute, Position, SALT_BYTES, SubjectTag, Time};
+use interlock_record::{Dispute, MemberId, Position, SALT_BYTES, SubjectTag, Time};
 
 use crate::ledger::rows::{CountersRow, PositionedStatement, StatementRow};
 use crate::ledger::{Column, Draft, Ledger};
@@ -22,6 +22,8 @@ pub(crate) struct ErasedStatement {
 pub(crate) struct Work<'a> {
     pub draft: Draft<'a>,
     pub now: Time,
+    /// This node's member; `None` in work that accepts no statements.
+    pub member: Option<MemberId>,
     /// The last time before an unconfirmed jump of the clock.
     pub trusted: Option<Time>,
     pub effects: Vec<Effect>,
@@ -72,6 +74,7 @@ impl<'a> Work<'a> {
         Self {
             draft: Draft::new(ledger),
             now,
+            member: None,
             trusted: None,
             effects: Vec::new(),
             destruction: Destruction::default(),

@@ -19,6 +19,7 @@ mod cost;
 mod customers;
 mod disputes;
 mod documents;
+mod erased_repayments;
 mod erasing;
 mod forgetting;
 mod forking;

@@ -6,7 +6,9 @@
 
 use std::collections::BTreeMap;
 
-use interlock_record::{FeedId, Position, Statement, StatementId, SubjectTag, WithdrawCause};
+use interlock_record::{
+    EraseGround, FeedId, Position, Statement, StatementId, SubjectTag, WithdrawCause,
+};
 
 use crate::charter::Charters;
 use crate::evidence::recalls;
@@ -14,6 +16,7 @@ use crate::ledger::rows::{ErasureRow, StatementRow};
 use crate::ledger::{Ledger, LedgerError, evidence_of};
 use crate::replica::forks::Forks;
 use crate::replica::index::{Eligibility, Target, TargetKind, subject_of, target};
+use crate::replica::publish::keep_repayment;
 use crate::replica::work::Work;
 use crate::replica::wrongful::keep_statements;
 
@@ -251,6 +254,15 @@ pub(crate) fn update_erased(
     let Some(target) = target(&work.draft, id)? else { return Ok(()) };
     let Some(subject) = target.subject else { return Ok(()) };
     let erased = !entitled_erases((id, &target), &erasure, charters, work)?.is_empty();
+    if erased && work.member == Some(target.position.member) {
+        let mut is_error = false;
+        for row in &erasure.erases {
+            let statement = row.placed()?.statement;
+            is_error |=
+                matches!(statement, Statement::Erase(it) if it.ground == EraseGround::Error);
+        }
+        keep_repayment((id, subject), is_error, target.position.member, charters, work)?;
+    }
     if work.draft.set_erased(subject, (target.position, id), erased)? {
         work.touched.insert(subject);
         if erased {

@@ -50,6 +50,7 @@ pub use activity_cases::{numbered_activities, own_case_number};
 pub use activity_preview::{ActivityChange, ActivityPreview, ActivityPreviewer, ActivityState};
 pub use cases::{case_number, is_case, is_history_of, notice_ref};
 pub(crate) use cases::{is_signed_case, remove_sealed_under};
+pub(crate) use erased_repayments::keep_repayment;
 pub(crate) use fan_out::{FanOut, withdrawal};
 pub use history::EvidenceReader;
 pub(crate) use history::{History, KnownFlag, TagHistory};

@@ -147,7 +147,7 @@ fn repaid_later(flag: &Flag, history: &History<'_>) -> Result<InVain, LedgerErro
     });
     let Some(repaid) = repaid else {
         let is_erased =
-            loan.map_or(Ok(false), |it| history.has_erased_repayment(it, flag.observed_at))?;
+            loan.map_or(Ok(None), |it| history.erased_repayment(it))? >= Some(flag.observed_at);
         return Ok((is_reported || is_erased).then_some((
             AnswerTarget::Nothing,
             NoEffect::Repaid,

@@ -9,7 +9,6 @@ use crate::replica::index::target;
 use crate::replica::interface::{
     IdempotencyKey, PublishRefused, Published, Repeated, SaltedDraft, StatementOutcome,
 };
-use crate::replica::publish::erased_repayments::keep_repayment;
 use crate::replica::publish::fan_out::FanOut;
 use crate::replica::publish::no_effect::without_effect;
 use crate::replica::publish::{SaltedStatement, reader};
@@ -97,11 +96,6 @@ impl WrittenPart {
             let Some(mut seed) = draft.seed.clone().filter(|_| is_written) else { continue };
             let fan_out = FanOut::of(draft, reader(feeds, work))?;
             fan_out.store(work)?;
-            for statement in fan_out.statements.iter().chain([&draft.statement]) {
-                if let Statement::Erase(erase) = statement {
-                    keep_repayment(erase, feeds.own.member, &feeds.charters, work)?;
-                }
-            }
             for statement in fan_out.statements {
                 let bytes = statement.encode().expect("it has no text but the checked draft's");
                 self.statements.push((seed.bytes(), bytes));

@@ -1,12 +1,17 @@
 #![allow(clippy::unwrap_used)]
 
+use interlock_engine::replica::OBSERVED_WHEN_SIGNED;
 use interlock_record::{
-    ConsortiumId, FeedHead, Pepper, SealContext, SigningKey, Span, normalise, seal, tag,
+    ConsortiumId, FeedHead, FeedId, FeedNumber, Flag, IdType, Pepper, SealContext, SigningKey,
+    Span, Time, normalise, seal, tag,
 };
 use interlock_wire::v1::subject::By;
-use interlock_wire::{peer, timestamp};
+use interlock_wire::{peer, timestamp, v1};
+use prost_types::Timestamp;
 
-use super::super::borrower::{MAX_SUBJECTS, Names};
+use super::super::borrower::{MAX_SUBJECTS, Names, Resolver};
+use super::flags::MAX_FLAGS;
+use super::idempotency::digest;
 use super::*;
 use crate::custody::peppers::Peppers;
 

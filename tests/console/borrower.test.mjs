@@ -238,3 +238,29 @@ test("a form that is sent twice acts once", async (t) => {
   }
   assert.equal((await acme.cli(["audit"])).match(/Sent twice/g).length, 1);
 });
+
+test("a loan with two documents and past arrears is shown once", async (t) => {
+  const permit = { identifier: { idType: "ID_TYPE_TRAVEL_PERMIT", value: "H76543210" } };
+  await acme.call("Customers/AddCustomers", {
+    customers: [{ reference: "C-70", identifiers: [subject(idNumber(70)), permit] }],
+  });
+  for (const days of [10, 70]) {
+    const report = {
+      loan: "L-70",
+      borrower: { customer: "C-70" },
+      asOf: new Date(Date.now() - days * 86_400_000).toISOString(),
+      status: "LOAN_STATUS_OVERDUE",
+      daysOverdue: 65,
+      appliedMeasure: "MEASURE_LOCK",
+    };
+    await acme.call("Loans/ReportLoans", { loans: [report] });
+  }
+  const page = await signIn(t, site, reviewer);
+  await search(page, "C-70");
+  const rows = page.locator("table.rows tbody tr", { hasText: "L-70" }).filter({ hasText: "Overdue payment" });
+  assert.equal(await rows.count(), 1);
+  assert.match(await rows.innerText(), /ID number, Travel permit|Travel permit, ID number/);
+  const text = await page.locator("main").textContent();
+  assert.equal(text.match(/Flagged: Overdue payment/g).length, 1);
+  assert.equal(text.match(/Past arrears reported/g).length, 1);
+});

@@ -140,6 +140,12 @@ notice_dispute_closed =
         [yes] Your dispute of { $about }, received on { $since }, { $result }. It cannot be disputed again before { $again }.
        *[no] Your dispute of { $about }, received on { $since }, { $result }.
     }
+# Nothing that the dispute covers counts. $identifier is known for a report that is not on an identity document.
+notice_dispute_moot =
+    { KNOWN($identifier) ->
+        [yes] On { $since }, you or another user of your { $identifier } disputed { $about }. That report has been withdrawn or has expired, and no longer counts.
+       *[no] On { $since } we received your dispute of { $about }. That report has been withdrawn or has expired, and no longer counts.
+    }
 # These two replace the others for a report that is not on an identity document. $identifier is notice_identifier.
 notice_shared_dispute_open = On { $since }, you or another user of your { $identifier } disputed { $about }. The answer is due by { $deadline }; without one, the disputed information no longer counts.
 notice_shared_dispute_closed =
@@ -375,6 +381,7 @@ column_lender = LENDER
 column_reason = REASON
 column_severity = SEVERITY
 column_observed = OBSERVED
+column_identifier = IDENTIFIER
 column_case = CASE
 explain_points = risk points of each flag (more points, more risk)
 column_up_to = UP TO
@@ -390,6 +397,7 @@ explain_factor_confidence = certainty { $percent }%
 explain_factor_trust = trust { $percent }%
 explain_factor_decay = decay { $percent }%
 explain_factor_cured = cured { $percent }%
+explain_history = past arrears: counted for attributes only
 explain_not_counted =
     { $standing ->
         [NOT_YET] not counted: not yet in effect
@@ -559,6 +567,7 @@ report_dispute_result =
         [CORRECTED] Corrected
         [REJECTED] Rejected
         [LAPSED] Not answered in time
+        [MOOT] The record no longer counts
        *[other] { $result }
     }
 report_ground =
@@ -719,6 +728,7 @@ report_standing =
         [CURED] Repaid or resolved
         [NOT_YET] Not yet active
         [EXPIRED] Expired
+        [HISTORY] Past arrears: history only
         [TAKEN_BACK] Withdrawn
         [REPLACED] Replaced by a later flag
         [SETTLED] Not counted: settled by a dispute
@@ -785,7 +795,7 @@ report_mistakes = Mistakes lifted
 report_median_to_lift = Median time to lift
 report_disputes_received = Disputes received
 report_deadlines_missed = Deadlines missed
-report_flags_raised_note = This lender's flags by severity, including renewals and those withdrawn since. Repayments reported: { $repayments }.
+report_flags_raised_note = This lender's flags by severity, including renewals and those withdrawn since. A loan has a flag under each identity document. Repayments reported: { $repayments }.
 report_measures = Measures enforced here
 report_measures_note = Changes are counted per identifier, whichever lender's records caused them. "Eased" means replaced by a milder measure. Customers are those registered today.
 report_of_customers = { $title }, customers
@@ -793,7 +803,7 @@ report_manual_actions = Manual actions
 report_mistakes_note = Cases whose flags were withdrawn or recalled as wrong, or ended by an upheld dispute. The time runs from the first such flag.
 report_mistakes_cut = Only the slowest { $listed } of { $total } are listed.
 report_tag = Tag { $tag }
-report_dispute_counts = For this lender to answer: { $received } received, { $upheld } upheld, { $corrected } corrected, { $rejected } rejected, { $lapsed } not answered in time, and { $open } open at the end of the period.
+report_dispute_counts = For this lender to answer: { $received } received, { $upheld } upheld, { $corrected } corrected, { $rejected } rejected, { $lapsed } not answered in time, { $moot } unanswered whose records no longer count, and { $open } open at the end of the period.
 report_disputes_note = Forwarded to other lenders: { $forwarded }. The table includes disputes carried over from earlier months, and shows today's result.
 report_month_scope_erased = Flags, mistakes and disputes whose records have been erased. Make the report before erasing mistakes.
 report_month_scope_own = Other lenders' flags and mistakes, and simulated flags.

@@ -136,6 +136,12 @@ notice_dispute_closed =
         [yes] 异议处理结果（{ $since } 提出，涉及{ $about }）：{ $result }。{ $again } 前不能就此再次提出异议。
        *[no] 异议处理结果（{ $since } 提出，涉及{ $about }）：{ $result }。
     }
+# Nothing that the dispute covers counts. $identifier is known for a report that is not on an identity document.
+notice_dispute_moot =
+    { KNOWN($identifier) ->
+        [yes] 您或该{ $identifier }的其他使用人提出的异议已受理（{ $since } 提出，涉及{ $about }）。相关记录已撤回或过期，不再计入。
+       *[no] 您的异议已受理（{ $since } 提出，涉及{ $about }）。相关记录已撤回或过期，不再计入。
+    }
 # These two replace the others for a report that is not on an identity document. $identifier is notice_identifier.
 notice_shared_dispute_open = 您或该{ $identifier }的其他使用人提出的异议已受理（{ $since } 提出，涉及{ $about }）。报送机构应于 { $deadline } 前答复；到期未答复的，相关记录自动失效。
 notice_shared_dispute_closed =
@@ -368,6 +374,7 @@ column_lender = 机构
 column_reason = 原因
 column_severity = 程度
 column_observed = 发生日期
+column_identifier = 标识
 column_case = 案件编号
 explain_points = 各项标记的风险分（越高风险越大）
 column_up_to = 措施上限
@@ -383,6 +390,7 @@ explain_factor_confidence = 机构把握 { $percent }%
 explain_factor_trust = 机构权重 { $percent }%
 explain_factor_decay = 衰减后 { $percent }%
 explain_factor_cured = 好转后 { $percent }%
+explain_history = 历史逾期：不计分，仅计入跨机构概况
 explain_not_counted =
     { $standing ->
         [NOT_YET] 不计分：尚未到时间
@@ -536,6 +544,7 @@ report_dispute_result =
         [CORRECTED] 已更正
         [REJECTED] 异议不成立
         [LAPSED] 超期未答复
+        [MOOT] 记录已不再计入
        *[other] { $result }
     }
 report_ground =
@@ -696,6 +705,7 @@ report_standing =
         [CURED] 已还款或已核实
         [NOT_YET] 尚未生效
         [EXPIRED] 已过期
+        [HISTORY] 历史逾期：仅作历史记录
         [TAKEN_BACK] 已撤回
         [REPLACED] 已被新标记取代
         [SETTLED] 不计分：异议已有结论
@@ -762,7 +772,7 @@ report_mistakes = 纠正的误报
 report_median_to_lift = 纠正用时中位数
 report_disputes_received = 收到的异议
 report_deadlines_missed = 超期未答复
-report_flags_raised_note = 本机构报送的标记，按程度分列，含续报和此后撤回的标记。本月另报送还款 { $repayments } 笔。
+report_flags_raised_note = 本机构报送的标记，按程度分列，含续报和此后撤回的标记。一笔借款在每个身份证件下各有一个标记。本月另报送还款 { $repayments } 笔。
 report_measures = 本机构执行的措施
 report_measures_note = 按标识统计变化次数，包括由其他机构的记录引起的变化。“减轻”指转为较轻的措施；“客户”指目前已登记的本机构客户。
 report_of_customers = 其中客户：{ $title }
@@ -770,7 +780,7 @@ report_manual_actions = 人工处理
 report_mistakes_note = 因报送有误而撤回，或因异议成立而撤销的标记，按业务计数。用时自其中最早的标记报送时起算。
 report_mistakes_cut = 共 { $total } 笔，仅列出用时最长的 { $listed } 笔。
 report_tag = 标识码 { $tag }
-report_dispute_counts = 应由本机构答复的异议：本月收到 { $received } 件；成立 { $upheld } 件，更正 { $corrected } 件，不成立 { $rejected } 件，超期未答复 { $lapsed } 件；期末待答复 { $open } 件。
+report_dispute_counts = 应由本机构答复的异议：本月收到 { $received } 件；成立 { $upheld } 件，更正 { $corrected } 件，不成立 { $rejected } 件，超期未答复 { $lapsed } 件；未答复但记录已不再计入 { $moot } 件；期末待答复 { $open } 件。
 report_disputes_note = 转交其他机构 { $forwarded } 件。下表含往月结转的异议，处理结果截至生成时间。
 report_month_scope_erased = 记录已删除的标记、误报和异议。如需删除误报，请先生成报告。
 report_month_scope_own = 其他机构的标记和误报，以及试运行的标记。

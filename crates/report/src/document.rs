@@ -145,8 +145,9 @@ impl Cell {
     }
 
     pub(crate) fn dispute_result(source: &Source, dispute: &Dispute) -> Self {
-        let class = if dispute.result == DisputeResult::Lapsed { "alert" } else { "" };
-        Self { class, ..Self::words(msg!(report_dispute_result, result = dispute.result)) }
+        let class =
+            if dispute.result == DisputeResult::Lapsed && !dispute.moot { "alert" } else { "" };
+        Self { class, ..Self::words(dispute.state()) }
             .note(dispute.closed_at.map(|at| Self::time(source, Some(at)).text))
     }
 

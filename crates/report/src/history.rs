@@ -51,6 +51,17 @@ pub struct Dispute {
     pub closed_at: Option<Time>,
     /// Its state now.
     pub result: DisputeResult,
+    /// Whether it is unanswered, and nothing that it covers counts, or counted at its deadline.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub moot: bool,
+}
+
+impl Dispute {
+    /// Its state in plain words.
+    pub fn state(&self) -> Message {
+        let result = if self.moot { "MOOT".to_owned() } else { self.result.to_string() };
+        msg!(report_dispute_result, result)
+    }
 }
 
 /// The state of a dispute. In JSON: `OPEN`, `LAPSED`, or the name of the answer.
@@ -85,6 +96,7 @@ impl FlagHistory {
     pub fn state(&self) -> Message {
         let standing = match self.flag.standing {
             _ if self.simulated => "SIMULATED",
+            _ if self.flag.is_history() => "HISTORY",
             Standing::Counts if self.flag.cured == 0 => "CURED",
             Standing::Counts if self.flag.disputed_since.is_some() => "DISPUTED",
             standing => standing.name(),
@@ -127,6 +139,7 @@ impl From<v1::DisputeHistory> for Dispute {
             since: time(dispute.since),
             deadline: time(dispute.deadline),
             closed_at: time(dispute.closed_at),
+            moot: dispute.moot,
             result: match (optional_term(dispute.outcome), dispute.closed_at) {
                 (Some(outcome), _) => DisputeResult::Answered(outcome),
                 (None, Some(_)) => DisputeResult::Lapsed,

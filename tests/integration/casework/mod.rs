@@ -1,7 +1,9 @@
 //! The service `Casework` and the filters of the queues, on one lender with a stepped clock.
 
 mod case;
+mod copies;
 mod filters;
+mod moot;
 mod overview;
 
 use interlock_wire::v1::casework_client::CaseworkClient;

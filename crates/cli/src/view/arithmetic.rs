@@ -2,10 +2,10 @@
 
 use std::fmt;
 
-use interlock_client::view::{Amounts, FlagView, MeasureView, RuleView, Standing, TransitionView};
+use interlock_client::view::{Amounts, FlagView, MeasureView, RuleView, TransitionView};
 use interlock_record::Time;
 
-use super::{Render, time_or_dash};
+use super::{Render, short, time_or_dash};
 use crate::table::Table;
 
 impl Render for RuleView {
@@ -26,6 +26,11 @@ impl Render for RuleView {
     }
 }
 
+/// A flag's standing as the API names it, or `HISTORY` for a loan's past arrears.
+pub(crate) fn standing_name(flag: &FlagView) -> &'static str {
+    if flag.is_history() { "HISTORY" } else { flag.standing.name() }
+}
+
 /// The arithmetic as text: the points of flags, the sums of rules, the changes of the measure.
 #[derive(Debug)]
 pub(crate) struct Arithmetic<'a> {
@@ -36,26 +41,28 @@ pub(crate) struct Arithmetic<'a> {
     /// What changes after this instant is only planned.
     pub now: Option<Time>,
     /// The two commands spell standings differently.
-    pub standing_name: fn(Standing) -> &'static str,
+    pub standing_name: fn(&FlagView) -> &'static str,
 }
 
 impl Arithmetic<'_> {
     fn write_flags(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let titles = [
+        let mut titles = vec![
             "#", "ISSUER", "REASON", "SEVERITY", "OBSERVED", "STANDING", "BASE", "CONF%", "TRUST%",
             "DECAY%", "CURED%", "POINTS", "SUPPORTS", "CASE",
         ];
+        let has_tags = self.flags.windows(2).any(|it| it[0].1.subject != it[1].1.subject);
+        titles.extend(has_tags.then_some("IDENTIFIER"));
         let mut table = Table::new(&titles)
             .right(&["#", "BASE", "CONF%", "TRUST%", "DECAY%", "CURED%", "POINTS"])
             .indented(2);
         for (number, flag) in &self.flags {
-            table.row([
+            let cells = [
                 number.to_string(),
                 flag.issuer.clone(),
                 flag.reason.to_string(),
                 flag.severity.to_string(),
                 time_or_dash(flag.observed_at),
-                (self.standing_name)(flag.standing).to_owned(),
+                (self.standing_name)(flag).to_owned(),
                 flag.base.to_string(),
                 flag.confidence.to_string(),
                 flag.trust.to_string(),
@@ -64,7 +71,9 @@ impl Arithmetic<'_> {
                 flag.points.to_string(),
                 flag.supports.to_string(),
                 flag.case_ref.clone(),
-            ]);
+            ];
+            let identifier = has_tags.then(|| format!("{} {}", flag.id_type, short(&flag.subject)));
+            table.row(cells.into_iter().chain(identifier));
         }
         if table.is_empty() {
             return Ok(());

@@ -19,7 +19,7 @@ use prost_types::Timestamp;
 use serde::Serialize;
 
 pub(crate) use activity::ActivityTable;
-pub(crate) use arithmetic::Arithmetic;
+pub(crate) use arithmetic::{Arithmetic, standing_name};
 pub(crate) use cluster::seconds;
 pub(crate) use interlock_wire::timestamp;
 pub(crate) use publish::warnings;

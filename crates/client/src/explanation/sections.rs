@@ -46,6 +46,7 @@ impl Writer<'_> {
     fn flags(&self) -> (Message, Body) {
         let flags = &self.account.flags;
         let has_cases = flags.iter().any(|flag| flag.case_number().is_some());
+        let has_types = flags.iter().any(|flag| flag.id_type != flags[0].id_type);
         let rows =
             (1u32..).zip(flags).map(|(number, flag)| {
                 let observed = flag.observed_at.map(|at| self.local(at, "%Y-%m-%d"));
@@ -56,6 +57,9 @@ impl Writer<'_> {
                     (msg!(column_severity), Text, msg!(severity, severity = flag.severity)),
                     (msg!(column_observed), Text, plain(observed.as_deref().unwrap_or(ABSENT))),
                 ];
+                row.extend(has_types.then(|| {
+                    (msg!(column_identifier), Text, msg!(report_id_type, id_type = flag.id_type))
+                }));
                 row.extend(has_cases.then(|| {
                     (msg!(column_case), Text, plain(flag.case_number().unwrap_or_default()))
                 }));
@@ -187,6 +191,9 @@ fn items(items: impl Iterator<Item = Message>) -> Message {
 /// The base points and the factors that change them, or why the flag does not count.
 fn calculation(flag: &FlagView) -> Message {
     let FlagView { standing, base, confidence, trust, decay, cured, .. } = *flag;
+    if flag.is_history() {
+        return msg!(explain_history);
+    }
     if standing != Standing::Counts {
         return msg!(explain_not_counted, standing);
     }

@@ -61,6 +61,45 @@ impl FlagView {
     pub fn case_number(&self) -> Option<&str> {
         Some(self.case_ref.as_str()).filter(|it| !it.is_empty() && !it.starts_with("sha256:"))
     }
+
+    /// Whether it reports a loan's past arrears, which count for attributes but support no measure.
+    pub fn is_history(&self) -> bool {
+        self.reason == Reason::Overdue
+            && self.expires_at.is_some()
+            && self.expires_at == self.observed_at
+            && matches!(self.standing, Standing::Expired | Standing::Replaced)
+    }
+
+    /// Whether both say the same about one loan under different identity documents, and count alike.
+    /// Without case numbers, they must have been signed together.
+    pub fn is_copy_of(&self, other: &Self) -> bool {
+        let is_document = |it: &Self| matches!(it.id_type, Term::Known(it) if it.is_document());
+        let facts = |it: &Self| (it.reason, it.severity, it.observed_at, it.expires_at);
+        let state = |it: &Self| (it.standing, it.points, it.disputed_since.is_some());
+        self.reason == Reason::Overdue
+            && is_document(self)
+            && is_document(other)
+            && self.subject != other.subject
+            && (&self.issuer, self.case_number()) == (&other.issuer, other.case_number())
+            && (facts(self), state(self)) == (facts(other), state(other))
+            && (self.case_number().is_some() || self.time == other.time)
+    }
+}
+
+/// Groups items whose flags are [copies](FlagView::is_copy_of) of each other, in their order.
+pub fn group_copies<T>(
+    items: impl IntoIterator<Item = T>,
+    flag: impl Fn(&T) -> &FlagView,
+) -> Vec<Vec<T>> {
+    let mut groups: Vec<Vec<T>> = Vec::new();
+    for item in items {
+        let is_copy = |group: &&mut Vec<T>| group.iter().all(|it| flag(it).is_copy_of(flag(&item)));
+        match groups.iter_mut().find(is_copy) {
+            Some(group) => group.push(item),
+            None => groups.push(vec![item]),
+        }
+    }
+    groups
 }
 
 /// What comes together for one measure.

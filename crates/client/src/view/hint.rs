@@ -1,14 +1,14 @@
 //! What a person should know who looks at a decision at this node. JSON has the English texts.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use interlock_record::{Measure, Reason, Time};
 use serde::{Serialize, Serializer};
 
 use super::{
-    AppliedBecause, ExplanationView, ReadinessView, Standing, SubjectView, Term,
-    UnreadableCharterView,
+    AppliedBecause, ExplanationView, FlagView, ReadinessView, Standing, SubjectView, Term,
+    UnreadableCharterView, group_copies,
 };
 
 /// One such thing.
@@ -149,21 +149,44 @@ impl Hint {
         hints
     }
 
+    /// One hint for each live flag and its copies, and one for a dispute whose flags have all ended.
+    fn about_disputes(account: &ExplanationView) -> Vec<Self> {
+        let disputed = (1u32..).zip(&account.flags).filter(|(_, it)| it.dispute_deadline.is_some());
+        let (ended, live): (Vec<_>, Vec<_>) = disputed.partition(|(_, it)| {
+            use Standing::{Expired, Replaced, Settled, TakenBack};
+            matches!(it.standing, Expired | Replaced | Settled | TakenBack)
+        });
+        let disputes = &account.borrower.disputes;
+        // The borrower's list omits copies, and says which disputes are moot.
+        let needs_answer = |flag: &FlagView| {
+            disputes.is_empty()
+                || disputes.iter().any(|it| it.deadline == flag.dispute_deadline && !it.moot)
+        };
+        let mut seen: BTreeSet<_> =
+            live.iter().map(|(_, it)| (&it.issuer, it.dispute_deadline)).collect();
+        let ended = ended
+            .into_iter()
+            .filter(|(_, it)| needs_answer(it) && seen.insert((&it.issuer, it.dispute_deadline)));
+        let mut named: Vec<_> =
+            group_copies(live, |it| it.1).iter().map(|it| it[0]).chain(ended).collect();
+        named.sort_by_key(|(number, _)| *number);
+        let hints = named.into_iter().filter_map(|(flag, it)| {
+            Some(Self::Disputed { flag, issuer: it.issuer.clone(), deadline: it.dispute_deadline? })
+        });
+        hints.collect()
+    }
+
     fn about_flags(account: &ExplanationView) -> Vec<Self> {
-        let mut hints = Vec::new();
-        for (number, flag) in (1u32..).zip(&account.flags) {
-            if let Some(deadline) = flag.dispute_deadline {
-                let issuer = flag.issuer.clone();
-                hints.push(Self::Disputed { flag: number, issuer, deadline });
-            }
-        }
-        // Ordered by the name of the reason.
+        let mut hints = Self::about_disputes(account);
+        // Counted per tag, because a loan has a flag under each document. Ordered by the name of the reason.
         let mut cases = BTreeMap::new();
         for flag in account.flags.iter().filter(|flag| flag.points > 0) {
-            cases.entry((&flag.issuer, flag.reason.name())).or_insert((flag.reason, 0)).1 += 1;
+            let entry = cases.entry((&flag.issuer, flag.reason.name()));
+            let (_, by_tag) = entry.or_insert((flag.reason, BTreeMap::new()));
+            *by_tag.entry(&flag.subject).or_insert(0) += 1;
         }
-        for ((issuer, _), (reason, flags)) in cases {
-            if flags > 1 {
+        for ((issuer, _), (reason, by_tag)) in cases {
+            if let Some(flags) = by_tag.into_values().max().filter(|flags| *flags > 1) {
                 hints.push(Self::CountOnce { issuer: issuer.to_owned(), reason, flags });
             }
         }

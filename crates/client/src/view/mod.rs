@@ -34,7 +34,7 @@ pub use crate::term::Term;
 pub use account::{Account, ExplanationView};
 pub use activity::{ActivityView, SeenView};
 pub use approval::{ApprovalPage, ApprovalView};
-pub use arithmetic::{Amounts, FlagView, MeasureView, RuleView};
+pub use arithmetic::{Amounts, FlagView, MeasureView, RuleView, group_copies};
 pub use clock::ClockView;
 pub use cluster::{ClusterNodeView, ClusterView};
 pub use decision::{

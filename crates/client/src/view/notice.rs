@@ -107,6 +107,9 @@ pub struct BorrowerDisputeView {
     pub reported_at: Option<Time>,
     /// The type of the flagged identifier, if it may be another person's too.
     pub shared_id_type: Option<Term<IdType>>,
+    /// Whether it is unanswered, and nothing that it covers counts.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub moot: bool,
 }
 
 /// The protection of a victim of identity theft.
@@ -176,6 +179,7 @@ impl From<v1::BorrowerPart> for BorrowerView {
             flag: ids(&[it.flag]).pop().filter(|id| !id.is_empty()),
             reported_at: time(it.reported_at),
             shared_id_type: shared(it.shared_id_type),
+            moot: it.moot,
         };
         Self {
             measure: Term::from_wire(part.measure),

@@ -84,7 +84,7 @@ pub use loans::StoredLoan;
 pub use not_signing::NotSigning;
 pub use preview::{RecallPreview, preview_recall, recall_statements};
 pub use publish::{
-    ActivityChange, ActivityPreview, ActivityPreviewer, ActivityState, EvidenceReader,
+    ActivityChange, ActivityPreview, ActivityPreviewer, ActivityState, DisputeRole, EvidenceReader,
     MAX_SIMULATED_FLAGS, OwnActivity, SigningPrecondition, WriteWarning, activities_of_case,
     case_number, is_case, is_history_of, notice_ref, numbered_activities, own_case_number,
 };

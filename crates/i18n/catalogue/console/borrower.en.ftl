@@ -142,6 +142,7 @@ ui_history = History
 ui_history_none = Nothing has happened yet.
 ui_history_older = Earlier events ({ $count })
 ui_history_truncated = The oldest events may be missing here. The personal data report has all of them.
+ui_history_past_arrears = Past arrears reported, as of { $date }
 ui_history_flagged = Flagged: { $reason }
 ui_history_disputed = Disputed
 ui_history_answered = Dispute closed: { $result }

@@ -142,6 +142,7 @@ ui_history = 全部记录
 ui_history_none = 暂无记录。
 ui_history_older = 更早的记录（{ $count }）
 ui_history_truncated = 此处可能未列出最早的记录，完整内容见个人信息报告。
+ui_history_past_arrears = 补报历史逾期（截至 { $date }）
 ui_history_flagged = 标记：{ $reason }
 ui_history_disputed = 异议开始
 ui_history_answered = 异议结束：{ $result }

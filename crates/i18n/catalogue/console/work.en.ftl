@@ -180,6 +180,7 @@ ui_dispute_activity = An application or loan
 ui_dispute_note = Note
 ui_dispute_ground = The borrower says
 ui_dispute_other_cases = Upholding it also ends
+ui_dispute_moot = No longer counts
 ui_dispute_left = { $period } left
 ui_approval_action = Request
 ui_approval_by = Requested by

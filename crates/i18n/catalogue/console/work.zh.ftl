@@ -180,6 +180,7 @@ ui_dispute_activity = 申请或借款记录
 ui_dispute_note = 提示
 ui_dispute_ground = 借款人称
 ui_dispute_other_cases = 异议成立将同时撤销
+ui_dispute_moot = 记录已不再计入
 ui_dispute_left = 还剩 { $period }
 ui_approval_action = 申请内容
 ui_approval_by = 申请人

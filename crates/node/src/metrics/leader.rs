@@ -61,12 +61,13 @@ impl LeaderScrape {
     pub(super) async fn read(handles: &NodeHandles, report: Arc<Report>) -> anyhow::Result<Self> {
         let (writer, links) = (&handles.writer, &handles.links);
         let at = report.clock.time(handles.read.clock.now());
-        let store = handles.read.store.clone();
+        let read = handles.read.clone();
         // A range from the first key would read the tombstones of all fired timers.
         let next = timer_key(report.due.unwrap_or(at), SubjectTag([0; 32]));
         let (timers_due, backlog) = run_blocking(move || {
-            let due = store.range(Column::Timers, &next, &timers_through(at), MAX_DUE_COUNTED)?;
-            anyhow::Ok((due.len(), ReviewBacklog::read(&store, at)?))
+            let due =
+                read.store.range(Column::Timers, &next, &timers_through(at), MAX_DUE_COUNTED)?;
+            anyhow::Ok((due.len(), ReviewBacklog::read(&read, at)?))
         })
         .await??;
         let members = expected_peers(&report).map(|peer| peer.member);
@@ -169,7 +170,7 @@ impl LeaderScrape {
         to.moment("review_oldest_timestamp_seconds", help, oldest);
         let help = "Overrides, exemptions and lifts that wait for a second person";
         to.gauge("approvals_pending", help, whole(approvals));
-        let help = "Open disputes that this member must answer, counted up to 10,000";
+        let help = "Disputes that this member must answer, without moot ones, counted up to 10,000";
         to.gauge("disputes_to_answer", help, whole(disputes));
         to.moment(
             "dispute_deadline_timestamp_seconds",

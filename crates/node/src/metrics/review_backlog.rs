@@ -1,9 +1,10 @@
 //! What waits for this member's people: measures to confirm, and disputes to answer.
 
-use interlock_engine::ledger::rows::{ApprovalRow, DisputeRow, StoredRow as _};
-use interlock_engine::ledger::{Column, DisputeOf, Ledger as _, LedgerError, timer_of_key};
+use interlock_engine::ledger::rows::ApprovalRow;
+use interlock_engine::ledger::{DisputeOf, LedgerError};
 use interlock_record::Time;
-use interlock_store::Store;
+
+use crate::services::ReadContext;
 
 /// Both are counted up to this, so that a scrape stays cheap however many wait.
 pub const MAX_BACKLOG_COUNTED: usize = 10_000;
@@ -24,19 +25,16 @@ pub(super) struct ReviewBacklog {
 }
 
 impl ReviewBacklog {
-    /// Reads it. Both columns are in the order of time, so their first rows are the oldest and the most urgent.
-    pub(super) fn read(store: &Store, now: Time) -> Result<Self, LedgerError> {
-        let queue = store.range_from(Column::Queue, &[], MAX_BACKLOG_COUNTED)?;
-        let oldest = queue.first().and_then(|(key, _)| timer_of_key(key));
-        let after_own = [DisputeOf::Others as u8];
-        let disputes = store.range(Column::Disputes, &[], &after_own, MAX_BACKLOG_COUNTED)?;
-        let first = disputes.first().map(|(_, value)| DisputeRow::decode(value)).transpose()?;
+    /// Blocks.
+    pub(super) fn read(context: &ReadContext, now: Time) -> Result<Self, LedgerError> {
+        let measures = context.waiting_measures(MAX_BACKLOG_COUNTED)?;
+        let disputes = context.waiting_disputes(DisputeOf::Own, MAX_BACKLOG_COUNTED)?;
         Ok(Self {
-            waiting: queue.len(),
-            oldest: oldest.map(|(since, _)| since),
-            disputes: disputes.len(),
-            deadline: first.and_then(|row| Time::from_micros(row.deadline)),
-            approvals: ApprovalRow::pending(store, now)?.len(),
+            waiting: measures.count,
+            oldest: measures.first,
+            disputes: disputes.count,
+            deadline: disputes.first,
+            approvals: ApprovalRow::pending(&context.store, now)?.len(),
         })
     }
 }

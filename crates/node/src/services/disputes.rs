@@ -1,14 +1,16 @@
 //! What a dispute is about, and what opening or answering it did.
 
+use std::collections::BTreeMap;
+
 use interlock_engine::evidence;
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::DisputeRow;
 use interlock_engine::replica::{
-    SubjectEvidence, WriteWarning, own_case_number, subject_evidence, subject_of,
+    DisputeRole, SubjectEvidence, WriteWarning, own_case_number, subject_evidence, subject_of,
 };
 use interlock_engine::timeline::{
     DisputeScope, Disputes, EvaluationContext, FlagDispute, FlagStatus, Perspective, dispute_of,
-    explain, moot_dispute,
+    explain,
 };
 use interlock_record::{
     Dispute, DisputeGround, Outcome, Position, Statement, StatementId, SubjectTag, Time, hex,
@@ -17,7 +19,7 @@ use interlock_wire::v1::{Diagnostic, DiagnosticCode as Code};
 use interlock_wire::{Diagnose, Violations, sentence_and_code, timestamp, v1};
 use tonic::{Response, Status};
 
-use super::borrower::Borrower;
+use super::borrower::{Borrower, PersonEvidence};
 use super::diagnostics::{NotAchieved, SubjectError};
 use super::{ReadContext, Reply, read_store};
 
@@ -143,10 +145,8 @@ impl ReadContext {
                         let subject = subject_of(&this.store, dispute.flag)?;
                         let is_unverified =
                             !named.is_empty() && subject.is_some_and(|it| !named.contains(&it));
-                        let known = this.evidence_with(dispute.flag)?;
-                        let moot = this
-                            .moot_until(&known, dispute.flag)
-                            .map(|deadline| Caveat::Moot { deadline });
+                        let moot = subject.map(|it| this.moot_caveat(it, dispute.flag));
+                        let moot = moot.transpose()?.flatten();
                         caveat.or(is_unverified.then_some(Caveat::Unverified)).or(moot)
                     }
                     Statement::Resolve(answer) if answer.outcome == Outcome::Upheld => {
@@ -179,6 +179,7 @@ impl ReadContext {
     pub(super) fn listed_dispute(
         &self,
         row: DisputeRow,
+        role: DisputeRole,
         at: Time,
     ) -> Result<v1::OpenDispute, LedgerError> {
         let customers = SubjectTag::from_slice(&row.subject).map(|it| self.references(it));
@@ -192,6 +193,7 @@ impl ReadContext {
             subject: row.subject,
             issuer: row.issuer,
             flag: row.flag,
+            moot: role.is_moot,
             ..Default::default()
         };
         let Some(id) = StatementId::from_slice(&listed.flag) else { return Ok(listed) };
@@ -218,10 +220,19 @@ impl ReadContext {
             let case = |index: usize| &known.evidence.flags[index].case;
             let mut of_case = dispute.statements().filter(|it| case(it.flag) == case(index));
             listed.ground = ground_number(of_case.find_map(|it| it.ground));
-            listed.moot = self.moot_until(&known, id).is_some();
             listed.other_cases = self.other_cases(&known, dispute, index, at)?;
         }
         Ok(listed)
+    }
+
+    /// The roles of a person's disputes; see [`DisputeRole`]. `at` defaults to the present. Blocks.
+    pub(super) fn dispute_roles(
+        &self,
+        all: &PersonEvidence,
+        at: Option<Time>,
+    ) -> Result<BTreeMap<Position, DisputeRole>, LedgerError> {
+        let disputed = all.iter().filter(|(_, known)| !known.evidence.disputes.is_empty());
+        self.evidence_reader(&self.charters.now()).dispute_roles(disputed.map(|(tag, _)| *tag), at)
     }
 
     /// This member's case number of a flag; empty if there is none or the flag is another member's.
@@ -266,12 +277,17 @@ impl ReadContext {
         })
     }
 
-    /// The deadline of the dispute that is open for a flag, if nothing in its scope counts.
-    fn moot_until(&self, known: &SubjectEvidence, flag: StatementId) -> Option<Time> {
-        let index = known.ids.flags.iter().position(|id| *id == flag)?;
-        let at = known.statements.last()?.position.time.max(self.now());
-        let charters = self.charters.now();
-        moot_dispute(&self.evidence_reader(&charters).setting(), &known.evidence, index, at)
+    /// The caveat for the open dispute of a flag, if nothing in its scope counts.
+    fn moot_caveat(
+        &self,
+        subject: SubjectTag,
+        flag: StatementId,
+    ) -> Result<Option<Caveat>, LedgerError> {
+        let Some(row) = self.dispute_row_of(flag, self.now())? else { return Ok(None) };
+        let role = self.evidence_reader(&self.charters.now()).open_dispute_role(subject, flag)?;
+        Ok(Time::from_micros(row.deadline)
+            .filter(|_| role.is_moot)
+            .map(|deadline| Caveat::Moot { deadline }))
     }
 
     /// Whether the answer `id` found the disputed flag counting as it was. A renewal that says the same

@@ -2,6 +2,7 @@
 //! audit log.
 
 pub(super) mod actions;
+mod backlog;
 mod open_disputes;
 pub(super) mod pages;
 mod queue;

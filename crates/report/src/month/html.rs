@@ -121,8 +121,16 @@ impl MonthReport {
     }
 
     fn disputes_section(&self) -> Section {
-        let super::DisputeCounts { received, upheld, corrected, rejected, lapsed, open, forwarded } =
-            self.dispute_counts;
+        let super::DisputeCounts {
+            received,
+            upheld,
+            corrected,
+            rejected,
+            lapsed,
+            moot,
+            open,
+            forwarded,
+        } = self.dispute_counts;
         Section::table(
             msg!(report_disputes),
             &self.disputes,
@@ -134,7 +142,16 @@ impl MonthReport {
                 (msg!(report_result), &|it| Cell::dispute_result(&self.source, it)),
             ],
         )
-        .note(msg!(report_dispute_counts, received, upheld, corrected, rejected, lapsed, open))
+        .note(msg!(
+            report_dispute_counts,
+            received,
+            upheld,
+            corrected,
+            rejected,
+            lapsed,
+            moot,
+            open
+        ))
         .note(msg!(report_disputes_note, forwarded))
     }
 }

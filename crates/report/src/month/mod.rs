@@ -115,6 +115,8 @@ pub struct DisputeCounts {
     pub rejected: u64,
     /// Past their deadline without an answer.
     pub lapsed: u64,
+    /// Unanswered, but nothing that they cover counts. These are neither `lapsed` nor `open`.
+    pub moot: u64,
     /// Open at the end of the month, or now if it is not over.
     pub open: u64,
     /// Opened here for other lenders to answer.
@@ -175,6 +177,7 @@ impl DisputeCounts {
             }
             counts.received += u64::from(in_month(dispute.since));
             *match dispute.result {
+                _ if dispute.moot => &mut counts.moot,
                 _ if !in_month(dispute.closed_at) => &mut counts.open,
                 DisputeResult::Answered(Term::Known(Outcome::Upheld)) => &mut counts.upheld,
                 DisputeResult::Answered(Term::Known(Outcome::Corrected)) => &mut counts.corrected,

@@ -114,7 +114,8 @@ impl PersonReport {
             let day = history.taken_back_at.map(|at| Message::verbatim(self.date(at)));
             return Cell::words(msg!(report_taken_back, because)).note(day);
         }
-        let expiry = flag.expires_at.map(|at| msg!(report_until, date = self.date(at)));
+        let expiry = flag.expires_at.filter(|_| !flag.is_history());
+        let expiry = expiry.map(|at| msg!(report_until, date = self.date(at)));
         Cell::words(history.state()).note(expiry)
     }
 

@@ -6,7 +6,7 @@ use std::fmt;
 
 use clap::Args;
 use interlock_client::explanation::Explanation;
-use interlock_client::view::{DecisionView, EndingView, ExplanationView, Standing};
+use interlock_client::view::{DecisionView, EndingView, ExplanationView};
 use interlock_i18n::Language;
 use jiff::tz::TimeZone;
 
@@ -18,7 +18,7 @@ use crate::language;
 use crate::output::Output;
 use crate::screen;
 use crate::times::{self, Moment};
-use crate::view::{ActivityTable, Arithmetic, Render, time_or_dash};
+use crate::view::{ActivityTable, Arithmetic, Render, standing_name, time_or_dash};
 
 /// Explain a decision: points, rules and changes.
 ///
@@ -109,7 +109,7 @@ impl Render for ExplanationView {
             measures: &self.measures,
             transitions: &self.transitions,
             now: self.freshness.as_of.max(self.at),
-            standing_name: Standing::name,
+            standing_name,
         };
         write!(f, "{arithmetic}{}", ActivityTable { seen: &self.seen, rules: &self.activities })?;
         for hint in &self.hints {

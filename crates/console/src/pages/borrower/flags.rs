@@ -3,7 +3,7 @@
 use askama::Template;
 use interlock_client::Reason;
 use interlock_client::v1::Role;
-use interlock_client::view::FlagView;
+use interlock_client::view::{FlagView, group_copies};
 use interlock_i18n::{Message, msg};
 use interlock_report::history::FlagHistory;
 
@@ -25,21 +25,31 @@ struct Row<'a> {
     severity: Message,
     /// This member's loan number or other reference, if the flag is its own.
     own_case: Option<String>,
+    documents: Option<Message>,
     actions: Vec<(Message, String)>,
 }
 
 impl<'a> Flags<'a> {
     /// With `page`, the path of the Borrower page, rows link to their actions.
     pub(crate) fn new(staff: &Staff, case: &'a Case, page: Option<&str>) -> Self {
-        let row = |history: &'a FlagHistory| Row {
+        let row = |history: &'a FlagHistory, documents| Row {
             history,
+            documents,
             severity: case.severity(&history.flag),
             own_case: own_case(staff, &history.flag),
             actions: page.map(|page| actions(staff, case, &history.flag, page)).unwrap_or_default(),
         };
-        let rows: Vec<_> = case.open_flags().into_iter().map(row).collect();
+        let groups = group_copies(case.open_flags(), |it| &it.flag);
+        let rows: Vec<_> = groups.iter().map(|it| row(it[0], documents(case, it))).collect();
         Self { has_actions: rows.iter().any(|row| !row.actions.is_empty()), rows }
     }
+}
+
+/// What a flag and its copies are filed under, if the person has flags under several identifiers.
+pub(super) fn documents(case: &Case, copies: &[&FlagHistory]) -> Option<Message> {
+    let has_types = case.flags.windows(2).any(|it| it[0].flag.id_type != it[1].flag.id_type);
+    let names = copies.iter().map(|it| msg!(report_id_type, id_type = it.flag.id_type));
+    Message::list(names, msg!(separator_items)).filter(|_| has_types || copies.len() > 1)
 }
 
 /// The reference of this member's own flag.

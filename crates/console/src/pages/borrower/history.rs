@@ -1,14 +1,14 @@
 //! One history of everything that happened to a person, the latest first.
 
 use askama::Template;
-use interlock_client::view::Term;
+use interlock_client::view::{Term, group_copies};
 use interlock_client::{Measure, Time};
 use interlock_i18n::{Message, msg};
 use interlock_report::history::DisputeResult;
 use interlock_report::person::NO_REASON;
 
 use super::case::Case;
-use super::flags::own_case;
+use super::flags::{documents, own_case};
 use crate::filters;
 use crate::pages::borrower::subject::masked;
 use crate::staff::Staff;
@@ -24,6 +24,7 @@ pub(super) struct History {
     truncated: bool,
 }
 
+#[derive(PartialEq)]
 struct Event {
     at: Option<Time>,
     /// The class of its marker.
@@ -44,6 +45,8 @@ impl History {
             ..Event::new(change.at, "decision", msg!(report_consortium), [])
         }));
         events.sort_by_key(|event| event.at);
+        // Statements that are signed together, such as a cure under each document, can read alike.
+        events.dedup();
         events.reverse();
         let older = events.split_off(events.len().min(OPEN_EVENTS));
         Self { recent: events, older, truncated: case.truncated }
@@ -75,12 +78,18 @@ fn reference(text: &str) -> Option<Message> {
 
 fn flags(staff: &Staff, case: &Case) -> Vec<Event> {
     let mut events = Vec::new();
-    for history in &case.flags {
+    for copies in group_copies(&case.flags, |it| &it.flag) {
+        let history = copies[0];
         let (flag, name) = (&history.flag, lender(&history.issuer_name));
         let reason = msg!(report_reason, reason = flag.reason);
         let own = own_case(staff, flag).as_deref().and_then(reference);
-        let details = [Some(name.clone()), Some(case.severity(flag)), own.clone()];
-        events.push(Event::new(flag.time, "flag", msg!(ui_history_flagged, reason), details));
+        let title = match flag.observed_at.filter(|_| flag.is_history()) {
+            Some(at) => msg!(ui_history_past_arrears, date = staff.locale.date(at)),
+            None => msg!(ui_history_flagged, reason),
+        };
+        let details =
+            [Some(name.clone()), Some(case.severity(flag)), own.clone(), documents(case, &copies)];
+        events.push(Event::new(flag.time, "flag", title, details));
         events.extend(history.taken_back_because.map(|because| {
             let title = msg!(report_taken_back, because);
             Event::new(history.taken_back_at, "relief", title, [Some(name), Some(reason), own])
@@ -100,7 +109,7 @@ fn disputes(case: &Case) -> impl Iterator<Item = Event> {
         let details = [name.clone(), about.clone(), reference(&dispute.case_ref), ground];
         let opened = Event::new(dispute.since, "dispute", msg!(ui_history_disputed), details);
         let closed = (dispute.result != DisputeResult::Open).then(|| {
-            let result = msg!(report_dispute_result, result = dispute.result);
+            let result = dispute.state();
             Event::new(
                 dispute.closed_at,
                 "dispute",

@@ -170,7 +170,11 @@ impl Reader<'_> {
             let task = dispute.own.then(|| Task::Answer(dispute.flag.clone()));
             Row {
                 detail: Message::list(details.into_iter().flatten(), Message::verbatim(" · ")),
-                badge: Some(time_left(dispute.left_seconds)),
+                badge: Some(if dispute.moot {
+                    (msg!(ui_dispute_moot), "")
+                } else {
+                    time_left(dispute.left_seconds)
+                }),
                 ..self.row(subject, action::disputed(&dispute), dispute.deadline, task)
             }
         }));

@@ -17,7 +17,7 @@ use crate::replica::index::{SubjectEvidence, known_statement, subject_evidence};
 use crate::replica::publish::cases::{case_digest, is_case, is_history_of, is_signed_case};
 use crate::timeline::{
     ClosedDispute, DisputeState, Disputes, EvaluationContext, FlagDispute, FlagScore, FlagStatus,
-    Perspective, closed_disputes, dispute_state, explain, moot_dispute,
+    Perspective, closed_disputes, dispute_state, explain,
 };
 
 /// Reads evidence on behalf of one member at one time.
@@ -322,6 +322,11 @@ impl<'a> KnownFlag<'a> {
         self.has_case(Some(number)) || is_history_of(self.flag, self.on.reader.member, number)
     }
 
+    /// Whether it reports arrears under an identity document, as the flags that a loan report copies do.
+    pub(crate) fn is_document_arrears(&self) -> bool {
+        self.flag.reason == Reason::Overdue && self.flag.id_type.is_document()
+    }
+
     /// Whether the flag still stands as a true report, although it may have ended.
     pub(crate) fn stands(&self) -> bool {
         let flag = &self.on.known.evidence.flags[self.index];
@@ -339,6 +344,10 @@ impl<'a> KnownFlag<'a> {
         }
         let disputes = Disputes::new(self.on.reader.charters.policies(), evidence);
         disputes.covering(&evidence.flags[self.index]).cloned().collect()
+    }
+
+    pub(crate) fn open_dispute(&self) -> Option<FlagDispute<'a>> {
+        self.disputes().into_iter().find(|it| it.is_open(self.on.at))
     }
 
     pub(crate) fn closed_disputes(&self) -> Vec<ClosedDispute> {
@@ -375,11 +384,6 @@ impl<'a> KnownFlag<'a> {
             case => self.is_own() && self.has_case(case),
         };
         in_scope && rule.reasons.contains(&self.flag.reason) && self.is_live()
-    }
-
-    /// The deadline of its open dispute, if nothing in that dispute's scope counts.
-    pub(crate) fn moot_dispute(&self) -> Option<Time> {
-        moot_dispute(&self.on.reader.setting(), &self.on.known.evidence, self.index, self.on.at)
     }
 
     pub(crate) fn dispute(&self) -> DisputeState {

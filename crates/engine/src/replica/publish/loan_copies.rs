@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use interlock_record::{
-    Dispute, Erase, Outcome, Reason, Resolve, Statement, StatementId, SubjectTag, WithdrawCause,
+    Dispute, Erase, Outcome, Resolve, Statement, StatementId, SubjectTag, WithdrawCause,
 };
 
 use crate::evidence::retracts;
@@ -17,7 +17,7 @@ use crate::replica::publish::activities::activities_of_case;
 use crate::replica::publish::activity_cases::own_case_number;
 use crate::replica::publish::fan_out::withdrawal;
 use crate::replica::publish::history::{EvidenceReader, History, KnownFlag};
-use crate::timeline::{DisputeScope, DisputeState, FlagDispute};
+use crate::timeline::{DisputeScope, DisputeState};
 
 /// The evidence on all tags under which a loan may be flagged.
 struct LoanFlags<'a> {
@@ -39,23 +39,13 @@ impl<'a> EvidenceReader<'a> {
         Ok(if named.any(|tag| tags.contains(&tag)) { tags } else { Vec::new() })
     }
 
-    /// Whether the open dispute of this member's flag only repeats an earlier one of the same loan.
+    /// The tags under which the loan of this member's flag may be flagged.
     ///
     /// # Errors
     /// [`LedgerError`].
-    pub fn repeats_dispute(self, flag: StatementId) -> Result<bool, LedgerError> {
-        let Some(loan) = self.loan_flags(flag)? else { return Ok(false) };
-        let flags = loan.flags();
-        let named = flags.iter().find(|it| it.placed.id == flag);
-        let Some(open) = named.and_then(open_dispute) else { return Ok(false) };
-        // A copy can have the same time as the dispute that it repeats.
-        let order = |it: &FlagDispute<'_>| {
-            let position = it.opened_by.position;
-            (position.time, position.member == self.member, position)
-        };
-        let is_earlier =
-            |other: &FlagDispute<'_>| order(other) < order(&open) && other.is_open(open.since());
-        Ok(flags.iter().any(|it| it.disputes().iter().any(is_earlier)))
+    pub fn loan_tags(self, flag: StatementId) -> Result<Vec<SubjectTag>, LedgerError> {
+        let loan = self.loan_flags(flag)?;
+        Ok(loan.iter().flat_map(|it| &it.history.tags).map(|on| on.tag).collect())
     }
 
     /// `None` unless `flag` is this member's and has a case number.
@@ -94,11 +84,7 @@ pub(super) fn on_loan_copies(
     };
     let mut others = loan.flags();
     others.extend(covered.iter().flat_map(LoanFlags::flags));
-    others.retain(|it| {
-        it.placed.id != target
-            && named.flag.reason == Reason::Overdue
-            && named.flag.id_type.is_document()
-    });
+    others.retain(|it| it.placed.id != target && named.is_document_arrears());
     let copies = others.iter().filter(|it| {
         it.flag.observed_at == named.flag.observed_at
             && it.flag.severity == named.flag.severity
@@ -136,7 +122,7 @@ pub(super) fn on_loan_copies(
         }
         Statement::Resolve(Resolve { outcome, .. }) => {
             for scope in other_scopes(named, &others, reader) {
-                if let Some(it) = scope.iter().rfind(|it| open_dispute(it).is_some()) {
+                if let Some(it) = scope.iter().rfind(|it| it.open_dispute().is_some()) {
                     statements.push(Statement::Resolve(Resolve {
                         flag: it.placed.id,
                         outcome: *outcome,
@@ -149,7 +135,7 @@ pub(super) fn on_loan_copies(
                 }
             }
             if *outcome == Outcome::Upheld
-                && open_dispute(named).is_some_and(|it| named.is_denied_by(&it))
+                && named.open_dispute().is_some_and(|it| named.is_denied_by(&it))
             {
                 statements.extend(loan.end_activity(named.on.tag)?);
             }
@@ -162,11 +148,7 @@ pub(super) fn on_loan_copies(
 impl LoanFlags<'_> {
     /// The loan's OVERDUE flags under documents.
     fn flags(&self) -> Vec<KnownFlag<'_>> {
-        self.history.own_flags(|it| {
-            it.flag.reason == Reason::Overdue
-                && it.flag.id_type.is_document()
-                && it.is_of_loan(&self.number)
-        })
+        self.history.own_flags(|it| it.is_document_arrears() && it.is_of_loan(&self.number))
     }
 
     /// Withdraws the loan's activity, which may be under any identifier of the customer with this tag.
@@ -193,7 +175,8 @@ fn loans_in_scope<'a>(
     named: &KnownFlag<'_>,
     reader: EvidenceReader<'a>,
 ) -> Result<Vec<LoanFlags<'a>>, LedgerError> {
-    let is_wide = open_dispute(named)
+    let is_wide = named
+        .open_dispute()
         .map_or(!reader.policy().has_case_disputes(), |it| it.scope == DisputeScope::Identity);
     let others = named
         .on
@@ -210,7 +193,8 @@ fn other_scopes<'a>(
     reader: EvidenceReader<'_>,
 ) -> Vec<Vec<KnownFlag<'a>>> {
     let scope = |it: &KnownFlag<'a>| {
-        let by_case = open_dispute(it)
+        let by_case = it
+            .open_dispute()
             .map_or(reader.policy().has_case_disputes(), |it| it.scope != DisputeScope::Identity);
         (it.on.tag, it.flag.case_ref.as_deref().filter(|_| by_case))
     };
@@ -219,8 +203,4 @@ fn other_scopes<'a>(
         scopes.entry(scope(it)).or_default().push(*it);
     }
     scopes.into_values().collect()
-}
-
-fn open_dispute<'a>(flag: &KnownFlag<'a>) -> Option<FlagDispute<'a>> {
-    flag.disputes().into_iter().find(|it| it.is_open(flag.on.at))
 }

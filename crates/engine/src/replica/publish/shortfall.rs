@@ -54,8 +54,12 @@ impl EvidenceReader<'_> {
                 let on = self.tag(tag)?;
                 let flag = on.flags().find(|it| it.placed.id == withdraw.statement);
                 let Some(flag) = flag else { return Ok(None) };
-                let successor = self.successor(&flag)?.map(WriteWarning::StillFlagged);
-                Ok(successor.or_else(|| flag.moot_dispute().map(WriteWarning::MootDispute)))
+                if let Some(successor) = self.successor(&flag)? {
+                    return Ok(Some(WriteWarning::StillFlagged(successor)));
+                }
+                let Some(open) = flag.open_dispute() else { return Ok(None) };
+                let role = self.dispute_role(tag, open.opened_by.position)?;
+                Ok(role.is_moot.then_some(WriteWarning::MootDispute(open.deadline)))
             }
             _ => Ok(None),
         }

@@ -10,7 +10,8 @@ use interlock_engine::replica::{
 };
 use interlock_engine::timeline::Disputes;
 use interlock_record::{
-    Entry, FeedId, MemberId, Outcome, Span, Statement, StatementId, SubjectTag, Time, WithdrawCause,
+    Entry, FeedId, MemberId, Outcome, Position, Span, Statement, StatementId, SubjectTag, Time,
+    WithdrawCause,
 };
 use interlock_wire::{timestamp, v1};
 use jiff::civil::Date;
@@ -85,8 +86,13 @@ impl Cause {
         }
     }
 
-    /// The index of the flag in the evidence, and what the cause adds to the counts of its issuer.
-    fn effect(self, context: &ReadContext, known: &SubjectEvidence) -> Option<(usize, Counts)> {
+    /// The index of the flag in the evidence, what the cause adds to the counts of its issuer, and the
+    /// position of the dispute that it opens or answers.
+    fn effect(
+        self,
+        context: &ReadContext,
+        known: &SubjectEvidence,
+    ) -> Option<(usize, Counts, Option<Position>)> {
         let index = |flag| known.ids.flags.iter().position(|it| *it == flag);
         let is_mistake = |flag: usize, at| {
             context.taken_back(known)[flag] == Some((at, v1::EndedBecause::Mistake))
@@ -95,21 +101,26 @@ impl Cause {
         let id = match self {
             Self::Statement(id) => id,
             Self::Recall { flag, time } => {
-                return Some((index(flag).filter(|flag| is_mistake(*flag, time))?, mistake));
+                return Some((index(flag).filter(|flag| is_mistake(*flag, time))?, mistake, None));
             }
         };
         let placed = known.statements.iter().find(|it| it.id == id)?;
         let (flag, position) = (index(placed.statement.target()?)?, placed.position);
         if matches!(placed.statement, Statement::Withdraw(_)) {
-            return is_mistake(flag, position.time).then_some((flag, mistake));
+            return is_mistake(flag, position.time).then_some((flag, mistake, None));
         }
-        let (mut counts, charters) = (Counts::default(), context.charters.now());
-        for dispute in Disputes::new(charters.policies(), &known.evidence).all() {
-            counts.disputes += u64::from(dispute.opened_by.position == position);
+        let disputes = Disputes::new(context.charters.now().policies(), &known.evidence);
+        let effect = disputes.all().find_map(|dispute| {
+            let opened_by = dispute.opened_by.position;
             let answer = dispute.answer.filter(|it| it.position == position);
-            counts.upheld += u64::from(answer.is_some_and(|it| it.outcome != Outcome::Rejected));
-        }
-        Some((flag, counts))
+            let counts = Counts {
+                disputes: u64::from(opened_by == position),
+                upheld: u64::from(answer.is_some_and(|it| it.outcome != Outcome::Rejected)),
+                ..Counts::default()
+            };
+            (opened_by == position || answer.is_some()).then_some((flag, counts, Some(opened_by)))
+        });
+        effect.or(Some((flag, Counts::default(), None)))
     }
 }
 
@@ -161,7 +172,7 @@ impl MemberTally {
                     &context.evidence_around(id, subject)?,
                     Cause::Statement(id),
                     day,
-                );
+                )?;
             }
             "recall" => {
                 let place = (feed, sequence, place.index);
@@ -176,15 +187,32 @@ impl MemberTally {
     }
 
     /// Counts a reaction for the issuer of its flag, and keeps it until that flag is erased.
-    fn count(&mut self, context: &ReadContext, known: &SubjectEvidence, cause: Cause, day: Date) {
-        let Some((flag, counts)) = cause.effect(context, known) else { return };
+    fn count(
+        &mut self,
+        context: &ReadContext,
+        known: &SubjectEvidence,
+        cause: Cause,
+        day: Date,
+    ) -> Result<(), LedgerError> {
+        let Some((flag, mut counts, dispute)) = cause.effect(context, known) else { return Ok(()) };
         let (id, member) = (known.ids.flags[flag], known.evidence.flags[flag].position.member);
-        self.of(day, member).add(counts);
         let placed = known.statements.iter().find(|it| it.id == id);
         let subject = placed.and_then(|it| it.statement.subject());
-        let Some(subject) = subject.filter(|_| self.subjects.len() < MAX_REACTIONS) else { return };
+        if let Some((subject, opened_by)) = subject.zip(dispute)
+            && context
+                .evidence_reader(&context.charters.now())
+                .dispute_role(subject, opened_by)?
+                .is_copy
+        {
+            counts = Counts::default();
+        }
+        self.of(day, member).add(counts);
+        let Some(subject) = subject.filter(|_| self.subjects.len() < MAX_REACTIONS) else {
+            return Ok(());
+        };
         self.subjects.extend([id, cause.statement()].map(|id| (id, subject)));
         self.reactions.entry(subject).or_default().push(Reaction { cause, day, member, counts });
+        Ok(())
     }
 
     /// Counts the reactions on a subject again, without a statement that was erased.
@@ -196,7 +224,7 @@ impl MemberTally {
         {
             self.of(day, member).subtract(counts);
             self.subjects.remove(&cause.statement());
-            self.count(context, &known, cause, day);
+            self.count(context, &known, cause, day)?;
         }
         Ok(())
     }
@@ -227,7 +255,7 @@ impl MemberTally {
                 && feed.member == scan.member
             {
                 let known = context.evidence_around(id, subject)?;
-                self.count(context, &known, Cause::Recall { flag: id, time: scan.time }, scan.day);
+                self.count(context, &known, Cause::Recall { flag: id, time: scan.time }, scan.day)?;
             }
         }
         if progress == Progress::Behind && entries.last().is_some_and(|it| it.number < scan.end) {

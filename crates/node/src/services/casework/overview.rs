@@ -2,13 +2,12 @@
 
 use std::time::Duration;
 
-use interlock_engine::ledger::{Column, DisputeOf, LedgerError};
+use interlock_engine::ledger::{DisputeOf, LedgerError};
 use interlock_engine::local::Actor;
 use interlock_wire::v1::Role;
 use interlock_wire::{ErrorReason, Violations, refusal, refusal_for_now, timestamp, v1};
 use tonic::Status;
 
-use super::super::decode_row;
 use super::super::person::{self, Origin};
 use super::super::write::{AuditEntry, AuditedChange};
 use super::super::{CaseworkService, read_store, responses, shutting_down};
@@ -18,7 +17,7 @@ use super::follower::{Progress, WINDOW};
 use crate::access::Caller;
 
 /// Queued measures and disputes are each counted up to this number.
-const MAX_COUNTED: u64 = 100_000;
+const MAX_COUNTED: usize = 100_000;
 /// The most wrongful measures in the overview.
 const MAX_WRONGFUL_LISTED: usize = 50;
 /// When to retry a mark while the node is still reading its journal.
@@ -32,7 +31,8 @@ impl CaseworkService {
             return Ok(overview);
         }
         let this = self.clone();
-        overview.queued = read_store(move || this.queue_length()).await?;
+        overview.queued =
+            read_store(move || this.waiting_measures(MAX_COUNTED)).await?.count as u64;
         // Staff answer the brake for this number of people, so it must be current.
         if self.settings.brake.is_some() {
             let report = self.writer.report().await.map_err(|_| shutting_down())?;
@@ -62,29 +62,12 @@ impl CaseworkService {
     }
 
     fn dispute_counts_by_issuer(&self) -> Result<v1::GetOverviewResponse, LedgerError> {
-        let (mut own, mut other_disputes) = (Vec::new(), 0);
-        self.store.scan(Column::Disputes, |key, value| {
-            if key.first() == Some(&(DisputeOf::Own as u8)) {
-                own.push(value.to_vec());
-            } else {
-                other_disputes += 1;
-            }
-            own.len() as u64 + other_disputes < MAX_COUNTED
-        })?;
-        let mut own_disputes = 0;
-        for row in own {
-            own_disputes += u64::from(!self.is_repeated(&decode_row(&row)?)?);
-        }
-        Ok(v1::GetOverviewResponse { own_disputes, other_disputes, ..Default::default() })
-    }
-
-    fn queue_length(&self) -> Result<u64, LedgerError> {
-        let mut length = 0;
-        self.store.scan(Column::Queue, |_, _| {
-            length += 1;
-            length < MAX_COUNTED
-        })?;
-        Ok(length)
+        let count = |whose| self.waiting_disputes(whose, MAX_COUNTED).map(|it| it.count as u64);
+        Ok(v1::GetOverviewResponse {
+            own_disputes: count(DisputeOf::Own)?,
+            other_disputes: count(DisputeOf::Others)?,
+            ..Default::default()
+        })
     }
 
     pub(super) async fn record_remedy(

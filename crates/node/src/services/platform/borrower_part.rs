@@ -6,12 +6,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::{DecisionRow, measure};
 use interlock_engine::local::{PrincipalReason, Reports};
-use interlock_engine::replica::{SubjectEvidence, disputes_resume_at, ending};
+use interlock_engine::replica::{DisputeRole, SubjectEvidence, disputes_resume_at, ending};
 use interlock_engine::timeline::{
     ActivityAccount, Coverage, EvaluationContext, Perspective, attributes, dispute_of,
     scored_arrears,
 };
-use interlock_record::{IdType, Measure, MemberId, Outcome, Span, SubjectTag, Time};
+use interlock_record::{IdType, Measure, MemberId, Outcome, Position, Span, SubjectTag, Time};
 use interlock_wire::{timestamp, v1};
 use prost_types::Timestamp;
 
@@ -72,7 +72,8 @@ impl ReadContext {
         for (tag, known) in person.tags.iter().zip(&known) {
             reports.add(tag.rows.identifier, &known.evidence, tag.applied());
         }
-        let mut disputes = self.flag_disputes(&reports, &known, at)?;
+        let mut disputes =
+            self.flag_disputes(&reports, &known, &self.dispute_roles(all, Some(at))?, at)?;
         disputes.extend(activity_disputes(&setting, &reports, at));
         disputes.sort_by_key(|it| it.closed_at.map(|at| Reverse((at.seconds, at.nanos))));
         disputes.truncate(MAX_DISPUTES);
@@ -205,6 +206,7 @@ impl ReadContext {
         &self,
         reports: &Reports<'_>,
         known: &[&SubjectEvidence],
+        roles: &BTreeMap<Position, DisputeRole>,
         at: Time,
     ) -> Result<Vec<v1::BorrowerDispute>, LedgerError> {
         let mut shown = Vec::new();
@@ -214,7 +216,10 @@ impl ReadContext {
                     (!dispute.is_open(at)).then(|| (dispute.closes_at(), dispute.outcome()));
                 let rests_until =
                     dispute.rests_until.filter(|until| closed.is_some() && at < *until);
-                if rests_until.is_none() && dispute.closes_at().plus(RESULT_SHOWN_FOR) <= at {
+                let role = roles.get(&dispute.opened_by.position).copied().unwrap_or_default();
+                let is_old =
+                    rests_until.is_none() && dispute.closes_at().plus(RESULT_SHOWN_FOR) <= at;
+                if is_old || role.is_copy {
                     continue;
                 }
                 let flag = &tag.evidence.flags[dispute.opened_by.flag];
@@ -226,6 +231,7 @@ impl ReadContext {
                     reported_at: Some(timestamp(flag.position.time)),
                     rests_until: rests_until.map(timestamp),
                     shared_id_type: shared(flag.id_type),
+                    moot: role.is_moot,
                     ..progress(dispute.since(), dispute.deadline, closed)
                 });
             }

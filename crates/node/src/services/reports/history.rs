@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use interlock_engine::evidence::Activity;
 use interlock_engine::ledger::{LedgerError, Row, evidence_of};
-use interlock_engine::replica::{SubjectEvidence, own_case_number, subject_evidence};
+use interlock_engine::replica::{DisputeRole, SubjectEvidence, own_case_number, subject_evidence};
 use interlock_engine::timeline::{Disputes, dispute_of};
 use interlock_record::{
-    DisputeGround, MemberId, Outcome, Statement, StatementId, SubjectTag, Time,
+    DisputeGround, MemberId, Outcome, Position, Statement, StatementId, SubjectTag, Time,
 };
 use interlock_wire::{timestamp, v1};
 
@@ -113,14 +113,19 @@ impl ReadContext {
         Ok(histories.collect())
     }
 
-    /// Every dispute on a subject. Blocks.
+    /// Every dispute on a subject, except copies. `role` takes the position at which one opened. Blocks.
     pub(super) fn dispute_histories(
         &self,
         subject: SubjectTag,
         known: &SubjectEvidence,
+        role: impl Fn(Position) -> Result<DisputeRole, LedgerError>,
     ) -> Result<Vec<(Course, v1::DisputeHistory)>, LedgerError> {
         let mut all = self.activity_dispute_histories(subject, known)?;
         for dispute in Disputes::new(self.charters.now().policies(), &known.evidence).all() {
+            let DisputeRole { is_copy, is_moot } = role(dispute.opened_by.position)?;
+            if is_copy {
+                continue;
+            }
             let flag = &known.evidence.flags[dispute.opened_by.flag];
             let answer = dispute.answer.map(|it| (it.position.time, it.outcome));
             let course = Course::new(dispute.since(), dispute.deadline, answer, self.now());
@@ -130,6 +135,7 @@ impl ReadContext {
                 opened_here: dispute.statements().any(|it| it.position.member == self.me),
                 reason: v1::Reason::from(flag.reason).into(),
                 case_ref: self.own_case(known, dispute.opened_by.flag)?,
+                moot: is_moot,
                 ..course.history(subject, dispute.statements().find_map(|it| it.ground))
             };
             all.push((course, history));

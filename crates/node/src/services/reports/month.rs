@@ -3,10 +3,13 @@
 
 use std::collections::BTreeMap;
 
-use interlock_engine::ledger::rows::measure;
+use interlock_engine::evidence::Cure;
+use interlock_engine::ledger::rows::{LocalRow, measure};
 use interlock_engine::ledger::{Column, LedgerError, Row, decision_of};
-use interlock_engine::replica::{JournalEntry, JournalEvent, LocalEvent, SubjectEvidence};
-use interlock_record::{CureKind, Measure, Reason, Severity, SubjectTag, Time};
+use interlock_engine::replica::{
+    JournalEntry, JournalEvent, LocalEvent, SubjectEvidence, subject_evidence,
+};
+use interlock_record::{CureKind, Measure, Position, Reason, Severity, SubjectTag, Time};
 use interlock_wire::{timestamp, v1};
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
@@ -20,6 +23,17 @@ use super::scan::{Found, ROWS_PER_STEP, Scanner, chunked};
 
 type Part = v1::ReportMonthResponse;
 type Changes = BTreeMap<(Measure, Measure), u64>;
+/// When and why the flags of a case were taken back, their reason, and the case's number or digest.
+type MistakeKey = (Time, v1::EndedBecause, Reason, Option<String>);
+
+/// The flags of one mistake on one subject.
+struct MistakenFlags {
+    first: Position,
+    /// An index into the evidence.
+    latest: usize,
+    /// Empty if this node has none.
+    number: String,
+}
 
 /// A calendar month in the node's time zone.
 pub(super) struct Month {
@@ -78,18 +92,22 @@ pub(super) async fn send(scanner: Scanner<Part>, period: Period) -> Result<Part,
 fn read_evidence(context: &ReadContext, tally: &mut Tally, rows: &[Row]) -> Found<Part> {
     let period = tally.period;
     let (mut mistakes, mut disputes) = (Vec::new(), Vec::new());
+    let charters = context.charters.now();
+    let reader = context.evidence_reader(&charters);
     for subject in context.involving_me(rows) {
         let (subject, known) = subject?;
-        let counts =
-            |at: interlock_record::Position| at.member == context.me && period.contains(at.time);
+        let counts = |at: Position| at.member == context.me && period.contains(at.time);
         for flag in known.evidence.flags.iter().filter(|flag| counts(flag.position)) {
             *tally.flags.entry((flag.reason, flag.severity)).or_default() += 1;
         }
         for cure in &known.evidence.cures {
-            tally.repayments += u64::from(cure.kind == CureKind::Repaid && counts(cure.position));
+            if cure.kind == CureKind::Repaid && counts(cure.position) {
+                tally.repayments += u64::from(!context.is_copy_of_cure(subject, cure)?);
+            }
         }
         mistakes.extend(context.mistakes(subject, &known, period)?);
-        for (course, dispute) in context.dispute_histories(subject, &known)? {
+        let role = |opened_by| reader.dispute_role(subject, opened_by);
+        for (course, dispute) in context.dispute_histories(subject, &known, role)? {
             let was_open =
                 course.since < period.to && course.closed.is_none_or(|(at, _)| period.from <= at);
             if was_open && (dispute.own || dispute.opened_here) {
@@ -122,15 +140,65 @@ fn read_entries(context: &ReadContext, tally: &mut Tally, entries: &[JournalEntr
 }
 
 impl ReadContext {
-    /// This member's mistakes on a subject that were lifted in `period`. Flags of one case that were
-    /// taken back together are one mistake.
+    /// Whether a cure repeats one that was signed just before it, for the same case on another tag.
+    fn is_copy_of_cure(&self, subject: SubjectTag, cure: &Cure) -> Result<bool, LedgerError> {
+        let links = self.row::<LocalRow>(subject)?.unwrap_or_default().case_links;
+        for link in links.iter().filter(|it| it.case == cure.case) {
+            let Some(other) = SubjectTag::from_slice(&link.other) else { continue };
+            let cures = subject_evidence(&self.store, &self.charters.now(), other)?.evidence.cures;
+            let signed = |it: &Cure| (it.position.member, it.position.time, it.kind);
+            if cures.iter().any(|it| {
+                signed(it) == signed(cure)
+                    && it.case == link.other_case
+                    && it.position < cure.position
+            }) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    /// This member's mistakes on a subject that were lifted in `period`. A loan with several documents
+    /// is listed under the one that was flagged first.
     fn mistakes(
         &self,
         subject: SubjectTag,
         known: &SubjectEvidence,
         period: Period,
     ) -> Result<Vec<v1::Mistake>, LedgerError> {
-        let mut cases = BTreeMap::new();
+        let (charters, mut mistakes) = (self.charters.now(), Vec::new());
+        'cases: for (key, MistakenFlags { first, latest, number }) in
+            self.mistaken_flags(known, period)?
+        {
+            let tags = self.evidence_reader(&charters).loan_tags(known.ids.flags[latest])?;
+            for tag in tags.into_iter().filter(|tag| *tag != subject) {
+                let other =
+                    self.mistaken_flags(&subject_evidence(&self.store, &charters, tag)?, period)?;
+                if other.get(&key).is_some_and(|it| it.first < first) {
+                    continue 'cases;
+                }
+            }
+            let (lifted, because, reason, _) = key;
+            mistakes.push(v1::Mistake {
+                subject: subject.0.to_vec(),
+                reason: v1::Reason::from(reason).into(),
+                case_ref: number,
+                raised_at: Some(timestamp(first.time)),
+                lifted_at: Some(timestamp(lifted)),
+                because: because.into(),
+                measure: measure_number(self.worst_measure(subject, first.time, lifted)?),
+            });
+        }
+        Ok(mistakes)
+    }
+
+    /// Flags of one case that were taken back together are one mistake, with a loan's history flags.
+    fn mistaken_flags(
+        &self,
+        known: &SubjectEvidence,
+        period: Period,
+    ) -> Result<BTreeMap<MistakeKey, MistakenFlags>, LedgerError> {
+        let mut signed = BTreeMap::new();
         let flags = known.evidence.flags.iter().zip(self.taken_back(known)).enumerate();
         for (index, (flag, taken_back)) in flags {
             if let Some((at, because @ (v1::EndedBecause::Mistake | v1::EndedBecause::Upheld))) =
@@ -138,22 +206,19 @@ impl ReadContext {
                 && flag.position.member == self.me
                 && period.contains(at)
             {
-                let case = cases.entry((at, flag.reason, &flag.case, because));
-                case.or_insert((flag.position.time, index)).1 = index;
+                let case = signed.entry((at, because, flag.reason, &flag.case));
+                case.or_insert((flag.position, index)).1 = index;
             }
         }
-        let mistakes = cases.into_iter().map(|((lifted, reason, _, because), (raised, latest))| {
-            Ok(v1::Mistake {
-                subject: subject.0.to_vec(),
-                reason: v1::Reason::from(reason).into(),
-                case_ref: self.own_case(known, latest)?,
-                raised_at: Some(timestamp(raised)),
-                lifted_at: Some(timestamp(lifted)),
-                because: because.into(),
-                measure: measure_number(self.worst_measure(subject, raised, lifted)?),
-            })
-        });
-        mistakes.collect()
+        let mut cases = BTreeMap::new();
+        for ((at, because, reason, digest), (first, latest)) in signed {
+            let number = self.own_case(known, latest)?;
+            let case = if number.is_empty() { digest.clone() } else { Some(number.clone()) };
+            let flags = cases.entry((at, because, reason, case));
+            let flags = flags.or_insert(MistakenFlags { first, latest, number });
+            flags.first = flags.first.min(first);
+        }
+        Ok(cases)
     }
 
     /// The consortium's most severe measure in force from `from` to `to`.

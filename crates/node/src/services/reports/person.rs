@@ -247,11 +247,13 @@ impl ReadContext {
         all: &PersonEvidence,
     ) -> Result<(Part, Search), LedgerError> {
         let mut found = Part { follow_ups: self.follow_ups(all), ..Part::default() };
+        let roles = self.dispute_roles(all, None)?;
+        let role = |opened_by| Ok(roles.get(&opened_by).copied().unwrap_or_default());
         for (subject, known) in all {
             found.flags.extend(self.flag_histories(*subject, known)?);
             found
                 .disputes
-                .extend(self.dispute_histories(*subject, known)?.into_iter().map(|it| it.1));
+                .extend(self.dispute_histories(*subject, known, role)?.into_iter().map(|it| it.1));
             found.activities.extend(self.recorded_activities(*subject, known)?);
         }
         for rows in &profile.tags {

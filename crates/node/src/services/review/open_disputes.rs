@@ -2,9 +2,9 @@
 
 use interlock_engine::ledger::rows::{DisputeRow, LocalRow};
 use interlock_engine::ledger::{Column, DisputeOf, KEYS_END, LedgerError};
-use interlock_engine::replica::subject_of;
+use interlock_engine::replica::{DisputeRole, subject_of};
 use interlock_engine::timeline::Disputes;
-use interlock_record::{Reason, StatementId, Time};
+use interlock_record::{Reason, StatementId, SubjectTag, Time};
 use interlock_wire::{Violations, timestamp, v1};
 use tonic::Status;
 
@@ -47,17 +47,6 @@ impl Filter {
     }
 }
 
-impl ReadContext {
-    /// Whether an open dispute only repeats one of this member's loans under another document, or on
-    /// its history. Answering either answers both, so it is listed once.
-    pub(in crate::services) fn is_repeated(&self, row: &DisputeRow) -> Result<bool, LedgerError> {
-        let flag = StatementId::from_slice(&row.flag).filter(|_| row.issuer == self.me.as_str());
-        flag.map_or(Ok(false), |flag| {
-            self.evidence_reader(&self.charters.now()).repeats_dispute(flag)
-        })
-    }
-}
-
 impl ReviewService {
     pub(super) async fn disputes(
         &self,
@@ -75,31 +64,47 @@ impl ReviewService {
         from: &[u8],
         at: Time,
     ) -> Result<v1::ListDisputesResponse, LedgerError> {
-        let keep = |row: DisputeRow| filter.matches(&row, self).then_some(row);
+        let keep = |row: Option<DisputeRow>| {
+            let row = row.filter(|row| filter.matches(row, self));
+            row.map(|row| self.role_of(&row).map(|role| (row, role))).transpose()
+        };
         let (rows, next_page) = if let Some(flag) = filter.flag {
-            (self.dispute_row_of(flag, at)?.and_then(keep).into_iter().collect(), String::new())
+            (keep(self.dispute_row_of(flag, at)?)?.into_iter().collect(), String::new())
         } else {
             let (from, to) = match filter.whose {
                 None => (from, &KEYS_END[..]),
                 Some(DisputeOf::Own) => (from, OF_OTHERS),
                 Some(DisputeOf::Others) => (from.max(OF_OTHERS), &KEYS_END[..]),
             };
-            let select = |_: &[u8], value: &[u8]| match decode_row(value).map(keep)? {
-                Some(row) if self.is_repeated(&row)? => Ok(None),
-                row => Ok(row),
+            let select = |_: &[u8], value: &[u8]| {
+                Ok(keep(Some(decode_row(value)?))?.filter(|(_, role)| !role.is_copy))
             };
             filtered_page(&self.store, (Column::Disputes, from, to), limit, select)?
         };
-        let listed = rows.into_iter().map(|row| self.listed_dispute(row, at));
+        let listed = rows.into_iter().map(|(row, role)| self.listed_dispute(row, role, at));
         let mut disputes = listed.collect::<Result<Vec<_>, _>>()?;
         // What lapses at this very moment is taken out by a timer a moment later.
         disputes.retain(|dispute| dispute.left_seconds >= 0);
         let as_of = Some(timestamp(at));
         Ok(v1::ListDisputesResponse { disputes, next_page, as_of, knows_filters: true })
     }
+}
+
+impl ReadContext {
+    /// Whether an open dispute is a copy of another, and whether it is moot. Blocks.
+    pub(super) fn role_of(&self, row: &DisputeRow) -> Result<DisputeRole, LedgerError> {
+        let named = SubjectTag::from_slice(&row.subject).zip(StatementId::from_slice(&row.flag));
+        named.map_or(Ok(DisputeRole::default()), |(subject, flag)| {
+            self.evidence_reader(&self.charters.now()).open_dispute_role(subject, flag)
+        })
+    }
 
     /// The open dispute that covers a statement. Its row may name a renewal of the flag.
-    fn dispute_row_of(&self, id: StatementId, at: Time) -> Result<Option<DisputeRow>, LedgerError> {
+    pub(in crate::services) fn dispute_row_of(
+        &self,
+        id: StatementId,
+        at: Time,
+    ) -> Result<Option<DisputeRow>, LedgerError> {
         let Some(subject) = subject_of(&self.store, id)? else { return Ok(None) };
         let (known, charters) = (self.evidence_with(id)?, self.charters.now());
         let disputes = Disputes::new(charters.policies(), &known.evidence);

@@ -6,7 +6,7 @@ use interlock_engine::ledger::{
 };
 use interlock_engine::replica::subject_evidence;
 use interlock_engine::timeline::{EvaluationContext, Perspective, explain};
-use interlock_record::{Measure, SubjectTag, Time};
+use interlock_record::{IdType, Measure, SubjectTag, Time};
 use interlock_wire::{Violations, timestamp, v1};
 use tonic::Status;
 
@@ -31,7 +31,8 @@ impl ReviewService {
                 let measure = measure(decode_row::<QueueRow>(value)?.measure);
                 let matches = only.is_none_or(|only| only == measure)
                     && !(customers_only && this.references(subject)?.is_empty());
-                Ok(matches.then_some((subject, measure, since)))
+                Ok((matches && !this.is_listed_earlier(subject, at)?)
+                    .then_some((subject, measure, since)))
             };
             let (rows, next_page) =
                 filtered_page(&this.store, (Column::Queue, &from, &KEYS_END), limit, select)?;
@@ -53,12 +54,56 @@ impl ReadContext {
         subject: SubjectTag,
         at: Time,
     ) -> Result<Option<v1::QueueItem>, LedgerError> {
-        let queued = self.row::<LocalRow>(subject)?.and_then(|local| local.queued);
-        let Some(since) = queued.and_then(Time::from_micros) else { return Ok(None) };
-        let Some(row) = self.store.get(Column::Queue, &timer_key(since, subject))? else {
-            return Ok(None);
-        };
-        self.queue_item(subject, measure(decode_row::<QueueRow>(&row)?.measure), since, at)
+        let local = self.row::<LocalRow>(subject)?.unwrap_or_default();
+        let Some((since, measure)) = self.queued(subject, &local)? else { return Ok(None) };
+        self.queue_item(subject, measure, since, at)
+    }
+
+    /// Since when a subject is in the queue, and for which measure.
+    fn queued(
+        &self,
+        subject: SubjectTag,
+        local: &LocalRow,
+    ) -> Result<Option<(Time, Measure)>, LedgerError> {
+        let Some(since) = local.queued.and_then(Time::from_micros) else { return Ok(None) };
+        let row = self.store.get(Column::Queue, &timer_key(since, subject))?;
+        row.map(|row| Ok((since, measure(decode_row::<QueueRow>(&row)?.measure)))).transpose()
+    }
+
+    /// Another document of the same customer that is ahead of this one in the queue, for the same
+    /// measure. A loan is flagged under each document, but one answer for the customer covers them all.
+    pub(super) fn document_queued_earlier(
+        &self,
+        subject: SubjectTag,
+    ) -> Result<Option<SubjectTag>, LedgerError> {
+        let local = self.row::<LocalRow>(subject)?.unwrap_or_default();
+        let [only] = &local.customers[..] else { return Ok(None) };
+        let customer = self.customer(&only.reference)?.unwrap_or_default();
+        let documents = customer
+            .identifiers
+            .iter()
+            .filter(|it| IdType::from_number(it.id_type).is_some_and(IdType::is_document));
+        let tags = documents
+            .flat_map(|it| &it.tags)
+            .filter_map(|index| SubjectTag::from_slice(customer.tags.get(*index as usize)?));
+        let tags: Vec<_> = tags.collect();
+        let own = self.queued(subject, &local)?.filter(|_| tags.contains(&subject));
+        let Some((since, measure)) = own else { return Ok(None) };
+        for tag in tags.into_iter().filter(|tag| *tag != subject) {
+            let other = self.row::<LocalRow>(tag)?.unwrap_or_default();
+            if self
+                .queued(tag, &other)?
+                .is_some_and(|(at, it)| it == measure && (at, tag) < (since, subject))
+            {
+                return Ok(Some(tag));
+            }
+        }
+        Ok(None)
+    }
+
+    fn is_listed_earlier(&self, subject: SubjectTag, at: Time) -> Result<bool, LedgerError> {
+        let Some(other) = self.document_queued_earlier(subject)? else { return Ok(false) };
+        Ok(self.queue_item_of(other, at)?.is_some())
     }
 
     /// `None` if manual actions have settled the measure for every customer with this tag.

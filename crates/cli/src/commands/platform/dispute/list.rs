@@ -110,7 +110,7 @@ impl Render for DisputePage {
             let cells = [
                 own.to_owned(),
                 dispute.issuer.clone(),
-                left(dispute.left_seconds),
+                if dispute.moot { "moot".to_owned() } else { left(dispute.left_seconds) },
                 time_or_dash(dispute.deadline),
                 time_or_dash(dispute.since),
                 or_dash(dispute.reason.as_ref()),

@@ -10,7 +10,7 @@ use crate::client::{NodeArgs, SubjectArgs};
 use crate::exit::{Exit, Failure, say};
 use crate::output::Output;
 use crate::table::Table;
-use crate::view::{Render, short, time_or_dash};
+use crate::view::{Render, short, standing_name, time_or_dash};
 
 /// List this member's flags, newest first.
 #[derive(Debug, Args)]
@@ -62,21 +62,25 @@ impl List {
 
 /// Flags, one a line.
 pub(super) fn table(flags: &[FlagView]) -> Table {
-    let titles =
-        ["FLAG", "SUBJECT", "REASON", "SEVERITY", "TIME", "STANDING", "POINTS", "SUPPORTS", "CASE"];
+    let mut titles = vec![
+        "FLAG", "SUBJECT", "REASON", "SEVERITY", "TIME", "STANDING", "POINTS", "SUPPORTS", "CASE",
+    ];
+    let has_types = flags.iter().any(|flag| flag.id_type != flags[0].id_type);
+    titles.extend(has_types.then_some("IDENTIFIER"));
     let mut table = Table::new(&titles).right(&["POINTS"]).spare(&["SUPPORTS", "POINTS"]);
     for flag in flags {
-        table.row([
+        let cells = [
             flag.statement.clone(),
             short(&flag.subject),
             flag.reason.to_string(),
             flag.severity.to_string(),
             time_or_dash(flag.time),
-            flag.standing.to_string(),
+            standing_name(flag).to_owned(),
             flag.points.to_string(),
             flag.supports.to_string(),
             flag.case_ref.clone(),
-        ]);
+        ];
+        table.row(cells.into_iter().chain(has_types.then(|| flag.id_type.to_string())));
     }
     table
 }

@@ -290,7 +290,7 @@ impl fmt::Display for VerdictView {
             measures: &self.measures,
             transitions: &self.transitions,
             now: Some(self.at.0),
-            standing_name: standing,
+            standing_name: |flag| standing(flag.standing),
         };
         write!(f, "{arithmetic}")?;
         self.write_in_force(f)?;

@@ -137,7 +137,7 @@ impl Notice<'_> {
             }
             (None, _) => lines.extend(self.is_restricted().then(|| msg!(notice_no_change))),
         }
-        let is_disputed = part.disputes.iter().any(|dispute| dispute.closed_at.is_none());
+        let is_disputed = part.disputes.iter().any(|it| it.closed_at.is_none() && !it.moot);
         lines.extend((is_disputed && change.at.is_some()).then(|| msg!(notice_depends_on_dispute)));
         lines.extend(part.repayment_helps.then(|| msg!(notice_repayment_helps)));
         if self.is_restricted() || part.because() != v1::AppliedBecause::Decided {
@@ -195,6 +195,9 @@ impl Notice<'_> {
         };
         let since = self.day(&dispute.since.unwrap_or_default());
         let shared = identifier(dispute.shared_id_type());
+        if dispute.moot {
+            return msg!(notice_dispute_moot, identifier = shared, about, since);
+        }
         let Some(date) = dispute.closed_at.map(|at| self.day(&at)) else {
             let deadline = self.day(&dispute.deadline.unwrap_or_default());
             return match shared {

@@ -1,0 +1,53 @@
+//! Counts the work that waits for people, for the overview and the metrics.
+
+use interlock_engine::ledger::rows::DisputeRow;
+use interlock_engine::ledger::{Column, DisputeOf, Ledger as _, LedgerError, timer_of_key};
+use interlock_record::Time;
+
+use super::super::{ReadContext, decode_row};
+
+/// Only this many disputes are checked for being copies or moot, because that reads their records.
+const MAX_DISPUTES_CHECKED: usize = 1_000;
+/// Only this many queued measures are checked for being repeats.
+const MAX_QUEUED_CHECKED: usize = 10_000;
+
+/// The items of one kind that wait.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct Waiting {
+    pub count: usize,
+    /// When the oldest measure was queued, or the earliest deadline of a dispute.
+    pub first: Option<Time>,
+}
+
+impl ReadContext {
+    /// The measures among the first `most` of the review queue, each customer once. Blocks.
+    pub(crate) fn waiting_measures(&self, most: usize) -> Result<Waiting, LedgerError> {
+        let rows = self.store.range_from(Column::Queue, &[], most)?;
+        let first = rows.first().and_then(|(key, _)| timer_of_key(key)).map(|(since, _)| since);
+        let mut count = rows.len();
+        for (key, _) in rows.iter().take(MAX_QUEUED_CHECKED) {
+            let Some((_, subject)) = timer_of_key(key) else { continue };
+            count -= usize::from(self.document_queued_earlier(subject)?.is_some());
+        }
+        Ok(Waiting { count, first })
+    }
+
+    /// The disputes among the first `most` that need an answer: no copies, and no moot ones. Blocks.
+    pub(crate) fn waiting_disputes(
+        &self,
+        whose: DisputeOf,
+        most: usize,
+    ) -> Result<Waiting, LedgerError> {
+        let rows = self.store.range(Column::Disputes, &[whose as u8], &[whose as u8 + 1], most)?;
+        let mut waiting = Waiting::default();
+        for (index, (_, value)) in rows.iter().enumerate() {
+            let row: DisputeRow = decode_row(value)?;
+            let role = (index < MAX_DISPUTES_CHECKED).then(|| self.role_of(&row)).transpose()?;
+            if role.is_none_or(|role| !role.is_copy && !role.is_moot) {
+                waiting.count += 1;
+                waiting.first = waiting.first.or(Time::from_micros(row.deadline));
+            }
+        }
+        Ok(waiting)
+    }
+}

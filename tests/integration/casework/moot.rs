@@ -1,0 +1,61 @@
+//! A dispute in whose scope nothing counts is no open work, and misses no deadline.
+
+use serde_json::json;
+
+use super::Lender;
+use super::copies::{DATES, WHO, overview, report, text};
+use crate::flooding::metric;
+use crate::process::reserve_address;
+
+#[tokio::test]
+async fn a_moot_dispute_is_neither_waiting_nor_lapsed() {
+    let metrics = reserve_address();
+    let acme = Lender::start("auto", &format!("[metrics]\nlisten = \"{metrics}\"")).await;
+    let waiting = async || {
+        let deadline = metric(&metrics, "interlock_dispute_deadline_timestamp_seconds").await;
+        json!([
+            overview(acme.node()).await.own_disputes,
+            metric(&metrics, "interlock_disputes_to_answer").await,
+            deadline.is_some(),
+            acme.run(&format!("explain {WHO}"))["hints"].to_string().contains("must answer"),
+            acme.run("dispute list")["disputes"][0]["moot"] == true,
+        ])
+    };
+    let month = || {
+        let month = acme.run("report month 2090-01 --by li --why regulator");
+        json!(["received", "open", "lapsed", "moot"].map(|key| &month["dispute_counts"][key]))
+    };
+    let letter = || text(acme.node(), &format!("explain {WHO} --borrower --lang en"));
+    let flag = report(acme.node(), "L-1", &DATES);
+    acme.run(&format!("dispute open {flag}"));
+
+    // The loan's history is still in dispute.
+    let withdrawn = acme.run(&format!("flag withdraw {flag} --cause ERROR"));
+    assert!(!withdrawn.to_string().contains("DISPUTE_MOOT"), "{withdrawn}");
+    acme.on("01-02").await;
+    assert_eq!(waiting().await, json!([1, "1", true, true, false]));
+    assert!(letter().contains("The answer is due"));
+
+    acme.run(&format!("loan report L-1 {WHO} --as-of 2090-01-01 --status REPORTED_IN_ERROR"));
+    acme.on("01-03").await;
+    assert_eq!(waiting().await, json!([0, "0", false, false, true]));
+    for day in ["01-04", "01-25"] {
+        acme.on(day).await;
+        assert_eq!(month(), json!([1, 0, 0, 1]), "on {day}");
+        let letter = letter();
+        assert!(letter.contains("no longer counts") && !letter.contains("answer"), "{letter}");
+    }
+}
+
+#[tokio::test]
+async fn a_new_flag_makes_a_moot_dispute_wait_again() {
+    let acme = Lender::start("auto", "").await;
+    let flag = acme.flag("--device device-1", "OVERDUE");
+    acme.run(&format!("dispute open {flag}"));
+    acme.run(&format!("flag withdraw {flag} --cause ERROR"));
+    assert_eq!(overview(acme.node()).await.own_disputes, 0);
+    acme.flag("--device device-1", "OVERDUE");
+    assert_eq!(overview(acme.node()).await.own_disputes, 1);
+    acme.on("01-25").await;
+    assert_eq!(acme.run("report month 2090-01 --by li --why x")["dispute_counts"]["lapsed"], 1);
+}

@@ -244,6 +244,24 @@ test("only the plan on the screen is applied, once, and many removals need a con
   assert.equal(await registered(), 5);
 });
 
+test("a customer list can correct wrong identifiers", async (t) => {
+  const page = await signIn(t, site, token, { language: "en" });
+  const list = (n) => `reference,id_number\nW-1,${idNumber(n)}\n`;
+  const measure = (n) => acme.cli(["lookup", "--id-number", idNumber(n)]);
+  await upload(page, "CUSTOMERS", list(290));
+  await planCustomers(page, "keep");
+  await press(page, "Apply");
+  await acme.cli("override --customer W-1 --measure LOCK --until 1d --by li --why test".split(" "));
+  assert.match(await measure(290), /LOCK/);
+
+  await upload(page, "CUSTOMERS", list(291));
+  await page.getByLabel("The earlier identifiers of these customers were wrong").check();
+  await planCustomers(page, "keep");
+  await press(page, "Apply");
+  assert.match(await measure(291), /LOCK/);
+  assert.doesNotMatch(await measure(290), /LOCK/);
+});
+
 test("uploads are limited, and belong to one session", async (t) => {
   const page = await signIn(t, site, token, { language: "en" });
   assert.equal((await upload(page, "LOANS", Buffer.alloc(33 << 20, "a"))).status(), 413);

@@ -131,6 +131,7 @@ ui_import_as_of_hint = The day on which the loans were in this state. To continu
 ui_import_measure = Measure that you applied to overdue loans
 ui_import_measure_hint = It is shared with each flag, and holds for rows that name none.
 ui_import_measure_in_file = As stated in each row
+ui_import_wrong_identifiers = The earlier identifiers of these customers were wrong: release them from manual actions
 ui_import_correction = This list corrects an earlier one with the same date
 ui_import_backfill = This is a past list: load it as history, without changing any measure
 ui_import_trust_as_of = The date that I entered is right, even if the file's caption gives another

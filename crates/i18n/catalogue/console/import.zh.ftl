@@ -127,6 +127,7 @@ ui_import_as_of_hint = 名单反映的是哪一天的状态。继续之前的导
 ui_import_measure = 本机构对逾期借款已采取的措施
 ui_import_measure_hint = 随标记一同报送，适用于未填写措施的行。
 ui_import_measure_in_file = 以文件中各行为准
+ui_import_wrong_identifiers = 这些客户原先登记的标识有误：解除原标识上的人工处理
 ui_import_correction = 本名单用于更正同一日期的旧名单
 ui_import_backfill = 这是往期名单：仅补录为历史记录，不改变任何措施
 ui_import_trust_as_of = 即使文件标题上的日期不同，也以所填日期为准

@@ -119,11 +119,14 @@ pub(super) fn request(kind: Kind, fields: &Fields, map: &Map) -> Result<Request,
             trust_as_of: fields.has("trust_as_of"),
             rule_version: fields.get("label").to_owned(),
         }),
-        Kind::Customers => Request::Customers(match fields.get("others") {
-            "keep" => Others::Keep,
-            "remove" => Others::Remove { at_most: fields.get("removals").parse().ok() },
-            _ => return Err(Trouble::Answer("OTHERS")),
-        }),
+        Kind::Customers => Request::Customers {
+            others: match fields.get("others") {
+                "keep" => Others::Keep,
+                "remove" => Others::Remove { at_most: fields.get("removals").parse().ok() },
+                _ => return Err(Trouble::Answer("OTHERS")),
+            },
+            is_correction: fields.has("wrong_identifiers"),
+        },
         Kind::Activity => Request::Activity(
             fields.get("activity").parse::<ActivityKind>().or(Err(Trouble::Answer("KIND")))?,
         ),

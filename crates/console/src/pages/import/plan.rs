@@ -9,7 +9,7 @@ use interlock_import::{Error, Input, Map, OnProgress, Source};
 /// An import with its options.
 pub(super) enum Request {
     Loans(loans::Options),
-    Customers(Others),
+    Customers { others: Others, is_correction: bool },
     Activity(ActivityKind),
 }
 
@@ -36,8 +36,10 @@ impl Request {
     ) -> Result<List, Error> {
         Ok(match self {
             Self::Loans(options) => List::Loans(LoanList::read(source, map, options, progress)?),
-            Self::Customers(others) => {
-                List::Customers(CustomerList::read(source, map, progress)?, others)
+            Self::Customers { others, is_correction } => {
+                let mut list = CustomerList::read(source, map, progress)?;
+                list.is_correction = is_correction;
+                List::Customers(list, others)
             }
             Self::Activity(kind) => {
                 List::Activity(Book::read(source, map, Some(kind), now, progress)?)

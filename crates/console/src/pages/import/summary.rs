@@ -286,10 +286,16 @@ fn settings(kind: Kind, State { answers, inspection, map, .. }: &State) -> Vec<(
             settings.extend(ticked.map(|(_, label)| (msg!(ui_import_option), label)));
             settings.extend(answers.has("label").then(|| (msg!(ui_import_label), text("label"))));
         }
-        Kind::Customers if answers.get("others") == "remove" => {
-            settings.push((msg!(ui_import_complete), msg!(ui_import_others_remove)));
+        Kind::Customers => {
+            let others = match answers.get("others") {
+                "remove" => msg!(ui_import_others_remove),
+                _ => msg!(ui_import_others_keep),
+            };
+            settings.push((msg!(ui_import_complete), others));
+            if answers.has("wrong_identifiers") {
+                settings.push((msg!(ui_import_option), msg!(ui_import_wrong_identifiers)));
+            }
         }
-        Kind::Customers => settings.push((msg!(ui_import_complete), msg!(ui_import_others_keep))),
         Kind::Activity => {
             let kind = msg!(ui_import_activity, kind = answers.get("activity"));
             settings.push((field("kind"), kind));

@@ -99,7 +99,7 @@ async fn a_monthly_list_is_planned_applied_and_leaves_missing_loans_alone() {
     assert_eq!(third.json["missing"], json!(["B", "D"]), "neither the repaid nor the sold loan");
     assert_eq!(
         rows(&import(acme, &format!("{LIST} @20"), &format!("{header}A,#1,逾期,99\n"))),
-        (0, [0, 0, 1, 0])
+        (0, [1, 0, 0, 0])
     );
 }
 
@@ -174,7 +174,7 @@ async fn amounts_and_buyers_are_sent_and_never_cost_a_row() {
         assert_eq!(counts(&done, names), [1, 1, 2, 2, 0]);
         for warning in [
             ":2: warning: not flagged: the overdue amount is below",
-            ":6: warning: the flag continues, because the buyer is not",
+            ":6: warning: the flag stays in force, because the buyer is not",
             ":7: warning: its amounts and buyer are not sent",
         ] {
             assert!(done.stderr.contains(warning), "{done:?}");
@@ -201,6 +201,20 @@ async fn a_list_that_was_imported_without_amounts_can_be_imported_again() {
     assert_eq!(rows(&other_days), (5, [0, 2, 0, 1]));
     let corrected = import(acme, &format!("{command} --correction"), list);
     assert_eq!((rows(&corrected).0, moves(&corrected)), (0, [&json!(0), &json!(1)]));
+}
+
+#[tokio::test]
+async fn an_earlier_list_says_that_it_adds_history() {
+    let consortium = with_minimum().await;
+    let acme = &consortium.nodes[0];
+    import(acme, &format!("{LIST} @1"), "loan,id_number,status\nA,#1,settled\n");
+    let list = "loan,id_number,dpd\nA,#1,95\n";
+    for option in [" --dry-run", ""] {
+        let done = import(acme, &format!("{LIST} @31{option}"), list);
+        assert_eq!((rows(&done), counts(&done, ["changes"])), ((0, [1, 0, 0, 0]), [1]));
+        assert!(done.stderr.contains("added to the loan's history"), "{done:?}");
+    }
+    assert_eq!(rows(&import(acme, &format!("{LIST} @31"), list)), (0, [0, 0, 1, 0]));
 }
 
 #[tokio::test]

@@ -262,6 +262,9 @@ impl Plan {
                 );
             }
             LoanResult::Unchanged => self.set(id, RowOutcome::Unchanged, why),
+            LoanResult::Superseded if !outcome.statements.is_empty() => {
+                self.set(id, RowOutcome::Applied, &format!("added to the loan's history: {why}"));
+            }
             LoanResult::Superseded => self.set(id, RowOutcome::Skipped, why),
             _ if outcome.borrower_corrected => self.set(id, RowOutcome::Applied, OTHER_BORROWER),
             _ if why.is_empty() => {

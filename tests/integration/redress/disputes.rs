@@ -194,6 +194,11 @@ async fn a_stale_batch_does_not_flag_a_repaid_case_after_its_erasure() {
     assert_eq!(acme.run(&format!("explain {WHO}"))["flags"], json!([]));
     for case in ["L-1", "L-2"] {
         assert_eq!(raise(case, "01-02"), "NO_EFFECT", "{case}");
+        let reported = acme.attempt(&format!(
+            "loan report {case} {WHO} --as-of 2090-01-02 --status OVERDUE --days-overdue 65 \
+             --applied-measure LOCK"
+        ));
+        assert!(reported.json.to_string().contains("LOAN_REPAID_LATER"), "{reported:?}");
         assert_eq!(raise(case, "01-07"), "IN_EFFECT", "new arrears of {case}");
     }
     assert_eq!(raise("L-3", "01-02"), "IN_EFFECT");

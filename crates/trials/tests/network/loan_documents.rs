@@ -4,8 +4,8 @@ use interlock_engine::ledger::rows::LoanStatus::{ReportedInError, Settled};
 use interlock_engine::replica::{LoanBatch, LoanCaveat, LoanReport, LoanResult};
 use interlock_record::Severity::{Critical, High};
 use interlock_record::{
-    Cure, CureKind, Dispute, DisputeGround, Erase, EraseGround, IdType, Outcome, Statement,
-    StatementId,
+    Cure, CureKind, Dispute, DisputeGround, Erase, EraseGround, IdType, Measure, Outcome,
+    Statement, StatementId,
 };
 use interlock_trials::random_statements::subject;
 
@@ -70,6 +70,38 @@ fn an_erasure_reaches_every_copy() {
         assert_eq!(outcomes[0].caveat, Some(LoanCaveat::FlagEnded));
     }
     assert_eq!([1, 2].map(|tag| lender.evidence(tag).flags.len()), [0, 0]);
+}
+
+#[test]
+fn erasing_a_corrected_flag_leaves_the_true_ones() {
+    let wrong = named(&[ID, PASSPORT], overdue(95, 5));
+    let mut other_measure = wrong.clone();
+    other_measure.state.applied_measure = Measure::Freeze.number().into();
+    for (right, erased, on_passport) in
+        [(overdue(95, 5), 1, vec![]), (other_measure, 0, vec![Critical])]
+    {
+        let mut lender = Lender::new(3);
+        let statement = lender.report(wrong.clone()).ids[erased];
+        lender.report(LoanReport { correction: true, ..right });
+        lender.publish(Statement::Erase(Erase { statement, ground: EraseGround::Error }));
+        assert_eq!([1, 2].map(|tag| lender.flags(tag)), [vec![Critical], on_passport]);
+    }
+}
+
+#[test]
+fn upholding_a_strangers_dispute_does_not_clear_the_real_borrower() {
+    for rules in [2, 3] {
+        let mut lender = Lender::new(rules);
+        let flag = lender.report(named(&[ID, PASSPORT], with_activity(overdue(95, 5)))).ids[1];
+        lender.tags = vec![2];
+        let ground = (rules == 3).then_some(DisputeGround::NotMine);
+        lender.publish(Statement::Dispute(Dispute { flag, ground }));
+        lender.report(LoanReport { correction: true, ..with_activity(overdue(95, 5)) });
+        lender.resolve(flag, Outcome::Upheld);
+        assert_eq!([1, 2].map(|tag| lender.counting(tag)), [(vec![Critical], 1), (vec![], 0)]);
+        assert_eq!(lender.attributes(1).open_disputes, 0);
+        assert_eq!(kinds(&lender.report(overdue(65, 9))), "HIGH");
+    }
 }
 
 #[test]
@@ -184,6 +216,7 @@ fn the_outcome_says_that_a_new_document_waits_for_a_dispute() {
     lender.dispute(flag, None);
     let outcome = lender.report(named(&[ID, PASSPORT], overdue(95, 5)));
     assert_eq!((outcome.caveat, lender.flags(2)), (Some(LoanCaveat::DocumentWaits), vec![]));
+    assert_eq!(kinds(&lender.report(named(&[ID, PASSPORT], overdue(95, 5)))), "");
 }
 
 #[test]

@@ -37,6 +37,7 @@ pub(super) fn adopt<'a>(
         }
     }
     loan.borrower.sort_by_key(IdentifierTags::rank);
+    loan.erased_repayment = history.erased_repayment(number)?;
     history.extend(loan.retracted.iter().copied())?;
     if loan.row.latest != loan.stored.latest {
         date_repayment(number, &mut loan.row, &history);

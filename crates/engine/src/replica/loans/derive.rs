@@ -358,7 +358,16 @@ impl<'a> Derivation<'a> {
                 && self.overrules_report(it.id)
                 && self.loan.row.new_facts_at < Some(as_of.micros())
         });
-        repaid.map_or(Ok(()), |it| Err(LoanCaveat::RepaidLater(it.position.time)))
+        // A repayment that was itself reported is in the row, with its true date.
+        let erased = self.loan.erased_repayment.filter(|at| {
+            *at >= as_of
+                && flags.last().is_none_or(|last| last.placed.position.time < *at)
+                && self.loan.stored.payment().is_none_or(|state| !state.status().is_paid())
+                && !self.loan.is_correction
+                && self.loan.row.new_facts_at < Some(as_of.micros())
+        });
+        let repaid_at = repaid.map(|it| it.position.time).or(erased);
+        repaid_at.map_or(Ok(()), |at| Err(LoanCaveat::RepaidLater(at)))
     }
 
     fn replace_on_other_tags(&mut self, flag: &Flag, further: &[&IdentifierTags]) {

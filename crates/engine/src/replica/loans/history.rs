@@ -95,6 +95,11 @@ impl<'a> Derivation<'a> {
         if let Some(held) = known.iter().find(|it| it.account().standing == FlagStatus::Held) {
             return Err(LoanCaveat::Held(held.placed.position.sequence));
         }
+        // Further documents get a copy of the current flag instead, as soon as no dispute prevents it.
+        let is_current = self.loan.row.payment().is_some_and(|it| it.as_of == state.as_of);
+        if is_current && known.iter().any(|it| self.is_open(it)) && self.stays_flagged() {
+            return Ok(());
+        }
         let source = known.iter().find(|it| it.stands());
         if source.is_none() {
             if let Some(at) = cleared.upheld_at {

@@ -42,6 +42,8 @@ pub(super) struct MergedLoan {
     /// The `as_of` of each state that a report has corrected.
     pub corrected: Vec<i64>,
     pub is_backfill: bool,
+    /// When the loan was repaid according to erased statements, once it is adopted.
+    pub erased_repayment: Option<Time>,
     /// Whether 0.2.0 wrote the stored row.
     is_upgraded: bool,
     now: Time,
@@ -74,6 +76,7 @@ impl MergedLoan {
             reported: Vec::new(),
             corrected: Vec::new(),
             is_backfill,
+            erased_repayment: None,
             is_upgraded,
             now,
         }

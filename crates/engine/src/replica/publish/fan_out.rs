@@ -16,7 +16,7 @@ use crate::replica::index::{subject_of, target};
 use crate::replica::interface::SaltedDraft;
 use crate::replica::publish::activity_cases::own_case_number;
 use crate::replica::publish::history::{EvidenceReader, History, KnownFlag, TagHistory};
-use crate::replica::publish::loan_copies::on_loan_copies;
+use crate::replica::publish::loan_copies::{on_loan_copies, spare_real_borrower};
 use crate::replica::work::Work;
 use crate::timeline::{DisputeScope, DisputeState};
 
@@ -217,7 +217,7 @@ fn on_all_copies(
     let mut linked = on_linked_tags(statement, target, borrower, reader)?;
     linked.retain(|it| statements.iter().all(|other| other.target() != it.target()));
     statements.append(&mut linked);
-    Ok(statements)
+    spare_real_borrower(statements, target, reader)
 }
 
 /// Does so for the same case on other tags.

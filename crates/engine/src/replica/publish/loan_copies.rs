@@ -12,7 +12,7 @@ use crate::ledger::rows::{CustomerRow, LoanIdentifierRow, LocalRow};
 use crate::ledger::{LedgerError, customer_key, row};
 use crate::local::IdentifierTags;
 use crate::replica::erasure::flags_revived_by;
-use crate::replica::index::target;
+use crate::replica::index::{subject_of, target};
 use crate::replica::publish::activities::activities_of_case;
 use crate::replica::publish::activity_cases::own_case_number;
 use crate::replica::publish::fan_out::withdrawal;
@@ -98,7 +98,8 @@ pub(super) fn on_loan_copies(
             statements.extend(copies.map(|it| withdrawal(it.placed.id, withdraw.cause)));
         }
         Statement::Erase(erase) => {
-            for copy in copies {
+            // A correction may have replaced the flag with a true one of the same date and severity.
+            for copy in copies.filter(|it| it.stands() == named.stands()) {
                 let erase = Erase { statement: copy.placed.id, ..*erase };
                 let EvidenceReader { ledger, charters, member, now } = reader;
                 let revived = flags_revived_by(ledger, charters, &erase, member, now)?;
@@ -143,6 +144,38 @@ pub(super) fn on_loan_copies(
         _ => {}
     }
     Ok(statements)
+}
+
+/// A flag that a correction has taken off a stranger's document says nothing about the loan's real borrower.
+/// This removes the copies of a write about it that would reach them, except to close a dispute.
+pub(super) fn spare_real_borrower(
+    copies: Vec<Statement>,
+    target: StatementId,
+    reader: EvidenceReader<'_>,
+) -> Result<Vec<Statement>, LedgerError> {
+    let number = if copies.is_empty() { None } else { own_case_number(reader.ledger, target)? };
+    let loan = number.map_or(Ok(None), |number| reader.loan_row(&number))?;
+    let Some((loan, tag)) = loan.zip(subject_of(reader.ledger, target)?) else { return Ok(copies) };
+    let identifiers = loan.identifiers.iter().filter_map(LoanIdentifierRow::identifier);
+    let borrower: Vec<_> = identifiers.flat_map(|it| it.all).collect();
+    if borrower.contains(&tag)
+        || reader.tag(tag)?.flags().any(|it| it.placed.id == target && it.stands())
+    {
+        return Ok(copies);
+    }
+    let mut kept = Vec::new();
+    for copy in copies {
+        let subject = copy.target().map_or(Ok(None), |id| subject_of(reader.ledger, id))?;
+        match copy {
+            _ if subject.is_none_or(|it| !borrower.contains(&it)) => kept.push(copy),
+            Statement::Resolve(Resolve { flag, outcome: Outcome::Upheld }) => {
+                kept.push(Statement::Resolve(Resolve { flag, outcome: Outcome::Corrected }));
+            }
+            Statement::Resolve(_) => kept.push(copy),
+            _ => {}
+        }
+    }
+    Ok(kept)
 }
 
 impl LoanFlags<'_> {

@@ -15,6 +15,11 @@ impl Lender {
     pub(super) fn name(self) -> &'static str {
         ["acme", "bolt", "coil"][self as usize]
     }
+
+    /// The member that buys this one's loans.
+    pub(super) fn buyer(self) -> Self {
+        LENDERS[(self as usize + 1) % LENDERS.len()]
+    }
 }
 
 /// Two strangers who use the same phone. Each has an ID number and a second document.
@@ -47,6 +52,11 @@ impl Person {
         };
         let second_type = [IdType::TravelPermit, IdType::Passport][self as usize];
         [Identifier(IdType::IdNumber, id_number), Identifier(second_type, second)]
+    }
+
+    /// A passport that only some loan reports name. Bob's renews his second document.
+    pub(super) fn new_passport(self) -> Identifier {
+        Identifier(IdType::Passport, ["FRA 12AB34567", "USA 530112947"][self as usize])
     }
 
     /// All identifiers, each of them valid.

@@ -3,6 +3,8 @@
 mod keys;
 mod siblings;
 
+use std::collections::BTreeMap;
+use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 
 use interlock_test_support::program::found;
@@ -11,6 +13,7 @@ use interlock_wire::v1::operator_client::OperatorClient;
 use interlock_wire::v1::stepping_client::SteppingClient;
 use prost_types::Timestamp;
 use serde_json::Value;
+use sha2::{Digest as _, Sha256};
 use tempfile::TempDir;
 use tonic::transport::Channel;
 
@@ -25,6 +28,10 @@ use crate::{eventually, soon};
 
 /// 2100-01-01. The command line compares times with the system clock, so histories lie in the future.
 pub(super) const START: i64 = 4_102_444_800;
+
+/// Every feed's quota. Its window is shorter than the time between two operations.
+pub(super) const QUOTA: u8 = 100;
+pub(super) const QUOTA_WINDOW: i64 = 30;
 
 /// A time of the model, for a request.
 pub(super) fn timestamp(time: i64) -> Timestamp {
@@ -64,7 +71,11 @@ impl Target {
 
     pub(super) fn supports(&self, op: Op) -> bool {
         // These are procedures for a single node.
-        if let Op::RotateKey(at) | Op::RetireFeed(at) | Op::Restore(at, _) | Op::StartAlone(at) = op
+        if let Op::RotateKey(at)
+        | Op::RetireFeed(at)
+        | Op::Restore(at, _)
+        | Op::StartAlone(at)
+        | Op::FourEyes(at) = op
             && self.has_siblings
         {
             return at != Lender::Acme;
@@ -80,6 +91,8 @@ impl Target {
                     | Op::Firewall(_)
                     | Op::ShortenRetention(_)
                     | Op::UseReports(_)
+                    | Op::FourEyes(_)
+                    | Op::Disown(..)
                     | Op::Reregister(..)
                     | Op::RepaidThenError(_)
                     | Op::Respell(_, Spelling::Reference)
@@ -97,11 +110,14 @@ pub(super) struct Cluster<'a> {
     charter_version: u32,
     undialable: Option<Lender>,
     trimming: Option<Lender>,
+    /// The tokens of the lenders with four eyes, by name.
+    clerks: BTreeMap<Lender, BTreeMap<&'static str, String>>,
+    seed: u64,
     dir: TempDir,
 }
 
 impl<'a> Cluster<'a> {
-    pub(super) async fn start(target: &'a Target, rules: u32, now: i64) -> Self {
+    pub(super) async fn start(target: &'a Target, seed: u64, rules: u32, now: i64) -> Self {
         let dir = tempfile::tempdir().expect("a temporary directory");
         let (mut addresses, mut siblings) = (target.addresses.clone(), None);
         if target.has_siblings {
@@ -122,6 +138,8 @@ impl<'a> Cluster<'a> {
             charter_version: 1,
             undialable: None,
             trimming: None,
+            clerks: BTreeMap::new(),
+            seed,
             dir,
         };
         this.found(rules);
@@ -131,7 +149,9 @@ impl<'a> Cluster<'a> {
 
     fn found(&self, rules: u32) {
         let (dir, options) = (self.dir.path(), ["--name", "test"]);
-        let members = self.nodes.iter().map(|it| format!("{}={},governance", it.name, it.address));
+        let terms = format!("governance,quota={QUOTA}/{QUOTA_WINDOW}s");
+        let members = self.nodes.iter().map(|it| format!("{}={},{terms}", it.name, it.address));
+        self.write_pepper("pepper.key");
         found(&self.target.program, dir, &policy::text(rules), &options, members)
             .expect("the charter is valid");
         std::fs::rename(dir.join("pepper.key"), dir.join("pepper.1")).expect("the pepper exists");
@@ -139,7 +159,18 @@ impl<'a> Cluster<'a> {
         let mut charter: toml_edit::DocumentMut =
             charter.expect("the charter was written").parse().expect("the charter is TOML");
         charter["rules"] = toml_edit::value(i64::from(rules));
+        charter["limits"]["min_keep"] = toml_edit::value("1ms");
         self.write("charter.toml", charter.to_string());
+    }
+
+    fn write_pepper(&self, file: &str) {
+        let pepper = Sha256::digest(format!("{} {}", self.seed, self.newest_epoch));
+        self.write(
+            file,
+            pepper.iter().map(|byte| format!("{byte:02x}")).collect::<Vec<_>>().concat(),
+        );
+        let private = std::fs::Permissions::from_mode(0o600);
+        std::fs::set_permissions(self.dir.path().join(file), private).expect("the file exists");
     }
 
     pub(super) fn write(&self, file: &str, text: String) {
@@ -147,8 +178,9 @@ impl<'a> Cluster<'a> {
     }
 
     /// Runs the program in the cluster's directory, against a lender's node.
-    fn run(&self, lender: Lender, arguments: &str) -> tonic::Result<String> {
+    fn run(&self, lender: Lender, token: Option<&str>, arguments: &str) -> tonic::Result<String> {
         let mut command = program_at(&self.target.program);
+        command.envs(token.map(|it| ("INTERLOCK_TOKEN", it)));
         let api = self.siblings_of(lender).and_then(Siblings::api);
         let api = api.unwrap_or_else(|| self.nodes[lender as usize].api());
         command.current_dir(&self.dir).env("INTERLOCK_NODE", api);
@@ -161,12 +193,25 @@ impl<'a> Cluster<'a> {
     }
 
     fn operate(&self, arguments: &str) -> String {
-        self.run(Lender::Acme, arguments).expect("an operator's command succeeds")
+        self.run(Lender::Acme, None, arguments).expect("an operator's command succeeds")
     }
 
     pub(super) fn cli(&self, lender: Lender, arguments: &str) -> tonic::Result<Value> {
-        let output = self.run(lender, &format!("-o json {arguments}"))?;
+        let output = self.run(lender, None, &format!("-o json {arguments}"))?;
         Ok(serde_json::from_str(&output).expect("the output is JSON"))
+    }
+
+    pub(super) fn cli_as(&self, lender: Lender, clerk: &str, arguments: &str) -> tonic::Result<()> {
+        self.run(lender, Some(&self.clerks[&lender][clerk]), arguments).map(drop)
+    }
+
+    pub(super) async fn require_four_eyes(&mut self, lender: Lender) {
+        self.clerks.insert(lender, BTreeMap::new());
+        self.restart(&[lender], 1).await;
+        let create = |name| {
+            crate::tokens::create(&self.nodes[lender as usize], name, &["--role", "review,lookup"])
+        };
+        self.clerks.insert(lender, ["clerk", "checker"].map(|name| (name, create(name))).into());
     }
 
     pub(super) fn channel(&self, lender: Lender) -> Channel {
@@ -262,8 +307,13 @@ impl<'a> Cluster<'a> {
             let program = self.target.program.file_name().unwrap_or_default().to_string_lossy();
             let strict =
                 if program.starts_with("interlock-") { "" } else { "api.strict_input = true\n" };
+            let four_eyes = if self.clerks.contains_key(lender) {
+                "local.four_eyes = true\napi.tokens = 'tokens.toml'\n"
+            } else {
+                ""
+            };
             let config = format!(
-                "{keys}{listen}{strict}{rows}{retention}member = '{name}'\n\
+                "{keys}{listen}{strict}{four_eyes}{rows}{retention}member = '{name}'\n\
                  pepper = {{ {peppers} }}\ndata = 'data'\ntime_zone = 'UTC'\n\
                  seen_every = '36500d'\nretention_every = '36500d'\nlocal.groups.good = 'OBSERVE'\n\
                  clock.stands_at = '{now}'\napi.socket = 'interlock.sock'\n"
@@ -317,8 +367,18 @@ impl<'a> Cluster<'a> {
 
     pub(super) async fn step(&mut self, to: i64, after: &[v1::KnownRecord]) -> tonic::Result<()> {
         self.now = to;
+        self.set_clocks(timestamp(to), after).await
+    }
+
+    /// Sets the clocks a millisecond after this time, which is after all records that were signed at it.
+    pub(super) async fn step_past(&mut self, time: i64) -> tonic::Result<()> {
+        self.now = time;
+        self.set_clocks(Timestamp { nanos: 1_000_000, ..timestamp(time) }, &[]).await
+    }
+
+    async fn set_clocks(&self, to: Timestamp, after: &[v1::KnownRecord]) -> tonic::Result<()> {
         for lender in LENDERS {
-            let request = v1::StepRequest { to: Some(timestamp(to)), after: after.to_vec() };
+            let request = v1::StepRequest { to: Some(to), after: after.to_vec() };
             soon("the clock moves", SteppingClient::new(self.channel(lender)).step(request))
                 .await?;
         }
@@ -328,10 +388,10 @@ impl<'a> Cluster<'a> {
     /// Distributes a new pepper, which takes effect when the clocks next move.
     pub(super) async fn rotate_pepper(&mut self) {
         self.newest_epoch += 1;
-        let pepper = format!("--pepper pepper.{}", self.newest_epoch);
-        self.operate(&format!("keygen {pepper}"));
+        let file = format!("pepper.{}", self.newest_epoch);
+        self.write_pepper(&file);
         self.restart(&LENDERS, 1).await;
-        self.amend(&pepper).await;
+        self.amend(&format!("--pepper {file}")).await;
     }
 
     pub(super) async fn switch_rules(&mut self, rules: u32) {

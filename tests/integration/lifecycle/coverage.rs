@@ -7,7 +7,7 @@ use interlock_wire::v1::{Measure, Outcome};
 
 use super::cast::Person::Ann;
 use super::cast::{Group, LENDERS, Spelling};
-use super::history::{Change, Op, Status, generate};
+use super::history::{Change, Excess, Op, Status, generate};
 use super::model::{Account, Answer, Api, Model};
 
 pub(super) struct Step {
@@ -41,6 +41,12 @@ impl Step {
 
     fn adds_flag(&self) -> bool {
         self.after.flags(Ann).count() > self.before.flags(Ann).count()
+    }
+
+    fn adds_history(&self) -> bool {
+        self.op
+            .loan()
+            .is_some_and(|it| self.after.account(it).past.len() > self.account().past.len())
     }
 
     fn has_flagged_sibling(&self) -> bool {
@@ -131,6 +137,29 @@ pub(super) const RARE: &[State] = &[
         it.ends_flag() && it.sends(Api::Reports) && it.account().stored().is_none()
     }),
     ("a report suppressed by a dispute", |it| it.answer == Answer::Suppressed),
+    ("a late report that joins the history", |it| {
+        matches!(it.op, Op::Deliver(..)) && it.answer == Answer::Stale && it.adds_history()
+    }),
+    ("a back-fill beside a flag", |it| {
+        matches!(it.op, Op::Backfill(..)) && it.adds_history() && it.account().flag.is_some()
+    }),
+    ("a past correction", |it| matches!(it.op, Op::CorrectPast(..))),
+    ("a sale to a member", |it| {
+        it.ends_flag() && matches!(it.op, Op::Report(_, Status::SoldToMember))
+    }),
+    ("a new passport of a flagged loan", |it| {
+        matches!(it.op, Op::AddPassport(_)) && it.account().flag.is_some()
+    }),
+    ("an erased flag", |it| it.ends_flag() && matches!(it.op, Op::Erase(_))),
+    ("a held flag", |it| it.adds_flag() && it.after.excess == Some(Excess::Held)),
+    ("a flag that waits for room", |it| it.adds_flag() && it.after.excess == Some(Excess::Refused)),
+    (
+        "a manual action under four eyes",
+        |it| matches!(it.op, Op::Override(at, ..) | Op::Exempt(at, ..) if it.after.four_eyes.contains(&at)),
+    ),
+    ("a disowned loan", |it| {
+        matches!(it.op, Op::Resolve(..)) && it.after.counts(Ann).1 < it.before.counts(Ann).1
+    }),
     ("new facts", |it| it.adds_flag() && matches!(it.op, Op::NewFacts(_))),
     ("a switch of rules during a dispute", |it| {
         it.op == Op::Rules3 && !it.before.disputes.is_empty()

@@ -25,7 +25,28 @@ pub(super) enum Status {
     Settled,
     WrittenOff,
     Sold,
+    /// To the next lender, which may then report it as a loan of its own.
+    SoldToMember,
     InError,
+}
+
+impl Status {
+    pub(super) fn is_sale(self) -> bool {
+        matches!(self, Self::Sold | Self::SoldToMember)
+    }
+
+    pub(super) fn is_paid(self) -> bool {
+        matches!(self, Self::Current | Self::Settled)
+    }
+}
+
+/// What a lender wants done with a flag over its quota.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Excess {
+    /// The other members then accept it.
+    Held,
+    /// The lender sends it again when there is room.
+    Refused,
 }
 
 /// How a report differs from the stored one with the same `as_of`.
@@ -90,6 +111,16 @@ pub(super) enum Op {
     Correct(Loan, Change),
     /// The same without `correction`.
     Contradict(Loan, Change),
+    /// Corrects the report before the latest or, with 1, the one before that.
+    CorrectPast(Loan, usize, Status),
+    /// Back-fills the loan's status this many months before the history began.
+    Backfill(Loan, i64, Status),
+    /// Repeats the stored report with the borrower's new passport too.
+    AddPassport(Loan),
+    /// Erases all of a loan's flags, and its cures.
+    Erase(Loan),
+    /// The lender's next loan report finds its quota used up.
+    FillQuota(Lender, Excess),
     /// Reports new arrears after an upheld dispute.
     NewFacts(Loan),
     /// The loan turns out to be the other person's.
@@ -106,6 +137,8 @@ pub(super) enum Op {
     FlagPhone(Lender),
     /// The borrower disputes a loan's flag, at this lender.
     Dispute(Loan, Lender),
+    /// The same on the ground `NOT_MINE`.
+    Disown(Loan, Lender),
     Resolve(Loan, Outcome),
     /// A person disputes the activity of all their running loans, at this lender.
     DisputeActivity(Lender, Person),
@@ -120,6 +153,8 @@ pub(super) enum Op {
     Exempt(Lender, Person, Measure),
     LiftOverride(Lender, Person),
     LiftExemption(Lender, Person),
+    /// Restarts a node with four eyes. From then on its clerks use tokens, and approve each other's actions.
+    FourEyes(Lender),
     /// Exports a proof and verifies it offline.
     Prove(Lender, Person),
     /// Changes how a lender writes identifiers.
@@ -166,12 +201,17 @@ impl Op {
             | Self::Retry(loan, _)
             | Self::Correct(loan, _)
             | Self::Contradict(loan, _)
+            | Self::CorrectPast(loan, ..)
+            | Self::Backfill(loan, ..)
+            | Self::AddPassport(loan)
+            | Self::Erase(loan)
             | Self::NewFacts(loan)
             | Self::CorrectBorrower(loan)
             | Self::MistypeCure(loan)
             | Self::RepaidThenError(loan)
             | Self::OmitDate(loan)
             | Self::Dispute(loan, _)
+            | Self::Disown(loan, _)
             | Self::Resolve(loan, _)
             | Self::ResolveActivity(loan, _) => Some(loan),
             _ => None,
@@ -185,6 +225,7 @@ impl Op {
                 | Self::Disrupt(_)
                 | Self::StartAlone(_)
                 | Self::Firewall(_)
+                | Self::FourEyes(_)
                 | Self::RotatePepper
                 | Self::RotateKey(_)
                 | Self::RetireFeed(_)
@@ -198,16 +239,19 @@ impl Op {
 
 /// Choices are skewed so that operations collide. Those with rare preconditions have large weights.
 fn any_op() -> impl Strategy<Value = Op> {
-    use Status::{Current, InError, Overdue, Settled, Sold, WrittenOff};
+    use Status::{Current, InError, Overdue, Settled, Sold, SoldToMember, WrittenOff};
     let lender = || prop_oneof![Just(Lender::Acme), select(&LENDERS)];
     let person = || prop_oneof![4 => Just(Person::Ann), 1 => Just(Person::Bob)];
     let loan = || (lender(), person(), select(&[1, 1, 1, 2, 2, 3]));
     let loan = || loan().prop_map(|(lender, person, number)| Loan(lender, person, number));
     let status = || {
         prop_oneof![
-            3 => select(&[1, 29, 30, 60, 89, 90, 200]).prop_map(Overdue), 2 => select(&[Current, Current, Settled, Settled, WrittenOff, Sold, Sold, InError]),
+            3 => select(&[1, 29, 30, 60, 89, 90, 200]).prop_map(Overdue),
+            2 => select(&[Current, Current, Settled, Settled, WrittenOff, Sold, SoldToMember, InError]),
         ]
     };
+    let past_status = select(&[Current, Overdue(1), Overdue(90), InError]);
+    let old_status = select(&[Current, Overdue(30), Overdue(90)]);
     let measure = || select(&[Measure::None, Measure::Observe, Measure::Freeze]);
     let change =
         || prop_oneof![3 => status().prop_map(Change::To), 1 => Just(Change::OtherBorrower)];
@@ -224,6 +268,11 @@ fn any_op() -> impl Strategy<Value = Op> {
         12 => (lender(), order).prop_map(|(at, order)| Op::Batch(at, order)),
         30 => (loan(), change()).prop_map(|(loan, change)| Op::Correct(loan, change)),
         8 => (loan(), change()).prop_map(|(loan, change)| Op::Contradict(loan, change)),
+        60 => (loan(), 0..2_usize, past_status).prop_map(|(loan, nth, to)| Op::CorrectPast(loan, nth, to)),
+        12 => (loan(), select(&[1, 1, 4, 23]), old_status).prop_map(|(loan, ago, it)| Op::Backfill(loan, ago, it)),
+        10 => loan().prop_map(Op::AddPassport),
+        8 => loan().prop_map(Op::Erase),
+        8 => (lender(), select(&[Excess::Held, Excess::Refused])).prop_map(|(at, how)| Op::FillQuota(at, how)),
         30 => loan().prop_map(Op::NewFacts),
         8 => loan().prop_map(Op::CorrectBorrower),
         8 => loan().prop_map(Op::MistypeCure),
@@ -231,7 +280,8 @@ fn any_op() -> impl Strategy<Value = Op> {
         1 => loan().prop_map(Op::OmitDate),
         2 => lender().prop_map(Op::Recall),
         2 => lender().prop_map(Op::FlagPhone),
-        45 => (loan(), lender()).prop_map(|(loan, at)| Op::Dispute(loan, at)),
+        30 => (loan(), lender()).prop_map(|(loan, at)| Op::Dispute(loan, at)),
+        15 => (loan(), lender()).prop_map(|(loan, at)| Op::Disown(loan, at)),
         50 => (loan(), outcome()).prop_map(|(loan, outcome)| Op::Resolve(loan, outcome)),
         6 => (lender(), person()).prop_map(|(at, who)| Op::DisputeActivity(at, who)),
         30 => (loan(), outcome()).prop_map(|(loan, outcome)| Op::ResolveActivity(loan, outcome)),
@@ -244,6 +294,7 @@ fn any_op() -> impl Strategy<Value = Op> {
         2 => (lender(), person(), measure()).prop_map(|(at, who, to)| Op::Exempt(at, who, to)),
         10 => (lender(), person()).prop_map(|(at, who)| Op::LiftOverride(at, who)),
         12 => (lender(), person()).prop_map(|(at, who)| Op::LiftExemption(at, who)),
+        3 => lender().prop_map(Op::FourEyes),
         4 => (lender(), person()).prop_map(|(at, who)| Op::Prove(at, who)),
         6 => (lender(), select(&Spelling::ALL)).prop_map(|(at, how)| Op::Respell(at, how)),
         2 => lender().prop_map(Op::UseReports),

@@ -79,18 +79,23 @@ async fn check_seeds(target: Target, default: impl FnOnce() -> Vec<u64>) {
         if target.has_siblings {
             ops = history::disrupt(seed, &ops);
         }
-        if let Some((violation, length)) = driver::run(&target, &ops, None).await {
+        if let Some((violation, length)) = driver::run(&target, seed, &ops, None).await {
             println!("{violation}\nShrinking {:?}", &ops[..length]);
-            let (violation, ops) = shrink(&target, violation, &ops[..length]).await;
+            let (violation, ops) = shrink(&target, seed, violation, &ops[..length]).await;
             panic!("{}\nTo repeat: {command}", describe(&violation, &ops));
         }
     }
 }
 
-async fn shrink(target: &Target, mut violation: Violation, ops: &[Op]) -> (Violation, Vec<Op>) {
+async fn shrink(
+    target: &Target,
+    seed: u64,
+    mut violation: Violation,
+    ops: &[Op],
+) -> (Violation, Vec<Op>) {
     let ops = history::shrink(ops.to_vec(), async |ops| {
         let length;
-        (violation, length) = driver::run(target, ops, Some(violation.check)).await?;
+        (violation, length) = driver::run(target, seed, ops, Some(violation.check)).await?;
         Some(length)
     })
     .await;

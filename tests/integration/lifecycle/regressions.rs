@@ -17,7 +17,7 @@ use super::history::Status::{Current, Overdue, Settled, Sold, WrittenOff};
 use super::{describe, driver, target};
 
 async fn check(ops: &[Op]) {
-    if let Some((violation, length)) = driver::run(&target(), ops, None).await {
+    if let Some((violation, length)) = driver::run(&target(), 0, ops, None).await {
         panic!("{}", describe(&violation, &ops[..length]));
     }
 }
@@ -38,6 +38,20 @@ async fn manual_actions_follow_a_renewed_passport() {
         Reregister(Acme, Ann, AllNew),
         LiftOverride(Acme, Ann),
         RepaidThenError(Loan(Acme, Ann, 1)),
+    ])
+    .await;
+}
+
+#[tokio::test]
+async fn a_document_waits_for_a_dispute_under_rules_2() {
+    check(&[
+        Report(Loan(Acme, Ann, 1), Overdue(29)),
+        Dispute(Loan(Acme, Ann, 1), Acme),
+        UseReports(Acme),
+        Report(Loan(Acme, Ann, 2), Overdue(90)),
+        Retry(Loan(Acme, Ann, 2), 0),
+        Report(Loan(Acme, Ann, 2), Overdue(60)),
+        Prove(Bolt, Ann),
     ])
     .await;
 }

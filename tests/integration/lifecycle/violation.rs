@@ -41,6 +41,10 @@ pub(super) enum Check {
     Disputes,
     MissingPepper,
     LossAlarm,
+    PastAttributes,
+    Documents,
+    Quota,
+    FourEyes,
     Retention,
 }
 

@@ -30,7 +30,7 @@ fn a_write_about_one_document_covers_the_others() {
                     subject: subject(2),
                     kind: CureKind::Repaid,
                     case_ref: None,
-                })))
+                })));
             },
             true,
         ),

@@ -4,7 +4,7 @@ use interlock_wire::v1::Severity;
 use serde_json::Value;
 use tonic::Status;
 
-use super::{Cluster, Lender, timestamp};
+use super::{Cluster, Lender, QUOTA, QUOTA_WINDOW, timestamp};
 use crate::calls::{flag, raising, tag};
 use crate::eventually;
 use crate::hostile::reason;
@@ -56,7 +56,8 @@ impl Cluster<'_> {
         let (name, old) = (lender.name(), self.status(lender).await?.feed);
         let new = old + 1;
         let key = self.operate(&format!("keygen --out {name}/new.{new}"));
-        self.amend(&format!("--retire {name}/{old} --add-feed {name}/{new}={key}")).await;
+        let quota = format!("quota={QUOTA}/{QUOTA_WINDOW}s");
+        self.amend(&format!("--retire {name}/{old} --add-feed {name}/{new}={key},{quota}")).await;
         let node = &self.nodes[lender as usize];
         match node.platform().await.raise_flags(raising(flag(tag(1), Severity::High))).await {
             Err(status) if reason(&status) == "NOT_SIGNING" => {}

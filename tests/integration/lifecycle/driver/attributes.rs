@@ -36,6 +36,24 @@ impl Driver<'_> {
         let longest = got.overdue.last().expect("there are windows");
         let has_present = longest.lenders >= got.overdue_lenders;
         self.compare(Check::Attributes, what("the present in the history"), &has_present, &true);
+        if !self.model.split.contains(&person) {
+            self.check_past(&what("the history"), person, got);
+        }
+    }
+
+    fn check_past(&self, what: &str, person: Person, got: &v1::Attributes) {
+        let at = self.model.now + 2 * policy::NOTICE_DELAY;
+        let windows = got.overdue.iter().map(|it| {
+            let got = (it.lenders as usize, it.overdue_months as usize, it.worst_severity());
+            (got, self.model.window(person, it.months.into(), at))
+        });
+        let (windows, expected): (Vec<_>, Vec<_>) = windows.unzip();
+        self.compare(
+            Check::PastAttributes,
+            format!("(days since, [(lenders, months, severity)]) in {what}"),
+            &(got.days_since_overdue.map(i64::from), windows),
+            &(self.model.days_since_overdue(person, at), expected),
+        );
     }
 
     /// Proposing the policy in force moves nobody, and misses nobody who is restricted.

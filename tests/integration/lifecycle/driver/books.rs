@@ -9,9 +9,9 @@ use interlock_wire::v1::review_client::ReviewClient;
 use super::Driver;
 use super::loans::status_fields;
 use super::views::counts_as_arrears;
-use crate::lifecycle::cast::{Lender, Loan, PEOPLE, Person, Spelling};
+use crate::lifecycle::cast::{Identifier, Lender, Loan, PEOPLE, Person, Spelling};
 use crate::lifecycle::cluster::START;
-use crate::lifecycle::model::Api;
+use crate::lifecycle::model::{Account, Api};
 use crate::lifecycle::violation::{Check, Property};
 
 /// A time of a response, in the model's terms.
@@ -30,7 +30,10 @@ impl Driver<'_> {
         if self.model.api(lender) == Api::Reports {
             self.check_loans(lender).await?;
             for person in PEOPLE {
-                self.check_second_document(lender, person).await?;
+                let second = person.documents(Spelling::Canonical)[1];
+                self.check_document(lender, person, second, |_| true).await?;
+                let is_named = |it: &Account| it.has_new_passport;
+                self.check_document(lender, person, person.new_passport(), is_named).await?;
             }
         }
         self.check_disputes(lender).await
@@ -72,9 +75,15 @@ impl Driver<'_> {
         Ok(())
     }
 
-    /// A reported loan is flagged under the second document too, and nothing else is.
-    async fn check_second_document(&self, lender: Lender, person: Person) -> tonic::Result<()> {
-        let subject = Some(person.documents(Spelling::Canonical)[1].subject());
+    /// A reported loan is flagged under each further document that it names, and nothing else is.
+    async fn check_document(
+        &self,
+        lender: Lender,
+        person: Person,
+        document: Identifier,
+        is_named: fn(&Account) -> bool,
+    ) -> tonic::Result<()> {
+        let subject = Some(document.subject());
         let request = v1::GetFlagsRequest { subject, ..Default::default() };
         let mut flags = self.platform(lender).get_flags(request).await?.into_inner().flags;
         flags.retain(|it| {
@@ -90,13 +99,16 @@ impl Driver<'_> {
                 .stored()
                 .zip(account.flag)
                 .is_some_and(|(report, flag)| report.as_of == flag.observed_at);
-            is_reported && !account.was_disputed
+            is_reported && is_named(&account) && !account.was_disputed
         };
         let least: BTreeSet<_> = own().filter(is_due).map(Loan::number).collect();
-        let what = format!(
-            "whether {got:?} is between {least:?} and {most:?} under {person:?}'s second document"
+        let what = format!("whether {got:?} is between {least:?} and {most:?} under {document:?}");
+        self.compare(
+            Check::Documents,
+            what,
+            &(least.is_subset(&got) && got.is_subset(&most)),
+            &true,
         );
-        self.compare(Check::Flags, what, &(least.is_subset(&got) && got.is_subset(&most)), &true);
         Ok(())
     }
 
@@ -110,7 +122,8 @@ impl Driver<'_> {
             (it.loan.clone(), (it.status(), it.days_overdue), time(it.as_of), it.running)
         });
         let expected = own.filter_map(|(loan, account)| {
-            let report = account.stored()?;
+            let backfilled = account.backfilled.iter().max_by_key(|it| it.as_of);
+            let report = account.stored().or(backfilled.copied())?;
             Some((
                 loan.number(),
                 status_fields(report.status),

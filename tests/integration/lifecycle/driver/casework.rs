@@ -64,7 +64,8 @@ impl Driver<'_> {
         self.compare(Check::Casework, format!("{loan:?} is found"), &found.is_some(), &true);
         // A loan has no tags under a pepper that came after its last report.
         let has_all_tags = self.model.rotations == 0 || self.is_customer(lender, report.borrower);
-        if let Some(borrower) = found.filter(|_| has_all_tags) {
+        // Neither a customer's group nor a manual action covers a passport that only the loan has.
+        if let Some(borrower) = found.filter(|_| has_all_tags && !account.had_new_passport) {
             let got = self.case_measure(lender, borrower).await?;
             let expected = self.applied[&(lender, report.borrower)];
             self.compare(Check::Casework, format!("the case behind {loan:?}"), &got, &expected);
@@ -78,7 +79,10 @@ impl Driver<'_> {
             Op::Recall(_) | Op::Report(_, Status::InError) | Op::Resolve(_, Outcome::Upheld) => {
                 true
             }
-            Op::Report(_, Status::Settled) | Op::Dispute(..) | Op::Exempt(..) => false,
+            Op::Report(_, Status::Settled | Status::SoldToMember)
+            | Op::Dispute(..)
+            | Op::Disown(..)
+            | Op::Exempt(..) => false,
             _ => return Ok(()),
         };
         let overview = self.casework(lender).get_overview(v1::GetOverviewRequest {}).await?;

@@ -24,7 +24,7 @@ pub(super) fn status_fields(status: Status) -> (LoanStatus, u32) {
         Status::Overdue(days) => (LoanStatus::Overdue, days),
         Status::Settled => (LoanStatus::Settled, 0),
         Status::WrittenOff => (LoanStatus::WrittenOff, 0),
-        Status::Sold => (LoanStatus::Sold, 0),
+        Status::Sold | Status::SoldToMember => (LoanStatus::Sold, 0),
         Status::InError => (LoanStatus::ReportedInError, 0),
     }
 }
@@ -34,6 +34,9 @@ fn as_table(report: &v1::LoanReport) -> Option<(String, String)> {
     let status = report.status().as_str_name().trim_start_matches("LOAN_STATUS_");
     let has_ended = matches!(status, "SETTLED" | "SOLD" | "REPORTED_IN_ERROR");
     let identifiers = &report.borrower.as_ref()?.identifiers;
+    if !report.buyer.is_empty() || identifiers.len() > 3 {
+        return None;
+    }
     if report.new_facts || identifiers.is_empty() || (report.record_activity && has_ended) {
         return None;
     }
@@ -60,6 +63,10 @@ fn as_table(report: &v1::LoanReport) -> Option<(String, String)> {
     Some((format!("{header}\n{row}\n"), options))
 }
 
+fn reporting(loans: Vec<v1::LoanReport>) -> v1::ReportLoansRequest {
+    v1::ReportLoansRequest { loans, ..Default::default() }
+}
+
 impl Driver<'_> {
     pub(super) async fn report(&mut self, loan: Loan) -> tonic::Result<Answer> {
         let report = self.model.sent.expect("the operation sends a report");
@@ -67,23 +74,53 @@ impl Driver<'_> {
             if self.op == Op::OmitDate(loan) { UNSET_TIME } else { timestamp(report.as_of) };
         match report.api {
             Api::Reports => {
-                let item = self.item(loan, report, as_of);
-                if loan.0 == Lender::Acme && self.import(loan.0, &item).await? {
+                let request = self.request(loan, report, as_of);
+                if let Some(excess) = self.model.excess
+                    && self.report_over_quota(loan, request.clone(), excess).await?
+                {
+                    // This signs the history flags that had to wait.
+                    self.report_loans(loan.0, request).await?;
+                    return Ok(self.expected);
+                }
+                if let (Lender::Acme, [item]) = (loan.0, &request.loans[..])
+                    && self.import(loan.0, item).await?
+                {
                     return Ok(Answer::Done);
                 }
-                Ok(self.report_loans(loan.0, vec![item]).await?[0])
+                Ok(match self.report_loans(loan.0, request).await?[0] {
+                    Answer::Done if self.op == Op::AddPassport(loan) => self.expected,
+                    answer => answer,
+                })
             }
             Api::Statements => self.derive_statements(loan, report, as_of).await,
         }
     }
 
+    fn request(&self, loan: Loan, report: Report, as_of: Timestamp) -> v1::ReportLoansRequest {
+        let mut item = self.item(loan, report, as_of);
+        match self.op {
+            Op::Backfill(..) => {
+                let item = v1::LoanReport { record_activity: false, granted_at: None, ..item };
+                return v1::ReportLoansRequest { backfill: vec![item], ..Default::default() };
+            }
+            Op::AddPassport(_) => {
+                let known = report.borrower.identifiers(self.model.spelling(loan.0));
+                let all = known.into_iter().chain([report.borrower.new_passport()]);
+                let identifiers = all.map(Identifier::message).collect();
+                item.borrower = Some(v1::Borrower { identifiers, customer: String::new() });
+            }
+            _ => {}
+        }
+        reporting(vec![item])
+    }
+
     /// Sends a report with `loan import`, if the node would apply it and a file can express it.
     async fn import(&self, lender: Lender, item: &v1::LoanReport) -> tonic::Result<bool> {
         let Some((table, options)) = as_table(item) else { return Ok(false) };
-        let request = v1::ReportLoansRequest { loans: vec![item.clone()], ..Default::default() };
+        let request = reporting(vec![item.clone()]);
         let preview = LoansClient::new(self.cluster.channel(lender)).preview_loans(request).await?;
         if preview.get_ref().outcomes[0].result() != LoanResult::Applied
-            || matches!(self.op, Op::Retry(..) | Op::Contradict(..))
+            || matches!(self.op, Op::Retry(..) | Op::Contradict(..) | Op::CorrectPast(..))
         {
             return Ok(false);
         }
@@ -103,7 +140,7 @@ impl Driver<'_> {
         let (items, expected): (_, Vec<_>) = batch
             .map(|(loan, it, answer)| (self.item(*loan, *it, timestamp(it.as_of)), *answer))
             .unzip();
-        let got = self.report_loans(lender, items).await?;
+        let got = self.report_loans(lender, reporting(items)).await?;
         self.compare(Check::Answer, "the answers to a batch", &got, &expected);
         Ok(())
     }
@@ -114,7 +151,7 @@ impl Driver<'_> {
         for (loan, account) in own.filter(|(_, account)| account.running.is_some()) {
             if let Some(report) = account.stored() {
                 let item = self.item(*loan, report, timestamp(report.as_of));
-                self.report_loans(lender, vec![item]).await?;
+                self.report_loans(lender, reporting(vec![item])).await?;
             } else {
                 self.grant(*loan).await?;
             }
@@ -135,6 +172,8 @@ impl Driver<'_> {
             granted_at: loan.is_shared().then(|| timestamp(0)),
             new_facts: report.new_facts,
             correction: report.correction,
+            buyer: if report.status == Status::SoldToMember { loan.0.buyer().name() } else { "" }
+                .to_owned(),
             ..Default::default()
         }
     }
@@ -142,16 +181,18 @@ impl Driver<'_> {
     async fn report_loans(
         &self,
         lender: Lender,
-        loans: Vec<v1::LoanReport>,
+        request: v1::ReportLoansRequest,
     ) -> tonic::Result<Vec<Answer>> {
-        let is_past_correction = |item: &v1::LoanReport| {
+        let repeats_past_correction = |item: &v1::LoanReport| {
             let mut accounts = self.model.accounts.iter();
             let account = accounts.find(|(loan, _)| loan.0 == lender && loan.number() == item.loan);
             let latest = account.and_then(|(_, it)| it.delivered.last());
-            item.correction && latest.is_some_and(|it| Some(timestamp(it.as_of)) != item.as_of)
+            item.correction
+                && !matches!(self.op, Op::CorrectPast(..))
+                && latest.is_some_and(|it| Some(timestamp(it.as_of)) != item.as_of)
         };
-        let past: Vec<bool> = loans.iter().map(is_past_correction).collect();
-        let request = v1::ReportLoansRequest { loans, ..Default::default() };
+        let items = request.loans.iter().chain(&request.backfill);
+        let past: Vec<bool> = items.map(repeats_past_correction).collect();
         let mut client = LoansClient::new(self.cluster.channel(lender));
         let preview = client.preview_loans(request.clone()).await?.into_inner().outcomes;
         let mut outcomes = client.report_loans(request).await?.into_inner().outcomes;
@@ -173,7 +214,7 @@ impl Driver<'_> {
     }
 
     /// Does what a backend does without `ReportLoans`.
-    async fn derive_statements(
+    pub(super) async fn derive_statements(
         &mut self,
         loan: Loan,
         report: Report,
@@ -224,7 +265,12 @@ impl Driver<'_> {
             let kind = v1::CureKind::Repaid.into();
             let request =
                 v1::RaiseCureRequest { subject, kind, idempotency_key, case_ref, borrower: None };
-            return Ok(answer_of(platform.raise_cure(request).await?.get_ref()));
+            let response = platform.raise_cure(request).await?.into_inner();
+            if !response.repeated_request {
+                let signed = response.statements.iter().filter(|it| !it.is_empty()).take(1);
+                self.cures.entry(loan).or_default().extend(signed.cloned());
+            }
+            return Ok(answer_of(&response));
         }
         if cause == WithdrawCause::Error {
             for v1::FlagAccount { statement, .. } in self.flags_of(loan).await? {
@@ -243,7 +289,7 @@ impl Driver<'_> {
     }
 
     /// All flags of a loan, the latest first.
-    async fn flags_of(&self, loan: Loan) -> tonic::Result<Vec<v1::FlagAccount>> {
+    pub(super) async fn flags_of(&self, loan: Loan) -> tonic::Result<Vec<v1::FlagAccount>> {
         let request = v1::GetFlagsRequest { case_ref: loan.number(), ..Default::default() };
         Ok(self.platform(loan.0).get_flags(request).await?.into_inner().flags)
     }
@@ -280,10 +326,18 @@ impl Driver<'_> {
     /// Disputes a loan's latest flag.
     pub(super) async fn dispute(&mut self, loan: Loan, at: Lender) -> tonic::Result<Answer> {
         let (person, mut answer) = (self.model.borrower(loan), Answer::Unmatched);
-        if let Some(flag) = self.flags_of(loan).await?.into_iter().find(|flag| flag.points > 0) {
+        // The lender at which they dispute it does not know their new passport.
+        let is_known = |flag: &v1::FlagAccount| {
+            flag.id_type() != v1::IdType::Passport || !self.model.account(loan).had_new_passport
+        };
+        let mut flags = self.flags_of(loan).await?.into_iter();
+        if let Some(flag) = flags.find(|flag| flag.points > 0 && is_known(flag)) {
             let (flag, borrower) = (flag.statement, Some(self.borrower(at, person)));
             self.disputed_flags.insert((loan, person), flag.clone());
-            let request = v1::OpenDisputeRequest { flag, borrower, ..Default::default() };
+            let mut request = v1::OpenDisputeRequest { flag, borrower, ..Default::default() };
+            if self.op == Op::Disown(loan, at) {
+                request.set_ground(v1::DisputeGround::NotMine);
+            }
             let preview = self.preview(at, person, Action::OpenDispute(request.clone())).await;
             let response = self.platform(at).open_dispute(request).await;
             let codes = (

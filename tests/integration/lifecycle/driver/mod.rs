@@ -1,5 +1,6 @@
 //! Runs a history on a cluster and on the model, and compares them after every operation.
 
+mod approvals;
 mod attributes;
 mod audit;
 mod books;
@@ -10,6 +11,7 @@ mod notice;
 mod outage;
 mod people;
 mod previews;
+mod quota;
 mod renewal;
 mod reports;
 mod restore;
@@ -33,8 +35,10 @@ use super::model::{Answer, Model, policy};
 use super::violation::{Check, Property, Violation};
 
 /// The first violation, and the number of operations up to it. With `only`, other checks are ignored.
+/// The seed decides the peppers, and so the order of the tags.
 pub(super) async fn run(
     target: &Target,
+    seed: u64,
     ops: &[Op],
     only: Option<Check>,
 ) -> Option<(Violation, usize)> {
@@ -42,8 +46,12 @@ pub(super) async fn run(
     let trimming =
         ops.iter().find_map(|op| if let Op::ShortenRetention(at) = op { Some(*at) } else { None });
     let founded_at = if trimming.is_some() { retention::FOUNDED_AT } else { 0 };
+    let rules = if first == Op::Rules3 { 3 } else { 2 };
     let mut driver = Driver {
-        cluster: Cluster::start(target, if first == Op::Rules3 { 3 } else { 2 }, founded_at).await,
+        cluster: Cluster::start(target, seed, rules, founded_at).await,
+        before: Model::default(),
+        expected: Answer::Done,
+        cures: BTreeMap::new(),
         model: Model::default(),
         op: first,
         violations: RefCell::default(),
@@ -61,12 +69,12 @@ pub(super) async fn run(
     }
     for (length, op) in (1..).zip(ops) {
         assert!(driver.model.allows(*op), "operation {length}, {op:?}, is not possible");
-        driver.op = *op;
-        let expected = driver.model.apply(*op);
+        (driver.op, driver.before) = (*op, driver.model.clone());
+        driver.expected = driver.model.apply(*op);
         if (length, *op) == (1, Op::Rules3) {
             continue;
         }
-        let result = driver.step(expected).await;
+        let result = driver.step().await;
         if let Err(status) = &result {
             driver.fail(
                 driver.property(),
@@ -89,9 +97,11 @@ pub(super) async fn run(
 
 struct Driver<'a> {
     cluster: Cluster<'a>,
-    /// The state after `op`.
+    /// The states before and after `op`.
+    before: Model,
     model: Model,
     op: Op,
+    expected: Answer,
     violations: RefCell<Vec<Violation>>,
     /// The latest look-ups.
     applied: BTreeMap<(Lender, Person), Measure>,
@@ -99,6 +109,8 @@ struct Driver<'a> {
     notices: BTreeMap<(Lender, Person), v1::BorrowerPart>,
     followers: BTreeMap<Lender, stream::Follower>,
     disputed_flags: BTreeMap<(Loan, Person), Vec<u8>>,
+    /// The cures that were raised with `RaiseCure`.
+    cures: BTreeMap<Loan, Vec<Vec<u8>>>,
     /// The document in each request, by idempotency key, so that a retry is the same request.
     first_sent_as: BTreeMap<String, Identifier>,
     /// The wrongful measures that were marked as remedied, by lender and id, with the times of their ends.
@@ -109,10 +121,13 @@ struct Driver<'a> {
 }
 
 impl Driver<'_> {
-    async fn step(&mut self, expected: Answer) -> tonic::Result<()> {
+    async fn step(&mut self) -> tonic::Result<()> {
         // These happen outside the nodes.
-        if matches!(self.op, Op::Delay(..) | Op::UseReports(_)) {
+        if matches!(self.op, Op::Delay(..) | Op::UseReports(_) | Op::FillQuota(..)) {
             return Ok(());
+        }
+        if let Some(loan) = self.op.loan().filter(|_| self.model.excess.is_some()) {
+            self.fill_quota(loan.0).await?;
         }
         self.cluster.step(self.model.now, &[]).await?;
         let down = self.begin_outage();
@@ -125,8 +140,8 @@ impl Driver<'_> {
         if let Some(lender) = down {
             self.end_outage(lender).await?;
         }
-        if answer != expected {
-            let detail = format!("the answer means {answer:?}, expected {expected:?}");
+        if answer != self.expected {
+            let detail = format!("the answer means {answer:?}, expected {:?}", self.expected);
             self.fail(Property::AnswersAreTrue, Check::Answer, detail);
         }
         self.check_retention().await?;
@@ -152,13 +167,17 @@ impl Driver<'_> {
             | Op::Retry(loan, _)
             | Op::Correct(loan, _)
             | Op::Contradict(loan, _)
+            | Op::CorrectPast(loan, ..)
+            | Op::Backfill(loan, ..)
+            | Op::AddPassport(loan)
             | Op::NewFacts(loan)
             | Op::CorrectBorrower(loan)
             | Op::OmitDate(loan) => return self.report(loan).await,
             Op::Grant(loan) => return self.grant(loan).await,
             Op::MistypeCure(loan) => return self.mistype_cure(loan).await,
             Op::RepaidThenError(loan) => return self.withdraw_twice(loan).await,
-            Op::Dispute(loan, at) => return self.dispute(loan, at).await,
+            Op::Erase(loan) => self.erase(loan).await?,
+            Op::Dispute(loan, at) | Op::Disown(loan, at) => return self.dispute(loan, at).await,
             Op::Resolve(loan, outcome) => return self.resolve(loan, outcome).await,
             Op::DisputeActivity(at, who) => return self.dispute_activity(at, who).await,
             Op::ResolveActivity(loan, outcome) => {
@@ -174,10 +193,13 @@ impl Driver<'_> {
             Op::Unprotect(at, who) => self.protect(at, who, "--end")?,
             Op::Register(at, who, _) => self.register(at, who).await?,
             Op::Reregister(at, who, how) => self.reregister(at, who, how).await?,
-            Op::Override(at, who, to) => self.set_measure(at, who, "override --measure", to)?,
-            Op::Exempt(at, who, to) => self.set_measure(at, who, "exempt --greatest", to)?,
-            Op::LiftOverride(at, who) => self.manual_action(at, who, "lift override")?,
-            Op::LiftExemption(at, who) => self.manual_action(at, who, "lift exemption")?,
+            Op::Override(at, who, to) => {
+                self.set_measure(at, who, "override --measure", to).await?;
+            }
+            Op::Exempt(at, who, to) => self.set_measure(at, who, "exempt --greatest", to).await?,
+            Op::LiftOverride(at, who) => self.manual_action(at, who, "lift override").await?,
+            Op::LiftExemption(at, who) => self.manual_action(at, who, "lift exemption").await?,
+            Op::FourEyes(lender) => self.cluster.require_four_eyes(lender).await,
             Op::Prove(at, who) => self.check_proof(at, who)?,
             Op::Restart(lender) => self.cluster.restart(&[lender], 1).await,
             Op::Disrupt(disruption) => self.cluster.disrupt(disruption).await,
@@ -202,7 +224,11 @@ impl Driver<'_> {
             }
             Op::ShortenRetention(lender) => self.cluster.shorten_retention(lender).await,
             Op::Rules3 => self.cluster.switch_rules(3).await,
-            Op::Delay(..) | Op::Respell(..) | Op::UseReports(_) | Op::WaitDays(_) => {}
+            Op::Delay(..)
+            | Op::FillQuota(..)
+            | Op::Respell(..)
+            | Op::UseReports(_)
+            | Op::WaitDays(_) => {}
         }
         Ok(Answer::Done)
     }

@@ -1,7 +1,5 @@
 //! Checks what a borrower is told.
 
-use std::collections::BTreeSet;
-
 use interlock_wire::v1::{self, Measure};
 
 use super::Driver;
@@ -53,7 +51,8 @@ impl Driver<'_> {
         let forgets_action = matches!(self.op, Op::LiftOverride(..) | Op::LiftExemption(..))
             && model.rotations > 0
             && local.customer.is_none();
-        if is_interrupted || forgets_action {
+        // A corrected flag ends at once, and its replacement waits for the quota.
+        if is_interrupted || forgets_action || model.excess.is_some() {
             return;
         }
         // While days pass, a measure may end and return unobserved.
@@ -69,14 +68,9 @@ impl Driver<'_> {
     /// The notice gives the deadlines of open disputes, and invites no dispute that would not open.
     fn check_advice(&self, person: Person, notice: &v1::BorrowerPart) {
         let open = notice.disputes.iter().filter(|it| it.closed_at.is_none());
-        let mut got: BTreeSet<_> = open.map(|it| time(it.deadline)).collect();
-        let open = self.model.open_disputes().filter(|(_, borrower, _)| *borrower == person);
-        let expected: BTreeSet<_> = open.map(|(.., deadline)| deadline).collect();
-        // A report that arrives late during a dispute gets a dispute of its own, which ends later.
-        if self.model.accounts.values().any(|it| it.was_disputed) {
-            got.retain(|it| expected.contains(it));
-        }
-        self.compare(Check::NoticeAdvice, "the deadlines", &got, &expected);
+        let got = open.map(|it| time(it.deadline)).collect();
+        let what = format!("whether the deadlines are {got:?}");
+        self.compare(Check::NoticeAdvice, what, &true, &self.model.has_deadlines(person, &got));
         if notice.reasons.iter().any(|it| it.reason() == v1::Reason::Overdue && it.disputable) {
             let would_open = self
                 .model

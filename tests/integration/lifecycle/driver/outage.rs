@@ -41,7 +41,8 @@ impl Driver<'_> {
                 self.unreliable = Some(lender);
                 None
             }
-            Op::Report(loan, _) => {
+            // A held record needs both other members.
+            Op::Report(loan, _) if self.model.excess.is_none() => {
                 self.unreliable.take_if(|it| *it != loan.0).inspect(|it| self.cluster.kill(*it))
             }
             _ => None,

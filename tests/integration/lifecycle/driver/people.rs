@@ -106,7 +106,7 @@ impl Driver<'_> {
             .map(drop)
     }
 
-    pub(super) fn set_measure(
+    pub(super) async fn set_measure(
         &self,
         lender: Lender,
         person: Person,
@@ -115,16 +115,20 @@ impl Driver<'_> {
     ) -> tonic::Result<()> {
         let (measure, until) =
             (policy::measure_name(measure), timestamp(self.model.now + ACTION_LIFE));
-        self.manual_action(lender, person, &format!("{command} {measure} --until {until}"))
+        self.manual_action(lender, person, &format!("{command} {measure} --until {until}")).await
     }
 
-    pub(super) fn manual_action(
+    pub(super) async fn manual_action(
         &self,
         lender: Lender,
         person: Person,
         command: &str,
     ) -> tonic::Result<()> {
-        let person = self.options(lender, person);
-        self.cluster.cli(lender, &format!("{command} {person} --by clerk --why reviewed")).map(drop)
+        let command =
+            format!("{command} {} --by clerk --why reviewed", self.options(lender, person));
+        if self.model.four_eyes.contains(&lender) {
+            return self.act_under_four_eyes(lender, person, &command).await;
+        }
+        self.cluster.cli(lender, &command).map(drop)
     }
 }

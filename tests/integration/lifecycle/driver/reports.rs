@@ -31,7 +31,7 @@ impl Driver<'_> {
     }
 
     async fn check_person_report(&self, lender: Lender, person: Person) -> tonic::Result<()> {
-        let what = |part| format!("{part} in the report on {person:?} at {lender:?}");
+        let what = |part: &str| format!("{part} in the report on {person:?} at {lender:?}");
         let borrower = Some(self.borrower(lender, person));
         let request = v1::ReportPersonRequest { borrower, ..Default::default() };
         let mut client = ReportsClient::new(self.cluster.channel(lender));
@@ -52,10 +52,10 @@ impl Driver<'_> {
         self.compare(Check::Report, what("the flags"), &got, &expected);
 
         let open = parts.iter().flat_map(|it| &it.disputes).filter(|it| it.closed_at.is_none());
-        let got: BTreeSet<_> = open.map(|it| time(it.deadline)).collect();
-        let open = self.model.open_disputes().filter(|(_, borrower, _)| *borrower == person);
-        let expected = open.map(|(.., deadline)| deadline).collect();
-        self.compare(Check::Report, what("the open disputes"), &got, &expected);
+        let got = open.map(|it| time(it.deadline)).collect();
+        let deadlines = format!("whether the deadlines are {got:?}");
+        let is_right = self.model.has_deadlines(person, &got);
+        self.compare(Check::Report, what(&deadlines), &true, &is_right);
 
         // The other person has the same phone, and their loans must not appear.
         let loans = parts.iter().flat_map(|it| &it.loans);

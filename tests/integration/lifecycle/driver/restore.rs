@@ -14,7 +14,7 @@ impl Driver<'_> {
         let backup = format!("backup.{}", self.model.now);
         self.cluster.cli(lender, &format!("backup --out {backup}"))?;
         // The model never learns of this override.
-        self.set_measure(lender, Person::Ann, "override --measure", Measure::Lock)?;
+        self.set_measure(lender, Person::Ann, "override --measure", Measure::Lock).await?;
         self.cluster.restore(lender, &backup, machine).await;
         // Cursors end with their store.
         self.followers.remove(&lender);

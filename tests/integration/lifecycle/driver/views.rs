@@ -205,7 +205,7 @@ fn abridged(mut applicants: Vec<v1::ApplicantDecision>) -> Vec<v1::ApplicantDeci
     applicants
 }
 
-/// Leaves out the copies under a person's second document, which `check_second_document` covers.
+/// Leaves out the copies under a person's other documents, which `check_document` covers.
 pub(super) fn counts_as_arrears(flag: &v1::FlagAccount) -> bool {
     flag.reason() == v1::Reason::Overdue
         && flag.points > 0

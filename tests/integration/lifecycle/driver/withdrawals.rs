@@ -1,11 +1,15 @@
-//! Withdraws a flag that has been withdrawn before.
+//! Takes statements back: a second withdrawal, and erasures.
 
+use interlock_wire::v1::governance_client::GovernanceClient;
 use interlock_wire::v1::{self, WithdrawCause};
 
 use super::views::counts_as_arrears;
 use super::{Driver, answer_of};
 use crate::lifecycle::cast::Loan;
-use crate::lifecycle::model::Answer;
+use crate::lifecycle::cluster::timestamp;
+use crate::lifecycle::history::Status;
+use crate::lifecycle::model::{Answer, Api, Report};
+use crate::lifecycle::violation::Check;
 
 impl Driver<'_> {
     /// The answer to the second withdrawal.
@@ -23,5 +27,43 @@ impl Driver<'_> {
         };
         platform.withdraw(request(WithdrawCause::Repaid)).await?;
         Ok(answer_of(platform.withdraw(request(WithdrawCause::Error)).await?.get_ref()))
+    }
+
+    /// The oldest flag goes first and the cures last, so that no flag counts again.
+    pub(super) async fn erase(&mut self, loan: Loan) -> tonic::Result<()> {
+        let mut governance = GovernanceClient::new(self.cluster.channel(loan.0));
+        let mut erase = async |statement| {
+            let ground = v1::EraseGround::Law.into();
+            governance.erase(v1::EraseRequest { statement, ground, ..Default::default() }).await
+        };
+        let mut erased = Vec::new();
+        // Erasing a flag erases its copies too.
+        while let Some(oldest) = self.flags_of(loan).await?.pop() {
+            if erased.contains(&oldest.statement) {
+                return Err(tonic::Status::unknown("an erased flag is still listed"));
+            }
+            erased.push(oldest.statement.clone());
+            erase(oldest.statement).await?;
+        }
+        for cure in self.cures.remove(&loan).unwrap_or_default() {
+            erase(cure).await?;
+        }
+        self.check_stale_batch(loan).await
+    }
+
+    /// A repaid case is not flagged again by a batch from before the repayment.
+    async fn check_stale_batch(&mut self, loan: Loan) -> tonic::Result<()> {
+        let Some(flag) = self.before.account(loan).past.last().copied() else { return Ok(()) };
+        let delivered = self.model.account(loan).delivered;
+        if let Some(paid) =
+            delivered.last().filter(|it| it.api == Api::Statements && it.status.is_paid())
+        {
+            // Another time gives it another idempotency key.
+            let stale =
+                Report { as_of: flag.observed_at + 1, status: Status::Overdue(90), ..*paid };
+            let answer = self.derive_statements(loan, stale, timestamp(stale.as_of)).await?;
+            self.compare(Check::Answer, "a stale flag after the erasure", &answer, &Answer::Stale);
+        }
+        Ok(())
     }
 }

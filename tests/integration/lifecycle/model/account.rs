@@ -27,6 +27,14 @@ pub(crate) struct Report {
     pub(crate) correction: bool,
 }
 
+impl Report {
+    /// The flag that it calls for.
+    pub(super) fn flag(self) -> Option<Flag> {
+        let severity = policy::severity(self.status)?;
+        Some(Flag { borrower: self.borrower, severity, observed_at: self.as_of })
+    }
+}
+
 /// A flag that counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Flag {
@@ -43,8 +51,16 @@ pub(crate) struct Account {
     pub(crate) delivered: Vec<Report>,
     pub(crate) delayed: Vec<Report>,
     /// The reports that corrections replaced.
-    replaced: Vec<Report>,
+    pub(super) replaced: Vec<Report>,
+    pub(crate) backfilled: Vec<Report>,
     pub(crate) flag: Option<Flag>,
+    /// The arrears that count for attributes, including those of `flag`.
+    pub(crate) past: Vec<Flag>,
+    /// Whether a report has ever named a new passport, and whether no correction or error has followed.
+    pub(crate) had_new_passport: bool,
+    pub(crate) has_new_passport: bool,
+    /// The borrowers for whom it was upheld as `NOT_MINE`.
+    pub(super) disowned_by: Vec<Person>,
     /// The borrower for whom other members count it as running.
     pub(crate) running: Option<Person>,
     pub(crate) activity_disputes: ActivityDisputes,
@@ -55,7 +71,9 @@ pub(crate) struct Account {
     /// The latest report whose flag a dispute suppressed.
     suppressed: Option<Report>,
     /// For each person, when a dispute last lapsed or was upheld.
-    pub(super) cleared_at: [i64; 2],
+    pub(super) cleared_at: [Option<i64>; 2],
+    /// For each person, the last instant before the arrears that ended `upheld_at`.
+    pub(super) resumed_after: [Option<i64>; 2],
 }
 
 impl Account {
@@ -69,8 +87,10 @@ impl Account {
         let stored = self.stored().filter(|it| self.truth == Some(*it))?;
         let report = Report { correction: true, new_facts: false, ..stored };
         match change {
+            // Omitting the buyer contradicts nothing.
+            Change::To(Status::Sold) if stored.status == Status::SoldToMember => None,
             // A sale falls back on the previous report, which the node forgets after an error.
-            Change::To(Status::Sold)
+            Change::To(Status::Sold | Status::SoldToMember)
                 if self.delivered.iter().chain(&self.replaced).any(|it| {
                     it.status == Status::InError
                         || (it.borrower, it.api) != (stored.borrower, stored.api)
@@ -94,10 +114,16 @@ impl Account {
         self.truth = Some(correction);
         let severity = policy::severity(correction.status);
         self.flag.take_if(|it| it.observed_at == wrong.as_of && Some(it.severity) != severity);
+        self.past.retain(|it| {
+            it.borrower == correction.borrower
+                && (it.observed_at != wrong.as_of || Some(it.severity) == severity)
+        });
+        self.has_new_passport = false;
         if correction.status == Status::Sold
             && wrong.status != Status::Sold
             && let Some(previous) = self.delivered.last().copied()
             && now < previous.as_of + policy::FLAG_LIFE
+            && previous.flag().is_none_or(|it| self.past.contains(&it))
         {
             self.update_flag(previous);
         }
@@ -110,7 +136,7 @@ impl Account {
         if self.delivered.contains(&report) {
             let person = report.borrower as usize;
             let was_cleared =
-                report.as_of <= self.cleared_at[person] || self.upheld_at[person].is_some();
+                Some(report.as_of) <= self.cleared_at[person] || self.upheld_at[person].is_some();
             let has_ended = policy::severity(report.status).is_some()
                 && self.flag.is_none()
                 && (is_recent || was_cleared);
@@ -121,6 +147,10 @@ impl Account {
             };
         }
         self.delivered.insert(self.delivered.len() - later.len(), report);
+        self.void_before(report);
+        if report.api == Api::Reports && !later.is_empty() {
+            self.add_late(report);
+        }
         // A sale says nothing about arrears, so the last report before it decides the flag.
         let mut corrected = self.replaced.iter().filter(|it| it.as_of > report.as_of);
         if later.iter().any(|it| it.status != Status::Sold || it.borrower != report.borrower)
@@ -135,19 +165,20 @@ impl Account {
     fn update_flag(&mut self, report: Report) -> Answer {
         let Report { as_of, status, borrower, .. } = report;
         self.flag.take_if(|flag| {
-            matches!(status, Status::Current | Status::Settled) || flag.borrower != borrower
+            status.is_paid() || status == Status::SoldToMember || flag.borrower != borrower
         });
         if status == Status::InError {
             self.end_flag();
         }
-        let Some(severity) = policy::severity(status) else { return Answer::Done };
-        let flag = Some(Flag { borrower, severity, observed_at: as_of });
-        if self.flag == flag {
+        let Some(flag) = report.flag() else { return Answer::Done };
+        if self.flag == Some(flag) {
             return Answer::Done;
         }
         let upheld_at = &mut self.upheld_at[borrower as usize];
         let needs_new_facts = upheld_at.is_some() && report.api == Api::Reports;
-        if as_of <= self.cleared_at[borrower as usize] || (needs_new_facts && !report.new_facts) {
+        if Some(as_of) <= self.cleared_at[borrower as usize]
+            || (needs_new_facts && !report.new_facts)
+        {
             // The report ends a flag that a dispute of the activity has left.
             self.flag.take_if(|it| {
                 needs_new_facts && !report.new_facts && Some(it.observed_at) <= *upheld_at
@@ -155,8 +186,11 @@ impl Account {
             self.suppressed = Some(report);
             return Answer::Suppressed;
         }
-        upheld_at.take_if(|at| *at < as_of);
-        self.flag = flag;
+        if upheld_at.take_if(|at| *at < as_of).is_some() {
+            self.resumed_after[borrower as usize] = Some(as_of - 1);
+        }
+        self.flag = Some(flag);
+        self.remember(flag);
         Answer::Done
     }
 

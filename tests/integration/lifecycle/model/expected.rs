@@ -8,7 +8,6 @@ use interlock_wire::v1::Measure;
 use super::account::Flag;
 use super::{Model, policy};
 use crate::lifecycle::cast::{Group, LENDERS, Lender, Loan, Person};
-use crate::lifecycle::history::Status;
 
 impl Model {
     /// The OVERDUE flags that count against a person.
@@ -30,6 +29,17 @@ impl Model {
         of_flags.map(|it| (it.loan, it.borrower, it.until)).chain(of_activity)
     }
 
+    /// Whether these are the deadlines of a person's open disputes.
+    pub(crate) fn has_deadlines(&self, person: Person, deadlines: &BTreeSet<i64>) -> bool {
+        let open = self.open_disputes().filter(|(_, borrower, _)| *borrower == person);
+        let mut expected: BTreeSet<_> = open.map(|(.., deadline)| deadline).collect();
+        // A report that has waited for the quota is a second late.
+        let late = self.late_disputes.iter().filter(|it| it.borrower == person);
+        let late = late.flat_map(|it| [it.until, it.until + 1]);
+        expected.extend(late.filter(|it| deadlines.contains(it)));
+        expected == *deadlines
+    }
+
     pub(crate) fn is_protected(&self, person: Person) -> bool {
         LENDERS.iter().any(|lender| self.between(*lender, person).protected.is_some())
     }
@@ -38,8 +48,7 @@ impl Model {
     pub(crate) fn has_repaid(&self, person: Person) -> bool {
         let latest = self.accounts.values().filter_map(|account| account.delivered.last());
         let mut own = latest.filter(|report| report.borrower == person);
-        self.flags(person).count() == 0
-            && own.any(|it| matches!(it.status, Status::Current | Status::Settled))
+        self.flags(person).count() == 0 && own.any(|it| it.status.is_paid())
     }
 
     /// The number of lenders recently applied to, and of running loans.
@@ -67,15 +76,26 @@ impl Model {
         (if self.split.contains(&person) { apart } else { together })..=together
     }
 
+    /// Whether one clerk can set this manual measure although the lender has four eyes.
+    pub(super) fn acts_alone(&self, lender: Lender, person: Person, to: Measure) -> bool {
+        let overridden = self.between(lender, person).overridden.map_or(to, |it| it.0.max(to));
+        self.four_eyes.contains(&lender)
+            && self.rotations == 0
+            && overridden.max(*self.decided(person).end()) < Measure::Freeze
+    }
+
     /// The measure that a lender applies to a person who gives all identifiers.
     pub(crate) fn applied(&self, lender: Lender, person: Person) -> RangeInclusive<Measure> {
         let local = self.between(lender, person);
         let phone = self.phone_flagged.map_or(Measure::None, |_| Measure::Review);
         let cap = (local.customer == Some(Group::Good)).then_some(Measure::Observe);
-        let limits = [cap, local.exempted.map(|(greatest, _)| greatest)];
-        let adjust = |decided: Measure| match local.overridden {
-            Some((measure, _)) => measure,
-            None => limits.into_iter().flatten().fold(decided, Measure::min),
+        let adjust = |decided: Measure| {
+            let holds =
+                |index: usize, other| !local.is_unapproved[index] || other < Measure::Freeze;
+            let capped = cap.map_or(decided, |it| it.min(decided));
+            let exempted = local.exempted.filter(|_| holds(1, capped));
+            let limited = exempted.map_or(capped, |(greatest, _)| greatest.min(capped));
+            local.overridden.filter(|_| holds(0, limited)).map_or(limited, |(measure, _)| measure)
         };
         // Manual actions name documents. Only registration ties the phone to them.
         let apply = |decided: Measure| match local.customer {

@@ -4,6 +4,7 @@
 mod account;
 mod activity;
 mod expected;
+mod past;
 pub(super) mod policy;
 mod renewal;
 
@@ -15,7 +16,7 @@ use interlock_wire::v1::{Measure, Outcome};
 pub(super) use self::account::{Account, Api, Report};
 use self::policy::DAY;
 use super::cast::{Group, Lender, Loan, Person, Spelling};
-use super::history::{Op, Order, Status};
+use super::history::{Excess, Op, Order, Status};
 
 /// The time between operations. Periods are whole days, so they end only during `WaitDays`.
 const TICK: i64 = 60;
@@ -51,6 +52,7 @@ pub(super) struct Dispute {
     pub(super) borrower: Person,
     /// Before rules 3, a dispute covers all of the borrower's loans at the lender.
     pub(super) covers_all: bool,
+    pub(super) is_not_mine: bool,
     pub(super) is_open: bool,
     pub(super) until: i64,
 }
@@ -67,6 +69,8 @@ pub(super) struct Relationship {
     pub(super) customer: Option<Group>,
     pub(super) overridden: Option<(Measure, i64)>,
     pub(super) exempted: Option<(Measure, i64)>,
+    /// Whether one clerk set the override, or the exemption, under four eyes. It then gives way to FREEZE or more.
+    pub(super) is_unapproved: [bool; 2],
     pub(super) applied: Option<i64>,
     pub(super) protected: Option<i64>,
 }
@@ -82,13 +86,22 @@ pub(super) struct Model {
     pub(super) trimming: Option<Lender>,
     pub(super) accounts: BTreeMap<Loan, Account>,
     pub(super) disputes: Vec<Dispute>,
+    /// A history flag that is signed during a dispute is disputed too, with a deadline of its own.
+    pub(super) late_disputes: Vec<Dispute>,
     pub(super) phone_flagged: Option<i64>,
+    /// The lender whose next loan report finds the quota used up.
+    full_quota: Option<(Lender, Excess)>,
+    /// Whether the last operation was that report.
+    pub(super) excess: Option<Excess>,
+    pub(super) four_eyes: BTreeSet<Lender>,
     /// The report that the last operation sent.
     pub(super) sent: Option<Report>,
     /// The reports of the last `Batch`, in request order, with their answers.
     pub(super) batch: Vec<(Loan, Report, Answer)>,
     /// People with statements from before a rotation, and from after it but before rules 3.
     pub(super) split: BTreeSet<Person>,
+    /// When a dispute of all of a person's loans at a lender last lapsed or was upheld.
+    all_cleared_at: BTreeMap<(Lender, Person), i64>,
     /// The value of `rotations` at the first statement about each person.
     first_written: BTreeMap<Person, u32>,
     relationships: [[Relationship; 2]; 3],
@@ -125,10 +138,13 @@ impl Model {
     pub(super) fn allows(&self, op: Op) -> bool {
         let account = op.loan().map(|loan| self.account(loan)).unwrap_or_default();
         let uses_reports = op.loan().is_some_and(|loan| self.api(loan.0) == Api::Reports);
-        let is_sold = account.truth.is_some_and(|it| it.status == Status::Sold);
+        let is_sold = account.truth.is_some_and(|it| it.status.is_sale());
         let can_become = |status| match status {
             Status::InError => account.truth.is_some(),
-            Status::Sold | Status::Settled => account.truth.is_some() && !is_sold,
+            Status::SoldToMember if !uses_reports => false,
+            Status::Sold | Status::SoldToMember | Status::Settled => {
+                account.truth.is_some() && !is_sold
+            }
             _ => !is_sold,
         };
         match op {
@@ -154,6 +170,17 @@ impl Model {
             Op::Correct(_, change) | Op::Contradict(_, change) => {
                 account.correction(change).is_some_and(|it| self.is_recent(it))
             }
+            Op::CorrectPast(_, nth, status) => account.past_correction(nth, status).is_some(),
+            Op::Backfill(..) => uses_reports,
+            Op::AddPassport(_) => {
+                let is_plain = |it: Report| !it.correction && it.status != Status::InError;
+                account.stored().is_some_and(is_plain) && !account.has_new_passport
+            }
+            Op::Erase(loan) => self.can_erase(loan),
+            Op::FillQuota(lender, _) => {
+                self.api(lender) == Api::Reports && self.full_quota.is_none()
+            }
+            Op::FourEyes(lender) => !self.four_eyes.contains(&lender),
             Op::NewFacts(_) => uses_reports && account.upheld_at != [None; 2] && !is_sold,
             Op::CorrectBorrower(_) => account.stored().is_some() && !is_sold,
             Op::MistypeCure(loan) => !uses_reports && account.flag.is_some() && loan.2 != 3,
@@ -164,7 +191,8 @@ impl Model {
             Op::Recall(lender) => {
                 self.accounts.iter().any(|(loan, it)| loan.0 == lender && it.flag.is_some())
             }
-            Op::Dispute(loan, _) => {
+            Op::Disown(..) if !self.has_rules_3 => false,
+            Op::Dispute(loan, _) | Op::Disown(loan, _) => {
                 // The scope of a rules 2 dispute is one tag, which the model cannot follow after a split.
                 let scope_is_known = self.has_rules_3 || !self.split.contains(&self.borrower(loan));
                 let is_open = self.dispute_covering(loan).is_some_and(|it| it.is_open);
@@ -196,9 +224,13 @@ impl Model {
 
     pub(super) fn apply(&mut self, op: Op) -> Answer {
         self.now += TICK;
-        self.sent = None;
+        (self.sent, self.excess) = (None, None);
         if let Some(loan) = op.loan() {
-            return self.apply_to_loan(loan, op);
+            let answer = self.apply_to_loan(loan, op);
+            if self.sent.is_some_and(|it| it.api == Api::Reports) && answer != Answer::Refused {
+                self.excess = self.full_quota.take_if(|it| it.0 == loan.0).map(|it| it.1);
+            }
+            return answer;
         }
         let now = self.now;
         match op {
@@ -208,8 +240,13 @@ impl Model {
             }
             Op::Recall(lender) => {
                 let own = self.accounts.iter_mut().filter(|(loan, _)| loan.0 == lender);
-                own.for_each(|(_, account)| account.end_flag());
+                for (_, account) in own {
+                    account.end_flag();
+                    account.past.clear();
+                }
             }
+            Op::FillQuota(lender, excess) => self.full_quota = Some((lender, excess)),
+            Op::FourEyes(lender) => self.four_eyes.extend([lender]),
             Op::Batch(lender, order) => self.send_batch(lender, order),
             Op::DisputeActivity(_, who) => {
                 let opened = self.accounts.values_mut().map(|it| it.dispute_activity(who, now));
@@ -220,9 +257,13 @@ impl Model {
             Op::Unprotect(at, who) => self.edit(at, who).protected = None,
             Op::Register(at, who, group) => self.edit(at, who).customer = Some(group),
             Op::Override(at, who, to) => {
+                self.edit(at, who).is_unapproved[0] = self.acts_alone(at, who, to);
                 self.edit(at, who).overridden = Some((to, now + ACTION_LIFE));
             }
-            Op::Exempt(at, who, to) => self.edit(at, who).exempted = Some((to, now + ACTION_LIFE)),
+            Op::Exempt(at, who, to) => {
+                self.edit(at, who).is_unapproved[1] = self.acts_alone(at, who, to);
+                self.edit(at, who).exempted = Some((to, now + ACTION_LIFE));
+            }
             Op::LiftOverride(at, who) => self.edit(at, who).overridden = None,
             Op::LiftExemption(at, who) => self.edit(at, who).exempted = None,
             Op::Respell(lender, spelling) => self.spellings[lender as usize] = spelling,
@@ -236,20 +277,33 @@ impl Model {
         Answer::Done
     }
 
-    fn apply_to_loan(&mut self, loan: Loan, op: Op) -> Answer {
+    fn new_report(&self, loan: Loan, status: Status) -> Report {
         let (as_of, borrower, api) = (self.now, self.borrower(loan), self.api(loan.0));
-        let report =
-            |status| Report { as_of, status, borrower, api, new_facts: false, correction: false };
+        Report { as_of, status, borrower, api, new_facts: false, correction: false }
+    }
+
+    fn apply_to_loan(&mut self, loan: Loan, op: Op) -> Answer {
+        if let Op::CorrectPast(..) | Op::Backfill(..) = op {
+            return self.change_past(loan, op);
+        }
+        let current = self.new_report(loan, Status::Current);
+        let (Report { as_of, borrower, .. }, report) =
+            (current, |status| Report { status, ..current });
         let account = self.accounts.entry(loan).or_default();
         let sent = match op {
             Op::Report(_, status) => *account.truth.insert(report(status)),
             Op::Deliver(_, nth) => account.delayed.remove(nth),
             Op::Retry(_, nth) => account.delivered[account.delivered.len() - 1 - nth],
+            Op::AddPassport(_) => {
+                (account.had_new_passport, account.has_new_passport) = (true, true);
+                account.stored().expect("a report is stored")
+            }
             Op::NewFacts(_) => {
                 *account.truth.insert(Report { new_facts: true, ..report(Status::Overdue(60)) })
             }
             Op::CorrectBorrower(_) => {
                 let status = account.truth.expect("the loan was reported").status;
+                account.has_new_passport = false;
                 *account.truth.insert(Report { borrower: borrower.other(), ..report(status) })
             }
             Op::Delay(_, status) => {
@@ -274,6 +328,7 @@ impl Model {
             }
             Op::Grant(_)
                 if account.running.is_some()
+                    || account.disowned_by.contains(&borrower)
                     || account.activity_disputes.winners.contains(&borrower) =>
             {
                 return Answer::Stale;
@@ -284,7 +339,12 @@ impl Model {
                 return Answer::Done;
             }
             Op::RepaidThenError(_) => {
+                account.forget(account.flag.expect("the loan is flagged").observed_at);
                 account.end_flag();
+                return Answer::Done;
+            }
+            Op::Erase(_) => {
+                account.erase();
                 return Answer::Done;
             }
             Op::MistypeCure(_) => return Answer::Unmatched,
@@ -292,7 +352,8 @@ impl Model {
                 self.sent = Some(report(Status::WrittenOff));
                 return Answer::Refused;
             }
-            Op::Dispute(..) => return self.open_dispute(loan),
+            Op::Dispute(..) => return self.open_dispute(loan, false),
+            Op::Disown(..) => return self.open_dispute(loan, true),
             Op::Resolve(_, outcome) => return self.resolve(loan, outcome),
             _ => unreachable!("{op:?} concerns no loan"),
         };
@@ -331,13 +392,12 @@ impl Model {
 
     fn deliver(&mut self, loan: Loan, sent: Report) -> Answer {
         let is_recent = self.is_recent(sent);
-        let is_disputed = self.disputes.iter().any(|it| it.covers(loan, sent.borrower));
+        self.note_report(loan, sent);
         let account = self.accounts.entry(loan).or_default();
-        account.was_disputed |= is_disputed;
         let is_new = !account.delivered.contains(&sent);
         let answer = account.deliver(sent, is_recent);
         if is_new && account.delivered.last() == Some(&sent) {
-            if ends_loan(sent.status) {
+            if ends_loan(sent.status) || account.disowned_by.contains(&sent.borrower) {
                 account.set_running(None);
             } else if sent.api == Api::Reports && loan.is_shared() {
                 account.set_running(Some(sent.borrower));
@@ -346,8 +406,16 @@ impl Model {
         if is_new {
             self.note_statement(sent.borrower);
         }
-        self.sent = Some(sent);
         answer
+    }
+
+    fn note_report(&mut self, loan: Loan, sent: Report) {
+        self.sent = Some(sent);
+        let covering = self.disputes.iter().find(|it| it.covers(loan, sent.borrower));
+        self.accounts.entry(loan).or_default().was_disputed |= covering.is_some();
+        let until = self.now + policy::DISPUTE_DEADLINE;
+        let open = covering.filter(|it| it.is_open && sent.api == Api::Reports);
+        self.late_disputes.extend(open.map(|it| Dispute { until, ..*it }));
     }
 
     fn edit(&mut self, lender: Lender, person: Person) -> &mut Relationship {
@@ -361,35 +429,50 @@ impl Model {
         }
     }
 
-    fn open_dispute(&mut self, loan: Loan) -> Answer {
+    fn open_dispute(&mut self, loan: Loan, is_not_mine: bool) -> Answer {
         if self.dispute_covering(loan).is_some() {
             return Answer::Refused;
         }
         let (borrower, until) = (self.borrower(loan), self.now + policy::DISPUTE_DEADLINE);
         let covers_all = !self.has_rules_3;
-        self.disputes.push(Dispute { loan, borrower, covers_all, is_open: true, until });
+        self.disputes.push(Dispute {
+            loan,
+            borrower,
+            covers_all,
+            is_not_mine,
+            is_open: true,
+            until,
+        });
         Answer::Done
     }
 
     fn resolve(&mut self, loan: Loan, outcome: Outcome) -> Answer {
         let dispute = *self.dispute_covering(loan).expect("a dispute is open");
         self.disputes.retain(|it| !it.covers(loan, dispute.borrower));
+        self.late_disputes.retain(|it| !it.covers(loan, dispute.borrower));
         if outcome == Outcome::Rejected {
             let until = self.now + policy::DISPUTE_REST;
             self.disputes.push(Dispute { is_open: false, until, ..dispute });
         } else if outcome == Outcome::Upheld {
             self.clear(dispute, self.now);
-            self.accounts.entry(loan).or_default().upheld_at[dispute.borrower as usize] =
-                Some(self.now);
+            let account = self.accounts.entry(loan).or_default();
+            account.upheld_at[dispute.borrower as usize] = Some(self.now);
+            if dispute.is_not_mine {
+                account.disowned_by.push(dispute.borrower);
+                account.set_running(None);
+            }
         }
         Answer::Done
     }
 
     /// Ends the flags that a dispute covers.
     fn clear(&mut self, dispute: Dispute, at: i64) {
+        self.all_cleared_at
+            .extend(dispute.covers_all.then_some(((dispute.loan.0, dispute.borrower), at)));
         for (loan, account) in &mut self.accounts {
             if dispute.covers(*loan, dispute.borrower) {
-                account.cleared_at[dispute.borrower as usize] = at;
+                account.cleared_at[dispute.borrower as usize] = Some(at);
+                account.past.retain(|it| it.borrower != dispute.borrower);
                 if account.truth.is_some_and(|it| it.borrower == dispute.borrower) {
                     account.end_flag();
                 }
@@ -403,6 +486,7 @@ impl Model {
         for lapsed in ended.into_iter().filter(|it| it.is_open) {
             self.clear(lapsed, lapsed.until);
         }
+        self.late_disputes.retain(|it| it.until > now);
         for account in self.accounts.values_mut() {
             account.flag.take_if(|flag| flag.observed_at + policy::FLAG_LIFE <= now);
             account.expire_activity(now);
@@ -418,5 +502,5 @@ impl Model {
 }
 
 pub(super) fn ends_loan(status: Status) -> bool {
-    matches!(status, Status::Settled | Status::Sold | Status::InError)
+    matches!(status, Status::Settled | Status::InError) || status.is_sale()
 }

@@ -10,7 +10,11 @@ impl Model {
     /// Whether the person is a customer under a manual action, and their decision is known exactly.
     pub(super) fn can_renew(&self, lender: Lender, person: Person) -> bool {
         let local = self.between(lender, person);
+        // A correction would leave such an override on the wrong passport, for two people to lift.
+        let is_guarded = self.four_eyes.contains(&lender)
+            && local.overridden.is_some_and(|(measure, _)| measure >= Measure::Freeze);
         local.customer.is_some()
+            && !is_guarded
             && local.overridden.or(local.exempted).is_some()
             && !self.split.contains(&person)
     }

@@ -1,0 +1,44 @@
+//! Under four eyes, one clerk can neither impose nor ease a measure of FREEZE or more.
+
+use interlock_wire::v1::approvals_client::ApprovalsClient;
+use interlock_wire::v1::{self, Measure};
+
+use super::Driver;
+use crate::lifecycle::cast::{Lender, Person};
+use crate::lifecycle::violation::Check;
+
+impl Driver<'_> {
+    /// Runs a manual action as one clerk, and lets a second approve it if it is pending.
+    pub(super) async fn act_under_four_eyes(
+        &self,
+        lender: Lender,
+        person: Person,
+        command: &str,
+    ) -> tonic::Result<()> {
+        let severe = async || {
+            let measure = self.look_up(lender).await?[person as usize].apply();
+            tonic::Result::<_>::Ok(Some(measure).filter(|it| *it >= Measure::Freeze))
+        };
+        let before = severe().await?;
+        let result = self.cluster.cli_as(lender, "clerk", command);
+        self.compare(
+            Check::FourEyes,
+            "the severe measure after one clerk",
+            &severe().await?,
+            &before,
+        );
+
+        let mut client = ApprovalsClient::new(self.cluster.channel(lender));
+        let pending = client.list_approvals(v1::ListApprovalsRequest::default()).await?;
+        let Some(id) = pending.get_ref().approvals.first().map(|it| it.id) else { return result };
+        let approve = format!("review approve {id} --by checker --why checked");
+        let is_refused = self.cluster.cli_as(lender, "clerk", &approve).is_err();
+        self.compare(
+            Check::FourEyes,
+            "a clerk cannot approve their own action",
+            &is_refused,
+            &true,
+        );
+        self.cluster.cli_as(lender, "checker", &approve)
+    }
+}

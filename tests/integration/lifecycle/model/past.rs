@@ -1,0 +1,161 @@
+//! A loan's past: the arrears that count for attributes, and the operations that change only them.
+
+use std::collections::BTreeSet;
+
+use interlock_wire::v1::Severity;
+
+use super::account::Flag;
+use super::policy::{self, DAY};
+use super::{Account, Answer, Api, Model, Report};
+use crate::lifecycle::cast::{Loan, Person};
+use crate::lifecycle::history::{Op, Status};
+
+const MONTH: i64 = 30 * DAY;
+
+/// The lenders, the months with arrears and the worst severity in a window.
+pub(crate) type Window = (usize, usize, Severity);
+
+impl Account {
+    pub(super) fn remember(&mut self, flag: Flag) {
+        self.forget(flag.observed_at);
+        self.past.push(flag);
+    }
+
+    pub(super) fn forget(&mut self, as_of: i64) {
+        self.past.retain(|it| it.observed_at != as_of);
+    }
+
+    /// An error or another borrower voids the earlier reports, whichever arrives first.
+    pub(super) fn void_before(&mut self, report: Report) {
+        let is_void = |as_of, borrower| as_of < report.as_of && voids(report, borrower);
+        self.past.retain(|it| !is_void(it.observed_at, it.borrower));
+        self.backfilled.retain(|it| !is_void(it.as_of, it.borrower));
+        self.has_new_passport &= report.status != Status::InError;
+    }
+
+    fn is_void(&self, report: Report) -> bool {
+        let mut known = self.delivered.iter().chain(&self.replaced);
+        known.any(|it| it.as_of > report.as_of && voids(*it, report.borrower))
+    }
+
+    /// Adds a report that is not the latest to the history, unless a dispute has settled its time.
+    pub(super) fn add_late(&mut self, report: Report) -> Answer {
+        let (Some(flag), person) = (report.flag(), report.borrower as usize) else {
+            return Answer::Done;
+        };
+        if self.is_void(report)
+            || self.upheld_at[person].is_some()
+            || Some(report.as_of) <= self.cleared_at[person].max(self.resumed_after[person])
+        {
+            return Answer::Suppressed;
+        }
+        self.remember(flag);
+        Answer::Done
+    }
+
+    fn backfill(&mut self, report: Report) -> Answer {
+        let known = self.backfilled.iter().find(|it| it.as_of == report.as_of);
+        if self.is_void(report) || known.is_some_and(|it| *it != report) {
+            return Answer::Refused;
+        }
+        if known.is_some() {
+            let has_ended = report.flag().is_some_and(|it| !self.past.contains(&it));
+            return if has_ended { Answer::Suppressed } else { Answer::Repeated };
+        }
+        self.backfilled.push(report);
+        self.add_late(report)
+    }
+
+    /// The correction of a report before the latest, if the later ones decide the flag without it.
+    pub(super) fn past_correction(&self, nth: usize, status: Status) -> Option<Report> {
+        let wrong = *self.delivered.iter().nth_back(nth + 1)?;
+        let is_plain = |it: &Report| it.status != Status::InError && !it.status.is_sale();
+        let is_possible = self.stored().is_some_and(|it| is_plain(&it))
+            && wrong.api == Api::Reports
+            && is_plain(&wrong)
+            && !(wrong.correction || wrong.new_facts || self.is_void(wrong))
+            && self.flag.is_none_or(|it| it.observed_at > wrong.as_of)
+            && policy::severity(status) != policy::severity(wrong.status);
+        is_possible.then_some(Report { status, correction: true, ..wrong })
+    }
+
+    fn correct_past(&mut self, correction: Report) -> Answer {
+        let wrong = self.delivered.iter_mut().find(|it| it.as_of == correction.as_of);
+        self.replaced.push(std::mem::replace(wrong.expect("it was delivered"), correction));
+        self.forget(correction.as_of);
+        self.has_new_passport = false;
+        self.void_before(correction);
+        if correction.status == Status::InError && self.flag.is_some() {
+            // The caller may have meant the whole loan.
+            return Answer::Suppressed;
+        }
+        self.add_late(correction)
+    }
+
+    /// Erases all of the loan's flags. The node still knows that it was repaid.
+    pub(super) fn erase(&mut self) {
+        self.past.clear();
+        if !self.delivered.last().is_some_and(|it| it.status.is_paid()) {
+            self.end_flag();
+        }
+    }
+}
+
+fn voids(report: Report, borrower: Person) -> bool {
+    report.status == Status::InError || report.borrower != borrower
+}
+
+impl Model {
+    pub(super) fn can_erase(&self, loan: Loan) -> bool {
+        let (account, former) = (self.account(loan), self.borrower(loan).other() as usize);
+        // Disputes go with their flags, and the node keeps only what they decided for the present borrower.
+        let loses_dispute = self.disputes.iter().any(|it| it.covers(loan, it.borrower))
+            || account.cleared_at[former].is_some();
+        // A repayment by `RaiseCure` is remembered only as long as idempotency keys are.
+        let loses_repayment = self.api(loan.0) == Api::Statements && self.trimming == Some(loan.0);
+        !(account.past.is_empty() || loses_dispute || loses_repayment)
+    }
+
+    pub(super) fn change_past(&mut self, loan: Loan, op: Op) -> Answer {
+        let mut account = self.account(loan);
+        let (sent, answer) = match op {
+            Op::Backfill(_, months, status) => {
+                let sent = Report { as_of: -months * MONTH, ..self.new_report(loan, status) };
+                // The dispute may be older than the loan's first report.
+                let cleared_at = &mut account.cleared_at[sent.borrower as usize];
+                *cleared_at =
+                    self.all_cleared_at.get(&(loan.0, sent.borrower)).copied().max(*cleared_at);
+                (sent, account.backfill(sent))
+            }
+            Op::CorrectPast(_, nth, status) => {
+                let sent = account.past_correction(nth, status).expect("the change is possible");
+                (sent, account.correct_past(sent))
+            }
+            _ => unreachable!("{op:?} does not change the past"),
+        };
+        self.accounts.insert(loan, account);
+        self.note_report(loan, sent);
+        self.note_statement(sent.borrower);
+        answer
+    }
+
+    /// The arrears that count for a person's attributes at `at`, each with its age.
+    fn arrears(&self, person: Person, at: i64) -> impl Iterator<Item = (Loan, Severity, i64)> {
+        let undisputed = self.accounts.iter().filter(|(loan, _)| !self.is_disputed(**loan));
+        let flags = undisputed.flat_map(|(loan, it)| it.past.iter().map(|flag| (*loan, flag)));
+        flags
+            .filter(move |(_, it)| it.borrower == person)
+            .map(move |(loan, it)| (loan, it.severity, at - it.observed_at))
+    }
+
+    pub(crate) fn days_since_overdue(&self, person: Person, at: i64) -> Option<i64> {
+        self.arrears(person, at).map(|(.., age)| age / DAY).min()
+    }
+
+    pub(crate) fn window(&self, person: Person, months: i64, at: i64) -> Window {
+        let within = || self.arrears(person, at).filter(|(.., age)| *age < months * MONTH);
+        let lenders: BTreeSet<_> = within().map(|(loan, ..)| loan.0).collect();
+        let months: BTreeSet<_> = within().map(|(.., age)| age / MONTH).collect();
+        (lenders.len(), months.len(), within().map(|it| it.1).max().unwrap_or_default())
+    }
+}

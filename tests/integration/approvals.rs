@@ -290,3 +290,73 @@ async fn a_correction_of_a_customer_is_no_way_around_four_eyes() {
     let earlier = owner(acme).call(&v1::ExplainRequest { borrower, ..Default::default() }).await;
     assert_eq!(earlier.expect("it answers").decision.expect("a decision").apply(), Measure::Lock);
 }
+
+const OTHER_ID_NUMBER: &str = "999999199001010016";
+
+/// Registers a customer with these ID numbers, and returns the warnings.
+async fn register_as(acme: &Node, reference: &str, numbers: &[&str], correction: bool) -> String {
+    let id_number =
+        |it: &&str| interlock_client::identifier(interlock_client::IdType::IdNumber, *it);
+    let identifiers = numbers.iter().map(id_number).collect();
+    let customer = v1::Customer { reference: reference.into(), identifiers, group: String::new() };
+    let request = v1::AddCustomersRequest { customers: vec![customer], partial: false, correction };
+    let warnings = owner(acme).call(&request).await.expect("a valid customer").warnings;
+    warnings.into_iter().map(|it| it.why).collect::<Vec<_>>().join("\n")
+}
+
+#[tokio::test]
+async fn a_request_is_dropped_when_the_persons_documents_change() {
+    let consortium = start().await;
+    let acme = &consortium.nodes[0];
+    let (li, wang) = (staff(acme, "li", "review"), staff(acme, "wang", "review"));
+    let (document, both) = (by(v1::IdType::IdNumber, ID_NUMBER), [ID_NUMBER, OTHER_ID_NUMBER]);
+    for (named, reference, numbers, correction) in [
+        (customer(), "C-1", &both[1..], false),
+        (customer(), "C-1", &both[1..], true),
+        (document.clone(), "C-1", &both[1..], true),
+        (document.clone(), "C-1", &both[..], false),
+        (document, "C-2", &both[..], false),
+    ] {
+        register(acme).await;
+        let request = overriding(named, Measure::Lock);
+        let id = pending(li.override_measure(request).await);
+        let warnings = register_as(acme, reference, numbers, correction).await;
+        assert!(warnings.contains(&format!("request {id} ")), "{warnings}");
+        assert_eq!(reason(wang.approve(approval(id)).await), ErrorReason::NotPending);
+        assert!(audited(&li).await.last().is_some_and(|it| it.ends_with(" APPROVAL_DROPPED")));
+    }
+}
+
+#[tokio::test]
+async fn a_request_survives_a_new_phone_but_not_the_reuse_of_its_reference() {
+    let consortium = start().await;
+    let acme = &consortium.nodes[0];
+    let (li, wang) = (staff(acme, "li", "review"), staff(acme, "wang", "review"));
+    let id = pending(li.override_measure(overriding(customer(), Measure::Lock)).await);
+    assert_eq!(register_as(acme, "C-1", &[ID_NUMBER], false).await, "");
+    assert_eq!(register_as(acme, "C-2", &[ID_NUMBER], false).await, "");
+    wang.approve(approval(id)).await.expect("the same person");
+
+    let request = v1::OverrideRequest {
+        idempotency_key: "easing".to_owned(),
+        ..overriding(customer(), Measure::None)
+    };
+    pending(li.override_measure(request.clone()).await);
+    let removal = v1::RemoveCustomersRequest { references: vec!["C-1".to_owned()] };
+    owner(acme).call(&removal).await.expect("a customer");
+    register_as(acme, "C-1", &[OTHER_ID_NUMBER], false).await;
+    assert_eq!(reason(li.override_measure(request).await), ErrorReason::ApprovalRejected);
+}
+
+#[tokio::test]
+async fn an_approved_override_does_not_replace_the_lock_of_a_document_that_is_added_later() {
+    let consortium = start().await;
+    let acme = &consortium.nodes[0];
+    let client = owner(acme);
+    let other = by(v1::IdType::IdNumber, OTHER_ID_NUMBER);
+    client.override_measure(overriding(other, Measure::Lock)).await.expect("the owner");
+    client.override_measure(overriding(customer(), Measure::Freeze)).await.expect("the owner");
+    let warnings = register_as(acme, "C-1", &[ID_NUMBER, OTHER_ID_NUMBER], false).await;
+    assert!(warnings.contains("gives way"), "{warnings}");
+    assert_eq!(applied(&client).await, Measure::Lock);
+}

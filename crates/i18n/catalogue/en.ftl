@@ -592,6 +592,7 @@ report_act =
         [APPROVAL_GRANTED] Request approved
         [APPROVAL_REJECTED] Request rejected
         [APPROVAL_EXPIRED] Request expired
+        [APPROVAL_DROPPED] Request dropped because the documents changed
         [APPROVAL_BYPASSED] Emergency action without a second person
         [BRAKE_LET_THROUGH] Measures approved in bulk
         [BRAKE_KEPT_BACK] Measures refused in bulk

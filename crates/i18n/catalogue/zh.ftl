@@ -569,6 +569,7 @@ report_act =
         [APPROVAL_GRANTED] 复核通过
         [APPROVAL_REJECTED] 复核驳回
         [APPROVAL_EXPIRED] 复核申请已过期
+        [APPROVAL_DROPPED] 证件变更，复核申请已作废
         [APPROVAL_BYPASSED] 紧急操作，未经双人复核
         [BRAKE_LET_THROUGH] 批量确认措施
         [BRAKE_KEPT_BACK] 批量不予确认

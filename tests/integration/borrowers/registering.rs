@@ -155,3 +155,53 @@ async fn a_correction_warns_of_the_flags_under_the_wrong_document() {
         assert_eq!(done.stderr.contains("your flags still count"), is_flagged, "{done:?}");
     }
 }
+
+#[tokio::test]
+async fn an_added_document_loses_its_lock_only_with_a_warning_and_never_under_four_eyes() {
+    const EASED: &str = "C-1,999999199001010016,,";
+    for (four_eyes, warning, measure) in [(false, "now eases", "NONE"), (true, "gives way", "LOCK")]
+    {
+        let consortium = Consortium::found_with(&["acme", "bolt"], &policy());
+        if four_eyes {
+            crate::approvals::require_two(&consortium.nodes[0]);
+        }
+        let consortium = consortium.run(2).await;
+        let acme = &consortium.nodes[0];
+        lock(&consortium, ID).await;
+        import(acme, EASED, "");
+        set_override(acme, C1, "NONE");
+        for account in ["C-2", "C-1"] {
+            let rows = format!("{account},999999199001010016,,\n{account},11010519491231002X,,");
+            for options in ["--dry-run", ""] {
+                let said = import(acme, &rows, options).stderr;
+                assert!(said.contains(warning) && said.contains("several ID numbers"), "{said}");
+            }
+            assert_applies(acme, ID, measure);
+            assert_applies(acme, &format!("--customer {account}"), measure);
+        }
+        import(acme, "C-1,11010519491231002X,,", "");
+        assert_applies(acme, C1, measure);
+        set_override(acme, C1, "NONE");
+        assert_applies(acme, C1, "NONE");
+    }
+}
+
+#[tokio::test]
+async fn a_lock_on_a_shared_phone_follows_only_its_own_customer_to_a_document() {
+    const BOTH: &str = "C-1,,,13912345678\nC-2,,,13912345678";
+    for first in [BOTH, "C-1,,,13912345678"] {
+        let consortium = Consortium::found_with(&["acme"], &policy()).run(1).await;
+        let acme = &consortium.nodes[0];
+        import(acme, first, "");
+        set_override(acme, C1, "LOCK");
+        import(acme, BOTH, "");
+        let done = import(acme, "C-2,11010519491231002X,,13912345678", "");
+        assert_applies(acme, ID, "NONE");
+        assert_applies(acme, "--customer C-2", "NONE");
+        assert!(done.stderr.contains("no longer applies to this customer"), "{done:?}");
+        assert_applies(acme, C1, "LOCK");
+        import(acme, "C-3,,,13912345678\nC-1,,USA910239248,13912345678", "");
+        assert_applies(acme, OLD, "LOCK");
+        assert_applies(acme, "--customer C-3", "NONE");
+    }
+}

@@ -192,7 +192,7 @@ pub enum ActionError {
     Expired(u64),
     /// There is no such request to answer.
     #[error(
-        "request {0} is not pending: it was approved or rejected, has expired, or never existed"
+        "request {0} is not pending: it was approved, rejected or dropped, has expired, or never existed"
     )]
     NotPending(u64),
     /// The approver's token has the same name as the requester's.

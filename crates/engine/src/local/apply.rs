@@ -237,7 +237,9 @@ fn to(step: &TransitionRow) -> Measure {
 
 /// An exemption or override, if it is in force and does not give way to the decided measure.
 fn holding(act: Option<&ActRow>, decided: Measure, at: Time) -> Option<&ActRow> {
-    act.filter(|act| act.holds(at) && !(act.yields && decided >= LEAST_GUARDED))
+    let gives_way =
+        |act: &ActRow| act.yields && decided >= LEAST_GUARDED && decided > act.measure();
+    act.filter(|act| act.holds(at) && !gives_way(act))
 }
 
 /// The measures from `measure` down.

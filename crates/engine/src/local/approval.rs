@@ -2,8 +2,8 @@
 
 use interlock_record::{Span, Time};
 
-use super::{ActKind, ActTarget, Actor, ManualAction};
-use crate::ledger::rows::{ApprovalRow, LoanIdentifierRow};
+use super::{ActKind, ActTarget, Actor, IdentifierTags, ManualAction, Registration};
+use crate::ledger::rows::{ApprovalRow, CustomerRow, LoanIdentifierRow};
 
 /// The most requests that can be pending at once.
 pub const MAX_PENDING_APPROVALS: usize = 1_000;
@@ -33,7 +33,37 @@ impl ApprovalRow {
         }
     }
 
+    /// Whether a registration adds a document to the person that the requester saw, or takes one away.
+    /// `old` is the registration that it replaces, or an empty one.
+    pub fn is_outdated_by(&self, old: &CustomerRow, new: Registration<'_>) -> bool {
+        let is_named = self.customer.as_deref() == Some(new.reference);
+        let was_seen = |tag| self.subjects().any(|seen| seen == tag);
+        if !is_named && !old.documents().chain(new.row.documents()).any(was_seen) {
+            return false;
+        }
+        let mut before = identifying(old.identifier_tags(old.epoch));
+        if is_named {
+            // The customer may have been removed in between.
+            before.extend(identifying(self.target().identifiers));
+        }
+        let after = identifying(new.row.identifier_tags(new.row.epoch));
+        let is_dropped = |it: &IdentifierTags| {
+            it.all.iter().any(|tag| was_seen(*tag)) && !it.all.iter().any(|tag| new.row.has(*tag))
+        };
+        let is_added =
+            |it: &IdentifierTags| !it.all.iter().any(|tag| was_seen(*tag) || old.has(*tag));
+        before.iter().any(is_dropped) || after.iter().any(is_added)
+    }
+
     pub(crate) fn requester(&self) -> Actor {
         Actor::from_stored(self.terms.by.clone(), self.terms.why.clone(), self.uid)
     }
+}
+
+/// The identity documents among a person's identifiers, or all of them if there is none.
+fn identifying(mut identifiers: Vec<IdentifierTags>) -> Vec<IdentifierTags> {
+    if identifiers.iter().any(IdentifierTags::is_document) {
+        identifiers.retain(IdentifierTags::is_document);
+    }
+    identifiers
 }

@@ -35,6 +35,11 @@ impl IdentifierTags {
         self.id_type.is_some_and(IdType::is_document)
     }
 
+    /// Whether it is an identity document, or a tag that may be one's.
+    pub fn may_be_document(&self) -> bool {
+        self.id_type.is_none_or(IdType::is_document)
+    }
+
     /// The position of the type in [`ID_PREFERENCE`]; an unknown type comes last.
     pub fn rank(&self) -> usize {
         let known = ID_PREFERENCE.iter().position(|id_type| Some(*id_type) == self.id_type);

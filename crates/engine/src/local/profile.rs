@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{IdType, SubjectTag};
 
-use super::{ActKind, IdentifierTags, LEAST_GUARDED, LocalSettings};
+use super::{ActKind, IdentifierTags, LEAST_GUARDED, LocalSettings, MAX_OVERRIDE};
 use crate::ledger::rows::{
     ActRow, CustomerRow, DecisionRow, IdentifierRow, LocalRow, ScopeRow, StoredRow,
 };
@@ -125,31 +125,55 @@ impl Profile {
     /// The local state of a tag, with the exemption, override and group limit that apply to this person.
     pub fn local<'a>(&self, rows: &'a TagRows, settings: &LocalSettings) -> Cow<'a, LocalRow> {
         let mut local = Cow::Borrowed(rows.stored_local());
-        let exemption = self.action(ActKind::Exemption, rows).map(|(_, act)| act);
-        let overriding = self.action(ActKind::Override, rows).map(|(_, act)| act);
+        let identifier = &self.identifiers[rows.identifier];
+        // Another account can link a document to an action that was approved without it.
+        let yields = |source: &TagRows, act: &ActRow| {
+            act.yields_on(&identifier.all)
+                || (settings.four_eyes
+                    && identifier.may_be_document()
+                    && act.measure() < MAX_OVERRIDE
+                    && source.identifier != rows.identifier
+                    && !act.lists(&identifier.all))
+        };
+        for kind in [ActKind::Exemption, ActKind::Override] {
+            let latest = self.latest(kind, rows, yields);
+            let applying = latest.map(|(source, act)| (act, yields(source, act)));
+            if local.slot(kind).0.map(|act| (act, act.yields)) != applying {
+                *local.to_mut().slot_mut(kind).0 =
+                    applying.map(|(act, yields)| ActRow { yields, ..act.clone() });
+            }
+        }
         let group_limit = self.group_limit(rows, settings);
-        if (local.exemption.as_ref(), local.overriding.as_ref(), local.group_limit)
-            != (exemption, overriding, group_limit)
-        {
-            let local = local.to_mut();
-            local.exemption = exemption.cloned();
-            local.overriding = overriding.cloned();
-            local.group_limit = group_limit;
+        if local.group_limit != group_limit {
+            local.to_mut().group_limit = group_limit;
         }
         local
     }
 
     /// The latest exemption or override that covers a tag for this person, and a tag that stores it.
     pub fn action(&self, kind: ActKind, target: &TagRows) -> Option<(SubjectTag, &ActRow)> {
+        let tags = &self.identifiers[target.identifier].all;
+        let latest = self.latest(kind, target, |_, act| act.yields_on(tags));
+        latest.map(|(source, act)| (source.tag, act))
+    }
+
+    fn latest(
+        &self,
+        kind: ActKind,
+        target: &TagRows,
+        yields: impl Fn(&TagRows, &ActRow) -> bool,
+    ) -> Option<(&TagRows, &ActRow)> {
         let covering = self.actions(kind).filter(|(source, act)| self.covers(source, act, target));
         let rank =
             |(source, act): &(&TagRows, &ActRow)| (!act.ended, act.audit, source.tag == target.tag);
-        let (yielding, firm): (Vec<_>, Vec<_>) = covering.partition(|(_, act)| act.yields);
+        let (mut yielding, firm): (Vec<_>, Vec<_>) =
+            covering.partition(|(source, act)| yields(source, act));
         let firm = firm.into_iter().max_by_key(rank);
         // One person's action does not replace an approved lock, even if identifiers are linked afterwards.
-        let is_guarded = firm.is_some_and(|(_, act)| !act.ended && act.measure() >= LEAST_GUARDED);
-        let latest = yielding.into_iter().filter(|_| !is_guarded).chain(firm).max_by_key(rank);
-        latest.map(|(source, act)| (source.tag, act))
+        let current = yielding.iter().chain(&firm).filter(|(_, act)| !act.ended);
+        let guarded = current.map(|(_, act)| act.measure()).filter(|it| *it >= LEAST_GUARDED).max();
+        yielding.retain(|(_, act)| Some(act.measure()) >= guarded);
+        yielding.into_iter().chain(firm).max_by_key(rank)
     }
 
     /// The tags outside this profile that the person's exemption or override also covers.
@@ -183,7 +207,7 @@ impl Profile {
             customer.documents().any(|tag| source.contains(&tag))
         };
         source.identifier == target.identifier
-            || tags.iter().any(|tag| act.covers.iter().any(|covered| *covered == tag.0))
+            || act.lists(tags)
             || self.customers.values().any(|customer| {
                 is_document_of(customer) && tags.iter().any(|tag| customer.has(*tag))
             })

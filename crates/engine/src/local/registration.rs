@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_record::{Measure, SubjectTag, Time};
+use interlock_record::{IdType, Measure, SubjectTag, Time};
 
 use super::{ActKind, IdentifierTags, LEAST_GUARDED, LocalSettings, MAX_OVERRIDE, Profile};
 use crate::ledger::rows::{ActRow, CustomerRow, DecisionRow, LocalRow};
@@ -35,6 +35,10 @@ pub enum ActionFate {
     Released,
     /// It still applies to them, as a separate action.
     NotReleased,
+    /// It now eases FREEZE or more on a document for which it was not taken.
+    Eases,
+    /// It would do so, but gives way on that document, because nobody has approved it there.
+    GivesWay,
 }
 
 /// One effect of a registration on an override or exemption.
@@ -59,6 +63,10 @@ pub enum RegistrationWarning {
     DocumentsReplaced,
     /// A correction omits a document under which this member's flags count.
     WrongDocumentFlagged,
+    /// The customer has more than one identity number.
+    SeveralIdNumbers,
+    /// The request for approval with this id is dropped, because the person's documents changed.
+    RequestDropped(u64),
     /// An action did anything but follow the customer.
     Action(ActionMove),
 }
@@ -71,6 +79,7 @@ pub struct ActionMoves {
     /// The effects, each of which is audited.
     pub moves: Vec<ActionMove>,
     documents_replaced: bool,
+    has_several_id_numbers: bool,
 }
 
 /// A customer's new registration.
@@ -100,19 +109,33 @@ impl ActionMoves {
         let is_same = |old: &CustomerRow| {
             is_update && (&old.tags, &old.identifiers) == (&new.row.tags, &new.row.identifiers)
         };
-        let Some(old) = old.filter(|old| !is_same(old)) else { return Ok(Self::default()) };
+        let mut documents = new.row.identifier_tags(new.row.epoch);
+        documents.retain(IdentifierTags::is_document);
+        let id_numbers = documents.iter().filter(|it| it.id_type == Some(IdType::IdNumber));
+        let has_several_id_numbers = id_numbers.map(|it| it.current).collect::<Tags>().len() > 1;
+        let mut planned = Self { has_several_id_numbers, ..Self::default() };
+        // A new customer links nothing without a second document.
+        if old.as_ref().map_or(documents.len() < 2, is_same) {
+            return Ok(planned);
+        }
+        let old = old.unwrap_or_default();
         let profile = Profile::read(ledger, &[], Some(new.reference), old.epoch)?;
-        let documents_replaced = is_update
+        let linked = Profile::read(ledger, &documents, None, new.row.epoch)?;
+        planned.documents_replaced = is_update
             && old.documents().next().is_some()
             && !old.documents().any(|tag| new.row.has(tag));
-        let planned = Self { documents_replaced, ..Self::default() };
-        let mut planner = Planner { ledger, new, old: &old, settings, now, planned };
+        let mut planner = Planner { ledger, new, old: &old, documents, settings, now, planned };
         for kind in [ActKind::Override, ActKind::Exemption] {
             let applying = profile.tags.iter().filter_map(|rows| profile.action(kind, rows));
             let live = applying.filter(|(_, act)| is_live(act, now));
             let distinct: BTreeMap<_, _> = live.map(|it| (it.1.audit, it)).collect();
             for (source, act) in distinct.into_values() {
                 planner.move_action(kind, source, act)?;
+            }
+            for (source, act) in linked.actions(kind) {
+                if is_live(act, now) && new.row.documents().any(|tag| tag == source.tag) {
+                    planner.note_easing(kind, source.tag, act)?;
+                }
             }
         }
         Ok(planner.planned)
@@ -122,7 +145,8 @@ impl ActionMoves {
     pub fn warnings(&self) -> impl Iterator<Item = RegistrationWarning> {
         let moves = self.moves.iter().filter(|it| it.fate != ActionFate::Followed);
         let replaced = self.documents_replaced.then_some(RegistrationWarning::DocumentsReplaced);
-        replaced.into_iter().chain(moves.copied().map(RegistrationWarning::Action))
+        let several = self.has_several_id_numbers.then_some(RegistrationWarning::SeveralIdNumbers);
+        replaced.into_iter().chain(several).chain(moves.copied().map(RegistrationWarning::Action))
     }
 }
 
@@ -130,6 +154,8 @@ struct Planner<'a> {
     ledger: &'a dyn Ledger,
     new: Registration<'a>,
     old: &'a CustomerRow,
+    /// The identity documents of the new registration.
+    documents: Vec<IdentifierTags>,
     settings: &'a LocalSettings,
     now: Time,
     planned: ActionMoves,
@@ -152,6 +178,12 @@ impl Planner<'_> {
             audit: act.audit,
             subject,
         };
+        if self.may_be_anothers(act, &holder)? {
+            if !self.documents.is_empty() || !holder.iter().any(|tag| self.new.row.has(*tag)) {
+                self.planned.moves.push(note(ActionFate::LeftBehind, source));
+            }
+            return Ok(());
+        }
         let identity = self.identity()?;
         let is_in_place = if holder.is_empty() {
             // It was taken on an identifier, or by a release that knew no holders.
@@ -177,6 +209,8 @@ impl Planner<'_> {
             let targets = if follows { self.targets(kind, act, &identity)? } else { Tags::new() };
             if let Some(first) = targets.first() {
                 applies = true;
+                self.note_easing(kind, source, act)?;
+                moved.unreviewed = bytes(&self.unreviewed(act, &covered));
                 moved.holder = bytes(&(&self.still_identifying(&holder) | &targets));
                 moved.covers = bytes(&(&covered | &self.new.row.subjects().collect()));
                 // A copy without a holder stays as it is: it is for anyone with that identifier.
@@ -203,6 +237,72 @@ impl Planner<'_> {
             self.planned.moves.extend(released.map(|(fate, subject)| note(fate, subject)));
         }
         Ok(())
+    }
+
+    /// Whether an action reached a customer without a document only through an identifier that they
+    /// share with another such customer.
+    fn may_be_anothers(&self, act: &ActRow, holder: &Tags) -> Result<bool, LedgerError> {
+        if act.customer.as_deref() == Some(self.new.reference)
+            || self.old.documents().next().is_some()
+            || self.new.row.documents().any(|tag| holder.contains(&tag))
+        {
+            return Ok(false);
+        }
+        let others = self.other_accounts(holder.iter().copied())?;
+        Ok(others.iter().any(|it| it.documents().next().is_none()))
+    }
+
+    /// The tags on which an approved action gives way once it covers the new documents.
+    fn unreviewed(&self, act: &ActRow, covered: &Tags) -> Tags {
+        let mut unreviewed = tags(&act.unreviewed);
+        let is_approved = !(act.yields && unreviewed.is_empty());
+        let is_limited = self.settings.four_eyes && is_approved && act.measure() < MAX_OVERRIDE;
+        let identifiers = self.new.row.identifier_tags(self.new.row.epoch);
+        for document in identifiers.iter().filter(|it| it.may_be_document()) {
+            let is_in = |set: &Tags| document.all.iter().any(|tag| set.contains(tag));
+            if is_in(&unreviewed) || (is_limited && !is_in(covered)) {
+                unreviewed.extend(&document.all);
+            }
+        }
+        unreviewed
+    }
+
+    /// Notes an action that is milder than the FREEZE or more on a document that it did not cover.
+    fn note_easing(
+        &mut self,
+        kind: ActKind,
+        source: SubjectTag,
+        act: &ActRow,
+    ) -> Result<(), LedgerError> {
+        let (measure, audit) = (act.measure(), act.audit);
+        let gives_way = self.settings.four_eyes || act.yields_on(&[]);
+        let fate = if gives_way { ActionFate::GivesWay } else { ActionFate::Eases };
+        if measure >= MAX_OVERRIDE
+            || self.planned.moves.iter().any(|it| (it.fate, it.audit) == (fate, audit))
+        {
+            return Ok(());
+        }
+        let added =
+            self.documents.iter().filter(|it| !it.all.contains(&source) && !act.lists(&it.all));
+        for &subject in added.flat_map(|it| &it.all) {
+            let applied = match self.local(subject)?.overriding.filter(|it| is_live(it, self.now)) {
+                Some(own) if kind == ActKind::Override && own.audit < audit => own.measure(),
+                Some(_) => continue,
+                None => self.decided(subject)?,
+            };
+            if applied >= LEAST_GUARDED && applied > measure {
+                self.planned.moves.push(ActionMove { fate, kind, measure, audit, subject });
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    /// The measure that is announced or in force under a tag, whichever is more severe.
+    fn decided(&self, tag: SubjectTag) -> Result<Measure, LedgerError> {
+        let decision = row::<DecisionRow>(self.ledger, &tag.0)?.unwrap_or_default();
+        let scope = decision.own.or(decision.consortium).unwrap_or_default();
+        Ok(scope.announced(self.now).max(scope.in_force(self.now)))
     }
 
     /// Takes an action off the identifiers that are not the customer's. `own` is the action as it now
@@ -252,8 +352,7 @@ impl Planner<'_> {
         }
         // An identifier of unknown type may have been a document.
         let identifiers = old.identifier_tags(old.epoch);
-        let mut documents =
-            identifiers.iter().filter(|it| it.id_type.is_none() || it.is_document());
+        let mut documents = identifiers.iter().filter(|it| it.may_be_document());
         documents.all(|it| it.all.iter().any(|tag| new.has(*tag)))
     }
 
@@ -263,9 +362,7 @@ impl Planner<'_> {
         let earlier = self.old.subjects().filter(|_| act.measure() < LEAST_GUARDED);
         let mut decided = Measure::None;
         for tag in self.new.row.subjects().chain(earlier) {
-            let decision = row::<DecisionRow>(self.ledger, &tag.0)?.unwrap_or_default();
-            let scope = decision.own.or(decision.consortium).unwrap_or_default();
-            decided = decided.max(scope.announced(self.now)).max(scope.in_force(self.now));
+            decided = decided.max(self.decided(tag)?);
         }
         Ok(kind == ActKind::Override
             && act.measure() > Measure::None
@@ -275,7 +372,7 @@ impl Planner<'_> {
     /// The new documents; without one, the identifiers that no other customer has, or else all.
     fn identity(&self) -> Result<Vec<IdentifierTags>, LedgerError> {
         let all = self.new.row.identifier_tags(self.new.row.epoch);
-        let mut found: Vec<_> = all.iter().filter(|it| it.is_document()).cloned().collect();
+        let mut found = self.documents.clone();
         if found.is_empty() {
             for identifier in &all {
                 if self.is_exclusive(identifier)? {
@@ -367,7 +464,7 @@ impl Planner<'_> {
     ) -> Result<(), LedgerError> {
         let mut local = self.local(tag)?;
         let (slot, valid_from) = local.slot_mut(kind);
-        *slot = act.cloned();
+        *slot = act.map(|act| ActRow { yields: act.yields_on(&[tag]), ..act.clone() });
         *valid_from = act.map_or(*valid_from, |act| act.audit.min(*valid_from));
         self.planned.rows.insert(tag, local);
         Ok(())

@@ -5,13 +5,16 @@ use std::collections::BTreeSet;
 
 use interlock_record::{Measure, SubjectTag, Time};
 
-use crate::ledger::rows::{CustomerRow, DecisionRow, LocalRow, MembershipRow, measure};
+use crate::ledger::rows::{
+    ApprovalRow, CustomerRow, DecisionRow, LocalRow, MembershipRow, measure,
+};
 use crate::ledger::{Column, Feature, LedgerError, MetaKey, customer_key};
 use crate::local::{
     ActionFate, ActionMove, ActionMoves, Actor, AuditEntry, Registration, RegistrationKind,
     RegistrationWarning, append_audit,
 };
 use crate::replica::accept::Feeds;
+use crate::replica::acts::drop_outdated_requests;
 use crate::replica::decide::{Decisions, RevisitCause, recheck_queue, revisit_all};
 use crate::replica::interface::{CustomerDraft, CustomersChange, CustomersChanged};
 use crate::replica::journal::{JournalEvent, LocalEvent};
@@ -36,6 +39,7 @@ pub(crate) fn change_customers(
     match change {
         CustomersChange::Add { customers, kind, person } => {
             work.draft.add_feature(Feature::Customers)?;
+            let mut pending = ApprovalRow::pending(&work.draft, work.now)?;
             for (index, customer) in customers.into_iter().enumerate() {
                 let row = customer.row();
                 let new = Registration { reference: &customer.reference, row: &row, kind };
@@ -46,6 +50,9 @@ pub(crate) fn change_customers(
                     changed.warnings.push((index, RegistrationWarning::WrongDocumentFlagged));
                 }
                 store_moves(&moves, &person, work)?;
+                for id in drop_outdated_requests(&mut pending, new, &person, work)? {
+                    changed.warnings.push((index, RegistrationWarning::RequestDropped(id)));
+                }
                 add((customer, row), &mut changed, decisions, feeds, work)?;
                 for tag in moves.rows.keys() {
                     decisions.redecide(*tag, &feeds.charters, &feeds.heads, work)?;
@@ -100,6 +107,10 @@ fn store_moves(
             ActionFate::LeftBehind => ("ACTION_LEFT", "no longer applies to the customer"),
             ActionFate::Released => ("ACTION_RELEASED", "no longer applies to a wrong identifier"),
             ActionFate::NotReleased => ("ACTION_LEFT", "stays on a wrong identifier"),
+            ActionFate::Eases => ("ACTION_MOVED", "eases the measure on an added document"),
+            ActionFate::GivesWay => {
+                ("ACTION_LEFT", "gives way to the measure on an added document")
+            }
         };
         let detail = format!("{} of {measure} from entry {audit} {how}", kind.name());
         let entry = AuditEntry { person, act, subject: Some(subject), detail };

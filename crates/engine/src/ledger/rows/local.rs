@@ -168,12 +168,32 @@ pub struct ActRow {
     /// Whether it gives way to FREEZE or more, because it was taken without a second approval under four eyes.
     #[prost(bool, tag = "90")]
     pub yields: bool,
+    /// The tags of documents that a registration added to an approved action under four eyes. If there
+    /// are any, the action gives way on exactly these, and each copy's `yields` says so for its own tag.
+    #[prost(bytes = "vec", repeated, tag = "91")]
+    pub unreviewed: Vec<Vec<u8>>,
+    /// The reference of the customer it was made for, if no document identified them.
+    #[prost(string, optional, tag = "92")]
+    pub customer: Option<String>,
 }
 
 impl ActRow {
     /// The measure that it is about.
     pub fn measure(&self) -> Measure {
         measure(self.measure)
+    }
+
+    /// Whether it gives way to FREEZE or more on the identifier that has these tags.
+    pub(crate) fn yields_on(&self, tags: &[SubjectTag]) -> bool {
+        if self.unreviewed.is_empty() {
+            return self.yields;
+        }
+        tags.iter().any(|tag| self.unreviewed.iter().any(|it| *it == tag.0))
+    }
+
+    /// Whether it lists one of these tags as covered.
+    pub(crate) fn lists(&self, tags: &[SubjectTag]) -> bool {
+        tags.iter().any(|tag| self.covers.iter().any(|it| *it == tag.0))
     }
 
     /// Whether it holds at `at`: from when it was done, up to and without its end.

@@ -12,7 +12,7 @@ use crate::ledger::rows::{
 use crate::ledger::{Column, LedgerError, approval_key, customer_key};
 use crate::local::{
     APPROVAL_LIFETIME, ActKind, ActionError, ActionOutcome, Actor, AuditEntry, LEAST_GUARDED,
-    MAX_PENDING_APPROVALS, ManualAction, append_audit,
+    MAX_PENDING_APPROVALS, ManualAction, Registration, append_audit,
 };
 use crate::replica::accept::Feeds;
 use crate::replica::decide::Decisions;
@@ -217,13 +217,39 @@ pub(super) fn reject(
     let Some(row) = ApprovalRow::find(&work.draft, id, work.now)? else {
         return Ok(Err(ActionError::NotPending(id)));
     };
-    let audit = close(&row, "APPROVAL_REJECTED", person, work)?;
-    update_request(&row, work, |unapproved| RequestRow {
+    let audit = refuse(&row, "APPROVAL_REJECTED", person, work)?;
+    let applied = applied_to(&work.draft, row.target().identifiers[0].current)?;
+    Ok(Ok(ActionOutcome { audit, applied, repeated: Repeated::No }))
+}
+
+/// Discards the requests in `pending` that a registration outdates, and returns their ids. The ledger
+/// must still have the earlier registration.
+pub(crate) fn drop_outdated_requests(
+    pending: &mut Vec<ApprovalRow>,
+    new: Registration<'_>,
+    person: &Actor,
+    work: &mut Work<'_>,
+) -> Result<Vec<u64>, LedgerError> {
+    if pending.is_empty() {
+        return Ok(Vec::new());
+    }
+    let old = work.draft.row::<CustomerRow>(&customer_key(new.reference))?.unwrap_or_default();
+    let outdated = pending.extract_if(.., |row| row.is_outdated_by(&old, new));
+    outdated.map(|row| refuse(&row, "APPROVAL_DROPPED", person, work).map(|_| row.id())).collect()
+}
+
+/// Removes a request so that a retry finds it rejected, and returns the number of the audit entry.
+fn refuse(
+    row: &ApprovalRow,
+    act: &str,
+    person: &Actor,
+    work: &mut Work<'_>,
+) -> Result<u64, LedgerError> {
+    update_request(row, work, |unapproved| RequestRow {
         unapproved: Some(UnapprovedRow { is_rejected: true, ..unapproved }),
         ..RequestRow::default()
     })?;
-    let applied = applied_to(&work.draft, row.target().identifiers[0].current)?;
-    Ok(Ok(ActionOutcome { audit, applied, repeated: Repeated::No }))
+    close(row, act, person, work)
 }
 
 /// Marks the requests on any of these tags as overtaken by the action with this audit number.

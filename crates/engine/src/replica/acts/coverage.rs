@@ -78,6 +78,9 @@ impl Coverage {
             act.covers = covers.iter().map(|tag| tag.0.to_vec()).collect();
         }
         act.holder = holder.iter().map(|tag| tag.0.to_vec()).collect();
+        if self.profile.documents().next().is_none() {
+            act.customer = self.profile.customers.keys().next().cloned();
+        }
         let mut changes = Changes::new();
         for tag in covers {
             let mut local = work.draft.row::<LocalRow>(&tag.0)?.unwrap_or_default();
@@ -164,19 +167,16 @@ impl Coverage {
         self.profile.actions(kind).filter(move |(_, act)| act.ends_at().is_none_or(|end| end > now))
     }
 
-    /// The person's documents; for a customer without one, the tags that no other customer has.
+    /// The person's documents; for a customer without one, the tags that no other customer has, or else all.
     fn holder(&self) -> BTreeSet<SubjectTag> {
         let documents: BTreeSet<SubjectTag> =
             self.profile.documents().map(|rows| rows.tag).collect();
         if !documents.is_empty() || self.profile.customers.is_empty() {
             return documents;
         }
-        self.profile
-            .tags
-            .iter()
-            .filter(|rows| rows.references().count() == 1)
-            .map(|rows| rows.tag)
-            .collect()
+        let exclusive = self.profile.tags.iter().filter(|rows| rows.references().count() == 1);
+        let exclusive: BTreeSet<SubjectTag> = exclusive.map(|rows| rows.tag).collect();
+        if exclusive.is_empty() { self.profile.subjects() } else { exclusive }
     }
 
     fn is_named(&self, tag: SubjectTag) -> bool {

@@ -6,7 +6,7 @@ mod brake;
 mod conflict;
 mod coverage;
 
-pub(crate) use approvals::ApprovalExpiry;
+pub(crate) use approvals::{ApprovalExpiry, drop_outdated_requests};
 pub(crate) use brake::{BrakeAnswerRequest, answer_brake};
 
 use std::cmp::Reverse;

@@ -2,9 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use interlock_engine::ledger::rows::{CustomerRow, MembershipRow};
+use interlock_engine::ledger::rows::{ApprovalRow, CustomerRow, MembershipRow};
 use interlock_engine::ledger::{Column, Ledger as _, LedgerError, customer_key};
-use interlock_engine::local::{ActionMoves, Profile, Registration, RegistrationKind};
+use interlock_engine::local::{
+    ActionMoves, Profile, Registration, RegistrationKind, RegistrationWarning,
+};
 use interlock_engine::replica::CustomerDraft;
 use interlock_record::SubjectTag;
 use interlock_wire::v1;
@@ -35,12 +37,21 @@ impl CustomersService {
         for reference in remove {
             *moves.entry((applied(reference)?, 0)).or_default() += 1;
         }
+        let mut pending = ApprovalRow::pending(&self.store, self.now())?;
+        let unknown = CustomerRow::default();
         for NewCustomer { index, draft, borrower } in customers {
             let row = draft.row();
             let new = Registration { reference: &draft.reference, row: &row, kind };
             let actions = ActionMoves::plan(&self.store, new, &self.settings, self.now())?;
             add.warnings.extend(actions.warnings().map(|it| warning(*index, it)));
-            let before = match self.customer(&draft.reference)? {
+            let old = self.customer(&draft.reference)?;
+            let is_outdated =
+                |it: &mut ApprovalRow| it.is_outdated_by(old.as_ref().unwrap_or(&unknown), new);
+            for request in pending.extract_if(.., is_outdated) {
+                add.warnings
+                    .push(warning(*index, RegistrationWarning::RequestDropped(request.id())));
+            }
+            let before = match old {
                 Some(it)
                     if (&it.group, &it.tags, it.epoch) == (&row.group, &row.tags, row.epoch) =>
                 {

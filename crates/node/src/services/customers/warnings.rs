@@ -23,6 +23,13 @@ impl fmt::Display for Described {
             RegistrationWarning::WrongDocumentFlagged => f.write_str(
                 "your flags still count under a document that this correction omits: correct the loans that were reported with it, or withdraw the flags as errors",
             ),
+            RegistrationWarning::SeveralIdNumbers => f.write_str(
+                "several ID numbers are registered as one person's, so each gets the other's measures and manual actions: register each joint borrower under a reference of their own",
+            ),
+            RegistrationWarning::RequestDropped(id) => write!(
+                f,
+                "request {id} for approval is dropped, because the person's documents changed: make it again if it still applies"
+            ),
             RegistrationWarning::Action(ActionMove { fate, kind, measure, audit, .. }) => {
                 let kind = kind.name().to_lowercase();
                 write!(f, "the {kind} of {measure} (audit entry {audit}) {}", describe(fate).1)
@@ -36,6 +43,8 @@ impl Diagnose for Described {
         match self.0 {
             RegistrationWarning::DocumentsReplaced => Code::DocumentsReplaced.into(),
             RegistrationWarning::WrongDocumentFlagged => Code::WrongDocumentFlagged.into(),
+            RegistrationWarning::SeveralIdNumbers => Code::CustomerSeveralIdNumbers.into(),
+            RegistrationWarning::RequestDropped(id) => Code::ApprovalDropped.with("request", id),
             RegistrationWarning::Action(ActionMove { fate, kind, measure, audit, .. }) => {
                 describe(fate)
                     .0
@@ -60,6 +69,14 @@ const fn describe(fate: ActionFate) -> (Code, &'static str) {
         ActionFate::Released => {
             (Code::ActionReleased, "no longer applies to the identifiers that were wrong")
         }
+        ActionFate::Eases => (
+            Code::ActionEasesDocument,
+            "now eases FREEZE or more on an added document: check that the document is this customer's",
+        ),
+        ActionFate::GivesWay => (
+            Code::ActionGivesWay,
+            "gives way to FREEZE or more on an added document, for which no second person has approved it: set it again if it should apply",
+        ),
         ActionFate::NotReleased => (
             Code::ActionNotReleased,
             "still applies to the wrong identifier, because lifting it takes two people or it may be another customer's: lift it on that identifier",

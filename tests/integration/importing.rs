@@ -358,6 +358,19 @@ async fn an_undo_withdraws_only_what_the_latest_import_added() {
 }
 
 #[tokio::test]
+async fn an_undo_withdraws_loans_that_were_repaid_since() {
+    let consortium = with_quota("500/1h").await;
+    let acme = &consortium.nodes[0];
+    let book = "loan no,id_number,loan date\nL0,#0,@50\nL1,#1,@50\n";
+    import(acme, "activity import", book);
+    let repaid = "loan no,id_number,loan date,status\nL0,#0,@50,SETTLED\n";
+    assert_eq!(rows(&import(acme, "activity import", repaid)), (0, [1, 0, 0, 0]));
+    assert_eq!(rows(&import(acme, "activity import --undo", book)), (0, [2, 0, 0, 0]));
+    assert_eq!(rows(&import(acme, "activity import --undo", book)), (0, [0, 2, 0, 0]));
+    assert_eq!(rows(&import(acme, "activity import", book)), (0, [2, 0, 0, 0]));
+}
+
+#[tokio::test]
 async fn nobody_is_removed_until_the_whole_customer_list_is_accepted() {
     let consortium = with_quota("500/1h").await;
     let acme = &consortium.nodes[0];

@@ -3,7 +3,7 @@
 use interlock_client::Client;
 use interlock_client::term::wire;
 use interlock_client::view::DiagnosticView;
-use interlock_record::hex;
+use interlock_record::{WithdrawCause, hex};
 use interlock_wire::v1::{self, ActivityState, subject::By};
 
 use super::{NO_MATCH, OTHER_BORROWER, Plan};
@@ -84,6 +84,7 @@ impl Plan {
                 self.set(id, RowOutcome::Skipped, STAYS_ENDED);
             }
             (Some(_), ActivityState::Open) => self.changes.closed += 1,
+            (Some(WithdrawCause::Error), _) if preview.history => self.changes.closed += 1,
             (Some(_), ActivityState::Unknown) => self.set(id, RowOutcome::Skipped, NO_MATCH),
             (Some(_), ActivityState::Ended | ActivityState::Withdrawn) => {
                 self.set(id, RowOutcome::Unchanged, "");

@@ -82,6 +82,7 @@ impl Plan {
                 }
                 match preview.state() {
                     ActivityState::Open => open.push((id, at)),
+                    _ if preview.history => open.push((id, at)),
                     ActivityState::Ended => self.set(id, RowOutcome::Skipped, STAYS_ENDED),
                     ActivityState::Withdrawn => self.set(id, RowOutcome::Unchanged, ""),
                     ActivityState::Unknown => {

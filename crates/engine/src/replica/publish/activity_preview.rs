@@ -39,6 +39,8 @@ pub enum ActivityState {
 pub struct ActivityPreview {
     /// The state before it.
     pub state: ActivityState,
+    /// Whether it is closed but still history, so that closing it as an error would remove it.
+    pub is_history: bool,
     /// The time of the record that has the activity.
     pub recorded_at: Option<Time>,
     /// The borrower's announced measure before the change.
@@ -117,7 +119,10 @@ impl<'a> ActivityPreviewer<'a> {
         }
         let after = if is_changed { self.measure(&history) } else { before };
         let placed = history.own_statements().find(|it| Some(it.id) == id);
-        Ok(ActivityPreview { state, recorded_at: placed.map(|it| it.position.time), before, after })
+        let is_history =
+            own.iter().any(|(_, it)| Some(it.id) == id && it.is_withdrawn && !it.is_retracted);
+        let recorded_at = placed.map(|it| it.position.time);
+        Ok(ActivityPreview { state, is_history, recorded_at, before, after })
     }
 
     fn measure(&self, history: &History<'_>) -> Measure {

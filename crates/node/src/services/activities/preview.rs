@@ -93,6 +93,7 @@ fn to_wire(preview: ActivityPreview) -> v1::ActivityPreview {
     };
     v1::ActivityPreview {
         state: state.into(),
+        history: preview.is_history,
         recorded_at: preview.recorded_at.map(timestamp),
         before: measure_number(preview.before),
         after: measure_number(preview.after),

@@ -40,6 +40,36 @@ async fn all_show(consortium: &MixedConsortium, expected: Value) {
 }
 
 #[tokio::test]
+async fn amounts_and_buyers_are_not_silently_lost_on_an_old_node() {
+    let Some(released) = RELEASE_2D1D4D7F.program() else { return };
+    let today = PathBuf::from(program().get_program());
+    let consortium = MixedConsortium::start_with(&released, &today, POLICY).await;
+    let [acme, _, coil, _] = &consortium.nodes;
+    let list = acme.node.path("list.csv");
+    std::fs::write(&list, "loan,id_number,dpd,balance\nL-2,11010519491231002X,95,700\n")
+        .expect("writable");
+    let as_of = interlock_node::system::clock::now().to_string();
+    let import =
+        format!("loan import {} --as-of {} --applied-measure LOCK", word(&list), &as_of[..10]);
+    for (node, is_old) in [(acme, true), (coil, false)] {
+        let attempt = |line: &str| {
+            say(&line.split(' ').chain(["--node", &node.node.api()]).collect::<Vec<_>>())
+        };
+        for line in [
+            format!("{} --overdue-amount 5", overdue("3d", 65)),
+            format!("{} --balance 5 --dry-run", overdue("2d", 65)),
+            format!("loan report L-1 {ID} --as-of 1d --status SOLD --buyer bolt"),
+        ] {
+            let done = attempt(&line);
+            let expected = (Some(if is_old { 5 } else { 0 }), is_old);
+            assert_eq!((done.code, done.stderr.contains("too old")), expected, "{done:?}");
+        }
+        let done = attempt(&import);
+        assert_eq!((done.code, done.stderr.contains("too old")), (Some(0), is_old), "{done:?}");
+    }
+}
+
+#[tokio::test]
 async fn old_and_new_members_agree_on_a_loans_history() {
     let Some(released) = RELEASE_2D1D4D7F.program() else { return };
     let today = PathBuf::from(program().get_program());
@@ -48,7 +78,7 @@ async fn old_and_new_members_agree_on_a_loans_history() {
     let backfill = format!("{} --backfill", overdue("400d", 95));
     let refused = say(&backfill.split(' ').chain(["--node", &acme.node.api()]).collect::<Vec<_>>());
     assert!(
-        refused.code != Some(0) && refused.stderr.contains("expected 1 to 1000 loans"),
+        refused.code == Some(5) && refused.stderr.contains("too old for a back-fill"),
         "{refused:?}"
     );
     let list = acme.node.path("list.csv");

@@ -16,6 +16,8 @@ use crate::{Error, OnProgress, RowOutcome, Stage};
 const WAITING: &str = "waiting for room in the quota or the daily limit";
 const RELIEF: &str = "its withdrawals and cures do not wait";
 
+const DETAILS_IGNORED: &str = "the node is too old for amounts and buyers, and ignores them: trivial arrears are flagged, and a sold loan keeps its flag. Upgrade it to a release after 0.2.0";
+
 impl Plan {
     /// Sends what fits now: cures and withdrawals, then changes by severity, then renewals. A fifth
     /// of the quota stays free, except for the flags that come with a withdrawal. While
@@ -103,10 +105,22 @@ impl Plan {
     }
 
     pub(super) fn update_quota(&mut self, answer: &v1::ReportLoansResponse) {
+        if !answer.reads_details {
+            self.warn_of_ignored_details();
+        }
         // A node that is shutting down omits both.
         if !answer.feed.is_empty() {
             let quota = answer.quota.map(|it| Quota::from_wire(it, &self.options));
             (self.feed, self.quota) = (answer.feed.clone(), quota);
+        }
+    }
+
+    fn warn_of_ignored_details(&mut self) {
+        let mut loans = self.items.ids().map(|id| self.items.get(id).data);
+        if !self.input.warnings.iter().any(|it| it == DETAILS_IGNORED)
+            && loans.any(|it| it != it.without_details())
+        {
+            self.input.warnings.push(DETAILS_IGNORED.to_owned());
         }
     }
 

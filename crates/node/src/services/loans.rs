@@ -144,7 +144,14 @@ impl LoansService {
             Ok(quota) => (self.feed.to_string(), quota),
             Err(_) => (String::new(), None),
         };
-        Ok(v1::ReportLoansResponse { outcomes, sequence, measures_hidden, feed, quota })
+        Ok(v1::ReportLoansResponse {
+            outcomes,
+            sequence,
+            measures_hidden,
+            feed,
+            quota,
+            reads_details: true,
+        })
     }
 
     fn check_may_report(&self) -> Result<(), Status> {

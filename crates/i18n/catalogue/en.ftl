@@ -26,7 +26,14 @@ notice_also_applies =
         [yes] Separately, a milder measure applies since { $since }: { $measure }. The rest of this notice is about that measure.
        *[no] Separately, a milder measure applies: { $measure }. The rest of this notice is about that measure.
     }
-notice_nothing_else = The reports that lenders share lead to no further measure here.
+notice_nothing_else =
+    { $because ->
+        [OVERRIDDEN] A person has reviewed the reports that lenders share, and decided that they lead to no further measure here.
+        [EXEMPTED] A person has reviewed the reports that lenders share, and decided that they lead to no further measure here.
+        [REFUSED] A person has reviewed the reports that lenders share, and decided that they lead to no further measure here.
+        [WAITS] The reports that lenders share have led to no further measure here so far. One awaits approval by a person.
+       *[DECIDED] The reports that lenders share lead to no further measure here.
+    }
 notice_measure =
     { $measure ->
         [OBSERVE] your account is monitored more closely; nothing is restricted
@@ -61,7 +68,12 @@ notice_reasons = The principal reasons, most important first, and who reported t
 # Replaces notice_reasons if the reports did not decide the measure.
 notice_reports = Reports on file, and who made them:
 # One of up to four items. $reason is notice_reason; $reporters is a list of notice_contact.
-notice_reason_item = { "  " }{ $number }. { $reason }, first observed on { $since }; reported by { $reporters }; last reported on { $last }
+# $earlier dates late payments that the same lenders have reported only as history.
+notice_reason_item =
+    { KNOWN($earlier) ->
+        [yes] { "  " }{ $number }. { $reason }, first observed on { $earlier } in past records, and on { $since } in current reports; reported by { $reporters }; last reported on { $last }
+       *[no] { "  " }{ $number }. { $reason }, first observed on { $since }; reported by { $reporters }; last reported on { $last }
+    }
 # Follows an item with a report that is not on an identity document. $identifier is notice_identifier.
 notice_shared_identifier = { "     " }This includes a report on a { $identifier } linked to you. It may concern someone else who has used that { $identifier }.
 notice_identifier =
@@ -841,7 +853,7 @@ node_customer_untyped = the types of the customer's identifiers are unknown; reg
 node_borrower_mismatch = the flag is on another identifier, not this borrower's: check the flag id and the borrower
 node_shared_identifier = flags on an identifier that someone else also uses were not cured: name the case, or that identifier alone
 node_borrower_unverified = the disputed record is on none of the identifiers given: check that it is this borrower's
-node_nothing_corrected = nothing was corrected, so the flag counts again as it was: withdraw or replace it if it is wrong
+node_nothing_corrected = nothing was corrected, so the flag counts again as it was, if only as history: withdraw or replace it if it is wrong
 node_dispute_moot = nothing that the dispute covers counts any more, but it stays open until the reporting lender answers it
 node_old_pepper_missing = this node lacks the pepper for epoch { $epoch }, so flags under that pepper are not covered
 node_peer_feed_retired = the charter has retired the feed that the peer uses

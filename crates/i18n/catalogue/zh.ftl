@@ -26,7 +26,14 @@ notice_also_applies =
         [yes] 此外另有一项较轻的措施：自 { $since } 起，{ $measure }。下文说明的是该项措施。
        *[no] 此外另有一项较轻的措施：{ $measure }。下文说明的是该项措施。
     }
-notice_nothing_else = 各机构共享的记录未使本机构对您采取其他措施。
+notice_nothing_else =
+    { $because ->
+        [OVERRIDDEN] 经人工复核，本机构不因各机构共享的记录对您采取其他措施。
+        [EXEMPTED] 经人工复核，本机构不因各机构共享的记录对您采取其他措施。
+        [REFUSED] 经人工复核，本机构不因各机构共享的记录对您采取其他措施。
+        [WAITS] 各机构共享的记录目前未使本机构对您采取其他措施；是否采取措施，尚待人工审核。
+       *[DECIDED] 各机构共享的记录未使本机构对您采取其他措施。
+    }
 notice_measure =
     { $measure ->
         [OBSERVE] 我们会持续关注您的账户情况，借款服务不受影响
@@ -61,7 +68,12 @@ notice_reasons = 主要原因（按影响大小排列）及报送机构：
 # Replaces notice_reasons if the reports did not decide the measure.
 notice_reports = 现有记录及报送机构：
 # One of up to four items. $reason is notice_reason; $reporters is a list of notice_contact.
-notice_reason_item = { "  " }{ $number }. { $reason }（{ $since } 起，最近报送日 { $last }），报送机构：{ $reporters }
+# $earlier dates late payments that the same lenders have reported only as history.
+notice_reason_item =
+    { KNOWN($earlier) ->
+        [yes] { "  " }{ $number }. { $reason }（本次自 { $since } 起，往期记录最早为 { $earlier }，最近报送日 { $last }），报送机构：{ $reporters }
+       *[no] { "  " }{ $number }. { $reason }（{ $since } 起，最近报送日 { $last }），报送机构：{ $reporters }
+    }
 # Follows an item with a report that is not on an identity document. $identifier is notice_identifier.
 notice_shared_identifier = { "     " }其中有记录针对的是与您关联的{ $identifier }，可能由该{ $identifier }的其他使用人引起。
 notice_identifier =
@@ -818,7 +830,7 @@ node_customer_untyped = 该客户的标识类型未知，请使用原始号码�
 node_borrower_mismatch = 该标记对应的身份标识与此借款人不符，请核对标记编号和借款人
 node_shared_identifier = 与他人共用的身份标识上的标记未被修复，请指定业务编号，或单独指定该标识
 node_borrower_unverified = 被异议的记录不在所提供的任何身份标识上，请核实其确属该借款人
-node_nothing_corrected = 该标记未作任何更正，将按原样恢复计入；如其有误，请撤回或重新报送
+node_nothing_corrected = 该标记未作任何更正，将按原样恢复计入（已结束的仍计入历史记录）；如其有误，请撤回或重新报送
 node_dispute_moot = 该异议涉及的标记均已不再计入，但在报送机构答复前，异议仍处于待处理状态
 node_old_pepper_missing = 本节点缺少第 { $epoch } 期密钥（pepper），无法匹配该期的标记
 node_peer_feed_retired = 章程已停用对方所用的签名序列

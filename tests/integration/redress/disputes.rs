@@ -3,6 +3,7 @@
 use serde_json::{Value, json};
 
 use super::{Lender, WHO};
+use crate::consortium::Consortium;
 
 #[tokio::test]
 async fn under_rules_3_each_loan_has_its_own_dispute() {
@@ -202,4 +203,66 @@ async fn a_stale_batch_does_not_flag_a_repaid_case_after_its_erasure() {
         assert_eq!(raise(case, "01-07"), "IN_EFFECT", "new arrears of {case}");
     }
     assert_eq!(raise("L-3", "01-02"), "IN_EFFECT");
+}
+
+#[tokio::test]
+async fn ending_a_loan_corrects_nothing_unless_the_dispute_is_about_its_repayment() {
+    let report = |state: &str| format!("loan report L-1 {WHO} --as-of {state}");
+    for (ground, state, warns) in [
+        ("NOT_MINE", "2089-12-28T00:00:00Z --status SETTLED", true),
+        ("REPAID", "2089-12-28T00:00:00Z --status SETTLED", false),
+        ("NOT_MINE", "2089-12-28T00:00:00Z --status REPORTED_IN_ERROR", false),
+        ("NOT_MINE", "2089-12-20T00:00:00Z --status CURRENT --correction", false),
+    ] {
+        let acme = Lender::start(3).await;
+        let flag = acme.overdue(WHO, "2089-12-20", "");
+        acme.run(&format!("dispute open {flag} --ground {ground}"));
+        acme.on("01-02").await;
+        acme.run(&report(state));
+        acme.on("01-03").await;
+        let answer = acme.attempt(&format!("dispute resolve {flag} --outcome CORRECTED"));
+        let has_warned = answer.json.to_string().contains("nothing was corrected");
+        assert_eq!(has_warned, warns, "{ground}, {state}: {answer:?}");
+    }
+}
+
+#[tokio::test]
+async fn selling_a_loan_to_a_member_corrects_nothing() {
+    let consortium = Consortium::found_with(&["acme", "bolt"], super::SAMPLE).run(2).await;
+    let acme = Lender(consortium);
+    let flag = acme.overdue(WHO, "20d", "");
+    acme.run(&format!("dispute open {flag} --ground NOT_MINE"));
+    acme.run(&format!("loan report L-1 {WHO} --as-of 10d --status SOLD --buyer bolt"));
+    let answer = acme.attempt(&format!("dispute resolve {flag} --outcome CORRECTED"));
+    assert!(answer.json.to_string().contains("nothing was corrected"), "{answer:?}");
+}
+
+#[tokio::test]
+async fn a_recall_counts_history_flags() {
+    let acme = Lender::start(3).await;
+    acme.overdue(WHO, "2089-12-20", "--rule-version v9");
+    for day in ["2089-09-20", "2089-10-20"] {
+        acme.overdue(WHO, day, "--backfill --rule-version v9");
+    }
+    acme.on("01-02").await;
+    let recall = "flag recall --rule-version v9 --cause ERROR";
+    assert_eq!(acme.run(&format!("{recall} --dry-run"))["flags"], 3);
+    let done = acme.attempt(&format!("{recall} --restore"));
+    assert!(done.stderr.contains("3 flags on 1 borrower"), "{done:?}");
+    acme.on("01-03").await;
+    assert_eq!(acme.run(&format!("{recall} --dry-run"))["flags"], 0);
+}
+
+#[tokio::test]
+async fn a_loan_is_reported_with_several_documents_of_one_type() {
+    let acme = Lender::start(3).await;
+    let report = "--as-of 2089-12-20 --status OVERDUE --days-overdue 65 --applied-measure LOCK";
+    for (loan, documents, warns) in [
+        ("L-1", "--passport USA910239248 --passport USA910239249", false),
+        ("L-2", "--id-number 11010519491231002X --id-number 999999199001010016", true),
+    ] {
+        let done = acme.attempt(&format!("loan report {loan} {documents} {report}"));
+        assert_eq!(done.json["statements"].as_array().map(Vec::len), Some(2), "{done:?}");
+        assert_eq!(done.stderr.contains("several ID numbers"), warns, "{done:?}");
+    }
 }

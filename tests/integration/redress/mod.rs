@@ -79,6 +79,16 @@ impl Lender {
         raised["statements"][0].as_str().expect("an id").to_owned()
     }
 
+    /// Reports loan L-1 as overdue on a day in UTC or some time ago, and returns its first flag.
+    fn overdue(&self, who: &str, as_of: &str, options: &str) -> String {
+        let time = if as_of.contains('-') { "T00:00:00Z" } else { "" };
+        let reported = self.run(&format!(
+            "loan report L-1 {who} --as-of {as_of}{time} --status OVERDUE --days-overdue 95 \
+             --applied-measure LOCK {options}"
+        ));
+        reported["statements"][0]["statement"].as_str().expect("an id").to_owned()
+    }
+
     fn decision(&self) -> Value {
         self.run(&format!("lookup {WHO}"))["decisions"][0].clone()
     }

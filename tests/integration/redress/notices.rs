@@ -1,7 +1,9 @@
 //! Notices that a borrower can act on.
 
 use super::{Lender, SAMPLE, WHO};
-use crate::governed::word;
+use crate::consortium::Consortium;
+use crate::eventually;
+use crate::governed::{say, word};
 use crate::stepping::step;
 
 const INVITATION: &[&str] = &["How to dispute", "如何提出异议"];
@@ -269,4 +271,70 @@ async fn a_notice_states_the_lenders_own_measure_and_the_scored_history() {
     acme.run(&format!("activity record {WHO} --kind GRANTED --case-ref L-2"));
     acme.on("01-04").await;
     acme.notice(&["how many lenders you have recently"], HISTORY);
+}
+
+#[tokio::test]
+async fn the_lenders_own_measure_is_not_attributed_to_the_person_who_lifted_another() {
+    let acme = Lender::start(3).await;
+    acme.flag("OVERDUE", "HIGH", "L-1");
+    acme.run(&format!(
+        "override {WHO} --measure NONE --until 2090-01-09T00:00:00Z --by li --why review"
+    ));
+    acme.on("01-02").await;
+    acme.notice(
+        &["This is our own decision", "decided that they lead to no further measure"],
+        &["A person decided it", "该决定经人工审核作出"],
+    );
+}
+
+#[tokio::test]
+async fn a_notice_dates_back_filled_arrears_and_states_a_loans_dispute_once() {
+    let acme = Lender::start(3).await;
+    let documents = format!("{WHO} --passport USA910239248");
+    let flag = acme.overdue(&documents, "2089-12-20", "");
+    acme.overdue(&documents, "2089-10-19", "--backfill");
+    acme.on("01-02").await;
+    acme.run(&format!("dispute open {flag}"));
+    acme.on("01-03").await;
+    acme.run(&format!("dispute resolve {flag} --outcome REJECTED"));
+    acme.on("01-04").await;
+    for who in [WHO, &documents] {
+        let notice = acme.run(&format!("explain {who} --borrower --lang en"))["text"].to_string();
+        assert_eq!(notice.matches("rejected on").count(), 1, "{notice}");
+    }
+    acme.notice(&["first observed on 2089-10-19", "2089-12-20 起", "最早为 2089-10-19"], &[]);
+}
+
+#[tokio::test]
+async fn another_member_states_the_rejected_dispute_of_a_loan_once() {
+    let acme = Lender(Consortium::found_with(&["acme", "bolt"], SAMPLE).run(2).await);
+    let api = acme.0.nodes[1].api();
+    let at_bolt = |line: &str| say(&line.split(' ').chain(["--node", &api]).collect::<Vec<_>>());
+    let documents = format!("{WHO} --passport USA910239248");
+    let flag = acme.overdue(&documents, "10d", "");
+    acme.overdue(&documents, "70d", "--backfill");
+    let await_disputes = async |open: u32| {
+        eventually("each document has the same disputes", async || {
+            let answer = at_bolt(&format!("lookup {documents} --attributes")).success();
+            let mut decisions = answer["decisions"].as_array().expect("a list").iter();
+            let agree = decisions.all(|it| {
+                let attributes = &it["attributes"];
+                attributes["open_disputes"] == open
+                    && (open > 0 || attributes["overdue"][3]["overdue_months"] == 2)
+            });
+            agree.then_some(()).ok_or_else(|| answer.to_string())
+        })
+        .await;
+    };
+    await_disputes(0).await;
+    at_bolt(&format!("dispute open {flag}")).success();
+    await_disputes(1).await;
+    acme.run(&format!("dispute resolve {flag} --outcome REJECTED"));
+    await_disputes(0).await;
+    for who in [WHO, "--passport USA910239248", &documents] {
+        let notice = at_bolt(&format!("explain {who} --borrower --lang en")).success();
+        let text = notice["text"].to_string();
+        assert_eq!(text.matches("rejected on").count(), 1, "{text}");
+        assert!(text.contains("in past records"), "{text}");
+    }
 }

@@ -28,12 +28,7 @@ impl BorrowerArgs {
     /// # Errors
     /// [`Failure`] when stdin cannot be read, or the identifiers look like a list of people.
     pub(crate) fn optional(&self) -> anyhow::Result<Option<v1::Borrower>> {
-        if let Some(reference) = &self.customer {
-            return Ok(Some(Borrower::customer(reference).into()));
-        }
-        let named = self.subjects.of_one_person()?;
-        Ok((!named.is_empty())
-            .then(|| Borrower::new(named.into_iter().map(|it| it.subject)).into()))
+        self.read(SubjectArgs::of_one_person)
     }
 
     /// The person.
@@ -41,8 +36,27 @@ impl BorrowerArgs {
     /// # Errors
     /// As [`Self::optional`], and when nobody is named.
     pub(crate) fn required(&self) -> anyhow::Result<v1::Borrower> {
-        self.optional()?
-            .ok_or_else(|| Failure::usage(format!("{EXPECTED}, or else --customer")).into())
+        self.optional()?.ok_or_else(nobody)
+    }
+
+    /// A loan's borrower. Several ID numbers are left to the node, which warns of them.
+    ///
+    /// # Errors
+    /// [`Failure`] when stdin cannot be read or has a list, or nobody is named.
+    pub(crate) fn of_loan(&self) -> anyhow::Result<v1::Borrower> {
+        self.read(SubjectArgs::without_list)?.ok_or_else(nobody)
+    }
+
+    fn read(
+        &self,
+        identifiers: fn(&SubjectArgs) -> anyhow::Result<Vec<Named>>,
+    ) -> anyhow::Result<Option<v1::Borrower>> {
+        if let Some(reference) = &self.customer {
+            return Ok(Some(Borrower::customer(reference).into()));
+        }
+        let named = identifiers(&self.subjects)?;
+        Ok((!named.is_empty())
+            .then(|| Borrower::new(named.into_iter().map(|it| it.subject)).into()))
     }
 
     /// The person as a request's fields `subject` and `borrower`.
@@ -68,6 +82,10 @@ impl BorrowerArgs {
             named.iter().map(|it| (it.subject.clone(), it.label.clone())).unzip();
         (v1::Applicant { identifiers, customer: self.customer.clone().unwrap_or_default() }, labels)
     }
+}
+
+fn nobody() -> anyhow::Error {
+    Failure::usage(format!("{EXPECTED}, or else --customer")).into()
 }
 
 /// The label of an answer's identifier. Those of a customer are not among the arguments.

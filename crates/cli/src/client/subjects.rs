@@ -167,6 +167,19 @@ impl SubjectArgs {
     /// # Errors
     /// [`Failure`] also for a list in stdin or two different ID numbers: those are several people.
     pub(super) fn of_one_person(&self) -> anyhow::Result<Vec<Named>> {
+        let named = self.without_list()?;
+        let number = |raw| normalise(IdType::IdNumber, raw, NEWEST_RULES).ok();
+        if self.id_number.windows(2).any(|pair| number(&pair[0]) != number(&pair[1])) {
+            return Err(Failure::usage("expected one subject, got several").into());
+        }
+        Ok(named)
+    }
+
+    /// One identifier for each argument.
+    ///
+    /// # Errors
+    /// [`Failure`] also for a list in stdin.
+    pub(super) fn without_list(&self) -> anyhow::Result<Vec<Named>> {
         let named = self.any()?;
         let options = [
             &self.id_number,
@@ -178,10 +191,7 @@ impl SubjectArgs {
             &self.residence_permit,
         ];
         let arguments = options.into_iter().map(Vec::len).sum::<usize>() + self.tag.len();
-        let number = |raw| normalise(IdType::IdNumber, raw, NEWEST_RULES).ok();
-        if named.len() > arguments
-            || self.id_number.windows(2).any(|pair| number(&pair[0]) != number(&pair[1]))
-        {
+        if named.len() > arguments {
             return Err(Failure::usage("expected one subject, got several").into());
         }
         Ok(named)

@@ -132,6 +132,9 @@ pub struct PrincipalReasonView {
     pub points: u64,
     /// When it began.
     pub since: Option<Time>,
+    /// The earliest arrears before that, if a reporter has reported some only as history.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub earlier_arrears: Option<Time>,
     /// Who has reported it; only in a notice.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub reporters: Vec<ReporterView>,
@@ -161,6 +164,7 @@ impl From<v1::BorrowerPart> for BorrowerView {
             reason: Term::from_wire(reason.reason),
             points: reason.points,
             since: time(reason.since),
+            earlier_arrears: time(reason.earlier_arrears),
             last_reported: time(reason.last_reported),
             disputable: reason.disputable,
             shared_id_types: reason.shared_id_types.into_iter().map(Term::from_wire).collect(),

@@ -75,6 +75,13 @@ pub struct Flag {
     pub retracted_at: Option<Time>,
 }
 
+impl Flag {
+    /// Whether it was raised already expired, to record past arrears.
+    pub fn is_only_history(&self) -> bool {
+        self.expires_at == Some(self.observed_at)
+    }
+}
+
 /// Where a flag comes from.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Origin {

@@ -9,7 +9,7 @@ use interlock_record::{ActivityKind, CureKind, IdType, Measure, MemberId, Positi
 use crate::evidence::{Activity, Cure, Evidence, Flag};
 use crate::timeline::{
     DisputeState, Disputes, EvaluationContext, Explanation, FlagScore, FlagStatus, Period, explain,
-    may_dispute_activity, periods, timeline,
+    may_dispute_activity, periods, scored_arrears, timeline,
 };
 
 /// The most reasons that are listed.
@@ -25,6 +25,9 @@ pub struct PrincipalReason {
     /// The earliest `observed_at` of its flags with points, whichever measure they support, and of
     /// those that they renew.
     pub since: Time,
+    /// The earliest arrears before `since` that one of its issuers has reported only as history. Other
+    /// members cannot tell whether they are of the same loan.
+    pub earlier_arrears: Option<Time>,
     /// When one of its issuers last reported it.
     pub last_reported: Time,
     /// Who has raised them.
@@ -192,11 +195,18 @@ impl<'a> Reports<'a> {
         let dated =
             current.clone().filter(|(_, flag, _)| flag.id_type.is_document() == has_document);
         let current = current.filter(|(_, flag, _)| issuers.contains(&flag.position.member));
+        let since = dated.map(|(tag, flag, _)| self.first_observed(*tag, flag, &history)).min()?;
+        let past =
+            self.tags.iter().flat_map(|it| scored_arrears(self.setting, it.evidence, self.at));
+        let past = past.filter(|it| {
+            it.reason == reason && it.is_only_history() && issuers.contains(&it.position.member)
+        });
         Some(PrincipalReason {
             reason,
             points,
             shared_id_types: id_types().filter(|it| !it.is_document()).collect(),
-            since: dated.map(|(tag, flag, _)| self.first_observed(*tag, flag, &history)).min()?,
+            since,
+            earlier_arrears: past.map(|it| it.observed_at).min().filter(|at| *at < since),
             last_reported: current.map(|(_, flag, _)| flag.position.time).max()?,
             issuers,
             disputable: flags.iter().any(|(tag, flag)| self.is_disputable(&self.tags[*tag], flag)),

@@ -11,7 +11,9 @@ use crate::evidence::{assemble, recalls};
 use crate::ledger::rows::PositionedStatement;
 use crate::ledger::{Ledger, LedgerError};
 use crate::replica::index::{RecalledSubjects, SearchLimits, recalled_subjects, subject_evidence};
-use crate::timeline::{EvaluationContext, FlagStatus, Perspective, explain, timeline};
+use crate::timeline::{
+    EvaluationContext, FlagStatus, Perspective, explain, scored_arrears, timeline,
+};
 
 /// How much one call looks at.
 const LIMITS: SearchLimits = SearchLimits { statements: 4_096, subjects: 256 };
@@ -24,7 +26,7 @@ const VICTIM: Reason = Reason::IdentityTheftVictim;
 /// What a recall would come to on some subjects.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct RecallPreview {
-    /// How many flags it would take back.
+    /// How many flags it would take back, including those that only count as history.
     pub flags: u64,
     /// On how many subjects.
     pub subjects: u64,
@@ -111,6 +113,10 @@ impl RecallPreview {
                 && parts.iter().any(|it| recalls(it, placed.position.time, flag.reason, version))
         };
         let standings = explain(&setting, &known.evidence, at.time).flags;
+        let history: BTreeSet<_> = scored_arrears(&setting, &known.evidence, at.time)
+            .iter()
+            .map(|it| it.position)
+            .collect();
         // This member's flags, by reason and case, with what the recall does to each.
         let mut own: BTreeMap<_, Vec<(&PositionedStatement, &Flag, bool)>> = BTreeMap::new();
         let flags = known.statements.iter().filter_map(|placed| match &placed.statement {
@@ -122,7 +128,11 @@ impl RecallPreview {
                 continue;
             }
             let recalled = is_recalled(placed, flag);
-            self.flags += u64::from(recalled && !account.standing.has_ended());
+            // A flag and its renewals count once.
+            let is_renewed = account.standing == FlagStatus::Replaced
+                && flag.expires_at != Some(flag.observed_at);
+            let is_history = history.contains(&placed.position) && !is_renewed;
+            self.flags += u64::from(recalled && (!account.standing.has_ended() || is_history));
             let case = flag.case_ref.as_deref().filter(|_| policies.at(at.time).has_cases());
             own.entry((flag.reason, case)).or_default().push((placed, flag, recalled));
         }

@@ -183,8 +183,7 @@ impl Findings {
         for flag in
             disputes.map(|it| &flags[it.opened_by.flag]).filter(|it| it.id_type.is_document())
         {
-            let is_history_flag = flag.expires_at == Some(flag.observed_at);
-            *open.entry((identity(flag), is_history_flag)).or_insert(0) += 1;
+            *open.entry((identity(flag), flag.is_only_history())).or_insert(0) += 1;
         }
         for ((identity, _), open) in open {
             let known = self.disputes.entry(identity).or_default();

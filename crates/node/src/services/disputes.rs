@@ -10,10 +10,11 @@ use interlock_engine::replica::{
 };
 use interlock_engine::timeline::{
     DisputeScope, Disputes, EvaluationContext, FlagDispute, FlagStatus, Perspective, dispute_of,
-    explain,
+    explain, scored_arrears,
 };
 use interlock_record::{
-    Dispute, DisputeGround, Outcome, Position, Statement, StatementId, SubjectTag, Time, hex,
+    CureKind, Dispute, DisputeGround, Outcome, Position, Statement, StatementId, SubjectTag, Time,
+    WithdrawCause, hex,
 };
 use interlock_wire::v1::{Diagnostic, DiagnosticCode as Code};
 use interlock_wire::{Diagnose, Violations, sentence_and_code, timestamp, v1};
@@ -46,7 +47,7 @@ enum Caveat {
     )]
     Unverified,
     #[error(
-        "the dispute is closed, but nothing was corrected, so the flag counts again as it was: withdraw or replace it if it is wrong"
+        "the dispute is closed, but nothing was corrected, so the flag counts again as it was, if only as history: withdraw or replace it if it is wrong"
     )]
     NothingCorrected,
     #[error("{}", NotAchieved(WriteWarning::MootDispute(*.deadline)))]
@@ -290,8 +291,9 @@ impl ReadContext {
             .map(|deadline| Caveat::Moot { deadline }))
     }
 
-    /// Whether the answer `id` found the disputed flag counting as it was. A renewal that says the same
-    /// corrects nothing.
+    /// Whether the answer `id` found the disputed flag counting as it was, if only as history. A renewal
+    /// that says the same corrects nothing. Nor does the end of a loan, except for a repayment that the
+    /// borrower had claimed.
     fn is_uncorrected(&self, flag: StatementId, id: &[u8]) -> Result<bool, LedgerError> {
         let (known, charters) = (self.evidence_with(flag)?, self.charters.now());
         let (evidence, position) = (&known.evidence, position_of(&known, id));
@@ -302,18 +304,31 @@ impl ReadContext {
         let at = dispute.closes_at();
         let index = dispute.latest_flag(evidence, at);
         let (named, latest) = (&evidence.flags[dispute.opened_by.flag], &evidence.flags[index]);
-        let account =
-            &explain(&self.evidence_reader(&charters).setting(), evidence, at).flags[index];
+        let setting = self.evidence_reader(&charters).setting();
         let facts = |it: &evidence::Flag| (it.severity, it.confidence, it.applied_measure);
-        let has_withdrawn = evidence.flags.iter().any(|flag| {
-            flag.withdrawn_at.is_some_and(|at| at >= dispute.since())
-                && disputes.covering(flag).any(|it| it == dispute)
-        });
-        Ok(facts(named) == facts(latest)
-            && named.observed_at <= latest.observed_at
-            && !account.standing.has_ended()
+        let is_replaced = !named.is_only_history()
+            && (facts(named) != facts(latest) || latest.observed_at < named.observed_at);
+        // The disputes of a loan's flags and of its history are answered together.
+        let is_in_scope = |flag: &evidence::Flag| {
+            flag.position.member == named.position.member
+                && disputes.covering(flag).any(|it| it.closes_at() == at)
+        };
+        let has_any = |end: fn(&evidence::Flag) -> Option<Time>| {
+            evidence.flags.iter().any(|it| end(it) >= Some(dispute.since()) && is_in_scope(it))
+        };
+        if is_replaced || has_any(|it| it.retracted_at) {
+            return Ok(false);
+        }
+        let account = &explain(&setting, evidence, at).flags[index];
+        if !account.standing.has_ended()
             && account.factors.cured == 100
-            && !has_withdrawn)
+            && !has_any(|it| it.withdrawn_at)
+        {
+            return Ok(true);
+        }
+        let history = scored_arrears(&setting, evidence, at);
+        Ok(history.iter().any(|it| it.position == named.position)
+            && !is_repaid_as_claimed(&known, dispute))
     }
 
     /// The cases that were live until the answer `id`, other than that of the flag it names.
@@ -368,6 +383,26 @@ impl ReadContext {
         });
         cases.collect()
     }
+}
+
+/// Whether a dispute says that the debt was repaid, and the issuer has reported that since.
+fn is_repaid_as_claimed(known: &SubjectEvidence, dispute: &FlagDispute<'_>) -> bool {
+    let flags = &known.evidence.flags;
+    let named = &flags[dispute.opened_by.flag];
+    let mut since = known.statements.iter().filter(|it| {
+        it.position.member == named.position.member && it.position.time >= dispute.since()
+    });
+    dispute.statements().any(|it| it.ground == Some(DisputeGround::Repaid))
+        && since.any(|placed| match &placed.statement {
+            Statement::Cure(it) => {
+                it.kind == CureKind::Repaid && (it.case_ref.is_none() || it.case_ref == named.case)
+            }
+            Statement::Withdraw(it) if it.cause == WithdrawCause::Repaid => {
+                let mut all = known.ids.flags.iter().zip(flags);
+                all.any(|(id, flag)| *id == it.statement && flag.case == named.case)
+            }
+            _ => false,
+        })
 }
 
 fn case_name(case: &v1::FlaggedCase) -> String {

@@ -191,6 +191,7 @@ impl ReadContext {
             reason: v1::Reason::from(reason.reason).into(),
             points: reason.points,
             since: Some(timestamp(reason.since)),
+            earlier_arrears: reason.earlier_arrears.map(timestamp),
             last_reported: Some(timestamp(reason.last_reported)),
             reporters: reason.issuers.iter().map(|issuer| self.reporter(*issuer)).collect(),
             disputable: reason.disputable,

@@ -176,7 +176,7 @@ impl Report {
             Status::Sold => v1::LoanStatus::Sold,
             Status::ReportedInError => v1::LoanStatus::ReportedInError,
         };
-        let mut borrower = self.borrower.required()?;
+        let mut borrower = self.borrower.of_loan()?;
         for tag in borrower.identifiers.iter_mut().filter(|it| it.id_type == 0) {
             tag.id_type =
                 wire(self.id_type.ok_or_else(|| Failure::usage("--tag needs --id-type"))?);

@@ -40,6 +40,10 @@ impl Notice<'_> {
         self.part.measure() != v1::Measure::None
     }
 
+    fn because(&self) -> &'static str {
+        self.part.because().as_str_name().trim_start_matches("APPLIED_BECAUSE_")
+    }
+
     /// The reasons other than a victim marker, which is not held against the borrower.
     fn adverse(&self) -> impl Iterator<Item = &v1::PrincipalReason> {
         self.part.reasons.iter().filter(|it| it.reason() != v1::Reason::IdentityTheftVictim)
@@ -73,7 +77,7 @@ impl Notice<'_> {
             Some(own) if self.is_restricted() => {
                 vec![own, msg!(notice_also_applies, since, measure)]
             }
-            Some(own) => vec![own, msg!(notice_nothing_else)],
+            Some(own) => vec![own, msg!(notice_nothing_else, because = self.because())],
         };
         if let Some(ending @ v1::Ending { at: Some(at), .. }) = &part.ended {
             let cause = ending.because().as_str_name().trim_start_matches("ENDED_BECAUSE_");
@@ -95,6 +99,7 @@ impl Notice<'_> {
                 number,
                 reason = reason(principal.reason()),
                 since = self.day(&principal.since.unwrap_or_default()),
+                earlier = principal.earlier_arrears.map(|at| self.day(&at)),
                 last = self.day(&principal.last_reported.unwrap_or_default()),
                 reporters = reporters(&principal.reporters),
             );
@@ -140,9 +145,11 @@ impl Notice<'_> {
         let is_disputed = part.disputes.iter().any(|it| it.closed_at.is_none() && !it.moot);
         lines.extend((is_disputed && change.at.is_some()).then(|| msg!(notice_depends_on_dispute)));
         lines.extend(part.repayment_helps.then(|| msg!(notice_repayment_helps)));
-        if self.is_restricted() || part.because() != v1::AppliedBecause::Decided {
-            let because = part.because().as_str_name().trim_start_matches("APPLIED_BECAUSE_");
-            lines.push(msg!(notice_decided_by, because));
+        // If only the lender's own measure applies, the opening has said who decided what.
+        let is_explained =
+            part.reported_measure.is_some() || part.because() == v1::AppliedBecause::Decided;
+        if self.is_restricted() || !is_explained {
+            lines.push(msg!(notice_decided_by, because = self.because()));
         }
         if self.is_restricted() && part.because() != v1::AppliedBecause::Decided {
             lines.push(msg!(notice_ask_review));

@@ -13,6 +13,7 @@ fn part() -> v1::BorrowerPart {
         reason: reason.into(),
         points: 50,
         last_reported: Some(at(172_800)),
+        earlier_arrears: None,
         disputable: true,
         shared_id_types: Vec::new(),
         since: Some(at(86_400)),

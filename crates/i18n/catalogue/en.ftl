@@ -23,7 +23,7 @@ notice_applies =
 notice_own_measure = What applies to you at { $lender }: { $measure }. This is our own decision, as we reported it on { $date }. Contact us to have it reviewed.
 notice_also_applies =
     { KNOWN($since) ->
-        [yes] Separately, a milder measure applies since { $since }: { $measure }. The rest of this notice is about that measure.
+        [yes] Separately, a milder measure has applied since { $since }: { $measure }. The rest of this notice is about that measure.
        *[no] Separately, a milder measure applies: { $measure }. The rest of this notice is about that measure.
     }
 notice_nothing_else =

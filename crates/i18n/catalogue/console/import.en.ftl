@@ -371,7 +371,7 @@ ui_import_cause =
         [NO_WEIGHT] The flag supports no measure, because the policy gives it no weight or you applied none.
         [SIMULATED] The node is in simulated mode, so this is not shared.
         [ONLY_REFUSED] The file holds only the refused rows of another file.
-        [DOCUMENTS_REPLACED] None of this customer's earlier documents is kept, so flags under those no longer count for the customer. After a renewal, list the old document too.
+        [DOCUMENTS_REPLACED] None of this customer's earlier documents is kept, so flags under those no longer count for the customer, and a loan report by reference would withdraw them. After a renewal, list the old document too.
         [ACTION_KEPT] The measure that was set by hand stays with this customer, and with the earlier documents.
         [ACTION_LEFT] A manual action no longer applies to this customer. Set it again if it should.
         [RELIEF] What it withdraws or repays takes effect at once.
@@ -381,9 +381,20 @@ ui_import_cause =
         [PAST_LIST] This looks like a past list. To load it without changing any current flag, go back and mark it as one.
         [BELOW_MINIMUM] Not flagged, because the overdue amount is below the minimum. An earlier flag ends.
         [SOLD_TO_MEMBER] The buyer is a member, so your flags stay only as history. The debt is unflagged until the buyer reports it.
-        [FLAG_CONTINUES] The flag continues, because the buyer is not given as the id of an active member.
+        [FLAG_CONTINUES] The flag stays in force, because the buyer is not given as the id of an active member.
         [HISTORY_WAITS] Past arrears have to wait for room in the quota or the daily limit.
         [NOT_PAST] A past list does not change the loan's current state. Import the latest list as usual.
+        [HISTORY_ADDED] A report with a later date exists, so this one joins the loan's history.
+        [VOIDED] Not part of the history, because the loan was later reported in error or for another borrower. If the row is true, mark the list as a correction.
+        [DOCUMENT_KEPT] A document that this correction omits stays flagged, because another report names it.
+        [DOCUMENT_REMOVED] This correction omits a document, so the loan's flags under it are withdrawn as mistakes.
+        [DOCUMENT_WAITS] A new document is not flagged while the loan is disputed, or soon after a dispute was rejected.
+        [SEVERAL_IDS] Several ID numbers are treated as one person's. Give each joint borrower a row and a number of their own.
+        [WRONG_DOCUMENT_FLAGGED] Your flags still count under a document that this correction omits. Correct those loans, or withdraw the flags.
+        [APPROVAL_DROPPED] A request for approval is dropped, because the customer's documents changed. Make it again if it still applies.
+        [ACTION_EASES] A manual action now eases a freeze or lock on an added document. Check that the document is this customer's.
+        [ACTION_YIELDS] A manual action does not ease a freeze or lock on an added document, because no second person has approved that.
+        [DETAILS_IGNORED] The node is too old for amounts and buyers, and ignores them. Upgrade it.
         [PAST_MISMATCH] The loan's other reports name another borrower.
         [OLD_NODE] The node is too old to preview this import, so every row counts as a change.
        *[other] { $cause }

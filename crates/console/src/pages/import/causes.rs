@@ -21,10 +21,21 @@ const PHRASES: &[(&str, &[&str])] = &[
     ("PAST_LIST", &["this looks like a past list"]),
     ("BELOW_MINIMUM", &["below this node's min_overdue_amount"]),
     ("SOLD_TO_MEMBER", &["the buyer is a member, so"]),
-    ("FLAG_CONTINUES", &["the flag continues"]),
+    ("FLAG_CONTINUES", &["the flag stays in force"]),
     ("HISTORY_WAITS", &["a history flag must wait"]),
     ("NOT_PAST", &["a back-fill does not change"]),
     ("PAST_MISMATCH", &["other reports name another borrower"]),
+    ("HISTORY_ADDED", &["added to the loan's history"]),
+    ("VOIDED", &["the loan was reported in error, or for"]),
+    ("DOCUMENT_KEPT", &["that this correction omits stays flagged"]),
+    ("DOCUMENT_REMOVED", &["this correction omits a document, so"]),
+    ("DOCUMENT_WAITS", &["a new document is not flagged"]),
+    ("SEVERAL_IDS", &["several ID numbers are"]),
+    ("WRONG_DOCUMENT_FLAGGED", &["your flags still count under"]),
+    ("APPROVAL_DROPPED", &["for approval is dropped"]),
+    ("ACTION_EASES", &["now eases FREEZE"]),
+    ("ACTION_YIELDS", &["gives way to FREEZE"]),
+    ("DETAILS_IGNORED", &["too old for amounts and buyers"]),
     ("LEFT_OUT", &["this cell is left out"]),
     ("OTHER_ROLE", &["is not about the borrower"]),
     ("NOT_A_PERSON", &["the borrower is not a person"]),
@@ -240,6 +251,8 @@ impl Place {
 
 #[cfg(test)]
 mod tests {
+    use std::path::Path;
+
     use interlock_client::{IdType, Language, Measure};
     use interlock_import::loans::{LoanList, Options};
     use interlock_import::{Map, Source};
@@ -348,6 +361,24 @@ mod tests {
             let text =
                 Cause::of(&format!("customer C-1: {error}")).message().text(Language::Chinese);
             assert!(text.starts_with("身份证号：") && text.contains(expected), "{text}");
+        }
+    }
+
+    /// The text of all files in a directory and below.
+    fn sources(path: &Path) -> String {
+        let Ok(entries) = std::fs::read_dir(path) else {
+            return std::fs::read_to_string(path).unwrap_or_default();
+        };
+        entries.flatten().map(|it| sources(&it.path())).collect()
+    }
+
+    #[test]
+    fn no_cause_is_lost_when_its_sentence_is_reworded() {
+        let crates = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
+        let names = ["client", "engine", "import", "node", "record", "tables", "wire"];
+        let text = names.map(|name| sources(&crates.join(name).join("src"))).concat();
+        for (code, phrases) in PHRASES {
+            assert!(phrases.iter().any(|it| text.contains(it)), "{code}: {phrases:?}");
         }
     }
 

@@ -24,6 +24,7 @@ const UNDATED_WITHIN: Span = Span::from_secs(1);
 
 /// What a loan's row calls for.
 #[derive(Default)]
+#[expect(clippy::struct_excessive_bools, reason = "independent facts about a loan")]
 pub(super) struct Derived {
     pub statements: Vec<Statement>,
     /// The links between tags that the statements need, and the dispute that must cover them.

@@ -2,10 +2,10 @@
 
 mod keys;
 mod siblings;
+mod target;
 
 use std::collections::BTreeMap;
 use std::os::unix::fs::PermissionsExt as _;
-use std::path::{Path, PathBuf};
 
 use interlock_test_support::program::found;
 use interlock_wire::v1;
@@ -18,8 +18,9 @@ use tempfile::TempDir;
 use tonic::transport::Channel;
 
 use self::siblings::Siblings;
-use super::cast::{LENDERS, Lender, Spelling};
-use super::history::{Machine, Op};
+pub(super) use self::target::Target;
+use super::cast::{LENDERS, Lender};
+use super::history::Machine;
 use super::model::{JOURNAL_RETENTION, KEY_RETENTION, policy};
 use crate::governed::all_at;
 use crate::node::{Node, program_at};
@@ -36,68 +37,6 @@ pub(super) const QUOTA_WINDOW: i64 = 30;
 /// A time of the model, for a request.
 pub(super) fn timestamp(time: i64) -> Timestamp {
     Timestamp { seconds: START + time, nanos: 0 }
-}
-
-/// The program under test. Its clusters run one at a time, on the same addresses.
-pub(super) struct Target {
-    pub(super) program: PathBuf,
-    /// Whether it is c1959f6, which has no rules 3, loan reports or `Borrower` fields.
-    pub(super) is_released: bool,
-    /// Whether Acme runs three nodes on PostgreSQL.
-    pub(super) has_siblings: bool,
-    addresses: [String; 3],
-    /// An address that the charter does not name.
-    hidden_address: String,
-}
-
-impl Target {
-    pub(super) fn new(program: impl AsRef<Path>) -> Self {
-        let program = program.as_ref();
-        let is_released = program.ends_with("interlock-c1959f6");
-        let program = program.canonicalize().expect("the program exists");
-        let addresses = LENDERS.map(|_| reserve_address());
-        Self {
-            program,
-            is_released,
-            has_siblings: false,
-            addresses,
-            hidden_address: reserve_address(),
-        }
-    }
-
-    pub(super) fn with_siblings(self) -> Self {
-        Self { has_siblings: true, ..self }
-    }
-
-    pub(super) fn supports(&self, op: Op) -> bool {
-        // These are procedures for a single node.
-        if let Op::RotateKey(at)
-        | Op::RetireFeed(at)
-        | Op::Restore(at, _)
-        | Op::StartAlone(at)
-        | Op::FourEyes(at) = op
-            && self.has_siblings
-        {
-            return at != Lender::Acme;
-        }
-        !(self.is_released
-            && matches!(
-                op,
-                Op::Rules3
-                    | Op::RotateKey(_)
-                    | Op::RetireFeed(_)
-                    | Op::Restore(..)
-                    | Op::StartAlone(_)
-                    | Op::Firewall(_)
-                    | Op::ShortenRetention(_)
-                    | Op::UseReports(_)
-                    | Op::FourEyes(_)
-                    | Op::Disown(..)
-                    | Op::Reregister(..)
-                    | Op::RepaidThenError(_)
-                    | Op::Respell(_, Spelling::Reference)
-            ))
-    }
 }
 
 pub(super) struct Cluster<'a> {

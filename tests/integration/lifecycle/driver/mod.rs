@@ -6,6 +6,7 @@ mod audit;
 mod books;
 mod casework;
 mod conflicts;
+mod disputes;
 mod loans;
 mod notice;
 mod outage;

@@ -3,17 +3,20 @@
 
 mod account;
 mod activity;
+mod disputes;
 mod expected;
 mod past;
 pub(super) mod policy;
+mod preconditions;
 mod renewal;
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_wire::v1::{Measure, Outcome};
+use interlock_wire::v1::Measure;
 
 pub(super) use self::account::{Account, Api, Report};
+use self::disputes::Dispute;
 use self::policy::DAY;
 use super::cast::{Group, Lender, Loan, Person, Spelling};
 use super::history::{Excess, Op, Order, Status};
@@ -22,12 +25,9 @@ use super::history::{Excess, Op, Order, Status};
 const TICK: i64 = 60;
 /// How long overrides and exemptions last.
 pub(super) const ACTION_LIFE: i64 = 25 * DAY;
-const MAX_ROTATIONS: u32 = 2;
 /// The shortest `[retention]` that a node accepts.
 pub(super) const JOURNAL_RETENTION: i64 = 180 * DAY;
 pub(super) const KEY_RETENTION: i64 = DAY;
-/// Keeps a history shorter than the retention of evidence.
-const MAX_DURATION: i64 = 1_000 * DAY;
 
 /// What the node must say about a write.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -43,24 +43,6 @@ pub(super) enum Answer {
     Refused,
     /// This many activities were disputed.
     Disputed(u32),
-}
-
-/// A dispute that is open, or that was rejected and still blocks new ones.
-#[derive(Debug, Clone, Copy)]
-pub(super) struct Dispute {
-    pub(super) loan: Loan,
-    pub(super) borrower: Person,
-    /// Before rules 3, a dispute covers all of the borrower's loans at the lender.
-    pub(super) covers_all: bool,
-    pub(super) is_not_mine: bool,
-    pub(super) is_open: bool,
-    pub(super) until: i64,
-}
-
-impl Dispute {
-    pub(super) fn covers(&self, loan: Loan, borrower: Person) -> bool {
-        (self.loan.0, self.borrower) == (loan.0, borrower) && (self.covers_all || self.loan == loan)
-    }
 }
 
 /// What one lender has on one person, apart from loans. Each time is an expiry.
@@ -132,94 +114,6 @@ impl Model {
 
     pub(super) fn dispute_covering(&self, loan: Loan) -> Option<&Dispute> {
         self.disputes.iter().find(|dispute| dispute.covers(loan, self.borrower(loan)))
-    }
-
-    /// Whether an operation can happen now.
-    pub(super) fn allows(&self, op: Op) -> bool {
-        let account = op.loan().map(|loan| self.account(loan)).unwrap_or_default();
-        let uses_reports = op.loan().is_some_and(|loan| self.api(loan.0) == Api::Reports);
-        let is_sold = account.truth.is_some_and(|it| it.status.is_sale());
-        let can_become = |status| match status {
-            Status::InError => account.truth.is_some(),
-            Status::SoldToMember if !uses_reports => false,
-            Status::Sold | Status::SoldToMember | Status::Settled => {
-                account.truth.is_some() && !is_sold
-            }
-            _ => !is_sold,
-        };
-        match op {
-            Op::Grant(loan) => {
-                let has_ended = account.delivered.iter().any(|it| ends_loan(it.status));
-                !uses_reports && loan.is_shared() && !has_ended
-            }
-            Op::Report(_, status) => can_become(status),
-            // Among statements only flags carry a date, so the others cannot arrive late.
-            Op::Delay(_, status) => {
-                can_become(status) && (uses_reports || policy::severity(status).is_some())
-            }
-            Op::Deliver(loan, nth) => account
-                .delayed
-                .get(nth)
-                .is_some_and(|it| it.api == self.api(loan.0) && self.is_recent(*it)),
-            Op::Retry(loan, nth) => account.delivered.iter().nth_back(nth).is_some_and(|it| {
-                let has_key = self.trimming != Some(loan.0) || self.now < it.as_of + KEY_RETENTION;
-                it.api == Api::Reports
-                    || (has_key && !matches!(it.status, Status::Sold | Status::InError))
-            }),
-            Op::Batch(lender, _) => self.batch_of(lender).len() > 1,
-            Op::Correct(_, change) | Op::Contradict(_, change) => {
-                account.correction(change).is_some_and(|it| self.is_recent(it))
-            }
-            Op::CorrectPast(_, nth, status) => account.past_correction(nth, status).is_some(),
-            Op::Backfill(..) => uses_reports,
-            Op::AddPassport(_) => {
-                let is_plain = |it: Report| !it.correction && it.status != Status::InError;
-                account.stored().is_some_and(is_plain) && !account.has_new_passport
-            }
-            Op::Erase(loan) => self.can_erase(loan),
-            Op::FillQuota(lender, _) => {
-                self.api(lender) == Api::Reports && self.full_quota.is_none()
-            }
-            Op::FourEyes(lender) => !self.four_eyes.contains(&lender),
-            Op::NewFacts(_) => uses_reports && account.upheld_at != [None; 2] && !is_sold,
-            Op::CorrectBorrower(_) => account.stored().is_some() && !is_sold,
-            Op::MistypeCure(loan) => !uses_reports && account.flag.is_some() && loan.2 != 3,
-            Op::RepaidThenError(loan) => {
-                let is_split = self.split.contains(&self.borrower(loan));
-                !uses_reports && account.flag.is_some() && !is_split
-            }
-            Op::Recall(lender) => {
-                self.accounts.iter().any(|(loan, it)| loan.0 == lender && it.flag.is_some())
-            }
-            Op::Disown(..) if !self.has_rules_3 => false,
-            Op::Dispute(loan, _) | Op::Disown(loan, _) => {
-                // The scope of a rules 2 dispute is one tag, which the model cannot follow after a split.
-                let scope_is_known = self.has_rules_3 || !self.split.contains(&self.borrower(loan));
-                let is_open = self.dispute_covering(loan).is_some_and(|it| it.is_open);
-                account.flag.is_some() && scope_is_known && !is_open
-            }
-            Op::Resolve(loan, _) => {
-                self.dispute_covering(loan).is_some_and(|it| it.is_open && it.loan == loan)
-            }
-            Op::DisputeActivity(_, person) => self.counts(person).1 > 0,
-            Op::ResolveActivity(..) => account.activity_disputes.open.is_some(),
-            Op::Reregister(lender, person, _) => self.can_renew(lender, person),
-            Op::Protect(..) => self.has_rules_3,
-            Op::Unprotect(lender, person) => self.between(lender, person).protected.is_some(),
-            Op::LiftOverride(lender, person) => self.between(lender, person).overridden.is_some(),
-            Op::LiftExemption(lender, person) => self.between(lender, person).exempted.is_some(),
-            Op::Prove(_, person) => self.flags(person).next().is_some(),
-            Op::Respell(lender, spelling) => self.spelling(lender) != spelling,
-            Op::UseReports(lender) => self.api(lender) == Api::Statements,
-            Op::WaitDays(days) => self.now + days * DAY < MAX_DURATION,
-            Op::RotatePepper => self.rotations < MAX_ROTATIONS,
-            // Giving up on expired activity takes several rounds of requests, and so a running clock.
-            Op::Restore(..) => self.now < 90 * DAY,
-            Op::OmitPepper(_) => self.rotations > 0,
-            Op::ShortenRetention(_) => self.trimming.is_none(),
-            Op::Rules3 => !self.has_rules_3,
-            _ => true,
-        }
     }
 
     pub(super) fn apply(&mut self, op: Op) -> Answer {
@@ -426,57 +320,6 @@ impl Model {
         let first = *self.first_written.entry(person).or_insert(self.rotations);
         if first != self.rotations && !self.has_rules_3 {
             self.split.insert(person);
-        }
-    }
-
-    fn open_dispute(&mut self, loan: Loan, is_not_mine: bool) -> Answer {
-        if self.dispute_covering(loan).is_some() {
-            return Answer::Refused;
-        }
-        let (borrower, until) = (self.borrower(loan), self.now + policy::DISPUTE_DEADLINE);
-        let covers_all = !self.has_rules_3;
-        self.disputes.push(Dispute {
-            loan,
-            borrower,
-            covers_all,
-            is_not_mine,
-            is_open: true,
-            until,
-        });
-        Answer::Done
-    }
-
-    fn resolve(&mut self, loan: Loan, outcome: Outcome) -> Answer {
-        let dispute = *self.dispute_covering(loan).expect("a dispute is open");
-        self.disputes.retain(|it| !it.covers(loan, dispute.borrower));
-        self.late_disputes.retain(|it| !it.covers(loan, dispute.borrower));
-        if outcome == Outcome::Rejected {
-            let until = self.now + policy::DISPUTE_REST;
-            self.disputes.push(Dispute { is_open: false, until, ..dispute });
-        } else if outcome == Outcome::Upheld {
-            self.clear(dispute, self.now);
-            let account = self.accounts.entry(loan).or_default();
-            account.upheld_at[dispute.borrower as usize] = Some(self.now);
-            if dispute.is_not_mine {
-                account.disowned_by.push(dispute.borrower);
-                account.set_running(None);
-            }
-        }
-        Answer::Done
-    }
-
-    /// Ends the flags that a dispute covers.
-    fn clear(&mut self, dispute: Dispute, at: i64) {
-        self.all_cleared_at
-            .extend(dispute.covers_all.then_some(((dispute.loan.0, dispute.borrower), at)));
-        for (loan, account) in &mut self.accounts {
-            if dispute.covers(*loan, dispute.borrower) {
-                account.cleared_at[dispute.borrower as usize] = Some(at);
-                account.past.retain(|it| it.borrower != dispute.borrower);
-                if account.truth.is_some_and(|it| it.borrower == dispute.borrower) {
-                    account.end_flag();
-                }
-            }
         }
     }
 

@@ -5,6 +5,7 @@
 mod activity;
 mod adopt;
 mod derive;
+mod disputes;
 mod documents;
 mod history;
 mod limits;

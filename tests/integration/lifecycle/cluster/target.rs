@@ -1,0 +1,69 @@
+//! The program under test, and the operations that it supports.
+
+use std::path::{Path, PathBuf};
+
+use crate::lifecycle::cast::{LENDERS, Lender, Spelling};
+use crate::lifecycle::history::Op;
+use crate::process::reserve_address;
+
+/// The program under test. Its clusters run one at a time, on the same addresses.
+pub(crate) struct Target {
+    pub(crate) program: PathBuf,
+    /// Whether it is c1959f6, which has no rules 3, loan reports or `Borrower` fields.
+    pub(crate) is_released: bool,
+    /// Whether Acme runs three nodes on PostgreSQL.
+    pub(crate) has_siblings: bool,
+    pub(super) addresses: [String; 3],
+    /// An address that the charter does not name.
+    pub(super) hidden_address: String,
+}
+
+impl Target {
+    pub(crate) fn new(program: impl AsRef<Path>) -> Self {
+        let program = program.as_ref();
+        let is_released = program.ends_with("interlock-c1959f6");
+        let program = program.canonicalize().expect("the program exists");
+        let addresses = LENDERS.map(|_| reserve_address());
+        Self {
+            program,
+            is_released,
+            has_siblings: false,
+            addresses,
+            hidden_address: reserve_address(),
+        }
+    }
+
+    pub(crate) fn with_siblings(self) -> Self {
+        Self { has_siblings: true, ..self }
+    }
+
+    pub(crate) fn supports(&self, op: Op) -> bool {
+        // These are procedures for a single node.
+        if let Op::RotateKey(at)
+        | Op::RetireFeed(at)
+        | Op::Restore(at, _)
+        | Op::StartAlone(at)
+        | Op::FourEyes(at) = op
+            && self.has_siblings
+        {
+            return at != Lender::Acme;
+        }
+        !(self.is_released
+            && matches!(
+                op,
+                Op::Rules3
+                    | Op::RotateKey(_)
+                    | Op::RetireFeed(_)
+                    | Op::Restore(..)
+                    | Op::StartAlone(_)
+                    | Op::Firewall(_)
+                    | Op::ShortenRetention(_)
+                    | Op::UseReports(_)
+                    | Op::FourEyes(_)
+                    | Op::Disown(..)
+                    | Op::Reregister(..)
+                    | Op::RepaidThenError(_)
+                    | Op::Respell(_, Spelling::Reference)
+            ))
+    }
+}

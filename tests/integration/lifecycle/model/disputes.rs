@@ -1,0 +1,77 @@
+//! Disputes of flags: what they cover, and what their answers and lapses end.
+
+use interlock_wire::v1::Outcome;
+
+use super::{Answer, Model, policy};
+use crate::lifecycle::cast::{Loan, Person};
+
+/// A dispute that is open, or that was rejected and still blocks new ones.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Dispute {
+    pub(crate) loan: Loan,
+    pub(crate) borrower: Person,
+    /// Before rules 3, a dispute covers all of the borrower's loans at the lender.
+    pub(crate) covers_all: bool,
+    pub(crate) is_not_mine: bool,
+    pub(crate) is_open: bool,
+    pub(crate) until: i64,
+}
+
+impl Dispute {
+    pub(crate) fn covers(&self, loan: Loan, borrower: Person) -> bool {
+        (self.loan.0, self.borrower) == (loan.0, borrower) && (self.covers_all || self.loan == loan)
+    }
+}
+
+impl Model {
+    pub(super) fn open_dispute(&mut self, loan: Loan, is_not_mine: bool) -> Answer {
+        if self.dispute_covering(loan).is_some() {
+            return Answer::Refused;
+        }
+        let (borrower, until) = (self.borrower(loan), self.now + policy::DISPUTE_DEADLINE);
+        let covers_all = !self.has_rules_3;
+        self.disputes.push(Dispute {
+            loan,
+            borrower,
+            covers_all,
+            is_not_mine,
+            is_open: true,
+            until,
+        });
+        Answer::Done
+    }
+
+    pub(super) fn resolve(&mut self, loan: Loan, outcome: Outcome) -> Answer {
+        let dispute = *self.dispute_covering(loan).expect("a dispute is open");
+        self.disputes.retain(|it| !it.covers(loan, dispute.borrower));
+        self.late_disputes.retain(|it| !it.covers(loan, dispute.borrower));
+        if outcome == Outcome::Rejected {
+            let until = self.now + policy::DISPUTE_REST;
+            self.disputes.push(Dispute { is_open: false, until, ..dispute });
+        } else if outcome == Outcome::Upheld {
+            self.clear(dispute, self.now);
+            let account = self.accounts.entry(loan).or_default();
+            account.upheld_at[dispute.borrower as usize] = Some(self.now);
+            if dispute.is_not_mine {
+                account.disowned_by.push(dispute.borrower);
+                account.set_running(None);
+            }
+        }
+        Answer::Done
+    }
+
+    /// Ends the flags that a dispute covers.
+    pub(super) fn clear(&mut self, dispute: Dispute, at: i64) {
+        self.all_cleared_at
+            .extend(dispute.covers_all.then_some(((dispute.loan.0, dispute.borrower), at)));
+        for (loan, account) in &mut self.accounts {
+            if dispute.covers(*loan, dispute.borrower) {
+                account.cleared_at[dispute.borrower as usize] = Some(at);
+                account.past.retain(|it| it.borrower != dispute.borrower);
+                if account.truth.is_some_and(|it| it.borrower == dispute.borrower) {
+                    account.end_flag();
+                }
+            }
+        }
+    }
+}

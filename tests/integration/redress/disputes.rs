@@ -200,6 +200,7 @@ async fn a_stale_batch_does_not_flag_a_repaid_case_after_its_erasure() {
              --applied-measure LOCK"
         ));
         assert!(reported.json.to_string().contains("LOAN_REPAID_LATER"), "{reported:?}");
+        assert_eq!(reported.json["statements"], json!([]), "not even as history");
         assert_eq!(raise(case, "01-07"), "IN_EFFECT", "new arrears of {case}");
     }
     assert_eq!(raise("L-3", "01-02"), "IN_EFFECT");

@@ -105,6 +105,39 @@ fn upholding_a_strangers_dispute_does_not_clear_the_real_borrower() {
 }
 
 #[test]
+fn the_answer_to_a_stranger_leaves_the_real_borrowers_own_dispute() {
+    for outcome in [Outcome::Upheld, Outcome::Rejected] {
+        let mut lender = Lender::new(3);
+        let flags = lender.report(named(&[ID, PASSPORT], overdue(95, 5))).ids;
+        lender.report(LoanReport { correction: true, ..overdue(95, 5) });
+        for tag in [2, 1] {
+            lender.tags = vec![tag];
+            lender.dispute(flags[usize::from(tag) - 1], None);
+        }
+        let role = lender.reader().open_dispute_role(subject(1), flags[0]).expect("memory");
+        lender.resolve(flags[1], outcome);
+        assert_eq!((role.is_copy, lender.attributes(1).open_disputes), (false, 1));
+    }
+}
+
+#[test]
+fn a_first_report_that_is_marked_as_a_correction_removes_no_further_document() {
+    let mut lender = Lender::new(3);
+    lender.report(named(&[ID, PASSPORT], overdue(65, 1)));
+    lender.report(LoanReport { correction: true, ..overdue(95, 5) });
+    assert_eq!(lender.flags(2), [Critical]);
+}
+
+#[test]
+fn a_phone_takes_the_flag_when_the_only_document_was_an_error() {
+    let (mut lender, phone) = (Lender::new(3), (IdType::Phone, 4));
+    lender.report(named(&[ID, phone], overdue(65, 1)));
+    lender.report(named(&[phone], overdue(95, 5)));
+    lender.report(report(ReportedInError, 1));
+    assert_eq!([1, 4].map(|tag| lender.flags(tag)), [vec![], vec![Critical]]);
+}
+
+#[test]
 fn a_past_correction_removes_a_document_that_no_later_report_names() {
     let mut lender = Lender::new(3);
     lender.report(named(&[ID, PASSPORT], overdue(65, 1)));

@@ -7,7 +7,7 @@ use interlock_engine::local::{LocalSettings, Mode};
 use interlock_engine::replica::LoanResult::{NotInEffect, Refused, Stored, Superseded, Unchanged};
 use interlock_engine::replica::{Input, LoanBatch, LoanCaveat, LoanOutcome, LoanReport, Seed};
 use interlock_record::Severity::{Critical, High, Low, Medium};
-use interlock_record::{IdType, Measure, Outcome, Span};
+use interlock_record::{Erase, EraseGround, IdType, Measure, Outcome, Span, Statement};
 use interlock_trials::consortium::feed;
 use interlock_trials::random_statements::subject;
 
@@ -310,6 +310,35 @@ fn a_dispute_of_the_history_covers_a_later_current_flag() {
         lender.resolve(past, Outcome::Rejected);
         assert_eq!(lender.attributes(1).overdue_lenders, 1);
     }
+}
+
+#[test]
+fn a_later_copy_of_a_dispute_is_listed_once_the_original_has_lapsed() {
+    let mut lender = lender_on(3, 100);
+    lender.lone.replica.set_seed(Seed::new([5; 32]));
+    let past = backfill(&mut lender, vec![overdue(95, 40)])[0].ids[0];
+    lender.dispute(past, None);
+    let lapsed_at =
+        lender.now.plus(lender.reader().charters.policies().at(lender.now).dispute_deadline);
+    lender.now = day(101);
+    let current = lender.report(overdue(125, 95)).ids[0];
+    for (now, is_copy) in [(lender.now, true), (lapsed_at, false)] {
+        lender.now = now;
+        let role = lender.reader().open_dispute_role(subject(1), current).expect("memory");
+        assert_eq!((role.is_copy, lender.attributes(1).open_disputes), (is_copy, 1));
+    }
+}
+
+#[test]
+fn the_erasure_of_a_reported_repayment_blocks_no_later_arrears() {
+    let mut lender = Lender::with(3, None, "min_keep = \"1ms\"");
+    let statement = lender.report(overdue(95, 1)).ids[0];
+    lender.report(report(Current, 5));
+    lender.publish(Statement::Erase(Erase { statement, ground: EraseGround::Law }));
+    let mut trivial = overdue(5, 10);
+    (trivial.state.overdue_amount, trivial.state.is_trivial) = (Some(1), true);
+    lender.report(trivial);
+    assert_eq!(kinds(&lender.report(overdue(10, 15))), "LOW");
 }
 
 #[test]

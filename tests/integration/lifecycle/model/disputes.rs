@@ -24,6 +24,15 @@ impl Dispute {
 }
 
 impl Model {
+    /// Whether a dispute has lapsed at this time, and a late one has not. The model cannot tell what that covers.
+    pub(super) fn has_only_late_dispute(&self, at: i64) -> bool {
+        self.late_disputes.iter().any(|late| {
+            let mut originals =
+                self.disputes.iter().filter(|it| it.covers(late.loan, late.borrower));
+            at <= late.until + 1 && originals.any(|it| it.until <= at)
+        })
+    }
+
     pub(super) fn open_dispute(&mut self, loan: Loan, is_not_mine: bool) -> Answer {
         if self.dispute_covering(loan).is_some() {
             return Answer::Refused;

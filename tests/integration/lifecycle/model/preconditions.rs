@@ -1,7 +1,7 @@
 //! When each operation can happen.
 
 use super::policy::{self, DAY};
-use super::{Api, KEY_RETENTION, Model, Report, ends_loan};
+use super::{Api, KEY_RETENTION, Model, Report, TICK, ends_loan};
 use crate::lifecycle::history::{Op, Status};
 
 const MAX_ROTATIONS: u32 = 2;
@@ -86,7 +86,10 @@ impl Model {
             Op::Prove(_, person) => self.flags(person).next().is_some(),
             Op::Respell(lender, spelling) => self.spelling(lender) != spelling,
             Op::UseReports(lender) => self.api(lender) == Api::Statements,
-            Op::WaitDays(days) => self.now + days * DAY < MAX_DURATION,
+            Op::WaitDays(days) => {
+                let end = self.now + days * DAY;
+                end < MAX_DURATION && !self.has_only_late_dispute(end + TICK)
+            }
             Op::RotatePepper => self.rotations < MAX_ROTATIONS,
             // Giving up on expired activity takes several rounds of requests, and so a running clock.
             Op::Restore(..) => self.now < 90 * DAY,

@@ -37,7 +37,10 @@ pub(super) fn adopt<'a>(
         }
     }
     loan.borrower.sort_by_key(IdentifierTags::rank);
-    loan.erased_repayment = history.erased_repayment(number)?;
+    // A repayment that was itself reported is in the row, with its true date.
+    let is_reported =
+        loan.stored.history.iter().any(|it| it.state.status().is_paid() || it.state.is_trivial);
+    loan.erased_repayment = history.erased_repayment(number)?.filter(|_| !is_reported);
     history.extend(loan.retracted.iter().copied())?;
     if loan.row.latest != loan.stored.latest {
         date_repayment(number, &mut loan.row, &history);

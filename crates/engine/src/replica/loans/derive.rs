@@ -306,16 +306,18 @@ impl<'a> Derivation<'a> {
                 && self.overrules_report(it.id)
                 && self.loan.row.new_facts_at < Some(as_of.micros())
         });
-        // A repayment that was itself reported is in the row, with its true date.
-        let erased = self.loan.erased_repayment.filter(|at| {
-            *at >= as_of
-                && flags.last().is_none_or(|last| last.placed.position.time < *at)
-                && self.loan.stored.payment().is_none_or(|state| !state.status().is_paid())
-                && !self.loan.is_correction
-                && self.loan.row.new_facts_at < Some(as_of.micros())
-        });
+        let erased = self.erased_repayment(as_of).filter(|_| !self.loan.is_correction);
         let repaid_at = repaid.map(|it| it.position.time).or(erased);
         repaid_at.map_or(Ok(()), |at| Err(LoanCaveat::RepaidLater(at)))
+    }
+
+    /// When arrears of this time were repaid according to erased statements, unless the loan was flagged since.
+    pub(super) fn erased_repayment(&self, observed_at: Time) -> Option<Time> {
+        self.loan.erased_repayment.filter(|at| {
+            *at >= observed_at
+                && self.flags().last().is_none_or(|last| last.placed.position.time < *at)
+                && self.loan.row.new_facts_at < Some(observed_at.micros())
+        })
     }
 
     fn replace_on_other_tags(&mut self, flag: &Flag, further: &[&IdentifierTags]) {

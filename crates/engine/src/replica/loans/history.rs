@@ -105,6 +105,9 @@ impl<'a> Derivation<'a> {
             if let Some(at) = cleared.upheld_at {
                 return Err(LoanCaveat::Upheld(at));
             }
+            if let Some(at) = self.erased_repayment(observed_at).filter(|_| !dated.is_corrected) {
+                return Err(LoanCaveat::RepaidLater(at));
+            }
             if was_flagged || Some(observed_at) <= cleared.until {
                 return Err(LoanCaveat::FlagEnded);
             }

@@ -180,7 +180,7 @@ impl MergedLoan {
         }
         let before = (self.row.clone(), self.borrower.len());
         if is_new_correction && !is_other && !is_error {
-            self.remove_omitted_documents(report, self.row.latest.as_of);
+            self.remove_omitted_documents(report);
         }
         if is_later || is_replaced {
             if is_later {

@@ -49,7 +49,10 @@ impl EvidenceReader<'_> {
         for group in groups(&history)? {
             let is_moot = self.is_moot(&group, at);
             for (index, part) in group.iter().enumerate() {
-                roles.insert(part.position(), DisputeRole { is_copy: index > 0, is_moot });
+                roles.insert(
+                    part.position(),
+                    DisputeRole { is_copy: is_copy(&group, index, at), is_moot },
+                );
             }
         }
         Ok(roles)
@@ -71,7 +74,10 @@ impl EvidenceReader<'_> {
         let history = self.history(self.tags_of_loan(&part.named)?.into_iter().chain([tag]))?;
         let role = groups(&history)?.iter().find_map(|group| {
             let index = group.iter().position(|it| it.position() == opened_by)?;
-            Some(DisputeRole { is_copy: index > 0, is_moot: self.is_moot(group, None) })
+            Some(DisputeRole {
+                is_copy: is_copy(group, index, None),
+                is_moot: self.is_moot(group, None),
+            })
         });
         Ok(role.unwrap_or_default())
     }
@@ -140,6 +146,12 @@ impl EvidenceReader<'_> {
     }
 }
 
+/// A copy that was signed later outlasts an original that lapses, and then needs an answer of its own.
+fn is_copy(group: &[Part<'_>], index: usize, at: Option<Time>) -> bool {
+    let is_open = |it: &Part<'_>| it.dispute.is_open(at.unwrap_or(it.named.on.at));
+    index > 0 && (!is_open(&group[index]) || group[..index].iter().any(is_open))
+}
+
 /// The disputes on the tags of `history`. Each group has an original, followed by its copies.
 fn groups<'a>(history: &'a History<'a>) -> Result<Vec<Vec<Part<'a>>>, LedgerError> {
     let reader = history.reader;
@@ -154,11 +166,23 @@ fn groups<'a>(history: &'a History<'a>) -> Result<Vec<Vec<Part<'a>>>, LedgerErro
             Some(_) if part.named.is_own() => own_case_number(reader.ledger, part.named.placed.id)?,
             _ => None,
         };
-        let group = open.find(|group| match &number {
-            Some(number) => group[0].covers_loan(number),
-            None => part.looks_like_copy(group),
-        });
-        match group {
+        let mut found = None;
+        for group in open {
+            let original = &group[0];
+            let is_copy = match &number {
+                Some(number) if original.covers_loan(number) => {
+                    let removal = reader.removal(original.named.placed.id)?;
+                    removal.is_none_or(|it| part.dispute.since() <= it.at)
+                }
+                Some(_) => false,
+                None => part.looks_like_copy(group),
+            };
+            if is_copy {
+                found = Some(group);
+                break;
+            }
+        }
+        match found {
             Some(group) => group.push(part),
             None => groups.push(vec![part]),
         }

@@ -327,6 +327,11 @@ impl<'a> KnownFlag<'a> {
         self.flag.reason == Reason::Overdue && self.flag.id_type.is_document()
     }
 
+    /// When the flag was withdrawn or recalled as a mistake.
+    pub(super) fn retracted_at(&self) -> Option<Time> {
+        self.on.known.evidence.flags[self.index].retracted_at
+    }
+
     /// Whether the flag still stands as a true report, although it may have ended.
     pub(crate) fn stands(&self) -> bool {
         let flag = &self.on.known.evidence.flags[self.index];

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use interlock_record::{
-    Dispute, Erase, Outcome, Resolve, Statement, StatementId, SubjectTag, WithdrawCause,
+    Dispute, Erase, Outcome, Resolve, Statement, StatementId, SubjectTag, Time, WithdrawCause,
 };
 
 use crate::evidence::retracts;
@@ -25,7 +25,29 @@ struct LoanFlags<'a> {
     history: History<'a>,
 }
 
+/// A correction that took a flag off a document which is not the borrower's.
+pub(super) struct Removal {
+    pub at: Time,
+    /// The tags of the loan's real borrower.
+    borrower: Vec<SubjectTag>,
+}
+
 impl<'a> EvidenceReader<'a> {
+    /// `None` unless this member's flag was a mistake, and is on a tag that its loan no longer has.
+    pub(super) fn removal(self, flag: StatementId) -> Result<Option<Removal>, LedgerError> {
+        let number = own_case_number(self.ledger, flag)?;
+        let loan = number.map_or(Ok(None), |number| self.loan_row(&number))?.unwrap_or_default();
+        let identifiers = loan.identifiers.iter().filter_map(LoanIdentifierRow::identifier);
+        let borrower: Vec<_> = identifiers.flat_map(|it| it.all).collect();
+        let tag = subject_of(self.ledger, flag)?;
+        let Some(tag) = tag.filter(|it| !borrower.is_empty() && !borrower.contains(it)) else {
+            return Ok(None);
+        };
+        let at =
+            self.tag(tag)?.flags().find(|it| it.placed.id == flag).and_then(|it| it.retracted_at());
+        Ok(at.map(|at| Removal { at, borrower }))
+    }
+
     /// The tags of a reported loan's documents, if one of `named` is its borrower's.
     pub(super) fn loan_documents(
         self,
@@ -153,26 +175,23 @@ pub(super) fn spare_real_borrower(
     target: StatementId,
     reader: EvidenceReader<'_>,
 ) -> Result<Vec<Statement>, LedgerError> {
-    let number = if copies.is_empty() { None } else { own_case_number(reader.ledger, target)? };
-    let loan = number.map_or(Ok(None), |number| reader.loan_row(&number))?;
-    let Some((loan, tag)) = loan.zip(subject_of(reader.ledger, target)?) else { return Ok(copies) };
-    let identifiers = loan.identifiers.iter().filter_map(LoanIdentifierRow::identifier);
-    let borrower: Vec<_> = identifiers.flat_map(|it| it.all).collect();
-    if borrower.contains(&tag)
-        || reader.tag(tag)?.flags().any(|it| it.placed.id == target && it.stands())
-    {
-        return Ok(copies);
-    }
-    let mut kept = Vec::new();
+    let removal = if copies.is_empty() { None } else { reader.removal(target)? };
+    let Some(Removal { at, borrower }) = removal else { return Ok(copies) };
+    let (history, mut kept) = (reader.history(borrower)?, Vec::new());
     for copy in copies {
-        let subject = copy.target().map_or(Ok(None), |id| subject_of(reader.ledger, id))?;
-        match copy {
-            _ if subject.is_none_or(|it| !borrower.contains(&it)) => kept.push(copy),
-            Statement::Resolve(Resolve { flag, outcome: Outcome::Upheld }) => {
-                kept.push(Statement::Resolve(Resolve { flag, outcome: Outcome::Corrected }));
-            }
-            Statement::Resolve(_) => kept.push(copy),
-            _ => {}
+        let Some(id) = copy.target().filter(|id| history.own_statements().any(|it| it.id == *id))
+        else {
+            kept.push(copy);
+            continue;
+        };
+        // A dispute that was opened after the correction is the real borrower's own.
+        let flag = history.own_flags(|it| it.placed.id == id).pop();
+        let is_copy = flag.and_then(|it| it.open_dispute()).is_some_and(|it| it.since() <= at);
+        if let Statement::Resolve(Resolve { flag, outcome }) = copy
+            && is_copy
+        {
+            let outcome = if outcome == Outcome::Upheld { Outcome::Corrected } else { outcome };
+            kept.push(Statement::Resolve(Resolve { flag, outcome }));
         }
     }
     Ok(kept)

@@ -29,12 +29,10 @@ impl MergedLoan {
         }
     }
 
-    /// Removes the documents that a correction omits and that were last named between `since` and its `as_of`.
-    pub(super) fn remove_omitted_documents(&mut self, report: &LoanReport, since: i64) {
+    /// Removes the documents that a correction omits, and that the corrected report was the last to name.
+    pub(super) fn remove_omitted_documents(&mut self, report: &LoanReport) {
         let as_of = report.state.as_of;
-        if self.remove_documents(|it, named_at| {
-            omits(report, it) && (since..=as_of).contains(&named_at)
-        }) {
+        if self.remove_documents(|it, named_at| omits(report, it) && named_at == as_of) {
             self.row.corrected_until = self.row.corrected_until.max(Some(as_of));
             self.row.past_corrections.push(fingerprint(report));
         }
@@ -61,6 +59,8 @@ impl MergedLoan {
         for state in &mut self.row.history {
             state.flagged.retain(|tag| is_kept(*tag));
         }
+        // The current flag was on these documents alone, so another identifier has to take it.
+        self.row.flagged_as_of.take_if(|_| !wrong.is_empty() && self.row.documents.is_empty());
         self.removed.extend_from_slice(&wrong);
         !wrong.is_empty()
     }

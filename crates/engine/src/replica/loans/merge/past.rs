@@ -58,7 +58,7 @@ impl MergedLoan {
             self.forget_state(report);
         }
         if is_new_correction && !is_error && !is_current {
-            self.remove_omitted_documents(report, as_of);
+            self.remove_omitted_documents(report);
         }
         if is_error && latest.is_none() && as_of >= self.newest_as_of() {
             self.add_identifiers(&report.borrower);

@@ -37,7 +37,8 @@ pub(crate) const OTHER_PEOPLE: &[&str] = &[
     "mortgagor",
     "pledgor",
 ];
-const RELATIVES: &str = "父亲 母亲 父母 子女 家人 亲友 朋友 同事 介绍人 relative friend";
+const RELATIVES: &str = "父亲 母亲 父母 子女 家人 亲友 朋友 同事 介绍人 第二借款人 第二申请人 relative friend \
+    nextofkin referee referencename coapplicant jointapplicant secondborrower";
 const STAFF: &str = "经理 经办 催收员 催收人 业务员 信贷员 专员 员工 管户 责任人 调查人 审批人 \
     审核人 复核人 录入人 登记人 操作员 柜员 agent manager \
     officer collector";

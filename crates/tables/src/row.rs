@@ -17,6 +17,8 @@ pub struct Row<'a> {
     pub sheet: Option<&'a str>,
     /// The heading of its section, if it has one.
     pub heading: Option<&'a str>,
+    /// The first cell of each row above its header.
+    pub captions: &'a [String],
     pub(crate) record: &'a StringRecord,
     pub(crate) header: &'a Header,
     pub(crate) columns: &'a [Column],

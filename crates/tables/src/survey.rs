@@ -46,12 +46,28 @@ const ENDED: [&str; 22] = [
 const ENDED_PHRASES: [&str; 6] = ["结清", "还清", "核销", "销户", "已回款", "已还完"];
 /// Words for what has not happened, or concerns only a part of the loan.
 const NOT_YET: &str = "未 没 不 无 非 待 将 拟 承诺 预计 计划 申请 要求 第 部分 一期 本期 当期 上期 首期 期款 利息 欠息";
+/// The same in English, as whole words. `t` is the end of "hasn't".
+const NOT_YET_ENGLISH: &str = "not no non t never will would be if unless until once when pending promise \
+    promised promises ptp plan plans request requested recommended eligible avoid partial partially \
+    fee fees interest instalment installment arrears other previous prior";
 
-/// Whether a cleaned cell is a short remark that states one of these phrases as a fact.
+/// Whether a cleaned cell is a short remark that states one of these phrases as a fact. English
+/// phrases are given in lower case, and match whole words.
 pub fn states(text: &str, phrases: &[&str]) -> bool {
-    text.len() <= MAX_STATUS_BYTES
-        && phrases.iter().any(|phrase| text.contains(phrase))
-        && !has_word(&text.replace("不良", ""), NOT_YET)
+    if text.len() > MAX_STATUS_BYTES || has_word(&text.replace("不良", ""), NOT_YET) {
+        return false;
+    }
+    let lower = text.to_ascii_lowercase();
+    let words: Vec<_> =
+        lower.split(|it: char| !it.is_ascii_alphanumeric()).filter(|it| !it.is_empty()).collect();
+    phrases.iter().any(|phrase| {
+        if !phrase.is_ascii() {
+            return text.contains(phrase);
+        }
+        let mut runs = words.windows(phrase.split(' ').count());
+        runs.any(|run| run.iter().copied().eq(phrase.split(' ')))
+            && !NOT_YET_ENGLISH.split(' ').any(|word| words.contains(&word))
+    })
 }
 
 /// Whether a cleaned cell says that a loan is over, or that there never was one.

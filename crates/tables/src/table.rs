@@ -28,6 +28,8 @@ pub struct Table<'a> {
     other_header: Option<u64>,
     /// The heading of the section that is being read.
     heading: Option<String>,
+    /// The first cell of each row above the current part's header.
+    captions: Vec<String>,
     counts: Counts,
 }
 
@@ -109,6 +111,7 @@ impl<'a> Table<'a> {
             record: Record::default(),
             other_header: None,
             heading: None,
+            captions: Vec::new(),
             counts: Counts::default(),
         })
     }
@@ -239,6 +242,7 @@ impl<'a> Table<'a> {
             line: *line,
             sheet: name.as_deref(),
             heading: self.heading.as_deref(),
+            captions: &self.captions,
             record: cells,
             header,
             columns: self.matcher.columns,
@@ -265,9 +269,12 @@ impl<'a> Table<'a> {
             Outcome::Skipped(skip) => {
                 self.counts.skipped += 1;
                 self.counts.hidden += u64::from(skip == Skip::Hidden);
-                if skip == Skip::Heading {
-                    let label = self.record.cells.iter().find(|cell| !is_blank(cell));
-                    self.heading = label.map(|it| clean(it).into_owned());
+                let label = self.record.cells.iter().find(|cell| !is_blank(cell));
+                let label = label.map(|it| clean(it).into_owned());
+                match skip {
+                    Skip::Heading => self.heading = label,
+                    Skip::AboveHeader => self.captions.extend(label),
+                    _ => {}
                 }
             }
             Outcome::Refused(_) => self.counts.refused += 1,
@@ -292,6 +299,7 @@ impl<'a> Table<'a> {
             }
             self.current += 1;
             (self.other_header, self.heading) = (None, None);
+            self.captions.clear();
         }
         Ok(false)
     }

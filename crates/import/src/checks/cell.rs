@@ -46,11 +46,17 @@ pub(crate) fn unit_note(caption: &str) -> Option<String> {
     let unit = words.find_map(|word| {
         let word = word.rsplit("单位").next()?.trim_start_matches(['为', '是']);
         let word = word.trim_start_matches("人民币");
-        let mut units = ["万元", "千元", "百万元", "亿元"].into_iter();
+        let mut units = ["万元", "千元", "百万元", "亿元", "美元", "港元", "欧元"].into_iter();
         units
             .find(|it| word.starts_with(it) || word == it.trim_end_matches('元'))
-            .or_else(|| word.contains("thousands").then_some("thousands"))
-    })?;
+            .or_else(|| ["thousands", "millions"].into_iter().find(|it| word.contains(it)))
+    });
+    // As in RMB '000 and $000s.
+    let is_zeros = |(at, _): (usize, &str)| {
+        text[..at].ends_with(['\'', '’', '$', '£', '€', '¥'])
+            || (text[at..].starts_with("000s") && !text[..at].ends_with(char::is_numeric))
+    };
+    let unit = unit.or_else(|| text.match_indices("000").any(is_zeros).then_some("thousands"))?;
     Some(if unit.is_ascii() { format!("unit: {unit}") } else { format!("单位:{unit}") })
 }
 
@@ -75,14 +81,48 @@ impl Cell<'_> {
         Some(if digits.len() < number.len() { 0 } else { rounded })
     }
 
+    /// Whether it is a sum above zero, even in a notation that [`Self::amount`] does not read.
+    pub(crate) fn is_positive(&self) -> bool {
+        self.amount()
+            .map_or_else(|| self.has_figure() && !self.text.contains(['-', '(']), |sum| sum > 0)
+    }
+
+    /// Whether it is a sum below zero.
+    pub(crate) fn is_negative(&self) -> bool {
+        self.text.starts_with(['-', '(']) && self.amount() == Some(0) && self.has_figure()
+    }
+
+    /// Whether it has a digit other than 0.
+    pub(crate) fn has_figure(&self) -> bool {
+        self.text.contains(|it| ('1'..='9').contains(&it))
+    }
+
+    /// Whether its title or its text gives a multiple of the currency.
+    pub(crate) fn has_unit(&self) -> bool {
+        self.text.contains('万') || UNITS.iter().any(|it| self.title.contains(it.0))
+    }
+
+    /// Whether its point may separate thousands, as in `1.200`.
+    pub(crate) fn is_ambiguous(&self) -> bool {
+        let is_grouped = |(whole, rest): (&str, &str)| {
+            whole.len() <= 3 && !whole.starts_with('0') && rest.len() == 3
+        };
+        !self.has_unit() && self.text.split_once('.').is_some_and(is_grouped)
+    }
+
+    /// Whether it says that the event of its title is still to come, as 待转让 and 审批中 do.
+    pub(crate) fn is_pending(&self) -> bool {
+        self.text.starts_with(['待', '拟'])
+            || self.text.ends_with('中')
+            || self.text.eq_ignore_ascii_case("pending")
+    }
+
     /// Whether it says that nothing is owed. Some ledgers show debts as negative, and small ones
     /// round to 0.00万.
     pub(crate) fn is_zero(&self) -> bool {
         let is_rounded =
             self.text.contains('.') && UNITS.iter().any(|it| self.title.contains(it.0));
-        self.amount() == Some(0)
-            && !is_rounded
-            && !self.text.contains(|it| ('1'..='9').contains(&it))
+        self.amount() == Some(0) && !is_rounded && !self.has_figure()
     }
 
     pub(crate) fn days(&self) -> Option<u16> {
@@ -114,7 +154,7 @@ impl Cell<'_> {
 
     /// Whether the event of its title had happened by `until`, given as a mark, a sum or a date.
     pub(crate) fn has_happened(&self, offset: UtcOffset, until: Time) -> Option<bool> {
-        if has_word(&folded(self.title), "金额 本金 amount") {
+        if has_word(&folded(self.title), "金额 本金 amount amt") {
             return self.amount().map(|it| it > 0);
         }
         self.yes_or_no()

@@ -3,6 +3,7 @@
 //! This module has the checks that loans and activity share: the person's role, and whether the
 //! loan has ended.
 
+pub(crate) mod caption;
 mod cell;
 pub(crate) mod titles;
 
@@ -16,7 +17,7 @@ use crate::input::Unusable;
 use crate::status::usual_meaning;
 
 const OTHER_ROLES: &str = "保证 担保 抵押 质押 出质 共同 共借 共有 配偶 联系人 guarant surety coborrower cosigner \
-    joint mortgagor pledgor spouse contact";
+    joint mortgagor pledgor spouse contact authorizeduser authoriseduser";
 const COMPANIES: &str = "企业 对公 公司 法人 机构 客户 company corporate";
 const BORROWER_ROLES: &str =
     "借款 主借 主贷 贷款人 债务人 申请人 本人 客户 borrower primary main debtor applicant";
@@ -48,7 +49,13 @@ impl<'a> Checks<'a> {
         }
         let heading = row.heading.map(|text| Cell { title: "the heading", text: text.to_owned() });
         checks.cells.extend(heading.map(|cell| (REMARK, cell)));
+        checks.cells.extend(relationship(row).map(|cell| (ROLE, cell)));
         checks.all(ROLE).try_for_each(check_role)?;
+        if checks.all(ROLE).next().is_none()
+            && let Some(cell) = caption::about_others(row)
+        {
+            return Err(Unusable::Skipped(format!("{cell}: the row is not about the borrower")));
+        }
         Ok(checks)
     }
 
@@ -80,8 +87,9 @@ impl<'a> Checks<'a> {
         ] {
             for cell in self.all(name) {
                 let has_happened = match name {
-                    BUYER => Some(cell.yes_or_no() != Some(false)),
-                    _ => cell.has_happened(offset, until),
+                    BUYER => Some(self.is_sold_to(cell, offset, until)?),
+                    SETTLED => cell.has_happened(offset, until),
+                    _ => cell.has_happened(offset, until).or(cell.is_pending().then_some(false)),
                 };
                 match has_happened {
                     Some(true) => status = Some(after(status, event, cell)?),
@@ -95,6 +103,24 @@ impl<'a> Checks<'a> {
             }
         }
         Ok(status)
+    }
+
+    /// Whether a buyer's cell shows that the loan had been sold by `until`.
+    fn is_sold_to(&self, buyer: &Cell<'_>, offset: UtcOffset, until: Time) -> Result<bool, String> {
+        // In a list of purchases on credit, the "buyer" is the customer.
+        let may_be_customer = folded(buyer.title) == BUYER
+            && buyer.text.contains(|it: char| it == ' ' || !it.is_ascii());
+        let is_later =
+            |it: &Cell<'_>| it.is_pending() || it.date(offset).is_some_and(|at| at > until);
+        if buyer.yes_or_no() == Some(false) || may_be_customer || self.all(SOLD).any(is_later) {
+            return Ok(false);
+        }
+        match self.all(SOLD).find(|it| it.amount().is_none() && it.yes_or_no() == Some(false)) {
+            Some(denial) => {
+                Err(contradiction(denial, buyer, "they disagree on whether the loan has been sold"))
+            }
+            None => Ok(true),
+        }
     }
 
     /// Checks that the other cells agree on whether the loan is repaid. `basis` is the cell that says so.
@@ -154,6 +180,19 @@ fn check_denial(
         }
         _ => Ok(()),
     }
+}
+
+/// The cell that relates the row's own person to the borrower. In a table that has columns for a
+/// contact or a guarantor, such a cell describes them instead.
+fn relationship<'a>(row: &Row<'a>) -> Option<Cell<'a>> {
+    const TITLES: [&str; 4] = ["与借款人关系", "与借款人的关系", "与主借人关系", "与主贷人关系"];
+    let (title, text) = row.other_cells().find(|(title, _)| TITLES.contains(title))?;
+    let others = || row.titles().iter().filter(|it| *it != title);
+    let count = |words| others().filter(|it| has_word(it, words)).count();
+    let has_one_person = count("人 配偶 联络 紧急 亲属 家属") == 0
+        && count("姓名 名称") <= 1
+        && count("身份证 证件号") <= 1;
+    (has_one_person && !text.is_empty()).then(|| Cell { title, text: text.to_owned() })
 }
 
 fn check_role(cell: &Cell<'_>) -> Result<(), Unusable> {

@@ -49,12 +49,13 @@ pub(crate) const OF_ACTIVITY: &[&str] = &[CLASSIFICATION, SETTLED, SOLD, WRITTEN
 const FILLERS: &str =
     "当前 目前 本期 期末 月末 贷款 借款 借据 情况 信息 万元 元 人民币 current loan cny rmb yuan";
 const MARKS: &str = "是否 已 已经 被 标志 标识 标记 is has flag";
-const DATES_AND_SUMS: &str = "状态 日期 日 时间 金额 本金 status date at on amount";
+const DATES_AND_SUMS: &str = "状态 日期 日 时间 金额 本金 status date at on amount amt";
 const LATE: &str = "逾期 欠息 欠本 拖欠 欠供 overdue pastdue arrears dpd delinquen";
 const DAYS: &str = "天数 日数 days dpd";
 /// Rarer words for arrears.
 const UNPAID: &str = "应还未还 应收未收 到期未还 违约天数 违约期数 违约金额 是否违约 违约标志 欠款天数 欠款期数 欠缴 \
-    断供 滞纳天数 超期天数 延滞 迟缴 dayslate missedpayment missedinstal indefault defaultflag";
+    断供 滞纳天数 超期天数 延滞 迟缴 dayslate missedpayment missedinstal indefault defaultflag \
+    ovdamt ovdprin ovdint ovdbal ovdday";
 /// Ways in which a loan leaves the books, or is given up, without the borrower having repaid it.
 const DISPOSALS: &str =
     "出表 转表外 核销 转让 债转 卖断 代偿 理赔 抵债 呆账 呆滞 坏账 不良 offbalance derecogni";
@@ -79,8 +80,10 @@ const COMPOSED: &[(&str, &[&str], &[&str])] = &[
     ),
     (
         BALANCE,
-        &["余额 剩余本金 未还本金 待还本金 结欠本金 balance outstanding"],
-        &["本金 未还 在贷 principal amount"],
+        &[
+            "余额 剩余本金 未还本金 待还本金 结欠本金 balance outstanding remainingprincipal amountowed upb",
+        ],
+        &["本金 未还 在贷 principal amount unpaid remaining total"],
     ),
     (SETTLED, &["结清 还清 settled repaid paidoff"], &[MARKS]),
     (
@@ -108,7 +111,8 @@ const COMPOSED: &[(&str, &[&str], &[&str])] = &[
 const CLASSIFICATIONS: &str = "级分类 风险分类 资产分类 贷款分类 分类结果 形态 资产质量 classification riskclass \
     riskcategory";
 const REMARKS: &str = "备注 说明 催收状态 催收情况 催收记录 催收结果 处置方式 处置情况 结清方式 结清类型 结清原因 \
-    remark comment collectionstatus";
+    关闭原因 终止原因 处置进展 催收进展 清收进展 remark comment collectionstatus closurereason closereason \
+    closingreason closuretype";
 
 /// The column that a folded title stands for.
 pub(crate) fn recognise(title: &str) -> Option<&'static str> {
@@ -150,7 +154,8 @@ pub(crate) fn recognise(title: &str) -> Option<&'static str> {
 
 /// The check that a cell of an unread column belongs to, because its value has only one meaning.
 pub(crate) fn recognise_value(title: &str, text: &str) -> Option<&'static str> {
-    const ROLES: &str = "保证人,担保人,抵押人,出质人,连带保证人,连带责任保证人,共同借款人,共借人,guarantor,co-borrower";
+    const ROLES: &str = "保证人,担保人,抵押人,出质人,连带保证人,连带责任保证人,共同借款人,共借人,guarantor,co-borrower,\
+        co-signer,cosigner,surety,authorized user,authorised user";
     const GRADES: &str = "次级,可疑,损失,呆账,呆滞,坏账,核销,已核销,已转让,债权转让,已出售,已代偿,已理赔,已出表,\
         以物抵债,substandard,doubtful,written off,charged off";
     let text = text.trim_end_matches('类');
@@ -160,6 +165,11 @@ pub(crate) fn recognise_value(title: &str, text: &str) -> Option<&'static str> {
         (!has_word(&folded(title), others)).then_some(ROLE)
     } else if is(GRADES) || (is("逾期,已逾期,逾期中") && has_word(title, "还款 履约")) {
         (!has_word(&folded(title), NOT_ARREARS)).then_some(CLASSIFICATION)
+    } else if has_word(title, "还款来源 还款人") && has_word(text, "代偿 理赔") {
+        Some(REMARK)
+    } else if band_start(text).is_some() {
+        // Scores, ages and sums have bands too.
+        consists_of(&folded(title), "账龄 帐龄 区间 分段 aging ageing bucket").then_some(ARREARS)
     } else if bucket(text).is_some() {
         let title = folded(title);
         (has_word(&title, BUCKETS) && !has_word(&title, NOT_ARREARS)).then_some(ARREARS)
@@ -173,6 +183,18 @@ pub(crate) fn recognise_value(title: &str, text: &str) -> Option<&'static str> {
 /// The months in arrears of a value such as `M2` or `M3+`.
 pub(crate) fn bucket(text: &str) -> Option<u16> {
     text.strip_prefix(['M', 'm'])?.trim_end_matches('+').parse::<u8>().ok().map(u16::from)
+}
+
+/// The first day of a band of days overdue, such as `31-60天` or `90+`.
+pub(crate) fn band_start(text: &str) -> Option<u16> {
+    let is_month_end = |days: u16| days >= 29 && (days + 1) % 30 <= 2;
+    let band = text.trim_end_matches(|it: char| it.is_ascii_alphabetic() || " 天".contains(it));
+    let days = |it: &str| it.trim().parse::<u16>().ok().filter(|it| (1..10_000).contains(it));
+    match band.split_once(['-', '~']) {
+        Some((first, last)) => days(first).filter(|_| days(last).is_some_and(is_month_end)),
+        None => days(band.strip_suffix('+').or_else(|| band.strip_suffix("天以上"))?)
+            .filter(|it| is_month_end(*it)),
+    }
 }
 
 /// Whether a title is that of a number of days.

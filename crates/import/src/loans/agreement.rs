@@ -8,8 +8,8 @@ use interlock_wire::v1::LoanStatus;
 
 use crate::Status;
 use crate::checks::titles::{
-    ARREARS, BALANCE, CLASSIFICATION, MATURES_AT, OVERDUE_AMOUNT, OVERDUE_SINCE, OWED, REMARK,
-    bucket, counts_days, is_of_interest,
+    ARREARS, BALANCE, BUYER, CLASSIFICATION, MATURES_AT, OVERDUE_AMOUNT, OVERDUE_SINCE, OWED,
+    REMARK, WRITTEN_OFF, band_start, bucket, counts_days, is_of_interest,
 };
 use crate::checks::{Cell, Checks, Stated, contradiction};
 use crate::status::{DAY, usual_meaning};
@@ -25,8 +25,32 @@ const FIRST_OPEN_BUCKET: u16 = 3;
 /// How many rows must share an amount before it counts as a filler.
 const MIN_FILLER_ROWS: u64 = 20;
 /// Ways in which a loan leaves the books without the borrower having repaid it.
-const NOT_REPAID: [&str; 10] =
-    ["出表", "债转", "卖断", "核销", "转让", "代偿", "理赔", "抵债", "呆账", "坏账"];
+const NOT_REPAID: &[&str] = &[
+    "出表",
+    "债转",
+    "卖断",
+    "核销",
+    "转让",
+    "代偿",
+    "理赔",
+    "抵债",
+    "呆账",
+    "坏账",
+    "charged off",
+    "charge off",
+    "chargeoff",
+    "written off",
+    "write off",
+    "writeoff",
+    "debt sold",
+    "loan sold",
+    "account sold",
+    "debt sale",
+    "sold to",
+    "paid by guarantor",
+];
+/// English remarks that say that the borrower has repaid the whole loan.
+const REPAID: &[&str] = &["paid in full", "repaid in full", "settled in full", "paid off"];
 
 /// What a row is about to report.
 pub(super) struct Claim<'a> {
@@ -85,7 +109,7 @@ impl Claim<'_> {
         let owed = arrears
             .find(|it| self.shows_arrears(it) && !(has_current_days && counts_days(it.title)));
         self.refuse(owed, "the loan is still in arrears")?;
-        let balance = checks.all(BALANCE).find(|it| it.amount().is_some_and(|sum| sum > 0));
+        let balance = checks.all(BALANCE).find(|it| it.is_positive());
         self.refuse(balance.filter(|_| is_settled), "a repaid loan has no balance")?;
         // Beside a status, the date may be that of earlier arrears.
         let rests_on_days = self.days.as_ref().is_some_and(|it| it.1.title == self.basis.title);
@@ -93,9 +117,17 @@ impl Claim<'_> {
             |it: &&Cell<'_>| it.date(self.offset).is_some_and(|at| at.plus(DAY) < self.as_of);
         let since = checks.all(OVERDUE_SINCE).find(has_begun).filter(|_| rests_on_days);
         self.refuse(since, "the loan is still in arrears")?;
-        let owed = checks.all(OWED).find(|it| it.amount().is_some_and(|sum| sum > 0));
+        let pending = checks.all(WRITTEN_OFF).find(|it| it.is_pending());
+        self.refuse(pending, "the loan is about to be written off")?;
+        // A negative amount is an overpayment in some ledgers, and a debt in others.
+        let owed = checks.all(OWED).find(|it| it.is_positive());
+        let owed = owed.or_else(|| checks.all(OVERDUE_AMOUNT).find(|it| it.is_negative()));
         let mut warning =
             owed.map(|it| format!("{}: this is not zero, although nothing is overdue", it.title));
+        if let Some(buyer) = checks.all(BUYER).find(|it| it.yes_or_no().is_none()) {
+            warning =
+                Some(format!("{}: the loan has a buyer, but is not reported as sold", buyer.title));
+        }
         for cell in checks.all(CLASSIFICATION) {
             match grade(&cell.text) {
                 // A repaid loan often keeps its last grade.
@@ -108,7 +140,9 @@ impl Claim<'_> {
             }
         }
         let mut remarks = checks.all(REMARK).chain(checks.all(CLASSIFICATION));
-        let remark = remarks.find(|it| states(&it.text, &NOT_REPAID));
+        let remark = remarks.find(|it| {
+            states(&it.text, NOT_REPAID) || usual_meaning(&it.text) == Some(Status::Sold)
+        });
         self.refuse(remark, "a sale, write-off or payment by a guarantor is not a repayment")?;
         let is_past =
             |it: &&Cell<'_>| it.date(self.offset).is_some_and(|at| at.plus(SLACK) < self.as_of);
@@ -120,8 +154,8 @@ impl Claim<'_> {
     fn check_arrears(&self, checks: &Checks<'_>) -> Result<(), String> {
         let mut remarks = checks.all(REMARK).chain(checks.all(ARREARS));
         let ended = remarks.find(|it| {
-            says_ended(&it.text)
-                && !states(&it.text, &NOT_REPAID)
+            (says_ended(&it.text) || states(&it.text, REPAID))
+                && !states(&it.text, NOT_REPAID)
                 && usual_meaning(&it.text) != Some(Status::WrittenOff)
         });
         self.refuse(ended, "they disagree on whether the loan has been repaid")?;
@@ -173,7 +207,9 @@ impl Claim<'_> {
             }
             None => {
                 let other = it.days().filter(|_| counts_days(it.title) && !self.has_current_days());
-                other.is_some_and(|other| is_far_below(*days, other))
+                other
+                    .or_else(|| band_start(&it.text))
+                    .is_some_and(|other| is_far_below(*days, other))
             }
         };
         match checks.all(ARREARS).chain(checks.all(CLASSIFICATION)).find(disagrees) {
@@ -206,7 +242,7 @@ impl Claim<'_> {
             .map(|sum| sum > 0)
             .or_else(|| cell.has_happened(self.offset, self.as_of.plus(DAY)))
             .or_else(|| grade(&cell.text).map(|it| matches!(it, Grade::Impaired | Grade::Bad)))
-            .unwrap_or_else(|| cell.text.contains(|it: char| ('1'..='9').contains(&it)))
+            .unwrap_or_else(|| cell.has_figure())
     }
 }
 

@@ -1,15 +1,17 @@
 //! Compares the date that a list gives itself, above or below its table, with that of the import.
 
 use interlock_record::{Span, Time};
-use interlock_tables::{Row, UtcOffset, clean, has_word, mask_identifiers, moment, month};
+use interlock_tables::{Row, UtcOffset, clean, folded, has_word, mask_identifiers, moment, month};
 
+use crate::checks::Cell;
 use crate::status::DAY;
 
 /// Labels of the day that the list describes.
-const LABELS: &str =
-    "数据日期 数据时间 数据时点 统计日期 统计时间 统计时点 截止 截至 基准日 asof datadate";
+const LABELS: &str = "数据日期 数据时间 数据时点 统计日期 统计时间 统计时点 截止 截至 基准日 asof asat datadate \
+    snapshotdate periodending periodended";
 /// Labels of its month, or of a day on or soon after it.
-const LOOSE_LABELS: &str = "报表日期 报告日期 报告期 数据月份 统计月份 reportdate";
+const LOOSE_LABELS: &str =
+    "报表日期 报告日期 报告期 数据月份 统计月份 会计日期 业务日期 reportdate";
 /// Labels that some systems give to the time of the export.
 const EXPORT_LABELS: &str = "统计时间 数据时间";
 /// Labels of a day that may be any time after it.
@@ -39,7 +41,8 @@ struct Period {
 
 /// The text in a row that dates the list differently, if there is one. A certain one is preferred.
 pub(super) fn other_date(row: &Row<'_>, as_of: Time, offset: UtcOffset) -> Option<OtherDate> {
-    let cells: Vec<_> = row.cells().map(clean).filter(|cell| !cell.is_empty()).collect();
+    let cells: Vec<_> =
+        row.cells().map(|it| with_year_first(&clean(it))).filter(|cell| !cell.is_empty()).collect();
     let mut found = Vec::new();
     for (index, cell) in cells.iter().enumerate() {
         let label = cell.to_lowercase().replace([' ', '_', '-'], "");
@@ -47,7 +50,7 @@ pub(super) fn other_date(row: &Row<'_>, as_of: Time, offset: UtcOffset) -> Optio
         // The date may be in the cell after its label.
         let text = match cells.get(index + 1) {
             Some(next) if is_labelled && !cell.contains("20") => format!("{cell} {next}"),
-            _ => cell.to_string(),
+            _ => cell.clone(),
         };
         let phrases = text.split([';', ',', '(', ')']).flat_map(|it| it.split("  "));
         found.extend(phrases.filter_map(|phrase| {
@@ -62,9 +65,106 @@ pub(super) fn other_date(row: &Row<'_>, as_of: Time, offset: UtcOffset) -> Optio
     found.into_iter().min_by_key(|it| !it.is_certain)
 }
 
+/// Compares the import's date with unread columns that date the row. Gives a warning if the title
+/// may mean another day, such as that of the export.
+pub(super) fn check_date_columns(
+    row: &Row<'_>,
+    as_of: Time,
+    offset: UtcOffset,
+) -> Result<Option<String>, String> {
+    const CERTAIN: [&str; 6] =
+        ["snapshotdate", "datadate", "asat", "asatdate", "数据时点", "数据基准日"];
+    const LOOSE: [&str; 7] =
+        ["reportdate", "reportingdate", "报告日期", "报表日期", "会计日期", "基准日", "数据时间"];
+    let mut warning = None;
+    for (title, text) in row.other_cells().filter(|(_, text)| text.contains("20")) {
+        let name = folded(title);
+        let is_certain = CERTAIN.contains(&&*name);
+        if !is_certain && !LOOSE.contains(&&*name) {
+            continue;
+        }
+        let cell = Cell { title, text: with_year_first(text) };
+        let slack = if is_certain { DAY } else { SLACK };
+        if cell.date(offset).is_some_and(|at| at.plus(slack) < as_of || as_of.plus(slack) < at) {
+            if is_certain {
+                return Err(format!(
+                    "{cell}: the row is dated more than a day away from the date of this import"
+                ));
+            }
+            warning = Some(format!(
+                "{title}: this is more than a month away from the date of this import"
+            ));
+        }
+    }
+    Ok(warning)
+}
+
+/// A text with its English dates, such as `Sep 30, 2026` or `September 2026`, rewritten in digits.
+fn with_year_first(text: &str) -> String {
+    let parts: Vec<_> = text.split_inclusive(|it: char| !it.is_ascii_alphanumeric()).collect();
+    let word = |at: usize| parts[at].trim_end_matches(|it: char| !it.is_ascii_alphanumeric());
+    let (mut rewritten, mut at) = (String::new(), 0);
+    while at < parts.len() {
+        // A comma and a space may separate two words.
+        let places = (at..parts.len().min(at + 4)).filter(|it| *it == at || parts[*it] != " ");
+        let places: Vec<_> = places.take(3).collect();
+        let words: Vec<_> = places.iter().map(|it| word(*it)).collect();
+        let is_joined = ['/', '-', '.']
+            .iter()
+            .any(|mark| parts[at..].iter().take(2).all(|it| it.ends_with(*mark)));
+        if let Some((date, count)) = english_date(&words, is_joined) {
+            at = places[count - 1];
+            rewritten += &date;
+            rewritten += &parts[at][word(at).len()..];
+        } else {
+            rewritten += parts[at];
+        }
+        at += 1;
+    }
+    rewritten
+}
+
+/// The day or month with which these words begin, and how many words it takes. `is_joined`
+/// says that one mark, such as a slash, joins them.
+fn english_date(words: &[&str], is_joined: bool) -> Option<(String, usize)> {
+    const MONTHS: &str =
+        "january february march april may june july august september october november december";
+    let named = |word: &str| {
+        let word = word.to_ascii_lowercase();
+        let mut months = (1_u8..).zip(MONTHS.split(' '));
+        months.find(|(_, it)| word.len() >= 3 && it.starts_with(&word)).map(|it| it.0)
+    };
+    let number = |word: &str| {
+        let digits = ["st", "nd", "rd", "th"].iter().find_map(|it| word.strip_suffix(it));
+        digits.unwrap_or(word).parse::<u8>().ok().filter(|it| (1..=31).contains(it))
+    };
+    let is_year = |word: &str| word.parse::<u16>().is_ok_and(|it| (2000..2100).contains(&it));
+    match *words {
+        [first, year, ..] if is_year(year) => Some((format!("{year}-{:02}", named(first)?), 2)),
+        [first, second, year] if is_year(year) => {
+            let (month, day) = match (number(first), number(second)) {
+                (Some(day), None) => (named(second)?, day),
+                (None, Some(day)) => (named(first)?, day),
+                _ if !is_joined => return None,
+                // 1/2/2026 is ambiguous.
+                (Some(month @ ..=12), Some(day @ 13..))
+                | (Some(day @ 13..), Some(month @ ..=12)) => (month, day),
+                _ => return None,
+            };
+            Some((format!("{year}-{month:02}-{day:02}"), 3))
+        }
+        [day, month, year] if is_joined && year.len() == 2 && number(year).is_some() => {
+            Some((format!("20{year}-{:02}-{:02}", named(month)?, number(day)?), 3))
+        }
+        _ => None,
+    }
+}
+
 /// The period of a phrase, if it dates the list.
 fn period(phrase: &str, is_alone: bool, offset: UtcOffset) -> Option<Period> {
     let plain = phrase.to_lowercase().replace([' ', '_'], "");
+    // These are not due dates.
+    let plain = plain.replace("overdue", "late").replace("pastdue", "late");
     let label = LABELS.split(' ').chain(LOOSE_LABELS.split(' ')).find(|it| plain.contains(it));
     let (before, after) = label.and_then(|it| plain.split_once(it)).unwrap_or(("", &plain));
     // What follows the next label is another date. Of a range, the end counts.

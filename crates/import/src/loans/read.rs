@@ -7,10 +7,10 @@ use interlock_wire::v1::LoanStatus;
 use super::Options;
 use super::agreement::{Claim, Fillers};
 use super::details::{Amounts, buyer};
-use super::list_date::{OtherDate, other_date};
+use super::list_date::{OtherDate, check_date_columns, other_date};
 use crate::borrower::identifiers;
 use crate::checks::titles::{OTHER_DAYS, is_of_interest};
-use crate::checks::{Cell, Checks, Stated, contradiction, stated};
+use crate::checks::{Cell, Checks, Stated, caption, contradiction, stated};
 use crate::columns::{CONTRACT_COLUMN, LOAN_DATE_TITLES, LOAN_NUMBER_TITLES};
 use crate::input::{Reader, Unusable, Usable};
 use crate::items::{Text, sort_by_preference};
@@ -46,6 +46,7 @@ pub(crate) const COLUMNS: [Column; 9] = [
             "连续逾期天数",
             "贷款逾期天数",
             "逾期日数",
+            "逾期情况天数",
         ],
         is_required: false,
     },
@@ -135,6 +136,7 @@ impl Reader for LoanReader<'_> {
             )
             .into());
         }
+        let other_date = check_date_columns(row, as_of, self.offset)?;
         // The loan date is only a cross-check, unless the activity is recorded.
         let granted_at = match row.moment(GRANTED_AT, self.offset) {
             Err(_) if !self.options.record_activity => None,
@@ -159,9 +161,9 @@ impl Reader for LoanReader<'_> {
             return Err("expected an identity number, or another identifier".into());
         }
         sort_by_preference(&mut identifiers);
-        warnings.extend(warning);
+        warnings.extend(warning.into_iter().chain(other_date));
         checks.omit(&self.omitted);
-        let (amounts, buyer) = (Amounts::of(&checks, status), buyer(&checks, status));
+        let (amounts, buyer) = (Amounts::of(row, &checks, status), buyer(&checks, status));
         let has_buyer = !buyer.is_empty();
         let text = Text { key, note: row.value(NOTICE)?.unwrap_or_default(), buyer, identifiers };
         let data = Loan { status, days_overdue, applied_measure, granted_at, amounts, has_buyer };
@@ -191,6 +193,9 @@ impl LoanReader<'_> {
         let days = days_overdue(row, checks)?;
         let ended = ending.status(self.end_of_day())?;
         let (status, basis) = reported(&ended, &days)?;
+        if ended.is_none() {
+            check_name(row, status, basis)?;
+        }
         let meaning = if status == LoanStatus::Current {
             Some(Status::Current)
         } else {
@@ -224,6 +229,16 @@ impl LoanReader<'_> {
             (None, None) => Err(Unusable::Stop(Error::MeasureNeeded)),
         }
     }
+}
+
+/// Checks a state that rests on the days overdue alone against the name of the list.
+fn check_name(row: &Row<'_>, status: LoanStatus, days: &Cell<'_>) -> Result<(), String> {
+    let (subject, why) = if status == LoanStatus::Current {
+        (caption::DISPOSED, "a sale, write-off or payment by a guarantor is not a repayment")
+    } else {
+        (caption::REPAID, "they disagree on whether the loan has been repaid")
+    };
+    caption::about_loans(row, subject).map_or(Ok(()), |name| Err(contradiction(days, &name, why)))
 }
 
 fn number(row: &Row<'_>) -> Result<String, String> {

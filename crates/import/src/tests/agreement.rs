@@ -62,6 +62,20 @@ fn cells_that_agree_give_the_state() {
         ("逾期天数,是否债转", "0,是", "Sold 0"),
         ("逾期天数,是否批量转让", "0,Y", "Sold 0"),
         ("逾期天数,转让对象", "0,某资产公司", "Sold 0"),
+        ("逾期天数,转让日期,受让方", "95,2026-07-01,bolt", "Overdue 95"),
+        ("逾期天数,转让状态,受让方", "95,待转让,bolt", "Overdue 95"),
+        ("逾期天数,核销状态", "95,申请中", "Overdue 95"),
+        ("dpd,Buyer", "95,John Smith", "Overdue 95"),
+        ("dpd,buyer", "95,bolt", "Sold 95"),
+        ("dpd,ChargeOffAmt", "0,900", "WrittenOff 0"),
+        ("dpd,Notes", "95,has not paid in full", "Overdue 95"),
+        ("dpd,Notes", "95,hasn't paid in full", "Overdue 95"),
+        ("dpd,Notes", "0,late fee written off", "Current 0"),
+        ("dpd,Bucket,Score Bucket,账龄", "0,0-30,31-60,7-12", "Current 0"),
+        ("status,Balance", "paid off,$0.00", "Settled 0"),
+        ("逾期天数,处置进展", "0,已还清欠款", "Current 0"),
+        ("逾期天数,联系人,与借款人关系", "95,乙,配偶", "Overdue 95"),
+        ("逾期天数,与借款人关系", "95,本人", "Overdue 95"),
     ] {
         assert_eq!(outcome(titles, cells), expected, "{titles}: {cells}");
     }
@@ -124,6 +138,18 @@ fn a_contradiction_refuses_the_row_and_names_both_cells() {
         ("逾期天数,备注", "95,已于5月20日还清"),
         ("逾期天数,放款日期", "900,2026-03-01"),
         ("逾期天数,逾期起始日", "95,2026-05-20"),
+        ("逾期天数,账龄", "0,91-120天"),
+        ("逾期天数,账龄", "5,91-120天"),
+        ("dpd,Bucket", "0,90+ DPD"),
+        ("dpd,ovd_amt", "0,800"),
+        ("dpd,Closure Reason", "0,Charged off"),
+        ("dpd,Close Reason", "0,Sold"),
+        ("dpd,Notes", "0,Debt sold to an agency"),
+        ("dpd,Notes", "95,Paid in full on 20 May"),
+        ("逾期天数,还款来源", "0,保险理赔"),
+        ("逾期天数,核销状态", "0,待核销"),
+        ("status,Current Balance", "paid off,$5000.00"),
+        ("status,Remaining Principal", "paid off,5000"),
     ] {
         let named =
             titles.split(',').zip(cells.split(',')).map(|(title, it)| format!("{title} {it:?}"));
@@ -133,6 +159,7 @@ fn a_contradiction_refuses_the_row_and_names_both_cells() {
     }
     assert!(outcome("逾期天数,到期日,余额", "0,2025-12-31,900").contains("has matured"));
     assert!(outcome("逾期天数,逾期金额", "0,#N/A").contains("shows an error"));
+    assert!(outcome("dpd,是否转让,受让方", "95,否,bolt").contains("\"否\" contradicts 受让方"));
     assert!(outcome("欠息天数", "0").contains("expected the days overdue"));
 }
 
@@ -170,6 +197,17 @@ fn an_overdue_amount_is_kept_only_if_it_is_all_that_is_due() {
         ("", "逾期天数,逾期金额", "40,80\nL-1,ID,40,80", None),
         ("金额单位：人民币万元", "逾期天数,逾期金额", "40,0.82", None),
         ("逾期清单（千元）", "逾期天数,逾期金额", "40,8", None),
+        ("All amounts in RMB '000", "dpd,overdue amount", "40,8", None),
+        ("Figures in $000s", "dpd,overdue amount", "40,8", None),
+        ("In millions", "dpd,overdue amount", "40,8", None),
+        ("Loans above $1000", "dpd,overdue amount", "40,8", Some(800)),
+        ("币种：美元", "逾期天数,逾期金额", "40,80", None),
+        ("", "逾期天数,逾期金额,金额单位", "40,8,万元", None),
+        ("", "逾期天数,逾期金额,币种", "40,80,USD", None),
+        ("", "逾期天数,逾期金额,币种,工作单位", "40,8,人民币,万达", Some(800)),
+        ("", "逾期天数,贷款余额(万元),逾期金额", "40,20,8", None),
+        ("", "逾期天数,贷款余额(万元),逾期金额(元)", "40,20,8", Some(800)),
+        ("", "dpd,overdue amount", "40,1.200", None),
     ] {
         let text = format!("{caption}\n借据号,身份证号,{titles}\nL-1,ID,{cells}\n");
         let list = loan_list(source(&text), &Map::default()).expect(titles);
@@ -242,6 +280,19 @@ fn only_a_caption_that_clearly_gives_another_date_stops_the_import() {
         ("2024年1月以来发放贷款清单", "fits"),
         ("放款日期：2025-01-01至2025-12-31", "fits"),
         ("打印日期：2026-08-09", "fits"),
+        ("As of 31 March 2026", "stops"),
+        ("\"As at: Mar 31, 2026\"", "stops"),
+        ("As of 31-Mar-26", "stops"),
+        ("As of 03/31/2026", "stops"),
+        ("Past due as of,31st March 2026", "stops"),
+        ("Period ending 2026-03-31", "stops"),
+        ("Overdue report - February 2026", "stops"),
+        ("Report date: 03/31/2026", "warns"),
+        ("会计日期：2026.03.31", "warns"),
+        ("As of 31 May 2026", "fits"),
+        ("As of 01/06/2026", "fits"),
+        ("Delinquency report - May 2026", "fits"),
+        ("List of loans granted since March 2024", "fits"),
     ] {
         let text = format!("{caption}\n借据号,身份证号,逾期天数\nA,ID,40\n");
         let got = match loans(&text, &Map::default()) {
@@ -254,6 +305,57 @@ fn only_a_caption_that_clearly_gives_another_date_stops_the_import() {
         };
         assert_eq!(got, expected, "{caption}");
     }
+}
+
+#[test]
+fn a_column_that_dates_the_rows_is_compared_with_the_import() {
+    assert!(outcome("dpd,Snapshot Date", "0,03/31/2026").contains("more than a day away"));
+    assert_eq!(outcome("dpd,Snapshot Date", "0,05/31/2026"), "Current 0");
+}
+
+#[test]
+fn a_doubtful_repayment_gets_a_warning() {
+    for (title, cell) in
+        [("报告日期", "2026-03-31"), ("逾期金额", "(8200.00)"), ("Buyer", "Acme Recoveries")]
+    {
+        let text = format!("借据号,身份证号,逾期天数,{title}\nA,ID,0,{cell}\n");
+        let rows = loans(&text, &Map::default()).expect(title).rows;
+        let remarks = rows.remarks();
+        assert_eq!(rows.fate(0), RowOutcome::Applied, "{title}");
+        assert!(remarks.iter().any(|it| it.cause.starts_with(title)), "{title}");
+    }
+}
+
+#[test]
+fn the_name_of_a_list_counts_for_rows_without_a_status() {
+    for (caption, cells, expected) in [
+        ("某村镇银行2026年5月已核销贷款清单", ",0", RowOutcome::Refused),
+        ("债权转让明细", ",0", RowOutcome::Refused),
+        ("Charged-off accounts", ",0", RowOutcome::Refused),
+        ("已结清贷款清单", ",95", RowOutcome::Refused),
+        ("担保人逾期清单", ",95", RowOutcome::Skipped),
+        ("已核销贷款清单", "结清,0", RowOutcome::Applied),
+        ("已核销贷款清单", ",400", RowOutcome::Applied),
+        ("逾期及核销贷款清单", ",0", RowOutcome::Applied),
+        ("贷款清单（不含核销）", ",0", RowOutcome::Applied),
+        ("未结清贷款清单", ",95", RowOutcome::Applied),
+        ("Unsettled loans", ",95", RowOutcome::Applied),
+        ("联系人：王", ",95", RowOutcome::Applied),
+    ] {
+        let text = format!("{caption}\n借据号,身份证号,状态,逾期天数\nA,ID,{cells}\n");
+        assert_eq!(
+            loans(&text, &Map::default()).expect(caption).rows.fate(1),
+            expected,
+            "{caption}"
+        );
+    }
+}
+
+#[test]
+fn days_below_a_group_heading_are_known() {
+    let text = "借据号,身份证号,逾期情况,逾期情况\n借据号,身份证号,天数,本金\nA,ID,95,800\n";
+    let list = loan_list(source(text), &Map::default()).expect("a table");
+    assert_eq!(list.states().map(|it| it.days_overdue).collect::<Vec<_>>(), [95]);
 }
 
 #[test]

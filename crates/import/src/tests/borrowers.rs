@@ -43,6 +43,9 @@ fn group_headings_and_neighbours_say_whose_an_identifier_is() {
         ("借据号,dpd,手机号,保证人,性别,身份证号", "PHONE,乙,男,OTHER", "PHONE=PHONE ?"),
         ("借据号,dpd,客户姓名,手机号,姓名,身份证号", "甲,PHONE,乙,OTHER", "PHONE=PHONE ?"),
         ("借据号,dpd,客户经理,身份证号,手机号", "丙,ID,PHONE", "ID_NUMBER=ID PHONE=PHONE"),
+        ("借据号,dpd,手机号,第二借款人,身份证号", "PHONE,乙,OTHER", "PHONE=PHONE ?"),
+        ("借据号,dpd,Phone,Co-applicant,Id Number", "PHONE,Y,OTHER", "PHONE=PHONE ?"),
+        ("借据号,dpd,Id Number,Next of Kin,Mobile", "ID,Y,PHONE", "ID_NUMBER=ID ?"),
         ("借据号,dpd,客户经理,姓名,手机号", "丙,甲,PHONE", "PHONE=PHONE"),
         ("借据号,dpd,录入人,身份证号", "丙,ID", "ID_NUMBER=ID"),
         ("借据号,dpd,被执行人,身份证号", "甲,ID", "ID_NUMBER=ID"),
@@ -118,6 +121,15 @@ fn a_guarantors_row_is_skipped_and_leaves_the_borrowers_alone() {
 }
 
 #[test]
+fn a_section_of_guarantors_is_skipped() {
+    let text = format!(
+        "借据号,身份证号,逾期天数\n一、保证贷款,,\nA,ID,95\n二、担保人名单,,\nB,{OTHER},95\n"
+    );
+    let list = loan_list(source(&text), &Map::default()).expect("a table");
+    assert_eq!(list.states().map(|it| it.line).collect::<Vec<_>>(), [3]);
+}
+
+#[test]
 fn refused_rows_keep_their_group_headings() {
     let text =
         format!("借据号,dpd,借款人信息,抵押人\n借据号,dpd,身份证号,身份证号\nA,soon,ID,{OTHER}\n");
@@ -138,6 +150,9 @@ fn other_wordings_of_a_role_are_understood() {
         ("capacity", "Guarantor", "not about the borrower"),
         ("责任类型", "连带保证", "not about the borrower"),
         ("是否担保人", "是", "not about the borrower"),
+        ("Relationship", "Authorized User", "not about the borrower"),
+        ("Capacity", "Surety", "not about the borrower"),
+        ("与借款人关系", "配偶", "not about the borrower"),
         ("客户类型", "企业", "not a person"),
     ] {
         let got = read(&format!("借据号,dpd,身份证号,{title}"), &format!("L,40,ID,{cell}"));

@@ -8,7 +8,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The parts, the lowest first: each may import those before it.
-const LAYERS: [&str; 31] = [
+const LAYERS: [&str; 32] = [
     "clock",
     "interface",
     "not_signing",
@@ -21,6 +21,7 @@ const LAYERS: [&str; 31] = [
     "loss",
     "daily_limit",
     "index",
+    "known",
     "ending",
     "wrongful",
     "preview",

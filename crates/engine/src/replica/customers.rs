@@ -18,7 +18,7 @@ use crate::replica::acts::drop_outdated_requests;
 use crate::replica::decide::{Decisions, RevisitCause, recheck_queue, revisit_all};
 use crate::replica::interface::{CustomerDraft, CustomersChange, CustomersChanged};
 use crate::replica::journal::{JournalEvent, LocalEvent};
-use crate::replica::publish::{KnownFlag, reader};
+use crate::replica::known::{EvidenceReader, KnownFlag};
 use crate::replica::work::Work;
 
 /// A request to change the platform's customers.
@@ -84,7 +84,9 @@ fn omits_flagged_document(
     work: &Work<'_>,
 ) -> Result<bool, LedgerError> {
     let old = work.draft.row::<CustomerRow>(&customer_key(new.reference))?.unwrap_or_default();
-    let omitted = reader(feeds, work).history(old.documents().filter(|tag| !new.row.has(*tag)))?;
+    let (charters, member) = (&feeds.charters, feeds.own.member);
+    let reader = EvidenceReader { ledger: &work.draft, charters, member, now: work.now };
+    let omitted = reader.history(old.documents().filter(|tag| !new.row.has(*tag)))?;
     Ok(omitted.own_flags(|_| true).iter().any(KnownFlag::is_live))
 }
 

@@ -23,6 +23,7 @@ mod idempotency;
 mod index;
 mod interface;
 mod journal;
+mod known;
 mod loans;
 mod loss;
 mod not_signing;
@@ -80,13 +81,14 @@ pub use journal::{
     DecidedMeasure, DisputeEnd, EntryFilter, JournalEntry, JournalEvent, JournalFloor, JournalPage,
     LocalEvent, LogPlace, journal_floor, read_journal, read_retained_journal,
 };
+pub use known::{EvidenceReader, is_case, is_history_of};
 pub use loans::StoredLoan;
 pub use not_signing::NotSigning;
 pub use preview::{RecallPreview, preview_recall, recall_statements};
 pub use publish::{
-    ActivityChange, ActivityPreview, ActivityPreviewer, ActivityState, DisputeRole, EvidenceReader,
+    ActivityChange, ActivityPreview, ActivityPreviewer, ActivityState, DisputeRole,
     MAX_SIMULATED_FLAGS, OwnActivity, SigningPrecondition, WriteWarning, activities_of_case,
-    case_number, is_case, is_history_of, notice_ref, numbered_activities, own_case_number,
+    case_number, notice_ref, numbered_activities, own_case_number,
 };
 pub use start::{OpenError, ReplicaConfig};
 pub use trim::MAX_TRIMMED_PER_STEP;

@@ -16,7 +16,9 @@ use crate::replica::idempotency::{PriorRequest, remember};
 use crate::replica::interface::{
     Effect, IdempotencyKey, Published, REQUEST_MARK_BYTES, Repeated, SaltedDraft,
 };
-use crate::replica::publish::{PublishRequest, is_case, is_signed_case};
+use crate::replica::known::is_case;
+use crate::replica::known::is_signed_case;
+use crate::replica::publish::PublishRequest;
 use crate::replica::work::Work;
 
 /// Only the newest statements that came back are searched: a request is retried soon, or never.

@@ -16,7 +16,7 @@ use crate::ledger::rows::{ErasureRow, StatementRow};
 use crate::ledger::{Ledger, LedgerError, evidence_of};
 use crate::replica::forks::Forks;
 use crate::replica::index::{Eligibility, Target, TargetKind, subject_of, target};
-use crate::replica::publish::keep_repayment;
+use crate::replica::known::keep_repayment;
 use crate::replica::work::Work;
 use crate::replica::wrongful::keep_statements;
 

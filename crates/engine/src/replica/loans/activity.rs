@@ -8,9 +8,10 @@ use crate::evidence;
 use crate::ledger::rows::LoanStatus;
 use crate::replica::erasure::activity_kept;
 use crate::replica::interface::LoanCaveat;
+use crate::replica::known::{History, KnownFlag, TagHistory};
 use crate::replica::loans::derive::Derivation;
 use crate::replica::loans::merge::time;
-use crate::replica::publish::{History, KnownFlag, TagHistory, activities_of_case, withdrawal};
+use crate::replica::publish::{activities_of_case, withdrawal};
 use crate::timeline::dispute_of;
 
 /// This member's GRANTED activities with a loan number on one tag.

@@ -5,9 +5,9 @@ use interlock_record::{Reason, WithdrawCause};
 use crate::ledger::LedgerError;
 use crate::ledger::rows::{LoanRow, LoanStatus};
 use crate::local::{IdentifierTags, Profile};
+use crate::replica::known::{EvidenceReader, History, KnownFlag};
 use crate::replica::loans::activity::grants;
 use crate::replica::loans::merge::{MergedLoan, borrower_of};
-use crate::replica::publish::{EvidenceReader, History, KnownFlag};
 
 /// Reads the loan's evidence, and adds to the loan every further tag on which its case is flagged.
 pub(super) fn adopt<'a>(

@@ -14,9 +14,10 @@ use crate::evidence;
 use crate::ledger::rows::{DatedState, LoanState, LoanStatus, measure};
 use crate::local::IdentifierTags;
 use crate::replica::interface::LoanCaveat;
+use crate::replica::known::{History, KnownFlag, TagHistory, is_signed_case};
 use crate::replica::loans::activity::grants;
 use crate::replica::loans::merge::{MergedLoan, time};
-use crate::replica::publish::{FanOut, History, KnownFlag, TagHistory, is_signed_case, withdrawal};
+use crate::replica::publish::{FanOut, withdrawal};
 use crate::timeline::FlagStatus;
 
 /// A flag observed this shortly before its record was raised without `observed_at`.

@@ -4,9 +4,10 @@ use interlock_record::{Flag, Outcome, Time, WithdrawCause};
 
 use crate::local::IdentifierTags;
 use crate::replica::interface::LoanCaveat;
+use crate::replica::known::KnownFlag;
 use crate::replica::loans::derive::Derivation;
 use crate::replica::loans::merge::time;
-use crate::replica::publish::{KnownFlag, withdrawal};
+use crate::replica::publish::withdrawal;
 use crate::timeline::DisputeState;
 
 impl<'a> Derivation<'a> {

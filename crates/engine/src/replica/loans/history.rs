@@ -8,10 +8,10 @@ use interlock_record::{Flag, Outcome, Severity, Statement, Time};
 use crate::ledger::rows::{DatedState, measure};
 use crate::local::IdentifierTags;
 use crate::replica::interface::LoanCaveat;
+use crate::replica::known::KnownFlag;
 use crate::replica::loans::derive::Derivation;
 use crate::replica::loans::limits::is_flag;
 use crate::replica::loans::merge::{is_listed, time};
-use crate::replica::publish::KnownFlag;
 use crate::timeline::FlagStatus;
 
 /// What disputes have decided about a loan's arrears.

@@ -7,8 +7,8 @@ use interlock_record::{Flag, Statement, SubjectTag, WithdrawCause};
 use crate::charter::day_of;
 use crate::replica::accept::Feeds;
 use crate::replica::interface::{LoanBatch, LoanCaveat, MAX_FLAGS_ON_SUBJECT_A_DAY};
+use crate::replica::known::{EvidenceReader, History, TagHistory};
 use crate::replica::loans::derive::Derived;
-use crate::replica::publish::{EvidenceReader, History, TagHistory};
 
 /// What the batch has used so far.
 pub(super) struct Budget<'a> {

@@ -24,12 +24,13 @@ use crate::replica::erasure::destroy_loan;
 use crate::replica::interface::{
     LoanBatch, LoanCaveat, LoansReported, PublishRefused, SaltedDraft, Seed,
 };
+use crate::replica::known::EvidenceReader;
 use crate::replica::loans::activity::{grants, is_disproved};
 use crate::replica::loans::limits::is_activity;
 use crate::replica::loans::merge::{borrower_of, upgrade};
 use crate::replica::loans::plan::{LoanWrite, Plan, plan};
 use crate::replica::publish::{
-    EvidenceReader, Publisher, drop_simulated_case, keep_known_case, reader, withdrawal,
+    Publisher, drop_simulated_case, keep_known_case, reader, withdrawal,
 };
 use crate::replica::work::Work;
 

@@ -5,9 +5,9 @@ use interlock_record::{CureKind, IdType};
 use crate::ledger::LedgerError;
 use crate::ledger::rows::LoanRow;
 use crate::replica::interface::{LoanCaveat, LoanReport, LoanResult};
+use crate::replica::known::History;
 use crate::replica::loans::derive::Derived;
 use crate::replica::loans::merge::{Merged, MergedLoan, time};
-use crate::replica::publish::History;
 
 /// A repeat gets the same warning result as the first attempt, whose answer may have been lost.
 pub(super) fn judge(

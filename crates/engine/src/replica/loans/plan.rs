@@ -9,13 +9,14 @@ use crate::ledger::rows::LoanRow;
 use crate::local::{LocalSettings, Mode};
 use crate::replica::accept::Feeds;
 use crate::replica::interface::{LoanBatch, LoanCaveat, LoanOutcome, LoanResult};
+use crate::replica::known::{EvidenceReader, History, TagHistory};
 use crate::replica::loans::activity::grants;
 use crate::replica::loans::adopt::adopt;
 use crate::replica::loans::derive::{Derived, derive};
 use crate::replica::loans::limits::{Budget, is_activity, is_flag};
 use crate::replica::loans::merge::{Merged, MergedLoan};
 use crate::replica::loans::outcome::{judge, similar_cases};
-use crate::replica::publish::{EvidenceReader, History, TagHistory, withdrawal};
+use crate::replica::publish::withdrawal;
 use crate::timeline::timeline;
 
 /// The outcomes of a batch, and the writes that make them true.

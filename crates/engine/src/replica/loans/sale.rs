@@ -4,9 +4,10 @@ use interlock_record::WithdrawCause;
 
 use crate::ledger::rows::{LoanState, LoanStatus};
 use crate::replica::interface::LoanCaveat;
+use crate::replica::known::KnownFlag;
 use crate::replica::loans::derive::Derivation;
 use crate::replica::loans::merge::time;
-use crate::replica::publish::{KnownFlag, withdrawal};
+use crate::replica::publish::withdrawal;
 
 impl Derivation<'_> {
     pub(super) fn follow_sale(&mut self) {

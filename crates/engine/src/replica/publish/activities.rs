@@ -11,7 +11,7 @@ use sha2::{Digest as _, Sha256};
 use crate::evidence::retracts;
 use crate::replica::index::SubjectEvidence;
 use crate::replica::interface::SaltedDraft;
-use crate::replica::publish::history::{History, TagHistory};
+use crate::replica::known::{History, TagHistory};
 
 /// So many bytes tell the cases of one member and subject apart.
 const CASE_BYTES: usize = 16;

@@ -18,8 +18,9 @@ use crate::ledger::{
 };
 use crate::replica::index::{KnownStatement, known_statement};
 use crate::replica::interface::{NoEffect, SaltedDraft, StatementOutcome};
+use crate::replica::known::is_digest;
 use crate::replica::publish::activities::activity_case;
-use crate::replica::publish::cases::{case_number, hash_of, is_digest};
+use crate::replica::publish::cases::{case_number, hash_of};
 use crate::replica::publish::skip::{AnswerTarget, SkippedStatement};
 use crate::replica::work::Work;
 

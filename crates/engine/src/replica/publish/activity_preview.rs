@@ -7,9 +7,9 @@ use interlock_record::{
 };
 
 use crate::ledger::LedgerError;
+use crate::replica::known::{EvidenceReader, History, TagHistory};
 use crate::replica::publish::activities::{activities_of_case, recorded};
 use crate::replica::publish::fan_out::withdrawal;
-use crate::replica::publish::history::{EvidenceReader, History, TagHistory};
 use crate::timeline::timeline;
 
 /// A change to one application or loan.

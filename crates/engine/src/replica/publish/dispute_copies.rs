@@ -11,8 +11,8 @@ use interlock_record::{
 
 use crate::ledger::LedgerError;
 use crate::replica::index::known_statement;
+use crate::replica::known::{EvidenceReader, History, KnownFlag, TagHistory};
 use crate::replica::publish::activity_cases::own_case_number;
-use crate::replica::publish::history::{EvidenceReader, History, KnownFlag, TagHistory};
 use crate::timeline::{DisputeScope, Disputes, FlagDispute, moot_dispute};
 
 /// How many flags on each side of a flag in its record are searched for its copies.

@@ -11,9 +11,9 @@ use crate::ledger::rows::LoanRow;
 use crate::local::Profile;
 use crate::replica::index::subject_of;
 use crate::replica::interface::{NoEffect, OBSERVED_WHEN_SIGNED, SaltedDraft, StatementOutcome};
+use crate::replica::known::{EvidenceReader, History};
 use crate::replica::publish::activities::{ActivityIdentity, identity_of, recorded};
 use crate::replica::publish::fan_out::is_at_most;
-use crate::replica::publish::history::{EvidenceReader, History};
 use crate::replica::publish::skip::{AnswerTarget, SkippedStatement};
 use crate::timeline::FlagStatus;
 

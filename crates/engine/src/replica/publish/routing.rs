@@ -9,7 +9,7 @@ use interlock_record::{ActivityKind, Flag, Statement, SubjectTag};
 use crate::ledger::LedgerError;
 use crate::local::IdentifierTags;
 use crate::replica::interface::SaltedDraft;
-use crate::replica::publish::history::{EvidenceReader, History, TagHistory};
+use crate::replica::known::{EvidenceReader, History, TagHistory};
 use crate::timeline::DisputeState;
 
 /// The rules version from which statements follow existing evidence.

@@ -8,8 +8,8 @@ use interlock_record::{Cure, Flag, Statement, SubjectTag, Time};
 use crate::ledger::rows::LocalRow;
 use crate::ledger::{LedgerError, row};
 use crate::local::IdentifierTags;
+use crate::replica::known::{EvidenceReader, History, KnownFlag, TagHistory};
 use crate::replica::publish::activity_cases::own_case_number;
-use crate::replica::publish::history::{EvidenceReader, History, KnownFlag, TagHistory};
 use crate::replica::publish::shortfall::{MAX_OPEN_CASES, WriteWarning};
 
 impl EvidenceReader<'_> {

@@ -6,8 +6,8 @@ use crate::ledger::rows::LocalRow;
 use crate::ledger::{LedgerError, row};
 use crate::local::IdentifierTags;
 use crate::replica::index::subject_of;
+use crate::replica::known::{EvidenceReader, History, KnownFlag, TagHistory};
 use crate::replica::publish::activity_cases::own_case_number;
-use crate::replica::publish::history::{EvidenceReader, History, KnownFlag, TagHistory};
 
 /// The most open cases that an answer names.
 pub(super) const MAX_OPEN_CASES: usize = 16;

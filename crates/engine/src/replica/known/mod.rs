@@ -1,5 +1,8 @@
 //! A borrower's evidence across all their tags, as the writer consults it before signing.
 
+mod digests;
+mod erased_repayments;
+
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
 
@@ -14,11 +17,14 @@ use crate::ledger::rows::{LoanRow, PositionedStatement};
 use crate::ledger::{Ledger, LedgerError, loan_key, row};
 use crate::policy::{CureScope, Policy};
 use crate::replica::index::{SubjectEvidence, known_statement, subject_evidence};
-use crate::replica::publish::cases::{case_digest, is_case, is_history_of, is_signed_case};
 use crate::timeline::{
     ClosedDispute, DisputeState, Disputes, EvaluationContext, FlagDispute, FlagScore, FlagStatus,
     Perspective, closed_disputes, dispute_state, explain,
 };
+
+pub(crate) use digests::{case_digest, history_digest, is_digest, is_signed_case};
+pub use digests::{is_case, is_history_of};
+pub(crate) use erased_repayments::keep_repayment;
 
 /// Reads evidence on behalf of one member at one time.
 #[derive(Clone, Copy)]
@@ -328,7 +334,7 @@ impl<'a> KnownFlag<'a> {
     }
 
     /// When the flag was withdrawn or recalled as a mistake.
-    pub(super) fn retracted_at(&self) -> Option<Time> {
+    pub(crate) fn retracted_at(&self) -> Option<Time> {
         self.on.known.evidence.flags[self.index].retracted_at
     }
 

@@ -9,8 +9,7 @@ use sha2::{Digest as _, Sha256};
 use crate::charter::Charters;
 use crate::ledger::rows::RequestRow;
 use crate::ledger::{LedgerError, row};
-use crate::replica::publish::cases::{case_digest, is_digest};
-use crate::replica::publish::history::{EvidenceReader, History};
+use crate::replica::known::{EvidenceReader, History, case_digest, is_digest};
 use crate::replica::work::Work;
 
 /// Notes the repayment of the case whose flag or cure, which is `member`'s, is about to be erased.

@@ -391,3 +391,8 @@ fn the_play_reaches_what_it_is_meant_to_test() {
     let reached = [taken, void, settled, again];
     assert!(reached.iter().all(|times| *times >= 3), "{reached:?}");
 }
+
+#[test]
+fn a_replica_that_switches_to_a_shorter_branch_fetches_the_rest_of_it() {
+    play(16_082_385_154_921_415_835, 4, 6).alike().expect("alike");
+}

@@ -127,6 +127,10 @@ impl Gossip {
         feed: FeedId,
         work: &Work<'_>,
     ) -> Result<(), LedgerError> {
+        // The new branch may be shorter, so that the peers' unchanged claims are now ahead of it.
+        // The next pull check forgets this if none is.
+        self.behind_since.entry(feed).or_insert(work.now);
+        self.next_pull_check = None;
         let peers: Vec<MemberId> = self.peers.keys().copied().collect();
         peers.into_iter().try_for_each(|peer| self.restart_search(peer, feed, work))
     }

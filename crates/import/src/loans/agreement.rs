@@ -199,18 +199,14 @@ impl Claim<'_> {
     fn check_days(&self, checks: &Checks<'_>) -> Result<(), String> {
         let Some((days, cell)) = self.days else { return Ok(()) };
         let is_far_below = |one: u16, other: u16| one.saturating_add(BUCKET_DAYS + 1) < other;
-        let disagrees = |it: &&Cell<'_>| match bucket(&it.text) {
-            Some(months) => {
+        let disagrees = |it: &&Cell<'_>| {
+            if let Some(months) = bucket(&it.text) {
                 let is_open = months >= FIRST_OPEN_BUCKET || it.text.ends_with('+');
-                is_far_below(*days, months.saturating_sub(1) * BUCKET_DAYS)
-                    || (!is_open && is_far_below(months * BUCKET_DAYS, *days))
+                return is_far_below(*days, months.saturating_sub(1) * BUCKET_DAYS)
+                    || (!is_open && is_far_below(months * BUCKET_DAYS, *days));
             }
-            None => {
-                let other = it.days().filter(|_| counts_days(it.title) && !self.has_current_days());
-                other
-                    .or_else(|| band_start(&it.text))
-                    .is_some_and(|other| is_far_below(*days, other))
-            }
+            let other = it.days().filter(|_| counts_days(it.title) && !self.has_current_days());
+            other.or_else(|| band_start(&it.text)).is_some_and(|other| is_far_below(*days, other))
         };
         match checks.all(ARREARS).chain(checks.all(CLASSIFICATION)).find(disagrees) {
             Some(other) => Err(contradiction(cell, other, "they disagree on the days overdue")),

@@ -104,10 +104,7 @@ impl<'a> Cluster<'a> {
 
     fn write_pepper(&self, file: &str) {
         let pepper = Sha256::digest(format!("{} {}", self.seed, self.newest_epoch));
-        self.write(
-            file,
-            pepper.iter().map(|byte| format!("{byte:02x}")).collect::<Vec<_>>().concat(),
-        );
+        self.write(file, interlock_record::hex(&pepper));
         let private = std::fs::Permissions::from_mode(0o600);
         std::fs::set_permissions(self.dir.path().join(file), private).expect("the file exists");
     }

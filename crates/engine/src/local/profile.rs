@@ -331,7 +331,7 @@ impl CustomerRow {
     }
 
     /// The tags of the identifiers that were registered as identity documents.
-    pub(crate) fn documents(&self) -> impl Iterator<Item = SubjectTag> {
+    pub fn documents(&self) -> impl Iterator<Item = SubjectTag> {
         let is_document = |row: &&IdentifierRow| {
             IdType::from_number(row.id_type).is_some_and(IdType::is_document)
         };

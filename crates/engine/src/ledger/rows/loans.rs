@@ -78,6 +78,13 @@ pub struct LoanState {
     pub is_trivial: bool,
 }
 
+impl LoanState {
+    /// Whether it says that nothing is overdue, or less than the member's minimum.
+    pub(crate) fn is_caught_up(&self) -> bool {
+        self.status().is_paid() || self.is_trivial
+    }
+}
+
 /// One state in a loan's history, and what the node has done about it.
 #[derive(Clone, PartialEq, Eq, Message)]
 pub struct DatedState {
@@ -231,6 +238,11 @@ impl LoanRow {
     /// How a tag is named in [`DocumentRow`] and [`DatedState::flagged`].
     pub(crate) fn tag_prefix(tag: SubjectTag) -> u32 {
         u32::from_be_bytes(*tag.0.first_chunk().expect("a tag has 32 bytes"))
+    }
+
+    /// The borrower's identifiers, the preferred one first.
+    pub(crate) fn borrower(&self) -> Vec<IdentifierTags> {
+        self.identifiers.iter().filter_map(LoanIdentifierRow::identifier).collect()
     }
 
     /// Whether the loan has a current state. It has none if it was only back-filled.

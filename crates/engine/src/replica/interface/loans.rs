@@ -154,7 +154,7 @@ pub enum LoanCaveat {
     OtherBorrower,
     /// The loan was reported in error, or for another borrower, as of this later time.
     Voided(Time),
-    /// The back-fill is not older than the loan's current state, which has this `as_of`.
+    /// The back-fill would change the loan's current state, which has this `as_of`.
     NotPast(Time),
     /// A correction omits a document that stays flagged, because the report with this `as_of` names it.
     DocumentKept(Time),

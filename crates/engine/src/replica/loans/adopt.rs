@@ -7,7 +7,7 @@ use crate::ledger::rows::{LoanRow, LoanStatus};
 use crate::local::{IdentifierTags, Profile};
 use crate::replica::known::{EvidenceReader, History, KnownFlag};
 use crate::replica::loans::activity::grants;
-use crate::replica::loans::merge::{MergedLoan, borrower_of};
+use crate::replica::loans::merge::MergedLoan;
 
 /// Reads the loan's evidence, and adds to the loan every further tag on which its case is flagged.
 pub(super) fn adopt<'a>(
@@ -26,7 +26,7 @@ pub(super) fn adopt<'a>(
     loan.retracted = former.tags.iter().map(|on| on.tag).collect();
     let removed: Vec<_> = loan.removed.iter().flat_map(|it| it.all.iter().copied()).collect();
     loan.retracted.extend(&removed);
-    let stored = borrower_of(&loan.stored);
+    let stored = loan.stored.borrower();
     let is_adopted = |it: &KnownFlag<'_>| it.has_case(Some(number)) && it.is_live();
     for it in history.own_flags(|it| is_adopted(it) && !removed.contains(&it.on.tag)) {
         let tag = it.on.tag;
@@ -38,8 +38,7 @@ pub(super) fn adopt<'a>(
     }
     loan.borrower.sort_by_key(IdentifierTags::rank);
     // A repayment that was itself reported is in the row, with its true date.
-    let is_reported =
-        loan.stored.history.iter().any(|it| it.state.status().is_paid() || it.state.is_trivial);
+    let is_reported = loan.stored.history.iter().any(|it| it.state.is_caught_up());
     loan.erased_repayment = history.erased_repayment(number)?.filter(|_| !is_reported);
     history.extend(loan.retracted.iter().copied())?;
     if loan.row.latest != loan.stored.latest {

@@ -214,7 +214,7 @@ impl<'a> Derivation<'a> {
     /// Finds the open flags from before the loan last caught up, if it is overdue again.
     fn note_repaid_flags(&mut self) {
         let states = self.loan.row.history.iter().map(|it| &it.state);
-        let Some(paid) = states.rev().find(|it| it.status().is_paid() || it.is_trivial) else {
+        let Some(paid) = states.rev().find(|it| it.is_caught_up()) else {
             return;
         };
         let mut flags = self.flags();

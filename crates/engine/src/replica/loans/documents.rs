@@ -7,6 +7,7 @@ use interlock_record::{Flag, Statement, SubjectTag};
 
 use crate::ledger::rows::LoanState;
 use crate::local::IdentifierTags;
+use crate::replica::known::KnownFlag;
 use crate::replica::loans::derive::Derivation;
 use crate::replica::loans::merge::is_listed;
 use crate::timeline::DisputeState;
@@ -47,17 +48,18 @@ impl<'a> Derivation<'a> {
         let is_new = self.derived.statements.contains(&Statement::Flag(flag.clone()));
         // A repeated report revives no copy that has ended.
         let dated = self.loan.row.state_at(state.as_of);
-        let is_backfilled = self.all_flags().iter().any(|it| {
+        let is_backfilled = |it: &KnownFlag<'_>| {
             document.all.contains(&it.on.tag)
                 && !it.has_case(Some(self.number))
                 && self.is_as_of(it, state)
                 && it.stands()
-        });
-        let was_flagged =
-            !is_backfilled && dated.is_some_and(|it| is_listed(&it.flagged, document));
+        };
+        let was_flagged = !is_new
+            && dated.is_some_and(|it| is_listed(&it.flagged, document))
+            && !self.all_flags().iter().any(is_backfilled);
         if earlier.iter().any(|it| {
             self.states(it, flag, state) && (self.is_open(it) || (!is_new && it.stands()))
-        }) || (!is_new && was_flagged)
+        }) || was_flagged
         {
             return;
         }

@@ -64,7 +64,7 @@ impl MergedLoan {
         let is_upgraded = stored.history.is_empty();
         upgrade(&mut stored);
         Self {
-            borrower: borrower_of(&stored),
+            borrower: stored.borrower(),
             row: stored.clone(),
             stored,
             former: Vec::new(),
@@ -305,10 +305,6 @@ impl MergedLoan {
         let identifiers = self.borrower.iter().map(LoanIdentifierRow::from);
         LoanRow { identifiers: identifiers.collect(), ..self.row.clone() }
     }
-}
-
-pub(super) fn borrower_of(row: &LoanRow) -> Vec<IdentifierTags> {
-    row.identifiers.iter().filter_map(LoanIdentifierRow::identifier).collect()
 }
 
 pub(super) fn time(micros: i64) -> Time {

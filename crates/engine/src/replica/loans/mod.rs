@@ -27,7 +27,7 @@ use crate::replica::interface::{
 use crate::replica::known::EvidenceReader;
 use crate::replica::loans::activity::{grants, is_disproved};
 use crate::replica::loans::limits::is_activity;
-use crate::replica::loans::merge::{borrower_of, upgrade};
+use crate::replica::loans::merge::upgrade;
 use crate::replica::loans::plan::{LoanWrite, Plan, plan};
 use crate::replica::publish::{
     Publisher, drop_simulated_case, keep_known_case, reader, withdrawal,
@@ -50,7 +50,7 @@ pub struct StoredLoan {
 impl StoredLoan {
     /// All of the borrower's identifiers, the preferred one first.
     pub fn identifiers(&self) -> Vec<IdentifierTags> {
-        borrower_of(&self.row)
+        self.row.borrower()
     }
 }
 
@@ -62,7 +62,7 @@ impl EvidenceReader<'_> {
     pub fn loan(self, number: &str) -> Result<Option<StoredLoan>, LedgerError> {
         let Some(mut row) = self.loan_row(number)? else { return Ok(None) };
         upgrade(&mut row);
-        let borrower = borrower_of(&row);
+        let borrower = row.borrower();
         let history = self.history(borrower.iter().flat_map(|it| it.all.iter().copied()))?;
         let mut flags =
             history.own_flags(|it| it.flag.reason == Reason::Overdue && it.has_case(Some(number)));

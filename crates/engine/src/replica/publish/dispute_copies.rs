@@ -171,7 +171,7 @@ fn groups<'a>(history: &'a History<'a>) -> Result<Vec<Vec<Part<'a>>>, LedgerErro
             let original = &group[0];
             let is_copy = match &number {
                 Some(number) if original.covers_loan(number) => {
-                    let removal = reader.removal(original.named.placed.id)?;
+                    let removal = reader.removed_document(original.named.placed.id)?;
                     removal.is_none_or(|it| part.dispute.since() <= it.at)
                 }
                 Some(_) => false,
@@ -204,7 +204,7 @@ impl Part<'_> {
     }
 
     fn is_of_history(&self) -> bool {
-        self.named.flag.expires_at == Some(self.named.flag.observed_at)
+        self.named.on.known.evidence.flags[self.dispute.opened_by.flag].is_only_history()
     }
 
     fn may_repeat(&self, original: &Self) -> bool {

@@ -54,8 +54,7 @@ impl FanOut {
                 if let Some(case) = &cure.case_ref {
                     history.add_siblings(case, |_| true)?;
                     history.extend(reader.loan_documents(Some(case), draft.tags())?)?;
-                }
-                if cure.case_ref.is_none() {
+                } else {
                     fan_out.cure_other_documents(cure, &history)?;
                 }
                 let shared = reader.shared_tags(cure, &draft.borrower)?;
@@ -122,9 +121,8 @@ impl FanOut {
     pub(crate) fn extend_dispute(&mut self, history: &History<'_>, number: &str) {
         let own = history.own_flags(|it| it.flag.reason == Reason::Overdue);
         self.dispute = own.iter().find_map(|it| {
-            let dispute = it.disputes().into_iter().find(|dispute| {
-                dispute.is_open(it.on.at)
-                    && (dispute.scope == DisputeScope::Identity || it.is_of_loan(number))
+            let dispute = it.open_dispute().filter(|dispute| {
+                dispute.scope == DisputeScope::Identity || it.is_of_loan(number)
             })?;
             Some(Dispute { flag: it.placed.id, ground: dispute.opened_by.ground })
         });

@@ -8,7 +8,7 @@ use interlock_record::{
 };
 
 use crate::evidence::retracts;
-use crate::ledger::rows::{CustomerRow, LoanIdentifierRow, LocalRow};
+use crate::ledger::rows::{CustomerRow, LocalRow};
 use crate::ledger::{LedgerError, customer_key, row};
 use crate::local::IdentifierTags;
 use crate::replica::erasure::flags_revived_by;
@@ -25,8 +25,8 @@ struct LoanFlags<'a> {
     history: History<'a>,
 }
 
-/// A correction that took a flag off a document which is not the borrower's.
-pub(super) struct Removal {
+/// A document that a correction took off a loan, because it is not the borrower's.
+pub(super) struct RemovedDocument {
     pub at: Time,
     /// The tags of the loan's real borrower.
     borrower: Vec<SubjectTag>,
@@ -34,18 +34,20 @@ pub(super) struct Removal {
 
 impl<'a> EvidenceReader<'a> {
     /// `None` unless this member's flag was a mistake, and is on a tag that its loan no longer has.
-    pub(super) fn removal(self, flag: StatementId) -> Result<Option<Removal>, LedgerError> {
+    pub(super) fn removed_document(
+        self,
+        flag: StatementId,
+    ) -> Result<Option<RemovedDocument>, LedgerError> {
         let number = own_case_number(self.ledger, flag)?;
         let loan = number.map_or(Ok(None), |number| self.loan_row(&number))?.unwrap_or_default();
-        let identifiers = loan.identifiers.iter().filter_map(LoanIdentifierRow::identifier);
-        let borrower: Vec<_> = identifiers.flat_map(|it| it.all).collect();
+        let borrower: Vec<_> = loan.borrower().into_iter().flat_map(|it| it.all).collect();
         let tag = subject_of(self.ledger, flag)?;
         let Some(tag) = tag.filter(|it| !borrower.is_empty() && !borrower.contains(it)) else {
             return Ok(None);
         };
         let at =
             self.tag(tag)?.flags().find(|it| it.placed.id == flag).and_then(|it| it.retracted_at());
-        Ok(at.map(|at| Removal { at, borrower }))
+        Ok(at.map(|at| RemovedDocument { at, borrower }))
     }
 
     /// The tags of a reported loan's documents, if one of `named` is its borrower's.
@@ -55,7 +57,7 @@ impl<'a> EvidenceReader<'a> {
         mut named: impl Iterator<Item = SubjectTag>,
     ) -> Result<Vec<SubjectTag>, LedgerError> {
         let loan = number.map_or(Ok(None), |number| self.loan_row(number))?.unwrap_or_default();
-        let identifiers = loan.identifiers.iter().filter_map(LoanIdentifierRow::identifier);
+        let identifiers = loan.borrower().into_iter();
         let tags: Vec<_> =
             identifiers.filter(IdentifierTags::is_document).flat_map(|it| it.all).collect();
         Ok(if named.any(|tag| tags.contains(&tag)) { tags } else { Vec::new() })
@@ -175,8 +177,8 @@ pub(super) fn spare_real_borrower(
     target: StatementId,
     reader: EvidenceReader<'_>,
 ) -> Result<Vec<Statement>, LedgerError> {
-    let removal = if copies.is_empty() { None } else { reader.removal(target)? };
-    let Some(Removal { at, borrower }) = removal else { return Ok(copies) };
+    let removal = if copies.is_empty() { None } else { reader.removed_document(target)? };
+    let Some(RemovedDocument { at, borrower }) = removal else { return Ok(copies) };
     let (history, mut kept) = (reader.history(borrower)?, Vec::new());
     for copy in copies {
         let Some(id) = copy.target().filter(|id| history.own_statements().any(|it| it.id == *id))

@@ -6,7 +6,7 @@ use interlock_engine::ledger::{
 };
 use interlock_engine::replica::subject_evidence;
 use interlock_engine::timeline::{EvaluationContext, Perspective, explain};
-use interlock_record::{IdType, Measure, SubjectTag, Time};
+use interlock_record::{Measure, SubjectTag, Time};
 use interlock_wire::{Violations, timestamp, v1};
 use tonic::Status;
 
@@ -79,14 +79,7 @@ impl ReadContext {
         let local = self.row::<LocalRow>(subject)?.unwrap_or_default();
         let [only] = &local.customers[..] else { return Ok(None) };
         let customer = self.customer(&only.reference)?.unwrap_or_default();
-        let documents = customer
-            .identifiers
-            .iter()
-            .filter(|it| IdType::from_number(it.id_type).is_some_and(IdType::is_document));
-        let tags = documents
-            .flat_map(|it| &it.tags)
-            .filter_map(|index| SubjectTag::from_slice(customer.tags.get(*index as usize)?));
-        let tags: Vec<_> = tags.collect();
+        let tags: Vec<_> = customer.documents().collect();
         let own = self.queued(subject, &local)?.filter(|_| tags.contains(&subject));
         let Some((since, measure)) = own else { return Ok(None) };
         for tag in tags.into_iter().filter(|tag| *tag != subject) {

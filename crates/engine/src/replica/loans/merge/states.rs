@@ -2,7 +2,7 @@
 
 use interlock_record::Span;
 
-use super::{MergedLoan, borrower_of, contradicts, time};
+use super::{MergedLoan, contradicts, time};
 use crate::ledger::rows::{DatedState, DocumentRow, LoanRow, LoanStatus};
 use crate::replica::interface::LoanReport;
 
@@ -76,7 +76,7 @@ pub(in crate::replica::loans) fn upgrade(row: &mut LoanRow) {
     if !row.history.is_empty() || !row.has_latest() {
         return;
     }
-    let borrower = borrower_of(row);
+    let borrower = row.borrower();
     let prefix = borrower.first().map(|it| LoanRow::tag_prefix(it.current));
     // Without a flag, the previous report arrived late or its flag was erased. The row cannot tell which.
     let previous = row.previous.iter().filter(|it| it.as_of < row.latest.as_of);

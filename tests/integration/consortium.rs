@@ -138,7 +138,7 @@ impl Consortium {
         self
     }
 
-    /// Waits until the first `running` nodes reach each other, both ways, and sign.
+    /// Waits until the first `running` nodes reach each other, both ways, sign, and have caught up.
     pub(crate) async fn connected(&self, running: usize) {
         for node in &self.nodes[..running] {
             node.answers().await;
@@ -154,6 +154,7 @@ impl Consortium {
             })
             .await;
             node.signs().await;
+            node.caught_up().await;
         }
     }
 

@@ -272,6 +272,16 @@ impl Node {
         .await;
     }
 
+    /// Waits until it no longer marks its answers as behind, which can be a tick after it signs.
+    pub(crate) async fn caught_up(&self) {
+        eventually(&format!("{} has caught up", self.name), async || {
+            let verdict = self.status().await.readiness.unwrap_or_default();
+            let is_behind = verdict.reasons().any(|it| it == v1::DegradedReason::Behind);
+            if is_behind { Err(format!("{verdict:?}")) } else { Ok(()) }
+        })
+        .await;
+    }
+
     pub(crate) async fn status(&self) -> v1::GetStatusResponse {
         let asked = self.operator().await.get_status(v1::GetStatusRequest {}).await;
         asked.expect("it answers").into_inner()

@@ -2,12 +2,13 @@
 
 use std::fs::OpenOptions;
 use std::io::{self, ErrorKind, Write as _};
-use std::net::{SocketAddr, TcpListener};
+use std::net::SocketAddr;
 use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::PathBuf;
 
 use anyhow::Context as _;
 use tempfile::TempDir;
+use tokio::net::TcpSocket;
 
 use super::identifiers::{Cause, IDENTIFIERS, Identifiers};
 use crate::exit::{Exit, Failure};
@@ -166,8 +167,20 @@ impl Home {
 }
 
 /// The address, with a free port in the place of 0, if nobody listens there.
+///
+/// On Linux, a socket that never listens reserves it until this process exits. The node can still
+/// listen there, but the port is not assigned to another program while the sandbox starts.
 fn available(listen: SocketAddr) -> anyhow::Result<SocketAddr> {
-    let bound = TcpListener::bind(listen).and_then(|listener| listener.local_addr());
+    let socket = if listen.is_ipv4() { TcpSocket::new_v4() } else { TcpSocket::new_v6() };
+    let bound = socket.and_then(|socket| {
+        socket.set_reuseaddr(true)?;
+        socket.bind(listen)?;
+        let address = socket.local_addr();
+        if cfg!(target_os = "linux") {
+            std::mem::forget(socket);
+        }
+        address
+    });
     bound.map_err(|error| {
         let message = if error.kind() == ErrorKind::AddrInUse {
             format!("{listen} is in use, perhaps by another sandbox or node: stop that, or name another address with --listen, such as 127.0.0.1:0 for any free port")
@@ -183,4 +196,19 @@ fn placeholders() -> String {
     let rows = IDENTIFIERS.iter().filter(|row| row.cause == Cause::Placeholder);
     let lines = rows.flat_map(Identifiers::each).map(|(id_type, text)| format!("{id_type} {text}"));
     lines.collect::<Vec<_>>().join("\n")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    #[cfg(target_os = "linux")]
+    fn the_chosen_port_stays_reserved_for_the_node() -> anyhow::Result<()> {
+        let address = available("127.0.0.1:0".parse()?)?;
+        assert!(TcpSocket::new_v4()?.bind(address).is_err(), "the port is not reserved");
+        let _node = std::net::TcpListener::bind(address)?;
+        assert!(available(address).is_err(), "a second sandbox gets the same port");
+        Ok(())
+    }
 }

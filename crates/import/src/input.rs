@@ -14,6 +14,7 @@ use interlock_tables::{
 use crate::checks::unit_note;
 use crate::items::{Identifier, Items, Text, hash};
 use crate::refused::ADDED_TITLES;
+use crate::rows::RowId;
 use crate::{Error, Kind, Map, OnProgress, Progress, RowOutcome, Rows, Stage, Status};
 
 /// How many cells of unread rows are remembered. Beyond that, any key may be among them.
@@ -81,7 +82,7 @@ pub(crate) trait Reader {
 
     /// The customer reference or loan number, even of a row that is otherwise unusable.
     fn key(&self, row: &Row<'_>) -> Option<String>;
-    fn read(&mut self, row: &Row<'_>) -> Result<Usable<Self::Data>, Unusable>;
+    fn read(&mut self, id: RowId, row: &Row<'_>) -> Result<Usable<Self::Data>, Unusable>;
 
     /// Checks a row above the header, or a note, and may warn. An error stops the import.
     fn check_caption(&self, _row: &Row<'_>) -> Result<Option<String>, String> {
@@ -233,6 +234,7 @@ impl Input {
         if !matches!(outcome, Outcome::Skipped(_))
             && !self.headers.iter().any(|it| it == row.titles())
         {
+            self.unit_note = self.unit_note.take().or_else(|| row.sheet.and_then(unit_note));
             self.headers.push(row.titles().to_vec());
             self.groups.extend(row.groups().map(|(title, group)| (title.clone(), group.clone())));
         }
@@ -253,7 +255,7 @@ impl Input {
             self.warnings.extend(warning);
         }
         let read = match outcome {
-            Outcome::Data => reader.read(&row).and_then(|Usable { text, data, warnings }| {
+            Outcome::Data => reader.read(id, &row).and_then(|Usable { text, data, warnings }| {
                 for warning in warnings {
                     self.rows.warn(id, &warning);
                 }

@@ -27,6 +27,8 @@ pub struct Questions {
 pub struct Question {
     /// The question, with sample values in which identifiers are masked.
     pub text: String,
+    /// The same without sample values, if it has any. A map is kept and shared, so it gets this text.
+    pub(crate) without_samples: Option<String>,
     /// The possible answers, each with its description.
     pub choices: Vec<(String, Answer)>,
     /// Whether the import stops without an answer. Otherwise it leaves out the column, or refuses
@@ -124,6 +126,7 @@ fn obstacle(inspection: &Inspection, kind: Kind) -> Option<Question> {
     let titles: Vec<_> = rivals.iter().map(|it| quoted(&it.title)).collect();
     (rivals.len() > 1).then(|| Question {
         text: format!("Which of {} has {}?", titles.join(" and "), meaning(name)),
+        without_samples: None,
         choices: rivals.iter().map(choice).collect(),
         is_required: true,
         entry: title_entry(name),
@@ -139,6 +142,7 @@ fn about_sheets(names: Vec<String>) -> Option<Question> {
     }
     (!choices.is_empty()).then(|| Question {
         text: format!("Which of the sheets {listed} has the list?"),
+        without_samples: None,
         choices,
         is_required: true,
         entry: Entry {
@@ -163,7 +167,7 @@ fn about_column(column: &InspectedColumn, inspection: &Inspection, kind: Kind) -
     };
     let names: Vec<_> =
         [IGNORE].into_iter().chain(likely.into_iter().filter(|it| known.contains(it))).collect();
-    let mut text = format!("What is column {}?", described(column));
+    let mut text = String::new();
     let _ = match (column.concern, &column.doubted_by) {
         (Some(concern), Some(by)) => {
             write!(
@@ -180,7 +184,8 @@ fn about_column(column: &InspectedColumn, inspection: &Inspection, kind: Kind) -
     };
     let listed: Vec<_> = names.iter().map(|it| quoted(it)).collect();
     Question {
-        text,
+        text: format!("What is column {}?{text}", described(column)),
+        without_samples: Some(format!("What is column {}?{text}", quoted(&column.title))),
         choices: names.iter().map(choice).collect(),
         is_required: column.doubted_by.is_none()
             || !kind.can_omit(column.concern, |name| inspection.reads(name)),
@@ -200,6 +205,7 @@ fn about_missing(name: &'static str, inspection: &Inspection) -> Question {
         |it: &InspectedColumn| (described(it), Answer::Columns(vec![(it.title.clone(), name)]));
     Question {
         text: format!("Which column has {}? None of the titles is known for it.", meaning(name)),
+        without_samples: None,
         choices: inspection.columns.iter().filter(is_free).map(choice).collect(),
         is_required: true,
         entry: title_entry(name),
@@ -212,6 +218,7 @@ fn about_status(value: &str) -> Question {
     };
     Question {
         text: format!("What does the status {} mean?", quoted(value)),
+        without_samples: None,
         choices: Status::ALL.map(choice).into(),
         is_required: false,
         entry: Entry {

@@ -39,6 +39,10 @@ pub(crate) const OTHER_PEOPLE: &[&str] = &[
 ];
 const RELATIVES: &str = "父亲 母亲 父母 子女 家人 亲友 朋友 同事 介绍人 第二借款人 第二申请人 relative friend \
     nextofkin referee referencename coapplicant jointapplicant secondborrower";
+/// People whom a list describes in several columns, as it does the borrower.
+const PARTIES: &str = "担保人 保证人 抵押人 质押人 出质人 共有人 产权人 关联人 关系人 联系人 联络人 配偶 亲属 家属 \
+    共同借款人 共同还款人 共借人 guarantor surety spouse coborrower cosigner mortgagor pledgor \
+    emergencycontact contactperson contactname";
 const STAFF: &str = "经理 经办 催收员 催收人 业务员 信贷员 专员 员工 管户 责任人 调查人 审批人 \
     审核人 复核人 录入人 登记人 操作员 柜员 agent manager \
     officer collector";
@@ -74,7 +78,8 @@ pub(crate) fn owner(titles: &[Title], place: usize) -> Owner {
     } else if !consists_of(&group, NEUTRAL) {
         Owner::Doubtful(title.group.clone())
     } else {
-        neighbour(titles, place).map_or(Owner::Borrower, |it| Owner::Doubtful(it.text.clone()))
+        let other = neighbour(titles, place).or_else(|| last_named_person(titles, place));
+        other.map_or(Owner::Borrower, |it| Owner::Doubtful(it.text.clone()))
     }
 }
 
@@ -99,8 +104,7 @@ fn names_other(title: &str) -> bool {
 /// The column of another person that an identifier follows, as in "保证人, 性别, 身份证号".
 fn neighbour(titles: &[Title], place: usize) -> Option<&Title> {
     let own = &titles[place];
-    let id_type = title::identifier(&own.own)
-        .or_else(|| has_word(&own.own, "联系方式 tel cell").then_some(IdType::Phone));
+    let id_type = identifier(&own.own);
     let is_phone = id_type == Some(IdType::Phone);
     if id_type == Some(IdType::Device) {
         return None;
@@ -136,6 +140,47 @@ fn neighbour(titles: &[Title], place: usize) -> Option<&Title> {
         return is_theirs.then_some(title);
     }
     None
+}
+
+/// The other person who was named last before an identifier, however many columns lie between,
+/// unless the borrower has been named since.
+fn last_named_person(titles: &[Title], place: usize) -> Option<&Title> {
+    let own = &titles[place];
+    let id_type = identifier(&own.own).filter(|it| *it != IdType::Device)?;
+    let first_name = titles.iter().position(|it| is_name(&it.own) || is_borrowers_name(&it.own));
+    let names_borrower = |at: usize| {
+        let text = &titles[at].own;
+        Some(at) == first_name
+            || is_borrowers_name(text)
+            || (has_word(text, BORROWERS) && identifier(text).is_some() && !names_other(text))
+    };
+    let mut before =
+        (0..place).rev().take_while(|at| titles[*at].group == own.group && !names_borrower(*at));
+    let person = before.find(|at| is_party(&titles[*at].own))?;
+    let has_own_column = titles[person..place]
+        .iter()
+        .any(|it| names_party(&it.own) && identifier(&it.own) == Some(id_type));
+    (!has_own_column && first_name != Some(place + 1)).then(|| &titles[person])
+}
+
+/// Whether a folded title mentions a guarantor, a relative or a contact person.
+pub fn names_party(title: &str) -> bool {
+    has_word(title, PARTIES) || has_word(title, RELATIVES)
+}
+
+/// Whether a column holds the name of such a person.
+fn is_party(title: &str) -> bool {
+    const QUALIFIERS: &str = "姓名 名称 名字 紧急 连带 责任 主 的 第 一 二 三 1 2 3 full name s";
+    names_party(title) && consists_of(title, &[PARTIES, RELATIVES, BORROWERS, QUALIFIERS].join(" "))
+}
+
+fn identifier(title: &str) -> Option<IdType> {
+    title::identifier(title)
+        .or_else(|| has_word(title, "联系方式 tel cell").then_some(IdType::Phone))
+        .or_else(|| {
+            (title == "id" || has_word(title, "idno identity residentid citizenid"))
+                .then_some(IdType::IdNumber)
+        })
 }
 
 fn is_name(title: &str) -> bool {

@@ -8,6 +8,7 @@ use crate::checks::{Checks, stated};
 use crate::columns::{CONTRACT_COLUMN, DATE_TITLES, LOAN_NUMBER_TITLES};
 use crate::input::{Reader, Unusable, Usable};
 use crate::items::{Identifier, Text, sort_by_preference};
+use crate::rows::RowId;
 use crate::status::{CLOSED_AT_COLUMN, Ending, STATUS_COLUMN, Statuses, quoted};
 use crate::{Error, Kind, Status};
 
@@ -91,7 +92,7 @@ impl Reader for ActivityReader {
         number(row, self.kind(row).unwrap_or(ActivityKind::Granted)).ok()
     }
 
-    fn read(&mut self, row: &Row<'_>) -> Result<Usable<Activity>, Unusable> {
+    fn read(&mut self, _: RowId, row: &Row<'_>) -> Result<Usable<Activity>, Unusable> {
         let checks = Checks::of(row)?;
         let kind = self.kind(row)?;
         let key = number(row, kind)?;

@@ -44,7 +44,11 @@ pub(crate) fn unit_note(caption: &str) -> Option<String> {
     // A figure such as 合计120万元 says nothing about the rows.
     let mut words = text.split(|it: char| !it.is_alphanumeric() && it != '.');
     let unit = words.find_map(|word| {
-        let word = word.rsplit("单位").next()?.trim_start_matches(['为', '是']);
+        // As in 以万元为单位.
+        let word = word.trim_end_matches("单位");
+        let word = word.split_once('以').filter(|it| it.1.contains('元')).map_or(word, |it| it.1);
+        let word = word.rsplit("单位").next()?.rsplit("金额").next()?;
+        let word = word.trim_start_matches(['均', '为', '是', '以', '按']);
         let word = word.trim_start_matches("人民币");
         let mut units = ["万元", "千元", "百万元", "亿元", "美元", "港元", "欧元"].into_iter();
         units

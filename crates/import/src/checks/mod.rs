@@ -5,22 +5,17 @@
 
 pub(crate) mod caption;
 mod cell;
+mod role;
 pub(crate) mod titles;
 
 use interlock_record::Time;
-use interlock_tables::{Row, UtcOffset, consists_of, folded, has_word};
+use interlock_tables::{Row, UtcOffset, clean, folded};
 
 pub(crate) use self::cell::{Cell, Stated, contradiction, stated, unit_note};
 use self::titles::{BUYER, CLASSIFICATION, OTHER_DAYS, REMARK, ROLE, SETTLED, SOLD, WRITTEN_OFF};
 use crate::Status;
 use crate::input::Unusable;
 use crate::status::usual_meaning;
-
-const OTHER_ROLES: &str = "保证 担保 抵押 质押 出质 共同 共借 共有 配偶 联系人 guarant surety coborrower cosigner \
-    joint mortgagor pledgor spouse contact authorizeduser authoriseduser";
-const COMPANIES: &str = "企业 对公 公司 法人 机构 客户 company corporate";
-const BORROWER_ROLES: &str =
-    "借款 主借 主贷 贷款人 债务人 申请人 本人 客户 borrower primary main debtor applicant";
 
 /// The filled cells of a row's check columns.
 pub(crate) struct Checks<'a> {
@@ -39,7 +34,12 @@ impl<'a> Checks<'a> {
                 Ok(text) => checks.cells.extend(text.map(|text| (name, Cell { title, text }))),
                 Err(cause) if name == OTHER_DAYS || name == ROLE => return Err(cause.into()),
                 // Remarks may be long, and have several lines.
-                Err(_) if name == REMARK => {}
+                Err(_) if name == REMARK => {
+                    let raw = row.titles().iter().zip(row.cells()).find(|it| it.0 == title);
+                    checks.cells.extend(
+                        raw.map(|it| (name, Cell { title, text: clean(it.1).into_owned() })),
+                    );
+                }
                 Err(cause) => checks.damaged.push((name, cause)),
             }
         }
@@ -49,13 +49,7 @@ impl<'a> Checks<'a> {
         }
         let heading = row.heading.map(|text| Cell { title: "the heading", text: text.to_owned() });
         checks.cells.extend(heading.map(|cell| (REMARK, cell)));
-        checks.cells.extend(relationship(row).map(|cell| (ROLE, cell)));
-        checks.all(ROLE).try_for_each(check_role)?;
-        if checks.all(ROLE).next().is_none()
-            && let Some(cell) = caption::about_others(row)
-        {
-            return Err(Unusable::Skipped(format!("{cell}: the row is not about the borrower")));
-        }
+        role::check(row, checks.all(ROLE))?;
         Ok(checks)
     }
 
@@ -180,39 +174,4 @@ fn check_denial(
         }
         _ => Ok(()),
     }
-}
-
-/// The cell that relates the row's own person to the borrower. In a table that has columns for a
-/// contact or a guarantor, such a cell describes them instead.
-fn relationship<'a>(row: &Row<'a>) -> Option<Cell<'a>> {
-    const TITLES: [&str; 4] = ["与借款人关系", "与借款人的关系", "与主借人关系", "与主贷人关系"];
-    let (title, text) = row.other_cells().find(|(title, _)| TITLES.contains(title))?;
-    let others = || row.titles().iter().filter(|it| *it != title);
-    let count = |words| others().filter(|it| has_word(it, words)).count();
-    let has_one_person = count("人 配偶 联络 紧急 亲属 家属") == 0
-        && count("姓名 名称") <= 1
-        && count("身份证 证件号") <= 1;
-    (has_one_person && !text.is_empty()).then(|| Cell { title, text: text.to_owned() })
-}
-
-fn check_role(cell: &Cell<'_>) -> Result<(), Unusable> {
-    let role = folded(&cell.text);
-    // A column such as 客户类型 may just as well tell farmers from traders, or secured loans from others.
-    let is_of_roles = has_word(&folded(cell.title), "角色 role");
-    let is_person =
-        role.is_ascii() || cell.title.contains("责任") || role.ends_with(['人', '方', '偶']);
-    let is_marked = has_word(&folded(cell.title), OTHER_ROLES) && cell.yes_or_no() == Some(true);
-    if is_marked || (has_word(&role, OTHER_ROLES) && (is_of_roles || is_person)) {
-        return Err(Unusable::Skipped(format!("{cell}: the row is not about the borrower")));
-    }
-    if !role.is_empty() && consists_of(&role, COMPANIES) && role != "客户" {
-        return Err(format!("{cell}: the borrower is not a person").into());
-    }
-    if is_of_roles && !has_word(&role, BORROWER_ROLES) {
-        return Err(format!(
-            "{cell}: expected a role such as 借款人 (borrower) or 保证人 (guarantor)"
-        )
-        .into());
-    }
-    Ok(())
 }

@@ -5,6 +5,7 @@
 
 use interlock_tables::{consists_of, folded, has_word};
 
+use super::role::is_relationship;
 use crate::status::STATUS_COLUMN;
 
 /// Days overdue of the principal or the interest. The largest count is reported.
@@ -55,14 +56,17 @@ const DAYS: &str = "天数 日数 days dpd";
 /// Rarer words for arrears.
 const UNPAID: &str = "应还未还 应收未收 到期未还 违约天数 违约期数 违约金额 是否违约 违约标志 欠款天数 欠款期数 欠缴 \
     断供 滞纳天数 超期天数 延滞 迟缴 dayslate missedpayment missedinstal indefault defaultflag \
-    ovdamt ovdprin ovdint ovdbal ovdday";
+    ovdamt ovdprin ovdint ovdbal ovdday unpaidinterest interestunpaid nonaccrual 非应计";
 /// Ways in which a loan leaves the books, or is given up, without the borrower having repaid it.
 const DISPOSALS: &str =
     "出表 转表外 核销 转让 债转 卖断 代偿 理赔 抵债 呆账 呆滞 坏账 不良 offbalance derecogni";
 /// Words for a disposal that has not happened, or is not this loan's.
-const NOT_DISPOSED: &str = "可 拟 待 未 非 允许 同意 计划 条件 准备 记录 信用 受让 购入 应";
+const NOT_DISPOSED: &str = "可 能 支持 限 禁 需 符合 授权 约定 条款 拟 待 未 非 允许 同意 计划 条件 准备 记录 信用 受让 购入 应";
 /// Titles of a band of days overdue, such as M2.
 const BUCKETS: &str = "账龄 帐龄 阶段 等级 级别 档 队列 m值 aging ageing bucket stage";
+/// Other things that have levels such as M2.
+const NOT_BUCKETS: &str =
+    "会员 客户等级 客户级别 产品 职 岗 渠道 商户 额度 定价 member product job price";
 /// Words for the past, for other people's debts, and for terms of the contract.
 const NOT_ARREARS: &str = "历史 最高 最大 最长 累计 曾 过 近 上月 上期 上季 上年 初 首 次数 已还 实还 已收 实收 收回 \
     回收 减免 率 比 宽限 容 他行 征信 原因 预计 担保人 保证人 配偶 max worst ever hist last prev prior first \
@@ -97,6 +101,8 @@ const COMPOSED: &[(&str, &[&str], &[&str])] = &[
         &[MARKS, DATES_AND_SUMS, "债权 资产 不良 对外 批量 打包"],
     ),
     (ARREARS, &["代偿 理赔 抵债 不良 呆账 呆滞 坏账 compensated npl"], &[MARKS, DATES_AND_SUMS]),
+    // Abbreviations of "charge-off" and "write-off".
+    (ARREARS, &["co wo chgoff", "flag ind date amt amount"], &[]),
     (BUYER, &["受让 转让对象 assignee soldto debtbuyer"], &["债权 方 人 机构 单位 名称 name"]),
     (OVERDUE_SINCE, &["逾期 overdue pastdue", "起始 开始 起算 since"], &["日期 日 时间 date"]),
     (MATURES_AT, &["到期 maturity"], &["日期 日 时间 合同 date"]),
@@ -131,7 +137,7 @@ pub(crate) fn recognise(title: &str) -> Option<&'static str> {
     }
     // A penalty may have been charged and paid.
     let is_penalty = has_word(title, "罚息 违约金 滞纳金") && !has_word(title, "欠 未 金额 余额");
-    if is_penalty || has_word(title, NOT_ARREARS) {
+    if is_penalty || is_unrelated(title) {
         return None;
     }
     if has_word(title, DISPOSALS)
@@ -162,9 +168,9 @@ pub(crate) fn recognise_value(title: &str, text: &str) -> Option<&'static str> {
     let is = |values: &str| values.split(',').any(|value| value.eq_ignore_ascii_case(text));
     if is(ROLES) {
         let others = "联系 对象 来源 方式 担保 保证 抵押 共同 共借 contact";
-        (!has_word(&folded(title), others)).then_some(ROLE)
+        (!has_word(&folded(title), others) && !is_relationship(title)).then_some(ROLE)
     } else if is(GRADES) || (is("逾期,已逾期,逾期中") && has_word(title, "还款 履约")) {
-        (!has_word(&folded(title), NOT_ARREARS)).then_some(CLASSIFICATION)
+        (!is_unrelated(&folded(title))).then_some(CLASSIFICATION)
     } else if has_word(title, "还款来源 还款人") && has_word(text, "代偿 理赔") {
         Some(REMARK)
     } else if band_start(text).is_some() {
@@ -172,12 +178,19 @@ pub(crate) fn recognise_value(title: &str, text: &str) -> Option<&'static str> {
         consists_of(&folded(title), "账龄 帐龄 区间 分段 aging ageing bucket").then_some(ARREARS)
     } else if bucket(text).is_some() {
         let title = folded(title);
-        (has_word(&title, BUCKETS) && !has_word(&title, NOT_ARREARS)).then_some(ARREARS)
+        (has_word(&title, BUCKETS) && !has_word(&title, NOT_BUCKETS) && !is_unrelated(&title))
+            .then_some(ARREARS)
     } else {
         let is_sum = text.starts_with(|it: char| it.is_ascii_digit() || it == '¥');
-        (is_sum && has_word(title, "欠款 罚息 违约金 滞纳金") && !has_word(title, NOT_ARREARS))
+        (is_sum && has_word(title, "欠款 罚息 违约金 滞纳金") && !is_unrelated(title))
             .then_some(OWED)
     }
+}
+
+/// Whether a folded title says nothing about the loan's present arrears.
+pub(crate) fn is_unrelated(title: &str) -> bool {
+    // These only contain "paid" and "count".
+    has_word(&title.replace("unpaid", " ").replace("account", " "), NOT_ARREARS)
 }
 
 /// The months in arrears of a value such as `M2` or `M3+`.

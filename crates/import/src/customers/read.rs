@@ -7,6 +7,7 @@ use crate::Kind;
 use crate::borrower::identifiers;
 use crate::input::{Reader, Unusable, Usable};
 use crate::items::{ItemId, Items, Text};
+use crate::rows::RowId;
 
 /// Far more than the node accepts. It bounds the work on a reference that many rows share.
 const MAX_IDENTIFIERS: usize = 64;
@@ -49,7 +50,7 @@ impl Reader for CustomerReader {
         row.value(REFERENCE).ok().flatten()
     }
 
-    fn read(&mut self, row: &Row<'_>) -> Result<Usable<()>, Unusable> {
+    fn read(&mut self, _: RowId, row: &Row<'_>) -> Result<Usable<()>, Unusable> {
         let key = row
             .value(REFERENCE)?
             .ok_or("reference: expected a value, got an empty cell or a placeholder")?;

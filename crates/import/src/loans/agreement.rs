@@ -3,9 +3,12 @@
 use std::collections::BTreeMap;
 
 use interlock_record::{Span, Time};
-use interlock_tables::{UtcOffset, folded, has_word, says_ended, states};
+use interlock_tables::{UtcOffset, folded, has_word};
 use interlock_wire::v1::LoanStatus;
 
+use super::remarks::{
+    says_disposed, says_enforced, says_impersonated, says_repaid, says_still_owed,
+};
 use crate::Status;
 use crate::checks::titles::{
     ARREARS, BALANCE, BUYER, CLASSIFICATION, MATURES_AT, OVERDUE_AMOUNT, OVERDUE_SINCE, OWED,
@@ -22,35 +25,11 @@ const SLACK: Span = Span::from_days(31);
 const BUCKET_DAYS: u16 = 30;
 /// From this bucket on, some lenders put all longer arrears into it.
 const FIRST_OPEN_BUCKET: u16 = 3;
+/// Lenders have no bucket of arrears beyond M7.
+const LAST_BUCKET: u16 = 7;
 /// How many rows must share an amount before it counts as a filler.
 const MIN_FILLER_ROWS: u64 = 20;
-/// Ways in which a loan leaves the books without the borrower having repaid it.
-const NOT_REPAID: &[&str] = &[
-    "出表",
-    "债转",
-    "卖断",
-    "核销",
-    "转让",
-    "代偿",
-    "理赔",
-    "抵债",
-    "呆账",
-    "坏账",
-    "charged off",
-    "charge off",
-    "chargeoff",
-    "written off",
-    "write off",
-    "writeoff",
-    "debt sold",
-    "loan sold",
-    "account sold",
-    "debt sale",
-    "sold to",
-    "paid by guarantor",
-];
-/// English remarks that say that the borrower has repaid the whole loan.
-const REPAID: &[&str] = &["paid in full", "repaid in full", "settled in full", "paid off"];
+pub(super) const IMPERSONATED: &str = "the person may not be the real borrower";
 
 /// What a row is about to report.
 pub(super) struct Claim<'a> {
@@ -106,16 +85,18 @@ impl Claim<'_> {
         }
         let has_current_days = self.has_current_days();
         let mut arrears = checks.all(OVERDUE_AMOUNT).chain(checks.all(ARREARS));
-        let owed = arrears
-            .find(|it| self.shows_arrears(it) && !(has_current_days && counts_days(it.title)));
+        let owed = arrears.find(|it| {
+            self.shows_arrears(it)
+                && !self.may_be_loan_age(it)
+                && !(has_current_days && counts_days(it.title))
+        });
         self.refuse(owed, "the loan is still in arrears")?;
         let balance = checks.all(BALANCE).find(|it| it.is_positive());
         self.refuse(balance.filter(|_| is_settled), "a repaid loan has no balance")?;
         // Beside a status, the date may be that of earlier arrears.
-        let rests_on_days = self.days.as_ref().is_some_and(|it| it.1.title == self.basis.title);
         let has_begun =
             |it: &&Cell<'_>| it.date(self.offset).is_some_and(|at| at.plus(DAY) < self.as_of);
-        let since = checks.all(OVERDUE_SINCE).find(has_begun).filter(|_| rests_on_days);
+        let since = checks.all(OVERDUE_SINCE).find(has_begun).filter(|_| self.rests_on_days());
         self.refuse(since, "the loan is still in arrears")?;
         let pending = checks.all(WRITTEN_OFF).find(|it| it.is_pending());
         self.refuse(pending, "the loan is about to be written off")?;
@@ -124,6 +105,12 @@ impl Claim<'_> {
         let owed = owed.or_else(|| checks.all(OVERDUE_AMOUNT).find(|it| it.is_negative()));
         let mut warning =
             owed.map(|it| format!("{}: this is not zero, although nothing is overdue", it.title));
+        if let Some(age) = checks.all(ARREARS).find(|it| self.may_be_loan_age(it)) {
+            warning = Some(format!(
+                "{}: this is read as the age of the loan, not of its arrears",
+                age.title
+            ));
+        }
         if let Some(buyer) = checks.all(BUYER).find(|it| it.yes_or_no().is_none()) {
             warning =
                 Some(format!("{}: the loan has a buyer, but is not reported as sold", buyer.title));
@@ -140,9 +127,9 @@ impl Claim<'_> {
             }
         }
         let mut remarks = checks.all(REMARK).chain(checks.all(CLASSIFICATION));
-        let remark = remarks.find(|it| {
-            states(&it.text, NOT_REPAID) || usual_meaning(&it.text) == Some(Status::Sold)
-        });
+        let is_owed = if is_settled { says_still_owed } else { says_enforced };
+        self.refuse(checks.all(REMARK).find(|it| is_owed(&it.text)), "money is still owed")?;
+        let remark = remarks.find(|it| says_disposed(&it.text));
         self.refuse(remark, "a sale, write-off or payment by a guarantor is not a repayment")?;
         let is_past =
             |it: &&Cell<'_>| it.date(self.offset).is_some_and(|at| at.plus(SLACK) < self.as_of);
@@ -153,11 +140,8 @@ impl Claim<'_> {
 
     fn check_arrears(&self, checks: &Checks<'_>) -> Result<(), String> {
         let mut remarks = checks.all(REMARK).chain(checks.all(ARREARS));
-        let ended = remarks.find(|it| {
-            (says_ended(&it.text) || states(&it.text, REPAID))
-                && !states(&it.text, NOT_REPAID)
-                && usual_meaning(&it.text) != Some(Status::WrittenOff)
-        });
+        self.refuse(checks.all(REMARK).find(|it| says_impersonated(&it.text)), IMPERSONATED)?;
+        let ended = remarks.find(|it| says_repaid(&it.text));
         self.refuse(ended, "they disagree on whether the loan has been repaid")?;
         let is_written_off = self.status == LoanStatus::WrittenOff;
         let is_long = is_written_off || self.days.as_ref().is_some_and(|it| it.0 > MAX_NORMAL_DAYS);
@@ -190,6 +174,24 @@ impl Claim<'_> {
         )
     }
 
+    /// Whether the status follows from the days overdue alone.
+    pub(super) fn rests_on_days(&self) -> bool {
+        self.days.as_ref().is_some_and(|it| it.1.title == self.basis.title)
+    }
+
+    /// Whether a value such as `M12` may count the months since the loan was granted.
+    fn may_be_loan_age(&self, cell: &Cell<'_>) -> bool {
+        let is_ambiguous = has_word(cell.title, "账龄 帐龄") && !cell.title.contains("逾期");
+        let Some(months) = bucket(&cell.text).filter(|it| *it > 0 && is_ambiguous) else {
+            return false;
+        };
+        let start = self.as_of.minus(Span::from_days(months * BUCKET_DAYS + months / 2));
+        !cell.text.ends_with('+')
+            && self.granted_at.as_ref().map_or(months > LAST_BUCKET, |(at, _)| {
+                start.minus(SLACK) <= *at && *at <= start.plus(SLACK)
+            })
+    }
+
     /// Beside "current days overdue", a plainer count is that of earlier arrears.
     fn has_current_days(&self) -> bool {
         self.days.as_ref().is_some_and(|(_, it)| has_word(&folded(it.title), "当前 current"))
@@ -200,7 +202,7 @@ impl Claim<'_> {
         let Some((days, cell)) = self.days else { return Ok(()) };
         let is_far_below = |one: u16, other: u16| one.saturating_add(BUCKET_DAYS + 1) < other;
         let disagrees = |it: &&Cell<'_>| {
-            if let Some(months) = bucket(&it.text) {
+            if let Some(months) = bucket(&it.text).filter(|_| !self.may_be_loan_age(it)) {
                 let is_open = months >= FIRST_OPEN_BUCKET || it.text.ends_with('+');
                 return is_far_below(*days, months.saturating_sub(1) * BUCKET_DAYS)
                     || (!is_open && is_far_below(months * BUCKET_DAYS, *days));

@@ -1,8 +1,11 @@
 //! Compares the date that a list gives itself, above or below its table, with that of the import.
 
 use interlock_record::{Span, Time};
-use interlock_tables::{Row, UtcOffset, clean, folded, has_word, mask_identifiers, moment, month};
+use interlock_tables::{
+    Layout, Row, UtcOffset, clean, folded, has_word, mask_identifiers, moment, month,
+};
 
+use super::Options;
 use crate::checks::Cell;
 use crate::status::DAY;
 
@@ -69,34 +72,49 @@ pub(super) fn other_date(row: &Row<'_>, as_of: Time, offset: UtcOffset) -> Optio
 /// may mean another day, such as that of the export.
 pub(super) fn check_date_columns(
     row: &Row<'_>,
-    as_of: Time,
+    options: &Options,
     offset: UtcOffset,
 ) -> Result<Option<String>, String> {
-    const CERTAIN: [&str; 6] =
-        ["snapshotdate", "datadate", "asat", "asatdate", "数据时点", "数据基准日"];
-    const LOOSE: [&str; 7] =
-        ["reportdate", "reportingdate", "报告日期", "报表日期", "会计日期", "基准日", "数据时间"];
+    const DAYS: &str = "snapshotdate datadate datadt asat asatdate 数据时点 统计时点 数据基准日";
+    const MONTHS: &str = "数据月份 统计月份 报表月份 报告月份 数据年月 统计年月 datamonth reportmonth reportingmonth";
+    const LOOSE: &str = "reportdate reportingdate businessdate bizdate statdate cutoffdate etldate etldt dt 报告日期 \
+        报表日期 会计日期 业务日期 账务日期 跑批日期 截止日期 截至日期 截止日 基准日 基准日期 数据时间 统计时间 报告期 月份 年月";
     let mut warning = None;
     for (title, text) in row.other_cells().filter(|(_, text)| text.contains("20")) {
         let name = folded(title);
-        let is_certain = CERTAIN.contains(&&*name);
-        if !is_certain && !LOOSE.contains(&&*name) {
+        let Some(kind) =
+            [DAYS, MONTHS, LOOSE].into_iter().find(|all| all.split(' ').any(|it| it == name))
+        else {
             continue;
-        }
+        };
         let cell = Cell { title, text: with_year_first(text) };
-        let slack = if is_certain { DAY } else { SLACK };
-        if cell.date(offset).is_some_and(|at| at.plus(slack) < as_of || as_of.plus(slack) < at) {
-            if is_certain {
-                return Err(format!(
-                    "{cell}: the row is dated more than a day away from the date of this import"
-                ));
+        let Some((first, mut last)) = dates(&clean(&cell.text), offset).next() else { continue };
+        if kind == MONTHS {
+            // A spreadsheet stores a month as its first day.
+            last = first.plus(SLACK);
+        }
+        let (slack, unit) = if kind == DAYS { (DAY, "day") } else { (SLACK, "month") };
+        if last.plus(slack) < options.as_of || options.as_of.plus(slack) < first {
+            let away = format!("more than a {unit} away from the date of this import");
+            if kind != LOOSE && !options.trust_as_of {
+                return Err(format!("{cell}: the row is dated {away}"));
             }
-            warning = Some(format!(
-                "{title}: this is more than a month away from the date of this import"
-            ));
+            warning = Some(format!("{title}: this is {away}"));
         }
     }
     Ok(warning)
+}
+
+/// A warning if the name of a sheet that is read has another date. People reuse last month's sheet
+/// without renaming it, so this does not stop the import.
+pub(super) fn check_sheets(layout: &Layout, as_of: Time, offset: UtcOffset) -> Option<String> {
+    let mut names =
+        layout.sheets.iter().filter(|it| it.is_read).filter_map(|it| it.name.as_deref());
+    let other = names.find(|name| {
+        period(&with_year_first(&clean(name)), true, offset)
+            .is_some_and(|it| as_of < it.first || it.last < as_of)
+    })?;
+    Some(format!("sheet {other:?} differs from the date given for this import, which is used"))
 }
 
 /// A text with its English dates, such as `Sep 30, 2026` or `September 2026`, rewritten in digits.

@@ -7,8 +7,10 @@ mod list_date;
 mod plan;
 mod quota;
 mod read;
+mod remarks;
 mod standing;
 mod states;
+mod unread;
 
 use interlock_client::Borrower;
 use interlock_client::term::wire;
@@ -18,11 +20,12 @@ use serde::Serialize;
 
 use self::agreement::Fillers;
 pub use self::details::Amounts;
-use self::details::decimal;
+use self::details::{decimal, withhold_other_units};
 pub use self::quota::{Quota, hourly_quota};
 pub(crate) use self::read::COLUMNS;
 use self::read::{Loan, LoanReader};
 pub use self::states::LoanState;
+use self::unread::UnreadColumns;
 use crate::items::{ItemId, Items};
 use crate::status::Statuses;
 use crate::{Error, Input, Map, Measures, OnProgress, RowOutcome, Source};
@@ -164,19 +167,22 @@ impl LoanList {
             offset: map.offset(),
             statuses: Statuses::new(map),
             fillers: Fillers::default(),
+            unread: UnreadColumns::default(),
             omitted: Vec::new(),
         };
         let (mut input, mut items) = Input::read(source.clone(), map, &mut reader, progress)?;
         // Fillers are known only at the end of the file, so it is read again without them.
         reader.omitted = reader.fillers.titles();
         if !reader.omitted.is_empty() {
-            drop((input, items));
+            drop((input, items, std::mem::take(&mut reader.unread)));
             (input, items) = Input::read(source, map, &mut reader, progress)?;
             input.warnings.push(format!(
                 "{}: every row has the same amount, so it is not checked against the status",
                 reader.omitted.join(", ")
             ));
         }
+        reader.unread.warn(&mut input.rows);
+        input.warnings.extend(list_date::check_sheets(&input.layout, options.as_of, map.offset()));
         input.statuses = reader.statuses.seen;
         let mut repeated = Vec::new();
         for group in items.groups() {
@@ -206,15 +212,7 @@ impl LoanList {
             let loan = items.data_mut(id);
             *loan = Loan { has_buyer: loan.has_buyer && has_one_buyer, ..loan.without_details() };
         }
-        if let Some(note) = &input.unit_note {
-            let mut has_amounts = false;
-            for id in items.ids() {
-                let amounts = std::mem::take(&mut items.data_mut(id).amounts);
-                has_amounts |= amounts != Amounts::default();
-            }
-            let warning = format!("{note:?}: amounts in such a unit are checked, but not sent");
-            input.warnings.extend(has_amounts.then_some(warning));
-        }
+        withhold_other_units(&mut input, &mut items);
         Ok(Self { input, items, options })
     }
 }

@@ -8,12 +8,14 @@ use super::Options;
 use super::agreement::{Claim, Fillers};
 use super::details::{Amounts, buyer};
 use super::list_date::{OtherDate, check_date_columns, other_date};
+use super::unread::UnreadColumns;
 use crate::borrower::identifiers;
 use crate::checks::titles::{OTHER_DAYS, is_of_interest};
 use crate::checks::{Cell, Checks, Stated, caption, contradiction, stated};
 use crate::columns::{CONTRACT_COLUMN, LOAN_DATE_TITLES, LOAN_NUMBER_TITLES};
 use crate::input::{Reader, Unusable, Usable};
 use crate::items::{Text, sort_by_preference};
+use crate::rows::RowId;
 use crate::status::{CLOSED_AT_COLUMN, DAY, Ending, STATUS_COLUMN, Statuses, quoted};
 use crate::{Error, Kind, Status};
 
@@ -85,6 +87,7 @@ pub(super) struct LoanReader<'a> {
     pub offset: UtcOffset,
     pub statuses: Statuses,
     pub fillers: Fillers,
+    pub unread: UnreadColumns,
     /// The titles of amounts that do not count against a row's status.
     pub omitted: Vec<String>,
 }
@@ -122,7 +125,7 @@ impl Reader for LoanReader<'_> {
         }
     }
 
-    fn read(&mut self, row: &Row<'_>) -> Result<Usable<Loan>, Unusable> {
+    fn read(&mut self, id: RowId, row: &Row<'_>) -> Result<Usable<Loan>, Unusable> {
         let mut checks = Checks::of(row)?;
         self.fillers.add(&checks);
         let (key, as_of) = (number(row)?, self.options.as_of);
@@ -136,7 +139,7 @@ impl Reader for LoanReader<'_> {
             )
             .into());
         }
-        let other_date = check_date_columns(row, as_of, self.offset)?;
+        let other_date = check_date_columns(row, self.options, self.offset)?;
         // The loan date is only a cross-check, unless the activity is recorded.
         let granted_at = match row.moment(GRANTED_AT, self.offset) {
             Err(_) if !self.options.record_activity => None,
@@ -145,7 +148,7 @@ impl Reader for LoanReader<'_> {
         if status.is_some() {
             checks.omit(&self.omitted);
         }
-        let (status, days_overdue, warning) = self.state(row, &checks, status, granted_at)?;
+        let (status, days_overdue, warning) = self.state(id, row, &checks, status, granted_at)?;
         let is_in_arrears = matches!(status, LoanStatus::Overdue | LoanStatus::WrittenOff);
         self.fillers.has_overdue_row |= is_in_arrears;
         let applied_measure = is_in_arrears.then(|| self.measure(row)).transpose()?;
@@ -163,7 +166,8 @@ impl Reader for LoanReader<'_> {
         sort_by_preference(&mut identifiers);
         warnings.extend(warning.into_iter().chain(other_date));
         checks.omit(&self.omitted);
-        let (amounts, buyer) = (Amounts::of(row, &checks, status), buyer(&checks, status));
+        let ((amounts, doubt), buyer) = (Amounts::of(row, &checks, status), buyer(&checks, status));
+        warnings.extend(doubt.filter(|_| is_in_arrears));
         let has_buyer = !buyer.is_empty();
         let text = Text { key, note: row.value(NOTICE)?.unwrap_or_default(), buyer, identifiers };
         let data = Loan { status, days_overdue, applied_measure, granted_at, amounts, has_buyer };
@@ -179,6 +183,7 @@ impl LoanReader<'_> {
     /// The status and the days overdue that all cells agree on, and a warning.
     fn state<'a>(
         &mut self,
+        id: RowId,
         row: &Row<'a>,
         checks: &Checks<'a>,
         status: Stated<'a, Status>,
@@ -207,6 +212,7 @@ impl LoanReader<'_> {
             Claim { status, basis, days: &days, granted_at: &ending.granted_at, as_of, offset };
         let warning =
             claim.check(checks).inspect_err(|_| self.fillers.has_refused_row |= has_status)?;
+        let warning = warning.or(self.unread.check(id, row, &claim)?);
         Ok((status, days.as_ref().map_or(0, |it| it.0), warning))
     }
 

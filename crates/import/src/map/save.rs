@@ -105,10 +105,10 @@ fn with_questions(mut document: DocumentMut, questions: &[Question]) -> String {
     }
     let comments = |table: &str| -> String {
         let own = questions.iter().filter(|it| it.entry.table == table);
-        own.flat_map(|Question { text, entry, .. }| {
+        own.flat_map(|Question { text, without_samples, entry, .. }| {
             [
                 TO_DO,
-                text,
+                without_samples.as_ref().unwrap_or(text),
                 "\n",
                 ANSWER,
                 "remove the # below, and ",

@@ -10,7 +10,7 @@ use crate::loans::Amounts;
 use crate::{Map, RowOutcome};
 
 /// What one loan with these further columns is reported as, or why it is not.
-fn outcome(titles: &str, cells: &str) -> String {
+pub(super) fn outcome(titles: &str, cells: &str) -> String {
     let text = format!("借据号,身份证号,{titles}\nL-1,ID,{cells}\n");
     let list = loan_list(source(&text), &Map::default()).expect(titles);
     assert!(!list.input.has_questions(), "{titles}");
@@ -208,6 +208,18 @@ fn an_overdue_amount_is_kept_only_if_it_is_all_that_is_due() {
         ("", "逾期天数,贷款余额(万元),逾期金额", "40,20,8", None),
         ("", "逾期天数,贷款余额(万元),逾期金额(元)", "40,20,8", Some(800)),
         ("", "dpd,overdue amount", "40,1.200", None),
+        ("注：本表金额以万元计", "逾期天数,逾期金额", "40,8", None),
+        ("十万元以下贷款", "逾期天数,逾期金额", "40,8", Some(800)),
+        ("", "逾期天数,借款金额(万元),逾期金额", "40,20,8", None),
+        ("", "逾期天数,贷款金额,逾期金额", "40,20,8", None),
+        ("", "逾期天数,贷款金额,逾期金额", "40,20000,8", Some(800)),
+        ("", "逾期天数,逾期金额(W)", "40,8", None),
+        ("", "逾期天数,逾期金额(USD)", "40,80", None),
+        ("", "逾期天数,逾期金额", "40,0.8213", None),
+        ("", "逾期天数,逾期金额,欠息,罚息", "40,80,60,30", Some(17_000)),
+        ("", "逾期天数,逾期金额,逾期本金,欠息", "40,80,50,30", Some(8_000)),
+        ("", "逾期天数,逾期金额,逾期本金,欠息", "40,80,80,30", Some(11_000)),
+        ("", "逾期天数,逾期总额,欠息", "40,80,60", Some(8_000)),
     ] {
         let text = format!("{caption}\n借据号,身份证号,{titles}\nL-1,ID,{cells}\n");
         let list = loan_list(source(&text), &Map::default()).expect(titles);
@@ -311,13 +323,21 @@ fn only_a_caption_that_clearly_gives_another_date_stops_the_import() {
 fn a_column_that_dates_the_rows_is_compared_with_the_import() {
     assert!(outcome("dpd,Snapshot Date", "0,03/31/2026").contains("more than a day away"));
     assert_eq!(outcome("dpd,Snapshot Date", "0,05/31/2026"), "Current 0");
+    assert!(outcome("dpd,数据月份", "0,202602").contains("more than a month away"));
+    assert_eq!(outcome("dpd,数据月份,统计年月", "0,2026年5月,2026-05-01"), "Current 0");
 }
 
 #[test]
 fn a_doubtful_repayment_gets_a_warning() {
-    for (title, cell) in
-        [("报告日期", "2026-03-31"), ("逾期金额", "(8200.00)"), ("Buyer", "Acme Recoveries")]
-    {
+    for (title, cell) in [
+        ("业务日期", "20260331"),
+        ("截止日期", "2026-03-31"),
+        ("账龄", "M12"),
+        ("未还利息", "400"),
+        ("报告日期", "2026-03-31"),
+        ("逾期金额", "(8200.00)"),
+        ("Buyer", "Acme Recoveries"),
+    ] {
         let text = format!("借据号,身份证号,逾期天数,{title}\nA,ID,0,{cell}\n");
         let rows = loans(&text, &Map::default()).expect(title).rows;
         let remarks = rows.remarks();

@@ -46,6 +46,18 @@ fn group_headings_and_neighbours_say_whose_an_identifier_is() {
         ("借据号,dpd,手机号,第二借款人,身份证号", "PHONE,乙,OTHER", "PHONE=PHONE ?"),
         ("借据号,dpd,Phone,Co-applicant,Id Number", "PHONE,Y,OTHER", "PHONE=PHONE ?"),
         ("借据号,dpd,Id Number,Next of Kin,Mobile", "ID,Y,PHONE", "ID_NUMBER=ID ?"),
+        ("借据号,dpd,手机号,配偶姓名,国籍,身份证号", "PHONE,乙,中国,OTHER", "PHONE=PHONE ?"),
+        ("借据号,dpd,手机号,保证人,担保方式,身份证号", "PHONE,乙,连带,OTHER", "PHONE=PHONE ?"),
+        (
+            "借据号,dpd,手机号,配偶,工作单位,学历,证件号",
+            "PHONE,乙,某厂,本科,OTHER",
+            "PHONE=PHONE ?",
+        ),
+        ("借据号,dpd,Phone,Guarantor 1,Income,Id No", "PHONE,Y,9,OTHER", "PHONE=PHONE ?"),
+        ("借据号,dpd,保证人,客户名称,国籍,身份证号", "乙,甲,中国,ID", "ID_NUMBER=ID"),
+        ("借据号,dpd,保证人,产品,身份证号,客户名称", "乙,A,ID,甲", "ID_NUMBER=ID"),
+        ("借据号,dpd,保证人,保证人身份证号,产品,身份证号", "乙,OTHER,A,ID", "ID_NUMBER=ID"),
+        ("借据号,dpd,担保公司,产品,身份证号", "某公司,A,ID", "ID_NUMBER=ID"),
         ("借据号,dpd,客户经理,姓名,手机号", "丙,甲,PHONE", "PHONE=PHONE"),
         ("借据号,dpd,录入人,身份证号", "丙,ID", "ID_NUMBER=ID"),
         ("借据号,dpd,被执行人,身份证号", "甲,ID", "ID_NUMBER=ID"),
@@ -153,9 +165,25 @@ fn other_wordings_of_a_role_are_understood() {
         ("Relationship", "Authorized User", "not about the borrower"),
         ("Capacity", "Surety", "not about the borrower"),
         ("与借款人关系", "配偶", "not about the borrower"),
+        ("关系", "担保", "not about the borrower"),
+        ("与客户关系", "母亲", "not about the borrower"),
         ("客户类型", "企业", "not a person"),
     ] {
         let got = read(&format!("借据号,dpd,身份证号,{title}"), &format!("L,40,ID,{cell}"));
         assert!(got.starts_with(title) && got.ends_with(cause), "{got}");
+    }
+}
+
+#[test]
+fn a_contacts_relationship_does_not_skip_the_borrowers_row() {
+    for (titles, cells, expected) in [
+        ("联系人,与借款人关系", "乙,担保人", "ID_NUMBER=ID"),
+        ("第三方,与借款人关系", "乙,配偶", "ID_NUMBER=ID"),
+        ("Contact,Relationship", "Y,Guarantor", "ID_NUMBER=ID"),
+        ("经办人,与借款人关系", "丙,配偶", "the row is not about the borrower"),
+        ("联系电话,与借款人关系", "PHONE,配偶", "or ignore both columns"),
+    ] {
+        let got = read(&format!("借据号,dpd,身份证号,{titles}"), &format!("L,40,ID,{cells}"));
+        assert!(got.ends_with(expected), "{titles}: {got}");
     }
 }

@@ -94,3 +94,15 @@ fn a_map_that_names_a_title_without_its_group_still_applies() {
     assert_eq!(read, ["单据", "dpd", "借款人 手机号", "借款人 身份证号"]);
     assert_eq!(input.unread_columns().count(), 0);
 }
+
+#[test]
+fn a_draft_has_no_sample_values() {
+    let open = questions(
+        "借据号,身份证号,dpd,进度\nA,ID,0,张三已结清\n",
+        Kind::Customers,
+        &Map::default(),
+    );
+    assert!(open.iter().any(|it| it.text.contains("张三")), "{open:?}");
+    let draft = saved(&Map::default(), "", &open);
+    assert!(draft.contains("进度") && !draft.contains("张三"), "{draft}");
+}

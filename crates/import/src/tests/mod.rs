@@ -3,6 +3,7 @@
 mod agreement;
 mod borrowers;
 mod maps;
+mod unread;
 
 use interlock_record::{ActivityKind, IdType, Measure, Time};
 

@@ -1,0 +1,91 @@
+//! What a free-text remark states as a fact about a loan.
+
+use interlock_tables::{folded, has_word, says_ended, states};
+
+use crate::Status;
+use crate::status::usual_meaning;
+
+/// Ways in which a loan leaves the books without the borrower having repaid it.
+const NOT_REPAID: &[&str] = &[
+    "出表",
+    "债转",
+    "卖断",
+    "核销",
+    "转让",
+    "代偿",
+    "理赔",
+    "抵债",
+    "呆账",
+    "坏账",
+    "charged off",
+    "charge off",
+    "chargeoff",
+    "written off",
+    "write off",
+    "writeoff",
+    "debt sold",
+    "loan sold",
+    "account sold",
+    "debt sale",
+    "sold to",
+    "paid by guarantor",
+];
+/// English remarks that say that the borrower has repaid the whole loan.
+const REPAID: &[&str] = &["paid in full", "repaid in full", "settled in full", "paid off"];
+/// Words for a debt that remains, in whole or in part.
+const STILL_OWED: &str = "仍欠 尚欠 还欠 未还 未结清 仍逾期 stillowe stilloverdue stillunpaid";
+/// Words for a loan that somebody took out in another person's name.
+const IMPERSONATION: &str = "冒名 冒用 盗用 伪冒 冒贷 非本人申请 非本人办理 非本人借 非本人贷 非本人签 identitytheft idtheft \
+    stolenidentity impersonat thirdpartyfraud";
+/// Words for legal proceedings that are under way.
+const ENFORCEMENT: &str = "强制执行 诉讼中 仲裁中 终本 inlitigation inforeclosure";
+
+/// Whether the borrower is said to have repaid the whole loan.
+pub(super) fn says_repaid(text: &str) -> bool {
+    statements(text).any(|it| says_ended(it) || states(it, REPAID))
+        && !says_still_owed(text)
+        && !says_disposed(text)
+        && usual_meaning(text) != Some(Status::WrittenOff)
+}
+
+/// Whether the loan is said to be sold, written off or paid by somebody else.
+pub(super) fn says_disposed(text: &str) -> bool {
+    statements(text).any(|it| states(it, NOT_REPAID)) || usual_meaning(text) == Some(Status::Sold)
+}
+
+/// Whether the last line, which in a log of calls is the latest, says that money is owed.
+pub(super) fn says_still_owed(text: &str) -> bool {
+    let last = text.lines().next_back().unwrap_or_default();
+    // As in "还欠款", which is a repayment.
+    let last = last.replace("还欠款", "").replace("还欠息", "");
+    clauses(&last).rev().take_while(|it| !says_ended(it)).any(|it| mentions(it, STILL_OWED))
+}
+
+pub(super) fn says_impersonated(text: &str) -> bool {
+    mentions(text, IMPERSONATION)
+}
+
+pub(super) fn says_enforced(text: &str) -> bool {
+    mentions(text, ENFORCEMENT) && !has_word(text, "完毕 结案 撤 公证")
+}
+
+/// The whole remark, and each of its clauses that reports a completed action.
+fn statements(text: &str) -> impl Iterator<Item = &str> {
+    std::iter::once(text).chain(clauses(text).filter(|it| it.contains('已')))
+}
+
+fn clauses(text: &str) -> impl DoubleEndedIterator<Item = &str> {
+    text.split([',', '，', ';', '；', '。', '\n']).map(str::trim)
+}
+
+/// Whether a clause has one of the words, and does not deny it.
+fn mentions(text: &str, words: &str) -> bool {
+    clauses(text).map(folded).any(|clause| {
+        let mut around = words.split(' ').filter_map(|word| clause.split_once(word));
+        around.any(|(before, after)| {
+            !has_word(before, "排除 不存在 未发现 不是 没有 拟 将 防")
+                && !["非", "无", "未", "未被", "no", "not"].iter().any(|it| before.ends_with(it))
+                && !has_word(after, "排除 不成立 不属实 ruledout")
+        })
+    })
+}

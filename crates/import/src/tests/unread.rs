@@ -1,0 +1,98 @@
+//! Columns and remarks that are not reported still count against a row.
+
+use std::fmt::Write as _;
+
+use super::agreement::outcome;
+use super::{loan_list, loans, source};
+use crate::Map;
+
+#[test]
+fn signs_of_default_refuse_a_repayment() {
+    for (titles, cells) in [
+        ("逾期天数,最早未还日期", "0,2026-03-01"),
+        ("逾期天数,欠息起始日", "0,20260301"),
+        ("dpd,Oldest Unpaid Due Date", "0,2026-03-01"),
+        ("dpd,Account Arrears", "0,800"),
+        ("dpd,CO_FLAG", "0,Y"),
+        ("dpd,Non-accrual", "0,1"),
+        ("dpd,IFRS9 Stage", "0,3"),
+        ("逾期天数,减值阶段", "0,第三阶段"),
+        ("dpd,Unpaid Interest", "0,412.33"),
+        ("逾期天数,诉讼状态", "0,执行中"),
+        ("逾期天数,催收情况", "0,已申请强制执行"),
+        ("dpd,Queue", "0,In litigation"),
+        ("状态,利息余额", "结清,412.33"),
+        ("status,Outstanding Fees", "settled,80"),
+        ("状态,备注", "结清,本金已还，仍欠利息"),
+        ("逾期天数,备注", "0,客户无力偿还，担保公司已代偿"),
+    ] {
+        let got = outcome(titles, cells);
+        let (_, title) = titles.split_once(',').expect("two titles");
+        assert!(got.contains(&format!("contradicts {title} ")), "{titles}: {got}");
+    }
+}
+
+#[test]
+fn identity_theft_or_a_repayment_in_a_remark_refuses_a_flag() {
+    for (title, cell) in [
+        ("备注", "身份被冒用"),
+        ("备注", "经核实非本人申请，已报案"),
+        ("逾期原因", "冒名贷款"),
+        ("风险标签", "伪冒"),
+        ("是否冒名贷款", "是"),
+        ("Notes", "Victim of identity theft"),
+        ("备注", "已于5月20日全部结清，无欠款"),
+        ("催收记录", "\"5/3 无人接听\n5/20 已结清\""),
+    ] {
+        let got = outcome(&format!("逾期天数,{title}"), &format!("95,{cell}"));
+        assert!(got.contains(&format!("contradicts {title} ")), "{cell}: {got}");
+    }
+}
+
+#[test]
+fn similar_wording_refuses_nothing() {
+    for (titles, cells, expected) in [
+        ("逾期天数,会员等级", "0,M2", "Current 0"),
+        ("逾期天数,是否支持转让", "0,是", "Current 0"),
+        ("逾期天数,账龄", "0,M12", "Current 0"),
+        ("逾期天数,账龄", "5,M12", "Overdue 5"),
+        ("逾期天数,账龄,放款日期", "0,M4,2026-01-20", "Current 0"),
+        ("逾期天数,最早未还日期,首次逾期日期", "0,2026-06-01,2025-03-01", "Current 0"),
+        ("逾期天数,利息余额,剩余利息", "0,412.33,900", "Current 0"),
+        ("逾期天数,协议,诉讼状态,是否诉讼", "0,执行中,已撤诉,是", "Current 0"),
+        ("dpd,IFRS9 Stage,Onboarding Stage,CO_FLAG", "0,2,3,N", "Current 0"),
+        ("状态,诉讼状态,剩余额度,剩余期数,存款余额", "结清,执行中,900,3,20", "Settled 0"),
+        ("逾期天数,备注", "0,尚欠本金5000元，正常还款", "Current 0"),
+        ("逾期天数,备注", "95,非本人接听", "Overdue 95"),
+        ("逾期天数,备注,是否冒名", "95,已排除冒名,否", "Overdue 95"),
+        ("逾期天数,备注", "95,本金已结清，利息未还", "Overdue 95"),
+        ("逾期天数,备注", "95,客户承诺，下周一次性结清", "Overdue 95"),
+    ] {
+        assert_eq!(outcome(titles, cells), expected, "{titles}: {cells}");
+    }
+}
+
+#[test]
+fn a_column_that_behaves_like_arrears_causes_a_warning_under_any_title() {
+    let mut text = "借据号,身份证号,逾期天数,QXJE,DKJE,催收次数\nA,ID,0,800,900,2\n".to_owned();
+    for row in 0..6 {
+        writeln!(text, "B{row},ID,40,70{row},900,1\nC{row},ID,0,0.00,900,0").expect("a string");
+    }
+    let rows = loans(&text, &Map::default()).expect("a table").rows;
+    let remarks = rows.remarks();
+    let named: Vec<_> = remarks.iter().map(|it| (&it.cause[..5], &*it.lines)).collect();
+    assert_eq!(named, [("QXJE:", &[2][..])]);
+}
+
+#[test]
+fn a_whole_list_of_tiny_amounts_needs_its_unit() {
+    for (title, sent) in [("逾期金额", 0), ("逾期金额(元)", 12)] {
+        let mut text = format!("借据号,身份证号,逾期天数,{title}\n");
+        for row in 0..12 {
+            writeln!(text, "L{row},ID,95,{row}.82").expect("a string");
+        }
+        let list = loan_list(source(&text), &Map::default()).expect("a table");
+        assert_eq!(list.states().filter_map(|it| it.amounts.overdue).count(), sent, "{title}");
+        assert_eq!(list.input.warnings.is_empty(), sent > 0, "{title}");
+    }
+}

@@ -336,6 +336,13 @@ ui_import_cause =
         [OTHER_ROLE] The row is not about the borrower.
         [NOT_A_PERSON] The borrower is not a person.
         [NOT_ZERO] This is not zero, although nothing is overdue.
+        [DOUBTFUL_UNIT] The amounts may not be in yuan, so they are not sent. Put the unit in the column's title.
+        [CHARGES_ADDED] This may not include interest and penalties, so those in other columns are added.
+        [LIKE_ARREARS] This column may hold arrears, and is not zero although nothing is overdue. Check the row.
+        [LOAN_AGE] This is read as the age of the loan, not of its arrears.
+        [OTHER_MONTH] This is more than a month away from the date that you entered.
+        [WHOSE_RELATIONSHIP] This may describe the whole row, or only the phone beside it. Read it as the role, or ignore both columns.
+        [UNSOLD_BUYER] The loan has a buyer, but is not reported as sold.
         [BAD_ROLE] The role is unknown. It must say borrower or, for example, guarantor.
         [BAD_MARK] This must say yes or no.
         [NOT_CHECKED] The value is not understood, so the row was not checked against it.

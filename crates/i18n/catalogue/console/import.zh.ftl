@@ -304,6 +304,13 @@ ui_import_cause =
         [OTHER_ROLE] 该行不是借款人本人。
         [NOT_A_PERSON] 借款人不是自然人。
         [NOT_ZERO] 没有逾期，但该金额不为零。
+        [DOUBTFUL_UNIT] 金额的单位可能不是元，因此不报送金额。请在列名中注明单位。
+        [CHARGES_ADDED] 该金额可能不含利息和罚息，已加上其他列中的相应金额。
+        [LIKE_ARREARS] 该列可能表示欠款。这些行没有逾期，但该列不为零，请核实。
+        [LOAN_AGE] 按放款后的月数读取，不视为逾期期数。
+        [OTHER_MONTH] 与所填的数据日期相差超过一个月。
+        [WHOSE_RELATIONSHIP] 无法确定该关系指整行的人，还是仅指相邻的电话。请将该列指定为角色，或忽略这两列。
+        [UNSOLD_BUYER] 这笔借款有受让方，但未按已转让报送。
         [BAD_ROLE] 无法识别该角色，应为借款人、保证人等。
         [BAD_MARK] 应填写“是”或“否”。
         [NOT_CHECKED] 无法识别该值，未据此核对该行。

@@ -93,9 +93,13 @@ pub(super) fn check_date_columns(
             // A spreadsheet stores a month as its first day.
             last = first.plus(SLACK);
         }
-        let (slack, unit) = if kind == DAYS { (DAY, "day") } else { (SLACK, "month") };
+        let (slack, away) = if kind == DAYS {
+            (DAY, "more than a day away")
+        } else {
+            (SLACK, "more than a month away")
+        };
         if last.plus(slack) < options.as_of || options.as_of.plus(slack) < first {
-            let away = format!("more than a {unit} away from the date of this import");
+            let away = format!("{away} from the date of this import");
             if kind != LOOSE && !options.trust_as_of {
                 return Err(format!("{cell}: the row is dated {away}"));
             }
@@ -114,7 +118,7 @@ pub(super) fn check_sheets(layout: &Layout, as_of: Time, offset: UtcOffset) -> O
         period(&with_year_first(&clean(name)), true, offset)
             .is_some_and(|it| as_of < it.first || it.last < as_of)
     })?;
-    Some(format!("sheet {other:?} differs from the date given for this import, which is used"))
+    Some(format!("{other:?} differs from the date given for this import, which is used"))
 }
 
 /// A text with its English dates, such as `Sep 30, 2026` or `September 2026`, rewritten in digits.

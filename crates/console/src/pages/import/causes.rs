@@ -40,6 +40,13 @@ const PHRASES: &[(&str, &[&str])] = &[
     ("OTHER_ROLE", &["is not about the borrower"]),
     ("NOT_A_PERSON", &["the borrower is not a person"]),
     ("NOT_ZERO", &["this is not zero, although"]),
+    ("DOUBTFUL_UNIT", &["may not be in yuan"]),
+    ("CHARGES_ADDED", &["penalties from other columns are added"]),
+    ("LIKE_ARREARS", &["this column may hold arrears"]),
+    ("LOAN_AGE", &["read as the age of the loan"]),
+    ("OTHER_MONTH", &["more than a month away"]),
+    ("WHOSE_RELATIONSHIP", &["may describe the whole row"]),
+    ("UNSOLD_BUYER", &["has a buyer, but is not reported as sold"]),
     ("BAD_ROLE", &["expected a role such as"]),
     ("BAD_MARK", &["expected yes or no"]),
     ("NOT_CHECKED", &["so it was not checked"]),
@@ -119,7 +126,12 @@ const NOT_DATA: [&str; 4] = ["above the header", "a total", "a note", "a heading
 /// It may be followed by a warning about the same row.
 const WAITING: &str = "waiting for room in the quota or the daily limit";
 /// Causes that begin with the title of a column in the file.
-const OF_TITLES: [&str; 9] = [
+const OF_TITLES: &[&str] = &[
+    "DOUBTFUL_UNIT",
+    "CHARGES_ADDED",
+    "LIKE_ARREARS",
+    "LOAN_AGE",
+    "UNSOLD_BUYER",
     "DOUBTED",
     "ROUNDED",
     "MASKED",
@@ -131,7 +143,9 @@ const OF_TITLES: [&str; 9] = [
     "NOT_ZERO",
 ];
 /// Causes that begin with a title and the quoted value of its cell.
-const OF_CELLS: [&str; 7] = [
+const OF_CELLS: &[&str] = &[
+    "OTHER_MONTH",
+    "WHOSE_RELATIONSHIP",
     "OTHER_ROLE",
     "NOT_A_PERSON",
     "BAD_ROLE",
@@ -185,7 +199,9 @@ impl Cause {
         });
         match found {
             Some((code, _)) if OF_CELLS.contains(&code) => {
-                Self::Known(code, Place::Title(title_of(text)))
+                // A warning for many rows names only the title.
+                let named = text.split(": this is ").next().unwrap_or(text);
+                Self::Known(code, Place::Title(title_of(named)))
             }
             // The date is what the person needs to see.
             Some((code @ ("LIST_DATE" | "CAPTION_DATE"), at)) => {
@@ -321,6 +337,9 @@ mod tests {
             ("客户角色", "保证人", "客户角色：该行不是借款人"),
             ("客户角色", "7", "客户角色：无法识别"),
             ("客户类型", "企业", "客户类型：借款人不是自然人"),
+            ("账龄", "M12", "账龄：按放款后的月数"),
+            ("数据月份", "202602", "数据月份：与所填"),
+            ("业务日期", "2026-02-01", "业务日期：与所填"),
             ("罚息", "18", "罚息：没有逾期"),
             ("是否转让", "部分", "是否转让：应填写"),
             ("风险分类", "B2", "风险分类：无法识别"),

@@ -31,7 +31,7 @@ class Consortium:
         for client in self.clients.values():
             client.lookup_subjects([device("any")], deadline=30)
         # A node answers look-ups before it signs, and until then it records no application.
-        until(lambda: all(self._signs(member) for member in MEMBERS), "every node signs")
+        until(lambda: all(self._is_ready(member) for member in MEMBERS), "every node signs and is ready")
 
     def target(self, member: str) -> str:
         """Where the member's node listens."""
@@ -89,8 +89,9 @@ class Consortium:
                 return None
         return [answer.apply for answer in answers]
 
-    def _signs(self, member: str) -> bool:
-        return not json.loads(self.command(member, "status", "-o", "json"))["not_signing"]
+    def _is_ready(self, member: str) -> bool:
+        status = json.loads(self.command(member, "status", "-o", "json"))
+        return not status["not_signing"] and bool(status["readiness"]["ready"])
 
     def _found(self, port: int) -> None:
         """Has scripts/devnet make the keys and the charter, and stops the nodes that it starts."""

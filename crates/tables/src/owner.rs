@@ -44,7 +44,7 @@ const PARTIES: &str = "担保人 保证人 抵押人 质押人 出质人 共有�
     共同借款人 共同还款人 共借人 guarantor surety spouse coborrower cosigner mortgagor pledgor \
     emergencycontact contactperson contactname";
 const STAFF: &str = "经理 经办 催收员 催收人 业务员 信贷员 专员 员工 管户 责任人 调查人 审批人 \
-    审核人 复核人 录入人 登记人 操作员 柜员 agent manager \
+    审核人 复核人 录入人 登记人 操作员 柜员 顾问 客服 坐席 rmname agent manager \
     officer collector";
 const ORGANISATIONS: &str = "单位 公司 机构 门店 网点 支行 分行 商户 employer branch merchant";
 const BORROWERS: &str = "借款人 主借人 主借款人 主贷人 贷款人 申请人 持卡人 债务人 欠款人 承租人 \
@@ -115,6 +115,10 @@ fn neighbour(titles: &[Title], place: usize) -> Option<&Title> {
         if title.group != own.group {
             return None;
         }
+        // A mark or a count names nobody.
+        if has_word(text, "是否 有无 人数 子女数") {
+            return None;
+        }
         let is_theirs = if has_word(text, "关系 relation") {
             true
         } else if has_word(text, STAFF) {
@@ -125,12 +129,12 @@ fn neighbour(titles: &[Title], place: usize) -> Option<&Title> {
             may_be_landline && !has_document && title::identifier(text).is_none()
         } else if names_other(text) {
             // Somebody whose phone has its own title does not have a second one without.
-            !has_word(text, "方式 类型 金 额 物 是否 合同 type amount")
+            !has_word(text, "方式 类型 金 额 物 合同 type amount")
                 && title::identifier(text).is_none_or(|it| Some(it) != id_type)
         } else if has_word(text, BORROWERS) {
             false
-        } else if is_name(text) {
-            titles[..left].iter().any(|it| is_name(&it.own) || is_borrowers_name(&it.own))
+        } else if is_second_name(titles, left) {
+            true
         } else if title::identifier(text).is_some() || has_word(text, ATTRIBUTES) {
             has_document |= title::identifier(text).is_some_and(IdType::is_document);
             continue;
@@ -156,7 +160,7 @@ fn last_named_person(titles: &[Title], place: usize) -> Option<&Title> {
     };
     let mut before =
         (0..place).rev().take_while(|at| titles[*at].group == own.group && !names_borrower(*at));
-    let person = before.find(|at| is_party(&titles[*at].own))?;
+    let person = before.find(|at| is_party(&titles[*at].own) || is_second_name(titles, *at))?;
     let has_own_column = titles[person..place]
         .iter()
         .any(|it| names_party(&it.own) && identifier(&it.own) == Some(id_type));
@@ -181,6 +185,17 @@ fn identifier(title: &str) -> Option<IdType> {
             (title == "id" || has_word(title, "idno identity residentid citizenid"))
                 .then_some(IdType::IdNumber)
         })
+}
+
+/// Whether a column holds the name of a private person, and comes after the borrower's name.
+fn is_second_name(titles: &[Title], place: usize) -> bool {
+    let text = &titles[place].own;
+    let is_other = text.ends_with("姓名")
+        && ![BORROWERS, STAFF, "英文 中文 拼音 曾用 真实 证件 身份证 账户 开户"]
+            .iter()
+            .any(|it| has_word(text, it));
+    (is_name(text) || is_other)
+        && titles[..place].iter().any(|it| is_name(&it.own) || is_borrowers_name(&it.own))
 }
 
 fn is_name(title: &str) -> bool {

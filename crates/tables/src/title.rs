@@ -11,8 +11,8 @@ const MAX_TITLE_CHARS: usize = 100;
 
 /// Words for something that has not happened yet.
 const PLANNED: &[&str] = &[
-    "应还", "应结", "计划", "预计", "约定", "到期", "下次", "下期", "每月", "due", "next", "plan",
-    "schedul", "expect", "maturity",
+    "应还", "应结", "计划", "预计", "约定", "到期", "下次", "下一", "下期", "每月", "due", "next",
+    "plan", "schedul", "expect", "maturity",
 ];
 /// Words for the end of a loan.
 const ENDED: &[&str] = &[
@@ -72,7 +72,7 @@ const OTHER_DATES: &[&str] = &[
 ];
 /// Words for what happens around a loan without ending it.
 const SIDE_TOPICS: &str = "催 诉 法务 立案 判决 开庭 执行 仲裁 保全 委外 外访 联系 联络 跟进 通知 送达 短信 \
-    抵押 质押 担保 保险 展期 签 开户 分类 认定 最近 上次 末次 首次 首期 承诺 collect litigat legal court \
+    抵押 质押 担保 保险 展期 额度 签 开户 分类 认定 最近 上次 末次 首次 首期 承诺 collect litigat legal court \
     contact collateral latest last first promise";
 /// Words for the accounts through which a loan is paid out and repaid.
 const ACCOUNTS: &str = "还款 放款 收款 扣款 代扣 结算 入账 贷款账 repay disburs settlement debit";

@@ -343,6 +343,9 @@ ui_import_cause =
         [OTHER_MONTH] This is more than a month away from the date that you entered.
         [WHOSE_RELATIONSHIP] This may describe the whole row, or only the phone beside it. Read it as the role, or ignore both columns.
         [UNSOLD_BUYER] The loan has a buyer, but is not reported as sold.
+        [PARTIAL_AMOUNT] This amount is unclear or may not be all that is overdue, so it is not sent.
+        [IN_COLLECTION] The loan is in collection, although nothing is overdue.
+        [ONE_INSTALMENT] The row may be about one instalment, but the whole loan is reported as repaid.
         [BAD_ROLE] The role is unknown. It must say borrower or, for example, guarantor.
         [BAD_MARK] This must say yes or no.
         [NOT_CHECKED] The value is not understood, so the row was not checked against it.

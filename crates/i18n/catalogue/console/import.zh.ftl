@@ -311,6 +311,9 @@ ui_import_cause =
         [OTHER_MONTH] 与所填的数据日期相差超过一个月。
         [WHOSE_RELATIONSHIP] 无法确定该关系指整行的人，还是仅指相邻的电话。请将该列指定为角色，或忽略这两列。
         [UNSOLD_BUYER] 这笔借款有受让方，但未按已转让报送。
+        [PARTIAL_AMOUNT] 该金额无法确定，或可能不是全部逾期金额，因此不报送。
+        [IN_COLLECTION] 没有逾期，但仍在催收中，请核实。
+        [ONE_INSTALMENT] 该行可能只是其中一期，但整笔借款将按已结清报送，请核实。
         [BAD_ROLE] 无法识别该角色，应为借款人、保证人等。
         [BAD_MARK] 应填写“是”或“否”。
         [NOT_CHECKED] 无法识别该值，未据此核对该行。

@@ -70,6 +70,8 @@ impl Cell<'_> {
         const MICROS_PER_HUNDREDTH: u64 = 10_000;
         let text = self.text.replace([' ', '¥', '￥', '元'], "");
         let text = text.trim_start_matches("CNY").trim_start_matches("RMB");
+        // Databases write a decimal zero as 0E-8.
+        let text = if text.starts_with("0E") { "0" } else { text };
         let in_title = UNITS.iter().find(|(word, _)| self.title.contains(word));
         let unit = if text.ends_with('万') { 10_000 } else { in_title.map_or(1, |it| it.1) };
         let number = text.trim_end_matches('万');

@@ -12,7 +12,10 @@ use interlock_record::Time;
 use interlock_tables::{Row, UtcOffset, clean, folded};
 
 pub(crate) use self::cell::{Cell, Stated, contradiction, stated, unit_note};
-use self::titles::{BUYER, CLASSIFICATION, OTHER_DAYS, REMARK, ROLE, SETTLED, SOLD, WRITTEN_OFF};
+use self::titles::{
+    ARREARS, BUYER, CLASSIFICATION, NOT_GRANTED, OTHER_DAYS, REMARK, ROLE, SETTLED, SOLD,
+    WRITTEN_OFF,
+};
 use crate::Status;
 use crate::input::Unusable;
 use crate::status::usual_meaning;
@@ -30,6 +33,11 @@ impl<'a> Checks<'a> {
     pub(crate) fn of(row: &Row<'a>) -> Result<Self, Unusable> {
         let mut checks = Self { cells: Vec::new(), damaged: Vec::new() };
         for (name, title, value) in row.checks() {
+            // Beside 未核销金额, 核销 may mean that a payment has been applied.
+            let is_ambiguous = name == WRITTEN_OFF
+                && title.contains("金额")
+                && row.titles().iter().any(|it| it.contains("未核销"));
+            let name = if is_ambiguous { ARREARS } else { name };
             match value {
                 Ok(text) => checks.cells.extend(text.map(|text| (name, Cell { title, text }))),
                 Err(cause) if name == OTHER_DAYS || name == ROLE => return Err(cause.into()),
@@ -119,6 +127,11 @@ impl<'a> Checks<'a> {
 
     /// Checks that the other cells agree on whether the loan is repaid. `basis` is the cell that says so.
     pub(crate) fn check_end(&self, status: Option<Status>, basis: &Cell<'_>) -> Result<(), String> {
+        if let Some(cell) = self.all(NOT_GRANTED).next()
+            && !matches!(status, Some(Status::Skip | Status::ReportedInError | Status::Settled))
+        {
+            return Err(contradiction(basis, cell, "the loan was not paid out"));
+        }
         let is_settled = status == Some(Status::Settled);
         let denial = self.all(SETTLED).find(|it| is_settled && it.yes_or_no() == Some(false));
         let other = self.all(CLASSIFICATION).find(|cell| match usual_meaning(&cell.text) {

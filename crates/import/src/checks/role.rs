@@ -6,7 +6,7 @@ use interlock_tables::{Row, consists_of, folded, has_word, names_party};
 use super::{Cell, caption};
 use crate::input::Unusable;
 
-const OTHER_ROLES: &str = "保证 担保 抵押 质押 出质 共同 共借 共有 配偶 联系人 guarant surety coborrower cosigner \
+const OTHER_ROLES: &str = "保证 担保 抵押 质押 出质 共同 共借 共有 配偶 联系人 附属卡 guarant surety coborrower cosigner \
     joint mortgagor pledgor spouse contact authorizeduser authoriseduser";
 const COMPANIES: &str = "企业 对公 公司 法人 机构 客户 company corporate";
 const BORROWER_ROLES: &str =
@@ -78,9 +78,14 @@ fn check_role(cell: &Cell<'_>) -> Result<(), Unusable> {
     let role = folded(&cell.text);
     // A column such as 客户类型 may just as well tell farmers from traders, or secured loans from others.
     let is_of_roles = has_word(&folded(cell.title), "角色 role");
-    let is_person =
-        role.is_ascii() || cell.title.contains("责任") || role.ends_with(['人', '方', '偶']);
-    let is_marked = has_word(&folded(cell.title), OTHER_ROLES) && cell.yes_or_no() == Some(true);
+    let is_person = role.is_ascii()
+        || cell.title.contains("责任")
+        || role.ends_with(['人', '方', '偶', '卡'])
+        || (cell.title.contains('人') && consists_of(&role, OTHER_ROLES));
+    let title = folded(cell.title);
+    let is_marked = cell.yes_or_no().is_some_and(|is_yes| {
+        has_word(&title, if is_yes { OTHER_ROLES } else { "主借 主贷 primary" })
+    });
     let is_relative =
         is_relationship(cell.title) && (has_word(&role, KIN) || has_word(&role, OTHER_ROLES));
     if is_marked || is_relative || (has_word(&role, OTHER_ROLES) && (is_of_roles || is_person)) {

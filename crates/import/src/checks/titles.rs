@@ -28,6 +28,14 @@ pub(crate) const ROLE: &str = "role";
 pub(crate) const REMARK: &str = "remark";
 /// A sum that is in arrears at some lenders, and not at others. No map assigns it.
 pub(crate) const OWED: &str = "owed";
+/// Interest that has not been paid, and may not be due yet. No map assigns it.
+pub(crate) const INTEREST: &str = "interest";
+/// A sign that the loan was never paid out. No map assigns it.
+pub(crate) const NOT_GRANTED: &str = "not_granted";
+/// A sign that somebody other than the borrower has paid. No map assigns it.
+pub(crate) const DISPOSED: &str = "disposed";
+/// A mark or date of an extension. No map assigns it.
+pub(crate) const EXTENDED: &str = "extended";
 
 pub(crate) const OF_LOANS: &[&str] = &[
     OTHER_DAYS,
@@ -48,7 +56,7 @@ pub(crate) const OF_ACTIVITY: &[&str] = &[CLASSIFICATION, SETTLED, SOLD, WRITTEN
 
 /// Words that change the meaning of no title.
 const FILLERS: &str =
-    "当前 目前 本期 期末 月末 贷款 借款 借据 情况 信息 万元 元 人民币 current loan cny rmb yuan";
+    "当前 目前 本期 期末 月末 贷款 借款 借据 情况 信息 万 千 元 人民币 current loan cny rmb yuan";
 const MARKS: &str = "是否 已 已经 被 标志 标识 标记 is has flag";
 const DATES_AND_SUMS: &str = "状态 日期 日 时间 金额 本金 status date at on amount amt";
 const LATE: &str = "逾期 欠息 欠本 拖欠 欠供 overdue pastdue arrears dpd delinquen";
@@ -56,12 +64,12 @@ const DAYS: &str = "天数 日数 days dpd";
 /// Rarer words for arrears.
 const UNPAID: &str = "应还未还 应收未收 到期未还 违约天数 违约期数 违约金额 是否违约 违约标志 欠款天数 欠款期数 欠缴 \
     断供 滞纳天数 超期天数 延滞 迟缴 dayslate missedpayment missedinstal indefault defaultflag \
-    ovdamt ovdprin ovdint ovdbal ovdday unpaidinterest interestunpaid nonaccrual 非应计";
+    ovdamt ovdprin ovdint ovdbal ovdday unpaidinterest interestunpaid nonaccrual 非应计 \
+    表外利息 催收利息 挂账利息";
 /// Ways in which a loan leaves the books, or is given up, without the borrower having repaid it.
-const DISPOSALS: &str =
-    "出表 转表外 核销 转让 债转 卖断 代偿 理赔 抵债 呆账 呆滞 坏账 不良 offbalance derecogni";
+const DISPOSALS: &str = "出表 转表外 回购 垫付 核销 转让 债转 卖断 代偿 理赔 抵债 呆账 呆滞 坏账 不良 offbalance derecogni";
 /// Words for a disposal that has not happened, or is not this loan's.
-const NOT_DISPOSED: &str = "可 能 支持 限 禁 需 符合 授权 约定 条款 拟 待 未 非 允许 同意 计划 条件 准备 记录 信用 受让 购入 应";
+const NOT_DISPOSED: &str = "券 积分 可 能 支持 限 禁 需 符合 授权 约定 条款 拟 待 未 非 允许 同意 计划 条件 准备 记录 信用 受让 购入 应";
 /// Titles of a band of days overdue, such as M2.
 const BUCKETS: &str = "账龄 帐龄 阶段 等级 级别 档 队列 m值 aging ageing bucket stage";
 /// Other things that have levels such as M2.
@@ -69,7 +77,7 @@ const NOT_BUCKETS: &str =
     "会员 客户等级 客户级别 产品 职 岗 渠道 商户 额度 定价 member product job price";
 /// Words for the past, for other people's debts, and for terms of the contract.
 const NOT_ARREARS: &str = "历史 最高 最大 最长 累计 曾 过 近 上月 上期 上季 上年 初 首 次数 已还 实还 已收 实收 收回 \
-    回收 减免 率 比 宽限 容 他行 征信 原因 预计 担保人 保证人 配偶 max worst ever hist last prev prior first \
+    委案 入催 分案 移交 回收 减免 率 比 宽限 容 他行 征信 原因 预计 担保人 保证人 配偶 max worst ever hist last prev prior first \
     cumul times count paid waive rate grace reason bureau guarant";
 
 /// For each column, in order: groups of words of which its title needs one each, and the other
@@ -85,7 +93,7 @@ const COMPOSED: &[(&str, &[&str], &[&str])] = &[
     (
         BALANCE,
         &[
-            "余额 剩余本金 未还本金 待还本金 结欠本金 balance outstanding remainingprincipal amountowed upb",
+            "余额 剩余本金 未还本金 待还本金 结欠本金 尚欠本金 balance outstanding remainingprincipal amountowed upb",
         ],
         &["本金 未还 在贷 principal amount unpaid remaining total"],
     ),
@@ -106,7 +114,7 @@ const COMPOSED: &[(&str, &[&str], &[&str])] = &[
     (BUYER, &["受让 转让对象 assignee soldto debtbuyer"], &["债权 方 人 机构 单位 名称 name"]),
     (OVERDUE_SINCE, &["逾期 overdue pastdue", "起始 开始 起算 since"], &["日期 日 时间 date"]),
     (MATURES_AT, &["到期 maturity"], &["日期 日 时间 合同 date"]),
-    (ROLE, &["是否 is", "保证人 担保人 guarantor"], &["为"]),
+    (ROLE, &["是否 is", "保证人 担保人 主借款人 主借人 主贷人 guarantor primaryborrower"], &["为"]),
     (ROLE, &["角色 role"], &["客户 人员 人 参与 关系 当事 类型 customer party borrower"]),
     (
         ROLE,
@@ -160,19 +168,28 @@ pub(crate) fn recognise(title: &str) -> Option<&'static str> {
 
 /// The check that a cell of an unread column belongs to, because its value has only one meaning.
 pub(crate) fn recognise_value(title: &str, text: &str) -> Option<&'static str> {
-    const ROLES: &str = "保证人,担保人,抵押人,出质人,连带保证人,连带责任保证人,共同借款人,共借人,guarantor,co-borrower,\
+    const ROLES: &str = "保证人,担保人,抵押人,出质人,连带保证人,连带责任保证人,共同借款人,共借人,附属卡,guarantor,co-borrower,\
         co-signer,cosigner,surety,authorized user,authorised user";
     const GRADES: &str = "次级,可疑,损失,呆账,呆滞,坏账,核销,已核销,已转让,债权转让,已出售,已代偿,已理赔,已出表,\
-        以物抵债,substandard,doubtful,written off,charged off";
+        以物抵债,已回购,逾期贷款,呆滞贷款,呆账贷款,substandard,doubtful,written off,charged off";
     let text = text.trim_end_matches('类');
     let is = |values: &str| values.split(',').any(|value| value.eq_ignore_ascii_case(text));
     if is(ROLES) {
-        let others = "联系 对象 来源 方式 担保 保证 抵押 共同 共借 contact";
+        let others = "联系 接听 还款 增信 措施 对象 来源 方式 担保 保证 抵押 共同 共借 contact";
         (!has_word(&folded(title), others) && !is_relationship(title)).then_some(ROLE)
     } else if is(GRADES) || (is("逾期,已逾期,逾期中") && has_word(title, "还款 履约")) {
         (!is_unrelated(&folded(title))).then_some(CLASSIFICATION)
-    } else if has_word(title, "还款来源 还款人") && has_word(text, "代偿 理赔") {
-        Some(REMARK)
+    } else if has_word(title, "还款来源 还款人 还款方 还款类型")
+        && has_word(text, "代偿 理赔 回购 担保公司 保险公司")
+    {
+        Some(DISPOSED)
+    } else if (is("放款失败,未放款,失败,拒绝,已拒绝,审批拒绝")
+        && ["放款结果", "审批结果"].contains(&title))
+        || (is("是,y,已冲正") && ["冲正标志", "是否冲正"].contains(&title))
+    {
+        Some(NOT_GRANTED)
+    } else if has_word(title, "展期 延期 Exten exten EXTEN") && !text.is_empty() {
+        Some(EXTENDED)
     } else if band_start(text).is_some() {
         // Scores, ages and sums have bands too.
         consists_of(&folded(title), "账龄 帐龄 区间 分段 aging ageing bucket").then_some(ARREARS)
@@ -180,10 +197,19 @@ pub(crate) fn recognise_value(title: &str, text: &str) -> Option<&'static str> {
         let title = folded(title);
         (has_word(&title, BUCKETS) && !has_word(&title, NOT_BUCKETS) && !is_unrelated(&title))
             .then_some(ARREARS)
+    } else if !text.starts_with(|it: char| it.is_ascii_digit() || it == '¥') {
+        None
+    } else if has_word(title, "欠款 罚息 违约金 滞纳金") {
+        (!is_unrelated(title)).then_some(OWED)
+    } else if has_word(title, "利息 nterest NTEREST") {
+        let title = folded(title);
+        let is_unpaid = has_word(
+            &title,
+            "未 应收 应还 待还 剩余 余额 欠 due outstanding remaining balance accrued",
+        );
+        (is_unpaid && !is_unrelated(&title) && !has_word(&title, "日 date")).then_some(INTEREST)
     } else {
-        let is_sum = text.starts_with(|it: char| it.is_ascii_digit() || it == '¥');
-        (is_sum && has_word(title, "欠款 罚息 违约金 滞纳金") && !is_unrelated(title))
-            .then_some(OWED)
+        None
     }
 }
 

@@ -3,16 +3,17 @@
 use std::collections::BTreeMap;
 
 use interlock_record::{Span, Time};
-use interlock_tables::{UtcOffset, folded, has_word};
+use interlock_tables::{UtcOffset, folded, has_word, states};
 use interlock_wire::v1::LoanStatus;
 
 use super::remarks::{
-    says_disposed, says_enforced, says_impersonated, says_repaid, says_still_owed,
+    says_disposed, says_impersonated, says_repaid, says_still_overdue, says_still_owed,
 };
 use crate::Status;
 use crate::checks::titles::{
-    ARREARS, BALANCE, BUYER, CLASSIFICATION, MATURES_AT, OVERDUE_AMOUNT, OVERDUE_SINCE, OWED,
-    REMARK, WRITTEN_OFF, band_start, bucket, counts_days, is_of_interest,
+    ARREARS, BALANCE, BUYER, CLASSIFICATION, DISPOSED, EXTENDED, INTEREST, MATURES_AT,
+    OVERDUE_AMOUNT, OVERDUE_SINCE, OWED, REMARK, WRITTEN_OFF, band_start, bucket, counts_days,
+    is_of_interest,
 };
 use crate::checks::{Cell, Checks, Stated, contradiction};
 use crate::status::{DAY, usual_meaning};
@@ -103,8 +104,21 @@ impl Claim<'_> {
         // A negative amount is an overpayment in some ledgers, and a debt in others.
         let owed = checks.all(OWED).find(|it| it.is_positive());
         let owed = owed.or_else(|| checks.all(OVERDUE_AMOUNT).find(|it| it.is_negative()));
+        let owed = owed.or_else(|| {
+            checks
+                .all(INTEREST)
+                .find(|it| it.is_positive() && (is_settled || has_word(it.title, "未 欠")))
+        });
         let mut warning =
             owed.map(|it| format!("{}: this is not zero, although nothing is overdue", it.title));
+        if let Some(cell) =
+            checks.all(REMARK).find(|it| !is_settled && has_word(&it.text, "催收中 委外中 电催中"))
+        {
+            warning = Some(format!(
+                "{}: the loan is in collection, although nothing is overdue",
+                cell.title
+            ));
+        }
         if let Some(age) = checks.all(ARREARS).find(|it| self.may_be_loan_age(it)) {
             warning = Some(format!(
                 "{}: this is read as the age of the loan, not of its arrears",
@@ -127,13 +141,17 @@ impl Claim<'_> {
             }
         }
         let mut remarks = checks.all(REMARK).chain(checks.all(CLASSIFICATION));
-        let is_owed = if is_settled { says_still_owed } else { says_enforced };
+        let is_owed = if is_settled { says_still_owed } else { says_still_overdue };
         self.refuse(checks.all(REMARK).find(|it| is_owed(&it.text)), "money is still owed")?;
-        let remark = remarks.find(|it| says_disposed(&it.text));
+        let remark =
+            remarks.find(|it| says_disposed(&it.text)).or_else(|| checks.all(DISPOSED).next());
         self.refuse(remark, "a sale, write-off or payment by a guarantor is not a repayment")?;
         let is_past =
             |it: &&Cell<'_>| it.date(self.offset).is_some_and(|at| at.plus(SLACK) < self.as_of);
-        let matured = checks.all(MATURES_AT).find(is_past).filter(|_| balance.is_some());
+        let matured = checks
+            .all(MATURES_AT)
+            .find(is_past)
+            .filter(|_| balance.is_some() && !self.is_extended(checks));
         self.refuse(matured, "the loan has matured, and still has a balance")?;
         Ok(warning)
     }
@@ -157,7 +175,10 @@ impl Claim<'_> {
                 && has_word(&folded(it.title), "是否逾期 逾期标志 逾期标识 isoverdue overdueflag")
         };
         self.refuse(sums.clone().find(is_denial), "the loan is marked as not overdue")?;
-        if sums.clone().any(|it| it.amount().is_some_and(|sum| sum > 0) && is_sum(it)) {
+        if sums
+            .chain(checks.all(INTEREST))
+            .any(|it| it.amount().is_some_and(|sum| sum > 0) && is_sum(it))
+        {
             return Ok(());
         }
         let is_zero = |it: &&Cell<'_>| it.is_zero() && is_sum(it);
@@ -172,6 +193,18 @@ impl Claim<'_> {
             nothing.or(principal.filter(|_| has_no_interest)).or(balance),
             "nothing is owed",
         )
+    }
+
+    /// Whether the loan runs beyond its original maturity date.
+    fn is_extended(&self, checks: &Checks<'_>) -> bool {
+        let is_running = |it: &Cell<'_>| match it.date(self.offset) {
+            Some(at) => {
+                self.as_of <= at.plus(SLACK) || !has_word(&folded(it.title), "到期 maturity")
+            }
+            None => it.yes_or_no().unwrap_or_else(|| it.amount().is_some_and(|it| it > 0)),
+        };
+        checks.all(EXTENDED).any(is_running)
+            || checks.all(REMARK).any(|it| states(&it.text, &["展期", "延期", "extended"]))
     }
 
     /// Whether the status follows from the days overdue alone.
@@ -261,7 +294,7 @@ enum Grade {
 
 fn grade(text: &str) -> Option<Grade> {
     const GRADES: [(Grade, &str); 4] = [
-        (Grade::Bad, "损失 呆账 呆滞 坏账 已出表 已理赔 已代偿 抵债 loss baddebt"),
+        (Grade::Bad, "逾期贷款 已回购 损失 呆账 呆滞 坏账 已出表 已理赔 已代偿 抵债 loss baddebt"),
         (Grade::Impaired, "次级 可疑 不良 substandard doubtful nonperforming"),
         (Grade::Neutral, "关注 specialmention watch"),
         (Grade::Normal, "正常 pass normal"),

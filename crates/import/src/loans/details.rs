@@ -9,7 +9,7 @@ use super::agreement::is_sum;
 use super::read::Loan;
 use crate::Input;
 use crate::checks::titles::{
-    ARREARS, BALANCE, BUYER, OVERDUE_AMOUNT, OWED, WRITTEN_OFF, is_of_interest,
+    ARREARS, BALANCE, BUYER, INTEREST, OVERDUE_AMOUNT, OWED, WRITTEN_OFF, is_of_interest,
 };
 use crate::checks::{Cell, Checks, unit_note};
 use crate::items::Items;
@@ -18,6 +18,8 @@ use crate::items::Items;
 const SMALL_AMOUNT: u64 = 10_000;
 /// How many overdue amounts a list needs before their size says anything about their unit.
 const MIN_AMOUNTS: usize = 10;
+
+pub(super) const DOUBTFUL_UNIT: &str = "this may not be in yuan, so the amounts are not sent";
 
 /// What is owed, in hundredths of the currency. Each is set if the row has exactly one such amount.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -42,10 +44,7 @@ impl Amounts {
         if has_other_unit(row)
             || only(checks, OVERDUE_AMOUNT).is_some_and(|it| has_doubtful_unit(it, row))
         {
-            return (
-                Self::default(),
-                warning("this may not be in yuan, so the amounts are not sent"),
-            );
+            return (Self::default(), warning(DOUBTFUL_UNIT));
         }
         let sums = |name| checks.all(name).filter(|it| is_sum(it)).filter_map(Cell::amount);
         let exact = |name| {
@@ -57,21 +56,45 @@ impl Amounts {
         // The node compares a written-off loan's balance with its minimum too, if it is sent.
         let due = sums(WRITTEN_OFF).chain(sums(BALANCE).filter(|_| balance.is_none()));
         let due = due.filter(|_| status == LoanStatus::WrittenOff);
-        let largest_part = sums(ARREARS).chain(sums(OWED)).chain(due).max();
+        let largest_part =
+            sums(ARREARS).chain(sums(OWED)).chain(due).chain(possible_arrears(row, checks)).max();
         // The node refuses an overdue loan of which nothing is overdue.
         let stated = exact(OVERDUE_AMOUNT)
             .filter(|it| Some(*it) >= largest_part && (*it > 0 || status != LoanStatus::Overdue));
         let overdue = stated.map(|it| with_charges(it, checks));
-        let added = "interest and penalties from other columns are added, because this may not include them";
-        (Self { balance, overdue }, (overdue != stated).then(|| warning(added)).flatten())
+        let warning = match overdue {
+            None if only(checks, OVERDUE_AMOUNT).is_some_and(Cell::is_positive) => {
+                warning("this is unclear or may not be all that is overdue, so it is not sent")
+            }
+            _ if overdue == stated => None,
+            _ => warning(
+                "interest and penalties from other columns are added, because this may not include them",
+            ),
+        };
+        (Self { balance, overdue }, warning)
     }
+}
+
+/// Sums that may be overdue as well: unpaid interest, and a running total beside one period's amount.
+fn possible_arrears(row: &Row<'_>, checks: &Checks<'_>) -> Option<u64> {
+    let is_of_period = checks.all(OVERDUE_AMOUNT).any(|it| it.title.contains("本期"));
+    let totals = row.other_cells().filter(|it| is_of_period && it.0.starts_with("累计逾期金额"));
+    let totals = totals.filter_map(|(title, text)| Cell { title, text: text.to_owned() }.amount());
+    let interest = checks
+        .all(INTEREST)
+        .filter(|it| !is_total(checks) && !has_word(&folded(it.title), "剩余 待还 remaining"));
+    interest.filter_map(Cell::amount).chain(totals).max()
+}
+
+fn is_total(checks: &Checks<'_>) -> bool {
+    checks.all(OVERDUE_AMOUNT).any(|it| has_word(&folded(it.title), "总 合计 total"))
 }
 
 /// The most that may be overdue. Unless its title or its size shows that the stated amount is a
 /// total, it may be only the principal.
 fn with_charges(stated: u64, checks: &Checks<'_>) -> u64 {
     let has = |cell: &Cell<'_>, words| has_word(&folded(cell.title).replace("信息", ""), words);
-    if checks.all(OVERDUE_AMOUNT).any(|it| has(it, "总 合计 total")) {
+    if is_total(checks) {
         return stated;
     }
     let parts = || checks.all(ARREARS).chain(checks.all(OWED)).filter(|it| is_sum(it));
@@ -122,7 +145,8 @@ fn has_unknown_unit(title: &str) -> bool {
 }
 
 /// Removes all amounts of a list whose caption, or whose amounts as a whole, suggest another unit.
-pub(super) fn withhold_other_units(input: &mut Input, items: &mut Items<Loan>) {
+/// `doubted` rows have lost theirs for that reason already.
+pub(super) fn withhold_other_units(input: &mut Input, items: &mut Items<Loan>, doubted: usize) {
     let overdue =
         || items.ids().filter_map(|id| items.get(id).data.amounts.overdue).filter(|it| *it > 0);
     let (count, large) = (overdue().count(), overdue().filter(|it| *it >= SMALL_AMOUNT).count());
@@ -135,6 +159,7 @@ pub(super) fn withhold_other_units(input: &mut Input, items: &mut Items<Loan>) {
         (None, Some((title, _))) if count >= MIN_AMOUNTS.max(large * MIN_AMOUNTS) => format!(
             "{title}: nearly all amounts are below 100 and may not be in yuan, so they are not sent: add (元) or (万元) to the title"
         ),
+        (None, Some((title, _))) if doubted >= count.max(1) => format!("{title}: {DOUBTFUL_UNIT}"),
         _ => return,
     };
     let mut has_amounts = false;
@@ -148,7 +173,9 @@ pub(super) fn withhold_other_units(input: &mut Input, items: &mut Items<Loan>) {
 fn has_other_unit(row: &Row<'_>) -> bool {
     const YUAN: [&str; 8] = ["", "人民币", "人民币元", "元", "CNY", "RMB", "156", "01"];
     row.other_cells().any(|(title, text)| match title {
-        "币种" | "币别" | "货币" => !YUAN.iter().any(|it| it.eq_ignore_ascii_case(text)),
+        "币种" | "币别" | "货币" | "CCY" | "ccy" | "Currency" | "currency" | "Currency Code" => {
+            !YUAN.iter().any(|it| it.eq_ignore_ascii_case(text))
+        }
         _ => {
             (title.ends_with("单位") || title.eq_ignore_ascii_case("unit"))
                 && unit_note(text).is_some()

@@ -14,7 +14,7 @@ const LABELS: &str = "数据日期 数据时间 数据时点 统计日期 统计
     snapshotdate periodending periodended";
 /// Labels of its month, or of a day on or soon after it.
 const LOOSE_LABELS: &str =
-    "报表日期 报告日期 报告期 数据月份 统计月份 会计日期 业务日期 reportdate";
+    "报表日期 报告日期 报告期 统计期间 统计周期 数据月份 统计月份 会计日期 业务日期 reportdate";
 /// Labels that some systems give to the time of the export.
 const EXPORT_LABELS: &str = "统计时间 数据时间";
 /// Labels of a day that may be any time after it.
@@ -57,7 +57,8 @@ pub(super) fn other_date(row: &Row<'_>, as_of: Time, offset: UtcOffset) -> Optio
         };
         let phrases = text.split([';', ',', '(', ')']).flat_map(|it| it.split("  "));
         found.extend(phrases.filter_map(|phrase| {
-            let Period { first, last, is_certain } = period(phrase, cells.len() == 1, offset)?;
+            let Period { first, last, is_certain } =
+                period(phrase, cells.len() == 1, offset).or_else(|| bare_month(phrase, as_of))?;
             let is_export = as_of < first && has_word(phrase, EXPORT_LABELS);
             (as_of < first || last < as_of).then(|| OtherDate {
                 text: mask_identifiers(phrase.trim().trim_end_matches("T00:00:00.000")),
@@ -116,6 +117,7 @@ pub(super) fn check_sheets(layout: &Layout, as_of: Time, offset: UtcOffset) -> O
         layout.sheets.iter().filter(|it| it.is_read).filter_map(|it| it.name.as_deref());
     let other = names.find(|name| {
         period(&with_year_first(&clean(name)), true, offset)
+            .or_else(|| bare_month(name, as_of))
             .is_some_and(|it| as_of < it.first || it.last < as_of)
     })?;
     Some(format!("{other:?} differs from the date given for this import, which is used"))
@@ -187,6 +189,7 @@ fn period(phrase: &str, is_alone: bool, offset: UtcOffset) -> Option<Period> {
     let plain = phrase.to_lowercase().replace([' ', '_'], "");
     // These are not due dates.
     let plain = plain.replace("overdue", "late").replace("pastdue", "late");
+    let plain = with_quarter_as_month(plain);
     let label = LABELS.split(' ').chain(LOOSE_LABELS.split(' ')).find(|it| plain.contains(it));
     let (before, after) = label.and_then(|it| plain.split_once(it)).unwrap_or(("", &plain));
     // What follows the next label is another date. Of a range, the end counts.
@@ -197,7 +200,8 @@ fn period(phrase: &str, is_alone: bool, offset: UtcOffset) -> Option<Period> {
     if has_word(about, OF_LOANS) || OF_LOANS.split(' ').any(|word| before.ends_with(word)) {
         return None;
     }
-    if has_word(&plain, UNRELATED) {
+    let is_end_of_selection = has_word(before, "起始 开始") && has_word(before, "放款 发放 到期");
+    if is_end_of_selection || has_word(&plain, UNRELATED) {
         return None;
     }
     if has_word(&plain, LABELS) && first == last {
@@ -216,6 +220,29 @@ fn period(phrase: &str, is_alone: bool, offset: UtcOffset) -> Option<Period> {
     let is_certain = first != last;
     let period = Period { first: first.minus(SLACK), last: last.plus(SLACK), is_certain };
     (label.is_some() || is_dated || is_caption).then_some(period)
+}
+
+/// Replaces the end of a quarter, such as 三季度末, with its month.
+fn with_quarter_as_month(text: String) -> String {
+    let quarters = [("一", "3月"), ("二", "6月"), ("三", "9月"), ("四", "12月")];
+    quarters.iter().fold(text, |text, (quarter, month)| {
+        text.replace("年第", "年").replace(&format!("{quarter}季度末"), month)
+    })
+}
+
+/// The period of a caption that begins with a month and has no year, such as 9月份贷款清单.
+fn bare_month(phrase: &str, as_of: Time) -> Option<Period> {
+    let (number, rest) = phrase.trim().split_once('月')?;
+    let number: u8 =
+        number.parse().ok().filter(|_| has_word(rest, CAPTIONS) && !has_word(rest, OF_LOANS))?;
+    let year: u16 = as_of.plus(SLACK).to_string().get(..4)?.parse().ok()?;
+    let mut starts = [year, year - 1].into_iter().filter_map(|it| month(&format!("{it}-{number}")));
+    let start = starts.find(|it| it.minus(SLACK) <= as_of)?;
+    Some(Period {
+        first: start.minus(SLACK),
+        last: start.plus(SLACK).plus(SLACK),
+        is_certain: false,
+    })
 }
 
 /// The days and months in a text without spaces, each as its first and last day.

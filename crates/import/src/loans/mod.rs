@@ -168,13 +168,15 @@ impl LoanList {
             statuses: Statuses::new(map),
             fillers: Fillers::default(),
             unread: UnreadColumns::default(),
+            doubted_units: 0,
             omitted: Vec::new(),
         };
         let (mut input, mut items) = Input::read(source.clone(), map, &mut reader, progress)?;
         // Fillers are known only at the end of the file, so it is read again without them.
         reader.omitted = reader.fillers.titles();
         if !reader.omitted.is_empty() {
-            drop((input, items, std::mem::take(&mut reader.unread)));
+            drop((input, items));
+            (reader.unread, reader.doubted_units) = Default::default();
             (input, items) = Input::read(source, map, &mut reader, progress)?;
             input.warnings.push(format!(
                 "{}: every row has the same amount, so it is not checked against the status",
@@ -212,7 +214,7 @@ impl LoanList {
             let loan = items.data_mut(id);
             *loan = Loan { has_buyer: loan.has_buyer && has_one_buyer, ..loan.without_details() };
         }
-        withhold_other_units(&mut input, &mut items);
+        withhold_other_units(&mut input, &mut items, reader.doubted_units);
         Ok(Self { input, items, options })
     }
 }

@@ -6,7 +6,7 @@ use interlock_wire::v1::LoanStatus;
 
 use super::Options;
 use super::agreement::{Claim, Fillers};
-use super::details::{Amounts, buyer};
+use super::details::{Amounts, DOUBTFUL_UNIT, buyer};
 use super::list_date::{OtherDate, check_date_columns, other_date};
 use super::unread::UnreadColumns;
 use crate::borrower::identifiers;
@@ -88,6 +88,8 @@ pub(super) struct LoanReader<'a> {
     pub statuses: Statuses,
     pub fillers: Fillers,
     pub unread: UnreadColumns,
+    /// How many rows have amounts that may not be in yuan.
+    pub doubted_units: usize,
     /// The titles of amounts that do not count against a row's status.
     pub omitted: Vec<String>,
 }
@@ -167,7 +169,10 @@ impl Reader for LoanReader<'_> {
         warnings.extend(warning.into_iter().chain(other_date));
         checks.omit(&self.omitted);
         let ((amounts, doubt), buyer) = (Amounts::of(row, &checks, status), buyer(&checks, status));
-        warnings.extend(doubt.filter(|_| is_in_arrears));
+        let doubt = doubt.filter(|_| is_in_arrears);
+        self.doubted_units +=
+            usize::from(doubt.as_ref().is_some_and(|it| it.ends_with(DOUBTFUL_UNIT)));
+        warnings.extend(doubt);
         let has_buyer = !buyer.is_empty();
         let text = Text { key, note: row.value(NOTICE)?.unwrap_or_default(), buyer, identifiers };
         let data = Loan { status, days_overdue, applied_measure, granted_at, amounts, has_buyer };

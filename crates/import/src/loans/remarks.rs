@@ -15,6 +15,11 @@ const NOT_REPAID: &[&str] = &[
     "代偿",
     "理赔",
     "抵债",
+    "回购",
+    "担保人代还",
+    "保证人代还",
+    "担保公司代还",
+    "公司垫付",
     "呆账",
     "坏账",
     "charged off",
@@ -33,7 +38,9 @@ const NOT_REPAID: &[&str] = &[
 /// English remarks that say that the borrower has repaid the whole loan.
 const REPAID: &[&str] = &["paid in full", "repaid in full", "settled in full", "paid off"];
 /// Words for a debt that remains, in whole or in part.
-const STILL_OWED: &str = "仍欠 尚欠 还欠 未还 未结清 仍逾期 stillowe stilloverdue stillunpaid";
+const STILL_OWED: &str = "仍欠 尚欠 未还 未清 未结清 欠息 挂账 stillowe stillunpaid";
+/// Words for arrears that remain.
+const STILL_OVERDUE: &str = "仍欠息 尚欠息 仍逾期 仍拖欠 stilloverdue stillinarrears";
 /// Words for a loan that somebody took out in another person's name.
 const IMPERSONATION: &str = "冒名 冒用 盗用 伪冒 冒贷 非本人申请 非本人办理 非本人借 非本人贷 非本人签 identitytheft idtheft \
     stolenidentity impersonat thirdpartyfraud";
@@ -43,6 +50,7 @@ const ENFORCEMENT: &str = "强制执行 诉讼中 仲裁中 终本 inlitigation 
 /// Whether the borrower is said to have repaid the whole loan.
 pub(super) fn says_repaid(text: &str) -> bool {
     statements(text).any(|it| says_ended(it) || states(it, REPAID))
+        && !has_word(text, "另一 他行 其他 其它 上一笔 上笔 原贷款")
         && !says_still_owed(text)
         && !says_disposed(text)
         && usual_meaning(text) != Some(Status::WrittenOff)
@@ -53,12 +61,12 @@ pub(super) fn says_disposed(text: &str) -> bool {
     statements(text).any(|it| states(it, NOT_REPAID)) || usual_meaning(text) == Some(Status::Sold)
 }
 
-/// Whether the last line, which in a log of calls is the latest, says that money is owed.
 pub(super) fn says_still_owed(text: &str) -> bool {
-    let last = text.lines().next_back().unwrap_or_default();
-    // As in "还欠款", which is a repayment.
-    let last = last.replace("还欠款", "").replace("还欠息", "");
-    clauses(&last).rev().take_while(|it| !says_ended(it)).any(|it| mentions(it, STILL_OWED))
+    latest(text).any(|it| mentions(it, STILL_OWED) || mentions(it, STILL_OVERDUE))
+}
+
+pub(super) fn says_still_overdue(text: &str) -> bool {
+    latest(text).any(|it| mentions(it, STILL_OVERDUE) || says_enforced(it))
 }
 
 pub(super) fn says_impersonated(text: &str) -> bool {
@@ -72,6 +80,13 @@ pub(super) fn says_enforced(text: &str) -> bool {
 /// The whole remark, and each of its clauses that reports a completed action.
 fn statements(text: &str) -> impl Iterator<Item = &str> {
     std::iter::once(text).chain(clauses(text).filter(|it| it.contains('已')))
+}
+
+/// The clauses after the last payment that a remark mentions. In a log of calls, earlier ones are past.
+fn latest(text: &str) -> impl Iterator<Item = &str> {
+    clauses(text)
+        .rev()
+        .take_while(|it| !says_ended(it) && !has_word(it, "已还 已结 已付 已归还 已收 减免 完毕"))
 }
 
 fn clauses(text: &str) -> impl DoubleEndedIterator<Item = &str> {

@@ -33,6 +33,8 @@ enum Topic {
     /// The stage of impairment under IFRS 9, where 3 is default.
     Impairment,
     Lawsuit,
+    /// The number of an instalment.
+    Instalment,
     /// A mark of identity theft.
     Impersonation,
     /// The past, other people, or the terms of the contract.
@@ -42,7 +44,8 @@ enum Topic {
 
 /// For each topic, in order: groups of words of which its title needs one each, and words that it
 /// must not have.
-const TOPICS: [(Topic, &[&str], &str); 4] = [
+const TOPICS: [(Topic, &[&str], &str); 5] = [
+    (Topic::Instalment, &["期次 期号 instalmentno installmentno"], "总 剩余"),
     (
         Topic::UnpaidSince,
         &[
@@ -94,12 +97,13 @@ impl UnreadColumns {
             if let Some(why) = objection(column.topic, &cell, claim) {
                 return Err(contradiction(claim.basis, &cell, why));
             }
-            if column.topic == Topic::Remaining
-                && claim.status == LoanStatus::Current
-                && has_word(title, "未还利息 未付利息 欠利息")
-                && cell.is_positive()
+            if column.topic == Topic::Instalment
+                && claim.status == LoanStatus::Settled
+                && !has_word(&folded(claim.basis.title), "借据 贷款 借款 合同 账户 loan")
             {
-                warning = Some(format!("{title}: this is not zero, although nothing is overdue"));
+                warning = Some(format!(
+                    "{title}: the row may be about one instalment, but the whole loan is reported as repaid"
+                ));
             } else if matches!(column.topic, Topic::Remaining | Topic::Unknown) {
                 column.count(id, &cell.text, claim.status);
             }

@@ -158,6 +158,9 @@ fn a_contradiction_refuses_the_row_and_names_both_cells() {
         assert!(got.starts_with(&expected), "{titles}: {got}");
     }
     assert!(outcome("逾期天数,到期日,余额", "0,2025-12-31,900").contains("has matured"));
+    assert!(
+        outcome("逾期天数,到期日,余额,是否展期", "0,2025-12-31,900,否").contains("has matured")
+    );
     assert!(outcome("逾期天数,逾期金额", "0,#N/A").contains("shows an error"));
     assert!(outcome("dpd,是否转让,受让方", "95,否,bolt").contains("\"否\" contradicts 受让方"));
     assert!(outcome("欠息天数", "0").contains("expected the days overdue"));
@@ -213,6 +216,11 @@ fn an_overdue_amount_is_kept_only_if_it_is_all_that_is_due() {
         ("", "逾期天数,借款金额(万元),逾期金额", "40,20,8", None),
         ("", "逾期天数,贷款金额,逾期金额", "40,20,8", None),
         ("", "逾期天数,贷款金额,逾期金额", "40,20000,8", Some(800)),
+        ("", "逾期天数,逾期金额,应收利息", "40,50,3000", None),
+        ("", "逾期天数,逾期金额,剩余利息", "40,50,3000", Some(5_000)),
+        ("", "dpd,Overdue Amount,CCY", "40,90,USD", None),
+        ("", "逾期天数,本期逾期金额,累计逾期金额", "40,80,320", None),
+        ("", "逾期天数,逾期金额（万）", "40,0.5", Some(500_000)),
         ("", "逾期天数,逾期金额(W)", "40,8", None),
         ("", "逾期天数,逾期金额(USD)", "40,80", None),
         ("", "逾期天数,逾期金额", "40,0.8213", None),
@@ -279,6 +287,13 @@ fn only_a_caption_that_clearly_gives_another_date_stops_the_import() {
         ("统计日期：2026-05-01至2026-05-31", "fits"),
         ("2026年2月逾期贷款台账", "stops"),
         ("2026年5月逾期贷款台账", "fits"),
+        ("2月份贷款清单", "warns"),
+        ("5月份贷款清单", "fits"),
+        ("逾期3月以上贷款清单", "fits"),
+        ("2026年一季度末贷款清单", "stops"),
+        ("2026年第二季度贷款清单", "fits"),
+        ("统计期间：2026-03-01至2026-03-31", "warns"),
+        ("放款起始日期：2025-01-01 截止日期：2025-06-30", "fits"),
         ("日期：2026-03-31", "warns"),
         ("制表日期：2026-03-31", "warns"),
         ("报表日期：2026-09-30", "warns"),

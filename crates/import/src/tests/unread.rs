@@ -14,6 +14,16 @@ fn signs_of_default_refuse_a_repayment() {
         ("dpd,Oldest Unpaid Due Date", "0,2026-03-01"),
         ("dpd,Account Arrears", "0,800"),
         ("dpd,CO_FLAG", "0,Y"),
+        ("状态,回购金额", "结清,8200"),
+        ("状态,结清类型", "结清,逾期回购"),
+        ("状态,还款方式", "结清,担保代偿"),
+        ("状态,还款来源", "结清,担保公司"),
+        ("状态,备注", "结清,担保人代还"),
+        ("状态,备注", "结清,利息挂账"),
+        ("逾期天数,表外利息", "0,8200"),
+        ("逾期天数,备注", "0,仍欠息3个月"),
+        ("逾期天数,会计科目", "0,逾期贷款"),
+        ("逾期天数,已核销金额,未核销金额", "0,500,8000"),
         ("dpd,Non-accrual", "0,1"),
         ("dpd,IFRS9 Stage", "0,3"),
         ("逾期天数,减值阶段", "0,第三阶段"),
@@ -27,18 +37,20 @@ fn signs_of_default_refuse_a_repayment() {
         ("逾期天数,备注", "0,客户无力偿还，担保公司已代偿"),
     ] {
         let got = outcome(titles, cells);
-        let (_, title) = titles.split_once(',').expect("two titles");
+        let title = titles.split(',').nth(1).expect("two titles");
         assert!(got.contains(&format!("contradicts {title} ")), "{titles}: {got}");
     }
 }
 
 #[test]
-fn identity_theft_or_a_repayment_in_a_remark_refuses_a_flag() {
+fn signs_that_the_person_owes_nothing_refuse_a_flag() {
     for (title, cell) in [
         ("备注", "身份被冒用"),
         ("备注", "经核实非本人申请，已报案"),
         ("逾期原因", "冒名贷款"),
         ("风险标签", "伪冒"),
+        ("放款结果", "放款失败"),
+        ("冲正标志", "是"),
         ("是否冒名贷款", "是"),
         ("Notes", "Victim of identity theft"),
         ("备注", "已于5月20日全部结清，无欠款"),
@@ -52,6 +64,18 @@ fn identity_theft_or_a_repayment_in_a_remark_refuses_a_flag() {
 #[test]
 fn similar_wording_refuses_nothing() {
     for (titles, cells, expected) in [
+        ("逾期天数,本金余额,未还利息", "95,0,3000", "Overdue 95"),
+        ("dpd,Principal Balance,Interest Due", "95,0,3000", "Overdue 95"),
+        ("逾期天数,到期日,展期到期日,贷款余额", "0,2026-01-01,2027-01-01,5000", "Current 0"),
+        ("逾期天数,到期日,备注,贷款余额", "0,2026-01-01,已展期,5000", "Current 0"),
+        ("逾期天数,尚欠本金,优惠券核销金额,逾期金额", "0,8200,20,0E-02", "Current 0"),
+        ("逾期天数,委案逾期天数,入催账龄", "0,95,M4", "Current 0"),
+        ("逾期天数,增信措施,接听人", "95,保证人,担保人", "Overdue 95"),
+        ("逾期天数,下一还款日,额度状态", "0,2026-06-20,正常", "Current 0"),
+        ("逾期天数,备注", "95,他行贷款已结清", "Overdue 95"),
+        ("逾期天数,备注", "95,本金已还清，欠息", "Overdue 95"),
+        ("状态,备注", "结清,欠息已还清", "Settled 0"),
+        ("状态,备注", "结清,父亲代还，无欠息", "Settled 0"),
         ("逾期天数,会员等级", "0,M2", "Current 0"),
         ("逾期天数,是否支持转让", "0,是", "Current 0"),
         ("逾期天数,账龄", "0,M12", "Current 0"),
@@ -94,5 +118,28 @@ fn a_whole_list_of_tiny_amounts_needs_its_unit() {
         let list = loan_list(source(&text), &Map::default()).expect("a table");
         assert_eq!(list.states().filter_map(|it| it.amounts.overdue).count(), sent, "{title}");
         assert_eq!(list.input.warnings.is_empty(), sent > 0, "{title}");
+    }
+}
+
+#[test]
+fn a_unit_that_is_doubtful_in_most_rows_is_doubtful_in_all() {
+    let text = "借据号,身份证号,逾期天数,贷款金额,逾期金额\nA,ID,95,30,5\nB,ID,95,200,12.5\n";
+    let list = loan_list(source(text), &Map::default()).expect("a table");
+    assert_eq!(list.states().map(|it| it.amounts.overdue).collect::<Vec<_>>(), [None, None]);
+}
+
+#[test]
+fn a_doubtful_cell_is_named_in_a_warning() {
+    for (titles, cells) in [
+        ("期次,还款状态", "3,已结清"),
+        ("应收利息,状态", "3000,结清"),
+        ("催收状态,逾期天数", "委外催收中,0"),
+        ("逾期金额,逾期天数", "\"50,25\",95"),
+    ] {
+        let text = format!("借据号,身份证号,{titles}\nA,ID,{cells}\n");
+        let rows = loans(&text, &Map::default()).expect(titles).rows;
+        let remarks = rows.remarks();
+        let named = remarks.first().and_then(|it| it.cause.split(':').next());
+        assert_eq!((rows.counts().applied, named), (1, titles.split(',').next()));
     }
 }

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{
     Flag, Measure, MemberId, Position, Reason, Recall, Statement, StatementId, SubjectTag, Time,
+    WithdrawCause,
 };
 
 use crate::charter::Charters;
@@ -11,6 +12,8 @@ use crate::evidence::{assemble, recalls};
 use crate::ledger::rows::PositionedStatement;
 use crate::ledger::{Ledger, LedgerError};
 use crate::replica::index::{RecalledSubjects, SearchLimits, recalled_subjects, subject_evidence};
+use crate::replica::known::{EvidenceReader, KnownFlag};
+use crate::replica::publish::own_case_number;
 use crate::timeline::{
     EvaluationContext, FlagStatus, Perspective, explain, scored_arrears, timeline,
 };
@@ -32,7 +35,7 @@ pub struct RecallPreview {
     pub subjects: u64,
     /// How many subjects would go from one announced measure to another.
     pub changes: BTreeMap<(Measure, Measure), u64>,
-    /// Flags that had stood before those that it takes back, and whose place nobody would take.
+    /// Flags that had stood before those that it takes back, are still true, and whose place nobody would take.
     pub replaced: Vec<(StatementId, Flag)>,
     /// Where to go on; none: that was all.
     pub next: Option<Vec<u8>>,
@@ -167,10 +170,36 @@ impl RecallPreview {
                 let account = &explain(&setting, &known.evidence, just_before).flags[place];
                 matches!(account.standing, FlagStatus::Counts | FlagStatus::NotPropagated)
             });
-            if stood && flag.expires_at.is_none_or(|end| end > at.time) {
+            let reader = EvidenceReader { ledger, charters, member: at.member, now: at.time };
+            let last = flags.last().map_or(next.id, |it| it.0.id);
+            if stood
+                && flag.expires_at.is_none_or(|end| end > at.time)
+                && is_still_true(reader, (placed.id, flag), last)?
+            {
                 self.replaced.push((placed.id, (*flag).clone()));
             }
         }
         Ok(())
+    }
+}
+
+/// Whether nothing but its replacement has ended a flag. `last` is the last flag of its case.
+fn is_still_true(
+    reader: EvidenceReader<'_>,
+    (id, flag): (StatementId, &Flag),
+    last: StatementId,
+) -> Result<bool, LedgerError> {
+    let history = reader.history([flag.subject])?;
+    let is_intact =
+        |it: &KnownFlag<'_>| it.placed.id == id && it.stands() && it.closed_at().is_none();
+    let is_case_closed = history
+        .withdrawals(last)
+        .any(|(_, cause)| !matches!(cause, WithdrawCause::Error | WithdrawCause::SystemFault));
+    if is_case_closed || history.own_flags(is_intact).is_empty() {
+        return Ok(false);
+    }
+    match own_case_number(reader.ledger, id)?.filter(|_| flag.reason == Reason::Overdue) {
+        Some(number) => Ok(!reader.have_arrears_ended(&number, flag.observed_at)?),
+        None => Ok(true),
     }
 }

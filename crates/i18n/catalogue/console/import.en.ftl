@@ -346,6 +346,8 @@ ui_import_cause =
         [PARTIAL_AMOUNT] This amount is unclear or may not be all that is overdue, so it is not sent.
         [IN_COLLECTION] The loan is in collection, although nothing is overdue.
         [ONE_INSTALMENT] The row may be about one instalment, but the whole loan is reported as repaid.
+        [AFTER_SALE] This loan was sold to a member, so the debt may count twice. Unless you have bought it back, correct the row to sold, with its buyer.
+        [HISTORY_INCOMPLETE] Earlier arrears do not count under all of this borrower's documents. Import the past lists to add them.
         [BAD_ROLE] The role is unknown. It must say borrower or, for example, guarantor.
         [BAD_MARK] This must say yes or no.
         [NOT_CHECKED] The value is not understood, so the row was not checked against it.

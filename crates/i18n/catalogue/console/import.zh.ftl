@@ -314,6 +314,8 @@ ui_import_cause =
         [PARTIAL_AMOUNT] 该金额无法确定，或可能不是全部逾期金额，因此不报送。
         [IN_COLLECTION] 没有逾期，但仍在催收中，请核实。
         [ONE_INSTALMENT] 该行可能只是其中一期，但整笔借款将按已结清报送，请核实。
+        [AFTER_SALE] 这笔借款已转让给成员机构，债务可能被重复计算。如未回购，请将该行更正为已转让，并填写受让方。
+        [HISTORY_INCOMPLETE] 较早的逾期未计入该借款人的全部证件。请导入往期名单补齐。
         [BAD_ROLE] 无法识别该角色，应为借款人、保证人等。
         [BAD_MARK] 应填写“是”或“否”。
         [NOT_CHECKED] 无法识别该值，未据此核对该行。

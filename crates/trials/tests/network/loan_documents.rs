@@ -10,8 +10,9 @@ use interlock_record::{
 use interlock_trials::random_statements::subject;
 
 use crate::network::lender::{
-    Lender, batch, day, kinds, named, numbered, overdue, repaid, report, with_activity,
+    Lender, batch, case_flag, day, kinds, named, numbered, overdue, repaid, report, with_activity,
 };
+use crate::network::loan_history::backfill;
 use crate::network::world::withdraw;
 
 const ID: (IdType, u8) = (IdType::IdNumber, 1);
@@ -275,4 +276,26 @@ fn a_loan_upheld_as_not_mine_stops_running() {
         lender.report(with_activity(overdue(96, 6)));
         assert_eq!(lender.counting(1), (vec![], running));
     }
+}
+
+#[test]
+fn a_late_link_between_two_passports_lets_the_history_return() {
+    let (mut lender, arrears) = (Lender::new(3), named(&[PASSPORT], overdue(95, 1)));
+    lender.report(arrears.clone());
+    assert!(lender.report(named(&[RENEWED], report(Settled, 9))).borrower_corrected);
+    let link = lender.report(named(&[PASSPORT, RENEWED], report(Settled, 5)));
+    assert_eq!(link.caveat, Some(LoanCaveat::HistoryIncomplete(day(1))));
+    backfill(&mut lender, vec![arrears]);
+    assert_eq!([2, 3].map(|tag| lender.history(tag)), [(1, Some(Critical)); 2]);
+}
+
+#[test]
+fn a_new_document_is_told_of_arrears_that_the_row_lacks() {
+    let mut lender = Lender::new(3);
+    lender.publish(case_flag(1, "L-1", Critical, day(1)));
+    lender.report(overdue(5, 5));
+    let outcome = lender.report(named(&[ID, PASSPORT], overdue(9, 9)));
+    assert_eq!(outcome.caveat, Some(LoanCaveat::HistoryIncomplete(day(1))));
+    backfill(&mut lender, vec![overdue(95, 1)]);
+    assert_eq!(lender.history(2), lender.history(1));
 }

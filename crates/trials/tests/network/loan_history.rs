@@ -21,21 +21,21 @@ fn lender_on(rules: u32, today: i64) -> Lender {
     Lender { now: day(today), ..Lender::new(rules) }
 }
 
-fn corrected(report: LoanReport) -> LoanReport {
+pub(super) fn corrected(report: LoanReport) -> LoanReport {
     LoanReport { correction: true, ..report }
 }
 
-fn of_other(report: LoanReport) -> LoanReport {
+pub(super) fn of_other(report: LoanReport) -> LoanReport {
     named(&[(IdType::IdNumber, 2)], report)
 }
 
-fn sold_to(buyer: &str, as_of: i64) -> LoanReport {
+pub(super) fn sold_to(buyer: &str, as_of: i64) -> LoanReport {
     let mut sale = report(Sold, as_of);
     sale.state.buyer = Some(buyer.to_owned());
     sale
 }
 
-fn backfill(lender: &mut Lender, reports: Vec<LoanReport>) -> Vec<LoanOutcome> {
+pub(super) fn backfill(lender: &mut Lender, reports: Vec<LoanReport>) -> Vec<LoanOutcome> {
     lender.submit(LoanBatch { is_backfill: true, ..batch(reports) })
 }
 
@@ -437,4 +437,27 @@ fn a_loan_keeps_its_latest_400_states() {
     let history = lender.loan("L-1").expect("it is stored").row.history;
     assert_eq!((history.len(), history[0].state.as_of), (400, day(20).micros()));
     assert_eq!(backfill(&mut lender, vec![overdue(95, 5)])[0].caveat, Some(LoanCaveat::TooOld));
+}
+
+#[test]
+fn arrears_after_a_sale_to_a_member_get_a_warning_in_any_order() {
+    let sale = |as_of| sold_to(feed(1, 1).member.as_str(), as_of);
+    for [first, second] in [[sale(5), overdue(95, 9)], [overdue(95, 9), sale(5)]] {
+        let mut lender = Lender::new(3);
+        lender.report(first);
+        assert_eq!(lender.report(second).caveat, Some(LoanCaveat::FlaggedAfterSale(day(5))));
+        lender.report(corrected(sale(9)));
+        assert_eq!(lender.flags(1), []);
+    }
+}
+
+#[test]
+fn a_held_report_stays_held_after_a_later_one() {
+    let mut lender = Lender::with(3, Some((1, "1h")), "");
+    lender.report(numbered("L-2", of_other(overdue(5, 1))));
+    let first = lender.report(overdue(95, 5));
+    lender.report(report(Settled, 9));
+    let repeat = lender.report(overdue(95, 5));
+    assert!(matches!(repeat.caveat, Some(LoanCaveat::Held(_))), "{repeat:?}");
+    assert_eq!(repeat.result, first.result);
 }

@@ -33,6 +33,7 @@ mod liars;
 mod limits;
 mod loan_documents;
 mod loan_history;
+mod loan_recalls;
 mod loans;
 mod outcomes;
 mod own_head;

@@ -200,9 +200,14 @@ impl Driver<'_> {
         if matches!(self.op, Op::Retry(..) | Op::Contradict(..)) {
             self.compare(Check::Answer, "the statements", &outcomes[0].statements, &Vec::new());
         }
+        let follows_ended_flag = |outcome: &v1::LoanOutcome| {
+            outcome.why_diagnostic.as_ref().map(v1::Diagnostic::code)
+                == Some(v1::DiagnosticCode::LoanLaterFlagEnded)
+        };
         let answers = outcomes.iter().zip(past).map(|(outcome, is_past)| match outcome.result() {
             // The repeat of a correction is answered for its own date.
             LoanResult::Unchanged | LoanResult::NotInEffect if is_past => Answer::Stale,
+            LoanResult::NotInEffect if follows_ended_flag(outcome) => Answer::Stale,
             LoanResult::Applied => Answer::Done,
             LoanResult::Unchanged => Answer::Repeated,
             LoanResult::Superseded => Answer::Stale,

@@ -50,6 +50,8 @@ const PHRASES: &[(&str, &[&str])] = &[
     ("PARTIAL_AMOUNT", &["may not be all that is overdue"]),
     ("IN_COLLECTION", &["is in collection, although"]),
     ("ONE_INSTALMENT", &["may be about one instalment"]),
+    ("AFTER_SALE", &["the debt may count twice"]),
+    ("HISTORY_INCOMPLETE", &["do not count under all of its documents"]),
     ("BAD_ROLE", &["expected a role such as"]),
     ("BAD_MARK", &["expected yes or no"]),
     ("NOT_CHECKED", &["so it was not checked"]),

@@ -162,6 +162,12 @@ pub enum LoanCaveat {
     DocumentRemoved,
     /// A document is not flagged, because the loan is or was recently disputed under another.
     DocumentWaits,
+    /// The report with this later `as_of` is stored, but its flag was withdrawn, was recalled or has lapsed.
+    LaterFlagEnded(Time),
+    /// The loan is flagged, although it was sold to a member as of this time.
+    FlaggedAfterSale(Time),
+    /// The arrears up to this time do not count under all documents until they are reported again.
+    HistoryIncomplete(Time),
     /// The report has two identity numbers.
     SeveralIdNumbers,
 }

@@ -31,6 +31,8 @@ pub(super) struct Derived {
     /// The links between tags that the statements need, and the dispute that must cover them.
     pub links: FanOut,
     pub caveat: Option<LoanCaveat>,
+    /// Advice about the whole loan, which changes no report's result.
+    pub advice: Option<LoanCaveat>,
     /// Whether a flag for this state was written before.
     pub was_flagged: bool,
     /// Whether fraud flags outlast the retraction of the loan's other statements.
@@ -72,6 +74,7 @@ pub(super) fn derive(number: &str, loan: &MergedLoan, history: &History<'_>) -> 
     }
     this.complete_history();
     this.derived.is_flagged = this.stays_flagged();
+    this.derived.advice = this.flagged_after_sale().or_else(|| this.missing_history());
     this.derived
 }
 

@@ -72,9 +72,11 @@ impl<'a> Derivation<'a> {
         };
         let observed_at = time(dated.observed_at());
         // After a correction, a flag that no longer stands belongs to the report that was corrected.
+        // So does that of a report which seemed to be about another borrower.
+        let is_restated = dated.is_corrected || self.loan.row.voided_at == Some(state.as_of);
         let known: Vec<_> = flags
             .iter()
-            .filter(|it| self.is_as_of(it, state) && (!dated.is_corrected || it.stands()))
+            .filter(|it| self.is_as_of(it, state) && (!is_restated || it.stands()))
             .collect();
         let standing = known.iter().filter(|it| it.stands());
         self.derived.standing.extend(standing.map(|it| (state.as_of, it.on.tag)));
@@ -124,6 +126,27 @@ impl<'a> Derivation<'a> {
                 .push((state.as_of, Flag { expires_at: Some(observed_at), ..flag }));
         }
         Ok(())
+    }
+
+    /// The warning that a new document lacks past arrears, because the row does not have their reports.
+    /// They were voided by what seemed to be another borrower, or precede the loan's stored history.
+    pub(super) fn missing_history(&self) -> Option<LoanCaveat> {
+        let (loan, row) = (self.loan, &self.loan.row);
+        if loan.borrower_corrected
+            || !loan.stored.has_latest()
+            || row.documents.len() <= loan.stored.documents.len().max(1)
+        {
+            return None;
+        }
+        let voided_at = row.voided_at.filter(|at| row.state_at(*at).is_none());
+        let mut flags = self.all_flags();
+        flags.retain(|it| {
+            let observed_at = it.flag.observed_at.micros();
+            (it.stands() || Some(observed_at) <= voided_at)
+                && !self.is_retracted(it.placed.id)
+                && row.history.iter().all(|dated| dated.observed_at() != observed_at)
+        });
+        flags.iter().map(|it| it.flag.observed_at).max().map(LoanCaveat::HistoryIncomplete)
     }
 
     fn cleared(&self, flags: &[KnownFlag<'_>]) -> Cleared {

@@ -14,7 +14,7 @@ mod outcome;
 mod plan;
 mod sale;
 
-use interlock_record::{Reason, Statement, StatementId};
+use interlock_record::{Reason, Statement, StatementId, Time};
 
 use crate::ledger::rows::LoanRow;
 use crate::ledger::{Feature, LedgerError, loan_key};
@@ -76,6 +76,21 @@ impl EvidenceReader<'_> {
             is_running: grants
                 .any(|(_, it)| it.withdrawn_at.is_none() && !is_disproved(&history, it)),
         }))
+    }
+
+    /// Whether a report after `since` says that the loan has caught up, or was sold to a member.
+    pub(crate) fn have_arrears_ended(self, number: &str, since: Time) -> Result<bool, LedgerError> {
+        let Some(mut row) = self.loan_row(number)? else { return Ok(false) };
+        upgrade(&mut row);
+        let mut later =
+            row.history.iter().map(|it| &it.state).filter(|it| it.as_of >= since.micros());
+        Ok(later.any(|it| it.is_caught_up() || self.is_member(it.buyer.as_deref())))
+    }
+
+    /// Whether a loan's buyer is an active member.
+    fn is_member(self, buyer: Option<&str>) -> bool {
+        let mut members = self.charters.newest().active().map(|(member, _)| member);
+        buyer.is_some_and(|buyer| members.any(|it| it.as_str().eq_ignore_ascii_case(buyer)))
     }
 }
 

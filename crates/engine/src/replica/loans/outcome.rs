@@ -25,7 +25,12 @@ pub(super) fn judge(
     let caveat = match merged.result {
         LoanResult::Superseded => {
             let dropped = merged.caveat.filter(|it| matches!(it, Voided(_) | OtherBorrower));
-            past.filter(waits).or(dropped).or(Some(LaterReport(time(loan.newest_as_of()))))
+            let unflagged = past.filter(|it| waits(it) || matches!(it, LoanCaveat::Held(_)));
+            unflagged
+                .or(dropped)
+                .or_else(|| later_flag_ended(report, loan, derived))
+                .or(derived.advice)
+                .or(Some(LaterReport(time(loan.newest_as_of()))))
         }
         _ if merged.is_past => past
             .or(merged.caveat.filter(|it| derived.is_flagged || !matches!(it, LaterFlagStands(_)))),
@@ -42,7 +47,21 @@ pub(super) fn judge(
         (report.correction && !loan.removed.is_empty()).then_some(LoanCaveat::DocumentRemoved);
     let unflagged =
         (derived.has_waiting_document && !merged.is_past).then_some(LoanCaveat::DocumentWaits);
-    (result, caveat.or(kept).or(removed).or(unflagged).or(warning).or(waiting))
+    (result, caveat.or(kept).or(removed).or(unflagged).or(derived.advice).or(warning).or(waiting))
+}
+
+/// The caveat of arrears that are unpaid by all later reports, of which the last has lost its flag.
+fn later_flag_ended(
+    report: &LoanReport,
+    loan: &MergedLoan,
+    derived: &Derived,
+) -> Option<LoanCaveat> {
+    let later =
+        loan.row.history.iter().map(|it| &it.state).filter(|it| it.as_of >= report.state.as_of);
+    let is_unpaid =
+        later.chain([&report.state]).all(|it| it.status().is_in_arrears() && !it.is_trivial);
+    (is_unpaid && !derived.is_flagged && derived.caveat == Some(LoanCaveat::FlagEnded))
+        .then(|| LoanCaveat::LaterFlagEnded(time(loan.newest_as_of())))
 }
 
 const fn qualified(result: LoanResult, caveat: LoanCaveat, is_repeat: bool) -> LoanResult {
@@ -62,6 +81,8 @@ const fn qualified(result: LoanResult, caveat: LoanCaveat, is_repeat: bool) -> L
         | It::LaterReportsVoided(_)
         | It::Voided(_)
         | It::OtherBorrower
+        | It::FlaggedAfterSale(_)
+        | It::HistoryIncomplete(_)
         | It::DocumentKept(_) => result,
         // The report had its effect, and time or a later call has moved on.
         It::TooOld

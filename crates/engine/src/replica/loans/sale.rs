@@ -16,9 +16,7 @@ impl Derivation<'_> {
         // A list may repeat the sale in later months without its buyer.
         let sales = row.history.iter().rev().take_while(|it| it.state.status() == LoanStatus::Sold);
         let buyer = sales.into_iter().find_map(|it| it.state.buyer.as_deref());
-        let mut members = reader.charters.newest().active().map(|(member, _)| member);
-        let is_member =
-            buyer.is_some_and(|buyer| members.any(|it| it.as_str().eq_ignore_ascii_case(buyer)));
+        let is_member = reader.is_member(buyer);
         let payment = row.payment().filter(|it| !is_member || self.severity(it).is_none());
         // A sale calls for no flag, so it succeeds even if the earlier one no longer counts.
         let caveat = payment.and_then(|state| self.follow(state).err()).filter(|it| {
@@ -35,6 +33,14 @@ impl Derivation<'_> {
             };
             caveat.or(self.stays_flagged().then_some(continues))
         };
+    }
+
+    /// The warning about a loan that is flagged although a member has bought it. It may have been bought back.
+    pub(super) fn flagged_after_sale(&self) -> Option<LoanCaveat> {
+        let mut states = self.loan.row.history.iter().map(|it| &it.state);
+        let sale = states.rfind(|it| it.buyer.is_some())?;
+        (self.derived.is_flagged && self.history.reader.is_member(sale.buyer.as_deref()))
+            .then(|| LoanCaveat::FlaggedAfterSale(time(sale.as_of)))
     }
 
     /// A sale, corrected or not, reports no arrears. So it revives none whose flag was taken back.

@@ -202,6 +202,18 @@ fn describe(caveat: LoanCaveat, groups: u32) -> (String, Option<v1::Diagnostic>)
             Code::LoanDocumentWaits.into(),
             "a new document is not flagged while the loan is disputed, or soon after a dispute was rejected".into(),
         ),
+        LoanCaveat::LaterFlagEnded(at) => (
+            Code::LoanLaterFlagEnded.with("at", at),
+            format!("not flagged again: the flag of the later report, as of {at}, was withdrawn, recalled or has lapsed; correct that report, or report the arrears with a later as_of"),
+        ),
+        LoanCaveat::FlaggedAfterSale(at) => (
+            Code::LoanFlaggedAfterSale.with("at", at),
+            format!("the debt may count twice, because the loan was sold to a member as of {at}: unless you have bought it back, correct the later reports to SOLD with that buyer"),
+        ),
+        LoanCaveat::HistoryIncomplete(at) => (
+            Code::LoanHistoryIncomplete.with("at", at),
+            format!("the loan's arrears up to {at} do not count under all of its documents: if they are this borrower's, back-fill those reports"),
+        ),
         LoanCaveat::SeveralIdNumbers => (
             Code::LoanSeveralIdNumbers.into(),
             "several ID numbers are flagged as one person's; report each joint borrower under a loan number of their own".into(),

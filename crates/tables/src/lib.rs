@@ -49,7 +49,7 @@ pub use mask::{mask, mask_identifiers};
 pub use mistakes::{FileErrors, Mistakes};
 pub use moment::{MONTH_NAMES, Moment, MomentError, UtcOffset, is_no_date, moment, month};
 pub use outline::{ColumnOutline, Outline, SheetOutline};
-pub use owner::names_party;
+pub use owner::{names_party, names_staff};
 pub use rounded::RoundedNumbers;
 pub use row::Row;
 pub use survey::{Concern, Summary, Unread, says_ended, states};

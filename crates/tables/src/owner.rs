@@ -117,7 +117,7 @@ fn neighbour(titles: &[Title], place: usize) -> Option<&Title> {
         }
         // A mark or a count names nobody.
         if has_word(text, "是否 有无 人数 子女数") {
-            return None;
+            continue;
         }
         let is_theirs = if has_word(text, "关系 relation") {
             true
@@ -172,7 +172,12 @@ pub fn names_party(title: &str) -> bool {
     has_word(title, PARTIES) || has_word(title, RELATIVES)
 }
 
-/// Whether a column holds the name of such a person.
+/// Whether a folded title mentions one of the lender's staff.
+pub fn names_staff(title: &str) -> bool {
+    has_word(title, STAFF)
+}
+
+/// Whether a column holds the name of a guarantor, a relative or a contact person.
 fn is_party(title: &str) -> bool {
     const QUALIFIERS: &str = "姓名 名称 名字 紧急 连带 责任 主 的 第 一 二 三 1 2 3 full name s";
     names_party(title) && consists_of(title, &[PARTIES, RELATIVES, BORROWERS, QUALIFIERS].join(" "))

@@ -50,6 +50,9 @@ pub(crate) fn unit_note(caption: &str) -> Option<String> {
         let word = word.rsplit("单位").next()?.rsplit("金额").next()?;
         let word = word.trim_start_matches(['均', '为', '是', '以', '按']);
         let word = word.trim_start_matches("人民币");
+        if has_word(word, "以上 以下") {
+            return None;
+        }
         let mut units = ["万元", "千元", "百万元", "亿元", "美元", "港元", "欧元"].into_iter();
         units
             .find(|it| word.starts_with(it) || word == it.trim_end_matches('元'))
@@ -150,7 +153,8 @@ impl Cell<'_> {
         let is = |words: &str| words.split(' ').any(|word| word == text);
         if is("是 有 y yes t true 1 √ ✓") {
             Some(true)
-        } else if is("否 n no f false 0 × 自持 表内") || text.starts_with(['未', '不']) {
+        } else if is("否 n no f false 0 × 自持 表内 应计") || text.starts_with(['未', '不'])
+        {
             Some(false)
         } else {
             let is_title = |word: &str| !word.is_empty() && folded(self.title).contains(word);

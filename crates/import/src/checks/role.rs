@@ -1,7 +1,6 @@
 //! Whether a row is about the borrower, or about a guarantor, a relative or a company.
 
-use interlock_record::IdType;
-use interlock_tables::{Row, consists_of, folded, has_word, names_party};
+use interlock_tables::{Row, consists_of, folded, has_word, names_party, names_staff};
 
 use super::{Cell, caption};
 use crate::input::Unusable;
@@ -11,8 +10,7 @@ const OTHER_ROLES: &str = "保证 担保 抵押 质押 出质 共同 共借 共�
 const COMPANIES: &str = "企业 对公 公司 法人 机构 客户 company corporate";
 const BORROWER_ROLES: &str =
     "借款 主借 主贷 贷款人 债务人 申请人 本人 客户 borrower primary main debtor applicant";
-const KIN: &str =
-    "配偶 夫 妻 父 母 子 女 兄 弟 姐 妹 亲 友 同事 spouse wife husband parent father mother friend";
+const KIN: &str = "配偶 夫 妻 父 母 子 女 兄 弟 姐 妹 亲属 亲戚 亲友 朋友 同事 spouse wife husband parent father mother friend";
 const RELATION: &str = "关系 relation Relation RELATION";
 
 /// Skips or refuses a row that is not the borrower's. `roles` are the cells of its role columns.
@@ -20,14 +18,18 @@ pub(super) fn check<'a>(
     row: &Row<'_>,
     roles: impl Iterator<Item = &'a Cell<'a>>,
 ) -> Result<(), Unusable> {
-    let mut roles = roles.peekable();
-    if roles.peek().is_some() {
-        return roles.try_for_each(check_role);
+    let mut is_borrower = false;
+    for cell in roles {
+        check_role(cell)?;
+        // 个人客户 is a type of customer, and may describe a guarantor too.
+        is_borrower |= has_word(&folded(&cell.text).replace("客户", ""), BORROWER_ROLES)
+            || cell.yes_or_no().is_some();
     }
-    match relationship(row) {
-        Some(cell) => check_relationship(row, &cell),
-        None => caption::about_others(row).map_or(Ok(()), |cell| Err(skipped(&cell))),
+    if !is_borrower && let Some(cell) = relationship(row) {
+        check_relationship(row, &cell)?;
+        is_borrower = has_word(&folded(&cell.text), BORROWER_ROLES);
     }
+    caption::about_others(row).filter(|_| !is_borrower).map_or(Ok(()), |cell| Err(skipped(&cell)))
 }
 
 /// Whether a title is that of somebody's relationship to the borrower or to the loan.
@@ -41,18 +43,22 @@ pub(super) fn is_relationship(title: &str) -> bool {
 /// second person, such a cell describes that person instead.
 fn relationship<'a>(row: &Row<'a>) -> Option<Cell<'a>> {
     let (title, text) = row.other_cells().find(|it| !it.1.is_empty() && is_relationship(it.0))?;
-    let others: Vec<_> =
-        row.titles().iter().filter(|it| *it != title).map(|it| folded(it)).collect();
+    let place = row.titles().iter().position(|it| it == title)?;
+    let is_plain = |it: &&String| *it != title && !names_staff(it) && !has_word(it, "数 是否");
+    let others: Vec<_> = row.titles().iter().filter(is_plain).map(|it| folded(it)).collect();
     let is_repeated = |words| others.iter().filter(|it| has_word(it, words)).count() > 1;
     let is_second = |it: &String| {
         names_party(it)
             || it == "contact"
             || has_word(it, "紧急 联络 第三 备用 接听 借款人身份 借款人证件")
     };
-    let has_two_people = others.iter().any(is_second)
-        || ["姓名 客户名称", "身份证 证件号", "电话 手机 phone mobile"]
-            .into_iter()
-            .any(is_repeated);
+    let follows_person = row.titles()[..place]
+        .last()
+        .filter(is_plain)
+        .is_some_and(|it| it.ends_with('人') && !has_word(it, BORROWER_ROLES));
+    let has_two_people = follows_person
+        || others.iter().any(is_second)
+        || ["姓名 客户名称", "身份证 证件号"].into_iter().any(is_repeated);
     (!has_two_people).then(|| Cell { title, text: text.to_owned() })
 }
 
@@ -60,13 +66,11 @@ fn check_relationship(row: &Row<'_>, cell: &Cell<'_>) -> Result<(), Unusable> {
     let text = folded(&cell.text);
     let is_kin = has_word(&text, KIN);
     let place = row.titles().iter().position(|it| it == cell.title).unwrap_or_default();
-    let phone = row
-        .identifier_cells()
-        .find(|it| it.id_type == IdType::Phone && it.place.abs_diff(place) == 1);
+    let mut beside = row.titles().iter().skip(place.saturating_sub(1)).take(3);
+    let phone = beside.find(|it| has_word(&folded(it), "电话 手机 联系方式 phone mobile"));
     match phone {
         Some(phone) if is_kin => Err(format!(
-            "{cell} may describe the whole row, or only {}: in a map, assign it to role, or ignore both columns",
-            row.titles()[phone.place]
+            "{cell} may describe the whole row, or only {phone}: in a map, assign it to role, or ignore both columns"
         )
         .into()),
         _ if is_kin || has_word(&text, OTHER_ROLES) => Err(skipped(cell)),

@@ -56,7 +56,7 @@ pub(crate) const OF_ACTIVITY: &[&str] = &[CLASSIFICATION, SETTLED, SOLD, WRITTEN
 
 /// Words that change the meaning of no title.
 const FILLERS: &str =
-    "当前 目前 本期 期末 月末 贷款 借款 借据 情况 信息 万 千 元 人民币 current loan cny rmb yuan";
+    "当前 目前 本期 期末 月末 贷款 借款 借据 情况 信息 万 千元 元 人民币 current loan cny rmb yuan";
 const MARKS: &str = "是否 已 已经 被 标志 标识 标记 is has flag";
 const DATES_AND_SUMS: &str = "状态 日期 日 时间 金额 本金 status date at on amount amt";
 const LATE: &str = "逾期 欠息 欠本 拖欠 欠供 overdue pastdue arrears dpd delinquen";
@@ -145,7 +145,7 @@ pub(crate) fn recognise(title: &str) -> Option<&'static str> {
     }
     // A penalty may have been charged and paid.
     let is_penalty = has_word(title, "罚息 违约金 滞纳金") && !has_word(title, "欠 未 金额 余额");
-    if is_penalty || is_unrelated(title) {
+    if is_penalty || title.contains("accruedunpaid") || is_unrelated(title) {
         return None;
     }
     if has_word(title, DISPOSALS)
@@ -170,17 +170,20 @@ pub(crate) fn recognise(title: &str) -> Option<&'static str> {
 pub(crate) fn recognise_value(title: &str, text: &str) -> Option<&'static str> {
     const ROLES: &str = "保证人,担保人,抵押人,出质人,连带保证人,连带责任保证人,共同借款人,共借人,附属卡,guarantor,co-borrower,\
         co-signer,cosigner,surety,authorized user,authorised user";
+    const PAYERS: &str = "还款来源 还款人 还款方 还款类型";
     const GRADES: &str = "次级,可疑,损失,呆账,呆滞,坏账,核销,已核销,已转让,债权转让,已出售,已代偿,已理赔,已出表,\
         以物抵债,已回购,逾期贷款,呆滞贷款,呆账贷款,substandard,doubtful,written off,charged off";
+    if text.is_empty() {
+        return None;
+    }
     let text = text.trim_end_matches('类');
     let is = |values: &str| values.split(',').any(|value| value.eq_ignore_ascii_case(text));
-    if is(ROLES) {
-        let others = "联系 接听 还款 增信 措施 对象 来源 方式 担保 保证 抵押 共同 共借 contact";
+    if is(ROLES) && !has_word(title, PAYERS) {
+        let others = "联系 接听 增信 措施 对象 来源 方式 担保 保证 抵押 共同 共借 contact";
         (!has_word(&folded(title), others) && !is_relationship(title)).then_some(ROLE)
     } else if is(GRADES) || (is("逾期,已逾期,逾期中") && has_word(title, "还款 履约")) {
         (!is_unrelated(&folded(title))).then_some(CLASSIFICATION)
-    } else if has_word(title, "还款来源 还款人 还款方 还款类型")
-        && has_word(text, "代偿 理赔 回购 担保公司 保险公司")
+    } else if has_word(title, PAYERS) && has_word(text, "代偿 理赔 回购 担保 保证人 保险公司")
     {
         Some(DISPOSED)
     } else if (is("放款失败,未放款,失败,拒绝,已拒绝,审批拒绝")
@@ -188,7 +191,9 @@ pub(crate) fn recognise_value(title: &str, text: &str) -> Option<&'static str> {
         || (is("是,y,已冲正") && ["冲正标志", "是否冲正"].contains(&title))
     {
         Some(NOT_GRANTED)
-    } else if has_word(title, "展期 延期 Exten exten EXTEN") && !text.is_empty() {
+    } else if has_word(title, "展期 延期 Exten exten EXTEN")
+        && !has_word(title, "允许 可 申请 天数 费")
+    {
         Some(EXTENDED)
     } else if band_start(text).is_some() {
         // Scores, ages and sums have bands too.

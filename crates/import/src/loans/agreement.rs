@@ -119,7 +119,9 @@ impl Claim<'_> {
                 cell.title
             ));
         }
-        if let Some(age) = checks.all(ARREARS).find(|it| self.may_be_loan_age(it)) {
+        if let Some(age) =
+            checks.all(ARREARS).find(|it| warning.is_none() && self.may_be_loan_age(it))
+        {
             warning = Some(format!(
                 "{}: this is read as the age of the loan, not of its arrears",
                 age.title
@@ -175,10 +177,7 @@ impl Claim<'_> {
                 && has_word(&folded(it.title), "是否逾期 逾期标志 逾期标识 isoverdue overdueflag")
         };
         self.refuse(sums.clone().find(is_denial), "the loan is marked as not overdue")?;
-        if sums
-            .chain(checks.all(INTEREST))
-            .any(|it| it.amount().is_some_and(|sum| sum > 0) && is_sum(it))
-        {
+        if sums.clone().any(|it| it.amount().is_some_and(|sum| sum > 0) && is_sum(it)) {
             return Ok(());
         }
         let is_zero = |it: &&Cell<'_>| it.is_zero() && is_sum(it);
@@ -186,8 +185,9 @@ impl Claim<'_> {
         let has_no_interest = zeros.clone().any(|it| is_of_interest(it.title));
         let principal = zeros.find(|it| has_word(&folded(it.title), "本金 欠本 principal"));
         // Interest can be owed after the principal has been repaid.
-        let balance =
-            checks.all(BALANCE).find(is_zero).filter(|_| !is_of_interest(self.basis.title));
+        let owes_interest =
+            is_of_interest(self.basis.title) || checks.all(INTEREST).any(Cell::is_positive);
+        let balance = checks.all(BALANCE).find(is_zero).filter(|_| !owes_interest);
         let nothing = checks.all(OVERDUE_AMOUNT).find(is_zero);
         self.refuse(
             nothing.or(principal.filter(|_| has_no_interest)).or(balance),
@@ -197,13 +197,15 @@ impl Claim<'_> {
 
     /// Whether the loan runs beyond its original maturity date.
     fn is_extended(&self, checks: &Checks<'_>) -> bool {
-        let is_running = |it: &Cell<'_>| match it.date(self.offset) {
-            Some(at) => {
-                self.as_of <= at.plus(SLACK) || !has_word(&folded(it.title), "到期 maturity")
-            }
-            None => it.yes_or_no().unwrap_or_else(|| it.amount().is_some_and(|it| it > 0)),
+        let ends = checks.all(EXTENDED).filter(|it| has_word(&folded(it.title), "到期 maturity"));
+        if let Some(end) = ends.filter_map(|it| it.date(self.offset)).max() {
+            return self.as_of <= end.plus(SLACK);
+        }
+        let has_happened = |it: &Cell<'_>| {
+            it.has_happened(self.offset, self.as_of) == Some(true)
+                || (it.title.contains("次数") && it.is_positive())
         };
-        checks.all(EXTENDED).any(is_running)
+        checks.all(EXTENDED).any(has_happened)
             || checks.all(REMARK).any(|it| states(&it.text, &["展期", "延期", "extended"]))
     }
 

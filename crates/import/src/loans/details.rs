@@ -82,7 +82,7 @@ fn possible_arrears(row: &Row<'_>, checks: &Checks<'_>) -> Option<u64> {
     let totals = totals.filter_map(|(title, text)| Cell { title, text: text.to_owned() }.amount());
     let interest = checks
         .all(INTEREST)
-        .filter(|it| !is_total(checks) && !has_word(&folded(it.title), "剩余 待还 remaining"));
+        .filter(|it| !is_total(checks) && !has_word(&folded(it.title), "剩余 待还 应还 remaining"));
     interest.filter_map(Cell::amount).chain(totals).max()
 }
 
@@ -102,7 +102,10 @@ fn with_charges(stated: u64, checks: &Checks<'_>) -> u64 {
     let is_charge = |it: &&Cell<'_>| {
         has(it, "罚 违约金 滞纳金 费 penalt fee") || (!has_interest && is_of_interest(it.title))
     };
-    let charges = parts().filter(is_charge).filter_map(Cell::amount).fold(0, u64::saturating_add);
+    // 表内欠息 and 表外欠息 are the two parts of 欠息.
+    let has_subtotal = parts().any(|it| has(it, "欠息") && !has(it, "表内 表外"));
+    let charges = parts().filter(is_charge).filter(|it| !(has_subtotal && has(it, "表内 表外")));
+    let charges = charges.filter_map(Cell::amount).fold(0, u64::saturating_add);
     let principal = parts().find(|it| !has_interest && has(it, "本金 欠本 principal"));
     match principal.and_then(Cell::amount) {
         Some(principal) => stated.max(principal.saturating_add(charges)),
@@ -124,7 +127,7 @@ fn has_doubtful_unit(overdue: &Cell<'_>, row: &Row<'_>) -> bool {
     let decimals = overdue.text.split_once('.').map_or(0, |it| it.1.trim_end_matches('0').len());
     let suggests_multiple = |(title, text): (&String, &str)| {
         let sum = || Cell { title, text: text.trim().to_owned() }.amount();
-        if has_word(title, "万 千元") {
+        if has_word(title, "万 千元") && has_word(title, "金额 余额 本金 额度") {
             // With interest, arrears may exceed the loan.
             let unit = if title.contains('万') { 10_000 } else { 1_000 };
             sum().is_some_and(|it| amount.saturating_mul(unit) / 2 <= it)
@@ -140,7 +143,7 @@ fn has_doubtful_unit(overdue: &Cell<'_>, row: &Row<'_>) -> bool {
 fn has_unknown_unit(title: &str) -> bool {
     const UNITS: &str = "w wan k 10k m mn 000 000s million millions usd hkd eur gbp";
     let mut words = title.split(|it: char| !it.is_ascii_alphanumeric());
-    has_word(title, "美元 港元 港币 欧元 (千) (分)")
+    has_word(title, "美元 港元 港币 欧元 (千) /千 千万 (分)")
         || words.any(|word| UNITS.split(' ').any(|it| it.eq_ignore_ascii_case(word)))
 }
 

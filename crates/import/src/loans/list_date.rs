@@ -120,7 +120,12 @@ pub(super) fn check_sheets(layout: &Layout, as_of: Time, offset: UtcOffset) -> O
             .or_else(|| bare_month(name, as_of))
             .is_some_and(|it| as_of < it.first || it.last < as_of)
     })?;
-    Some(format!("{other:?} differs from the date given for this import, which is used"))
+    Some(warning(other))
+}
+
+/// The warning about a text that gives the list another date.
+pub(super) fn warning(text: &str) -> String {
+    format!("{text:?} differs from the date given for this import, which is used")
 }
 
 /// A text with its English dates, such as `Sep 30, 2026` or `September 2026`, rewritten in digits.

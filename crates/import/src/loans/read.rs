@@ -7,7 +7,7 @@ use interlock_wire::v1::LoanStatus;
 use super::Options;
 use super::agreement::{Claim, Fillers};
 use super::details::{Amounts, DOUBTFUL_UNIT, buyer};
-use super::list_date::{OtherDate, check_date_columns, other_date};
+use super::list_date::{self, OtherDate, check_date_columns, other_date};
 use super::unread::UnreadColumns;
 use crate::borrower::identifiers;
 use crate::checks::titles::{OTHER_DAYS, is_of_interest};
@@ -121,9 +121,7 @@ impl Reader for LoanReader<'_> {
                     "{text:?} is not the date given for this import: use the list's own date, or add --trust-as-of if the caption is wrong"
                 ))
             }
-            other => Ok(other.map(|it| {
-                format!("{:?} differs from the date given for this import, which is used", it.text)
-            })),
+            other => Ok(other.map(|it| list_date::warning(&it.text))),
         }
     }
 

@@ -1,6 +1,6 @@
 //! What a free-text remark states as a fact about a loan.
 
-use interlock_tables::{folded, has_word, says_ended, states};
+use interlock_tables::{has_word, says_ended, states};
 
 use crate::Status;
 use crate::status::usual_meaning;
@@ -37,20 +37,21 @@ const NOT_REPAID: &[&str] = &[
 ];
 /// English remarks that say that the borrower has repaid the whole loan.
 const REPAID: &[&str] = &["paid in full", "repaid in full", "settled in full", "paid off"];
-/// Words for a debt that remains, in whole or in part.
-const STILL_OWED: &str = "仍欠 尚欠 未还 未清 未结清 欠息 挂账 stillowe stillunpaid";
-/// Words for arrears that remain.
-const STILL_OVERDUE: &str = "仍欠息 尚欠息 仍逾期 仍拖欠 stilloverdue stillinarrears";
-/// Words for a loan that somebody took out in another person's name.
-const IMPERSONATION: &str = "冒名 冒用 盗用 伪冒 冒贷 非本人申请 非本人办理 非本人借 非本人贷 非本人签 identitytheft idtheft \
-    stolenidentity impersonat thirdpartyfraud";
-/// Words for legal proceedings that are under way.
-const ENFORCEMENT: &str = "强制执行 诉讼中 仲裁中 终本 inlitigation inforeclosure";
+/// Phrases for a debt that remains, in whole or in part.
+const STILL_OWED: &str =
+    "仍欠,尚欠,息未还,息未清,息未结,本金未还,未结清,挂账,still owes,still owed,still unpaid";
+/// Phrases for arrears that remain.
+const STILL_OVERDUE: &str = "仍欠息,尚欠息,仍逾期,仍拖欠,still overdue,still in arrears";
+/// Phrases for a loan that somebody took out in another person's name.
+const IMPERSONATION: &str = "冒名,冒用,盗用,伪冒,冒贷,非本人申请,非本人办理,非本人借,非本人贷,非本人签,identity theft,\
+    id theft,stolen identity,impersonat,third party fraud";
+/// Phrases for legal proceedings that are under way.
+const ENFORCEMENT: &str = "强制执行,诉讼中,仲裁中,终本,in litigation,in foreclosure";
 
 /// Whether the borrower is said to have repaid the whole loan.
 pub(super) fn says_repaid(text: &str) -> bool {
     statements(text).any(|it| says_ended(it) || states(it, REPAID))
-        && !has_word(text, "另一 他行 其他 其它 上一笔 上笔 原贷款")
+        && !has_word(text, "本金已 未到账 不属实 另一 他行 其他 其它 上一笔 上笔 原贷款")
         && !says_still_owed(text)
         && !says_disposed(text)
         && usual_meaning(text) != Some(Status::WrittenOff)
@@ -74,33 +75,38 @@ pub(super) fn says_impersonated(text: &str) -> bool {
 }
 
 pub(super) fn says_enforced(text: &str) -> bool {
-    mentions(text, ENFORCEMENT) && !has_word(text, "完毕 结案 撤 公证")
+    mentions(text, ENFORCEMENT) && !has_word(text, "完毕 结案 撤 公证 效力")
 }
 
 /// The whole remark, and each of its clauses that reports a completed action.
 fn statements(text: &str) -> impl Iterator<Item = &str> {
-    std::iter::once(text).chain(clauses(text).filter(|it| it.contains('已')))
+    std::iter::once(text)
+        .chain(clauses(text).filter(|it| it.contains('已') && !has_word(it, "称 告知 提醒 通知")))
 }
 
 /// The clauses after the last payment that a remark mentions. In a log of calls, earlier ones are past.
 fn latest(text: &str) -> impl Iterator<Item = &str> {
-    clauses(text)
-        .rev()
-        .take_while(|it| !says_ended(it) && !has_word(it, "已还 已结 已付 已归还 已收 减免 完毕"))
+    let is_payment = |it: &str| {
+        (says_ended(it) || has_word(it, "已还 已结 已付 已补 已归还 已收 收回 减免 完毕"))
+            && !it.contains("本金已")
+    };
+    clauses(text).rev().take_while(move |it| !is_payment(it))
 }
 
 fn clauses(text: &str) -> impl DoubleEndedIterator<Item = &str> {
     text.split([',', '，', ';', '；', '。', '\n']).map(str::trim)
 }
 
-/// Whether a clause has one of the words, and does not deny it.
-fn mentions(text: &str, words: &str) -> bool {
-    clauses(text).map(folded).any(|clause| {
-        let mut around = words.split(' ').filter_map(|word| clause.split_once(word));
-        around.any(|(before, after)| {
-            !has_word(before, "排除 不存在 未发现 不是 没有 拟 将 防")
-                && !["非", "无", "未", "未被", "no", "not"].iter().any(|it| before.ends_with(it))
-                && !has_word(after, "排除 不成立 不属实 ruledout")
-        })
+/// Whether a text has one of the phrases, which commas separate, in a clause that does not deny it.
+fn mentions(text: &str, phrases: &str) -> bool {
+    let text = text.to_ascii_lowercase().replace(['_', '-'], " ");
+    let mut around =
+        phrases.split(',').filter(|it| text.contains(it)).filter_map(|it| text.rsplit_once(it));
+    around.any(|(before, after)| {
+        let before = clauses(before).next_back().unwrap_or_default();
+        let after = clauses(after).next().unwrap_or_default();
+        !has_word(before, "排除 不存在 不是 没有 无 未 非 拟 将 防 反")
+            && !before.split(' ').any(|it| it == "no" || it == "not")
+            && !has_word(after, "排除 不成立 不属实 风险 规则 ruled protection risk")
     })
 }

@@ -52,7 +52,7 @@ const TOPICS: [(Topic, &[&str], &str); 5] = [
             "未还 欠 逾期 违约 unpaid delinquen arrears default",
             "最早 起 开始 oldest earliest since start",
         ],
-        "金额 诉 amount",
+        "金额 诉 起息 amount",
     ),
     (
         Topic::Remaining,
@@ -60,7 +60,7 @@ const TOPICS: [(Topic, &[&str], &str); 5] = [
             "余额 未还 未付 待还 剩余 结欠 尚欠 outstanding remaining unpaid balance",
             "本金 利息 本息 罚息 费 欠 还金额 还总额 principal interest fee",
         ],
-        "额度 期数 日期 结清 原始 limit date original opening",
+        "额度 期数 日 结清 原始 还款前 剩余利息 before limit date original opening",
     ),
     (Topic::Impairment, &["ifrs ecl 减值 三阶段 impairment", "stage 阶段"], "金额 amount"),
     (Topic::Lawsuit, &["诉 法务 司法 案件 仲裁 legal litigat"], "投诉"),
@@ -133,14 +133,14 @@ impl UnreadColumns {
 
 impl Column {
     fn new(title: &str) -> Self {
-        let title = folded(title);
+        let (is_mark, title) = (says_impersonated(title), folded(title));
         let fits = |(_, needed, barred): &&(Topic, &[&str], &str)| {
             needed.iter().all(|words| has_word(&title, words)) && !has_word(&title, barred)
         };
-        let topic = if is_unrelated(&title) || names_party(&title) {
-            Topic::Unrelated
-        } else if says_impersonated(&title) && !has_word(&title, "分 级 核 查 score check protect")
+        let topic = if is_unrelated(&title) || names_party(&title) || has_word(&title, "公证 条款")
         {
+            Topic::Unrelated
+        } else if is_mark && !has_word(&title, "分 级 核 查 score check protect") {
             Topic::Impersonation
         } else {
             TOPICS.iter().find(fits).map_or(Topic::Unknown, |it| it.0)
@@ -187,9 +187,14 @@ fn objection(topic: Topic, cell: &Cell<'_>, claim: &Claim<'_>) -> Option<&'stati
                 && cell.date(claim.offset).is_some_and(|at| at.plus(GRACE) < claim.as_of),
             "the loan is still in arrears",
         ),
-        (LoanStatus::Current, Topic::Impairment) => {
-            (has_word(text, "3 三 III"), "the loan is not classified as performing")
-        }
+        (LoanStatus::Current, Topic::Impairment) => (
+            text.contains("III")
+                || text
+                    .chars()
+                    .find(|it| "123一二三".contains(*it))
+                    .is_some_and(|it| "3三".contains(it)),
+            "the loan is not classified as performing",
+        ),
         (LoanStatus::Current, Topic::Lawsuit | Topic::Unknown) => (
             (has_words() && says_enforced(text))
                 || (topic == Topic::Lawsuit

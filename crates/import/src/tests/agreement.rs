@@ -161,6 +161,7 @@ fn a_contradiction_refuses_the_row_and_names_both_cells() {
     assert!(
         outcome("逾期天数,到期日,余额,是否展期", "0,2025-12-31,900,否").contains("has matured")
     );
+    assert!(outcome("dpd,余额,逾期金额,应还利息", "95,0,0,300").contains("nothing is owed"));
     assert!(outcome("逾期天数,逾期金额", "0,#N/A").contains("shows an error"));
     assert!(outcome("dpd,是否转让,受让方", "95,否,bolt").contains("\"否\" contradicts 受让方"));
     assert!(outcome("欠息天数", "0").contains("expected the days overdue"));
@@ -221,6 +222,9 @@ fn an_overdue_amount_is_kept_only_if_it_is_all_that_is_due() {
         ("", "dpd,Overdue Amount,CCY", "40,90,USD", None),
         ("", "逾期天数,本期逾期金额,累计逾期金额", "40,80,320", None),
         ("", "逾期天数,逾期金额（万）", "40,0.5", Some(500_000)),
+        ("", "dpd,逾期金额,逾期本金,欠息,表内欠息,表外欠息", "40,80,50,30,20,10", Some(8_000)),
+        ("", "逾期天数,逾期金额/千", "40,8", None),
+        ("贷款金额万元以上清单", "dpd,逾期金额,年收入(万元),应还利息", "40,5,20,300", Some(500)),
         ("", "逾期天数,逾期金额(W)", "40,8", None),
         ("", "逾期天数,逾期金额(USD)", "40,80", None),
         ("", "逾期天数,逾期金额", "40,0.8213", None),

@@ -27,9 +27,13 @@ fn loans(text: &str, map: &Map) -> Result<Input, Error> {
     loan_list(source(text), map).map(|list| list.input)
 }
 
-/// The list's date is 1 June 2026 in China.
 fn loan_list(source: Source, map: &Map) -> Result<LoanList, Error> {
-    let options = Options {
+    LoanList::read(source, map, options(), &|_| ())
+}
+
+/// The list's date is 1 June 2026 in China.
+fn options() -> Options {
+    Options {
         as_of: now(),
         applied_measure: Some(Measure::Lock),
         record_activity: false,
@@ -37,8 +41,7 @@ fn loan_list(source: Source, map: &Map) -> Result<LoanList, Error> {
         backfill: false,
         trust_as_of: false,
         rule_version: String::new(),
-    };
-    LoanList::read(source, map, options, &|_| ())
+    }
 }
 
 fn customers(text: &str) -> Input {

@@ -3,8 +3,10 @@
 use std::fmt::Write as _;
 
 use super::agreement::outcome;
-use super::{loan_list, loans, source};
-use crate::Map;
+use super::{ID, loan_list, loans, now, options, refused_lines, source};
+use crate::activity::Book;
+use crate::loans::{LoanList, Options};
+use crate::{Map, Source};
 
 #[test]
 fn signs_of_default_refuse_a_repayment() {
@@ -14,6 +16,11 @@ fn signs_of_default_refuse_a_repayment() {
         ("dpd,Oldest Unpaid Due Date", "0,2026-03-01"),
         ("dpd,Account Arrears", "0,800"),
         ("dpd,CO_FLAG", "0,Y"),
+        ("状态,备注", "结清,本金已还清仍欠利息"),
+        ("逾期天数,实际还款人", "0,担保人"),
+        ("逾期天数,应计非应计标志", "0,非应计"),
+        ("dpd,到期日,余额,展期到期日,是否展期", "0,2024-01-01,900,2025-01-01,是"),
+        ("dpd,到期日,余额,是否允许展期", "0,2024-01-01,900,是"),
         ("状态,回购金额", "结清,8200"),
         ("状态,结清类型", "结清,逾期回购"),
         ("状态,还款方式", "结清,担保代偿"),
@@ -76,6 +83,13 @@ fn similar_wording_refuses_nothing() {
         ("逾期天数,备注", "95,本金已还清，欠息", "Overdue 95"),
         ("状态,备注", "结清,欠息已还清", "Settled 0"),
         ("状态,备注", "结清,父亲代还，无欠息", "Settled 0"),
+        ("逾期天数,反欺诈,备注", "95,未命中伪冒规则,伪冒风险低", "Overdue 95"),
+        ("dpd,Notes", "95,No evidence of identity theft", "Overdue 95"),
+        ("状态,备注,还款前剩余本金", "结清,本金及欠息全部收回,5000", "Settled 0"),
+        ("dpd,应计非应计标志,Accrued Unpaid Interest", "0,应计,41.2", "Current 0"),
+        ("dpd,公证类型,未还本金起息日", "0,强制执行,2026-04-20", "Current 0"),
+        ("dpd,减值阶段", "0,阶段一(逾期30天内)", "Current 0"),
+        ("逾期天数,备注", "95,客户称已还清，经核实未到账", "Overdue 95"),
         ("逾期天数,会员等级", "0,M2", "Current 0"),
         ("逾期天数,是否支持转让", "0,是", "Current 0"),
         ("逾期天数,账龄", "0,M12", "Current 0"),
@@ -142,4 +156,36 @@ fn a_doubtful_cell_is_named_in_a_warning() {
         let named = remarks.first().and_then(|it| it.cause.split(':').next());
         assert_eq!((rows.counts().applied, named), (1, titles.split(',').next()));
     }
+}
+
+#[test]
+fn trusting_the_given_date_turns_a_date_column_into_a_warning() {
+    let list = source("借据号,身份证号,dpd,数据月份\nA,ID,0,202602\n");
+    let options = Options { trust_as_of: true, ..options() };
+    let rows = LoanList::read(list, &Map::default(), options, &|_| ()).expect("a table").input.rows;
+    assert_eq!((rows.counts().applied, rows.remarks().len()), (1, 1));
+}
+
+#[test]
+fn a_failed_payout_is_not_recorded() {
+    let book =
+        source("借据号,身份证号,放款日期,放款结果\nA,ID,2026-05-01,失败\nB,ID,2026-05-01,成功\n");
+    let book = Book::read(book, &Map::default(), None, now(), &|_| ()).expect("a table");
+    assert_eq!(refused_lines(&book.input), [2]);
+}
+
+#[test]
+fn a_sheets_name_can_give_a_date_or_a_unit() -> Result<(), rust_xlsxwriter::XlsxError> {
+    for (name, warnings, is_sent) in
+        [("5月明细", 0, true), ("2026年2月", 1, true), ("明细(万元)", 1, false)]
+    {
+        let mut workbook = rust_xlsxwriter::Workbook::new();
+        let rows = [["借据号", "身份证号", "逾期天数", "逾期金额"], ["A", ID, "95", "8"]];
+        workbook.add_worksheet().set_name(name)?.write_row_matrix(0, 0, rows)?;
+        let file = Source::bytes("f.xlsx", workbook.save_to_buffer()?);
+        let list = loan_list(file, &Map::default()).expect("a table");
+        assert_eq!(list.input.warnings.len(), warnings, "{name}");
+        assert_eq!(list.states().any(|it| it.amounts.overdue.is_some()), is_sent, "{name}");
+    }
+    Ok(())
 }

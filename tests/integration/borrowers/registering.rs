@@ -25,7 +25,7 @@ fn import(node: &Node, rows: &str, options: &str) -> CommandOutput {
 }
 
 async fn moves(node: &Node) -> Vec<String> {
-    let log = node.review().await.list_audit(v1::ListAuditRequest::default()).await;
+    let log = node.review().await.list_audit(v1::ListAuditRequest { from: 1, limit: 1_000 }).await;
     let entries = log.expect("it answers").into_inner().entries.into_iter();
     entries.map(|it| it.act).filter(|act| act.starts_with("ACTION_")).collect()
 }
@@ -204,4 +204,57 @@ async fn a_lock_on_a_shared_phone_follows_only_its_own_customer_to_a_document() 
         assert_applies(acme, OLD, "LOCK");
         assert_applies(acme, "--customer C-3", "NONE");
     }
+}
+
+#[tokio::test]
+async fn overrides_stay_with_their_customers_when_swapped_documents_are_corrected() {
+    const C2: &str = "--customer C-2";
+    const ROWS: [&str; 2] = ["C-1,,USA910239249,13912345678", "C-2,,USA910239248,13912345679"];
+    let consortium = Consortium::found_with(&["acme"], &policy()).run(1).await;
+    let acme = &consortium.nodes[0];
+    for other in [None, Some("NONE"), Some("FREEZE")] {
+        for [first, second] in [ROWS, [ROWS[1], ROWS[0]]] {
+            let both = format!("{first}\n{second}");
+            for requests in [&[both.as_str()][..], &[first, first, second]] {
+                println!("{other:?}, {requests:?}");
+                import(acme, "C-1,,USA910239248,13912345678\nC-2,,USA910239249,13912345679", "");
+                set_override(acme, C1, "LOCK");
+                if let Some(measure) = other {
+                    set_override(acme, C2, measure);
+                }
+                let earlier = moves(acme).await.len();
+                for rows in requests {
+                    import(acme, rows, "--correction");
+                    assert_applies(acme, C1, "LOCK");
+                    let is_corrected = first == ROWS[0] || rows.contains("C-1");
+                    assert_applies(acme, if is_corrected { NEW } else { OLD }, "LOCK");
+                }
+                let follows = other == Some("FREEZE");
+                let audited = moves(acme).await.split_off(earlier);
+                let moved = audited.iter().filter(|it| *it == "ACTION_MOVED").count();
+                assert_eq!(moved, 1 + usize::from(follows), "{audited:?}");
+                assert_applies(acme, C2, other.unwrap_or("NONE"));
+                lift(acme, C1);
+                assert_applies(acme, C1, "NONE");
+                if follows {
+                    lift(acme, C2);
+                }
+            }
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_displaced_override_applies_once_the_more_severe_one_is_lifted() {
+    let consortium = Consortium::found_with(&["acme"], &policy()).run(1).await;
+    let acme = &consortium.nodes[0];
+    import(acme, "C-1,,USA910239248,\nC-2,,USA910239249,", "");
+    set_override(acme, C1, "LOCK");
+    set_override(acme, NEW, "FREEZE");
+    import(acme, "C-1,,USA910239249,", "--correction");
+    for measure in ["LOCK", "FREEZE"] {
+        assert_applies(acme, NEW, measure);
+        lift(acme, NEW);
+    }
+    assert_applies(acme, NEW, "NONE");
 }

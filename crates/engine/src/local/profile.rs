@@ -184,14 +184,16 @@ impl Profile {
         covered.filter(|tag| self.tags.iter().all(|rows| rows.tag != *tag)).collect()
     }
 
-    /// The stored exemptions or overrides that are neither another person's nor superseded.
+    /// The stored exemptions or overrides that are not another person's, superseded or displaced.
     pub(crate) fn actions(&self, kind: ActKind) -> impl Iterator<Item = (&TagRows, &ActRow)> {
         self.tags.iter().filter_map(move |rows| {
             let act = rows.local.as_ref()?.slot(kind).0?;
             let epochs = self.tags.iter().filter(|other| other.identifier == rows.identifier);
             let mut epochs = epochs.filter_map(|other| other.local.as_ref());
             let is_superseded = epochs.any(|other| act.audit < other.slot(kind).1);
-            (!is_superseded && self.is_holder(act)).then_some((rows, act))
+            let mut displaced = self.documents().flat_map(|it| &it.stored_local().displaced);
+            let is_displaced = displaced.any(|it| it.audit == act.audit);
+            (!is_superseded && !is_displaced && self.is_holder(act)).then_some((rows, act))
         })
     }
 

@@ -3,6 +3,8 @@
 //! An action is stored under the tags that identify its holder, so it has to move when those change.
 //! This module only plans the moves. The replica stores them, and a preview reads through them.
 
+mod shared_document;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{IdType, Measure, SubjectTag, Time};
@@ -12,6 +14,9 @@ use crate::ledger::rows::{ActRow, CustomerRow, DecisionRow, LocalRow};
 use crate::ledger::{Ledger, LedgerError, customer_key, row};
 
 type Tags = BTreeSet<SubjectTag>;
+
+/// The most overrides that wait behind another on one document.
+const MAX_DISPLACED: usize = 8;
 
 /// What a registration says about the identifiers that it omits.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -127,13 +132,19 @@ impl ActionMoves {
         let mut planner = Planner { ledger, new, old: &old, documents, settings, now, planned };
         for kind in [ActKind::Override, ActKind::Exemption] {
             let applying = profile.tags.iter().filter_map(|rows| profile.action(kind, rows));
-            let live = applying.filter(|(_, act)| is_live(act, now));
+            let displaced = profile
+                .documents()
+                .filter(|_| kind == ActKind::Override)
+                .flat_map(|rows| rows.stored_local().displaced.iter().map(|act| (rows.tag, act)));
+            let displaced = displaced.filter(|(_, act)| !act.is_not_for(new.reference));
+            let live = applying.chain(displaced).filter(|(_, act)| act.is_live(now));
             let distinct: BTreeMap<_, _> = live.map(|it| (it.1.audit, it)).collect();
+            planner.mark_others_actions(kind, |act| distinct.contains_key(&act.audit))?;
             for (source, act) in distinct.into_values() {
-                planner.move_action(kind, source, act)?;
+                planner.move_action(kind, source, &planner.marked_as_own(kind, act)?)?;
             }
             for (source, act) in linked.actions(kind) {
-                if is_live(act, now) && new.row.documents().any(|tag| tag == source.tag) {
+                if act.is_live(now) && new.row.documents().any(|tag| tag == source.tag) {
                     planner.note_easing(kind, source.tag, act)?;
                 }
             }
@@ -178,6 +189,12 @@ impl Planner<'_> {
             audit: act.audit,
             subject,
         };
+        if act.is_not_for(self.new.reference) && !self.possible_owners(act, &covered)?.is_empty() {
+            if !self.new.row.documents().any(|tag| covered.contains(&tag)) {
+                self.planned.moves.push(note(ActionFate::LeftBehind, source));
+            }
+            return Ok(());
+        }
         if self.may_be_anothers(act, &holder)? {
             if !self.documents.is_empty() || !holder.iter().any(|tag| self.new.row.has(*tag)) {
                 self.planned.moves.push(note(ActionFate::LeftBehind, source));
@@ -217,7 +234,7 @@ impl Planner<'_> {
                 let copies = if holder.is_empty() { &Tags::new() } else { &covered };
                 self.replace_copies(kind, act.audit, copies, Some(&moved))?;
                 for tag in &targets {
-                    self.store(kind, *tag, Some(&moved))?;
+                    self.store(kind, *tag, act.audit, Some(&moved))?;
                 }
                 if tags(&moved.holder) != holder {
                     let fate = if is_same || is_correction {
@@ -285,7 +302,10 @@ impl Planner<'_> {
         let added =
             self.documents.iter().filter(|it| !it.all.contains(&source) && !act.lists(&it.all));
         for &subject in added.flat_map(|it| &it.all) {
-            let applied = match self.local(subject)?.overriding.filter(|it| is_live(it, self.now)) {
+            let local = self.local(subject)?;
+            let applied = match local.overriding.as_ref().filter(|it| it.is_live(self.now)) {
+                Some(own) if self.keeps_both(kind, &local) && own.measure() > measure => continue,
+                Some(_) if self.keeps_both(kind, &local) => self.decided(subject)?,
                 Some(own) if kind == ActKind::Override && own.audit < audit => own.measure(),
                 Some(_) => continue,
                 None => self.decided(subject)?,
@@ -331,7 +351,7 @@ impl Planner<'_> {
         let needs_approval =
             self.settings.four_eyes && kind == ActKind::Override && act.measure() >= LEAST_GUARDED;
         // An action that covers all of another customer's identifiers may have been taken for them.
-        let may_be_theirs = self.other_accounts(holders.iter().copied())?.iter().any(|account| {
+        let may_be_theirs = self.possible_owners(act, &holders)?.iter().any(|account| {
             let identifiers = account.identifier_tags(account.epoch);
             identifiers.iter().all(|it| it.all.iter().any(|tag| covered.contains(tag)))
         });
@@ -394,7 +414,8 @@ impl Planner<'_> {
         holder - &shared.flat_map(|it| it.all.iter().copied()).collect()
     }
 
-    /// The tags to store an action under. It never replaces another, and gives way to a later one.
+    /// The tags to store an action under. It never replaces another, and gives way to a later one,
+    /// unless both are overrides and each has its own customer.
     fn targets(
         &self,
         kind: ActKind,
@@ -410,13 +431,22 @@ impl Planner<'_> {
             }
         }
         for tag in identity.iter().flat_map(|it| &it.all) {
-            match self.local(*tag)?.slot(kind).0.filter(|it| is_live(it, self.now)) {
+            let local = self.local(*tag)?;
+            let is_obstacle = |it: &&ActRow| it.is_live(self.now) && !self.keeps_both(kind, &local);
+            match local.slot(kind).0.filter(is_obstacle) {
                 Some(other) if other.audit > act.audit => return Ok(Tags::new()),
                 Some(other) if other.audit < act.audit => {}
                 _ => _ = targets.insert(*tag),
             }
         }
         Ok(targets)
+    }
+
+    /// Whether a tag has another customer's override, and room for this customer's beside it.
+    fn keeps_both(&self, kind: ActKind, local: &LocalRow) -> bool {
+        kind == ActKind::Override
+            && local.displaced.len() < MAX_DISPLACED
+            && local.overriding.as_ref().is_some_and(|it| it.is_not_for(self.new.reference))
     }
 
     fn is_exclusive(&self, identifier: &IdentifierTags) -> Result<bool, LedgerError> {
@@ -449,23 +479,37 @@ impl Planner<'_> {
         act: Option<&ActRow>,
     ) -> Result<(), LedgerError> {
         for tag in under {
-            if self.local(*tag)?.slot(kind).0.is_some_and(|stored| stored.audit == audit) {
-                self.store(kind, *tag, act)?;
+            if self.stored(kind, *tag)?.iter().any(|stored| stored.audit == audit) {
+                self.store(kind, *tag, audit, act)?;
             }
         }
         Ok(())
     }
 
+    /// The actions of one kind under a tag, including displaced ones.
+    fn stored(&self, kind: ActKind, tag: SubjectTag) -> Result<Vec<ActRow>, LedgerError> {
+        let local = self.local(tag)?;
+        let displaced = local.displaced.iter().filter(|_| kind == ActKind::Override);
+        Ok(displaced.chain(local.slot(kind).0).cloned().collect())
+    }
+
+    /// Stores or removes one copy of the action with this audit number.
     fn store(
         &mut self,
         kind: ActKind,
         tag: SubjectTag,
+        audit: u64,
         act: Option<&ActRow>,
     ) -> Result<(), LedgerError> {
         let mut local = self.local(tag)?;
+        if kind == ActKind::Override {
+            local.displaced.extend(local.overriding.take());
+            local.displaced.retain(|it| it.audit != audit && it.is_live(self.now));
+        }
         let (slot, valid_from) = local.slot_mut(kind);
         *slot = act.map(|act| ActRow { yields: act.yields_on(&[tag]), ..act.clone() });
         *valid_from = act.map_or(*valid_from, |act| act.audit.min(*valid_from));
+        local.rank_overrides(self.now);
         self.planned.rows.insert(tag, local);
         Ok(())
     }
@@ -476,10 +520,6 @@ impl Planner<'_> {
             None => Ok(row(self.ledger, &tag.0)?.unwrap_or_default()),
         }
     }
-}
-
-fn is_live(act: &ActRow, now: Time) -> bool {
-    act.ends_at().is_none_or(|end| end > now)
 }
 
 fn tags(stored: &[Vec<u8>]) -> Tags {

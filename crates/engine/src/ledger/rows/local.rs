@@ -70,6 +70,9 @@ pub struct LocalRow {
     /// Whether a measure awaits approval for an applicant who lacks the group limit or personal actions stored here.
     #[prost(bool, tag = "52")]
     pub stranger_waits: bool,
+    /// Overrides that wait behind a more severe one, because a correction gave their customers the same document.
+    #[prost(message, repeated, tag = "90")]
+    pub displaced: Vec<ActRow>,
 }
 
 /// The platform's reference of a notice about a flag.
@@ -115,6 +118,15 @@ impl LocalRow {
             || self.overriding.is_some()
             || self.refusal.is_some()
             || !self.confirmations.is_empty()
+    }
+
+    /// Makes the most severe live override apply, if several share this tag.
+    pub(crate) fn rank_overrides(&mut self, now: Time) {
+        if !self.displaced.is_empty() {
+            self.displaced.extend(self.overriding.take());
+            self.displaced.sort_by_key(|act| (act.is_live(now), act.measure, act.audit));
+            self.overriding = self.displaced.pop();
+        }
     }
 
     /// The state without anything that was granted to a particular person.
@@ -175,6 +187,9 @@ pub struct ActRow {
     /// The reference of the customer it was made for, if no document identified them.
     #[prost(string, optional, tag = "92")]
     pub customer: Option<String>,
+    /// The references of customers whom it reached only because a correction made them share a document.
+    #[prost(string, repeated, tag = "93")]
+    pub not_for: Vec<String>,
 }
 
 impl ActRow {
@@ -199,6 +214,16 @@ impl ActRow {
     /// Whether it holds at `at`: from when it was done, up to and without its end.
     pub fn holds(&self, at: Time) -> bool {
         self.at <= at.micros() && self.until.is_none_or(|until| at.micros() < until)
+    }
+
+    /// Whether it has not expired.
+    pub(crate) fn is_live(&self, now: Time) -> bool {
+        self.ends_at().is_none_or(|end| end > now)
+    }
+
+    /// Whether it is known to have been taken for someone other than this customer.
+    pub(crate) fn is_not_for(&self, reference: &str) -> bool {
+        self.not_for.iter().any(|it| it == reference)
     }
 
     /// When it ends, if time ends it.

@@ -127,12 +127,14 @@ impl Coverage {
         let mut changes = Changes::new();
         for tag in copies.collect::<BTreeSet<_>>() {
             let mut local = work.draft.row::<LocalRow>(&tag.0)?.unwrap_or_default();
-            if local
-                .slot(kind)
-                .0
-                .is_some_and(|stored| lifted.iter().any(|(_, act)| act.audit == stored.audit))
-            {
+            let is_lifted = |it: &ActRow| lifted.iter().any(|(_, act)| act.audit == it.audit);
+            let was_displaced = local.displaced.extract_if(.., |it| is_lifted(it)).count() > 0;
+            let was_applied = local.slot(kind).0.is_some_and(is_lifted);
+            if was_applied {
                 self.replace(kind, (tag, &mut local), None, audit);
+                local.rank_overrides(work.now);
+            }
+            if was_applied || was_displaced {
                 changes.insert(tag, local);
             }
         }
@@ -154,6 +156,9 @@ impl Coverage {
         act: Option<ActRow>,
         audit: u64,
     ) {
+        if kind == ActKind::Override && (act.is_some() || self.bare_tag == Some(tag)) {
+            local.displaced.clear();
+        }
         let (slot, valid_from) = local.slot_mut(kind);
         let had_copies =
             std::mem::replace(slot, act).is_some_and(|earlier| !earlier.covers.is_empty());
@@ -164,7 +169,7 @@ impl Coverage {
     }
 
     fn live(&self, kind: ActKind, now: Time) -> impl Iterator<Item = (&TagRows, &ActRow)> {
-        self.profile.actions(kind).filter(move |(_, act)| act.ends_at().is_none_or(|end| end > now))
+        self.profile.actions(kind).filter(move |(_, act)| act.is_live(now))
     }
 
     /// The person's documents; for a customer without one, the tags that no other customer has, or else all.

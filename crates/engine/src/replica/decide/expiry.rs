@@ -42,6 +42,8 @@ pub(super) fn end_acts(
             *slot = None;
         }
     }
+    local.displaced.retain(|act| act.is_live(work.horizon()));
+    local.rank_overrides(now);
     if local.confirmations.is_empty() && local.refusal.is_none() {
         return last;
     }

@@ -19,6 +19,7 @@ async fn a_moot_dispute_is_neither_waiting_nor_lapsed() {
             deadline.is_some(),
             acme.run(&format!("explain {WHO}"))["hints"].to_string().contains("must answer"),
             acme.run("dispute list")["disputes"][0]["moot"] == true,
+            acme.run(&format!("lookup {WHO} --attributes"))["decisions"][0]["attributes"]["open_disputes"],
         ])
     };
     let month = || {
@@ -33,12 +34,14 @@ async fn a_moot_dispute_is_neither_waiting_nor_lapsed() {
     let withdrawn = acme.run(&format!("flag withdraw {flag} --cause ERROR"));
     assert!(!withdrawn.to_string().contains("DISPUTE_MOOT"), "{withdrawn}");
     acme.on("01-02").await;
-    assert_eq!(waiting().await, json!([1, "1", true, true, false]));
+    assert_eq!(waiting().await, json!([1, "1", true, true, false, 1]));
     assert!(letter().contains("The answer is due"));
 
-    acme.run(&format!("loan report L-1 {WHO} --as-of 2090-01-01 --status REPORTED_IN_ERROR"));
+    let error =
+        acme.run(&format!("loan report L-1 {WHO} --as-of 2090-01-01 --status REPORTED_IN_ERROR"));
+    assert!(error.to_string().contains("stays open until"), "{error}");
     acme.on("01-03").await;
-    assert_eq!(waiting().await, json!([0, "0", false, false, true]));
+    assert_eq!(waiting().await, json!([0, "0", false, false, true, 0]));
     for day in ["01-04", "01-25"] {
         acme.on(day).await;
         assert_eq!(month(), json!([1, 0, 0, 1]), "on {day}");

@@ -338,3 +338,26 @@ async fn another_member_states_the_rejected_dispute_of_a_loan_once() {
         assert!(text.contains("in past records"), "{text}");
     }
 }
+
+#[tokio::test]
+async fn a_notice_states_the_lenders_receipt_while_it_is_current() {
+    const FROZEN: &[&str] = &["you cannot draw on your credit. This is our own decision"];
+    const FREE: &[&str] = &["no restriction"];
+    let acme = Lender::start(3).await;
+    acme.import(&format!("C-1,,11010519491231002X,{PHONE}"));
+    let raised = acme.run(&format!(
+        "flag raise {WHO} --reason OVERDUE --severity LOW --confidence 10 --applied-measure NONE"
+    ));
+    let flag = raised["statements"][0].as_str().expect("an id");
+    for (day, command, says, omits) in [
+        ("01-02", format!("receipt {WHO} --measure FREEZE"), FROZEN, FREE),
+        ("01-03", format!("receipt {WHO} --measure NONE"), FREE, FROZEN),
+        ("01-04", format!("receipt --phone {PHONE} --measure FREEZE"), FREE, FROZEN),
+        ("01-05", format!("receipt {WHO} --measure FREEZE --caused-by {flag}"), FROZEN, FREE),
+        ("01-06", format!("cure {WHO} --kind REPAID"), FREE, FROZEN),
+    ] {
+        acme.run(&command);
+        acme.on(day).await;
+        acme.notice(says, omits);
+    }
+}

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{ActivityKind, CureKind, IdType, Measure, MemberId, Position, Reason, Time};
 
-use crate::evidence::{Activity, Cure, Evidence, Flag};
+use crate::evidence::{Activity, Cure, Evidence, Flag, ReceiptBasis};
 use crate::timeline::{
     DisputeState, Disputes, EvaluationContext, Explanation, FlagScore, FlagStatus, Period, explain,
     may_dispute_activity, periods, scored_arrears, timeline,
@@ -69,6 +69,11 @@ impl TagReports<'_> {
         let accounts = self.explanation.flags.iter().enumerate().filter(|(_, it)| it.points > 0);
         accounts.map(|(index, account)| (index, &self.evidence.flags[index], account))
     }
+}
+
+/// Whether a flag has neither ended nor been cured.
+fn is_current(score: &FlagScore) -> bool {
+    !score.standing.has_ended() && score.factors.cured == 100
 }
 
 impl<'a> Reports<'a> {
@@ -139,10 +144,26 @@ impl<'a> Reports<'a> {
                 && flag.position.time <= self.at
                 && flag.reason != Reason::IdentityTheftVictim
                 && (flag.id_type.is_document() || !has_document)
-                && !account.standing.has_ended()
-                && account.factors.cured == 100
+                && is_current(account)
         });
         own.map(|(flag, _)| (flag.applied_measure, flag.position.time)).max()
+    }
+
+    /// The measure and time of the member's latest receipt on the selected identifiers. A receipt that
+    /// names flags is current only while one of them is live and not cured.
+    pub fn own_receipt(&self, is_selected: impl Fn(usize) -> bool) -> Option<(Measure, Time)> {
+        let tags = self.tags.iter().filter(|tag| is_selected(tag.identifier));
+        let (tag, latest) = tags
+            .flat_map(|tag| tag.evidence.receipts.iter().map(move |it| (tag, it)))
+            .filter(|(_, it)| it.position.member == self.member && it.position.time <= self.at)
+            .max_by_key(|(_, it)| it.position)?;
+        let counts = match &latest.ground {
+            ReceiptBasis::Unnamed => true,
+            ReceiptBasis::Flags(flags) => {
+                flags.iter().any(|it| is_current(&tag.explanation.flags[*it]))
+            }
+        };
+        counts.then_some((latest.measure, latest.position.time))
     }
 
     /// When protection by victim markers ends, who has raised them, and the type of a marked identifier,

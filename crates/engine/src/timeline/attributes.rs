@@ -29,7 +29,7 @@ pub struct Attributes {
     pub worst_severity: Option<Severity>,
     /// The lenders that suspect fraud now.
     pub fraud_lenders: u32,
-    /// The open disputes of flags.
+    /// The open disputes of flags, without moot ones.
     pub open_disputes: u32,
     /// Whether a victim marker is in force.
     pub victim_marker: bool,
@@ -179,7 +179,11 @@ impl Findings {
         self.points = self.points.max(tally.sum(policy, Measure::Observe, &peers).points);
 
         let mut open = BTreeMap::new();
-        let disputes = scales.fates.disputes.all().filter(|it| it.is_open(at));
+        let disputes = scales
+            .fates
+            .disputes
+            .all()
+            .filter(|it| it.is_open(at) && moot_until(scales, it.opened_by.flag, at).is_none());
         for flag in
             disputes.map(|it| &flags[it.opened_by.flag]).filter(|it| it.id_type.is_document())
         {
@@ -218,13 +222,16 @@ pub fn moot_dispute(
     if evidence.disputes.is_empty() {
         return None;
     }
-    let scales = Scales::new(setting, evidence);
-    let disputes = &scales.fates.disputes;
+    moot_until(&Scales::new(setting, evidence), flag, at)
+}
+
+fn moot_until(scales: &Scales<'_>, flag: usize, at: Time) -> Option<Time> {
+    let (evidence, disputes) = (scales.evidence, &scales.fates.disputes);
     let dispute = disputes.open_for(&evidence.flags[flag], at)?;
     let matters = |(index, flag): (usize, &Flag)| {
         let is_arrears = flag.reason == Reason::Overdue && flag.id_type.is_document();
         disputes.open_for(flag, at) == Some(dispute)
-            && (scales.is_live(index, at) || (is_arrears && was_true(&scales, index, at)))
+            && (scales.is_live(index, at) || (is_arrears && was_true(scales, index, at)))
     };
     (!evidence.flags.iter().enumerate().any(matters)).then_some(dispute.deadline)
 }

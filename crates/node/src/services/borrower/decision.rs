@@ -29,7 +29,7 @@ pub(in crate::services) enum Timing {
 /// The decisions on all of a person's tags at one instant.
 pub(in crate::services) struct PersonDecision<'a> {
     pub tags: Vec<TagDecision<'a>>,
-    profile: &'a Profile,
+    pub profile: &'a Profile,
     gap: Option<Gap>,
     view: Arc<OwnView>,
     at: Time,

@@ -88,8 +88,7 @@ impl ReadContext {
             tag.decision.apply == decision.apply
                 && tag.decision.applied_because() == v1::AppliedBecause::Overridden
         });
-        let reported =
-            reports.own_measure(person.has_document()).filter(|it| it.0 > reports.applied());
+        let reported = reported_measure(person, &reports);
         let mut part = v1::BorrowerPart {
             reported_measure: reported.map(|(measure, at)| v1::ReportedMeasure {
                 measure: responses::measure_number(measure),
@@ -239,6 +238,15 @@ impl ReadContext {
         }
         Ok(shown)
     }
+}
+
+/// What this member says it has applied, in a flag or a receipt, if that is more severe than the decision.
+fn reported_measure(person: &PersonDecision<'_>, reports: &Reports<'_>) -> Option<(Measure, Time)> {
+    let has_document = person.has_document();
+    // A receipt on a phone, card or device may be about another customer.
+    let receipt =
+        reports.own_receipt(|it| !has_document || person.profile.identifiers[it].is_document());
+    reports.own_measure(has_document).max(receipt).filter(|it| it.0 > reports.applied())
 }
 
 /// The API's number of a type of identifier that several people can use; otherwise 0.

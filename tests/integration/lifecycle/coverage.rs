@@ -96,6 +96,9 @@ pub(super) const RARE: &[State] = &[
     ("a lapsed dispute of activity", |it| {
         matches!(it.op, Op::WaitDays(_)) && it.after.counts(Ann).1 < it.before.counts(Ann).1
     }),
+    ("an upheld dispute of applications", |it| {
+        matches!(it.op, Op::DisputeApplications(_, _, Outcome::Upheld))
+    }),
     ("a recall", |it| it.ends_flag() && matches!(it.op, Op::Recall(_))),
     ("a lapse", |it| {
         it.before.disputes.iter().any(|dispute| dispute.is_open && dispute.until <= it.after.now)

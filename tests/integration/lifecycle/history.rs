@@ -95,6 +95,8 @@ pub(super) enum Disruption {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Op {
     Apply(Lender, Person),
+    /// Disputes all of a person's applications, and every lender gives this answer.
+    DisputeApplications(Lender, Person, Outcome),
     /// Records a loan with `RecordActivity`, perhaps not for the first time.
     Grant(Loan),
     /// A loan's status changes, and its lender reports that at once.
@@ -331,6 +333,7 @@ pub(super) fn generate(seed: u64, wanted: impl Fn(Op) -> bool) -> Vec<Op> {
     });
     let ops: Vec<Op> =
         possible(setup.into_iter().chain(random).filter(|op| wanted(*op))).take(LENGTH).collect();
+    let ops = dispute_applications(&ops, runner).filter(|op| wanted(*op)).collect::<Vec<_>>();
     let ending = repay_everything(&ops).into_iter().filter(|op| wanted(*op));
     let mut ops: Vec<Op> = ops.into_iter().chain(ending).collect();
     if let Some(lender) = trimming_lender(seed).filter(|it| wanted(Op::ShortenRetention(*it))) {
@@ -341,6 +344,21 @@ pub(super) fn generate(seed: u64, wanted: impl Fn(Op) -> bool) -> Vec<Op> {
         ops.extend([report, Op::Restart(lender), Op::Prove(lender, Person::Ann)]);
     }
     possible(ops.into_iter()).collect()
+}
+
+/// Applications count only for a week, so about every second one is disputed two operations later.
+fn dispute_applications(ops: &[Op], runner: &mut TestRunner) -> impl Iterator<Item = Op> {
+    let answer = proptest::option::of((
+        select(&LENDERS),
+        select(&[Outcome::Upheld, Outcome::Rejected, Outcome::Corrected]),
+    ));
+    let mut dispute = move |index: usize| match ops[index.checked_sub(2)?] {
+        Op::Apply(_, who) => {
+            draw(&answer, runner).map(|(at, it)| Op::DisputeApplications(at, who, it))
+        }
+        _ => None,
+    };
+    ops.iter().enumerate().flat_map(move |(index, op)| [Some(*op), dispute(index)]).flatten()
 }
 
 /// In every third history one lender has a short retention, and the history ends by outlasting it.

@@ -150,6 +150,21 @@ async fn a_measure_keeps_its_start_when_it_returns_to_a_tag() {
 }
 
 #[tokio::test]
+async fn a_confirmed_application_outlasts_a_later_dispute() {
+    check(&[
+        Rules3,
+        Apply(Bolt, Ann),
+        DisputeApplications(Acme, Ann, Rejected),
+        Apply(Coil, Ann),
+        RotatePepper,
+        Apply(Acme, Ann),
+        DisputeApplications(Acme, Ann, Upheld),
+        Apply(Coil, Ann),
+    ])
+    .await;
+}
+
+#[tokio::test]
 async fn a_restore_reports_what_it_loses() {
     check(&[
         UseReports(Acme),

@@ -61,6 +61,7 @@ impl Target {
                     | Op::UseReports(_)
                     | Op::FourEyes(_)
                     | Op::Disown(..)
+                    | Op::DisputeApplications(..)
                     | Op::Reregister(..)
                     | Op::RepaidThenError(_)
                     | Op::Respell(_, Spelling::Reference)

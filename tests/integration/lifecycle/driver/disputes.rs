@@ -6,7 +6,7 @@ use interlock_wire::v1::preview_action_request::Action;
 use tonic::Code;
 
 use super::{Driver, answer_of};
-use crate::lifecycle::cast::{Lender, Loan, Person};
+use crate::lifecycle::cast::{LENDERS, Lender, Loan, Person};
 use crate::lifecycle::history::Op;
 use crate::lifecycle::model::Answer;
 use crate::lifecycle::violation::Check;
@@ -56,15 +56,54 @@ impl Driver<'_> {
         &self,
         at: Lender,
         person: Person,
+        kind: v1::ActivityKind,
     ) -> tonic::Result<Answer> {
         let (subject, borrower) = self.subject_or_borrower(at, person);
-        let kind = v1::ActivityKind::Granted.into();
+        let kind = kind.into();
         let request = v1::DisputeActivityRequest { subject, borrower, kind, ..Default::default() };
         let mut client = ActivitiesClient::new(self.cluster.channel(at));
         let preview = self.preview(at, person, Action::DisputeActivity(request.clone())).await?;
         let disputed = client.dispute_activity(request).await?.get_ref().disputed;
         self.check_preview(preview).await?;
         Ok(Answer::Disputed(disputed))
+    }
+
+    pub(super) async fn dispute_applications(
+        &mut self,
+        at: Lender,
+        person: Person,
+        outcome: v1::Outcome,
+    ) -> tonic::Result<()> {
+        let opened = self.dispute_activity(at, person, v1::ActivityKind::Applied).await?;
+        // An answer must be later than its dispute.
+        self.cluster.settle(self.model.now + 1).await?;
+        let mut listed = 0;
+        for lender in LENDERS {
+            let mut disputes = self.own_disputes(lender).await?;
+            disputes.retain(|it| it.case_ref.starts_with("A-"));
+            let before = self.before.between(lender, person);
+            if before.applied > before.confirmed {
+                self.compare(
+                    Check::Disputes,
+                    format!("whether {lender:?} has none"),
+                    &disputes.is_empty(),
+                    &false,
+                );
+            }
+            for v1::OpenDispute { flag, .. } in disputes {
+                let request = v1::ResolveDisputeRequest {
+                    flag,
+                    outcome: outcome.into(),
+                    ..Default::default()
+                };
+                let answer =
+                    answer_of(self.platform(lender).resolve_dispute(request).await?.get_ref());
+                self.compare(Check::Answer, "the answer to a dispute", &answer, &Answer::Done);
+                listed += 1;
+            }
+        }
+        self.compare(Check::Disputes, "disputed applications", &Answer::Disputed(listed), &opened);
+        Ok(())
     }
 
     pub(super) async fn resolve_activity(

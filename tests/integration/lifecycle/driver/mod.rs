@@ -180,7 +180,12 @@ impl Driver<'_> {
             Op::Erase(loan) => self.erase(loan).await?,
             Op::Dispute(loan, at) | Op::Disown(loan, at) => return self.dispute(loan, at).await,
             Op::Resolve(loan, outcome) => return self.resolve(loan, outcome).await,
-            Op::DisputeActivity(at, who) => return self.dispute_activity(at, who).await,
+            Op::DisputeActivity(at, who) => {
+                return self.dispute_activity(at, who, v1::ActivityKind::Granted).await;
+            }
+            Op::DisputeApplications(at, who, outcome) => {
+                self.dispute_applications(at, who, outcome).await?;
+            }
             Op::ResolveActivity(loan, outcome) => {
                 return self.resolve_activity(loan, outcome).await;
             }

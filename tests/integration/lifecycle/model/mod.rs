@@ -13,7 +13,7 @@ mod renewal;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_wire::v1::Measure;
+use interlock_wire::v1::{Measure, Outcome};
 
 pub(super) use self::account::{Account, Api, Report};
 use self::disputes::Dispute;
@@ -54,6 +54,8 @@ pub(super) struct Relationship {
     /// Whether one clerk set the override, or the exemption, under four eyes. It then gives way to FREEZE or more.
     pub(super) is_unapproved: [bool; 2],
     pub(super) applied: Option<i64>,
+    /// The latest application whose dispute was rejected. It cannot be disputed again.
+    pub(super) confirmed: Option<i64>,
     pub(super) protected: Option<i64>,
 }
 
@@ -131,6 +133,14 @@ impl Model {
             Op::Apply(at, who) => {
                 self.edit(at, who).applied = Some(now + policy::APPLICATION_WINDOW);
                 self.note_statement(who);
+            }
+            Op::DisputeApplications(_, who, outcome) => {
+                for it in self.relationships.iter_mut().map(|it| &mut it[who as usize]) {
+                    if outcome == Outcome::Rejected {
+                        it.confirmed = it.applied;
+                    }
+                    it.applied = it.confirmed.filter(|until| now < *until);
+                }
             }
             Op::Recall(lender) => {
                 let own = self.accounts.iter_mut().filter(|(loan, _)| loan.0 == lender);

@@ -77,6 +77,7 @@ impl Model {
                 self.dispute_covering(loan).is_some_and(|it| it.is_open && it.loan == loan)
             }
             Op::DisputeActivity(_, person) => self.counts(person).1 > 0,
+            Op::DisputeApplications(_, person, _) => self.counts(person).0 > 0,
             Op::ResolveActivity(..) => account.activity_disputes.open.is_some(),
             Op::Reregister(lender, person, _) => self.can_renew(lender, person),
             Op::Protect(..) => self.has_rules_3,

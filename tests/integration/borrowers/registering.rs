@@ -8,6 +8,7 @@ use super::{
 use crate::consortium::Consortium;
 use crate::governed::{CommandOutput, word};
 use crate::node::Node;
+use crate::stepping::step;
 
 const C1: &str = "--customer C-1";
 const OLD: &str = "--passport USA910239248";
@@ -257,4 +258,22 @@ async fn a_displaced_override_applies_once_the_more_severe_one_is_lifted() {
         lift(acme, NEW);
     }
     assert_applies(acme, NEW, "NONE");
+}
+
+#[tokio::test]
+async fn a_displaced_override_applies_once_the_more_severe_one_expires() {
+    let consortium = Consortium::found_with(&["acme"], &policy());
+    let clock = "[clock]\nstands_at = \"2090-01-01T00:00:00Z\"\n[api]";
+    consortium.nodes[0].edit("node.toml", "[api]", clock);
+    let consortium = consortium.configure("seen_every = \"36500d\"\n").run(1).await;
+    let acme = &consortium.nodes[0];
+    import(acme, "C-1,,USA910239248,\nC-2,,USA910239249,", "");
+    for (who, terms) in [(C1, "LOCK --until 2090-01-05"), (NEW, "FREEZE --until 2090-01-15")] {
+        cli(acme, &["override --by li --why test", who, "--measure", terms]);
+    }
+    import(acme, "C-1,,USA910239249,", "--correction");
+    for (day, measure) in [("02", "LOCK"), ("10", "FREEZE"), ("20", "NONE")] {
+        step(acme, &format!("2090-01-{day}T00:00:00Z")).await.expect("a later day");
+        assert_applies(acme, NEW, measure);
+    }
 }

@@ -348,6 +348,7 @@ ui_import_cause =
         [ONE_INSTALMENT] The row may be about one instalment, but the whole loan is reported as repaid.
         [AFTER_SALE] This loan was sold to a member, so the debt may count twice. Unless you have bought it back, correct the row to sold, with its buyer.
         [HISTORY_INCOMPLETE] Earlier arrears do not count under all of this borrower's documents. Import the past lists to add them.
+        [DISPUTE_MOOT] The disputed reports no longer count. The dispute stays open until you answer it or its deadline passes.
         [BAD_ROLE] The role is unknown. It must say borrower or, for example, guarantor.
         [BAD_MARK] This must say yes or no.
         [NOT_CHECKED] The value is not understood, so the row was not checked against it.

@@ -1,6 +1,5 @@
 //! The service for loan reports. The writer decides; this converts requests and outcomes.
 
-mod moot;
 mod outcome;
 mod report;
 
@@ -130,11 +129,9 @@ impl LoansService {
         let LoansReported { outcomes, sequence } =
             answer.map_err(|refused| responses::publish_refused(&refused, self.now()))?;
         let groups = self.charters.now().newest().release_k;
-        let errors = moot::withdrawn_errors(&outcomes);
         let outcomes = outcomes.into_iter().zip(gaps);
         let mut outcomes: Vec<_> =
             outcomes.map(|(it, gap)| outcome::of(it, gap.as_ref(), groups)).collect();
-        self.note_moot_disputes(errors, &mut outcomes).await;
         for (index, item) in invalid {
             outcomes.insert(index, outcome::invalid(&item));
         }

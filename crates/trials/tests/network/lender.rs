@@ -4,7 +4,7 @@ use interlock_engine::evidence::Evidence;
 use interlock_engine::ledger::rows::{LoanState, LoanStatus};
 use interlock_engine::local::IdentifierTags;
 use interlock_engine::replica::{
-    Effect, EvidenceReader, Input, LoanBatch, LoanOutcome, LoanReport, LoansReported,
+    Effect, EvidenceReader, Input, LoanBatch, LoanOutcome, LoanReport, LoanResult, LoansReported,
     PublishRefused, Published, SaltedDraft, Seed, Step, StoredLoan, subject_evidence,
 };
 use interlock_engine::timeline::{
@@ -156,6 +156,8 @@ impl Lender {
         let outcomes = reported(step).expect("it signs").outcomes;
         for (one, other) in previewed.iter().zip(&outcomes) {
             assert_eq!((one.result, &one.statements), (other.result, &other.statements));
+            // A preview does not know the sequence number of a held record.
+            assert!(one.caveat == other.caveat || one.result == LoanResult::Held, "{one:?}");
         }
         outcomes
     }

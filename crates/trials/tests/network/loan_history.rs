@@ -461,3 +461,24 @@ fn a_held_report_stays_held_after_a_later_one() {
     assert!(matches!(repeat.caveat, Some(LoanCaveat::Held(_))), "{repeat:?}");
     assert_eq!(repeat.result, first.result);
 }
+
+#[test]
+fn only_a_report_that_leaves_a_dispute_moot_says_so() {
+    for (next, is_moot) in [
+        (report(ReportedInError, 9), true),
+        (of_other(overdue(95, 9)), true),
+        (corrected(overdue(35, 5)), false),
+        (corrected(report(Current, 5)), false),
+    ] {
+        let mut lender = Lender::new(3);
+        let flag = lender.report(overdue(95, 5)).ids[0];
+        lender.report(overdue(91, 1));
+        lender.dispute(flag, None);
+        let outcome = lender.report(next);
+        assert_eq!(
+            matches!(outcome.caveat, Some(LoanCaveat::DisputeMoot(_))),
+            is_moot,
+            "{outcome:?}"
+        );
+    }
+}

@@ -5,10 +5,11 @@ use interlock_wire::v1::activities_client::ActivitiesClient;
 use interlock_wire::v1::preview_action_request::Action;
 use tonic::Code;
 
+use super::books::time;
 use super::{Driver, answer_of};
 use crate::lifecycle::cast::{LENDERS, Lender, Loan, Person};
 use crate::lifecycle::history::Op;
-use crate::lifecycle::model::Answer;
+use crate::lifecycle::model::{Answer, policy};
 use crate::lifecycle::violation::Check;
 
 impl Driver<'_> {
@@ -80,7 +81,8 @@ impl Driver<'_> {
         let mut listed = 0;
         for lender in LENDERS {
             let mut disputes = self.own_disputes(lender).await?;
-            disputes.retain(|it| it.case_ref.starts_with("A-"));
+            // A restored node does not know the numbers of its applications.
+            disputes.retain(|it| time(it.deadline) >= self.model.now + policy::DISPUTE_DEADLINE);
             let before = self.before.between(lender, person);
             if before.applied > before.confirmed {
                 self.compare(

@@ -113,7 +113,15 @@ impl Model {
             || account.cleared_at[former].is_some();
         // A repayment by `RaiseCure` is remembered only as long as idempotency keys are.
         let loses_repayment = self.api(loan.0) == Api::Statements && self.trimming == Some(loan.0);
-        !(account.past.is_empty() || loses_dispute || loses_repayment)
+        // Under rules 2, its dispute may have cleared another loan. The node refuses to revive that one.
+        let cleared_at = self.all_cleared_at.get(&(loan.0, self.borrower(loan))).copied();
+        let others = self.accounts.iter().filter(|(it, _)| it.0 == loan.0 && **it != loan);
+        let revives_other = others.flat_map(|(_, it)| &it.delivered).any(|it| {
+            it.borrower == self.borrower(loan)
+                && it.flag().is_some()
+                && Some(it.as_of) <= cleared_at
+        });
+        !(account.past.is_empty() || revives_other || loses_dispute || loses_repayment)
     }
 
     pub(super) fn change_past(&mut self, loan: Loan, op: Op) -> Answer {

@@ -52,6 +52,7 @@ const PHRASES: &[(&str, &[&str])] = &[
     ("ONE_INSTALMENT", &["may be about one instalment"]),
     ("AFTER_SALE", &["the debt may count twice"]),
     ("HISTORY_INCOMPLETE", &["do not count under all of its documents"]),
+    ("DISPUTE_MOOT", &["nothing that the dispute covers counts"]),
     ("BAD_ROLE", &["expected a role such as"]),
     ("BAD_MARK", &["expected yes or no"]),
     ("NOT_CHECKED", &["so it was not checked"]),

@@ -168,6 +168,8 @@ pub enum LoanCaveat {
     FlaggedAfterSale(Time),
     /// The arrears up to this time do not count under all documents until they are reported again.
     HistoryIncomplete(Time),
+    /// The loan's dispute is open until this deadline, although nothing in its scope counts.
+    DisputeMoot(Time),
     /// The report has two identity numbers.
     SeveralIdNumbers,
 }

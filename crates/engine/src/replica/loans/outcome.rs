@@ -1,6 +1,6 @@
 //! Decides the result and the caveat of each accepted report.
 
-use interlock_record::{CureKind, IdType};
+use interlock_record::{CureKind, IdType, Statement, WithdrawCause};
 
 use crate::ledger::LedgerError;
 use crate::ledger::rows::LoanRow;
@@ -8,6 +8,7 @@ use crate::replica::interface::{LoanCaveat, LoanReport, LoanResult};
 use crate::replica::known::History;
 use crate::replica::loans::derive::Derived;
 use crate::replica::loans::merge::{Merged, MergedLoan, time};
+use crate::timeline::moot_dispute;
 
 /// A repeat gets the same warning result as the first attempt, whose answer may have been lost.
 pub(super) fn judge(
@@ -64,6 +65,40 @@ fn later_flag_ended(
         .then(|| LoanCaveat::LaterFlagEnded(time(loan.newest_as_of())))
 }
 
+/// The caveat of a loan whose open disputes cover nothing that counts once its errors are withdrawn.
+pub(super) fn left_moot(
+    number: &str,
+    derived: &Derived,
+    history: &History<'_>,
+) -> Option<LoanCaveat> {
+    let is_error =
+        |it: &&Statement| matches!(it, Statement::Withdraw(it) if it.cause == WithdrawCause::Error);
+    let errors = || derived.statements.iter().filter(is_error).cloned();
+    errors().next()?;
+    let mut deadline = None;
+    for on in history.tags.iter().filter(|on| !on.known.evidence.disputes.is_empty()) {
+        let is_flag = |it: &Statement| matches!(it, Statement::Flag(it) if it.subject == on.tag);
+        if derived.statements.iter().any(is_flag)
+            || derived.history.iter().any(|it| it.1.subject == on.tag)
+        {
+            return None;
+        }
+        let after = on.with(errors());
+        for (index, it) in after.flags().enumerate() {
+            if it.is_own() && it.is_of_loan(number) && it.open_dispute().is_some() {
+                let until = moot_dispute(
+                    &history.reader.setting(),
+                    &after.known.evidence,
+                    index,
+                    after.at,
+                )?;
+                deadline = deadline.max(Some(until));
+            }
+        }
+    }
+    deadline.map(LoanCaveat::DisputeMoot)
+}
+
 const fn qualified(result: LoanResult, caveat: LoanCaveat, is_repeat: bool) -> LoanResult {
     use LoanCaveat as It;
     match caveat {
@@ -81,6 +116,7 @@ const fn qualified(result: LoanResult, caveat: LoanCaveat, is_repeat: bool) -> L
         | It::LaterReportsVoided(_)
         | It::Voided(_)
         | It::OtherBorrower
+        | It::DisputeMoot(_)
         | It::FlaggedAfterSale(_)
         | It::HistoryIncomplete(_)
         | It::DocumentKept(_) => result,

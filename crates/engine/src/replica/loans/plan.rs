@@ -15,7 +15,7 @@ use crate::replica::loans::adopt::adopt;
 use crate::replica::loans::derive::{Derived, derive};
 use crate::replica::loans::limits::{Budget, is_activity, is_flag};
 use crate::replica::loans::merge::{Merged, MergedLoan};
-use crate::replica::loans::outcome::{judge, similar_cases};
+use crate::replica::loans::outcome::{judge, left_moot, similar_cases};
 use crate::replica::publish::withdrawal;
 use crate::timeline::timeline;
 
@@ -125,6 +125,7 @@ impl Planner<'_> {
             derived.caveat = derived.caveat.or(Some(LoanCaveat::ChangedSince));
         }
         let admitted = self.admit(&mut derived, &history);
+        derived.advice = derived.advice.or_else(|| left_moot(number, &derived, &history));
         simulated.take_if(|_| admitted.is_err() || !loan.is_changed());
         let statements = self.attribute(&derived, report, &accepted);
         let after = if derived.statements.is_empty() { before } else { self.measure(&named) };

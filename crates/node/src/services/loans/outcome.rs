@@ -90,6 +90,7 @@ fn describe(caveat: LoanCaveat, groups: u32) -> (String, Option<v1::Diagnostic>)
         LoanCaveat::OverQuota(_) => return shared(NotCounted::OverQuota),
         LoanCaveat::NoAppliedMeasure => return shared(NotCounted::NoAppliedMeasure),
         LoanCaveat::NoCureRule => return sentence_and_code(Some(&NotAchieved(WriteWarning::NoCureRule))),
+        LoanCaveat::DisputeMoot(until) => return sentence_and_code(Some(&NotAchieved(WriteWarning::MootDispute(until)))),
         LoanCaveat::NoWeight => (Code::NoWeight.into(), "the policy gives these arrears no weight".into()),
         LoanCaveat::OverDailyLimit => (
             Code::OverDailyLimit.into(),

@@ -87,6 +87,18 @@ test("a form from another origin is refused", async () => {
   assert.equal((await session("/")).status, 200);
 });
 
+test("a form that hides its origin is accepted only if the browser says that it is the console's", async () => {
+  for (const [origin, from, status] of [
+    ["null", "same-origin", 303],
+    ["null", "same-site", 403],
+    ["null", "cross-site", 403],
+    ["https://other.example", "same-origin", 403],
+  ]) {
+    const headers = { origin, "sec-fetch-site": from };
+    assert.equal((await request(site, "/sign-in", { form: { token }, headers })).status, status, from);
+  }
+});
+
 test("a request for another host is refused", async () => {
   const session = await startSession(site, token);
   for (const host of ["other.example", `other.example:${new URL(site.url).port}`]) {

@@ -1,15 +1,16 @@
-//! The API behind a real nginx: with its defaults, and as `docs/guides/proxies.md` configures it.
+//! The API and the console behind a real nginx: with its defaults, and as `docs/guides/proxies.md` configures it.
 
 mod ci {
     use std::fs::File;
-    use std::process::Command;
+    use std::process::{Command, Stdio};
 
+    use interlock_test_support::process::run;
     use interlock_wire::v1::platform_client::PlatformClient;
     use interlock_wire::v1::{self, Severity};
 
     use crate::calls::{flag, tag};
     use crate::json::JSON;
-    use crate::node::Node;
+    use crate::node::{Node, program};
     use crate::process::{Process, reserve_address};
     use crate::soon;
     use crate::tokens::{create, guarded, with_token};
@@ -72,5 +73,52 @@ mod ci {
         let request = with_token(v1::WatchDecisionsRequest::default(), &token);
         let mut watch = client.watch_decisions(request).await.expect("watch starts").into_inner();
         assert!(soon("the snapshot", watch.message()).await.expect("stream is open").is_some());
+    }
+
+    #[tokio::test]
+    #[ignore = "needs nginx"]
+    async fn an_upload_to_the_console_needs_no_temporary_file() {
+        let (consortium, api) = guarded().await;
+        let (acme, listen, proxy) = (&consortium.nodes[0], reserve_address(), reserve_address());
+        let (mut command, url) = (program(), format!("https://{proxy}"));
+        command.args([
+            "console",
+            "--behind-proxy",
+            "--public-url",
+            &url,
+            "--listen",
+            &listen,
+            "--node",
+            &api,
+        ]);
+        let console = Process::spawn(command.stdout(Stdio::null()), acme.path("console.log"));
+        console
+            .wait_for("the console listens", || std::net::TcpStream::connect(&listen).ok())
+            .await;
+        let blocks = include_str!("../../docs/guides/proxies.md").split("```");
+        let server = blocks.filter_map(|it| it.strip_prefix("nginx")).nth(1).expect("page has two");
+        let server = server.replace("127.0.0.1:7300", &listen).replace("127.0.0.1:8082", &proxy);
+        let _nginx = nginx(acme, &server, &proxy).await;
+        // If nginx buffers a request on disk now, it answers with status 500.
+        std::fs::remove_dir(acme.path("client_body")).expect("nginx has created it");
+
+        let post = |path: &str, options: &[&str]| {
+            let mut curl = Command::new("curl");
+            curl.args(["-sSi", "--noproxy", "*", "-H", &format!("Origin: {url}")]).args(options);
+            let answer = run(curl.arg(format!("http://{proxy}{path}")).current_dir(&acme.home));
+            answer.expect("nginx answers")
+        };
+        let token = create(acme, "li", &["--role", "watch"]);
+        let signed_in = post("/sign-in", &["-d", &format!("token={token}")]);
+        let cookie =
+            signed_in.split([' ', ';']).find(|it| it.starts_with("__Host-")).expect(&signed_in);
+        let list = format!(
+            "reference,phone,name\n{}",
+            format!("C-1,13912345678,{:>999}\n", "x").repeat(2_000)
+        );
+        std::fs::write(acme.path("list.csv"), list).expect("directory is writable");
+        let answer =
+            post("/import", &["-b", cookie, "-F", "kind=CUSTOMERS", "-F", "file=@list.csv"]);
+        assert!(answer.to_lowercase().contains("location: /import/"), "{answer}");
     }
 }

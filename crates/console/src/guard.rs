@@ -1,7 +1,8 @@
 //! Checks and headers for every request, whether or not somebody is signed in.
 //!
 //! Cross-site request forgery is prevented here, for all routes at once: a request that is not GET
-//! or HEAD must name the console as its `Origin`, which browsers set and pages cannot forge.
+//! or HEAD must come from the console according to `Origin` or `Sec-Fetch-Site`, which browsers set
+//! and pages cannot forge.
 
 use std::sync::Arc;
 
@@ -42,7 +43,7 @@ pub(crate) async fn check(State(app): State<Arc<App>>, request: Request, next: N
     let language = locale::language(&app, headers);
     let mut response = if !host.is_some_and(|host| app.site.has_host(host)) {
         (StatusCode::MISDIRECTED_REQUEST, msg!(ui_wrong_host).text(language)).into_response()
-    } else if !is_read && !header(headers, ORIGIN).is_some_and(|it| app.site.has_origin(it)) {
+    } else if !is_read && !is_same_origin(&app, headers) {
         (StatusCode::FORBIDDEN, msg!(ui_wrong_origin).text(language)).into_response()
     } else {
         next.run(request).await
@@ -52,6 +53,16 @@ pub(crate) async fn check(State(app): State<Arc<App>>, request: Request, next: N
         response.headers_mut().entry(name).or_insert(HeaderValue::from_static(value));
     }
     response
+}
+
+fn is_same_origin(app: &App, headers: &HeaderMap) -> bool {
+    match header(headers, ORIGIN) {
+        // A proxy that adds `Referrer-Policy: no-referrer` makes browsers hide the origin.
+        Some("null") => {
+            header(headers, HeaderName::from_static("sec-fetch-site")) == Some("same-origin")
+        }
+        origin => origin.is_some_and(|it| app.site.has_origin(it)),
+    }
 }
 
 /// A request header as text.

@@ -7,6 +7,7 @@ import { test } from "node:test";
 
 import {
   checkAccessibility,
+  chooseLanguage,
   follow,
   idNumber,
   navigating,
@@ -62,7 +63,7 @@ test("an ID number, a customer reference and a loan number find the same answer"
   for (const text of [idNumber(1), "C-1", "L-1"]) {
     await search(page, text);
     assert.equal(await measure(page), "Locked", text);
-    assert.match(await page.locator("#answer").innerText(), /Since.*Until.*Why.*overdue/is);
+    assert.match(await page.locator("#answer").innerText(), /Since.*Until.*\d{4} at the earliest.*Why.*overdue/is);
   }
   assert.match(await page.locator("#letter").innerText(), /service@\w+\.example/);
   assert.match(await acme.cli(["lookup-log"]), /chen.*Customer enquiry/);
@@ -71,14 +72,73 @@ test("an ID number, a customer reference and a loan number find the same answer"
 test("a mistyped search is never answered with a clean record", async (t) => {
   const page = await signIn(t, site, clerk);
   const mistyped = idNumber(1).replace("1980", "1981");
-  for (const text of [mistyped, "C-404"]) {
+  for (const text of [mistyped, "C-404", "张三", `">${MARKUP}`, "EJ4829173"]) {
     await search(page, text);
-    assert.equal(await page.locator("#answer").count(), 0, text);
+    assert.equal(await page.locator("#answer, #readings a").count(), 0, text);
+    assert.equal(await page.locator("#q").inputValue(), text);
     assert.match(await page.locator("#readings").getByRole("alert").innerText(), /Please/);
   }
   await checkAccessibility(page);
   await search(page, idNumber(404));
   assert.equal(await measure(page), "No restriction");
+});
+
+test("a passport is found with its country, and a reference in another spelling is suggested", async (t) => {
+  const passport = { identifier: { idType: "ID_TYPE_PASSPORT", value: "CHN EJ4829174" } };
+  await acme.call("Customers/AddCustomers", { customers: [{ reference: "C-60", identifiers: [passport] }] });
+  const page = await signIn(t, site, clerk);
+  await search(page, "EJ4829174");
+  for (const [country, status] of Object.entries({ XYZ: 422, chn: 200 })) {
+    await page.locator("#country").fill(country);
+    assert.equal((await follow(page.getByRole("button", { name: "Look up" }))).status(), status);
+  }
+  assert.match(await page.locator("#answer").innerText(), /Passport.*C-60/);
+  for (const text of ["c-1", "Ｃ－１"]) {
+    await search(page, text);
+    await follow(page.getByRole("link", { name: "Customer C-1" }));
+    assert.equal(await measure(page), "Locked");
+  }
+});
+
+test("only an identity document gets a letter that says no restriction", async (t) => {
+  const other = { identifier: { idType: "ID_TYPE_PHONE", value: "13912345670" } };
+  await acme.call("Customers/AddCustomers", { customers: [{ reference: "C-61", identifiers: [other] }] });
+  const page = await signIn(t, site, clerk);
+  const letters = async () => [await measure(page), await page.locator("#letter, [data-print]").count()];
+  await search(page, "a-device-id-7");
+  await page.locator("#id-type").selectOption("DEVICE");
+  await follow(page.getByRole("button", { name: "Look up" }));
+  assert.deepEqual(await letters(), ["No restriction", 0]);
+  for (const text of ["13912345671", "C-61", idNumber(404)]) {
+    await search(page, text);
+    assert.deepEqual(await letters(), ["No restriction", text === idNumber(404) ? 2 : 0], text);
+  }
+});
+
+test("printing gives the letter, the account and the time, even in a browser without :has()", async (t) => {
+  const page = await signIn(t, site, reviewer);
+  await page.route("**/console.css*", async (route) => {
+    const response = await route.fetch();
+    await route.fulfill({ response, body: (await response.text()).replaceAll(":has(", ":unknown(") });
+  });
+  await search(page, "C-1");
+  await page.emulateMedia({ media: "print" });
+  assert.deepEqual(await page.locator(".card:visible").evaluateAll((all) => all.map((it) => it.id)), ["letter-card"]);
+  assert.match(await page.locator("#printed-by:visible").innerText(), /^Acme Credit · li · .*\d\d:\d\d$/);
+});
+
+test("Chinese pages have no member ids, commands or English, and no limit reads as unlimited", async (t) => {
+  const page = await signIn(t, site, reviewer);
+  await search(page, "C-1");
+  await chooseLanguage(page, "zh");
+  await page.reload();
+  assert.match(await page.locator("#answer").innerText(), /客户咨询/);
+  assert.doesNotMatch(await page.locator(".calculation").textContent(), /acme|bolt|interlock|[0-9a-f]{64}/);
+  await follow(action(page, "exempt"));
+  assert.match(await page.locator("label:has([value=NONE])").innerText(), /^\s*不触发措施/);
+  await page.goto("/policy");
+  assert.doesNotMatch(await page.locator("#severities").innerText(), /[a-z]/);
+  assert.doesNotMatch(await page.locator("#reasons").innerText(), /无限制/);
 });
 
 test("a phone leads to its customer, and never passes for the whole person", async (t) => {
@@ -133,7 +193,8 @@ test("a searched identifier is in no URL, cookie, page, log or file", async (t) 
   page.on("response", (response) => traces.push(JSON.stringify(response.headers())));
   for (const text of [mistyped, PHONE, idNumber(1)]) {
     await search(page, text);
-    traces.push(await page.content());
+    // A text that found nobody stays in the search box.
+    traces.push((await page.content()).replace(`value="${mistyped}"`, ""));
   }
   await follow(action(page, "exempt"));
   traces.push(await page.content(), JSON.stringify(await page.context().storageState()), site.log, acme.node.log);

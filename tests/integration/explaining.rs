@@ -64,7 +64,7 @@ async fn read(client: Client, language: Language, zone: &str, readers: Arc<Barri
             "本机构执行：锁定",
             format!("时间：自 {since} 起；如无新情况，{until} "),
             "原因：还款逾期（acme，bolt）",
-            ["1", "锁定", "72", "基础分 80 × 机构把握 90%"],
+            ["1", "锁定", "72", "基础分 80 × 机构确信度 90%"],
             format!("数据截至 {now}（{zone} 时间）"),
         ),
     };

@@ -31,7 +31,7 @@ async function follow(region) {
     // The status is checked in hidden tabs too, so that they leave when the session ends.
     if (document.hidden && region.id !== "status") continue;
     try {
-      const options = { headers: { "x-live": "1" }, signal: AbortSignal.timeout(15000) };
+      const options = { headers: { "x-live": "1" }, signal: AbortSignal.timeout?.(15000) };
       const response = await fetch(region.dataset.live ?? "", options);
       const elsewhere = response.status === 401 ? "/sign-in?ended" : response.headers.get("x-location");
       if (elsewhere) return location.replace(elsewhere);

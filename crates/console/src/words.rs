@@ -7,6 +7,19 @@ pub(crate) fn measure(measure: Measure) -> Message {
     msg!(ui_measure, measure)
 }
 
+/// A measure as an upper limit, where "no restriction" would read as "no limit".
+pub(crate) fn ceiling(measure: impl std::fmt::Display) -> Message {
+    msg!(ui_ceiling, measure, name = msg!(ui_measure, measure))
+}
+
+/// A manual action with its measure, which for an exemption is an upper limit.
+pub(crate) fn manual_action(
+    kind: impl std::fmt::Display,
+    measure: impl std::fmt::Display,
+) -> Message {
+    msg!(ui_manual_action, kind, measure = msg!(ui_measure, measure), ceiling = ceiling(&measure))
+}
+
 pub(crate) fn reason(reason: Reason) -> Message {
     msg!(report_reason, reason)
 }

@@ -387,7 +387,7 @@ column_reason = 原因
 column_severity = 程度
 column_observed = 发生日期
 column_identifier = 标识
-column_case = 案件编号
+column_case = 业务编号
 explain_points = 各项标记的风险分（越高风险越大）
 column_up_to = 措施上限
 column_points = 风险分
@@ -398,7 +398,7 @@ explain_calculation =
        *[no] 基础分 { $base }
     }
 # The reporter's certainty. "Confidence" would be misread as trust in the borrower.
-explain_factor_confidence = 机构把握 { $percent }%
+explain_factor_confidence = 机构确信度 { $percent }%
 explain_factor_trust = 机构权重 { $percent }%
 explain_factor_decay = 衰减后 { $percent }%
 explain_factor_cured = 好转后 { $percent }%
@@ -545,7 +545,7 @@ report_taken_back =
         [MISTAKE] 标记有误，已撤回
         [UPHELD] 异议成立，已撤销
         [UNANSWERED] 异议超期未答复，已失效
-        [REPAID] 已还款，已撤回
+        [REPAID] 已还清，已撤回
         [WITHDRAWN] 已撤回
        *[other] { $because }
     }
@@ -562,7 +562,7 @@ report_dispute_result =
 report_ground =
     { $ground ->
         [NOT_MINE] 理由：非本人办理
-        [REPAID] 理由：已还款
+        [REPAID] 理由：已还清
         [WRONG_DETAILS] 理由：信息有误
        *[OTHER] 理由：其他
     }
@@ -577,12 +577,12 @@ report_act =
         [ACTION_MOVED] 人工处理沿用至新的身份标识
         [ACTION_LEFT] 人工处理留在原身份标识上
         [ACTION_RELEASED] 已解除错误身份标识上的人工处理
-        [APPROVAL_REQUESTED] 提交复核
-        [APPROVAL_GRANTED] 复核通过
-        [APPROVAL_REJECTED] 复核驳回
-        [APPROVAL_EXPIRED] 复核申请已过期
-        [APPROVAL_DROPPED] 证件变更，复核申请已作废
-        [APPROVAL_BYPASSED] 紧急操作，未经双人复核
+        [APPROVAL_REQUESTED] 申请第二人批准
+        [APPROVAL_GRANTED] 第二人已批准
+        [APPROVAL_REJECTED] 第二人未批准
+        [APPROVAL_EXPIRED] 待批准的申请已过期
+        [APPROVAL_DROPPED] 证件变更，待批准的申请已作废
+        [APPROVAL_BYPASSED] 紧急操作，未经第二人批准
         [BRAKE_LET_THROUGH] 批量确认措施
         [BRAKE_KEPT_BACK] 批量不予确认
         [DISPUTE] 提出异议
@@ -643,7 +643,7 @@ report_from = 原措施
 report_to = 新措施
 report_action = 操作
 report_by = 操作人
-report_why = 说明
+report_why = 理由
 report_audit_number = 审计序号
 report_caller = 查询账号
 report_purpose = 查询用途
@@ -710,12 +710,12 @@ report_until = 有效期至 { $date }
 report_flags = 各机构报送的标记
 report_flags_note = 风险分是各项标记目前的权重，越高表示风险越大，并非信用评分。
 report_observed = 发生于 { $date }
-report_flag_weight = 程度：{ $severity }；机构把握 { $percent }%
+report_flag_weight = 程度：{ $severity }；机构确信度 { $percent }%
 report_standing =
     { $standing ->
         [COUNTS] 有效
         [DISPUTED] 异议处理中
-        [CURED] 已还款或已核实
+        [CURED] 已还清或已核实
         [NOT_YET] 尚未生效
         [EXPIRED] 已过期
         [HISTORY] 历史逾期：仅作历史记录
@@ -732,7 +732,7 @@ report_standing =
 report_follow_ups = 各机构报送的还款、核实及执行情况
 report_cure =
     { $kind ->
-        [REPAID] 已还款
+        [REPAID] 已还清
         [IDENTITY_VERIFIED] 身份已核实
         [INCOME_VERIFIED] 收入已核实
         [OTHER] 其他好转情况

@@ -17,6 +17,7 @@ use jiff::civil::{self, Date};
 use serde::Deserialize;
 use tonic::Code;
 
+use super::borrower::search::translated_purpose;
 use super::borrower::subject::Subject;
 use super::reports::{instant, today};
 use crate::filters;
@@ -212,7 +213,7 @@ impl Lookup {
         Self {
             at: at.map(|at| at.strftime("%H:%M:%S").to_string()).unwrap_or_default(),
             caller: logged.caller,
-            purpose: logged.purpose,
+            purpose: translated_purpose(logged.purpose, staff.locale.language),
             consent: logged.consent,
             borrower: link(staff, &logged.subject),
             answer: Term::from_wire(logged.apply),

@@ -6,13 +6,22 @@ ui_search_placeholder = ID number, phone, customer reference or loan number
 ui_search_choose = Choose a purpose
 ui_search_consent = Consent reference
 ui_search_submit = Look up
-ui_search_hint = You can also enter a bank card, passport, permit or device. Names cannot be searched, because they are never stored.
+ui_search_hint = You can also enter a bank card, passport or permit. For a landline or a device, choose its type. Names cannot be searched, because they are never stored.
 ui_search_logged = Every look-up is recorded with your name and its purpose.
 ui_search_invalid = Enter one identifier, customer reference or loan number.
 ui_search_needs_purpose = Choose the purpose of this look-up.
 ui_search_needs_consent = Enter the reference of the borrower's consent. It must be short, and must not contain an ID, phone or card number.
 ui_search_mistyped = { $value } is not a valid ID number: at least one digit is wrong. Please ask for it again.
 ui_search_no_match = No customer or loan has the reference { $value }, and it is not an ID number, mobile number or bank card. Please check it.
+ui_search_needs_country = No customer or loan has this reference. Please check it. If it is a passport number, also enter the issuing country's code, such as CHN or USA.
+ui_search_country = Passport country
+ui_search_type = Type
+ui_search_any_type = Detect automatically
+ui_search_not_of_type =
+    { $id_type ->
+        [PASSPORT] This country code is not known. Use the three letters on the passport, such as CHN or USA.
+       *[other] This is not a valid number of the chosen type. Please check it.
+    }
 ui_search_ambiguous = This can mean more than one thing.
 ui_search_registered = { $identifier } does not identify a person by itself, but it is registered to these customers. Ask the caller who they are.
 ui_search_customer = { $customer }: { $measure }
@@ -62,13 +71,19 @@ ui_answer_meaning =
        *[other] Ask your administrator to upgrade the console.
     }
 ui_answer_until = Until
+ui_answer_earliest = { $date } at the earliest
+ui_answer_if_unchanged =
+    { KNOWN($next) ->
+        [yes] if nothing new is reported; { $next }
+       *[no] if nothing new is reported
+    }
 ui_answer_no_end = No end date
-ui_answer_then = then: { $measure }
+ui_answer_then = then here: { $measure }
 ui_answer_why = Why
 ui_answer_no_flags = No lender has flagged this person.
 ui_manual_action =
     { $kind ->
-        [EXEMPTION] Ease here only, to at most “{ $measure }”
+        [EXEMPTION] Ease here only, to at most “{ $ceiling }”
         [OVERRIDE] Set by hand to “{ $measure }”
         [CONFIRMATION] “{ $measure }” approved
        *[REFUSAL] “{ $measure }” not approved
@@ -124,6 +139,8 @@ ui_letter_in =
         [ZH] Show in Chinese
        *[EN] Show in English
     }
+ui_letter_title = Notice about your credit status
+ui_letter_needs_document = There is no letter, because only an identity document can show that a person is not restricted. Search by ID number, passport or permit.
 ui_letter_unreliable = Do not send this letter now: the node's data may be incomplete.
 ui_copy = Copy
 ui_copied = Copied
@@ -165,4 +182,4 @@ ui_attribute_lenders =
     }
 ui_attribute_overdue_months = Months in arrears, within
 ui_months = { $count } months
-ui_attribute_hint = Only counts are shared, never which lenders. “+” means that the records do not reach back that far.
+ui_attribute_hint = This page shows only counts, not which lenders. “+” means that the records do not reach back that far.

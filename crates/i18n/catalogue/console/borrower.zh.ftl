@@ -6,13 +6,22 @@ ui_search_placeholder = 身份证号、手机号、客户编号或借据号
 ui_search_choose = 请选择用途
 ui_search_consent = 授权编号
 ui_search_submit = 查询
-ui_search_hint = 也可输入银行卡号、护照号、通行证号或设备号。系统不保存姓名，因此不能按姓名查询。
+ui_search_hint = 也可输入银行卡号、护照号或通行证号。查询固定电话或设备号时，请选择号码类型。系统不保存姓名，因此不能按姓名查询。
 ui_search_logged = 每次查询都会记录查询人和用途。
 ui_search_invalid = 请输入一个证件号码、客户编号或借据号。
 ui_search_needs_purpose = 请选择本次查询的用途。
 ui_search_needs_consent = 请输入借款人的授权编号。编号不宜过长，且不得包含身份证号、手机号或银行卡号。
 ui_search_mistyped = { $value } 不是有效的身份证号，至少有一位数字有误。请重新核对。
 ui_search_no_match = 没有编号为 { $value } 的客户或借据，它也不是身份证号、手机号或银行卡号。请核对。
+ui_search_needs_country = 没有该编号的客户或借据，请核对。如果是护照号，请再填写签发国代码，例如 CHN 或 USA。
+ui_search_country = 护照签发国
+ui_search_type = 号码类型
+ui_search_any_type = 自动识别
+ui_search_not_of_type =
+    { $id_type ->
+        [PASSPORT] 无法识别该签发国代码。请填写护照上的三位字母代码，例如 CHN 或 USA。
+       *[other] 这不是所选类型的有效号码，请核对。
+    }
 ui_search_ambiguous = 该号码有多种可能。
 ui_search_registered = 仅凭{ $identifier } 不能确定身份，但它登记在以下客户名下。请先核实对方是谁。
 ui_search_customer = { $customer }：{ $measure }
@@ -29,7 +38,7 @@ ui_purpose =
 ui_purpose_review = 措施人工确认
 ui_purpose_dispute = 异议处理
 ui_purpose_approval = 第二人批准
-ui_purpose_remedy = 误判弥补
+ui_purpose_remedy = 误判补救
 
 ## Naming a person
 
@@ -62,13 +71,19 @@ ui_answer_meaning =
        *[other] 请联系管理员升级控制台。
     }
 ui_answer_until = 持续至
+ui_answer_earliest = 最早 { $date }
+ui_answer_if_unchanged =
+    { KNOWN($next) ->
+        [yes] 如无新的报送；{ $next }
+       *[no] 如无新的报送
+    }
 ui_answer_no_end = 暂无结束日期
-ui_answer_then = 之后转为：{ $measure }
+ui_answer_then = 之后本机构执行：{ $measure }
 ui_answer_why = 原因
 ui_answer_no_flags = 没有任何机构标记过此人。
 ui_manual_action =
     { $kind ->
-        [EXEMPTION] 本机构放宽：至多“{ $measure }”
+        [EXEMPTION] 本机构放宽：措施上限为“{ $ceiling }”
         [OVERRIDE] 人工调整为“{ $measure }”
         [CONFIRMATION] 已确认“{ $measure }”
        *[REFUSAL] 未批准“{ $measure }”
@@ -112,7 +127,7 @@ ui_flag_days =
        *[no] 逾期 { $from } 天及以上
     }
 ui_flag_severity = 严重程度：{ $severity }
-ui_flag_certainty = 机构把握 { $percent }%
+ui_flag_certainty = 机构确信度 { $percent }%
 ui_flag_deadline = 答复期限
 ui_flag_dispute = 提出异议
 ui_flag_answer = 答复异议
@@ -124,6 +139,8 @@ ui_letter_in =
         [ZH] 显示中文版
        *[EN] 显示英文版
     }
+ui_letter_title = 借款服务状态告知函
+ui_letter_needs_document = 只有凭身份证件才能确认此人不受限制，因此不提供告知函。请按身份证号、护照号或通行证号查询。
 ui_letter_unreliable = 节点数据可能不完整，请暂勿发出此告知函。
 ui_copy = 复制
 ui_copied = 已复制
@@ -155,7 +172,7 @@ ui_attributes = 跨机构概况
 ui_attributes_none = 这些数据需要身份证件。请按身份证号或客户编号查询。
 ui_attribute_running_loans = 在贷笔数
 ui_attribute_overdue_lenders = 逾期机构数
-ui_attribute_fraud_lenders = 提示需核实的机构数
+ui_attribute_fraud_lenders = 报送可疑申请的机构数
 ui_attribute_open_disputes = 未结异议
 ui_attribute_days_since_overdue = 距最近逾期天数
 ui_attribute_lenders =

@@ -40,6 +40,12 @@ ui_degraded_advice = Do not send letters, and tell your administrator.
 
 ## Shared terms
 
+# A measure as an upper limit. $name is its ui_measure.
+ui_ceiling =
+    { $measure ->
+        [NONE] No measure at all
+       *[other] { $name }
+    }
 ui_measure =
     { $measure ->
         [NONE] No restriction

@@ -40,6 +40,12 @@ ui_degraded_advice = 请暂勿发出告知函，并通知管理员。
 
 ## Shared terms
 
+# A measure as an upper limit. $name is its ui_measure.
+ui_ceiling =
+    { $measure ->
+        [NONE] 不触发措施
+       *[other] { $name }
+    }
 ui_measure =
     { $measure ->
         [NONE] 无限制

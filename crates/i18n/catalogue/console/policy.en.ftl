@@ -58,6 +58,31 @@ ui_policy_own_only = only at the lender that reported it
 ui_policy_undefined_label = Reasons without points
 ui_policy_undefined = These score nothing and never expire: { $reasons }.
 ui_policy_severities_title = What each severity means
+# The criteria of node-config/policy.toml. The English text must equal that file's.
+ui_policy_sample_criterion =
+    { $key ->
+        [OVERDUE_LOW] 1 to 29 days late
+        [OVERDUE_MEDIUM] 30 to 59 days late
+        [OVERDUE_HIGH] 60 to 89 days late
+        [OVERDUE_CRITICAL] 90 days late or more, or written off
+        [FRAUD_SUSPECTED_LOW] one detail does not fit, such as an employer that cannot be reached
+        [FRAUD_SUSPECTED_MEDIUM] several details contradict each other
+        [FRAUD_SUSPECTED_HIGH] a document or a face does not match
+        [FRAUD_SUSPECTED_CRITICAL] proven: forged papers, or charges brought
+        [ABNORMAL_OPERATION_LOW] an unusual place or hour
+        [ABNORMAL_OPERATION_MEDIUM] a new device, and soon after it a new phone number or card
+        [ABNORMAL_OPERATION_HIGH] money was moved in a way that the owner has never done
+        [ABNORMAL_OPERATION_CRITICAL] the owner says that it was somebody else
+        [MULTI_PLATFORM_BORROWING_LOW] 2 or 3 open loans at other lenders
+        [MULTI_PLATFORM_BORROWING_MEDIUM] 4 to 6
+        [MULTI_PLATFORM_BORROWING_HIGH] 7 to 9
+        [MULTI_PLATFORM_BORROWING_CRITICAL] 10 or more
+        [IDENTITY_STALE_LOW] a paper expires within a month
+        [IDENTITY_STALE_MEDIUM] a paper has expired
+        [IDENTITY_STALE_HIGH] a phone number or an address belongs to somebody else by now
+        [IDENTITY_STALE_CRITICAL] the identity number is no longer valid
+       *[other] { $key }
+    }
 ui_policy_days_label = Reported loans
 ui_policy_days_between = { $first } to { $last } days overdue
 ui_policy_days_from = { $first } or more days overdue

@@ -50,6 +50,31 @@ ui_policy_own_only = 仅对报送机构有效
 ui_policy_undefined_label = 未定义的原因
 ui_policy_undefined = 以下原因不计分，也不会到期：{ $reasons }。
 ui_policy_severities_title = 程度如何划分
+# The criteria of node-config/policy.toml. The English text must equal that file's.
+ui_policy_sample_criterion =
+    { $key ->
+        [OVERDUE_LOW] 逾期 1 至 29 天
+        [OVERDUE_MEDIUM] 逾期 30 至 59 天
+        [OVERDUE_HIGH] 逾期 60 至 89 天
+        [OVERDUE_CRITICAL] 逾期 90 天及以上，或已核销
+        [FRAUD_SUSPECTED_LOW] 一项信息不符，例如联系不上工作单位
+        [FRAUD_SUSPECTED_MEDIUM] 多项信息相互矛盾
+        [FRAUD_SUSPECTED_HIGH] 证件或人脸不符
+        [FRAUD_SUSPECTED_CRITICAL] 已查实：材料伪造，或已被起诉
+        [ABNORMAL_OPERATION_LOW] 地点或时间异常
+        [ABNORMAL_OPERATION_MEDIUM] 更换设备后不久，又更换手机号或银行卡
+        [ABNORMAL_OPERATION_HIGH] 出现本人从未有过的资金转移方式
+        [ABNORMAL_OPERATION_CRITICAL] 本人声明系他人操作
+        [MULTI_PLATFORM_BORROWING_LOW] 在其他机构有 2 至 3 笔未结清借款
+        [MULTI_PLATFORM_BORROWING_MEDIUM] 4 至 6 笔
+        [MULTI_PLATFORM_BORROWING_HIGH] 7 至 9 笔
+        [MULTI_PLATFORM_BORROWING_CRITICAL] 10 笔及以上
+        [IDENTITY_STALE_LOW] 证件将在一个月内到期
+        [IDENTITY_STALE_MEDIUM] 证件已过期
+        [IDENTITY_STALE_HIGH] 手机号或地址已属于他人
+        [IDENTITY_STALE_CRITICAL] 身份证号已失效
+       *[other] { $key }
+    }
 ui_policy_days_label = 报送的借款
 ui_policy_days_between = 逾期 { $first } 至 { $last } 天
 ui_policy_days_from = 逾期 { $first } 天及以上
@@ -58,7 +83,7 @@ ui_policy_days_from = 逾期 { $first } 天及以上
 
 ui_policy_points_title = 风险分如何累计
 ui_policy_formula_label = 单个标记
-ui_policy_formula = 上表的分值 × 机构把握 × 机构权重 × 衰减和好转后的剩余比例。
+ui_policy_formula = 上表的分值 × 机构确信度 × 机构权重 × 衰减和好转后的剩余比例。
 ui_policy_cases_label = 多笔借款
 ui_policy_cases = 同一机构、同一原因的标记只计最高的一个；同一笔借款的新标记取代旧标记。
 ui_policy_no_cases = 同一机构、同一原因的新标记取代旧标记，不区分是哪笔借款。
@@ -127,7 +152,7 @@ ui_policy_retention = 记录结束后保存 { $period }。
 ui_policy_min_keep = 满 { $period }后，报送机构可自行删除。
 ui_policy_skew_label = 时钟误差
 ui_policy_skew = 时间超前 { $period }以上的记录，到时才予接收。
-ui_policy_release_label = 被扣标记
+ui_policy_release_label = 暂扣标记
 ui_policy_release = 超出配额的标记，须另有 { $count } 家独立机构接受后才计分。
 ui_policy_format_label = 格式版本
 ui_policy_format = 策略格式第 { $version } 版，章程规则第 { $rules } 版

@@ -2,8 +2,8 @@
 
 ui_reports_title = 报告
 ui_reports_tabs = 报告与日志
-ui_reports_lead = 每次生成报告或导出数据，都会连同您的姓名和事由记入审计日志。
-ui_reports_why = 事由
+ui_reports_lead = 每次生成报告或导出数据，都会连同您的姓名和理由记入审计日志。
+ui_reports_why = 理由
 ui_reports_month_title = 月度报告
 ui_reports_month_hint = 一个月内的标记、措施、纠错和异议情况，可直接打印。
 ui_reports_format_month = %Y年%-m月
@@ -24,7 +24,7 @@ ui_reports_export_hint =
         [CUSTOMERS] 每位已登记客户一行，反映当前状态。
         [DECISIONS] 每个有措施的身份标识一行，反映当前状态。
         [FLAGS] 所选期间内的每条标记及其后续状态。
-        [AUDIT] 所选期间内谁做了什么，以及事由。
+        [AUDIT] 所选期间内谁做了什么，以及理由。
        *[other] { $what }
     }
 ui_reports_from = 开始日期
@@ -36,9 +36,9 @@ ui_reports_format_json = JSON Lines（供程序读取）
 ui_reports_download = 下载
 ui_reports_problem =
     { $problem ->
-        [WHY] 请填写简短的事由，不要包含证件号、手机号或卡号。
+        [WHY] 请填写简短的理由，不要包含证件号、手机号或卡号。
         [PERIOD] 请检查日期，结束日期不能早于开始日期。
-        [TOO_LARGE] 数据量超过控制台的上限，未生成文件。请缩短期间，或请管理员用“interlock export”导出。
+        [TOO_LARGE] 数据量超过控制台的上限，未生成文件。请缩短期间，或请管理员导出。
         [TOO_MANY_ROWS] 行数超过表格软件的上限。请缩短期间，或改用 JSON Lines 格式。
         [BUSY] 其他导出正在进行，请稍后再试。
        *[other] { $problem }
@@ -69,7 +69,7 @@ ui_audit_act =
         [BACKUP] 下载备份
         [CLOCK_CONFIRMED] 确认节点时钟
         [RECALL] 批量召回标记
-        [RELEASE] 接受被扣标记
+        [RELEASE] 接受暂扣标记
         [CURE] 报送还款或补救
         [EXPORT_DATA] 导出数据
         [REPORT_MONTH] 生成月度报告

@@ -143,7 +143,7 @@ ui_queue =
     { $queue ->
         [REVIEWS] Awaiting approval
         [DISPUTES] Disputes
-       *[APPROVALS] Second approvals
+       *[APPROVALS] Awaiting a second person
     }
 ui_queue_about =
     { $queue ->

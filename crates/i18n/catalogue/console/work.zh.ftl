@@ -16,7 +16,7 @@ ui_task =
         [DISPUTE_ACTIVITY] 对申请和借款记录提出异议
         [ANSWER] 答复异议
         [WITHDRAW] 撤回本机构的标记
-       *[REMEDY] 登记弥补情况
+       *[REMEDY] 登记补救情况
     }
 # Under the action's name on the Borrower page.
 ui_task_summary =
@@ -153,7 +153,7 @@ ui_queue_about =
     }
 ui_queue_time =
     { $queue ->
-        [REVIEWS] 等待起始
+        [REVIEWS] 开始等待时间
         [DISPUTES] 答复期限
        *[APPROVALS] 申请时间
     }
@@ -165,7 +165,7 @@ ui_queue_empty =
     }
 ui_queue_none_yet = 队列的这一部分没有可显示的事项，后面还有更多。
 ui_queue_proposed = 拟采取的措施
-ui_queue_since = 等待起始
+ui_queue_since = 开始等待时间
 ui_queue_braked = 批量暂缓
 ui_queue_start = 开始逐项处理
 ui_queue_next_item = 下一项
@@ -219,8 +219,8 @@ ui_today_lifted = 今日解除
 ui_today_lifted_as_wrong = 其中 { $count } 例因误标解除
 ui_today_chart = 近 { $count } 天每日新增和解除的锁定
 ui_today_day = { $date }：新增 { $begun }，解除 { $lifted }
-ui_today_wrongful = 需要弥补
+ui_today_wrongful = 待补救
 ui_today_wrongful_hint = 以下客户曾因错误记录受到限制，最早的在前。
 ui_today_wrongful_ended = { $date }结束：{ $cause }。
-ui_today_no_wrongful = 没有需要弥补的客户。
+ui_today_no_wrongful = 没有待补救的客户。
 ui_today_more = 显示更多

@@ -78,7 +78,7 @@ const BATCH: usize = 8;
 pub const FLAG_COLUMNS: [Column; 4] = [
     column("reason", &["原因", "事由"], false),
     column("severity", &["严重程度", "级别"], false),
-    column("confidence", &["机构把握", "置信度", "可信度"], false),
+    column("confidence", &["机构把握", "机构确信度", "置信度", "可信度"], false),
     column("measure", &["appliedmeasure", "措施", "处置措施"], false),
 ];
 

@@ -55,9 +55,9 @@ pub(crate) fn requested(staff: &Staff, approval: &v1::Approval) -> Message {
         let task = if kind == ActKind::Override { Task::EndOverride } else { Task::EndExemption };
         return msg!(ui_task, task = task.code());
     }
-    let measure = msg!(ui_measure, measure = Term::<Measure>::from_wire(approval.measure));
+    let measure = Term::<Measure>::from_wire(approval.measure);
     let until = time(approval.until).map(|at| staff.locale.date(at)).unwrap_or_default();
-    msg!(ui_approval_request, action = msg!(ui_manual_action, kind, measure), until)
+    msg!(ui_approval_request, action = words::manual_action(kind, measure), until)
 }
 
 /// A sentence on a request that awaits approval.

@@ -8,6 +8,8 @@ use interlock_client::v1::{self, Role};
 use interlock_i18n::{Message, msg};
 use interlock_record::{DisputeGround, Outcome, WithdrawCause, unhex};
 
+use crate::words;
+
 /// The choice that agrees to a task.
 pub(super) const YES: &str = "YES";
 /// The choice that declines a review or an approval.
@@ -135,17 +137,17 @@ impl Task {
     pub(super) fn choices(&self) -> Vec<Choice> {
         let plain = |value, label| Choice { value, label, number: 0 };
         let yes = plain(YES, msg!(ui_task_submit, task = self.code()));
-        let measures = |up_to: Measure| {
+        let measures = |up_to: Measure, name: fn(&'static str) -> Message| {
             let measures = Measure::ALL.iter().copied().filter(move |it| *it <= up_to);
-            terms(measures, |measure| msg!(ui_measure, measure))
+            terms(measures, name)
         };
         match self {
             Self::Review(_) | Self::Approval(_) => {
                 let label = |choice| msg!(ui_choice_decide, choice);
                 vec![plain(YES, label(YES)), plain(NO, label(NO))]
             }
-            Self::Exempt => measures(Measure::Freeze),
-            Self::Override => measures(Measure::Lock),
+            Self::Exempt => measures(Measure::Freeze, words::ceiling),
+            Self::Override => measures(Measure::Lock, |measure| msg!(ui_measure, measure)),
             Self::Dispute(_) | Self::DisputeActivity => {
                 let grounds = DisputeGround::ALL.iter().copied();
                 terms(grounds, |ground| msg!(ui_choice_ground, ground))
@@ -167,7 +169,7 @@ impl Task {
 
 fn terms<T: Vocabulary>(
     terms: impl Iterator<Item = T>,
-    label: impl Fn(&str) -> Message,
+    label: impl Fn(&'static str) -> Message,
 ) -> Vec<Choice> {
     terms.map(|it| Choice { value: it.name(), label: label(it.name()), number: wire(it) }).collect()
 }

@@ -7,6 +7,7 @@ use interlock_client::{Measure, Time, diagnostic};
 use interlock_i18n::{Message, msg};
 
 use super::case::Case;
+use super::search::translated_purpose;
 use super::subject::{Subject, masked};
 use crate::filters;
 use crate::staff::Staff;
@@ -17,6 +18,7 @@ use crate::words;
 pub(crate) struct Answer<'a> {
     staff: &'a Staff,
     subject: &'a Subject,
+    purpose: String,
     /// The customers whom the search found, if it was not for one.
     customers: Option<Message>,
     measure: Term<Measure>,
@@ -41,6 +43,7 @@ impl<'a> Answer<'a> {
         Self {
             staff,
             subject,
+            purpose: translated_purpose(subject.purpose.clone(), staff.locale.language),
             customers: customers.filter(|it| {
                 subject.borrower.customer.is_empty()
                     && !text(&subject.label).to_lowercase().contains(&text(it).to_lowercase())
@@ -60,7 +63,15 @@ fn until(staff: &Staff, case: &Case) -> (Message, Option<Message>) {
     let part = &case.account.borrower;
     let Some(end) = part.until else { return (msg!(ui_answer_no_end), None) };
     let next = part.next_measure.map(|measure| msg!(ui_measure, measure));
-    (Message::verbatim(staff.locale.time(end)), next.map(|measure| msg!(ui_answer_then, measure)))
+    let next = next.map(|measure| msg!(ui_answer_then, measure));
+    // Only a manual action has a fixed end.
+    if case.account.decision.because == AppliedBecause::Overridden {
+        return (Message::verbatim(staff.locale.time(end)), next);
+    }
+    (
+        msg!(ui_answer_earliest, date = staff.locale.date(end)),
+        Some(msg!(ui_answer_if_unchanged, next)),
+    )
 }
 
 fn reasons(case: &Case) -> Vec<(Message, Option<Message>)> {
@@ -91,8 +102,7 @@ fn notes(staff: &Staff, subject: &Subject, case: &Case) -> Vec<Message> {
     }
     notes.extend(case.account.local.iter().map(|action| {
         let until = action.until.map(|at| staff.locale.time(at));
-        let (kind, measure) = (action.kind, name(action.measure));
-        let action_text = msg!(ui_manual_action, kind, measure);
+        let action_text = words::manual_action(action.kind, action.measure);
         msg!(ui_answer_manual, action = action_text, until, by = action.by, why = action.why)
     }));
     let yields = case.account.local.iter().any(|action| action.yields);

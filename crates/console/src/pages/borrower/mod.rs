@@ -14,7 +14,7 @@ use axum::extract::{Path, Query};
 use axum::routing::get;
 use interlock_client::explanation::{Body, ColumnKind, Explanation, Topic};
 use interlock_client::v1::Role;
-use interlock_client::view::{ActKind, Term};
+use interlock_client::view::{ActKind, Hint, Term};
 use interlock_client::{Language, Measure};
 use interlock_i18n::{Message, msg};
 use serde::Deserialize;
@@ -83,9 +83,6 @@ async fn show(
     }
     let mut search = SearchForm::new(&staff);
     search.autofocus = false;
-    let mut explanation =
-        Explanation::new(&case.account, staff.locale.language, &staff.locale.zone);
-    explanation.sections.retain(|it| !matches!(it.topic, Topic::Changes | Topic::Actions));
     let page = BorrowerPage {
         staff: &staff,
         path: &path,
@@ -98,10 +95,27 @@ async fn show(
         history: History::new(&staff, &case),
         tasks: tasks(&staff, &subject, &case),
         letter,
-        explanation,
+        explanation: calculation(&staff, &case),
     };
     // The title has no label, because browsers keep titles in their history.
     Ok(staff.page(Section::Borrower, &Section::Borrower.title(), &page))
+}
+
+/// The calculation with the members' names, and without the ids that only commands take.
+fn calculation(staff: &Staff, case: &Case) -> Explanation {
+    let mut account = case.account.clone();
+    let in_hints = account.hints.iter_mut().filter_map(|hint| match hint {
+        Hint::Disputed { issuer, .. } | Hint::CountOnce { issuer, .. } => Some(issuer),
+        _ => None,
+    });
+    for issuer in account.flags.iter_mut().map(|it| &mut it.issuer).chain(in_hints) {
+        *issuer = staff.member_name(issuer).into();
+    }
+    let mut explanation = Explanation::new(&account, staff.locale.language, &staff.locale.zone);
+    explanation
+        .sections
+        .retain(|it| !matches!(it.topic, Topic::Changes | Topic::Actions | Topic::Ids));
+    explanation
 }
 
 fn waiting(staff: &Staff, case: &Case, page: &str) -> Vec<(Message, String)> {
@@ -141,6 +155,20 @@ fn tasks(staff: &Staff, subject: &Subject, case: &Case) -> Vec<Task> {
 impl BorrowerPage<'_> {
     fn letter_tag(&self) -> String {
         msg!(ui_language_tag).text(self.letter)
+    }
+
+    fn letter_title(&self) -> String {
+        msg!(ui_letter_title).text(self.letter)
+    }
+
+    /// Whether the letter would clear a person of whom only a phone, card or device is known.
+    fn needs_document(&self) -> bool {
+        let account = &self.case.account;
+        // The node gives attributes exactly if it knows a document.
+        account.decision.attributes.is_none()
+            && account.borrower.reported_measure.is_none()
+            && (account.decision.apply == Measure::None
+                || account.decision.apply == Measure::Observe)
     }
 
     /// A letter from a degraded node, or one that misses some of the person's tags, may be wrong.

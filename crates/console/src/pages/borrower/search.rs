@@ -1,19 +1,21 @@
 //! One search box for identifiers, customer references and loan numbers.
 //!
 //! Any text is a valid device identifier, and an unknown one has no restriction. So a search goes
-//! straight to an answer only if the text has exactly one certain reading, and otherwise asks.
+//! straight to an answer only if the text has exactly one certain reading, and otherwise asks. It
+//! offers only identity documents then: a device has to be chosen in the form.
 
+use std::collections::BTreeSet;
 use std::sync::Mutex;
 
 use askama::Template;
 use axum::Form;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse as _, Redirect, Response};
-use interlock_client::{Borrower, IdType, identifier, v1};
+use interlock_client::{Borrower, Error, IdType, identifier, v1};
 use interlock_engine::local::identifier_in;
-use interlock_i18n::{Message, msg};
+use interlock_i18n::{Language, Message, msg};
 use interlock_record::{IdentifierError, Normalised, normalise};
-use interlock_tables::{mask, mask_identifiers};
+use interlock_tables::{clean, mask, mask_identifiers};
 use serde::Deserialize;
 
 use super::case::Case;
@@ -27,12 +29,18 @@ use crate::staff::Staff;
 /// The longest customer reference, loan number and consent reference.
 const MAX_REFERENCE_BYTES: usize = 128;
 
-#[derive(Deserialize)]
+#[derive(Clone, Default, Deserialize)]
 pub(super) struct Query {
     q: String,
     purpose: String,
     #[serde(default)]
     consent: String,
+    /// The name of one of [`SearchForm::TYPES`], or empty to recognise the text.
+    #[serde(default)]
+    id_type: String,
+    /// The country that issued a passport.
+    #[serde(default)]
+    country: String,
 }
 
 /// The purpose of the session's last search, which the next one offers.
@@ -44,7 +52,10 @@ struct LastPurpose(Mutex<String>);
 #[template(path = "borrower/search_form.html")]
 pub(crate) struct SearchForm<'a> {
     staff: &'a Staff,
-    purpose: String,
+    /// What was typed, until it leads to an answer.
+    typed: Query,
+    asks_type: bool,
+    asks_country: bool,
     pub autofocus: bool,
 }
 
@@ -59,27 +70,52 @@ struct SearchPage<'a> {
 
 impl<'a> SearchForm<'a> {
     const PURPOSES: [&'static str; 4] = ["ENQUIRY", "APPLICATION", "COMPLAINT", "COMPLIANCE"];
+    /// The types that a text may be without looking like one.
+    const TYPES: [IdType; 3] = [IdType::Phone, IdType::BankCard, IdType::Device];
 
     pub(crate) fn new(staff: &'a Staff) -> Self {
         let purpose = lock(&staff.session.state::<LastPurpose>().0).clone();
-        Self { staff, purpose, autofocus: true }
+        let typed = Query { purpose, ..Query::default() };
+        Self { staff, typed, asks_type: false, asks_country: false, autofocus: true }
     }
+}
+
+/// A logged purpose in the reader's language, if it is one of the console's own.
+pub(crate) fn translated_purpose(logged: String, language: Language) -> String {
+    let chosen = SearchForm::PURPOSES.map(|purpose| msg!(ui_purpose, purpose));
+    let of_queues = [
+        msg!(ui_purpose_review),
+        msg!(ui_purpose_dispute),
+        msg!(ui_purpose_approval),
+        msg!(ui_purpose_remedy),
+    ];
+    let is_logged = |it: &Message| Language::ALL.iter().any(|other| it.text(*other) == logged);
+    chosen.into_iter().chain(of_queues).find(is_logged).map_or(logged, |it| it.text(language))
 }
 
 pub(super) async fn form(staff: Staff) -> Page {
     staff.require(Section::Borrower.roles())?;
-    let page = SearchPage { form: SearchForm::new(&staff), problem: None, readings: Vec::new() };
+    let form = SearchForm { asks_type: true, ..SearchForm::new(&staff) };
+    let page = SearchPage { form, problem: None, readings: Vec::new() };
     Ok(staff.page(Section::Borrower, &Section::Borrower.title(), &page))
 }
 
 pub(super) async fn submit(staff: Staff, Form(query): Form<Query>) -> Page {
     staff.require(Section::Borrower.roles())?;
+    let (text, consent) = (query.q.trim(), query.consent.trim());
+    let chosen = SearchForm::TYPES.into_iter().find(|it| it.name() == query.id_type);
+    let asks_country = chosen.is_none() && lacks_country(text);
     let ask = |status, problem, readings| {
-        let page = SearchPage { form: SearchForm::new(&staff), problem: Some(problem), readings };
+        let form = SearchForm {
+            typed: query.clone(),
+            asks_type: true,
+            asks_country,
+            ..SearchForm::new(&staff)
+        };
+        let page = SearchPage { form, problem: Some(problem), readings };
         Ok((status, staff.page(Section::Borrower, &Section::Borrower.title(), &page))
             .into_response())
     };
-    let (text, consent) = (query.q.trim(), query.consent.trim());
     if let Some(problem) = check(&staff, text, &query.purpose, consent) {
         return ask(StatusCode::UNPROCESSABLE_ENTITY, problem, Vec::new());
     }
@@ -89,33 +125,69 @@ pub(super) async fn submit(staff: Staff, Form(query): Form<Query>) -> Page {
         let (purpose, consent) = (purpose.clone(), consent.to_owned());
         (label.clone(), Subject { borrower, label, purpose, consent }.remember(&staff))
     };
-    let by_identifier = |id: &Normalised| {
-        let id_type = msg!(report_id_type, id_type = id.id_type());
-        let label = msg!(ui_subject_identifier, id_type, value = mask(text));
-        (label, Borrower::from(identifier(id.id_type(), text)).into())
+    let named = |id_type: IdType, value: &str| {
+        let name = msg!(report_id_type, id_type);
+        let label = msg!(ui_subject_identifier, id_type = name, value = mask(value));
+        (label, Borrower::from(identifier(id_type, value)).into())
     };
+    let by_identifier = |id: &Normalised| named(id.id_type(), text);
+    let country = Some(query.country.trim()).filter(|it| asks_country && !it.is_empty());
+    let passport = country.map(|country| (IdType::Passport, format!("{country} {text}")));
+    if let Some((id_type, value)) = passport.or_else(|| Some((chosen?, text.to_owned()))) {
+        if normalise(id_type, &value, u32::MAX).is_ok() {
+            return Ok(Redirect::to(&link(named(id_type, &value)).1).into_response());
+        }
+        return ask(
+            StatusCode::UNPROCESSABLE_ENTITY,
+            msg!(ui_search_not_of_type, id_type),
+            Vec::new(),
+        );
+    }
 
-    let own = staff.client.call(&v1::FindBorrowerRequest { reference: text.to_owned() }).await?;
-    let (reference, identifiers) = (masked(text), Readings::of(text));
-    let certain = [
-        own.customer.map(|borrower| (msg!(ui_subject_customer, reference), borrower)),
-        own.loan.map(|borrower| (msg!(ui_subject_loan, reference), borrower)),
-        identifiers.certain.as_ref().map(by_identifier),
-    ];
-    let certain: Vec<_> = certain.into_iter().flatten().map(link).collect();
+    let identifiers = Readings::of(text);
+    let own = by_reference(&staff, text).await?.into_iter();
+    let certain: Vec<_> =
+        own.chain(identifiers.certain.as_ref().map(by_identifier)).map(link).collect();
     match &certain[..] {
         [(_, path)] => Ok(Redirect::to(path).into_response()),
         [] => {
             let problem = if identifiers.is_mistyped_id {
                 msg!(ui_search_mistyped, value = mask(text))
+            } else if asks_country {
+                msg!(ui_search_needs_country)
             } else {
                 msg!(ui_search_no_match, value = mask_identifiers(text))
             };
-            let readings = identifiers.possible.iter().map(by_identifier).map(link).collect();
-            ask(StatusCode::OK, problem, readings)
+            let mut readings: Vec<_> = identifiers.possible.iter().map(by_identifier).collect();
+            // References are case-sensitive, so another spelling is only a suggestion.
+            let plain = clean(text);
+            let spellings = BTreeSet::from([
+                plain.to_ascii_uppercase(),
+                plain.to_ascii_lowercase(),
+                plain.into_owned(),
+            ]);
+            for spelling in spellings.iter().filter(|it| *it != text && !it.is_empty()) {
+                readings.extend(by_reference(&staff, spelling).await?);
+            }
+            ask(StatusCode::OK, problem, readings.into_iter().map(link).collect())
         }
         _ => ask(StatusCode::OK, msg!(ui_search_ambiguous), certain),
     }
+}
+
+/// The customer and the borrower of the loan with this reference, each with a label.
+async fn by_reference(staff: &Staff, text: &str) -> Result<Vec<(Message, v1::Borrower)>, Error> {
+    let own = staff.client.call(&v1::FindBorrowerRequest { reference: text.to_owned() }).await?;
+    let reference = masked(text);
+    let customer = own.customer.map(|borrower| (msg!(ui_subject_customer, reference), borrower));
+    let loan = own.loan.map(|borrower| (msg!(ui_subject_loan, reference), borrower));
+    Ok(customer.into_iter().chain(loan).collect())
+}
+
+/// Whether a text would be a passport if it had a country.
+fn lacks_country(text: &str) -> bool {
+    let is_passport = |text: &str| normalise(IdType::Passport, text, u32::MAX).is_ok();
+    !is_passport(text) && is_passport(&format!("CHN {text}"))
 }
 
 /// Offers the customers behind a phone, card or device, whose own answer would miss their other identifiers.
@@ -158,6 +230,7 @@ fn check(staff: &Staff, text: &str, purpose: &str, consent: &str) -> Option<Mess
 struct Readings {
     /// An ID number, mobile number or bank card, which other text hardly ever is by accident.
     certain: Option<Normalised>,
+    /// The identity documents that it can be.
     possible: Vec<Normalised>,
     /// Whether it has the form of an ID number, but a wrong check digit or date.
     is_mistyped_id: bool,
@@ -175,6 +248,7 @@ impl Readings {
         let certain = identifier_in(text).filter(|_| !is_mistyped_id);
         let possible = IdType::ALL
             .iter()
+            .filter(|id_type| id_type.is_document())
             .filter_map(|id_type| read(*id_type).ok().filter(|id| id.id_type() == *id_type));
         Self {
             certain: certain.and_then(|it| read(it).ok()),

@@ -9,6 +9,7 @@ use interlock_record::Span;
 use super::case::Case;
 use crate::filters;
 use crate::staff::Staff;
+use crate::words;
 
 /// The most changes that are listed on each side of the present.
 const MAX_STEPS: usize = 4;
@@ -76,9 +77,8 @@ impl Timeline {
         let decided = periods.flat_map(|((at, measure), end)| axis.bars(*at, end, *measure));
         let mut lanes = vec![(msg!(report_consortium), by_severity(decided.collect()))];
         lanes.extend(manual.map(|(action, at, until)| {
-            let measure = msg!(ui_measure, measure = action.measure);
             (
-                msg!(ui_manual_action, kind = action.kind, measure),
+                words::manual_action(action.kind, action.measure),
                 axis.bars(at, until, action.measure),
             )
         }));

@@ -10,7 +10,7 @@ use interlock_engine::policy::{
     ActivityRule, Confirm, CurePolicy, CureScope, DecayStep, MeasurePolicy, PeerReceipts, Policy,
     ReasonPolicy, Rule,
 };
-use interlock_i18n::{Message, msg};
+use interlock_i18n::{Language, Message, msg};
 use interlock_record::{ActivityKind, CureKind, IdType, Measure, MemberId, Reason, Severity, Span};
 
 use super::table::{Row, Table};
@@ -178,12 +178,12 @@ fn reason_table(reasons: &BTreeMap<Reason, ReasonPolicy>) -> Table {
             msg!(ui_policy_decay_step, percent, period = duration(*after))
         };
         let expiry = msg!(ui_policy_expires, period = duration(*max_life));
-        let mut most = vec![words::measure(*ceiling)];
+        let mut most = vec![words::ceiling(ceiling)];
         most.extend((!propagates).then(|| msg!(ui_policy_own_only)));
         let mut cells: Vec<_> =
             points.iter().map(|points| vec![Message::verbatim(points.to_string())]).collect();
         cells.push(decay.iter().map(step).chain([expiry]).collect());
-        cells.extend([most, vec![words::measure(*disputed_ceiling.min(ceiling))]]);
+        cells.extend([most, vec![words::ceiling(disputed_ceiling.min(ceiling))]]);
         Row { label: words::reason(*reason), measure: None, cells }
     };
     let undefined = Reason::ALL.iter().filter(|it| !reasons.contains_key(it));
@@ -212,7 +212,13 @@ fn severity_table(policy: &Policy) -> Table {
     let cells = Severity::ALL.iter().map(days).collect();
     let mut rows = vec![Row { label: msg!(ui_policy_days_label), measure: None, cells }];
     for (reason, ReasonPolicy { criteria, .. }) in &policy.reasons {
-        let cell = |severity| criteria.get(severity).map(Message::verbatim).into_iter().collect();
+        let cell = |severity: &Severity| {
+            criteria
+                .get(severity)
+                .map(|text| criterion(*reason, *severity, text))
+                .into_iter()
+                .collect()
+        };
         let cells = Severity::ALL.iter().map(cell).collect();
         if !criteria.is_empty() {
             rows.push(Row { label: words::reason(*reason), measure: None, cells });
@@ -256,12 +262,18 @@ fn weights(default: u64, trust: &BTreeMap<MemberId, u64>, charter: &Charter) -> 
     named.chain([rest]).collect()
 }
 
+/// A consortium's own text is shown as it is. That of the sample policy is translated.
+fn criterion(reason: Reason, severity: Severity, text: &str) -> Message {
+    let sample = msg!(ui_policy_sample_criterion, key = format!("{reason}_{severity}"));
+    if sample.text(Language::English) == text { sample } else { Message::verbatim(text) }
+}
+
 fn identifiers(ceilings: &BTreeMap<IdType, Measure>) -> Vec<Message> {
     let line = |(id_type, measure): (&IdType, &Measure)| {
         msg!(
             ui_policy_id_type,
             id_type = msg!(report_id_type, id_type),
-            measure = words::measure(*measure)
+            measure = words::ceiling(measure)
         )
     };
     or_else(ceilings.iter().map(line), msg!(ui_policy_no_id_types))

@@ -55,7 +55,7 @@ fn relationship<'a>(row: &Row<'a>) -> Option<Cell<'a>> {
     let follows_person = row.titles()[..place]
         .last()
         .filter(is_plain)
-        .is_some_and(|it| it.ends_with('人') && !has_word(it, BORROWER_ROLES));
+        .is_some_and(|it| it.ends_with('人') && has_word(it, "推荐 证明 收款 代偿 代还 还款"));
     let has_two_people = follows_person
         || others.iter().any(is_second)
         || ["姓名 客户名称", "身份证 证件号"].into_iter().any(is_repeated);

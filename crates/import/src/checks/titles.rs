@@ -185,7 +185,8 @@ pub(crate) fn recognise_value(title: &str, text: &str) -> Option<&'static str> {
         (!is_unrelated(&folded(title))).then_some(CLASSIFICATION)
     } else if has_word(title, PAYERS) && has_word(text, "代偿 理赔 回购 担保 保证人 保险公司")
     {
-        Some(DISPOSED)
+        // 第二还款来源 is the security, not who has paid.
+        (!title.contains("第二")).then_some(DISPOSED)
     } else if (is("放款失败,未放款,失败,拒绝,已拒绝,审批拒绝")
         && ["放款结果", "审批结果"].contains(&title))
         || (is("是,y,已冲正") && ["冲正标志", "是否冲正"].contains(&title))

@@ -38,8 +38,7 @@ const NOT_REPAID: &[&str] = &[
 /// English remarks that say that the borrower has repaid the whole loan.
 const REPAID: &[&str] = &["paid in full", "repaid in full", "settled in full", "paid off"];
 /// Phrases for a debt that remains, in whole or in part.
-const STILL_OWED: &str =
-    "仍欠,尚欠,息未还,息未清,息未结,本金未还,未结清,挂账,still owes,still owed,still unpaid";
+const STILL_OWED: &str = "仍欠,尚欠,未还,未清,未结,欠息,挂账,still owes,still owed,still unpaid";
 /// Phrases for arrears that remain.
 const STILL_OVERDUE: &str = "仍欠息,尚欠息,仍逾期,仍拖欠,still overdue,still in arrears";
 /// Phrases for a loan that somebody took out in another person's name.
@@ -51,7 +50,7 @@ const ENFORCEMENT: &str = "强制执行,诉讼中,仲裁中,终本,in litigation
 /// Whether the borrower is said to have repaid the whole loan.
 pub(super) fn says_repaid(text: &str) -> bool {
     statements(text).any(|it| says_ended(it) || states(it, REPAID))
-        && !has_word(text, "本金已 未到账 不属实 另一 他行 其他 其它 上一笔 上笔 原贷款")
+        && !has_word(text, "未到账 不属实 另一 他行 其他 其它 上一笔 上笔 原贷款")
         && !says_still_owed(text)
         && !says_disposed(text)
         && usual_meaning(text) != Some(Status::WrittenOff)
@@ -87,7 +86,8 @@ fn statements(text: &str) -> impl Iterator<Item = &str> {
 /// The clauses after the last payment that a remark mentions. In a log of calls, earlier ones are past.
 fn latest(text: &str) -> impl Iterator<Item = &str> {
     let is_payment = |it: &str| {
-        (says_ended(it) || has_word(it, "已还 已结 已付 已补 已归还 已收 收回 减免 完毕"))
+        (says_ended(it)
+            || has_word(it, "归还欠 偿还欠 已还 已结 已付 已补 已归还 已收 收回 减免 完毕"))
             && !it.contains("本金已")
     };
     clauses(text).rev().take_while(move |it| !is_payment(it))
@@ -105,8 +105,13 @@ fn mentions(text: &str, phrases: &str) -> bool {
     around.any(|(before, after)| {
         let before = clauses(before).next_back().unwrap_or_default();
         let after = clauses(after).next().unwrap_or_default();
-        !has_word(before, "排除 不存在 不是 没有 无 未 非 拟 将 防 反")
+        !has_word(before, "排除 不存在 不是 未命中 未发现 拟 将")
+            && !"无 未 非 防 反 曾 没有 未被 无身份 无逾期"
+                .split(' ')
+                .any(|it| before.ends_with(it))
+            && !["风险", "规则"].iter().any(|it| after.starts_with(it))
+            && !["0", "0元", "0.00"].contains(&after.trim_start_matches(['金', '额', '为', ':']))
             && !before.split(' ').any(|it| it == "no" || it == "not")
-            && !has_word(after, "排除 不成立 不属实 风险 规则 ruled protection risk")
+            && !has_word(after, "排除 不成立 不属实 ruled protection risk")
     })
 }

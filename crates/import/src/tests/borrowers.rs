@@ -195,6 +195,7 @@ fn a_contacts_relationship_does_not_skip_the_borrowers_row() {
         ("客户类型,与借款人关系", "个人,担保人", "not about the borrower"),
         ("客户姓名,客户经理姓名,担保人数,关系", "甲,乙,1,保证人", "not about the borrower"),
         ("还款身份", "保证人", "not about the borrower"),
+        ("被执行人,与借款人关系", "乙,保证人", "not about the borrower"),
         ("经办人,与借款人关系", "丙,配偶", "the row is not about the borrower"),
         ("联系电话,与借款人关系", "PHONE,配偶", "or ignore both columns"),
     ] {

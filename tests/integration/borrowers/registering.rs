@@ -277,3 +277,26 @@ async fn a_displaced_override_applies_once_the_more_severe_one_expires() {
         assert_applies(acme, NEW, measure);
     }
 }
+
+#[tokio::test]
+async fn under_four_eyes_a_swap_warns_until_each_override_is_set_again() {
+    let consortium = Consortium::found_with(&["acme"], &policy());
+    crate::approvals::require_two(&consortium.nodes[0]);
+    let consortium = consortium.run(1).await;
+    let acme = &consortium.nodes[0];
+    let overrides = [(C1, "LOCK"), ("--customer C-2", "FREEZE")];
+    import(acme, "C-1,,USA910239248,\nC-2,,USA910239249,", "");
+    for (who, measure) in overrides {
+        set_override(acme, who, measure);
+    }
+    let said = import(acme, "C-1,,USA910239249,\nC-2,,USA910239248,", "--correction").stderr;
+    assert!(said.contains("set theirs again") && !said.contains("no longer applies"), "{said}");
+    for (who, measure) in overrides {
+        set_override(acme, who, measure);
+    }
+    for (who, measure) in overrides {
+        assert_applies(acme, who, measure);
+        lift(acme, who);
+        assert_applies(acme, who, "NONE");
+    }
+}

@@ -190,7 +190,13 @@ impl Planner<'_> {
             subject,
         };
         if act.is_not_for(self.new.reference) && !self.possible_owners(act, &covered)?.is_empty() {
-            if !self.new.row.documents().any(|tag| covered.contains(&tag)) {
+            // Under four eyes, a copy stays on the other customer's wrong document.
+            let mut still_applies = false;
+            for tag in self.new.row.documents() {
+                still_applies |= covered.contains(&tag)
+                    || self.stored(kind, tag)?.iter().any(|it| it.audit == act.audit);
+            }
+            if !still_applies {
                 self.planned.moves.push(note(ActionFate::LeftBehind, source));
             }
             return Ok(());

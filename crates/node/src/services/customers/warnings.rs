@@ -79,7 +79,7 @@ const fn describe(fate: ActionFate) -> (Code, &'static str) {
         ),
         ActionFate::NotReleased => (
             Code::ActionNotReleased,
-            "still applies to the wrong identifier, because lifting it takes two people or it may be another customer's: lift it on that identifier",
+            "still applies to the wrong identifier, because lifting it takes two people or it may be another customer's: lift it on that identifier, or, if its real holder has an override too, set theirs again",
         ),
     }
 }

@@ -79,7 +79,7 @@ function gbk(source) {
 /** Presses a button, and waits until the work that it starts has ended. */
 async function press(page, name) {
   const response = await navigating(page, () => page.getByRole("button", { name }).click());
-  await page.locator("main:not(:has(progress)) + footer").waitFor();
+  await page.locator("main:not(:has(progress)) ~ footer").waitFor();
   await page.waitForLoadState();
   return response;
 }

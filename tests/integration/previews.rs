@@ -36,6 +36,8 @@ async fn perform(client: &Client, action: &Action) -> Result<Vec<v1::StatementOu
         Action::OpenDispute(request) => Ok(client.call(request).await?.outcomes),
         Action::ResolveDispute(request) => Ok(client.call(request).await?.outcomes),
         Action::Protect(request) => Ok(client.call(request).await?.outcomes),
+        Action::RaiseFlags(request) => Ok(client.call(request).await?.outcomes),
+        Action::RaiseCure(request) => Ok(client.call(request).await?.outcomes),
         Action::Withdraw(request) => Ok(client.call(request).await?.outcomes),
     }
 }

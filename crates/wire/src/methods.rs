@@ -181,10 +181,16 @@ impl Method {
             Self::MarkRemedied       => (Write,   Leader,        Never,  Audited,   Roles(&[Review])),
             Self::ListMembers        => (Read,    Leader,        Safe,   Unaudited, Roles(&[Operate, Govern])),
 
+            Self::SearchAudit        => (Read,    Leader,        Safe,   Unaudited, Roles(&[Review])),
+            Self::ListRestricted     => (Read,    Leader,        Safe,   Unaudited, Roles(&[Review])),
+            Self::ListUntold         => (Read,    Leader,        Safe,   Unaudited, Roles(&[Review, Dispute])),
+            Self::MarkTold           => (Write,   Leader,        Safe,   Audited,   Roles(&[Review, Dispute])),
+
             // An export needs the role that can already list the same rows.
             Self::ExportDecisions    => (Read,    Leader,        Safe,   Audited,   Roles(&[Watch])),
             Self::ExportFlags        => (Read,    Leader,        Safe,   Audited,   Roles(&[Flag])),
             Self::ExportAudit        => (Read,    Leader,        Safe,   Audited,   Roles(&[Review])),
+            Self::ExportLookups      => (Read,    Leader,        Safe,   Audited,   Roles(&[Review])),
             Self::ReportPerson       => (Read,    Leader,        Safe,   Audited,   Roles(&[Review])),
             Self::ReportMonth        => (Read,    Leader,        Safe,   Audited,   Roles(&[Review])),
 

@@ -2,6 +2,7 @@
 
 mod case;
 mod copies;
+mod desk;
 mod filters;
 mod moot;
 mod overview;

@@ -210,7 +210,10 @@ impl ExportForm {
         let (from, to) = (from.map(timestamp), to.map(timestamp));
         Ok(match self.what.as_str() {
             "FLAGS" => ("flags", Request::Flags(v1::ExportFlagsRequest { from, to, by, why })),
-            "AUDIT" => ("audit-log", Request::Audit(v1::ExportAuditRequest { from, to, by, why })),
+            "AUDIT" => (
+                "audit-log",
+                Request::Audit(v1::ExportAuditRequest { from, to, by, why, filter: None }),
+            ),
             what @ ("CUSTOMERS" | "DECISIONS") => {
                 let customers = what == "CUSTOMERS";
                 let name = if customers { "customers" } else { "decisions" };

@@ -95,6 +95,7 @@ impl NodeHandles {
                 read: read(),
                 write: write(),
                 summaries,
+                needs_notice,
             }))
             .add_service(CustomersServer::new(CustomersService { read: read(), write: write() }))
             .add_service(GovernanceServer::new(GovernanceService { read: read(), write: write() }))

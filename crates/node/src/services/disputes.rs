@@ -208,6 +208,13 @@ impl ReadContext {
                     Statement::Dispute(dispute) if dispute.flag == id => dispute.ground,
                     _ => None,
                 }));
+            listed.disputed = id.0.to_vec();
+            let mut activities = known.ids.activities.iter().zip(&known.evidence.activities);
+            if let Some((_, activity)) = activities.find(|(it, _)| listed.own && **it == id) {
+                listed.activity_kind = v1::ActivityKind::from(activity.kind).into();
+                listed.activity_at = Some(timestamp(activity.observed_at));
+                self.name_forwarder(&mut listed, activity.disputes.first().copied());
+            }
             return Ok(listed);
         };
         // Another member's clock may be slightly ahead.
@@ -221,9 +228,19 @@ impl ReadContext {
             let case = |index: usize| &known.evidence.flags[index].case;
             let mut of_case = dispute.statements().filter(|it| case(it.flag) == case(index));
             listed.ground = ground_number(of_case.find_map(|it| it.ground));
+            listed.disputed = known.ids.flags[dispute.opened_by.flag].0.to_vec();
+            self.name_forwarder(&mut listed, (!role.is_copy).then_some(dispute.opened_by.position));
             listed.other_cases = self.other_cases(&known, dispute, index, at)?;
         }
         Ok(listed)
+    }
+
+    /// Only the member that must answer is told where the borrower opened a dispute.
+    fn name_forwarder(&self, listed: &mut v1::OpenDispute, opened_by: Option<Position>) {
+        if let Some(opened_by) = opened_by.filter(|_| listed.own) {
+            let v1::Reporter { name, contact } = self.reporter(opened_by.member);
+            (listed.forwarder_name, listed.forwarder_contact) = (name, contact);
+        }
     }
 
     /// The roles of a person's disputes; see [`DisputeRole`]. `at` defaults to the present. Blocks.

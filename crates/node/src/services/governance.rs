@@ -1,6 +1,7 @@
 //! The service for what members decide together: charters, releases of held records, erasures and
 //! forked feeds.
 
+use std::collections::BTreeSet;
 use std::pin::Pin;
 
 use interlock_engine::charter::{BadCharter, CharterSignature, SignedCharter};
@@ -9,7 +10,7 @@ use interlock_engine::ledger::{
     Column, Ledger as _, LedgerError, feed_key, feed_of_key, index_key, sequence_of_key,
 };
 use interlock_engine::replica::{
-    MAX_VOIDED_RECORDS, flags_revived_by, latest_held, signed_charters, voided_records,
+    MAX_VOIDED_RECORDS, flags_revived_by, latest_held, record_at, signed_charters, voided_records,
 };
 use interlock_record::{Erase, FeedHead, FeedId, FeedNumber, MemberId, Statement};
 use interlock_wire::v1::governance_server::Governance;
@@ -82,7 +83,16 @@ impl Governance for GovernanceService {
         let after = violations.check("page_token", after);
         let (member, after) = violations.finish(member.zip(after))?;
         let this = self.clone();
-        Ok(Response::new(read_store(move || this.held(member, after, limit)).await?))
+        let listed = read_store(move || {
+            let mut listed = this.held(member, after, limit)?;
+            for record in
+                listed.records.iter_mut().filter(|it| it.sequence == request.describe_sequence)
+            {
+                this.describe_held(record)?;
+            }
+            Ok(listed)
+        });
+        Ok(Response::new(listed.await?))
     }
 
     async fn erase(&self, call: Call<v1::EraseRequest>) -> Reply<v1::PublishResponse> {
@@ -288,7 +298,26 @@ impl GovernanceService {
             flags: header.flags,
             released_by,
             needed: self.charters.now().policy_at(header.time).release_k,
+            ..Default::default()
         })
+    }
+
+    /// Counts a held record's flags by reason, and the customers that they are about.
+    fn describe_held(&self, held: &mut v1::HeldRecord) -> Result<(), LedgerError> {
+        let Ok(member) = held.member.parse() else { return Ok(()) };
+        let feed = FeedId { member, number: FeedNumber(held.feed) };
+        let Some(row) = record_at(&self.store, feed, held.sequence)? else { return Ok(()) };
+        let (record, mut customers) = (row.verified()?, BTreeSet::new());
+        for (_, _, statement) in
+            record.statements(self.charters.now().rules_at(record.header().time))
+        {
+            if let Ok(Statement::Flag(flag)) = statement {
+                *held.reasons.entry(flag.reason.to_string()).or_default() += 1;
+                customers.extend(self.references(flag.subject)?);
+            }
+        }
+        held.customers = u32::try_from(customers.len()).unwrap_or(u32::MAX);
+        Ok(())
     }
 
     fn forks(&self) -> Result<Vec<v1::Fork>, LedgerError> {

@@ -2,6 +2,7 @@
 
 use std::iter::once;
 
+use interlock_engine::ledger::LedgerError;
 use interlock_record::{SubjectTag, Time};
 use interlock_wire::sibling::ReadLookupsRequest;
 use interlock_wire::{ErrorReason, Violations, refusal, v1};
@@ -11,7 +12,7 @@ use tonic::Status;
 use super::borrower::{Applicant, Names, Resolver};
 use super::journal_stream::{MAX_WAITING, MessageSender, stream};
 use super::merged_lookups::{MergedLookups, no_lookup_log};
-use super::{ReadContext, requests};
+use super::{ReadContext, read_for_stream, requests};
 use crate::access::Caller;
 use crate::storage::lookup_log::{PendingLookup, RequiredField};
 
@@ -19,6 +20,8 @@ use crate::storage::lookup_log::{PendingLookup, RequiredField};
 const MAX_PURPOSE_BYTES: usize = 64;
 /// The longest reference of a borrower's consent, in bytes.
 const MAX_CONSENT_BYTES: usize = 128;
+/// The most purposes in a filter.
+const MAX_PURPOSES: usize = 16;
 
 impl ReadContext {
     /// Finds room in the log for a look-up that is about to be answered.
@@ -94,6 +97,10 @@ impl ReadContext {
                 &mut violations,
             );
         }
+        let filter = request.filter.take();
+        if filter.as_ref().is_some_and(|it| it.purposes.len() > MAX_PURPOSES) {
+            violations.add("filter.purposes", format!("expected at most {MAX_PURPOSES}"));
+        }
         let (from, to) = violations.finish(from.zip(to))?;
         let subjects = match borrower {
             Some(borrower) => {
@@ -104,18 +111,42 @@ impl ReadContext {
         let (from, to) = (from.map(Time::micros), to.map(Time::micros));
         let request = ReadLookupsRequest { from, to, subjects, with_since: false };
         let logs = self.merged_lookups(request).await?.ok_or_else(no_lookup_log)?;
+        let this = self.clone();
         Ok(stream(MAX_WAITING, async move |sender| {
             if filtered_by_borrower {
                 let first = v1::ListLookupsResponse { filtered_by_borrower, ..Default::default() };
                 sender.send(Ok(first)).await.ok()?;
             }
-            send(logs, filtered_by_borrower, &sender).await.err()
+            send(&this, logs, filter, filtered_by_borrower, &sender).await.err()
         }))
     }
 }
 
+/// The look-ups that match a filter, with their customers. Blocks.
+fn select(
+    context: &ReadContext,
+    mut lookups: Vec<v1::LoggedLookup>,
+    filter: &v1::LookupFilter,
+) -> Result<Vec<v1::LoggedLookup>, LedgerError> {
+    let caller = filter.caller.to_lowercase();
+    let purposes: Vec<_> = filter.purposes.iter().map(|it| it.to_lowercase()).collect();
+    lookups.retain(|it| {
+        let purpose = it.purpose.to_lowercase();
+        it.caller.to_lowercase().contains(&caller)
+            && (purposes.is_empty() || purposes.iter().any(|part| purpose.contains(part)))
+    });
+    for lookup in &mut lookups {
+        if let Some(subject) = SubjectTag::from_slice(&lookup.subject) {
+            lookup.customers = context.references(subject)?;
+        }
+    }
+    Ok(lookups)
+}
+
 async fn send(
+    context: &ReadContext,
     mut logs: MergedLookups,
+    filter: Option<v1::LookupFilter>,
     filtered_by_borrower: bool,
     sender: &MessageSender<v1::ListLookupsResponse>,
 ) -> Result<(), Status> {
@@ -125,8 +156,13 @@ async fn send(
         more = lookups.is_some();
         // Missing nodes are named at once, because a client may read only the first page.
         let missing_nodes = std::mem::take(&mut logs.coverage.missing_nodes);
-        let lookups = lookups.unwrap_or_default();
+        let mut lookups = lookups.unwrap_or_default();
         let has_news = !lookups.is_empty() || !missing_nodes.is_empty();
+        // A part is sent even if the filter empties it, so that the client does not time out.
+        if let Some(filter) = filter.clone() {
+            let context = context.clone();
+            lookups = read_for_stream(move || select(&context, lookups, &filter)).await?;
+        }
         let part = v1::ListLookupsResponse { lookups, filtered_by_borrower, missing_nodes };
         if sender.is_closed() || (has_news && sender.send(Ok(part)).await.is_err()) {
             return Ok(());

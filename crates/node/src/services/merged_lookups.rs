@@ -266,6 +266,7 @@ fn logged_lookup(at: Time, line: &LogLine<'_>) -> v1::LoggedLookup {
         consent: line.consent.to_string(),
         subject: unhex(&line.subject).unwrap_or_default(),
         apply: responses::measure_number(apply),
+        customers: Vec::new(),
     }
 }
 

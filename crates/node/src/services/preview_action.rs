@@ -15,9 +15,10 @@ use interlock_wire::{Violations, time, v1};
 use tonic::{Request as Call, Response, Status};
 
 use super::borrower::{Borrower, Names, Usage};
+use super::casework::View;
 use super::person::{self, Origin};
 use super::platform::protect::no_marker;
-use super::requests::{self, Draft};
+use super::requests::{self, Draft, FlagRules};
 use super::review::actions::ActionRequest;
 use super::{CaseworkService, ReadContext, Reply, read_store, responses};
 use crate::access::{Caller, require_role_of};
@@ -71,10 +72,13 @@ impl CaseworkService {
             }
         }
         if let Some(borrower) = shown.or(borrower).filter(|_| caller.may_look_up()) {
-            let subject = std::iter::once(Some(borrower.preferred().current));
-            let logged = self.lookup_log.begin(&caller, texts, subject)?;
             let before = self.decision_on(borrower.clone(), now).await?;
-            logged.answered(now, std::iter::once(before.apply));
+            let view = View::new(&caller, &texts, &borrower);
+            if !self.summaries.views.covers(&view, before.apply, now) {
+                let subject = std::iter::once(Some(borrower.preferred().current));
+                let logged = self.lookup_log.begin(&caller, texts, subject)?;
+                self.summaries.views.log(logged, view, before.apply, now);
+            }
             response.before = Some(before);
             if let Some(flag) = disputed {
                 let (after, borrower) = (after.clone(), borrower.clone());
@@ -111,6 +115,13 @@ impl CaseworkService {
                 }
                 return self.signed_write(drafts, Some(borrower));
             }
+            Asked::RaiseFlags(request) => return self.flag_write(request).await,
+            Asked::RaiseCure(mut request) => {
+                request.idempotency_key.clear();
+                let names = Names::of(request.subject.as_ref(), request.borrower.as_ref());
+                let (cure, named) = requests::cure(&self.resolver(names).await?, &mut request)?;
+                (cure, Some(self.with_customer(named).await?))
+            }
             Asked::DisputeActivity(mut request) => {
                 request.idempotency_key.clear();
                 let (_, borrower, drafts) = self.activity_disputes(&mut request).await?;
@@ -141,6 +152,21 @@ impl CaseworkService {
             named => named,
         };
         self.signed_write(vec![Draft::new(0, statement, identifiers)], borrower)
+    }
+
+    async fn flag_write(&self, mut request: v1::RaiseFlagsRequest) -> Result<Write, Status> {
+        request.idempotency_key.clear();
+        let subjects = request.flags.iter().filter_map(|draft| draft.subject.as_ref());
+        let names = Names::default().subjects(subjects);
+        let resolver = self.resolver(names).await?;
+        let rules =
+            FlagRules { latest: self.latest_observation(), needs_notice: self.needs_notice };
+        let drafts = requests::flags(&resolver, &mut request, rules)?.statements;
+        let mut violations = Violations::default();
+        let only = drafts.first().filter(|_| request.flags.len() == 1);
+        let only = violations.check("flags", only.ok_or("expected one flag in a preview"));
+        let identifiers = violations.finish(only)?.borrower.clone();
+        self.signed_write(drafts, Some(Borrower { identifiers, ..Borrower::default() }))
     }
 
     async fn manual_write(
@@ -260,6 +286,8 @@ const fn method(action: &Asked) -> Method {
         Asked::OpenDispute(_) => Method::OpenDispute,
         Asked::ResolveDispute(_) => Method::ResolveDispute,
         Asked::DisputeActivity(_) => Method::DisputeActivity,
+        Asked::RaiseFlags(_) => Method::RaiseFlags,
+        Asked::RaiseCure(_) => Method::RaiseCure,
         Asked::Protect(_) => Method::Protect,
         Asked::Withdraw(_) => Method::Withdraw,
     }

@@ -394,7 +394,11 @@ pub(super) fn local_part(subject: SubjectTag, local: &LocalRow) -> v1::LocalPart
         .chain(one(ActKind::Exemption, local.exemption.as_ref()))
         .chain(local.confirmations.iter().filter_map(|row| one(ActKind::Confirmation, Some(row))))
         .chain(one(ActKind::Refusal, local.refusal.as_ref()));
-    v1::LocalPart { subject: subject.0.to_vec(), acts: acts.collect() }
+    v1::LocalPart {
+        subject: subject.0.to_vec(),
+        acts: acts.collect(),
+        customers: local.customers.iter().map(|it| it.reference.clone()).collect(),
+    }
 }
 
 fn local_act(kind: ActKind, row: &ActRow) -> v1::LocalAct {

@@ -145,9 +145,11 @@ impl ReviewService {
         let acts = self.decide(borrower, &profile, Timing::InForce, self.now()).actions();
         let stored =
             profile.tags.iter().find(|rows| rows.local.as_deref().is_some_and(LocalRow::has_acts));
-        Ok(stored
-            .filter(|_| !acts.is_empty())
-            .map(|rows| v1::LocalPart { subject: rows.tag.0.to_vec(), acts }))
+        Ok(stored.filter(|_| !acts.is_empty()).map(|rows| v1::LocalPart {
+            subject: rows.tag.0.to_vec(),
+            acts,
+            customers: Vec::new(),
+        }))
     }
 
     fn local_acts(&self, limit: usize, from: &[u8]) -> Result<v1::ListLocalResponse, LedgerError> {
@@ -191,6 +193,7 @@ pub(crate) fn audit_entry(key: &[u8], value: &[u8]) -> v1::AuditEntry {
         uid: row.uid,
         act: row.act,
         subject: row.subject,
+        customers: Vec::new(),
         detail: row.detail,
         why: row.why,
         previous: row.previous,

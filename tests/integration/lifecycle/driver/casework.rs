@@ -29,6 +29,7 @@ impl Driver<'_> {
                 let got = self.case_measure(lender, self.borrower(lender, person)).await?;
                 let what = format!("the case of {person:?} at {lender:?}");
                 self.compare(Check::Casework, what, &got, &applied);
+                self.check_restricted(lender, person, applied).await?;
             }
             if before > Some(applied) && before >= Some(Measure::ReduceLimit) {
                 self.check_wrongful(lender, person).await?;
@@ -52,6 +53,25 @@ impl Driver<'_> {
         let request = v1::GetCaseRequest { borrower: Some(borrower), ..Default::default() };
         let case = self.casework(lender).get_case(request).await?.into_inner();
         Ok(case.explanation.and_then(|it| it.decision).unwrap_or_default().apply())
+    }
+
+    async fn check_restricted(
+        &self,
+        lender: Lender,
+        person: Person,
+        applied: Measure,
+    ) -> tonic::Result<()> {
+        let request = v1::ListRestrictedRequest::default();
+        let listed = self.casework(lender).list_restricted(request).await?.into_inner().customers;
+        let got = listed
+            .iter()
+            .find(|it| it.reference == person.reference())
+            .map(v1::RestrictedCustomer::apply);
+        let expected =
+            (self.is_customer(lender, person) && applied >= Measure::Review).then_some(applied);
+        let what = format!("{person:?} among the restricted customers of {lender:?}");
+        self.compare(Check::Casework, what, &got, &expected);
+        Ok(())
     }
 
     async fn check_loan_search(&self, loan: Loan) -> tonic::Result<()> {

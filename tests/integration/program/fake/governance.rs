@@ -36,6 +36,7 @@ impl Service {
             flags: 12,
             released_by: vec!["bolt".to_owned()],
             needed: 2,
+            ..Default::default()
         };
         let records = (1..=5).map(held).take(request.limit as usize).collect();
         let more = request.limit < 5;

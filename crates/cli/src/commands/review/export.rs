@@ -110,7 +110,7 @@ impl ExportCommand {
             }
             Self::Audit { period, .. } => {
                 let (from, to) = period.bounds()?;
-                Request::Audit(v1::ExportAuditRequest { from, to, by, why })
+                Request::Audit(v1::ExportAuditRequest { from, to, by, why, filter: None })
             }
         };
         common.export(request, output).await

@@ -59,7 +59,8 @@ impl LookupLog {
         let node = self.node.connect().await?;
         let to = self.to.map(|to| timestamp(to.time()));
         let list = async |subject, borrower| {
-            node.list_lookups(v1::ListLookupsRequest { from, to, subject, borrower }).await
+            node.list_lookups(v1::ListLookupsRequest { from, to, subject, borrower, filter: None })
+                .await
         };
         let mut parts = match borrower {
             Some(borrower) => node.for_borrower(borrower, list).await?,

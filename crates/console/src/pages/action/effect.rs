@@ -82,6 +82,12 @@ impl Request {
                 Action::ResolveDispute(request) => {
                     client.resolve_dispute(request).await.map(|it| published(&it))
                 }
+                Action::RaiseFlags(request) => {
+                    client.raise_flags(request).await.map(|it| published(&it))
+                }
+                Action::RaiseCure(request) => {
+                    client.raise_cure(request).await.map(|it| published(&it))
+                }
                 Action::Protect(request) => client.protect(request).await.map(|it| published(&it)),
                 Action::Withdraw(request) => {
                     client.withdraw(request).await.map(|it| published(&it))

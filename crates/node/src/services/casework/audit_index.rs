@@ -21,6 +21,8 @@ pub(super) struct AuditIndex {
     last: u64,
     /// The subject's prefix and the number of each entry that has a subject, oldest first.
     entries: VecDeque<(u64, u64)>,
+    /// The names of the actions that occur.
+    pub acts: BTreeSet<String>,
     /// Whether entries were dropped.
     pub is_truncated: bool,
     /// The end and subject of each remedied measure. Unlike journal numbers, they survive a restore.
@@ -52,6 +54,7 @@ impl Summary for AuditIndex {
         for (key, value) in &rows {
             let entry = audit_entry(key, value);
             self.last = self.last.max(entry.number);
+            self.acts.extend(entry.at.map(|_| entry.act.clone()));
             let Some(subject) = SubjectTag::from_slice(&entry.subject) else { continue };
             if self.entries.len() == MAX_INDEXED {
                 self.entries.pop_front();

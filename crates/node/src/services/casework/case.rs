@@ -1,10 +1,11 @@
 //! Finding a person, and reading their case.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::iter::once;
 
 use interlock_engine::ledger::{Column, Ledger as _, LedgerError, number_key};
 use interlock_engine::local::{AuditDetail, ManualAction, Profile, TagRows};
+use interlock_engine::timeline::may_dispute_activity;
 use interlock_i18n::Language;
 use interlock_record::{SubjectTag, Time};
 use interlock_wire::v1::Role;
@@ -12,12 +13,13 @@ use interlock_wire::{Violations, timestamp, v1};
 use tonic::Status;
 use zeroize::Zeroizing;
 
-use super::super::borrower::{Borrower, MAX_IDENTIFIERS, Names, Timing, Usage};
+use super::super::borrower::{Borrower, MAX_IDENTIFIERS, Names, PersonEvidence, Timing, Usage};
 use super::super::platform::remove_reporters;
 use super::super::reports::Search;
 use super::super::responses::measure_number;
 use super::super::review::audit_entry;
 use super::super::{CaseworkService, read_store};
+use super::View;
 use super::follower::Progress;
 use crate::access::Caller;
 
@@ -42,6 +44,7 @@ impl CaseworkService {
             Ok(v1::FindBorrowerResponse {
                 customer: this.customer(&reference)?.map(|_| by_customer(&reference)),
                 loan: this.borrower_of_loan(&reference)?,
+                records: this.records_with(&reference)?,
             })
         })
         .await
@@ -89,6 +92,7 @@ impl CaseworkService {
         self.check_lookup_texts(&resolver, &texts, self.lookup_log.required())?;
         let tags: Vec<SubjectTag> = borrower.tags().collect();
         self.sandbox.disturb(tags.iter().copied()).await?;
+        let view = View::new(&caller, &texts, &borrower);
         let logged =
             self.lookup_log.begin(&caller, texts, once(Some(borrower.preferred().current)))?;
         let ((at, freshness), this) = (self.freshness(), self.clone());
@@ -105,6 +109,12 @@ impl CaseworkService {
                 let of_activities = case.disputes.iter_mut().filter(|it| it.activities > 0);
                 of_activities.for_each(|it| it.case_ref.clear());
             }
+            if !caller.has_any(&[Role::Flag]) {
+                case.preferred_identifier = None;
+            }
+            if !caller.has_any(&[Role::Dispute]) {
+                case.disputable_activities.clear();
+            }
             if may_review {
                 case.approvals = this.approvals_of(&borrower, caller.name())?;
             }
@@ -116,7 +126,8 @@ impl CaseworkService {
         }
         if let Some(explanation) = &mut case.explanation {
             explanation.freshness = Some(freshness);
-            logged.answered(at, explanation.decision.iter().map(|decision| decision.apply));
+            let apply = explanation.decision.as_ref().map_or(0, |decision| decision.apply);
+            self.summaries.views.log(logged, view, apply, at);
         }
         Ok(case)
     }
@@ -142,7 +153,10 @@ impl CaseworkService {
                 decision.customers = self.customers_sharing(&profile, at)?;
             }
         }
-        let (found, search) = self.person_history(&profile, &person, &self.evidence(&profile)?)?;
+        let evidence = self.evidence(&profile)?;
+        let (found, search) = self.person_history(&profile, &person, &evidence)?;
+        let flags = evidence.values().flat_map(|known| &known.evidence.flags);
+        let issuers: BTreeSet<_> = flags.map(|flag| flag.position.member).collect();
         let mut case = v1::GetCaseResponse {
             explanation: Some(explanation),
             flags: found.flags,
@@ -151,6 +165,10 @@ impl CaseworkService {
             activities: found.activities,
             loans: search.numbered_loans(self, MAX_LISTED + 1)?,
             audit_head,
+            preferred_identifier: preferred_identifier(borrower, &evidence),
+            notice_required: self.needs_notice,
+            issuers: issuers.into_iter().map(|it| (it.to_string(), self.reporter(it))).collect(),
+            disputable_activities: self.disputable_activities(&evidence, at),
             overdue_days: self.charters.now().policy_at(at).overdue_days.to_vec(),
             ..Default::default()
         };
@@ -160,6 +178,27 @@ impl CaseworkService {
             | keep_latest(&mut case.activities, |it| it.observed_at)
             | keep_latest(&mut case.loans, |it| it.reported_at);
         Ok((case, search))
+    }
+
+    fn disputable_activities(
+        &self,
+        evidence: &PersonEvidence,
+        at: Time,
+    ) -> Vec<v1::DisputableActivity> {
+        let (charters, mut counts) = (self.charters.now(), BTreeMap::new());
+        let all = evidence.values().flat_map(|known| &known.evidence.activities);
+        for activity in all.filter(|it| may_dispute_activity(charters.policies(), self.me, it, at))
+        {
+            let kind = v1::ActivityKind::from(activity.kind).into();
+            let count =
+                counts.entry(kind).or_insert(v1::DisputableActivity { kind, own: 0, others: 0 });
+            if activity.position.member == self.me {
+                count.own += 1;
+            } else {
+                count.others += 1;
+            }
+        }
+        counts.into_values().collect()
     }
 
     /// The customers registered with identifiers that do not identify a person, each decided on all of their own.
@@ -205,6 +244,16 @@ impl CaseworkService {
         })
         .await
     }
+}
+
+/// The identifier for a new flag. The type of a bare tag is that of the flags on it.
+fn preferred_identifier(borrower: &Borrower, evidence: &PersonEvidence) -> Option<v1::Identifier> {
+    let preferred = borrower.gap.is_none().then(|| borrower.preferred())?;
+    let flagged_as = || Some(evidence.get(&preferred.current)?.evidence.flags.first()?.id_type);
+    Some(v1::Identifier {
+        id_type: v1::IdType::from(preferred.id_type.or_else(flagged_as)?).into(),
+        by: Some(v1::identifier::By::Tag(preferred.current.0.to_vec())),
+    })
 }
 
 fn by_customer(reference: &str) -> v1::Borrower {

@@ -1,4 +1,4 @@
-//! The service for staff tools such as the console. No call scans the borrowers or the journal:
+//! The service for staff tools such as the console. Every call reads a bounded part of the store:
 //! figures over time come from in-memory summaries that follow the store.
 
 mod audit_index;
@@ -7,6 +7,10 @@ mod endings;
 mod follower;
 mod members;
 mod overview;
+mod records;
+mod restricted;
+mod untold;
+mod views;
 
 use std::sync::Arc;
 
@@ -18,6 +22,9 @@ use self::audit_index::AuditIndex;
 use self::endings::Endings;
 use self::follower::Follower;
 use self::members::MemberTally;
+use self::untold::Untold;
+use self::views::RecentViews;
+pub(super) use self::views::View;
 use super::{ReadContext, Reply, WriteContext, deref_to_read_context, person};
 use crate::access::Caller;
 use crate::storage::lookup_log::RequiredField;
@@ -28,7 +35,9 @@ pub(crate) struct Summaries {
     audit: Follower<AuditIndex>,
     endings: Follower<Endings>,
     members: Follower<MemberTally>,
-    /// Held from checking that a measure has no remedy until its mark is on disk.
+    untold: Follower<Untold>,
+    pub(super) views: RecentViews,
+    /// Held from checking that a measure or result has no mark until its mark is on disk.
     marking: tokio::sync::Mutex<()>,
 }
 
@@ -39,6 +48,8 @@ pub(crate) struct CaseworkService {
     pub write: WriteContext,
     /// In-memory summaries of the journal and the audit log.
     pub summaries: Arc<Summaries>,
+    /// Whether this member's flags need the reference of a notice to the borrower.
+    pub needs_notice: bool,
 }
 
 deref_to_read_context!(CaseworkService);
@@ -96,5 +107,30 @@ impl Casework for CaseworkService {
         _: Call<v1::ListMembersRequest>,
     ) -> Reply<v1::ListMembersResponse> {
         self.member_records().await.map(Response::new)
+    }
+
+    async fn search_audit(
+        &self,
+        call: Call<v1::SearchAuditRequest>,
+    ) -> Reply<v1::SearchAuditResponse> {
+        let found = self.audit_page(call.into_inner()).await?;
+        let acts = self.summaries.audit.read(self).await?.0.acts.iter().cloned().collect();
+        Ok(Response::new(v1::SearchAuditResponse { acts, ..found }))
+    }
+
+    async fn list_restricted(
+        &self,
+        call: Call<v1::ListRestrictedRequest>,
+    ) -> Reply<v1::ListRestrictedResponse> {
+        self.restricted_customers(call.into_inner()).await.map(Response::new)
+    }
+
+    async fn list_untold(&self, _: Call<v1::ListUntoldRequest>) -> Reply<v1::ListUntoldResponse> {
+        self.untold_results().await.map(Response::new)
+    }
+
+    async fn mark_told(&self, call: Call<v1::MarkToldRequest>) -> Reply<v1::MarkToldResponse> {
+        self.record_told(call.get_ref(), person::origin(&call)?).await?;
+        Ok(Response::new(v1::MarkToldResponse {}))
     }
 }

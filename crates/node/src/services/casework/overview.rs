@@ -66,6 +66,7 @@ impl CaseworkService {
         Ok(v1::GetOverviewResponse {
             own_disputes: count(DisputeOf::Own)?,
             other_disputes: count(DisputeOf::Others)?,
+            members_unheard: self.freshness().1.members_unheard,
             ..Default::default()
         })
     }

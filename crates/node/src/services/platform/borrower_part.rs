@@ -174,7 +174,7 @@ impl ReadContext {
     }
 
     /// A member as borrowers see it. The charter's `contact` is for operators and is never shown.
-    fn reporter(&self, id: MemberId) -> v1::Reporter {
+    pub(in crate::services) fn reporter(&self, id: MemberId) -> v1::Reporter {
         let charters = self.charters.now();
         let member = charters.newest().members.get(&id);
         let configured = self.borrower_contact.as_deref().filter(|_| id == self.me);

@@ -61,7 +61,11 @@ impl ReadContext {
                 .collect(),
             freshness: None,
             at: Some(timestamp(at)),
-            local: Some(v1::LocalPart { subject: subject.0.to_vec(), acts: person.actions() }),
+            local: Some(v1::LocalPart {
+                subject: subject.0.to_vec(),
+                acts: person.actions(),
+                customers: Vec::new(),
+            }),
             borrower: Some(borrower),
             next_page_token,
         })

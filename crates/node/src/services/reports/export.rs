@@ -1,16 +1,19 @@
 //! The rows of the exports.
 
+use std::pin::pin;
+
 use interlock_engine::ledger::rows::{DecisionRow, LocalRow};
 use interlock_engine::ledger::{CUSTOMERS, Column, LedgerError, reference_of_key};
 use interlock_record::SubjectTag;
-use interlock_wire::{time, v1};
+use interlock_wire::{ErrorReason, refusal, time, v1};
 use prost_types::Timestamp;
+use tokio_stream::{Stream, StreamExt as _};
 use tonic::Status;
 
 use super::super::borrower::{Borrower, PersonEvidence, Timing};
-use super::super::review::audit_entry;
 use super::super::{ReadContext, SubjectScan, decode_row, responses};
 use super::Period;
+use super::audit_search::AuditSearch;
 use super::scan::{ROWS_PER_STEP, Scanner, chunked};
 
 type Part = v1::ExportResponse;
@@ -60,14 +63,28 @@ pub(super) async fn flags(scanner: Scanner<Part>, period: Period) -> Result<Part
     sent.await.map(|_| Part::default())
 }
 
-pub(super) async fn audit(scanner: Scanner<Part>, period: Period) -> Result<Part, Status> {
+pub(super) async fn audit(scanner: Scanner<Part>, search: AuditSearch) -> Result<Part, Status> {
     let scan = SubjectScan::new(&scanner.context.store, Column::Audit, ROWS_PER_STEP);
-    let sent = scanner.rows(scan, period, |_, period, rows| {
-        let entries = rows.iter().map(|(key, value)| audit_entry(key, value));
-        let found = entries.filter(|entry| is_within(entry.at.as_ref(), *period));
-        Ok(chunked(found.collect(), |part: &mut Part| &mut part.audit))
+    let sent = scanner.rows(scan, search, |context, search, rows| {
+        let found = rows.iter().filter_map(|row| search.select(context, row).transpose());
+        Ok(chunked(found.collect::<Result<_, _>>()?, |part: &mut Part| &mut part.audit))
     });
     sent.await.map(|_| Part::default())
+}
+
+pub(super) async fn lookups(
+    scanner: Scanner<Part>,
+    log: impl Stream<Item = Result<v1::ListLookupsResponse, Status>>,
+) -> Result<Part, Status> {
+    let mut log = pin!(log);
+    while let Some(part) = log.try_next().await? {
+        if let Some(node) = part.missing_nodes.first() {
+            let why = format!("the look-up log of the node {node} cannot be read");
+            return Err(refusal(ErrorReason::StoreFailed, why));
+        }
+        scanner.send([Part { lookups: part.lookups, ..Part::default() }]).await?;
+    }
+    Ok(Part::default())
 }
 
 /// A damaged row has no time. No filter hides it.

@@ -19,7 +19,7 @@ pub(super) type TakenBack = (Time, v1::EndedBecause);
 
 /// The course of a dispute.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Course {
+pub(in crate::services) struct Course {
     pub since: Time,
     deadline: Time,
     /// When it closed, and the answer unless it lapsed.
@@ -114,7 +114,7 @@ impl ReadContext {
     }
 
     /// Every dispute on a subject, except copies. `role` takes the position at which one opened. Blocks.
-    pub(super) fn dispute_histories(
+    pub(in crate::services) fn dispute_histories(
         &self,
         subject: SubjectTag,
         known: &SubjectEvidence,
@@ -136,6 +136,7 @@ impl ReadContext {
                 reason: v1::Reason::from(flag.reason).into(),
                 case_ref: self.own_case(known, dispute.opened_by.flag)?,
                 moot: is_moot,
+                flag: known.ids.flags[dispute.opened_by.flag].0.to_vec(),
                 ..course.history(subject, dispute.statements().find_map(|it| it.ground))
             };
             all.push((course, history));

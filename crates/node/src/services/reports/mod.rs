@@ -1,6 +1,7 @@
 //! The service for exports and reports. Each call is audited, and then scans the store in small
 //! steps, so that it holds neither a thread nor much memory while the client reads.
 
+mod audit_search;
 mod export;
 mod history;
 mod month;
@@ -17,6 +18,7 @@ use prost_types::Timestamp;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request as Call, Response, Status};
 
+use self::audit_search::AuditSearch;
 use self::month::Month;
 pub(super) use self::person::Search;
 use super::borrower::{Names, Usage};
@@ -49,6 +51,7 @@ impl Reports for ReportsService {
     type ExportDecisionsStream = Parts<v1::ExportResponse>;
     type ExportFlagsStream = Parts<v1::ExportResponse>;
     type ExportAuditStream = Parts<v1::ExportResponse>;
+    type ExportLookupsStream = Parts<v1::ExportResponse>;
     type ReportPersonStream = Parts<v1::ReportPersonResponse>;
     type ReportMonthStream = Parts<v1::ReportMonthResponse>;
 
@@ -84,13 +87,28 @@ impl Reports for ReportsService {
         &self,
         call: Call<v1::ExportAuditRequest>,
     ) -> Reply<Self::ExportAuditStream> {
-        let v1::ExportAuditRequest { from, to, by, why } = call.get_ref();
         let origin = origin(&call)?;
-        let requester = or_account(by, why, &origin)?;
+        let v1::ExportAuditRequest { from, to, by, why, filter } = call.into_inner();
+        let requester = or_account(&by, &why, &origin)?;
         let period = Period::read(from.as_ref(), to.as_ref())?;
+        let search = AuditSearch::new(self, period, filter).await?;
         self.audit_disclosure(&origin, requester, "EXPORT", None, period.describe("audit log"))
             .await?;
-        Ok(self.respond(move |scanner| export::audit(scanner, period)))
+        Ok(self.respond(move |scanner| export::audit(scanner, search)))
+    }
+
+    async fn export_lookups(
+        &self,
+        call: Call<v1::ExportLookupsRequest>,
+    ) -> Reply<Self::ExportLookupsStream> {
+        let origin = origin(&call)?;
+        let v1::ExportLookupsRequest { query, by, why } = call.into_inner();
+        let (requester, query) = (or_account(&by, &why, &origin)?, query.unwrap_or_default());
+        let period = Period::read(query.from.as_ref(), query.to.as_ref())?;
+        let log = self.logged_lookups(query).await?;
+        self.audit_disclosure(&origin, requester, "EXPORT", None, period.describe("look-up log"))
+            .await?;
+        Ok(self.respond(move |scanner| export::lookups(scanner, log)))
     }
 
     async fn report_person(

@@ -38,7 +38,7 @@ pub(super) fn page(limit: u32, page: &str, size: PageSize) -> Result<(usize, Vec
 
 /// Up to `limit` rows from a key range that `select` accepts, and the `next_page`. After
 /// [`MAX_SCANNED`] rows the page ends, even if it is empty.
-pub(super) fn filtered_page<T>(
+pub(in crate::services) fn filtered_page<T>(
     ledger: &dyn Ledger,
     (column, from, to): (Column, &[u8], &[u8]),
     limit: usize,

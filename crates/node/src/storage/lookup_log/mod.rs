@@ -213,6 +213,11 @@ impl OpenLog {
 }
 
 impl PendingLookup {
+    /// False if there is no log, or it had no room.
+    pub(crate) const fn will_be_logged(&self) -> bool {
+        self.0.is_some()
+    }
+
     /// Hands it over with its answers: which measure to apply to each subject.
     pub(crate) fn answered(self, at: Time, apply: impl Iterator<Item = i32>) {
         let Some((log, mut lookup)) = self.0 else { return };

@@ -39,6 +39,7 @@ impl List {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let member = self.member.map(|member| member.to_string()).unwrap_or_default();
         let request = v1::ListHeldRequest {
+            describe_sequence: 0,
             member,
             limit: self.limit,
             page_token: self.page.unwrap_or_default(),

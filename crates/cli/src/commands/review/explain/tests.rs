@@ -69,6 +69,7 @@ pub(super) fn response() -> v1::ExplainResponse {
         }),
         at: Some(prost_types::Timestamp { seconds: 60, nanos: 0 }),
         local: Some(v1::LocalPart {
+            customers: Vec::new(),
             subject: vec![0xcd; 32],
             acts: vec![v1::LocalAct {
                 kind: v1::ActKind::Exemption.into(),

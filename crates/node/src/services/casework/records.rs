@@ -1,0 +1,56 @@
+//! Finds flags, applications and loans by the short reference that notices and the console show.
+
+use interlock_engine::ledger::rows::LogRow;
+use interlock_engine::ledger::{Column, Ledger as _, LedgerError, number_key, place_of_target};
+use interlock_engine::replica::subject_of;
+use interlock_record::{Statement, StatementId, statement_id, unhex};
+use interlock_wire::v1;
+
+use super::super::{CaseworkService, decode_row};
+
+/// A record reference is this many bytes from the start of a statement's id.
+const REFERENCE_BYTES: usize = 4;
+
+impl CaseworkService {
+    /// The records with this reference that concern this member. Blocks.
+    pub(super) fn records_with(
+        &self,
+        reference: &str,
+    ) -> Result<Vec<v1::FoundRecord>, LedgerError> {
+        let mut found = Vec::new();
+        let digits = Some(reference).filter(|it| it.len() == 2 * REFERENCE_BYTES);
+        let Some(prefix) = digits.and_then(|it| unhex(&it.to_ascii_lowercase())) else {
+            return Ok(found);
+        };
+        for (key, _) in self.store.prefix(Column::Targets, &prefix)? {
+            let Some((arrival, index)) = place_of_target(&key) else { continue };
+            let Some(row) = self.store.get(Column::Log, &number_key(arrival))? else { continue };
+            let record = decode_row::<LogRow>(&row)?.verified()?;
+            found.extend(self.found_record(statement_id(&record.id(), index))?);
+        }
+        Ok(found)
+    }
+
+    /// References are short enough to guess, so they must not lead to other lenders' borrowers.
+    fn found_record(&self, id: StatementId) -> Result<Option<v1::FoundRecord>, LedgerError> {
+        let Some(subject) = subject_of(&self.store, id)? else { return Ok(None) };
+        let (known, customers) = (self.evidence_with(id)?, self.references(subject)?);
+        let flag = known.ids.flags.iter().position(|it| *it == id);
+        let concerns_me = known.statements.iter().any(|placed| {
+            let is_own = placed.position.member == self.me;
+            match &placed.statement {
+                Statement::Flag(_) | Statement::Activity(_) => is_own && placed.id == id,
+                Statement::Dispute(it) if it.flag == id => {
+                    is_own || (flag.is_some() && !customers.is_empty())
+                }
+                _ => false,
+            }
+        });
+        let case_ref = flag.map(|it| self.own_case(&known, it)).transpose()?.unwrap_or_default();
+        Ok(concerns_me.then(|| v1::FoundRecord {
+            subject: subject.0.to_vec(),
+            customers,
+            case_ref,
+        }))
+    }
+}

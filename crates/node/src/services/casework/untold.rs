@@ -1,0 +1,219 @@
+//! The results of disputes and approvals that nobody has told the borrower yet.
+//!
+//! The audit log says where to look: it has this member's disputes, the decided approvals and the marks.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use interlock_engine::ledger::{Column, Ledger as _, LedgerError, number_key};
+use interlock_engine::replica::subject_evidence;
+use interlock_record::{SubjectTag, Time, hex};
+use interlock_wire::v1::Role;
+use interlock_wire::{ErrorReason, Violations, refusal_for_now, time, v1};
+use sha2::{Digest as _, Sha256};
+use tonic::Status;
+
+use super::super::person::{self, Origin};
+use super::super::review::audit_entry;
+use super::super::write::{AuditEntry, AuditedChange};
+use super::super::{CaseworkService, ReadContext, read_store};
+use super::follower::{Progress, ROWS_PER_STEP, Summary, WINDOW};
+use crate::access::Caller;
+
+/// The audit log's name for `MarkTold`.
+const BORROWER_TOLD: &str = "BORROWER_TOLD";
+/// The audit entries that end a request for approval.
+const DECIDED: [&str; 4] =
+    ["APPROVAL_GRANTED", "APPROVAL_REJECTED", "APPROVAL_EXPIRED", "APPROVAL_DROPPED"];
+/// The most results in a response.
+const MAX_LISTED: usize = 50;
+/// The most cases that are followed. Beyond that, the oldest are dropped.
+const MAX_CASES: usize = 100_000;
+/// When to retry a mark while the node is still reading its audit log.
+const COUNTING_RETRY: Duration = Duration::from_secs(1);
+
+#[derive(Debug, Default)]
+pub(super) struct Untold {
+    /// The number of the last audit entry read.
+    last: u64,
+    /// The cases that have or may get an untold result, by their audit entry.
+    cases: BTreeMap<u64, (SubjectTag, Kind)>,
+    /// When each result was marked, by its id.
+    told: BTreeMap<u64, Time>,
+    is_truncated: bool,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Kind {
+    Dispute,
+    Approval,
+}
+
+/// A result, and its description in the audit entry that marks it.
+type Described = (v1::UntoldResult, String);
+
+impl Summary for Untold {
+    fn step(&mut self, context: &ReadContext) -> Result<Progress, LedgerError> {
+        let rows =
+            context.store.range_from(Column::Audit, &number_key(self.last + 1), ROWS_PER_STEP)?;
+        // A dispute opens well before its result.
+        let start = context.now().minus(WINDOW).minus(WINDOW);
+        for entry in rows.iter().map(|(key, value)| audit_entry(key, value)) {
+            self.last = self.last.max(entry.number);
+            let at = entry.at.and_then(|at| time(&at).ok()).filter(|at| *at >= start);
+            let Some((subject, at)) = SubjectTag::from_slice(&entry.subject).zip(at) else {
+                continue;
+            };
+            match entry.act.as_str() {
+                BORROWER_TOLD => _ = self.told.insert(id(subject, &entry.detail), at),
+                "DISPUTE" => _ = self.cases.insert(entry.number, (subject, Kind::Dispute)),
+                act if DECIDED.contains(&act) => {
+                    self.cases.insert(entry.number, (subject, Kind::Approval));
+                }
+                _ => {}
+            }
+            if self.cases.len() > MAX_CASES {
+                self.cases.pop_first();
+                self.is_truncated = true;
+            }
+        }
+        if !rows.is_empty() {
+            self.told.retain(|_, at| *at >= start);
+        }
+        Ok(if rows.len() < ROWS_PER_STEP { Progress::CaughtUp } else { Progress::Behind })
+    }
+}
+
+impl Untold {
+    /// Collects the caller's untold results until they are `enough`, and forgets finished cases. Blocks.
+    fn collect(
+        &mut self,
+        context: &ReadContext,
+        caller: &Caller,
+        enough: impl Fn(&[Described]) -> bool,
+    ) -> Result<Vec<Described>, LedgerError> {
+        let (mut found, mut seen, mut finished) = (Vec::new(), BTreeSet::new(), Vec::new());
+        let start = context.now().minus(WINDOW);
+        for (&number, &(subject, kind)) in &self.cases {
+            let results = match kind {
+                Kind::Dispute => disputes(context, subject)?,
+                Kind::Approval if caller.has_any(&[Role::Review]) => approval(context, number)?,
+                Kind::Approval => continue,
+            };
+            let mut is_finished = true;
+            for (closed_at, (result, detail)) in results {
+                let id = id(subject, &detail);
+                if closed_at.is_some_and(|at| at < start) || self.told.contains_key(&id) {
+                    continue;
+                }
+                is_finished = false;
+                if closed_at.is_some() && seen.insert(id) {
+                    let (customers, subject) = (context.references(subject)?, subject.0.to_vec());
+                    found.push((v1::UntoldResult { id, subject, customers, ..result }, detail));
+                }
+            }
+            finished.extend(is_finished.then_some(number));
+            if enough(&found) {
+                break;
+            }
+        }
+        for number in finished {
+            self.cases.remove(&number);
+        }
+        Ok(found)
+    }
+}
+
+/// The disputes that this member opened on a subject, each with the time at which it closed.
+fn disputes(
+    context: &ReadContext,
+    subject: SubjectTag,
+) -> Result<Vec<(Option<Time>, Described)>, LedgerError> {
+    let charters = context.charters.now();
+    let known = subject_evidence(&context.store, &charters, subject)?;
+    let role = |opened_by| context.evidence_reader(&charters).dispute_role(subject, opened_by);
+    let all = context.dispute_histories(subject, &known, role)?.into_iter();
+    let results = all.filter(|(_, it)| it.opened_here).map(|(course, mut dispute)| {
+        let closed_at = course.closed.map(|(at, _)| at);
+        let about = if dispute.flag.is_empty() {
+            // The role `dispute` may not list this member's applications.
+            dispute.case_ref.clear();
+            "applications or loans".to_owned()
+        } else {
+            format!("flag {}", hex(&dispute.flag))
+        };
+        let end = course.closed.map(|(at, outcome)| match outcome {
+            Some(outcome) => format!(", {outcome} at {at}"),
+            None => format!(", lapsed at {at}"),
+        });
+        let detail = format!("dispute of {about}{}", end.unwrap_or_default());
+        (closed_at, (v1::UntoldResult { dispute: Some(dispute), ..Default::default() }, detail))
+    });
+    Ok(results.collect())
+}
+
+fn approval(
+    context: &ReadContext,
+    number: u64,
+) -> Result<Vec<(Option<Time>, Described)>, LedgerError> {
+    let key = number_key(number);
+    let Some(row) = context.store.get(Column::Audit, &key)? else { return Ok(Vec::new()) };
+    let entry = audit_entry(&key, &row);
+    let at = entry.at.and_then(|at| time(&at).ok());
+    let result = v1::UntoldResult { approval: Some(entry), ..Default::default() };
+    Ok(vec![(at, (result, format!("entry {number}")))])
+}
+
+/// A mark is matched to its result by the description, so rewording one lists told results again.
+fn id(subject: SubjectTag, description: &str) -> u64 {
+    let digest = Sha256::new().chain_update(subject.0).chain_update(description).finalize();
+    u64::from_be_bytes(*digest.first_chunk().expect("a digest has 32 bytes"))
+}
+
+impl CaseworkService {
+    pub(super) async fn untold_results(&self) -> Result<v1::ListUntoldResponse, Status> {
+        let (mut untold, progress) = self.summaries.untold.read(self).await?;
+        // Without all marks, the list would have results that were already told.
+        if progress == Progress::Behind {
+            return Ok(v1::ListUntoldResponse { results: Vec::new(), more: true });
+        }
+        let (this, caller) = (self.clone(), Caller::require()?);
+        read_store(move || {
+            let found = untold.collect(&this, &caller, |found| found.len() > MAX_LISTED)?;
+            Ok(v1::ListUntoldResponse {
+                more: found.len() > MAX_LISTED || untold.is_truncated,
+                results: found.into_iter().take(MAX_LISTED).map(|(result, _)| result).collect(),
+            })
+        })
+        .await
+    }
+
+    pub(super) async fn record_told(
+        &self,
+        request: &v1::MarkToldRequest,
+        origin: Origin,
+    ) -> Result<(), Status> {
+        let mut violations = Violations::default();
+        let person = person::required(&request.by, &request.why, &origin, &mut violations);
+        let (person, id) = (violations.finish(person)?, request.id);
+        let _marking = self.summaries.marking.lock().await;
+        let (mut untold, progress) = self.summaries.untold.read(self).await?;
+        if progress == Progress::Behind {
+            let why = "the node is still reading its audit log";
+            return Err(refusal_for_now(ErrorReason::StillCounting, why, COUNTING_RETRY));
+        }
+        if untold.told.contains_key(&id) {
+            return Ok(());
+        }
+        let (this, caller) = (self.clone(), Caller::require()?);
+        // Newer results may have pushed it out of the list since the caller read that.
+        let listed = move || untold.collect(&this, &caller, |found| found.len() > 4 * MAX_LISTED);
+        let found = read_store(listed).await?.into_iter().find(|(result, _)| result.id == id);
+        let mut violations = Violations::default();
+        let found = violations.check("id", found.ok_or("expected the id of a listed result"));
+        let (result, detail) = violations.finish(found)?;
+        let subject = SubjectTag::from_slice(&result.subject);
+        let entry = AuditEntry { person, subject, ..origin.entry(BORROWER_TOLD, detail) };
+        self.write.submit(&origin, AuditedChange(entry, None)).await
+    }
+}

@@ -1,0 +1,102 @@
+//! Selects audit entries by time, person, action and borrower, for a page or an export.
+
+use std::collections::BTreeSet;
+
+use interlock_engine::ledger::{Column, Ledger as _, LedgerError, Row, number_key};
+use interlock_record::SubjectTag;
+use interlock_wire::{Violations, time, v1};
+use tonic::Status;
+
+use super::super::borrower::Usage;
+use super::super::review::audit_entry;
+use super::super::review::pages::ANY_PAGE;
+use super::super::{ReadContext, read_store, requests};
+use super::Period;
+use super::scan::ROWS_PER_STEP;
+
+/// The most entries that are read for one page.
+const MAX_SEARCHED: u64 = 200_000;
+
+/// The validated conditions of a request.
+pub(super) struct AuditSearch {
+    period: Period,
+    /// In lower case.
+    by: String,
+    act: String,
+    tags: Option<BTreeSet<SubjectTag>>,
+    with_customers: bool,
+}
+
+impl AuditSearch {
+    pub(super) async fn new(
+        context: &ReadContext,
+        period: Period,
+        filter: Option<v1::AuditFilter>,
+    ) -> Result<Self, Status> {
+        let with_customers = filter.is_some();
+        let v1::AuditFilter { by, act, mut borrower } = filter.unwrap_or_default();
+        let mut tags = None;
+        if borrower.is_some() {
+            let mut violations = Violations::default();
+            let named =
+                context.resolve((None, borrower.as_mut()), Usage::Read, &mut violations).await?;
+            tags = Some(context.with_customer(violations.finish(named)?).await?.tags().collect());
+        }
+        Ok(Self { period, by: by.to_lowercase(), act, tags, with_customers })
+    }
+
+    /// The entry in a row, if it matches. A damaged one has no time, and no filter hides it. Blocks.
+    pub(super) fn select(
+        &self,
+        context: &ReadContext,
+        (key, value): &Row,
+    ) -> Result<Option<v1::AuditEntry>, LedgerError> {
+        let mut entry = audit_entry(key, value);
+        let Some(at) = entry.at.and_then(|at| time(&at).ok()) else { return Ok(Some(entry)) };
+        let subject = SubjectTag::from_slice(&entry.subject);
+        let matches = self.period.contains(at)
+            && (self.act.is_empty() || self.act == entry.act)
+            && self.tags.as_ref().is_none_or(|tags| subject.is_some_and(|it| tags.contains(&it)))
+            && entry.by.to_lowercase().contains(&self.by);
+        if let Some(subject) = subject.filter(|_| matches && self.with_customers) {
+            entry.customers = context.references(subject)?;
+        }
+        Ok(matches.then_some(entry))
+    }
+}
+
+impl ReadContext {
+    /// Reads the audit log backwards until the page is full.
+    pub(in crate::services) async fn audit_page(
+        &self,
+        request: v1::SearchAuditRequest,
+    ) -> Result<v1::SearchAuditResponse, Status> {
+        let v1::SearchAuditRequest { from, to, filter, start, limit } = request;
+        let period = Period::read(from.as_ref(), to.as_ref())?;
+        let search = AuditSearch::new(self, period, Some(filter.unwrap_or_default())).await?;
+        let mut violations = Violations::default();
+        let limit = requests::page_limit(limit, ANY_PAGE, &mut violations);
+        let (limit, this) = (violations.finish(Some(limit))?, self.clone());
+        read_store(move || {
+            let head = this.audit_head()?.number;
+            let start = if start == 0 { head } else { start.min(head) };
+            let mut page = v1::SearchAuditResponse { next_start: start, ..Default::default() };
+            while page.next_start > start.saturating_sub(MAX_SEARCHED) {
+                let below = page.next_start.saturating_sub(ROWS_PER_STEP as u64);
+                let (from, to) = (number_key(below + 1), number_key(page.next_start + 1));
+                for row in this.store.range(Column::Audit, &from, &to, ROWS_PER_STEP)?.iter().rev()
+                {
+                    let Some(entry) = search.select(&this, row)? else { continue };
+                    if page.entries.len() == limit {
+                        page.next_start = entry.number;
+                        return Ok(page);
+                    }
+                    page.entries.push(entry);
+                }
+                page.next_start = below;
+            }
+            Ok(page)
+        })
+        .await
+    }
+}

@@ -114,7 +114,12 @@ notice_scored_activity = Lenders can see how many lenders you have recently appl
 notice_protection = At your request, you are protected against identity theft until { $until }: lenders are asked to verify that applications in your name are yours. This is not a negative record. To renew or end the protection, contact { $reporters }.
 # Replaces notice_protection if no marker is on an identity document. $identifier is notice_identifier.
 notice_shared_protection = A { $identifier } linked to you is protected against identity theft until { $until }, at the request of one of its users: lenders are asked to verify who applies with it. This is not a negative record. For details, contact { $reporters }.
-# $measure is notice_measure.
+# A future measure, where its wording differs from $current, which is its notice_measure.
+notice_next_measure =
+    { $measure ->
+       *[other] { $current }
+    }
+# $measure is notice_next_measure.
 notice_next_change = This measure changes on { $date }, unless new reports arrive. From then on, { $measure }.
 notice_next_lifted = This measure ends on { $date }, unless new reports arrive.
 notice_no_change = No automatic change is scheduled.
@@ -173,7 +178,7 @@ notice_dispute_result =
        *[LAPSED] was not answered by { $date }: the disputed information no longer counts
     }
 # Only if a dispute would open. $which and $within are the next two entries.
-notice_how_to_dispute = How to dispute{ $which }: tell { $lender } what is wrong, and include any evidence. We pass your dispute to the lender that made the report. While it is open, the report may count for less. Without an answer { $within }, the report no longer counts. You may also ask that lender to correct it.
+notice_how_to_dispute = How to dispute{ $which }: tell { $lender } what is wrong. We pass your dispute to the lender that made the report. Evidence is not passed on with it: please send any documents to that lender yourself. While the dispute is open, the report may count for less. Without an answer { $within }, the report no longer counts. You may also ask that lender to correct it.
 # $items numbers the reasons with a report that can be disputed. It is known if others may not be.
 notice_dispute_which =
     { KNOWN($items) ->
@@ -616,10 +621,11 @@ report_act =
         [EXPORT] Proof exported
         [REPORT] Personal report made
         [REMEDIED] Wrongful measure remedied
+        [BORROWER_TOLD] Borrower told the result
        *[other] { $act }
     }
 report_disputed_activities = Applications and loans: { $count }
-report_case_note = Ref. { $case }
+report_case_note = Case { $case }
 report_unnamed_lender = Another lender
 report_none = None.
 report_made_at = { $time } (all times are in { $zone })
@@ -652,7 +658,7 @@ report_lender_measure = Lender's measure
 report_state = Status
 report_points = Risk points
 report_content = Content
-report_case = Reference
+report_case = Case number
 report_as_of = As of
 report_kept_until = Kept until
 report_closed = Closed

@@ -114,8 +114,20 @@ notice_scored_activity = 放款机构可以看到您近期申请借款或获得�
 notice_protection = 已根据您的申请开通身份冒用保护，有效期至 { $until }。在此期间，如有人以您的名义申请借款，放款机构会收到核实身份的提示。该保护不属于不良记录。如需续期或取消，请联系：{ $reporters }。
 # Replaces notice_protection if no marker is on an identity document. $identifier is notice_identifier.
 notice_shared_protection = 与您关联的{ $identifier }已应其使用人的申请开通身份冒用保护，有效期至 { $until }。在此期间，如有人使用该{ $identifier }申请借款，放款机构会收到核实身份的提示。该保护不属于不良记录。如有疑问，请联系：{ $reporters }。
-# $measure is notice_measure.
-notice_next_change = 如无新的报送记录，将于 { $date } 调整为：{ $measure }。
+# A future measure, where its wording differs from $current, which is its notice_measure.
+notice_next_measure =
+    { $measure ->
+        [OBSERVE] 持续关注账户，借款服务不受影响
+        [REVIEW] 申请借款时补充证明材料
+        [REDUCE_LIMIT] 下调借款额度
+        [ZERO_LIMIT] 暂不提供借款额度
+        [FREEZE] 暂停提款
+        [LOCK] 暂停借款服务
+        [CLOSE] 关闭账户
+       *[other] { $current }
+    }
+# $measure is notice_next_measure.
+notice_next_change = 如无新的报送记录，该措施将于 { $date } 改为{ $measure }。
 notice_next_lifted = 如无新的报送记录，该措施将于 { $date } 解除。
 notice_no_change = 该措施暂无自动调整的日期。
 # While a dispute is open, the next change assumes that it lapses.
@@ -169,7 +181,7 @@ notice_dispute_result =
        *[LAPSED] 报送机构未在 { $date } 前答复，相关记录已失效
     }
 # Only if a dispute would open. $which and $within are the next two entries.
-notice_how_to_dispute = 如何提出异议{ $which }：如您认为记录有误，请向{ $lender }说明情况并提供相关材料，我们会转交报送机构核查。核查期间，该记录的影响可能降低；报送机构{ $within }未答复的，该记录自动失效。您也可以直接联系报送机构更正。
+notice_how_to_dispute = 如何提出异议{ $which }：如您认为记录有误，请向{ $lender }说明情况，我们会将异议转交报送机构核查。证明材料不随异议转交，请另行提供给报送机构。核查期间，该记录的影响可能降低；报送机构{ $within }未答复的，该记录自动失效。您也可以直接联系报送机构更正。
 # $items numbers the reasons with a report that can be disputed. It is known if others may not be.
 notice_dispute_which =
     { KNOWN($items) ->
@@ -593,6 +605,7 @@ report_act =
         [EXPORT] 导出决定凭证
         [REPORT] 生成个人信息报告
         [REMEDIED] 误处置已补救
+        [BORROWER_TOLD] 已告知借款人
        *[other] { $act }
     }
 report_disputed_activities = 申请或借款记录 { $count } 条

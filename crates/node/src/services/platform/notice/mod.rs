@@ -138,7 +138,9 @@ impl Notice<'_> {
             (Some(_), v1::Measure::None) if self.is_only_protected() => {}
             (Some(date), v1::Measure::None) => lines.push(msg!(notice_next_lifted, date)),
             (Some(date), next) => {
-                lines.push(msg!(notice_next_change, date, measure = measure(next)));
+                let name = next.as_str_name().trim_start_matches("MEASURE_");
+                let measure = msg!(notice_next_measure, measure = name, current = measure(next));
+                lines.push(msg!(notice_next_change, date, measure));
             }
             (None, _) => lines.extend(self.is_restricted().then(|| msg!(notice_no_change))),
         }
@@ -148,7 +150,11 @@ impl Notice<'_> {
         // If only the lender's own measure applies, the opening has said who decided what.
         let is_explained =
             part.reported_measure.is_some() || part.because() == v1::AppliedBecause::Decided;
-        if self.is_restricted() || !is_explained {
+        // A victim asked for the protection, so no program decided it.
+        let is_requested = self.is_only_protected()
+            && part.because() == v1::AppliedBecause::Decided
+            && part.protection.as_ref().is_some_and(|it| it.shared_id_type == 0);
+        if !is_requested && (self.is_restricted() || !is_explained) {
             lines.push(msg!(notice_decided_by, because = self.because()));
         }
         if self.is_restricted() && part.because() != v1::AppliedBecause::Decided {

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
 import { LANGUAGES, checkAllWidths, idNumber, interlock, navigating, signIn, startConsortium } from "./harness/index.mjs";
@@ -16,7 +17,7 @@ await acme.cli(["customers", "import", "-"], { input: `reference,id_number\nC-1,
 for (const n of [1, 2]) await bolt.flag(idNumber(n), { severity: "CRITICAL" });
 await acme.waitForMeasure(idNumber(2), "REDUCE_LIMIT");
 
-const submit = (page) => navigating(page, () => page.locator("main form button").click());
+const submit = (page) => navigating(page, () => page.locator("main form button.primary").click());
 const upload = (page, buffer) => page.locator("#file").setInputFiles({ name: "policy.toml", mimeType: "text/plain", buffer });
 
 test("the policy in force is in plain words, and its text stays text", async (t) => {
@@ -47,6 +48,8 @@ test("an edited policy is previewed", async (t) => {
   assert.match(await page.locator("#changes tbody").innerText(), /^Overdue payment · Risk points \(Critical\)\s+80\s+45\s*$/);
   await page.getByText("A higher severity scores fewer points than a lower one.").waitFor();
   assert.doesNotMatch(await page.content(), /[0-9a-f]{64}/);
+  const [download] = await Promise.all([page.waitForEvent("download"), page.getByText("Download this policy").click()]);
+  assert.equal(readFileSync(await download.path(), "utf8"), await page.locator("#text").inputValue());
   assert.equal(await acme.measure(idNumber(1)), "REDUCE_LIMIT");
   await checkAllWidths(page);
 });
@@ -58,11 +61,29 @@ for (const language of LANGUAGES) {
     await upload(page, Buffer.from("\ufeffversion = 3\r\n\r\nissuer_cap = -1\r\n"));
     assert.equal((await submit(page)).status(), 422);
     assert.match(await page.locator("#mistake strong").innerText(), /line 3|第 3 行/);
+    assert.match(await page.locator("#mistake > p").innerText(), /issuer_cap (must be a whole number|须为)/);
     assert.equal(await page.locator("#mistake .wrong code").innerText(), "issuer_cap = -1");
     assert.match(await page.locator("#text").inputValue(), /^version = 3\n/);
     await checkAllWidths(page);
   });
 }
+
+test("common mistakes are explained in Chinese", async (t) => {
+  const page = await signIn(t, site, token, { language: "zh" });
+  await page.goto("/policy/preview");
+  const text = await page.locator("#text").inputValue();
+  for (const [from, to, expected] of [
+    [/^version =/m, "version", /格式有误/],
+    [/^version =/m, "x = 1\nversion =", /无法识别设置项 x/],
+    [/^scope = .*/m, "", /缺少设置项/],
+    [/^scope = .*/m, "scope = 1", /双引号/],
+    [/^dispute_deadline = .*/m, 'dispute_deadline = "x"', /须为时长/],
+  ]) {
+    await page.locator("#text").fill(text.replace(from, to));
+    await submit(page);
+    assert.match(await page.locator("#mistake > p").innerText(), expected);
+  }
+});
 
 test("a file that is too large or not text is refused", async (t) => {
   const page = await signIn(t, site, token);

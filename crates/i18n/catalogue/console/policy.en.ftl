@@ -186,7 +186,7 @@ ui_policy_error_large = A policy can have at most { $size } KiB.
 ui_policy_error_encoding = The file is not UTF-8 text. Save it as UTF-8 and upload it again.
 ui_policy_error_groups = Remove the setting in line { $line }: affiliates are named in the charter, not in the policy.
 ui_policy_effect_title = Who would be affected
-ui_policy_evaluated = Identifiers evaluated: { $count }, as of { $time }. These are the consortium’s measures, without what was eased or set by hand here.
+ui_policy_evaluated = Identifiers evaluated: { $count }, as of { $time }. Of those, { $unaffected } have no measure under either policy, and are not counted below. These are the consortium’s measures, without what was eased or set by hand here.
 ui_policy_borrowers = All borrowers, counted per identifier
 ui_policy_customers = Our customers
 ui_policy_rise = stricter
@@ -198,7 +198,7 @@ ui_policy_proposed = Proposed
 ui_policy_before = Before
 ui_policy_then = From then on
 ui_policy_count = Count
-ui_policy_examples = For example: { $customers }
+ui_policy_examples = For example:
 ui_policy_changes_title = What would change
 ui_policy_setting = Setting
 ui_policy_no_changes = This policy decides exactly like the one in force.
@@ -236,3 +236,27 @@ ui_policy_warning_no_window = Its period is zero, so it is never met.
 ui_policy_warning_ceilings = No type of identifier may lead to “{ $measure }”.
 ui_policy_warning_two_offers = Anybody who compares two offers meets it.
 ui_policy_warning_activity_redundant = It adds nothing, because another rule is met first.
+
+## After a preview
+
+ui_policy_download = Download this policy
+ui_policy_next_step = To propose it, give the file to your administrator, who drafts a charter version for the members to sign.
+ui_policy_original = Technical details
+ui_policy_mistake =
+    { $kind ->
+        [SYNTAX] The format is wrong. Check the quotes, brackets and equals signs, and that no setting appears twice.
+        [MISSING] The setting { $setting } is missing.
+        [UNKNOWN] There is no setting { $setting }. Check its spelling.
+        [RANGE] { $setting } must be a whole number in the range { $range }.
+        [BOOLEAN] { $setting } must be true or false.
+        [TEXT] The value of { $setting } must be in double quotes.
+        [LIST] { $setting } must be a list in square brackets.
+        [DURATION] { $setting } must be a duration, such as "30d" or "12h".
+        [TOO_MUCH] { $setting } exceeds its limit.
+        [REPEATED] { $setting } has the same entry twice.
+        [VERSION] { $setting } needs a newer policy version.
+        [DAYS] The days in { $setting } must rise with the severity.
+        [STEPS] In { $setting }, the time must rise and the percentage must fall from step to step.
+        [EMPTY_RULE] { $setting } has no condition, so everybody would meet it.
+       *[other] This value is not allowed for { $setting }.
+    }

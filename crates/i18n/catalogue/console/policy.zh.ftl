@@ -174,7 +174,7 @@ ui_policy_error_large = 策略内容不能超过 { $size } KiB。
 ui_policy_error_encoding = 文件不是 UTF-8 文本，请另存为 UTF-8 后重新上传。
 ui_policy_error_groups = 请删除第 { $line } 行的设置：关联机构由章程规定，不能写在策略中。
 ui_policy_effect_title = 对借款人的影响
-ui_policy_evaluated = 共评估 { $count } 个借款人标识，数据截至 { $time }。结果为联盟决定，不含本机构的放宽和人工调整。
+ui_policy_evaluated = 共评估 { $count } 个借款人标识，数据截至 { $time }。其中 { $unaffected } 个在新旧策略下均无措施，不计入下方数字。结果为联盟决定，不含本机构的放宽和人工调整。
 ui_policy_borrowers = 全部借款人（按标识计）
 ui_policy_customers = 本机构客户
 ui_policy_rise = 措施加重
@@ -186,7 +186,7 @@ ui_policy_proposed = 新策略
 ui_policy_before = 生效前
 ui_policy_then = 生效后
 ui_policy_count = 数量
-ui_policy_examples = 例如：{ $customers }
+ui_policy_examples = 例如：
 ui_policy_changes_title = 策略有哪些变化
 ui_policy_setting = 项目
 ui_policy_no_changes = 新策略与现行策略的效果完全相同。
@@ -224,3 +224,27 @@ ui_policy_warning_no_window = 统计期间为 0，永远无法满足。
 ui_policy_warning_ceilings = 没有任何一类标识可以引发“{ $measure }”。
 ui_policy_warning_two_offers = 只要比较两家机构的产品就会触发。
 ui_policy_warning_activity_redundant = 此条是多余的，另一条会先触发。
+
+## After a preview
+
+ui_policy_download = 下载此策略
+ui_policy_next_step = 如需提议采用，请将文件交给管理员，由其起草新版章程供各成员签署。
+ui_policy_original = 技术详情（英文）
+ui_policy_mistake =
+    { $kind ->
+        [SYNTAX] 格式有误。请检查引号、括号和等号是否齐全且为半角，设置项是否重复。
+        [MISSING] 缺少设置项 { $setting }。
+        [UNKNOWN] 无法识别设置项 { $setting }，请检查拼写。
+        [RANGE] { $setting } 须为 { $range } 范围内的整数。
+        [BOOLEAN] { $setting } 只能填 true 或 false。
+        [TEXT] { $setting } 的值须加半角双引号。
+        [LIST] { $setting } 须为用方括号括起的列表。
+        [DURATION] { $setting } 须为时长，例如 "30d"（30 天）或 "12h"（12 小时）。
+        [TOO_MUCH] { $setting } 超出了允许的上限。
+        [REPEATED] { $setting } 中有重复项。
+        [VERSION] { $setting } 需要更高的策略版本。
+        [DAYS] { $setting } 的天数须随严重程度递增。
+        [STEPS] { $setting } 中，各档的时间须递增，百分比须递减。
+        [EMPTY_RULE] { $setting } 未设任何条件，将对所有人生效。
+       *[other] { $setting } 不能使用该值。
+    }

@@ -1,5 +1,6 @@
 //! The Policy page: the policy in force in plain words, and what pending charter versions change.
 
+mod mistakes;
 mod preview;
 mod table;
 mod warnings;

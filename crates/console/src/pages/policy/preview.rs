@@ -3,8 +3,10 @@
 use askama::Template;
 use axum::extract::Multipart;
 use axum::extract::multipart::MultipartError;
-use axum::http::StatusCode;
+use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
+use axum::http::{StatusCode, Uri};
 use axum::response::IntoResponse as _;
+use interlock_client::Borrower;
 use interlock_client::v1::Role;
 use interlock_client::view::{MoveTotals, MoveView, PolicyPreviewView};
 use interlock_engine::charter::Charter;
@@ -14,8 +16,9 @@ use interlock_engine::text::{FileError, parse_toml};
 use interlock_i18n::{Message, msg};
 use toml_edit::{DocumentMut, Item};
 
-use super::{Changes, table, warnings, wording};
+use super::{Changes, mistakes, table, warnings, wording};
 use crate::layout::Section;
+use crate::pages::borrower::subject::{Subject, masked};
 use crate::problem::{self, Page, Problem};
 use crate::staff::Staff;
 use crate::{filters, words};
@@ -30,7 +33,8 @@ const MAX_LINE_CHARS: usize = 160;
 
 #[derive(Template)]
 #[template(path = "policy/preview.html")]
-struct PreviewPage {
+struct PreviewPage<'a> {
+    staff: &'a Staff,
     text: String,
     mistake: Option<Mistake>,
     outcome: Option<Outcome>,
@@ -68,11 +72,11 @@ pub(super) async fn form(staff: Staff) -> Page {
     staff.require(ROLES)?;
     let charters = staff.client.verified_charters().await?;
     let text = policy_text(charters.at(staff.source.as_of));
-    let page = PreviewPage { text, mistake: None, outcome: None };
+    let page = PreviewPage { staff: &staff, text, mistake: None, outcome: None };
     Ok(staff.page(Section::Policy, &msg!(ui_policy_preview_title), &page))
 }
 
-pub(super) async fn evaluate(staff: Staff, form: Multipart) -> Page {
+pub(super) async fn evaluate(staff: Staff, uri: Uri, form: Multipart) -> Page {
     staff.require(ROLES)?;
     let (text, file) = fields(form).await.map_err(|error| match error.status() {
         status @ StatusCode::PAYLOAD_TOO_LARGE => Problem::Other(status, too_large()),
@@ -83,17 +87,25 @@ pub(super) async fn evaluate(staff: Staff, form: Multipart) -> Page {
         file => {
             let text = file.and_then(Result::ok).unwrap_or(text);
             let text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n");
+            if uri.query() == Some("download") {
+                let headers = [
+                    (CONTENT_TYPE, "application/toml"),
+                    (CONTENT_DISPOSITION, "attachment; filename=\"policy.toml\""),
+                ];
+                return Ok((headers, text).into_response());
+            }
             let outcome = Outcome::of(&staff, &text).await;
             (text, outcome)
         }
     };
     let (status, page) = match outcome {
-        Ok(outcome) => {
-            (StatusCode::OK, PreviewPage { text, mistake: None, outcome: Some(outcome) })
-        }
+        Ok(outcome) => (
+            StatusCode::OK,
+            PreviewPage { staff: &staff, text, mistake: None, outcome: Some(outcome) },
+        ),
         Err(mistake) => (
             StatusCode::UNPROCESSABLE_ENTITY,
-            PreviewPage { text, mistake: Some(mistake), outcome: None },
+            PreviewPage { staff: &staff, text, mistake: Some(mistake), outcome: None },
         ),
     };
     Ok((status, staff.page(Section::Policy, &msg!(ui_policy_preview_title), &page)).into_response())
@@ -150,6 +162,16 @@ fn too_large() -> Message {
     msg!(ui_policy_error_large, size = MAX_POLICY_BYTES / 1_024)
 }
 
+impl PreviewPage<'_> {
+    /// The Borrower page of a customer, if the person may open it.
+    fn customer_page(&self, reference: &str) -> Option<String> {
+        let (borrower, purpose) =
+            (Borrower::customer(reference).into(), msg!(ui_purpose, purpose = "COMPLIANCE"));
+        let subject = Subject::listed(self.staff, borrower, &[reference.to_owned()], &purpose);
+        self.staff.may(Section::Borrower.roles()).then(|| subject.remember(self.staff))
+    }
+}
+
 impl Outcome {
     /// A failed call is a mistake too, so that the form keeps what the person wrote.
     async fn of(staff: &Staff, text: &str) -> Result<Self, Mistake> {
@@ -169,11 +191,13 @@ impl Outcome {
             &wording::tables(&current.policy, current),
             &wording::tables(&charters.newest().adopt(proposed), current),
         );
+        let unaffected = subjects.saturating_sub(borrowers.iter().map(|it| it.count).sum());
         let has_examples = customers.iter().any(|it| !it.examples.is_empty());
         Ok(Self {
             evaluated: msg!(
                 ui_policy_evaluated,
                 count = words::number(subjects),
+                unaffected = words::number(unaffected),
                 time = staff.locale.time(at)
             ),
             is_degraded: !readiness.ready,

@@ -124,6 +124,7 @@ test("printing gives the letter, the account and the time, even in a browser wit
   await search(page, "C-1");
   await page.emulateMedia({ media: "print" });
   assert.deepEqual(await page.locator(".card:visible").evaluateAll((all) => all.map((it) => it.id)), ["letter-card"]);
+  assert.match(await page.locator("#letter-head:visible").innerText(), /reference: \d{8}-\d{6}-\w{6}.*Date.*To: _+ \(Customer C-1\)/s);
   assert.match(await page.locator("#printed-by:visible").innerText(), /^Acme Credit · li · .*\d\d:\d\d$/);
 });
 
@@ -153,12 +154,12 @@ test("a phone leads to its customer, and never passes for the whole person", asy
   assert.equal(await action(page, "protect").count(), 0);
 });
 
-test("previews are logged with the look-up's purpose", async (t) => {
+test("a form and its previews are one look-up", async (t) => {
   const page = await signIn(t, site, await acme.createToken("zhou"));
   await search(page, "C-1");
   await follow(action(page, "override"));
   const lines = (await acme.cli(["lookup-log"])).split("\n").filter((line) => line.includes("zhou"));
-  assert.ok(lines.length > 2 && lines.every((line) => line.includes("Customer enquiry")), lines.join("\n"));
+  assert.ok(lines.length === 2 && lines.every((line) => line.includes("Customer enquiry")), lines.join("\n"));
 });
 
 test("a look-up needs only the keyboard", async (t) => {
@@ -223,12 +224,13 @@ test("a lookup token sees no action, and can change nothing", async (t) => {
   assert.equal(await page.locator('a[href*="/action/"], main form[method=post]:not([role=search])').count(), 0);
 
   const base = new URL(page.url()).pathname;
-  const tasks = "exempt override end-exemption end-override protect end-protection dispute-activity".split(" ");
+  const tasks = "exempt override end-exemption end-override protect end-protection dispute-activity verify-identity".split(" ");
   const paths = [
     ...tasks.map((name) => `${base}/action/${name}`),
-    ...["review", "approval", "remedy"].map((name) => `${base}/action/${name}?item=1`),
+    ...["review", "approval", "remedy", "told"].map((name) => `${base}/action/${name}?item=1`),
     ...["dispute", "answer", "withdraw"].map((name) => `${base}/action/${name}?item=${flag}`),
-    `${base}/report`,
+    ...["report", "fraud", "loan"].map((name) => `${base}/${name}`),
+    "/recall",
     "/queues/brake",
   ];
   const form = { choice: "NONE", why: "Asked nicely", until: "2099-01-01", key: "k", count: "0" };
@@ -283,6 +285,8 @@ test("protecting a victim asks every lender to verify identity", async (t) => {
   await follow(action(page, "protect"));
   await submitAction(page);
   assert.match(await page.locator("#answer").innerText(), /identity theft/);
+  assert.doesNotMatch(await page.locator("#flags").innerText(), /High severity/);
+  assert.doesNotMatch(await page.locator("#letter").innerText(), /by a program/);
   await bolt.waitForMeasure(idNumber(5), "REVIEW");
 });
 

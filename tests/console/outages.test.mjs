@@ -3,17 +3,24 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { checkAllWidths, navigating, navigationPaths, request, signIn, startConsortium } from "./harness/index.mjs";
+import { checkAllWidths, eventually, navigating, navigationPaths, request, signIn, startConsortium } from "./harness/index.mjs";
 
 const [acme, ...others] = await startConsortium();
 const site = await acme.startConsole();
 const token = await acme.createToken("li");
 
+test("Today names a member that is out of contact", async (t) => {
+  const page = await signIn(t, site, token);
+  await others[0].stop();
+  const note = page.locator("#unheard", { hasText: others[0].name });
+  await eventually("the note appears", async () => (await page.reload()) && (await note.count()) === 1);
+});
+
 test("a degraded node shows a banner on every page", async (t) => {
   const page = await signIn(t, site, token);
   const banner = page.locator("#degraded");
   assert.equal(await banner.count(), 0);
-  await Promise.all(others.map((member) => member.stop()));
+  await others[1].stop();
   // It appears without reloading.
   await banner.getByText("It cannot reach any other member").waitFor();
   await checkAllWidths(page);

@@ -132,6 +132,32 @@ test("a second person approves an override, and the first cannot", async (t) => 
   await submitAction(approver, "YES");
   assert.equal(await acme.measure(idNumber(100)), "LOCK");
   assert.match(await acme.cli(["audit"]), /li +- +APPROVAL_REQUESTED.*wang +- +APPROVAL_GRANTED/s);
+
+  await requester.goto("/");
+  await follow(requester.locator("#untold a"));
+  assert.match(await requester.locator("#decision").innerText(), /wang.*Checked the documents/s);
+  await submitAction(requester, undefined, "Sent a letter");
+  assert.equal(await requester.locator("#untold").count(), 0);
+});
+
+test("restricted customers and manual actions are each listed once, across pages", async (t) => {
+  const until = new Date(Date.now() + 86_400_000).toISOString();
+  const customers = queued.map((n) => ({
+    reference: `M-${n}`,
+    identifiers: [subject(idNumber(300 + n)), { identifier: { idType: "ID_TYPE_PHONE", value: `${13912345600 + n}` } }],
+  }));
+  await acme.call("Customers/AddCustomers", { customers });
+  for (const { reference: customer } of customers) {
+    await acme.call("Review/Override", { borrower: { customer }, measure: "MEASURE_REVIEW", until, why: "test" });
+  }
+  const page = await signIn(t, site, li);
+  for (const path of ["/queues/manual", "/queues/restricted?only=REVIEW"]) {
+    await page.goto(path);
+    const first = await rows(page);
+    await follow(page.locator("a[rel=next]"));
+    const listed = [...first, ...(await rows(page))].filter((it) => it.startsWith("Customer"));
+    assert.deepEqual(listed.sort(), queued.map((n) => `Customer M-${n}`).sort(), path);
+  }
 });
 
 test("a dispute is opened at one member and answered at another", async (t) => {

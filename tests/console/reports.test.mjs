@@ -67,7 +67,7 @@ test("both logs are paged without gaps", async (t) => {
   const act = (n) => ({ borrower: { identifiers: [{ idType: "ID_TYPE_ID_NUMBER", value: idNumber(n) }] }, measure: "MEASURE_REVIEW", until, why: "test" });
   for (let n = 100; n < 155; n++) await acme.call("Review/Override", act(n));
   await page.goto("/audit");
-  const numbers = async () => (await page.locator("summary").allInnerTexts()).map((it) => Number(it.slice(4)));
+  const numbers = async () => (await page.locator("tbody summary").allInnerTexts()).map((it) => Number(it.slice(4)));
   await navigating(page, () => page.locator("tbody a").first().click());
   assert.match(await page.locator("#answer").innerText(), /compliance check.*Ask for proof.*Set by hand/s);
   await page.goto("/audit");
@@ -83,7 +83,45 @@ test("both logs are paged without gaps", async (t) => {
   await click(page, "Later");
   assert.equal(first + (await page.getByText("annual review").count()), 105);
   await checkAllWidths(page);
-  await page.getByLabel("Day").fill("2020-01-01");
-  await click(page, "Show");
-  assert.match(await text(page), /Nobody was looked up/);
+  await page.locator("#first").fill("2099-01-01");
+  await click(page, "Filter");
+  assert.match(await text(page), /No look-ups match/);
+});
+
+test("both logs are filtered, name customers, and export what matches", async (t) => {
+  const zhou = await acme.createToken("zhou");
+  const until = new Date(Date.now() + 86_400_000).toISOString();
+  for (const n of [500, 501]) {
+    const borrower = { customer: `C-${n}` };
+    await acme.call("Customers/AddCustomers", { customers: [{ reference: `C-${n}`, identifiers: [subject(idNumber(n))] }] });
+    for (const who of [zhou, token]) {
+      for (const method of ["Exempt", "Override"]) await acme.call(`Review/${method}`, { borrower, until, why: "=1+1" }, who);
+      for (const purpose of ["Customer enquiry", "other"]) await acme.call("Casework/GetCase", { borrower, purpose }, who);
+    }
+  }
+  const page = await signIn(t, site, token, { language: "zh" });
+  const rows = page.locator("tbody tr");
+  for (const [path, chooseAction, exported] of [
+    ["/audit", (field) => field.selectOption("EXEMPTED"), /^"审计序号".*\r\n.*"zhou".*"本机构放宽".*"'=1\+1".*"C-500".*$/],
+    ["/audit/lookups?page=0", (field) => field.fill("客户咨询"), /^"时间".*\r\n.*"zhou".*"C-500","无限制".*$/],
+  ]) {
+    await page.goto(path);
+    await page.locator("#person").fill("zhou");
+    await chooseAction(page.locator("#act"));
+    for (const [borrower, count] of [["", 2], ["C-404", 0], [idNumber(500), 1]]) {
+      await page.locator("#q").fill(borrower);
+      await click(page, "筛选");
+      assert.equal(await rows.count(), count, `${path} ${borrower}`);
+    }
+    assert.match(await rows.innerText(), /客户 C-500/);
+    assert.ok(!(page.url() + (await page.content())).includes(idNumber(500)));
+    await page.locator("#export summary").click();
+    await page.locator("#why").fill("检查");
+    const [download] = await Promise.all([page.waitForEvent("download"), page.keyboard.press("Enter")]);
+    assert.match(readFileSync(await download.path(), "utf8").trim(), exported);
+    await page.locator("#last").fill("2020-01-01");
+    await click(page, "筛选");
+    assert.equal(await rows.count(), 0);
+  }
+  assert.match(await acme.cli(["audit"]), /EXPORT.*look-up log/);
 });

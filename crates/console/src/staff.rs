@@ -61,6 +61,12 @@ impl Staff {
         if self.may(roles) { Ok(()) } else { Err(Problem::Forbidden) }
     }
 
+    /// The id of the member with this name, or else the name.
+    pub(crate) fn member_id<'a>(&'a self, name: &'a str) -> &'a str {
+        let mut members = self.member_names.iter();
+        members.find(|(_, it)| !name.is_empty() && *it == name).map_or(name, |(id, _)| id)
+    }
+
     /// A member's name in the charter, or else its id.
     pub(crate) fn member_name<'a>(&'a self, member: &'a str) -> &'a str {
         self.member_names.get(member).filter(|name| !name.is_empty()).map_or(member, String::as_str)

@@ -1,7 +1,7 @@
 //! Terms, lists and numbers as arguments of messages.
 
 use interlock_i18n::{Message, msg};
-use interlock_record::{Measure, Reason, Severity};
+use interlock_record::{Measure, Reason, Severity, hex};
 
 pub(crate) fn measure(measure: Measure) -> Message {
     msg!(ui_measure, measure)
@@ -26,6 +26,22 @@ pub(crate) fn reason(reason: Reason) -> Message {
 
 pub(crate) fn severity(severity: Severity) -> Message {
     msg!(report_severity, severity)
+}
+
+/// The start of a statement's id in hexadecimal, as notices give it and the search finds it.
+pub(crate) fn record_reference(id: &str) -> String {
+    const DIGITS: usize = 8;
+    id.chars().take(DIGITS).collect()
+}
+
+/// The same with its label; `None` without an id.
+pub(crate) fn record_note(id: &[u8]) -> Option<Message> {
+    (!id.is_empty()).then(|| msg!(ui_record_note, reference = record_reference(&hex(id))))
+}
+
+/// A member's contact from the charter, which may have none.
+pub(crate) fn contact(contact: &str) -> Message {
+    if contact.is_empty() { msg!(ui_no_contact) } else { Message::verbatim(contact) }
 }
 
 /// An enumeration, or `None` if there are no items.

@@ -57,8 +57,12 @@ impl Client {
         sequence: u64,
     ) -> Result<Option<HeldView>, Error> {
         let member = feed.member.to_string();
-        let mut pages =
-            self.pages(v1::ListHeldRequest { member, limit: HELD_PAGE, ..Default::default() });
+        let mut pages = self.pages(v1::ListHeldRequest {
+            member,
+            limit: HELD_PAGE,
+            describe_sequence: sequence,
+            ..Default::default()
+        });
         while let Some(page) = pages.next().await? {
             let mut records = page.records.into_iter();
             if let Some(held) =

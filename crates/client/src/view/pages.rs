@@ -169,6 +169,12 @@ pub struct HeldView {
     pub released_by: Vec<String>,
     /// How many groups must accept it.
     pub needed: u32,
+    /// The number of flags by reason. Only [`Client::held_record`](crate::Client::held_record) sets it.
+    #[serde(skip)]
+    pub reasons: Vec<(String, u32)>,
+    /// How many of this member's customers the flags are about, if `reasons` is set.
+    #[serde(skip)]
+    pub customers: u32,
 }
 
 impl From<v1::HeldRecord> for HeldView {
@@ -179,6 +185,8 @@ impl From<v1::HeldRecord> for HeldView {
             flags: record.flags,
             released_by: record.released_by,
             needed: record.needed,
+            reasons: record.reasons.into_iter().collect(),
+            customers: record.customers,
         }
     }
 }

@@ -3,35 +3,39 @@
 use std::collections::BTreeSet;
 
 use askama::Template;
-use axum::Router;
 use axum::extract::Query;
+use axum::http::Uri;
+use axum::response::{IntoResponse as _, Redirect};
 use axum::routing::get;
+use axum::{Form, Router};
+use interlock_client::Measure;
 use interlock_client::v1::{self, Role};
 use interlock_client::view::{AuditVerdict, AuditView, Term, time};
-use interlock_client::{Measure, Time, timestamp};
 use interlock_engine::local::AuditDetail;
 use interlock_i18n::{Message, msg};
 use interlock_record::unhex;
 use interlock_report::person::NO_REASON;
-use jiff::civil::{self, Date};
 use serde::Deserialize;
 use tonic::Code;
 
-use super::borrower::search::translated_purpose;
+use super::borrower::search::{own_purposes, translated_purpose};
 use super::borrower::subject::Subject;
-use super::reports::{instant, today};
+use super::log_filter::{Conditions, LogFilter};
+use super::reports::today;
 use crate::filters;
 use crate::layout::Section;
 use crate::problem::{Page, Problem};
 use crate::staff::Staff;
 
+/// The roles that may read the logs.
+const ROLES: &[Role] = &[Role::Review];
 const ENTRIES_PER_PAGE: u32 = 50;
 const LOOKUPS_PER_PAGE: usize = 100;
 /// The node streams a period from its start, so later pages cost more. Beyond this, the person
 /// chooses a later start.
 const MAX_LOOKUP_PAGES: usize = 200;
 
-#[derive(Deserialize)]
+#[derive(Default, Deserialize)]
 struct AuditQuery {
     /// The newest entry to show. Default: the log's last.
     to: Option<u64>,
@@ -40,12 +44,16 @@ struct AuditQuery {
 
 #[derive(Template)]
 #[template(path = "reports/audit.html")]
-struct AuditPage {
+struct AuditPage<'a> {
+    staff: &'a Staff,
+    filter: LogFilter,
+    notice: Option<Message>,
+    /// The actions to filter by, with their names.
+    acts: Vec<(String, Message)>,
     /// Newest first.
     entries: Vec<Entry>,
-    total: u64,
-    /// The newest entries of the neighbouring pages.
-    newer: Option<u64>,
+    is_first_page: bool,
+    /// The newest entry of the next page.
     older: Option<u64>,
     verdict: Option<AuditVerdict>,
 }
@@ -60,20 +68,19 @@ struct Entry {
 #[derive(Default, Deserialize)]
 #[serde(default)]
 struct LookupQuery {
-    day: String,
-    from: String,
     /// From 0.
     page: usize,
 }
 
 #[derive(Template)]
 #[template(path = "reports/lookups.html")]
-struct LookupsPage {
-    query: LookupQuery,
+struct LookupsPage<'a> {
+    staff: &'a Staff,
+    filter: LogFilter,
+    page: usize,
     lookups: Vec<Lookup>,
     has_more: bool,
     notice: Option<Message>,
-    is_logged: bool,
     missing_nodes: BTreeSet<String>,
 }
 
@@ -87,21 +94,54 @@ struct Lookup {
 }
 
 pub(super) fn routes() -> Router {
-    Router::new().route("/audit", get(audit)).route("/audit/lookups", get(lookups))
+    Router::new()
+        .route("/audit", get(audit).post(filter_audit))
+        .route("/audit/lookups", get(lookups).post(filter_lookups))
 }
 
-async fn audit(staff: Staff, Query(query): Query<AuditQuery>) -> Page {
-    staff.require(&[Role::Review])?;
-    let list = |from, limit| staff.client.list_audit(v1::ListAuditRequest { from, limit });
-    let total = list(1, 1).await?.head_number;
-    let (size, last) = (u64::from(ENTRIES_PER_PAGE), query.to.unwrap_or(total).min(total).max(1));
-    let before = last.saturating_sub(size);
-    let entries = list(before + 1, ENTRIES_PER_PAGE).await?.entries.into_iter().rev();
+async fn audit(
+    staff: Staff,
+    Query(filter): Query<LogFilter>,
+    Query(query): Query<AuditQuery>,
+) -> Page {
+    staff.require(ROLES)?;
+    audit_page(&staff, filter.conditions(&staff), filter, query).await
+}
+
+async fn filter_audit(staff: Staff, Form(mut filter): Form<LogFilter>) -> Page {
+    staff.require(ROLES)?;
+    match filter.resolve(&staff).await? {
+        None => Ok(Redirect::to(&format!("/audit?{}", filter.query())).into_response()),
+        Some(problem) => audit_page(&staff, Err(problem), filter, AuditQuery::default()).await,
+    }
+}
+
+async fn audit_page(
+    staff: &Staff,
+    conditions: Result<Conditions, Message>,
+    filter: LogFilter,
+    query: AuditQuery,
+) -> Page {
+    let notice = conditions.as_ref().err().cloned();
+    let request = conditions.map(Conditions::audit).unwrap_or_default();
+    let request =
+        v1::SearchAuditRequest { start: query.to.unwrap_or(0), limit: ENTRIES_PER_PAGE, ..request };
+    let found = staff.client.call(&request).await?;
+    let mut acts = BTreeSet::from_iter(found.acts);
+    acts.extend(Some(filter.action.clone()).filter(|act| !act.is_empty()));
+    let name = |act: &str| {
+        msg!(ui_log_act, act, other = msg!(ui_audit_act, act, other = msg!(report_act, act)))
+    };
+    let entry =
+        |mut it: v1::AuditEntry| Entry::new(staff, &std::mem::take(&mut it.customers), it.into());
     let page = AuditPage {
-        entries: entries.filter(|it| it.number <= last).map(|it| Entry::new(&staff, it)).collect(),
-        total,
-        newer: (last < total).then(|| last + size),
-        older: (before > 0).then_some(before),
+        staff,
+        filter,
+        acts: acts.into_iter().map(|act| (act.clone(), name(&act))).collect(),
+        entries: found.entries.into_iter().filter(|_| notice.is_none()).map(entry).collect(),
+        is_first_page: query.to.is_none(),
+        older: (found.next_start > 0 && notice.is_none()).then_some(found.next_start),
+        notice,
         verdict: match query.verify {
             Some(_) => Some(staff.client.verify_audit().await?),
             None => None,
@@ -110,41 +150,51 @@ async fn audit(staff: Staff, Query(query): Query<AuditQuery>) -> Page {
     Ok(staff.page(Section::Reports, &msg!(ui_audit_title), &page))
 }
 
-async fn lookups(staff: Staff, Query(mut query): Query<LookupQuery>) -> Page {
-    staff.require(&[Role::Review])?;
-    if query.day.is_empty() {
-        query.day = today(&staff).to_string();
+async fn lookups(
+    staff: Staff,
+    uri: Uri,
+    Query(mut filter): Query<LogFilter>,
+    Query(query): Query<LookupQuery>,
+) -> Page {
+    staff.require(ROLES)?;
+    if uri.query().is_none() {
+        filter.first = today(&staff).to_string();
     }
-    if query.from.is_empty() {
-        "00:00".clone_into(&mut query.from);
+    lookups_page(&staff, filter.conditions(&staff), filter, query.page).await
+}
+
+async fn filter_lookups(staff: Staff, Form(mut filter): Form<LogFilter>) -> Page {
+    staff.require(ROLES)?;
+    match filter.resolve(&staff).await? {
+        None => Ok(Redirect::to(&format!("/audit/lookups?{}", filter.query())).into_response()),
+        Some(problem) => lookups_page(&staff, Err(problem), filter, 0).await,
     }
-    query.page = query.page.min(MAX_LOOKUP_PAGES - 1);
-    let (period, is_logged) = (query.period(&staff), staff.lookups_logged);
+}
+
+async fn lookups_page(
+    staff: &Staff,
+    conditions: Result<Conditions, Message>,
+    filter: LogFilter,
+    page: usize,
+) -> Page {
     let mut page = LookupsPage {
-        query,
+        staff,
+        filter,
+        page: page.min(MAX_LOOKUP_PAGES - 1),
         lookups: Vec::new(),
         has_more: false,
         notice: None,
-        is_logged,
         missing_nodes: BTreeSet::new(),
     };
-    match period {
-        Some(period) if is_logged => page.read(&staff, period).await?,
-        Some(_) => {}
-        None => page.notice = Some(msg!(ui_lookups_invalid)),
+    match conditions {
+        Ok(conditions) if staff.lookups_logged => page.read(staff, conditions.lookups()).await?,
+        conditions => page.notice = conditions.err(),
     }
     Ok(staff.page(Section::Reports, &msg!(ui_lookups_title), &page))
 }
 
-impl AuditPage {
-    fn range(&self) -> Option<Message> {
-        let (last, first) = (self.entries.first()?.view.number, self.entries.last()?.view.number);
-        Some(msg!(ui_audit_range, first, last, total = self.total))
-    }
-}
-
 impl Entry {
-    fn new(staff: &Staff, mut view: AuditView) -> Self {
+    fn new(staff: &Staff, customers: &[String], mut view: AuditView) -> Self {
         if view.why == NO_REASON {
             view.why.clear();
         }
@@ -156,30 +206,25 @@ impl Entry {
         // The details of a manual action name its measure.
         let measure = AuditDetail(&view.detail).measure().filter(|_| view.subject.is_some());
         let act = msg!(ui_audit_act, act, other = msg!(report_act, act));
-        let borrower = view.subject.as_deref().and_then(unhex).map(|tag| link(staff, &tag));
+        let borrower =
+            view.subject.as_deref().and_then(unhex).map(|tag| link(staff, &tag, customers));
         Self { view, act, measure, borrower }
     }
 }
 
-impl LookupQuery {
-    /// From the chosen time to the end of that day.
-    fn period(&self, staff: &Staff) -> Option<(Time, Time)> {
-        let (day, from) = (self.day.parse::<Date>().ok()?, self.from.parse::<civil::Time>().ok()?);
-        instant(staff, day.to_datetime(from)).zip(instant(staff, day.tomorrow().ok()?.into()))
-    }
-}
-
-impl LookupsPage {
+impl LookupsPage<'_> {
     fn warnings(&self) -> impl Iterator<Item = Message> {
         self.missing_nodes.iter().map(|node| msg!(ui_lookups_missing, node = node.as_str()))
     }
 
     /// Reads the stream only as far as the page needs.
-    async fn read(&mut self, staff: &Staff, (from, to): (Time, Time)) -> Result<(), Problem> {
-        let (from, to) = (Some(timestamp(from)), Some(timestamp(to)));
-        let request = v1::ListLookupsRequest { from, to, ..Default::default() };
+    async fn read(
+        &mut self,
+        staff: &Staff,
+        request: v1::ListLookupsRequest,
+    ) -> Result<(), Problem> {
         let mut parts = staff.client.stream(&request).await?;
-        let mut to_skip = self.query.page * LOOKUPS_PER_PAGE;
+        let mut to_skip = self.page * LOOKUPS_PER_PAGE;
         while self.lookups.len() <= LOOKUPS_PER_PAGE {
             let part = match parts.next().await {
                 Ok(Some(part)) => {
@@ -200,7 +245,7 @@ impl LookupsPage {
         }
         self.has_more = self.lookups.len() > LOOKUPS_PER_PAGE;
         self.lookups.truncate(LOOKUPS_PER_PAGE);
-        if self.has_more && self.query.page + 1 == MAX_LOOKUP_PAGES {
+        if self.has_more && self.page + 1 == MAX_LOOKUP_PAGES {
             (self.has_more, self.notice) = (false, Some(msg!(ui_lookups_cut)));
         }
         Ok(())
@@ -211,18 +256,18 @@ impl Lookup {
     fn new(staff: &Staff, logged: v1::LoggedLookup) -> Self {
         let at = time(logged.at).and_then(|at| staff.locale.zoned(at));
         Self {
-            at: at.map(|at| at.strftime("%H:%M:%S").to_string()).unwrap_or_default(),
+            at: at.map(|at| at.strftime("%Y-%m-%d %H:%M:%S").to_string()).unwrap_or_default(),
             caller: logged.caller,
             purpose: translated_purpose(logged.purpose, staff.locale.language),
             consent: logged.consent,
-            borrower: link(staff, &logged.subject),
+            borrower: link(staff, &logged.subject, &logged.customers),
             answer: Term::from_wire(logged.apply),
         }
     }
 }
 
 /// The label and the page of the person whom an entry is about. Opening it is a look-up of its own.
-fn link(staff: &Staff, tag: &[u8]) -> (Message, String) {
-    let subject = Subject::of_tag(staff, tag, &[], &msg!(ui_purpose, purpose = "COMPLIANCE"));
+fn link(staff: &Staff, tag: &[u8], customers: &[String]) -> (Message, String) {
+    let subject = Subject::of_tag(staff, tag, customers, &msg!(ui_purpose, purpose = "COMPLIANCE"));
     (subject.label.clone(), subject.remember(staff))
 }

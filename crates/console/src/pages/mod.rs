@@ -6,10 +6,12 @@ mod borrower;
 mod consortium;
 mod download;
 mod import;
+mod log_filter;
 mod policy;
 mod queues;
 mod reports;
 mod today;
+mod untold;
 
 use axum::routing::get;
 use axum::{Extension, Router};

@@ -3,7 +3,7 @@
 use std::io::ErrorKind;
 
 use askama::Template;
-use axum::extract::{Path, State};
+use axum::extract::{Path, Query, State};
 use axum::http::StatusCode;
 use axum::http::header::CONTENT_SECURITY_POLICY;
 use axum::response::{Html, IntoResponse as _, Response};
@@ -23,6 +23,7 @@ use sha2::{Digest as _, Sha256};
 
 use super::borrower::subject::Subject;
 use super::download::{CSV, Download, MIB, Memory};
+use super::log_filter::LogFilter;
 use crate::filters;
 use crate::layout::Section;
 use crate::problem::{Page, Problem};
@@ -83,6 +84,7 @@ pub(super) fn routes() -> Router {
         .route("/reports", get(index))
         .route("/reports/month", post(month))
         .route("/reports/export", post(export))
+        .route("/reports/log", post(export_log))
         .route("/borrower/{handle}/report", post(person))
         .with_state(Memory::new(MAX_MEMORY_BYTES))
 }
@@ -126,7 +128,8 @@ async fn export(
     State(memory): State<Memory>,
     Form(mut form): Form<ExportForm>,
 ) -> Page {
-    match download(&staff, &memory, &form).await {
+    let sent = async { download(&staff, &memory, &form, form.request(&staff)?).await };
+    match sent.await {
         Ok(response) => Ok(response),
         Err(Failure::Page(problem)) => Err(problem),
         Err(Failure::Form(problem)) => {
@@ -138,13 +141,43 @@ async fn export(
     }
 }
 
-async fn download(staff: &Staff, memory: &Memory, form: &ExportForm) -> Result<Response, Failure> {
+/// Exports what a log's page shows, from all of its pages.
+async fn export_log(
+    staff: Staff,
+    State(memory): State<Memory>,
+    Query(filter): Query<LogFilter>,
+    Form(form): Form<ExportForm>,
+) -> Page {
+    let conditions = filter
+        .conditions(&staff)
+        .map_err(|advice| Problem::Other(StatusCode::UNPROCESSABLE_ENTITY, advice))?;
+    let (by, why) = (String::new(), reason(&form.why)?);
+    let request = match form.what.as_str() {
+        "AUDIT" => {
+            let v1::SearchAuditRequest { from, to, filter, .. } = conditions.audit();
+            ("audit-log", Request::Audit(v1::ExportAuditRequest { from, to, filter, by, why }))
+        }
+        "LOOKUPS" => {
+            let query = Some(conditions.lookups());
+            ("lookup-log", Request::Lookups(v1::ExportLookupsRequest { query, by, why }))
+        }
+        _ => return Err(Problem::NotFound),
+    };
+    Ok(download(&staff, &memory, &form, request).await?)
+}
+
+async fn download(
+    staff: &Staff,
+    memory: &Memory,
+    form: &ExportForm,
+    (name, request): (&str, Request),
+) -> Result<Response, Failure> {
     let (format, extension, content_type) = match form.format.as_str() {
         "json" => (Format::JsonLines, "jsonl", "application/jsonl"),
         _ => (Format::Csv, "csv", CSV),
     };
-    let (name, request) = form.request(staff)?;
-    let mut export = Export::start(&staff.client, request).await?;
+    let mut export =
+        Export::start(&staff.client, request).await?.in_language(staff.locale.language);
     let mut file = Download::new(memory, MAX_EXPORT_BYTES);
     let rows = export.write(format, &mut file).await.map_err(|error| match error {
         ExportError::Node(error) => error.into(),

@@ -6,9 +6,11 @@ use interlock_client::view::{EndingView, time};
 use interlock_i18n::{Message, msg};
 
 use super::action::Task;
+use super::borrower::answer::unheard;
 use super::borrower::search::SearchForm;
 use super::borrower::subject::{Subject, by_tag};
 use super::queues::{self, List, Position, Queue};
+use super::untold::Untold;
 use crate::filters;
 use crate::layout::Section;
 use crate::problem::{Page, Problem};
@@ -32,6 +34,10 @@ struct Today<'a> {
     wrongful: Vec<Wrongful>,
     more_wrongful: Vec<Wrongful>,
     days: Vec<Day>,
+    untold: Vec<Untold>,
+    more_untold: Vec<Untold>,
+    is_untold_cut: bool,
+    unheard: Option<Message>,
 }
 
 struct Wrongful {
@@ -69,16 +75,22 @@ pub(super) async fn show(staff: Staff) -> Page {
         list(Queue::Approvals, may_review),
         list(Queue::Reviews, may_review),
         list(Queue::Disputes, has_queues),
+        untold(&staff),
     );
     // The search box needs no leader, and this is the page that staff see first.
     let is_work_unavailable = !staff.source.readiness.ready
         && matches!(&work, Err(Problem::Node(error)) if error.is_unavailable());
-    let (overview, approvals, requests, reviews, disputes) =
+    let (overview, approvals, requests, reviews, disputes, results) =
         if is_work_unavailable { Default::default() } else { work? };
     let lists = [requests.filter(|list| !list.rows.is_empty()), disputes, reviews];
     let mut wrongful: Vec<_> =
         overview.iter().flat_map(|it| wrongful(&staff, &it.wrongful)).collect();
+    let mut untold: Vec<_> = results.results.iter().map(|it| Untold::new(&staff, it)).collect();
     let page = Today {
+        more_untold: untold.split_off(untold.len().min(ROWS as usize)),
+        untold,
+        is_untold_cut: results.more,
+        unheard: overview.as_ref().and_then(|it| unheard(&staff, &it.members_unheard)),
         staff: &staff,
         search: staff.may(Section::Borrower.roles()).then(|| SearchForm::new(&staff)),
         more_wrongful: wrongful.split_off(wrongful.len().min(ROWS as usize)),
@@ -91,6 +103,19 @@ pub(super) async fn show(staff: Staff) -> Page {
         lists: lists.into_iter().flatten().collect(),
     };
     Ok(staff.page(Section::Today, &Section::Today.title(), &page))
+}
+
+async fn untold(staff: &Staff) -> Result<v1::ListUntoldResponse, Problem> {
+    if !staff.may(Section::Queues.roles()) {
+        return Ok(v1::ListUntoldResponse::default());
+    }
+    match staff.client.call(&v1::ListUntoldRequest {}).await {
+        // The first page must open while a cluster's leader is still to be upgraded.
+        Err(error) if error.code() == Some(tonic::Code::Unimplemented) => {
+            Ok(v1::ListUntoldResponse::default())
+        }
+        result => Ok(result?),
+    }
 }
 
 fn wrongful(staff: &Staff, measures: &[v1::WrongfulMeasure]) -> Vec<Wrongful> {

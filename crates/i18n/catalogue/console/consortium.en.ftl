@@ -148,3 +148,4 @@ ui_held_done_waits =
         [one] One more member
        *[other] { $count } more members
     } must do so before they count.
+ui_held_customers = Our customers affected

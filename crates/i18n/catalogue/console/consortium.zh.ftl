@@ -116,3 +116,4 @@ ui_held_effect_final = 此操作不会解除任何措施，且无法撤销。请
 ui_held_back = 返回
 ui_held_done_counts = 已接受{ $member }的标记，现已开始计分。
 ui_held_done_waits = 已接受{ $member }的标记，还需 { $count } 家机构接受后才计分。
+ui_held_customers = 涉及本机构客户数

@@ -48,16 +48,15 @@ ui_reports_problem =
 
 ui_audit_title = Audit log
 ui_audit_lead = Manual actions, reports and exports, newest first.
-ui_audit_empty = Nothing has been recorded yet.
+ui_audit_empty = No entries match.
 ui_audit_number = No. { $number }
 ui_audit_tag = Pseudonym
 ui_audit_who = Who
 ui_audit_what = What
 ui_audit_details = Details
-ui_audit_newer = Newer
+ui_audit_newer = Newest
 ui_audit_older = Older
 ui_audit_pages = Pages
-ui_audit_range = Entries { $first } to { $last } of { $total }
 ui_audit_verify = Check for tampering
 ui_audit_intact = The log is intact: none of its { $count } entries has been changed or removed.
 ui_audit_fingerprint = Keep this fingerprint elsewhere, so that a log that was rewritten as a whole can be detected later:
@@ -77,15 +76,32 @@ ui_audit_act =
     }
 ui_lookups_title = Look-up log
 ui_lookups_lead = Who looked a borrower up, when, and for what purpose.
-ui_lookups_day = Day
-ui_lookups_from = From
-ui_lookups_show = Show
-ui_lookups_empty = Nobody was looked up in this period.
+ui_lookups_from = Starting at
+ui_lookups_empty = No look-ups match.
 ui_lookups_off = This node does not log look-ups. Your administrator can turn the log on.
 ui_lookups_damaged = Parts of the log are damaged, so this list may be incomplete.
 ui_lookups_missing = Node { $node } did not answer, so its look-ups are missing from this list.
 ui_lookups_cut = There are more look-ups. Choose a later time to see them.
-ui_lookups_invalid = Enter a valid day and time.
 ui_lookups_no_token = Without a token
 ui_lookups_earlier = Earlier
 ui_lookups_later = Later
+ui_audit_none_yet = No entries match in this part of the log. Continue with the older ones.
+ui_log_of_borrower = This person in the logs
+ui_log_only_borrower = Only this person
+ui_log_borrower_placeholder = Customer or ID number
+ui_log_unknown_borrower = This does not name exactly one borrower. Check it, or find the person on the Borrower page and open the log from there.
+ui_log_misplaced_identifier = Enter ID, phone and card numbers only under “Borrower”.
+ui_log_export = Export all matching entries
+# An action in a filter or an export, where one name covers entries with and without a borrower.
+ui_log_act =
+    { $act ->
+        [EXPORT] Data or proof exported
+        [REPORT] Report made
+       *[other] { $other }
+    }
+
+## Translated CSV exports. English ones keep the names that scripts read.
+
+export_column = { $column }
+export_yes = true
+export_no = false

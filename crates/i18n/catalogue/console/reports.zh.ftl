@@ -48,16 +48,15 @@ ui_reports_problem =
 
 ui_audit_title = 审计日志
 ui_audit_lead = 人工操作、报告和导出的记录，最新的在前。
-ui_audit_empty = 暂无记录。
+ui_audit_empty = 没有符合条件的记录。
 ui_audit_number = 第 { $number } 条
 ui_audit_tag = 标识码
 ui_audit_who = 操作人
 ui_audit_what = 操作
 ui_audit_details = 详情
-ui_audit_newer = 较新
+ui_audit_newer = 最新
 ui_audit_older = 较早
 ui_audit_pages = 翻页
-ui_audit_range = 第 { $first } 至 { $last } 条，共 { $total } 条
 ui_audit_verify = 校验是否被篡改
 ui_audit_intact = 日志完整：全部 { $count } 条记录均未被修改或删除。
 ui_audit_fingerprint = 请另行保存下面的校验值，日后可据此发现日志被整体重写：
@@ -77,15 +76,79 @@ ui_audit_act =
     }
 ui_lookups_title = 查询日志
 ui_lookups_lead = 谁在何时、出于什么目的查询了借款人。
-ui_lookups_day = 日期
 ui_lookups_from = 起始时间
-ui_lookups_show = 查看
-ui_lookups_empty = 这段时间内没有查询记录。
+ui_lookups_empty = 没有符合条件的查询记录。
 ui_lookups_off = 本节点未开启查询日志，可请管理员开启。
 ui_lookups_damaged = 部分日志已损坏，以下记录可能不全。
 ui_lookups_missing = 节点 { $node } 未响应，以下记录不含该节点的查询。
 ui_lookups_cut = 还有更多记录，请选择更晚的起始时间查看。
-ui_lookups_invalid = 请填写有效的日期和时间。
 ui_lookups_no_token = 未使用令牌
 ui_lookups_earlier = 上一页
 ui_lookups_later = 下一页
+ui_audit_none_yet = 这一段日志中没有符合条件的记录，请继续查看较早的记录。
+ui_log_of_borrower = 此人的相关日志
+ui_log_only_borrower = 只看此人
+ui_log_borrower_placeholder = 客户编号或身份证号
+ui_log_unknown_borrower = 无法据此确定唯一的借款人。请核对，或先在“借款人”页查到此人，再从该页打开日志。
+ui_log_misplaced_identifier = 身份证号、手机号和银行卡号只能填在“借款人”一栏。
+ui_log_export = 导出全部符合条件的记录
+# An action in a filter or an export, where one name covers entries with and without a borrower.
+ui_log_act =
+    { $act ->
+        [EXPORT] 导出数据或凭证
+        [REPORT] 生成报告
+       *[other] { $other }
+    }
+
+## Translated CSV exports. English ones keep the names that scripts read.
+
+export_column =
+    { $column ->
+        [SUBJECT] 标识码
+        [CUSTOMERS] 客户编号
+        [CUSTOMER] 客户编号
+        [GROUP] 客户分组
+        [APPLY] 本机构执行
+        [BECAUSE] 决定方式
+        [APPLY_UNTIL] 预计变化时间
+        [WOULD_APPLY] 正式运行时的措施
+        [VERIFY_IDENTITY] 需核实身份
+        [ANNOUNCED] 联盟预告的措施
+        [EFFECTIVE] 联盟生效的措施
+        [SINCE] 起始时间
+        [OUTDATED] 需重新导入
+        [TIME] 报送时间
+        [CASE_REF] 业务编号
+        [REASON] 原因
+        [SEVERITY] 严重程度
+        [CONFIDENCE] 机构确信度
+        [APPLIED_MEASURE] 本机构已采取的措施
+        [OBSERVED_AT] 发生时间
+        [EXPIRES_AT] 到期时间
+        [STANDING] 状态
+        [POINTS] 风险分
+        [FULLY_CURED] 已还清或已核实
+        [DISPUTED_SINCE] 异议提出时间
+        [DISPUTE_DEADLINE] 答复期限
+        [TAKEN_BACK_AT] 撤回时间
+        [TAKEN_BACK_BECAUSE] 撤回原因
+        [NOTICE_REF] 告知编号
+        [ISSUER] 报送机构
+        [ID_TYPE] 标识类型
+        [STATEMENT] 完整记录编号
+        [NUMBER] 审计序号
+        [AT] 时间
+        [BY] 操作人
+        [UID] 系统用户号
+        [ACT] 操作
+        [DETAIL] 详情
+        [WHY] 理由
+        [HASH] 校验值
+        [CALLER] 查询账号
+        [PURPOSE] 查询用途
+        [CONSENT] 授权编号
+        [TIME_ZONE] 时区
+       *[other] { $column }
+    }
+export_yes = 是
+export_no = 否

@@ -16,6 +16,11 @@ ui_task =
         [DISPUTE_ACTIVITY] Dispute applications and loans
         [ANSWER] Answer a dispute
         [WITHDRAW] Withdraw our flag
+        [VERIFY_IDENTITY] Record an identity check
+        [FRAUD] Report a suspicious application
+        [LOAN] Report or correct a loan
+        [RECALL] Recall a batch of flags
+        [TOLD] Tell the borrower
        *[REMEDY] Record a remedy
     }
 # Under the action's name on the Borrower page.
@@ -28,6 +33,9 @@ ui_task_summary =
         [PROTECT] All lenders will verify identity before they lend.
         [END_PROTECTION] Withdraw the protection that we asked for.
         [DISPUTE_ACTIVITY] The lenders that recorded them must answer.
+        [VERIFY_IDENTITY] Clear the flags that verifying the person’s identity resolves.
+        [FRAUD] Warn all lenders of suspected fraud.
+        [LOAN] Report arrears or a repayment, or fix a wrong report.
        *[other] Return to the measure that is decided automatically.
     }
 ui_task_explanation =
@@ -41,10 +49,15 @@ ui_task_explanation =
         [PROTECT] Do this at the victim's own request. It accuses nobody, and removes no flags: dispute those separately.
         [END_PROTECTION] This withdraws our institution's protection. Protection that other lenders asked for remains.
         [DISPUTE] The lender must answer by a deadline, or its flag lapses everywhere. Meanwhile the flag counts for less.
-        [DISPUTE_ACTIVITY] This disputes all applications and loans that are counted for this person. Those that their lenders do not confirm in time stop counting.
+        [DISPUTE_ACTIVITY] This disputes every record that is counted below. Those that their lenders do not confirm in time stop counting.
         [ANSWER] The borrower disputes one of our records. Your answer applies at every lender. Without one by the deadline, the record lapses.
         [WITHDRAW] The flag stops counting at every lender. Correct your loan system too, or its next report may raise the flag again.
         [REMEDY] We restricted this customer because of a mistake. Restore what they lost, tell them, and record it here.
+        [VERIFY_IDENTITY] Do this after you have checked the person’s identity yourself. The policy says which flags then count for less. If one of our flags is wrong, withdraw it instead.
+        [FRAUD] This flag counts at every lender, and the borrower can see and dispute it. If the person is the victim, protect them instead.
+        [LOAN] Enter the state of the loan on one day. Update your loan system too, or its next report will replace this one.
+        [RECALL] This withdraws all of our flags that match, at every lender, including those from our loan system. It cannot be undone.
+        [TOLD] Interlock does not contact borrowers. Tell them the result and the measure that now applies, and record it here.
        *[other] The measure that is decided automatically applies again.
     }
 ui_task_question =
@@ -61,6 +74,8 @@ ui_task_submit =
         [DISPUTE] Open the dispute
         [DISPUTE_ACTIVITY] Open the dispute
         [WITHDRAW] Withdraw the flag
+        [FRAUD] Raise the flag
+        [RECALL] Recall the flags
        *[other] Submit
     }
 ui_choice_decide =
@@ -87,9 +102,11 @@ ui_choice_cause =
     { $cause ->
         [ERROR] It was our mistake
         [REPAID] The debt has been repaid
+        [SYSTEM_FAULT] Our system had a fault
        *[other] It no longer applies for another reason
     }
 ui_effect_same = Here, unchanged:
+ui_effect_same_everywhere = Consortium, unchanged:
 ui_effect_here = Here:
 ui_effect_everywhere = Consortium:
 ui_effect_later = From { $time }, when the notice period ends. Until then: “{ $measure }”.
@@ -143,24 +160,32 @@ ui_queue =
     { $queue ->
         [REVIEWS] Awaiting approval
         [DISPUTES] Disputes
+        [MANUAL] Eased or set by hand
+        [RESTRICTED] Restricted customers
        *[APPROVALS] Awaiting a second person
     }
 ui_queue_about =
     { $queue ->
         [REVIEWS] Proposed measure and reasons
         [DISPUTES] Disputed record
+        [MANUAL] Action and reason
+        [RESTRICTED] Enforced here
        *[APPROVALS] Request
     }
 ui_queue_time =
     { $queue ->
         [REVIEWS] Waiting since
         [DISPUTES] Deadline
+        [MANUAL] Until
+        [RESTRICTED] Since
        *[APPROVALS] Requested
     }
 ui_queue_empty =
     { $queue ->
         [REVIEWS] No measures await approval.
         [DISPUTES] No disputes need our answer.
+        [MANUAL] Nothing is eased or set by hand at present.
+        [RESTRICTED] No registered customer is restricted.
        *[APPROVALS] No requests await a second person.
     }
 ui_queue_none_yet = There is nothing to show in this part of the queue, but it continues.

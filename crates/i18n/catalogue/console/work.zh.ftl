@@ -16,6 +16,11 @@ ui_task =
         [DISPUTE_ACTIVITY] 对申请和借款记录提出异议
         [ANSWER] 答复异议
         [WITHDRAW] 撤回本机构的标记
+        [VERIFY_IDENTITY] 登记身份已核实
+        [FRAUD] 报送可疑申请
+        [LOAN] 报送或更正单笔借款
+        [RECALL] 批量召回标记
+        [TOLD] 告知借款人
        *[REMEDY] 登记补救情况
     }
 # Under the action's name on the Borrower page.
@@ -28,6 +33,9 @@ ui_task_summary =
         [PROTECT] 所有机构放款前都须核实身份。
         [END_PROTECTION] 撤回本机构发起的保护。
         [DISPUTE_ACTIVITY] 登记这些记录的机构须作答复。
+        [VERIFY_IDENTITY] 消除核实身份后即可排除的标记。
+        [FRAUD] 向所有机构提示疑似欺诈。
+        [LOAN] 报送逾期或还款，或更正有误的报送。
        *[other] 恢复为自动决定的措施。
     }
 ui_task_explanation =
@@ -41,10 +49,15 @@ ui_task_explanation =
         [PROTECT] 应本人请求办理。这不是指控，也不会撤销已有标记；如标记有误，请另行提出异议。
         [END_PROTECTION] 将撤回本机构发起的保护。其他机构发起的保护不受影响。
         [DISPUTE] 标记机构须在期限内答复，否则该标记在所有机构失效。答复前，该标记的影响会降低。
-        [DISPUTE_ACTIVITY] 将对此人名下所有被计入的申请和借款提出异议。未获登记机构按期确认的记录不再计入。
+        [DISPUTE_ACTIVITY] 将对下列全部记录提出异议。未获登记机构按期确认的记录不再计入。
         [ANSWER] 借款人对本机构的记录提出异议。您的答复对所有机构生效；逾期未答复，该记录即失效。
         [WITHDRAW] 撤回后，该标记在所有机构均不再计入。请同时更正贷款系统，否则下次报送可能再次标记。
         [REMEDY] 该客户曾因错误记录受到限制。请恢复其权益、告知本人，并在此登记。
+        [VERIFY_IDENTITY] 请在亲自核实对方身份后登记。哪些标记因此减轻，由策略规定。如本机构的标记有误，请直接撤回。
+        [FRAUD] 该标记在所有机构计入，借款人可以知悉并提出异议。如此人是身份被冒用者，请改用“保护身份被冒用者”。
+        [LOAN] 请填写该笔借款在某一天的状态，并同步更新贷款系统，否则下次报送会取代本次报送。
+        [RECALL] 符合条件的本机构标记（含贷款系统报送的）将在所有机构撤回。此操作无法撤销。
+        [TOLD] Interlock 不会联系借款人。请将处理结果和当前措施告知本人，并在此登记。
        *[other] 将恢复执行自动决定的措施。
     }
 ui_task_question =
@@ -61,6 +74,8 @@ ui_task_submit =
         [DISPUTE] 提交异议
         [DISPUTE_ACTIVITY] 提交异议
         [WITHDRAW] 撤回标记
+        [FRAUD] 报送标记
+        [RECALL] 召回标记
        *[other] 提交
     }
 ui_choice_decide =
@@ -87,9 +102,11 @@ ui_choice_cause =
     { $cause ->
         [ERROR] 本机构标记有误
         [REPAID] 欠款已还清
+        [SYSTEM_FAULT] 本机构系统故障
        *[other] 因其他原因不再适用
     }
 ui_effect_same = 本机构不变：
+ui_effect_same_everywhere = 联盟决定不变：
 ui_effect_here = 本机构：
 ui_effect_everywhere = 联盟决定：
 ui_effect_later = 于 { $time } 预告期结束时生效，此前为“{ $measure }”。
@@ -143,24 +160,32 @@ ui_queue =
     { $queue ->
         [REVIEWS] 待人工确认
         [DISPUTES] 异议
+        [MANUAL] 放宽与人工调整
+        [RESTRICTED] 受限客户
        *[APPROVALS] 待第二人批准
     }
 ui_queue_about =
     { $queue ->
         [REVIEWS] 拟采取的措施及原因
         [DISPUTES] 异议对象
+        [MANUAL] 操作及理由
+        [RESTRICTED] 本机构执行
        *[APPROVALS] 申请内容
     }
 ui_queue_time =
     { $queue ->
         [REVIEWS] 开始等待时间
         [DISPUTES] 答复期限
+        [MANUAL] 截止时间
+        [RESTRICTED] 起始时间
        *[APPROVALS] 申请时间
     }
 ui_queue_empty =
     { $queue ->
         [REVIEWS] 没有待确认的措施。
         [DISPUTES] 没有待答复的异议。
+        [MANUAL] 目前没有生效中的放宽或人工调整。
+        [RESTRICTED] 没有受限的已登记客户。
        *[APPROVALS] 没有待第二人批准的申请。
     }
 ui_queue_none_yet = 队列的这一部分没有可显示的事项，后面还有更多。

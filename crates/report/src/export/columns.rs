@@ -2,8 +2,10 @@
 
 use std::fmt::Display;
 
-use interlock_client::view::{AuditView, CustomerDecisionView, SubjectView};
-use interlock_client::{Time, v1};
+use interlock_client::view::{self, AuditView, CustomerDecisionView, SubjectView, Term};
+use interlock_client::{Measure, Time, v1};
+use interlock_i18n::{Message, msg};
+use interlock_record::hex;
 use serde::Serialize;
 
 use crate::history::FlagHistory;
@@ -14,10 +16,20 @@ use crate::history::FlagHistory;
 pub(super) enum Value {
     Absent,
     Text(String),
+    Term(Named),
     List(Vec<String>),
     Number(u64),
     Bool(bool),
     Time(Time),
+}
+
+/// An API name, and its wording for people.
+#[derive(Debug, Serialize)]
+#[serde(transparent)]
+pub(super) struct Named {
+    pub name: String,
+    #[serde(skip)]
+    pub wording: Message,
 }
 
 /// A column's name, and how to read it from a row.
@@ -28,29 +40,34 @@ pub(super) struct FlagRow {
     customers: Vec<String>,
 }
 
+pub(super) struct AuditRow {
+    entry: AuditView,
+    customers: Vec<String>,
+}
+
 pub(super) const DECISIONS: &[Column<SubjectView>] = &[
     ("subject", |it| text(&it.subject)),
     ("customers", |it| Value::List(it.customers.iter().map(|it| it.reference.clone()).collect())),
-    ("apply", |it| text(it.apply)),
-    ("because", |it| text(it.because)),
+    ("apply", |it| measure(it.apply)),
+    ("because", |it| term(it.because, |because| msg!(report_because, because))),
     ("apply_until", |it| time(it.apply_until)),
-    ("would_apply", |it| text(it.would_apply.unwrap_or(it.apply))),
+    ("would_apply", |it| measure(it.would_apply.unwrap_or(it.apply))),
     ("verify_identity", |it| Value::Bool(it.verify_identity)),
-    ("announced", |it| text(it.consortium.announced)),
-    ("effective", |it| text(it.consortium.effective)),
+    ("announced", |it| measure(it.consortium.announced)),
+    ("effective", |it| measure(it.consortium.effective)),
     ("since", |it| time(it.consortium.since)),
 ];
 
 pub(super) const CUSTOMERS: &[Column<SubjectView>] = &[
     ("customer", |it| customer(it, |it| text(&it.reference))),
     ("group", |it| customer(it, |it| text(&it.group))),
-    ("apply", |it| text(it.apply)),
-    ("because", |it| text(it.because)),
+    ("apply", |it| measure(it.apply)),
+    ("because", |it| term(it.because, |because| msg!(report_because, because))),
     ("apply_until", |it| time(it.apply_until)),
-    ("would_apply", |it| text(it.would_apply.unwrap_or(it.apply))),
+    ("would_apply", |it| measure(it.would_apply.unwrap_or(it.apply))),
     ("verify_identity", |it| Value::Bool(it.verify_identity)),
-    ("announced", |it| text(it.consortium.announced)),
-    ("effective", |it| text(it.consortium.effective)),
+    ("announced", |it| measure(it.consortium.announced)),
+    ("effective", |it| measure(it.consortium.effective)),
     ("since", |it| time(it.consortium.since)),
     ("subject", |it| text(&it.subject)),
     ("outdated", |it| customer(it, |it| Value::Bool(it.outdated))),
@@ -60,37 +77,59 @@ pub(super) const FLAGS: &[Column<FlagRow>] = &[
     ("time", |it| time(it.history.flag.time)),
     ("case_ref", |it| text(&it.history.flag.case_ref)),
     ("customers", |it| Value::List(it.customers.clone())),
-    ("reason", |it| text(it.history.flag.reason)),
-    ("severity", |it| text(it.history.flag.severity)),
+    ("reason", |it| term(it.history.flag.reason, |reason| msg!(report_reason, reason))),
+    ("severity", |it| term(it.history.flag.severity, |severity| msg!(report_severity, severity))),
     ("confidence", |it| Value::Number(it.history.flag.confidence.into())),
-    ("applied_measure", |it| text(it.history.flag.applied_measure)),
+    ("applied_measure", |it| measure(it.history.flag.applied_measure)),
     ("observed_at", |it| time(it.history.flag.observed_at)),
     ("expires_at", |it| time(it.history.flag.expires_at)),
-    ("standing", |it| text(it.history.flag.standing)),
+    ("standing", |it| term(it.history.flag.standing, |_| it.history.state())),
     ("points", |it| Value::Number(it.history.flag.points)),
     ("fully_cured", |it| Value::Bool(it.history.flag.cured == 0)),
     ("disputed_since", |it| time(it.history.flag.disputed_since)),
     ("dispute_deadline", |it| time(it.history.flag.dispute_deadline)),
     ("taken_back_at", |it| time(it.history.taken_back_at)),
-    ("taken_back_because", |it| it.history.taken_back_because.map_or(Value::Absent, text)),
+    ("taken_back_because", |it| {
+        it.history
+            .taken_back_because
+            .map_or(Value::Absent, |it| term(it, |because| msg!(report_taken_back, because)))
+    }),
     ("notice_ref", |it| text(&it.history.notice_ref)),
-    ("issuer", |it| text(&it.history.flag.issuer)),
-    ("id_type", |it| text(it.history.flag.id_type)),
+    ("issuer", |it| term(&it.history.flag.issuer, |_| Message::verbatim(&it.history.issuer_name))),
+    ("id_type", |it| term(it.history.flag.id_type, |id_type| msg!(report_id_type, id_type))),
     ("subject", |it| text(&it.history.flag.subject)),
     ("statement", |it| text(&it.history.flag.statement)),
 ];
 
-pub(super) const AUDIT: &[Column<AuditView>] = &[
-    ("number", |it| Value::Number(it.number)),
-    ("at", |it| time(it.at)),
-    ("by", |it| text(&it.by)),
-    ("uid", |it| it.uid.map_or(Value::Absent, |uid| Value::Number(uid.into()))),
-    ("act", |it| text(&it.act)),
-    ("subject", |it| it.subject.as_ref().map_or(Value::Absent, text)),
-    ("detail", |it| text(&it.detail)),
-    ("why", |it| text(&it.why)),
-    ("hash", |it| text(&it.hash)),
+/// The node fills the last column only for a request with a filter.
+pub(super) const AUDIT: &[Column<AuditRow>] = &[
+    ("number", |it| Value::Number(it.entry.number)),
+    ("at", |it| time(it.entry.at)),
+    ("by", |it| text(&it.entry.by)),
+    ("uid", |it| it.entry.uid.map_or(Value::Absent, |uid| Value::Number(uid.into()))),
+    ("act", |it| term(&it.entry.act, act)),
+    ("subject", |it| it.entry.subject.as_ref().map_or(Value::Absent, text)),
+    ("detail", |it| text(&it.entry.detail)),
+    ("why", |it| text(&it.entry.why)),
+    ("hash", |it| text(&it.entry.hash)),
+    ("customers", |it| Value::List(it.customers.clone())),
 ];
+
+pub(super) const LOOKUPS: &[Column<v1::LoggedLookup>] = &[
+    ("at", |it| time(view::time(it.at))),
+    ("caller", |it| text(&it.caller)),
+    ("purpose", |it| text(&it.purpose)),
+    ("consent", |it| text(&it.consent)),
+    ("customers", |it| Value::List(it.customers.clone())),
+    ("apply", |it| measure(Term::from_wire(it.apply))),
+    ("subject", |it| text(hex(&it.subject))),
+];
+
+impl From<v1::AuditEntry> for AuditRow {
+    fn from(mut entry: v1::AuditEntry) -> Self {
+        Self { customers: std::mem::take(&mut entry.customers), entry: entry.into() }
+    }
+}
 
 impl From<v1::FlagHistory> for FlagRow {
     fn from(mut history: v1::FlagHistory) -> Self {
@@ -100,6 +139,19 @@ impl From<v1::FlagHistory> for FlagRow {
 
 fn text(value: impl Display) -> Value {
     Value::Text(value.to_string())
+}
+
+fn term(value: impl Display, wording: impl FnOnce(&str) -> Message) -> Value {
+    let name = value.to_string();
+    Value::Term(Named { wording: wording(&name), name })
+}
+
+fn measure(measure: Term<Measure>) -> Value {
+    term(measure, |measure| msg!(report_measure, measure))
+}
+
+fn act(act: &str) -> Message {
+    msg!(ui_log_act, act, other = msg!(ui_audit_act, act, other = msg!(report_act, act)))
 }
 
 fn time(at: Option<Time>) -> Value {

@@ -1,4 +1,4 @@
-//! Exports of decisions, flags and the audit log, written row by row as they arrive.
+//! Exports of decisions, flags and the logs, written row by row as they arrive.
 
 mod columns;
 mod spreadsheet;
@@ -7,10 +7,10 @@ pub use spreadsheet::as_text;
 
 use std::io::{self, Write};
 
-use interlock_client::{Client, Error, v1};
+use interlock_client::{Client, Error, Language, v1};
 use serde::{Serialize, Serializer};
 
-use self::columns::{AUDIT, CUSTOMERS, Column, DECISIONS, FLAGS, FlagRow};
+use self::columns::{AUDIT, CUSTOMERS, Column, DECISIONS, FLAGS, FlagRow, LOOKUPS};
 use self::spreadsheet::Spreadsheet;
 use crate::Source;
 use crate::source::Parts;
@@ -27,6 +27,8 @@ pub enum Request {
     Flags(v1::ExportFlagsRequest),
     /// The audit log.
     Audit(v1::ExportAuditRequest),
+    /// The look-up log.
+    Lookups(v1::ExportLookupsRequest),
 }
 
 /// How rows are written. Both formats have the same field names.
@@ -54,6 +56,8 @@ pub enum ExportError {
 pub struct Export {
     request: Request,
     parts: Parts<v1::ExportResponse>,
+    /// The language of CSV titles and terms, unless they are API names.
+    translation: Option<Language>,
 }
 
 impl Export {
@@ -66,8 +70,15 @@ impl Export {
             Request::Decisions(request) => Parts::open(client, request).await,
             Request::Flags(request) => Parts::open(client, request).await,
             Request::Audit(request) => Parts::open(client, request).await,
+            Request::Lookups(request) => Parts::open(client, request).await,
         }?;
-        Ok(Self { request, parts })
+        Ok(Self { request, parts, translation: None })
+    }
+
+    /// Translates the titles and terms of a CSV file. English keeps the API's names.
+    #[must_use]
+    pub fn in_language(self, language: Language) -> Self {
+        Self { translation: (language != Language::English).then_some(language), ..self }
     }
 
     /// The node and its state. Check it again after [`Self::write`]: the node may have become degraded.
@@ -88,7 +99,11 @@ impl Export {
             Request::Flags(_) => {
                 self.write_rows::<_, FlagRow>(format, out, FLAGS, |part| part.flags).await
             }
-            Request::Audit(_) => self.write_rows(format, out, AUDIT, |part| part.audit).await,
+            Request::Audit(request) => {
+                let columns = &AUDIT[..AUDIT.len() - usize::from(request.filter.is_none())];
+                self.write_rows(format, out, columns, |part| part.audit).await
+            }
+            Request::Lookups(_) => self.write_rows(format, out, LOOKUPS, |part| part.lookups).await,
         }
     }
 
@@ -103,7 +118,7 @@ impl Export {
         let mut sink = match format {
             Format::Csv => {
                 let titles = columns.iter().map(|(title, _)| *title);
-                Sink::Csv(Box::new(Spreadsheet::new(&mut out, titles, &source)?))
+                Sink::Csv(Box::new(Spreadsheet::new(&mut out, titles, &source, self.translation)?))
             }
             Format::JsonLines => Sink::JsonLines(&mut out),
         };

@@ -5,6 +5,7 @@ use std::borrow::Cow;
 use std::io::{self, Write};
 
 use csv::{QuoteStyle, Terminator, Writer, WriterBuilder};
+use interlock_i18n::{Language, msg};
 use interlock_tables::{MONTH_NAMES, starts_formula};
 
 use super::columns::Value;
@@ -19,6 +20,7 @@ const NUMBER_SUFFIXES: [&str; 6] = ["e", "t", "a", "p", "am", "pm"];
 pub(super) struct Spreadsheet<'a, W: Write> {
     writer: Writer<W>,
     source: &'a Source,
+    translation: Option<Language>,
 }
 
 impl<'a, W: Write> Spreadsheet<'a, W> {
@@ -26,6 +28,7 @@ impl<'a, W: Write> Spreadsheet<'a, W> {
         mut out: W,
         titles: impl Iterator<Item = &'static str>,
         source: &'a Source,
+        translation: Option<Language>,
     ) -> io::Result<Self> {
         out.write_all(BYTE_ORDER_MARK.as_bytes())?;
         // Some spreadsheets also split unquoted text at tabs and semicolons.
@@ -33,8 +36,12 @@ impl<'a, W: Write> Spreadsheet<'a, W> {
             .quote_style(QuoteStyle::Always)
             .terminator(Terminator::CRLF)
             .from_writer(out);
-        writer.write_record(titles.chain(["time_zone"])).map_err(io_error)?;
-        Ok(Self { writer, source })
+        let titles = titles.chain(["time_zone"]).map(|name| match translation {
+            Some(language) => msg!(export_column, column = name.to_uppercase()).text(language),
+            None => name.to_owned(),
+        });
+        writer.write_record(titles).map_err(io_error)?;
+        Ok(Self { writer, source, translation })
     }
 
     pub(super) fn write(&mut self, values: impl Iterator<Item = Value>) -> io::Result<()> {
@@ -43,7 +50,15 @@ impl<'a, W: Write> Spreadsheet<'a, W> {
             Value::Text(text) => as_text(&text).into_owned(),
             Value::List(items) => as_text(&items.join(" | ")).into_owned(),
             Value::Number(number) => number.to_string(),
-            Value::Bool(value) => value.to_string(),
+            Value::Term(term) => {
+                as_text(&self.translation.map_or(term.name, |it| term.wording.text(it)))
+                    .into_owned()
+            }
+            Value::Bool(value) => match self.translation {
+                Some(language) if value => msg!(export_yes).text(language),
+                Some(language) => msg!(export_no).text(language),
+                None => value.to_string(),
+            },
             Value::Time(at) => self.source.local(at, "%Y-%m-%d %H:%M:%S"),
         });
         self.writer.write_record(cells.chain([self.source.time_zone.clone()])).map_err(io_error)

@@ -1,14 +1,17 @@
 //! The item that a task is about, as the node has it now.
 
+use interlock_client::term::wire;
 use interlock_client::view::{ActKind, DisputeView, EndingView, Term, time};
 use interlock_client::{Error, Measure, v1};
 use interlock_i18n::{Message, msg};
-use interlock_record::unhex;
+use interlock_record::{ActivityKind, hex, unhex};
+use interlock_report::history::FlagHistory;
 
 use super::Task;
 use crate::pages::borrower::case::Case;
 use crate::pages::borrower::flags::own_case;
 use crate::pages::borrower::subject::masked;
+use crate::pages::untold::Untold;
 use crate::staff::Staff;
 use crate::words;
 
@@ -28,17 +31,23 @@ pub(super) async fn facts(
             approvals.find(|it| it.id == *id).map(|it| approval(staff, it))
         }
         Task::Dispute(id) | Task::Withdraw(id) => case.and_then(|case| flag(staff, case, id)),
+        Task::DisputeActivity(kind) => {
+            Some(case.map(|it| activities(it, *kind)).unwrap_or_default())
+        }
         Task::Answer(id) => {
-            let flag = unhex(id).unwrap_or_default();
-            let request = v1::ListDisputesRequest { own_only: true, flag, ..Default::default() };
-            let mut pages = staff.client.pages(request);
-            let mut found = None;
-            while found.is_none()
-                && let Some(page) = pages.next().await?
-            {
-                found = page.disputes.into_iter().next();
-            }
-            found.map(|it| dispute(staff, &it.into()))
+            let Some(open) = own_dispute(staff, unhex(id).unwrap_or_default()).await? else {
+                return Ok(None);
+            };
+            let original = match case.and_then(|case| case.original_of(&open)) {
+                Some(flag) => own_dispute(staff, flag).await?,
+                None => None,
+            };
+            let origin = origin(staff, original.as_ref().unwrap_or(&open));
+            Some([dispute(staff, &open.into()), origin].concat())
+        }
+        Task::Told(id) => {
+            let untold = staff.client.call(&v1::ListUntoldRequest {}).await?.results;
+            untold.iter().find(|it| it.id == *id).map(|it| Untold::new(staff, it).facts)
         }
         Task::Remedy(id) => {
             let open = staff.client.call(&v1::GetOverviewRequest {}).await?.wrongful;
@@ -46,6 +55,11 @@ pub(super) async fn facts(
         }
         _ => Some(Vec::new()),
     })
+}
+
+async fn own_dispute(staff: &Staff, flag: Vec<u8>) -> Result<Option<v1::OpenDispute>, Error> {
+    let request = v1::ListDisputesRequest { own_only: true, flag, ..Default::default() };
+    Ok(staff.client.call(&request).await?.disputes.pop())
 }
 
 /// A request for approval in a few words.
@@ -101,11 +115,54 @@ fn flag(staff: &Staff, case: &Case, id: &str) -> Option<Facts> {
         (msg!(report_lender), Message::verbatim(&history.issuer_name)),
         (msg!(report_reason_title), msg!(report_reason, reason = history.flag.reason)),
         (msg!(report_reported), at(staff, history.flag.time)),
+        (msg!(ui_record_reference), Message::verbatim(words::record_reference(id))),
     ];
     facts.extend(
         own_case(staff, &history.flag).map(|it| (msg!(report_case), Message::verbatim(it))),
     );
+    if history.flag.issuer != staff.source.member {
+        let issuer = case.issuers.get(&history.flag.issuer);
+        facts.extend(issuer.map(|it| (msg!(report_contact), words::contact(&it.contact))));
+        let is_similar = |it: &&FlagHistory| {
+            let (one, other) = (&history.flag, &it.flag);
+            (&one.issuer, one.reason, &one.subject) == (&other.issuer, other.reason, &other.subject)
+        };
+        if case.open_flags().into_iter().filter(is_similar).count() > 1 {
+            facts.push((msg!(ui_dispute_note), msg!(ui_dispute_similar)));
+        }
+    }
     Some(facts)
+}
+
+/// What a dispute of applications and loans would cover.
+fn activities(case: &Case, only: Option<ActivityKind>) -> Facts {
+    let covered = case
+        .disputable_activities
+        .iter()
+        .filter(|it| only.is_none_or(|kind| wire(kind) == it.kind));
+    let fact = |it: &v1::DisputableActivity| {
+        let kind = Term::<ActivityKind>::from_wire(it.kind);
+        (msg!(ui_dispute_covers, kind), msg!(ui_dispute_counts, own = it.own, others = it.others))
+    };
+    covered.map(fact).collect()
+}
+
+/// The record that a dispute named, and the lender that forwarded it.
+fn origin(staff: &Staff, dispute: &v1::OpenDispute) -> Facts {
+    let mut facts = Vec::new();
+    if let Some(observed_at) = time(dispute.activity_at) {
+        let kind = Term::<ActivityKind>::from_wire(dispute.activity_kind);
+        facts.push((msg!(report_activity, kind), at(staff, Some(observed_at))));
+    }
+    if !dispute.disputed.is_empty() {
+        let reference = words::record_reference(&hex(&dispute.disputed));
+        facts.push((msg!(ui_record_reference), Message::verbatim(reference)));
+    }
+    if !dispute.forwarder_name.is_empty() {
+        facts.push((msg!(ui_dispute_forwarder), Message::verbatim(&dispute.forwarder_name)));
+        facts.push((msg!(report_contact), words::contact(&dispute.forwarder_contact)));
+    }
+    facts
 }
 
 fn dispute(staff: &Staff, dispute: &DisputeView) -> Facts {

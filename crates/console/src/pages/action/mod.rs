@@ -1,8 +1,10 @@
 //! One form for every action: its choices, each with its effect, and a reason.
 
 mod effect;
+pub(crate) mod entry;
 mod item;
 mod request;
+mod send;
 mod task;
 
 use askama::Template;
@@ -15,7 +17,7 @@ use interlock_client::view::ErrorReason;
 use interlock_client::{Error, Time};
 use interlock_engine::local::{MAX_WHY_BYTES, identifier_in};
 use interlock_i18n::{Message, msg};
-use interlock_record::{Outcome, Span};
+use interlock_record::{ActivityKind, Outcome, Span};
 use interlock_tables::mask_identifiers;
 use jiff::civil::Date;
 use serde::Deserialize;
@@ -23,7 +25,8 @@ use serde::Deserialize;
 use self::effect::Effect;
 use self::item::Facts;
 pub(crate) use self::item::{awaiting, disputed, requested};
-use self::request::{Request, Terms};
+pub(crate) use self::request::Request;
+use self::request::Terms;
 pub(crate) use self::task::Task;
 use self::task::{Choice, YES};
 use super::borrower::answer::Answer;
@@ -40,9 +43,13 @@ use crate::staff::Staff;
 
 /// The end date that the form suggests.
 const SUGGESTED_PERIOD: Span = Span::from_days(30);
+/// An end date that is further away than this must be confirmed.
+const LONG_PERIOD: Span = Span::from_days(366);
 
 pub(super) fn routes() -> Router {
-    Router::new().route("/borrower/{handle}/action/{name}", get(show).post(submit))
+    Router::new()
+        .route("/borrower/{handle}/action/{name}", get(show).post(submit))
+        .merge(entry::routes())
 }
 
 #[derive(Deserialize)]
@@ -60,6 +67,9 @@ struct Entries {
     why: String,
     #[serde(default)]
     until: String,
+    /// The distant end date that the form has already questioned.
+    #[serde(default)]
+    questioned: String,
     /// The latest audit entry when the form was opened.
     seen: Option<u64>,
     /// The idempotency key, so that a form that is sent twice acts once.
@@ -127,17 +137,25 @@ async fn submit(staff: Staff, address: Address, Form(entries): Form<Entries>) ->
             return refuse(StatusCode::UNPROCESSABLE_ENTITY, error).await;
         }
     };
+    if let Some(end) = until.filter(|end| *end > work.staff.source.as_of.plus(LONG_PERIOD))
+        && entries.questioned != entries.until
+    {
+        let question = msg!(ui_action_distant_end, date = work.staff.locale.date(end));
+        let entries = Entries { questioned: entries.until.clone(), ..entries };
+        return work.form(&entries, Some(question), None).await;
+    }
     let terms = Terms { seen: entries.seen, why: &why, key: &entries.key, ..work.terms(until) };
-    let (tone, result) = match Request::new(&work.task, choice, &terms).send(&work.staff).await {
-        Ok(done) => done,
-        // The new form shows the colleague's action, and needs a new choice to overrule it.
-        Err(error) if error.reason() == Some(&ErrorReason::ActionConflict) => {
-            let entries = Entries { why: entries.why.clone(), ..work.blank() };
-            let form = work.form(&entries, Some(problem::describe(&error)), None).await?;
-            return Ok((StatusCode::CONFLICT, form).into_response());
-        }
-        Err(error) => return refuse(StatusCode::CONFLICT, problem::describe(&error)).await,
-    };
+    let (tone, result) =
+        match Request::new(&work.task, choice, &terms).send(&work.staff, &why).await {
+            Ok(done) => done,
+            // The new form shows the colleague's action, and needs a new choice to overrule it.
+            Err(error) if error.reason() == Some(&ErrorReason::ActionConflict) => {
+                let entries = Entries { why: entries.why.clone(), ..work.blank() };
+                let form = work.form(&entries, Some(problem::describe(&error)), None).await?;
+                return Ok((StatusCode::CONFLICT, form).into_response());
+            }
+            Err(error) => return refuse(StatusCode::CONFLICT, problem::describe(&error)).await,
+        };
     let path = match entries.next.and(work.position.next_path()) {
         Some(next) => next,
         None => work.back(),
@@ -164,7 +182,11 @@ impl Work {
     async fn open(staff: Staff, (path, target, position): Address) -> Result<Self, Problem> {
         let Path((handle, name)) = path;
         let task = Task::parse(&name, &target.item).ok_or(Problem::NotFound)?;
-        staff.require(&[task.role()])?;
+        if matches!(task, Task::Told(_)) {
+            staff.require(Section::Queues.roles())?;
+        } else {
+            staff.require(&[task.role()])?;
+        }
         let subject = Subject::find(&staff, &handle)?;
         let case = if staff.may(Section::Borrower.roles()) {
             Some(Case::get(&staff, &subject, staff.locale.language).await?)
@@ -188,6 +210,7 @@ impl Work {
             choice: String::new(),
             why: String::new(),
             until: self.day(SUGGESTED_PERIOD),
+            questioned: String::new(),
             seen: self.case.as_ref().map(|case| case.audit_head),
             key: secret(),
             next: None,
@@ -299,13 +322,26 @@ impl Work {
     /// Where the form leads when it is sent or cancelled.
     fn back(&self) -> String {
         self.position.list_path().unwrap_or_else(|| match (&self.task, &self.case) {
-            (Task::Remedy(_), _) | (_, None) => "/".to_owned(),
+            (Task::Remedy(_) | Task::Told(_), _) | (_, None) => "/".to_owned(),
             _ => self.page.clone(),
         })
     }
 }
 
 impl ActionPage<'_> {
+    /// Links that narrow a dispute to applications or to loans, if the person has both.
+    fn scopes(&self) -> Vec<(Message, String)> {
+        let Work { task, case, page, .. } = self.work;
+        let has_both = case.as_ref().is_some_and(|it| it.disputable_activities.len() > 1);
+        let (Task::DisputeActivity(chosen), true) = (task, has_both) else { return Vec::new() };
+        let kinds = ActivityKind::ALL.iter().copied().map(Some).chain([None]);
+        let links = kinds.filter(|kind| kind != chosen).map(|kind| {
+            let label = msg!(ui_dispute_scope, kind = kind.map_or("BOTH", ActivityKind::name));
+            (label, Task::DisputeActivity(kind).path(page))
+        });
+        links.collect()
+    }
+
     /// The reason that was entered. One that was refused for its identifier comes back masked.
     fn why(&self) -> String {
         let why = &self.entries.why;

@@ -1,17 +1,32 @@
 //! The API request behind a task's choice. The preview and the submission use the same one.
 
+use interlock_client::term::wire;
 use interlock_client::v1::preview_action_request::Action;
 use interlock_client::{Time, timestamp, v1};
+use interlock_i18n::Message;
 use interlock_record::unhex;
 
 use super::task::{Choice, Task, YES};
 
-/// A request that a choice sends.
-pub(super) enum Request {
+/// A request that a form sends.
+pub(crate) enum Request {
     /// One whose effect the node can preview.
     Action(Box<Action>),
     Reject(v1::RejectRequest),
-    Remedy(v1::MarkRemediedRequest),
+    Remedy(u64),
+    Told(u64),
+    Loan(v1::ReportLoansRequest),
+    Recall(v1::RecallRequest, Replaced),
+    Brake(v1::AnswerBrakeRequest),
+    /// With the message that reports its success.
+    Release(v1::ReleaseRequest, Message),
+}
+
+/// What a recall does about the flags that the recalled ones had replaced.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Replaced {
+    Restore,
+    Leave,
 }
 
 /// What a request consists of, besides its task and choice.
@@ -64,10 +79,14 @@ impl Request {
             })),
             Task::Approval(id) if is_yes => Action::Approve(request!(ApproveRequest { id })),
             Task::Approval(id) => return Self::Reject(request!(RejectRequest { id })),
-            Task::Remedy(id) => {
-                let why = terms.why.to_owned();
-                return Self::Remedy(v1::MarkRemediedRequest { id, by: String::new(), why });
-            }
+            Task::Remedy(id) => return Self::Remedy(id),
+            Task::Told(id) => return Self::Told(id),
+            Task::VerifyIdentity => Action::RaiseCure(v1::RaiseCureRequest {
+                borrower,
+                kind: v1::CureKind::IdentityVerified.into(),
+                idempotency_key: terms.key.to_owned(),
+                ..Default::default()
+            }),
             Task::Exempt => Action::Exempt(request!(ExemptRequest {
                 borrower,
                 greatest: number,
@@ -91,10 +110,13 @@ impl Request {
             Task::Dispute(_) => {
                 Action::OpenDispute(request!(OpenDisputeRequest { flag, borrower, ground: number }))
             }
-            Task::DisputeActivity => Action::DisputeActivity(request!(DisputeActivityRequest {
-                borrower,
-                ground: number
-            })),
+            Task::DisputeActivity(kind) => {
+                Action::DisputeActivity(request!(DisputeActivityRequest {
+                    kind: kind.map_or(0, wire),
+                    borrower,
+                    ground: number
+                }))
+            }
             Task::Answer(_) => {
                 Action::ResolveDispute(request!(ResolveDisputeRequest { flag, outcome: number }))
             }

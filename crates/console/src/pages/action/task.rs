@@ -6,7 +6,7 @@ use interlock_client::Measure;
 use interlock_client::term::{Vocabulary, wire};
 use interlock_client::v1::{self, Role};
 use interlock_i18n::{Message, msg};
-use interlock_record::{DisputeGround, Outcome, WithdrawCause, unhex};
+use interlock_record::{ActivityKind, DisputeGround, Outcome, WithdrawCause, unhex};
 
 use crate::words;
 
@@ -32,12 +32,16 @@ pub(crate) enum Task {
     EndProtection,
     /// Dispute a flag, given by its id.
     Dispute(String),
-    DisputeActivity,
+    /// Dispute the applications or the loans, or else both.
+    DisputeActivity(Option<ActivityKind>),
     /// Answer the dispute of a flag.
     Answer(String),
     Withdraw(String),
     /// Mark a wrongful measure as remedied.
     Remedy(u64),
+    /// Record that the borrower was told the result of a dispute or approval.
+    Told(u64),
+    VerifyIdentity,
 }
 
 /// One option of a task.
@@ -71,7 +75,10 @@ impl Task {
             "protect" => Self::Protect,
             "end-protection" => Self::EndProtection,
             "dispute" => Self::Dispute(flag()?),
-            "dispute-activity" => Self::DisputeActivity,
+            "dispute-activity" if item.is_empty() => Self::DisputeActivity(None),
+            "dispute-activity" => Self::DisputeActivity(Some(item.parse().ok()?)),
+            "told" => Self::Told(item.parse().ok()?),
+            "verify-identity" => Self::VerifyIdentity,
             "answer" => Self::Answer(flag()?),
             "withdraw" => Self::Withdraw(flag()?),
             "remedy" => Self::Remedy(item.parse().ok()?),
@@ -90,7 +97,10 @@ impl Task {
 
     pub(super) fn item(&self) -> String {
         match self {
-            Self::Review(id) | Self::Approval(id) | Self::Remedy(id) => id.to_string(),
+            Self::Review(id) | Self::Approval(id) | Self::Remedy(id) | Self::Told(id) => {
+                id.to_string()
+            }
+            Self::DisputeActivity(Some(kind)) => kind.to_string(),
             Self::Dispute(flag) | Self::Answer(flag) | Self::Withdraw(flag) => flag.clone(),
             _ => String::new(),
         }
@@ -110,17 +120,21 @@ impl Task {
             Self::Protect => "PROTECT",
             Self::EndProtection => "END_PROTECTION",
             Self::Dispute(_) => "DISPUTE",
-            Self::DisputeActivity => "DISPUTE_ACTIVITY",
+            Self::DisputeActivity(_) => "DISPUTE_ACTIVITY",
             Self::Answer(_) => "ANSWER",
             Self::Withdraw(_) => "WITHDRAW",
             Self::Remedy(_) => "REMEDY",
+            Self::Told(_) => "TOLD",
+            Self::VerifyIdentity => "VERIFY_IDENTITY",
         }
     }
 
     pub(crate) const fn role(&self) -> Role {
         match self {
-            Self::Protect | Self::EndProtection | Self::Withdraw(_) => Role::Flag,
-            Self::Dispute(_) | Self::DisputeActivity | Self::Answer(_) => Role::Dispute,
+            Self::Protect | Self::EndProtection | Self::Withdraw(_) | Self::VerifyIdentity => {
+                Role::Flag
+            }
+            Self::Dispute(_) | Self::DisputeActivity(_) | Self::Answer(_) => Role::Dispute,
             _ => Role::Review,
         }
     }
@@ -130,7 +144,7 @@ impl Task {
     }
 
     pub(super) const fn is_dispute(&self) -> bool {
-        matches!(self, Self::Dispute(_) | Self::DisputeActivity)
+        matches!(self, Self::Dispute(_) | Self::DisputeActivity(_))
     }
 
     /// A dispute's last choice has no ground, for charters that cannot record one.
@@ -148,7 +162,7 @@ impl Task {
             }
             Self::Exempt => measures(Measure::Freeze, words::ceiling),
             Self::Override => measures(Measure::Lock, |measure| msg!(ui_measure, measure)),
-            Self::Dispute(_) | Self::DisputeActivity => {
+            Self::Dispute(_) | Self::DisputeActivity(_) => {
                 let grounds = DisputeGround::ALL.iter().copied();
                 terms(grounds, |ground| msg!(ui_choice_ground, ground))
                     .into_iter()

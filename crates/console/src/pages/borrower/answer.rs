@@ -127,7 +127,14 @@ fn notes(staff: &Staff, subject: &Subject, case: &Case) -> Vec<Message> {
     }));
     notes.extend(is_disputed.then(|| msg!(ui_answer_disputed)));
     notes.extend(part.repayment_helps.then(|| msg!(ui_answer_repayment_helps)));
+    notes.extend(unheard(staff, &case.account.freshness.members_unheard));
     notes
+}
+
+/// A note on the members whose latest reports may be missing. A degraded node has a banner instead.
+pub(crate) fn unheard(staff: &Staff, members: &[String]) -> Option<Message> {
+    let names = words::items(members.iter().map(|it| Message::verbatim(staff.member_name(it))))?;
+    staff.source.readiness.ready.then(|| msg!(ui_members_out_of_contact, names))
 }
 
 fn warnings(staff: &Staff, subject: &Subject, case: &Case) -> Vec<(Message, Option<String>)> {

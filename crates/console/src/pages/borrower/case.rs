@@ -1,5 +1,7 @@
 //! Everything that the node returns on one person, as typed views.
 
+use std::collections::BTreeMap;
+
 use interlock_client::view::{
     ActivityView, ExplanationView, FlagView, LoanView, Notice, Standing, Term,
 };
@@ -27,6 +29,14 @@ pub(crate) struct Case {
     pub approvals: Vec<v1::Approval>,
     pub audit_head: u64,
     pub truncated: bool,
+    /// The identifier for a new flag.
+    pub preferred_identifier: Option<v1::Identifier>,
+    pub notice_required: bool,
+    /// The members that raised the flags, by id.
+    pub issuers: BTreeMap<String, v1::Reporter>,
+    pub disputable_activities: Vec<v1::DisputableActivity>,
+    /// The id of the flag that each of `disputes` named.
+    pub disputed_flags: Vec<Vec<u8>>,
     overdue_days: Vec<u32>,
 }
 
@@ -54,6 +64,11 @@ impl Case {
             notice: notice.into(),
             activity_rules: views(rules.unwrap_or_default()),
             flags: views(case.flags),
+            preferred_identifier: case.preferred_identifier,
+            notice_required: case.notice_required,
+            issuers: case.issuers,
+            disputable_activities: case.disputable_activities,
+            disputed_flags: case.disputes.iter().map(|it| it.flag.clone()).collect(),
             disputes: views(case.disputes),
             follow_ups: views(case.follow_ups),
             loans: views(case.loans),
@@ -86,6 +101,19 @@ impl Case {
 
     pub(crate) fn flag(&self, id: &str) -> Option<&FlagHistory> {
         self.flags.iter().find(|it| it.flag.statement == id)
+    }
+
+    /// The flag that the borrower disputed, if `open` only extends that dispute to another document.
+    pub(crate) fn original_of(&self, open: &v1::OpenDispute) -> Option<Vec<u8>> {
+        let is_original = |it: &Dispute| {
+            it.own
+                && it.closed_at.is_none()
+                && it.case_ref == open.case_ref
+                && it.reason == Some(Term::from_wire(open.reason))
+        };
+        let mut all = self.disputes.iter().zip(&self.disputed_flags);
+        all.find(|(it, _)| open.forwarder_name.is_empty() && is_original(it))
+            .map(|(_, flag)| flag.clone())
     }
 
     /// The queued measure that a task is the review of.

@@ -8,10 +8,10 @@ use interlock_i18n::{Message, msg};
 use interlock_report::history::FlagHistory;
 
 use super::case::Case;
-use crate::filters;
 use crate::pages::action::Task;
 use crate::pages::borrower::subject::masked;
 use crate::staff::Staff;
+use crate::{filters, words};
 
 #[derive(Template)]
 #[template(path = "borrower/flags.html")]
@@ -22,7 +22,9 @@ pub(crate) struct Flags<'a> {
 
 struct Row<'a> {
     history: &'a FlagHistory,
-    severity: Message,
+    /// `None` for a victim marker, whose weight is not held against the person.
+    severity: Option<Message>,
+    reference: String,
     /// This member's loan number or other reference, if the flag is its own.
     own_case: Option<String>,
     documents: Option<Message>,
@@ -35,7 +37,9 @@ impl<'a> Flags<'a> {
         let row = |history: &'a FlagHistory, documents| Row {
             history,
             documents,
-            severity: case.severity(&history.flag),
+            severity: (history.flag.reason != Reason::IdentityTheftVictim)
+                .then(|| case.severity(&history.flag)),
+            reference: words::record_reference(&history.flag.statement),
             own_case: own_case(staff, &history.flag),
             actions: page.map(|page| actions(staff, case, &history.flag, page)).unwrap_or_default(),
         };

@@ -9,9 +9,9 @@ use interlock_report::person::NO_REASON;
 
 use super::case::Case;
 use super::flags::{documents, own_case};
-use crate::filters;
 use crate::pages::borrower::subject::masked;
 use crate::staff::Staff;
+use crate::{filters, words};
 
 /// Older events are folded away.
 const OPEN_EVENTS: usize = 8;
@@ -99,14 +99,20 @@ fn flags(staff: &Staff, case: &Case) -> Vec<Event> {
 }
 
 fn disputes(case: &Case) -> impl Iterator<Item = Event> {
-    case.disputes.iter().flat_map(|dispute| {
+    case.disputes.iter().zip(&case.disputed_flags).flat_map(|(dispute, flag)| {
         let about = match dispute.reason {
             Some(reason) => msg!(report_reason, reason),
             None => msg!(report_disputed_activities, count = dispute.activities),
         };
         let (name, about) = (Some(lender(&dispute.issuer_name)), Some(about));
         let ground = dispute.ground.map(|ground| msg!(report_ground, ground));
-        let details = [name.clone(), about.clone(), reference(&dispute.case_ref), ground];
+        let details = [
+            name.clone(),
+            about.clone(),
+            reference(&dispute.case_ref),
+            words::record_note(flag),
+            ground,
+        ];
         let opened = Event::new(dispute.since, "dispute", msg!(ui_history_disputed), details);
         let closed = (dispute.result != DisputeResult::Open).then(|| {
             let result = dispute.state();

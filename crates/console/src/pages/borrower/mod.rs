@@ -26,9 +26,10 @@ use self::history::History;
 use self::search::SearchForm;
 use self::subject::{Subject, masked};
 use self::timeline::Timeline;
-use super::action::{self, Task};
+use super::action::{self, Task, entry};
 use crate::filters;
 use crate::layout::Section;
+use crate::locale::Locale;
 use crate::problem::Page;
 use crate::staff::Staff;
 
@@ -59,7 +60,9 @@ struct BorrowerPage<'a> {
     flags: Flags<'a>,
     timeline: Option<Timeline>,
     history: History,
-    tasks: Vec<Task>,
+    /// The code and the path of each action.
+    tasks: Vec<(&'static str, String)>,
+    subject: &'a Subject,
     letter: Language,
     explanation: Explanation,
 }
@@ -93,7 +96,8 @@ async fn show(
         flags: Flags::new(&staff, &case, Some(&path)),
         timeline: Timeline::new(&staff, &case),
         history: History::new(&staff, &case),
-        tasks: tasks(&staff, &subject, &case),
+        tasks: tasks(&staff, &subject, &case, &path),
+        subject: &subject,
         letter,
         explanation: calculation(&staff, &case),
     };
@@ -130,7 +134,7 @@ fn waiting(staff: &Staff, case: &Case, page: &str) -> Vec<(Message, String)> {
 }
 
 /// The actions on the whole person that the roles allow.
-fn tasks(staff: &Staff, subject: &Subject, case: &Case) -> Vec<Task> {
+fn tasks(staff: &Staff, subject: &Subject, case: &Case, page: &str) -> Vec<(&'static str, String)> {
     let has = |kind| case.account.local.iter().any(|action| action.kind == kind);
     let has_own_marker = case.open_flags().iter().any(|it| {
         it.flag.issuer == staff.source.member
@@ -145,11 +149,13 @@ fn tasks(staff: &Staff, subject: &Subject, case: &Case) -> Vec<Task> {
         (Task::EndRefusal, has(ActKind::Refusal)),
         // A marker on a phone would not stop a thief who uses the document with another one.
         (Task::Protect, subject.shared_type().is_none()),
+        (Task::VerifyIdentity, !case.open_flags().is_empty()),
         (Task::EndProtection, has_own_marker),
-        (Task::DisputeActivity, case.account.borrower.disputable_activities > 0),
+        (Task::DisputeActivity(None), case.account.borrower.disputable_activities > 0),
     ];
     let offered = tasks.into_iter().filter(|(task, applies)| *applies && staff.may(&[task.role()]));
-    offered.map(|(task, _)| task).collect()
+    let links = offered.map(|(task, _)| (task.code(), task.path(page)));
+    links.chain(entry::links(staff, case, page)).collect()
 }
 
 impl BorrowerPage<'_> {
@@ -159,6 +165,21 @@ impl BorrowerPage<'_> {
 
     fn letter_title(&self) -> String {
         msg!(ui_letter_title).text(self.letter)
+    }
+
+    /// The lines above a printed letter. The clerk writes in the name, which Interlock never has.
+    fn letter_head(&self) -> [String; 3] {
+        let locale = Locale { language: self.letter, ..self.staff.locale.clone() };
+        let at = self.case.account.at.unwrap_or(self.staff.source.as_of);
+        // The time leads to the entry in the look-up log.
+        let time = locale.format(at, &Message::verbatim("%Y%m%d-%H%M%S"));
+        let tag = self.case.account.decision.subject.get(..6).unwrap_or_default().to_uppercase();
+        [
+            msg!(ui_letter_reference, reference = format!("{time}-{tag}")),
+            msg!(ui_letter_date, date = locale.date(at)),
+            msg!(ui_letter_addressee, subject = self.subject.label),
+        ]
+        .map(|line| line.text(self.letter))
     }
 
     /// Whether the letter would clear a person of whom only a phone, card or device is known.

@@ -82,15 +82,26 @@ impl<'a> SearchForm<'a> {
 
 /// A logged purpose in the reader's language, if it is one of the console's own.
 pub(crate) fn translated_purpose(logged: String, language: Language) -> String {
+    own_purpose(&logged).map_or(logged, |it| it.text(language))
+}
+
+/// The console's purpose that has this text in some language.
+pub(crate) fn own_purpose(text: &str) -> Option<Message> {
+    own_purposes().find(|it| Language::ALL.iter().any(|language| it.text(*language) == text))
+}
+
+/// The purposes that the console writes to the look-up log.
+pub(crate) fn own_purposes() -> impl Iterator<Item = Message> {
     let chosen = SearchForm::PURPOSES.map(|purpose| msg!(ui_purpose, purpose));
     let of_queues = [
         msg!(ui_purpose_review),
         msg!(ui_purpose_dispute),
         msg!(ui_purpose_approval),
         msg!(ui_purpose_remedy),
+        msg!(ui_purpose_told),
+        msg!(ui_purpose_list),
     ];
-    let is_logged = |it: &Message| Language::ALL.iter().any(|other| it.text(*other) == logged);
-    chosen.into_iter().chain(of_queues).find(is_logged).map_or(logged, |it| it.text(language))
+    chosen.into_iter().chain(of_queues)
 }
 
 pub(super) async fn form(staff: Staff) -> Page {
@@ -125,11 +136,6 @@ pub(super) async fn submit(staff: Staff, Form(query): Form<Query>) -> Page {
         let (purpose, consent) = (purpose.clone(), consent.to_owned());
         (label.clone(), Subject { borrower, label, purpose, consent }.remember(&staff))
     };
-    let named = |id_type: IdType, value: &str| {
-        let name = msg!(report_id_type, id_type);
-        let label = msg!(ui_subject_identifier, id_type = name, value = mask(value));
-        (label, Borrower::from(identifier(id_type, value)).into())
-    };
     let by_identifier = |id: &Normalised| named(id.id_type(), text);
     let country = Some(query.country.trim()).filter(|it| asks_country && !it.is_empty());
     let passport = country.map(|country| (IdType::Passport, format!("{country} {text}")));
@@ -145,10 +151,16 @@ pub(super) async fn submit(staff: Staff, Form(query): Form<Query>) -> Page {
     }
 
     let identifiers = Readings::of(text);
-    let own = by_reference(&staff, text).await?.into_iter();
+    let found = find(&staff, text).await?;
+    let records: Vec<_> = found.records.iter().map(|it| link(by_record(&staff, it))).collect();
+    let own = by_reference(found, text).into_iter();
     let certain: Vec<_> =
         own.chain(identifiers.certain.as_ref().map(by_identifier)).map(link).collect();
     match &certain[..] {
+        // A mistyped customer number may happen to be the reference of somebody else's record.
+        _ if !records.is_empty() => {
+            ask(StatusCode::OK, msg!(ui_search_record), [certain, records].concat())
+        }
         [(_, path)] => Ok(Redirect::to(path).into_response()),
         [] => {
             let problem = if identifiers.is_mistyped_id {
@@ -167,7 +179,7 @@ pub(super) async fn submit(staff: Staff, Form(query): Form<Query>) -> Page {
                 plain.into_owned(),
             ]);
             for spelling in spellings.iter().filter(|it| *it != text && !it.is_empty()) {
-                readings.extend(by_reference(&staff, spelling).await?);
+                readings.extend(by_reference(find(&staff, spelling).await?, spelling));
             }
             ask(StatusCode::OK, problem, readings.into_iter().map(link).collect())
         }
@@ -175,13 +187,39 @@ pub(super) async fn submit(staff: Staff, Form(query): Form<Query>) -> Page {
     }
 }
 
+/// The borrower whom a text names, if it has exactly one certain reading.
+pub(crate) async fn only_reading(
+    staff: &Staff,
+    text: &str,
+) -> Result<Option<(Message, v1::Borrower)>, Error> {
+    let mut readings = by_reference(find(staff, text).await?, text);
+    readings.extend(Readings::of(text).certain.map(|it| named(it.id_type(), text)));
+    Ok(readings.pop().filter(|_| readings.is_empty()))
+}
+
+async fn find(staff: &Staff, text: &str) -> Result<v1::FindBorrowerResponse, Error> {
+    staff.client.call(&v1::FindBorrowerRequest { reference: text.to_owned() }).await
+}
+
+fn named(id_type: IdType, value: &str) -> (Message, v1::Borrower) {
+    let name = msg!(report_id_type, id_type);
+    let label = msg!(ui_subject_identifier, id_type = name, value = mask(value));
+    (label, Borrower::from(identifier(id_type, value)).into())
+}
+
+fn by_record(staff: &Staff, record: &v1::FoundRecord) -> (Message, v1::Borrower) {
+    let subject =
+        Subject::of_tag(staff, &record.subject, &record.customers, &msg!(ui_purpose_dispute));
+    let case = (!record.case_ref.is_empty()).then(|| masked(&record.case_ref));
+    (msg!(ui_subject_of_record, subject = subject.label, case), subject.borrower)
+}
+
 /// The customer and the borrower of the loan with this reference, each with a label.
-async fn by_reference(staff: &Staff, text: &str) -> Result<Vec<(Message, v1::Borrower)>, Error> {
-    let own = staff.client.call(&v1::FindBorrowerRequest { reference: text.to_owned() }).await?;
+fn by_reference(own: v1::FindBorrowerResponse, text: &str) -> Vec<(Message, v1::Borrower)> {
     let reference = masked(text);
     let customer = own.customer.map(|borrower| (msg!(ui_subject_customer, reference), borrower));
     let loan = own.loan.map(|borrower| (msg!(ui_subject_loan, reference), borrower));
-    Ok(customer.into_iter().chain(loan).collect())
+    customer.into_iter().chain(loan).collect()
 }
 
 /// Whether a text would be a passport if it had a country.

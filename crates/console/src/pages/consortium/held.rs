@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use askama::Template;
 use axum::extract::{Form, Path};
+use axum::http::Uri;
 use interlock_client::v1::{self, Role};
 use interlock_client::view::HeldView;
 use interlock_engine::charter::Charter;
@@ -12,6 +13,7 @@ use interlock_record::{FeedId, FeedNumber};
 use serde::Deserialize;
 
 use crate::layout::{Section, Tone};
+use crate::pages::action::{self, Request};
 use crate::problem::{Page, Problem};
 use crate::staff::Staff;
 use crate::{filters, session, words};
@@ -56,6 +58,8 @@ struct AcceptPage {
 pub(super) struct Acceptance {
     /// Makes a repeated submission harmless.
     key: String,
+    #[serde(default)]
+    why: String,
 }
 
 /// A record's member, feed and sequence number.
@@ -111,6 +115,13 @@ impl Row {
         Ok(Self::new(staff, charters.newest(), record.ok_or(Problem::NotFound)?))
     }
 
+    fn reasons(&self) -> Option<Message> {
+        let counts = self.record.reasons.iter().map(|(reason, count)| {
+            msg!(ui_import_pair, name = msg!(report_reason, reason), value = count)
+        });
+        Message::list(counts, msg!(separator_semicolon))
+    }
+
     /// Why this member cannot accept it.
     fn obstacle(&self) -> Option<Message> {
         match self.standing {
@@ -128,17 +139,26 @@ pub(super) async fn confirm(staff: Staff, place: Place) -> Page {
     Ok(staff.page(Section::Consortium, &msg!(ui_held_accept), &page))
 }
 
-pub(super) async fn accept(staff: Staff, place: Place, Form(form): Form<Acceptance>) -> Page {
+pub(super) async fn accept(
+    staff: Staff,
+    uri: Uri,
+    place: Place,
+    Form(form): Form<Acceptance>,
+) -> Page {
     let row = Row::find(&staff, &place).await?;
     if let Some(obstacle) = row.obstacle() {
         return Ok(staff.redirect("/consortium", Tone::Warning, obstacle));
     }
+    let why = match action::reason(&form.why) {
+        Ok(why) => why,
+        Err(error) => return Ok(staff.redirect(uri.path(), Tone::Warning, error)),
+    };
     let Path((member, feed, sequence)) = place;
     let request = v1::ReleaseRequest { member, feed, sequence, idempotency_key: form.key };
-    staff.client.release(request).await?;
     let notice = match row.missing - 1 {
         0 => msg!(ui_held_done_counts, member = row.member),
         count => msg!(ui_held_done_waits, member = row.member, count),
     };
-    Ok(staff.redirect("/consortium", Tone::Done, notice))
+    let (tone, notice) = Request::Release(request, notice).send(&staff, &why).await?;
+    Ok(staff.redirect("/consortium", tone, notice))
 }

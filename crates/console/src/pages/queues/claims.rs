@@ -20,8 +20,10 @@ pub(crate) struct Claims(Arc<Mutex<HashMap<String, (Task, Instant)>>>);
 impl Claims {
     /// Claims a queue item, and returns the colleague who already has it open.
     pub(crate) fn claim(&self, staff: &Staff, task: &Task) -> Option<String> {
-        let is_queued =
-            matches!(task, Task::Review(_) | Task::Answer(_) | Task::Approval(_) | Task::Remedy(_));
+        let is_queued = matches!(
+            task,
+            Task::Review(_) | Task::Answer(_) | Task::Approval(_) | Task::Remedy(_) | Task::Told(_)
+        );
         is_queued.then_some(())?;
         let holder = self.holder(staff, task);
         lock(&self.0).insert(staff.token.name.clone(), (task.clone(), Instant::now()));

@@ -1,12 +1,12 @@
 //! Reads a page of a queue, as rows that are the same for all queues.
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Mutex;
 
 use askama::Template;
 use interlock_client::term::wire;
-use interlock_client::view::{DisputeView, Term, time};
-use interlock_client::{Measure, Reason, Time, v1};
+use interlock_client::view::{ActKind, AppliedBecause, DisputeView, Term, time};
+use interlock_client::{Borrower, Measure, Reason, Time, v1};
 use interlock_i18n::{Message, msg};
 
 use super::{Position, Queue};
@@ -78,6 +78,8 @@ impl List {
                 Queue::Reviews => reader.reviews(limit, page, &mut rows).await?,
                 Queue::Disputes => reader.disputes(limit, page, &mut rows).await?,
                 Queue::Approvals => reader.approvals(limit, page, &mut rows).await?,
+                Queue::Manual => reader.manual(limit, &page, &mut rows).await?,
+                Queue::Restricted => reader.restricted(limit, page, &mut rows).await?,
             };
             if page.is_empty() {
                 break;
@@ -160,12 +162,18 @@ impl Reader<'_> {
                 &open.customers,
                 &msg!(ui_purpose_dispute),
             );
+            let reference = words::record_note(&open.disputed);
+            let forwarder = (!open.forwarder_name.is_empty()).then(|| {
+                msg!(ui_import_pair, name = msg!(ui_dispute_forwarder), value = open.forwarder_name)
+            });
             let dispute = DisputeView::from(open);
             let details = [
                 (!dispute.own).then(|| Message::verbatim(self.staff.member_name(&dispute.issuer))),
                 (!dispute.case_ref.is_empty())
                     .then(|| msg!(report_case_note, case = masked(&dispute.case_ref))),
                 dispute.ground.map(|ground| msg!(report_ground, ground)),
+                reference,
+                forwarder,
             ];
             let task = dispute.own.then(|| Task::Answer(dispute.flag.clone()));
             Row {
@@ -207,6 +215,72 @@ impl Reader<'_> {
                 (row.task, row.badge) = (None, Some((msg!(ui_approval_own), "")));
             }
             row
+        }));
+        Ok(response.next_page)
+    }
+
+    /// The node lists an action under each tag that it covers, in the order of the tags. To show it once,
+    /// this reads them all, and pages by audit number.
+    async fn manual(&self, limit: u32, page: &str, rows: &mut Vec<Row>) -> Result<String, Problem> {
+        let (first, mut found) = (page.parse().unwrap_or(0), BTreeMap::new());
+        let is_listed = |act: &v1::LocalAct| {
+            matches!(act.kind(), v1::ActKind::Exemption | v1::ActKind::Override)
+                && time(act.until) > Some(self.staff.source.as_of)
+                && act.audit >= first
+        };
+        let mut pages =
+            self.staff.client.pages(v1::ListLocalRequest { limit: 1_000, ..Default::default() });
+        while let Some(response) = pages.next().await? {
+            for part in &response.subjects {
+                for act in part.acts.iter().filter(|it| is_listed(it)) {
+                    let (_, kept) =
+                        found.entry(act.audit).or_insert_with(|| (act.clone(), part.clone()));
+                    // A document names its customer better than a shared phone does.
+                    if part.customers.len() == 1 {
+                        kept.clone_from(part);
+                    }
+                    if found.len() > limit as usize + 1 {
+                        found.pop_last();
+                    }
+                }
+            }
+        }
+        let next = found.keys().nth(limit as usize).map(ToString::to_string);
+        rows.extend(found.into_values().take(limit as usize).map(|(act, part)| {
+            let purpose = msg!(ui_purpose, purpose = "COMPLIANCE");
+            let subject = Subject::of_tag(self.staff, &part.subject, &part.customers, &purpose);
+            let what = words::manual_action(
+                ActKind::from(act.kind()),
+                Term::<Measure>::from_wire(act.measure),
+            );
+            let detail = Some(msg!(ui_approval_detail, by = act.by, why = act.why));
+            Row { detail, ..self.row(subject, what, time(act.until), None) }
+        }));
+        Ok(next.unwrap_or_default())
+    }
+
+    async fn restricted(
+        &self,
+        limit: u32,
+        page: String,
+        rows: &mut Vec<Row>,
+    ) -> Result<String, Problem> {
+        let measure = self.position.only::<Measure>()?.map(wire);
+        let purpose = msg!(ui_purpose_list).text(self.staff.locale.language);
+        let response = self
+            .staff
+            .client
+            .call(&v1::ListRestrictedRequest { limit, page, measure, purpose })
+            .await?;
+        rows.extend(response.customers.into_iter().map(|customer| {
+            let what = msg!(report_because, because = AppliedBecause::from(customer.because()));
+            let borrower = Borrower::customer(&customer.reference).into();
+            let purpose = msg!(ui_purpose, purpose = "COMPLIANCE");
+            let subject = Subject::listed(self.staff, borrower, &[customer.reference], &purpose);
+            Row {
+                measure: Some(Term::from_wire(customer.apply)),
+                ..self.row(subject, what, time(customer.since), None)
+            }
         }));
         Ok(response.next_page)
     }

@@ -19,7 +19,7 @@ use serde::Deserialize;
 pub(crate) use self::claims::Claims;
 pub(crate) use self::list::List;
 pub(crate) use self::position::{Position, Queue};
-use super::action::{self, Task};
+use super::action::{self, Request, Task};
 use crate::filters;
 use crate::layout::{Section, Tone};
 use crate::problem::{Page, Problem};
@@ -63,7 +63,7 @@ struct BrakeAnswer {
 #[derive(Template)]
 #[template(path = "queues/page.html")]
 struct QueuesPage {
-    tabs: Vec<(Queue, u64)>,
+    tabs: Vec<(Queue, Option<u64>)>,
     position: Position,
     /// The values of the filter `only`, and their names.
     terms: Vec<(&'static str, Message)>,
@@ -86,9 +86,11 @@ async fn show(staff: Staff, queue: Queue, Query(position): Query<Position>) -> P
         pending_approvals(&staff),
     )?;
     let tabs = [
-        may_review.then_some((Queue::Reviews, overview.queued)),
-        Some((Queue::Disputes, overview.own_disputes)),
-        approvals.map(|count| (Queue::Approvals, count)),
+        may_review.then_some((Queue::Reviews, Some(overview.queued))),
+        Some((Queue::Disputes, Some(overview.own_disputes))),
+        approvals.map(|count| (Queue::Approvals, Some(count))),
+        may_review.then_some((Queue::Manual, None)),
+        may_review.then_some((Queue::Restricted, None)),
     ];
     let terms = match queue {
         Queue::Reviews => {
@@ -98,7 +100,11 @@ async fn show(staff: Staff, queue: Queue, Query(position): Query<Position>) -> P
         Queue::Disputes => {
             Reason::ALL.iter().map(|reason| (reason.name(), msg!(report_reason, reason))).collect()
         }
-        Queue::Approvals => Vec::new(),
+        Queue::Restricted => {
+            let restrictions = Measure::ALL.iter().filter(|it| **it >= Measure::Review);
+            restrictions.rev().map(|measure| (measure.name(), msg!(ui_measure, measure))).collect()
+        }
+        Queue::Approvals | Queue::Manual => Vec::new(),
     };
     let braked = if queue == Queue::Reviews { overview.braked } else { 0 };
     let tabs = tabs.into_iter().flatten().collect();
@@ -161,9 +167,9 @@ async fn answer_brake(staff: Staff, Form(answer): Form<BrakeAnswer>) -> Page {
         return back(Tone::Warning, msg!(ui_brake_changed));
     }
     let request =
-        v1::AnswerBrakeRequest { let_through, by: String::new(), why, idempotency_key: answer.key };
-    let count = staff.client.answer_brake(request).await?.subjects;
-    back(Tone::Done, msg!(ui_brake_done, count))
+        v1::AnswerBrakeRequest { let_through, idempotency_key: answer.key, ..Default::default() };
+    let (tone, notice) = Request::Brake(request).send(&staff, &why).await?;
+    back(tone, notice)
 }
 
 impl QueuesPage {

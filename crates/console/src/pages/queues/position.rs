@@ -11,6 +11,10 @@ pub(crate) enum Queue {
     Reviews,
     Disputes,
     Approvals,
+    /// Active overrides and exemptions.
+    Manual,
+    /// Restricted customers.
+    Restricted,
 }
 
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
@@ -30,13 +34,16 @@ pub(crate) struct Position {
 }
 
 impl Queue {
-    pub(super) const ALL: [Self; 3] = [Self::Reviews, Self::Disputes, Self::Approvals];
+    pub(super) const ALL: [Self; 5] =
+        [Self::Reviews, Self::Disputes, Self::Approvals, Self::Manual, Self::Restricted];
 
     pub(crate) const fn path(self) -> &'static str {
         match self {
             Self::Reviews => "/queues",
             Self::Disputes => "/queues/disputes",
             Self::Approvals => "/queues/approvals",
+            Self::Manual => "/queues/manual",
+            Self::Restricted => "/queues/restricted",
         }
     }
 
@@ -46,6 +53,8 @@ impl Queue {
             Self::Reviews => "REVIEWS",
             Self::Disputes => "DISPUTES",
             Self::Approvals => "APPROVALS",
+            Self::Manual => "MANUAL",
+            Self::Restricted => "RESTRICTED",
         }
     }
 }

@@ -1,0 +1,105 @@
+//! The fields of an entry form, and what was entered in them.
+
+use std::collections::BTreeMap;
+use std::str::FromStr;
+
+use interlock_client::{Measure, Time};
+use interlock_engine::local::identifier_in;
+use interlock_i18n::{Message, msg};
+use interlock_tables::mask_identifiers;
+use serde::Deserialize;
+
+use crate::pages::borrower::case::Case;
+use crate::words;
+
+/// A field. It is named after the field of the API that it fills.
+pub(super) struct Field {
+    pub name: &'static str,
+    pub input: Input,
+    pub is_required: bool,
+    pub hint: Option<Message>,
+}
+
+pub(super) enum Input {
+    /// An `input` element of this type.
+    Typed(&'static str),
+    /// The options' values and names. None is chosen at first.
+    Select(Vec<(&'static str, Message)>),
+    Checkbox,
+}
+
+/// The entered text, by field.
+#[derive(Default, Deserialize)]
+#[serde(transparent)]
+pub(super) struct Values(BTreeMap<String, String>);
+
+pub(super) const TEXT: Input = Input::Typed("text");
+
+impl Field {
+    pub(super) const fn required(name: &'static str, input: Input) -> Self {
+        Self { name, input, is_required: true, hint: None }
+    }
+
+    pub(super) const fn optional(name: &'static str, input: Input) -> Self {
+        Self { name, input, is_required: false, hint: None }
+    }
+
+    /// The reference of the notice to the borrower, where the node demands one.
+    pub(super) fn notice(case: &Case) -> Option<Self> {
+        case.notice_required
+            .then(|| Self::optional("notice_ref", TEXT).hint(msg!(ui_entry_notice_hint)))
+    }
+
+    pub(super) fn hint(self, hint: Message) -> Self {
+        Self { hint: Some(hint), ..self }
+    }
+}
+
+impl Input {
+    pub(super) fn measures() -> Self {
+        Self::Select(Measure::ALL.iter().map(|it| (it.name(), words::measure(*it))).collect())
+    }
+}
+
+impl Values {
+    pub(super) fn get(&self, name: &str) -> &str {
+        self.0.get(name).map_or("", |text| text.trim())
+    }
+
+    pub(super) fn has(&self, name: &str) -> bool {
+        !self.get(name).is_empty()
+    }
+
+    pub(super) fn set(&mut self, name: &str, value: impl Into<String>) {
+        self.0.insert(name.to_owned(), value.into());
+    }
+
+    /// The value of a field that must be filled in.
+    pub(super) fn parse<T: FromStr>(&self, name: &str) -> Result<T, Message> {
+        self.optional(name)?.ok_or_else(|| invalid(name))
+    }
+
+    pub(super) fn optional<T: FromStr>(&self, name: &str) -> Result<Option<T>, Message> {
+        self.has(name).then(|| self.get(name).parse().map_err(|_| invalid(name))).transpose()
+    }
+
+    /// When the form was opened.
+    pub(super) fn opened(&self) -> Option<Time> {
+        Time::from_micros(self.get("opened").parse().ok()?)
+    }
+
+    /// The reason for the screen. One that contains an identifier comes back masked.
+    pub(super) fn why(&self) -> String {
+        let why = self.get("why");
+        if identifier_in(why).is_some() { mask_identifiers(why) } else { why.to_owned() }
+    }
+}
+
+pub(super) fn label(name: &str) -> Message {
+    msg!(ui_entry_field, field = name.to_uppercase())
+}
+
+/// The error for a missing or unusable value.
+pub(super) fn invalid(name: &str) -> Message {
+    msg!(ui_entry_invalid, field = label(name))
+}

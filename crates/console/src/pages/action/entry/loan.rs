@@ -1,0 +1,205 @@
+//! Reports the state of one loan, or corrects an earlier report.
+
+use std::collections::BTreeSet;
+
+use axum::Form;
+use axum::extract::{Path, Query};
+use interlock_client::term::wire;
+use interlock_client::view::{LoanOutcomeView, LoanResult, LoanStatus, LoanView};
+use interlock_client::{Measure, Time, timestamp, v1};
+use interlock_i18n::{Message, msg};
+use jiff::civil::Date;
+use serde::Deserialize;
+
+use super::super::effect::loan_caveat;
+use super::fields::{Field, Input, TEXT, Values, invalid};
+use super::{Effect, EntryForm, Person, Plan, Refusal, Request, fingerprint};
+use crate::pages::reports::{instant, today};
+use crate::problem::Page;
+use crate::staff::Staff;
+use crate::words;
+
+pub(super) const TASK: &str = "LOAN";
+/// How many of a loan's report dates an error lists.
+const DATES_LISTED: usize = 6;
+
+#[derive(Deserialize)]
+pub(super) struct Start {
+    /// The fingerprint of a loan number, which itself does not belong in a URL.
+    item: Option<String>,
+    correct: Option<String>,
+}
+
+/// The links in a loan's row on the Borrower page.
+pub(crate) fn links(loan: &LoanView, page: &str) -> [(Message, String); 2] {
+    let path = format!("{page}/loan?item={}", fingerprint(&loan.loan));
+    [(msg!(ui_loan_update), path.clone()), (msg!(ui_loan_correct), format!("{path}&correct"))]
+}
+
+pub(super) async fn show(
+    staff: Staff,
+    Path(handle): Path<String>,
+    Query(start): Query<Start>,
+) -> Page {
+    let (person, mut values) = (Person::open(&staff, &handle).await?, Values::default());
+    values.set("as_of", today(&staff).to_string());
+    let loan = person.case.loans.iter().find(|it| start.item == Some(fingerprint(&it.loan)));
+    values.set("loan", loan.map_or("", |it| &it.loan));
+    if let Some(loan) = loan.filter(|_| start.correct.is_some()) {
+        let state = loan.history.iter().find(|it| it.as_of == loan.as_of);
+        for (name, value) in [
+            ("correction", Some("on".to_owned())),
+            ("as_of", loan.as_of.and_then(|at| day_of(&staff, at)).map(|day| day.to_string())),
+            ("status", Some(loan.status.to_string())),
+            ("days_overdue", (loan.days_overdue > 0).then(|| loan.days_overdue.to_string())),
+            ("applied_measure", Some(loan.applied_measure.to_string())),
+            ("balance", state.and_then(|it| it.balance.clone())),
+            ("overdue_amount", state.and_then(|it| it.overdue_amount.clone())),
+            (
+                "buyer",
+                state.and_then(|it| it.buyer.as_ref()).map(|it| staff.member_name(it).to_owned()),
+            ),
+        ] {
+            values.set(name, value.unwrap_or_default());
+        }
+    }
+    Ok(form(&staff, &person).open(values))
+}
+
+pub(super) async fn submit(
+    staff: Staff,
+    Path(handle): Path<String>,
+    Form(values): Form<Values>,
+) -> Page {
+    let person = Person::open(&staff, &handle).await?;
+    let plan = plan(&staff, &person, &values).await;
+    Ok(form(&staff, &person).submit(&values, plan).await)
+}
+
+fn form<'a>(staff: &'a Staff, person: &'a Person) -> EntryForm<'a> {
+    let statuses = LoanStatus::ALL.iter().filter(|it| **it != LoanStatus::Unspecified);
+    let statuses = statuses.map(|status| (status.name(), msg!(report_loan_status, status)));
+    let mut fields = vec![
+        Field::required("loan", TEXT),
+        Field::required("as_of", Input::Typed("date")),
+        Field::required("status", Input::Select(statuses.collect())),
+        Field::optional("days_overdue", Input::Typed("number")),
+        Field::optional("applied_measure", Input::measures()).hint(msg!(ui_loan_measure_hint)),
+        Field::optional("buyer", TEXT).hint(msg!(ui_loan_buyer_hint)),
+        Field::optional("overdue_amount", TEXT),
+        Field::optional("balance", TEXT),
+    ];
+    fields.extend(Field::notice(&person.case));
+    fields.push(Field::optional("correction", Input::Checkbox));
+    if person.case.disputes.iter().any(|it| it.own && it.closed_at.is_some()) {
+        fields.push(Field::optional("new_facts", Input::Checkbox));
+    }
+    EntryForm { staff, task: TASK, fields, person: Some(person) }
+}
+
+async fn plan(staff: &Staff, person: &Person, values: &Values) -> Result<Plan, Refusal> {
+    let loan: String = values.parse("loan")?;
+    let stored = staff.client.loans(vec![loan.clone()]).await?.pop();
+    let status = v1::LoanStatus::from_str_name(&format!("LOAN_STATUS_{}", values.get("status")));
+    let as_of = as_of(staff, values, stored.as_ref())?;
+    // A correction replaces the whole report, so it must repeat that the loan is shared.
+    let granted_at = stored
+        .as_ref()
+        .and_then(|it| it.granted_at)
+        .filter(|at| values.has("correction") && *at <= as_of);
+    let report = v1::LoanReport {
+        borrower: Some(borrower(staff, person, stored.as_ref()).await?),
+        loan,
+        as_of: Some(timestamp(as_of)),
+        status: status.ok_or_else(|| invalid("status"))?.into(),
+        days_overdue: values.optional("days_overdue")?.unwrap_or(0),
+        applied_measure: values.optional::<Measure>("applied_measure")?.map(wire),
+        record_activity: granted_at.is_some(),
+        granted_at: granted_at.map(timestamp),
+        correction: values.has("correction"),
+        new_facts: values.has("new_facts"),
+        notice_ref: values.get("notice_ref").to_owned(),
+        buyer: staff.member_id(values.get("buyer")).to_owned(),
+        balance: values.get("balance").to_owned(),
+        overdue_amount: values.get("overdue_amount").to_owned(),
+        ..Default::default()
+    };
+    let request = v1::ReportLoansRequest { loans: vec![report], ..Default::default() };
+    let outcome = staff.client.preview_loans(request.clone()).await?.pop();
+    let outcome = outcome.ok_or_else(|| invalid("loan"))?;
+    if outcome.borrower_corrected {
+        return Err(msg!(ui_loan_of_another).into());
+    }
+    if outcome.result == LoanResult::Refused {
+        // A violation has no code of its own, but starts with the path of its field.
+        let why = outcome.why.as_deref().unwrap_or_default();
+        let mut fields = form(staff, person).fields.into_iter();
+        let field = fields.find(|it| why.contains(&format!("loans[0].{}:", it.name)));
+        let error = field.map(|it| invalid(it.name)).or_else(|| loan_caveat(&outcome));
+        return Err(error.unwrap_or_else(|| invalid("loan")).into());
+    }
+    let mut effect = effect(&outcome);
+    effect.notes.extend(stored.is_none().then(|| msg!(ui_loan_new)));
+    Ok(Plan { request: Request::Loan(request), effect, size: 1 })
+}
+
+/// A known loan keeps its own identifiers: a correction that omitted a document would withdraw its flags.
+async fn borrower(
+    staff: &Staff,
+    person: &Person,
+    stored: Option<&LoanView>,
+) -> Result<v1::Borrower, Refusal> {
+    if let Some(loan) = stored.filter(|it| it.subject.is_some()) {
+        if person.case.loans.iter().any(|it| it.loan == loan.loan) {
+            let request = v1::FindBorrowerRequest { reference: loan.loan.clone() };
+            return Ok(staff.client.call(&request).await?.loan.ok_or_else(|| invalid("loan"))?);
+        }
+        // The case lists all such loans of this person.
+        if loan.flag.is_some() || loan.running {
+            return Err(msg!(ui_loan_of_another).into());
+        }
+    }
+    let mut borrower = person.subject.borrower.clone();
+    if borrower.identifiers.iter().any(|it| it.id_type == 0) {
+        let typed = person.case.preferred_identifier.clone();
+        borrower.identifiers = vec![typed.ok_or_else(|| msg!(ui_entry_needs_identifier))?];
+    }
+    Ok(borrower)
+}
+
+/// The time of the corrected report, the present for today's state, and otherwise the start of the day.
+fn as_of(staff: &Staff, values: &Values, stored: Option<&LoanView>) -> Result<Time, Message> {
+    let day: Date = values.parse("as_of")?;
+    let is_that_day = |at: &Time| day_of(staff, *at) == Some(day);
+    if !values.has("correction") {
+        return values
+            .opened()
+            .filter(is_that_day)
+            .or_else(|| instant(staff, day.into()))
+            .ok_or_else(|| invalid("as_of"));
+    }
+    let times = stored.iter().flat_map(|it| it.history.iter().map(|it| it.as_of).chain([it.as_of]));
+    let times: BTreeSet<_> = times.flatten().collect();
+    times.iter().copied().rfind(is_that_day).ok_or_else(|| {
+        let dates = times
+            .iter()
+            .rev()
+            .take(DATES_LISTED)
+            .map(|at| Message::verbatim(staff.locale.date(*at)));
+        msg!(ui_loan_nothing_to_correct, dates = words::items(dates))
+    })
+}
+
+fn day_of(staff: &Staff, at: Time) -> Option<Date> {
+    staff.locale.zoned(at).map(|at| at.date())
+}
+
+fn effect(outcome: &LoanOutcomeView) -> Effect {
+    let statements = outcome.statements.iter().map(|it| {
+        msg!(ui_loan_statement, kind = if it.history { "HISTORY" } else { it.kind.name() })
+    });
+    let mut notes: Vec<_> = statements.chain(loan_caveat(outcome)).collect();
+    // A loan has one statement under each identity document.
+    notes.dedup();
+    Effect { everywhere: outcome.before.zip(outcome.after), notes, ..Effect::default() }
+}

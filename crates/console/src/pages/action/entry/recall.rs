@@ -1,0 +1,87 @@
+//! Recalls a batch of this member's flags.
+
+use axum::Form;
+use interlock_client::term::wire;
+use interlock_client::v1::{self, Role};
+use interlock_client::{Reason, timestamp};
+use interlock_i18n::msg;
+use interlock_record::WithdrawCause;
+
+use super::super::request::Replaced;
+use super::fields::{Field, Input, TEXT, Values, invalid};
+use super::{Effect, EntryForm, Plan, Refusal, Request};
+use crate::pages::reports::instant;
+use crate::problem::Page;
+use crate::staff::Staff;
+use crate::words;
+
+pub(super) async fn show(staff: Staff) -> Page {
+    staff.require(&[Role::Flag])?;
+    Ok(form(&staff).open(Values::default()))
+}
+
+pub(super) async fn submit(staff: Staff, Form(values): Form<Values>) -> Page {
+    staff.require(&[Role::Flag])?;
+    let plan = plan(&staff, &values).await;
+    Ok(form(&staff).submit(&values, plan).await)
+}
+
+fn form(staff: &Staff) -> EntryForm<'_> {
+    let reasons = Reason::ALL.iter().map(|it| (it.name(), words::reason(*it)));
+    let causes = [WithdrawCause::Error, WithdrawCause::SystemFault, WithdrawCause::Other];
+    let causes = causes.map(|cause| (cause.name(), msg!(ui_choice_cause, cause)));
+    let replaced = ["RESTORE", "LEAVE"].map(|choice| (choice, msg!(ui_recall_replaced, choice)));
+    let fields = vec![
+        Field::required("from", Input::Typed("datetime-local")),
+        Field::optional("to", Input::Typed("datetime-local")).hint(msg!(ui_recall_to_hint)),
+        Field::optional("reason", Input::Select(reasons.collect())).hint(msg!(ui_recall_any_hint)),
+        Field::optional("rule_version", TEXT).hint(msg!(ui_recall_any_hint)),
+        Field::required("cause", Input::Select(causes.into())),
+        Field::required("replaced", Input::Select(replaced.into()))
+            .hint(msg!(ui_recall_replaced_hint)),
+    ];
+    EntryForm { staff, task: "RECALL", fields, person: None }
+}
+
+async fn plan(staff: &Staff, values: &Values) -> Result<Plan, Refusal> {
+    let time = |name| instant(staff, values.parse(name)?).ok_or_else(|| invalid(name));
+    let from = time("from")?;
+    // A fixed end spares the flags that are raised after the preview, or restored by this recall.
+    let opened = values.opened().ok_or_else(|| invalid("to"))?;
+    let to = if values.has("to") { time("to")?.min(opened) } else { opened };
+    if to <= from {
+        return Err(msg!(ui_reports_problem, problem = "PERIOD").into());
+    }
+    let replaced = match values.get("replaced") {
+        "RESTORE" => Replaced::Restore,
+        "LEAVE" => Replaced::Leave,
+        _ => return Err(invalid("replaced").into()),
+    };
+    let request = v1::RecallRequest {
+        from: Some(timestamp(from)),
+        to: Some(timestamp(to)),
+        rule_version: values.get("rule_version").to_owned(),
+        reason: values.optional::<Reason>("reason")?.map_or(0, wire),
+        cause: wire(values.parse::<WithdrawCause>("cause")?),
+        idempotency_key: values.get("key").to_owned(),
+        ..Default::default()
+    };
+    let summary = staff.client.preview_recall(&request).await?.summary;
+    if summary.flags == 0 && (summary.replaced == 0 || replaced == Replaced::Leave) {
+        return Err(msg!(ui_recall_nothing).into());
+    }
+    let mut notes = vec![msg!(ui_recall_count, flags = summary.flags, subjects = summary.subjects)];
+    notes.extend(summary.changes.iter().filter(|it| it.from != it.to).map(|change| {
+        let [from, to] = [change.from, change.to].map(|measure| msg!(ui_measure, measure));
+        msg!(ui_recall_change, from, to, count = change.subjects)
+    }));
+    if summary.replaced > 0 {
+        notes.push(msg!(
+            ui_recall_earlier,
+            choice = values.get("replaced"),
+            count = summary.replaced
+        ));
+    }
+    let effect = Effect { notes, ..Effect::default() };
+    Ok(Plan { request: Request::Recall(request, replaced), effect, size: summary.flags })
+}

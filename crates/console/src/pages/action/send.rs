@@ -1,0 +1,115 @@
+//! The one function through which forms write, [`Request::send`], and the wording of its results.
+
+use interlock_client::v1::preview_action_request::Action;
+use interlock_client::view::{ActView, PublishView};
+use interlock_client::{Client, Error, v1};
+use interlock_i18n::{Message, msg};
+
+use super::effect::{caveat, loan_caveat};
+use super::request::{Replaced, Request};
+use crate::layout::Tone;
+use crate::staff::Staff;
+
+/// What holds after a write.
+type Notice = (Tone, Message);
+
+impl Request {
+    /// Performs the request for the reason `why`. Having to wait for a second person is not an error.
+    pub(crate) async fn send(self, staff: &Staff, why: &str) -> Result<Notice, Error> {
+        match Box::pin(self.write(&staff.client, why.to_owned())).await {
+            Err(error) if error.pending_approval().is_some() => {
+                Ok((Tone::Warning, msg!(ui_done_pending)))
+            }
+            result => result,
+        }
+    }
+
+    async fn write(self, client: &Client, why: String) -> Result<Notice, Error> {
+        let by = String::new();
+        let done = match self {
+            Self::Action(action) => return act(client, *action).await,
+            Self::Recall(request, replaced) => {
+                return recall(client, v1::RecallRequest { why, ..request }, replaced).await;
+            }
+            Self::Loan(request) => {
+                match client.report_loans(request).await?.iter().find_map(loan_caveat) {
+                    Some(caveat) => return Ok((Tone::Warning, caveat)),
+                    None => msg!(ui_done_loan),
+                }
+            }
+            Self::Reject(request) => client.call(&request).await.map(|_| msg!(ui_done_rejected))?,
+            Self::Remedy(id) => {
+                client.call(&v1::MarkRemediedRequest { id, by, why }).await?;
+                msg!(ui_done_recorded)
+            }
+            Self::Told(id) => {
+                client.call(&v1::MarkToldRequest { id, by, why }).await?;
+                msg!(ui_done_recorded)
+            }
+            Self::Brake(request) => {
+                let answer = client.answer_brake(v1::AnswerBrakeRequest { why, ..request }).await?;
+                msg!(ui_brake_done, count = answer.subjects)
+            }
+            Self::Release(request, done) => client.release(request).await.map(|_| done)?,
+        };
+        Ok((Tone::Done, done))
+    }
+}
+
+async fn act(client: &Client, action: Action) -> Result<Notice, Error> {
+    Ok(match action {
+        Action::Confirm(request) => acted(&client.confirm(request).await?),
+        Action::Refuse(request) => acted(&client.refuse(request).await?),
+        Action::Exempt(request) => acted(&client.exempt(request).await?),
+        Action::Override(request) => acted(&client.override_measure(request).await?),
+        Action::Lift(request) => acted(&client.lift(request).await?),
+        Action::OpenDispute(request) => published(&client.open_dispute(request).await?),
+        Action::ResolveDispute(request) => published(&client.resolve_dispute(request).await?),
+        Action::RaiseFlags(request) => published(&client.raise_flags(request).await?),
+        Action::RaiseCure(request) => published(&client.raise_cure(request).await?),
+        Action::Protect(request) => published(&client.protect(request).await?),
+        Action::Withdraw(request) => published(&client.withdraw(request).await?),
+        Action::Approve(request) => acted(&client.call(&request).await?.into()),
+        Action::DisputeActivity(request) => {
+            let done = client.dispute_activity(request).await?;
+            let count = done.disputed.saturating_sub(done.over_limit);
+            let refused = (done.over_limit > 0).then_some(done.over_limit);
+            let tone = if count > 0 && refused.is_none() { Tone::Done } else { Tone::Warning };
+            (tone, msg!(ui_done_activities, count, refused))
+        }
+    })
+}
+
+async fn recall(
+    client: &Client,
+    request: v1::RecallRequest,
+    replaced: Replaced,
+) -> Result<Notice, Error> {
+    if replaced == Replaced::Leave {
+        return Ok(published(&client.recall(request).await?));
+    }
+    let (preview, key) = (client.preview_recall(&request).await?, request.idempotency_key.clone());
+    // After an approval only the restore is left, and another recall would have to wait again.
+    let (tone, result) = match preview.summary.flags {
+        0 => (Tone::Done, msg!(ui_done_published)),
+        _ => published(&client.recall(request).await?),
+    };
+    let mut restore = client.restore(&preview, &key);
+    while restore.next().await?.is_some() {}
+    let restored = restore.counts();
+    let refused = (restored.refused > 0).then_some(restored.refused);
+    let tone = if refused.is_some() { Tone::Warning } else { tone };
+    Ok((tone, msg!(ui_done_restored, result, count = restored.raised, refused)))
+}
+
+fn acted(act: &ActView) -> Notice {
+    (Tone::Done, msg!(ui_done_acted, measure = msg!(ui_measure, measure = act.decision.apply)))
+}
+
+fn published(view: &PublishView) -> Notice {
+    match view.outcomes.iter().find_map(caveat) {
+        Some(caveat) => (Tone::Warning, caveat),
+        None if view.simulated => (Tone::Warning, msg!(ui_done_simulated)),
+        None => (Tone::Done, msg!(ui_done_published)),
+    }
+}

@@ -10,6 +10,7 @@ import {
   WIDTHS,
   accessibilityFindings,
   chooseLanguage,
+  follow,
   horizontalOverflow,
   launch,
   navigationPaths,
@@ -19,7 +20,7 @@ import {
 import { Server } from "./harness/process.mjs";
 
 const USAGE = `tests/console/screenshot.mjs --out DIR [OPTION]... [PATH]...
-tests/console/screenshot.mjs --readme
+tests/console/screenshot.mjs --readme | --guide
 
   --out DIR        where the pictures go, as PAGE-LANGUAGE-WIDTH.png
   --link URL       a sign-in link (default: start \`interlock demo --console\` for each language)
@@ -27,6 +28,7 @@ tests/console/screenshot.mjs --readme
   --lang en|zh     may be repeated (default: both)
   --width PIXELS   may be repeated (default: ${WIDTHS.join(" and ")})
   --readme         redraw docs/images/console.png and console.zh.png
+  --guide          redraw the staff guide's pictures
 
 Without PATH or --search, it shows every page in the navigation.`;
 
@@ -39,10 +41,11 @@ const { values: options, positionals: paths } = parseArgs({
     lang: { type: "string", multiple: true, default: LANGUAGES },
     width: { type: "string", multiple: true, default: WIDTHS.map(String) },
     readme: { type: "boolean" },
+    guide: { type: "boolean" },
     help: { type: "boolean", short: "h" },
   },
 });
-if (options.help || !(options.out || options.readme)) {
+if (options.help || !(options.out || options.readme || options.guide)) {
   console.error(USAGE);
   process.exit(options.help ? 0 : 2);
 }
@@ -79,6 +82,28 @@ async function drawReadme(page, language, report) {
   console.log(path);
 }
 
+async function drawGuide(page, language, report) {
+  const draw = async (name, selector) => {
+    const file = `staff-${name}.${language}.png`;
+    const path = fileURLToPath(new URL(`../../docs/images/${file}`, import.meta.url));
+    await page.locator(selector).screenshot({ path, caret: "initial" });
+    console.log(path);
+  };
+  await page.setViewportSize({ width: 720, height: 1000 });
+  await search(page, report.examples[0].search);
+  await draw("answer", "#answer");
+  await follow(page.locator('a[href$="/fraud"]'));
+  await page.locator("[name=severity]").selectOption("HIGH");
+  await page.locator("[name=confidence]").fill("90");
+  await page.locator("[name=applied_measure]").selectOption("FREEZE");
+  await page.locator("[name=case_ref]").fill("A-2041");
+  await follow(page.locator("#show-preview"));
+  await draw("preview", "#entry");
+  await page.goto("/queues/disputes");
+  await follow(page.locator("table.queue tbody a").first());
+  await draw("dispute", "#decision .facts");
+}
+
 const browser = await launch();
 for (const language of options.lang) {
   const demo = options.link ? undefined : new Server(["demo", "--console", "--lang", language, "-o", "json"]);
@@ -87,7 +112,9 @@ for (const language of options.lang) {
   const page = await newPage(browser, link, { language });
   await page.goto(link);
   await chooseLanguage(page, language);
-  await (options.readme ? drawReadme(page, language, report) : captureAll(page, language));
+  if (options.readme) await drawReadme(page, language, report);
+  else if (options.guide) await drawGuide(page, language, report);
+  else await captureAll(page, language);
   await page.context().close();
   await demo?.stop();
 }

@@ -126,7 +126,8 @@ const MAY: [(&str, &[&str]); 7] = [
     ),
 ];
 /// What only the node's own system user may call.
-const OWN: [&str; 3] = ["Access/CreateToken", "Access/ListTokens", "Access/RevokeToken"];
+const OWN: [&str; 4] =
+    ["Access/CreateToken", "Access/MarkToken", "Access/ListTokens", "Access/RevokeToken"];
 
 /// A node whose API needs tokens, and where it listens.
 pub(crate) async fn guarded() -> (Consortium, String) {
@@ -219,6 +220,8 @@ async fn a_revoked_token_ends_its_streams_and_a_new_start_knows_the_others() {
     let asked = || with_token(v1::WatchDecisionsRequest::default(), &token);
     let mut watch = client.watch_decisions(asked()).await.expect("it may").into_inner();
     watch.message().await.expect("it is open").expect("it has caught up");
+    // A mark changes neither the count of open streams nor what a revocation does to them.
+    run(&["token", "mark", "bouncer", "--backend", "--node", &consortium.nodes[0].api()]);
     let second = client.watch_decisions(asked()).await.expect_err("one stream is open");
     assert_eq!(reason(&second), "TOO_MANY_STREAMS");
     run(&["token", "revoke", "bouncer", "--node", &consortium.nodes[0].api()]);
@@ -271,4 +274,33 @@ async fn the_audit_log_names_the_token_and_a_reporter_learns_no_measure() {
     assert!(done.status.success(), "{done:?}");
     let audit = said(&["audit", "--node", &acme.api()]);
     assert!(audit.to_string().contains("\"collections: li\""), "{audit}");
+}
+
+#[tokio::test]
+async fn marks_survive_a_restart_and_keep_the_secret() {
+    let (mut consortium, _) = guarded().await;
+    let acme = &mut consortium.nodes[0];
+    create(acme, "a", &["--role", "lookup", "--person", "李娜 Li"]);
+    let secret = create(acme, "b", &["--role", "operate", "--person", "wang"]);
+    create(acme, "c", &["--role", "lookup"]);
+    let mark = |words: &[&str]| {
+        let done = program().args(["token", "mark", "--node", &acme.api()]).args(words).output();
+        done.expect("the program starts").status.success()
+    };
+    assert!(mark(&["b", "--backend"]));
+    assert!(!mark(&["unknown", "--backend"]) && !mark(&["c"]));
+    for name in ["", " li", "li\nna", &"娜".repeat(22)] {
+        assert!(!mark(&["c", "--person", name]), "{name:?}");
+    }
+    assert!(acme.terminate().await.success());
+    acme.start();
+    acme.answers().await;
+    let list = said(&["token", "list", "--node", &acme.api()]);
+    let marks = [0, 1, 2].map(|at| &list["tokens"][at]);
+    assert_eq!(
+        marks.map(|it| (it["backend"] == true, it["person"].as_str())),
+        [(false, Some("李娜 Li")), (true, None), (false, None)]
+    );
+    let socket = acme.channel().await.expect("it answers");
+    call(&socket, "Operator/GetStatus", Some(&secret)).await.expect("the secret is unchanged");
 }

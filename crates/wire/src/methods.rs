@@ -199,6 +199,7 @@ impl Method {
             // With any role, a caller could grant itself all others. A retry would be refused, and the token lost.
             Self::CreateToken        => (Write,   Leader,        Never,  Audited,   Owner),
             Self::ListTokens         => (Read,    Leader,        Safe,   Unaudited, Owner),
+            Self::MarkToken          => (Write,   Leader,        Safe,   Audited,   Owner),
             Self::RevokeToken        => (Write,   Leader,        Safe,   Audited,   Owner),
         };
         MethodSpec { effect, placement, retry, audit, callers }

@@ -65,6 +65,7 @@ ui_audit_broken = The log has been altered or damaged. Only its first { $count }
 ui_audit_act =
     { $act ->
         [TOKEN_CREATED] Token created
+        [TOKEN_MARKED] Token holder set
         [TOKEN_REVOKED] Token revoked
         [BACKUP] Backup downloaded
         [CLOCK_CONFIRMED] Clock confirmed

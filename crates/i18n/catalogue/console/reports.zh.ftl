@@ -65,6 +65,7 @@ ui_audit_broken = 日志已被改动或损坏，只有前 { $count } 条通过�
 ui_audit_act =
     { $act ->
         [TOKEN_CREATED] 创建令牌
+        [TOKEN_MARKED] 登记令牌持有者
         [TOKEN_REVOKED] 吊销令牌
         [BACKUP] 下载备份
         [CLOCK_CONFIRMED] 确认节点时钟

@@ -6,6 +6,7 @@ mod caller;
 mod counts;
 mod forwarded;
 mod rate;
+mod token_file;
 mod tokens;
 
 use std::path::Path;
@@ -26,6 +27,7 @@ pub(crate) use call_body::CallBody;
 pub(crate) use caller::Caller;
 pub(crate) use counts::{CallCounts, CountedCall};
 pub(crate) use forwarded::SystemUser;
+pub(crate) use token_file::Holder;
 pub(crate) use tokens::{OpenStream, Token, TokenError, TokenStore};
 
 /// How long a caller waits who has too many streams open.
@@ -185,7 +187,7 @@ fn bad_token() -> Status {
 /// # Errors
 /// The status for the caller, with the time after which there is one.
 pub(crate) fn take_call(token: &Token) -> Result<(), Status> {
-    token.rate.take().map_err(|wait| {
+    token.rate().take().map_err(|wait| {
         let why = format!("the token {:?} has used up its calls a second", token.shown.name);
         refusal_for_now(ErrorReason::TooManyCalls, why, wait)
     })

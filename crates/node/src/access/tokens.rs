@@ -1,4 +1,4 @@
-//! The tokens of the API, and the file that keeps them. It has only hashes: a token is shown once.
+//! The tokens of the API. The node keeps only their hashes: a token is shown once.
 
 use std::collections::BTreeMap;
 use std::io::Write as _;
@@ -9,91 +9,18 @@ use std::sync::{Arc, Mutex, PoisonError};
 use anyhow::{Context as _, ensure};
 use interlock_record::{Time, hex};
 use interlock_wire::v1::{self, Role};
-use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 use tokio::sync::watch;
 
 use super::rate::Rate;
+use super::token_file::{self, Holder, TokenRow};
 use crate::custody::SecretAccess;
 use crate::system::clock::random;
 
 /// How the text of a token begins, so that people and scanners know what they found.
 const PREFIX: &str = "ilk_";
-/// The version of the file.
-const VERSION: u32 = 1;
-const HEADER: &str =
-    "# Tokens of the API. `interlock token` changes this file while the node runs.\n";
 
-/// A token as the file has it.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-struct TokenRow {
-    id: String,
-    name: String,
-    roles: Vec<String>,
-    /// The hash of its text.
-    sha256: String,
-    created_at: String,
-    expires_at: Option<String>,
-    #[serde(default)]
-    calls_per_second: u32,
-    #[serde(default)]
-    streams: u32,
-}
-
-#[derive(Debug, Default, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-struct TokenFile {
-    version: u32,
-    #[serde(default)]
-    token: Vec<TokenRow>,
-}
-
-/// Programs that predate this role refuse to start if `roles` contains it. It is stored in a comment
-/// line instead, so that after a rollback the token merely loses it.
-const DISCLOSE: &str = "DISCLOSE";
-
-impl TokenRow {
-    /// Equality, but for the order of the roles, which the file does not keep.
-    fn is_same(&self, other: &Self) -> bool {
-        let sorted = |row: &Self| {
-            let mut row = row.clone();
-            row.roles.sort();
-            row
-        };
-        sorted(self) == sorted(other)
-    }
-
-    fn disclose_line(&self) -> String {
-        format!("#:grant {DISCLOSE} {} {}", self.name, self.id)
-    }
-}
-
-impl TokenFile {
-    fn parse(text: &str) -> anyhow::Result<Self> {
-        let mut file: Self = toml::from_str(text)?;
-        for row in &mut file.token {
-            let grant = row.disclose_line();
-            if text.lines().any(|line| line == grant) {
-                row.roles.push(DISCLOSE.to_owned());
-            }
-        }
-        Ok(file)
-    }
-
-    fn into_text(mut self) -> anyhow::Result<String> {
-        let mut text = HEADER.to_owned();
-        for row in &mut self.token {
-            if row.roles.iter().any(|role| role == DISCLOSE) {
-                row.roles.retain(|role| role != DISCLOSE);
-                text = text + &row.disclose_line() + "\n";
-            }
-        }
-        Ok(text + &toml::to_string(&self)?)
-    }
-}
-
-/// A token that holds.
+/// A valid credential.
 #[derive(Debug)]
 pub(crate) struct Token {
     /// What others may know of it.
@@ -101,10 +28,22 @@ pub(crate) struct Token {
     sha256: String,
     /// Expires at this time.
     pub expires_at: Option<Time>,
-    pub rate: Rate,
-    pub streams: AtomicU32,
-    /// Whether it has been revoked.
+    usage: Arc<Usage>,
+}
+
+/// The running state of a token, which survives a change of its mark.
+#[derive(Debug)]
+struct Usage {
+    rate: Rate,
+    streams: AtomicU32,
     revoked: watch::Sender<bool>,
+}
+
+impl Usage {
+    fn new(calls_per_second: u32) -> Arc<Self> {
+        let rate = Rate::new(calls_per_second);
+        Arc::new(Self { rate, streams: AtomicU32::new(0), revoked: watch::Sender::new(false) })
+    }
 }
 
 impl Token {
@@ -115,6 +54,7 @@ impl Token {
             role.map(i32::from).with_context(|| format!("expected a role, got {name:?}"))
         };
         let expires_at = row.expires_at.as_deref().map(time).transpose()?;
+        let (backend, person) = row.holder.fields();
         let shown = v1::Token {
             id: row.id.clone(),
             name: row.name.clone(),
@@ -123,15 +63,26 @@ impl Token {
             expires_at: expires_at.map(interlock_wire::timestamp),
             calls_per_second: row.calls_per_second,
             streams: row.streams,
+            backend,
+            person,
         };
-        Ok(Self {
-            rate: Rate::new(shown.calls_per_second),
-            shown,
-            sha256: row.sha256.clone(),
-            expires_at,
-            streams: AtomicU32::new(0),
-            revoked: watch::Sender::new(false),
+        let usage = Usage::new(row.calls_per_second);
+        Ok(Self { shown, sha256: row.sha256.clone(), expires_at, usage })
+    }
+
+    /// The same token with another mark.
+    fn marked(&self, holder: &Holder) -> Arc<Self> {
+        let (backend, person) = holder.fields();
+        Arc::new(Self {
+            shown: v1::Token { backend, person, ..self.shown.clone() },
+            sha256: self.sha256.clone(),
+            expires_at: self.expires_at,
+            usage: self.usage.clone(),
         })
+    }
+
+    pub(super) fn rate(&self) -> &Rate {
+        &self.usage.rate
     }
 
     /// Whether its holder has one of these roles.
@@ -145,20 +96,20 @@ impl Token {
     }
 
     pub(super) fn is_revoked(&self) -> bool {
-        *self.revoked.borrow()
+        *self.usage.revoked.borrow()
     }
 
     /// Done once it is revoked.
     pub(crate) async fn revoked(&self) {
         // It cannot be dropped while it is borrowed.
-        let _ = self.revoked.subscribe().wait_for(|revoked| *revoked).await;
+        let _ = self.usage.revoked.subscribe().wait_for(|revoked| *revoked).await;
     }
 
     /// One more open stream; `None`: there is no room for it.
     pub(crate) fn open_stream(self: &Arc<Self>) -> Option<OpenStream> {
         let most = if self.shown.streams == 0 { u32::MAX } else { self.shown.streams };
         let one_more = |open: u32| (open < most).then(|| open + 1);
-        self.streams.fetch_update(Ordering::Relaxed, Ordering::Relaxed, one_more).ok()?;
+        self.usage.streams.fetch_update(Ordering::Relaxed, Ordering::Relaxed, one_more).ok()?;
         Some(OpenStream(self.clone()))
     }
 }
@@ -169,11 +120,11 @@ pub(crate) struct OpenStream(Arc<Token>);
 
 impl Drop for OpenStream {
     fn drop(&mut self) {
-        self.0.streams.fetch_sub(1, Ordering::Relaxed);
+        self.0.usage.streams.fetch_sub(1, Ordering::Relaxed);
     }
 }
 
-/// Why a token was not made or revoked.
+/// Why a token was not made, marked or revoked.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum TokenError {
     #[error("there is a token {0:?}: revoke it first, or take another name")]
@@ -194,7 +145,7 @@ pub(crate) struct TokenStore {
     file: PathBuf,
     /// By their names, with their rows.
     tokens: Mutex<Tokens>,
-    /// Grows with each token that is made or revoked here.
+    /// Grows with each token that is made, marked or revoked here.
     version: AtomicU64,
     /// Held while the file changes, which may take long; calls do not wait for it.
     writing: Mutex<()>,
@@ -229,7 +180,7 @@ impl TokenStore {
         tokens.values().map(|(_, token)| token).find(|token| token.sha256 == sha256).cloned()
     }
 
-    /// Changes whenever a token is made or revoked at this node.
+    /// Changes whenever a token is made, marked or revoked at this node.
     pub(crate) fn version(&self) -> u64 {
         self.version.load(Ordering::SeqCst)
     }
@@ -237,7 +188,7 @@ impl TokenStore {
     /// A version, and the text of a file that has at least its changes.
     pub(crate) fn export(&self) -> anyhow::Result<(u64, String)> {
         let version = self.version();
-        Ok((version, TokenFile { version: VERSION, token: self.rows() }.into_text()?))
+        Ok((version, token_file::to_text(self.rows())?))
     }
 
     /// Takes the tokens that another node has exported, and revokes all others. The inner error says
@@ -249,10 +200,13 @@ impl TokenStore {
         let mut has_changed = new.len() != tokens.len();
         for (name, (row, token)) in std::mem::take(&mut *tokens) {
             // One that stays keeps its rate and its open streams.
-            if let Some((_, kept)) = new.get_mut(&name).filter(|(other, _)| other.is_same(&row)) {
-                *kept = token;
+            if let Some((new_row, kept)) =
+                new.get_mut(&name).filter(|(other, _)| other.is_same(&row))
+            {
+                *kept = token.marked(&new_row.holder);
+                has_changed |= new_row.holder != row.holder;
             } else {
-                token.revoked.send_replace(true);
+                token.usage.revoked.send_replace(true);
                 has_changed = true;
             }
         }
@@ -289,6 +243,7 @@ impl TokenStore {
             expires_at: expires_at.map(|at| at.to_string()),
             calls_per_second: asked.calls_per_second,
             streams: asked.streams,
+            holder: Holder::new(asked.backend, &asked.person),
         };
         let token = Token::new(&row).map_err(TokenError::File)?;
         let shown = token.shown.clone();
@@ -305,6 +260,25 @@ impl TokenStore {
         Ok((shown, text))
     }
 
+    /// Replaces a token's mark.
+    ///
+    /// # Errors
+    /// When there is none of that name, or the file cannot be written. Nothing has changed then.
+    pub(crate) fn mark(&self, name: &str, holder: Holder) -> Result<v1::Token, TokenError> {
+        let _writing = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut tokens = self.tokens.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        let (row, token) =
+            tokens.get_mut(name).ok_or_else(|| TokenError::Unknown(name.to_owned()))?;
+        *token = token.marked(&holder);
+        row.holder = holder;
+        let shown = token.shown.clone();
+        self.write(tokens.values().map(|(row, _)| row.clone()).collect())
+            .map_err(TokenError::File)?;
+        *self.tokens.lock().unwrap_or_else(PoisonError::into_inner) = tokens;
+        self.version.fetch_add(1, Ordering::SeqCst);
+        Ok(shown)
+    }
+
     /// Ends a token, and every stream that it has open.
     ///
     /// # Errors
@@ -313,7 +287,7 @@ impl TokenStore {
         let _writing = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
         let removed = self.tokens.lock().unwrap_or_else(PoisonError::into_inner).remove(name);
         let (_, token) = removed.ok_or_else(|| TokenError::Unknown(name.to_owned()))?;
-        token.revoked.send_replace(true);
+        token.usage.revoked.send_replace(true);
         self.version.fetch_add(1, Ordering::SeqCst);
         self.write(self.rows()).map_err(TokenError::MayReturn)?;
         Ok(token.shown.clone())
@@ -326,7 +300,7 @@ impl TokenStore {
 
     /// Replaces the file as a whole.
     fn write(&self, token: Vec<TokenRow>) -> anyhow::Result<()> {
-        let text = TokenFile { version: VERSION, token }.into_text()?;
+        let text = token_file::to_text(token)?;
         interlock_files::replace(&self.file, 0o600, |file| file.write_all(text.as_bytes()))
             .map(drop)
             .with_context(|| format!("cannot write {}", self.file.display()))
@@ -335,14 +309,8 @@ impl TokenStore {
 
 /// The tokens in the text of a file.
 fn read(text: &str) -> anyhow::Result<Tokens> {
-    let content = TokenFile::parse(text)?;
-    ensure!(
-        content.version == VERSION,
-        "expected version {VERSION}, got {}: it was written by a newer program",
-        content.version
-    );
     let mut tokens = Tokens::new();
-    for row in content.token {
+    for row in token_file::parse(text)? {
         let token = Token::new(&row).with_context(|| row.name.clone())?;
         let name = row.name.clone();
         let before = tokens.insert(name.clone(), (row, Arc::new(token)));

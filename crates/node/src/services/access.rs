@@ -1,7 +1,8 @@
-//! Making, listing and revoking the tokens of the API.
+//! Making, listing, marking and revoking the tokens of the API.
 
 use std::sync::Arc;
 
+use interlock_engine::local::Actor;
 use interlock_wire::v1::Role;
 use interlock_wire::v1::access_server::Access as AccessApi;
 use interlock_wire::{ErrorReason, Violations, refusal, time, v1};
@@ -9,7 +10,7 @@ use tonic::{Request, Response, Status};
 
 use super::write::TokenChange;
 use super::{Reply, WriteContext, person};
-use crate::access::{Access, Caller, TokenError, TokenStore, role_name};
+use crate::access::{Access, Caller, Holder, TokenError, TokenStore, role_name};
 
 /// The longest name of a token, in bytes.
 const MAX_NAME_BYTES: usize = 32;
@@ -51,6 +52,30 @@ fn refused(error: &TokenError) -> Status {
     refusal(reason, error)
 }
 
+/// Validates the fields `backend` and `person` of a request.
+fn holder(backend: bool, person: &str, violations: &mut Violations) -> Holder {
+    if !person.is_empty() {
+        if backend {
+            violations.add("person", "expected either backend or person, not both");
+        } else if person.trim() != person {
+            violations.add("person", "expected a name without surrounding spaces");
+        } else if let Err((_, error)) = Actor::new(person, "-", None) {
+            // The audit log must be able to store the name.
+            violations.add("person", error.to_string());
+        }
+    }
+    Holder::new(backend, person)
+}
+
+/// The end of an audit entry's detail.
+fn mark_detail(holder: &Holder) -> String {
+    match holder {
+        Holder::Unmarked => String::new(),
+        Holder::Backend => ", backend".to_owned(),
+        Holder::Person(name) => format!(", person {name}"),
+    }
+}
+
 #[tonic::async_trait]
 impl AccessApi for AccessService {
     async fn create_token(
@@ -77,6 +102,7 @@ impl AccessApi for AccessService {
         if !request.roles.iter().all(is_role) {
             violations.add("roles", "expected known roles: this node may be older than its caller");
         }
+        let holder = holder(request.backend, &request.person, &mut violations);
         let now = self.write.clock.now();
         let expires_at = match &request.expires_at {
             None => Some(None),
@@ -90,7 +116,7 @@ impl AccessApi for AccessService {
         };
         let expires_at = violations.finish(expires_at)?;
         let roles: Vec<_> = request.roles().map(role_name).collect();
-        let detail = format!("{name}, roles {}", roles.join(","));
+        let detail = format!("{name}, roles {}{}", roles.join(","), mark_detail(&holder));
         let create = move |store: &TokenStore| store.create(&request, (now, expires_at));
         let (token, text) = self.change(&origin, "TOKEN_CREATED", detail, create).await?;
         tracing::info!(name = token.name, "made a token of the API");
@@ -103,6 +129,25 @@ impl AccessApi for AccessService {
     ) -> Reply<v1::ListTokensResponse> {
         Caller::require()?;
         Ok(Response::new(v1::ListTokensResponse { tokens: self.store()?.list() }))
+    }
+
+    async fn mark_token(
+        &self,
+        call: Request<v1::MarkTokenRequest>,
+    ) -> Reply<v1::MarkTokenResponse> {
+        let origin = person::origin(&call)?;
+        let v1::MarkTokenRequest { name, backend, person } = call.into_inner();
+        let mut violations = Violations::default();
+        let holder = holder(backend, &person, &mut violations);
+        if holder == Holder::Unmarked {
+            violations.add("person", "expected either backend or person");
+        }
+        let holder = violations.finish(Some(holder))?;
+        let detail = format!("{name}{}", mark_detail(&holder));
+        let mark = move |store: &TokenStore| store.mark(&name, holder);
+        let token = self.change(&origin, "TOKEN_MARKED", detail, mark).await?;
+        tracing::info!(name = token.name, "marked a token of the API");
+        Ok(Response::new(v1::MarkTokenResponse { token: Some(token) }))
     }
 
     async fn revoke_token(

@@ -2,7 +2,8 @@
 
 use std::fmt;
 
-use clap::{Args, Subcommand, ValueEnum};
+use clap::builder::NonEmptyStringValueParser;
+use clap::{ArgGroup, Args, Subcommand, ValueEnum};
 use interlock_client::Client;
 use interlock_wire::v1;
 use serde::Serialize;
@@ -21,6 +22,7 @@ use crate::view::{or_dash, time, timestamp};
 pub(crate) enum TokenCommand {
     Create(Create),
     List(List),
+    Mark(Mark),
     Revoke(Revoke),
 }
 
@@ -63,6 +65,17 @@ impl From<Role> for v1::Role {
     }
 }
 
+// Who holds a token.
+#[derive(Debug, Args)]
+struct Holder {
+    /// Mark the token as a backend's.
+    #[arg(long, conflicts_with = "person")]
+    backend: bool,
+    /// Mark the token as this person's. Use the same name for all of a person's tokens.
+    #[arg(long, value_name = "NAME", value_parser = NonEmptyStringValueParser::new())]
+    person: Option<String>,
+}
+
 /// Create an API token. It is shown only once.
 ///
 /// Only the node's system user can create tokens, over the node's Unix socket, and `api.tokens`
@@ -80,6 +93,8 @@ pub(crate) struct Create {
     /// Roles to grant, separated by commas.
     #[arg(long, value_name = "ROLE", value_delimiter = ',', required = true)]
     role: Vec<Role>,
+    #[command(flatten)]
+    holder: Holder,
     /// Expiry time, such as 90d (from now) or 2027-06-30 (end of day). Default: valid until
     /// revoked.
     #[arg(long, value_name = "TIME", value_parser = times::until)]
@@ -104,6 +119,24 @@ pub(crate) struct List {
     node: NodeArgs,
 }
 
+/// Mark an existing token as a backend's or a person's.
+///
+/// The token keeps its secret and its open streams. An earlier mark is replaced.
+#[derive(Debug, Args)]
+#[command(group(ArgGroup::new("mark").args(["backend", "person"]).required(true)))]
+#[command(after_help = "\
+Example:
+  interlock token mark loans --backend --node unix:/run/interlock/interlock.sock")]
+pub(crate) struct Mark {
+    /// The token's name.
+    #[arg(value_name = "NAME")]
+    name: String,
+    #[command(flatten)]
+    holder: Holder,
+    #[command(flatten)]
+    node: NodeArgs,
+}
+
 /// Revoke a token immediately and close its open streams.
 #[derive(Debug, Args)]
 #[command(after_help = "\
@@ -124,6 +157,7 @@ impl TokenCommand {
         match self {
             Self::Create(create) => create.run(output).await,
             Self::List(list) => list.run(output).await,
+            Self::Mark(mark) => mark.run(output).await,
             Self::Revoke(revoke) => revoke.run(output).await,
         }
     }
@@ -138,10 +172,17 @@ impl Create {
             expires_at: expires_at.map(timestamp),
             calls_per_second: self.rate.unwrap_or_default(),
             streams: self.streams.unwrap_or_default(),
+            backend: self.holder.backend,
+            person: self.holder.person.unwrap_or_default(),
         };
         let node = self.node.connect().await?;
         let v1::CreateTokenResponse { token, text } = node.call(&request).await?;
         let token = token.ok_or_else(|| Failure::new(Exit::Failed, "the node gave no token"))?;
+        if (token.backend, &token.person) != (request.backend, &request.person) {
+            node.call(&v1::RevokeTokenRequest { name: token.name }).await?;
+            let why = "this node is too old to mark tokens, so the new token was revoked: upgrade the node, or omit --backend and --person";
+            return Err(Failure::new(Exit::Failed, why).into());
+        }
         output.result(&NewToken { text, token: token.into() })?;
         let ends = expires_at.map(|at| format!("; it ends at {}", LocalTime(at)));
         let ends = ends.unwrap_or_default();
@@ -161,6 +202,17 @@ impl List {
 async fn tokens(node: &Client) -> Result<Vec<TokenView>, Failure> {
     let listed = node.call(&v1::ListTokensRequest {});
     Ok(listed.await?.tokens.into_iter().map(Into::into).collect())
+}
+
+impl Mark {
+    async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+        let Holder { backend, person } = self.holder;
+        let request =
+            v1::MarkTokenRequest { name: self.name, backend, person: person.unwrap_or_default() };
+        let marked = self.node.connect().await?.call(&request).await?;
+        output.result(&Tokens { tokens: marked.token.into_iter().map(Into::into).collect() })?;
+        Ok(Exit::Done)
+    }
 }
 
 impl Revoke {
@@ -189,6 +241,8 @@ struct TokenView {
     calls_per_second: u32,
     /// 0: any number.
     streams: u32,
+    backend: bool,
+    person: Option<String>,
 }
 
 impl From<v1::Token> for TokenView {
@@ -200,6 +254,8 @@ impl From<v1::Token> for TokenView {
             expires_at: time(token.expires_at),
             calls_per_second: token.calls_per_second,
             streams: token.streams,
+            backend: token.backend,
+            person: Some(token.person).filter(|name| !name.is_empty()),
             name: token.name,
             id: token.id,
         }
@@ -237,7 +293,8 @@ impl fmt::Display for Tokens {
         if self.tokens.is_empty() {
             return write!(f, "no tokens");
         }
-        let titles = ["NAME", "ID", "ROLES", "CREATED", "EXPIRES", "CALLS A SECOND", "STREAMS"];
+        let titles =
+            ["NAME", "ID", "ROLES", "CREATED", "EXPIRES", "CALLS A SECOND", "STREAMS", "HOLDER"];
         let mut table = Table::new(&titles).right(&["CALLS A SECOND", "STREAMS"]).spare(&[
             "STREAMS",
             "CALLS A SECOND",
@@ -253,6 +310,7 @@ impl fmt::Display for Tokens {
                 or_dash(token.expires_at.as_ref()),
                 limit(token.calls_per_second),
                 limit(token.streams),
+                if token.backend { "(backend)".to_owned() } else { or_dash(token.person.as_ref()) },
             ]);
         }
         write!(f, "{table}")

@@ -98,6 +98,11 @@ fn create(token: &v1::Token, name: &str) -> String {
             let _ = write!(command, " --{option} {limit}");
         }
     }
+    if token.backend {
+        command.push_str(" --backend");
+    } else if !token.person.is_empty() {
+        let _ = write!(command, " --person {}", word(&token.person));
+    }
     command
 }
 

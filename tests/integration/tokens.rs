@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::hex;
+use interlock_wire::methods::{Callers, Effect, Method};
 use interlock_wire::v1::{self, Measure, Severity};
 use tonic::codegen::http::uri::PathAndQuery;
 use tonic::transport::{Channel, Endpoint};
@@ -16,7 +17,9 @@ use crate::node::{Node, program};
 use crate::process::reserve_address;
 
 /// What the holder of each role may call.
-const MAY: [(&str, &[&str]); 7] = [
+const MAY: [(&str, &[&str]); 9] = [
+    ("audit", &["Review/ListAudit", "Review/ListLookups", "Governance/ListCharters"]),
+    ("protect", &["Platform/Protect"]),
     (
         "lookup",
         &[
@@ -205,6 +208,30 @@ async fn each_role_may_call_its_own_methods_only() {
         call(&socket, method, None).await.expect(method);
     }
     assert_eq!(said(&["status", "--node", &acme.api()])["api_is_open"], false);
+}
+
+#[test]
+fn an_auditor_only_reads_and_the_narrow_roles_are_subsets() {
+    use v1::Role::{Audit, Flag, Protect, Review};
+    for method in Method::ALL {
+        let Callers::Roles(roles) = method.spec().callers else { continue };
+        if roles.contains(&Audit) {
+            assert!(method.spec().effect == Effect::Read && roles.contains(&Review), "{method:?}");
+        }
+        assert!(!roles.contains(&Protect) || roles.contains(&Flag), "{method:?}");
+    }
+}
+
+#[tokio::test]
+async fn a_clerk_cannot_end_a_protection() {
+    let (consortium, _) = guarded().await;
+    let acme = &consortium.nodes[0];
+    let clerk = create(acme, "clerk", &["--role", "protect"]);
+    let mut client =
+        v1::platform_client::PlatformClient::new(acme.channel().await.expect("it answers"));
+    let end = v1::ProtectRequest { end: true, ..Default::default() };
+    let refused = client.protect(with_token(end, &clerk)).await.expect_err("it needs flag");
+    assert_eq!(reason(&refused), "MISSING_ROLE");
 }
 
 #[tokio::test]

@@ -44,8 +44,8 @@ impl Section {
             Self::Queues => &[Role::Review, Role::Dispute],
             Self::Import => &[Role::Flag, Role::Watch, Role::Apply],
             Self::Consortium => &[Role::Operate, Role::Govern],
-            Self::Policy => &[Role::Review, Role::Govern, Role::Operate],
-            Self::Reports => &[Role::Review, Role::Watch, Role::Flag],
+            Self::Policy => &[Role::Audit, Role::Govern, Role::Operate],
+            Self::Reports => &[Role::Audit, Role::Watch, Role::Flag],
         }
     }
 

@@ -51,9 +51,15 @@ pub(crate) struct Staff {
 }
 
 impl Staff {
-    /// Whether the person has one of these roles. This only decides what is shown: the node checks every call.
+    /// Whether the person has one of these roles, or a role that includes it. This only decides what is
+    /// shown: the node checks every call.
     pub(crate) fn may(&self, roles: &[Role]) -> bool {
-        self.token.roles().any(|role| roles.contains(&role))
+        let subset = |role| match role {
+            Role::Review => Role::Audit,
+            Role::Flag => Role::Protect,
+            other => other,
+        };
+        self.token.roles().any(|role| roles.contains(&role) || roles.contains(&subset(role)))
     }
 
     /// Refuses a person who has none of these roles.

@@ -96,7 +96,7 @@ impl Method {
         use Effect::{Control, Read, Write};
         use Placement::{Current, CurrentOrWarned, Leader, LeaderOrLocal, Local, OnlyCurrent};
         use Retry::{Hedged, Keyed, Never, Safe};
-        use Role::{Apply, Disclose, Dispute, Flag, Govern, Lookup, Operate, Review, Watch};
+        use Role::{Apply, Disclose, Dispute, Flag, Govern, Lookup, Operate, Protect, Review, Watch};
 
         let (effect, placement, retry, audit, callers) = match self {
             Self::RaiseFlags         => (Write,   Leader,        Keyed,  Unaudited, Roles(&[Flag])),
@@ -105,7 +105,7 @@ impl Method {
             Self::PreviewRecall      => (Read,    Leader,        Safe,   Unaudited, Roles(&[Flag])),
             Self::OpenDispute        => (Write,   Leader,        Keyed,  Audited,   Roles(&[Dispute])),
             Self::ResolveDispute     => (Write,   Leader,        Keyed,  Audited,   Roles(&[Dispute])),
-            Self::Protect            => (Write,   Leader,        Keyed,  Audited,   Roles(&[Flag])),
+            Self::Protect            => (Write,   Leader,        Keyed,  Audited,   Roles(&[Flag, Protect])),
             Self::RaiseCure          => (Write,   Leader,        Keyed,  Unaudited, Roles(&[Flag])),
             Self::ReportReceipt      => (Write,   Leader,        Keyed,  Unaudited, Roles(&[Flag])),
             // Reviewers look people up before they decide.
@@ -147,7 +147,7 @@ impl Method {
             Self::StepDown           => (Control, Local,         Never,  Unaudited, Roles(&[Operate])),
 
             Self::ApplyCharter       => (Write,   Leader,        Safe,   Unaudited, Roles(&[Govern])),
-            Self::ListCharters       => (Read,    CurrentOrWarned, Safe,   Unaudited, Roles(&[Govern, Operate, Review])),
+            Self::ListCharters       => (Read,    CurrentOrWarned, Safe,   Unaudited, Roles(&[Govern, Operate, Review, Role::Audit])),
             Self::Release            => (Write,   Leader,        Keyed,  Audited,   Roles(&[Govern])),
             Self::ListHeld           => (Read,    Leader,        Safe,   Unaudited, Roles(&[Govern, Operate])),
             Self::Erase              => (Write,   Leader,        Keyed,  Audited,   Roles(&[Govern])),
@@ -163,16 +163,16 @@ impl Method {
             Self::Lift               => (Write,   Leader,        Keyed,  Audited,   Roles(&[Review])),
             Self::ListLocal          => (Read,    Leader,        Safe,   Unaudited, Roles(&[Review])),
             Self::ListDisputes       => (Read,    Leader,        Safe,   Unaudited, Roles(&[Review, Dispute])),
-            Self::ListAudit          => (Read,    Leader,        Safe,   Unaudited, Roles(&[Review])),
+            Self::ListAudit          => (Read,    Leader,        Safe,   Unaudited, Roles(&[Review, Role::Audit])),
             Self::AnswerBrake        => (Write,   Leader,        Keyed,  Audited,   Roles(&[Review])),
-            Self::ListLookups        => (Read,    Leader,        Safe,   Unaudited, Roles(&[Review])),
+            Self::ListLookups        => (Read,    Leader,        Safe,   Unaudited, Roles(&[Review, Role::Audit])),
 
             Self::ListApprovals      => (Read,    Leader,        Safe,   Unaudited, Roles(&[Review])),
             Self::Approve            => (Write,   Leader,        Keyed,  Audited,   Roles(&[Review])),
             Self::Reject             => (Write,   Leader,        Keyed,  Audited,   Roles(&[Review])),
 
             // It also requires the role of the previewed call.
-            Self::PreviewAction      => (Read,    Leader,        Safe,   Unaudited, Roles(&[Review, Dispute, Flag])),
+            Self::PreviewAction      => (Read,    Leader,        Safe,   Unaudited, Roles(&[Review, Dispute, Flag, Protect])),
             Self::GetCaller          => (Read,    Current,       Safe,   Unaudited, AnyToken),
             Self::GetOverview        => (Read,    Leader,        Safe,   Unaudited, Roles(&[Review, Dispute])),
             // Staff can look people up while there is no leader.
@@ -184,9 +184,9 @@ impl Method {
             // An export needs the role that can already list the same rows.
             Self::ExportDecisions    => (Read,    Leader,        Safe,   Audited,   Roles(&[Watch])),
             Self::ExportFlags        => (Read,    Leader,        Safe,   Audited,   Roles(&[Flag])),
-            Self::ExportAudit        => (Read,    Leader,        Safe,   Audited,   Roles(&[Review])),
+            Self::ExportAudit        => (Read,    Leader,        Safe,   Audited,   Roles(&[Review, Role::Audit])),
             Self::ReportPerson       => (Read,    Leader,        Safe,   Audited,   Roles(&[Review])),
-            Self::ReportMonth        => (Read,    Leader,        Safe,   Audited,   Roles(&[Review])),
+            Self::ReportMonth        => (Read,    Leader,        Safe,   Audited,   Roles(&[Review, Role::Audit])),
 
             // Each attempt reads the whole store.
             Self::MakeBackup         => (Read,    OnlyCurrent,   Never,  Audited,   Roles(&[Operate])),

@@ -91,7 +91,7 @@ pub(super) fn routes() -> Router {
 }
 
 async fn audit(staff: Staff, Query(query): Query<AuditQuery>) -> Page {
-    staff.require(&[Role::Review])?;
+    staff.require(&[Role::Audit])?;
     let list = |from, limit| staff.client.list_audit(v1::ListAuditRequest { from, limit });
     let total = list(1, 1).await?.head_number;
     let (size, last) = (u64::from(ENTRIES_PER_PAGE), query.to.unwrap_or(total).min(total).max(1));
@@ -111,7 +111,7 @@ async fn audit(staff: Staff, Query(query): Query<AuditQuery>) -> Page {
 }
 
 async fn lookups(staff: Staff, Query(mut query): Query<LookupQuery>) -> Page {
-    staff.require(&[Role::Review])?;
+    staff.require(&[Role::Audit])?;
     if query.day.is_empty() {
         query.day = today(&staff).to_string();
     }

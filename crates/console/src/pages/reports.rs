@@ -37,7 +37,7 @@ const EXPORTS: [(&str, Role); 4] = [
     ("CUSTOMERS", Role::Watch),
     ("DECISIONS", Role::Watch),
     ("FLAGS", Role::Flag),
-    ("AUDIT", Role::Review),
+    ("AUDIT", Role::Audit),
 ];
 
 #[derive(Template)]
@@ -164,7 +164,7 @@ async fn download(staff: &Staff, memory: &Memory, form: &ExportForm) -> Result<R
 }
 
 fn page(staff: &Staff, form: &ExportForm, problem: Option<Message>) -> Response {
-    let count = if staff.may(&[Role::Review]) { MONTHS } else { 0 };
+    let count = if staff.may(&[Role::Audit]) { MONTHS } else { 0 };
     let months = today(staff).first_of_month().series(-1.month()).take(count).enumerate();
     let months = months.map(|(age, first)| {
         let month =

@@ -10,7 +10,7 @@ const VERSION: u32 = 1;
 const HEADER: &str =
     "# Tokens of the API. `interlock token` changes this file while the node runs.\n";
 /// The roles that are stored in comment lines.
-const NEWER_ROLES: &[&str] = &["DISCLOSE"];
+const NEWER_ROLES: &[&str] = &["DISCLOSE", "AUDIT", "PROTECT"];
 
 /// Who holds a token, according to its mark.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

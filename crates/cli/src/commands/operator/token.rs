@@ -47,6 +47,10 @@ enum Role {
     Apply,
     /// Export proofs that name the lenders where a person has applied.
     Disclose,
+    /// Read the audit and look-up logs, and change nothing.
+    Audit,
+    /// Protect victims of identity theft.
+    Protect,
 }
 
 impl From<Role> for v1::Role {
@@ -61,6 +65,8 @@ impl From<Role> for v1::Role {
             Role::Operate => Self::Operate,
             Role::Apply => Self::Apply,
             Role::Disclose => Self::Disclose,
+            Role::Audit => Self::Audit,
+            Role::Protect => Self::Protect,
         }
     }
 }

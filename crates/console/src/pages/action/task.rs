@@ -119,7 +119,8 @@ impl Task {
 
     pub(crate) const fn role(&self) -> Role {
         match self {
-            Self::Protect | Self::EndProtection | Self::Withdraw(_) => Role::Flag,
+            Self::Protect => Role::Protect,
+            Self::EndProtection | Self::Withdraw(_) => Role::Flag,
             Self::Dispute(_) | Self::DisputeActivity | Self::Answer(_) => Role::Dispute,
             _ => Role::Review,
         }

@@ -10,12 +10,14 @@ use interlock_record::{
     Digest, FeedId, Flag, Measure, Position, Reason, Severity, Statement, SubjectTag, Withdraw,
     WithdrawCause,
 };
+use interlock_wire::methods::Method;
 use interlock_wire::{ErrorReason, Violations, refusal, timestamp, v1};
 use tonic::{Response, Status};
 
 use super::super::borrower::{Borrower, Names, Resolver, Usage};
 use super::super::requests::Draft;
 use super::super::{PlatformService, ReadContext, Reply, no_randomness, person, read_store};
+use crate::access::{Caller, require_role_of};
 use crate::system::clock::random;
 
 const VICTIM: Reason = Reason::IdentityTheftVictim;
@@ -60,6 +62,10 @@ impl ReadContext {
         &self,
         request: &mut v1::ProtectRequest,
     ) -> Result<(Resolver, Borrower, Vec<Draft>), Status> {
+        // Ending a protection is what an impostor would ask a clerk for.
+        if request.end {
+            require_role_of(Method::Withdraw, &Caller::require()?)?;
+        }
         let resolver = self.resolver(Names::of(None, request.borrower.as_ref())).await?;
         let mut violations = Violations::default();
         resolver.check_key(&request.idempotency_key, &mut violations);

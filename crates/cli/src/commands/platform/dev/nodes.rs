@@ -87,6 +87,8 @@ pub(super) async fn token(home: &Home) -> anyhow::Result<String> {
         v1::Role::Operate,
         v1::Role::Apply,
         v1::Role::Disclose,
+        v1::Role::Audit,
+        v1::Role::Protect,
     ];
     let request = v1::CreateTokenRequest {
         name: TOKEN_NAME.to_owned(),

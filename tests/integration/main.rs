@@ -82,6 +82,7 @@ mod retaining;
 mod reviewing;
 mod sandbox;
 mod service_manager;
+mod sso;
 mod starting;
 mod stepping;
 mod streaming_lookup;

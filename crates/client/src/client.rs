@@ -95,6 +95,16 @@ impl Client {
         Ok(Self { token: Bearer::new(&self.address, Some(token))?, ..self.clone() })
     }
 
+    /// Replaces the token of this client and its clones, so that long work outlasts a short-lived
+    /// token. Open streams keep the old one, and clients from [`Self::with_token`] keep their own.
+    ///
+    /// # Errors
+    /// [`Error::InvalidToken`] or [`Error::InsecureToken`].
+    pub fn replace_token(&self, token: &str) -> Result<(), Error> {
+        self.token.replace(&Bearer::new(&self.address, Some(token))?);
+        Ok(())
+    }
+
     /// A client with another [`Options::timeout`] on the same connection.
     #[must_use]
     pub fn with_timeout(&self, timeout: Duration) -> Self {

@@ -1,5 +1,7 @@
 //! The token with which a client calls a node's API.
 
+use std::sync::{Arc, PoisonError, RwLock};
+
 use tonic::metadata::AsciiMetadataValue;
 use tonic::service::Interceptor;
 use tonic::service::interceptor::InterceptedService;
@@ -10,28 +12,37 @@ use crate::{Error, NodeAddress};
 /// A connection whose calls have the token.
 pub(crate) type Channel = InterceptedService<tonic::transport::Channel, Bearer>;
 
-/// Adds the token to each call.
+/// Adds the token to each call. Clones share it.
 #[derive(Debug, Clone)]
-pub struct Bearer(Option<AsciiMetadataValue>);
+pub struct Bearer(Arc<RwLock<Option<AsciiMetadataValue>>>);
 
 impl Bearer {
     /// Checks that the token is well-formed and safe to send to every node of `address`.
     pub(crate) fn new(address: &NodeAddress, token: Option<&str>) -> Result<Self, Error> {
-        let Some(token) = token else { return Ok(Self(None)) };
+        let Some(token) = token else { return Ok(Self(Arc::default())) };
         if let Some(exposed) = address.nodes().find(NodeAddress::is_exposed) {
             return Err(Error::InsecureToken(exposed));
         }
         let mut header: AsciiMetadataValue =
             format!("Bearer {}", token.trim()).parse().map_err(|_| Error::InvalidToken)?;
         header.set_sensitive(true);
-        Ok(Self(Some(header)))
+        Ok(Self(Arc::new(RwLock::new(Some(header)))))
+    }
+
+    pub(crate) fn replace(&self, new: &Self) {
+        let header = new.header();
+        *self.0.write().unwrap_or_else(PoisonError::into_inner) = header;
+    }
+
+    fn header(&self) -> Option<AsciiMetadataValue> {
+        self.0.read().unwrap_or_else(PoisonError::into_inner).clone()
     }
 }
 
 impl Interceptor for Bearer {
     fn call(&mut self, mut request: Request<()>) -> Result<Request<()>, Status> {
-        if let Some(header) = &self.0 {
-            request.metadata_mut().insert("authorization", header.clone());
+        if let Some(header) = self.header() {
+            request.metadata_mut().insert("authorization", header);
         }
         Ok(request)
     }

@@ -5,6 +5,8 @@
 //! Not covered this way:
 //! - a peer's certificate: rustls and x509-parser read it, and of ours only the binding in it, 149
 //!   bytes, whose test changes every one of them;
+//! - an ID token: `base64` and `serde_json` read it, its claims only once the signature is verified,
+//!   and a test changes every byte;
 //! - the files of a node's own operator: the configuration, which serde's reader of TOML reads; key
 //!   files and backups, each with a test that changes every byte;
 //! - what stands below: HTTP/2, gRPC and gzip (h2, tonic, flate2).

@@ -12,6 +12,7 @@ mod materials;
 mod problems;
 mod retention;
 pub(crate) mod sandbox;
+mod sso;
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -40,6 +41,7 @@ pub use local::{BrakeConfig, LocalConfig};
 pub use materials::LoadedConfig;
 pub use problems::{Problem, Requirement, find_program};
 pub use retention::RetentionConfig;
+pub use sso::{RoleName, SsoConfig};
 
 /// What a node needs to know. Paths are relative to the file.
 #[derive(Debug, Clone, Deserialize)]
@@ -98,6 +100,8 @@ pub struct Config {
     pub listen: Option<String>,
     /// Where the platform's backend reaches it.
     pub api: ApiConfig,
+    /// Single sign-on for staff; none: the API accepts only its own tokens.
+    pub sso: Option<SsoConfig>,
     /// What is this member's own.
     #[serde(default)]
     pub local: LocalConfig,
@@ -206,6 +210,9 @@ impl Config {
                 [Some(keys), password_file.as_mut(), ca_file.as_mut()].into_iter().flatten(),
             );
         }
+        if let Some(SsoConfig { keys_file, ca_file, .. }) = &mut self.sso {
+            required.extend(keys_file.iter_mut().chain(ca_file));
+        }
         match &mut self.pepper {
             PepperFiles::One(file) => required.push(file),
             PepperFiles::Epochs(files) => required.extend(files.values_mut()),
@@ -269,6 +276,7 @@ impl Config {
         self.keyholder()?;
         PassphraseSource::try_from(self.passphrase.clone())?;
         self.api.check()?;
+        self.sso.as_ref().map_or(Ok(()), |sso| sso.check(&self.api))?;
         self.retention.check()?;
         self.cluster.as_ref().map_or(Ok(()), |cluster| cluster.check(self))?;
         ensure!(

@@ -6,6 +6,7 @@ mod safeguards;
 
 mod ci {
     mod balancing;
+    mod callers;
     mod console;
     mod database_faults;
     mod lookup_logs;

@@ -19,7 +19,7 @@ pub(crate) enum Caller {
     Anonymous,
     /// The node's system user on the Unix socket. Has every role.
     Owner,
-    /// The holder of a token. Has the token's roles.
+    /// The holder of a stored token or an ID token. Has the token's roles.
     Token(Arc<Token>),
     /// An unauthenticated client of a public method, such as the health check. Has no role.
     Guest,

@@ -1,17 +1,21 @@
 //! The caller of a call that one node of a cluster forwards to another. The first node has admitted
-//! and counted the call; the second trusts it, and only checks that the token still exists.
+//! and counted the call; the second trusts it, and only checks that a stored token still exists.
 
+use base64::Engine as _;
+use base64::prelude::BASE64_STANDARD;
 use hyper::HeaderMap;
 use hyper::header::HeaderValue;
 use hyper::http::Extensions;
-use interlock_wire::{ErrorReason, refusal};
+use interlock_wire::{ErrorReason, refusal, v1};
+use prost::Message as _;
 use tonic::Status;
 use tonic::transport::server::UdsConnectInfo;
 
-use super::{Access, Caller, bad_token};
+use super::{Access, Caller, Token, bad_token};
 
-/// `anonymous`, `owner`, or the hash of a token.
+/// `anonymous`, `owner`, the hash of a stored token, or [`PERSON`] and an encoded `v1::Token`.
 const CALLER: &str = "interlock-caller";
+const PERSON: &str = "person:";
 const SYSTEM_USER: &str = "interlock-system-user";
 
 /// The id of the system user who has called at a node's Unix socket.
@@ -33,12 +37,15 @@ impl Caller {
     /// Names this caller in the headers of a forwarded call.
     pub(crate) fn forward(&self, user: Option<SystemUser>, headers: &mut HeaderMap) {
         let name = match self {
-            Self::Anonymous => "anonymous",
-            Self::Owner => "owner",
-            Self::Token(token) => token.sha256(),
-            Self::Guest => "",
+            Self::Anonymous => "anonymous".to_owned(),
+            Self::Owner => "owner".to_owned(),
+            Self::Token(token) => match token.sha256() {
+                Some(hash) => hash.to_owned(),
+                None => PERSON.to_owned() + &BASE64_STANDARD.encode(token.shown.encode_to_vec()),
+            },
+            Self::Guest => String::new(),
         };
-        if let Ok(name) = HeaderValue::from_str(name) {
+        if let Ok(name) = HeaderValue::from_str(&name) {
             headers.insert(CALLER, name);
         }
         if let Some(SystemUser(uid)) = user {
@@ -58,9 +65,17 @@ impl Access {
                 ErrorReason::NoLeader,
                 "the call was not run: api.tokens is set at only one of this node and the leader",
             )),
-            (hash, Some(tokens)) => {
-                tokens.find_by_hash(hash).map(Caller::Token).ok_or_else(bad_token)
+            (name, Some(tokens)) => {
+                let token = match name.strip_prefix(PERSON) {
+                    Some(encoded) => decode(encoded).and_then(Token::unstored),
+                    None => tokens.find_by_hash(name),
+                };
+                token.map(Caller::Token).ok_or_else(bad_token)
             }
         }
     }
+}
+
+fn decode(encoded: &str) -> Option<v1::Token> {
+    v1::Token::decode(&*BASE64_STANDARD.decode(encoded).ok()?).ok()
 }

@@ -5,7 +5,9 @@ mod call_body;
 mod caller;
 mod counts;
 mod forwarded;
+mod provider_keys;
 mod rate;
+mod sso;
 mod token_file;
 mod tokens;
 
@@ -27,6 +29,7 @@ pub(crate) use call_body::CallBody;
 pub(crate) use caller::Caller;
 pub(crate) use counts::{CallCounts, CountedCall};
 pub(crate) use forwarded::SystemUser;
+pub(crate) use sso::Sso;
 pub(crate) use token_file::Holder;
 pub(crate) use tokens::{OpenStream, Token, TokenError, TokenStore};
 
@@ -48,6 +51,7 @@ const PUBLIC_METHODS: [&str; 5] = [
 pub(crate) struct Access {
     /// None: everybody may do everything.
     tokens: Option<Arc<TokenStore>>,
+    sso: Option<Arc<Sso>>,
     counts: Arc<CallCounts>,
 }
 
@@ -69,7 +73,21 @@ impl Access {
     pub(crate) fn open(file: Option<(&Path, SecretAccess)>) -> anyhow::Result<Self> {
         let tokens =
             file.map(|(file, access)| TokenStore::open(file, access)).transpose()?.map(Arc::new);
-        Ok(Self { tokens, counts: Arc::default() })
+        Ok(Self { tokens, sso: None, counts: Arc::default() })
+    }
+
+    /// Also accepts the ID tokens that `sso` verifies.
+    pub(crate) fn with_sso(self, sso: Option<Arc<Sso>>) -> Self {
+        Self { sso, ..self }
+    }
+
+    /// What a call should wait for if its ID token names an unknown key, which may be a new one.
+    pub(crate) fn key_reload(
+        &self,
+        headers: &HeaderMap,
+    ) -> Option<impl Future<Output = ()> + use<>> {
+        let sso = self.sso.as_ref()?;
+        sso.key_reload(bearer(headers.get(AUTHORIZATION)?).filter(|text| sso::is_id_token(text))?)
     }
 
     /// The tokens; none: the API is open.
@@ -85,7 +103,7 @@ impl Access {
     /// Whether a call has a token that this node does not know. In a cluster, it may be a new one.
     pub(crate) fn has_unknown_token(&self, headers: &HeaderMap) -> bool {
         let given = self.tokens.as_ref().zip(headers.get(AUTHORIZATION).and_then(bearer));
-        given.is_some_and(|(tokens, text)| tokens.find(text).is_none())
+        given.is_some_and(|(tokens, text)| !sso::is_id_token(text) && tokens.find(text).is_none())
     }
 
     /// Whether a call may be answered. `at_socket`: it came through the Unix socket, which only the node's own
@@ -141,15 +159,21 @@ impl Access {
             let why = "expected a token: send the header `authorization: Bearer TOKEN`";
             return Err(refusal(ErrorReason::NoToken, why));
         };
-        let text = bearer(given);
-        if text.is_none() {
+        let Some(text) = bearer(given) else {
             let why = "expected the header `authorization: Bearer TOKEN`, got another form";
             return Err(refusal(ErrorReason::BadToken, why));
-        }
-        let token = text.and_then(|text| tokens.find(text));
-        let token = token.filter(|token| token.expires_at.is_none_or(|end| now < end));
-        let token = token.ok_or_else(bad_token)?;
-        call.token.clone_from(&token.shown.name);
+        };
+        let token = if sso::is_id_token(text) {
+            let why = "this node accepts no ID tokens: its configuration has no [sso]";
+            let sso = self.sso.as_ref().ok_or_else(|| refusal(ErrorReason::BadToken, why))?;
+            sso::METRIC_LABEL.clone_into(&mut call.token);
+            sso.verify(text, now)?
+        } else {
+            let token = tokens.find(text).filter(|it| it.expires_at.is_none_or(|end| now < end));
+            let token = token.ok_or_else(bad_token)?;
+            call.token.clone_from(&token.shown.name);
+            token
+        };
         if let Some(roles) = roles.filter(|roles| !token.has_any(roles)) {
             return Err(lacks_role(path, roles, &token));
         }

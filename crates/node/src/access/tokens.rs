@@ -25,7 +25,8 @@ const PREFIX: &str = "ilk_";
 pub(crate) struct Token {
     /// What others may know of it.
     pub shown: v1::Token,
-    sha256: String,
+    /// `None` for an ID token.
+    sha256: Option<String>,
     /// Expires at this time.
     pub expires_at: Option<Time>,
     usage: Arc<Usage>,
@@ -67,7 +68,13 @@ impl Token {
             person,
         };
         let usage = Usage::new(row.calls_per_second);
-        Ok(Self { shown, sha256: row.sha256.clone(), expires_at, usage })
+        Ok(Self { shown, sha256: Some(row.sha256.clone()), expires_at, usage })
+    }
+
+    /// The credential of a person with a verified ID token. `None` without a valid expiry time.
+    pub(super) fn unstored(shown: v1::Token) -> Option<Arc<Self>> {
+        let expires_at = Some(interlock_wire::time(shown.expires_at.as_ref()?).ok()?);
+        Some(Arc::new(Self { shown, sha256: None, expires_at, usage: Usage::new(0) }))
     }
 
     /// The same token with another mark.
@@ -90,9 +97,9 @@ impl Token {
         self.shown.roles().any(|role| roles.contains(&role))
     }
 
-    /// The hash of its text, by which every node of a cluster knows it.
-    pub(super) fn sha256(&self) -> &str {
-        &self.sha256
+    /// The hash of its text, by which every node of a cluster knows a stored token.
+    pub(super) fn sha256(&self) -> Option<&str> {
+        self.sha256.as_deref()
     }
 
     pub(super) fn is_revoked(&self) -> bool {
@@ -177,7 +184,11 @@ impl TokenStore {
 
     pub(super) fn find_by_hash(&self, sha256: &str) -> Option<Arc<Token>> {
         let tokens = self.tokens.lock().unwrap_or_else(PoisonError::into_inner);
-        tokens.values().map(|(_, token)| token).find(|token| token.sha256 == sha256).cloned()
+        tokens
+            .values()
+            .map(|(_, token)| token)
+            .find(|token| token.sha256() == Some(sha256))
+            .cloned()
     }
 
     /// Changes whenever a token is made, marked or revoked at this node.

@@ -80,6 +80,10 @@ impl Config {
         }
         add(FileUse::Write, self.api.tokens.as_deref());
         add(FileUse::Write, self.api.socket.as_deref());
+        if let Some(sso) = &self.sso {
+            add(FileUse::Read, sso.keys_file.as_deref());
+            add(FileUse::Read, sso.ca_file.as_deref());
+        }
         if let Some(cluster) = &self.cluster {
             add(FileUse::Secret, cluster.password_file.as_deref());
             add(FileUse::Read, cluster.ca_file.as_deref());

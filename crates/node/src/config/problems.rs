@@ -9,7 +9,7 @@ use interlock_engine::charter::Charters;
 
 use super::keyholder::Keyholder;
 use super::{BrakeConfig, Config};
-use crate::access::Access;
+use crate::access::{Access, Sso};
 use crate::custody::external::SignerAddress;
 use crate::custody::key_file::KeyFile;
 use crate::custody::passphrase::PassphraseSource;
@@ -81,6 +81,7 @@ impl Config {
         note(Requirement::Pepper, self.check_peppers(charters.as_ref()));
         note(Requirement::Certificate, self.check_certificate());
         note(Requirement::Tokens, Access::open(self.tokens_file()).map(drop));
+        note(Requirement::Settings, self.sso.as_ref().map(Sso::new).transpose().map(drop));
         note(Requirement::Settings, self.placeholders().map(drop));
         note(Requirement::Settings, self.local.settings().map(drop));
         let brake = self.brake.as_ref().map(BrakeConfig::settings).transpose();

@@ -66,6 +66,15 @@ impl Service<Request<Body>> for CountedCalls {
     }
 
     fn call(&mut self, request: Request<Body>) -> Self::Future {
+        if let Answers::Served(_, gate) = &self.answers
+            && let Some(reload) = gate.access.key_reload(request.headers())
+        {
+            let mut this = self.clone();
+            return Box::pin(async move {
+                reload.await;
+                this.answer(request).await
+            });
+        }
         // Another node of the cluster may have made the token a moment ago.
         if let Answers::Served(_, Gate { cluster: Some(cluster), access, .. }) = &self.answers
             && access.has_unknown_token(request.headers())

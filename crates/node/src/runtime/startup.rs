@@ -15,7 +15,7 @@ use interlock_store::{ContentKeys, Store};
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::task::JoinSet;
 
-use crate::access::Access;
+use crate::access::{Access, Sso};
 use crate::cluster::Cluster;
 use crate::config::sandbox::Sandbox;
 use crate::config::{ClusterConfig, Config, LoadedConfig};
@@ -140,7 +140,11 @@ impl Node {
         let (disk, disk_task) = DiskWatch::begin(&config.data, shutdown)?;
         tasks.spawn(disk_task);
         let in_cluster = cluster.clone().map(|it| it as Arc<dyn ClusterNode>);
-        let access = Access::open(config.tokens_file())?;
+        let sso = config.sso.as_ref().map(Sso::new).transpose()?;
+        if let Some(sso) = &sso {
+            tasks.spawn(sso.clone().reload_keys(shutdown.clone()));
+        }
+        let access = Access::open(config.tokens_file())?.with_sso(sso);
         let read = ReadState {
             readiness: Readiness::new(
                 *feed,

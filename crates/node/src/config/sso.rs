@@ -1,0 +1,75 @@
+//! The `[sso]` table: whose ID tokens the API accepts, and with which roles.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+
+use anyhow::{Context as _, ensure};
+use interlock_oidc::secure_url;
+use interlock_wire::v1::Role;
+use serde::Deserialize;
+
+use super::ApiConfig;
+
+/// Single sign-on with the company's identity provider.
+#[derive(Debug, Clone, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct SsoConfig {
+    /// The provider's issuer URL, exactly as its tokens state it.
+    pub issuer: String,
+    /// The console's id at the provider, which tokens must have as their audience.
+    pub client_id: String,
+    /// The claim that names the person.
+    pub name_claim: String,
+    /// The claim that lists the person's groups.
+    pub groups_claim: String,
+    /// The roles of each group.
+    pub groups: BTreeMap<String, Vec<RoleName>>,
+    /// A file with the provider's keys, for a node that cannot reach the provider.
+    pub keys_file: Option<PathBuf>,
+    /// The URL of the provider's keys. Default: the one in its discovery document.
+    pub keys_url: Option<String>,
+    /// The certificates that verify the provider's TLS, in PEM. Default: the system's.
+    pub ca_file: Option<PathBuf>,
+}
+
+/// A role, written as for `interlock token create`.
+#[derive(Debug, Clone, Copy, Deserialize)]
+#[serde(try_from = "String")]
+pub struct RoleName(pub Role);
+
+impl TryFrom<String> for RoleName {
+    type Error = String;
+
+    fn try_from(name: String) -> Result<Self, String> {
+        let role = Role::from_str_name(&format!("ROLE_{}", name.to_uppercase()));
+        let role = role.filter(|role| *role != Role::Unspecified);
+        role.map(Self).ok_or_else(|| format!("expected a role such as \"lookup\", got {name:?}"))
+    }
+}
+
+impl SsoConfig {
+    pub(super) fn check(&self, api: &ApiConfig) -> anyhow::Result<()> {
+        ensure!(
+            api.tokens.is_some(),
+            "sso: expected api.tokens as well: without it, the API is open to everybody"
+        );
+        secure_url(&self.issuer).context("sso.issuer")?;
+        self.keys_url.as_deref().map(secure_url).transpose().context("sso.keys_url")?;
+        ensure!(
+            self.keys_file.is_none() || (self.keys_url.is_none() && self.ca_file.is_none()),
+            "sso.keys_file: expected neither keys_url nor ca_file beside it"
+        );
+        for (key, value) in [
+            ("client_id", &self.client_id),
+            ("name_claim", &self.name_claim),
+            ("groups_claim", &self.groups_claim),
+        ] {
+            ensure!(!value.is_empty(), "sso.{key}: expected a value");
+        }
+        ensure!(
+            self.groups.values().any(|roles| !roles.is_empty()),
+            "sso.groups: expected a group with a role"
+        );
+        Ok(())
+    }
+}

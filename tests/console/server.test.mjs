@@ -8,9 +8,12 @@ import { test } from "node:test";
 
 import {
   eventually,
+  follow,
+  idNumber,
   navigating,
   openPage,
   request,
+  search,
   signIn,
   startConsortium,
   startSession,
@@ -64,6 +67,52 @@ test("an idle session expires although its page keeps polling", async () => {
   const session = await startSession(await acme.startConsole(["--idle-timeout", "1s"]), token);
   await eventually("the session expires", async () => (await session("/status", LIVE)).status === 401);
   assert.equal((await session("/")).headers.location, "/sign-in?ended");
+});
+
+test("typing keeps a session, its end is announced, and signing in again returns to the form", async (t) => {
+  const page = await signIn(t, await acme.startConsole(["--idle-timeout", "6s"]), token);
+  await search(page, idNumber(1));
+  await follow(page.locator('a[href*="/action/override?"]'));
+  const [form, warning] = [page.url(), page.getByRole("button", { name: "Stay signed in" })];
+  await warning.waitFor();
+  await page.locator("#why").fill("The customer called");
+  await warning.waitFor({ state: "hidden" });
+  await warning.waitFor();
+  assert.equal(await page.locator("#why").inputValue(), "The customer called");
+  await page.locator("#token").fill(token);
+  await navigating(page, () => page.keyboard.press("Enter"));
+  assert.equal(page.url(), form);
+  await page.locator("#why").waitFor();
+});
+
+test("a session ends when its address changes, and only a declared proxy can state the address", async () => {
+  const from = (address) => ({ headers: { "x-forwarded-for": address } });
+  const direct = await startSession(site, token);
+  assert.equal((await direct("/", from("127.0.1.1"))).status, 200);
+  assert.equal((await direct("/", { localAddress: "127.0.0.2" })).headers.location, "/sign-in?ended");
+  assert.equal((await direct("/")).status, 303);
+
+  const proxied = await acme.startConsole(["--behind-proxy", "--public-url", "https://risk.acme.example"]);
+  const session = await startSession(proxied, token, from("127.0.1.1"));
+  assert.equal((await session("/", { ...from("127.0.1.9, 127.0.1.1:4711"), localAddress: "127.0.0.2" })).status, 200);
+  assert.equal((await session("/", from("127.0.1.1, 127.0.1.2"))).status, 303);
+});
+
+test("only the same account returns to a case, and not after signing out", async () => {
+  for (const [next, signsOut, returns] of [
+    [token, false, true],
+    [token, true, false],
+    [await acme.createToken("colleague"), false, false],
+  ]) {
+    const session = await startSession(site, token);
+    const path = (await session("/borrower", { form: { q: idNumber(1), purpose: "ENQUIRY" } })).headers.location;
+    if (signsOut) await session("/sign-out", { form: {} });
+    const ended = await session(path, { localAddress: "127.0.0.2" });
+    const { headers } = await session(ended.headers.location, { form: { token: next } });
+    assert.equal(headers.location, returns ? path : "/");
+    const cookie = headers["set-cookie"][0].split(";")[0];
+    assert.equal((await request(site, path, { headers: { cookie } })).status, returns ? 200 : 404);
+  }
 });
 
 test("revoking a token ends its session, and clears the open page", async (t) => {
@@ -157,6 +206,8 @@ test("unsafe or invalid options are refused at the start", async () => {
     [["--listen", "192.0.2.1:7300"], 2, /not a loopback address.*--behind-proxy/],
     [["--behind-proxy"], 2, /--public-url/],
     [["--behind-proxy", "--public-url", "http://risk.acme.example"], 2, /https:\/\/HOST/],
+    [["--sso-issuer", "https://localhost"], 2, /--sso-client-id/],
+    [["--sso-issuer", "localhost", "--sso-client-id", "interlock"], 3, /expected an https/],
     [["--idle-timeout", "0s"], 2, /--idle-timeout/],
     [["--tls-certificate", missing, "--tls-key", missing], 3, /cannot load the TLS certificate/],
     [["--listen", site.listen], 8, /cannot listen/],

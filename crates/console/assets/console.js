@@ -1,7 +1,28 @@
-// Progressive enhancement: live regions, copying, printing and busy forms. Pages work without it.
+// Progressive enhancement: live regions, session expiry, copying, printing and busy forms. Pages work without it.
 
 /** The live regions whose last refresh failed. @type {Set<HTMLElement>} */
 const failing = new Set();
+const statusRegion = document.getElementById("status");
+/** When activity was last reported. */
+let reportedAt = -Infinity;
+
+/**
+ * Shows the warning about the limit that is about to end the session, if any.
+ * @param {Response} response
+ */
+function warnOfExpiry(response) {
+  const limit = response.headers.get("x-session-limit");
+  for (const warning of document.querySelectorAll("[data-limit]")) {
+    warning.toggleAttribute("hidden", warning.getAttribute("data-limit") !== limit);
+  }
+}
+
+/** Restarts the session's idle timeout. The status region reports a lost connection. */
+function reportActivity() {
+  if (!statusRegion || performance.now() - reportedAt < Number(statusRegion.dataset.interval)) return;
+  reportedAt = performance.now();
+  fetch("/status", { headers: { "x-live": "active" } }).then(warnOfExpiry, () => {});
+}
 
 /**
  * Replaces a region's content, keeping the focus and open details. Elements with a new id get the class `new`.
@@ -33,8 +54,9 @@ async function follow(region) {
     try {
       const options = { headers: { "x-live": "1" }, signal: AbortSignal.timeout?.(15000) };
       const response = await fetch(region.dataset.live ?? "", options);
-      const elsewhere = response.status === 401 ? "/sign-in?ended" : response.headers.get("x-location");
+      const elsewhere = response.status === 401 ? statusRegion?.dataset.signIn : response.headers.get("x-location");
       if (elsewhere) return location.replace(elsewhere);
+      warnOfExpiry(response);
       if (!response.ok) throw new Error(response.statusText);
       const html = await response.text();
       if (html !== shown) replace(region, html);
@@ -66,6 +88,8 @@ async function copy(button) {
 for (const region of document.querySelectorAll("[data-live]")) {
   if (region instanceof HTMLElement) void follow(region);
 }
+
+for (const type of ["input", "keydown", "click"]) document.addEventListener(type, reportActivity);
 
 document.addEventListener("click", (event) => {
   const button = event.target instanceof Element ? event.target.closest("button") : null;

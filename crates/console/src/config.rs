@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use axum::http::Uri;
 use interlock_i18n::Language;
+use interlock_oidc::RelyingParty;
 
 use crate::Error;
 
@@ -18,10 +19,12 @@ pub struct Config {
     pub public_url: Option<String>,
     /// How connections are encrypted.
     pub transport: Transport,
-    /// How long a session lasts without a request.
+    /// How long a session lasts without activity.
     pub idle_timeout: Duration,
     /// The language until a person chooses one. Default: the browser's.
     pub language: Option<Language>,
+    /// The console's registration with the company's identity provider. Default: tokens only.
+    pub sso: Option<RelyingParty>,
 }
 
 /// How connections from browsers are encrypted.
@@ -49,6 +52,7 @@ impl Config {
             transport: Transport::Plain,
             idle_timeout: Duration::from_secs(15 * 60),
             language: None,
+            sso: None,
         }
     }
 

@@ -4,6 +4,7 @@
 //! or HEAD must come from the console according to `Origin` or `Sec-Fetch-Site`, which browsers set
 //! and pages cannot forge.
 
+use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 
 use axum::extract::{Request, State};
@@ -18,8 +19,8 @@ use axum::response::{IntoResponse as _, Response};
 use cookie::Cookie;
 use interlock_i18n::msg;
 
-use crate::locale;
 use crate::server::App;
+use crate::{Transport, locale};
 
 /// Added unless the handler has set them.
 const HEADERS: [(HeaderName, &str); 6] = [
@@ -63,6 +64,18 @@ fn is_same_origin(app: &App, headers: &HeaderMap) -> bool {
         }
         origin => origin.is_some_and(|it| app.site.has_origin(it)),
     }
+}
+
+/// The browser's address. Only the last forwarded entry is the proxy's own statement.
+pub(crate) fn client_address(app: &App, peer: SocketAddr, headers: &HeaderMap) -> IpAddr {
+    let forwarded = || {
+        let line = headers.get_all("x-forwarded-for").iter().next_back()?.as_bytes();
+        let entry = str::from_utf8(line.rsplit(|byte| *byte == b',').next()?).ok()?.trim();
+        // Some proxies append the client's port.
+        entry.parse().or_else(|_| entry.parse().map(|it: SocketAddr| it.ip())).ok()
+    };
+    let forwarded = (app.config.transport == Transport::Proxy).then(forwarded).flatten();
+    forwarded.unwrap_or(peer.ip()).to_canonical()
 }
 
 /// A request header as text.

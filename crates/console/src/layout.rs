@@ -9,7 +9,7 @@ use interlock_i18n::{Language, Message, msg};
 
 use crate::session::lock;
 use crate::staff::Staff;
-use crate::{assets, filters};
+use crate::{assets, filters, sign_in};
 
 /// An entry of the navigation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -103,6 +103,13 @@ struct Layout<'a> {
 #[template(path = "status.html")]
 pub(crate) struct Status<'a> {
     pub staff: &'a Staff,
+}
+
+impl Layout<'_> {
+    /// Where the page's script goes when the session ends.
+    fn sign_in_path(&self) -> String {
+        sign_in::after_end(self.staff.path.as_deref().unwrap_or(self.current.path()))
+    }
 }
 
 impl Staff {

@@ -17,6 +17,7 @@ mod problem;
 mod server;
 mod session;
 mod sign_in;
+mod sso;
 mod staff;
 mod words;
 

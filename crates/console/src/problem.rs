@@ -115,6 +115,9 @@ pub(crate) fn describe(error: &Error) -> Message {
     let Some(refusal) = error.refusal() else {
         return msg!(ui_error_refused, reason = "", detail = error.to_string());
     };
+    if refusal.code == Code::Unauthenticated {
+        return msg!(ui_error_sign_in_expired);
+    }
     if refusal.code == Code::Unimplemented {
         return msg!(ui_error_old_node);
     }

@@ -61,6 +61,8 @@ pub(crate) struct App {
     pub site: Site,
     pub sessions: Sessions,
     pub attempts: Attempts,
+    /// Counted separately, so that wrong tokens do not lock an office out of single sign-on.
+    pub sso_attempts: Attempts,
     pub links: Links,
 }
 
@@ -93,6 +95,7 @@ impl Console {
             site: config.site(listener.local_addr().map_err(failed)?.port())?,
             sessions: Sessions::new(config.idle_timeout),
             attempts: Attempts::default(),
+            sso_attempts: Attempts::default(),
             links: Links::default(),
             config,
         };

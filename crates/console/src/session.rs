@@ -1,6 +1,7 @@
 //! Sessions. They live in memory only, so a restart of the console signs everybody out.
 
 use std::collections::HashMap;
+use std::net::IpAddr;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
@@ -11,6 +12,18 @@ use interlock_client::{Client, random_key, v1};
 const MAX_AGE: Duration = Duration::from_secs(12 * 60 * 60);
 /// A further sign-in ends the token's least recently used session.
 const MAX_SESSIONS_PER_TOKEN: usize = 32;
+/// For how long signing in again returns to the open cases.
+const RESUMABLE_FOR: Duration = Duration::from_secs(60 * 60);
+/// How long before a session's end its pages warn.
+const WARNING_PERIOD: Duration = Duration::from_secs(2 * 60);
+const MAX_STATUS_INTERVAL: Duration = Duration::from_secs(5);
+
+/// How a person signed in.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Credential {
+    Token,
+    Sso,
+}
 
 /// One person's sign-in.
 pub(crate) struct Session {
@@ -18,16 +31,44 @@ pub(crate) struct Session {
     pub client: Client,
     /// The node's latest description of the caller, for pages shown while it is unreachable.
     pub caller: Mutex<v1::GetCallerResponse>,
+    pub credential: Credential,
     token_id: String,
+    address: IpAddr,
     started: Instant,
     last_used: Mutex<Instant>,
     state: Mutex<Extensions>,
+    resumable: Mutex<Extensions>,
 }
 
 impl Session {
+    pub(crate) fn new(
+        client: Client,
+        caller: v1::GetCallerResponse,
+        credential: Credential,
+        address: IpAddr,
+    ) -> Self {
+        let now = Instant::now();
+        Self {
+            client,
+            token_id: caller.token.as_ref().map(|token| token.id.clone()).unwrap_or_default(),
+            caller: Mutex::new(caller),
+            credential,
+            address,
+            started: now,
+            last_used: Mutex::new(now),
+            state: Mutex::default(),
+            resumable: Mutex::default(),
+        }
+    }
+
     /// This session's value of type `T`. It is created on first use, and dropped with the session.
     pub(crate) fn state<T: Default + Send + Sync + 'static>(&self) -> Arc<T> {
         lock(&self.state).get_or_insert_default::<Arc<T>>().clone()
+    }
+
+    /// Like [`Self::state`], but the value survives if the person has to sign in again.
+    pub(crate) fn resumable_state<T: Default + Send + Sync + 'static>(&self) -> Arc<T> {
+        lock(&self.resumable).get_or_insert_default::<Arc<T>>().clone()
     }
 
     /// Restarts the idle timeout.
@@ -36,53 +77,107 @@ impl Session {
     }
 }
 
+/// What remains of a session that timed out or changed its address. It holds no credential.
+struct Suspended {
+    token_id: String,
+    since: Instant,
+    state: Extensions,
+}
+
 /// All sessions, by the secret in their cookie.
 pub(crate) struct Sessions {
     idle_timeout: Duration,
     open: Mutex<HashMap<String, Arc<Session>>>,
+    /// Never locked before `open`.
+    suspended: Mutex<HashMap<String, Suspended>>,
 }
 
 impl Sessions {
     pub(crate) fn new(idle_timeout: Duration) -> Self {
-        Self { idle_timeout, open: Mutex::default() }
+        Self { idle_timeout, open: Mutex::default(), suspended: Mutex::default() }
     }
 
     /// Starts a session and returns its secret.
-    pub(crate) fn start(&self, client: Client, caller: v1::GetCallerResponse) -> String {
-        let token_id = caller.token.as_ref().map(|token| token.id.clone()).unwrap_or_default();
+    pub(crate) fn start(&self, session: Session) -> String {
         let mut open = lock(&self.open);
-        let same_token = || open.iter().filter(|(_, session)| session.token_id == token_id);
+        let same_token = || open.iter().filter(|(_, other)| other.token_id == session.token_id);
         if same_token().count() >= MAX_SESSIONS_PER_TOKEN
             && let Some((oldest, _)) = same_token().min_by_key(|(_, it)| *lock(&it.last_used))
         {
             let oldest = oldest.clone();
             open.remove(&oldest);
         }
-        let (secret, now) = (secret(), Instant::now());
-        let session = Session {
-            client,
-            caller: Mutex::new(caller),
-            token_id,
-            started: now,
-            last_used: Mutex::new(now),
-            state: Mutex::default(),
-        };
+        let secret = secret();
         open.insert(secret.clone(), Arc::new(session));
         secret
     }
 
-    /// The session with this secret, unless it has expired.
-    pub(crate) fn find(&self, secret: &str) -> Option<Arc<Session>> {
-        lock(&self.open).get(secret).filter(|session| self.is_live(session)).cloned()
+    /// Ends a browser's previous session. If it had the same account, `new` inherits its resumable
+    /// state, and the result is true.
+    pub(crate) fn resume(&self, previous: &str, new: &Session) -> bool {
+        self.suspend(&mut lock(&self.open), previous);
+        let old = lock(&self.suspended).remove(previous);
+        let Some(old) = old.filter(|old| old.token_id == new.token_id) else { return false };
+        *lock(&new.resumable) = old.state;
+        true
     }
 
+    /// The session with this secret. It is suspended instead if it has expired, or began at another address.
+    pub(crate) fn find(&self, secret: &str, address: IpAddr) -> Option<Arc<Session>> {
+        let mut open = lock(&self.open);
+        let session = open.get(secret)?;
+        if session.address != address {
+            tracing::warn!(from = %session.address, to = %address, "a session ended because its address changed");
+        } else if self.is_live(session) {
+            return Some(session.clone());
+        }
+        self.suspend(&mut open, secret);
+        None
+    }
+
+    pub(crate) fn is_open(&self, secret: &str) -> bool {
+        lock(&self.open).get(secret).is_some_and(|session| self.is_live(session))
+    }
+
+    /// Ends a session, and keeps nothing of it.
     pub(crate) fn end(&self, secret: &str) {
         lock(&self.open).remove(secret);
+        lock(&self.suspended).remove(secret);
     }
 
-    /// Frees the tokens, identifiers and uploads of expired sessions.
+    /// Frees the tokens and uploads of expired sessions, and later their identifiers.
     pub(crate) fn drop_expired(&self) {
-        lock(&self.open).retain(|_, session| self.is_live(session));
+        let mut open = lock(&self.open);
+        let expired = open.iter().filter(|(_, session)| !self.is_live(session));
+        for secret in expired.map(|(secret, _)| secret.clone()).collect::<Vec<_>>() {
+            self.suspend(&mut open, &secret);
+        }
+        lock(&self.suspended).retain(|_, it| it.since.elapsed() < RESUMABLE_FOR);
+    }
+
+    /// The limit that a session is about to reach, as the page's script names it.
+    pub(crate) fn nearing_limit(&self, session: &Session) -> Option<&'static str> {
+        if session.started.elapsed() + WARNING_PERIOD >= MAX_AGE {
+            return Some("age");
+        }
+        let period = WARNING_PERIOD.min(self.idle_timeout / 2);
+        (lock(&session.last_used).elapsed() + period >= self.idle_timeout).then_some("idle")
+    }
+
+    /// How often a page asks for its status: often enough to warn in time.
+    pub(crate) fn status_interval(&self) -> Duration {
+        MAX_STATUS_INTERVAL.min(self.idle_timeout / 10)
+    }
+
+    fn suspend(&self, open: &mut HashMap<String, Arc<Session>>, secret: &str) {
+        let Some(session) = open.remove(secret) else { return };
+        let (token_id, state) = (session.token_id.clone(), lock(&session.resumable).clone());
+        let mut suspended = lock(&self.suspended);
+        if suspended.values().filter(|it| it.token_id == token_id).count() < MAX_SESSIONS_PER_TOKEN
+        {
+            suspended
+                .insert(secret.to_owned(), Suspended { token_id, since: Instant::now(), state });
+        }
     }
 
     fn is_live(&self, session: &Session) -> bool {

@@ -1,18 +1,19 @@
 //! The routes that need no session: signing in and out, and choosing a language.
 
 use std::collections::HashMap;
-use std::net::{IpAddr, Ipv6Addr, SocketAddr};
+use std::net::{IpAddr, Ipv6Addr};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use askama::Template;
-use axum::extract::{ConnectInfo, Path, Query, Request, State};
+use axum::extract::{ConnectInfo, FromRequestParts, Path, Query, Request, State};
 use axum::http::header::SET_COOKIE;
+use axum::http::request::Parts;
 use axum::http::{HeaderMap, StatusCode};
 use axum::middleware::{Next, from_fn};
-use axum::response::{Html, IntoResponse as _, Redirect, Response};
+use axum::response::{Html, IntoResponse, Redirect, Response};
 use axum::routing::{get, post};
-use axum::{Form, Router};
+use axum::{Form, RequestPartsExt as _, Router};
 use cookie::{Cookie, CookieBuilder, SameSite};
 use interlock_client::{Error, v1};
 use interlock_i18n::{Language, Message, msg};
@@ -22,8 +23,8 @@ use tonic::Code;
 
 use crate::locale::{self, LANGUAGE_COOKIE, Locale};
 use crate::server::App;
-use crate::session::{lock, secret};
-use crate::{Transport, assets, filters, guard, problem};
+use crate::session::{Credential, Session, lock, secret};
+use crate::{assets, filters, guard, problem, sso};
 
 /// How many sign-ins from one address may fail within [`ATTEMPT_WINDOW`].
 const MAX_FAILURES: u32 = 10;
@@ -38,6 +39,7 @@ pub(crate) fn routes() -> Router<Arc<App>> {
         .route("/sign-in/{link}", get(follow_link))
         .route("/sign-out", post(sign_out))
         .route("/language", post(choose_language))
+        .merge(sso::routes())
         .layer(from_fn(within_deadline))
 }
 
@@ -65,7 +67,7 @@ pub(crate) struct Attempts(Mutex<HashMap<IpAddr, (Instant, u32)>>);
 
 impl Attempts {
     /// Counts an attempt before it is made, so that parallel ones cannot exceed the limit.
-    fn begin(&self, address: IpAddr, now: Instant) -> bool {
+    pub(crate) fn begin(&self, address: IpAddr, now: Instant) -> bool {
         let mut attempts = lock(&self.0);
         attempts.retain(|_, (since, count)| *count > 0 && now - *since < ATTEMPT_WINDOW);
         let has_room = attempts.len() < MAX_ADDRESSES || attempts.contains_key(&address);
@@ -77,7 +79,7 @@ impl Attempts {
     }
 
     /// Takes back an attempt that was not a wrong guess.
-    fn refund(&self, address: IpAddr) {
+    pub(crate) fn refund(&self, address: IpAddr) {
         if let Some((_, count)) = lock(&self.0).get_mut(&address) {
             *count = count.saturating_sub(1);
         }
@@ -90,11 +92,15 @@ struct SignIn {
     language: Language,
     has_ended: bool,
     error: Option<Message>,
+    path: String,
+    sso_path: Option<String>,
 }
 
 #[derive(Deserialize)]
 struct Arrival {
     ended: Option<String>,
+    #[serde(default)]
+    next: String,
 }
 
 #[derive(Deserialize)]
@@ -108,75 +114,140 @@ struct LanguageChoice {
     next: String,
 }
 
-async fn form(State(app): State<Arc<App>>, headers: HeaderMap, query: Query<Arrival>) -> Response {
-    let language = locale::language(&app, &headers);
-    SignIn { language, has_ended: query.ended.is_some(), error: None }.respond(StatusCode::OK)
+/// A browser that is signing in.
+pub(crate) struct Visitor {
+    pub app: Arc<App>,
+    pub address: IpAddr,
+    pub headers: HeaderMap,
+    /// The page to return to.
+    pub next: String,
 }
 
-async fn submit(
-    State(app): State<Arc<App>>,
-    ConnectInfo(peer): ConnectInfo<SocketAddr>,
-    headers: HeaderMap,
-    Form(credentials): Form<Credentials>,
-) -> Response {
-    sign_in(&app, peer, &headers, credentials.token.trim()).await
+impl FromRequestParts<Arc<App>> for Visitor {
+    type Rejection = Response;
+
+    async fn from_request_parts(parts: &mut Parts, app: &Arc<App>) -> Result<Self, Response> {
+        let ConnectInfo(peer) = parts.extract().await.map_err(IntoResponse::into_response)?;
+        let Query(Arrival { next, .. }) =
+            parts.extract().await.map_err(IntoResponse::into_response)?;
+        let address = guard::client_address(app, peer, &parts.headers);
+        Ok(Self { app: app.clone(), address, headers: parts.headers.clone(), next })
+    }
 }
 
-async fn follow_link(
-    State(app): State<Arc<App>>,
-    ConnectInfo(peer): ConnectInfo<SocketAddr>,
-    headers: HeaderMap,
-    Path(link): Path<String>,
-) -> Response {
-    let token = lock(&app.links.0).get(&link).cloned();
+impl Visitor {
+    /// Asks the node whom a token belongs to.
+    pub(crate) async fn identify(
+        &self,
+        token: &str,
+        credential: Credential,
+    ) -> Result<Session, Error> {
+        if token.is_empty() {
+            return Err(Error::InvalidToken);
+        }
+        let client = self.app.node.with_token(token)?;
+        let caller = client.call(&v1::GetCallerRequest {}).await?;
+        Ok(Session::new(client, caller, credential, self.address))
+    }
+
+    /// Starts the session in this browser, and passes its secret to `started`.
+    pub(crate) fn enter(&self, session: Session, started: impl FnOnce(String)) -> Response {
+        let Self { app, address, headers, next } = self;
+        // An open API would give everybody every role, and the logs would name nobody.
+        let Some(token) = lock(&session.caller).token.clone() else {
+            return self.refuse(StatusCode::FORBIDDEN, msg!(ui_sign_in_open_api));
+        };
+        tracing::info!(%address, token = token.name, "signed in");
+        let previous = guard::cookie(headers, &app.site.cookie);
+        let is_resumed = previous.is_some_and(|previous| app.sessions.resume(&previous, &session));
+        let secret = app.sessions.start(session);
+        let cookie = private(app, app.site.cookie.clone(), secret.clone());
+        started(secret);
+        let next = if is_resumed { local_path(next) } else { "/" };
+        ([(SET_COOKIE, cookie.to_string())], Redirect::to(next)).into_response()
+    }
+
+    /// The sign-in page with an error.
+    pub(crate) fn refuse(&self, status: StatusCode, error: Message) -> Response {
+        (status, self.render(&SignIn { error: Some(error), ..self.form() })).into_response()
+    }
+
+    pub(crate) fn refuse_for_now(&self) -> Response {
+        let minutes = ATTEMPT_WINDOW.as_secs() / 60;
+        self.refuse(StatusCode::TOO_MANY_REQUESTS, msg!(ui_sign_in_too_many, minutes))
+    }
+
+    pub(crate) fn render(&self, page: &impl Template) -> Html<String> {
+        let language = locale::language(&self.app, &self.headers);
+        Html(Locale { language, zone: TimeZone::UTC }.render(page))
+    }
+
+    fn form(&self) -> SignIn {
+        SignIn {
+            language: locale::language(&self.app, &self.headers),
+            has_ended: false,
+            error: None,
+            path: returning_to("/sign-in", &self.next),
+            sso_path: self.app.config.sso.as_ref().map(|_| returning_to("/sso/start", &self.next)),
+        }
+    }
+}
+
+/// The sign-in page for a session that ended on the page `next`.
+pub(crate) fn after_end(next: &str) -> String {
+    returning_to("/sign-in?ended", next)
+}
+
+fn returning_to(path: &str, next: &str) -> String {
+    if local_path(next) == "/" {
+        return path.to_owned();
+    }
+    let query = serde_urlencoded::to_string([("next", next)]).expect("strings can be encoded");
+    format!("{path}{}{query}", if path.contains('?') { '&' } else { '?' })
+}
+
+async fn form(visitor: Visitor, query: Query<Arrival>) -> Html<String> {
+    visitor.render(&SignIn { has_ended: query.ended.is_some(), ..visitor.form() })
+}
+
+async fn submit(visitor: Visitor, Form(credentials): Form<Credentials>) -> Response {
+    sign_in(&visitor, credentials.token.trim()).await
+}
+
+async fn follow_link(visitor: Visitor, Path(link): Path<String>) -> Response {
+    let token = lock(&visitor.app.links.0).get(&link).cloned();
     match token {
-        Some(token) => sign_in(&app, peer, &headers, &token).await,
+        Some(token) => sign_in(&visitor, &token).await,
         None => Redirect::to("/sign-in?ended").into_response(),
     }
 }
 
-async fn sign_in(app: &App, peer: SocketAddr, headers: &HeaderMap, token: &str) -> Response {
-    let refuse = |status, error| {
-        let language = locale::language(app, headers);
-        SignIn { language, has_ended: false, error: Some(error) }.respond(status)
-    };
-    let address = client_address(app, peer, headers);
-    if !app.attempts.begin(address, Instant::now()) {
-        let minutes = ATTEMPT_WINDOW.as_secs() / 60;
-        return refuse(StatusCode::TOO_MANY_REQUESTS, msg!(ui_sign_in_too_many, minutes));
+async fn sign_in(visitor: &Visitor, token: &str) -> Response {
+    let (attempts, address) = (&visitor.app.attempts, visitor.address);
+    if !attempts.begin(address, Instant::now()) {
+        return visitor.refuse_for_now();
     }
-    let identify = async {
-        let client = app.node.with_token(token)?;
-        let caller = client.call(&v1::GetCallerRequest {}).await?;
-        Ok::<_, Error>((client, caller))
-    };
-    let result = if token.is_empty() { Err(Error::InvalidToken) } else { identify.await };
+    let result = visitor.identify(token, Credential::Token).await;
     if let Err(error) = &result
         && (matches!(error, Error::InvalidToken) || error.code() == Some(Code::Unauthenticated))
     {
         tracing::warn!(%address, "a sign-in failed");
-        return refuse(StatusCode::UNAUTHORIZED, msg!(ui_sign_in_refused));
+        return visitor.refuse(StatusCode::UNAUTHORIZED, msg!(ui_sign_in_refused));
     }
-    app.attempts.refund(address);
-    let (client, caller) = match result {
-        Ok(identified) => identified,
+    attempts.refund(address);
+    match result {
+        Ok(session) => visitor.enter(session, drop),
         Err(error) => {
             tracing::warn!(%error, "cannot check a token");
-            return refuse(StatusCode::SERVICE_UNAVAILABLE, problem::describe(&error));
+            visitor.refuse(StatusCode::SERVICE_UNAVAILABLE, problem::describe(&error))
         }
-    };
-    // An open API would give everybody every role, and the logs would name nobody.
-    let Some(token) = &caller.token else {
-        return refuse(StatusCode::FORBIDDEN, msg!(ui_sign_in_open_api));
-    };
-    tracing::info!(%address, token = token.name, "signed in");
-    end_session(app, headers);
-    let cookie = private(app, app.site.cookie.clone(), app.sessions.start(client, caller));
-    ([(SET_COOKIE, cookie.to_string())], Redirect::to("/")).into_response()
+    }
 }
 
 async fn sign_out(State(app): State<Arc<App>>, headers: HeaderMap) -> Response {
-    end_session(&app, &headers);
+    if let Some(secret) = guard::cookie(&headers, &app.site.cookie) {
+        app.sessions.end(&secret);
+    }
     let cookie = private(&app, app.site.cookie.clone(), String::new()).removal();
     ([(SET_COOKIE, cookie.to_string())], Redirect::to("/sign-in")).into_response()
 }
@@ -198,31 +269,9 @@ fn local_path(path: &str) -> &str {
     if is_plain && path.starts_with('/') && !path.starts_with("//") { path } else { "/" }
 }
 
-fn end_session(app: &App, headers: &HeaderMap) {
-    if let Some(secret) = guard::cookie(headers, &app.site.cookie) {
-        app.sessions.end(&secret);
-    }
-}
-
-fn private(app: &App, name: String, value: String) -> CookieBuilder<'static> {
+pub(crate) fn private(app: &App, name: String, value: String) -> CookieBuilder<'static> {
     let cookie = Cookie::build((name, value)).path("/").http_only(true);
     cookie.same_site(SameSite::Strict).secure(app.site.is_secure())
-}
-
-/// The browser's address. Only the last forwarded entry is the proxy's own statement.
-fn client_address(app: &App, peer: SocketAddr, headers: &HeaderMap) -> IpAddr {
-    let forwarded = || {
-        let line = headers.get_all("x-forwarded-for").iter().next_back()?.to_str().ok()?;
-        line.rsplit(',').next()?.trim().parse().ok()
-    };
-    (app.config.transport == Transport::Proxy).then(forwarded).flatten().unwrap_or(peer.ip())
-}
-
-impl SignIn {
-    fn respond(&self, status: StatusCode) -> Response {
-        let locale = Locale { language: self.language, zone: TimeZone::UTC };
-        (status, Html(locale.render(self))).into_response()
-    }
 }
 
 #[cfg(test)]

@@ -1,12 +1,14 @@
 //! The signed-in person, and the middleware that every page is behind.
 
 use std::collections::BTreeMap;
+use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use axum::extract::{FromRequestParts, Request, State};
+use axum::extract::{ConnectInfo, FromRequestParts, Request, State};
+use axum::http::header::REFERER;
 use axum::http::request::Parts;
-use axum::http::{Method, StatusCode};
+use axum::http::{HeaderValue, Method, StatusCode};
 use axum::middleware::Next;
 use axum::response::{IntoResponse as _, Redirect, Response};
 use interlock_client::v1::{self, Role};
@@ -20,10 +22,13 @@ use crate::guard;
 use crate::locale::{self, Locale};
 use crate::problem::Problem;
 use crate::server::App;
-use crate::session::{Session, lock};
+use crate::session::{Credential, Session, lock};
+use crate::sign_in::after_end;
 
-/// Marks a request that the page's script makes by itself. It does not count as activity.
+/// Marks a request that the page's script makes by itself. Only the value `active` counts as activity.
 const LIVE_HEADER: &str = "x-live";
+/// Tells the script which limit is about to end the session.
+const LIMIT_HEADER: &str = "x-session-limit";
 
 /// How long a page waits for a cluster that has no leader. Look-ups need none, and other calls would
 /// go from node to node until their timeout.
@@ -47,6 +52,8 @@ pub(crate) struct Staff {
     pub is_node_reachable: bool,
     /// The requested path and query, if they can be requested again.
     pub path: Option<String>,
+    /// How often the page asks for its status.
+    pub status_interval: Duration,
     member_names: BTreeMap<String, String>,
 }
 
@@ -94,6 +101,7 @@ impl Staff {
             lookups_logged: caller.lookups_logged,
             is_node_reachable: true,
             path: path.map(ToString::to_string),
+            status_interval: app.sessions.status_interval(),
             member_names: caller.member_names,
         })
     }
@@ -110,11 +118,12 @@ impl<S: Sync> FromRequestParts<S> for Staff {
 /// Finds the session, has the node check its token, and turns every failure into a page.
 pub(crate) async fn admit(
     State(app): State<Arc<App>>,
+    ConnectInfo(peer): ConnectInfo<SocketAddr>,
     mut request: Request,
     next: Next,
 ) -> Response {
     let is_live = request.headers().contains_key(LIVE_HEADER);
-    let sign_in = |path| {
+    let sign_in = |path: &str| {
         if is_live {
             StatusCode::UNAUTHORIZED.into_response()
         } else {
@@ -128,37 +137,65 @@ pub(crate) async fn admit(
         app.sessions.end(&secret);
         sign_in("/sign-in?ended")
     };
-    let Some(session) = app.sessions.find(&secret) else { return end() };
+    let address = guard::client_address(&app, peer, request.headers());
+    let Some(session) = app.sessions.find(&secret, address) else {
+        return sign_in(&after_end(&page_of(&request).unwrap_or_default()));
+    };
+    // The next renewal either replaces a refused ID token or ends the session.
+    let is_renewable = session.credential == Credential::Sso;
     let failure = match session.client.call(&v1::GetCallerRequest {}).await {
         Ok(caller) if caller.token.is_some() => {
             *lock(&session.caller) = caller;
             None
         }
-        Err(error) if error.code() != Some(Code::Unauthenticated) => Some(error),
+        // The person has lost their last role.
+        Err(error) if error.code() == Some(Code::PermissionDenied) => return end(),
+        Err(error) if is_renewable || !is_unauthenticated(&error) => Some(error),
         _ => return end(),
     };
-    if !is_live {
+    if request.headers().get(LIVE_HEADER).is_none_or(|value| value == "active") {
         session.touch();
     }
     let mut staff = match Staff::new(&app, session, &request) {
         Ok(staff) => staff,
         Err(error) => return (StatusCode::BAD_GATEWAY, error.to_string()).into_response(),
     };
-    if let Some(error) = failure {
+    let unavailable = |advice| Problem::Other(StatusCode::SERVICE_UNAVAILABLE, advice);
+    let mut response = if let Some(error) = failure {
         staff.is_node_reachable = !error.is_unavailable();
-        return if is_live {
+        if is_live {
             StatusCode::SERVICE_UNAVAILABLE.into_response()
+        } else if is_unauthenticated(&error) {
+            tracing::warn!(%error, "the node did not accept an ID token");
+            unavailable(msg!(ui_sso_unconfirmed)).into_response()
+        } else if staff.path.is_none() && error.is_unavailable() {
+            unavailable(msg!(ui_error_not_sent)).into_response()
         } else {
-            let is_lost_form = staff.path.is_none() && error.is_unavailable();
-            let lost = Problem::Other(StatusCode::SERVICE_UNAVAILABLE, msg!(ui_error_not_sent));
-            if is_lost_form { lost } else { Problem::Node(error) }.page(&staff)
-        };
+            Problem::Node(error).into_response()
+        }
+    } else {
+        request.extensions_mut().insert(staff.clone());
+        next.run(request).await
+    };
+    if let Some(limit) = app.sessions.nearing_limit(&staff.session) {
+        response.headers_mut().insert(LIMIT_HEADER, HeaderValue::from_static(limit));
     }
-    request.extensions_mut().insert(staff.clone());
-    let mut response = next.run(request).await;
     match Problem::take(&mut response) {
-        Some(Problem::Node(error)) if error.code() == Some(Code::Unauthenticated) => end(),
+        Some(Problem::Node(error)) if is_unauthenticated(&error) && !is_renewable => end(),
         Some(problem) if !is_live => problem.page(&staff),
         _ => response,
     }
+}
+
+fn is_unauthenticated(error: &Error) -> bool {
+    error.code() == Some(Code::Unauthenticated)
+}
+
+/// The page that a request opens, or on which its form was.
+fn page_of(request: &Request) -> Option<String> {
+    let uri = match *request.method() {
+        Method::GET => request.uri().clone(),
+        _ => guard::header(request.headers(), REFERER)?.parse().ok()?,
+    };
+    uri.path_and_query().map(ToString::to_string)
 }

@@ -37,9 +37,9 @@ export function launch() {
 
 /**
  * Opens a page with cookies of its own. Its `problems` collects script errors, violations of the Content Security
- * Policy, and requests to other origins. Further options go to Playwright's `newContext`.
+ * Policy, and requests to origins other than `providerOrigin`. Further options go to Playwright's `newContext`.
  */
-export async function newPage(browser, url, { language = "en", width = WIDTHS[0], ...options } = {}) {
+export async function newPage(browser, url, { language = "en", width = WIDTHS[0], providerOrigin, ...options } = {}) {
   const { origin } = new URL(url);
   const viewport = { width, height: 800 };
   const context = await browser.newContext({ baseURL: origin, locale: LOCALES[language], viewport, ...options });
@@ -50,7 +50,8 @@ export async function newPage(browser, url, { language = "en", width = WIDTHS[0]
     if (/Content.Security.Policy/i.test(message.text())) problems.push(message.text());
   });
   context.on("request", (request) => {
-    if (new URL(request.url()).origin !== origin) problems.push(`request to another origin: ${request.url()}`);
+    if ([origin, providerOrigin].includes(new URL(request.url()).origin)) return;
+    problems.push(`request to another origin: ${request.url()}`);
   });
   return Object.assign(await context.newPage(), { problems });
 }

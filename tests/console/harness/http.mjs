@@ -9,7 +9,7 @@ import { text } from "node:stream/consumers";
  * Sends one request to a console's listener, and follows no redirect. With `form` it is a POST. Host and Origin are
  * the console's own unless `headers` replaces them; `null` leaves a header out.
  */
-export function request(site, path, { form, headers, ca } = {}) {
+export function request(site, path, { form, headers, ca, localAddress } = {}) {
   const own = { host: new URL(site.url).host };
   if (form) Object.assign(own, { origin: site.url, "content-type": "application/x-www-form-urlencoded" });
   const options = {
@@ -17,6 +17,7 @@ export function request(site, path, { form, headers, ca } = {}) {
     headers: Object.fromEntries(Object.entries({ ...own, ...headers }).filter(([, value]) => value !== null)),
     agent: false,
     ca,
+    localAddress,
   };
   return new Promise((resolve, reject) => {
     const respond = async (response) =>

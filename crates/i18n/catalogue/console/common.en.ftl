@@ -69,6 +69,19 @@ ui_sign_in_ended = Your session has ended. Please sign in again.
 ui_sign_in_refused = This token is not valid. It may be mistyped, expired or revoked.
 ui_sign_in_too_many = Too many failed attempts. Try again in { $minutes } minutes.
 ui_sign_in_open_api = This node does not use tokens, so the console cannot tell who you are. Ask your administrator to set api.tokens.
+ui_sso_sign_in = Sign in with your company account
+ui_sso_use_token = Use an access token instead
+ui_sso_signing_in = Signing in…
+ui_sso_continue = Continue
+ui_sso_not_completed = The sign-in was cancelled, refused or took too long. Please try again.
+ui_sso_unavailable = Your company's sign-in service is not available. Try again shortly, or ask your administrator.
+ui_sso_no_role = Your account has no access to Interlock. If you need it for your work, ask your administrator.
+ui_sso_not_accepted = Your sign-in could not be verified. Ask your administrator to check the console's log.
+ui_sso_unconfirmed = Your company's sign-in service cannot confirm your account at the moment, so nothing was done. Reload this page shortly.
+ui_error_sign_in_expired = Your sign-in expired before this was finished. Try again, and ask your administrator if it keeps happening.
+ui_session_idle = You will soon be signed out because of inactivity.
+ui_session_stay = Stay signed in
+ui_session_age = Your session ends within two minutes. Submit your work now, and then sign in again.
 
 ## Errors
 

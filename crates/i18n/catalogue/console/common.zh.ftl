@@ -69,6 +69,19 @@ ui_sign_in_ended = 会话已结束，请重新登录。
 ui_sign_in_refused = 令牌无效：可能输入有误、已过期或已被吊销。
 ui_sign_in_too_many = 失败次数过多，请 { $minutes } 分钟后再试。
 ui_sign_in_open_api = 此节点未启用令牌，控制台无法确认您的身份。请联系管理员设置 api.tokens。
+ui_sso_sign_in = 使用公司账号登录
+ui_sso_use_token = 改用访问令牌登录
+ui_sso_signing_in = 正在登录…
+ui_sso_continue = 继续
+ui_sso_not_completed = 登录已取消、被拒绝或已超时，请重试。
+ui_sso_unavailable = 公司登录服务暂时不可用。请稍后重试，或联系管理员。
+ui_sso_no_role = 您的账号没有 Interlock 的使用权限。如工作需要，请联系管理员。
+ui_sso_not_accepted = 无法验证您的登录信息。请联系管理员查看控制台日志。
+ui_sso_unconfirmed = 公司登录服务暂时无法确认您的账号，未执行任何操作。请稍后刷新本页。
+ui_error_sign_in_expired = 操作完成前登录已失效。请重试；如反复出现，请联系管理员。
+ui_session_idle = 您长时间未操作，即将自动退出登录。
+ui_session_stay = 保持登录
+ui_session_age = 本次会话将在两分钟内到期。请立即提交当前内容，然后重新登录。
 
 ## Errors
 

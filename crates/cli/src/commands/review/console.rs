@@ -11,19 +11,22 @@ use interlock_console::{Config, Error, Transport};
 use interlock_i18n::Language;
 use interlock_node::runtime::service_manager;
 use interlock_node::system::{hardening, open_files};
+use interlock_oidc::{Provider, RelyingParty};
 use interlock_record::Span;
 use serde::Serialize;
 
 use crate::client::{NODE_OPTION, connect_anonymously, duration};
 use crate::commands::operator::node::{log_to_stderr, stop_signal};
 use crate::exit::{Exit, Failure};
+use crate::file::read_text;
 use crate::language;
 use crate::output::Output;
 
 /// Serve the web console for staff, until SIGTERM or Ctrl-C.
 ///
-/// People sign in with their own API tokens. The console has no token and stores no data, and it
-/// starts even if the node is unavailable. Off loopback, it needs TLS or --behind-proxy.
+/// People sign in with their company accounts (--sso-issuer) or their own API tokens. The console
+/// has no token and stores no data, and it starts even if the node is unavailable.
+/// Off loopback, it needs TLS or --behind-proxy.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -57,6 +60,42 @@ pub(crate) struct Console {
     /// The language until a person chooses one. Default: the browser's.
     #[arg(long, value_name = "LANG", value_parser = language::parser())]
     lang: Option<Language>,
+    #[command(flatten)]
+    sso: Sso,
+}
+
+#[derive(Debug, Args)]
+struct Sso {
+    /// Offer single sign-on with this OIDC provider. Register the public URL followed by
+    /// /sso/callback as the redirect URI.
+    #[arg(long = "sso-issuer", value_name = "URL", requires = "client_id")]
+    issuer: Option<String>,
+    /// The console's client id at the provider.
+    #[arg(long = "sso-client-id", value_name = "ID", requires = "issuer")]
+    client_id: Option<String>,
+    /// A file with the client secret. Omit it for a public client.
+    #[arg(long = "sso-secret-file", value_name = "FILE", requires = "issuer")]
+    secret_file: Option<PathBuf>,
+    /// The scopes to request besides openid, separated by commas.
+    #[arg(
+        long = "sso-scopes",
+        value_name = "SCOPES",
+        default_value = "profile",
+        requires = "issuer"
+    )]
+    scopes: String,
+    /// What the provider must ask for at each sign-in, separated by commas. If empty, it may sign
+    /// people in without asking.
+    #[arg(
+        long = "sso-prompt",
+        value_name = "PROMPTS",
+        default_value = "login",
+        requires = "issuer"
+    )]
+    prompt: String,
+    /// The certificates that verify the provider's TLS, in PEM format. Default: the system's.
+    #[arg(long = "sso-ca-file", value_name = "FILE", requires = "issuer")]
+    ca_file: Option<PathBuf>,
 }
 
 const NODE_HELP: &str = "The node's API, or a comma-separated list of a cluster's nodes. \
@@ -84,7 +123,7 @@ impl Console {
         let signals = stop_signal().context("cannot wait for signals")?;
         let client = connect_anonymously(self.node.clone())?;
         let node = client.address().to_string();
-        let console = interlock_console::Console::bind(client, self.config()).await;
+        let console = interlock_console::Console::bind(client, self.config()?).await;
         let console = console.map_err(|error| start_failure(&error))?;
         output.result(&Listening { url: console.url().to_owned(), node })?;
         output.flush()?;
@@ -97,19 +136,38 @@ impl Console {
         Ok(Exit::Done)
     }
 
-    fn config(self) -> Config {
+    fn config(self) -> anyhow::Result<Config> {
         let transport = match self.tls_certificate.zip(self.tls_key) {
             Some((certificate, key)) => Transport::Tls { certificate, key },
             None if self.behind_proxy => Transport::Proxy,
             None => Transport::Plain,
         };
-        Config {
+        Ok(Config {
             listen: self.listen,
             public_url: self.public_url,
             transport,
             idle_timeout: duration(self.idle_timeout),
             language: self.lang,
+            sso: self.sso.relying_party()?,
+        })
+    }
+}
+
+impl Sso {
+    fn relying_party(self) -> anyhow::Result<Option<RelyingParty>> {
+        let Some((issuer, client_id)) = self.issuer.zip(self.client_id) else { return Ok(None) };
+        let provider = Provider::new(&issuer, self.ca_file.as_deref())
+            .map_err(|error| Failure::bad_input(format!("single sign-on: {error}")))?;
+        let secret = self.secret_file.as_deref().map(read_text).transpose()?;
+        let client_secret = secret.map(|text| text.trim().to_owned());
+        if client_secret.as_deref() == Some("") {
+            return Err(Failure::bad_input("--sso-secret-file: the file is empty").into());
         }
+        let list = |text: &str| {
+            text.split([',', ' ']).filter(|it| !it.is_empty()).map(str::to_owned).collect()
+        };
+        let (scopes, prompt) = (list(&self.scopes), list(&self.prompt));
+        Ok(Some(RelyingParty { provider, client_id, client_secret, scopes, prompt }))
     }
 }
 

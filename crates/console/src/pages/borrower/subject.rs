@@ -97,7 +97,7 @@ impl Subject {
 
     /// Keeps the subject in the session, and returns the path of its page.
     pub(crate) fn remember(self, staff: &Staff) -> String {
-        let subjects = staff.session.state::<Subjects>();
+        let subjects = staff.session.resumable_state::<Subjects>();
         let mut subjects = lock(&subjects.0);
         let known = subjects.iter().position(|(_, subject)| **subject == self);
         let entry = known.and_then(|at| subjects.remove(at));
@@ -110,7 +110,7 @@ impl Subject {
 
     /// The subject with a handle from this session.
     pub(crate) fn find(staff: &Staff, handle: &str) -> Result<Arc<Self>, Problem> {
-        let subjects = staff.session.state::<Subjects>();
+        let subjects = staff.session.resumable_state::<Subjects>();
         let subjects = lock(&subjects.0);
         let found = subjects.iter().find(|(known, _)| known == handle);
         found.map(|(_, subject)| subject.clone()).ok_or(Problem::NotFound)

@@ -1,0 +1,166 @@
+// Signing in with a company account, and the roles that groups give.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import {
+  checkAllWidths,
+  eventually,
+  follow,
+  idNumber,
+  navigationPaths,
+  openPage,
+  request,
+  search,
+  startConsortium,
+  startSession,
+  submitAction,
+} from "./harness/index.mjs";
+import { startProvider } from "./harness/provider.mjs";
+
+const provider = await startProvider();
+const config = `
+[lookups]
+log = "lookups"
+[sso]
+issuer = "${provider.url}"
+ca_file = "${provider.certificate}"
+client_id = "interlock"
+name_claim = "preferred_username"
+groups_claim = "groups"
+[sso.groups]
+desk = ["lookup", "protect"]
+compliance = ["audit"]`;
+// The provider answers nothing until the console is registered, so the node starts during an outage.
+const [acme] = await startConsortium({ members: [{ id: "acme", name: "Acme Credit" }], config });
+const options = ["--sso-issuer", provider.url, "--sso-client-id", "interlock", "--sso-secret-file", provider.secretFile];
+const site = await acme.startConsole([...options, "--sso-ca-file", provider.certificate], { RUST_LOG: "debug" });
+provider.register(site);
+
+/** In seconds. The console renews such a token five times as often. */
+const SHORT_LIFETIME = 6;
+
+const status = async (page, path) => (await page.request.get(path, { maxRedirects: 0 })).status();
+
+async function openSignIn(t, language) {
+  const page = await openPage(t, site, { language, providerOrigin: provider.url, ignoreHTTPSErrors: true });
+  await page.goto("/");
+  return page;
+}
+
+/** Goes from the sign-in page to the provider and back. */
+async function logIn(page, name) {
+  await follow(page.locator("#sso"));
+  await page.locator("[name=account]").fill(name);
+  await page.getByRole("button").click();
+  await page.locator("footer, .sign-in [role=alert]").waitFor();
+  await page.waitForLoadState();
+}
+
+async function signInAs(t, name, account) {
+  provider.accounts.set(name, account);
+  const page = await openSignIn(t);
+  await logIn(page, name);
+  return page;
+}
+
+test("a clerk signs in and protects a victim, and an auditor sees who did it", async (t) => {
+  const clerk = await signInAs(t, "li.na", { groups: ["desk", "canteen"] });
+  assert.deepEqual(await navigationPaths(clerk), ["/", "/borrower"]);
+  await search(clerk, idNumber(1));
+  await follow(clerk.locator('a[href*="/action/protect?"]'));
+  await submitAction(clerk);
+  await acme.waitForMeasure(idNumber(1), "REVIEW");
+  assert.equal(await clerk.locator('a[href*="/action/end-protection?"]').count(), 0);
+  assert.equal(await status(clerk, "/import"), 403);
+
+  const auditor = await signInAs(t, "zhao.min", { groups: ["compliance"] });
+  assert.deepEqual(await navigationPaths(auditor), ["/", "/policy", "/reports"]);
+  for (const path of ["/policy", "/reports"]) assert.equal(await status(auditor, path), 200, path);
+  await auditor.goto("/audit");
+  assert.match(await auditor.locator("main").innerText(), /sso\/li\.na/);
+  assert.equal(await status(auditor, "/audit/lookups"), 200);
+  assert.match(await acme.cli(["lookup-log"]), /sso\/li\.na/);
+
+  const exposed = JSON.stringify(await clerk.context().cookies(site.url)) + site.log + acme.node.log;
+  for (const it of provider.issued) assert.ok(!exposed.includes(it.id_token) && !exposed.includes(it.refresh_token));
+});
+
+test("signing in again asks for the account again, and returns to the case", async (t) => {
+  const page = await signInAs(t, "chen", { groups: ["desk"] });
+  await search(page, idNumber(2));
+  const url = page.url();
+  const cookie = (await page.context().cookies(site.url)).map((it) => `${it.name}=${it.value}`).join("; ");
+  await request(site, "/", { headers: { cookie }, localAddress: "127.0.0.2" });
+  await page.locator("#sso").waitFor();
+  await logIn(page, "chen");
+  assert.equal(page.url(), url);
+  await page.locator("#answer").waitFor();
+});
+
+test("a removed group takes its roles away, and the last one ends the session", async (t) => {
+  const account = { groups: ["desk", "compliance"], lifetime: SHORT_LIFETIME };
+  const page = await signInAs(t, "wang", account);
+  await page.goto("about:blank");
+  assert.equal(await status(page, "/audit"), 200);
+  account.groups = ["desk"];
+  await eventually("the role is gone", async () => (await status(page, "/audit")) === 403);
+  assert.equal(await status(page, "/borrower"), 200);
+  account.groups = [];
+  await eventually("the session ends", async () => (await status(page, "/")) === 303);
+  await page.goto("/");
+  await logIn(page, "wang");
+  await page.getByText("Your account has no access").waitFor();
+});
+
+test("disabling an account clears its open page", async (t) => {
+  const account = { groups: ["desk"], lifetime: SHORT_LIFETIME };
+  const page = await signInAs(t, "leaver", account);
+  account.disabled = true;
+  await page.getByText("Your session has ended").waitFor();
+});
+
+test("an outage of the provider pauses sessions, and does not affect tokens", async (t) => {
+  const page = await signInAs(t, "zhou", { groups: ["desk"], lifetime: SHORT_LIFETIME });
+  await search(page, idNumber(3));
+  provider.isDown = true;
+  t.after(() => (provider.isDown = false));
+  await eventually("the ID token expires", async () => (await status(page, "/")) === 503);
+  await page.reload();
+  await page.getByText("cannot confirm your account").waitFor();
+  assert.match((await request(site, "/sso/start")).body, /sign-in service is not available/);
+  assert.equal(await acme.measure(idNumber(3)), "NONE");
+  await startSession(site, await acme.createToken("emergency"));
+
+  provider.isDown = false;
+  await eventually("the ID token is renewed", async () => (await status(page, "/")) === 200);
+  await page.reload();
+  await page.locator("#answer").waitFor();
+});
+
+test("a cancelled sign-in says so", async (t) => {
+  const page = await openSignIn(t, "zh");
+  await logIn(page, "");
+  await page.getByText("登录已取消").waitFor();
+  await checkAllWidths(page);
+});
+
+test("an answer that belongs to another sign-in is refused", async (t) => {
+  provider.accounts.set("sun", { groups: ["desk"] });
+  const page = await openSignIn(t);
+  for (const secret of ["state", "nonce", "verifier"]) {
+    await follow(page.locator("#sso"));
+    const [pending] = await page.context().cookies(site.url);
+    await page.context().addCookies([{ ...pending, value: pending.value.replace(`${secret}=`, "$&x") }]);
+    await page.locator("[name=account]").fill("sun");
+    await page.getByRole("button").click();
+    await page.locator(".sign-in [role=alert]").waitFor();
+    assert.equal(await status(page, "/"), 303, secret);
+  }
+});
+
+test("a provider with an unknown certificate is not trusted", async () => {
+  const other = await acme.startConsole(options);
+  assert.equal((await request(other, "/sso/start")).status, 503);
+  await other.waitFor("the cause is logged", () => other.log.includes("certificate"));
+});

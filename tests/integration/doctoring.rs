@@ -28,6 +28,13 @@ fn config(node: &Node) -> String {
 
 /// What the doctor says is wrong or worth a look, and its exit code.
 pub(crate) fn doctor(node: &Node) -> (Option<i32>, Vec<Value>) {
+    let (code, mut findings) = all_findings(node);
+    // The tests' nodes have no look-up log.
+    findings.retain(|finding| finding["check"] != "LOOKUP_LOG");
+    (code, findings)
+}
+
+fn all_findings(node: &Node) -> (Option<i32>, Vec<Value>) {
     let output = program().args(["doctor", "--config", &config(node), "-o", "json"]).output();
     let output = output.expect("the program starts");
     let lines = text(&output.stdout);
@@ -307,4 +314,18 @@ async fn a_missing_contact_for_borrowers_is_a_warning() {
     assert_eq!(code, Some(0));
     let fix = found(&findings, "BORROWER_CONTACT")["fix"].as_str().expect("text");
     assert!(fix.contains("--borrower-contact acme=TEXT"), "{fix}");
+}
+
+#[test]
+fn a_look_up_log_that_is_off_or_kept_too_briefly_is_a_warning() {
+    let consortium = Consortium::found(&["acme"]);
+    let acme = &consortium.nodes[0];
+    let warning = || found(&all_findings(acme).1, "LOOKUP_LOG").to_string();
+    assert!(warning().contains("is off"));
+    acme.edit("node.toml", "[api]", "[lookups]\nlog = \"lookups\"\nkeep = \"183d\"\n[api]");
+    assert!(warning().contains("only 183d"));
+    for (from, to) in [("183d", "184d"), ("keep =", "#keep =")] {
+        acme.edit("node.toml", from, to);
+        assert!(!checks(&all_findings(acme).1).contains(&"LOOKUP_LOG"));
+    }
 }

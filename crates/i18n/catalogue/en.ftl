@@ -1073,6 +1073,12 @@ doctor_content_unavailable =
     }
 doctor_content_unavailable_why = lender counts may be too low, and a flag may be missing
 doctor_content_unavailable_fix = reconnect the members that are unavailable: the node keeps asking
+doctor_lookups_off = the look-up log is off
+doctor_lookups_off_why = nothing records who looked up a borrower, although the law may require it
+doctor_lookups_off_fix = set log = { $directory } under [lookups] in { $config }, and restart the node
+doctor_lookups_brief = the look-up log is kept for only { $keep }
+doctor_lookups_brief_why = in China, logs must be kept for six months, and records of providing personal data to others for three years
+doctor_lookups_brief_fix = set keep = "1100d" under [lookups] in { $config }, and restart the node
 doctor_no_borrower_contact = no contact for borrowers is set
 doctor_no_borrower_contact_why = notices do not tell borrowers how to reach you
 doctor_no_borrower_contact_fix =

@@ -1042,6 +1042,12 @@ doctor_catching_up_fix = 请等待，节点会自动完成
 doctor_content_unavailable = 有 { $count } 条内容在所有可连接的成员处均不存在
 doctor_content_unavailable_why = 统计到的放款机构数可能偏低，也可能缺少标记
 doctor_content_unavailable_fix = 请恢复与未连接成员的连接，节点会继续请求
+doctor_lookups_off = 未启用查询日志
+doctor_lookups_off_why = 没有记录谁查询了借款人，而法律可能要求留存此类记录
+doctor_lookups_off_fix = 在 { $config } 的 [lookups] 下设置 log = { $directory }，然后重启节点
+doctor_lookups_brief = 查询日志仅保留 { $keep }
+doctor_lookups_brief_why = 在中国，日志须留存至少六个月，对外提供个人信息的记录须留存至少三年
+doctor_lookups_brief_fix = 在 { $config } 的 [lookups] 下设置 keep = "1100d"，然后重启节点
 doctor_no_borrower_contact = 未设置面向借款人的联系方式
 doctor_no_borrower_contact_why = 借款人收到告知书后，不知道如何联系本机构
 doctor_no_borrower_contact_fix =

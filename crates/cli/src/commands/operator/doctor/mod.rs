@@ -7,6 +7,7 @@ mod contact;
 mod expiry;
 mod files;
 mod finding;
+mod lookups;
 mod machine;
 mod peers;
 mod ports;
@@ -101,6 +102,7 @@ pub(super) async fn examine(path: &Path) -> anyhow::Result<(Vec<Finding>, Option
     files::check(&site, old_epochs, &mut findings);
     files::check_other_keys(&site, &mut findings);
     expiry::check_certificate(&site, &mut findings);
+    lookups::check(&site, &mut findings);
     machine::check_disk(&site, &mut findings);
     cluster::check_discarded(&site, &mut findings);
     let Some((node, status)) = node.zip(status) else {

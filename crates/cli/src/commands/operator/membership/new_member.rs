@@ -204,6 +204,7 @@ impl NewMember {
         text.set_path("api", "socket", &files.relative(&files.socket));
         text.set("api", "restrict_lender_names", true);
         text.set("api", "strict_input", true);
+        text.set_path("lookups", "log", &files.relative(&files.state.join("lookups")));
         if files.is_service {
             // Only the service's user can use its socket: others call the address, with a token.
             text.set("api", "listen", API_ADDRESS);

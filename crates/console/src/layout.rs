@@ -9,7 +9,7 @@ use interlock_i18n::{Language, Message, msg};
 
 use crate::session::lock;
 use crate::staff::Staff;
-use crate::{assets, filters};
+use crate::{assets, filters, sign_in};
 
 /// An entry of the navigation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -44,8 +44,8 @@ impl Section {
             Self::Queues => &[Role::Review, Role::Dispute],
             Self::Import => &[Role::Flag, Role::Watch, Role::Apply],
             Self::Consortium => &[Role::Operate, Role::Govern],
-            Self::Policy => &[Role::Review, Role::Govern, Role::Operate],
-            Self::Reports => &[Role::Review, Role::Watch, Role::Flag],
+            Self::Policy => &[Role::Audit, Role::Govern, Role::Operate],
+            Self::Reports => &[Role::Audit, Role::Watch, Role::Flag],
         }
     }
 
@@ -103,6 +103,13 @@ struct Layout<'a> {
 #[template(path = "status.html")]
 pub(crate) struct Status<'a> {
     pub staff: &'a Staff,
+}
+
+impl Layout<'_> {
+    /// Where the page's script goes when the session ends.
+    fn sign_in_path(&self) -> String {
+        sign_in::after_end(self.staff.path.as_deref().unwrap_or(self.current.path()))
+    }
 }
 
 impl Staff {

@@ -28,7 +28,7 @@ use crate::problem::{Page, Problem};
 use crate::staff::Staff;
 
 /// The roles that may read the logs.
-const ROLES: &[Role] = &[Role::Review];
+const ROLES: &[Role] = &[Role::Audit];
 const ENTRIES_PER_PAGE: u32 = 50;
 const LOOKUPS_PER_PAGE: usize = 100;
 /// The node streams a period from its start, so later pages cost more. Beyond this, the person

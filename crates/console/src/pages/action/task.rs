@@ -131,9 +131,8 @@ impl Task {
 
     pub(crate) const fn role(&self) -> Role {
         match self {
-            Self::Protect | Self::EndProtection | Self::Withdraw(_) | Self::VerifyIdentity => {
-                Role::Flag
-            }
+            Self::Protect => Role::Protect,
+            Self::EndProtection | Self::Withdraw(_) | Self::VerifyIdentity => Role::Flag,
             Self::Dispute(_) | Self::DisputeActivity(_) | Self::Answer(_) => Role::Dispute,
             _ => Role::Review,
         }
